@@ -17,6 +17,8 @@ const (
 	// LabelRevision is the hash of the template that a worker pod was created
 	// from.
 	LabelRevision = "workpull.dev/revision"
+	// LabelBudget is the name of the WorkerBudget that admitted a worker pod.
+	LabelBudget = "workpull.dev/budget"
 	// LabelRole marks the producer pod that serves the intake (RoleActive).
 	// With standbys, pods are created as RoleStandby, and the operator
 	// labels the pod that holds the Lease.

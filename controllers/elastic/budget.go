@@ -40,6 +40,9 @@ func (b *budgeting) decide(state scaling.ProducerState, pools []scaling.Pool, no
 		pool.Allowance = nil
 		free, _ := scaling.Decide(state, pools, now)
 		grant := b.accounts.Ask(b.key(pool), demandOf(&state, pool, &free[i]), now)
+		if grant.Overdue && grant.Delay != "" && len(pools) > 1 { // the other pools do its jobs meanwhile
+			grant.Pods, grant.Short = free[i].Numbers.Present, grant.Delay
+		}
 		if grant.Short != "" {
 			pool.Allowance = &scaling.Allowance{Pods: grant.Pods, YoungAfter: now.Add(-grant.MinTurn), Why: grant.Short}
 			b.allowances[pool.Name] = pool.Allowance
@@ -78,6 +81,9 @@ func demandOf(state *scaling.ProducerState, pool *scaling.Pool, free *scaling.De
 	d := &workerbudget.Demand{
 		Min: free.Minimum, Need: free.Need, Want: free.Desired, Has: free.Numbers.Present, Broken: free.Broken,
 		Refused: pool.Refused, Silent: free.LimitedBy == scaling.ProducerUnknown, StartTime: pool.StartTime,
+	}
+	if free.Numbers.Measured {
+		d.JobTime = free.Numbers.JobTime
 	}
 	if s := state.Snapshot; s != nil && s.LastArrival != nil {
 		d.LastArrival = *s.LastArrival

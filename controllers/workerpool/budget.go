@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -51,20 +52,24 @@ func (r *Reconciler) accounts() *workerbudget.Accounts {
 
 // observeBudget tells the pool's budget what its pods request, and reads what the budget allows. While the cache lags
 // behind our own writes, the budget keeps its earlier count, which includes the pods that it has admitted since.
-func (r *Reconciler) observeBudget(s *state, book *ledger) {
+func (r *Reconciler) observeBudget(ctx context.Context, s *state, book *ledger) error {
 	accounts, key, ref := r.accounts(), client.ObjectKeyFromObject(s.pool), s.pool.Spec.Budget
 	switch {
 	case accounts == nil:
-		return
+		return nil
 	case ref == nil:
 		accounts.Leave(key)
-		return
+		return nil
 	case !s.settled:
 		s.budgeted = true
 		s.budget, _, _ = accounts.Standing(key)
-		return
+		return nil
 	}
-	pool := workerbudget.Pool{Budget: ref.Name, Weight: ref.Share, Producer: s.pool.Spec.ProducerRef.Name, Used: corev1.ResourceList{}, Frozen: len(s.invalid) > 0}
+	used, err := r.usedByDeleted(ctx, key, s.pool.UID)
+	if err != nil {
+		return err
+	}
+	pool := workerbudget.Pool{Budget: ref.Name, Weight: ref.Share, Producer: s.pool.Spec.ProducerRef.Name, Used: used, Frozen: len(s.invalid) > 0}
 	template, revision := s.templateOfNewPods(s.fallsBack())
 	for _, w := range s.workers {
 		if holdsPlace(w.pod, w.class == lost, s.now) {
@@ -78,6 +83,30 @@ func (r *Reconciler) observeBudget(s *state, book *ledger) {
 		pool.Pod = book.podSize.of(children.WorkerPod(template, 0, revision))
 	}
 	s.budgeted, s.budget = true, accounts.Observe(key, pool)
+	return nil
+}
+
+// usedByDeleted returns what the pods of deleted pools with a name request. It leaves out those of the present pool, if there is one.
+func (r *Reconciler) usedByDeleted(ctx context.Context, key client.ObjectKey, present types.UID) (corev1.ResourceList, error) {
+	options := []client.ListOption{client.InNamespace(key.Namespace), client.MatchingLabels{v1alpha1.LabelPool: key.Name}}
+	reader := client.Reader(r.Client)
+	if present == "" {
+		reader = r.Live // the cache may lack the newest pods, and no ledger has them
+	} else if r.indexed != nil {
+		reader, options = r.indexed, append(options, client.MatchingFields{byPool: key.Name}, client.UnsafeDisableDeepCopy)
+	}
+	var pods corev1.PodList
+	if err := reader.List(ctx, &pods, options...); err != nil {
+		return nil, fmt.Errorf("list the pods of a deleted pool: %w", err)
+	}
+	used := corev1.ResourceList{}
+	for i := range pods.Items {
+		pod := &pods.Items[i]
+		if owner := metav1.GetControllerOfNoCopy(pod); owner != nil && owner.UID != present && holdsPlace(pod, false, r.Clock.Now()) { // orphans belong to no pool
+			workerbudget.Add(used, workerbudget.Requests(pod))
+		}
+	}
+	return used, nil
 }
 
 // holdsPlace reports whether a pod counts in its budget.
@@ -110,17 +139,11 @@ func (r *Reconciler) leaveBudget(ctx context.Context, key client.ObjectKey) (tim
 	if !member {
 		return 0, nil
 	}
-	var pods corev1.PodList // the cache may lack the newest ones
-	if err := r.Live.List(ctx, &pods, client.InNamespace(key.Namespace), client.MatchingLabels{v1alpha1.LabelPool: key.Name}); err != nil {
-		return 0, fmt.Errorf("list the pods of the deleted pool: %w", err)
+	used, err := r.usedByDeleted(ctx, key, "")
+	if err != nil {
+		return 0, err
 	}
-	pool.Frozen, pool.Used = true, corev1.ResourceList{}
-	for i := range pods.Items {
-		pod := &pods.Items[i]
-		if metav1.GetControllerOfNoCopy(pod) != nil && holdsPlace(pod, false, r.Clock.Now()) { // orphans belong to no pool
-			workerbudget.Add(pool.Used, workerbudget.Requests(pod))
-		}
-	}
+	pool.Frozen, pool.Used = true, used
 	if len(pool.Used) == 0 {
 		accounts.Leave(key)
 		return 0, nil
@@ -138,6 +161,7 @@ func (r *Reconciler) createInBudget(ctx context.Context, s *state, book *ledger,
 	if !r.accounts().Take(key, taken) {
 		return nil, errNoPlace
 	}
+	pod.Labels[v1alpha1.LabelBudget] = s.pool.Spec.Budget.Name // so that it is found after its pool was deleted
 	created, err := r.createPod(ctx, pod, avoid)
 	switch {
 	case err == nil:

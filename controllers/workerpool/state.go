@@ -147,7 +147,9 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	if s.template = book.template; len(s.invalid) == 0 {
 		s.template = s.observeTemplate(book.template)
 	}
-	r.observeBudget(&s, book)
+	if err := r.observeBudget(ctx, &s, book); err != nil {
+		return s, err
+	}
 	s.unplaced, s.lastGoodLacksRoom = unplacedRevisions(s.workers), s.fallsBack() && s.olderLacksRoom()
 	if err := r.observeYielding(ctx, &s); err != nil {
 		return s, err

@@ -59,8 +59,10 @@ func (a *account) divides(m *member) bool {
 
 // minTurnFor returns how long a ready worker keeps its place, if pods take so long to start.
 func (a *account) minTurnFor(start time.Duration) time.Duration {
-	return cmp.Or(a.minTurn, max(startsPerTurn*start, shortestTurn))
+	return cmp.Or(a.minTurn, defaultTurn(start))
 }
+
+func defaultTurn(start time.Duration) time.Duration { return max(startsPerTurn*start, shortestTurn) }
 
 // stretch is the factor by which the turn of a pool is longer than that of the lightest pool with a need.
 func (a *account) stretch(m *member) float64 {
@@ -77,6 +79,8 @@ func (a *account) stretch(m *member) float64 {
 func (a *account) divide() (changed []*member) {
 	limit := a.limit
 	claims := make([]claim, 0, len(a.members))
+	dividing := make([]*member, 0, len(a.members))
+	tooMany := a.minimums() > a.limit
 	for _, m := range a.members {
 		if !a.divides(m) {
 			limit -= m.used
@@ -84,9 +88,13 @@ func (a *account) divide() (changed []*member) {
 		}
 		c := m.claim
 		c.size, c.weight, c.had = m.size, int64(m.Weight), min(m.share, c.want)
-		claims = append(claims, c)
+		if tooMany { // a mistake must not empty the other pools, so the missing pods count as an ordinary need
+			c.min = min(c.min, c.has)
+		}
+		claims, dividing = append(claims, c), append(dividing, m)
 	}
 	shares := divide(limit, claims)
+	hurry(dividing, shares)
 	for _, m := range a.members {
 		share := m.claim.has
 		if a.divides(m) {

@@ -13,8 +13,8 @@ import (
 
 // Accounts has the state of all budgets. It is the one owner of their places, and is safe for concurrent use.
 //
-// Three parties call it. The reader of WorkerBudgets calls Define, Expect and Undefine. The owner of a pool's pods calls
-// Observe, Take, Correct and Leave. The scaler calls Ask at least once a second for each pool.
+// Three parties call it. The reader of WorkerBudgets calls Define, Inherit, Expect and Undefine. The owner of a pool's pods
+// calls Observe, Take, Correct and Leave. The scaler calls Ask at least once a second for each pool.
 //
 // Nothing in it has to survive a restart: a budget admits no pod until the pods of all its pools are counted again.
 type Accounts struct {
@@ -104,6 +104,21 @@ func (as *Accounts) Undefine(key types.NamespacedName, problem string) (named bo
 func (as *Accounts) Observe(key types.NamespacedName, pool Pool) Standing {
 	as.mu.Lock()
 	defer as.mu.Unlock()
+	return as.observe(key, pool)
+}
+
+// Inherit counts the pods of a pool that was deleted before this process observed it. It wakes the pool, so that the owner
+// of its pods goes on counting them.
+func (as *Accounts) Inherit(key types.NamespacedName, pool Pool) {
+	as.mu.Lock()
+	defer as.mu.Unlock()
+	if _, m := as.member(key); m == nil {
+		as.observe(key, pool)
+		as.wakePool(key)
+	}
+}
+
+func (as *Accounts) observe(key types.NamespacedName, pool Pool) Standing {
 	budget := types.NamespacedName{Namespace: key.Namespace, Name: pool.Budget}
 	if before, known := as.budgetOf[key]; known && before != budget {
 		as.leave(key)
@@ -174,6 +189,8 @@ type Grant struct {
 	Short string
 	// Delay says for whom the pool waits before it can use its share, in a sentence. It is empty otherwise.
 	Delay string
+	// Overdue: that wait has lasted for a turn.
+	Overdue bool
 }
 
 // Ask sets the demand of a pool, and returns its share. A pool that is in no budget gets what it wants.
@@ -184,16 +201,16 @@ func (as *Accounts) Ask(key types.NamespacedName, d *Demand, now time.Time) Gran
 	if m == nil {
 		return Grant{Pods: d.Want}
 	}
-	before, decided := m.claim, m.decided
+	before, delay, decided := m.claim, m.delay, m.decided
 	minTurn := a.minTurnFor(d.StartTime)
 	m.ask(d, minTurn, a.stretch(m), now)
 	if !decided {
 		m.share = d.Has // after a restart, ties go to the pods that exist
 	}
-	if !decided || m.claim != before {
+	if !decided || m.claim != before || m.delay != delay {
 		as.divide(as.budgetOf[key], a)
 	}
-	return Grant{Pods: m.share, MinTurn: minTurn, Short: a.whyShort(m), Delay: a.whyDelayed(m)}
+	return Grant{Pods: m.share, MinTurn: minTurn, Short: a.whyShort(m), Delay: a.whyDelayed(m), Overdue: m.delay.turns > 0 && m.waitsForPlace()}
 }
 
 // Status returns the amounts of a budget and its condition Ready, without generations and times. It returns false until
@@ -282,6 +299,9 @@ func (as *Accounts) announce(key types.NamespacedName, a *account) {
 		if s := a.standingOf(m, b); s != m.standing {
 			m.standing = s
 			as.wakePool(types.NamespacedName{Namespace: key.Namespace, Name: m.name})
+			if m.delay.turns > 0 { // its Grant may have been Overdue
+				as.wakeProducer(types.NamespacedName{Namespace: key.Namespace, Name: m.Producer})
+			}
 		}
 	}
 	as.wakeBudget(key)

@@ -40,6 +40,7 @@ type claim struct {
 	min   int // minReplicas
 	young int // became ready less than a turn ago, and are needed
 	need  int // for the jobs, at least min
+	brief int // the part of need that may pass soon, and gets only places that no other pool needs
 	want  int // with idle and spare workers, at least need
 	has   int // exist, and are not sure to leave
 	had   int // the last share, which breaks ties
@@ -61,7 +62,7 @@ func divide(limit int64, claims []claim) []int {
 	blocked := d.giveFirstPlaces()
 
 	// While a pool waits, only pools in their turn get new pods. Otherwise there would always be a young worker in its way.
-	d.fill(func(i int) int {
+	needed := func(i int) int {
 		switch c := &claims[i]; {
 		case d.shares[i] == 0:
 			return 0
@@ -70,7 +71,9 @@ func divide(limit int64, claims []claim) []int {
 		default:
 			return c.need
 		}
-	})
+	}
+	d.fill(func(i int) int { return min(needed(i), claims[i].need-claims[i].brief) })
+	d.fill(needed)
 	d.fill(func(i int) int { return min(claims[i].want, claims[i].has) })
 	if !blocked {
 		d.fill(func(i int) int { return claims[i].want })

@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// shortestPause is the least time without a new job that ends a flow.
-const shortestPause = 20 * time.Second
+// shortestRise is the least time for which a flow has to need more places before it takes them from other pools.
+const shortestRise = 15 * time.Second
 
-// flow keeps the need of a pool steady while its jobs keep arriving. A worker that is idle between two jobs would
-// otherwise lose its place, and each such change costs two pod starts. A batch is no flow, so its workers give way as
-// soon as it is done.
+// flow keeps the need of a pool steady while its jobs keep arriving. Their number changes all the time, and each place that
+// goes to another pool and comes back costs two pod starts. A batch is no flow, because its jobs arrive at once.
 type flow struct {
 	first, last time.Time // the arrivals that began the flow, and that came last
 	peaks       []peak    // recent needs, in falling order
+	fitted      time.Time // when the need was last within the share
 }
 
 type peak struct {
@@ -21,20 +21,30 @@ type peak struct {
 	at   time.Time
 }
 
-// need returns the need of a demand. During a flow, it includes the existing pods that were needed a moment ago.
-func (f *flow) need(d *Demand, now time.Time) int {
-	pause := max(2*d.StartTime, shortestPause)
-	if d.LastArrival.Sub(f.last) >= pause {
+// need returns the need of a demand, and the part of it that may take places which other pools need.
+//
+// A flow remembers its need for as long as it has lasted, and at most for a default turn. A longer pause ends it.
+func (f *flow) need(d *Demand, share int, now time.Time) (need, lasting int) {
+	longest := defaultTurn(d.StartTime)
+	if d.LastArrival.Sub(f.last) >= longest {
 		f.first = d.LastArrival
 	}
 	if d.LastArrival.After(f.last) {
 		f.last = d.LastArrival
 	}
-	f.peaks = slices.DeleteFunc(f.peaks, func(p peak) bool { return p.need <= d.Need || now.Sub(p.at) >= pause })
+	memory := min(f.last.Sub(f.first), longest)
+	f.peaks = slices.DeleteFunc(f.peaks, func(p peak) bool { return p.need <= d.Need || now.Sub(p.at) >= memory })
 	f.peaks = append(f.peaks, peak{d.Need, now})
-	if now.Sub(f.last) >= pause || f.last.Sub(f.first) < pause {
-		return d.Need
+	if d.Need <= share {
+		f.fitted = now
+	}
+	if now.Sub(f.last) >= memory {
+		return d.Need, d.Need
 	}
 	recent := max(f.peaks[0].need, 1) // short jobs come and go between two decisions
-	return max(d.Need, min(recent, d.Has, d.Want))
+	need = max(d.Need, min(recent, d.Has, d.Want))
+	if now.Sub(f.fitted) < min(max(d.StartTime, shortestRise), memory) { // a new pod would come too late for a shorter peak
+		return need, min(need, share)
+	}
+	return need, need
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // offeredFor is how long a pool may leave its first place unused. Then it goes to the end of the line.
-const offeredFor = time.Minute
+const offeredFor = 10 * time.Second
 
 // Pool is a WorkerPool as the owner of its pods sees it.
 type Pool struct {
@@ -39,10 +39,10 @@ type Demand struct {
 	Refused bool
 	// Silent: the producer does not say which workers have jobs.
 	Silent bool
-	// StartTime is how long a pod takes to become ready. LastArrival is when the producer accepted its last job.
-	// Both are zero if they are not known.
-	StartTime   time.Duration
-	LastArrival time.Time
+	// StartTime is how long a pod takes to become ready. JobTime is how long a job takes on average. LastArrival is
+	// when the producer accepted its last job. Each is zero if it is not known.
+	StartTime, JobTime time.Duration
+	LastArrival        time.Time
 }
 
 // member is a pool in the account of its budget.
@@ -55,6 +55,9 @@ type member struct {
 	claim    claim // without size, weight and had
 	share    int
 	standing Standing
+
+	jobTime time.Duration
+	delay   delay
 
 	flow    flow
 	tenure  tenure
@@ -73,8 +76,9 @@ type tenure struct {
 // factor stretch.
 func (m *member) ask(d *Demand, minTurn time.Duration, stretch float64, now time.Time) {
 	most := m.trust(d)
-	c := claim{min: min(d.Min, most), need: min(max(m.flow.need(d, now), d.Min), most), has: d.Has}
-	c.want, c.kept = max(d.Want, c.need), min(c.min, d.Has)
+	need, lasting := m.flow.need(d, m.share, now)
+	c := claim{min: min(d.Min, most), need: min(max(need, d.Min), most), has: d.Has}
+	c.brief, c.want, c.kept = max(c.need-lasting, 0), max(d.Want, c.need), min(c.min, d.Has)
 	if d.Silent {
 		c.kept = d.Has
 	}
@@ -85,7 +89,13 @@ func (m *member) ask(d *Demand, minTurn time.Duration, stretch float64, now time
 	}
 	m.tenure.advance(d, m.share > 0 && m.standing.Open, now)
 	c.turn, c.since = m.tenure.turn(d, time.Duration(stretch*float64(minTurn)), now)
-	m.claim, m.decided = c, true
+	m.claim, m.decided, m.jobTime = c, true, d.JobTime
+	m.delay.advance(m.waitsForPlace(), minTurn, now)
+}
+
+// waitsForPlace reports whether pods of other pools keep the pool from using its share.
+func (m *member) waitsForPlace() bool {
+	return m.share > m.claim.has && !m.standing.Open && !m.standing.Full
 }
 
 // trust returns the most pods that the pool may claim against other pools. After a failure, that is one more than those

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -31,6 +32,8 @@ type Reconciler struct {
 	Live     client.Reader
 	Accounts *workerbudget.Accounts
 	Clock    clock.PassiveClock
+	// Cache has the WorkerBudgets for a caller that runs Reconcile itself. With a manager it is nil.
+	Cache client.Reader
 
 	// watches has one entry for each watched namespace, because each may have a role of its own, or one for all.
 	watches map[string]*optional.Watch
@@ -68,11 +71,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		}}})
 	}
 	if !r.Accounts.Define(key, &budget.Spec) {
-		pools, err := r.poolsOf(ctx, key)
-		if err != nil {
+		if err := r.findPools(ctx, key); err != nil {
 			return ctrl.Result{}, err
 		}
-		r.Accounts.Expect(key, pools)
 	}
 	status, complete := r.Accounts.Status(key)
 	if !complete {
@@ -81,19 +82,43 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return r.writeStatus(ctx, &budget, status)
 }
 
-// poolsOf asks the API server for the pools that name a budget. A pool that the cache lacks may have pods already.
-func (r *Reconciler) poolsOf(ctx context.Context, budget client.ObjectKey) (names []string, err error) {
+// findPools tells the accounts which pools name a budget, and which deleted pools still have pods in it. It asks the API
+// server, because a pool that the cache lacks may have pods already.
+func (r *Reconciler) findPools(ctx context.Context, budget client.ObjectKey) error {
 	pools := untyped.List(v1alpha1.WorkerPoolKind)
 	if err := r.Live.List(ctx, pools, client.InNamespace(budget.Namespace)); err != nil {
-		return nil, fmt.Errorf("list the WorkerPools: %w", err)
+		return fmt.Errorf("list the WorkerPools: %w", err)
 	}
+	var members []string
+	exists := map[string]bool{}
 	for i := range pools.Items {
 		pool := &pools.Items[i]
-		if name, _, _ := unstructured.NestedString(pool.Object, "spec", "budget", "name"); name == budget.Name && pool.GetDeletionTimestamp() == nil {
-			names = append(names, pool.GetName())
+		exists[pool.GetName()] = pool.GetDeletionTimestamp() == nil
+		if name, _, _ := unstructured.NestedString(pool.Object, "spec", "budget", "name"); name == budget.Name && exists[pool.GetName()] {
+			members = append(members, pool.GetName())
 		}
 	}
-	return names, nil
+	var pods corev1.PodList
+	if err := r.Live.List(ctx, &pods, client.InNamespace(budget.Namespace), client.MatchingLabels{v1alpha1.LabelBudget: budget.Name}); err != nil {
+		return fmt.Errorf("list the pods of the budget: %w", err)
+	}
+	deleted := map[string]workerbudget.Pool{}
+	for i := range pods.Items {
+		pod := &pods.Items[i]
+		name := pod.Labels[v1alpha1.LabelPool]
+		if name == "" || exists[name] {
+			continue
+		}
+		if _, seen := deleted[name]; !seen {
+			deleted[name] = workerbudget.Pool{Budget: budget.Name, Producer: pod.Labels[v1alpha1.LabelProducer], Used: corev1.ResourceList{}, Frozen: true}
+		}
+		workerbudget.Add(deleted[name].Used, workerbudget.Requests(pod))
+	}
+	for name, pool := range deleted {
+		r.Accounts.Inherit(client.ObjectKey{Namespace: budget.Namespace, Name: name}, pool)
+	}
+	r.Accounts.Expect(budget, members)
+	return nil
 }
 
 // writeStatus writes a status that has changed. Changes of the amounts alone wait a little.

@@ -60,6 +60,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, namespaces []string) err
 // cacheOf returns the cache of a namespace's budgets. Without a cache it returns the cause, or "" if it is still being filled.
 func (r *Reconciler) cacheOf(namespace string) (budgets client.Reader, cause string) {
 	switch watch := cmp.Or(r.watches[namespace], r.watches[cache.AllNamespaces]); {
+	case r.Cache != nil:
+		return r.Cache, ""
 	case watch == nil:
 		return nil, "the operator does not watch its namespace"
 	case watch.Unserved():

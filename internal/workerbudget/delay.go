@@ -1,0 +1,68 @@
+package workerbudget
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// delay is how long a pool has waited for the retired workers of other pools to finish their jobs.
+type delay struct {
+	since  time.Time     // zero if it does not wait
+	turns  int           // whole ones
+	waited time.Duration // in these turns
+}
+
+func (d *delay) advance(waits bool, turn time.Duration, now time.Time) {
+	if !waits {
+		*d = delay{}
+		return
+	}
+	if d.since.IsZero() {
+		d.since = now
+	}
+	d.turns = int(now.Sub(d.since) / turn)
+	d.waited = time.Duration(d.turns) * turn
+}
+
+// hurry lowers shares for the pool that has waited longest for its first pod. A retired worker may have a job of hours. So for
+// each turn of that wait, one more worker is retired, and the first to finish gives up its place. Then the others go on.
+//
+// That helps only in pools whose jobs are shorter than the wait. Workers of other pools would leave their free slots unused.
+func hurry(members []*member, shares []int) {
+	var first *member
+	for i, m := range members {
+		if m.delay.turns > 0 && m.claim.has == 0 && shares[i] > 0 && (first == nil || m.delay.since.Before(first.delay.since)) {
+			first = m
+		}
+	}
+	if first == nil {
+		return
+	}
+	var quick []int
+	for i, m := range members {
+		if m != first {
+			shares[i] = min(shares[i], max(m.claim.has, m.claim.min)) // or it might take the place back
+		}
+		if m != first && m.jobTime > 0 && m.jobTime <= first.delay.waited {
+			quick = append(quick, i)
+		}
+	}
+	for room := int64(first.delay.turns) * first.size; room > 0; {
+		quick = slices.DeleteFunc(quick, func(i int) bool { return shares[i] <= members[i].claim.protected() })
+		if len(quick) == 0 {
+			return
+		}
+		largest := slices.MaxFunc(quick, func(i, j int) int { return cmp.Compare(shares[i], shares[j]) })
+		shares[largest]--
+		room -= members[largest].size
+	}
+}
+
+// protected is the number of pods that a pool does not give up for another one.
+func (c *claim) protected() int {
+	if c.turn == inTurn {
+		return max(c.kept, c.min, c.young, 1)
+	}
+	return max(c.kept, c.min, c.young)
+}
