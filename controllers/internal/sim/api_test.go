@@ -76,12 +76,8 @@ func (w *world) write(o client.Object, exists bool) {
 		o.SetCreationTimestamp(stamp())
 	}
 	w.live.set(o, exists)
-	if kind := kindOf(o); kind == v1alpha1.WorkerPoolKind || kind == v1alpha1.ProducerKind {
-		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
-		w.must(err)
-		untyped := &unstructured.Unstructured{Object: fields}
-		untyped.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
-		o = untyped
+	if kind := kindOf(o); kind == v1alpha1.WorkerPoolKind || kind == v1alpha1.ProducerKind || kind == v1alpha1.WorkerBudgetKind {
+		o = w.untyped(o)
 	}
 	wait := max(w.lag, time.Until(w.shown))
 	w.shown = time.Now().Add(wait)
@@ -89,6 +85,14 @@ func (w *world) write(o client.Object, exists bool) {
 		w.cached.set(o, exists)
 		w.operator.notice(o, exists)
 	})
+}
+
+func (w *world) untyped(o client.Object) *unstructured.Unstructured {
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
+	w.must(err)
+	out := &unstructured.Unstructured{Object: fields}
+	out.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kindOf(o)))
+	return out
 }
 
 // api is the operator's client. A call that the model lacks panics.
@@ -140,6 +144,10 @@ func (a api) List(_ context.Context, into client.ObjectList, options ...client.L
 			if matches(o) {
 				list.Items = append(list.Items, *o.(*appsv1.ControllerRevision))
 			}
+		}
+	case *unstructured.UnstructuredList:
+		for _, o := range a.reads.sorted(strings.TrimSuffix(list.GetKind(), "List")) {
+			list.Items = append(list.Items, *a.w.untyped(o))
 		}
 	case *eventsv1.EventList:
 		uid, _ := selected.FieldSelector.RequiresExactMatch("regarding.uid")
@@ -200,16 +208,21 @@ type subresource struct {
 	w *world
 }
 
-// Apply writes the status of a pool.
+// Apply writes the status of a pool or of a budget.
 func (s subresource) Apply(_ context.Context, configuration runtime.ApplyConfiguration, _ ...client.SubResourceApplyOption) error {
-	var applied v1alpha1.WorkerPool
-	s.w.must(runtime.DefaultUnstructuredConverter.FromUnstructured(configuration.(runtime.Unstructured).UnstructuredContent(), &applied))
-	before := s.w.pool(applied.Name)
-	pool := before.DeepCopy()
-	pool.Status = applied.Status
-	s.w.write(pool, true)
-	configuration.(metav1.Object).SetResourceVersion(pool.ResourceVersion)
-	s.w.checkStatus(before, pool)
+	applied := &unstructured.Unstructured{Object: configuration.(runtime.Unstructured).UnstructuredContent()}
+	before := s.w.live[applied.GetKind()][applied.GetName()]
+	if before == nil || before.GetUID() != applied.GetUID() {
+		return notFound(applied)
+	}
+	after := before.DeepCopyObject().(client.Object)
+	status := reflect.ValueOf(after).Elem().FieldByName("Status").Addr().Interface()
+	s.w.must(runtime.DefaultUnstructuredConverter.FromUnstructured(applied.Object["status"].(map[string]any), status))
+	s.w.write(after, true)
+	applied.SetResourceVersion(after.GetResourceVersion())
+	if pool, ok := after.(*v1alpha1.WorkerPool); ok {
+		s.w.checkStatus(before.(*v1alpha1.WorkerPool), pool)
+	}
 	return nil
 }
 
@@ -219,7 +232,7 @@ func (s subresource) Patch(_ context.Context, o client.Object, patch client.Patc
 	s.w.must(err)
 	var scale v1alpha1.WorkerPool
 	s.w.must(json.Unmarshal(data, &scale))
-	if scale.ResourceVersion != s.w.pool(o.GetName()).ResourceVersion {
+	if pool := s.w.pool(o.GetName()); pool == nil || scale.ResourceVersion != pool.ResourceVersion {
 		return conflict(o)
 	}
 	s.w.change(o.GetName(), func(spec *v1alpha1.WorkerPoolSpec) { spec.Replicas = scale.Spec.Replicas })

@@ -10,10 +10,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/nodes"
 )
 
 // fault is what is wrong with a template, a node or one pod.
@@ -40,9 +44,11 @@ func faultOf(spec *corev1.PodSpec) fault {
 }
 
 type node struct {
-	name  string
-	room  int // in workers
-	fault fault
+	name   string
+	room   int // in workers
+	fault  fault
+	state  nodes.State
+	lostAt time.Time // when it became unreachable
 }
 
 // pod is a pod, and what only its kubelet and its program know.
@@ -74,8 +80,10 @@ func requests(size int) corev1.ResourceRequirements {
 func (p *pod) size() int { return int(p.Spec.Containers[0].Resources.Requests.Memory().Value() >> 30) }
 
 func (p *pod) ready() bool {
-	return len(p.Status.ContainerStatuses) > 0 && p.Status.ContainerStatuses[0].Ready && p.DeletionTimestamp == nil
+	return len(p.Status.ContainerStatuses) > 0 && p.Status.ContainerStatuses[0].Ready && p.DeletionTimestamp == nil && !p.lost()
 }
+
+func (p *pod) lost() bool { return p.node != nil && p.node.state == nodes.Unreachable }
 
 // fault is what keeps the pod from working, now or when it starts.
 func (p *pod) fault() fault {
@@ -113,6 +121,7 @@ func (w *world) createPod(object *corev1.Pod) error {
 	w.pods = append(w.pods, p)
 	w.checkCreate(p)
 	w.after(50*time.Millisecond, w.schedule)
+	w.after(100*time.Millisecond, w.collectGarbage) // the cache may still show a deleted pool
 	return nil
 }
 
@@ -188,7 +197,7 @@ func (w *world) nodeFor(p *pod) (best *node) {
 	most := 0
 	for _, n := range w.nodes {
 		score := n.room - w.used(n)
-		if score < p.size() || p.fault() == tooLarge || p.isStandby() && p.producer.pinned {
+		if score < p.size() || n.state != nodes.Usable || p.fault() == tooLarge || p.isStandby() && p.producer.pinned {
 			continue
 		}
 		if n.fault != healthy && !p.isProducer() {
@@ -231,7 +240,7 @@ func waiting(reason string) corev1.ContainerState {
 // kubelet takes the next step of a pod after a time, unless the pod is deleted by then.
 func (w *world) kubelet(p *pod, after time.Duration, step func(*pod)) {
 	w.after(after, func() {
-		if !p.gone && p.DeletionTimestamp == nil && p.Status.Phase != corev1.PodFailed {
+		if !p.gone && !p.lost() && p.DeletionTimestamp == nil && p.Status.Phase != corev1.PodFailed {
 			step(p)
 		}
 	})
@@ -324,15 +333,71 @@ func (w *world) deletePod(p *pod) {
 		p.gone = true
 		w.pods = slices.DeleteFunc(w.pods, func(other *pod) bool { return other == p })
 		w.write(p.DeepCopy(), false)
+		w.checkPlaces()
 		w.schedule()
 	}
 	if p.node == nil {
 		remove()
 		return
 	}
-	w.update(p, func(o *corev1.Pod) { o.DeletionTimestamp = new(stamp()) })
-	w.after(time.Second, remove)
+	w.update(p, func(o *corev1.Pod) { o.DeletionTimestamp = new(metav1.NewTime(stamp().Add(w.stopTime))) })
+	w.after(time.Second+w.stopTime, func() {
+		if !p.lost() { // no kubelet confirms its end
+			remove()
+		}
+	})
 }
+
+// collectGarbage deletes the pods and revisions of deleted pools.
+func (w *world) collectGarbage() {
+	for _, o := range slices.Concat(w.live.sorted("Pod"), w.live.sorted("ControllerRevision")) {
+		owner := metav1.GetControllerOfNoCopy(o)
+		if owner == nil || w.pool(owner.Name) != nil && w.pool(owner.Name).UID == owner.UID {
+			continue
+		}
+		if p := w.pod(o.GetUID()); p != nil {
+			w.deletePod(p)
+		} else {
+			w.write(o.DeepCopyObject().(client.Object), false)
+		}
+	}
+}
+
+// setNode cordons a node, or loses it with all its workers.
+func (w *world) setNode(n *node, state nodes.State) {
+	w.logf("node %s is %s", n.name, [...]string{nodes.Cordoned: "cordoned", nodes.Unreachable: "lost"}[state])
+	if n.state = state; state == nodes.Unreachable {
+		n.lostAt = time.Now()
+	}
+	for _, p := range w.pods {
+		if p.node != n || p.isProducer() {
+			continue
+		}
+		if p.lost() {
+			p.failed = true
+			p.producer.stopWorker(p)
+			w.update(p, func(o *corev1.Pod) { setCondition(o, corev1.PodReady, false, "", "") })
+		}
+		w.operator.pooling.AddAfter(request(p.Labels[v1alpha1.LabelPool]), 0)
+	}
+}
+
+// nodeWatch is the operator's view of the nodes.
+type nodeWatch struct {
+	source.Source
+	w *world
+}
+
+func (nw nodeWatch) StateOf(o *corev1.Pod) nodes.State {
+	for _, n := range nw.w.nodes {
+		if n.name == o.Spec.NodeName {
+			return n.state
+		}
+	}
+	return nodes.Usable
+}
+
+func (nodeWatch) Admits(string, *corev1.Pod) bool { return true }
 
 // sicken gives a ready worker a fault of its own.
 func (w *world) sicken(p *pod, f fault) {

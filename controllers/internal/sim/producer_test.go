@@ -80,10 +80,11 @@ func (w *worker) runsJob() bool {
 // producer has the jobs. They outlive its pods.
 type producer struct {
 	workload
-	w    *world
-	name string
-	ip   string // of all its pods
-	load *load
+	w      *world
+	name   string
+	ip     string // of all its pods
+	load   *load
+	busyAt time.Time // when it last had a job
 
 	active  *pod // nil while none runs
 	silent  bool // the operator does not reach it
@@ -177,6 +178,9 @@ func (pr *producer) register(p *pod) {
 		return
 	}
 	pool := pr.w.pool(p.Labels[v1alpha1.LabelPool])
+	if pool == nil {
+		return
+	}
 	p.slots, p.weight = int(pool.Spec.Worker.Concurrency), pool.Spec.Weight
 	p.registered, p.bound, p.used = true, time.Now(), time.Now()
 	pr.w.kubelet(p, time.Second, func(p *pod) { pr.w.setReady(p, p.registered && p.sickness == healthy) }) // its next probe
@@ -262,6 +266,7 @@ func (pr *producer) finish(p *pod, j *job) {
 	}
 	p.jobs, p.used = slices.Delete(p.jobs, i, i+1), time.Now()
 	pr.done++
+	pr.busyAt = time.Now()
 	p.finished++
 	pr.worked += j.length
 	pr.dispatch()

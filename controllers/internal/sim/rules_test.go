@@ -79,6 +79,9 @@ func (w *world) checkCreate(p *pod) {
 	}
 	w.created = append(w.created, podEvent{p, time.Now()})
 	pool := w.pool(p.Labels[v1alpha1.LabelPool])
+	if w.checkLimit(p); pool == nil {
+		return
+	}
 	recent := slices.DeleteFunc(since(w.created, time.Now().Add(time.Second-time.Minute), pool.Name), func(e podEvent) bool {
 		return e.wasReady || e.at.Before(w.operator.started)
 	})
@@ -102,8 +105,8 @@ func (w *world) checkDelete(p *pod) {
 	w.noteTrouble()
 	w.deleted = append(w.deleted, podEvent{p, time.Now()})
 	// A pool without autoscaling follows spec.replicas also without the producer's answer.
-	pr := p.producer
-	unasked := w.pool(p.Labels[v1alpha1.LabelPool]).Spec.Autoscaling == nil &&
+	pr, pool := p.producer, w.pool(p.Labels[v1alpha1.LabelPool])
+	unasked := pool != nil && pool.Spec.Autoscaling == nil &&
 		(pr.silent || pr.active == nil && time.Since(pr.lostAt()) > time.Minute)
 	lastResort := pr.active == nil && time.Since(pr.lostAt()) >= time.Minute && !p.runsJob()
 	if len(p.jobs) > 0 && !unasked && !lastResort {
@@ -142,7 +145,7 @@ func (w *world) noteTrouble() {
 		})
 		works := w.proven[pool.Name+" "+image]
 		waits := w.workers(pool.Name, func(p *pod) bool { return !works && time.Since(p.CreationTimestamp.Time) > time.Minute })
-		if pr := w.producerOf(pool); pr.active == nil || pr.silent || len(odd)+len(waits) > 0 || len(w.workers(pool.Name, (*pod).ready)) < least(pool) ||
+		if pr := w.producerOf(pool); pr.active == nil || pr.silent || w.faultyBudget(pool) || len(odd)+len(waits) > 0 || len(w.workers(pool.Name, (*pod).ready)) < least(pool) ||
 			!works && (faultOf(&pool.Spec.Template.Spec) != healthy || len(w.pods) >= w.quota) {
 			w.troubled[pool.Name] = time.Now()
 		}

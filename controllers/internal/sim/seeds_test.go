@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -15,16 +16,19 @@ import (
 
 var (
 	first    = flag.Uint64("first", 1, "the first seed")
-	seeds    = flag.Uint64("seeds", 40, "the number of seeds")
+	seeds    = flag.Uint64("seeds", 0, "the number of seeds, in place of the usual one")
 	duration = flag.Duration("duration", 0, "play seeds for this long, in place of -seeds")
 	verbose  = flag.Bool("log", false, "print the log of a run that passes too")
 )
 
 // TestSeeds plays random pools, loads and faults. To see one run: go test -run TestSeeds -v -args -first 7 -seeds 1 -log
-func TestSeeds(t *testing.T) {
-	end := time.Now().Add(*duration)
-	for seed := *first; time.Now().Before(end) || *duration == 0 && seed < *first+*seeds; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { playSeed(t, seed) })
+func TestSeeds(t *testing.T) { eachSeed(t, 40, playSeed) }
+
+// eachSeed plays the seeds that the flags ask for, or else the usual number. Each of its two callers gets half of -duration.
+func eachSeed(t *testing.T, usual uint64, play func(*testing.T, uint64) []string) {
+	end := time.Now().Add(*duration / 2)
+	for seed := *first; time.Now().Before(end) || *duration == 0 && seed < *first+cmp.Or(*seeds, usual); seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { play(t, seed) })
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/budget"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/workerpool"
 )
@@ -31,6 +32,7 @@ type world struct {
 	loop
 	store
 	record
+	books
 	*producer // the first one, which is all that most tests need
 	producers []*producer
 
@@ -43,6 +45,7 @@ type world struct {
 	pods         []*pod          // the oldest first
 	quota        int             // in pods
 	startTime    time.Duration   // of a worker, from the start of its container until it registers
+	stopTime     time.Duration   // that a deleted pod needs beyond a second
 	banned       map[string]bool // images that a policy refuses, although they may have worked
 	bansAffinity bool            // a policy refuses pods that have one
 	images       int             // that were applied
@@ -52,13 +55,14 @@ type world struct {
 func play(t *testing.T, room int, test func(w *world)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, began: time.Now(), quota: 1000, startTime: 2 * time.Second, record: newRecord(), banned: map[string]bool{}}
+		w := &world{t: t, began: time.Now(), quota: 1000, startTime: 2 * time.Second, record: newRecord(), books: newBooks(), banned: map[string]bool{}}
 		w.live, w.cached, w.lag = objects{}, objects{}, 10*time.Millisecond
 		for _, name := range []string{"a", "b", "c"} {
 			w.nodes = append(w.nodes, &node{name: name, room: room, fault: healthy})
 		}
 		w.restartOperator()
 		w.producer = w.addProducer(producerName)
+		w.every(time.Second, func() bool { w.checkPlaces(); return true })
 		w.every(5*time.Second, func() bool { w.noteTrouble(); return true })
 		defer func() {
 			w.operator.stop()
@@ -97,10 +101,19 @@ func (w *world) addPool(name string, autoscaling *v1alpha1.Autoscaling, edits ..
 	w.must(err)
 	w.logf("pool %s: %s", name, text)
 	w.write(pool, true)
+	w.noteMember(pool)
 }
 
+// pool returns nil for a pool that does not exist.
 func (w *world) pool(name string) *v1alpha1.WorkerPool {
-	return w.live[v1alpha1.WorkerPoolKind][name].(*v1alpha1.WorkerPool)
+	pool, _ := w.live[v1alpha1.WorkerPoolKind][name].(*v1alpha1.WorkerPool)
+	return pool
+}
+
+func (w *world) deletePool(name string) {
+	w.logf("pool %s is deleted", name)
+	w.write(w.pool(name).DeepCopy(), false)
+	w.collectGarbage()
 }
 
 func (w *world) pools() (all []*v1alpha1.WorkerPool) {
@@ -115,6 +128,7 @@ func (w *world) change(name string, edit func(*v1alpha1.WorkerPoolSpec)) {
 	edit(&pool.Spec)
 	pool.Generation++
 	w.write(pool, true)
+	w.noteMember(pool)
 }
 
 // deploy gives a pool a new template.
@@ -182,11 +196,11 @@ func (pr *producer) setLoad(l load) {
 
 // operator is one process of the operator.
 type operator struct {
-	w                *world
-	pools            *workerpool.Reconciler
-	scaling, pooling *queue
-	stop             func()
-	started          time.Time
+	w                           *world
+	pools                       *workerpool.Reconciler
+	scaling, pooling, budgeting *queue
+	stop                        func()
+	started                     time.Time
 }
 
 // restartOperator starts an operator that remembers nothing.
@@ -199,7 +213,7 @@ func (w *world) restartOperator() {
 	cached := api{w: w, reads: w.cached}
 	scaler := &elastic.Reconciler{Client: cached, Clock: clock.RealClock{}}
 	o := &operator{w: w, started: time.Now(), pools: &workerpool.Reconciler{
-		Client: cached, Live: api{w: w, reads: w.live}, Recorder: recorder{w}, Clock: clock.RealClock{}, Producers: scaler,
+		Client: cached, Live: api{w: w, reads: w.live}, Recorder: recorder{w}, Clock: clock.RealClock{}, Producers: scaler, Nodes: nodeWatch{w: w},
 		RunsNoJob: func(_ context.Context, o *corev1.Pod) bool {
 			p := w.pod(o.UID)
 			return p != nil && p.runs && !p.registered && !p.runsJob()
@@ -207,14 +221,20 @@ func (w *world) restartOperator() {
 	}}
 	o.scaling, o.pooling = w.queueOf(ctx, scaler), w.queueOf(ctx, o.pools)
 	o.stop = func() {
-		o.scaling.stopped, o.pooling.stopped = true, true
+		o.scaling.stopped, o.pooling.stopped, o.budgeting.stopped = true, true, true
 		cancel()
 	}
 	scaler.SetupWithoutManager(ctx, w.dial, o.scaling, o.pooling)
 	o.pools.Init()
+	o.budgeting = w.queueOf(ctx, &budget.Reconciler{
+		Client: cached, Cache: cached, Live: o.pools.Live, Accounts: scaler.Budgets, Clock: clock.RealClock{},
+	})
+	scaler.Budgets.Notify(func(key types.NamespacedName) { o.budgeting.AddAfter(request(key.Name), 100*time.Millisecond) })
 	w.operator = o
-	for _, pool := range w.cached.sorted(v1alpha1.WorkerPoolKind) {
-		o.notice(pool, true)
+	for _, kind := range []string{v1alpha1.WorkerBudgetKind, v1alpha1.WorkerPoolKind, "Pod"} {
+		for _, object := range w.cached.sorted(kind) {
+			o.notice(object, true)
+		}
 	}
 	for _, pr := range w.producers {
 		o.scaling.AddAfter(request(pr.name), 0)
@@ -243,6 +263,8 @@ func (o *operator) notice(object client.Object, exists bool) {
 	switch kindOf(object) {
 	case v1alpha1.WorkerPoolKind:
 		o.pooling.AddAfter(request(object.GetName()), 0)
+	case v1alpha1.WorkerBudgetKind:
+		o.budgeting.AddAfter(request(object.GetName()), 0)
 	case v1alpha1.ProducerKind, "Deployment":
 		for _, pool := range o.w.pools() {
 			o.pooling.AddAfter(request(pool.Name), 0)
@@ -252,8 +274,10 @@ func (o *operator) notice(object client.Object, exists bool) {
 		if !exists {
 			o.pools.PodGone(object)
 		}
-		for _, p := range o.w.pools() {
-			if p.Name == pool || pool == "" && podstate.Unschedulable(object.(*corev1.Pod)) {
+		if pool != "" {
+			o.pooling.AddAfter(request(pool), 0)
+		} else if podstate.Unschedulable(object.(*corev1.Pod)) {
+			for _, p := range o.w.pools() {
 				o.pooling.AddAfter(request(p.Name), 0)
 			}
 		}
