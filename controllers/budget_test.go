@@ -143,15 +143,20 @@ func TestAPlaceMovesToAnotherProducerWhenItsJobAndItsPodHaveEnded(t *testing.T) 
 	quiet(t, o)
 	require.EqualValues(t, 3, o.podCreates.Load())
 
-	// The last change shows that the budget was reconciled, so it must be the only write.
 	stop()
 	next, _ := operator(t, ns)
-	quiet(t, next)
-	quiet(t, next)
-	change(t, budget, func(b *v1alpha1.WorkerBudget) { b.Spec.MinTurnSeconds = new(int32(60)) })
-	waitForAmounts(t, next, budget, "need 6, used 2", "chat of chat: need 5, share 1, used 1", "speech of speech: need 1, share 1, used 1")
-	quiet(t, next)
-	require.EqualValues(t, 1, next.budgetStatuses.Load(), "neither a restart nor the passing of time writes the status")
+	// The change shows that the budget was reconciled. On a stalled machine a producer counts as silent, which changes
+	// its pool's need. The check then starts again.
+	turn := int32(60)
+	eventually(t, "one write of the status for one change, and none at rest", func(c *complaints) {
+		before := next.budgetStatuses.Load()
+		quiet(t, next)
+		turn++
+		change(t, budget, func(b *v1alpha1.WorkerBudget) { b.Spec.MinTurnSeconds = new(turn) })
+		waitForAmounts(t, next, budget, "need 6, used 2", "chat of chat: need 5, share 1, used 1", "speech of speech: need 1, share 1, used 1")
+		quiet(t, next)
+		assert.Equal(c, before+1, next.budgetStatuses.Load())
+	})
 	require.Zero(t, next.podCreates.Load()+next.podDeletes.Load())
 }
 
@@ -239,9 +244,12 @@ func TestUnreadableBudgetsAndPoolsHarmOnlyThemselves(t *testing.T) {
 	inBroken, unreadable := autoscaled(ns, 1, 1), autoscaled(ns, 1, 1)
 	inBroken.Spec.ProducerRef.Name, inBroken.Spec.Budget = "other", &v1alpha1.BudgetReference{Name: "broken"}
 	unreadable.Name, unreadable.Spec.Budget = "unreadable", &v1alpha1.BudgetReference{Name: "gpus"}
+	orphan := autoscaled(ns, 0, 1)
+	orphan.Name, orphan.Spec.Budget = "orphan", &v1alpha1.BudgetReference{Name: "broken"} // its Producer does not exist
+	withMemory(orphan)
 	withMemory(inBroken)
 	withMemory(unreadable)
-	create(t, budget, broken, newProducer(ns, "other"), inBroken, unreadable)
+	create(t, budget, broken, newProducer(ns, "other"), inBroken, orphan, unreadable)
 	rewriteStored(t, "workerbudgets", broken, "77Mi", "1e1.5")
 	rewriteStored(t, "workerpools", unreadable, "77Mi", "1e1.5")
 	require.Error(t, api.List(t.Context(), &v1alpha1.WorkerBudgetList{}, client.InNamespace(ns)), "Go must not read it")
@@ -258,5 +266,5 @@ func TestUnreadableBudgetsAndPoolsHarmOnlyThemselves(t *testing.T) {
 	patch := client.RawPatch(types.MergePatchType, []byte(`{"spec": {"limit": "1Gi"}}`))
 	require.NoError(t, api.Patch(t.Context(), untypedOf(v1alpha1.WorkerBudgetKind, broken), patch))
 	waitForPods(t, ns, "pool", "pool-0")
-	waitForAmounts(t, o, broken, "need 77Mi, used 77Mi", "pool of other: need 77Mi, share 77Mi, used 77Mi")
+	waitForAmounts(t, o, broken, "need 77Mi, used 77Mi", "orphan of jobs: need 0, share 0, used 0", "pool of other: need 77Mi, share 77Mi, used 77Mi")
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
@@ -38,7 +39,6 @@ func requireHealing(t *testing.T, o *running, cause string, repair func()) {
 	waitForCondition(t, budget, "Ready", "True Ready")
 }
 
-// The test is not parallel, because the other tests need the CRD. So its operator can watch all namespaces.
 func TestOperatorWorksUntilTheCRDOfBudgetsArrives(t *testing.T) {
 	ns := namespace(t)
 	crd := envtest.CRDInstallOptions{Paths: []string{filepath.Join("..", "config", "crd", "bases", "workpull.dev_workerbudgets.yaml")}, MaxTime: await.Patience}
@@ -49,11 +49,15 @@ func TestOperatorWorksUntilTheCRDOfBudgetsArrives(t *testing.T) {
 	t.Cleanup(install)
 	require.NoError(t, envtest.UninstallCRDs(apiConfig, crd))
 	eventually(t, "the end of the CRD", func(c *complaints) {
-		assert.True(c, apierrors.IsNotFound(api.List(t.Context(), untyped.List(v1alpha1.WorkerBudgetKind))))
+		err := api.List(t.Context(), untyped.List(v1alpha1.WorkerBudgetKind))
+		assert.True(c, apierrors.IsNotFound(err) || meta.IsNoMatchError(err))
 	})
 
-	o, _ := operatorWith(t, ns, controllers.CacheOptions(nil), stock)
-	requireHealing(t, o, "the cluster lacks the CRD workerbudgets.workpull.dev", install)
+	o, _ := operator(t, ns)
+	requireHealing(t, o, "the cluster lacks the CRD workerbudgets.workpull.dev", func() {
+		install()
+		t.Parallel() // no sooner, because the other tests need the CRD
+	})
 	lines := o.linesWith(`"error"=.*workerbudget|workerbudget.*"error"=|optional`)
 	require.Len(t, lines, 1)
 	require.Contains(t, lines[0], "the cluster lacks an optional CRD")

@@ -225,6 +225,14 @@ func (as *Accounts) Status(key types.NamespacedName) (v1alpha1.WorkerBudgetStatu
 	return a.status(), true
 }
 
+// Decided reports whether the needs of all pools of a budget are known. Until then, its Status shows them as zero.
+func (as *Accounts) Decided(key types.NamespacedName) bool {
+	as.mu.Lock()
+	defer as.mu.Unlock()
+	a := as.budgets[key]
+	return a != nil && !slices.ContainsFunc(a.members, func(m *member) bool { return !m.decided && !m.Frozen })
+}
+
 // Budgets returns all budgets that have a Status, each with its name, its resource, its limit and that status.
 func (as *Accounts) Budgets() (all []v1alpha1.WorkerBudget) {
 	as.mu.Lock()

@@ -127,3 +127,14 @@ func TestRequests(t *testing.T) {
 		})
 	}
 }
+
+func TestABudgetIsDecidedWhenEachPoolHasAsked(t *testing.T) {
+	b := newBudget("a", "b")
+	b.uses("a", 1)
+	b.uses("b", 1)
+	b.Observe(key("invalid"), workerbudget.Pool{Budget: "gpus", Frozen: true})
+	b.needs("a", 1, 1)
+	require.False(t, b.Decided(key("gpus")))
+	b.needs("b", 1, 1)
+	require.True(t, b.Decided(key("gpus")))
+}

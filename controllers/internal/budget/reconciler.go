@@ -75,8 +75,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 			return ctrl.Result{}, err
 		}
 	}
+	decided := r.Accounts.Decided(key) // otherwise a restart of the operator would briefly report no need and no fault
 	status, complete := r.Accounts.Status(key)
-	if !complete {
+	if !decided || !complete {
 		return ctrl.Result{RequeueAfter: retryInterval}, nil
 	}
 	return r.writeStatus(ctx, &budget, status)
