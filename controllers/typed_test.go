@@ -93,7 +93,7 @@ func TestValuesAsPeopleTypeThem(t *testing.T) {
 		{typedPool("budget: {name: gpus}, @"), "autoscaling", "such as {maxReplicas: 4}", "autoscaling: {maxReplicas: 2}", "replicas: 2 | autoscaling: null"},
 		{typedBudget("limit: @"), "spec.limit", "such as 8", `0 | 8 | "8" | 1k | 1000000`, `eight | 8 GPUs | 50% | "" | -1 | 1.5 | "1.5" | 500m | 1000001 | 64Gi | "1e999" | "1e999999999"`},
 		{typedBudget("resource: nvidia.com/gpu, limit: @"), "spec.limit", "such as 8", "8 | 80Gi", `"1.5" | 500m | 2Pi | 9223372036854775807`},
-		{typedBudget("resource: cpu, limit: @"), "spec.limit", "such as 8", `8 | "1.5" | 1500m`, "64Gi | 8 cores"},
+		{typedBudget("resource: cpu, limit: @"), "spec.limit", "such as 8", `8 | "1.5" | 1500m`, "1.5 | 64Gi | 8 cores"},
 		{typedBudget("resource: memory, limit: @"), "spec.limit", "64Gi", "0 | 1Mi | 1.5Gi | 64G | 1Pi | 68719476736", "512m | 64 | 64GB | 64gi | 2Pi"},
 		{typedBudget("limit: 0, resource: @"), "spec.resource", "such as nvidia.com/gpu",
 			"pods | ephemeral-storage | hugepages-2Mi | nvidia.com/mig-1g.5gb | rdma/hca | null",

@@ -3,6 +3,7 @@ package manifest
 import (
 	"encoding/json"
 	"errors"
+	"math"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -14,6 +15,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/untyped"
 	"github.com/workpull/operator/controllers/workerpool"
+	"github.com/workpull/operator/internal/wanted"
 )
 
 // workload is a Producer, a WorkerPool or a WorkerBudget.
@@ -87,8 +89,13 @@ func decodeBudget(object map[string]any, budget *v1alpha1.WorkerBudget) error {
 	if err := decodeValid(object, budget); err != nil {
 		return err
 	}
-	if _, found, _ := unstructured.NestedFieldNoCopy(object, "spec", "limit"); !found {
-		return field.Required(field.NewPath("spec", "limit"), "set how much the pools may use together, such as limit: 4")
+	path := field.NewPath("spec", "limit")
+	limit, _, _ := unstructured.NestedFieldNoCopy(object, "spec", "limit")
+	if limit == nil {
+		return field.Required(path, "set how much the pools may use together, such as limit: 4")
+	}
+	if number, ok := limit.(float64); ok && number != math.Trunc(number) { // as the API server does
+		return field.Invalid(path, number, "must be "+wanted.At(path.String(), wanted.Quantity))
 	}
 	return nil
 }
