@@ -23,7 +23,7 @@ func (v *view) applyAllowance() {
 	}
 	v.bounds.max = bound{pods: v.Allowance.Pods, by: Budget}
 	if v.bounds.min.pods > v.bounds.max.pods {
-		v.bounds.min = v.bounds.max
+		v.bounds.min, v.limit = v.bounds.max, Budget // also without jobs
 	}
 }
 

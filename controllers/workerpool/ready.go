@@ -36,6 +36,9 @@ func (c conditions) ready(s state) metav1.Condition {
 		return awaitProducer(s)
 	case s.templateFails():
 		return because(c.failure)
+	case s.needsTrialWorker() && s.desired() == 0 && s.order.Decision.LimitedBy == string(scaling.Budget):
+		r.Reason, r.Message = v1alpha1.ReasonScaling, "the template is tried when the pool's WorkerBudget has a place for it"
+		return r
 	case (available || s.hasMinimum()) && s.pauseHoldsTemplate() && !s.pool.Spec.Suspend:
 		r.Status, r.Reason, r.Message = metav1.ConditionTrue, v1alpha1.ReasonPaused, whyPaused
 		return r

@@ -76,11 +76,14 @@ type tenure struct {
 // factor stretch.
 func (m *member) ask(d *Demand, minTurn time.Duration, stretch float64, now time.Time) {
 	most := m.trust(d)
+	if d.Silent { // a pod that it got now could not be retired again
+		most = min(most, max(d.Has, d.Min, m.share))
+	}
 	need, lasting := m.flow.need(d, m.share, now)
 	c := claim{min: min(d.Min, most), need: min(max(need, d.Min), most), has: d.Has}
 	c.brief, c.want, c.kept = max(c.need-lasting, 0), max(d.Want, c.need), min(c.min, d.Has)
 	if d.Silent {
-		c.kept = d.Has
+		c.kept, c.want = d.Has, max(min(c.want, most), d.Has)
 	}
 	for _, since := range d.Ready {
 		if now.Sub(since) < minTurn && c.young < c.need {

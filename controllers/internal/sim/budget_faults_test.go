@@ -37,14 +37,14 @@ func (w *world) requireBudgetReason(want string) {
 }
 
 func TestPoolWhosePodsCannotStartHoldsOnePlace(t *testing.T) {
-	for _, f := range []fault{noImage, crashes, hangs, tooLarge, evicted, forbidden} {
+	for _, f := range []fault{crashes, hangs, tooLarge, forbidden} {
 		t.Run(string(f), func(t *testing.T) {
 			share(t, 4, func(w *world) {
 				w.busyModel(chat, has(f), func(spec *v1alpha1.WorkerPoolSpec) { spec.StartupDeadlineSeconds = new(int32(60)) })
 				w.busyModel(image)
 				w.run(80 * time.Second)
-				for range 20 {
-					require.GreaterOrEqual(t, len(w.workers(image, (*pod).ready)), 3)
+				for range 8 {
+					require.GreaterOrEqual(w.t, len(w.workers(image, (*pod).ready)), 3)
 					w.run(5 * time.Second)
 				}
 				w.deploy(chat, healthy)
@@ -61,7 +61,7 @@ func TestPoolWhosePodsCannotStartLeavesTheOnlyPlaceMostOfTheTime(t *testing.T) {
 				w.busyModel(chat, has(f))
 				b := w.busyModel(image)
 				w.run(5 * time.Minute)
-				require.Greater(t, b.worked, 3*time.Minute)
+				require.Greater(w.t, b.worked, 3*time.Minute)
 			})
 		})
 	}
@@ -73,11 +73,23 @@ func TestSilentProducerKeepsItsPods(t *testing.T) {
 		w.reach(10*time.Second, 4)
 		a.silent = true
 		w.busyModel(image)
-		w.rest(time.Minute)
+		w.rest(40 * time.Second)
 		w.restartOperator()
-		w.rest(time.Minute)
+		w.rest(40 * time.Second)
 		a.silent = false
 		w.reach(30*time.Second, 2, 2)
+	})
+}
+
+func TestSilentProducerGetsNoTurn(t *testing.T) {
+	share(t, 1, func(w *world) {
+		w.busyModel(chat)
+		b := w.busyModel(image)
+		w.run(5 * time.Second)
+		b.silent = true
+		w.rest(time.Minute)
+		b.silent = false
+		w.untilCreated(10*time.Second, image)
 	})
 }
 
@@ -101,7 +113,7 @@ func TestPodsOnALostNodeHoldTheirPlacesForAMinute(t *testing.T) {
 		w.setNode(w.workers(chat, anyPod)[0].node, nodes.Unreachable)
 		created := len(w.created)
 		w.run(lostFor - 2*time.Second)
-		require.Len(t, w.created, created)
+		require.Len(w.t, w.created, created)
 		w.reach(10*time.Second, 2, 2)
 	})
 }

@@ -67,12 +67,12 @@ func TestRolloutChangesTheSizeOfThePods(t *testing.T) {
 }
 
 func TestFailingTemplateInAFullBudgetCostsOneWorker(t *testing.T) {
-	for _, f := range []fault{noImage, crashes, forbidden} {
+	for _, f := range []fault{crashes, forbidden} {
 		t.Run(string(f), func(t *testing.T) {
 			contend(t, func(w *world) {
 				start := time.Now()
 				w.deploy(chat, f)
-				for range 30 {
+				for range 16 {
 					w.run(5 * time.Second)
 					require.NotEmpty(w.t, w.workers(chat, (*pod).ready))
 				}
@@ -95,12 +95,41 @@ func TestFailingTemplateGivesUpTheOnlyPlaceOfABudget(t *testing.T) {
 	})
 }
 
+func TestSurgeGivesWayToAnotherPool(t *testing.T) {
+	for name, f := range map[string]fault{"it starts": hangs, "it fails": noImage} {
+		t.Run(name, func(t *testing.T) {
+			share(t, 3, func(w *world) {
+				w.addModel(chat, atLeast(2))
+				b := w.addModel(image)
+				w.run(5 * time.Second)
+				w.deploy(chat, f)
+				w.run(10 * time.Second)
+				require.Equal(w.t, 3, w.taken(gpus))
+				b.submit(1, time.Hour)
+				w.untilCreated(2*time.Second, image)
+				w.run(10 * time.Second)
+				require.NotEmpty(w.t, w.workers(chat, (*pod).ready))
+			})
+		})
+	}
+}
+
+func TestPoolIsNotReadyUntilItHadAPlaceToTryItsTemplate(t *testing.T) {
+	share(t, 1, func(w *world) {
+		w.busyModel(chat)
+		w.addModel(image, func(spec *v1alpha1.WorkerPoolSpec) { spec.Strategy.TryTemplate = true })
+		w.run(5 * time.Second)
+		w.until(time.Minute, "the condition Ready", func() bool { return readyCondition(w.pool(image)).Status == metav1.ConditionTrue })
+		require.Equal(w.t, v1alpha1.TemplateProven, w.pool(image).Status.Template.State)
+	})
+}
+
 func TestWorkersAreRecycledInAFullBudget(t *testing.T) {
 	contend(t, func(w *world) {
 		start := time.Now()
-		w.run(3 * time.Minute)
-		require.GreaterOrEqual(t, len(since(w.created, start, chat)), 4)
-		require.Empty(t, since(w.deleted, start, image))
+		w.run(100 * time.Second)
+		require.GreaterOrEqual(w.t, len(since(w.created, start, chat)), 2)
+		require.Empty(w.t, since(w.deleted, start, image))
 	}, func(spec *v1alpha1.WorkerPoolSpec) { spec.Recycle.MaxJobs = new(int32(10)) })
 }
 

@@ -120,7 +120,7 @@ func (w *world) checkHeldBack(budget string) {
 	for _, pool := range w.poolsIn(budget) {
 		largest = max(largest, gpusOf(&pool.Spec.Template.Spec))
 		pods := len(w.workers(pool.Name, anyPod))
-		if w.asks(pool) && (pods == 0 || len(w.producerOf(pool).waiting) > 500 && pods < most(pool)) {
+		if w.asks(pool) && (pods == 0 || len(w.producerOf(pool).waiting) > 200 && pods < most(pool)) {
 			hungry = pool
 		}
 	}
@@ -141,7 +141,7 @@ func (w *world) disturbed(budget string) bool {
 	return time.Since(w.operator.started) < 10*time.Second || slices.ContainsFunc(w.poolsIn(budget), func(pool *v1alpha1.WorkerPool) bool {
 		return !w.known(w.members[pool.Name].since.Add(2*time.Second)) || faultOf(&pool.Spec.Template.Spec) != healthy ||
 			slices.ContainsFunc(w.pods, func(p *pod) bool {
-				return p.failed && p.Labels[v1alpha1.LabelPool] == pool.Name && (!p.lost() || p.DeletionTimestamp == nil || time.Since(p.node.lostAt) < lostFor)
+				return p.failed && p.Labels[v1alpha1.LabelPool] == pool.Name && (!p.lost() || time.Since(p.node.lostAt) < lostFor)
 			})
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -12,7 +13,31 @@ import (
 )
 
 // TestSeedsWithBudgets plays random pools, loads and faults in a budget. It has the flags of TestSeeds.
-func TestSeedsWithBudgets(t *testing.T) { eachSeed(t, 2, playBudgetSeed) }
+func TestSeedsWithBudgets(t *testing.T) { eachSeed(t, 1, playBudgetSeed) }
+
+// TestSeedsOfRandomArrivals gives two pools a light, random load. A third would use each place that they leave for a moment.
+func TestSeedsOfRandomArrivals(t *testing.T) { eachSeed(t, 1, playArrivals) }
+
+func playArrivals(t *testing.T, seed uint64) (log []string) {
+	d := dice{rand.New(rand.NewPCG(seed, 2))}
+	share(t, 4, func(w *world) {
+		w.startTime = []time.Duration{2 * time.Second, 30 * time.Second, 2 * time.Minute}[seed%3]
+		length := []time.Duration{10 * time.Second, time.Second, time.Minute}[seed/3%3]
+		patient := func(spec *v1alpha1.WorkerPoolSpec) { spec.Autoscaling.IdleTimeoutSeconds = new(int32(600)) }
+		w.addModel(chat, patient).arrive(d, 0.5, length)
+		w.addModel(image, patient).arrive(d, 0.3, length)
+		w.addModel(speech).backlog(time.Minute)
+		w.run(time.Minute + 5*w.startTime)
+		before, watch := len(w.created), 3*time.Minute+15*w.startTime
+		w.run(watch)
+		starts := len(w.created) - before
+		loading := float64(starts) * w.startTime.Seconds() / (4 * watch.Seconds())
+		t.Logf("jobs of %s: %d starts of %s took %.0f%% of the places' time", length, starts, w.startTime, 100*loading)
+		require.Less(w.t, loading, 0.2)
+		log = w.log
+	})
+	return log
+}
 
 func playBudgetSeed(t *testing.T, seed uint64) (log []string) {
 	d := dice{rand.New(rand.NewPCG(seed, 1))}

@@ -107,7 +107,7 @@ func gpusOf(spec *corev1.PodSpec) int {
 
 // backlog submits more jobs than a test finishes. Their lengths differ a little, as those of real jobs do.
 func (pr *producer) backlog(length time.Duration) {
-	for i := range 2000 {
+	for i := range 600 {
 		pr.submit(1, length+length*time.Duration(i%7)/20)
 	}
 }

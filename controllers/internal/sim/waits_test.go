@@ -52,6 +52,7 @@ func (pr *producer) checkWaits() {
 	target, grows := pr.target()
 	if !grows {
 		pr.hindered = time.Now()
+		return
 	}
 	for _, j := range pr.waiting {
 		bound := target
