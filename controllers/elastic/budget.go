@@ -89,8 +89,12 @@ func demandOf(state *scaling.ProducerState, pool *scaling.Pool, free *scaling.De
 		d.LastArrival = *s.LastArrival
 	}
 	for i := range pool.Workers {
-		if w := &pool.Workers[i]; w.Phase == scaling.Ready && !w.Leaving && !w.Extra {
+		switch w := &pool.Workers[i]; {
+		case w.Phase != scaling.Ready || w.Extra:
+		case !w.Leaving:
 			d.Ready = append(d.Ready, w.Since)
+		case w.Held != nil && *w.Held > 0:
+			d.Finishing++
 		}
 	}
 	return d

@@ -40,10 +40,11 @@ type claim struct {
 	min   int // minReplicas
 	young int // became ready less than a turn ago, and are needed
 	need  int // for the jobs, at least min
-	brief int // the part of need that may pass soon, and gets only places that no other pool needs
 	want  int // with idle and spare workers, at least need
 	has   int // exist, and are not sure to leave
 	had   int // the last share, which breaks ties
+
+	finishing int // are sure to leave, but have a job
 
 	turn  turn
 	since time.Time // when the pool began to wait, or when its turn began
@@ -62,7 +63,7 @@ func divide(limit int64, claims []claim) []int {
 	blocked := d.giveFirstPlaces()
 
 	// While a pool waits, only pools in their turn get new pods. Otherwise there would always be a young worker in its way.
-	needed := func(i int) int {
+	d.fill(func(i int) int {
 		switch c := &claims[i]; {
 		case d.shares[i] == 0:
 			return 0
@@ -71,9 +72,13 @@ func divide(limit int64, claims []claim) []int {
 		default:
 			return c.need
 		}
+	})
+
+	// A finishing worker may hold its place for hours, so an idle worker cannot count on that place.
+	for i := range claims {
+		c := &claims[i]
+		d.room -= int64(max(c.finishing-max(d.shares[i]-c.has, 0), 0)) * c.size
 	}
-	d.fill(func(i int) int { return min(needed(i), claims[i].need-claims[i].brief) })
-	d.fill(needed)
 	d.fill(func(i int) int { return min(claims[i].want, claims[i].has) })
 	if !blocked {
 		d.fill(func(i int) int { return claims[i].want })

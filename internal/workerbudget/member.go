@@ -32,6 +32,8 @@ type Demand struct {
 	Min, Need, Want int
 	// Has is the number of pods that are not sure to leave. Retired workers that could get jobs again count.
 	Has int
+	// Finishing is the number of other pods, which leave when their jobs have ended.
+	Finishing int
 	// Ready has the time at which each ready one of these became ready.
 	Ready []time.Time
 	// Broken is the number of these that cannot start or do not work. Refused is true if the API server refuses more.
@@ -79,9 +81,8 @@ func (m *member) ask(d *Demand, minTurn time.Duration, stretch float64, now time
 	if d.Silent { // a pod that it got now could not be retired again
 		most = min(most, max(d.Has, d.Min, m.share))
 	}
-	need, lasting := m.flow.need(d, m.share, now)
-	c := claim{min: min(d.Min, most), need: min(max(need, d.Min), most), has: d.Has}
-	c.brief, c.want, c.kept = max(c.need-lasting, 0), max(d.Want, c.need), min(c.min, d.Has)
+	c := claim{min: min(d.Min, most), need: min(max(m.flow.need(d, now), d.Min), most), has: d.Has, finishing: d.Finishing}
+	c.want, c.kept = max(d.Want, c.need), min(c.min, d.Has)
 	if d.Silent {
 		c.kept, c.want = d.Has, max(min(c.want, most), d.Has)
 	}

@@ -96,7 +96,7 @@ func TestSilentProducerGetsNoTurn(t *testing.T) {
 func TestLimitHoldsWithAStaleCacheAndRestarts(t *testing.T) {
 	share(t, 4, func(w *world) {
 		a, b := w.addModel(chat), w.addModel(image)
-		w.run(time.Second)
+		w.run(10 * time.Second)
 		w.lag, w.stopTime = 3*time.Second, 10*time.Second
 		a.backlog(5 * time.Second)
 		w.untilCreated(time.Second, chat)

@@ -113,18 +113,19 @@ func (w *world) checkPlaces() {
 	}
 }
 
-// checkHeldBack requires that a free place goes within a second to a pool that needs it. It may be kept for a larger pod.
+// checkHeldBack requires that a free or idle place goes within a second to a pool that needs it. It may be kept for a larger pod.
 func (w *world) checkHeldBack(budget string) {
 	var hungry *v1alpha1.WorkerPool
-	largest := 0
+	largest, idle := 0, 0
 	for _, pool := range w.poolsIn(budget) {
 		largest = max(largest, gpusOf(&pool.Spec.Template.Spec))
+		idle += w.idleGPUs(pool)
 		pods := len(w.workers(pool.Name, anyPod))
 		if w.asks(pool) && (pods == 0 || len(w.producerOf(pool).waiting) > 200 && pods < most(pool)) {
 			hungry = pool
 		}
 	}
-	if hungry == nil || w.limit(budget)-w.taken(budget) < largest || w.disturbed(budget) {
+	if hungry == nil || w.limit(budget)-w.taken(budget)+idle < largest || w.disturbed(budget) {
 		delete(w.heldBack, budget)
 		return
 	}
@@ -132,8 +133,20 @@ func (w *world) checkHeldBack(budget string) {
 		w.heldBack[budget] = time.Now()
 		w.after(time.Second+4*w.lag, w.checkPlaces)
 	} else if time.Since(since) >= time.Second+4*w.lag {
-		w.violated("a free place is used within a second", "pool %s waits, and %d of %d GPUs are taken", hungry.Name, w.taken(budget), w.limit(budget))
+		w.violated("a free or idle place is used within a second", "pool %s waits, and %d of %d GPUs are taken", hungry.Name, w.taken(budget), w.limit(budget))
 	}
+}
+
+// idleGPUs is what the workers above the minimum request in a pool that has had no job for longer than a turn.
+func (w *world) idleGPUs(pool *v1alpha1.WorkerPool) int {
+	pr, pods := w.producerOf(pool), w.workers(pool.Name, anyPod)
+	works := func(p *pod) bool {
+		return len(p.jobs) > 0 || !p.ready() || p.retired || p.Spec.Containers[0].Image != imageOf(pool)
+	}
+	if time.Since(pr.busyAt) < 4*w.startTime+time.Minute || len(pr.waiting) > 0 || pr.silent || w.faultyBudget(pool) || slices.ContainsFunc(pods, works) {
+		return 0
+	}
+	return max(len(pods)-least(pool), 0) * gpusOf(&pool.Spec.Template.Spec)
 }
 
 // disturbed reports whether the operator may lack the knowledge to use a place, or keeps one for a pool with a fault.

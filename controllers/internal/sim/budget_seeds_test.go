@@ -57,7 +57,10 @@ func playBudgetSeed(t *testing.T, seed uint64) (log []string) {
 
 		// Each other pool may have a turn of twice the length, with a start, a last job and a stop.
 		w.patience = time.Duration(len(w.pools())) * (8*(w.startTime+3*time.Second) + 90*time.Second)
-		w.run(w.patience + 10*time.Second)
+		w.run(w.patience - time.Minute)
+		start := time.Now()
+		w.run(70 * time.Second)
+		w.checkRest(start)
 		w.checkRollouts()
 		log = w.log
 	})
@@ -70,6 +73,7 @@ func (d dice) member(limit int) poolEdit {
 		spec.Budget.Share, spec.Worker.Concurrency = pick[int32](d, 1, 1, 2), pick[int32](d, 1, 1, 3)
 		spec.Autoscaling.MinReplicas, spec.Autoscaling.SpareReplicas = new(pick[int32](d, 0, 0, 0, 0, 1)), pick[int32](d, 0, 0, 0, 2)
 		spec.StartupDeadlineSeconds, spec.Strategy.TryTemplate = new(int32(60)), d.IntN(4) == 0
+		spec.Autoscaling.IdleTimeoutSeconds = new(pick[int32](d, 60, 600))
 		switch d.IntN(4) {
 		case 0:
 			spec.Strategy.RollingUpdate.MaxSurge = new(intstr.FromInt(0))
@@ -87,6 +91,21 @@ func (d dice) setLoad(pr *producer) {
 		pr.backlog(length)
 	case 2:
 		pr.arrive(d, pick(d, 0.3, 2), length)
+	}
+}
+
+// checkRest requires that no pod was created since a time, if all pools have backlogs or no jobs, and a place for each.
+func (w *world) checkRest(start time.Time) {
+	room := w.limit(gpus)
+	for _, pool := range w.pools() {
+		pr := w.producerOf(pool)
+		if room -= gpusOf(&pool.Spec.Template.Spec); room < 0 || w.disturbed(gpus) || pr.load.name != nothing.name ||
+			len(pr.waiting) <= 200 && time.Since(pr.busyAt) < 3*time.Minute {
+			return
+		}
+	}
+	if n := len(w.created); n > 0 && w.created[n-1].at.After(start) {
+		w.violated("the shares come to rest", "pod %s was created", w.created[n-1].Name)
 	}
 }
 

@@ -30,6 +30,20 @@ func TestIdleAndSpareWorkersGiveWayAtOnce(t *testing.T) {
 	}
 }
 
+func TestIdleWorkersGiveWayWhileAReplacedWorkerFinishesItsJob(t *testing.T) {
+	share(t, 3, func(w *world) {
+		a, b, c := w.addModel(chat), w.addModel(image), w.addModel(speech)
+		a.submit(1, time.Hour)
+		b.submit(1, time.Second)
+		w.run(10 * time.Second)
+		w.deploy(chat, healthy)
+		w.run(10 * time.Second)
+		require.Equal(w.t, 3, w.taken(gpus))
+		c.submit(2, time.Hour)
+		w.until(1500*time.Millisecond, "the places", func() bool { return len(w.workers(speech, anyPod)) == 2 })
+	})
+}
+
 func TestMinimumsComeFirstAndTheRestGoesByShare(t *testing.T) {
 	share(t, 9, func(w *world) {
 		a := w.busyModel(chat, weighs(2))
