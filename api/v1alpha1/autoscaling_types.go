@@ -33,7 +33,7 @@ type Autoscaling struct {
 	// targetJobsPerSlot. Defaults to 30.
 	//
 	// The operator measures how long jobs take. Until the first job has finished, it plans enough workers to run all
-	// jobs at once.
+	// jobs at once. It adds workers if a job would wait for longer than this time plus the start of a pod.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 86400",message="autoscaling.targetDrainSeconds must be between 1 and 86400 seconds"
 	TargetDrainSeconds *int32 `json:"targetDrainSeconds,omitempty"`

@@ -27,7 +27,7 @@ const (
 	ScheduleMin Limit = "ScheduleMin"
 	// Budget: the pool's WorkerBudget allows no more workers.
 	Budget Limit = "Budget"
-	// Jobs: there is one slot for each job, and for those that may arrive while a pod starts. More would be idle.
+	// Jobs: there is one slot for each job. More would be idle.
 	Jobs Limit = "Jobs"
 	// RateLimit: the producer's rate limit keeps no more slots busy.
 	RateLimit Limit = "RateLimit"

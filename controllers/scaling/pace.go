@@ -8,7 +8,7 @@ import (
 
 const (
 	// busyOver is the time constant of Pace.Busy. It is long, because the idle timeout holds every peak of that mean.
-	busyOver = 100 * time.Second
+	busyOver = 2 * time.Minute
 	// paceJobs is the number of jobs in whose usual time Pace.PerSlot follows a change. That takes at least a second.
 	paceJobs = 5
 	// beyondSeen is how many times longer than any running job a queued job may be expected to take.

@@ -6,10 +6,6 @@ import (
 )
 
 const (
-	// margin is the number of slots that are kept beside the usual load, in standard deviations of the number of jobs.
-	// That deviation counts up to the square root of the load, which is that of random arrivals. About one job of seven
-	// then finds no free slot.
-	margin = 1.25
 	// vouchedFor is the number of slots that one overdue job adds for the queued jobs, until these are late. It may
 	// be the only long job.
 	vouchedFor = 8
@@ -94,13 +90,21 @@ func (d demand) slots(p plan) (slots float64, capped bool) {
 		if !d.late(p) {
 			queue = min(queue, d.slotsForQueue(p, d.jobTime)+vouchedFor*d.overdue)
 		}
-		slots = max(load+queue, usual+margin*math.Sqrt(min(usual, d.pace.Variance)))
+		slots = max(load+queue, usual+d.margin(usual))
 	case p.jobsPerSlot > 0:
 		slots = d.jobs / p.jobsPerSlot
 	default:
 		slots = d.jobs
 	}
 	return min(slots, d.jobs+p.ahead), slots > d.jobs+p.ahead && d.queued > 0
+}
+
+// margin is the number of slots to keep beside a load, for the jobs that arrive together by chance. It follows the
+// standard deviation of the number of jobs, up to that of random arrivals. A small pool gets relatively more, because
+// its jobs wait longer for the next free slot. That part is from the simulation.
+func (d *demand) margin(load float64) float64 {
+	deviation := math.Sqrt(min(load, d.pace.Variance))
+	return deviation + min(0.65, deviation)
 }
 
 // slotsForQueue is the number of slots that do the queued jobs within the target, if each takes so many seconds.

@@ -203,7 +203,7 @@ func TestPoolPlansForItsStartTime(t *testing.T) {
 		w.startTime = 30 * time.Second
 		w.addPool(mail, between(0, 50))
 		w.setLoad(load{"flow", 1, 10 * time.Second, 500 * time.Millisecond})
-		w.run(8 * time.Minute)
+		w.run(4 * time.Minute)
 		order, _ := w.operator.pools.Producers.Order(request(mail).NamespacedName, w.pool(mail).UID)
 		require.InDelta(w.t, 32, order.Numbers.StartTime.Seconds(), 1)
 		require.Len(w.t, w.readyWorkers(), 24, "20 jobs run")

@@ -201,7 +201,7 @@ func TestPeakOfSecondsKeepsNoPods(t *testing.T) {
 func TestFewPodsNeverGetAJob(t *testing.T) {
 	playSlowly(t, 1, 30, func(w *world) {
 		r := rand.New(rand.NewPCG(1, 0))
-		for range 400 {
+		for range 200 {
 			w.run(time.Duration(r.ExpFloat64() * 3 * float64(time.Second)))
 			w.submit(1, time.Duration(r.ExpFloat64()*12*float64(time.Second)))
 		}

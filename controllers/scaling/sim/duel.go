@@ -7,7 +7,7 @@ import (
 )
 
 // firstSeed is the first seed of a duel. Decide was developed with seeds below it.
-const firstSeed = 1001
+const firstSeed = 2001
 
 // A duel is one kind of trace under scalers whose settings were chosen beforehand.
 type duel struct {
@@ -28,7 +28,7 @@ func duels(seeds uint64) []duel {
 func duelOf(draw func(seed uint64) trace, start time.Duration, seeds uint64) duel {
 	const drain, brief = 30 * time.Second, 10 * time.Second
 	o := meansOf(draw, start, firstSeed, seeds, choice{"", func() scaler { return allPods{} }},
-		oursChoice(drain, time.Minute), kedaTuned(time.Minute), scaledJobChoice(time.Minute), oursChoice(drain, brief), scaledJobChoice(brief))
+		oursChoice(drain, time.Minute, 0), kedaTuned(time.Minute), scaledJobChoice(time.Minute), oursChoice(drain, brief, 0), scaledJobChoice(brief))
 	return duel{draw(firstSeed).name, o[0].mean, [][2]outcome{{o[1], o[2]}, {o[1], o[3]}, {o[4], o[5]}}}
 }
 

@@ -20,3 +20,15 @@ func TestKEDAsSettingsRankAsOnACluster(t *testing.T) {
 		require.Zero(t, each.interrupted, each.setting)
 	}
 }
+
+func TestJobsWaitLessThanUnderATunedKEDA(t *testing.T) {
+	both := []choice{oursGrid()[0], kedaTuned(time.Minute)}
+	o := meansOf(mixed, slowStart, 1, 20, both...)
+	require.Less(t, o[0].mean.Seconds(), 0.85*o[1].mean.Seconds())
+	require.Less(t, o[0].podTime, o[1].podTime)
+	require.Less(t, 20*o[0].unused, o[0].created)
+
+	o = meansOf(longAfterShort, slowStart, 1, 10, both...)
+	require.Less(t, o[0].mean, o[1].mean)
+	require.Less(t, o[0].longest, o[1].longest)
+}

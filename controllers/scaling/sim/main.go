@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"time"
 )
 
@@ -15,6 +16,7 @@ func main() {
 	plot := flag.String("plot", "", "draw the figures into this SVG `file`")
 	page := flag.String("page", "", "update the figures in this Markdown `file`")
 	flag.Parse()
+	debug.SetGCPercent(800) // the heap is small, and each decision leaves garbage
 	if err := run(*rows, *plot, *page); err != nil {
 		fmt.Fprintln(os.Stderr, "sim-scaling:", err)
 		os.Exit(1)

@@ -13,6 +13,7 @@ import (
 // recalls a buffered job within milliseconds for a worker that is idle.
 type ours struct {
 	drain, idle time.Duration // targetDrainSeconds and idleTimeoutSeconds
+	spare       int           // spareReplicas
 
 	// delay is how old a snapshot is when it is decided on, and hop how long
 	// each further message takes: retire, its confirmation, the delete.
@@ -83,7 +84,8 @@ func (o *ours) decide(s scaling.Snapshot, workers map[int]seen) {
 	now := epoch.Add(w.now)
 	s.At = now
 	pool := scaling.Pool{Name: "pool", Slots: w.slots, StartTime: w.measured, Autoscaling: &scaling.Autoscaling{
-		MaxReplicas: w.most, TargetDrain: o.drain, IdleTimeout: o.idle}}
+		MaxReplicas: w.most, TargetDrain: o.drain, IdleTimeout: o.idle, SpareReplicas: o.spare}}
+	pool.Workers = make([]scaling.Worker, 0, len(w.pods))
 	for _, p := range w.pods {
 		worker := scaling.Worker{Name: strconv.Itoa(p.id), Phase: scaling.Starting, Since: epoch.Add(p.created), Retiring: p.retired || p.drains}
 		switch {

@@ -66,14 +66,11 @@ func kedaGrid() []choice {
 			}
 		}
 	}
-	for _, idle := range idleTimes {
+	for _, idle := range []time.Duration{10 * time.Second, 30 * time.Second, time.Minute, 2 * time.Minute, 3 * time.Minute, 5 * time.Minute, 10 * time.Minute} {
 		grid = append(grid, scaledJobChoice(idle))
 	}
 	return grid
 }
-
-// idleTimes are those of the ScaledJob's settings, and of ours.
-var idleTimes = []time.Duration{10 * time.Second, 30 * time.Second, time.Minute, 2 * time.Minute, 3 * time.Minute, 5 * time.Minute, 10 * time.Minute}
 
 func scaledJobChoice(idle time.Duration) choice {
 	return choice{"ScaledJob, idle " + short(idle), func() scaler { return &scaledJob{poll: time.Second, idle: idle} }}
@@ -92,20 +89,22 @@ func kedaChoice(k keda) choice {
 
 // oursGrid are our settings. The first is the default.
 func oursGrid() []choice {
-	grid := []choice{oursChoice(30*time.Second, time.Minute)}
-	for _, drain := range []time.Duration{time.Second, 5 * time.Second, 30 * time.Second} {
-		for _, idle := range idleTimes {
-			grid = append(grid, oursChoice(drain, idle))
+	grid := []choice{oursChoice(30*time.Second, time.Minute, 0)}
+	for _, drain := range []time.Duration{time.Second, 30 * time.Second} {
+		for _, idle := range []time.Duration{30 * time.Second, 90 * time.Second, 4 * time.Minute, 10 * time.Minute} {
+			for _, spare := range []int{0, 2, 4} {
+				grid = append(grid, oursChoice(drain, idle, spare))
+			}
 		}
 	}
 	return grid
 }
 
-func oursChoice(drain, idle time.Duration) choice {
+func oursChoice(drain, idle time.Duration, spare int) choice {
 	return choice{
-		fmt.Sprintf("drain %s, idle %s", short(drain), short(idle)),
+		fmt.Sprintf("drain %s, idle %s, spare %d", short(drain), short(idle), spare),
 		func() scaler {
-			return &ours{drain: drain, idle: idle, delay: 50 * time.Millisecond, hop: 10 * time.Millisecond}
+			return &ours{drain: drain, idle: idle, spare: spare, delay: 50 * time.Millisecond, hop: 10 * time.Millisecond}
 		},
 	}
 }
