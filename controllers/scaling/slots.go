@@ -110,7 +110,7 @@ func (d *demand) margin(load float64) float64 {
 // slotsForQueue is the number of slots that do the queued jobs within the target, if each takes so many seconds.
 //
 // The time that the oldest job has waited is spent. So if the present pods have fallen behind, new pods have only the
-// rest of the target. Jobs that have waited for more than the target and a start get the whole target anew.
+// rest of the target. Jobs that have waited for more than the target and a start get the whole target again.
 func (d *demand) slotsForQueue(p plan, jobTime float64) float64 {
 	work := d.queued * jobTime
 	slots := work / p.target

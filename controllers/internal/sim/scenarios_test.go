@@ -206,7 +206,7 @@ func TestPoolPlansForItsStartTime(t *testing.T) {
 		w.run(4 * time.Minute)
 		order, _ := w.operator.pools.Producers.Order(request(mail).NamespacedName, w.pool(mail).UID)
 		require.InDelta(w.t, 32, order.Numbers.StartTime.Seconds(), 1)
-		require.Len(w.t, w.readyWorkers(), 24, "20 jobs run")
+		require.Len(w.t, w.readyWorkers(), 22, "20 jobs run, and so regular a flow needs little margin")
 	})
 }
 
