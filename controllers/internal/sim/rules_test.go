@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/nodes"
 )
 
 // noticeTime is how long the status may lag behind the cluster.
@@ -141,7 +142,7 @@ func (w *world) noteTrouble() {
 	for _, pool := range w.pools() {
 		image := imageOf(pool)
 		odd := w.workers(pool.Name, func(p *pod) bool {
-			return p.failed || p.Spec.Containers[0].Image != image || p.node != nil && p.node.fault != healthy && !p.wasReady
+			return p.failed || p.Spec.Containers[0].Image != image || p.node != nil && (p.node.state != nodes.Usable || p.node.fault != healthy && !p.wasReady)
 		})
 		works := w.proven[pool.Name+" "+image]
 		waits := w.workers(pool.Name, func(p *pod) bool { return !works && time.Since(p.CreationTimestamp.Time) > time.Minute })
