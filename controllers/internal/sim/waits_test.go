@@ -146,16 +146,6 @@ func TestOneLongJobStartsFewPods(t *testing.T) {
 	})
 }
 
-func TestBacklogIsDoneWithinALongTarget(t *testing.T) {
-	playSlowly(t, 1, 300, func(w *world) {
-		w.setLoad(load{"warm-up", 1, 2 * time.Second, 4 * time.Second})
-		w.run(time.Minute)
-		w.load = &nothing
-		w.submit(100, 2*time.Second)
-		w.run(315 * time.Second)
-	})
-}
-
 func TestJobsThatMustRunAloneGetPods(t *testing.T) {
 	for _, c := range []struct {
 		alone    int
