@@ -48,14 +48,12 @@ func TestThreeProducersShareFourGPUs(t *testing.T) {
 	w.awaitBudget("chat: share 4, used 4; speech: share 0, used 0; vision: share 0, used 0")
 	w.awaitDecision("chat", "Budget", "WorkerBudget gpus allows 4 workers within its limit of 4 example.com/gpu.")
 
-	t.Log("The other pools get their shares, and wait for the jobs of three retired workers.")
+	t.Log("The second pool gets its share, and waits for the jobs of three retired workers.")
 	submit(speech, "backlog", 20)
-	submit(vision, "rollout", 1)
-	submit(vision, "backlog", 20)
-	const waiting = "chat: share 1, used 4; speech: share 2, used 0; vision: share 1, used 0"
+	const waiting = "chat: share 1, used 4; speech: share 3, used 0; vision: share 0, used 0"
 	w.awaitBudget(waiting)
 	w.awaitRetiring("chat", 3)
-	w.awaitDecision("chat", "Budget", "gives the rest to pools speech and vision.")
+	w.awaitDecision("chat", "Budget", "gives the rest to pool speech.")
 	w.awaitDecision("speech", "Budget", "when workers of pool chat have finished their jobs")
 
 	t.Log("A new process of the operator finds the same state.")
@@ -68,7 +66,10 @@ func TestThreeProducersShareFourGPUs(t *testing.T) {
 	w.awaitBudget(waiting)
 	w.awaitRetiring("chat", 3)
 
-	t.Log("The places change hands when those jobs have ended.")
+	t.Log("The third pool gets jobs too. The places change hands when the retired workers have ended.")
+	submit(vision, "rollout", 1)
+	submit(vision, "backlog", 20)
+	w.awaitDecision("speech", "Budget", "WorkerBudget gpus allows 2 workers")
 	w.release("first")
 	w.awaitStarts("speech-backlog", 2)
 	older := w.awaitStarts("vision-rollout", 1)[0]
