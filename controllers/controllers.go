@@ -123,7 +123,8 @@ func setup(mgr ctrl.Manager, options Options, now clock.PassiveClock) error {
 	if err := listener.SetupWithManager(mgr); err != nil {
 		return err
 	}
-	collector := metrics.NewCollector(listener, listener.Budgets, mgr.Elected())
+	collector := metrics.NewCollector(listener, mgr.Elected())
+	collector.Budgets = listener.Budgets
 	if options.Metrics != nil {
 		if err := options.Metrics.Register(collector); err != nil {
 			return fmt.Errorf("register the metrics: %w", err)

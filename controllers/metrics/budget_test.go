@@ -24,13 +24,9 @@ func cores(amount string) corev1.ResourceList {
 	return corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(amount)}
 }
 
-func noBudgets() *workerbudget.Accounts {
-	return workerbudget.NewAccounts(func(types.NamespacedName) {}, func(types.NamespacedName) {})
-}
-
 // sharedCores has a budget with room for four pods. Its one pool has one pod, and needs six.
 func sharedCores() *workerbudget.Accounts {
-	accounts := noBudgets()
+	accounts := workerbudget.NewAccounts(func(types.NamespacedName) {}, func(types.NamespacedName) {})
 	accounts.Define(inMail("cores"), &v1alpha1.WorkerBudgetSpec{Resource: corev1.ResourceCPU, Limit: resource.MustParse("2200m")})
 	accounts.Observe(inMail("mailers"), workerbudget.Pool{Budget: "cores", Weight: 1, Producer: "jobs", Pod: cores("500m"), Used: cores("500m")})
 	accounts.Expect(inMail("cores"), nil)
@@ -49,16 +45,16 @@ func TestTheSeriesOfABudgetAreCurrentAndEndWithTheirObjects(t *testing.T) {
 		maps.DeleteFunc(samples, func(name string, _ float64) bool { return !strings.HasPrefix(name, "workpull_budget_") })
 		return samples
 	}
-	require.True(t, c.budgets.Take(inMail("mailers"), cores("500m")))
+	require.True(t, c.Budgets.Take(inMail("mailers"), cores("500m")))
 	require.Equal(t, scrape.Samples{
 		"workpull_budget_limit" + ofBudget: 2.2, "workpull_budget_need" + ofBudget: 3,
 		"workpull_budget_pool_need" + ofMember: 3, "workpull_budget_pool_share" + ofMember: 2, "workpull_budget_pool_used" + ofMember: 1,
 	}, budgets())
 
-	c.budgets.Leave(inMail("mailers"))
+	c.Budgets.Leave(inMail("mailers"))
 	require.Equal(t, scrape.Samples{"workpull_budget_limit" + ofBudget: 2.2, "workpull_budget_need" + ofBudget: 0}, budgets())
 
-	c.budgets.Observe(inMail("mailers"), workerbudget.Pool{Budget: "cores", Weight: 1, Producer: "jobs"})
-	c.budgets.Undefine(inMail("cores"), "does not exist")
+	c.Budgets.Observe(inMail("mailers"), workerbudget.Pool{Budget: "cores", Weight: 1, Producer: "jobs"})
+	c.Budgets.Undefine(inMail("cores"), "does not exist")
 	require.Empty(t, budgets())
 }

@@ -31,8 +31,10 @@ type Decisions interface {
 
 // Collector keeps what the reconcilers computed last. A nil Collector records nothing.
 type Collector struct {
+	// Budgets has the WorkerBudgets. It may be nil, and must be set before the Collector is registered.
+	Budgets *workerbudget.Accounts
+
 	decisions Decisions
-	budgets   *workerbudget.Accounts
 	elected   <-chan struct{}
 
 	mu        sync.Mutex
@@ -42,9 +44,9 @@ type Collector struct {
 
 // NewCollector returns a Collector that knows no object yet. The channel closes when this operator
 // becomes the leader.
-func NewCollector(decisions Decisions, budgets *workerbudget.Accounts, elected <-chan struct{}) *Collector {
+func NewCollector(decisions Decisions, elected <-chan struct{}) *Collector {
 	return &Collector{
-		decisions: decisions, budgets: budgets, elected: elected,
+		decisions: decisions, elected: elected,
 		pools: map[types.NamespacedName]pool{}, producers: map[types.NamespacedName][]metav1.Condition{},
 	}
 }
@@ -122,7 +124,10 @@ func (c *Collector) Collect(to chan<- prometheus.Metric) {
 			s.decision(&order)
 		}
 	}
-	budgets := c.budgets.Budgets()
+	if c.Budgets == nil {
+		return
+	}
+	budgets := c.Budgets.Budgets()
 	for i := range budgets {
 		series{to, prometheus.Labels{"namespace": budgets[i].Namespace}}.budget(&budgets[i])
 	}

@@ -44,7 +44,8 @@ func complete() (*Collector, *decided, *prometheus.Registry) {
 	for _, field := range reflect.ValueOf(&d.order.Numbers).Elem().Fields() {
 		raise(field)
 	}
-	c, registry := NewCollector(d, sharedCores(), nil), prometheus.NewPedanticRegistry()
+	c, registry := NewCollector(d, nil), prometheus.NewPedanticRegistry()
+	c.Budgets = sharedCores()
 	registry.MustRegister(c)
 	conditions := []metav1.Condition{{Type: "Ready", Status: metav1.ConditionTrue, Reason: "Ready"}}
 	c.RecordProducer(types.NamespacedName{Namespace: "mail", Name: "jobs"}, conditions)
@@ -107,7 +108,7 @@ func TestUnknownNumbersHaveNoSeries(t *testing.T) {
 
 func TestStandbySaysOnlyThatItDoesNotLead(t *testing.T) {
 	registry := prometheus.NewPedanticRegistry()
-	registry.MustRegister(NewCollector(&decided{}, noBudgets(), make(chan struct{})))
+	registry.MustRegister(NewCollector(&decided{}, make(chan struct{})))
 	require.Equal(t, scrape.Samples{"workpull_operator_leader": 0}, scrape.Registry(t, registry))
 }
 

@@ -16,7 +16,6 @@ import (
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
@@ -32,9 +31,8 @@ import (
 // conflictInterval is how often a name that somebody else has, or a refused child, is tried again.
 const conflictInterval = 30 * time.Second
 
-// Nodes knows the states of the nodes, as nodes.Watch does. As a source, it has a pool reconciled when one of them changes.
-type Nodes interface {
-	source.Source
+// NodeStates knows the states of the nodes, as nodes.Watch does.
+type NodeStates interface {
 	StateOf(pod *corev1.Pod) nodes.State
 	Admits(node string, pod *corev1.Pod) bool
 }
@@ -58,7 +56,9 @@ type Reconciler struct {
 	// Without it, busy and idle workers are not counted, and each pool has spec.replicas workers.
 	Producers *elastic.Reconciler
 	// Nodes says which nodes workers are to leave. Without it, workers stay until they are evicted.
-	Nodes Nodes
+	Nodes *nodes.Watch
+	// NodeStates is asked for the states of the nodes. The default is Nodes.
+	NodeStates NodeStates
 	// Metrics exports the state of the pools. It may be nil.
 	Metrics *metrics.Collector
 	// RunsNoJob asks a worker without a producer whether it is idle. The default is readiness.RunsNoJob.

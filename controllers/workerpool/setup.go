@@ -84,6 +84,9 @@ func (r *Reconciler) Init() {
 	if r.RunsNoJob == nil {
 		r.RunsNoJob = readiness.RunsNoJob
 	}
+	if r.NodeStates == nil && r.Nodes != nil {
+		r.NodeStates = r.Nodes
+	}
 	if r.objects == nil {
 		r.objects = r.Client
 	}

@@ -186,8 +186,8 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) er
 			s.settled = book.settle(pods)
 		}
 	}
-	if r.Nodes != nil {
-		s.nodes, s.admits = r.Nodes.StateOf, r.Nodes.Admits
+	if r.NodeStates != nil {
+		s.nodes, s.admits = r.NodeStates.StateOf, r.NodeStates.Admits
 	}
 	if r.Producers != nil {
 		s.report = r.Producers.Report(s.producerKey())

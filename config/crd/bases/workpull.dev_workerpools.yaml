@@ -571,7 +571,7 @@ spec:
                     description: |-
                       Time in which the waiting jobs should be finished. A lower value creates more workers. Not used with targetJobsPerSlot. Defaults to 30.
 
-                      The operator measures how long jobs take. Until the first job has finished, it plans enough workers to run all jobs at once.
+                      The operator measures how long jobs take. Until the first job has finished, it plans enough workers to run all jobs at once. It adds workers if a job would wait for longer than this time plus the start of a pod.
                     format: int32
                     nullable: true
                     type: integer

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/nodes"
@@ -384,7 +383,6 @@ func (w *world) setNode(n *node, state nodes.State) {
 
 // nodeWatch is the operator's view of the nodes.
 type nodeWatch struct {
-	source.Source
 	w *world
 }
 

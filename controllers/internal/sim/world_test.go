@@ -213,7 +213,7 @@ func (w *world) restartOperator() {
 	cached := api{w: w, reads: w.cached}
 	scaler := &elastic.Reconciler{Client: cached, Clock: clock.RealClock{}}
 	o := &operator{w: w, started: time.Now(), pools: &workerpool.Reconciler{
-		Client: cached, Live: api{w: w, reads: w.live}, Recorder: recorder{w}, Clock: clock.RealClock{}, Producers: scaler, Nodes: nodeWatch{w: w},
+		Client: cached, Live: api{w: w, reads: w.live}, Recorder: recorder{w}, Clock: clock.RealClock{}, Producers: scaler, NodeStates: nodeWatch{w: w},
 		RunsNoJob: func(_ context.Context, o *corev1.Pod) bool {
 			p := w.pod(o.UID)
 			return p != nil && p.runs && !p.registered && !p.runsJob()
