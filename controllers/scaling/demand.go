@@ -25,7 +25,7 @@ type demand struct {
 	queuing  float64 // expected time of a queued job, in seconds
 	waited   float64 // by the oldest queued job when the next snapshot comes, in seconds; zero if not known
 	overdue  float64 // running jobs that have run for more than unusual times jobTime
-	youngest float64 // the shortest time that a running job has run, in seconds; zero if not known
+	stillFor float64 // how long no job has started or ended, in seconds; zero if none runs, or if not known
 	pace     Pace
 	blocked  float64 // the part of queued for which full groups have no room
 }
@@ -54,10 +54,11 @@ func demandOf(s *Snapshot, leaving int, h History) demand {
 	if s.Waited > 0 {
 		d.waited = (s.Waited + snapshotInterval).Seconds()
 	}
-	if len(s.RunningFor) > 0 {
-		d.youngest = slices.Min(s.RunningFor).Seconds()
-	}
 	d.queuing, d.pace = d.jobTime, h.Pace.advance(s, &d)
+	if len(s.RunningFor) > 0 {
+		// Short jobs start and end between two snapshots, so the running jobs alone do not show that the queue moves.
+		d.stillFor = min(slices.Min(s.RunningFor), s.At.Sub(d.pace.LastEnd)).Seconds()
+	}
 	if d.jobTime > 0 {
 		// The parts of a snapshot may differ in age, so that fewer jobs run than are overdue.
 		d.overdue = min(s.runLongerThan(unusual*d.jobTime), d.running)

@@ -20,6 +20,8 @@ type Pace struct {
 	// At and Ended are those of the last snapshot.
 	At    time.Time
 	Ended uint64
+	// LastEnd is the time of the last snapshot that had a new value of Ended.
+	LastEnd time.Time
 	// Busy is the moving mean of the running jobs, and Variance that of the squared difference between all jobs and Busy.
 	Busy, Variance float64
 	// PerSlot is the moving mean of the attempts that end per second in one busy slot. It is zero unless jobs are
@@ -36,7 +38,10 @@ func (p Pace) advance(s *Snapshot, d *demand) Pace {
 	}
 	follow := func(mean, value, seconds float64) float64 { return mean - (value-mean)*math.Expm1(-passed/seconds) }
 	running := float64(orZero(s.Running))
-	next := Pace{At: s.At, Ended: orZero(s.Ended), Busy: follow(p.Busy, running, busyOver.Seconds())}
+	next := Pace{At: s.At, Ended: orZero(s.Ended), LastEnd: p.LastEnd, Busy: follow(p.Busy, running, busyOver.Seconds())}
+	if next.Ended != p.Ended {
+		next.LastEnd = s.At
+	}
 	off := running + d.queued - d.blocked - next.Busy
 	next.Variance = follow(p.Variance, off*off, busyOver.Seconds())
 	switch {

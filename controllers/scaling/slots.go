@@ -67,6 +67,9 @@ func (d *deciding) planOf(v *view) plan {
 // late reports whether the oldest job has waited for the target. A pod for it has to start now.
 func (d *demand) late(p plan) bool { return p.target > 0 && d.waited >= p.target }
 
+// stalled reports whether a job is late, and no job has started or ended for a third of the target.
+func (d *demand) stalled(p plan) bool { return d.late(p) && d.stillFor >= p.target/3 }
+
 // slots is the number of slots that the pool would need if it got all jobs, at most one for each job and for those ahead.
 // capped reports whether that maximum reduced it.
 //
@@ -77,7 +80,7 @@ func (d demand) slots(p plan) (slots float64, capped bool) {
 	switch {
 	case d.jobs == 0:
 		return 0, false
-	case d.late(p) && d.youngest >= p.target/3: // the queue stands still, so nothing is known of its jobs
+	case d.stalled(p): // nothing shows how long the queued jobs take
 		slots = d.jobs
 	case p.target > 0:
 		if d.jobTime == 0 {
@@ -149,7 +152,9 @@ func (d *deciding) slotsBesideBusyPods(p plan, slots float64) float64 {
 	if !m.late(p) || d.unknown || s.NextStart != nil {
 		return 0
 	}
-	if d.supply.freeInBusy == 0 && s.Alone == 0 {
+	// A rate limit leaves slots free too, and NextStart is nil for a moment before each start.
+	unusable := d.supply.freeInBusy > 0 && (s.RateLimit == 0 || m.stalled(p))
+	if !unusable && s.Alone == 0 {
 		return 0
 	}
 	alone := float64(s.Alone)
