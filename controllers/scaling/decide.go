@@ -23,7 +23,7 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 	d.takeTurns()
 	d.demand = demandOf(producer.Snapshot, d.leaving, producer.History)
 	if producer.silent(now) {
-		d.demand = demand{arrivals: d.demand.arrivals, jobTime: d.demand.jobTime, residual: d.demand.residual, queuing: d.demand.jobTime}
+		d.demand = demand{arrivals: d.demand.arrivals, jobTime: d.demand.jobTime, residual: d.demand.residual, queuedTime: d.demand.jobTime}
 	}
 	history := History{Pools: make(map[string]PoolHistory, len(pools)), Progress: d.progress(), Pace: d.demand.pace,
 		JobTime: secondsOf(d.demand.jobTime), Residual: secondsOf(d.demand.residual), GoneSince: producer.goneSince(now)}

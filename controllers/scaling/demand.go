@@ -9,25 +9,25 @@ import (
 // snapshotInterval is the longest time between two snapshots of a producer.
 const snapshotInterval = time.Second
 
-// unusual is the factor above the mean job time from which a running job counts as overdue. With
-// exponentially distributed times that is one job of twenty.
+// A running job is overdue when it has run for unusual times the mean job time. With exponentially distributed
+// times, that happens to one job in twenty.
 const unusual = 3
 
 // demand is the jobs of a producer, as far as they are known.
 type demand struct {
-	jobs     float64 // waiting, buffered and running
-	queued   float64 // waiting and buffered
-	running  float64
-	arrivals float64 // jobs per second; zero if not measured
-	flow     float64 // jobs per second that both arrive and finish
-	jobTime  float64 // mean, in seconds; zero if never measured
-	residual float64 // how long a running job goes on, in seconds; zero if never measured
-	queuing  float64 // expected time of a queued job, in seconds
-	waited   float64 // by the oldest queued job when the next snapshot comes, in seconds; zero if not known
-	overdue  float64 // running jobs that have run for more than unusual times jobTime
-	stillFor float64 // how long no job has started or ended, in seconds; zero if none runs, or if not known
-	pace     Pace
-	blocked  float64 // the part of queued for which full groups have no room
+	jobs       float64 // waiting, buffered and running
+	queued     float64 // waiting and buffered
+	running    float64
+	arrivals   float64 // jobs per second; zero if not measured
+	flow       float64 // the lower of the arrival rate and the service rate, in jobs per second
+	jobTime    float64 // mean, in seconds; zero if never measured
+	residual   float64 // how much longer a running job takes on average, in seconds; zero if never measured
+	queuedTime float64 // expected time of a queued job, in seconds
+	waited     float64 // how long the oldest queued job will have waited at the next snapshot, in seconds; zero if not known
+	overdue    float64 // running jobs that have run for more than unusual times jobTime
+	stillFor   float64 // how long no job has started or ended, in seconds; zero if none runs, or if not known
+	pace       Pace
+	blocked    float64 // queued jobs that cannot start, because their groups are full
 }
 
 // demandOf returns the demand of a snapshot, without the jobs of workers that leave. If the snapshot
@@ -35,7 +35,7 @@ type demand struct {
 func demandOf(s *Snapshot, leaving int, h History) demand {
 	d := demand{jobTime: h.JobTime.Seconds(), residual: h.Residual.Seconds()}
 	if s == nil {
-		d.queuing = d.jobTime
+		d.queuedTime = d.jobTime
 		return d
 	}
 	d.queued = float64(orZero(s.Waiting) + orZero(s.Buffered))
@@ -54,7 +54,7 @@ func demandOf(s *Snapshot, leaving int, h History) demand {
 	if s.Waited > 0 {
 		d.waited = (s.Waited + snapshotInterval).Seconds()
 	}
-	d.queuing, d.pace = d.jobTime, h.Pace.advance(s, &d)
+	d.queuedTime, d.pace = d.jobTime, h.Pace.advance(s, &d)
 	if len(s.RunningFor) > 0 {
 		// Short jobs start and end between two snapshots, so the running jobs alone do not show that the queue moves.
 		d.stillFor = min(slices.Min(s.RunningFor), s.At.Sub(d.pace.LastEnd)).Seconds()
@@ -64,9 +64,10 @@ func demandOf(s *Snapshot, leaving int, h History) demand {
 		d.overdue = min(s.runLongerThan(unusual*d.jobTime), d.running)
 	}
 	if d.overdue > 0 {
-		d.queuing = max(d.jobTime, d.pace.jobTime(s))
+		d.queuedTime = max(d.jobTime, d.pace.jobTime(s))
 	}
-	if avoided := float64(s.AvoidedSlots); d.queued > 0 { // they are of as little use to the waiting job as those with an overdue one
+	// A waiting job cannot use the slots that the producer avoids, so they count as if overdue jobs held them.
+	if avoided := float64(s.AvoidedSlots); d.queued > 0 {
 		d.jobs, d.running, d.overdue = d.jobs+avoided, d.running+avoided, d.overdue+avoided
 	}
 	return d
@@ -88,7 +89,7 @@ func (d *demand) time(a *Autoscaling) (jobTime time.Duration, measured bool) {
 	if d.jobTime == 0 {
 		return a.TargetDrain, false
 	}
-	return secondsOf(d.queuing), true
+	return secondsOf(d.queuedTime), true
 }
 
 func secondsOf(s float64) time.Duration {

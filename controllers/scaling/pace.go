@@ -7,12 +7,12 @@ import (
 )
 
 const (
-	// busyOver is the time constant of Pace.Busy. It is long, because the idle timeout holds every peak of that mean.
+	// busyOver is the time constant of Pace.Busy. It is long, because each peak of that mean keeps pods for the idle timeout.
 	busyOver = 2 * time.Minute
-	// paceJobs is the number of jobs in whose usual time Pace.PerSlot follows a change. That takes at least a second.
+	// paceJobs sets the time constant of Pace.PerSlot: the time in which so many jobs usually end, but at least a second.
 	paceJobs = 5
-	// beyondSeen is how many times longer than any running job a queued job may be expected to take.
-	beyondSeen = 10
+	// timesLongest bounds the expected time of a queued job, as a multiple of the time that the oldest running job has run.
+	timesLongest = 10
 )
 
 // Pace is how jobs move through the slots, as successive snapshots show it.
@@ -22,15 +22,16 @@ type Pace struct {
 	Ended uint64
 	// LastEnd is the time of the last snapshot that had a new value of Ended.
 	LastEnd time.Time
-	// Busy is the moving mean of the running jobs, and Variance that of the squared difference between all jobs and Busy.
+	// Busy is the moving mean of the number of running jobs. Variance is the moving mean of the squared difference
+	// between Busy and the number of jobs that run or could start.
 	Busy, Variance float64
 	// PerSlot is the moving mean of the attempts that end per second in one busy slot. It is zero unless jobs are
-	// queued. When jobs become longer, it falls at once. The mean job time rises far too late then: it covers only
-	// finished jobs, and many short ones outweigh a few long ones.
+	// queued. When jobs become longer, it falls at once. The mean job time shows that change far too late, because it
+	// covers only finished jobs, and many short ones outweigh a few long ones.
 	PerSlot float64
 }
 
-// advance adds a snapshot.
+// advance returns the pace after one more snapshot.
 func (p Pace) advance(s *Snapshot, d *demand) Pace {
 	passed := s.At.Sub(p.At).Seconds()
 	if passed <= 0 {
@@ -46,10 +47,10 @@ func (p Pace) advance(s *Snapshot, d *demand) Pace {
 	next.Variance = follow(p.Variance, off*off, busyOver.Seconds())
 	switch {
 	case s.Ended == nil || d.queued <= d.blocked || d.jobTime == 0:
-	case p.PerSlot == 0 || next.Ended < p.Ended || running == 0: // the count starts again with the producer
+	case p.PerSlot == 0 || next.Ended < p.Ended || running == 0: // Ended falls when the producer restarts
 		next.PerSlot = 1 / d.jobTime
 	default:
-		// Jobs that have run for long say nothing about a queue that moves beside them.
+		// Slots that have been held by one job for long do not count, because the queue moves through the others.
 		slots := max(1, running-s.runLongerThan(max(unusual*d.jobTime, measuredOver.Seconds())))
 		rate := float64(next.Ended-p.Ended) / (slots * passed)
 		next.PerSlot = max(follow(p.PerSlot, rate, max(1, paceJobs*d.jobTime/slots)), math.SmallestNonzeroFloat64)
@@ -62,5 +63,5 @@ func (p Pace) jobTime(s *Snapshot) float64 {
 	if p.PerSlot == 0 {
 		return 0
 	}
-	return min(1/p.PerSlot, beyondSeen*slices.Max(s.RunningFor).Seconds())
+	return min(1/p.PerSlot, timesLongest*slices.Max(s.RunningFor).Seconds())
 }

@@ -6,18 +6,18 @@ import (
 )
 
 const (
-	// vouchedFor is the number of slots that one overdue job adds for the queued jobs, until these are late. It may
-	// be the only long job.
-	vouchedFor = 8
-	// leastTimeLeft is the shortest time for which slots are added to a queue. Otherwise a small delay just before
-	// the target would start many pods.
+	// slotsPerOverdue is the most slots that one overdue job adds for the queued jobs, until these are late. An overdue
+	// job suggests that the queued jobs are long too, but it may be the only long one.
+	slotsPerOverdue = 8
+	// leastTimeLeft is the least time that new pods are given to finish the queued jobs. Without it, a job that has
+	// almost waited for the target would start many pods.
 	leastTimeLeft = 5 * time.Second
 )
 
-// supply is the slots of the pods of all pools, without those that leave.
+// supply counts the slots of all pools of a producer. It leaves out pods that are being replaced, and extra ones.
 type supply struct {
 	ready, starting    float64
-	startedFor         float64 // the sum of the times for which the starting slots have been starting, in seconds
+	startedFor         float64 // how long each starting slot has been starting, in seconds, summed over these slots
 	inBusy, freeInBusy float64 // the slots of ready pods that have a job, and the free ones among these
 }
 
@@ -35,12 +35,12 @@ func (s *supply) add(v *view, w *Worker, now time.Time) {
 	}
 }
 
-// plan is what the number of slots depends on, beside the jobs. It differs between pools. Times are in seconds.
+// plan has the inputs of the calculation that differ between the pools of a producer. Times are in seconds.
 type plan struct {
-	target, jobsPerSlot float64 // one of them is zero
-	start               float64 // of a pod
+	target, jobsPerSlot float64 // targetDrainSeconds and targetJobsPerSlot; one of them is zero
+	start               float64 // how long a pod takes to become ready
 	podSlots            float64
-	// headStart is the work that the present pods of all pools do until a new pod is ready, in slot-seconds.
+	// headStart is the work, in slot-seconds, that the existing pods of all pools do before a pod created now is ready.
 	headStart float64
 	// ahead is the number of jobs to plan for beyond those that exist.
 	ahead float64
@@ -49,13 +49,13 @@ type plan struct {
 func (d *deciding) planOf(v *view) plan {
 	a, m := v.Autoscaling, &d.demand
 	p := plan{target: a.TargetDrain.Seconds(), jobsPerSlot: a.TargetJobsPerSlot, start: v.StartTime.Seconds(), podSlots: float64(v.Slots)}
-	// The idle timeout keeps pods for the recent peaks, and so for the next ones. If it is too short for that, the pool
-	// plans for the jobs that arrive while a pod starts. A single batch is no flow: its jobs arrive first, and finish later.
+	// Usually the idle timeout keeps the pods of the last peak for the next one. If it is too short for that, the pool
+	// plans for the jobs that may arrive while a pod starts. A single batch adds none, because its flow is zero.
 	if m.jobs > 0 && a.IdleTimeout < 2*v.StartTime {
 		p.ahead = math.Floor(math.Sqrt(m.flow * min(p.start, m.jobTime)))
 	}
-	// If pods are slow, more of them do not help. So a starting pod counts as started for the oldest job, unless running
-	// jobs have shown something new in time.
+	// If no job runs or the oldest is late, the jobs wait for pods that are slow to start, and more pods would not help.
+	// The starting pods then count as if they had been created when the oldest job began to wait.
 	starting := d.supply.startedFor
 	if m.running == 0 || m.late(p) {
 		starting = d.supply.starting * m.waited
@@ -70,12 +70,14 @@ func (d *demand) late(p plan) bool { return p.target > 0 && d.waited >= p.target
 // stalled reports whether a job is late, and no job has started or ended for a third of the target.
 func (d *demand) stalled(p plan) bool { return d.late(p) && d.stillFor >= p.target/3 }
 
-// slots is the number of slots that the pool would need if it got all jobs, at most one for each job and for those ahead.
-// capped reports whether that maximum reduced it.
+// slots returns the number of slots that the pool would need if it got all jobs. That is at most one for each job, plus
+// plan.ahead. capped reports whether this maximum reduced it.
 //
-// The load is the slots that arriving jobs keep busy, or those that the running jobs take during the target, if these
-// are more. An overdue job is taken to run for longer than the target. The queue needs slots beside the load. A short
-// queue is chance: the margin takes it, so it adds no pod that would come too late and then be kept.
+// The number is the load plus the slots for the queue. The load is the slots that the arriving jobs keep busy, or those
+// that the running jobs need within the target, whichever is more. An overdue job needs a whole slot.
+//
+// The number is at least the usual load plus a margin. A short queue fits into that margin, and so starts no pod. Such a
+// pod would be ready only after the queue is gone, and would then stay for the idle timeout.
 func (d demand) slots(p plan) (slots float64, capped bool) {
 	switch {
 	case d.jobs == 0:
@@ -84,14 +86,14 @@ func (d demand) slots(p plan) (slots float64, capped bool) {
 		slots = d.jobs
 	case p.target > 0:
 		if d.jobTime == 0 {
-			d.jobTime, d.queuing, d.residual = p.target, p.target, p.target
+			d.jobTime, d.queuedTime, d.residual = p.target, p.target, p.target
 		}
 		arriving := d.arrivals * d.jobTime
 		usual := min(d.pace.Busy, arriving+d.overdue) // slots that work off a backlog are no load
 		load := max(arriving, usual, d.overdue+(d.running-d.overdue)*min(1, d.residual/p.target))
-		queue := d.slotsForQueue(p, d.queuing)
+		queue := d.slotsForQueue(p, d.queuedTime)
 		if !d.late(p) {
-			queue = min(queue, d.slotsForQueue(p, d.jobTime)+vouchedFor*d.overdue)
+			queue = min(queue, d.slotsForQueue(p, d.jobTime)+slotsPerOverdue*d.overdue)
 		}
 		slots = max(load+queue, usual+d.margin(usual))
 	case p.jobsPerSlot > 0:
@@ -102,18 +104,19 @@ func (d demand) slots(p plan) (slots float64, capped bool) {
 	return min(slots, d.jobs+p.ahead), slots > d.jobs+p.ahead && d.queued > 0
 }
 
-// margin is the number of slots to keep beside a load, for the jobs that arrive together by chance. It follows the
-// standard deviation of the number of jobs, up to that of random arrivals. A small pool gets relatively more, because
-// its jobs wait longer for the next free slot. That part is from the simulation.
+// margin returns the number of slots to keep above a load, for jobs that arrive together by chance. It is the standard
+// deviation of the number of jobs, but at most that of random arrivals, which is the square root of the load. Up to 0.65
+// slots are added, because in a small pool a job waits longer for the next free slot. The simulation gave that number.
 func (d *demand) margin(load float64) float64 {
 	deviation := math.Sqrt(min(load, d.pace.Variance))
 	return deviation + min(0.65, deviation)
 }
 
-// slotsForQueue is the number of slots that do the queued jobs within the target, if each takes so many seconds.
+// slotsForQueue returns the number of slots that finish the queued jobs within the target, if each takes jobTime seconds.
 //
-// The time that the oldest job has waited is spent. So if the present pods have fallen behind, new pods have only the
-// rest of the target. Jobs that have waited for more than the target and a start get the whole target again.
+// The target counts from when the oldest job began to wait. So if the existing pods have fallen behind, new pods have only
+// the rest of it. Once that job has waited for the target plus a pod's start, as after a pause, the target is missed
+// anyway, and counts from now.
 func (d *demand) slotsForQueue(p plan, jobTime float64) float64 {
 	work := d.queued * jobTime
 	slots := work / p.target
@@ -125,17 +128,18 @@ func (d *demand) slotsForQueue(p plan, jobTime float64) float64 {
 
 // slotsForDeadlines is the number of slots that the waiting jobs need to meet their deadlines, or 0.
 //
-// The producer calculates it from earlier jobs with such deadlines. But there may be none, or long jobs may hold the slots.
-// So the most urgent jobs have half of their lifetime as a target. Those for which no slot comes free in time get new ones.
+// The producer calculates that number from the times of earlier jobs with such deadlines. It is too low if there were none,
+// or if long jobs hold the slots. So the most urgent jobs also get half of their lifetime as a target, and slots are added
+// for those that the busy slots cannot run within it.
 func (d *demand) slotsForDeadlines(s *Snapshot, p plan) float64 {
 	if s == nil {
 		return 0
 	}
 	slots := float64(s.DeadlineSlots)
 	if target := s.UrgentLifetime.Seconds() / 2; s.Urgent > 0 && target < p.target {
-		each := 1.0 // the part of a slot that one job takes
-		if d.queuing > 0 {
-			each = d.queuing / max(target, time.Millisecond.Seconds())
+		each := 1.0 // the time of a job, as a fraction of that target
+		if d.queuedTime > 0 {
+			each = d.queuedTime / max(target, time.Millisecond.Seconds())
 		}
 		if left := float64(s.Urgent) - (d.running-d.overdue)/each; left > 0 {
 			slots = max(slots, d.running+left*min(1, each))
@@ -144,9 +148,12 @@ func (d *demand) slotsForDeadlines(s *Snapshot, p plan) float64 {
 	return min(slots, d.jobs-d.blocked)
 }
 
-// slotsBesideBusyPods is the number of slots for late jobs that cannot use the busy pods, or 0. A job that must run
-// alone needs a whole pod, and keeps other jobs out of it. Older producers do not report such jobs, but a free slot
-// beside a late job shows them too. The other queued jobs get at most the given slots.
+// slotsBesideBusyPods returns the number of slots that a pool needs if late jobs cannot use its busy pods, or else 0. That
+// is the slots of the busy pods, a pod for each job that must run alone, and at most the given slots for other queued jobs.
+//
+// A job that must run alone waits for an empty pod, and then keeps other jobs out of it. Snapshot.Alone counts such jobs
+// only while they wait, and older producers do not report it. So a job that is late while a busy pod has a free slot
+// is also taken as a sign of one.
 func (d *deciding) slotsBesideBusyPods(p plan, slots float64) float64 {
 	s, m := d.producer.Snapshot, &d.demand
 	if !m.late(p) || d.unknown || s.NextStart != nil {
