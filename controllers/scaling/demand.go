@@ -55,7 +55,7 @@ func demandOf(s *Snapshot, leaving int, h History) demand {
 		d.waited = (s.Waited + snapshotInterval).Seconds()
 	}
 	d.queuedTime, d.pace = d.jobTime, h.Pace.advance(s, &d)
-	if len(s.RunningFor) > 0 {
+	if d.running > 0 && len(s.RunningFor) > 0 {
 		// Short jobs start and end between two snapshots, so the running jobs alone do not show that the queue moves.
 		d.stillFor = min(slices.Min(s.RunningFor), s.At.Sub(d.pace.LastEnd)).Seconds()
 	}
