@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// The default turn is startsPerTurn times a pod's start, so that a place works for four fifths of the time.
+// The default turn is startsPerTurn times a pod's start time, so that a pod runs jobs for four fifths of its life.
 const (
 	startsPerTurn = 4
 	shortestTurn  = 30 * time.Second
@@ -16,7 +16,7 @@ const (
 // account is the state of one budget.
 type account struct {
 	name string
-	// A budget is either defined or has a problem. Until it has been looked up, it is neither.
+	// defined is true if the budget's spec is set. Otherwise problem says why not, or is empty until the budget is read.
 	defined bool
 	problem string
 
@@ -36,7 +36,7 @@ type Standing struct {
 	Open bool
 	// Full: there is no such room, and the pool has its whole share. It can only replace a worker after removing one.
 	Full bool
-	// Owes: the pool has more than its share, and another pool waits for that room.
+	// Owes: the pool uses more than its share, and another pool waits for that room.
 	Owes bool
 	// Reason and Message name a fault that keeps the pool from getting any pod. They are empty otherwise.
 	Reason, Message string
@@ -64,7 +64,8 @@ func (a *account) minTurnFor(start time.Duration) time.Duration {
 
 func defaultTurn(start time.Duration) time.Duration { return max(startsPerTurn*start, shortestTurn) }
 
-// stretch is the factor by which the turn of a pool is longer than that of the lightest pool with a need.
+// stretch is the factor by which a pool's turn is longer than the minimum: its weight over the least weight of the pools
+// that need pods.
 func (a *account) stretch(m *member) float64 {
 	least := m.Weight
 	for _, other := range a.members {
@@ -88,7 +89,8 @@ func (a *account) divide() (changed []*member) {
 		}
 		c := m.claim
 		c.size, c.weight, c.had = m.size, int64(m.Weight), min(m.share, c.want)
-		if tooMany { // a mistake must not empty the other pools, so the missing pods count as an ordinary need
+		// If the minimums exceed the limit, they must not empty the other pools. So only their existing pods come first.
+		if tooMany {
 			c.min = min(c.min, c.has)
 		}
 		claims, dividing = append(claims, c), append(dividing, m)
@@ -116,7 +118,8 @@ func (a *account) granted(m *member) int64 {
 	return int64(m.share) * m.size
 }
 
-// balance is the part of the limit that no pod uses, and the part of the shares that no pod uses yet.
+// balance is the unused room of a budget. free is the part of the limit that no pod uses, and promised is the part of
+// the shares that no pod uses yet.
 type balance struct{ free, promised int64 }
 
 func (a *account) balance() balance {

@@ -11,7 +11,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 )
 
-// Accounts has the state of all budgets. It is the one owner of their places, and is safe for concurrent use.
+// Accounts has the state of all budgets. Only it grants places, and it is safe for concurrent use.
 //
 // Three parties call it. The reader of WorkerBudgets calls Define, Inherit, Expect and Undefine. The owner of a pool's pods
 // calls Observe, Take, Correct and Leave. The scaler calls Ask at least once a second for each pool.
@@ -35,7 +35,7 @@ func NewAccounts(wakeProducer, wakePool func(types.NamespacedName)) *Accounts {
 	}
 }
 
-// Notify has a function called for each budget that is known now, and then for each whose status may have changed.
+// Notify calls wake for each budget that is known now, and from then on for each whose status may have changed.
 // That includes budgets that a pool names and that do not exist.
 func (as *Accounts) Notify(wake func(budget types.NamespacedName)) {
 	as.mu.Lock()
@@ -67,7 +67,8 @@ func (as *Accounts) Define(key types.NamespacedName, spec *v1alpha1.WorkerBudget
 	return a.complete()
 }
 
-// Expect names all pools of a defined budget. The list must not come from a cache.
+// Expect lists all pools of a defined budget, which admits no pod until each of them has been observed. The list must not
+// come from a cache, which could miss a pool.
 func (as *Accounts) Expect(key types.NamespacedName, pools []string) {
 	as.mu.Lock()
 	defer as.mu.Unlock()
@@ -172,7 +173,7 @@ func (as *Accounts) Take(key types.NamespacedName, requests corev1.ResourceList)
 	return true
 }
 
-// Correct replaces what Take has reserved with what the created pod requests. That is nil if the pod was not created.
+// Correct replaces what Take has reserved with what the created pod requests. Pass nil for created if there is no pod.
 func (as *Accounts) Correct(key types.NamespacedName, taken, created corev1.ResourceList) {
 	as.mu.Lock()
 	defer as.mu.Unlock()
@@ -187,7 +188,7 @@ type Grant struct {
 	MinTurn time.Duration
 	// Short says why the share is less than the pool wants, in a sentence. It is empty otherwise.
 	Short string
-	// Delay says for whom the pool waits before it can use its share, in a sentence. It is empty otherwise.
+	// Delay says which pools must free room before this one can use its share, in a sentence. It is empty otherwise.
 	Delay string
 	// Overdue: that wait has lasted for a turn.
 	Overdue bool
@@ -205,7 +206,7 @@ func (as *Accounts) Ask(key types.NamespacedName, d *Demand, now time.Time) Gran
 	minTurn := a.minTurnFor(d.StartTime)
 	m.ask(d, minTurn, a.stretch(m), now)
 	if !decided {
-		m.share = d.Has // after a restart, ties go to the pods that exist
+		m.share = d.Has // so that after a restart, a tie goes to the pool that already has the pod
 	}
 	if !decided || m.claim != before || m.delay != delay {
 		as.divide(as.budgetOf[key], a)
@@ -275,7 +276,7 @@ func (as *Accounts) leave(pool types.NamespacedName) {
 	as.divide(budget, a)
 }
 
-// book changes what a pool uses. It keeps all resources, because the budget's resource may change before the next Observe.
+// book changes what a pool uses. It counts every resource, because the budget's resource may change before the next Observe.
 func (as *Accounts) book(pool types.NamespacedName, remove, add corev1.ResourceList) {
 	a, m := as.member(pool)
 	if m == nil {
@@ -293,7 +294,7 @@ func (as *Accounts) book(pool types.NamespacedName, remove, add corev1.ResourceL
 	as.announce(as.budgetOf[pool], a)
 }
 
-// divide sets the shares of a budget, and wakes those whom that concerns.
+// divide sets the shares of a budget, and wakes the producers and pools whose share or standing has changed.
 func (as *Accounts) divide(key types.NamespacedName, a *account) {
 	for _, m := range a.divide() {
 		as.wakeProducer(types.NamespacedName{Namespace: key.Namespace, Name: m.Producer})

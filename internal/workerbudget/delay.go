@@ -9,8 +9,8 @@ import (
 // delay is how long a pool has waited for the retired workers of other pools to finish their jobs.
 type delay struct {
 	since  time.Time     // zero if it does not wait
-	turns  int           // whole ones
-	waited time.Duration // in these turns
+	turns  int           // the wait in whole turns
+	waited time.Duration // the wait, rounded down to whole turns
 }
 
 func (d *delay) advance(waits bool, turn time.Duration, now time.Time) {
@@ -25,10 +25,12 @@ func (d *delay) advance(waits bool, turn time.Duration, now time.Time) {
 	d.waited = time.Duration(d.turns) * turn
 }
 
-// hurry lowers shares for the pool that has waited longest for its first pod. A retired worker may have a job of hours. So for
-// each turn of that wait, one more worker is retired, and the first to finish gives up its place. Then the others go on.
+// hurry lowers the shares of other pools in favor of the pool that has waited longest for its first pod. The worker that was
+// retired for it may have a job of hours. So for each turn of the wait, one more worker is retired. The first to finish its
+// jobs gives up its place, and the others then get jobs again.
 //
-// That helps only in pools whose jobs are shorter than the wait. Workers of other pools would leave their free slots unused.
+// Workers are taken only from pools whose mean job time is at most the wait. In a pool with longer jobs, a retired worker
+// would not leave soon, and its free slots would stay unused.
 func hurry(members []*member, shares []int) {
 	var first *member
 	for i, m := range members {
@@ -42,7 +44,7 @@ func hurry(members []*member, shares []int) {
 	var quick []int
 	for i, m := range members {
 		if m != first {
-			shares[i] = min(shares[i], max(m.claim.has, m.claim.min)) // or it might take the place back
+			shares[i] = min(shares[i], max(m.claim.has, m.claim.min)) // a pool that grows might take the freed place
 		}
 		if m != first && m.jobTime > 0 && m.jobTime <= first.delay.waited {
 			quick = append(quick, i)

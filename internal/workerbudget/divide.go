@@ -1,13 +1,16 @@
 // Package workerbudget divides the limit of a WorkerBudget among its pools, and admits their pods.
 //
-// A place is the room for one pod of a pool. A pool's share is its number of places. The work has three layers:
+// A place is the room for one pod of a pool. A pool's share is its number of places. If there are too few places for one
+// worker in each pool, the pools take turns: a turn is the least time for which a pool keeps its first place.
+//
+// The package has three layers:
 //
 //   - divide is a pure function from what the pools claim to their shares.
 //   - A member turns a pool's scaling decisions into its claim. It remembers the pool's turn and its recent need.
 //   - Accounts owns the members of all budgets. It also counts their pods, and admits a new one only within the limit.
 //
-// A share only caps the scaling decision of a pool, which then retires its surplus workers as usual. The limit holds
-// because of the admission alone, whatever the shares are.
+// A share only caps the scaling decision of a pool, which then retires its surplus workers as usual. The admission of pods
+// alone enforces the limit, so a wrong share cannot exceed it.
 //
 // The package has no client and no clock, so the operator and the local mode both use it.
 package workerbudget
@@ -19,7 +22,7 @@ import (
 	"time"
 )
 
-// turn is the state of a pool's first place. When there are too few places for all pools, lower values come first.
+// turn is the state of a pool's first place. When there are too few places for all pools, those with lower values get one first.
 type turn int
 
 const (
@@ -62,7 +65,8 @@ func divide(limit int64, claims []claim) []int {
 	d.fill(func(i int) int { return claims[i].min })
 	blocked := d.giveFirstPlaces()
 
-	// While a pool waits, only pools in their turn get new pods. Otherwise there would always be a young worker in its way.
+	// While a pool waits, only pools in their turn get new pods. A new worker keeps its place for a turn, so others could
+	// otherwise keep that pool waiting for ever.
 	d.fill(func(i int) int {
 		switch c := &claims[i]; {
 		case d.shares[i] == 0:
@@ -74,7 +78,7 @@ func divide(limit int64, claims []claim) []int {
 		}
 	})
 
-	// A finishing worker may hold its place for hours, so an idle worker cannot count on that place.
+	// A worker that finishes its last job may hold its place for hours, so that place is not given to an idle worker.
 	for i := range claims {
 		c := &claims[i]
 		d.room -= int64(max(c.finishing-max(d.shares[i]-c.has, 0), 0)) * c.size
@@ -129,7 +133,7 @@ func (d *division) giveFirstPlaces() (blocked bool) {
 }
 
 // choose returns the pools that get a first place, and those that do not. A waiting pool is never passed by a later one
-// with smaller pods. It leaves out pools whose pods do not fit beside the minimums, because they would block all others.
+// with smaller pods. Pools whose pods do not fit beside the minimums are in neither list, because they would block all others.
 func (d *division) choose() (chosen, others []int) {
 	var line []int
 	for i := range d.claims {

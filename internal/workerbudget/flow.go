@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// flow keeps the need of a pool steady while its jobs keep arriving. Their number changes all the time, and each place that
-// goes to another pool and comes back costs two pod starts. A batch is no flow, because its jobs arrive at once.
+// flow keeps the need of a pool steady while its jobs keep arriving. The number of jobs changes all the time, and each place
+// that goes to another pool and comes back costs two pod starts. A batch does not count, because its jobs arrive at once.
 type flow struct {
-	first, last time.Time // the arrivals that began the flow, and that came last
+	first, last time.Time // when the first and the last job of the flow arrived
 	peaks       []peak    // recent needs, in falling order
 }
 
@@ -19,7 +19,8 @@ type peak struct {
 
 // need returns the need of a demand. During a flow, it includes the existing pods that were needed a moment ago.
 //
-// A flow remembers its need for as long as it has lasted, and at most for a default turn. A longer pause ends it.
+// A need is remembered for as long as the flow has lasted so far, but at most for a default turn. The flow ends when no job
+// arrives for a default turn.
 func (f *flow) need(d *Demand, now time.Time) int {
 	longest := defaultTurn(d.StartTime)
 	if d.LastArrival.Sub(f.last) >= longest {

@@ -32,11 +32,11 @@ type Demand struct {
 	Min, Need, Want int
 	// Has is the number of pods that are not sure to leave. Retired workers that could get jobs again count.
 	Has int
-	// Finishing is the number of other pods, which leave when their jobs have ended.
+	// Finishing counts the pods that are not in Has, and that leave when their jobs have ended.
 	Finishing int
-	// Ready has the time at which each ready one of these became ready.
+	// Ready has, for each ready pod of Has, the time at which it became ready.
 	Ready []time.Time
-	// Broken is the number of these that cannot start or do not work. Refused is true if the API server refuses more.
+	// Broken counts the pods of Has that cannot start or do not work. Refused is true if the API server refuses more.
 	Broken  int
 	Refused bool
 	// Silent: the producer does not say which workers have jobs.
@@ -71,14 +71,14 @@ type tenure struct {
 	waits   time.Time // since when the pool has needed a worker and has had none
 	offered time.Time // since when it could have created the pod
 	ready   time.Time // when its first worker became ready
-	failed  bool      // a pod has failed since the pool had none
+	failed  bool      // a pod has failed since the pool last had no pod
 }
 
 // ask sets the claim from a demand. A ready worker keeps its place for minTurn. The turn of the pool is longer by the
 // factor stretch.
 func (m *member) ask(d *Demand, minTurn time.Duration, stretch float64, now time.Time) {
 	most := m.trust(d)
-	if d.Silent { // a pod that it got now could not be retired again
+	if d.Silent { // the pool must not grow, because only its producer could retire the new workers
 		most = min(most, max(d.Has, d.Min, m.share))
 	}
 	c := claim{min: min(d.Min, most), need: min(max(m.flow.need(d, now), d.Min), most), has: d.Has, finishing: d.Finishing}
@@ -102,8 +102,9 @@ func (m *member) waitsForPlace() bool {
 	return m.share > m.claim.has && !m.standing.Open && !m.standing.Full
 }
 
-// trust returns the most pods that the pool may claim against other pools. After a failure, that is one more than those
-// that work, until so many are ready. The bound outlasts the failed pods, because their replacements look healthy at first.
+// trust returns the most pods that the pool may claim against other pools. After a failure, that is the working pods
+// plus one, until that many are ready. The bound stays when the failed pods are gone, because their replacements look
+// healthy at first.
 func (m *member) trust(d *Demand) int {
 	if len(d.Ready) >= m.trusted {
 		m.trusted = 0
@@ -132,8 +133,8 @@ func (t *tenure) advance(d *Demand, offered bool, now time.Time) {
 	}
 }
 
-// turn returns the state of the pool's first place. A pool whose last worker finishes its job does not wait yet.
-// Otherwise two pools would retire each other's workers in turn, and neither worker would leave.
+// turn returns the state of the pool's first place. A pool whose last worker is retired but still busy does not
+// count as waiting yet. Otherwise two pools would retire each other's workers by turns, and neither worker would leave.
 func (t *tenure) turn(d *Demand, length time.Duration, now time.Time) (turn, time.Time) {
 	switch {
 	case d.Has == 0:
