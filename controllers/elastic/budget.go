@@ -81,6 +81,7 @@ func demandOf(state *scaling.ProducerState, pool *scaling.Pool, free *scaling.De
 	d := &workerbudget.Demand{
 		Min: free.Minimum, Need: free.Need, Want: free.Desired, Has: free.Numbers.Present, Broken: free.Broken,
 		Refused: pool.Refused, Silent: free.LimitedBy == scaling.ProducerUnknown, StartTime: pool.StartTime,
+		Unscheduled: free.Numbers.Unscheduled, Starting: free.Numbers.Starting,
 	}
 	if free.Numbers.Measured {
 		d.JobTime = free.Numbers.JobTime
@@ -90,6 +91,8 @@ func demandOf(state *scaling.ProducerState, pool *scaling.Pool, free *scaling.De
 	}
 	for i := range pool.Workers {
 		switch w := &pool.Workers[i]; {
+		case w.Phase == scaling.Unscheduled:
+			d.NoRoom = d.NoRoom || w.NoRoom && !w.Leaving && !w.Extra
 		case w.Phase != scaling.Ready || w.Extra:
 		case !w.Leaving:
 			d.Ready = append(d.Ready, w.Since)

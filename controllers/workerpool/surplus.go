@@ -71,6 +71,8 @@ func (s *state) whyDeleted(w worker) string {
 		return becauseSpent
 	case w.node != nodes.Usable:
 		return becauseNode
+	case s.budgeted && s.order.Decision.LimitedBy == string(scaling.Budget):
+		return "WorkerBudget " + s.pool.Spec.Budget.Name + " allows fewer workers"
 	default:
 		return becauseSurplus
 	}

@@ -48,7 +48,8 @@ func viewOf(s *state, desired int) elastic.Pool {
 		pool.Workers = append(pool.Workers, scaling.Worker{
 			Name: string(w.pod.UID), Phase: s.expectedPhase(w), Since: s.phaseSince(w), Slots: slotsIn(w.pod),
 			Leaving: rollout.leave[w.pod.UID] || w.pod.UID == s.yield.leaver, Outdated: s.replaces(w), Disrupted: w.node != nodes.Usable,
-			Extra: rollout.extra[w.pod.UID] && !s.budget.Owes, // a surge gives way to another pool
+			NoRoom: s.budgeted && !s.needsRoomAt(w.pod).IsZero(),
+			Extra:  rollout.extra[w.pod.UID] && !s.budget.Owes, // a surge gives way to another pool
 		})
 		if from := failsOwnProbeFrom(w.pod); w.present() && !from.IsZero() && !s.now.Before(from) {
 			pool.Unready = append(pool.Unready, w.pod.UID)

@@ -28,6 +28,8 @@ type account struct {
 	// nil before that.
 	expected map[string]bool
 	members  []*member // by name
+
+	clearing *clearing // nil unless room is being made on the nodes
 }
 
 // Standing tells the owner of a pool's pods what the budget allows now.
@@ -97,6 +99,7 @@ func (a *account) divide() (changed []*member) {
 	}
 	shares := divide(limit, claims)
 	hurry(dividing, shares)
+	a.lower(dividing, shares)
 	for _, m := range a.members {
 		share := m.claim.has
 		if a.divides(m) {

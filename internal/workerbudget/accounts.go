@@ -208,7 +208,7 @@ func (as *Accounts) Ask(key types.NamespacedName, d *Demand, now time.Time) Gran
 	if !decided {
 		m.share = d.Has // so that after a restart, a tie goes to the pool that already has the pod
 	}
-	if !decided || m.claim != before || m.delay != delay {
+	if a.makeRoom(m, now) || !decided || m.claim != before || m.delay != delay {
 		as.divide(as.budgetOf[key], a)
 	}
 	return Grant{Pods: m.share, MinTurn: minTurn, Short: a.whyShort(m), Delay: a.whyDelayed(m), Overdue: m.delay.turns > 0 && m.waitsForPlace()}

@@ -96,8 +96,12 @@ func (a *account) whyShort(m *member) string {
 	allows := fmt.Sprintf("WorkerBudget %s allows %s", a.name, workers(m.share))
 	others := a.pools(func(other *member) bool { return other != m && a.granted(other) > 0 })
 	switch {
+	case a.clearing.holds(m, m.share):
+		return fmt.Sprintf("%s for now, because the nodes have no room for the first worker of pool %s.", allows, a.clearing.pool.name)
 	case others == "":
 		return fmt.Sprintf("%s within its limit of %s %s.", allows, a.unit.quantity(a.limit), a.unit.resource)
+	case m.trusted > 0 && m.share >= m.trusted:
+		return fmt.Sprintf("%s, because pods of this pool have failed to start or to work, and gives the rest to %s.", allows, others)
 	case m.share > 0 || m.claim.need == 0:
 		return fmt.Sprintf("%s, and gives the rest to %s.", allows, others)
 	case a.minimums()+m.size > a.limit:

@@ -39,6 +39,9 @@ type Demand struct {
 	// Broken counts the pods of Has that cannot start or do not work. Refused is true if the API server refuses more.
 	Broken  int
 	Refused bool
+	// Unscheduled and Starting are parts of Has. NoRoom is true if a pod has no node because other pods hold what it needs.
+	Unscheduled, Starting int
+	NoRoom                bool
 	// Silent: the producer does not say which workers have jobs.
 	Silent bool
 	// StartTime is how long a pod takes to become ready. JobTime is how long a job takes on average. LastArrival is
@@ -60,6 +63,7 @@ type member struct {
 
 	jobTime time.Duration
 	delay   delay
+	seating seating
 
 	flow    flow
 	tenure  tenure
@@ -91,6 +95,10 @@ func (m *member) ask(d *Demand, minTurn time.Duration, stretch float64, now time
 			c.young++
 		}
 	}
+	if !m.seating.since.IsZero() && d.Has > d.Unscheduled { // the wait for a node was no part of its turn
+		m.tenure = tenure{}
+	}
+	m.seating.advance(d, now)
 	m.tenure.advance(d, m.share > 0 && m.standing.Open, now)
 	c.turn, c.since = m.tenure.turn(d, time.Duration(stretch*float64(minTurn)), now)
 	m.claim, m.decided, m.jobTime = c, true, d.JobTime

@@ -67,6 +67,15 @@ func TestPoolWhosePodsCannotStartLeavesTheOnlyPlaceMostOfTheTime(t *testing.T) {
 	}
 }
 
+func TestDecisionSaysThatFailingPodsLowerTheShare(t *testing.T) {
+	share(t, 4, func(w *world) {
+		w.busyModel(chat, has(noImage))
+		w.busyModel(image)
+		w.run(20 * time.Second)
+		require.Contains(w.t, w.pool(chat).Status.LastDecision.Message, "allows 1 worker, because pods of this pool have failed to start")
+	})
+}
+
 func TestSilentProducerKeepsItsPods(t *testing.T) {
 	share(t, 4, func(w *world) {
 		a := w.busyModel(chat)

@@ -125,7 +125,7 @@ func (w *world) checkHeldBack(budget string) {
 			hungry = pool
 		}
 	}
-	if hungry == nil || w.limit(budget)-w.taken(budget)+idle < largest || w.disturbed(budget) {
+	if hungry == nil || w.limit(budget)-w.taken(budget)+idle < largest || w.disturbed(budget) || w.awaitsGPUs(budget) {
 		delete(w.heldBack, budget)
 		return
 	}

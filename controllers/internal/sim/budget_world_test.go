@@ -13,7 +13,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 )
 
-// gpus is the usual budget, and gpu its resource. The nodes have any number of them, so only a budget limits the pods.
+// gpus is the usual budget, and gpu its resource. Unless a test sets their number, the nodes have plenty.
 const gpus, gpu = "gpus", corev1.ResourceName("example.com/gpu")
 
 // share runs a test in a world with the budget gpus.

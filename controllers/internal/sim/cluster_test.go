@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -45,6 +46,7 @@ func faultOf(spec *corev1.PodSpec) fault {
 type node struct {
 	name   string
 	room   int // in workers
+	gpus   int
 	fault  fault
 	state  nodes.State
 	lostAt time.Time // when it became unreachable
@@ -174,6 +176,7 @@ func (w *world) schedule() {
 			continue
 		}
 		message := "0/3 nodes are available: 3 Insufficient memory. preemption: 0/3 nodes are available: 3 No preemption victims found for incoming pod."
+		message = cmp.Or(w.whyNoGPU(p), message)
 		if p.fault() == tooLarge {
 			message = "0/3 nodes are available: 3 Insufficient memory. preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling."
 			p.failed = true
@@ -196,7 +199,7 @@ func (w *world) nodeFor(p *pod) (best *node) {
 	most := 0
 	for _, n := range w.nodes {
 		score := n.room - w.used(n)
-		if score < p.size() || n.state != nodes.Usable || p.fault() == tooLarge || p.isStandby() && p.producer.pinned {
+		if score < p.size() || n.state != nodes.Usable || p.fault() == tooLarge || p.isStandby() && p.producer.pinned || !w.hasGPUs(n, p) {
 			continue
 		}
 		if n.fault != healthy && !p.isProducer() {

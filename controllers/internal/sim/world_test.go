@@ -58,7 +58,7 @@ func play(t *testing.T, room int, test func(w *world)) {
 		w := &world{t: t, began: time.Now(), quota: 1000, startTime: 2 * time.Second, record: newRecord(), books: newBooks(), banned: map[string]bool{}}
 		w.live, w.cached, w.lag = objects{}, objects{}, 10*time.Millisecond
 		for _, name := range []string{"a", "b", "c"} {
-			w.nodes = append(w.nodes, &node{name: name, room: room, fault: healthy})
+			w.nodes = append(w.nodes, &node{name: name, room: room, gpus: 1000, fault: healthy})
 		}
 		w.restartOperator()
 		w.producer = w.addProducer(producerName)
