@@ -80,7 +80,7 @@ func (b *budgeting) key(pool *scaling.Pool) types.NamespacedName {
 func demandOf(state *scaling.ProducerState, pool *scaling.Pool, free *scaling.Decision) *workerbudget.Demand {
 	d := &workerbudget.Demand{
 		Min: free.Minimum, Need: free.Need, Want: free.Desired, Has: free.Numbers.Present, Broken: free.Broken,
-		Refused: pool.Refused, Silent: free.LimitedBy == scaling.ProducerUnknown, StartTime: pool.StartTime,
+		Refused: pool.Refused, Silent: free.LimitedBy == scaling.ProducerUnknown, StartTime: cmp.Or(pool.StartOnNode, pool.StartTime),
 		Unscheduled: free.Numbers.Unscheduled, Starting: free.Numbers.Starting,
 	}
 	if free.Numbers.Measured {

@@ -123,7 +123,10 @@ type Pool struct {
 	StartupDeadline time.Duration
 	// StartTime is how long its pods have taken from their creation to readiness. Zero means that none was measured.
 	StartTime time.Duration
-	Workers   []Worker
+	// StartOnNode is StartTime without the wait for a node, or zero. A budget's turns go by it: if they included that wait,
+	// each turn would make the next one longer.
+	StartOnNode time.Duration
+	Workers     []Worker
 	// Creating is the number of pods that are being created and are not among Workers yet.
 	Creating int
 	// Refused: the API server refuses more pods, for example because of a quota. Other pools get jobs then.

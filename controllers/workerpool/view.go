@@ -31,7 +31,7 @@ func viewOf(s *state, desired int) elastic.Pool {
 		UID: s.pool.UID, Producer: spec.ProducerRef.Name, ProducerGone: !s.producer,
 		Pool: scaling.Pool{Name: s.pool.Name, Slots: int(spec.Worker.Concurrency), Replicas: spec.Replicas,
 			Weight: spec.Weight, Autoscaling: s.autoscaling, Suspend: spec.Suspend, TriesTemplate: s.needsTrialWorker(),
-			StartTime: s.starts.mean, Refused: s.refusal != nil && s.refusal.lastGood == s.fallsBack()},
+			StartTime: s.starts.mean, StartOnNode: s.starts.onNode, Refused: s.refusal != nil && s.refusal.lastGood == s.fallsBack()},
 	}
 	if pool.TriesTemplate {
 		pool.Replicas = new(s.replicas())

@@ -205,6 +205,9 @@ func (as *Accounts) Ask(key types.NamespacedName, d *Demand, now time.Time) Gran
 	before, delay, decided := m.claim, m.delay, m.decided
 	minTurn := a.minTurnFor(d.StartTime)
 	m.ask(d, minTurn, a.stretch(m), now)
+	if a.expectsRoom(m) {
+		m.claim.turn = inTurn // or it might lose its place just before it gets a node
+	}
 	if !decided {
 		m.share = d.Has // so that after a restart, a tie goes to the pool that already has the pod
 	}

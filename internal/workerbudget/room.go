@@ -69,6 +69,12 @@ func (a *account) makeRoom(m *member, now time.Time) bool {
 	return true
 }
 
+// expectsRoom reports whether a pool is shut out, and its first clearing runs or is still to come.
+func (a *account) expectsRoom(m *member) bool {
+	spares := func(other *member) bool { return a.divides(other) && other.seating.placed > other.claim.floor() }
+	return m.shutOut() && m.seating.pause == 0 && (a.clearing != nil || slices.ContainsFunc(a.members, spares))
+}
+
 // nextForRoom returns the pool that has been shut out for longest, of those whose time has come.
 func (a *account) nextForRoom(now time.Time) (first *member) {
 	for _, m := range a.members {

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -133,7 +134,7 @@ func TestPoolsTakeTurnsOnFewerGPUsThanPools(t *testing.T) {
 			onNode := c.onNode
 			crowd(t, onNode, func(w *world) {
 				w.startTime = 15 * time.Second
-				w.setBudget(gpus, c.limit, minTurn(time.Minute))
+				w.setBudget(gpus, c.limit)
 				w.addModel(image).backlog(20 * time.Second)
 				w.addModel(speech).backlog(20 * time.Second)
 				w.run(10 * time.Minute)
@@ -183,4 +184,40 @@ func TestNoRoomIsMadeInVain(t *testing.T) {
 			}, c.chat)
 		})
 	}
+}
+
+// TestSeedsWithFewGPUs plays random pools with backlogs on a node with few GPUs. It has the flags of TestSeeds.
+func TestSeedsWithFewGPUs(t *testing.T) { eachSeed(t, 1, playFewGPUs) }
+
+func playFewGPUs(t *testing.T, seed uint64) (log []string) {
+	d := dice{rand.New(rand.NewPCG(seed, 7))}
+	share(t, pick(d, 2, 4, 4, 8), func(w *world) {
+		w.startTime, w.stopTime = pick(d, 2*time.Second, 10*time.Second), pick(d, 0, 0, 10*time.Second)
+		w.lag = pick(d, w.lag, w.lag, w.lag, 2*time.Second)
+		onNode := pick(d, 1, 2, 2, 3)
+		w.setGPUs(onNode, 0, 0)
+		for _, name := range []string{chat, image, speech, video}[:pick(d, 2, 3, 3, 4)] {
+			w.addModel(name, d.member(min(onNode, 2)), atLeast(0)).backlog(30 * time.Second)
+		}
+		w.run(time.Duration(d.IntN(120)) * time.Second)
+		if d.IntN(2) == 0 {
+			w.deploy(pick(d, w.pools()...).Name, healthy)
+		} else if d.IntN(2) == 0 {
+			w.restartOperator()
+		}
+		hadWorker := map[string]time.Time{}
+		for i := range 130 {
+			w.run(5 * time.Second)
+			for _, pool := range w.pools() {
+				if i == 0 || len(w.workers(pool.Name, (*pod).ready)) > 0 {
+					hadWorker[pool.Name] = time.Now()
+				}
+				if time.Since(hadWorker[pool.Name]) > 8*time.Minute {
+					w.violated("each pool gets its turn on the nodes", "pool %s has had no worker for eight minutes", pool.Name)
+				}
+			}
+		}
+		log = w.log
+	})
+	return log
 }
