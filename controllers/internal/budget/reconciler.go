@@ -40,7 +40,7 @@ type Reconciler struct {
 	answers apply.Answers
 }
 
-// Reconcile reads a budget, which may be one that a pool names and that does not exist.
+// Reconcile reads a budget. It is also called for a budget that a pool names and that does not exist.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	key := req.NamespacedName
 	cache, cause := r.cacheOf(key.Namespace)
