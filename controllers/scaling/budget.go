@@ -1,6 +1,7 @@
 package scaling
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/workpull/operator/controllers/internal/compare"
@@ -27,12 +28,14 @@ func (v *view) applyAllowance() {
 	}
 }
 
-// turnOverFirst orders the workers that have had their turn in the budget before the others.
+// turnOverFirst orders the workers that have had their turn in the budget before the others. Those that are not ready
+// come first of all, so that the pool keeps a ready worker.
 func (v *view) turnOverFirst(a, b *Worker) int {
 	if v.Allowance == nil {
 		return 0
 	}
-	return compare.TrueFirst(!a.Since.After(v.Allowance.YoungAfter), !b.Since.After(v.Allowance.YoungAfter))
+	return cmp.Or(compare.TrueFirst(a.Phase != Ready, b.Phase != Ready),
+		compare.TrueFirst(!a.Since.After(v.Allowance.YoungAfter), !b.Since.After(v.Allowance.YoungAfter)))
 }
 
 // describeNeed sets the parts of a decision that a budget is divided by.

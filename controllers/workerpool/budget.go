@@ -1,6 +1,7 @@
 package workerpool
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -71,8 +72,10 @@ func (r *Reconciler) observeBudget(ctx context.Context, s *state, book *ledger) 
 	}
 	pool := workerbudget.Pool{Budget: ref.Name, Weight: ref.Share, Producer: s.pool.Spec.ProducerRef.Name, Used: used, Frozen: len(s.invalid) > 0}
 	template, revision := s.templateOfNewPods(s.fallsBack())
+	book.lostPods = book.lostPods.advance(s)
+	s.lostPods = book.lostPods
 	for _, w := range s.workers {
-		if holdsPlace(w.pod, w.class == lost, s.now) {
+		if holdsPlace(w.pod, s.lostPods[w.pod.UID], s.now) {
 			workerbudget.Add(pool.Used, workerbudget.Requests(w.pod))
 		}
 		if book.podSize.revision != revision && w.pod.Labels[v1alpha1.LabelRevision] == revision {
@@ -102,28 +105,40 @@ func (r *Reconciler) usedByDeleted(ctx context.Context, key client.ObjectKey, pr
 	used := corev1.ResourceList{}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
-		if owner := metav1.GetControllerOfNoCopy(pod); owner != nil && owner.UID != present && holdsPlace(pod, false, r.Clock.Now()) { // orphans belong to no pool
+		if owner := metav1.GetControllerOfNoCopy(pod); owner != nil && owner.UID != present && holdsPlace(pod, time.Time{}, r.Clock.Now()) { // orphans belong to no pool
 			workerbudget.Add(used, workerbudget.Requests(pod))
 		}
 	}
 	return used, nil
 }
 
-// holdsPlace reports whether a pod counts in its budget.
-func holdsPlace(pod *corev1.Pod, lost bool, now time.Time) bool {
-	until := placeKeptUntil(pod, lost)
+// lostPods has the time at which each pod on a lost node was first seen there. The pod itself does not tell that time
+// if it was not ready before.
+type lostPods map[types.UID]time.Time
+
+func (last lostPods) advance(s *state) lostPods {
+	next := lostPods{}
+	for _, w := range s.workers {
+		if w.class == lost || podstate.NodeLost(w.pod) {
+			next[w.pod.UID] = cmp.Or(last[w.pod.UID], s.now)
+		}
+	}
+	return next
+}
+
+// holdsPlace reports whether a pod counts in its budget. lostAt is zero unless its node is lost.
+func holdsPlace(pod *corev1.Pod, lostAt, now time.Time) bool {
+	until := placeKeptUntil(pod, lostAt)
 	return !podstate.Ended(pod) && (until.IsZero() || now.Before(until))
 }
 
 // placeKeptUntil returns when a pod that Kubernetes may never report as ended stops counting. It is zero for other pods.
-func placeKeptUntil(pod *corev1.Pod, lost bool) time.Time {
-	switch ready := podstate.Condition(pod, corev1.PodReady); {
-	case ready != nil && (lost || podstate.NodeLost(pod)):
-		return ready.LastTransitionTime.Add(placeKeptFor)
-	case lost:
-		return pod.CreationTimestamp.Add(placeKeptFor)
-	case pod.DeletionTimestamp != nil: // that is the end of its grace period
-		return pod.DeletionTimestamp.Add(placeKeptFor)
+func placeKeptUntil(pod *corev1.Pod, lostAt time.Time) time.Time {
+	switch end := pod.DeletionTimestamp; { // that is the end of its grace period
+	case end != nil && (lostAt.IsZero() || end.Time.Before(lostAt)):
+		return end.Add(placeKeptFor)
+	case !lostAt.IsZero():
+		return lostAt.Add(placeKeptFor)
 	default:
 		return time.Time{}
 	}

@@ -57,6 +57,7 @@ type ledger struct {
 	starts   starts
 	kills    kills
 	podSize  podSize
+	lostPods lostPods
 	template v1alpha1.TemplateStatus
 
 	announced *int32 // the number of workers that the last event named

@@ -206,7 +206,7 @@ func (p *plan) planWake(s state, workers []worker) {
 	}
 	for _, w := range workers {
 		if s.budgeted {
-			wakeAt(placeKeptUntil(w.pod, w.class == lost))
+			wakeAt(placeKeptUntil(w.pod, s.lostPods[w.pod.UID]))
 		}
 		wakeAt(w.steadyAt())
 		wakeAt(s.marking.idleSince[w.pod.UID].Add(evictableAfter))

@@ -54,6 +54,7 @@ type state struct {
 
 	budgeted bool // the pool has a WorkerBudget
 	budget   workerbudget.Standing
+	lostPods lostPods
 
 	setup   podevents.Setup
 	unready readiness.Answer

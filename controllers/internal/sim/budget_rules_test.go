@@ -12,7 +12,7 @@ import (
 // These rules hold in every run with a budget. They go by the pods and jobs of the model, not by the operator's accounts.
 // That no job is interrupted is a rule of all runs.
 
-// lostFor is how long a pod on a lost node counts.
+// lostFor is how long a pod on a lost node counts, from when an operator process first sees that.
 const lostFor = time.Minute
 
 // books is what the rules of budgets remember.
@@ -41,6 +41,7 @@ func newBooks() books {
 
 func (w *world) noteLimit(budget string, limit int) {
 	w.limits[budget] = append(w.limits[budget], limitChange{limit, time.Now()})
+	w.noteTrouble() // the next change may come before the next regular look
 }
 
 func (w *world) noteMember(pool *v1alpha1.WorkerPool) {
@@ -154,7 +155,7 @@ func (w *world) disturbed(budget string) bool {
 	return time.Since(w.operator.started) < 10*time.Second || slices.ContainsFunc(w.poolsIn(budget), func(pool *v1alpha1.WorkerPool) bool {
 		return !w.known(w.members[pool.Name].since.Add(2*time.Second)) || faultOf(&pool.Spec.Template.Spec) != healthy ||
 			slices.ContainsFunc(w.pods, func(p *pod) bool {
-				return p.failed && p.Labels[v1alpha1.LabelPool] == pool.Name && (!p.lost() || time.Since(p.node.lostAt) < lostFor)
+				return p.failed && p.Labels[v1alpha1.LabelPool] == pool.Name && (!p.lost() || min(time.Since(p.node.lostAt), time.Since(w.operator.started)) < lostFor+2*w.lag)
 			})
 	})
 }

@@ -167,3 +167,12 @@ var budgetDisturbances = []func(*world, dice, *v1alpha1.WorkerPool){
 		w.change(pool.Name, in(gpus))
 	},
 }
+
+func TestBudgetSeedsThatFoundFaults(t *testing.T) {
+	for name, seed := range map[string]uint64{
+		"a node is lost while a pod starts on it":               100091,
+		"the share falls while a new worker gets its first job": 100007,
+	} {
+		t.Run(name, func(t *testing.T) { playBudgetSeed(t, seed) })
+	}
+}
