@@ -89,7 +89,7 @@ func TestALastAttemptDoesNotBlockOtherRetries(t *testing.T) {
 	w.play(5 * time.Minute)
 	require.Equal(t, job.OtherPod, w.p.Describe(w.p.Job("1")).Detail)
 	require.Equal(t, StateRunning, w.p.Job("2").Phase())
-	require.Equal(t, 1, w.p.Snapshot(w.now).Alone, "the other suspect waits")
+	require.Zero(t, w.p.Snapshot(w.now).Alone, "a job that waits for another pod need not run alone")
 }
 
 func TestAMendedPodTakesRetriesThatTheOthersCannot(t *testing.T) {
