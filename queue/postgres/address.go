@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"unicode/utf8"
+
+	"github.com/workpull/operator/internal/pgurl"
 )
 
 // address is where a flow lies.
@@ -41,10 +43,17 @@ func newAddress(text, flow string) address {
 		return refuse("the flow name is not valid UTF-8 or contains a NUL byte")
 	}
 	var reason string
-	if a.whole, a.public, reason = readURL(text); reason != "" {
+	if a.whole, a.public, reason = pgurl.Find(text); reason != "" {
 		return refuse(reason)
 	}
 	return a
+}
+
+// CheckURL returns ErrAddress, with the reason, for a URL that New would refuse, that has an
+// unsupported parameter, or that names files which cannot be read. It connects to nothing. The error shows no password.
+func CheckURL(text string) error {
+	_, err := configure(text)
+	return err
 }
 
 // remember keeps the password for queues that come back without it.

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/workpull/operator/internal/pgurl"
 )
 
 // grants are the privileges that a queue needs, for the role %[1]s. All roles may execute
@@ -32,7 +34,7 @@ func checkRoles(ctx context.Context, conn *pgx.Conn, roles []string) error {
 			return err
 		}
 		if !there {
-			return fmt.Errorf("role %q does not exist: correct its name, or create it with CREATE ROLE %s LOGIN PASSWORD '...'", role, identifier(role))
+			return fmt.Errorf("role %q does not exist: correct its name, or create it with CREATE ROLE %s LOGIN PASSWORD '...'", role, pgurl.Identifier(role))
 		}
 	}
 	return nil

@@ -6,11 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/workpull/operator/internal/pgurl"
 )
 
 // Login is a user and a password that can change while a program runs. It is safe for concurrent use.
@@ -32,21 +33,14 @@ type Login struct {
 // NewLogin returns a login that begins with a URL. Read returns the current one. The logger gets each change, and
 // each reason why the current URL is not used. It gets no password.
 func NewLogin(url string, read func() (string, error), logger *slog.Logger) *Login {
-	whole, public, _ := readURL(url) // New reports a bad one
-	return &Login{place: placeOf(public), read: read, logger: logger, accepted: whole}
+	whole, public, _ := pgurl.Find(url) // New reports a bad one
+	return &Login{place: pgurl.Place(public), read: read, logger: logger, accepted: whole}
 }
 
 // WithLogin makes a queue use a login that was made of the queue's URL. The queue then shares its connections only
 // with queues of that login. The login does not travel with MarshalBinary.
 func WithLogin(l *Login) Option {
 	return func(q *Queue) { q.login = l }
-}
-
-// placeOf returns a URL without its scheme and its user. The URL must have no password.
-func placeOf(public string) string {
-	_, rest, _ := strings.Cut(public, "://")
-	_, rest = cutUser(rest)
-	return rest
 }
 
 // URL returns the current URL, or the last accepted one if the current one is ignored.
@@ -70,8 +64,8 @@ func (l *Login) current() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	whole, public, _ := readURL(text)
-	if placeOf(public) != l.place {
+	whole, public, _ := pgurl.Find(text)
+	if pgurl.Place(public) != l.place {
 		return "", errors.New("its hosts, database or parameters have changed, which takes a restart")
 	}
 	return whole, nil
@@ -153,8 +147,8 @@ func (l *Login) acquire(ctx context.Context, p *pgxpool.Pool) (*pgxpool.Conn, er
 	}
 	c := p.Config().ConnConfig
 	c.User = cmp.Or(user, c.User)
-	err = explainConnecting(err, c)
-	if url == l.last() || !refusesLogin(err) {
+	err = pgurl.Explain(err, c)
+	if url == l.last() || !pgurl.RefusesLogin(err) {
 		return nil, err
 	}
 	conn, again := p.Acquire(context.WithValue(ctx, attemptKey{}, &attempt{earlier: true}))
@@ -163,14 +157,4 @@ func (l *Login) acquire(ctx context.Context, p *pgxpool.Pool) (*pgxpool.Conn, er
 	}
 	l.note(fmt.Sprintf("the database refuses the login of role %q", c.User))
 	return conn, nil
-}
-
-// refusesLogin reports whether a host has refused a user or its password.
-func refusesLogin(err error) bool {
-	for _, part := range parts(err) {
-		if c := code(part); c == codeBadPassword || c == codeBadLogin || c == codeNoRight || c == codeProtocol {
-			return true
-		}
-	}
-	return false
 }

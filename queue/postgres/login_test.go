@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/pgurl"
 	"github.com/workpull/operator/internal/testing/pgtest"
 )
 
@@ -43,7 +44,7 @@ func TestEachNewConnectionTakesTheLoginThatWorks(t *testing.T) {
 		log.Reset()
 		text = step.file
 		if step.password != "" {
-			server.Exec(t, "postgres", fmt.Sprintf("ALTER ROLE %s PASSWORD '%s'", identifier(role), step.password))
+			server.Exec(t, "postgres", fmt.Sprintf("ALTER ROLE %s PASSWORD '%s'", pgurl.Identifier(role), step.password))
 		}
 		q := New(as, "f", WithLogin(login))
 		_, _, err := q.Load(t.Context())

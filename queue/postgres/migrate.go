@@ -11,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/workpull/operator/internal/pgurl"
 	"github.com/workpull/operator/queue/internal/failpoint"
 )
 
@@ -69,26 +70,22 @@ func Migrate(ctx context.Context, url string) error {
 // MigrateAndGrant is Migrate, and then gives the roles the privileges that a queue needs. It changes
 // nothing if a role does not exist. It may be repeated.
 func MigrateAndGrant(ctx context.Context, url string, roles ...string) (Migration, error) {
-	whole, _, reason := readURL(url)
-	if reason != "" {
-		return Migration{}, fmt.Errorf("migrate: %w: %s", ErrAddress, reason)
-	}
-	c, err := configure(whole)
+	c, err := configure(url)
 	if err != nil {
 		return Migration{}, fmt.Errorf("migrate: %w", err)
 	}
 	conn, err := pgx.ConnectConfig(ctx, c.ConnConfig)
 	if err != nil {
-		return Migration{}, fmt.Errorf("migrate: %w", explainConnecting(err, c.ConnConfig))
+		return Migration{}, fmt.Errorf("migrate: %w", pgurl.Explain(err, c.ConnConfig))
 	}
 	defer conn.Close(context.WithoutCancel(ctx))
 	m, err := migrateAndGrant(ctx, conn, roles)
 	if code(err) == codeNoRight || errors.Is(err, errNotGranted) {
 		const advice = "role %q lacks the privileges to migrate or grant: run 'workpull migrate' with the URL of a role that owns the database and the schema workpull"
-		return Migration{}, explained{fmt.Sprintf(advice, c.ConnConfig.User), err}
+		return Migration{}, pgurl.Advise(fmt.Sprintf(advice, c.ConnConfig.User), err)
 	}
 	if code(err) == codeLocked {
-		return Migration{}, explained{"the tables of the schema workpull are in use by " + holders(ctx, conn) + ": try again later, or end the session that keeps its lock", err}
+		return Migration{}, pgurl.Advise("the tables of the schema workpull are in use by "+holders(ctx, conn)+": try again later, or end the session that keeps its lock", err)
 	}
 	if err = replicated(conn, err); err != nil {
 		return Migration{}, explainRunning(err, conn)

@@ -10,6 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/workpull/operator/internal/pgurl"
 )
 
 // pools are those that are open, by their URL and login. They are global because queues
@@ -134,7 +136,7 @@ func (p *pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 	}
 	conn, err := p.Acquire(ctx)
 	if err != nil {
-		return nil, explainConnecting(err, p.Config().ConnConfig)
+		return nil, pgurl.Explain(err, p.Config().ConnConfig)
 	}
 	return conn, nil
 }
@@ -143,7 +145,7 @@ func (p *pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 func (p *pool) with(ctx context.Context, do func(context.Context, *pgx.Conn) error) error {
 	pooled, err := p.acquire(ctx)
 	if errors.Is(err, context.DeadlineExceeded) && p.Stat().AcquiredConns() >= p.Config().MaxConns {
-		return unsent{explained{"all connections to the database are busy: look in pg_stat_activity for what they wait for, or raise pool_max_conns in the URL", err}}
+		return unsent{pgurl.Advise("all connections to the database are busy: look in pg_stat_activity for what they wait for, or raise pool_max_conns in the URL", err)}
 	}
 	if err != nil {
 		return unsent{err}

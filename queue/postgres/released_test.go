@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/pgurl"
 	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/workpull"
 )
@@ -81,7 +82,7 @@ func restricted(t *testing.T, url string, version int) (as, role string) {
 	t.Helper()
 	conn := connect(t, url)
 	role = "Writer-" + conn.Config().Database
-	_, err := conn.Exec(t.Context(), "CREATE ROLE "+identifier(role)+" LOGIN PASSWORD 'w'; ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC")
+	_, err := conn.Exec(t.Context(), "CREATE ROLE "+pgurl.Identifier(role)+" LOGIN PASSWORD 'w'; ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC")
 	require.NoError(t, err)
 	require.NoError(t, migrate(t.Context(), conn, first(t, version)))
 	require.NoError(t, grant(t.Context(), conn, []string{role}))
@@ -131,7 +132,7 @@ func TestQueueWithoutMetadataNamesTheRemedy(t *testing.T) {
 			var lacking []string
 			if version == 4 {
 				lacking = []string{role}
-				_, err := connect(t, url).Exec(t.Context(), "REVOKE EXECUTE ON FUNCTION workpull.expire_1 FROM "+identifier(role))
+				_, err := connect(t, url).Exec(t.Context(), "REVOKE EXECUTE ON FUNCTION workpull.expire_1 FROM "+pgurl.Identifier(role))
 				require.NoError(t, err)
 			}
 			w := newWriter(t, as, "f")

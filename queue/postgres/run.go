@@ -28,23 +28,15 @@ const (
 	codeReadOnly = "25006"
 	// codeDiskFull: there is no room for a table.
 	codeDiskFull = "53100"
-	// codeBadPassword: the server refuses the password.
-	codeBadPassword = "28P01"
 	// codeNoRight: the role may not do that.
 	codeNoRight = "42501"
 	// codeLocked: lock_timeout has passed.
 	codeLocked = "55P03"
 
-	codeProtocol     = "08P01" // and every error of PgBouncer
-	codeBadValue     = "22023"
-	codeBadLogin     = "28000"
-	codeNoDatabase   = "3D000"
-	codeNoTable      = "42P01"
-	codeNoColumn     = "42703"
-	codeUndefined    = "42704"
-	codeTooMany      = "53300" // connections
-	codeFixedSetting = "55P02"
-	codeNotYet       = "57P03" // the server takes no connections now
+	codeProtocol   = "08P01" // and every error of PgBouncer
+	codeNoDatabase = "3D000"
+	codeNoTable    = "42P01"
+	codeNoColumn   = "42703"
 )
 
 // How often an operation is tried that certainly was not carried out. The

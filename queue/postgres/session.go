@@ -13,6 +13,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/workpull/operator/internal/pgurl"
 )
 
 // defaults are the settings of a session, unless the URL has others.
@@ -37,9 +40,6 @@ var defaults = map[string]string{
 
 const readCommitted = "read committed"
 
-// applying begins the error of a setting that the server refuses.
-const applying = "apply the settings"
-
 // Keys of a connection's custom data.
 const (
 	// sessionKey holds the connection's session.
@@ -59,6 +59,27 @@ type session struct {
 	pooled   bool
 	mode     pgx.QueryExecMode // of frequent statements on a direct connection
 	local    string            // the statement that sets the settings for one transaction
+}
+
+// configure reads a URL, and adds the queue's session to each connection. Its errors show no password.
+func configure(url string) (*pgxpool.Config, error) {
+	asked, err := pgurl.Parse(url)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrAddress, err)
+	}
+	settings := maps.Clone(defaults)
+	maps.Copy(settings, asked.Settings)
+	settings["client_min_messages"] = "warning" // see noteDoubt
+
+	c := asked.Pool.ConnConfig
+	s, limit := session{settings: settings, pooled: asked.Pooled, mode: c.DefaultQueryExecMode}, c.ConnectTimeout
+	c.AfterConnect = func(ctx context.Context, conn *pgconn.PgConn) error { return s.start(ctx, conn, limit) }
+	c.OnNotice = noteDoubt
+	if s.mode == pgx.QueryExecModeCacheStatement || s.mode == pgx.QueryExecModeDescribeExec {
+		// These two need the same session in the next round trip.
+		c.DefaultQueryExecMode, c.DescriptionCacheCapacity = pgx.QueryExecModeCacheDescribe, cmp.Or(c.DescriptionCacheCapacity, 512)
+	}
+	return asked.Pool, nil
 }
 
 func sessionOf(conn *pgx.Conn) session {
@@ -88,7 +109,7 @@ func (s session) start(ctx context.Context, conn *pgconn.PgConn, limit time.Dura
 	}
 	const set = "SELECT pg_catalog.set_config(key, value, $2) FROM pg_catalog.json_each_text($1)"
 	if _, err := conn.ExecParams(ctx, set, [][]byte{settings, []byte(strconv.FormatBool(s.pooled))}, nil, nil, nil).Close(); err != nil {
-		return fmt.Errorf("%s: %w", applying, err)
+		return fmt.Errorf("%s: %w", pgurl.Applying, err)
 	}
 	if s.pooled {
 		s.local = setLocal(s.settings)

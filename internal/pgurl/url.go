@@ -1,4 +1,4 @@
-package postgres
+package pgurl
 
 import (
 	"encoding/base64"
@@ -42,10 +42,10 @@ func stray(r rune) bool {
 	return unicode.IsSpace(r) || unicode.IsControl(r) || unicode.Is(unicode.Cf, r)
 }
 
-// readURL finds the URL in a text from a file, a Secret or a command line. It returns the URL
+// Find finds the URL in a text from a file, a Secret or a command line. It returns the URL
 // with its passwords and without them. If there is no usable URL, the reason says why, and quotes
 // no part of the text that could be a password.
-func readURL(text string) (whole, public, reason string) {
+func Find(text string) (whole, public, reason string) {
 	text = strings.TrimFunc(text, stray)
 	if strings.Contains(text, "\x00") || strings.HasPrefix(text, "\xff\xfe") || strings.HasPrefix(text, "\xfe\xff") {
 		return "", "", "the URL is encoded as UTF-16 (the default of PowerShell and some editors), wanted UTF-8"
@@ -61,15 +61,11 @@ func readURL(text string) (whole, public, reason string) {
 	return whole, public, reason
 }
 
-// CheckURL returns ErrAddress, with the reason, for a URL that New would refuse, that has an
-// unsupported parameter, or that names files which cannot be read. It connects to nothing. The error shows no password.
-func CheckURL(text string) error {
-	whole, _, reason := readURL(text)
-	if reason != "" {
-		return fmt.Errorf("%w: %s", ErrAddress, reason)
-	}
-	_, err := configure(whole)
-	return err
+// Place returns a URL without its scheme and its user. The URL must have no password.
+func Place(public string) string {
+	_, rest, _ := strings.Cut(public, "://")
+	_, rest = cutUser(rest)
+	return rest
 }
 
 // tidy removes blanks, line breaks, byte-order marks, quotation marks and a

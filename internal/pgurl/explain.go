@@ -1,4 +1,4 @@
-package postgres
+package pgurl
 
 import (
 	"cmp"
@@ -18,6 +18,23 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
+// Codes of the server's errors.
+const (
+	codeProtocol     = "08P01" // and every error of PgBouncer
+	codeBadValue     = "22023"
+	codeBadLogin     = "28000"
+	codeBadPassword  = "28P01"
+	codeNoDatabase   = "3D000"
+	codeNoRight      = "42501"
+	codeUndefined    = "42704"
+	codeTooMany      = "53300" // connections
+	codeFixedSetting = "55P02"
+	codeNotYet       = "57P03" // the server takes no connections now
+)
+
+// Applying begins the error of a setting that the server refuses. Explain recognizes such an error by it.
+const Applying = "apply the settings"
+
 // explained is an error on one line that begins with its cause and remedy, because a condition of
 // the Producer shows only the first few hundred bytes.
 type explained struct {
@@ -36,9 +53,12 @@ func (e explained) Error() string {
 
 func (e explained) Unwrap() error { return e.err }
 
-// explainConnecting explains the error of getting a connection. It has a part for each host, and
-// for each try with and without TLS. The part that came furthest is the cause.
-func explainConnecting(err error, c *pgx.ConnConfig) error {
+// Advise puts advice before an error, on one line.
+func Advise(advice string, err error) error { return explained{advice, err} }
+
+// Explain puts the cause and the remedy before an error of connecting, on one line. The error has a part
+// for each host, and for each try with and without TLS. The part that came furthest is the cause.
+func Explain(err error, c *pgx.ConnConfig) error {
 	advice := whyStray(c)
 	for _, why := range []func(error, *pgx.ConnConfig) string{whyDenied, whyNoHandshake, whyNoRule, whyNoPrimary, whyUnreachable} {
 		for _, part := range parts(err) {
@@ -46,6 +66,19 @@ func explainConnecting(err error, c *pgx.ConnConfig) error {
 		}
 	}
 	return explained{advice, err}
+}
+
+// RefusesLogin reports whether a host has refused a user or its password.
+func RefusesLogin(err error) bool {
+	return slices.ContainsFunc(parts(err), func(part error) bool {
+		return hasCode(part, codeBadPassword, codeBadLogin, codeNoRight, codeProtocol)
+	})
+}
+
+// hasCode reports whether an error is the server's, with one of the codes.
+func hasCode(err error, codes ...string) bool {
+	var e *pgconn.PgError
+	return errors.As(err, &e) && slices.Contains(codes, e.Code)
 }
 
 // parts returns the errors that are joined in an error.
@@ -68,7 +101,7 @@ func whyDenied(err error, c *pgx.ConnConfig) string {
 		return ""
 	}
 	pooler := func(text string) bool { return e.Code == codeProtocol && strings.Contains(e.Message, text) }
-	setting := strings.Contains(err.Error(), applying)
+	setting := strings.Contains(err.Error(), Applying)
 	switch {
 	case e.Code == codeBadPassword, pooler("authentication failed"):
 		return fmt.Sprintf("the database refuses the password of role %q: %s", c.User, whyPassword(c))
@@ -91,7 +124,7 @@ func whyDenied(err error, c *pgx.ConnConfig) string {
 	case setting && slices.Contains([]string{codeBadValue, codeFixedSetting, codeNoRight}, e.Code):
 		return "the server refuses a URL parameter (" + e.Message + "): correct or remove it"
 	case e.Code == codeNoRight:
-		return fmt.Sprintf("role %q may not connect to the database: run GRANT CONNECT ON DATABASE %s TO %s", c.User, identifier(cmp.Or(c.Database, c.User)), identifier(c.User))
+		return fmt.Sprintf("role %q may not connect to the database: run GRANT CONNECT ON DATABASE %s TO %s", c.User, Identifier(cmp.Or(c.Database, c.User)), Identifier(c.User))
 	case e.Code == codeBadLogin && strings.Contains(e.Message, "certificate"):
 		return fmt.Sprintf("the server demands a client certificate of role %q: set sslcert and sslkey in the URL", c.User)
 	case e.Code == codeBadLogin && e.Routine == "InitializeSessionUserId":
@@ -133,9 +166,9 @@ func whyNoHandshake(err error, c *pgx.ConnConfig) string {
 
 // whyNoRule explains a refusal by pg_hba.conf.
 func whyNoRule(err error, c *pgx.ConnConfig) string {
-	rule := code(err) == codeBadLogin && strings.Contains(err.Error(), "pg_hba.conf")
+	rule := hasCode(err, codeBadLogin) && strings.Contains(err.Error(), "pg_hba.conf")
 	switch {
-	case !rule && (code(err) != codeProtocol || !strings.Contains(err.Error(), "SSL required")):
+	case !rule && (!hasCode(err, codeProtocol) || !strings.Contains(err.Error(), "SSL required")):
 		return ""
 	case len(tlsConfigs(c)) == 0:
 		return "the server refuses this client without TLS: set sslmode=verify-full or require in the URL, or allow the client in pg_hba.conf"
@@ -148,7 +181,7 @@ func whyNoPrimary(err error, _ *pgx.ConnConfig) string {
 	case errors.Is(err, pgconn.ErrReadOnlyConnection), errors.Is(err, pgconn.ErrStandbyConnection):
 		return "no host of the URL takes writes: add the primary to the URL, or wait for the failover"
 	case errors.Is(err, pgconn.ErrReadWriteConnection), errors.Is(err, pgconn.ErrPrimaryConnection):
-		return "target_session_attrs asks for a standby, but the queue needs the primary: set it to read-write"
+		return "target_session_attrs asks for a standby, but Workpull needs the primary: set it to read-write"
 	}
 	return ""
 }
@@ -177,33 +210,10 @@ func whyUnreachable(err error, c *pgx.ConnConfig) string {
 	return fmt.Sprintf("cannot reach the database at %s (%s): check the host and port in the URL, the server or its pooler, and firewalls and NetworkPolicies", at, failure)
 }
 
-// explainRunning explains the error of an operation on a connection.
-func explainRunning(err error, conn *pgx.Conn) error {
-	var advice string
-	switch c := code(err); {
-	case err == nil:
-		return nil
-	case c == codeNoRight:
-		role := cmp.Or(sessionOf(conn).settings["role"], conn.Config().User)
-		advice = fmt.Sprintf("role %q lacks the privileges for the schema workpull: run 'workpull migrate --grant %s' with the URL of the database's owner", role, role)
-	case c == codeReadOnly:
-		advice = "the database is read-only, as a standby is: put the primary in the URL, or all hosts with target_session_attrs=read-write"
-	case c == codeLocked:
-		advice = "another session holds a lock that the queue needs: wait if a producer is loading, or find that session in pg_stat_activity and end it"
-	case c == codeProtocol && strings.Contains(err.Error(), "statement pooling"):
-		advice = "the pooler is in statement mode: set its pool_mode to transaction or session"
-	case errors.Is(err, context.DeadlineExceeded):
-		advice = "the database did not answer in time: check the network, and look in pg_stat_activity for a wait on a lock or on a synchronous standby"
-	default:
-		return err
-	}
-	return explained{advice, err}
-}
-
 var bare = regexp.MustCompile(`^[a-z_][a-z0-9_]*$`)
 
-// identifier quotes a name for a statement in a message, if it needs that.
-func identifier(name string) string {
+// Identifier quotes a name for a statement in a message, if it needs that.
+func Identifier(name string) string {
 	if bare.MatchString(name) {
 		return name
 	}

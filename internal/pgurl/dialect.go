@@ -1,4 +1,4 @@
-package postgres
+package pgurl
 
 import (
 	"cmp"
@@ -20,10 +20,10 @@ var libpq = strings.Fields(`host hostaddr port dbname user password passfile req
 // renamed are other tools' names of parameters, folded.
 var renamed = map[string]string{"username": "user", "connectionlimit": "pool_max_conns"}
 
-// ignored are the parameters without a meaning for the queue, folded. None of them protects a
+// ignored are the parameters without a meaning for Workpull, folded. None of them protects a
 // connection, and none is a setting of the server.
 var ignored = strings.Fields(
-	// libpq. The queue needs the one primary, and has no Kerberos.
+	// libpq. Workpull needs the one primary, and has no Kerberos.
 	`loadbalancehosts sslcompression gsslib gssdelegation ` +
 		// Prisma, Supabase and node-postgres. The tables are always in the schema workpull.
 		`schema pooltimeout sockettimeout statementcachesize supa uselibpqcompat ` +

@@ -1,4 +1,5 @@
-package postgres
+// Package pgurl reads PostgreSQL URLs as people save them, and explains errors of connecting.
+package pgurl
 
 import (
 	"cmp"
@@ -28,7 +29,7 @@ const (
 	silence = 30 * time.Second
 )
 
-// variables are libpq's environment variables that the queue obeys and pgx does not read, by parameter. Those of
+// variables are libpq's environment variables that Workpull obeys and pgx does not read, by parameter. Those of
 // unsupported parameters are not refused: they may be meant for another client, and the first release started with them.
 var variables = map[string]string{
 	"ssl_min_protocol_version": "PGSSLMINPROTOCOLVERSION", "ssl_max_protocol_version": "PGSSLMAXPROTOCOLVERSION",
@@ -39,7 +40,7 @@ const (
 	usePassword  = "remove it, and log in with a password or a client certificate"
 )
 
-// unsupported are libpq's parameters that the queue cannot obey, each with its remedy and with the
+// unsupported are libpq's parameters that Workpull cannot obey, each with its remedy and with the
 // values that ask for nothing.
 var unsupported = []struct {
 	name, remedy string
@@ -50,7 +51,7 @@ var unsupported = []struct {
 	{"sslkeylogfile", "remove it", nil},
 	{"gssencmode", "remove it, and encrypt with sslmode=verify-full", []string{"disable", "prefer"}},
 	{"requirepeer", "remove it, and protect the socket's folder with file permissions", nil},
-	{"replication", "remove it, because the queue needs an ordinary session", []string{"false", "off", "no", "0"}},
+	{"replication", "remove it, because Workpull needs an ordinary session", []string{"false", "off", "no", "0"}},
 	{"scram_client_key", usePassword, nil},
 	{"scram_server_key", usePassword, nil},
 	{"oauth_issuer", usePassword, nil},
@@ -67,35 +68,56 @@ var atStartup = strings.Fields(`application_name client_encoding default_transac
 
 var tlsVersions = map[string]uint16{"tlsv1": tls.VersionTLS10, "tlsv1.1": tls.VersionTLS11, "tlsv1.2": tls.VersionTLS12, "tlsv1.3": tls.VersionTLS13}
 
-// configure reads a URL. Its errors show no password.
-func configure(whole string) (*pgxpool.Config, error) {
+// Config is what a URL asks for.
+type Config struct {
+	// Pool has TLS, the dialer with its keepalives, and the startup parameters. The default of
+	// application_name is "workpull". The only hook is BeforeConnect, which reads renewed certificates.
+	Pool *pgxpool.Config
+	// Settings are the server settings in the URL's parameters and options that are not in the startup
+	// packet. The caller applies them. Options cannot set synchronous_commit or default_transaction_isolation.
+	Settings map[string]string
+	// Pooled is set by pgbouncer=true.
+	Pooled bool
+}
+
+// Parse reads a URL from a file, a Secret or a command line. It connects to nothing, and its errors show no password.
+func Parse(text string) (*Config, error) {
+	whole, _, reason := Find(text)
+	if reason != "" {
+		return nil, errors.New(reason)
+	}
 	url, reason := translate(whole)
 	if reason != "" {
-		return nil, fmt.Errorf("%w: %s", ErrAddress, reason)
+		return nil, errors.New(reason)
 	}
 	c, err := pgxpool.ParseConfig(url)
 	if err != nil {
 		// The error quotes the URL, and hides passwords as far as it finds them.
-		return nil, fmt.Errorf("%w: %s", ErrAddress, whyRefused(url, err))
+		return nil, errors.New(whyRefused(url, err))
 	}
 	// Each step takes its parameters from those that pgx does not know.
 	rest := leftover(c.ConnConfig.RuntimeParams)
-	for _, step := range []func(*pgx.ConnConfig) error{rest.refuse, rest.limitTLS, rest.resolve, rest.dial, rest.applySettings} {
+	for _, step := range []func(*pgx.ConnConfig) error{rest.refuse, rest.limitTLS, rest.resolve, rest.dial} {
 		if err := step(c.ConnConfig); err != nil {
-			return nil, fmt.Errorf("%w: %w", ErrAddress, err)
+			return nil, err
 		}
+	}
+	pooler, _ := rest.take("pgbouncer") // Prisma's
+	settings, err := rest.settings(c.ConnConfig)
+	if err != nil {
+		return nil, err
 	}
 	c.BeforeConnect = func(_ context.Context, next *pgx.ConnConfig) error {
 		// Certificates are renewed while a process runs. If the files cannot be read now, the
 		// first ones are used.
 		if len(tlsConfigs(next)) > 0 {
-			if fresh, err := configure(whole); err == nil {
-				next.TLSConfig, next.Fallbacks = fresh.ConnConfig.TLSConfig, fresh.ConnConfig.Fallbacks
+			if fresh, err := Parse(whole); err == nil {
+				next.TLSConfig, next.Fallbacks = fresh.Pool.ConnConfig.TLSConfig, fresh.Pool.ConnConfig.Fallbacks
 			}
 		}
 		return nil
 	}
-	return c, nil
+	return &Config{Pool: c, Settings: settings, Pooled: pooler == "true"}, nil
 }
 
 // leftover are the parameters that pgx would send to the server as settings.
@@ -178,7 +200,7 @@ func (l leftover) resolve(c *pgx.ConnConfig) error {
 	return nil
 }
 
-// dial applies the keepalives and time limits of the client's side. Zero means the queue's default.
+// dial applies the keepalives and time limits of the client's side. Zero means the default.
 func (l leftover) dial(c *pgx.ConnConfig) error {
 	enabled, idle, interval, count := 1, 0, 0, 0
 	for name, into := range map[string]*int{"keepalives": &enabled, "keepalives_idle": &idle, "keepalives_interval": &interval, "keepalives_count": &count} {
@@ -207,9 +229,8 @@ func (l leftover) dial(c *pgx.ConnConfig) error {
 	return nil
 }
 
-// applySettings takes all other parameters as settings of the server.
-func (l leftover) applySettings(c *pgx.ConnConfig) error {
-	pooler, _ := l.take("pgbouncer") // Prisma's
+// settings takes all other parameters as settings of the server. It returns those that are not in the startup packet.
+func (l leftover) settings(c *pgx.ConnConfig) (map[string]string, error) {
 	fallback, _ := l.take("fallback_application_name")
 	options, _ := l.take("options")
 	if l["client_encoding"] == "auto" {
@@ -217,20 +238,19 @@ func (l leftover) applySettings(c *pgx.ConnConfig) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(l)) {
 		if reason := whyNoSetting(name); reason != "" {
-			return errors.New(reason)
+			return nil, errors.New(reason)
 		}
 	}
 	inOptions, others := splitOptions(options)
 	// PGOPTIONS may be meant for another client, and must not weaken commits.
 	delete(inOptions, "synchronous_commit")
 	delete(inOptions, "default_transaction_isolation")
-	settings := maps.Clone(defaults)
-	settings["application_name"] = cmp.Or(fallback, "workpull")
+	settings := map[string]string{"application_name": cmp.Or(fallback, "workpull")}
 	maps.Copy(settings, inOptions)
 	maps.Copy(settings, l)
-	settings["client_min_messages"] = "warning" // see noteDoubt
-	if !slices.Contains([]string{"read uncommitted", readCommitted, "repeatable read", "serializable"}, strings.ToLower(settings["default_transaction_isolation"])) {
-		return errors.New("the URL parameter default_transaction_isolation is invalid, wanted read committed, repeatable read or serializable")
+	level, given := settings["default_transaction_isolation"]
+	if given && !slices.Contains([]string{"read uncommitted", "read committed", "repeatable read", "serializable"}, strings.ToLower(level)) {
+		return nil, errors.New("the URL parameter default_transaction_isolation is invalid, wanted read committed, repeatable read or serializable")
 	}
 
 	c.RuntimeParams = map[string]string{}
@@ -243,14 +263,7 @@ func (l leftover) applySettings(c *pgx.ConnConfig) error {
 			delete(settings, name)
 		}
 	}
-	s, limit := session{settings: settings, pooled: pooler == "true", mode: c.DefaultQueryExecMode}, c.ConnectTimeout
-	c.AfterConnect = func(ctx context.Context, conn *pgconn.PgConn) error { return s.start(ctx, conn, limit) }
-	c.OnNotice = noteDoubt
-	if s.mode == pgx.QueryExecModeCacheStatement || s.mode == pgx.QueryExecModeDescribeExec {
-		// These two need the same session in the next round trip.
-		c.DefaultQueryExecMode, c.DescriptionCacheCapacity = pgx.QueryExecModeCacheDescribe, cmp.Or(c.DescriptionCacheCapacity, 512)
-	}
-	return nil
+	return settings, nil
 }
 
 var (

@@ -1,0 +1,44 @@
+package pgurl
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestParseSeparatesSettingsFromTheStartupPacket(t *testing.T) {
+	t.Setenv("PGAPPNAME", "")
+	t.Setenv("PGTZ", "")
+	c, err := Parse("URL='postgresql+asyncpg://u:p@db/shop?pgbouncer=true&search_path=a&options=-e%20-c%20lock_timeout%3D1h'\n")
+	require.NoError(t, err)
+	require.True(t, c.Pooled)
+	require.Equal(t, map[string]string{"search_path": "a", "lock_timeout": "1h"}, c.Settings)
+	require.Equal(t, map[string]string{"application_name": "workpull", "options": "-e"}, c.Pool.ConnConfig.RuntimeParams)
+	require.Nil(t, c.Pool.ConnConfig.AfterConnect)
+}
+
+// FuzzURL checks that no reason and no public URL has the password. It stops before pgx, which opens the files that a URL names.
+func FuzzURL(f *testing.F) {
+	f.Add(`export URL="jdbc:postgresql://u:p@[::1]:5432,b/db?ssl=true&password=p"`)
+	f.Add("host/db?sslaccept=strict&options=-c a%3Db --c%3Dd")
+	f.Add("cG9zdGdyZXM6Ly9h")
+	f.Add("Cg==") // a line feed in base64
+	f.Add("=")
+	f.Fuzz(func(t *testing.T, text string) {
+		const password = "Zq7hunter2"
+		if strings.Contains(text, password) {
+			return
+		}
+		for _, address := range []string{text, "postgres://u:" + password + "@" + text, "postgres://h/db?" + text + "&password=" + password} {
+			whole, public, reason := Find(address)
+			require.NotEqual(t, public == "", reason == "")
+			if reason == "" {
+				_, reason = translate(whole)
+			}
+			require.NotContains(t, public+reason, password)
+		}
+		_, others := splitOptions(text)
+		require.LessOrEqual(t, len(others), len(text))
+	})
+}
