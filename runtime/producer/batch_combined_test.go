@@ -60,3 +60,17 @@ func TestALineWithoutRoomDelaysNoOtherLineOfACombinedBatch(t *testing.T) {
 	r.until(t, "a delayed job fills the backlog", func(s Status) bool { return s.Delayed == 1 })
 	require.Equal(t, []int{429, 202}, r.combined(t, jobLines(3, 3)+`{"id":"urgent","text":"x","priority":"high"}`).statuses())
 }
+
+func TestABatchThatPrefersNoWaitIsRefusedAtOnce(t *testing.T) {
+	t.Parallel()
+	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.Backoff: "30s", podenv.BackoffMax: "30s"})
+	p.jobs.Timeouts.LineRoom, p.jobs.Timeouts.BatchRoom = time.Hour, time.Hour
+	spawnHandler(t, p, &handler{reject: true}) // without a worker, no batch waits
+	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=first", "x").code)
+	r.until(t, "a delayed job fills the backlog", func(s Status) bool { return s.Delayed == 1 })
+
+	lines, connection := jobLines(3, 3)+`{"id":"first","text":"x"}`+"\n"+`{"id":"urgent","text":"x","priority":"high"}`, r.dial(t)
+	_, err := fmt.Fprintf(connection, "POST /v1/batch HTTP/1.1\r\nHost: x\r\nPrefer: return=minimal, wait=0\r\nContent-Length: %d\r\n\r\n", len(lines))
+	require.NoError(t, err)
+	require.Equal(t, []int{429, 202, 202}, endBatch(t, connection, lines).statuses())
+}

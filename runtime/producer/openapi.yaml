@@ -110,6 +110,10 @@ paths:
           in: header
           schema: {type: boolean, enum: [true]}
           description: The lines are the submissions of unrelated callers, so none waits for room. The batch has at most 128 lines and 64 KiB.
+        - name: Prefer
+          in: header
+          schema: {type: string, example: wait=0}
+          description: With `wait=0`, a line without room in the backlog gets 429 at once. Other preferences are ignored.
       requestBody:
         required: true
         content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/Batch"}}}

@@ -41,6 +41,9 @@ func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer b.batch.End()
+	if prefersNoWait(r) {
+		b.batch.NeverWait()
+	}
 	if parent := r.Header["Traceparent"]; parent != nil {
 		b.trace = http.Header{"Traceparent": parent, "Tracestate": r.Header["Tracestate"]}
 	}
@@ -115,6 +118,16 @@ func emptyBatch() *reply { return badInput("the batch is empty", wantedLine) }
 
 // isCombined reports whether a client has collected the single submissions of unrelated senders into this batch.
 func isCombined(r *http.Request) bool { return r.Header.Get(joboption.CombineHeader) != "" }
+
+// prefersNoWait reports whether a request has the preference wait=0 of RFC 7240.
+func prefersNoWait(r *http.Request) bool {
+	for preference := range strings.SplitSeq(strings.Join(r.Header.Values("Prefer"), ","), ",") {
+		if strings.EqualFold(strings.TrimSpace(preference), "wait=0") {
+			return true
+		}
+	}
+	return false
+}
 
 // offerCombining tells a client that it may combine its submissions into batches. A request with warnings gets no
 // offer, because a batch would report such warnings only in its totals, and not to each sender.

@@ -109,6 +109,9 @@ func (s *Service) BeginBatch(ctx context.Context, combined bool) (*Batch, error)
 	}, nil
 }
 
+// NeverWait makes the batch refuse a job without room at once.
+func (b *Batch) NeverWait() { b.doneWaiting = true }
+
 // Add begins to submit a job, with the checks of [Service.Submit]. The size is the number of bytes that the job counts
 // towards the pipeline's limit. Add returns true if the producer accepts jobs, the job could be read, and its id is not
 // in the history.
