@@ -39,6 +39,7 @@ local-install: release-tool ## Install Workpull on kind, k3d or minikube, withou
 build: ## Build the binaries into build/bin
 	@mkdir -p build/bin
 	for cmd in cmd/*/; do $(GO_BUILD) -o build/bin/ "./$$cmd"; done
+	cd relay && $(GO_BUILD) -o ../build/bin/ ./cmd/workpull-relay
 
 .PHONY: generate
 generate: $(CONTROLLER_GEN) generate-js ## Update the generated files: Go code, CRDs, RBAC, the reference pages and the client's JavaScript

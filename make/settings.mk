@@ -24,9 +24,9 @@ GO_BUILD := CGO_ENABLED=0 go build -trimpath -tags grpcnotrace -ldflags "-s -w"
 CLUSTER_TOOL := cd test/cluster && go run ./cmd/cluster
 
 # The Go modules that hold source code. The other modules only pin versions of programs.
-MODULES := . test/cluster test/cluster/modules/kube-router tools bench bench/peers
+MODULES := . relay test/cluster test/cluster/modules/kube-router tools bench bench/peers
 # Modules that share Kubernetes' libraries. Their dependencies have the same versions (tools/README.md).
-ALIGNED := . bench tools tools/helm tools/kustomize $(wildcard test/cluster/modules/*)
+ALIGNED := . relay bench tools tools/helm tools/kustomize $(wildcard test/cluster/modules/*)
 
 # These targets keep the path of the clone out of what they compile, so that all clones share Go's build cache.
 CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun test test-exact test-real test-modules test-long test-servers race conformance verify-conformance \

@@ -1,0 +1,136 @@
+// Package outbox is the source for a table in an application's PostgreSQL database. Each committed row becomes a job.
+//
+// The relay locks rows, submits them, and deletes them in the same transaction. So several relays can share a table.
+// It remembers no position in the table, because rows are committed out of order.
+package outbox
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/workpull/operator/internal/pgurl"
+	"github.com/workpull/operator/relay/internal/relay"
+)
+
+// firstPause is the time before the relay looks for rows again, after some activity. It doubles up to the poll interval.
+// These early looks find the rows of transactions that sent no notification, because another one was sending it.
+const firstPause = 10 * time.Millisecond
+
+// Config describes an outbox.
+type Config struct {
+	// Database is called for each new connection, so that a password can change.
+	Database func() (*pgurl.Config, error)
+	// Table is a name as SQL writes it, with or without a schema.
+	Table string
+	// PollInterval is the longest time between two looks at the table.
+	PollInterval time.Duration
+	Logger       *slog.Logger
+}
+
+// Source is a relay.Source. Its fields outlast a connection.
+type Source struct {
+	config Config
+	ledger ledger
+	advice string // about the table, as it was last logged
+}
+
+// New returns a source. It does not connect yet.
+func New(config Config) *Source { return &Source{config: config} }
+
+// Run implements relay.Source.
+func (s *Source) Run(ctx context.Context, to *relay.Producer) error {
+	database, err := s.config.Database()
+	if err != nil {
+		return err
+	}
+	session, err := connect(ctx, database)
+	if err != nil {
+		return err
+	}
+	defer session.close(ctx)
+	for err = errChanged; errors.Is(err, errChanged); {
+		err = s.follow(ctx, session, to)
+	}
+	return err
+}
+
+// follow relays rows until something fails, or until the table's columns change.
+func (s *Source) follow(ctx context.Context, session *session, to *relay.Producer) error {
+	t, err := s.open(ctx, session)
+	if err != nil {
+		return err
+	}
+	m := &mover{session: session, table: t, producer: to, ledger: &s.ledger, logger: s.config.Logger}
+	if err := m.finishRemoval(ctx); err != nil {
+		return err
+	}
+	lanes := newLanes(len(t.priorities()))
+	for pause := firstPause; ctx.Err() == nil; {
+		session.forgetNotifications()
+		r, err := pass(ctx, m, lanes)
+		if err != nil {
+			return err
+		}
+		to.Working()
+		if r.moved {
+			pause = firstPause
+		}
+		if r.flowing {
+			continue
+		}
+		// While the producer is full, each new row would cause another useless attempt.
+		notified, err := session.wait(ctx, min(pause, s.config.PollInterval), !r.full)
+		if err != nil {
+			return err
+		}
+		if pause = min(2*pause, s.config.PollInterval); notified {
+			pause = firstPause
+		}
+	}
+	return ctx.Err()
+}
+
+// open finds the table, checks it, and subscribes to its notifications.
+func (s *Source) open(ctx context.Context, session *session) (*table, error) {
+	t, err := findTable(ctx, session, s.config.Table)
+	if err != nil {
+		return nil, err
+	}
+	indexed, err := t.check(ctx, session)
+	if err != nil {
+		return nil, err
+	}
+	if advice := t.advice(indexed); advice != s.advice {
+		if s.advice = advice; advice != "" {
+			s.config.Logger.Warn("the outbox differs from the usual definition", "table", t.name, "advice", advice)
+		}
+	}
+	return t, session.listen(ctx, t.channel)
+}
+
+// passResult sums up the turns of all priorities.
+type passResult struct {
+	moved   bool // some row has left the outbox or was set aside
+	flowing bool // that happened in a batch for which the producer had room
+	full    bool // some row has found no room
+}
+
+// pass gives a turn to each priority that has rows, the highest first.
+func pass(ctx context.Context, m *mover, lanes []lane) (r passResult, err error) {
+	waiting, err := m.waitingPriorities(ctx)
+	if err != nil {
+		return r, err
+	}
+	for _, priority := range waiting {
+		settled, full, err := lanes[priority].turn(func(from string, limit int) (batchResult, error) {
+			return m.move(ctx, priority, from, limit)
+		})
+		if err != nil {
+			return r, err
+		}
+		r.moved, r.flowing, r.full = r.moved || settled, r.flowing || settled && !full, r.full || full
+	}
+	return r, nil
+}

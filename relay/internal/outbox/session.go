@@ -1,0 +1,147 @@
+package outbox
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/pgurl"
+	"github.com/workpull/operator/relay/internal/relay"
+)
+
+const (
+	// exchangeTimeout bounds one round trip to the database.
+	exchangeTimeout = 30 * time.Second
+	// lockLifetime is how long the rows of a relay that has frozen or lost its network stay locked.
+	lockLifetime = relay.SubmitTimeout + 15*time.Second
+)
+
+// session is the one connection of a relay. A pooler may run each transaction in another session of the server, so each
+// transaction applies the settings itself, and no statement is prepared.
+type session struct {
+	conn     *pgx.Conn
+	settings string // a JSON object
+	encoding string // of the database
+	pooled   bool
+	notified bool
+}
+
+func connect(ctx context.Context, database *pgurl.Config) (*session, error) {
+	s, config := new(session), database.Pool.ConnConfig
+	config.DefaultQueryExecMode = pgx.QueryExecModeExec
+	config.OnNotification = func(*pgconn.PgConn, *pgconn.Notification) { s.notified = true }
+	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout)
+	defer cancel()
+	var err error
+	if s.conn, err = pgx.ConnectConfig(ctx, config); err != nil {
+		return nil, pgurl.Explain(err, config)
+	}
+	var pid uint32
+	if err := s.conn.QueryRow(ctx, "SELECT pg_catalog.pg_backend_pid(), pg_catalog.getdatabaseencoding()::text").Scan(&pid, &s.encoding); err != nil {
+		s.close(ctx)
+		return nil, pgurl.Explain(err, config)
+	}
+	s.pooled = database.Pooled || pid != s.conn.PgConn().PID() // a pooler gives its clients process ids of its own
+	s.settings = settingsOf(database, s.encoding)
+	if err := s.commit(ctx, s.begin()); err != nil {
+		s.close(ctx)
+		return nil, pgurl.Explain(fmt.Errorf("%s: %w", pgurl.Applying, err), config)
+	}
+	return s, nil
+}
+
+// settingsOf returns the URL's settings, and those on which the relay depends.
+func settingsOf(database *pgurl.Config, serverEncoding string) string {
+	settings := map[string]string{}
+	maps.Copy(settings, database.Settings)
+	maps.Copy(settings, map[string]string{
+		"idle_in_transaction_session_timeout": strconv.FormatInt(lockLifetime.Milliseconds(), 10),
+		// An outbox is usually empty, so its statistics are wrong when it fills. Sorting it for each batch would be slow.
+		"enable_sort": "off", "jit": "off",
+		"timezone": "UTC", "bytea_output": "hex", "client_encoding": "UTF8",
+	})
+	if serverEncoding == "SQL_ASCII" { // one row that is not UTF-8 would fail each query
+		settings["client_encoding"] = serverEncoding
+	}
+	text, _ := json.Marshal(settings) // strings always encode
+	return string(text)
+}
+
+// storable returns a reason that the database can store, even in a varchar(255). A failure would block the outbox.
+func (s *session) storable(reason string) string {
+	return fmt.Sprintf("%.255s", strings.Map(func(r rune) rune {
+		if r == 0 || r > unicode.MaxASCII && s.encoding != "UTF8" {
+			return '?'
+		}
+		return r
+	}, reason))
+}
+
+func (s *session) close(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	defer cancel()
+	_ = s.conn.Close(ctx) // the server rolls back, also if it gets no farewell
+}
+
+// begin returns a batch of statements that begins a transaction.
+func (s *session) begin() *pgx.Batch {
+	b := new(pgx.Batch)
+	b.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
+	b.Queue("SELECT pg_catalog.set_config(key, value, true) FROM pg_catalog.json_each_text($1)", s.settings)
+	return b
+}
+
+// send runs statements in one round trip. After an error, the session must be closed.
+func (s *session) send(ctx context.Context, b *pgx.Batch) error {
+	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout)
+	defer cancel()
+	err := s.conn.SendBatch(ctx, b).Close()
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("the database did not answer within %s: check the network, and look in pg_stat_activity for a lock on the table", exchangeTimeout)
+	}
+	return err
+}
+
+// commit runs statements, and commits their transaction.
+func (s *session) commit(ctx context.Context, b *pgx.Batch) error {
+	b.Queue("COMMIT")
+	return s.send(ctx, b)
+}
+
+// listen subscribes to a channel. It does not through a pooler, which could pass the notifications to its other clients.
+func (s *session) listen(ctx context.Context, channel string) error {
+	if s.pooled {
+		return nil
+	}
+	b := s.begin()
+	b.Queue("LISTEN " + pgx.Identifier{channel}.Sanitize())
+	return s.commit(ctx, b)
+}
+
+func (s *session) forgetNotifications() { s.notified = false }
+
+// wait returns after a time. If wake is set, it returns earlier once a notification has come since forgetNotifications.
+func (s *session) wait(ctx context.Context, d time.Duration, wake bool) (notified bool, _ error) {
+	if !wake {
+		return false, httpapi.Sleep(ctx, d)
+	}
+	if s.notified {
+		return true, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, d)
+	defer cancel()
+	if err := s.conn.PgConn().WaitForNotification(ctx); err != nil && (ctx.Err() == nil || s.conn.IsClosed()) {
+		return false, fmt.Errorf("wait for new rows: %w", err)
+	}
+	return s.notified, nil
+}

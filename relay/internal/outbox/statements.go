@@ -1,0 +1,129 @@
+package outbox
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/relay/internal/relay"
+)
+
+// rowKey is the SQL for a text that names one version of one row, also in a partitioned table.
+const rowKey = "pg_catalog.concat(tableoid, ctid, xmin)"
+
+// shownIDLength is more than the length of a valid id.
+const shownIDLength = 300
+
+// priorities returns the condition for the rows of each priority, the highest first.
+func (t *table) priorities() []string {
+	if !t.has(priorityColumn) {
+		return []string{"true"}
+	}
+	return []string{t.rank() + " = 0", t.rank() + " = 1", t.rank() + " = 2"}
+}
+
+// normalPriority returns the index in priorities of the rows without a priority.
+func (t *table) normalPriority() int { return len(t.priorities()) / 2 }
+
+// rank is the SQL for a row's priority as a number. An invalid priority counts as normal, until the producer refuses it.
+func (t *table) rank() string {
+	return fmt.Sprintf("(CASE lower(%s) WHEN '%s' THEN 0 WHEN '%s' THEN 2 ELSE 1 END)", priorityColumn, job.High, job.Low)
+}
+
+// group is the SQL for a row's group. It is cut, because an index refuses long values, and would fail the INSERT.
+func (t *table) group() string {
+	if !t.has(groupColumn) {
+		return "''::text"
+	}
+	return fmt.Sprintf(`(left(coalesce(%s::text, ''), %d) COLLATE "C")`, groupColumn, job.MaxGroupBytes)
+}
+
+// order returns the expressions that order the rows of one priority.
+func (t *table) order() (keys []string) {
+	if t.has(groupColumn) {
+		keys = append(keys, t.group())
+	}
+	if t.has(createdColumn) {
+		keys = append(keys, createdColumn)
+	}
+	return keys
+}
+
+// waiting returns the end of a query for the rows of one priority that are not set aside, in their order. Its parameters
+// are the first group and the keys of the rows that the ledger sets aside.
+func (t *table) waiting(priority int) string {
+	query := fmt.Sprintf("FROM %s WHERE %s AND %s >= $1::text AND %s <> ALL ($2::text[])", t.name, t.priorities()[priority], t.group(), rowKey)
+	if t.has(errorColumn) {
+		query += " AND " + errorColumn + " IS NULL"
+	}
+	if keys := t.order(); len(keys) > 0 {
+		query += " ORDER BY " + strings.Join(keys, ", ")
+	}
+	return query
+}
+
+// peek returns the query for the priorities that have rows. It has the parameters of waiting.
+func (t *table) peek() string {
+	var parts []string
+	for priority := range t.priorities() {
+		parts = append(parts, fmt.Sprintf("(SELECT %d %s LIMIT 1)", priority, t.waiting(priority)))
+	}
+	return strings.Join(parts, " UNION ALL ")
+}
+
+// present returns the columns of a job that the table has.
+func (t *table) present() []column {
+	return slices.DeleteFunc(slices.Clone(jobColumns), func(c column) bool { return !t.has(c.name) })
+}
+
+// claim returns the query that locks and reads a batch. It has the parameters of waiting. Each row has its ctid, its
+// key, its group, its size, and the values of present. The server leaves out the values of an oversized row, and the
+// rows after maxBytes, so the relay's memory does not depend on what the table holds.
+func (t *table) claim(priority, limit int) string {
+	var values, sizes, results []string
+	for _, c := range t.present() {
+		values = append(values, c.value(t.types[c.name])+" AS "+c.name)
+		sizes = append(sizes, fmt.Sprintf("coalesce(octet_length(%s), 0)::bigint", c.name))
+		if c.name == idColumn {
+			results = append(results, fmt.Sprintf("left(%s, %d)", c.name, shownIDLength))
+		} else {
+			results = append(results, fmt.Sprintf("CASE WHEN size <= %d THEN %s END", relay.MaxMessageBytes, c.name))
+		}
+	}
+	locked := fmt.Sprintf("SELECT ctid::text AS place, %s AS row_key, %s AS row_group, %s %s LIMIT %d FOR UPDATE SKIP LOCKED",
+		rowKey, t.group(), strings.Join(values, ", "), t.waiting(priority), limit)
+	sized := fmt.Sprintf("SELECT *, %s AS size FROM (%s) locked", strings.Join(sizes, " + "), locked)
+	summed := fmt.Sprintf("SELECT *, sum(size) OVER (ROWS UNBOUNDED PRECEDING) AS total FROM (%s) sized", sized)
+	return fmt.Sprintf("SELECT place, row_key, row_group, size, %s FROM (%s) summed WHERE total - size < %d", strings.Join(results, ", "), summed, maxBytes)
+}
+
+// stored is the condition for the rows whose jobs are stored. Its parameters are their ctids and their ids. The ctid finds
+// a row without an index. The id protects another row that has taken the place, after the lock was lost.
+const stored = "ctid = ANY ($1::tid[]) AND id::text = ANY ($2::text[])"
+
+func (t *table) remove() string { return "DELETE FROM " + t.name + " WHERE " + stored }
+
+func (t *table) countStored() string { return "SELECT count(*) FROM " + t.name + " WHERE " + stored }
+
+// setAside returns the statement that writes a reason into a row. Its parameters are the ctid, the key and the reason.
+func (t *table) setAside() string {
+	return fmt.Sprintf("UPDATE %s SET %s = $3::text WHERE ctid = $1::tid AND %s = $2::text", t.name, errorColumn, rowKey)
+}
+
+func (t *table) addErrorColumn() string {
+	return fmt.Sprintf("ALTER TABLE %s ADD COLUMN %s text;", t.name, errorColumn)
+}
+
+// createIndex returns the statement for the index that waiting uses.
+func (t *table) createIndex() string {
+	keys := t.order()
+	if t.has(priorityColumn) {
+		keys = slices.Insert(keys, 0, t.rank())
+	}
+	statement := fmt.Sprintf("CREATE INDEX ON %s (%s)", t.name, strings.Join(keys, ", "))
+	if t.has(errorColumn) {
+		statement += " WHERE " + errorColumn + " IS NULL"
+	}
+	return statement + ";"
+}

@@ -1,0 +1,58 @@
+// Package relay moves messages from a source into a producer. A source removes a message only after the producer has
+// stored its job. After a crash the message comes again with the same id, and the producer recognizes it.
+package relay
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"github.com/workpull/operator/internal/httpapi"
+)
+
+// The pause after a failure doubles from firstRetry up to longestRetry.
+const firstRetry, longestRetry = 100 * time.Millisecond, 2 * time.Second
+
+// Source has the messages, such as a table or a broker's queue.
+type Source interface {
+	// Run connects, and submits messages until ctx ends or something fails. It is called again after a failure.
+	Run(ctx context.Context, to *Producer) error
+}
+
+// Run relays messages until ctx ends. It returns an error only for an invalid address. All other failures can pass,
+// so it logs them and tries again.
+func Run(ctx context.Context, from Source, to Address, logger *slog.Logger) error {
+	if _, err := to.client(); err != nil {
+		return err
+	}
+	m := &monitor{logger: logger}
+	for pause := firstRetry; ; pause = min(2*pause, longestRetry) {
+		err := connect(ctx, from, to, m)
+		if ctx.Err() != nil {
+			return nil
+		}
+		if m.healthy {
+			pause = firstRetry
+		}
+		m.failed(err)
+		if httpapi.Sleep(ctx, pause) != nil {
+			return nil
+		}
+	}
+}
+
+// connect runs the source once. It takes no message from the source while the producer is away.
+func connect(ctx context.Context, from Source, to Address, m *monitor) error {
+	api, err := to.client()
+	if err != nil {
+		return err
+	}
+	defer (&http.Client{Transport: api.Transport}).CloseIdleConnections()
+	p := &Producer{api: api, monitor: m}
+	if err := p.check(ctx); err != nil {
+		return fmt.Errorf("the producer at %s: %w", api.URL, err)
+	}
+	return from.Run(ctx, p)
+}
