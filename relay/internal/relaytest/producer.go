@@ -4,64 +4,36 @@ package relaytest
 import (
 	"fmt"
 	"net/http"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strconv"
-	"strings"
-	"sync"
-	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/testing/await"
-	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
-// program builds the root module's cmd/workpull, so that this module needs none of its dependencies. The file stays
-// in the build folder, because Go then links it only after a change.
-var program = sync.OnceValues(func() (string, error) {
-	root, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/workpull/operator").Output()
-	if err != nil {
-		return "", fmt.Errorf("find the root module: %w", err)
-	}
-	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", "build/relaytest/workpull", "./cmd/workpull")
-	build.Dir = strings.TrimSpace(string(root))
-	folder, err := os.Open(build.Dir)
-	if err != nil {
-		return "", err
-	}
-	defer folder.Close()
-	if err := syscall.Flock(int(folder.Fd()), syscall.LOCK_EX); err != nil { // the tests of several packages run at once
-		return "", fmt.Errorf("lock %s: %w", build.Dir, err)
-	}
-	if output, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build the producer: %w\n%s", err, output)
-	}
-	return filepath.Join(build.Dir, "build", "relaytest", "workpull"), nil
-})
-
-// Producer is a process of `workpull producer` with an embedded queue. It has no worker, so its jobs stay.
+// Producer is a process of `workpull producer` with an embedded queue. Its jobs stay until StartAgent.
 type Producer struct {
 	// URL is that of the intake.
 	URL string
 	// Admin is a client of the admin port.
 	Admin *httpapi.Client
+	// Process is the one that was started last.
+	*Process
 
-	args []string
-	log  Log
-	kill func()
+	args                   []string
+	remotingPort, linkPort int
 }
 
 // NewProducer starts a producer, which ends with the test. The flags replace the usual ones, as in "--max-pending=10".
 func NewProducer(t testing.TB, flags ...string) *Producer {
 	t.Helper()
 	p := &Producer{args: []string{"producer", "--producer=mails", "--listen-ip=127.0.0.1", "--queue=embedded", "--queue-dir=" + t.TempDir(),
-		"--control-port=0", "--health-port=0"}, kill: func() {}}
+		"--control-port=0", "--health-port=0"}}
 	ports := testport.Free(t, 6)
 	for i, name := range []string{"intake", "admin", "remoting", "gossip", "peers", "link"} {
 		p.args = append(p.args, fmt.Sprintf("--%s-port=%d", name, ports[i]))
@@ -69,7 +41,7 @@ func NewProducer(t testing.TB, flags ...string) *Producer {
 	p.args = append(p.args, flags...)
 	p.URL = "http://127.0.0.1:" + strconv.Itoa(ports[0])
 	p.Admin = &httpapi.Client{URL: "http://127.0.0.1:" + strconv.Itoa(ports[1]), Transport: httpapi.NewTransport(nil)}
-	t.Cleanup(p.Kill)
+	p.remotingPort, p.linkPort = ports[2], ports[5]
 	p.Start(t)
 	return p
 }
@@ -77,34 +49,27 @@ func NewProducer(t testing.TB, flags ...string) *Producer {
 // Start starts a producer that was killed, with the same queue and ports. It returns when the producer accepts jobs.
 func (p *Producer) Start(t testing.TB) {
 	t.Helper()
-	path, err := program()
-	require.NoError(t, err)
-	command := exec.Command(path, p.args...)
-	command.Env, command.Stdout, command.Stderr = []string{}, &p.log, &p.log
-	testchild.EndWithParent(command)
-	require.NoError(t, command.Start())
-	ended := make(chan struct{})
-	go func() {
-		_ = command.Wait() // its log says why
-		close(ended)
-	}()
-	p.kill = func() {
-		_ = command.Process.Kill() // it may have ended
-		<-ended
-	}
+	p.Process = start(t, workpullProgram, nil, p.args...)
 	await.True(t, "the producer accepts jobs", func() bool {
-		select {
-		case <-ended:
-			t.Fatalf("the producer ended:\n%s", p.log.String())
-		default:
-		}
+		p.RequireRunning(t)
 		var status job.Status
 		return p.Admin.Call(t.Context(), http.MethodGet, "/v1/status", &status) == nil && status.Accepting == "yes"
 	})
 }
 
-// Kill ends the producer with SIGKILL.
-func (p *Producer) Kill() { p.kill() }
+// StartAgent starts a worker that posts the jobs to an HTTP handler on a port of 127.0.0.1. It holds few jobs at a time,
+// so a slow handler soon fills the backlog.
+func (p *Producer) StartAgent(t testing.TB, handlerPort int) *Process {
+	t.Helper()
+	environment := []string{podenv.Producer + "=mails", podenv.ProducerHost + "=127.0.0.1", podenv.HandlerKeepAlive + "=true"}
+	for name, value := range map[string]int{
+		"WORKPULL_PRODUCER_PORT": p.remotingPort, podenv.LinkPort: p.linkPort, podenv.RemotingPort: testport.Free(t, 1)[0], podenv.HealthPort: 0,
+		podenv.HandlerPort: handlerPort, podenv.Concurrency: 4, podenv.FlowControlWindow: 2,
+	} {
+		environment = append(environment, name+"="+strconv.Itoa(value))
+	}
+	return start(t, workpullProgram, environment, podenv.AgentCommand)
+}
 
 // IDs returns the ids of the unfinished jobs, in the order in which they were accepted.
 func (p *Producer) IDs(t testing.TB) (ids []string) {
