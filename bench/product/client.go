@@ -29,6 +29,9 @@ type status struct {
 // submit returns the time of the first request, when the producer has accepted all jobs of a load.
 // The callers of single jobs share one Go client, as those of the peers do.
 func (s *system) submit(ctx context.Context, l load.Load, payload func() string) (time.Time, error) {
+	if s.outbox != nil {
+		return s.insert(ctx, l, payload)
+	}
 	if l.Batch > 1 {
 		return s.post(ctx, "/v1/batch", l, payload)
 	}

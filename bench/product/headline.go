@@ -46,12 +46,15 @@ type rival struct {
 	goal float64 // of Workpull's rate over the peer's; 0 is none
 }
 
-var comparisons = []struct {
+// comparison is one load on Workpull and on its rivals.
+type comparison struct {
 	name   string
 	setup  setup
 	load   load.Load
 	rivals []rival
-}{
+}
+
+var comparisons = []comparison{
 	{"batches, embedded", setup{}, batches, []rival{{natsSynced, 15_000, 0}, {nats, batches.Jobs, 1}}},
 	{"batches, PostgreSQL", setup{postgres: true}, load.Load{Jobs: 100_000, Clients: 1, Batch: 1000}, []rival{{river, 100_000, 2}}},
 	{"64 clients, embedded", setup{}, manyClients, []rival{{asynq, manyClients.Jobs, 2}}},
@@ -75,32 +78,18 @@ var lowLoad = load.Load{Jobs: 1000, Clients: 1, Batch: 1, Pause: 5 * time.Millis
 
 func headlineExperiments(at folders) (all []series.Experiment) {
 	for _, c := range comparisons {
-		ours := single(at, headline+c.name+", Workpull", c.setup, submitToDone(c.load))
-		if c.load.Sizes != (load.Sizes{}) {
-			ours.Once = on(at, c.setup, withPeak(submitToDone(c.load)))
-			ours.Measures = append(ours.Measures, series.Measure{Name: headline + c.name + ", producer's peak memory", Unit: "MB", Better: series.Lower})
-		}
-		for _, r := range c.rivals {
-			name, l := headline+c.name+", "+r.name, c.load
-			l.Jobs = r.jobs
-			all = append(all, rate(name, func(ctx context.Context, _ *series.Run) ([]float64, error) { return r.measure(ctx, at, l) }))
-			ours.Measures = append(ours.Measures, series.Measure{
-				Name: headline + c.name + " ÷ " + r.name, Unit: series.Ratio, Better: series.Higher, Bar: r.goal, Of: name,
-			})
-		}
-		all = append(all, ours)
+		all = append(all, c.experiments(at, headline)...)
 		if b := bounds[c.name]; b != nil {
 			all = append(all, rate(headline+c.name+", "+b.name, func(ctx context.Context, _ *series.Run) ([]float64, error) { return b.measure(ctx, at) }))
 		}
 	}
+	const waits = headline + "submit to start, "
 	return append(all,
 		single(at, headline+"batches with random ids, embedded", setup{ownIDs: true}, submitToDone(batches)),
-		waitExperiment("embedded", on(at, setup{waits: true}, submitToStart)),
-		waitExperiment(natsSynced.name, func(ctx context.Context, _ *series.Run) ([]float64, error) {
-			return natsSynced.measure(ctx, at, lowLoad)
-		}),
-		waitExperiment("PostgreSQL", on(at, setup{waits: true, postgres: true}, submitToStart)),
-		waitExperiment(river.name, func(ctx context.Context, _ *series.Run) ([]float64, error) { return river.measure(ctx, at, lowLoad) }),
+		waitExperiment(waits+"embedded", on(at, setup{waits: true}, submitToStart)),
+		waitExperiment(waits+natsSynced.name, natsSynced.waits(at)),
+		waitExperiment(waits+"PostgreSQL", on(at, setup{waits: true, postgres: true}, submitToStart)),
+		waitExperiment(waits+river.name, river.waits(at)),
 		series.Experiment{
 			Name: headline + "a million waiting",
 			Measures: []series.Measure{
@@ -111,6 +100,24 @@ func headlineExperiments(at folders) (all []series.Experiment) {
 			},
 			Once: on(at, setup{}, millionWaiting),
 		})
+}
+
+// experiments returns the runs of the rivals, and then that of Workpull. Their names begin with a prefix.
+func (c comparison) experiments(at folders, prefix string) (all []series.Experiment) {
+	ours := single(at, prefix+c.name+", Workpull", c.setup, submitToDone(c.load))
+	if c.load.Sizes != (load.Sizes{}) {
+		ours.Once = on(at, c.setup, withPeak(submitToDone(c.load)))
+		ours.Measures = append(ours.Measures, series.Measure{Name: prefix + c.name + ", producer's peak memory", Unit: "MB", Better: series.Lower})
+	}
+	for _, r := range c.rivals {
+		name, l := prefix+c.name+", "+r.name, c.load
+		l.Jobs = r.jobs
+		all = append(all, rate(name, func(ctx context.Context, _ *series.Run) ([]float64, error) { return r.measure(ctx, at, l) }))
+		ours.Measures = append(ours.Measures, series.Measure{
+			Name: prefix + c.name + " ÷ " + r.name, Unit: series.Ratio, Better: series.Higher, Bar: r.goal, Of: name,
+		})
+	}
+	return append(all, ours)
 }
 
 // measure returns the peer's rate, or the percentiles of its waits if the load has a pause.
@@ -145,8 +152,13 @@ func (p peer) measure(ctx context.Context, at folders, l load.Load) (_ []float64
 	return []float64{float64(l.Jobs) / seconds}, err
 }
 
-func waitExperiment(system string, once func(context.Context, *series.Run) ([]float64, error)) series.Experiment {
-	e := series.Experiment{Name: headline + "submit to start, " + system, Once: once}
+// waits returns a run that measures the percentiles of the peer's waits.
+func (p peer) waits(at folders) func(context.Context, *series.Run) ([]float64, error) {
+	return func(ctx context.Context, _ *series.Run) ([]float64, error) { return p.measure(ctx, at, lowLoad) }
+}
+
+func waitExperiment(name string, once func(context.Context, *series.Run) ([]float64, error)) series.Experiment {
+	e := series.Experiment{Name: name, Once: once}
 	for _, percentile := range []string{"p50", "p99"} {
 		e.Measures = append(e.Measures, series.Measure{Name: e.Name + ", " + percentile, Unit: "ms", Better: series.Lower})
 	}

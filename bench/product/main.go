@@ -8,6 +8,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"flag"
 	"fmt"
@@ -41,7 +42,7 @@ func main() {
 		Name: "product",
 		Runs: 3,
 		Flags: func(flags *flag.FlagSet) {
-			flags.StringVar(&at.programs, "programs", "../build/bin", "folder of workpull and kubectl-workpull")
+			flags.StringVar(&at.programs, "programs", "../build/bin", "folder of workpull, kubectl-workpull and workpull-relay")
 			flags.StringVar(&at.examples, "examples", "../examples", "folder of the examples")
 			flags.StringVar(&at.stores, "dir", os.TempDir(), "folder for the embedded queues, and for the files of NATS and Redis")
 			flags.StringVar(&at.peers, "peers", "../build/bench/peers", "program that runs the peers")
@@ -66,8 +67,9 @@ func work(ctx context.Context, args []string) (err error) {
 			return err
 		}
 	}
+	start := []byte(bodyStart)
 	return profiled(workerRole, func() error {
-		return worker.Run(ctx, func(_ context.Context, job *worker.Job) error { return handle(job.Body) })
+		return worker.Run(ctx, func(_ context.Context, job *worker.Job) error { return handle(bytes.TrimPrefix(job.Body, start)) })
 	})
 }
 

@@ -19,16 +19,16 @@ import (
 	"github.com/workpull/operator/bench/internal/series"
 )
 
-// writePlot writes an SVG with a bar for each ratio.
+// writePlot writes an SVG with a bar for each headline ratio.
 func writePlot(path string, rows []series.Row) error {
 	var names []string
 	var ratios plotter.Values
 	var values plotter.XYLabels
 	for _, row := range slices.Backward(rows) {
-		if row.Unit == series.Ratio {
+		if name, ok := strings.CutPrefix(row.Measure, headline); ok && row.Unit == series.Ratio {
 			values.XYs = append(values.XYs, plotter.XY{X: row.Value, Y: float64(len(names))})
 			values.Labels = append(values.Labels, fmt.Sprintf("%.2f", row.Value))
-			names, ratios = append(names, strings.TrimPrefix(row.Measure, headline)), append(ratios, row.Value)
+			names, ratios = append(names, name), append(ratios, row.Value)
 		}
 	}
 	bars, err1 := plotter.NewBarChart(ratios, 18)

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
 	"github.com/workpull/operator/bench/internal/series"
 	"github.com/workpull/operator/bench/internal/testbed"
 	"github.com/workpull/operator/client"
@@ -45,6 +47,7 @@ type folders struct{ programs, examples, stores, peers string }
 // setup chooses the queue and the worker.
 type setup struct {
 	postgres bool
+	outbox   bool   // the clients insert rows, and a relay submits them
 	closed   bool   // mutual TLS, HTTPS and an API key
 	ownIDs   bool   // each line of a batch has a random id
 	waits    bool   // the Go worker records the time from submit to start
@@ -59,6 +62,7 @@ type system struct {
 	ownIDs            bool
 	config            client.Config // of the Go client
 	client            *http.Client
+	outbox            *pgxpool.Pool // nil unless the clients insert rows
 	run               *series.Run
 	cleanups          []func() error
 }
@@ -94,13 +98,16 @@ func start(ctx context.Context, at folders, s setup, run *series.Run) (_ *system
 		}
 		env, producer = append(env, profileVariable+"="+profile), `exec "$BENCH_SELF" `+producerRole
 	}
-	if s.postgres { // local mode itself always uses the embedded queue
+	var database string
+	if s.postgres || s.outbox {
 		url, stop, err := testbed.Postgres()
 		if err != nil {
 			return nil, err
 		}
-		sys.cleanups = append(sys.cleanups, stop)
-		env = append(env, "BENCH_URL="+url)
+		database, sys.cleanups = url, append(sys.cleanups, stop)
+	}
+	if s.postgres { // local mode itself always uses the embedded queue
+		env = append(env, "BENCH_URL="+database)
 		producer = fmt.Sprintf(`%s=postgres %s="$BENCH_URL" %s= %s`, podenv.Queue, podenv.QueueURL, podenv.QueueDir, producer)
 	}
 	worker, handler := `"$BENCH_SELF" `+workerRole, ""
@@ -127,6 +134,9 @@ func start(ctx context.Context, at folders, s setup, run *series.Run) (_ *system
 	}
 	sys.cleanups = append(sys.cleanups, func() error { return errors.Join(dev.Process.Signal(os.Interrupt), dev.Wait()) })
 	_, err = sys.await(ctx, "the producer accepts jobs", func(now status) bool { return now.Accepting == "yes" })
+	if err == nil && s.outbox {
+		err = sys.startRelay(ctx, filepath.Join(programs, "workpull-relay"), database)
+	}
 	return sys, err
 }
 
