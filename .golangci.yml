@@ -119,6 +119,23 @@ linters:
             - github.com/workpull/operator/internal/httpapi
             - github.com/workpull/operator/internal/jobid
             - github.com/workpull/operator/internal/joboption
+        relay:
+          files: ["${base-path}/relay/**"]
+          deny:
+            - pkg: k8s.io
+              desc: the relay knows nothing of Kubernetes
+            - pkg: sigs.k8s.io
+              desc: the relay knows nothing of Kubernetes
+            - pkg: github.com/workpull/operator/api
+              desc: the relay knows nothing of Kubernetes
+            - pkg: github.com/workpull/operator/controllers
+              desc: the relay knows nothing of Kubernetes
+            - pkg: github.com/tochemey/goakt
+              desc: the relay reaches a producer only over HTTP
+            - pkg: github.com/workpull/operator/queue
+              desc: the relay reaches a producer only over HTTP
+            - pkg: github.com/workpull/operator/workpull
+              desc: the relay reaches a producer only over HTTP
         podenv:
           # Both sides import it, so that it must bring nothing along.
           files: ["${base-path}/runtime/podenv/**"]
