@@ -1,0 +1,74 @@
+// Package relay_test checks the relay's pages in the manual against its program.
+package relay_test
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/guide"
+	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/relay/internal/relaytest"
+)
+
+const guidePage, referencePage = "../docs/guides/outbox.md", "../docs/reference/relay.md"
+
+// output returns what the relay's program prints.
+func output(t *testing.T, args ...string) string {
+	t.Helper()
+	p := relaytest.StartRelay(t, args...)
+	require.Zero(t, p.Wait(t), p.Log.String())
+	return p.Log.String()
+}
+
+// matches returns the first group of a pattern, for each line that begins with the pattern.
+func matches(t *testing.T, pattern, text string) (all []string) {
+	t.Helper()
+	for _, match := range regexp.MustCompile("(?m)^"+pattern).FindAllStringSubmatch(text, -1) {
+		all = append(all, match[1])
+	}
+	require.NotEmpty(t, all, pattern)
+	return all
+}
+
+func TestReferenceHasEveryFlagAndColumn(t *testing.T) {
+	page, err := os.ReadFile(referencePage)
+	require.NoError(t, err)
+	listed := func(heading string) []string {
+		_, section, _ := strings.Cut(string(page), "\n## "+heading)
+		section, _, _ = strings.Cut(section, "\n## ")
+		return matches(t, "\\| `(.+?)`", section)
+	}
+	assert.ElementsMatch(t, matches(t, ` +(--[a-z-]+)`, output(t, "postgres", "--help")), listed("Flags"))
+	assert.ElementsMatch(t, matches(t, `  ([a-z_]+) `, output(t, "table")), listed("Columns"))
+}
+
+// The relay has only the role that the guide creates.
+func TestStatementsOfTheGuideCreateItsJobs(t *testing.T) {
+	server, producer := pgtest.New(t), relaytest.NewProducer(t)
+	server.Exec(t, "postgres", output(t, "table"))
+	var statements []string
+	for _, block := range guide.Read(t, guidePage) {
+		switch {
+		case strings.HasPrefix(block.Code, "CREATE ROLE"):
+			server.Exec(t, "postgres", block.Code)
+		case block.Language == "sql":
+			statements = append(statements, block.Code)
+		}
+	}
+	url := regexp.MustCompile(`//[^@]+@`).ReplaceAllString(server.URL("postgres"), "//workpull_relay:choose-one@")
+	relaytest.StartRelay(t, "postgres", "--database-url", url, "--producer", producer.URL, "--poll-interval=10ms")
+
+	for _, statement := range statements {
+		server.Exec(t, "postgres", statement)
+		server.Until(t, "postgres", "SELECT count(*) = count(relay_error) FROM workpull_outbox")
+		if strings.HasPrefix(statement, "SELECT id, relay_error") {
+			assert.NotContains(t, producer.IDs(t), "greeting-3")
+		}
+	}
+	assert.ElementsMatch(t, []string{"greeting-2", "reminder-1", "greeting-3"}, producer.IDs(t))
+}
