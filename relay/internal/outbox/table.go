@@ -87,7 +87,7 @@ func (t *table) compare(b *pgx.Batch, changed *bool) {
 }
 
 // check tries the relay's statements on no row. A relay that could submit rows but not delete them would run their jobs
-// again and again. The result says whether the table has the index for the order of its rows.
+// repeatedly. The result says whether the table has the index for the order of its rows.
 func (t *table) check(ctx context.Context, s *session) (indexed bool, _ error) {
 	indexed = true
 	b := s.begin()
