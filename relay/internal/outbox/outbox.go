@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"time"
 
 	"github.com/workpull/operator/internal/pgurl"
@@ -17,6 +18,9 @@ import (
 // firstPause is the time before the relay looks for rows again, after some activity. It doubles up to the poll interval.
 // These early looks find the rows of transactions that sent no notification, because another one was sending it.
 const firstPause = 10 * time.Millisecond
+
+// longestFullPause bounds the pause while a row has no room. No notification says that the producer has room again.
+const longestFullPause = time.Second
 
 // Config describes an outbox.
 type Config struct {
@@ -33,7 +37,8 @@ type Config struct {
 type Source struct {
 	config Config
 	ledger ledger
-	advice string // about the table, as it was last logged
+	advice string            // about the table, as it was last logged
+	types  map[string]string // of the table's columns, as they were last read
 }
 
 // New returns a source. It does not connect yet.
@@ -41,11 +46,7 @@ func New(config Config) *Source { return &Source{config: config} }
 
 // Run implements relay.Source.
 func (s *Source) Run(ctx context.Context, to *relay.Producer) error {
-	database, err := s.config.Database()
-	if err != nil {
-		return err
-	}
-	session, err := connect(ctx, database)
+	session, err := s.connect(ctx)
 	if err != nil {
 		return err
 	}
@@ -56,17 +57,35 @@ func (s *Source) Run(ctx context.Context, to *relay.Producer) error {
 	return err
 }
 
-// follow relays rows until something fails, or until the table's columns change.
-func (s *Source) follow(ctx context.Context, session *session, to *relay.Producer) error {
-	t, err := s.open(ctx, session)
+// Close implements relay.Source.
+func (s *Source) Close(ctx context.Context) error {
+	if len(s.ledger.stored) == 0 {
+		return nil
+	}
+	session, err := s.connect(ctx)
 	if err != nil {
 		return err
 	}
-	m := &mover{session: session, table: t, producer: to, ledger: &s.ledger, logger: s.config.Logger}
-	if err := m.finishRemoval(ctx); err != nil {
+	defer session.close(ctx)
+	_, err = s.open(ctx, session)
+	return err
+}
+
+func (s *Source) connect(ctx context.Context) (*session, error) {
+	database, err := s.config.Database()
+	if err != nil {
+		return nil, err
+	}
+	return connect(ctx, database)
+}
+
+// follow relays rows until something fails, or until the table's columns change.
+func (s *Source) follow(ctx context.Context, session *session, to *relay.Producer) error {
+	settler, err := s.open(ctx, session)
+	if err != nil {
 		return err
 	}
-	lanes := newLanes(len(t.priorities()))
+	m, lanes := &mover{settler, to}, newLanes(len(settler.table.priorities()))
 	for pause := firstPause; ctx.Err() == nil; {
 		session.forgetNotifications()
 		r, err := pass(ctx, m, lanes)
@@ -80,6 +99,9 @@ func (s *Source) follow(ctx context.Context, session *session, to *relay.Produce
 		if r.flowing {
 			continue
 		}
+		if r.full {
+			pause = min(pause, longestFullPause)
+		}
 		// While the producer is full, each new row would cause another useless attempt.
 		notified, err := session.wait(ctx, min(pause, s.config.PollInterval), !r.full)
 		if err != nil {
@@ -92,11 +114,14 @@ func (s *Source) follow(ctx context.Context, session *session, to *relay.Produce
 	return ctx.Err()
 }
 
-// open finds the table, checks it, and subscribes to its notifications.
-func (s *Source) open(ctx context.Context, session *session) (*table, error) {
+// open finds the table, checks it, deletes the rows that the last connection has left, and subscribes to notifications.
+func (s *Source) open(ctx context.Context, session *session) (*settler, error) {
 	t, err := findTable(ctx, session, s.config.Table)
 	if err != nil {
 		return nil, err
+	}
+	if !maps.Equal(t.types, s.types) {
+		s.types, s.ledger.skipped = t.types, nil // the rows may be valid now, or the table may take their reasons
 	}
 	indexed, err := t.check(ctx, session)
 	if err != nil {
@@ -107,7 +132,11 @@ func (s *Source) open(ctx context.Context, session *session) (*table, error) {
 			s.config.Logger.Warn("the outbox differs from the usual definition", "table", t.name, "advice", advice)
 		}
 	}
-	return t, session.listen(ctx, t.channel)
+	settler := &settler{session: session, table: t, ledger: &s.ledger, logger: s.config.Logger}
+	if err := settler.finish(ctx, session.begin(), nil); err != nil {
+		return nil, err
+	}
+	return settler, session.listen(ctx, t.channel)
 }
 
 // passResult sums up the turns of all priorities.

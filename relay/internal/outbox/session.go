@@ -77,7 +77,7 @@ func settingsOf(database *pgurl.Config, serverEncoding string) string {
 	return string(text)
 }
 
-// storable returns a reason that the database can store, even in a varchar(255). A failure would block the outbox.
+// storable returns a reason that the database can store, even in a varchar(255).
 func (s *session) storable(reason string) string {
 	return fmt.Sprintf("%.255s", strings.Map(func(r rune) rune {
 		if r == 0 || r > unicode.MaxASCII && s.encoding != "UTF8" {
@@ -101,8 +101,11 @@ func (s *session) begin() *pgx.Batch {
 	return b
 }
 
-// send runs statements in one round trip. After an error, the session must be closed.
+// send runs statements in one round trip. After an error, the session must be rolled back or closed.
 func (s *session) send(ctx context.Context, b *pgx.Batch) error {
+	if b.Len() == 0 {
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout)
 	defer cancel()
 	err := s.conn.SendBatch(ctx, b).Close()
@@ -115,6 +118,12 @@ func (s *session) send(ctx context.Context, b *pgx.Batch) error {
 // commit runs statements, and commits their transaction.
 func (s *session) commit(ctx context.Context, b *pgx.Batch) error {
 	b.Queue("COMMIT")
+	return s.send(ctx, b)
+}
+
+func (s *session) rollBack(ctx context.Context) error {
+	b := new(pgx.Batch)
+	b.Queue("ROLLBACK")
 	return s.send(ctx, b)
 }
 

@@ -12,8 +12,11 @@ import (
 // rowKey is the SQL for a text that names one version of one row, also in a partitioned table.
 const rowKey = "pg_catalog.concat(tableoid, ctid, xmin)"
 
-// shownIDLength is more than the length of a valid id.
-const shownIDLength = 300
+// shownIDLength is more than the length of a valid id, also in a database that counts bytes instead of characters.
+const shownIDLength = 1100
+
+// unmarked is the SQL condition for a row that is not set aside. Some frameworks write an empty text for NULL.
+const unmarked = "coalesce(" + errorColumn + ", '') = ''"
 
 // priorities returns the condition for the rows of each priority, the highest first.
 func (t *table) priorities() []string {
@@ -55,7 +58,7 @@ func (t *table) order() (keys []string) {
 func (t *table) waiting(priority int) string {
 	query := fmt.Sprintf("FROM %s WHERE %s AND %s >= $1::text AND %s <> ALL ($2::text[])", t.name, t.priorities()[priority], t.group(), rowKey)
 	if t.has(errorColumn) {
-		query += " AND " + errorColumn + " IS NULL"
+		query += " AND " + unmarked
 	}
 	if keys := t.order(); len(keys) > 0 {
 		query += " ORDER BY " + strings.Join(keys, ", ")
@@ -104,11 +107,17 @@ const stored = "ctid = ANY ($1::tid[]) AND id::text = ANY ($2::text[])"
 
 func (t *table) remove() string { return "DELETE FROM " + t.name + " WHERE " + stored }
 
-func (t *table) countStored() string { return "SELECT count(*) FROM " + t.name + " WHERE " + stored }
+func (t *table) exists() string { return "SELECT count(*) > 0 FROM " + t.name + " WHERE " + stored }
+
+// keys returns the query for the keys of the rows at some ctids.
+func (t *table) keys() string {
+	return fmt.Sprintf("SELECT %s FROM %s WHERE ctid = ANY ($1::tid[])", rowKey, t.name)
+}
 
 // setAside returns the statement that writes a reason into a row. Its parameters are the ctid, the key and the reason.
+// Its result says whether the row still waits.
 func (t *table) setAside() string {
-	return fmt.Sprintf("UPDATE %s SET %s = $3::text WHERE ctid = $1::tid AND %s = $2::text", t.name, errorColumn, rowKey)
+	return fmt.Sprintf("UPDATE %s SET %s = $3::text WHERE ctid = $1::tid AND %s = $2::text RETURNING %s", t.name, errorColumn, rowKey, unmarked)
 }
 
 func (t *table) addErrorColumn() string {
@@ -123,7 +132,7 @@ func (t *table) createIndex() string {
 	}
 	statement := fmt.Sprintf("CREATE INDEX ON %s (%s)", t.name, strings.Join(keys, ", "))
 	if t.has(errorColumn) {
-		statement += " WHERE " + errorColumn + " IS NULL"
+		statement += " WHERE " + unmarked
 	}
 	return statement + ";"
 }

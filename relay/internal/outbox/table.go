@@ -22,11 +22,13 @@ type table struct {
 	name    string            // with the schema, and quoted for SQL
 	channel string            // of the notifications
 	types   map[string]string // by the name of the column
+	secured bool              // row security applies to the relay's role
 }
 
 // findTableQuery returns the table that a name means, or else one whose name is similar.
 const findTableQuery = `
-SELECT coalesce(c.oid = pg_catalog.to_regclass($1), false) AS found, pg_catalog.format('%I.%I', n.nspname, c.relname), c.relname::text
+SELECT coalesce(c.oid = pg_catalog.to_regclass($1), false) AS found, pg_catalog.format('%I.%I', n.nspname, c.relname), c.relname::text,
+	pg_catalog.row_security_active(c.oid)
 FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 'p') AND (c.oid = pg_catalog.to_regclass($1) OR lower(c.relname) = lower($2))
 ORDER BY found DESC LIMIT 1`
@@ -45,7 +47,9 @@ func findTable(ctx context.Context, s *session, name string) (*table, error) {
 	}
 	t, found := new(table), false
 	b := s.begin()
-	b.Queue(findTableQuery, name, strings.Trim(bare, `"`)).QueryRow(func(row pgx.Row) error { return row.Scan(&found, &t.name, &t.channel) })
+	b.Queue(findTableQuery, name, strings.Trim(bare, `"`)).QueryRow(func(row pgx.Row) error {
+		return row.Scan(&found, &t.name, &t.channel, &t.secured)
+	})
 	switch err := s.commit(ctx, b); {
 	case errors.Is(err, pgx.ErrNoRows):
 		return nil, fmt.Errorf("the database %q has no table %s: create it with the SQL that 'workpull-relay table' prints, or correct its name", s.conn.Config().Database, name)
@@ -97,7 +101,7 @@ func (t *table) check(ctx context.Context, s *session) (indexed bool, _ error) {
 	}
 	b.Queue("EXPLAIN "+t.claim(t.normalPriority(), minRows), "", []string{}).Query(func(rows pgx.Rows) error {
 		plan, err := pgx.CollectRows(rows, pgx.RowTo[string])
-		indexed = !strings.Contains(strings.Join(plan, "\n"), "Sort Key:")
+		indexed = !strings.Contains(strings.Join(plan, "\n"), "Sort  (") // not "Sort Key", which partitions have too
 		return err
 	})
 	if err := s.commit(ctx, b); err != nil {
@@ -134,6 +138,9 @@ func (t *table) advice(indexed bool) string {
 	}
 	if !t.has(errorColumn) {
 		advice = append(advice, "To see in the table why a row was refused, run: "+t.addErrorColumn())
+	}
+	if t.secured {
+		advice = append(advice, "Row security hides each row from the relay, unless policies let its role select, update and delete that row.")
 	}
 	if !indexed {
 		advice = append(advice, "The relay sorts all rows for each batch, until you run: "+t.createIndex())

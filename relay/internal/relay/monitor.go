@@ -15,7 +15,8 @@ type monitor struct {
 	logger *slog.Logger
 
 	healthy bool   // the source has worked since the last failure
-	failure string // the last failure that was logged
+	logged  string // the last failure that was logged
+	failure string // the last failure
 
 	failureLog, fullLog, warningLog throttle
 }
@@ -35,12 +36,15 @@ func (m *monitor) working() {
 	if !m.healthy {
 		m.logger.Info("the relay is working")
 	}
-	m.healthy, m.failure = true, ""
+	m.healthy, m.failureLog = true, throttle{}
 }
 
+// failed logs the first failure at once, and another one when it comes twice in a row. Some errors have a new port or
+// request id each time.
 func (m *monitor) failed(err error) {
-	if m.failureLog.allow() || err.Error() != m.failure {
+	if text := err.Error(); m.failureLog.allow() || text == m.failure && text != m.logged {
 		m.logger.Error("cannot relay messages; they stay in their source, and the relay keeps trying", "error", err)
+		m.logged = text
 	}
 	m.healthy, m.failure = false, err.Error()
 }

@@ -143,23 +143,22 @@ func (p *Producer) send(ctx context.Context, r request) error {
 		p.monitor.full(refusal.Problem)
 		return ErrFull
 	case refused && refusal.Status == http.StatusRequestEntityTooLarge:
-		return p.sendSingly(ctx, r, refusal)
+		return p.sendHalves(ctx, r, refusal)
 	}
 	return fmt.Errorf("submit to %s: %w", p.api.URL, err)
 }
 
-// sendSingly handles a request that is too large for a proxy. It sets aside only a message that is too large alone.
-func (p *Producer) sendSingly(ctx context.Context, r request, refusal error) error {
+// sendHalves handles a request that is too large for a proxy. It sets aside only a message that is too large alone.
+func (p *Producer) sendHalves(ctx context.Context, r request, refusal error) error {
 	if len(r.lines) == 1 {
 		*r.outcomes[0] = Outcome{SetAside, refusal.Error()}
 		return nil
 	}
-	for i := range r.lines {
-		if err := p.send(ctx, request{lines: r.lines[i : i+1], outcomes: r.outcomes[i : i+1]}); err != nil {
-			return err
-		}
+	half := len(r.lines) / 2
+	if err := p.send(ctx, request{lines: r.lines[:half], outcomes: r.outcomes[:half]}); err != nil {
+		return err
 	}
-	return nil
+	return p.send(ctx, request{lines: r.lines[half:], outcomes: r.outcomes[half:]})
 }
 
 func (p *Producer) outcomeOf(answer *httpapi.Outcome) Outcome {

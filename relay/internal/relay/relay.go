@@ -15,10 +15,15 @@ import (
 // The pause after a failure doubles from firstRetry up to longestRetry.
 const firstRetry, longestRetry = 100 * time.Millisecond, 2 * time.Second
 
+// closeTimeout bounds Source.Close.
+const closeTimeout = 5 * time.Second
+
 // Source has the messages, such as a table or a broker's queue.
 type Source interface {
 	// Run connects, and submits messages until ctx ends or something fails. It is called again after a failure.
 	Run(ctx context.Context, to *Producer) error
+	// Close makes a last attempt to remove the messages that have become jobs, if a failure has left some.
+	Close(ctx context.Context) error
 }
 
 // Run relays messages until ctx ends. It returns an error only for an invalid address. All other failures can pass,
@@ -27,6 +32,7 @@ func Run(ctx context.Context, from Source, to Address, logger *slog.Logger) erro
 	if _, err := to.client(); err != nil {
 		return err
 	}
+	defer closeSource(ctx, from, logger)
 	m := &monitor{logger: logger}
 	for pause := firstRetry; ; pause = min(2*pause, longestRetry) {
 		err := connect(ctx, from, to, m)
@@ -40,6 +46,14 @@ func Run(ctx context.Context, from Source, to Address, logger *slog.Logger) erro
 		if httpapi.Sleep(ctx, pause) != nil {
 			return nil
 		}
+	}
+}
+
+func closeSource(ctx context.Context, from Source, logger *slog.Logger) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
+	defer cancel()
+	if err := from.Close(ctx); err != nil {
+		logger.Error("messages that have become jobs stay in their source; they run again unless a relay removes them within the deduplication window", "error", err)
 	}
 }
 

@@ -1,0 +1,159 @@
+package outbox_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/pgtest"
+)
+
+func insert(ids ...string) string {
+	return "INSERT INTO workpull_outbox (id, body) VALUES ('" + strings.Join(ids, "', '{}'), ('") + "', '{}');"
+}
+
+func TestTransactions(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+
+	t.Run("a commit makes a job, and a rollback makes none", func(t *testing.T) {
+		r := s.usual(t)
+		r.start()
+		r.exec("BEGIN;" + insert("rolled-back") + "ROLLBACK")
+		r.exec("BEGIN; SAVEPOINT s;" + insert("undone") + "ROLLBACK TO s;" + insert("committed") + "COMMIT")
+		r.leaves()
+		assert.Equal(t, []string{"committed"}, r.producer.IDs(t))
+	})
+
+	t.Run("a row that is committed after later ones becomes a job", func(t *testing.T) {
+		r := s.usual(t)
+		slow := r.connect()
+		execOn(t, slow, "BEGIN;"+insert("begun-first"))
+		r.start()
+		r.exec(insert("begun-second"))
+		r.leaves()
+		require.NotContains(t, r.producer.IDs(t), "begun-first")
+		execOn(t, slow, "COMMIT")
+		r.producer.Job(t, "begun-first")
+	})
+
+	t.Run("a row that the application has locked holds up no other", func(t *testing.T) {
+		r := s.usual(t, insert("locked", "free"))
+		holder := r.connect()
+		execOn(t, holder, "BEGIN; SELECT FROM workpull_outbox WHERE id = 'locked' FOR UPDATE")
+		r.start()
+		r.leaves("locked")
+		execOn(t, holder, "COMMIT")
+		r.leaves()
+	})
+
+	t.Run("a repeated id creates no second job", func(t *testing.T) {
+		r := s.usual(t, insert("twice", "twice"))
+		r.start()
+		r.leaves()
+		r.exec(`INSERT INTO workpull_outbox (id, body) VALUES ('twice', '"other"')`)
+		r.leaves()
+		_, body := r.body("twice")
+		assert.Equal(t, "{}", body)
+		assert.Equal(t, 1, r.log.Count("another body"))
+	})
+
+	t.Run("a row whose trigger finds the lock taken does not wait, and becomes a job", func(t *testing.T) {
+		r := s.usual(t)
+		r.start()
+		holder := r.connect()
+		execOn(t, holder, "BEGIN; SET CONSTRAINTS ALL IMMEDIATE;"+insert("holds-the-lock"))
+		require.Equal(t, "false", r.query("pg_try_advisory_xact_lock(2003792491, 'workpull_outbox'::regclass::integer)"))
+		r.exec(insert("silent"))
+		r.producer.Job(t, "silent")
+	})
+
+	t.Run("a relay that is told to stop finishes its batch", func(t *testing.T) {
+		r, arrived, told := s.usual(t, insert("last")), make(chan struct{}), make(chan struct{})
+		r.intercept = func(w http.ResponseWriter, request *http.Request, producer http.Handler) {
+			close(arrived)
+			<-told
+			producer.ServeHTTP(w, request)
+		}
+		r.onStop = func() { close(told) }
+		stop := r.start()
+		await.Value(t, "the batch is sent", arrived)
+		stop()
+		assert.Equal(t, "0", r.query("SELECT count(*) FROM workpull_outbox"))
+		assert.Zero(t, r.log.Count(failure))
+	})
+
+	t.Run("a relay that waits for a lock on the table stops at once", func(t *testing.T) {
+		r := s.usual(t)
+		stop := r.start()
+		r.log.Await(t, working)
+		execOn(t, r.connect(), "BEGIN; LOCK workpull_outbox")
+		r.until("SELECT count(*) FROM pg_locks WHERE relation = 'workpull_outbox'::regclass AND NOT granted", "1")
+		stop()
+		assert.Zero(t, r.log.Count(failure))
+	})
+
+	t.Run("two relays share a table through PgBouncer in transaction mode", func(t *testing.T) {
+		pooler := pgtest.Shared(t).Pooler(t, "pool_mode = transaction", "default_pool_size = 2")
+		r := s.usual(t)
+		r.relayURL.Store(pooler.URL(r.url))
+		r.start()
+		r.start()
+		before := len(r.producer.IDs(t))
+		var writers sync.WaitGroup
+		for writer := range 3 {
+			conn := r.connect()
+			writers.Go(func() {
+				for i := range 30 {
+					_, err := conn.Exec(t.Context(), insert(fmt.Sprint("pooled-", writer, "-", i)))
+					assert.NoError(t, err)
+				}
+			})
+		}
+		writers.Wait()
+		r.leaves()
+		assert.Len(t, r.producer.IDs(t), before+90)
+		assert.Zero(t, r.log.Count(failure))
+
+		for range 2 { // the open transactions take both sessions of the pool
+			conn := connect(t, pooler.URL(s.url))
+			execOn(t, conn, "BEGIN")
+			var left string
+			require.NoError(t, conn.QueryRow(t.Context(), "SELECT concat(current_setting('enable_sort'), (SELECT pg_listening_channels()))").Scan(&left))
+			assert.Equal(t, "on", left, "the pool's other clients get no setting and no channel of the relay")
+		}
+	})
+}
+
+func TestAFullBacklog(t *testing.T) {
+	t.Parallel()
+	r := newSite(t, "--max-pending=20").usual(t,
+		"INSERT INTO workpull_outbox (id, body, group_name) SELECT 'flood-' || i, '{}', 'b' FROM generate_series(1, 2000) i")
+	r.start()
+	r.log.Await(t, "until the producer has room")
+	require.Len(t, r.producer.IDs(t), 20)
+	assert.Equal(t, "flood-20", r.producer.IDs(t)[19], "a group's rows are submitted in their order")
+
+	r.exec(`INSERT INTO workpull_outbox (id, body, group_name, priority) VALUES
+		('before', '{}', 'a', NULL), ('after', '{}', 'c', NULL), ('no-group', '{}', NULL, NULL), ('urgent', '{}', 'b', 'HIGH')`)
+	for _, id := range []string{"before", "after", "no-group", "urgent"} {
+		r.producer.Job(t, id)
+	}
+
+	// These rows fill several requests, and all but two have no room.
+	r.exec("INSERT INTO workpull_outbox (id, body, group_name) SELECT 'large-' || i, to_json(repeat('x', 600000)), 'd' FROM generate_series(1, 10) i;" +
+		"INSERT INTO workpull_outbox (id, body, group_name) VALUES ('behind-large', '{}', 'e')")
+	r.producer.Job(t, "behind-large")
+
+	_, err := r.producer.Admin.Send(t.Context(), http.MethodPost, "/v1/cancel?group=b", nil)
+	require.NoError(t, err)
+	r.producer.Job(t, "flood-21")
+	assert.Equal(t, "0", r.query("SELECT count(relay_error) FROM workpull_outbox"))
+	assert.Zero(t, r.log.Count(failure))
+}
