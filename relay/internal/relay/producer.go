@@ -162,6 +162,9 @@ func (p *Producer) sendHalves(ctx context.Context, r request, refusal error) err
 }
 
 func (p *Producer) outcomeOf(answer *httpapi.Outcome) Outcome {
+	if strings.HasPrefix(answer.Problem, "the line is longer") { // the producer's advice is about files and curl
+		return Outcome{SetAside, "the message is too large; wanted a body of at most the Producer's maxJobBytes"}
+	}
 	// 409 says that the id has a job already, which is dead or dropped.
 	if answer.Problem != "" && answer.Status != http.StatusConflict {
 		return Outcome{SetAside, answer.Refusal.Error()}
