@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
+	"regexp"
 	"strings"
 	"syscall"
 
@@ -22,6 +23,9 @@ import (
 // exitUsage is the exit code for an invalid flag or variable. The relay outlasts every other failure.
 const exitUsage = 2
 
+// passwords matches the password in a URL or a parameter. An error can quote a URL that was given in the wrong place.
+var passwords = regexp.MustCompile(`(://[^\s:/]*:)\S+(@)|(password=)\S+`)
+
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once
@@ -34,7 +38,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	if err := root.ExecuteContext(ctx); err != nil {
-		fmt.Fprintln(stderr, "workpull-relay:", err)
+		fmt.Fprintln(stderr, "workpull-relay:", passwords.ReplaceAllString(err.Error(), "$1$3...$2"))
 		return exitUsage
 	}
 	return 0

@@ -1,0 +1,121 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testport"
+	"github.com/workpull/operator/relay/internal/relaytest"
+)
+
+const password = "hunter2"
+
+// execute runs a command line with a context that has ended, so a relay with valid settings exits at once.
+// Words that begin with WORKPULL_ are variables.
+func execute(t *testing.T, line string) (code int, stdout, stderr string) {
+	args, variables := []string{}, map[string]string{}
+	for word := range strings.FieldsSeq(line) {
+		if name, value, _ := strings.Cut(word, "="); strings.HasPrefix(name, "WORKPULL_") {
+			variables[name] = value
+		} else {
+			args = append(args, word)
+		}
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	var out, errs strings.Builder
+	code = run(ctx, args, func(name string) string { return variables[name] }, &out, &errs)
+	assert.NotContains(t, out.String()+errs.String(), password, line)
+	return code, out.String(), errs.String()
+}
+
+// addresses returns the URLs of a database and of a producer, at whose ports nothing listens.
+func addresses(t *testing.T) (database, producer string) {
+	ports := testport.Free(t, 2)
+	return fmt.Sprintf("postgres://shop:%s@127.0.0.1:%d/shop", password, ports[0]), fmt.Sprintf("http://127.0.0.1:%d", ports[1])
+}
+
+func TestAnInvalidCommandLineExitsWith2AndShowsNoPassword(t *testing.T) {
+	database, producer := addresses(t)
+	empty := filepath.Join(t.TempDir(), "empty")
+	require.NoError(t, os.WriteFile(empty, nil, 0o600))
+	expand := strings.NewReplacer(
+		"VALID", "postgres --database-url "+database+" --producer "+producer, "$DATABASE", database, "$PRODUCER", producer,
+		"$HTTPS", strings.Replace(producer, "http:", "https:", 1), "$PASSWORD", password, "$EMPTY", empty)
+	for line, want := range map[string]string{
+		"postgers":           "postgres",
+		"$DATABASE":          "unknown command",
+		"postgres $DATABASE": "takes no arguments",
+		"table $DATABASE":    "takes no arguments",
+		"version $DATABASE":  "unknown command",
+		"postgres://127.0.0.1/shop?password=$PASSWORD":                "unknown command",
+		"postgres --database-url $DATABASE":                           "--producer is missing",
+		"postgres --producer $PRODUCER":                               "exactly one of --database-url and --database-url-file",
+		"postgres --producer $PRODUCER --database-url-file $DATABASE": "cannot be read",
+		"postgres --producer $PRODUCER --database-url-file $EMPTY":    "database's URL",
+		"VALID --database-url-file $EMPTY":                            "exactly one of",
+		"VALID --database=$DATABASE":                                  "unknown flag: --database",
+		"VALID -database-url=$DATABASE":                               "unknown shorthand flag",
+		"VALID --database-url $DATABASE?sslmode=maybe":                "sslmode",
+		"VALID --database-url postgres://shop:$PASSWORD%@127.0.0.1":   "database's URL",
+		"VALID --database-url mysql://shop:$PASSWORD@127.0.0.1/shop":  "database's URL",
+		"VALID --producer $DATABASE":                                  "producer's URL is invalid",
+		"VALID --producer http://shop:$PASSWORD@127.0.0.1":            "without a user",
+		"VALID --producer 127.0.0.1:8080":                             "such as http://",
+		"VALID --poll-interval 5":                                     "--poll-interval",
+		"VALID --poll-interval 9ms":                                   "from 10ms to 1m",
+		"VALID --poll-interval 61s":                                   "from 10ms to 1m",
+		"VALID --log-level loud":                                      "--log-level",
+		"VALID --table a;b":                                           "wanted a name",
+		"VALID --table $DATABASE":                                     "wanted a name",
+		"table --table a.b.c":                                         "wanted a name",
+		"VALID --token-file $EMPTY.missing":                           "no such file",
+		"VALID --ca-file $EMPTY":                                      "wanted https://",
+		"VALID --producer $HTTPS --ca-file $EMPTY":                    "PEM",
+		"VALID WORKPULL_RELAY_POLL_INTERVAL=soon":                     "WORKPULL_RELAY_POLL_INTERVAL is invalid",
+		"VALID WORKPULL_RELAY_POLL_INTERVAL=0s":                       "from 10ms to 1m",
+	} {
+		code, stdout, stderr := execute(t, expand.Replace(line))
+		assert.Equal(t, exitUsage, code, line)
+		assert.Empty(t, stdout, line)
+		assert.Contains(t, stderr, want, line)
+	}
+}
+
+func TestVariablesStandInForFlags(t *testing.T) {
+	database, producer := addresses(t)
+	file := filepath.Join(t.TempDir(), "url")
+	require.NoError(t, os.WriteFile(file, []byte(database+"\n"), 0o600))
+	for line, want := range map[string]string{
+		"postgres WORKPULL_RELAY_DATABASE_URL=" + database + " WORKPULL_RELAY_PRODUCER=" + producer: "",
+		"postgres WORKPULL_RELAY_DATABASE_URL_FILE=" + file + " --producer " + producer:             "",
+		"postgres --help WORKPULL_RELAY_DATABASE_URL=" + database:                                   "--database-url",
+		"table":                             "CREATE TABLE workpull_outbox (",
+		"table WORKPULL_RELAY_TABLE=shop.a": "CREATE TABLE shop.a (",
+		"table WORKPULL_RELAY_TABLE=shop.a --table b": "CREATE TABLE b (",
+	} {
+		code, stdout, stderr := execute(t, line)
+		assert.Zero(t, code, "%s: %s", line, stderr)
+		assert.Contains(t, stdout, want, line)
+	}
+}
+
+func TestTheRelayOutlastsAnAbsentDatabaseAndLogsNoPassword(t *testing.T) {
+	database, _ := addresses(t)
+	args := []string{"postgres", "--database-url", database, "--producer", relaytest.NewProducer(t).URL, "--log-level", "debug"}
+	ctx, stop := context.WithCancel(t.Context())
+	log, code := new(relaytest.Log), make(chan int, 1)
+	go func() { code <- run(ctx, args, func(string) string { return "" }, log, log) }()
+	log.Await(t, "refused")
+	stop()
+	assert.Zero(t, await.Value(t, "the relay ends", code))
+	assert.NotContains(t, log.String(), password)
+}
