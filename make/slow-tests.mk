@@ -10,6 +10,7 @@ test-long: test-setup ## The slow tests of the demo, the charts, the ways of ins
 .PHONY: race
 race: test-setup ## The tests of all concurrent code with the race detector, including slow ones
 	CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 60m $$(go list ./... | grep -vxF "$$(go list $(NO_RACE))")
+	cd relay && CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 30m ./...
 
 # The servers of docs/guides/servers.md. Debian's gunicorn is too old, and Debian 12 has no llama.cpp.
 SERVER_PACKAGES := python=3.11 django=5 fastapi uvicorn flask=3 gunicorn=25 gguf 'llama.cpp=*=cpu*'
@@ -19,13 +20,21 @@ SERVERS := $(BIN)/servers-$(firstword $(shell echo $(SERVER_PACKAGES) | cksum))
 test-servers: servers-setup ## Run the manual's table of servers with the real ones (needs micromamba or conda, and 1.3 GB)
 	PATH="$(SERVERS)/bin:$$PATH" go test -count 1 -vet=off -v -run '^TestServers' ./cmd/kubectl-workpull -args -servers $(SERVERS)
 
-KILLS ?= 500
-
 .PHONY: crash
 crash: postgres-setup ## Kill producers of each durable queue and check that no job is lost (KILLS=500)
-	KILLS=$(KILLS) go test -count 1 -timeout 60m -v ./queue/internal/crash
+	KILLS=$(or $(KILLS),500) go test -count 1 -timeout 60m -v ./queue/internal/crash
 	go test -count 1 -timeout 20m -tags failpoints -run '^TestS33Crash$$' ./queue/postgres
 	go test -tags e2e -count 1 -timeout 20m ./test/restart
+
+# The producer of the newest release, with which the relay must work too.
+RELEASED_PRODUCER := $(CURDIR)/build/relaytest/workpull-$(RELEASED)
+
+.PHONY: test-relay
+test-relay: postgres-setup ## Kill relays, the producer and each source's server, and check that each message becomes one job (KILLS=100)
+	cd relay && KILLS=$(or $(KILLS),100) go test -count 1 -vet=off -timeout 60m -v ./internal/suite
+	sources="$$(mktemp -d)"; trap 'rm -rf "$$sources"' EXIT; git archive $(RELEASED) | tar -x -C "$$sources"; \
+	go -C "$$sources" build -ldflags "-s -w" -o $(RELEASED_PRODUCER) ./cmd/workpull
+	cd relay && KILLS=10 TEST_WORKPULL_PROGRAM=$(RELEASED_PRODUCER) go test -short -count 1 -vet=off -timeout 30m ./internal/suite
 
 .PHONY: memory
 memory: postgres-setup ## Put a producer under heavy loads and check that it stays below 512 MiB (RUN selects loads)
@@ -42,7 +51,7 @@ mutants: ## Inject faults into the state machines, and fail if no test detects o
 
 verify-mutants: mutants
 
-# Each fuzz target of the root module, as folder:name.
+# Each fuzz target of the root module and the relay, as folder:name.
 FUZZ_TARGETS = $(shell git grep --untracked --no-line-number -oE '^func Fuzz[A-Za-z0-9_]+' -- '*_test.go' ':!bench' ':!test/cluster' ':!tools' | sed -E 's|/[^/]*:func |:|' | sort)
 # FUZZTIME is a number of inputs by default. With a duration, Go's fuzzer sometimes reports its own deadline as a failure.
 FUZZTIME ?= 20000x
@@ -51,7 +60,7 @@ FUZZTIME ?= 20000x
 fuzz: ## Fuzz each parser of requests, answers, messages and files: make fuzz FUZZTIME=5m
 	@[ -n "$(firstword $(FUZZ_TARGETS))" ] || { echo "found no fuzz target: run this in a Git checkout" >&2; exit 1; }
 	for target in $(FUZZ_TARGETS); do \
-	  go test -vet=off -run '^$$' -fuzz "^$${target#*:}$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x "./$${target%%:*}"; \
+	  go -C "$${target%%:*}" test -vet=off -run '^$$' -fuzz "^$${target#*:}$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x .; \
 	done
 
 .PHONY: sim

@@ -53,7 +53,8 @@ test-real: testrun tools-setup ## Run the tests with real time: actors, processe
 
 # The modules test/cluster and bench need Linux.
 .PHONY: test-modules
-test-modules: testrun tools-setup ## Run the tests of the modules tools, test/cluster and bench
+test-modules: testrun tools-setup ## Run the tests of the modules relay, tools, test/cluster and bench
+	cd relay && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/relay.jsonl -again 2 ./... -- $(TEST_FLAGS) -parallel $(SIDE_BY_SIDE)
 	cd tools && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/tools.jsonl -again 2 ./... -- $(TEST_FLAGS)
 ifeq ($(shell uname),Linux)
 	cd test/cluster && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/test-cluster.jsonl -again 2 ./... -- $(TEST_FLAGS)

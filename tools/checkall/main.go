@@ -32,6 +32,7 @@ var checks = []check{
 	{part: "soaks", target: "soak"},
 	{part: "soaks", target: "soak-pools"},
 	{part: "crash", target: "crash"},
+	{part: "relay", target: "test-relay"},
 	{part: "memory", target: "memory"},
 	{part: "link", target: "link", needsRoot: true},
 	{part: "fuzz", target: "fuzz"},
