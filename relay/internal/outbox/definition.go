@@ -48,7 +48,7 @@ CREATE TABLE %[1]s (
 
 -- The relay reads the rows in this order.
 %[3]s
-CREATE INDEX ON %[1]s (created_at) WHERE relay_error IS NOT NULL;
+CREATE INDEX ON %[1]s (created_at) WHERE relay_error <> '';
 
 -- The trigger wakes the relay. Of the transactions that commit together, only one notifies, so none waits for another.
 CREATE OR REPLACE FUNCTION %[2]sworkpull_notify() RETURNS trigger LANGUAGE plpgsql AS $$

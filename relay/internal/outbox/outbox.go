@@ -35,14 +35,15 @@ type Config struct {
 
 // Source is a relay.Source. Its fields outlast a connection.
 type Source struct {
-	config Config
-	ledger ledger
-	advice string            // about the table, as it was last logged
-	types  map[string]string // of the table's columns, as they were last read
+	config     Config
+	firstPause time.Duration
+	ledger     ledger
+	advice     string            // about the table, as it was last logged
+	types      map[string]string // of the table's columns, as they were last read
 }
 
 // New returns a source. It does not connect yet.
-func New(config Config) *Source { return &Source{config: config} }
+func New(config Config) *Source { return &Source{config: config, firstPause: firstPause} }
 
 // Run implements relay.Source.
 func (s *Source) Run(ctx context.Context, to *relay.Producer) error {
@@ -86,7 +87,7 @@ func (s *Source) follow(ctx context.Context, session *session, to *relay.Produce
 		return err
 	}
 	m, lanes := &mover{settler, to}, newLanes(len(settler.table.priorities()))
-	for pause := firstPause; ctx.Err() == nil; {
+	for pause := s.firstPause; ctx.Err() == nil; {
 		session.forgetNotifications()
 		r, err := pass(ctx, m, lanes)
 		if err != nil {
@@ -94,7 +95,7 @@ func (s *Source) follow(ctx context.Context, session *session, to *relay.Produce
 		}
 		to.Working()
 		if r.moved {
-			pause = firstPause
+			pause = s.firstPause
 		}
 		if r.flowing {
 			continue
@@ -108,7 +109,7 @@ func (s *Source) follow(ctx context.Context, session *session, to *relay.Produce
 			return err
 		}
 		if pause = min(2*pause, s.config.PollInterval); notified {
-			pause = firstPause
+			pause = s.firstPause
 		}
 	}
 	return ctx.Err()

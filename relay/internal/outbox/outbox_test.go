@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
 )
 
@@ -64,6 +63,17 @@ func TestTransactions(t *testing.T) {
 		assert.Equal(t, 1, r.log.Count("another body"))
 	})
 
+	t.Run("a notification wakes the relay", func(t *testing.T) {
+		r := s.usual(t)
+		r.config.PollInterval = never
+		r.start()
+		r.log.Await(t, working)
+		for _, id := range []string{"wakes", "wakes-again"} {
+			r.exec(insert(id))
+			r.leaves()
+		}
+	})
+
 	t.Run("a row whose trigger finds the lock taken does not wait, and becomes a job", func(t *testing.T) {
 		r := s.usual(t)
 		r.start()
@@ -75,15 +85,10 @@ func TestTransactions(t *testing.T) {
 	})
 
 	t.Run("a relay that is told to stop finishes its batch", func(t *testing.T) {
-		r, arrived, told := s.usual(t, insert("last")), make(chan struct{}), make(chan struct{})
-		r.intercept = func(w http.ResponseWriter, request *http.Request, producer http.Handler) {
-			close(arrived)
-			<-told
-			producer.ServeHTTP(w, request)
-		}
-		r.onStop = func() { close(told) }
+		r := s.usual(t, insert("last"))
+		r.afterFirstBatch(func() { <-r.stopping })
 		stop := r.start()
-		await.Value(t, "the batch is sent", arrived)
+		r.producer.Job(t, "last")
 		stop()
 		assert.Equal(t, "0", r.query("SELECT count(*) FROM workpull_outbox"))
 		assert.Zero(t, r.log.Count(failure))
@@ -135,21 +140,19 @@ func TestAFullBacklog(t *testing.T) {
 	t.Parallel()
 	r := newSite(t, "--max-pending=20").usual(t,
 		"INSERT INTO workpull_outbox (id, body, group_name) SELECT 'flood-' || i, '{}', 'b' FROM generate_series(1, 2000) i")
+	r.config.PollInterval = never // a relay without room looks again by itself
 	r.start()
 	r.log.Await(t, "until the producer has room")
 	require.Len(t, r.producer.IDs(t), 20)
 	assert.Equal(t, "flood-20", r.producer.IDs(t)[19], "a group's rows are submitted in their order")
 
-	r.exec(`INSERT INTO workpull_outbox (id, body, group_name, priority) VALUES
-		('before', '{}', 'a', NULL), ('after', '{}', 'c', NULL), ('no-group', '{}', NULL, NULL), ('urgent', '{}', 'b', 'HIGH')`)
-	for _, id := range []string{"before", "after", "no-group", "urgent"} {
+	// Each large row fills a request, and only two of them have room.
+	r.exec(`INSERT INTO workpull_outbox (id, body, group_name) SELECT 'large-' || i, to_json(repeat('x', 600000)), 'd' FROM generate_series(1, 10) i;
+		INSERT INTO workpull_outbox (id, body, group_name, priority) VALUES ('before', '{}', 'a', NULL), ('after', '{}', 'c', NULL),
+			('no-group', '{}', NULL, NULL), ('urgent', '{}', 'b', 'HIGH'), ('behind-large', '{}', 'e', NULL)`)
+	for _, id := range []string{"before", "after", "no-group", "urgent", "behind-large", "large-2"} {
 		r.producer.Job(t, id)
 	}
-
-	// These rows fill several requests, and all but two have no room.
-	r.exec("INSERT INTO workpull_outbox (id, body, group_name) SELECT 'large-' || i, to_json(repeat('x', 600000)), 'd' FROM generate_series(1, 10) i;" +
-		"INSERT INTO workpull_outbox (id, body, group_name) VALUES ('behind-large', '{}', 'e')")
-	r.producer.Job(t, "behind-large")
 
 	_, err := r.producer.Admin.Send(t.Context(), http.MethodPost, "/v1/cancel?group=b", nil)
 	require.NoError(t, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -36,6 +37,9 @@ const (
 	setAside = "a row is set aside"
 )
 
+// never is the poll interval of a relay that only a notification wakes.
+const never = time.Hour
+
 const minimalTable = "CREATE TABLE workpull_outbox (id text, body bytea)"
 
 // site is a database and a producer. A test and its subtests share it, because each takes a moment to start.
@@ -62,19 +66,21 @@ type rig struct {
 	relayURL atomic.Value
 	// intercept, if set before start, gets each batch on its way to the producer.
 	intercept func(w http.ResponseWriter, r *http.Request, producer http.Handler)
-	// onStop is called when the relay is told to stop, and onClose when it has stopped to submit.
-	onStop, onClose func()
+	// stopping is closed when the relay is told to stop.
+	stopping chan struct{}
+	watch    sync.Once
+	// onClose is called before the source's Close.
+	onClose func()
 }
 
 // watchedSource calls the hooks of a rig.
 type watchedSource struct {
 	*outbox.Source
-	rig  *rig
-	once sync.Once
+	rig *rig
 }
 
 func (s *watchedSource) Run(ctx context.Context, to *relay.Producer) error {
-	s.once.Do(func() { context.AfterFunc(ctx, s.rig.onStop) })
+	s.rig.watch.Do(func() { context.AfterFunc(ctx, func() { close(s.rig.stopping) }) })
 	return s.Source.Run(ctx, to)
 }
 
@@ -86,7 +92,7 @@ func (s *watchedSource) Close(ctx context.Context) error {
 // rig runs statements in a new schema.
 func (s site) rig(t *testing.T, statements ...string) *rig {
 	t.Helper()
-	r := &rig{site: s, t: t, schema: "app_" + strings.ToLower(rand.Text()), onStop: func() {}, onClose: func() {}}
+	r := &rig{site: s, t: t, schema: "app_" + strings.ToLower(rand.Text()), stopping: make(chan struct{}), onClose: func() {}}
 	r.url += "&search_path=" + r.schema
 	r.relayURL.Store(r.url)
 	r.config = outbox.Config{Table: outbox.DefaultTable, PollInterval: 20 * time.Millisecond, Logger: r.log.Logger(),
@@ -196,18 +202,32 @@ func (r *rig) start() (stop func()) {
 		r.t.Cleanup(proxy.Close)
 		to.URL = proxy.URL
 	}
-	return relaytest.Run(r.t, &watchedSource{Source: outbox.New(r.config), rig: r}, to, &r.log)
+	source := outbox.New(r.config)
+	if r.config.PollInterval == never {
+		source.SetFirstPause(never)
+	}
+	return relaytest.Run(r.t, &watchedSource{Source: source, rig: r}, to, &r.log)
 }
 
-// countBatches returns the number of batches that the relay has sent. It must be called before start.
-func (r *rig) countBatches() *atomic.Int32 {
+// afterFirstBatch calls a function when the producer has stored the first batch, before the relay learns of it. It returns
+// the number of batches.
+func (r *rig) afterFirstBatch(then func()) *atomic.Int32 {
 	batches := new(atomic.Int32)
 	r.intercept = func(w http.ResponseWriter, request *http.Request, producer http.Handler) {
-		batches.Add(1)
-		producer.ServeHTTP(w, request)
+		answer := httptest.NewRecorder()
+		producer.ServeHTTP(answer, request)
+		if batches.Add(1) == 1 {
+			then()
+		}
+		maps.Copy(w.Header(), answer.Header())
+		w.WriteHeader(answer.Code)
+		_, _ = w.Write(answer.Body.Bytes())
 	}
 	return batches
 }
+
+// countBatches returns the number of batches that the relay has sent.
+func (r *rig) countBatches() *atomic.Int32 { return r.afterFirstBatch(func() {}) }
 
 // countConnections returns the number of times that the relay has begun to connect. It must be called before start.
 func (r *rig) countConnections() *atomic.Int32 {
@@ -222,7 +242,6 @@ func (r *rig) countConnections() *atomic.Int32 {
 // body returns the content type and the body of a job.
 func (r *rig) body(id string) (contentType, body string) {
 	r.t.Helper()
-	r.producer.Job(r.t, id)
 	answer, err := r.producer.Admin.Send(await.Context(r.t), http.MethodGet, "/v1/jobs/"+url.PathEscape(id)+"/body", nil)
 	require.NoError(r.t, err)
 	require.NoError(r.t, answer.Err())

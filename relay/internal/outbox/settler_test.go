@@ -1,9 +1,6 @@
 package outbox_test
 
 import (
-	"maps"
-	"net/http"
-	"net/http/httptest"
 	"sync/atomic"
 	"testing"
 
@@ -12,7 +9,6 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
-	"github.com/workpull/operator/relay/internal/relaytest"
 )
 
 // trigger returns the SQL for a trigger that runs before an event on each row.
@@ -70,6 +66,9 @@ func TestRefusedRows(t *testing.T) {
 	})
 
 	t.Run("skipped rows count towards their limit only while they exist", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("it refuses 15,000 rows: make test-long runs it")
+		}
 		const withoutIDs = "INSERT INTO workpull_outbox SELECT NULL, '' FROM generate_series(1, 5001);"
 		r := s.rig(t, minimalTable, withoutIDs)
 		skipped := func(n int) { await.True(t, "the rows are skipped", func() bool { return r.log.Count(setAside) == n }) }
@@ -162,30 +161,16 @@ func TestRowsThatCannotBeDeleted(t *testing.T) {
 	})
 }
 
-// afterFirstBatch calls a function when the producer has stored the first batch, before the relay learns of it. It returns
-// the number of batches.
-func (r *rig) afterFirstBatch(then func()) *atomic.Int32 {
-	batches := new(atomic.Int32)
-	r.intercept = func(w http.ResponseWriter, request *http.Request, producer http.Handler) {
-		answer := httptest.NewRecorder()
-		producer.ServeHTTP(answer, request)
-		if batches.Add(1) == 1 {
-			then()
-		}
-		maps.Copy(w.Header(), answer.Header())
-		w.WriteHeader(answer.Code)
-		_, _ = w.Write(answer.Body.Bytes())
-	}
-	return batches
-}
-
 func TestADatabaseThatFailsBetweenSubmitAndDelete(t *testing.T) {
 	t.Parallel()
-	server := pgtest.New(t)
-	s := site{server.URL("postgres"), relaytest.NewProducer(t)}
+	s := newSite(t)
 
-	t.Run("the rows are deleted after the restart, and not submitted again", func(t *testing.T) {
-		r := s.usual(t, insert("crash-1", "crash-2"))
+	t.Run("the rows are deleted after a crash, and not submitted again", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("it needs a server of its own: make test-long runs it")
+		}
+		server := pgtest.New(t)
+		r := site{server.URL("postgres"), s.producer}.usual(t, insert("crash-1", "crash-2"))
 		batches := r.afterFirstBatch(func() { assert.NoError(t, server.Kill()) })
 		r.start()
 		r.log.Await(t, failure)
@@ -196,15 +181,25 @@ func TestADatabaseThatFailsBetweenSubmitAndDelete(t *testing.T) {
 	})
 
 	// cut ends the relay's connection after the first batch. The password then stays wrong until the test mends it.
-	cut := func(r *rig) {
+	cut := func(r *rig) (batches *atomic.Int32) {
 		r.role("GRANT ALL ON workpull_outbox TO ROLE_")
 		admin := r.connect()
-		r.afterFirstBatch(func() {
+		return r.afterFirstBatch(func() {
 			r.logIn(r.schema, "wrong")
 			_, err := admin.Exec(r.t.Context(), "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE usename = '"+r.schema+"'")
 			assert.NoError(r.t, err)
 		})
 	}
+
+	t.Run("the rows are deleted over the next connection, and not submitted again", func(t *testing.T) {
+		r := s.usual(t, insert("cut-1", "cut-2"))
+		batches := cut(r)
+		r.start()
+		r.log.Await(t, failure)
+		r.logIn(r.schema, "secret")
+		r.leaves()
+		assert.EqualValues(t, 1, batches.Load())
+	})
 
 	t.Run("a new row in the place of a stored one is not deleted", func(t *testing.T) {
 		r := s.usual(t, insert("old"))

@@ -56,7 +56,7 @@ func findTable(ctx context.Context, s *session, name string) (*table, error) {
 	case err != nil:
 		return nil, fmt.Errorf("find the table %s: %w", name, err)
 	case !found:
-		return nil, fmt.Errorf("there is no table %s in the search path: did you mean %s?", name, t.name)
+		return nil, fmt.Errorf("there is no table %s in the schemas that are in the search path and on which the relay has USAGE: did you mean %s?", name, t.name)
 	}
 	b = s.begin()
 	b.Queue(columnsQuery, t.name).QueryRow(func(row pgx.Row) error { return row.Scan(&t.types) })

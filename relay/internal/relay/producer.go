@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/workpull/operator/internal/httpapi"
@@ -24,6 +26,8 @@ const checkTimeout = 10 * time.Second
 
 // ErrFull is the error of Submit if the producer had no room for a message.
 var ErrFull = errors.New("the producer has no room")
+
+var errMemoryQueue = errors.New("its queue is in memory, so a restart would lose jobs that have left their source; wanted an embedded or PostgreSQL queue in spec.queue")
 
 // Address says how to reach a producer.
 type Address struct {
@@ -81,7 +85,7 @@ func (p *Producer) check(ctx context.Context) error {
 	_ = json.Unmarshal(answer.Body, &status) // an answer without a queue is handled below
 	switch refusal := answer.Err(); {
 	case status.Queue == podenv.QueueMemory:
-		return errors.New("its queue is in memory, so a restart would lose jobs that have left their source; wanted an embedded or PostgreSQL queue in spec.queue")
+		return errMemoryQueue
 	case status.Queue != "", httpapi.Refused(refusal, http.StatusForbidden): // the role Submit may not read the status
 		return nil
 	case refusal != nil:
@@ -100,6 +104,18 @@ func (p *Producer) Working() { p.monitor.working() }
 func (p *Producer) Submit(ctx context.Context, messages []Message) ([]Outcome, error) {
 	ctx, cancel := context.WithTimeoutCause(context.WithoutCancel(ctx), SubmitTimeout, fmt.Errorf("no answer within %s", SubmitTimeout))
 	defer cancel()
+	// A producer that restarts while the source is empty causes no failure, only a new connection.
+	var reconnected atomic.Bool
+	trace := &httptrace.ClientTrace{GotConn: func(c httptrace.GotConnInfo) { reconnected.CompareAndSwap(false, !c.Reused) }}
+	outcomes, err := p.sendAll(httptrace.WithClientTrace(ctx, trace), messages)
+	if reconnected.Load() && errors.Is(p.check(ctx), errMemoryQueue) {
+		clear(outcomes)
+		return outcomes, fmt.Errorf("the producer at %s: %w", p.api.URL, errMemoryQueue)
+	}
+	return outcomes, err
+}
+
+func (p *Producer) sendAll(ctx context.Context, messages []Message) ([]Outcome, error) {
 	outcomes := make([]Outcome, len(messages))
 	var r request
 	for i := range messages {
