@@ -87,7 +87,7 @@ func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
 		for _, i := range open[len(outcomes):] {
 			inDoubt[i] = inDoubt[i] || mayBeAccepted(err)
 		}
-		var final []Outcome
+		final := make([]Outcome, 0, len(outcomes))
 		var again []int
 		for _, o := range outcomes {
 			if o.Known = o.Known && !inDoubt[o.Index]; o.Temporary() {
@@ -120,7 +120,11 @@ func (c *Client) sendBatch(ctx context.Context, lines []Line, open []int, option
 }
 
 func (c *Client) sendLines(ctx context.Context, lines []Line, open []int, header http.Header) (*Answer, error) {
-	var body []byte
+	size := len(open)
+	for _, i := range open {
+		size += len(lines[i].Text)
+	}
+	body := make([]byte, 0, size)
 	for _, i := range open {
 		body = append(append(body, lines[i].Text...), '\n')
 	}
@@ -135,7 +139,7 @@ func (a *Answer) outcomes(lines []Line, open []int) ([]Outcome, error) {
 		}
 		return nil, a.notOfProducer()
 	}
-	var outcomes []Outcome
+	outcomes := make([]Outcome, 0, len(open))
 	for text := range bytes.Lines(a.Body) {
 		var line struct {
 			Outcome

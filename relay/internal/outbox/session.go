@@ -68,6 +68,8 @@ func settingsOf(database *pgurl.Config, serverEncoding string) string {
 		"idle_in_transaction_session_timeout": strconv.FormatInt(lockLifetime.Milliseconds(), 10),
 		// An outbox is usually empty, so its statistics are wrong when it fills. Sorting it for each batch would be slow.
 		"enable_sort": "off", "jit": "off",
+		// The planner would read a table of some megabytes as a whole, to delete one batch by its ctids.
+		"enable_seqscan": "off",
 		"timezone": "UTC", "bytea_output": "hex", "client_encoding": "UTF8",
 	})
 	if serverEncoding == "SQL_ASCII" { // one row that is not UTF-8 would fail each query

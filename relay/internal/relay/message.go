@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -52,31 +53,37 @@ func (m *Message) line() (httpapi.Line, error) {
 	if m.Flaw != nil {
 		return httpapi.Line{}, m.Flaw
 	}
-	texts := map[string]string{"id": m.ID}
-	if m.ContentType != "" {
-		texts["contentType"] = m.ContentType
+	const room = 64 // for the names of the usual fields
+	text := make([]byte, 0, room+len(m.ID)+len(m.ContentType)+len(m.Header)+base64.StdEncoding.EncodedLen(len(m.Body)))
+	text, err := appendField(append(text, '{'), "id", m.ID)
+	if err == nil && m.ContentType != "" {
+		text, err = appendField(text, "contentType", m.ContentType)
 	}
 	for name, value := range m.Options {
-		texts[name] = value
-	}
-	fields := make(map[string]any, len(texts)+1)
-	for name, value := range texts {
-		if !utf8.ValidString(value) { // JSON would replace the invalid bytes
-			return httpapi.Line{}, fmt.Errorf("%s is %.64q; wanted UTF-8", name, value)
+		if err == nil {
+			text, err = appendField(text, name, value)
 		}
-		fields[name] = value
+	}
+	if err != nil {
+		return httpapi.Line{}, err
 	}
 	if m.Header != "" {
-		fields["header"] = json.RawMessage(m.Header)
+		buffer := bytes.NewBuffer(append(text, `"header":`...))
+		if json.Compact(buffer, []byte(m.Header)) != nil { // it also removes line breaks
+			return httpapi.Line{}, errors.New(`the headers are not JSON; wanted an object such as {"language":"en"}`)
+		}
+		text = append(buffer.Bytes(), ',')
 	}
-	object, err := json.Marshal(fields)
-	if err != nil {
-		return httpapi.Line{}, errors.New(`the headers are not JSON; wanted an object such as {"language":"en"}`)
+	text = base64.StdEncoding.AppendEncode(append(text, `"base64":"`...), m.Body)
+	return httpapi.Line{ID: m.ID, Text: append(text, `"}`...)}, nil
+}
+
+// appendField appends a member of an object, and a comma. The name must need no escapes.
+func appendField(text []byte, name, value string) ([]byte, error) {
+	if !utf8.ValidString(value) { // JSON would replace the invalid bytes
+		return nil, fmt.Errorf("%s is %.64q; wanted UTF-8", name, value)
 	}
-	// The body is appended by hand, because json.Marshal would copy it twice.
-	const before, after = `,"base64":"`, `"}`
-	text := make([]byte, 0, len(object)+len(before)+base64.StdEncoding.EncodedLen(len(m.Body))+len(after))
-	text = append(append(text, object[:len(object)-1]...), before...)
-	text = append(base64.StdEncoding.AppendEncode(text, m.Body), after...)
-	return httpapi.Line{ID: m.ID, Text: text}, nil
+	quoted, _ := json.Marshal(value) // a string always encodes
+	text = append(append(append(text, '"'), name...), `":`...)
+	return append(append(text, quoted...), ','), nil
 }
