@@ -3,9 +3,10 @@
 ##@ Slow tests and simulations
 
 .PHONY: test-long
-test-long: test-setup ## The slow tests of the demo, the charts, the ways of installing and the release, which make test leaves out
+test-long: test-setup ## The slow tests of the demo, the charts, the outbox, the ways of installing and the release, which make test leaves out
 	go test -count=1 -vet=off -timeout 30m ./charts ./cmd/operator ./test/demo
 	cd tools && go test -count=1 -vet=off -timeout 30m ./...
+	cd relay && go test -count=1 -vet=off -timeout 30m ./internal/outbox
 
 .PHONY: race
 race: test-setup ## The tests of all concurrent code with the race detector, including slow ones

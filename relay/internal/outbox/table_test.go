@@ -130,6 +130,9 @@ func TestTables(t *testing.T) {
 }
 
 func TestEncodings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("each encoding needs a database of its own: make test-long runs it")
+	}
 	t.Parallel()
 	producer := relaytest.NewProducer(t)
 	for _, encoding := range []string{"LATIN1", "SQL_ASCII"} {
@@ -204,6 +207,9 @@ func TestFaults(t *testing.T) {
 	})
 
 	t.Run("a wrong password in a file that is then replaced", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("it builds the relay's program: make test-long runs it")
+		}
 		r, file := s.usual(t, insert("rotated")), filepath.Join(t.TempDir(), "url")
 		r.role(allRights)
 		write := func(password string) {
