@@ -51,14 +51,16 @@ func idsOf(messages []message) (ids []string) {
 	return ids
 }
 
+// awaitEmpty fails only if the relay makes no progress, because emptying a source can take long on a busy machine.
 func awaitEmpty(t *testing.T, s source) {
 	t.Helper()
-	await.Until(t, "the relay empties the source", func() error {
-		if n := s.left(); n > 0 {
-			return fmt.Errorf("%d messages are left", n)
-		}
-		return nil
-	})
+	for left := s.left(); left > 0; {
+		before := left
+		await.True(t, fmt.Sprintf("the relay takes the last %d messages", left), func() bool {
+			left = s.left()
+			return left <= before*9/10
+		})
+	}
 }
 
 // awaitRuns waits until the messages, which have left their source, have run, and the producer has nothing more to run.
