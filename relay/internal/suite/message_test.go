@@ -109,12 +109,12 @@ func TestABadMessageIsSetAsideAndBlocksNoOther(t *testing.T) {
 // In each case, the messages together are larger than the bound.
 func TestMemoryDoesNotGrowWithTheWaitingMessages(t *testing.T) {
 	if testing.Short() {
-		t.Skip("it runs jobs with 430 MiB")
+		t.Skip("it runs jobs with 490 MiB")
 	}
 	t.Parallel()
 	for name, c := range map[string]struct{ messages, size, bound int }{
 		"default maxJobBytes": {messages: 100, size: 1 << 20, bound: 64 << 20},
-		"highest maxJobBytes": {messages: 22, size: 15 << 20, bound: 320 << 20},
+		"highest maxJobBytes": {messages: 26, size: 15 << 20, bound: 384 << 20},
 	} {
 		t.Run(name, func(t *testing.T) {
 			eachSource(t, func(t *testing.T, open opener) {
