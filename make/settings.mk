@@ -14,7 +14,8 @@ export IMAGE_PREFIX IMAGE_TAG
 # The compiler, vet and the linker collect garbage less often, which saves a quarter of their
 # time. Their output is the same, and the programs that they build do not get the variables.
 # On a machine with little memory, run `make FAST=`.
-FAST ?= '-toolexec=env GOGC=400 GOMEMLIMIT=3GiB'
+LESS_GC := env GOGC=400 GOMEMLIMIT=3GiB
+FAST ?= '-toolexec=$(LESS_GC)'
 USER_GOFLAGS := $(shell go env GOFLAGS)
 export GOFLAGS := $(USER_GOFLAGS) $(if $(findstring -toolexec,$(USER_GOFLAGS)),,$(FAST))
 

@@ -23,8 +23,9 @@ test-exact: export GORACE := atexit_sleep_ms=0
 # -short leaves out the tests that take minutes or depend on timing.
 # -count=1 turns off Go's cache of results, which does not notice the files that a test's child processes read.
 # -vet=off saves analyzing every dependency again. `make vet` runs those checks.
+# -toolexec keeps the test programs in the cache folder. Linking one takes seconds, and Go does it in every run.
 # The targets also set RAPID_SEED, which gives property tests the same values in each run. `make race` draws others.
-TEST_FLAGS := -short -count=1 -vet=off -timeout 20m
+TEST_FLAGS := -short -count=1 -vet=off -timeout 20m -toolexec '$(if $(FAST),$(LESS_GC)) $(TESTRUN) -keep $(WORKPULL_CACHE)/tests'
 
 .PHONY: testrun
 testrun:

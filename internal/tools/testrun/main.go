@@ -3,6 +3,7 @@
 //
 //	testrun -record build/test/real.jsonl -again 2 PACKAGES -- FLAGS OF GO TEST
 //	testrun -summary build/test
+//	go test -toolexec 'testrun -keep FOLDER' PACKAGES
 //
 // The first form fails when a test failed each time it ran, when a package does
 // not compile, and when a package that has test files has no test that passed, unless
@@ -17,6 +18,8 @@
 //
 // The second form prints the ten slowest packages, the tests that failed and then passed,
 // the programs for which tests were skipped, and the totals of all recorded runs.
+//
+// The third form keeps the linked test programs in a folder, so that only those that have changed are linked again.
 //
 // gotestsum v1.13.0 cannot replace this program. If a test binary exits or is killed during
 // a test, gotestsum reruns only that test and reports success, although the later tests never ran.
@@ -42,7 +45,11 @@ func command(args []string) error {
 	again := flags.Int("again", 0, "how often a failed test may run again")
 	most := flags.Int("most", 10, "how many failures may run again at all")
 	summary := flags.String("summary", "", "print the results that are recorded in this folder, and run nothing")
+	kept := flags.String("keep", "", "run the tool of Go that the arguments name, and keep linked programs in this folder")
 	_ = flags.Parse(args) // ExitOnError
+	if *kept != "" {
+		return runTool(*kept, flags.Args())
+	}
 	if *summary != "" {
 		return summarise(os.Stdout, *summary)
 	}
