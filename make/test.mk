@@ -20,12 +20,16 @@ test-exact test-real test-modules e2e-smoke: export GOGC := $(if $(FAST),400,100
 # By default the race detector sleeps for a second at the end of each package.
 test-exact: export GORACE := atexit_sleep_ms=0
 
+# Linking a program takes seconds, and Go does it in every run. With this wrapper of its tools, a program that has not
+# changed is copied from the cache folder. e2e-smoke passes it on to the builds of its images and of its release.
+LINK_ONCE := $(if $(FAST),$(LESS_GC)) $(TESTRUN) -keep $(WORKPULL_CACHE)/linked
+e2e-smoke: export FAST := $(if $(FAST),'-toolexec=$(LINK_ONCE)')
+
 # -short leaves out the tests that take minutes or depend on timing.
 # -count=1 turns off Go's cache of results, which does not notice the files that a test's child processes read.
 # -vet=off saves analyzing every dependency again. `make vet` runs those checks.
-# -toolexec keeps the test programs in the cache folder. Linking one takes seconds, and Go does it in every run.
 # The targets also set RAPID_SEED, which gives property tests the same values in each run. `make race` draws others.
-TEST_FLAGS := -short -count=1 -vet=off -timeout 20m -toolexec '$(if $(FAST),$(LESS_GC)) $(TESTRUN) -keep $(WORKPULL_CACHE)/tests'
+TEST_FLAGS := -short -count=1 -vet=off -timeout 20m -toolexec '$(LINK_ONCE)'
 
 .PHONY: testrun
 testrun:

@@ -8,11 +8,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 )
 
-// runTool runs one of Go's tools for `go test -toolexec`. It keeps the linked test programs in a folder, and
+// runTool runs one of Go's tools for `go test -toolexec`. It keeps the linked programs in a folder, and
 // copies one from there if nothing in it has changed. Go itself links each of them again in every run.
 func runTool(folder string, args []string) error {
 	if len(args) == 0 {
@@ -34,17 +33,22 @@ func runTool(folder string, args []string) error {
 // keptAs returns the program that a call of the linker writes, and the path of its copy. Both are empty for other calls.
 //
 // The copy is named after the build ID. That is Go's hash of the linker, its flags and all inputs, by which `go build`
-// decides whether a program is up to date. Each package has a folder, and a second one for the race detector.
+// decides whether a program is up to date. Its folder is named after the package and the linker's flags.
 func keptAs(folder string, args []string) (program, kept string) {
 	var id, imports string
-	for i, arg := range args[:len(args)-1] {
-		switch name, value, _ := strings.Cut(arg, "="); name {
+	var flags []string
+	for i := 1; i < len(args)-1; i++ { // the last argument is a temporary file
+		switch name, value, _ := strings.Cut(args[i], "="); name {
 		case "-o":
-			program = args[i+1]
+			i++
+			program = args[i]
 		case "-importcfg":
-			imports = args[i+1]
+			i++
+			imports = args[i]
 		case "-buildid":
 			id = value
+		default:
+			flags = append(flags, args[i])
 		}
 	}
 	if filepath.Base(args[0]) != "link" || id == "" {
@@ -55,7 +59,7 @@ func keptAs(folder string, args []string) (program, kept string) {
 		return "", ""
 	}
 	pkg, _, _ := strings.Cut(string(text), "=") // the first line is "packagefile MAIN=FILE"
-	home := fmt.Sprintf("%s-%.4x", filepath.Base(program), sha256.Sum256(fmt.Append(nil, pkg, slices.Contains(args, "-race"))))
+	home := fmt.Sprintf("%s-%.4x", filepath.Base(program), sha256.Sum256(fmt.Append(nil, pkg, flags)))
 	return program, filepath.Join(folder, home, fmt.Sprintf("%x", sha256.Sum256([]byte(id))))
 }
 
