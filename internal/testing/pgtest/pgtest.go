@@ -74,17 +74,7 @@ func create(t testing.TB, logFolder string, settings []string) (*Server, error) 
 	if err != nil {
 		return s, err
 	}
-	password := filepath.Join(s.folder, "password")
-	if err := os.WriteFile(password, []byte(Password+"\n"), 0o644); err != nil {
-		return s, err
-	}
-	// It is made without syncing, and runs with it.
-	args := []string{"-D", s.data(), "-U", Superuser, "--pwfile", password, "--auth-local=trust", "--auth-host=scram-sha-256",
-		"--no-locale", "-E", "UTF8", "--no-sync", "--wal-segsize=1"}
-	if logFolder != "" {
-		args = append(args, "--waldir", logFolder)
-	}
-	if err := s.run("initdb", args...); err != nil {
+	if err := s.initialize(logFolder); err != nil {
 		return s, err
 	}
 	defaults := []string{
