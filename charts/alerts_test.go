@@ -152,6 +152,16 @@ func withRestarts(cases []alertCase) (restarted []alertCase) {
 	return restarted
 }
 
+// oneOfEachOutcome returns the first case for each alert, and the first in which none fires.
+func oneOfEachOutcome(cases []alertCase) (first []alertCase) {
+	for _, c := range cases {
+		if !slices.ContainsFunc(first, func(other alertCase) bool { return other.fires == c.fires }) {
+			first = append(first, c)
+		}
+	}
+	return first
+}
+
 // Prometheus evaluates the rules as the chart renders them.
 func TestEachFaultFiresOneAlert(t *testing.T) {
 	type object = map[string]any
@@ -159,9 +169,9 @@ func TestEachFaultFiresOneAlert(t *testing.T) {
 	expand := strings.NewReplacer("JOBS", jobs, "BASE", jobs+`,pool="base"`, "PEAK", jobs+`,pool="peak"`, "GPUS", `namespace="mail",budget="gpus"`)
 	group, fired := alertsOf(t, monitored), map[string]bool{}
 	var tests []object
-	cases := alertCases
-	if !testing.Short() {
-		cases = slices.Concat(cases, withRestarts(cases))
+	cases := slices.Concat(alertCases, withRestarts(alertCases))
+	if testing.Short() {
+		cases = oneOfEachOutcome(alertCases)
 	}
 	for _, c := range cases {
 		series := hour{"operator_leader": "1x60", "jobs_waiting{JOBS}": "0x60"}

@@ -98,10 +98,14 @@ func requireCondition(t *testing.T, object client.Object, conditionType, want st
 // Kyverno gives no code, which the API server turns into 400. With 404 and 409, a denial looks like a race.
 func TestDenialReachesAConditionWhateverItsCode(t *testing.T) {
 	t.Parallel()
+	codes := []int32{0, 404, 409, webhookDown, 403, 429, 503}
+	if testing.Short() {
+		codes = codes[:4]
+	}
 	ns := namespace(t)
 	hook, now := newWebhook(t, ns), stopped()
 	producers, pools := producerReconciler(api, now), poolReconciler(api, now)
-	for i, code := range []int32{0, 403, 404, 409, 429, 503, webhookDown} {
+	for i, code := range codes {
 		name := fmt.Sprint("case", i)
 		producer, pool := newProducer(ns, name), newPool(ns, name, name, 1)
 		pool.Spec.Eviction.Safe = v1alpha1.EvictionSafeNever

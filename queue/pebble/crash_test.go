@@ -29,6 +29,10 @@ func clone(disk *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
 // TestACrashAfterEachCommit: wherever the power goes off between two commits,
 // all of them are there (S33, nats-io/nats-server#7564).
 func TestACrashAfterEachCommit(t *testing.T) {
+	commits := 60
+	if testing.Short() {
+		commits = 30
+	}
 	for seed := range uint64(2) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			disk := vfs.NewCrashableMem()
@@ -36,7 +40,7 @@ func TestACrashAfterEachCommit(t *testing.T) {
 			defer closeQueue(t, q)
 			epoch := loadNew(t, q)
 			l := newLedger(seed, 3000)
-			for n := range 60 {
+			for n := range commits {
 				if n%10 == 9 { // a new owner
 					epoch = loadNew(t, q)
 				}

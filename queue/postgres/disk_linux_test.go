@@ -110,6 +110,9 @@ func TestS34FullDisk(t *testing.T) {
 // TestS34FullLog: where the server's log is on a full disk the server ends, and
 // recovers what was acknowledged once there is room.
 func TestS34FullLog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it takes long; TestS34FullDisk fills a disk too, and TestS33KilledServer lets a server recover")
+	}
 	folder, grow := small(t, "24m")
 	server := pgtest.NewLog(t, filepath.Join(folder, "log"), "max_wal_size = 1GB", "checkpoint_timeout = 1h")
 	url := server.Database(t)

@@ -108,6 +108,9 @@ func TestFolderHoldsTheRelease(t *testing.T) {
 	})
 
 	t.Run("another checkout gives the same bytes", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("it builds the release for three platforms again")
+		}
 		again := wholeRelease(t)
 		again.Platforms, again.DownloadURL = o.Platforms, o.DownloadURL
 		t.Setenv("GOAMD64", "v3")

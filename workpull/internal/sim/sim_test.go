@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -23,11 +24,13 @@ const (
 )
 
 // defaultSeeds are fewer under the race detector, which makes a run ten times as
-// long and finds nothing in code of one goroutine. `make test` plays
-// fullSeeds without it.
+// long and finds nothing in code of one goroutine. `make test-long` plays fullSeeds.
 func defaultSeeds() uint64 {
-	if race.Enabled {
+	switch {
+	case race.Enabled:
 		return 60
+	case testing.Short():
+		return fullSeeds / 4
 	}
 	return fullSeeds
 }
@@ -35,7 +38,7 @@ func defaultSeeds() uint64 {
 var (
 	seed     = flag.Uint64("seed", 0, "play this seed only, and print what happened")
 	only     = flag.String("only", "", "with -seed: the faults to play, as a report names them")
-	seeds    = flag.Uint64("seeds", defaultSeeds(), "how many seeds to play")
+	seeds    = flag.Uint64("seeds", 0, "how many seeds to play, in place of the usual number")
 	first    = flag.Uint64("first", 1, "the first seed")
 	duration = flag.Duration("duration", 0, "play for so long, however many seeds that is")
 	parallel = flag.Int("parallel", 1, "how many seeds at once; 0 is one for each processor")
@@ -169,7 +172,7 @@ func play(t *testing.T) *tally {
 		group.Go(func() {
 			for !broken.Load() {
 				s := next.Add(1) - 1
-				if *duration > 0 && time.Since(started) > *duration || *duration == 0 && s >= *seeds {
+				if *duration > 0 && time.Since(started) > *duration || *duration == 0 && s >= cmp.Or(*seeds, defaultSeeds()) {
 					return
 				}
 				opt := OptionsFor(*first + s)
