@@ -74,3 +74,14 @@ func TestABatchThatPrefersNoWaitIsRefusedAtOnce(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []int{429, 202, 202}, endBatch(t, connection, lines).statuses())
 }
+
+func TestAMemoryQueueRefusesABatchThatMustBeDurable(t *testing.T) {
+	t.Parallel()
+	_, r := ready(t, nil)
+	lines, connection := jobLines(1, 1), r.dial(t)
+	_, err := fmt.Fprintf(connection, "POST /v1/batch HTTP/1.1\r\nHost: x\r\nWorkpull-Durable: true\r\nContent-Length: %d\r\n\r\n", len(lines))
+	require.NoError(t, err)
+	refused := endBatch(t, connection, lines)
+	require.Equal(t, 412, refused.code)
+	require.Contains(t, refused.problem(t).Error, "queue is in memory")
+}

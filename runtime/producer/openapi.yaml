@@ -110,6 +110,10 @@ paths:
           in: header
           schema: {type: boolean, enum: [true]}
           description: The lines are the submissions of unrelated callers, so none waits for room. The batch has at most 128 lines and 64 KiB.
+        - name: Workpull-Durable
+          in: header
+          schema: {type: boolean, enum: [true]}
+          description: A producer with a memory queue refuses the batch.
         - name: Prefer
           in: header
           schema: {type: string, example: wait=0}
@@ -141,6 +145,9 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "412":
+          description: The batch has `Workpull-Durable`, and the queue is in memory.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
 

@@ -7,13 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/http/httptrace"
 	"net/url"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -26,8 +25,6 @@ const checkTimeout = 10 * time.Second
 
 // ErrFull is the error of Submit if the producer had no room for a message.
 var ErrFull = errors.New("the producer has no room")
-
-var errMemoryQueue = errors.New("its queue is in memory, so a restart would lose jobs that have left their source; wanted an embedded or PostgreSQL queue in spec.queue")
 
 // Address says how to reach a producer.
 type Address struct {
@@ -46,7 +43,7 @@ func (a Address) client() (*httpapi.Client, error) {
 		return nil, errors.New("the producer's URL is invalid; wanted one such as http://127.0.0.1:8080, without a user, a query or a fragment")
 	}
 	// While a batch waits for room, the source could pass on no message of another group or priority.
-	c := &httpapi.Client{URL: address, Header: http.Header{"Prefer": {"wait=0"}}}
+	c := &httpapi.Client{URL: address, Header: http.Header{"Prefer": {"wait=0"}, joboption.DurableHeader: {"true"}}}
 	if a.TokenFile != "" {
 		c.Token = httpapi.FileToken(a.TokenFile)
 		if _, err := c.Token(); err != nil {
@@ -73,7 +70,8 @@ type Producer struct {
 	monitor *monitor
 }
 
-// check returns an error if the producer cannot be reached, or if it would lose its jobs in a restart.
+// check returns an error if the producer cannot be reached, or if it would lose its jobs in a restart. A producer refuses
+// batches for that too, but earlier releases do not.
 func (p *Producer) check(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
@@ -85,7 +83,7 @@ func (p *Producer) check(ctx context.Context) error {
 	_ = json.Unmarshal(answer.Body, &status) // an answer without a queue is handled below
 	switch refusal := answer.Err(); {
 	case status.Queue == podenv.QueueMemory:
-		return errMemoryQueue
+		return errors.New("its queue is in memory, so a restart would lose jobs that have left their source; wanted an embedded or PostgreSQL queue in spec.queue")
 	case status.Queue != "", httpapi.Refused(refusal, http.StatusForbidden): // the role Submit may not read the status
 		return nil
 	case refusal != nil:
@@ -104,18 +102,6 @@ func (p *Producer) Working() { p.monitor.working() }
 func (p *Producer) Submit(ctx context.Context, messages []Message) ([]Outcome, error) {
 	ctx, cancel := context.WithTimeoutCause(context.WithoutCancel(ctx), SubmitTimeout, fmt.Errorf("no answer within %s", SubmitTimeout))
 	defer cancel()
-	// A producer that restarts while the source is empty causes no failure, only a new connection.
-	var reconnected atomic.Bool
-	trace := &httptrace.ClientTrace{GotConn: func(c httptrace.GotConnInfo) { reconnected.CompareAndSwap(false, !c.Reused) }}
-	outcomes, err := p.sendAll(httptrace.WithClientTrace(ctx, trace), messages)
-	if reconnected.Load() && errors.Is(p.check(ctx), errMemoryQueue) {
-		clear(outcomes)
-		return outcomes, fmt.Errorf("the producer at %s: %w", p.api.URL, errMemoryQueue)
-	}
-	return outcomes, err
-}
-
-func (p *Producer) sendAll(ctx context.Context, messages []Message) ([]Outcome, error) {
 	outcomes := make([]Outcome, len(messages))
 	var r request
 	for i := range messages {

@@ -123,10 +123,9 @@ func TestSubmit(t *testing.T) {
 				forgetful.ServeHTTP(w, r)
 				return
 			}
-			w.Header().Set("Connection", "close")
 			forward.ServeHTTP(w, r)
 		}), relay.Message{ID: "precious"})
-		require.ErrorContains(t, err, "its queue is in memory")
+		require.ErrorContains(t, err, "queue is in memory")
 		assert.Equal(t, []relay.Outcome{{Verdict: relay.Keep}}, outcomes)
 	})
 

@@ -84,6 +84,8 @@ func (h *submitHandler) checkBatch(r *http.Request) *reply {
 		return batchTooLarge()
 	case r.ContentLength == 0:
 		return emptyBatch()
+	case r.Header.Get(joboption.DurableHeader) == "true" && !h.jobs.Durable():
+		return refusal(http.StatusPreconditionFailed, "the batch needs a durable queue, and this producer's queue is in memory", "an embedded or PostgreSQL queue in spec.queue")
 	}
 	if refused := cmp.Or(checkEncoding(r.Header), h.views.refusalOf(h.jobs.Availability.Check())); refused != nil {
 		return refused

@@ -85,6 +85,9 @@ type Service struct {
 	losses   *lossCounter
 }
 
+// Durable reports whether the queue keeps its jobs when the producer restarts.
+func (s *Service) Durable() bool { return !s.config.inMemory() }
+
 // New returns a service that accepts no jobs until its Availability is opened. The end of ctx has the effect of
 // [Availability.Abort].
 func New(ctx context.Context, c Config) *Service {
