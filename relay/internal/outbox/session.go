@@ -70,7 +70,7 @@ func settingsOf(database *pgurl.Config, serverEncoding string) string {
 		"enable_sort": "off", "jit": "off",
 		// The planner would read a table of some megabytes as a whole, to delete one batch by its ctids.
 		"enable_seqscan": "off",
-		"timezone": "UTC", "bytea_output": "hex", "client_encoding": "UTF8",
+		"timezone":       "UTC", "bytea_output": "hex", "client_encoding": "UTF8",
 	})
 	if serverEncoding == "SQL_ASCII" { // one row that is not UTF-8 would fail each query
 		settings["client_encoding"] = serverEncoding

@@ -60,12 +60,15 @@ func inputsOf(to route) (names []string) {
 	if to.reads.submits() {
 		names = append(names, "body", "header traceparent", "header tracestate")
 	}
+	if to.reads == batchInput {
+		names = append(names, "header Prefer")
+	}
 	for _, name := range []string{"id", waitParameter} {
 		if to.reads.readsParameter(name) {
 			names = append(names, "query "+name)
 		}
 	}
-	headers := []string{IDHeader, keyHeader, joboption.CombineHeader}
+	headers := []string{IDHeader, keyHeader, joboption.CombineHeader, joboption.DurableHeader}
 	for _, option := range joboption.All() {
 		headers = append(headers, option.Header)
 	}
