@@ -169,7 +169,7 @@ func (p *Producer) outcomeOf(answer *httpapi.Outcome) Outcome {
 	}
 	// 409 says that the id has a job already, which is dead or dropped.
 	if answer.Problem != "" && answer.Status != http.StatusConflict {
-		return Outcome{SetAside, answer.Refusal.Error()}
+		return Outcome{SetAside, answer.Error()}
 	}
 	p.monitor.accepted(answer)
 	return Outcome{Verdict: Remove}
