@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -15,11 +16,12 @@ import (
 type mover struct {
 	*settler
 	producer *relay.Producer
+	search   time.Duration // see passResult
 }
 
 // waitingPriorities returns the priorities that have rows, the highest first. It locks no row.
 func (m *mover) waitingPriorities(ctx context.Context) (priorities []int, _ error) {
-	b := m.session.begin()
+	start, b := time.Now(), m.session.begin()
 	b.Queue(m.table.peek(), "", m.ledger.skippedKeys()).Query(func(rows pgx.Rows) (err error) {
 		priorities, err = pgx.CollectRows(rows, pgx.RowTo[int])
 		return err
@@ -31,6 +33,7 @@ func (m *mover) waitingPriorities(ctx context.Context) (priorities []int, _ erro
 	if err := m.session.commit(ctx, b); err != nil {
 		return nil, m.table.explain(err, m.session)
 	}
+	m.search += time.Since(start)
 	if changed {
 		return nil, errChanged
 	}
@@ -58,11 +61,14 @@ func (m *mover) move(ctx context.Context, priority int, from string, limit int) 
 // claim begins a transaction, and locks a batch of rows in it.
 func (m *mover) claim(ctx context.Context, priority int, from string, limit int) (*claimed, error) {
 	c, changed := new(claimed), false
-	b := m.session.begin()
+	start, b := time.Now(), m.session.begin()
 	b.Queue(m.table.claim(priority, limit), from, m.ledger.skippedKeys()).Query(func(rows pgx.Rows) error { return c.read(rows, m.table) })
 	m.table.compare(b, &changed) // after the query, whose lock keeps the columns as they are
 	if err := m.session.send(ctx, b); err != nil {
 		return nil, m.table.explain(err, m.session)
+	}
+	if c.bytes < maxBytes/8 { // a large batch takes its time for reading, not for searching
+		m.search += time.Since(start)
 	}
 	if changed {
 		return nil, cmp.Or(m.session.commit(ctx, new(pgx.Batch)), errChanged)

@@ -15,13 +15,6 @@ import (
 	"github.com/workpull/operator/relay/internal/relay"
 )
 
-// firstPause is the time before the relay looks for rows again, after some activity. It doubles up to the poll interval.
-// These early looks find the rows of transactions that sent no notification, because another one was sending it.
-const firstPause = 10 * time.Millisecond
-
-// longestFullPause bounds the pause while a row has no room. No notification says that the producer has room again.
-const longestFullPause = time.Second
-
 // Config describes an outbox.
 type Config struct {
 	// Database is called for each new connection, so that a password can change.
@@ -86,30 +79,22 @@ func (s *Source) follow(ctx context.Context, session *session, to *relay.Produce
 	if err != nil {
 		return err
 	}
-	m, lanes := &mover{settler, to}, newLanes(len(settler.table.priorities()))
-	for pause := s.firstPause; ctx.Err() == nil; {
+	m, lanes := &mover{settler: settler, producer: to}, newLanes(len(settler.table.priorities()))
+	p := pace{first: s.firstPause, pause: s.firstPause, poll: s.config.PollInterval}
+	for ctx.Err() == nil {
 		session.forgetNotifications()
 		r, err := pass(ctx, m, lanes)
 		if err != nil {
 			return err
 		}
 		to.Working()
-		if r.moved {
-			pause = s.firstPause
-		}
-		if r.flowing {
-			continue
-		}
-		if r.full {
-			pause = min(pause, longestFullPause)
-		}
-		// While the producer is full, each new row would cause another useless attempt.
-		notified, err := session.wait(ctx, min(pause, s.config.PollInterval), !r.full)
+		rest, wait := p.after(r)
+		notified, err := session.wait(ctx, rest, wait)
 		if err != nil {
 			return err
 		}
-		if pause = min(2*pause, s.config.PollInterval); notified {
-			pause = s.firstPause
+		if notified {
+			p.notified(r)
 		}
 	}
 	return ctx.Err()
@@ -140,27 +125,26 @@ func (s *Source) open(ctx context.Context, session *session) (*settler, error) {
 	return settler, session.listen(ctx, t.channel)
 }
 
-// passResult sums up the turns of all priorities.
-type passResult struct {
-	moved   bool // some row has left the outbox or was set aside
-	flowing bool // that happened in a batch for which the producer had room
-	full    bool // some row has found no room
-}
-
 // pass gives a turn to each priority that has rows, the highest first.
 func pass(ctx context.Context, m *mover, lanes []lane) (r passResult, err error) {
+	m.search = 0
 	waiting, err := m.waitingPriorities(ctx)
 	if err != nil {
 		return r, err
 	}
 	for _, priority := range waiting {
-		settled, full, err := lanes[priority].turn(func(from string, limit int) (batchResult, error) {
+		l := &lanes[priority]
+		midRound := l.from != ""
+		settled, full, err := l.turn(func(from string, limit int) (batchResult, error) {
 			return m.move(ctx, priority, from, limit)
 		})
 		if err != nil {
 			return r, err
 		}
-		r.moved, r.flowing, r.full = r.moved || settled, r.flowing || settled && !full, r.full || full
+		if r.moved, r.full = r.moved || settled, r.full || full; settled && !full {
+			r.flowing, r.behind = true, r.behind || midRound || l.from != ""
+		}
 	}
+	r.search = m.search
 	return r, nil
 }

@@ -3,6 +3,7 @@ package outbox_test
 import (
 	"fmt"
 	"net/http"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -102,6 +103,16 @@ func TestTransactions(t *testing.T) {
 		r.until("SELECT count(*) FROM pg_locks WHERE relation = 'workpull_outbox'::regclass AND NOT granted", "1")
 		stop()
 		assert.Zero(t, r.log.Count(failure))
+	})
+
+	t.Run("the server limits how long a frozen relay keeps its locks, also in the middle of a large batch", func(t *testing.T) {
+		r := s.usual(t, insert("limited"), `CREATE TABLE seen (limits text);
+			CREATE RULE see AS ON DELETE TO workpull_outbox DO ALSO INSERT INTO seen
+			VALUES (current_setting('idle_in_transaction_session_timeout') || ' ' || current_setting('tcp_user_timeout'))`)
+		r.start()
+		r.leaves()
+		want := map[bool]string{true: "1min 60000", false: "1min 0"}[runtime.GOOS == "linux"]
+		assert.Equal(t, want, r.query("SELECT DISTINCT limits FROM seen"))
 	})
 
 	t.Run("two relays share a table through PgBouncer in transaction mode", func(t *testing.T) {

@@ -47,12 +47,14 @@ func connect(ctx context.Context, database *pgurl.Config) (*session, error) {
 		return nil, pgurl.Explain(err, config)
 	}
 	var pid uint32
-	if err := s.conn.QueryRow(ctx, "SELECT pg_catalog.pg_backend_pid(), pg_catalog.getdatabaseencoding()::text").Scan(&pid, &s.encoding); err != nil {
+	var linux bool
+	const query = "SELECT pg_catalog.pg_backend_pid(), pg_catalog.getdatabaseencoding()::text, pg_catalog.version() LIKE '%linux%'"
+	if err := s.conn.QueryRow(ctx, query).Scan(&pid, &s.encoding, &linux); err != nil {
 		s.close(ctx)
 		return nil, pgurl.Explain(err, config)
 	}
 	s.pooled = database.Pooled || pid != s.conn.PgConn().PID() // a pooler gives its clients process ids of its own
-	s.settings = settingsOf(database, s.encoding)
+	s.settings = settingsOf(database, s.encoding, linux)
 	if err := s.commit(ctx, s.begin()); err != nil {
 		s.close(ctx)
 		return nil, pgurl.Explain(fmt.Errorf("%s: %w", pgurl.Applying, err), config)
@@ -61,11 +63,16 @@ func connect(ctx context.Context, database *pgurl.Config) (*session, error) {
 }
 
 // settingsOf returns the URL's settings, and those on which the relay depends.
-func settingsOf(database *pgurl.Config, serverEncoding string) string {
+func settingsOf(database *pgurl.Config, serverEncoding string, linux bool) string {
+	lifetime := strconv.FormatInt(lockLifetime.Milliseconds(), 10)
 	settings := map[string]string{}
+	// A session is not idle while it sends a large batch that the relay does not read. Only Linux can limit that time.
+	if linux {
+		settings["tcp_user_timeout"] = lifetime
+	}
 	maps.Copy(settings, database.Settings)
 	maps.Copy(settings, map[string]string{
-		"idle_in_transaction_session_timeout": strconv.FormatInt(lockLifetime.Milliseconds(), 10),
+		"idle_in_transaction_session_timeout": lifetime,
 		// An outbox is usually empty, so its statistics are wrong when it fills. Sorting it for each batch would be slow.
 		"enable_sort": "off", "jit": "off",
 		// The planner would read a table of some megabytes as a whole, to delete one batch by its ctids.
@@ -141,13 +148,15 @@ func (s *session) listen(ctx context.Context, channel string) error {
 
 func (s *session) forgetNotifications() { s.notified = false }
 
-// wait returns after a time. If wake is set, it returns earlier once a notification has come since forgetNotifications.
-func (s *session) wait(ctx context.Context, d time.Duration, wake bool) (notified bool, _ error) {
-	if !wake {
-		return false, httpapi.Sleep(ctx, d)
+// wait sleeps for rest. Then it waits for at most d, until a notification has come since forgetNotifications.
+func (s *session) wait(ctx context.Context, rest, d time.Duration) (notified bool, _ error) {
+	if rest > 0 {
+		if err := httpapi.Sleep(ctx, rest); err != nil {
+			return false, err
+		}
 	}
-	if s.notified {
-		return true, nil
+	if s.notified || d == 0 {
+		return s.notified, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, d)
 	defer cancel()
