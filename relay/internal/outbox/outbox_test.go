@@ -105,6 +105,18 @@ func TestTransactions(t *testing.T) {
 		assert.Zero(t, r.log.Count(failure))
 	})
 
+	t.Run("a relay says that it has lost its connection, and connects again", func(t *testing.T) {
+		r := s.usual(t)
+		holder := r.connect()
+		r.start()
+		r.log.Await(t, working)
+		execOn(t, holder, "BEGIN; LOCK workpull_outbox;"+insert("after-the-loss"))
+		r.until("SELECT bool_or(pg_terminate_backend(pid)) FROM (SELECT pid FROM pg_locks WHERE relation = 'workpull_outbox'::regclass AND NOT granted OFFSET 0) waiting", "true")
+		r.log.Await(t, "the connection to the database is lost")
+		execOn(t, holder, "COMMIT")
+		r.leaves()
+	})
+
 	t.Run("the server limits how long a frozen relay keeps its locks, also in the middle of a large batch", func(t *testing.T) {
 		r := s.usual(t, insert("limited"), `CREATE TABLE seen (limits text);
 			CREATE RULE see AS ON DELETE TO workpull_outbox DO ALSO INSERT INTO seen

@@ -121,6 +121,9 @@ func (s *session) send(ctx context.Context, b *pgx.Batch) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("the database did not answer within %s: check the network, and look in pg_stat_activity for a lock on the table", exchangeTimeout)
 	}
+	if err != nil && s.conn.IsClosed() {
+		return fmt.Errorf("the connection to the database is lost (%w)", err)
+	}
 	return err
 }
 
