@@ -21,7 +21,7 @@ const (
 	keyColumn = "seq"
 )
 
-// column is one that an outbox can have.
+// column describes a column that the relay knows.
 type column struct {
 	name string
 	// types are the allowed ones, with the usual one first. "text" includes varchar. Nil allows all.

@@ -22,7 +22,7 @@ type Producer struct {
 	URL string
 	// Admin is a client of the admin port.
 	Admin *httpapi.Client
-	// Process is the one that was started last.
+	// Process is the current process, which a restart replaces.
 	*Process
 
 	args                   []string
