@@ -90,6 +90,12 @@ const (
 	// Producer: Progressing=True, Ready=False
 	ReasonDeploying = "Deploying"
 
+	// ReasonSourceStarting: The producer accepts jobs, but the relay of a source does not work yet. The message names the
+	// source, and what its relay waits for.
+	//
+	// Producer: Ready=False
+	ReasonSourceStarting = "SourceStarting"
+
 	// ReasonSwitchingTransport: spec.security.transport has changed. The Producer's pools are suspended until all pods with
 	// the old transport are gone. The Producer's message names them.
 	//
@@ -252,6 +258,13 @@ const (
 	//
 	// Producer: Available=False, Degraded=True, Ready=False
 	ReasonQueueSecretNotFound = "QueueSecretNotFound"
+
+	// ReasonSourceFailing: The messages of a source do not become jobs, and wait in that source. The message names the source
+	// and the cause, such as a wrong password or a missing table. The Producer is Degraded after 30 s. It still accepts
+	// and dispatches jobs.
+	//
+	// Producer: Degraded=True, Ready=False
+	ReasonSourceFailing = "SourceFailing"
 
 	// ReasonContainerConfigError: The kubelet cannot configure a container. The container refers to a Secret or
 	// ConfigMap that does not exist, its image runs as root, or its memory limit is less than 256 KiB.
@@ -446,8 +459,8 @@ const (
 	// Producer: Normal
 	EventChildApplied = "ChildApplied"
 
-	// EventChildDeleted: The operator deleted NetworkPolicies that the Producer no longer asks for. The message names
-	// them.
+	// EventChildDeleted: The operator deleted NetworkPolicies or relays that the Producer no longer asks for. The message
+	// names them.
 	//
 	// Producer: Normal
 	EventChildDeleted = "ChildDeleted"

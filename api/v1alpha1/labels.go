@@ -14,6 +14,8 @@ const (
 	// LabelPool is the name of the WorkerPool that a pod or a revision
 	// belongs to.
 	LabelPool = "workpull.dev/pool"
+	// LabelSource is the name of the source that a relay's Deployment or pod belongs to.
+	LabelSource = "workpull.dev/source"
 	// LabelRevision is the hash of the template that a worker pod was created
 	// from.
 	LabelRevision = "workpull.dev/revision"
@@ -33,6 +35,7 @@ const (
 	NameWorkpull      = "workpull"
 	ComponentProducer = "producer"
 	ComponentWorker   = "worker"
+	ComponentRelay    = "relay"
 	ComponentOperator = "operator"
 	ManagedByOperator = "workpull-operator"
 	RoleActive        = "active"

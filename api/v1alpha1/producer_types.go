@@ -12,6 +12,8 @@ import (
 // +kubebuilder:validation:XValidation:rule="self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue() || self.?intake.?auth.hasValue() == oldSelf.?intake.?auth.hasValue() && (self.?intake.?auth.?apiKeysSecretName.hasValue() ? oldSelf.?intake.?auth.?apiKeysSecretName.hasValue() && self.intake.auth.apiKeysSecretName == oldSelf.intake.auth.apiKeysSecretName : !oldSelf.?intake.?auth.?apiKeysSecretName.hasValue()) && (self.?intake.?tls.?secretName.hasValue() ? oldSelf.?intake.?tls.?secretName.hasValue() && self.intake.tls.secretName == oldSelf.intake.tls.secretName : !oldSelf.?intake.?tls.?secretName.hasValue())",message="of intake.auth and intake.tls, only the callers can be changed with a memory or ephemeral queue, whose jobs would be lost with the producer's pod; create a second Producer, and delete this one when its jobs are done"
 // +kubebuilder:validation:XValidation:rule="!self.?intake.?auth.hasValue() || !self.?template.?spec.?hostNetwork.orValue(false)",message="intake.auth cannot be used with hostNetwork, which opens the admin port to the node; remove one of the fields"
 // +kubebuilder:validation:XValidation:rule="self.?intake.?auth.hasValue() || oldSelf.?intake.?auth.?callers.orValue([]).size() == 0",message="removing intake.auth would open the intake to all clients; write auth: {} to admit none, and remove it in a second change if you want it open"
+// +kubebuilder:validation:XValidation:rule="!has(self.sources) || self.sources.size() == 0 || self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue()",message="sources need queue.postgres or queue.embedded.volumeClaimTemplate, because a source deletes each message that has become a job, and a memory or ephemeral queue loses its jobs with the pod"
+// +kubebuilder:validation:XValidation:rule="!has(self.sources) || self.sources.size() == 0 || !has(self.delivery) || !has(self.delivery.deduplicationWindow) || !self.delivery.deduplicationWindow.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || duration(self.delivery.deduplicationWindow) >= duration('5m')",message="delivery.deduplicationWindow must be at least 5m with sources, because a relay submits its last messages again after a crash"
 type ProducerSpec struct {
 	// Number of producer pods. One pod is active. The others are standbys that take over if it fails. More than
 	// one pod requires queue.postgres.
@@ -39,6 +41,15 @@ type ProducerSpec struct {
 	// connect.
 	// +optional
 	Security Security `json:"security,omitzero"`
+
+	// Places outside Workpull whose messages become jobs. The operator runs a relay for each source, and lets it submit
+	// jobs also if the Producer has authentication and NetworkPolicies. A message leaves its source only when its job is
+	// stored. Sources need a queue on a volume or in PostgreSQL. A change replaces no producer pod.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=16
+	Sources []Source `json:"sources,omitempty"`
 
 	// Template of the producer's pods. The operator adds environment variables, ports and probes to the container named
 	// "producer". If there is no template, or that container has no image, the pods run the default producer image.
@@ -113,6 +124,12 @@ type ProducerStatus struct {
 	// operator.
 	// +optional
 	Jobs *JobCounts `json:"jobs,omitempty"`
+
+	// The state of each source in spec.sources. The counts are updated at most every 5 seconds.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	Sources []SourceStatus `json:"sources,omitempty"`
 }
 
 // JobCounts has the numbers of a producer's jobs by state.

@@ -40,6 +40,7 @@ func (p *Producer) Validate() field.ErrorList {
 	errs = append(errs, p.Spec.Intake.Service.validate(intake.Child("service"))...)
 	errs = append(errs, p.Spec.validateAccess(intake)...)
 	errs = append(errs, p.Spec.Security.validate(spec.Child("security"))...)
+	errs = append(errs, p.Spec.validateSources(spec)...)
 	return append(errs, p.Spec.Delivery.validate(spec.Child("delivery"))...)
 }
 

@@ -2019,6 +2019,4227 @@ spec:
                     - MutualTLS
                     type: string
                 type: object
+              sources:
+                anyOf:
+                - enum:
+                  - 'a list, such as sources: [...]'
+                - not:
+                    maxItems: 0
+                    minItems: 1
+                description: Places outside Workpull whose messages become jobs. The
+                  operator runs a relay for each source, and lets it submit jobs also
+                  if the Producer has authentication and NetworkPolicies. A message
+                  leaves its source only when its job is stored. Sources need a queue
+                  on a volume or in PostgreSQL. A change replaces no producer pod.
+                items:
+                  anyOf:
+                  - enum:
+                    - 'a map, such as {name: value}'
+                  - not:
+                      maxProperties: 0
+                      minProperties: 1
+                  description: Source is a place outside Workpull whose messages become
+                    jobs.
+                  properties:
+                    name:
+                      anyOf:
+                      - enum:
+                        - 'a string: put it in quotes if it is a number or a word
+                          like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: Name of the source in the status and in metrics.
+                        Its relay's Deployment is named `PRODUCER-relay-NAME`.
+                      maxLength: 253
+                      type: string
+                      x-kubernetes-validations:
+                      - message: the name of a source must be at most 40 lower-case
+                          letters, digits or dashes, such as orders
+                        rule: self.size() <= 40 && self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                    postgres:
+                      anyOf:
+                      - enum:
+                        - 'a map, such as postgres: {urlSecretKeyRef: {name: database,
+                          key: url}}'
+                      - not:
+                          maxProperties: 0
+                          minProperties: 1
+                      description: 'An outbox: a table in your application''s PostgreSQL
+                        database. Each committed row becomes a job.'
+                      nullable: true
+                      properties:
+                        table:
+                          anyOf:
+                          - enum:
+                            - 'a string: put it in quotes if it is a number or a word
+                              like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
+                          description: Name of the table as SQL writes it, such as
+                            `outbox`, `shop.outbox` or `"Outbox"`. If unset, it is
+                            `workpull_outbox`.
+                          maxLength: 255
+                          nullable: true
+                          type: string
+                          x-kubernetes-validations:
+                          - message: table must be a name as SQL writes it, such as
+                              outbox, shop.outbox or "Outbox"
+                            rule: self.matches(r'^((?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")\.)?(?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")$')
+                        urlSecretKeyRef:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as urlSecretKeyRef: {name: database, key:
+                              url}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
+                          description: Key of a Secret, in the same namespace, that
+                            holds the database URL in the form postgres://user:password@host:port/database.
+                            A change of the Secret replaces no pod.
+                          properties:
+                            key:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as url: put it in quotes if it is
+                                  a number or a word like true, yes or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
+                              description: Key within the Secret.
+                              maxLength: 253
+                              type: string
+                              x-kubernetes-validations:
+                              - message: 'urlSecretKeyRef.key must be the name of
+                                  a key: letters, digits, -, _ and ., such as url'
+                                rule: self.matches('^[-._a-zA-Z0-9]+$')
+                            name:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as database: put it in quotes if
+                                  it is a number or a word like true, yes or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
+                              description: Name of the Secret.
+                              maxLength: 253
+                              type: string
+                              x-kubernetes-validations:
+                              - message: urlSecretKeyRef.name must be the name of
+                                  a Secret
+                                rule: self.size() >= 1
+                              - message: urlSecretKeyRef.name must be the lower-case
+                                  name of a Secret in the same namespace, such as
+                                  database
+                                optionalOldSelf: true
+                                rule: oldSelf.hasValue() && oldSelf.value() == self
+                                  || self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          required:
+                          - key
+                          - name
+                          type: object
+                      required:
+                      - urlSecretKeyRef
+                      type: object
+                    template:
+                      anyOf:
+                      - enum:
+                        - 'a map, such as template: {spec: {containers: [...]}}'
+                      - not:
+                          maxProperties: 0
+                          minProperties: 1
+                      description: Template of the relay's pod. The operator completes
+                        the container named "relay", or adds it. If the template names
+                        a ServiceAccount, all pods with that account may submit jobs
+                        to this Producer.
+                      nullable: true
+                      properties:
+                        metadata:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as metadata: {labels: {team: media}}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
+                          nullable: true
+                          properties:
+                            annotations:
+                              additionalProperties:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as ''true'': put it in quotes
+                                    if it is a number or a word like true, yes or
+                                    off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
+                                type: string
+                              anyOf:
+                              - enum:
+                                - 'a map, such as annotations: {example.com/team:
+                                  media}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
+                              nullable: true
+                              type: object
+                            creationTimestamp:
+                              format: date-time
+                              maxItems: 0
+                              minItems: 1
+                              nullable: true
+                              pattern: ^[0-9TZ:.+-]+$
+                              type: string
+                            finalizers:
+                              items:
+                                type: string
+                              nullable: true
+                              type: array
+                            labels:
+                              additionalProperties:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as ''1'': put it in quotes if
+                                    it is a number or a word like true, yes or off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
+                                type: string
+                              anyOf:
+                              - enum:
+                                - 'a map, such as labels: {team: media}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
+                              nullable: true
+                              type: object
+                            name:
+                              nullable: true
+                              type: string
+                            namespace:
+                              nullable: true
+                              type: string
+                          type: object
+                        spec:
+                          nullable: true
+                          properties:
+                            activeDeadlineSeconds:
+                              format: int64
+                              nullable: true
+                              type: integer
+                            affinity:
+                              nullable: true
+                              properties:
+                                nodeAffinity:
+                                  nullable: true
+                                  properties:
+                                    preferredDuringSchedulingIgnoredDuringExecution:
+                                      items:
+                                        properties:
+                                          preference:
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      nullable: true
+                                                      type: array
+                                                      x-kubernetes-list-type: atomic
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              matchFields:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      nullable: true
+                                                      type: array
+                                                      x-kubernetes-list-type: atomic
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            type: object
+                                            x-kubernetes-map-type: atomic
+                                          weight:
+                                            format: int32
+                                            type: integer
+                                        required:
+                                        - preference
+                                        - weight
+                                        type: object
+                                      nullable: true
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    requiredDuringSchedulingIgnoredDuringExecution:
+                                      nullable: true
+                                      properties:
+                                        nodeSelectorTerms:
+                                          items:
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      nullable: true
+                                                      type: array
+                                                      x-kubernetes-list-type: atomic
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              matchFields:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      nullable: true
+                                                      type: array
+                                                      x-kubernetes-list-type: atomic
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            type: object
+                                            x-kubernetes-map-type: atomic
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                      required:
+                                      - nodeSelectorTerms
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                  type: object
+                                podAffinity:
+                                  nullable: true
+                                  properties:
+                                    preferredDuringSchedulingIgnoredDuringExecution:
+                                      items:
+                                        properties:
+                                          podAffinityTerm:
+                                            properties:
+                                              labelSelector:
+                                                nullable: true
+                                                properties:
+                                                  matchExpressions:
+                                                    items:
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          items:
+                                                            type: string
+                                                          nullable: true
+                                                          type: array
+                                                          x-kubernetes-list-type: atomic
+                                                      required:
+                                                      - key
+                                                      - operator
+                                                      type: object
+                                                    nullable: true
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                  matchLabels:
+                                                    additionalProperties:
+                                                      type: string
+                                                    nullable: true
+                                                    type: object
+                                                type: object
+                                                x-kubernetes-map-type: atomic
+                                              matchLabelKeys:
+                                                items:
+                                                  type: string
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              mismatchLabelKeys:
+                                                items:
+                                                  type: string
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              namespaceSelector:
+                                                nullable: true
+                                                properties:
+                                                  matchExpressions:
+                                                    items:
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          items:
+                                                            type: string
+                                                          nullable: true
+                                                          type: array
+                                                          x-kubernetes-list-type: atomic
+                                                      required:
+                                                      - key
+                                                      - operator
+                                                      type: object
+                                                    nullable: true
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                  matchLabels:
+                                                    additionalProperties:
+                                                      type: string
+                                                    nullable: true
+                                                    type: object
+                                                type: object
+                                                x-kubernetes-map-type: atomic
+                                              namespaces:
+                                                items:
+                                                  type: string
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              topologyKey:
+                                                type: string
+                                            required:
+                                            - topologyKey
+                                            type: object
+                                          weight:
+                                            format: int32
+                                            type: integer
+                                        required:
+                                        - podAffinityTerm
+                                        - weight
+                                        type: object
+                                      nullable: true
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    requiredDuringSchedulingIgnoredDuringExecution:
+                                      items:
+                                        properties:
+                                          labelSelector:
+                                            nullable: true
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      nullable: true
+                                                      type: array
+                                                      x-kubernetes-list-type: atomic
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              matchLabels:
+                                                additionalProperties:
+                                                  type: string
+                                                nullable: true
+                                                type: object
+                                            type: object
+                                            x-kubernetes-map-type: atomic
+                                          matchLabelKeys:
+                                            items:
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          mismatchLabelKeys:
+                                            items:
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          namespaceSelector:
+                                            nullable: true
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      nullable: true
+                                                      type: array
+                                                      x-kubernetes-list-type: atomic
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              matchLabels:
+                                                additionalProperties:
+                                                  type: string
+                                                nullable: true
+                                                type: object
+                                            type: object
+                                            x-kubernetes-map-type: atomic
+                                          namespaces:
+                                            items:
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          topologyKey:
+                                            type: string
+                                        required:
+                                        - topologyKey
+                                        type: object
+                                      nullable: true
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  type: object
+                                podAntiAffinity:
+                                  nullable: true
+                                  properties:
+                                    preferredDuringSchedulingIgnoredDuringExecution:
+                                      items:
+                                        properties:
+                                          podAffinityTerm:
+                                            properties:
+                                              labelSelector:
+                                                nullable: true
+                                                properties:
+                                                  matchExpressions:
+                                                    items:
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          items:
+                                                            type: string
+                                                          nullable: true
+                                                          type: array
+                                                          x-kubernetes-list-type: atomic
+                                                      required:
+                                                      - key
+                                                      - operator
+                                                      type: object
+                                                    nullable: true
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                  matchLabels:
+                                                    additionalProperties:
+                                                      type: string
+                                                    nullable: true
+                                                    type: object
+                                                type: object
+                                                x-kubernetes-map-type: atomic
+                                              matchLabelKeys:
+                                                items:
+                                                  type: string
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              mismatchLabelKeys:
+                                                items:
+                                                  type: string
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              namespaceSelector:
+                                                nullable: true
+                                                properties:
+                                                  matchExpressions:
+                                                    items:
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          items:
+                                                            type: string
+                                                          nullable: true
+                                                          type: array
+                                                          x-kubernetes-list-type: atomic
+                                                      required:
+                                                      - key
+                                                      - operator
+                                                      type: object
+                                                    nullable: true
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                  matchLabels:
+                                                    additionalProperties:
+                                                      type: string
+                                                    nullable: true
+                                                    type: object
+                                                type: object
+                                                x-kubernetes-map-type: atomic
+                                              namespaces:
+                                                items:
+                                                  type: string
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              topologyKey:
+                                                type: string
+                                            required:
+                                            - topologyKey
+                                            type: object
+                                          weight:
+                                            format: int32
+                                            type: integer
+                                        required:
+                                        - podAffinityTerm
+                                        - weight
+                                        type: object
+                                      nullable: true
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    requiredDuringSchedulingIgnoredDuringExecution:
+                                      items:
+                                        properties:
+                                          labelSelector:
+                                            nullable: true
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      nullable: true
+                                                      type: array
+                                                      x-kubernetes-list-type: atomic
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              matchLabels:
+                                                additionalProperties:
+                                                  type: string
+                                                nullable: true
+                                                type: object
+                                            type: object
+                                            x-kubernetes-map-type: atomic
+                                          matchLabelKeys:
+                                            items:
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          mismatchLabelKeys:
+                                            items:
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          namespaceSelector:
+                                            nullable: true
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      nullable: true
+                                                      type: array
+                                                      x-kubernetes-list-type: atomic
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              matchLabels:
+                                                additionalProperties:
+                                                  type: string
+                                                nullable: true
+                                                type: object
+                                            type: object
+                                            x-kubernetes-map-type: atomic
+                                          namespaces:
+                                            items:
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          topologyKey:
+                                            type: string
+                                        required:
+                                        - topologyKey
+                                        type: object
+                                      nullable: true
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  type: object
+                              type: object
+                            automountServiceAccountToken:
+                              nullable: true
+                              type: boolean
+                            containers:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as containers: [{name: ..., image:
+                                  ...}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
+                              items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {name: ..., image: ...}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
+                                properties:
+                                  args:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as args: [--port, ''8080'']'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a string, such as ''8080'': put it in quotes
+                                          if it is a number or a word like true, yes
+                                          or off'
+                                      - not:
+                                          maxLength: 0
+                                          minLength: 1
+                                      type: string
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  command:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as command: [python3, job.py]'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a string, such as ''5'': put it in quotes
+                                          if it is a number or a word like true, yes
+                                          or off'
+                                      - not:
+                                          maxLength: 0
+                                          minLength: 1
+                                      type: string
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  env:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as env: [{name: MODE, value:
+                                        fast}]'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as {name: MODE, value: fast}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
+                                      properties:
+                                        name:
+                                          type: string
+                                        value:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as ''8080'': put it
+                                              in quotes if it is a number or a word
+                                              like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
+                                          nullable: true
+                                          type: string
+                                        valueFrom:
+                                          nullable: true
+                                          properties:
+                                            configMapKeyRef:
+                                              nullable: true
+                                              properties:
+                                                key:
+                                                  type: string
+                                                name:
+                                                  nullable: true
+                                                  type: string
+                                                optional:
+                                                  nullable: true
+                                                  type: boolean
+                                              required:
+                                              - key
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            fieldRef:
+                                              nullable: true
+                                              properties:
+                                                apiVersion:
+                                                  nullable: true
+                                                  type: string
+                                                fieldPath:
+                                                  type: string
+                                              required:
+                                              - fieldPath
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            fileKeyRef:
+                                              nullable: true
+                                              properties:
+                                                key:
+                                                  type: string
+                                                optional:
+                                                  default: false
+                                                  type: boolean
+                                                path:
+                                                  type: string
+                                                volumeName:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as jobs-volume:
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
+                                                  type: string
+                                              required:
+                                              - key
+                                              - path
+                                              - volumeName
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            resourceFieldRef:
+                                              nullable: true
+                                              properties:
+                                                containerName:
+                                                  nullable: true
+                                                  type: string
+                                                divisor:
+                                                  maxItems: 0
+                                                  maxProperties: 0
+                                                  minItems: 1
+                                                  minProperties: 1
+                                                  not:
+                                                    enum:
+                                                    - true
+                                                    - false
+                                                  nullable: true
+                                                  pattern: (a quantity such as 512Mi
+                                                    or 2Gi for a size, or 500m or
+                                                    2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                  x-kubernetes-preserve-unknown-fields: true
+                                                resource:
+                                                  type: string
+                                              required:
+                                              - resource
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            secretKeyRef:
+                                              nullable: true
+                                              properties:
+                                                key:
+                                                  type: string
+                                                name:
+                                                  nullable: true
+                                                  type: string
+                                                optional:
+                                                  nullable: true
+                                                  type: boolean
+                                              required:
+                                              - key
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                          type: object
+                                      required:
+                                      - name
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-map-keys:
+                                    - name
+                                    x-kubernetes-list-type: map
+                                  envFrom:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as envFrom: [{secretRef: {name:
+                                        mail}}]'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as {secretRef: {name: mail}}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
+                                      properties:
+                                        configMapRef:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as configMapRef: {name:
+                                              mail}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
+                                          nullable: true
+                                          properties:
+                                            name:
+                                              nullable: true
+                                              type: string
+                                            optional:
+                                              nullable: true
+                                              type: boolean
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                        prefix:
+                                          nullable: true
+                                          type: string
+                                        secretRef:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as secretRef: {name: mail}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
+                                          nullable: true
+                                          properties:
+                                            name:
+                                              nullable: true
+                                              type: string
+                                            optional:
+                                              nullable: true
+                                              type: boolean
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  image:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as example/mailer:1.0: put
+                                        it in quotes if it is a number or a word like
+                                        true, yes or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
+                                    nullable: true
+                                    type: string
+                                  imagePullPolicy:
+                                    nullable: true
+                                    type: string
+                                  lifecycle:
+                                    nullable: true
+                                    properties:
+                                      postStart:
+                                        nullable: true
+                                        properties:
+                                          exec:
+                                            nullable: true
+                                            properties:
+                                              command:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as command: [python3,
+                                                    job.py]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
+                                                items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''5'': put
+                                                      it in quotes if it is a number
+                                                      or a word like true, yes or
+                                                      off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
+                                                  type: string
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            type: object
+                                          httpGet:
+                                            nullable: true
+                                            properties:
+                                              host:
+                                                nullable: true
+                                                type: string
+                                              httpHeaders:
+                                                items:
+                                                  properties:
+                                                    name:
+                                                      type: string
+                                                    value:
+                                                      type: string
+                                                  required:
+                                                  - name
+                                                  - value
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              path:
+                                                nullable: true
+                                                type: string
+                                              port:
+                                                anyOf:
+                                                - type: integer
+                                                - type: string
+                                                maximum: 2147483647
+                                                minimum: -2147483648
+                                                x-kubernetes-int-or-string: true
+                                              protocol:
+                                                nullable: true
+                                                type: string
+                                              scheme:
+                                                nullable: true
+                                                type: string
+                                            required:
+                                            - port
+                                            type: object
+                                          sleep:
+                                            nullable: true
+                                            properties:
+                                              seconds:
+                                                format: int64
+                                                type: integer
+                                            required:
+                                            - seconds
+                                            type: object
+                                          tcpSocket:
+                                            nullable: true
+                                            properties:
+                                              host:
+                                                nullable: true
+                                                type: string
+                                              port:
+                                                anyOf:
+                                                - type: integer
+                                                - type: string
+                                                maximum: 2147483647
+                                                minimum: -2147483648
+                                                x-kubernetes-int-or-string: true
+                                            required:
+                                            - port
+                                            type: object
+                                        type: object
+                                      preStop:
+                                        nullable: true
+                                        properties:
+                                          exec:
+                                            nullable: true
+                                            properties:
+                                              command:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as command: [python3,
+                                                    job.py]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
+                                                items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''5'': put
+                                                      it in quotes if it is a number
+                                                      or a word like true, yes or
+                                                      off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
+                                                  type: string
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            type: object
+                                          httpGet:
+                                            nullable: true
+                                            properties:
+                                              host:
+                                                nullable: true
+                                                type: string
+                                              httpHeaders:
+                                                items:
+                                                  properties:
+                                                    name:
+                                                      type: string
+                                                    value:
+                                                      type: string
+                                                  required:
+                                                  - name
+                                                  - value
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              path:
+                                                nullable: true
+                                                type: string
+                                              port:
+                                                anyOf:
+                                                - type: integer
+                                                - type: string
+                                                maximum: 2147483647
+                                                minimum: -2147483648
+                                                x-kubernetes-int-or-string: true
+                                              protocol:
+                                                nullable: true
+                                                type: string
+                                              scheme:
+                                                nullable: true
+                                                type: string
+                                            required:
+                                            - port
+                                            type: object
+                                          sleep:
+                                            nullable: true
+                                            properties:
+                                              seconds:
+                                                format: int64
+                                                type: integer
+                                            required:
+                                            - seconds
+                                            type: object
+                                          tcpSocket:
+                                            nullable: true
+                                            properties:
+                                              host:
+                                                nullable: true
+                                                type: string
+                                              port:
+                                                anyOf:
+                                                - type: integer
+                                                - type: string
+                                                maximum: 2147483647
+                                                minimum: -2147483648
+                                                x-kubernetes-int-or-string: true
+                                            required:
+                                            - port
+                                            type: object
+                                        type: object
+                                      stopSignal:
+                                        nullable: true
+                                        type: string
+                                    type: object
+                                  livenessProbe:
+                                    nullable: true
+                                    properties:
+                                      exec:
+                                        nullable: true
+                                        properties:
+                                          command:
+                                            anyOf:
+                                            - enum:
+                                              - 'a list, such as command: [python3,
+                                                job.py]'
+                                            - not:
+                                                maxItems: 0
+                                                minItems: 1
+                                            items:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as ''5'': put it
+                                                  in quotes if it is a number or a
+                                                  word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        type: object
+                                      failureThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      grpc:
+                                        nullable: true
+                                        properties:
+                                          mode:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            format: int32
+                                            type: integer
+                                          service:
+                                            default: ""
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      httpGet:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          httpHeaders:
+                                            items:
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                              required:
+                                              - name
+                                              - value
+                                              type: object
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          path:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                          protocol:
+                                            nullable: true
+                                            type: string
+                                          scheme:
+                                            nullable: true
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      initialDelaySeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      periodSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      successThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      tcpSocket:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                        required:
+                                        - port
+                                        type: object
+                                      terminationGracePeriodSeconds:
+                                        anyOf:
+                                        - enum:
+                                          - a whole number of seconds without a unit
+                                            or quotes, such as 30
+                                        - multipleOf: 1
+                                          not:
+                                            maximum: 0
+                                            minimum: 1
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      timeoutSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                    type: object
+                                  name:
+                                    type: string
+                                  ports:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as ports: [{containerPort: 8080}]'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as {containerPort: 8080}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
+                                      properties:
+                                        containerPort:
+                                          anyOf:
+                                          - enum:
+                                            - a port number without quotes, such as
+                                              8080
+                                          - multipleOf: 1
+                                            not:
+                                              maximum: 0
+                                              minimum: 1
+                                          format: int32
+                                          type: integer
+                                        hostIP:
+                                          nullable: true
+                                          type: string
+                                        hostPort:
+                                          format: int32
+                                          nullable: true
+                                          type: integer
+                                        name:
+                                          nullable: true
+                                          type: string
+                                        protocol:
+                                          default: TCP
+                                          type: string
+                                      required:
+                                      - containerPort
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-map-keys:
+                                    - containerPort
+                                    - protocol
+                                    x-kubernetes-list-type: map
+                                  readinessProbe:
+                                    nullable: true
+                                    properties:
+                                      exec:
+                                        nullable: true
+                                        properties:
+                                          command:
+                                            anyOf:
+                                            - enum:
+                                              - 'a list, such as command: [python3,
+                                                job.py]'
+                                            - not:
+                                                maxItems: 0
+                                                minItems: 1
+                                            items:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as ''5'': put it
+                                                  in quotes if it is a number or a
+                                                  word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        type: object
+                                      failureThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      grpc:
+                                        nullable: true
+                                        properties:
+                                          mode:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            format: int32
+                                            type: integer
+                                          service:
+                                            default: ""
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      httpGet:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          httpHeaders:
+                                            items:
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                              required:
+                                              - name
+                                              - value
+                                              type: object
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          path:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                          protocol:
+                                            nullable: true
+                                            type: string
+                                          scheme:
+                                            nullable: true
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      initialDelaySeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      periodSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      successThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      tcpSocket:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                        required:
+                                        - port
+                                        type: object
+                                      terminationGracePeriodSeconds:
+                                        anyOf:
+                                        - enum:
+                                          - a whole number of seconds without a unit
+                                            or quotes, such as 30
+                                        - multipleOf: 1
+                                          not:
+                                            maximum: 0
+                                            minimum: 1
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      timeoutSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                    type: object
+                                  resizePolicy:
+                                    items:
+                                      properties:
+                                        resourceName:
+                                          type: string
+                                        restartPolicy:
+                                          type: string
+                                      required:
+                                      - resourceName
+                                      - restartPolicy
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  resources:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as resources: {requests: {cpu:
+                                        500m, memory: 512Mi}}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
+                                    nullable: true
+                                    properties:
+                                      claims:
+                                        items:
+                                          properties:
+                                            name:
+                                              type: string
+                                            request:
+                                              nullable: true
+                                              type: string
+                                          required:
+                                          - name
+                                          type: object
+                                        nullable: true
+                                        type: array
+                                        x-kubernetes-list-map-keys:
+                                        - name
+                                        x-kubernetes-list-type: map
+                                      limits:
+                                        additionalProperties:
+                                          maxItems: 0
+                                          maxProperties: 0
+                                          minItems: 1
+                                          minProperties: 1
+                                          not:
+                                            enum:
+                                            - true
+                                            - false
+                                          pattern: (a quantity such as 512Mi or 2Gi
+                                            for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        anyOf:
+                                        - enum:
+                                          - 'a map, such as limits: {memory: 512Mi}'
+                                        - not:
+                                            maxProperties: 0
+                                            minProperties: 1
+                                        nullable: true
+                                        type: object
+                                      requests:
+                                        additionalProperties:
+                                          maxItems: 0
+                                          maxProperties: 0
+                                          minItems: 1
+                                          minProperties: 1
+                                          not:
+                                            enum:
+                                            - true
+                                            - false
+                                          pattern: (a quantity such as 512Mi or 2Gi
+                                            for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        anyOf:
+                                        - enum:
+                                          - 'a map, such as requests: {cpu: 500m,
+                                            memory: 512Mi}'
+                                        - not:
+                                            maxProperties: 0
+                                            minProperties: 1
+                                        nullable: true
+                                        type: object
+                                    type: object
+                                  restartPolicy:
+                                    nullable: true
+                                    type: string
+                                  restartPolicyRules:
+                                    items:
+                                      properties:
+                                        action:
+                                          type: string
+                                        exitCodes:
+                                          nullable: true
+                                          properties:
+                                            operator:
+                                              type: string
+                                            values:
+                                              items:
+                                                format: int32
+                                                type: integer
+                                              nullable: true
+                                              type: array
+                                              x-kubernetes-list-type: set
+                                          required:
+                                          - operator
+                                          type: object
+                                      required:
+                                      - action
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  securityContext:
+                                    nullable: true
+                                    properties:
+                                      allowPrivilegeEscalation:
+                                        nullable: true
+                                        type: boolean
+                                      appArmorProfile:
+                                        nullable: true
+                                        properties:
+                                          localhostProfile:
+                                            nullable: true
+                                            type: string
+                                          type:
+                                            type: string
+                                        required:
+                                        - type
+                                        type: object
+                                      capabilities:
+                                        nullable: true
+                                        properties:
+                                          add:
+                                            items:
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          drop:
+                                            items:
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        type: object
+                                      privileged:
+                                        nullable: true
+                                        type: boolean
+                                      procMount:
+                                        nullable: true
+                                        type: string
+                                      readOnlyRootFilesystem:
+                                        nullable: true
+                                        type: boolean
+                                      runAsGroup:
+                                        anyOf:
+                                        - enum:
+                                          - a whole number without a unit or quotes,
+                                            such as 1000
+                                        - multipleOf: 1
+                                          not:
+                                            maximum: 0
+                                            minimum: 1
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      runAsNonRoot:
+                                        nullable: true
+                                        type: boolean
+                                      runAsUser:
+                                        anyOf:
+                                        - enum:
+                                          - a whole number without a unit or quotes,
+                                            such as 1000
+                                        - multipleOf: 1
+                                          not:
+                                            maximum: 0
+                                            minimum: 1
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      seLinuxOptions:
+                                        nullable: true
+                                        properties:
+                                          level:
+                                            nullable: true
+                                            type: string
+                                          role:
+                                            nullable: true
+                                            type: string
+                                          type:
+                                            nullable: true
+                                            type: string
+                                          user:
+                                            nullable: true
+                                            type: string
+                                        type: object
+                                      seccompProfile:
+                                        nullable: true
+                                        properties:
+                                          localhostProfile:
+                                            nullable: true
+                                            type: string
+                                          type:
+                                            type: string
+                                        required:
+                                        - type
+                                        type: object
+                                      windowsOptions:
+                                        nullable: true
+                                        properties:
+                                          gmsaCredentialSpec:
+                                            nullable: true
+                                            type: string
+                                          gmsaCredentialSpecName:
+                                            nullable: true
+                                            type: string
+                                          hostProcess:
+                                            nullable: true
+                                            type: boolean
+                                          runAsUserName:
+                                            nullable: true
+                                            type: string
+                                        type: object
+                                    type: object
+                                  startupProbe:
+                                    nullable: true
+                                    properties:
+                                      exec:
+                                        nullable: true
+                                        properties:
+                                          command:
+                                            anyOf:
+                                            - enum:
+                                              - 'a list, such as command: [python3,
+                                                job.py]'
+                                            - not:
+                                                maxItems: 0
+                                                minItems: 1
+                                            items:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as ''5'': put it
+                                                  in quotes if it is a number or a
+                                                  word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        type: object
+                                      failureThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      grpc:
+                                        nullable: true
+                                        properties:
+                                          mode:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            format: int32
+                                            type: integer
+                                          service:
+                                            default: ""
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      httpGet:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          httpHeaders:
+                                            items:
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                              required:
+                                              - name
+                                              - value
+                                              type: object
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          path:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                          protocol:
+                                            nullable: true
+                                            type: string
+                                          scheme:
+                                            nullable: true
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      initialDelaySeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      periodSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      successThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      tcpSocket:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                        required:
+                                        - port
+                                        type: object
+                                      terminationGracePeriodSeconds:
+                                        anyOf:
+                                        - enum:
+                                          - a whole number of seconds without a unit
+                                            or quotes, such as 30
+                                        - multipleOf: 1
+                                          not:
+                                            maximum: 0
+                                            minimum: 1
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      timeoutSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                    type: object
+                                  stdin:
+                                    nullable: true
+                                    type: boolean
+                                  stdinOnce:
+                                    nullable: true
+                                    type: boolean
+                                  terminationMessagePath:
+                                    nullable: true
+                                    type: string
+                                  terminationMessagePolicy:
+                                    nullable: true
+                                    type: string
+                                  tty:
+                                    nullable: true
+                                    type: boolean
+                                  volumeDevices:
+                                    items:
+                                      properties:
+                                        devicePath:
+                                          type: string
+                                        name:
+                                          type: string
+                                      required:
+                                      - devicePath
+                                      - name
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-map-keys:
+                                    - devicePath
+                                    x-kubernetes-list-type: map
+                                  volumeMounts:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as volumeMounts: [{name: scratch,
+                                        mountPath: /tmp}]'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as {name: scratch, mountPath:
+                                          /tmp}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
+                                      properties:
+                                        bindMountOptions:
+                                          items:
+                                            type: string
+                                          nullable: true
+                                          type: array
+                                          x-kubernetes-list-type: set
+                                        mountPath:
+                                          type: string
+                                        mountPropagation:
+                                          nullable: true
+                                          type: string
+                                        name:
+                                          type: string
+                                        readOnly:
+                                          nullable: true
+                                          type: boolean
+                                        recursiveReadOnly:
+                                          nullable: true
+                                          type: string
+                                        subPath:
+                                          nullable: true
+                                          type: string
+                                        subPathExpr:
+                                          nullable: true
+                                          type: string
+                                      required:
+                                      - mountPath
+                                      - name
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-map-keys:
+                                    - mountPath
+                                    x-kubernetes-list-type: map
+                                  workingDir:
+                                    nullable: true
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                              nullable: true
+                              type: array
+                              x-kubernetes-list-map-keys:
+                              - name
+                              x-kubernetes-list-type: map
+                            dnsConfig:
+                              nullable: true
+                              properties:
+                                nameservers:
+                                  items:
+                                    type: string
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                options:
+                                  items:
+                                    properties:
+                                      name:
+                                        nullable: true
+                                        type: string
+                                      value:
+                                        nullable: true
+                                        type: string
+                                    type: object
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                searches:
+                                  items:
+                                    type: string
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                              type: object
+                            dnsPolicy:
+                              nullable: true
+                              type: string
+                            enableServiceLinks:
+                              nullable: true
+                              type: boolean
+                            evictionResponders:
+                              items:
+                                properties:
+                                  name:
+                                    minLength: 1
+                                    type: string
+                                  priority:
+                                    format: int32
+                                    maximum: 100000
+                                    minimum: 0
+                                    type: integer
+                                required:
+                                - name
+                                - priority
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              maxItems: 10
+                              nullable: true
+                              type: array
+                              x-kubernetes-list-map-keys:
+                              - name
+                              x-kubernetes-list-type: map
+                            hostAliases:
+                              items:
+                                properties:
+                                  hostnames:
+                                    items:
+                                      type: string
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  ip:
+                                    type: string
+                                required:
+                                - ip
+                                type: object
+                              nullable: true
+                              type: array
+                              x-kubernetes-list-map-keys:
+                              - ip
+                              x-kubernetes-list-type: map
+                            hostIPC:
+                              nullable: true
+                              type: boolean
+                            hostNetwork:
+                              nullable: true
+                              type: boolean
+                            hostPID:
+                              nullable: true
+                              type: boolean
+                            hostUsers:
+                              nullable: true
+                              type: boolean
+                            hostname:
+                              nullable: true
+                              type: string
+                            hostnameOverride:
+                              nullable: true
+                              type: string
+                            imagePullSecrets:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as imagePullSecrets: [{name: registry}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
+                              items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {name: registry}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
+                                properties:
+                                  name:
+                                    default: ""
+                                    type: string
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              nullable: true
+                              type: array
+                              x-kubernetes-list-map-keys:
+                              - name
+                              x-kubernetes-list-type: map
+                            initContainers:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as initContainers: [{name: ..., image:
+                                  ...}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
+                              items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {name: ..., image: ...}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
+                                properties:
+                                  args:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as args: [--port, ''8080'']'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a string, such as ''8080'': put it in quotes
+                                          if it is a number or a word like true, yes
+                                          or off'
+                                      - not:
+                                          maxLength: 0
+                                          minLength: 1
+                                      type: string
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  command:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as command: [python3, job.py]'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a string, such as ''5'': put it in quotes
+                                          if it is a number or a word like true, yes
+                                          or off'
+                                      - not:
+                                          maxLength: 0
+                                          minLength: 1
+                                      type: string
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  env:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as env: [{name: MODE, value:
+                                        fast}]'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as {name: MODE, value: fast}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
+                                      properties:
+                                        name:
+                                          type: string
+                                        value:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as ''8080'': put it
+                                              in quotes if it is a number or a word
+                                              like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
+                                          nullable: true
+                                          type: string
+                                        valueFrom:
+                                          nullable: true
+                                          properties:
+                                            configMapKeyRef:
+                                              nullable: true
+                                              properties:
+                                                key:
+                                                  type: string
+                                                name:
+                                                  nullable: true
+                                                  type: string
+                                                optional:
+                                                  nullable: true
+                                                  type: boolean
+                                              required:
+                                              - key
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            fieldRef:
+                                              nullable: true
+                                              properties:
+                                                apiVersion:
+                                                  nullable: true
+                                                  type: string
+                                                fieldPath:
+                                                  type: string
+                                              required:
+                                              - fieldPath
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            fileKeyRef:
+                                              nullable: true
+                                              properties:
+                                                key:
+                                                  type: string
+                                                optional:
+                                                  default: false
+                                                  type: boolean
+                                                path:
+                                                  type: string
+                                                volumeName:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as jobs-volume:
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
+                                                  type: string
+                                              required:
+                                              - key
+                                              - path
+                                              - volumeName
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            resourceFieldRef:
+                                              nullable: true
+                                              properties:
+                                                containerName:
+                                                  nullable: true
+                                                  type: string
+                                                divisor:
+                                                  maxItems: 0
+                                                  maxProperties: 0
+                                                  minItems: 1
+                                                  minProperties: 1
+                                                  not:
+                                                    enum:
+                                                    - true
+                                                    - false
+                                                  nullable: true
+                                                  pattern: (a quantity such as 512Mi
+                                                    or 2Gi for a size, or 500m or
+                                                    2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                  x-kubernetes-preserve-unknown-fields: true
+                                                resource:
+                                                  type: string
+                                              required:
+                                              - resource
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            secretKeyRef:
+                                              nullable: true
+                                              properties:
+                                                key:
+                                                  type: string
+                                                name:
+                                                  nullable: true
+                                                  type: string
+                                                optional:
+                                                  nullable: true
+                                                  type: boolean
+                                              required:
+                                              - key
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                          type: object
+                                      required:
+                                      - name
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-map-keys:
+                                    - name
+                                    x-kubernetes-list-type: map
+                                  envFrom:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as envFrom: [{secretRef: {name:
+                                        mail}}]'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as {secretRef: {name: mail}}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
+                                      properties:
+                                        configMapRef:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as configMapRef: {name:
+                                              mail}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
+                                          nullable: true
+                                          properties:
+                                            name:
+                                              nullable: true
+                                              type: string
+                                            optional:
+                                              nullable: true
+                                              type: boolean
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                        prefix:
+                                          nullable: true
+                                          type: string
+                                        secretRef:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as secretRef: {name: mail}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
+                                          nullable: true
+                                          properties:
+                                            name:
+                                              nullable: true
+                                              type: string
+                                            optional:
+                                              nullable: true
+                                              type: boolean
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  image:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as example/mailer:1.0: put
+                                        it in quotes if it is a number or a word like
+                                        true, yes or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
+                                    nullable: true
+                                    type: string
+                                  imagePullPolicy:
+                                    nullable: true
+                                    type: string
+                                  lifecycle:
+                                    nullable: true
+                                    properties:
+                                      postStart:
+                                        nullable: true
+                                        properties:
+                                          exec:
+                                            nullable: true
+                                            properties:
+                                              command:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as command: [python3,
+                                                    job.py]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
+                                                items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''5'': put
+                                                      it in quotes if it is a number
+                                                      or a word like true, yes or
+                                                      off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
+                                                  type: string
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            type: object
+                                          httpGet:
+                                            nullable: true
+                                            properties:
+                                              host:
+                                                nullable: true
+                                                type: string
+                                              httpHeaders:
+                                                items:
+                                                  properties:
+                                                    name:
+                                                      type: string
+                                                    value:
+                                                      type: string
+                                                  required:
+                                                  - name
+                                                  - value
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              path:
+                                                nullable: true
+                                                type: string
+                                              port:
+                                                anyOf:
+                                                - type: integer
+                                                - type: string
+                                                maximum: 2147483647
+                                                minimum: -2147483648
+                                                x-kubernetes-int-or-string: true
+                                              protocol:
+                                                nullable: true
+                                                type: string
+                                              scheme:
+                                                nullable: true
+                                                type: string
+                                            required:
+                                            - port
+                                            type: object
+                                          sleep:
+                                            nullable: true
+                                            properties:
+                                              seconds:
+                                                format: int64
+                                                type: integer
+                                            required:
+                                            - seconds
+                                            type: object
+                                          tcpSocket:
+                                            nullable: true
+                                            properties:
+                                              host:
+                                                nullable: true
+                                                type: string
+                                              port:
+                                                anyOf:
+                                                - type: integer
+                                                - type: string
+                                                maximum: 2147483647
+                                                minimum: -2147483648
+                                                x-kubernetes-int-or-string: true
+                                            required:
+                                            - port
+                                            type: object
+                                        type: object
+                                      preStop:
+                                        nullable: true
+                                        properties:
+                                          exec:
+                                            nullable: true
+                                            properties:
+                                              command:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as command: [python3,
+                                                    job.py]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
+                                                items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''5'': put
+                                                      it in quotes if it is a number
+                                                      or a word like true, yes or
+                                                      off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
+                                                  type: string
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            type: object
+                                          httpGet:
+                                            nullable: true
+                                            properties:
+                                              host:
+                                                nullable: true
+                                                type: string
+                                              httpHeaders:
+                                                items:
+                                                  properties:
+                                                    name:
+                                                      type: string
+                                                    value:
+                                                      type: string
+                                                  required:
+                                                  - name
+                                                  - value
+                                                  type: object
+                                                nullable: true
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                              path:
+                                                nullable: true
+                                                type: string
+                                              port:
+                                                anyOf:
+                                                - type: integer
+                                                - type: string
+                                                maximum: 2147483647
+                                                minimum: -2147483648
+                                                x-kubernetes-int-or-string: true
+                                              protocol:
+                                                nullable: true
+                                                type: string
+                                              scheme:
+                                                nullable: true
+                                                type: string
+                                            required:
+                                            - port
+                                            type: object
+                                          sleep:
+                                            nullable: true
+                                            properties:
+                                              seconds:
+                                                format: int64
+                                                type: integer
+                                            required:
+                                            - seconds
+                                            type: object
+                                          tcpSocket:
+                                            nullable: true
+                                            properties:
+                                              host:
+                                                nullable: true
+                                                type: string
+                                              port:
+                                                anyOf:
+                                                - type: integer
+                                                - type: string
+                                                maximum: 2147483647
+                                                minimum: -2147483648
+                                                x-kubernetes-int-or-string: true
+                                            required:
+                                            - port
+                                            type: object
+                                        type: object
+                                      stopSignal:
+                                        nullable: true
+                                        type: string
+                                    type: object
+                                  livenessProbe:
+                                    nullable: true
+                                    properties:
+                                      exec:
+                                        nullable: true
+                                        properties:
+                                          command:
+                                            anyOf:
+                                            - enum:
+                                              - 'a list, such as command: [python3,
+                                                job.py]'
+                                            - not:
+                                                maxItems: 0
+                                                minItems: 1
+                                            items:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as ''5'': put it
+                                                  in quotes if it is a number or a
+                                                  word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        type: object
+                                      failureThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      grpc:
+                                        nullable: true
+                                        properties:
+                                          mode:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            format: int32
+                                            type: integer
+                                          service:
+                                            default: ""
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      httpGet:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          httpHeaders:
+                                            items:
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                              required:
+                                              - name
+                                              - value
+                                              type: object
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          path:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                          protocol:
+                                            nullable: true
+                                            type: string
+                                          scheme:
+                                            nullable: true
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      initialDelaySeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      periodSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      successThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      tcpSocket:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                        required:
+                                        - port
+                                        type: object
+                                      terminationGracePeriodSeconds:
+                                        anyOf:
+                                        - enum:
+                                          - a whole number of seconds without a unit
+                                            or quotes, such as 30
+                                        - multipleOf: 1
+                                          not:
+                                            maximum: 0
+                                            minimum: 1
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      timeoutSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                    type: object
+                                  name:
+                                    type: string
+                                  ports:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as ports: [{containerPort: 8080}]'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as {containerPort: 8080}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
+                                      properties:
+                                        containerPort:
+                                          anyOf:
+                                          - enum:
+                                            - a port number without quotes, such as
+                                              8080
+                                          - multipleOf: 1
+                                            not:
+                                              maximum: 0
+                                              minimum: 1
+                                          format: int32
+                                          type: integer
+                                        hostIP:
+                                          nullable: true
+                                          type: string
+                                        hostPort:
+                                          format: int32
+                                          nullable: true
+                                          type: integer
+                                        name:
+                                          nullable: true
+                                          type: string
+                                        protocol:
+                                          default: TCP
+                                          type: string
+                                      required:
+                                      - containerPort
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-map-keys:
+                                    - containerPort
+                                    - protocol
+                                    x-kubernetes-list-type: map
+                                  readinessProbe:
+                                    nullable: true
+                                    properties:
+                                      exec:
+                                        nullable: true
+                                        properties:
+                                          command:
+                                            anyOf:
+                                            - enum:
+                                              - 'a list, such as command: [python3,
+                                                job.py]'
+                                            - not:
+                                                maxItems: 0
+                                                minItems: 1
+                                            items:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as ''5'': put it
+                                                  in quotes if it is a number or a
+                                                  word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        type: object
+                                      failureThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      grpc:
+                                        nullable: true
+                                        properties:
+                                          mode:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            format: int32
+                                            type: integer
+                                          service:
+                                            default: ""
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      httpGet:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          httpHeaders:
+                                            items:
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                              required:
+                                              - name
+                                              - value
+                                              type: object
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          path:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                          protocol:
+                                            nullable: true
+                                            type: string
+                                          scheme:
+                                            nullable: true
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      initialDelaySeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      periodSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      successThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      tcpSocket:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                        required:
+                                        - port
+                                        type: object
+                                      terminationGracePeriodSeconds:
+                                        anyOf:
+                                        - enum:
+                                          - a whole number of seconds without a unit
+                                            or quotes, such as 30
+                                        - multipleOf: 1
+                                          not:
+                                            maximum: 0
+                                            minimum: 1
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      timeoutSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                    type: object
+                                  resizePolicy:
+                                    items:
+                                      properties:
+                                        resourceName:
+                                          type: string
+                                        restartPolicy:
+                                          type: string
+                                      required:
+                                      - resourceName
+                                      - restartPolicy
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  resources:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as resources: {requests: {cpu:
+                                        500m, memory: 512Mi}}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
+                                    nullable: true
+                                    properties:
+                                      claims:
+                                        items:
+                                          properties:
+                                            name:
+                                              type: string
+                                            request:
+                                              nullable: true
+                                              type: string
+                                          required:
+                                          - name
+                                          type: object
+                                        nullable: true
+                                        type: array
+                                        x-kubernetes-list-map-keys:
+                                        - name
+                                        x-kubernetes-list-type: map
+                                      limits:
+                                        additionalProperties:
+                                          maxItems: 0
+                                          maxProperties: 0
+                                          minItems: 1
+                                          minProperties: 1
+                                          not:
+                                            enum:
+                                            - true
+                                            - false
+                                          pattern: (a quantity such as 512Mi or 2Gi
+                                            for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        anyOf:
+                                        - enum:
+                                          - 'a map, such as limits: {memory: 512Mi}'
+                                        - not:
+                                            maxProperties: 0
+                                            minProperties: 1
+                                        nullable: true
+                                        type: object
+                                      requests:
+                                        additionalProperties:
+                                          maxItems: 0
+                                          maxProperties: 0
+                                          minItems: 1
+                                          minProperties: 1
+                                          not:
+                                            enum:
+                                            - true
+                                            - false
+                                          pattern: (a quantity such as 512Mi or 2Gi
+                                            for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        anyOf:
+                                        - enum:
+                                          - 'a map, such as requests: {cpu: 500m,
+                                            memory: 512Mi}'
+                                        - not:
+                                            maxProperties: 0
+                                            minProperties: 1
+                                        nullable: true
+                                        type: object
+                                    type: object
+                                  restartPolicy:
+                                    nullable: true
+                                    type: string
+                                  restartPolicyRules:
+                                    items:
+                                      properties:
+                                        action:
+                                          type: string
+                                        exitCodes:
+                                          nullable: true
+                                          properties:
+                                            operator:
+                                              type: string
+                                            values:
+                                              items:
+                                                format: int32
+                                                type: integer
+                                              nullable: true
+                                              type: array
+                                              x-kubernetes-list-type: set
+                                          required:
+                                          - operator
+                                          type: object
+                                      required:
+                                      - action
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  securityContext:
+                                    nullable: true
+                                    properties:
+                                      allowPrivilegeEscalation:
+                                        nullable: true
+                                        type: boolean
+                                      appArmorProfile:
+                                        nullable: true
+                                        properties:
+                                          localhostProfile:
+                                            nullable: true
+                                            type: string
+                                          type:
+                                            type: string
+                                        required:
+                                        - type
+                                        type: object
+                                      capabilities:
+                                        nullable: true
+                                        properties:
+                                          add:
+                                            items:
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          drop:
+                                            items:
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        type: object
+                                      privileged:
+                                        nullable: true
+                                        type: boolean
+                                      procMount:
+                                        nullable: true
+                                        type: string
+                                      readOnlyRootFilesystem:
+                                        nullable: true
+                                        type: boolean
+                                      runAsGroup:
+                                        anyOf:
+                                        - enum:
+                                          - a whole number without a unit or quotes,
+                                            such as 1000
+                                        - multipleOf: 1
+                                          not:
+                                            maximum: 0
+                                            minimum: 1
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      runAsNonRoot:
+                                        nullable: true
+                                        type: boolean
+                                      runAsUser:
+                                        anyOf:
+                                        - enum:
+                                          - a whole number without a unit or quotes,
+                                            such as 1000
+                                        - multipleOf: 1
+                                          not:
+                                            maximum: 0
+                                            minimum: 1
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      seLinuxOptions:
+                                        nullable: true
+                                        properties:
+                                          level:
+                                            nullable: true
+                                            type: string
+                                          role:
+                                            nullable: true
+                                            type: string
+                                          type:
+                                            nullable: true
+                                            type: string
+                                          user:
+                                            nullable: true
+                                            type: string
+                                        type: object
+                                      seccompProfile:
+                                        nullable: true
+                                        properties:
+                                          localhostProfile:
+                                            nullable: true
+                                            type: string
+                                          type:
+                                            type: string
+                                        required:
+                                        - type
+                                        type: object
+                                      windowsOptions:
+                                        nullable: true
+                                        properties:
+                                          gmsaCredentialSpec:
+                                            nullable: true
+                                            type: string
+                                          gmsaCredentialSpecName:
+                                            nullable: true
+                                            type: string
+                                          hostProcess:
+                                            nullable: true
+                                            type: boolean
+                                          runAsUserName:
+                                            nullable: true
+                                            type: string
+                                        type: object
+                                    type: object
+                                  startupProbe:
+                                    nullable: true
+                                    properties:
+                                      exec:
+                                        nullable: true
+                                        properties:
+                                          command:
+                                            anyOf:
+                                            - enum:
+                                              - 'a list, such as command: [python3,
+                                                job.py]'
+                                            - not:
+                                                maxItems: 0
+                                                minItems: 1
+                                            items:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as ''5'': put it
+                                                  in quotes if it is a number or a
+                                                  word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
+                                              type: string
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        type: object
+                                      failureThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      grpc:
+                                        nullable: true
+                                        properties:
+                                          mode:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            format: int32
+                                            type: integer
+                                          service:
+                                            default: ""
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      httpGet:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          httpHeaders:
+                                            items:
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                              required:
+                                              - name
+                                              - value
+                                              type: object
+                                            nullable: true
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          path:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                          protocol:
+                                            nullable: true
+                                            type: string
+                                          scheme:
+                                            nullable: true
+                                            type: string
+                                        required:
+                                        - port
+                                        type: object
+                                      initialDelaySeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      periodSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      successThreshold:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      tcpSocket:
+                                        nullable: true
+                                        properties:
+                                          host:
+                                            nullable: true
+                                            type: string
+                                          port:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            maximum: 2147483647
+                                            minimum: -2147483648
+                                            x-kubernetes-int-or-string: true
+                                        required:
+                                        - port
+                                        type: object
+                                      terminationGracePeriodSeconds:
+                                        anyOf:
+                                        - enum:
+                                          - a whole number of seconds without a unit
+                                            or quotes, such as 30
+                                        - multipleOf: 1
+                                          not:
+                                            maximum: 0
+                                            minimum: 1
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      timeoutSeconds:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                    type: object
+                                  stdin:
+                                    nullable: true
+                                    type: boolean
+                                  stdinOnce:
+                                    nullable: true
+                                    type: boolean
+                                  terminationMessagePath:
+                                    nullable: true
+                                    type: string
+                                  terminationMessagePolicy:
+                                    nullable: true
+                                    type: string
+                                  tty:
+                                    nullable: true
+                                    type: boolean
+                                  volumeDevices:
+                                    items:
+                                      properties:
+                                        devicePath:
+                                          type: string
+                                        name:
+                                          type: string
+                                      required:
+                                      - devicePath
+                                      - name
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-map-keys:
+                                    - devicePath
+                                    x-kubernetes-list-type: map
+                                  volumeMounts:
+                                    anyOf:
+                                    - enum:
+                                      - 'a list, such as volumeMounts: [{name: scratch,
+                                        mountPath: /tmp}]'
+                                    - not:
+                                        maxItems: 0
+                                        minItems: 1
+                                    items:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as {name: scratch, mountPath:
+                                          /tmp}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
+                                      properties:
+                                        bindMountOptions:
+                                          items:
+                                            type: string
+                                          nullable: true
+                                          type: array
+                                          x-kubernetes-list-type: set
+                                        mountPath:
+                                          type: string
+                                        mountPropagation:
+                                          nullable: true
+                                          type: string
+                                        name:
+                                          type: string
+                                        readOnly:
+                                          nullable: true
+                                          type: boolean
+                                        recursiveReadOnly:
+                                          nullable: true
+                                          type: string
+                                        subPath:
+                                          nullable: true
+                                          type: string
+                                        subPathExpr:
+                                          nullable: true
+                                          type: string
+                                      required:
+                                      - mountPath
+                                      - name
+                                      type: object
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-map-keys:
+                                    - mountPath
+                                    x-kubernetes-list-type: map
+                                  workingDir:
+                                    nullable: true
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                              nullable: true
+                              type: array
+                              x-kubernetes-list-map-keys:
+                              - name
+                              x-kubernetes-list-type: map
+                            nodeName:
+                              nullable: true
+                              type: string
+                            nodeSelector:
+                              additionalProperties:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as ''true'': put it in quotes
+                                    if it is a number or a word like true, yes or
+                                    off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
+                                type: string
+                              anyOf:
+                              - enum:
+                                - 'a map, such as nodeSelector: {kubernetes.io/arch:
+                                  arm64}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
+                              nullable: true
+                              type: object
+                              x-kubernetes-map-type: atomic
+                            os:
+                              nullable: true
+                              properties:
+                                name:
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            overhead:
+                              additionalProperties:
+                                maxItems: 0
+                                maxProperties: 0
+                                minItems: 1
+                                minProperties: 1
+                                not:
+                                  enum:
+                                  - true
+                                  - false
+                                pattern: (a quantity such as 512Mi or 2Gi for a size,
+                                  or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                x-kubernetes-preserve-unknown-fields: true
+                              nullable: true
+                              type: object
+                            preemptionPolicy:
+                              nullable: true
+                              type: string
+                            priority:
+                              format: int32
+                              nullable: true
+                              type: integer
+                            priorityClassName:
+                              nullable: true
+                              type: string
+                            readinessGates:
+                              items:
+                                properties:
+                                  conditionType:
+                                    type: string
+                                required:
+                                - conditionType
+                                type: object
+                              nullable: true
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            resourceClaims:
+                              items:
+                                properties:
+                                  name:
+                                    type: string
+                                  resourceClaimName:
+                                    nullable: true
+                                    type: string
+                                  resourceClaimTemplateName:
+                                    nullable: true
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                              nullable: true
+                              type: array
+                              x-kubernetes-list-map-keys:
+                              - name
+                              x-kubernetes-list-type: map
+                            resources:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as resources: {requests: {cpu: 500m,
+                                  memory: 512Mi}}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
+                              nullable: true
+                              properties:
+                                claims:
+                                  items:
+                                    properties:
+                                      name:
+                                        type: string
+                                      request:
+                                        nullable: true
+                                        type: string
+                                    required:
+                                    - name
+                                    type: object
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-map-keys:
+                                  - name
+                                  x-kubernetes-list-type: map
+                                limits:
+                                  additionalProperties:
+                                    maxItems: 0
+                                    maxProperties: 0
+                                    minItems: 1
+                                    minProperties: 1
+                                    not:
+                                      enum:
+                                      - true
+                                      - false
+                                    pattern: (a quantity such as 512Mi or 2Gi for
+                                      a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  nullable: true
+                                  type: object
+                                requests:
+                                  additionalProperties:
+                                    maxItems: 0
+                                    maxProperties: 0
+                                    minItems: 1
+                                    minProperties: 1
+                                    not:
+                                      enum:
+                                      - true
+                                      - false
+                                    pattern: (a quantity such as 512Mi or 2Gi for
+                                      a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as requests: {cpu: 500m, memory:
+                                      512Mi}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
+                                  nullable: true
+                                  type: object
+                              type: object
+                            restartPolicy:
+                              nullable: true
+                              type: string
+                            runtimeClassName:
+                              nullable: true
+                              type: string
+                            schedulerName:
+                              nullable: true
+                              type: string
+                            schedulingGates:
+                              items:
+                                properties:
+                                  name:
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                              nullable: true
+                              type: array
+                              x-kubernetes-list-map-keys:
+                              - name
+                              x-kubernetes-list-type: map
+                            schedulingGroup:
+                              nullable: true
+                              properties:
+                                podGroupName:
+                                  nullable: true
+                                  type: string
+                              type: object
+                            securityContext:
+                              nullable: true
+                              properties:
+                                appArmorProfile:
+                                  nullable: true
+                                  properties:
+                                    localhostProfile:
+                                      nullable: true
+                                      type: string
+                                    type:
+                                      type: string
+                                  required:
+                                  - type
+                                  type: object
+                                fsGroup:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 1000
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
+                                  format: int64
+                                  nullable: true
+                                  type: integer
+                                fsGroupChangePolicy:
+                                  nullable: true
+                                  type: string
+                                runAsGroup:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 1000
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
+                                  format: int64
+                                  nullable: true
+                                  type: integer
+                                runAsNonRoot:
+                                  nullable: true
+                                  type: boolean
+                                runAsUser:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 1000
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
+                                  format: int64
+                                  nullable: true
+                                  type: integer
+                                seLinuxChangePolicy:
+                                  nullable: true
+                                  type: string
+                                seLinuxOptions:
+                                  nullable: true
+                                  properties:
+                                    level:
+                                      nullable: true
+                                      type: string
+                                    role:
+                                      nullable: true
+                                      type: string
+                                    type:
+                                      nullable: true
+                                      type: string
+                                    user:
+                                      nullable: true
+                                      type: string
+                                  type: object
+                                seccompProfile:
+                                  nullable: true
+                                  properties:
+                                    localhostProfile:
+                                      nullable: true
+                                      type: string
+                                    type:
+                                      type: string
+                                  required:
+                                  - type
+                                  type: object
+                                supplementalGroups:
+                                  items:
+                                    format: int64
+                                    type: integer
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                supplementalGroupsPolicy:
+                                  nullable: true
+                                  type: string
+                                sysctls:
+                                  items:
+                                    properties:
+                                      name:
+                                        type: string
+                                      value:
+                                        type: string
+                                    required:
+                                    - name
+                                    - value
+                                    type: object
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                windowsOptions:
+                                  nullable: true
+                                  properties:
+                                    gmsaCredentialSpec:
+                                      nullable: true
+                                      type: string
+                                    gmsaCredentialSpecName:
+                                      nullable: true
+                                      type: string
+                                    hostProcess:
+                                      nullable: true
+                                      type: boolean
+                                    runAsUserName:
+                                      nullable: true
+                                      type: string
+                                  type: object
+                              type: object
+                            serviceAccount:
+                              nullable: true
+                              type: string
+                            serviceAccountName:
+                              nullable: true
+                              type: string
+                            setHostnameAsFQDN:
+                              nullable: true
+                              type: boolean
+                            shareProcessNamespace:
+                              nullable: true
+                              type: boolean
+                            subdomain:
+                              nullable: true
+                              type: string
+                            terminationGracePeriodSeconds:
+                              anyOf:
+                              - enum:
+                                - a whole number of seconds without a unit or quotes,
+                                  such as 30
+                              - multipleOf: 1
+                                not:
+                                  maximum: 0
+                                  minimum: 1
+                              format: int64
+                              nullable: true
+                              type: integer
+                            tolerations:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as tolerations: [{key: dedicated,
+                                  operator: Exists}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
+                              items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {key: dedicated, operator: Exists}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
+                                properties:
+                                  effect:
+                                    nullable: true
+                                    type: string
+                                  key:
+                                    nullable: true
+                                    type: string
+                                  operator:
+                                    nullable: true
+                                    type: string
+                                  tolerationSeconds:
+                                    format: int64
+                                    nullable: true
+                                    type: integer
+                                  value:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as ''true'': put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
+                                    nullable: true
+                                    type: string
+                                type: object
+                              nullable: true
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            topologySpreadConstraints:
+                              items:
+                                properties:
+                                  labelSelector:
+                                    nullable: true
+                                    properties:
+                                      matchExpressions:
+                                        items:
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              items:
+                                                type: string
+                                              nullable: true
+                                              type: array
+                                              x-kubernetes-list-type: atomic
+                                          required:
+                                          - key
+                                          - operator
+                                          type: object
+                                        nullable: true
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                      matchLabels:
+                                        additionalProperties:
+                                          type: string
+                                        nullable: true
+                                        type: object
+                                    type: object
+                                    x-kubernetes-map-type: atomic
+                                  matchLabelKeys:
+                                    items:
+                                      type: string
+                                    nullable: true
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  maxSkew:
+                                    format: int32
+                                    type: integer
+                                  minDomains:
+                                    format: int32
+                                    nullable: true
+                                    type: integer
+                                  nodeAffinityPolicy:
+                                    nullable: true
+                                    type: string
+                                  nodeTaintsPolicy:
+                                    nullable: true
+                                    type: string
+                                  topologyKey:
+                                    type: string
+                                  whenUnsatisfiable:
+                                    type: string
+                                required:
+                                - maxSkew
+                                - topologyKey
+                                - whenUnsatisfiable
+                                type: object
+                              nullable: true
+                              type: array
+                              x-kubernetes-list-map-keys:
+                              - topologyKey
+                              - whenUnsatisfiable
+                              x-kubernetes-list-type: map
+                            volumes:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as volumes: [{name: scratch, emptyDir:
+                                  {}}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
+                              items:
+                                properties:
+                                  configMap:
+                                    nullable: true
+                                    properties:
+                                      defaultMode:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      defaultUser:
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      items:
+                                        items:
+                                          properties:
+                                            key:
+                                              type: string
+                                            mode:
+                                              format: int32
+                                              nullable: true
+                                              type: integer
+                                            path:
+                                              type: string
+                                            user:
+                                              format: int64
+                                              nullable: true
+                                              type: integer
+                                          required:
+                                          - key
+                                          - path
+                                          type: object
+                                        nullable: true
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                      name:
+                                        nullable: true
+                                        type: string
+                                      optional:
+                                        nullable: true
+                                        type: boolean
+                                    type: object
+                                    x-kubernetes-map-type: atomic
+                                  csi:
+                                    nullable: true
+                                    properties:
+                                      driver:
+                                        type: string
+                                      fsType:
+                                        nullable: true
+                                        type: string
+                                      nodePublishSecretRef:
+                                        nullable: true
+                                        properties:
+                                          name:
+                                            nullable: true
+                                            type: string
+                                        type: object
+                                        x-kubernetes-map-type: atomic
+                                      readOnly:
+                                        nullable: true
+                                        type: boolean
+                                      volumeAttributes:
+                                        additionalProperties:
+                                          type: string
+                                        nullable: true
+                                        type: object
+                                    required:
+                                    - driver
+                                    type: object
+                                  downwardAPI:
+                                    nullable: true
+                                    properties:
+                                      defaultMode:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      defaultUser:
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      items:
+                                        items:
+                                          properties:
+                                            fieldRef:
+                                              nullable: true
+                                              properties:
+                                                apiVersion:
+                                                  nullable: true
+                                                  type: string
+                                                fieldPath:
+                                                  type: string
+                                              required:
+                                              - fieldPath
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            mode:
+                                              format: int32
+                                              nullable: true
+                                              type: integer
+                                            path:
+                                              type: string
+                                            resourceFieldRef:
+                                              nullable: true
+                                              properties:
+                                                containerName:
+                                                  nullable: true
+                                                  type: string
+                                                divisor:
+                                                  maxItems: 0
+                                                  maxProperties: 0
+                                                  minItems: 1
+                                                  minProperties: 1
+                                                  not:
+                                                    enum:
+                                                    - true
+                                                    - false
+                                                  nullable: true
+                                                  pattern: (a quantity such as 512Mi
+                                                    or 2Gi for a size, or 500m or
+                                                    2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                  x-kubernetes-preserve-unknown-fields: true
+                                                resource:
+                                                  type: string
+                                              required:
+                                              - resource
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            user:
+                                              format: int64
+                                              nullable: true
+                                              type: integer
+                                          required:
+                                          - path
+                                          type: object
+                                        nullable: true
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                    type: object
+                                  emptyDir:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as emptyDir: {}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
+                                    nullable: true
+                                    properties:
+                                      medium:
+                                        nullable: true
+                                        type: string
+                                      mode:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      sizeLimit:
+                                        maxItems: 0
+                                        maxProperties: 0
+                                        minItems: 1
+                                        minProperties: 1
+                                        not:
+                                          enum:
+                                          - true
+                                          - false
+                                        nullable: true
+                                        pattern: (a quantity such as 1Gi){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                        x-kubernetes-preserve-unknown-fields: true
+                                    type: object
+                                  hostPath:
+                                    nullable: true
+                                    properties:
+                                      path:
+                                        type: string
+                                      type:
+                                        nullable: true
+                                        type: string
+                                    required:
+                                    - path
+                                    type: object
+                                  name:
+                                    type: string
+                                  projected:
+                                    nullable: true
+                                    properties:
+                                      defaultMode:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      defaultUser:
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      sources:
+                                        items:
+                                          properties:
+                                            clusterTrustBundle:
+                                              nullable: true
+                                              properties:
+                                                labelSelector:
+                                                  nullable: true
+                                                  properties:
+                                                    matchExpressions:
+                                                      items:
+                                                        properties:
+                                                          key:
+                                                            type: string
+                                                          operator:
+                                                            type: string
+                                                          values:
+                                                            items:
+                                                              type: string
+                                                            nullable: true
+                                                            type: array
+                                                            x-kubernetes-list-type: atomic
+                                                        required:
+                                                        - key
+                                                        - operator
+                                                        type: object
+                                                      nullable: true
+                                                      type: array
+                                                      x-kubernetes-list-type: atomic
+                                                    matchLabels:
+                                                      additionalProperties:
+                                                        type: string
+                                                      nullable: true
+                                                      type: object
+                                                  type: object
+                                                  x-kubernetes-map-type: atomic
+                                                name:
+                                                  nullable: true
+                                                  type: string
+                                                optional:
+                                                  nullable: true
+                                                  type: boolean
+                                                path:
+                                                  type: string
+                                                signerName:
+                                                  nullable: true
+                                                  type: string
+                                                user:
+                                                  format: int64
+                                                  nullable: true
+                                                  type: integer
+                                              required:
+                                              - path
+                                              type: object
+                                            configMap:
+                                              nullable: true
+                                              properties:
+                                                items:
+                                                  items:
+                                                    properties:
+                                                      key:
+                                                        type: string
+                                                      mode:
+                                                        format: int32
+                                                        nullable: true
+                                                        type: integer
+                                                      path:
+                                                        type: string
+                                                      user:
+                                                        format: int64
+                                                        nullable: true
+                                                        type: integer
+                                                    required:
+                                                    - key
+                                                    - path
+                                                    type: object
+                                                  nullable: true
+                                                  type: array
+                                                  x-kubernetes-list-type: atomic
+                                                name:
+                                                  nullable: true
+                                                  type: string
+                                                optional:
+                                                  nullable: true
+                                                  type: boolean
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            downwardAPI:
+                                              nullable: true
+                                              properties:
+                                                items:
+                                                  items:
+                                                    properties:
+                                                      fieldRef:
+                                                        nullable: true
+                                                        properties:
+                                                          apiVersion:
+                                                            nullable: true
+                                                            type: string
+                                                          fieldPath:
+                                                            type: string
+                                                        required:
+                                                        - fieldPath
+                                                        type: object
+                                                        x-kubernetes-map-type: atomic
+                                                      mode:
+                                                        format: int32
+                                                        nullable: true
+                                                        type: integer
+                                                      path:
+                                                        type: string
+                                                      resourceFieldRef:
+                                                        nullable: true
+                                                        properties:
+                                                          containerName:
+                                                            nullable: true
+                                                            type: string
+                                                          divisor:
+                                                            maxItems: 0
+                                                            maxProperties: 0
+                                                            minItems: 1
+                                                            minProperties: 1
+                                                            not:
+                                                              enum:
+                                                              - true
+                                                              - false
+                                                            nullable: true
+                                                            pattern: (a quantity such
+                                                              as 512Mi or 2Gi for
+                                                              a size, or 500m or 2
+                                                              for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                            x-kubernetes-preserve-unknown-fields: true
+                                                          resource:
+                                                            type: string
+                                                        required:
+                                                        - resource
+                                                        type: object
+                                                        x-kubernetes-map-type: atomic
+                                                      user:
+                                                        format: int64
+                                                        nullable: true
+                                                        type: integer
+                                                    required:
+                                                    - path
+                                                    type: object
+                                                  nullable: true
+                                                  type: array
+                                                  x-kubernetes-list-type: atomic
+                                              type: object
+                                            podCertificate:
+                                              nullable: true
+                                              properties:
+                                                certificateChainPath:
+                                                  nullable: true
+                                                  type: string
+                                                credentialBundlePath:
+                                                  nullable: true
+                                                  type: string
+                                                keyPath:
+                                                  nullable: true
+                                                  type: string
+                                                keyType:
+                                                  type: string
+                                                maxExpirationSeconds:
+                                                  format: int32
+                                                  nullable: true
+                                                  type: integer
+                                                signerName:
+                                                  type: string
+                                                user:
+                                                  format: int64
+                                                  nullable: true
+                                                  type: integer
+                                                userAnnotations:
+                                                  additionalProperties:
+                                                    type: string
+                                                  nullable: true
+                                                  type: object
+                                              required:
+                                              - keyType
+                                              - signerName
+                                              type: object
+                                            secret:
+                                              nullable: true
+                                              properties:
+                                                items:
+                                                  items:
+                                                    properties:
+                                                      key:
+                                                        type: string
+                                                      mode:
+                                                        format: int32
+                                                        nullable: true
+                                                        type: integer
+                                                      path:
+                                                        type: string
+                                                      user:
+                                                        format: int64
+                                                        nullable: true
+                                                        type: integer
+                                                    required:
+                                                    - key
+                                                    - path
+                                                    type: object
+                                                  nullable: true
+                                                  type: array
+                                                  x-kubernetes-list-type: atomic
+                                                name:
+                                                  nullable: true
+                                                  type: string
+                                                optional:
+                                                  nullable: true
+                                                  type: boolean
+                                              type: object
+                                              x-kubernetes-map-type: atomic
+                                            serviceAccountToken:
+                                              nullable: true
+                                              properties:
+                                                audience:
+                                                  nullable: true
+                                                  type: string
+                                                expirationSeconds:
+                                                  format: int64
+                                                  nullable: true
+                                                  type: integer
+                                                path:
+                                                  type: string
+                                                user:
+                                                  format: int64
+                                                  nullable: true
+                                                  type: integer
+                                              required:
+                                              - path
+                                              type: object
+                                          type: object
+                                        nullable: true
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                    type: object
+                                  secret:
+                                    nullable: true
+                                    properties:
+                                      defaultMode:
+                                        format: int32
+                                        nullable: true
+                                        type: integer
+                                      defaultUser:
+                                        format: int64
+                                        nullable: true
+                                        type: integer
+                                      items:
+                                        items:
+                                          properties:
+                                            key:
+                                              type: string
+                                            mode:
+                                              format: int32
+                                              nullable: true
+                                              type: integer
+                                            path:
+                                              type: string
+                                            user:
+                                              format: int64
+                                              nullable: true
+                                              type: integer
+                                          required:
+                                          - key
+                                          - path
+                                          type: object
+                                        nullable: true
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                      optional:
+                                        nullable: true
+                                        type: boolean
+                                      secretName:
+                                        nullable: true
+                                        type: string
+                                    type: object
+                                required:
+                                - name
+                                type: object
+                              nullable: true
+                              type: array
+                              x-kubernetes-list-map-keys:
+                              - name
+                              x-kubernetes-list-type: map
+                          type: object
+                      type: object
+                  required:
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - message: 'a source needs its kind, for example postgres: {urlSecretKeyRef:
+                      {name: shop-database, key: url}}'
+                    rule: has(self.postgres)
+                maxItems: 16
+                nullable: true
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               template:
                 anyOf:
                 - enum:
@@ -7803,6 +12024,16 @@ spec:
                 you want it open'
               rule: self.?intake.?auth.hasValue() || oldSelf.?intake.?auth.?callers.orValue([]).size()
                 == 0
+            - message: sources need queue.postgres or queue.embedded.volumeClaimTemplate,
+                because a source deletes each message that has become a job, and a
+                memory or ephemeral queue loses its jobs with the pod
+              rule: '!has(self.sources) || self.sources.size() == 0 || self.?queue.?postgres.hasValue()
+                || self.?queue.?embedded.?volumeClaimTemplate.hasValue()'
+            - message: delivery.deduplicationWindow must be at least 5m with sources,
+                because a relay submits its last messages again after a crash
+              rule: '!has(self.sources) || self.sources.size() == 0 || !has(self.delivery)
+                || !has(self.delivery.deduplicationWindow) || !self.delivery.deduplicationWindow.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
+                || duration(self.delivery.deduplicationWindow) >= duration(''5m'')'
           status:
             default:
               observedGeneration: -1
@@ -7920,6 +12151,49 @@ spec:
                   is -1 in a new object, so that tools such as Helm wait for the operator.
                 format: int64
                 type: integer
+              sources:
+                description: The state of each source in spec.sources. The counts
+                  are updated at most every 5 seconds.
+                items:
+                  description: SourceStatus is the state of one source.
+                  properties:
+                    lastTransitionTime:
+                      description: When the state last changed.
+                      format: date-time
+                      type: string
+                    message:
+                      description: The cause of the state, for people. It never has
+                        a password.
+                      type: string
+                    name:
+                      description: Name of the source in spec.sources.
+                      type: string
+                    setAside:
+                      description: Messages that were refused, and stay in the source
+                        until you correct or delete them. An outbox counts up to 100,000.
+                        Absent while the relay cannot count them.
+                      format: int64
+                      type: integer
+                    state:
+                      description: '`Working` means that the relay passes on each
+                        message as it comes. Messages wait in the source while the
+                        state is `Starting`, `ProducerFull` or `Failing`. `Unknown`
+                        means that the relay runs, but does not answer the operator.'
+                      type: string
+                    waiting:
+                      description: Messages in the source that have not become jobs
+                        yet. An outbox counts up to 100,000. Absent while the relay
+                        cannot count them.
+                      format: int64
+                      type: integer
+                  required:
+                  - name
+                  - state
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               transport:
                 description: The value of spec.security.transport with which new pods
                   are created. Absent if that field is unset and the pods use no TLS.

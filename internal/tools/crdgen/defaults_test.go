@@ -42,7 +42,7 @@ func TestListsHaveOnlyTheDefaultsThatMustStay(t *testing.T) {
 }
 
 var (
-	podSpec         = regexp.MustCompile(`^spec\.template\.spec\.`)
+	podSpec         = regexp.MustCompile(`^spec\.(sources\[\]\.)?template\.spec\.`)
 	otherContainers = regexp.MustCompile(`^(init|ephemeral)Containers`)
 )
 

@@ -11,7 +11,7 @@ import (
 )
 
 // Rewrite takes a CustomResourceDefinition as YAML and returns it without the
-// descriptions below spec.template of its objects, with schemas of numbers that accept
+// descriptions below the pod templates of its objects, with schemas of numbers that accept
 // what Go parses, with templates that accept what kubectl prints, with rules for cron
 // expressions, without needless defaults, with descriptions that have one line for each paragraph, and with
 // examples for type errors.
@@ -29,11 +29,14 @@ func Rewrite(crd []byte) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read schema: %w", err)
 		}
-		template := property(property(schema, "spec"), "template")
-		stripBelow(template)
+		relay := relayTemplate(property(schema, "spec"))
+		abridge(relay)
+		for _, template := range []map[string]any{property(property(schema, "spec"), "template"), relay} {
+			stripBelow(template)
+			declareCreation(template)
+			dropEmptyNames(template, nil)
+		}
 		correctNumbers(schema)
-		declareCreation(template)
-		dropEmptyNames(template, nil)
 		allowNull(property(schema, "spec"))
 		expandCron(schema)
 		unwrap(schema)

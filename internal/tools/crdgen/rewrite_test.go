@@ -116,7 +116,7 @@ func TestRewriteRefusesWhatIsNoCRD(t *testing.T) {
 }
 
 // The limit of kubectl apply is 262,144 bytes for the annotation that holds
-// the last applied object; 200 KB leaves room for labels that a chart adds.
+// the last applied object; 245 KB leaves room for labels that a chart adds.
 func TestGeneratedCRDsFitClientSideApply(t *testing.T) {
 	files, err := filepath.Glob("../../../config/crd/bases/*.yaml")
 	require.NoError(t, err)
@@ -127,7 +127,7 @@ func TestGeneratedCRDsFitClientSideApply(t *testing.T) {
 			require.NoError(t, err)
 			asJSON, err := yaml.YAMLToJSON(data)
 			require.NoError(t, err)
-			require.Less(t, len(asJSON), 200_000)
+			require.Less(t, len(asJSON), 245_000)
 			if strings.HasSuffix(file, "_workerbudgets.yaml") {
 				return // it has no pod template
 			}

@@ -50,8 +50,9 @@ type field struct{ Path, Type, Default, Description string }
 
 // foreign are the fields of Kubernetes' own types. The page does not list their fields.
 var foreign = map[string]string{
-	"spec.template":     "[PodTemplateSpec](https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/pod-template-v1/#PodTemplateSpec)",
-	"status.conditions": "list of [conditions](conditions.md)",
+	"spec.template":           "[PodTemplateSpec](https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/pod-template-v1/#PodTemplateSpec)",
+	"spec.sources[].template": "[PodTemplateSpec](https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/pod-template-v1/#PodTemplateSpec)",
+	"status.conditions":       "list of [conditions](conditions.md)",
 
 	"spec.queue.embedded.volumeClaimTemplate.metadata":        "object with `labels` and `annotations`",
 	"spec.queue.embedded.volumeClaimTemplate.spec.dataSource": "object with `apiGroup`, `kind` and `name`",

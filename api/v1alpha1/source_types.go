@@ -1,0 +1,91 @@
+package v1alpha1
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// RelayContainer is the reserved container of a source's template.
+const RelayContainer = "relay"
+
+// Source is a place outside Workpull whose messages become jobs.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.postgres)",message="a source needs its kind, for example postgres: {urlSecretKeyRef: {name: shop-database, key: url}}"
+type Source struct {
+	// Name of the source in the status and in metrics. Its relay's Deployment is named `PRODUCER-relay-NAME`.
+	// +required
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:XValidation:rule="self.size() <= 40 && self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="the name of a source must be at most 40 lower-case letters, digits or dashes, such as orders"
+	Name string `json:"name"`
+
+	// An outbox: a table in your application's PostgreSQL database. Each committed row becomes a job.
+	// +optional
+	Postgres *PostgresSource `json:"postgres,omitempty"`
+
+	// Template of the relay's pod. The operator completes the container named "relay", or adds it. If the template
+	// names a ServiceAccount, all pods with that account may submit jobs to this Producer.
+	// +optional
+	Template *corev1.PodTemplateSpec `json:"template,omitempty"`
+}
+
+// PostgresSource names an outbox.
+type PostgresSource struct {
+	// Key of a Secret, in the same namespace, that holds the database URL in the form
+	// postgres://user:password@host:port/database. A change of the Secret replaces no pod.
+	// +required
+	URLSecretKeyRef SecretKeyRef `json:"urlSecretKeyRef"`
+
+	// Name of the table as SQL writes it, such as `outbox`, `shop.outbox` or `"Outbox"`. If unset, it is
+	// `workpull_outbox`.
+	// +optional
+	// +kubebuilder:validation:MaxLength=255
+	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^((?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")\.)?(?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")$')`,message=`table must be a name as SQL writes it, such as outbox, shop.outbox or "Outbox"`
+	Table string `json:"table,omitempty"`
+}
+
+// SourceState says whether a source's messages become jobs.
+type SourceState string
+
+// States of a source.
+const (
+	// SourceStarting: The relay does not run yet, or has not finished its first attempt.
+	SourceStarting SourceState = "Starting"
+	// SourceWorking: The relay passes on each message as it comes.
+	SourceWorking SourceState = "Working"
+	// SourceProducerFull: Messages wait in the source until the producer's backlog has room.
+	SourceProducerFull SourceState = "ProducerFull"
+	// SourceFailing: Messages wait in the source because of a fault.
+	SourceFailing SourceState = "Failing"
+	// SourceUnknown: The relay runs, but does not answer the operator.
+	SourceUnknown SourceState = "Unknown"
+)
+
+// SourceStatus is the state of one source.
+type SourceStatus struct {
+	// Name of the source in spec.sources.
+	// +required
+	Name string `json:"name"`
+
+	// `Working` means that the relay passes on each message as it comes. Messages wait in the source while the state
+	// is `Starting`, `ProducerFull` or `Failing`. `Unknown` means that the relay runs, but does not answer the operator.
+	// +required
+	State SourceState `json:"state"`
+
+	// The cause of the state, for people. It never has a password.
+	// +optional
+	Message string `json:"message,omitempty"`
+
+	// When the state last changed.
+	// +optional
+	LastTransitionTime metav1.Time `json:"lastTransitionTime,omitzero"`
+
+	// Messages in the source that have not become jobs yet. An outbox counts up to 100,000. Absent while the relay
+	// cannot count them.
+	// +optional
+	Waiting *int64 `json:"waiting,omitempty"`
+
+	// Messages that were refused, and stay in the source until you correct or delete them. An outbox counts up to
+	// 100,000. Absent while the relay cannot count them.
+	// +optional
+	SetAside *int64 `json:"setAside,omitempty"`
+}
