@@ -87,7 +87,9 @@ func CacheOptions(namespaces []string) cache.Options {
 type Options struct {
 	// Image is the stock image, which runs producers and agents.
 	Image children.StockImage
-	// ImagePullSecrets are names of Secrets that producers and workers pull their
+	// RelayImage is the image of relays. If its name is empty, each source's template must name one.
+	RelayImage children.StockImage
+	// ImagePullSecrets are names of Secrets that producers, relays and workers pull their
 	// images with. Each is looked up in the pod's namespace.
 	ImagePullSecrets []string
 	// FSGroup is the group of producers with an embedded queue whose template names none.
@@ -138,7 +140,7 @@ func setup(mgr ctrl.Manager, options Options, now clock.PassiveClock) error {
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(),
 		Recorder: recorder, Clock: now,
 		Image: options.Image, ImagePullSecrets: options.ImagePullSecrets, FSGroup: options.FSGroup, Producers: listener, Metrics: collector,
-		OperatorNamespace: options.OperatorNamespace, WatchNamespaces: options.WatchNamespaces, Keys: store,
+		OperatorNamespace: options.OperatorNamespace, WatchNamespaces: options.WatchNamespaces, Keys: store, RelayImage: options.RelayImage,
 	}
 	if err := producers.SetupWithManager(mgr); err != nil {
 		return err

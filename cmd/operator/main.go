@@ -80,7 +80,7 @@ func run(args []string, output io.Writer) error {
 		return err
 	}
 	options := controllers.Options{
-		Image: s.image, ImagePullSecrets: s.pullSecrets, FSGroup: group, IgnoreNodes: len(s.namespaces) > 0, Metrics: metrics.Registry,
+		Image: s.image, RelayImage: s.relayImage, ImagePullSecrets: s.pullSecrets, FSGroup: group, IgnoreNodes: len(s.namespaces) > 0, Metrics: metrics.Registry,
 		OperatorNamespace: namespace, WatchNamespaces: s.namespaces,
 	}
 	if err := controllers.SetupWithOptions(mgr, options); err != nil {

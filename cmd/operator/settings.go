@@ -19,6 +19,7 @@ import (
 // settings are the operator's flags.
 type settings struct {
 	image           children.StockImage
+	relayImage      children.StockImage
 	pullSecrets     []string
 	fsGroup         *children.FSGroup // nil for auto
 	metricsAddress  string
@@ -37,10 +38,12 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 	flags.SetOutput(output)
 	flags.StringVar(&s.image.Name, "producer-image", "",
 		"image for producers and agents whose template names none (required)")
+	flags.StringVar(&s.relayImage.Name, "relay-image", "",
+		"image for the relays of spec.sources whose template names none")
 	flags.StringVar(&pullPolicy, "image-pull-policy", "",
-		"pull policy for --producer-image: Always, IfNotPresent or Never; empty uses the Kubernetes default")
+		"pull policy for --producer-image and --relay-image: Always, IfNotPresent or Never; empty uses the Kubernetes default")
 	flags.StringVar(&pullSecrets, "image-pull-secrets", "",
-		"comma-separated names of image pull Secrets for producer and worker pods; each must exist in the pod's namespace")
+		"comma-separated names of image pull Secrets for producer, relay and worker pods; each must exist in the pod's namespace")
 	flags.StringVar(&fsGroup, "producer-fs-group", "auto",
 		"group ID for the volume of an embedded queue, if the template has no fsGroup; none leaves it to the platform, and auto is none on OpenShift and 65532 elsewhere")
 	flags.StringVar(&s.metricsAddress, "metrics-bind-address", ":8080",
@@ -64,6 +67,7 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 		return s, fmt.Errorf("--producer-image is required: it is the image for Producers that do not set one in their template, and for agents")
 	}
 	s.image.PullPolicy = corev1.PullPolicy(pullPolicy)
+	s.relayImage.PullPolicy = s.image.PullPolicy
 	policies := []corev1.PullPolicy{"", corev1.PullAlways, corev1.PullIfNotPresent, corev1.PullNever}
 	if !slices.Contains(policies, s.image.PullPolicy) {
 		return s, fmt.Errorf("--image-pull-policy is %q: it must be Always, IfNotPresent or Never", pullPolicy)

@@ -57,20 +57,11 @@ rules:
   - apps
   resources:
   - controllerrevisions
+  - deployments
   - statefulsets
   verbs:
   - create
   - delete
-  - get
-  - list
-  - patch
-  - watch
-- apiGroups:
-  - apps
-  resources:
-  - deployments
-  verbs:
-  - create
   - get
   - list
   - patch

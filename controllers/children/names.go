@@ -27,6 +27,12 @@ func ClaimName(producer string) string { return queueVolume + "-" + ProducerName
 // a pool of members, and of a pool's PodDisruptionBudget.
 func WorkerAccountName(pool string) string { return pool + "-worker" }
 
+// RelayAccountName is the name of the ServiceAccount and the NetworkPolicy of a Producer's relays.
+func RelayAccountName(producer string) string { return producer + "-relay" }
+
+// RelayName is the name of the Deployment of a source's relay. It may have more than 63 characters.
+func RelayName(producer, source string) string { return RelayAccountName(producer) + "-" + source }
+
 // PodName is the name of the pool's pod in a slot.
 func PodName(pool string, slot int) string { return fmt.Sprintf("%s-%d", pool, slot) }
 
@@ -88,6 +94,22 @@ func PoolSelector(pool string) map[string]string {
 		v1alpha1.LabelComponent: v1alpha1.ComponentWorker,
 		v1alpha1.LabelPool:      pool,
 	}
+}
+
+// RelaySelector selects the relays of a Producer. It is part of an immutable field, so it never changes.
+func RelaySelector(producer string) map[string]string {
+	return map[string]string{
+		v1alpha1.LabelComponent: v1alpha1.ComponentRelay,
+		v1alpha1.LabelProducer:  producer,
+	}
+}
+
+func relayLabels(producer string) map[string]string {
+	return overlay(ProducerLabels(producer), RelaySelector(producer))
+}
+
+func sourceLabels(producer, source string) map[string]string {
+	return overlay(relayLabels(producer), map[string]string{v1alpha1.LabelSource: source})
 }
 
 // overlay returns base with the entries of top, which win.

@@ -33,25 +33,35 @@ func NetworkPolicies(p *v1alpha1.Producer, pods []corev1.Pod, operatorNamespace 
 		return nil
 	}
 	metrics := admit(orNamespace(spec.MetricsFrom), podenv.DefaultHealthPort)
-	producers := []*ingressRule{admitOwnPods(p, podenv.DefaultLinkPort), admit(orNamespace(spec.IntakeFrom), intakeTarget(p)), metrics}
+	clients := orNamespace(spec.IntakeFrom)
+	if len(p.Spec.Sources) > 0 {
+		clients = append(slices.Clone(clients), v1alpha1.NetworkPeer{PodSelector: metav1.SetAsLabelSelector(RelaySelector(p.Name))})
+	}
+	producers := []*ingressRule{admitOwnPods(p, podenv.DefaultLinkPort), admit(clients, intakeTarget(p)), metrics}
+	relays := []*ingressRule{admitAmbientProbes()}
 	workers := []*ingressRule{admitOwnPods(p), metrics}
 	trusted := ownPods(p)
 	if operatorNamespace != "" {
 		operator := operatorPods(operatorNamespace)
 		producers = append(producers, admit(operator, operatorPorts(p, pods)...))
 		workers = append(workers, admit(operator, podenv.DefaultHealthPort))
+		relays = append(relays, admit(operator, podenv.DefaultHealthPort, ambientTunnel))
 		trusted = append(trusted, operator...)
 	}
 	workers = append(workers, admit(trusted, ambientTunnel), admitAmbientProbes())
 	if p.Spec.Security.Transport == v1alpha1.TransportMutualTLS && !slices.ContainsFunc(pods, lacksTLS) { // or clients could take jobs
-		trusted = append(trusted, orNamespace(spec.IntakeFrom)...)
+		trusted = append(trusted, clients...)
 	}
 	producers = append(producers, admit(trusted, ambientTunnel), admitAmbientProbes())
 	producersName, workersName := NetworkPolicyNames(p.Name)
-	return []Child{
+	policies := []Child{
 		networkPolicy(p, producersName, v1alpha1.ComponentProducer, producers),
 		networkPolicy(p, workersName, v1alpha1.ComponentWorker, workers),
 	}
+	if len(p.Spec.Sources) > 0 {
+		policies = append(policies, networkPolicy(p, RelayAccountName(p.Name), v1alpha1.ComponentRelay, relays))
+	}
+	return policies
 }
 
 func networkPolicy(p *v1alpha1.Producer, name, component string, rules []*ingressRule) Child {
@@ -102,9 +112,14 @@ func operatorPorts(p *v1alpha1.Producer, pods []corev1.Pod) []int32 {
 
 func lacksTLS(pod corev1.Pod) bool { return TransportOf(&pod.Spec) != v1alpha1.TransportMutualTLS }
 
-// ownPods selects the Producer's pods and its workers.
+// ownPods selects the Producer's pods and its workers. Its relays have the same label, and may only submit.
 func ownPods(p *v1alpha1.Producer) []v1alpha1.NetworkPeer {
-	return []v1alpha1.NetworkPeer{{PodSelector: metav1.SetAsLabelSelector(map[string]string{v1alpha1.LabelProducer: p.Name})}}
+	return []v1alpha1.NetworkPeer{{PodSelector: &metav1.LabelSelector{
+		MatchLabels: map[string]string{v1alpha1.LabelProducer: p.Name},
+		MatchExpressions: []metav1.LabelSelectorRequirement{
+			{Key: v1alpha1.LabelComponent, Operator: metav1.LabelSelectorOpNotIn, Values: []string{v1alpha1.ComponentRelay}},
+		},
+	}}}
 }
 
 // admitAmbientProbes admits the addresses that Istio's ambient mode gives to the kubelet's probes. A template can have probes on any port.

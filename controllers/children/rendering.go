@@ -113,7 +113,9 @@ func (r *Rendering) Annotation() (string, error) {
 	if r.text != "" {
 		return r.text, nil
 	}
-	text, err := json.Marshal(r)
+	stored := *r
+	stored.Spec.Sources = nil // they do not show in the producer's pods
+	text, err := json.Marshal(&stored)
 	if err != nil {
 		return "", fmt.Errorf("encode a pod template: %w", err)
 	}

@@ -40,6 +40,7 @@ type Collector struct {
 	mu        sync.Mutex
 	pools     map[types.NamespacedName]pool
 	producers map[types.NamespacedName][]metav1.Condition
+	sources   map[types.NamespacedName][]source // by Producer
 }
 
 // NewCollector returns a Collector that knows no object yet. The channel closes when this operator
@@ -48,6 +49,7 @@ func NewCollector(decisions Decisions, elected <-chan struct{}) *Collector {
 	return &Collector{
 		decisions: decisions, elected: elected,
 		pools: map[types.NamespacedName]pool{}, producers: map[types.NamespacedName][]metav1.Condition{},
+		sources: map[types.NamespacedName][]source{},
 	}
 }
 
@@ -100,6 +102,7 @@ func (c *Collector) ForgetProducer(key types.NamespacedName) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.producers, key)
+	delete(c.sources, key)
 }
 
 // Describe implements prometheus.Collector. It sends nothing, which makes this an unchecked collector: each
@@ -110,12 +113,15 @@ func (c *Collector) Describe(chan<- *prometheus.Desc) {}
 func (c *Collector) Collect(to chan<- prometheus.Metric) {
 	series{to: to}.flag("workpull_operator_leader", c.leads(), "1 on the operator replica that is the leader, 0 on a standby.")
 	c.mu.Lock()
-	pools, producers := maps.Clone(c.pools), maps.Clone(c.producers)
+	pools, producers, sources := maps.Clone(c.pools), maps.Clone(c.producers), maps.Clone(c.sources)
 	c.mu.Unlock()
 	for key, conditions := range producers {
 		s := series{to, prometheus.Labels{"namespace": key.Namespace, "producer": key.Name}}
 		s.conditions("workpull_producer_condition", conditions,
 			"1 if a condition of the Producer is True, 0 if it is False. The label `condition` is its type.")
+		for i := range sources[key] {
+			s.source(&sources[key][i])
+		}
 	}
 	for key, p := range pools {
 		s := series{to, prometheus.Labels{"namespace": key.Namespace, "producer": p.producer, "pool": key.Name}}

@@ -33,12 +33,14 @@ type outcome struct {
 	refused     []error // requests for children
 	unprotected error   // the refusal to annotate the claim
 	keysRefused bool
+	// refusedRelays has the refused Deployments of sources, by name. Each is a fault of its source only.
+	refusedRelays map[string]error
 }
 
 // execute writes the plan to the API server. A child that is refused does not
 // keep the others from being made.
 func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p plan) (outcome, error) {
-	out := outcome{conflicts: p.conflicts}
+	out := outcome{conflicts: p.conflicts, refusedRelays: map[string]error{}}
 	var failed []error
 	note := func(err error) {
 		switch {
@@ -66,16 +68,18 @@ func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p
 			return out, nil // the namespace is being deleted, so a retry cannot succeed
 		case child.Live == nil && apierrors.IsConflict(err) && !apply.Refused(err):
 			out.conflicts = append(out.conflicts, child.Kind+" "+child.Name) // a stranger's, made meanwhile
+		case isWorkload(child) && child.Name != children.ProducerName(producer.Name) && apply.Refused(err):
+			out.refusedRelays[child.Name] = err
 		case apply.Refuses(err, "spec.loadBalancerClass"):
 			note(fmt.Errorf("the class of a load balancer cannot be changed; delete Service %s, and the operator creates it again: %w", child.Name, err))
 		default:
 			note(err)
 		}
 	}
-	for _, policy := range p.unwanted {
-		err := r.deletePolicy(ctx, policy)
+	for _, child := range p.unwanted {
+		name, err := r.deleteChild(ctx, child)
 		if err == nil {
-			out.deleted = append(out.deleted, "NetworkPolicy "+policy.Name)
+			out.deleted = append(out.deleted, name)
 		}
 		note(ignoreGone(err))
 	}
@@ -104,6 +108,19 @@ func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p
 		note(client.IgnoreNotFound(err))
 	}
 	return out, errors.Join(failed...)
+}
+
+// deleteChild deletes the object that was observed, and no later one of its name. It returns the object's kind and name.
+func (r *Reconciler) deleteChild(ctx context.Context, child client.Object) (string, error) {
+	kind, err := r.Client.GroupVersionKindFor(child)
+	name := kind.Kind + " " + child.GetName()
+	if err == nil {
+		err = r.Client.Delete(ctx, child, client.Preconditions{UID: new(child.GetUID())})
+	}
+	if err != nil {
+		return name, fmt.Errorf("delete %s: %w", name, err)
+	}
+	return name, nil
 }
 
 // label writes the role of a pod. A Deployment removes the pod with the highest deletion cost last, so a rollout changes the

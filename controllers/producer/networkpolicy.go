@@ -43,12 +43,15 @@ func (r *Reconciler) observePolicies(ctx context.Context, s *state) error {
 	if r.policies != nil {
 		from, forbidden = cmp.Or(r.policies.Cache(), r.Live), r.policies.Forbidden()
 	}
-	if p := s.producer; p.Spec.Security.NetworkPolicy == nil {
+	p := s.producer
+	producers, workers := children.NetworkPolicyNames(p.Name)
+	relays := children.RelayAccountName(p.Name)
+	if p.Spec.Security.NetworkPolicy == nil {
 		specApplied := p.Status.ObservedGeneration == p.Generation && !reported(p.Status.Conditions, v1alpha1.ReasonChildFailed)
 		if forbidden && specApplied {
 			return nil // a forbidden request in each reconcile would fill the audit log
 		}
-		return observeUnwantedPolicies(ctx, from, s)
+		return observeUnwantedPolicies(ctx, from, s, producers, workers, relays)
 	}
 	for i, child := range children.NetworkPolicies(s.producer, s.pods, r.OperatorNamespace) {
 		o, err := r.answers.Observe(ctx, from, r.Live, s.producer, child)
@@ -62,14 +65,16 @@ func (r *Reconciler) observePolicies(ctx context.Context, s *state) error {
 		}
 		s.children = slices.Insert(s.children, i, o) // applied before the workload
 	}
+	if len(p.Spec.Sources) == 0 {
+		return observeUnwantedPolicies(ctx, from, s, relays)
+	}
 	return nil
 }
 
 // observeUnwantedPolicies finds the policies that the Producer once asked for. A policy without an owner stays: users
 // may have written it, with the same name and labels.
-func observeUnwantedPolicies(ctx context.Context, from client.Reader, s *state) error {
-	producers, workers := children.NetworkPolicyNames(s.producer.Name)
-	for _, name := range []string{producers, workers} {
+func observeUnwantedPolicies(ctx context.Context, from client.Reader, s *state, names ...string) error {
+	for _, name := range names {
 		policy := &networkingv1.NetworkPolicy{}
 		switch err := from.Get(ctx, client.ObjectKey{Namespace: s.producer.Namespace, Name: name}, policy); {
 		case apierrors.IsForbidden(err):
@@ -80,14 +85,6 @@ func observeUnwantedPolicies(ctx context.Context, from client.Reader, s *state) 
 		case metav1.IsControlledBy(policy, s.producer) && policy.DeletionTimestamp == nil:
 			s.unwanted = append(s.unwanted, policy)
 		}
-	}
-	return nil
-}
-
-// deletePolicy deletes the policy that was observed, and no later one of its name.
-func (r *Reconciler) deletePolicy(ctx context.Context, policy *networkingv1.NetworkPolicy) error {
-	if err := r.Client.Delete(ctx, policy, client.Preconditions{UID: &policy.UID}); err != nil {
-		return fmt.Errorf("delete NetworkPolicy %s: %w", policy.Name, err)
 	}
 	return nil
 }

@@ -1,9 +1,11 @@
 package producer
 
 import (
+	"slices"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	networkingv1 "k8s.io/api/networking/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
@@ -19,7 +21,7 @@ type plan struct {
 	recreate  *recreation // in place of applying the StatefulSet
 	tune      []tuning
 	claim     *corev1.PersistentVolumeClaim // to protect; may be nil
-	unwanted  []*networkingv1.NetworkPolicy // to delete
+	unwanted  []client.Object               // to delete
 	forbidden error                         // to report as a refusal; may be nil
 	keysErr   error                         // to report or to retry; may be nil
 }
@@ -51,11 +53,16 @@ func makePlan(s state) plan {
 			p.apply = append(p.apply, child)
 		}
 	}
+	for _, relay := range s.relays.Children {
+		if relay.Wanted() { // the status of the source tells of a foreign one
+			p.apply = append(p.apply, relay)
+		}
+	}
 	if children.Standbys(s.producer) {
 		p.roles = planRoles(s.holder, s.pods)
 	}
 	p.tune, p.claim = s.untuned, s.claim
-	p.unwanted, p.forbidden, p.keysErr = s.unwanted, s.forbidden, s.transport.keysErr
+	p.unwanted, p.forbidden, p.keysErr = slices.Concat(s.relays.Unwanted, s.unwanted), s.forbidden, s.transport.keysErr
 	return p
 }
 

@@ -8,20 +8,19 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
 )
 
-// pullSecrets returns the pull secrets for the ServiceAccount of a Producer. There are
+// pullSecrets returns the pull secrets for a ServiceAccount of a Producer. There are
 // none where somebody else has written the account's list. A list has one owner: ours
 // would take a user's Secrets away, and OpenShift, which adds one to every account,
 // would write it again without end.
-func (r *Reconciler) pullSecrets(ctx context.Context, p *v1alpha1.Producer) ([]string, error) {
+func (r *Reconciler) pullSecrets(ctx context.Context, namespace, account string) ([]string, error) {
 	if len(r.ImagePullSecrets) == 0 {
 		return nil, nil
 	}
 	var live corev1.ServiceAccount
-	key := client.ObjectKey{Namespace: p.Namespace, Name: children.ProducerName(p.Name)}
+	key := client.ObjectKey{Namespace: namespace, Name: account}
 	if err := r.Client.Get(ctx, key, &live); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("get ServiceAccount %s: %w", key.Name, err)
 	}

@@ -1,5 +1,5 @@
 // Package producer reconciles a Producer into its workload: ServiceAccount,
-// Role, RoleBinding, Services, NetworkPolicies, Deployment or StatefulSet, and what standbys need.
+// Role, RoleBinding, Services, NetworkPolicies, Deployment or StatefulSet, what standbys need, and the relays of its sources.
 //
 // This package is the operator's own, and is not meant for other programs.
 package producer
@@ -25,6 +25,7 @@ import (
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/internal/keys"
 	"github.com/workpull/operator/controllers/internal/optional"
+	"github.com/workpull/operator/controllers/internal/sources"
 	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/podevents"
 	"github.com/workpull/operator/controllers/readiness"
@@ -46,6 +47,8 @@ type Reconciler struct {
 	Clock clock.PassiveClock
 	// Image is the stock intake image.
 	Image children.StockImage
+	// RelayImage is the image of relays. Its name may be empty.
+	RelayImage children.StockImage
 	// ImagePullSecrets are names of Secrets that producers pull their images with.
 	ImagePullSecrets []string
 	// FSGroup is the group of pods with an embedded queue whose template names none.
@@ -67,6 +70,9 @@ type Reconciler struct {
 	answers  apply.Answers
 	objects  client.Reader   // reads Producers without a type; nil without a manager
 	policies *optional.Watch // of NetworkPolicies; nil without a manager
+
+	relayNotes podevents.Notes // about the pods of relays
+	reports    sources.Reports
 
 	mu        sync.Mutex
 	found     map[client.ObjectKey]found // by Producer
@@ -112,6 +118,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	out, executeErr := r.execute(ctx, s.producer, makePlan(s))
 	status := makeStatus(s, out)
 	r.Metrics.RecordProducer(req.NamespacedName, status.Conditions)
+	r.Metrics.RecordSources(req.NamespacedName, status.Sources, s.relays.Relayed())
 	if executeErr != nil { // the present spec is not carried out yet (carriedOut)
 		status.ObservedGeneration = s.producer.Status.ObservedGeneration
 	}
@@ -128,17 +135,18 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err := errors.Join(executeErr, apply.WarnOfRefusal(r.Recorder, s.producer, err)); err != nil {
 		return ctrl.Result{}, err
 	}
-	return ctrl.Result{RequeueAfter: next(s, out, wait)}, nil
+	return ctrl.Result{RequeueAfter: next(s, out, wait, sourceGraceEnds(&s, status.Sources)...)}, nil
 }
 
 // next is when to reconcile again without an event; 0 for never.
-func next(s state, out outcome, wait time.Duration) time.Duration {
+func next(s state, out outcome, wait time.Duration, times ...time.Time) time.Duration {
 	var after time.Duration
-	if len(out.conflicts) > 0 || len(out.refused) > 0 || out.unprotected != nil || out.keysRefused || claimRemark(&s) != "" { // none of these is watched
+	if len(out.conflicts) > 0 || len(out.refused)+len(out.refusedRelays) > 0 || s.relays.HasConflict() || out.unprotected != nil || out.keysRefused || claimRemark(&s) != "" { // none of these is watched
 		after = conflictInterval
 	}
 	_, graceEnd := dueTrouble(s)
-	for _, again := range []time.Time{s.setup.Again, s.again, s.unready.Again, graceEnd, s.transport.deadline, s.transport.rotation.NextStep(), s.now.Add(wait)} {
+	times = append(times, s.setup.Again, s.again, s.unready.Again, s.relays.Again, graceEnd, s.transport.deadline, s.transport.rotation.NextStep(), s.now.Add(wait))
+	for _, again := range times {
 		if d := again.Sub(s.now); d > 0 && (after == 0 || d < after) {
 			after = d
 		}

@@ -60,6 +60,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Owns(&rbacv1.RoleBinding{}).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.producerOf)).
 		WatchesRawSource(&r.unready).
+		WatchesRawSource(&r.reports).
 		WatchesRawSource(policies).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrentReconciles})
 	if r.Keys != nil {
@@ -87,7 +88,8 @@ func holderChanged(e event.UpdateEvent) bool {
 func (r *Reconciler) producerOf(ctx context.Context, pod client.Object) []ctrl.Request {
 	labels := pod.GetLabels()
 	key := client.ObjectKey{Namespace: pod.GetNamespace(), Name: labels[v1alpha1.LabelProducer]}
-	if labels[v1alpha1.LabelComponent] != v1alpha1.ComponentProducer && !r.hasOtherTransport(ctx, key, pod.(*corev1.Pod)) {
+	component := labels[v1alpha1.LabelComponent]
+	if component != v1alpha1.ComponentProducer && component != v1alpha1.ComponentRelay && !r.hasOtherTransport(ctx, key, pod.(*corev1.Pod)) {
 		return nil
 	}
 	return []ctrl.Request{{NamespacedName: key}}

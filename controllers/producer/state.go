@@ -10,7 +10,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -21,6 +20,7 @@ import (
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/sources"
 	"github.com/workpull/operator/controllers/podevents"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/readiness"
@@ -46,9 +46,10 @@ type state struct {
 	jobs     elastic.Jobs
 
 	transport transport
+	relays    sources.Relays
 
-	unwanted  []*networkingv1.NetworkPolicy // that the spec no longer asks for
-	forbidden error                         // why the wanted NetworkPolicies cannot be read, or nil
+	unwanted  []client.Object // NetworkPolicies that the spec no longer asks for
+	forbidden error           // why the wanted NetworkPolicies cannot be read, or nil
 }
 
 // observe reads the state. Its only writes are those of the keys.
@@ -78,6 +79,9 @@ func (r *Reconciler) observe(ctx context.Context, producer *v1alpha1.Producer, u
 		if err := r.observePolicies(ctx, &s); err != nil {
 			return s, err
 		}
+	}
+	if err := r.observeRelays(ctx, &s); err != nil {
+		return s, err
 	}
 	pointers := make([]*corev1.Pod, len(s.pods))
 	for i := range s.pods {
@@ -137,7 +141,7 @@ func (r *Reconciler) observeChildren(ctx context.Context, s *state) error {
 	if err != nil {
 		return err
 	}
-	pullSecrets, err := r.pullSecrets(ctx, s.producer)
+	pullSecrets, err := r.pullSecrets(ctx, s.producer.Namespace, children.ProducerName(s.producer.Name))
 	if err != nil {
 		return err
 	}
@@ -183,7 +187,9 @@ func (r *Reconciler) observeRival(ctx context.Context, s *state, workload childr
 
 // hasOrphans reports whether a child has no owner. Applying it adopts it.
 func (s *state) hasOrphans() bool {
-	return slices.ContainsFunc(s.children, func(o apply.Observed) bool { return o.Live != nil && apply.Orphan(s.producer, o.Live) })
+	return slices.ContainsFunc(slices.Concat(s.children, s.relays.Children), func(o apply.Observed) bool {
+		return o.Live != nil && apply.Orphan(s.producer, o.Live)
+	})
 }
 
 // activePod is the ready pod that the intake Service selects, or "".

@@ -39,17 +39,22 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 			d.Message = grace.Prefix + first.message
 		}
 	}
+	status.Sources = s.relays.Status(status.Sources, out.refusedRelays, s.now)
+	r, d = withSources(&s, status.Sources, r, d)
 	apply.SetConditions(&status.Conditions, s.producer, s.now, r, a, p, d, secured(s, status.Transport))
 	return status
 }
 
-// mayWait reports whether a status differs at most in the counts of jobs and in the text of a refusal. That text may change
-// with each attempt, and each write of the status causes the next attempt.
+// mayWait reports whether a status differs at most in the counts, and in the text of a refusal or of a source's fault. That text
+// may change with each attempt, and each write of the status causes the next attempt.
 func mayWait(before, after v1alpha1.ProducerStatus, out outcome) bool {
 	before.Jobs, before.Conditions = after.Jobs, slices.Clone(before.Conditions)
+	if sameSourceStates(before.Sources, after.Sources) {
+		before.Sources = after.Sources
+	}
 	for i := range before.Conditions {
 		c := meta.FindStatusCondition(after.Conditions, before.Conditions[i].Type)
-		if c != nil && (len(out.refused) > 0 || out.unprotected != nil || out.keysRefused) {
+		if c != nil && (len(out.refused) > 0 || out.unprotected != nil || out.keysRefused || c.Reason == v1alpha1.ReasonSourceFailing) {
 			before.Conditions[i].Message = c.Message
 		}
 	}

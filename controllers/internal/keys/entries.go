@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -103,7 +104,7 @@ func (e entries) advance(p *v1alpha1.Producer, now time.Time) (next entries, eve
 func nextCallers(secret *corev1.Secret, p *v1alpha1.Producer) ([]byte, error) {
 	before, callers := secret.Data[p.Name+callersEntry], []v1alpha1.Caller{}
 	if auth := p.Spec.Intake.Auth; auth != nil {
-		callers = append(callers, auth.Callers...)
+		callers = append(append(callers, auth.Callers...), relayCallers(p)...)
 	}
 	after, err := json.Marshal(callers)
 	if err != nil || len(callers) == 0 || len(after) <= len(before) {
@@ -119,6 +120,19 @@ func nextCallers(secret *corev1.Secret, p *v1alpha1.Producer) ([]byte, error) {
 		return nil, ErrFull
 	}
 	return after, nil
+}
+
+// relayCallers lets the ServiceAccounts of a Producer's relays submit jobs.
+func relayCallers(p *v1alpha1.Producer) (callers []v1alpha1.Caller) {
+	var accounts []string
+	for i := range p.Spec.Sources {
+		accounts = append(accounts, children.RelayAccountOf(p.Name, &p.Spec.Sources[i]))
+	}
+	slices.Sort(accounts)
+	for _, name := range slices.Compact(accounts) {
+		callers = append(callers, v1alpha1.Caller{ServiceAccount: &v1alpha1.ServiceAccountRef{Name: name}, Roles: []v1alpha1.CallerRole{v1alpha1.CallerSubmit}})
+	}
+	return callers
 }
 
 // producerOf returns the name of the Producer that an entry belongs to.

@@ -1,0 +1,95 @@
+package children
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+// RelayAccount returns the ServiceAccount of the relays whose templates name none. It has no rights in the cluster.
+func RelayAccount(p *v1alpha1.Producer, pullSecrets ...string) Child {
+	return account{
+		namespace: p.Namespace, name: RelayAccountName(p.Name), secrets: pullSecrets,
+		labels: relayLabels(p.Name), owner: ownerReference(p, v1alpha1.ProducerKind),
+	}.serviceAccount()
+}
+
+// RelayAccountOf returns the name of the ServiceAccount that a source's relay runs as.
+func RelayAccountOf(producer string, source *v1alpha1.Source) string {
+	if t := source.Template; t != nil && t.Spec.ServiceAccountName != "" {
+		return t.Spec.ServiceAccountName
+	}
+	return RelayAccountName(producer)
+}
+
+// relayRendering is the value of RenderedAnnotation on a relay's Deployment.
+type relayRendering struct {
+	Relay    relay                                       `json:"relay"`
+	Template *corev1ac.PodTemplateSpecApplyConfiguration `json:"template"`
+}
+
+// RelayDeployment returns the Deployment of a source's relay. rendered is the RenderedAnnotation of the present one, or "".
+// Its pod template is kept until a change of the Producer shows in it, so an upgrade of the operator replaces no relay.
+func RelayDeployment(p *v1alpha1.Producer, source *v1alpha1.Source, image StockImage, rendered string) (Child, error) {
+	r := relayRendering{Relay: relayOf(p, source)}
+	var before relayRendering
+	if json.Unmarshal([]byte(rendered), &before) == nil && before.Template != nil && sameRelay(&before.Relay, &r.Relay) {
+		return relayDeployment(p, source.Name, before.Template, rendered), nil
+	}
+	var err error
+	if r.Template, err = applyTemplate(r.Relay.pod(image)); err != nil {
+		return Child{}, fmt.Errorf("render the relay of source %s: %w", source.Name, err)
+	}
+	text, err := json.Marshal(r)
+	if err != nil {
+		return Child{}, fmt.Errorf("encode the relay of source %s: %w", source.Name, err)
+	}
+	if len(text) > renderingBytes {
+		text = nil
+	}
+	return relayDeployment(p, source.Name, r.Template, string(text)), nil
+}
+
+// sameRelay renders both with the present code, so that only the specs make a difference.
+func sameRelay(a, b *relay) bool {
+	first, err := asValue(a.pod(StockImage{}))
+	second, other := asValue(b.pod(StockImage{}))
+	return err == nil && other == nil && reflect.DeepEqual(first, second)
+}
+
+// relayDeployment starts a new pod before it stops the old one. Two relays can share a source.
+func relayDeployment(p *v1alpha1.Producer, source string, template *corev1ac.PodTemplateSpecApplyConfiguration, rendered string) Child {
+	name := RelayName(p.Name, source)
+	config := appsv1ac.Deployment(name, p.Namespace).
+		WithLabels(sourceLabels(p.Name, source)).
+		WithOwnerReferences(ownerReference(p, v1alpha1.ProducerKind)).
+		WithSpec(appsv1ac.DeploymentSpec().
+			WithReplicas(1).
+			WithRevisionHistoryLimit(2).
+			WithStrategy(appsv1ac.DeploymentStrategy().WithType(appsv1.RollingUpdateDeploymentStrategyType).
+				WithRollingUpdate(appsv1ac.RollingUpdateDeployment().WithMaxSurge(intstr.FromInt32(1)).WithMaxUnavailable(intstr.FromInt32(0)))).
+			WithSelector(metav1ac.LabelSelector().WithMatchLabels(RelaySelector(p.Name)).WithMatchLabels(map[string]string{v1alpha1.LabelSource: source})).
+			WithTemplate(template))
+	if rendered != "" {
+		config.WithAnnotations(map[string]string{RenderedAnnotation: rendered})
+	}
+	return newChild("Deployment", name, config, func() *appsv1.Deployment { return &appsv1.Deployment{} }, appsv1ac.ExtractDeployment)
+}
+
+// HasRelayImage reports whether a source's template names the image of its relay.
+func HasRelayImage(source *v1alpha1.Source) bool {
+	var main *corev1.Container
+	if source.Template != nil {
+		main = container(&source.Template.Spec, v1alpha1.RelayContainer)
+	}
+	return main != nil && main.Image != ""
+}

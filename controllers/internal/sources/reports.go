@@ -1,0 +1,169 @@
+package sources
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"reflect"
+	"strconv"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/internal/relaystatus"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+const (
+	// A relay that passes on messages is asked every slowInterval. Any other is asked more often, so that its recovery shows soon.
+	fastInterval, slowInterval = time.Second, 5 * time.Second
+	askTimeout                 = 3 * time.Second
+	// mostMisses is the number of unanswered requests in a row after which a relay counts as silent.
+	mostMisses = 5
+	// reportBytes is how much of an answer's header and of its body is read.
+	reportBytes = 16 << 10
+)
+
+var _ source.Source = (*Reports)(nil)
+
+// Reports asks each running relay for its report, in the background. As a source, it has a Producer reconciled when a
+// report changes. The zero value is ready for use, and asks nothing until it is started.
+type Reports struct {
+	mu         sync.Mutex
+	begin      func(producer types.NamespacedName, f *follower) // nil before Start
+	byProducer map[types.NamespacedName]map[string]*follower    // then by source
+}
+
+// follower asks one run of one container.
+type follower struct {
+	process process
+	stop    context.CancelFunc
+	answer  answer // guarded by Reports.mu
+}
+
+type process struct {
+	pod      types.UID
+	address  string
+	restarts int32
+}
+
+// answer is what a relay last said. The zero value is that of a relay which has not answered yet.
+type answer struct {
+	report *relaystatus.Report
+	silent bool
+}
+
+// String names the source in the log.
+func (r *Reports) String() string { return "relays" }
+
+// Start implements source.Source.
+func (r *Reports) Start(ctx context.Context, producers workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.byProducer = map[types.NamespacedName]map[string]*follower{}
+	r.begin = func(producer types.NamespacedName, f *follower) {
+		ctx, stop := context.WithCancel(ctx)
+		f.stop = stop
+		go r.poll(ctx, f, func() { producers.Add(reconcile.Request{NamespacedName: producer}) })
+	}
+	return nil
+}
+
+// Forget stops asking the relays of a Producer.
+func (r *Reports) Forget(producer types.NamespacedName) { r.follow(producer, nil) }
+
+// follow has exactly these pods of a Producer asked, and returns their last answers. Both maps are by source. It does not block.
+func (r *Reports) follow(producer types.NamespacedName, pods map[string]*corev1.Pod) map[string]answer {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.begin == nil {
+		return nil
+	}
+	before, after, answers := r.byProducer[producer], map[string]*follower{}, map[string]answer{}
+	for name, pod := range pods {
+		address := net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(podenv.DefaultHealthPort))
+		p := process{pod.UID, address, podstate.Container(pod, v1alpha1.RelayContainer).RestartCount}
+		f := before[name]
+		if f == nil || f.process != p {
+			f = &follower{process: p}
+			r.begin(producer, f)
+		}
+		after[name], answers[name] = f, f.answer
+	}
+	for name, f := range before {
+		if after[name] != f {
+			f.stop()
+		}
+	}
+	if r.byProducer[producer] = after; len(after) == 0 {
+		delete(r.byProducer, producer)
+	}
+	return answers
+}
+
+func (r *Reports) poll(ctx context.Context, f *follower, changed func()) {
+	// The client uses no proxy, and follows no redirect.
+	client := &http.Client{
+		Transport: &http.Transport{MaxResponseHeaderBytes: reportBytes}, Timeout: askTimeout,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+	defer client.CloseIdleConnections()
+	for misses := 0; ; {
+		interval := fastInterval
+		report, err := ask(ctx, client, f.process.address)
+		if misses++; err == nil {
+			misses = 0
+		}
+		if (err == nil || misses >= mostMisses) && r.store(f, answer{report: report, silent: err != nil}) {
+			changed()
+		}
+		if misses >= mostMisses || err == nil && (report.State == relaystatus.Working || report.State == relaystatus.ProducerFull) {
+			interval = slowInterval
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(interval):
+		}
+	}
+}
+
+// store reports whether the answer differs from the last one.
+func (r *Reports) store(f *follower, a answer) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	before := f.answer
+	f.answer = a
+	return !reflect.DeepEqual(before, a)
+}
+
+func ask(ctx context.Context, client *http.Client, address string) (*relaystatus.Report, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+relaystatus.Path, nil)
+	if err != nil {
+		return nil, err
+	}
+	response, err := client.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(response.Body, reportBytes))
+	if err != nil {
+		return nil, err
+	}
+	report := new(relaystatus.Report)
+	if json.Unmarshal(text, report) != nil || response.StatusCode != http.StatusOK || report.State == "" {
+		return nil, fmt.Errorf("the server at %s is no relay", address)
+	}
+	return report, nil
+}

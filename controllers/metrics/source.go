@@ -1,0 +1,48 @@
+package metrics
+
+import (
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+// source is what a reconcile found out about one source of a Producer.
+type source struct {
+	v1alpha1.SourceStatus
+	relayed *int64 // nil while the relay does not report
+}
+
+// RecordSources records the sources of a Producer. relayed has, by source, the count of each relay that reports.
+func (c *Collector) RecordSources(key types.NamespacedName, statuses []v1alpha1.SourceStatus, relayed map[string]int64) {
+	if c == nil {
+		return
+	}
+	all := make([]source, len(statuses))
+	for i := range statuses {
+		statuses[i].DeepCopyInto(&all[i].SourceStatus)
+		if count, known := relayed[statuses[i].Name]; known {
+			all[i].relayed = &count
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.sources[key] = all; len(all) == 0 {
+		delete(c.sources, key)
+	}
+}
+
+func (s series) source(source *source) {
+	s = s.with("source", source.Name)
+	for _, state := range []v1alpha1.SourceState{
+		v1alpha1.SourceStarting, v1alpha1.SourceWorking, v1alpha1.SourceProducerFull, v1alpha1.SourceFailing, v1alpha1.SourceUnknown,
+	} {
+		s.with("state", string(state)).flag("workpull_source_state", source.State == state,
+			"1 for the state that the source has, and 0 for the others: Starting, Working, ProducerFull, Failing and Unknown.")
+	}
+	optional(s, "workpull_source_messages_waiting", source.Waiting, "Messages in the source that have not become jobs yet. An outbox counts up to 100,000.")
+	optional(s, "workpull_source_messages_set_aside", source.SetAside,
+		"Messages that were refused, and stay in the source until you correct or delete them. An outbox counts up to 100,000.")
+	if source.relayed != nil {
+		s.counter("workpull_source_messages_relayed_total", int(*source.relayed), "Messages that the producer has accepted from the source since its relay started.")
+	}
+}

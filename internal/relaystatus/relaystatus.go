@@ -1,0 +1,51 @@
+// Package relaystatus has what a relay reports about itself, and how the operator configures one. An upgrade of the operator
+// replaces no relay, so each side must work with the other's earlier releases.
+package relaystatus
+
+// Routes of a relay's health address.
+const (
+	// LivenessPath answers 200 while the program runs. A failing source is no reason for a restart.
+	LivenessPath = "/healthz"
+	// Path answers with a Report as JSON.
+	Path = "/status"
+)
+
+// Variables that the operator sets. A relay ignores a variable that it does not know, but not such a flag.
+const (
+	EnvProducer        = "WORKPULL_RELAY_PRODUCER"
+	EnvTokenFile       = "WORKPULL_RELAY_TOKEN_FILE"
+	EnvCertificateDir  = "WORKPULL_RELAY_CERTIFICATE_DIR"
+	EnvHealthAddress   = "WORKPULL_RELAY_HEALTH_ADDRESS"
+	EnvDatabaseURLFile = "WORKPULL_RELAY_DATABASE_URL_FILE"
+	EnvTable           = "WORKPULL_RELAY_TABLE"
+)
+
+// CommandPostgres is the relay's command for an outbox.
+const CommandPostgres = "postgres"
+
+// State says whether messages become jobs.
+type State string
+
+// States of a relay.
+const (
+	// Starting lasts until the first attempt has succeeded or failed.
+	Starting State = "Starting"
+	// Working means that the relay passes on each message as it comes.
+	Working State = "Working"
+	// ProducerFull means that messages wait until the producer's backlog has room.
+	ProducerFull State = "ProducerFull"
+	// Failing means that messages wait because of the fault in Report.Message.
+	Failing State = "Failing"
+)
+
+// Report is the state of a relay.
+type Report struct {
+	State State `json:"state"`
+	// Message is the cause of the state. It never has a password.
+	Message string `json:"message,omitempty"`
+	// Waiting and SetAside count the messages in the source. They are nil while the relay cannot count them.
+	Waiting  *int64 `json:"waiting,omitempty"`
+	SetAside *int64 `json:"setAside,omitempty"`
+	// Relayed counts the messages that the producer has accepted since the relay started.
+	Relayed int64 `json:"relayed"`
+}
