@@ -31,10 +31,12 @@ func TestNetworkPoliciesOpenEachPortToItsClients(t *testing.T) {
 		operatorPeer = `{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: platform}},
 		  podSelector: {matchLabels: {app.kubernetes.io/name: workpull, app.kubernetes.io/component: operator}}}`
 		operator = `[` + operatorPeer + `]`
-		own      = `[{podSelector: {matchLabels: {workpull.dev/producer: jobs}}}]`
-		members  = `{protocol: TCP, port: 9000}, {protocol: TCP, port: 9001}, {protocol: UDP, port: 9001}, {protocol: TCP, port: 9002}`
-		ambient  = `
-- {from: [{podSelector: {matchLabels: {workpull.dev/producer: jobs}}}, ` + operatorPeer + `], ports: [{protocol: TCP, port: 15008}]}
+		ownPeer  = `{podSelector: {matchLabels: {workpull.dev/producer: jobs},
+		  matchExpressions: [{key: app.kubernetes.io/component, operator: NotIn, values: [relay]}]}}`
+		own     = `[` + ownPeer + `]`
+		members = `{protocol: TCP, port: 9000}, {protocol: TCP, port: 9001}, {protocol: UDP, port: 9001}, {protocol: TCP, port: 9002}`
+		ambient = `
+- {from: [` + ownPeer + `, ` + operatorPeer + `], ports: [{protocol: TCP, port: 15008}]}
 - {from: [{ipBlock: {cidr: 169.254.7.127/32}}, {ipBlock: {cidr: "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128"}}], ports: [{protocol: TCP}]}`
 	)
 	policies := NetworkPolicies(producerWithSpec(t, "security: {networkPolicy: {intakeFrom: "+clients+"}}"), nil, "platform")

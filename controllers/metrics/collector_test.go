@@ -1,9 +1,11 @@
 package metrics
 
 import (
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -49,6 +51,8 @@ func complete() (*Collector, *decided, *prometheus.Registry) {
 	registry.MustRegister(c)
 	conditions := []metav1.Condition{{Type: "Ready", Status: metav1.ConditionTrue, Reason: "Ready"}}
 	c.RecordProducer(types.NamespacedName{Namespace: "mail", Name: "jobs"}, conditions)
+	c.RecordSources(types.NamespacedName{Namespace: "mail", Name: "jobs"},
+		[]v1alpha1.SourceStatus{{Name: "orders", State: v1alpha1.SourceWorking, Waiting: new(int64(3)), SetAside: new(int64(2))}}, map[string]int64{"orders": 7})
 	c.RecordPool(mailers("a"), &v1alpha1.WorkerPoolStatus{BusyReplicas: new(int32), IdleReplicas: new(int32), Conditions: conditions}, 2, nil)
 	return c, d, registry
 }
@@ -130,4 +134,29 @@ func TestFixedAndInvalidPoolsHaveNoDecision(t *testing.T) {
 	for sample := range scrape.Registry(t, registry) {
 		require.NotContains(t, sample, "decision")
 	}
+}
+
+func TestSourcesHaveSeriesForWhatIsKnown(t *testing.T) {
+	c, _, registry := complete()
+	jobs := types.NamespacedName{Namespace: "mail", Name: "jobs"}
+	nonZero := func() scrape.Samples {
+		samples := scrape.Registry(t, registry)
+		maps.DeleteFunc(samples, func(name string, value float64) bool {
+			return !strings.HasPrefix(name, "workpull_source_") || strings.HasPrefix(name, "workpull_source_state") && value == 0
+		})
+		return samples
+	}
+	const of = `{namespace="mail",producer="jobs",source="orders"`
+	require.Equal(t, scrape.Samples{
+		"workpull_source_state" + of + `,state="Working"}`:  1,
+		"workpull_source_messages_waiting" + of + "}":       3,
+		"workpull_source_messages_set_aside" + of + "}":     2,
+		"workpull_source_messages_relayed_total" + of + "}": 7,
+	}, nonZero())
+
+	c.RecordSources(jobs, []v1alpha1.SourceStatus{{Name: "orders", State: v1alpha1.SourceFailing}}, nil)
+	require.Equal(t, scrape.Samples{"workpull_source_state" + of + `,state="Failing"}`: 1}, nonZero())
+
+	c.ForgetProducer(jobs)
+	require.Empty(t, c.sources)
 }

@@ -20,7 +20,7 @@ var (
 )
 
 // implied are the labels that the rows omit.
-var implied = []string{"namespace", "producer", "pool", "budget", "resource", "le"}
+var implied = []string{"namespace", "producer", "pool", "source", "budget", "resource", "le"}
 
 type documented struct{ kind, labels, meaning string }
 
