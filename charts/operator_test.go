@@ -85,6 +85,29 @@ func TestImageReferences(t *testing.T) {
 	}
 }
 
+// Without the flag, the operator derives the image from --producer-image. An older operator would exit at the flag.
+func TestRelayImageIsPassedOnlyIfItIsSet(t *testing.T) {
+	digest := "sha256:" + strings.Repeat("ab", 32)
+	const mirror = "workpullImage: {registry: mirror.example, repository: team/workpull, tag: dev}\n"
+	for values, want := range map[string]string{
+		"":                                     "",
+		mirror + "relayImage: null":            "",
+		mirror + "relayImage: {tag: 20270101}": "mirror.example/team/relay:20270101",
+		mirror + "relayImage: {registry: own.example, repository: outbox}":                 "own.example/outbox:dev",
+		"{global: {imageRegistry: all.example}, relayImage: {digest: '" + digest + "'}}":   "all.example/workpull/relay@" + digest,
+		"{workpullImage: {digest: '" + digest + "'}, relayImage: {registry: own.example}}": "own.example/workpull/relay:v0.3.0",
+	} {
+		got := ""
+		for _, arg := range deployment(t, mustTemplate(t, operatorChart, values)).Spec.Template.Spec.Containers[0].Args {
+			if image, ok := strings.CutPrefix(arg, "--relay-image="); ok {
+				require.NotEmpty(t, image, values)
+				got = image
+			}
+		}
+		require.Equal(t, want, got, values)
+	}
+}
+
 func TestPodMeetsTheRestrictedPolicy(t *testing.T) {
 	pod := deployment(t, mustTemplate(t, operatorChart, "")).Spec.Template.Spec
 	require.True(t, *pod.SecurityContext.RunAsNonRoot)
@@ -213,6 +236,8 @@ func TestWrongValuesAreRefused(t *testing.T) {
 		"pull policy":               {"image: {pullPolicy: Sometimes}", "pullPolicy"},
 		"image with tag":            {"image: {repository: 'a:b'}", "repository"},
 		"short digest":              {"image: {digest: 'sha256:abc'}", "digest"},
+		"relay's digest":            {"relayImage: {digest: 'sha256:abc'}", "digest"},
+		"relay's repository":        {"{workpullImage: {repository: own/producer}, relayImage: {tag: v1}}", "relayImage.repository is empty"},
 		"replicas":                  {"replicas: -1", "replicas"},
 		"replicas as text":          {"replicas: two", "replicas"},
 		"namespace":                 {"watchNamespaces: [Blue_]", "watchNamespaces"},

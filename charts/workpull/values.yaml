@@ -16,6 +16,16 @@ workpullImage:
   digest: ""
   pullPolicy: IfNotPresent
 
+# The image of the relays that run for spec.sources. What is empty follows
+# workpullImage, with relay in place of the last workpull in its repository. Set
+# a tag or a digest here if workpullImage has a digest. The pull policy is that
+# of workpullImage.
+relayImage:
+  registry: ""
+  repository: ""
+  tag: ""
+  digest: ""
+
 # Names of image pull Secrets for the operator and the pods that it creates.
 # Each Secret must exist in the pod's namespace.
 imagePullSecrets: []

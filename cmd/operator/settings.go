@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"io"
 	"net"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,7 +41,7 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 	flags.StringVar(&s.image.Name, "producer-image", "",
 		"image for producers and agents whose template names none (required)")
 	flags.StringVar(&s.relayImage.Name, "relay-image", "",
-		"image for the relays of spec.sources whose template names none")
+		"image for the relays of spec.sources whose template names none; if --producer-image is PREFIX/workpull:TAG, the default is PREFIX/relay:TAG")
 	flags.StringVar(&pullPolicy, "image-pull-policy", "",
 		"pull policy for --producer-image and --relay-image: Always, IfNotPresent or Never; empty uses the Kubernetes default")
 	flags.StringVar(&pullSecrets, "image-pull-secrets", "",
@@ -67,7 +69,7 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 		return s, fmt.Errorf("--producer-image is required: it is the image for Producers that do not set one in their template, and for agents")
 	}
 	s.image.PullPolicy = corev1.PullPolicy(pullPolicy)
-	s.relayImage.PullPolicy = s.image.PullPolicy
+	s.relayImage = children.StockImage{Name: cmp.Or(s.relayImage.Name, relayImageBeside(s.image.Name)), PullPolicy: s.image.PullPolicy}
 	policies := []corev1.PullPolicy{"", corev1.PullAlways, corev1.PullIfNotPresent, corev1.PullNever}
 	if !slices.Contains(policies, s.image.PullPolicy) {
 		return s, fmt.Errorf("--image-pull-policy is %q: it must be Always, IfNotPresent or Never", pullPolicy)
@@ -88,6 +90,20 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 	}
 	s.namespaces, err = splitNames("watch-namespaces", "namespace", namespaces, validation.IsDNS1123Label)
 	return s, err
+}
+
+// stockImageName matches the stock image under any prefix. A mirror without folders may call it workpull-workpull.
+var stockImageName = regexp.MustCompile(`^([^@]+/(?:[^:/]+[_.-])?)workpull(?:(:[\w.-]+)(?:@.+)?)?$`)
+
+// relayImageBeside returns the relay's image with the prefix and the tag of the stock image, so that whoever has moved
+// the stock image needs no further setting. It returns "" for an image with another name, or with a digest and no tag.
+// A guess could then give a database's password to an unrelated program, or to another version.
+func relayImageBeside(stock string) string {
+	parts := stockImageName.FindStringSubmatch(stock)
+	if parts == nil {
+		return ""
+	}
+	return parts[1] + "relay" + parts[2]
 }
 
 // parseFSGroup returns nil for auto.

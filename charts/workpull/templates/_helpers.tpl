@@ -79,6 +79,22 @@ another form is meant for other charts.
 {{- if $image.digest }}@{{ $image.digest }}{{ else }}:{{ default $root.Chart.AppVersion $image.tag }}{{ end -}}
 {{- end -}}
 
+{{- /*
+The relay's image, or nothing if relayImage is empty. The operator then derives the image from the stock image, and an
+older operator, which would exit at the flag, still starts.
+*/ -}}
+{{- define "workpull.relayImage" -}}
+{{- $relay := .Values.relayImage }}{{ $stock := .Values.workpullImage -}}
+{{- if compact (values $relay) -}}
+{{- $repository := default (regexReplaceAll "(^|[/_.-])workpull$" $stock.repository "${1}relay") $relay.repository -}}
+{{- if and (not $relay.repository) (eq $repository $stock.repository) -}}
+{{- fail "relayImage.repository is empty, and workpullImage.repository does not end in workpull: write relayImage: {repository: example/relay}" -}}
+{{- end -}}
+{{- include "workpull.image" (list . (dict "registry" (default $stock.registry $relay.registry) "repository" $repository
+  "tag" (default $stock.tag $relay.tag) "digest" $relay.digest)) -}}
+{{- end -}}
+{{- end -}}
+
 {{- /* The chart's labels with the user's on top; takes the chart's root and the user's labels. */ -}}
 {{- define "workpull.labelsWith" -}}
 {{- $labels := include "workpull.labels" (index . 0) | fromYaml -}}

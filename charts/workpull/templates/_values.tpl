@@ -27,6 +27,7 @@ not have. A template cannot read values.yaml, so the defaults for both cases are
 {{- range $name, $example := dict
   "image" "{registry: registry.example, repository: workpull/operator}"
   "workpullImage" "{registry: registry.example, repository: workpull/workpull}"
+  "relayImage" "{registry: registry.example, repository: workpull/relay}"
   "userRoles" "{create: false}"
   "serviceAccount" "{create: false, name: workpull}"
   "metrics" "{enabled: false}"
@@ -42,9 +43,9 @@ not have. A template cannot read values.yaml, so the defaults for both cases are
 {{- include "workpull.map" (list $values.resources "resources." . "{memory: 1Gi}") -}}
 {{- end -}}
 
-{{- range $name := list "image" "workpullImage" -}}
+{{- range $name := list "image" "workpullImage" "relayImage" -}}
 {{- $image := get $values $name -}}
-{{- if not $image.repository -}}
+{{- if and (not $image.repository) (ne $name "relayImage") -}}
 {{- fail (printf "%s.repository is empty: leave %s out for the default, or write %s: {repository: example/name}" $name $name $name) -}}
 {{- end -}}
 {{- /* YAML has read 1.0 as 1 and `on` as true. A larger whole number is a build or a date. */ -}}

@@ -68,6 +68,9 @@ spec:
             - --health-probe-bind-address=:8081
             - --metrics-bind-address={{ if .Values.metrics.enabled }}:{{ .Values.metrics.port }}{{ else }}0{{ end }}
             - --producer-image={{ include "workpull.image" (list . .Values.workpullImage) }}
+            {{- with include "workpull.relayImage" . }}
+            - --relay-image={{ . }}
+            {{- end }}
             - --image-pull-policy={{ .Values.workpullImage.pullPolicy }}
             {{- with $pullSecrets }}
             - --image-pull-secrets={{ . }}
