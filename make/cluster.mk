@@ -57,7 +57,7 @@ e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup e2e-images ## Start 
 	@mkdir -p build/bin
 	cd test/cluster && go build -o $(E2E_CLUSTER) ./cmd/cluster
 	$(E2E_CLUSTER) --name e2e up --nodes 3
-	$(E2E_CLUSTER) --name e2e load-image build/images/{operator,workpull,e2e-worker,e2e-root,e2e-python,e2e-shell}.tar
+	$(E2E_CLUSTER) --name e2e load-image build/images/{operator,workpull,relay,e2e-worker,e2e-root,e2e-python,e2e-shell}.tar
 
 # The examples' images are left out, because the tests take them from the release.
 .PHONY: e2e-images

@@ -2,10 +2,11 @@
 
 ##@ Images and releases
 
-# Each entry is an image's name, a colon and the package of its program.
+# Each entry is an image's name, a colon and the folder of its program. Go runs in that folder, which may be in any module.
 IMAGES := \
   operator:./cmd/operator \
   workpull:./cmd/workpull \
+  relay:./relay/cmd/workpull-relay \
   example-hello:./examples/hello \
   example-thumbnailer:./examples/thumbnailer
 
@@ -14,7 +15,7 @@ images: ## Build the images as archives into build/images (no daemon needed)
 	@mkdir -p build/images/bin
 	for image in $(IMAGES); do \
 	  name="$${image%%:*}"; \
-	  GOOS=linux $(GO_BUILD) -o "build/images/bin/$$name" "$${image#*:}"; \
+	  (cd "$${image#*:}" && GOOS=linux $(GO_BUILD) -o "$(CURDIR)/build/images/bin/$$name" .); \
 	  (cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/$$name:$(IMAGE_TAG)" \
 	    --public-cas --out "$(CURDIR)/build/images/$$name.tar" --entrypoint "/$$name" "$(CURDIR)/build/images/bin/$$name"); \
 	done

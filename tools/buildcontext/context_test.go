@@ -19,10 +19,10 @@ import (
 const root = "../.."
 
 var (
-	// built is a binary of the Dockerfile and its package.
-	built = regexp.MustCompile(`go build .*-o /out/(\S+) (\S+)`)
+	// built is the module, if it is not the root, of a binary of the Dockerfile, the binary, and its package.
+	built = regexp.MustCompile(`go (?:-C (\S+) )?build .*-o /out/(\S+) (\S+)`)
 	// flags are how the Makefile and the Dockerfile build what is shipped.
-	flags = regexp.MustCompile(`go build (-trimpath .*"-s -w")`)
+	flags = regexp.MustCompile(`go (?:-C \S+ )?build (-trimpath .*"-s -w")`)
 	// tagsFlag is the build tags among those flags.
 	tagsFlag = regexp.MustCompile(`-tags \S+`)
 	// shipped is a binary that a target copies out of the build.
@@ -39,9 +39,9 @@ func TestEveryBinaryBuildsFromTheContext(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	packages := map[string]string{}
+	modules, packages := map[string]string{}, map[string]string{}
 	for _, m := range built.FindAllStringSubmatch(string(dockerfile), -1) {
-		packages[m[1]] = m[2]
+		modules[m[2]], packages[m[2]] = m[1], m[3]
 	}
 	targets := shipped.FindAllStringSubmatch(string(dockerfile), -1)
 	if len(targets) == 0 {
@@ -54,7 +54,7 @@ func TestEveryBinaryBuildsFromTheContext(t *testing.T) {
 				t.Fatalf("the Dockerfile copies /out/%s and never builds it", m[1])
 			}
 			command := exec.Command("go", slices.Concat([]string{"list", "-export", "-trimpath"}, strings.Fields(tags), []string{packages[m[1]]})...)
-			command.Dir = context
+			command.Dir = filepath.Join(context, modules[m[1]])
 			command.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOWORK=off")
 			if out, err := command.CombinedOutput(); err != nil {
 				t.Fatalf("build %s from what .dockerignore lets through: %v\n%s", packages[m[1]], err, out)

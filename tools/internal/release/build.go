@@ -86,7 +86,7 @@ func (b builder) writeFiles(ctx context.Context, platforms []platform) error {
 		if _, err := b.writeImages(ctx, p); err != nil {
 			return err
 		}
-		if err := b.writePlugin(ctx, p); err != nil {
+		if err := b.writePrograms(ctx, p); err != nil {
 			return err
 		}
 	}

@@ -31,11 +31,14 @@ func TestFolderHoldsTheRelease(t *testing.T) {
 		want := []string{
 			"checksums.txt",
 			"image-operator-v1.2.3-rc.1-linux-amd64.tar", "image-operator-v1.2.3-rc.1-linux-arm64.tar",
+			"image-relay-v1.2.3-rc.1-linux-amd64.tar", "image-relay-v1.2.3-rc.1-linux-arm64.tar",
 			"image-workpull-v1.2.3-rc.1-linux-amd64.tar", "image-workpull-v1.2.3-rc.1-linux-arm64.tar",
 			"install.yaml", "krew.yaml",
 			"kubectl-workpull-v1.2.3-rc.1-darwin-arm64.tar.gz",
 			"kubectl-workpull-v1.2.3-rc.1-linux-amd64.tar.gz", "kubectl-workpull-v1.2.3-rc.1-linux-arm64.tar.gz",
 			"workpull-1.2.3-rc.1.tgz", "workpull-1.2.3rc1-py3-none-any.whl", "workpull-crds-1.2.3-rc.1.tgz", "workpull-npm-1.2.3-rc.1.tgz",
+			"workpull-relay-v1.2.3-rc.1-darwin-arm64.tar.gz",
+			"workpull-relay-v1.2.3-rc.1-linux-amd64.tar.gz", "workpull-relay-v1.2.3-rc.1-linux-arm64.tar.gz",
 		}
 		if got := slices.Sorted(maps.Keys(files)); !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
@@ -81,15 +84,30 @@ func TestFolderHoldsTheRelease(t *testing.T) {
 		}
 	})
 
-	t.Run("the stock image has the public root certificates", func(t *testing.T) {
-		for _, arch := range []string{"amd64", "arm64"} {
-			archive, err := image.Read(bytes.NewReader(read(t, o.folder(), "image-workpull-v1.2.3-rc.1-linux-"+arch+".tar")))
+	t.Run("the relay's archive has the program of its own module, with the version", func(t *testing.T) {
+		members := unpack(t, o.folder(), "workpull-relay-v1.2.3-rc.1-darwin-arm64.tar.gz")
+		program := members["workpull-relay"]
+		info, err := buildinfo.Read(bytes.NewReader(program.data))
+		must(t, err)
+		if info.Main.Path != module+"/relay" || !strings.Contains(info.String(), "GOOS=darwin\n") {
+			t.Errorf("want the relay for darwin, got\n%s", info)
+		}
+		if program.mode != 0o755 || !bytes.Contains(program.data, []byte(o.Version)) || len(members["LICENSE"].data) == 0 {
+			t.Errorf("want LICENSE and an executable with the version %s", o.Version)
+		}
+	})
+
+	t.Run("the images that connect to PostgreSQL have the public root certificates", func(t *testing.T) {
+		for _, file := range []string{
+			"image-workpull-v1.2.3-rc.1-linux-amd64.tar", "image-workpull-v1.2.3-rc.1-linux-arm64.tar", "image-relay-v1.2.3-rc.1-linux-amd64.tar",
+		} {
+			archive, err := image.Read(bytes.NewReader(read(t, o.folder(), file)))
 			must(t, err)
 			layers := mutate.Extract(archive.Image)
 			bundle := untar(t, layers)["etc/ssl/certs/ca-certificates.crt"]
 			must(t, layers.Close())
 			if !x509.NewCertPool().AppendCertsFromPEM(bundle.data) {
-				t.Errorf("the image for %s has no certificate in etc/ssl/certs/ca-certificates.crt", arch)
+				t.Errorf("%s has no certificate in etc/ssl/certs/ca-certificates.crt", file)
 			}
 		}
 	})
@@ -133,7 +151,7 @@ func TestArchivesChartAndManifestNameTheSameImages(t *testing.T) {
 			o.ImagePrefix = prefix
 			must(t, Build(t.Context(), o))
 			operator, producer := want+"/operator:v1.2.3-rc.1", want+"/workpull:v1.2.3-rc.1"
-			for name, ref := range map[string]string{"operator": operator, "workpull": producer} {
+			for name, ref := range map[string]string{"operator": operator, "workpull": producer, "relay": want + "/relay:v1.2.3-rc.1"} {
 				archive, err := image.Read(bytes.NewReader(read(t, o.folder(), "image-"+name+"-v1.2.3-rc.1-linux-amd64.tar")))
 				must(t, err)
 				if archive.Ref != ref {

@@ -16,8 +16,8 @@ const (
 	operatorChart = "workpull"
 )
 
-// installedImages are the images that the chart and install.yaml name.
-var installedImages = []string{"operator", "workpull"}
+// namedImages are the images that the chart and install.yaml name. The operator derives the relay's from the second.
+var namedImages = []string{"operator", "workpull"}
 
 // writeChart packages a chart with the release's version and images. The archive has the same files as that of
 // `helm package`. Writing it here saves users without Helm the minutes that Helm takes to build.
@@ -32,7 +32,7 @@ func (b builder) writeChart(chart string) error {
 		{"Chart.yaml", `appVersion: .*`, "appVersion: " + b.Version},
 	}
 	if chart == operatorChart {
-		for _, name := range installedImages {
+		for _, name := range namedImages {
 			host, repository := splitRegistry(b.prefix() + "/" + name)
 			edits = append(edits, edit{
 				"values.yaml", `  registry: ""\n((?: *#.*\n)*)  repository: ` + defaultPrefix + "/" + name,

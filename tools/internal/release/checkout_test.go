@@ -48,18 +48,21 @@ func wholeRelease(t *testing.T) Options {
 		must(t, os.CopyFS(filepath.Join(root, folder), os.DirFS(filepath.Join(repository, folder))))
 	}
 	for name, text := range map[string]string{
-		"LICENSE":                      string(read(t, repository, "LICENSE")),
-		"go.mod":                       "module " + module + "\n\ngo 1.26.0\n",
-		"internal/version/version.go":  "package version\n\nvar release string\n\nfunc Release() string { return release }\n",
-		"cmd/operator/main.go":         tinyProgram,
-		"cmd/workpull/main.go":         tinyProgram,
-		"cmd/kubectl-workpull/main.go": tinyProgram,
+		"LICENSE":                          string(read(t, repository, "LICENSE")),
+		"go.mod":                           "module " + module + "\n\ngo 1.26.0\n",
+		"internal/version/version.go":      "package version\n\nvar release string\n\nfunc Release() string { return release }\n",
+		"cmd/operator/main.go":             tinyProgram,
+		"cmd/workpull/main.go":             tinyProgram,
+		"cmd/kubectl-workpull/main.go":     tinyProgram,
+		"relay/go.mod":                     "module " + module + "/relay\n\ngo 1.26.0\n\nrequire " + module + " v0.0.0\n\nreplace " + module + " => ../\n",
+		"relay/cmd/workpull-relay/main.go": tinyProgram,
 	} {
 		write(t, filepath.Join(root, name), []byte(text))
 	}
 	return Options{
 		Version: "v1.2.3-rc.1", Dir: t.TempDir(), Log: t.Output(), Root: root, Platforms: "linux/amd64",
-		Images: []string{"operator:./cmd/operator", "workpull:./cmd/workpull"}, Kustomize: programs.Path(t, programs.Kustomize),
+		Images:    []string{"operator:./cmd/operator", "workpull:./cmd/workpull", "relay:./relay/cmd/workpull-relay"},
+		Kustomize: programs.Path(t, programs.Kustomize),
 	}
 }
 

@@ -12,12 +12,13 @@ import (
 // buildTags are those of GO_BUILD in make/settings.mk, which explains them.
 const buildTags = "grpcnotrace"
 
-// compile builds a package for a platform and returns the path of the program.
+// compile builds the package in a folder of the repository, and returns the path of the program. Go runs in that
+// folder, so that the package may be in any module. A second call with the same arguments links nothing.
 func (b builder) compile(ctx context.Context, p platform, name, pkg string) (string, error) {
 	program := filepath.Join(b.scratch, p.os(), p.arch(), name)
 	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-trimpath", "-tags", buildTags,
-		"-ldflags", "-s -w -X "+module+"/internal/version.release="+b.Version, "-o", program, pkg)
-	cmd.Dir = b.Root
+		"-ldflags", "-s -w -X "+module+"/internal/version.release="+b.Version, "-o", program, ".")
+	cmd.Dir = filepath.Join(b.Root, pkg)
 	// The caller's workspace, experiments and processor level must not reach a release.
 	cmd.Env = append(os.Environ(), "GOOS="+p.os(), "GOARCH="+p.arch(), "CGO_ENABLED=0", "GOWORK=off", "GOAMD64=v1", "GOARM64=v8.0",
 		"GOEXPERIMENT=", "GOFIPS140=off")

@@ -18,7 +18,7 @@ func (b builder) writeInstallManifest(ctx context.Context) error {
 	}
 	// images.yaml lets kustomize find the producer's image in the operator's environment.
 	kustomization := "resources: [config/default]\nconfigurations: [config/default/images.yaml]\nimages:\n"
-	for _, name := range installedImages {
+	for _, name := range namedImages {
 		kustomization += fmt.Sprintf("  - {name: %q, newName: %q, newTag: %q}\n", defaultPrefix+"/"+name, b.prefix()+"/"+name, b.Version)
 	}
 	if err := os.WriteFile(filepath.Join(overlay, "kustomization.yaml"), []byte(kustomization), 0o644); err != nil {

@@ -26,6 +26,9 @@ import (
 	"github.com/workpull/operator/tools/image"
 )
 
+// installedImages are the images that an installation pulls.
+var installedImages = append([]string{relayImage}, namedImages...)
+
 // Push pushes each image of a release as an index of its architectures, with the credentials of Docker's
 // configuration. The target is o.ImagePrefix, or else the prefix that the release was built with. It must name a
 // registry: Push never assumes one.

@@ -1,55 +1,28 @@
 package release
 
 import (
-	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 
 	"sigs.k8s.io/yaml"
 )
 
-const (
-	plugin       = "kubectl-workpull"
-	krewManifest = "krew.yaml"
-)
-
-func (b builder) pluginFile(p platform) string {
-	return fmt.Sprintf("%s-%s-%s-%s.tar.gz", plugin, b.Version, p.os(), p.arch())
-}
-
-// writePlugin writes the archive of the kubectl plug-in for a platform.
-func (b builder) writePlugin(ctx context.Context, p platform) error {
-	b.logf("  %s", b.pluginFile(p))
-	path, err := b.compile(ctx, p, plugin, "./cmd/"+plugin)
-	if err != nil {
-		return err
-	}
-	program, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-	license, err := os.ReadFile(filepath.Join(b.Root, "LICENSE"))
-	if err != nil {
-		return err
-	}
-	return b.writeTarball(b.pluginFile(p), []member{{"LICENSE", 0o644, license}, {plugin, 0o755, program}})
-}
+const krewManifest = "krew.yaml"
 
 // writeKrewManifest describes the plug-in's archives to Krew. They must have been written.
 func (b builder) writeKrewManifest(platforms []platform) error {
 	type object = map[string]any
 	var archives []object
 	for _, p := range platforms {
-		data, err := os.ReadFile(filepath.Join(b.out, b.pluginFile(p)))
+		data, err := os.ReadFile(filepath.Join(b.out, b.programFile(plugin, p)))
 		if err != nil {
 			return err
 		}
 		archives = append(archives, object{
 			"selector": object{"matchLabels": object{"os": p.os(), "arch": p.arch()}},
-			"uri":      b.downloadURL() + "/" + b.pluginFile(p),
+			"uri":      b.downloadURL() + "/" + b.programFile(plugin, p),
 			"sha256":   checksum(data),
-			"bin":      plugin,
+			"bin":      plugin.name,
 		})
 	}
 	manifest, err := yaml.Marshal(object{
