@@ -36,7 +36,7 @@ func TestGoInstallFromGit(t *testing.T) {
 	// The invented version must stay out of the user's module cache, so the installation gets its own. That one
 	// links to the user's cache for the dependencies. These two commands fill that cache and check it against go.sum.
 	run(t, repository, nil, "go", "mod", "graph")
-	run(t, repository, nil, "go", "list", "-deps", "./cmd/"+plugin)
+	run(t, repository, nil, "go", "list", "-deps", "./cmd/"+plugin.name)
 	shared, own := strings.TrimSpace(run(t, repository, nil, "go", "env", "GOMODCACHE")), filepath.Join(outside, "modules")
 	linkAllBut(t, shared, own, path.Dir(module))
 	linkAllBut(t, filepath.Join(shared, downloads), filepath.Join(own, downloads), path.Dir(module))
@@ -45,9 +45,9 @@ func TestGoInstallFromGit(t *testing.T) {
 	run(t, outside, append(git,
 		"GOMODCACHE="+own, "GOPROXY=off", "GOSUMDB=off",
 		"GOPRIVATE="+module, "GONOPROXY="+module, "GOBIN="+outside, "CGO_ENABLED=0",
-	), "go", "install", "-trimpath", "-modcacherw", "-ldflags=-s -w", module+"/cmd/"+plugin+"@"+version)
+	), "go", "install", "-trimpath", "-modcacherw", "-ldflags=-s -w", module+"/cmd/"+plugin.name+"@"+version)
 
-	if got := run(t, outside, nil, filepath.Join(outside, plugin), "version"); !strings.HasPrefix(got, version+" ") {
+	if got := run(t, outside, nil, filepath.Join(outside, plugin.name), "version"); !strings.HasPrefix(got, version+" ") {
 		t.Errorf("the plug-in prints %q, want the version %s", got, version)
 	}
 }
