@@ -69,6 +69,16 @@ func TestProductionPagePrintsTheExample(t *testing.T) {
 	require.Contains(t, read(t, "docs/operate/production.md"), "```yaml\n"+read(t, "examples/production/workpull.yaml")+"```\n")
 }
 
+func TestOutboxGuidePrintsTheSourceOfItsExample(t *testing.T) {
+	for _, block := range fenced.FindAllStringSubmatch(read(t, "docs/guides/outbox.md"), -1) {
+		if block[1] == "yaml" {
+			require.Contains(t, read(t, "examples/outbox/workpull.yaml"), block[2])
+			return
+		}
+	}
+	t.Fatal("the guide has no manifest")
+}
+
 // The programs are not linked, which would take seconds for each. Only a missing main function would fail there.
 func TestProgramsCompile(t *testing.T) {
 	eachExample(t, "go", "package main", func(t *testing.T, code string) {

@@ -47,6 +47,12 @@ func TestReferenceHasEveryFlagAndColumn(t *testing.T) {
 	assert.ElementsMatch(t, matches(t, `  ([a-z_]+) `, output(t, "table")), listed("Columns"))
 }
 
+func TestTheExampleHasTheTableThatTheRelayPrints(t *testing.T) {
+	example, err := os.ReadFile("../examples/outbox/outbox.sql")
+	require.NoError(t, err)
+	assert.Equal(t, output(t, "table"), string(example), "write the file again with workpull-relay table")
+}
+
 // The relay has only the role that the guide creates.
 func TestStatementsOfTheGuideCreateItsJobs(t *testing.T) {
 	server, producer := pgtest.New(t), relaytest.NewProducer(t)
