@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"os"
 	"os/signal"
 	"regexp"
@@ -85,22 +86,35 @@ func noArguments(command *cobra.Command, args []string) error {
 func sourceCommand(command *cobra.Command, newSource func(*slog.Logger) (relay.Source, error)) *cobra.Command {
 	var to relay.Address
 	var level slog.Level
+	var healthAddress string
 	flags := command.Flags()
 	flags.StringVar(&to.URL, "producer", "", "`URL` of the producer, such as http://127.0.0.1:8080")
 	flags.StringVar(&to.TokenFile, "token-file", "", "`file` with an API key or a ServiceAccount token for the producer")
 	flags.StringVar(&to.CAFile, "ca-file", "", "`file` with the CA of the producer's certificate, in PEM")
+	flags.StringVar(&to.CertificateDir, "certificate-dir", "", "`folder` with the producer's own tls.crt, which is then trusted whatever names it has")
+	flags.StringVar(&healthAddress, "health-address", "", "`address` at which the relay reports its state, such as :8081")
 	flags.TextVar(&level, "log-level", slog.LevelInfo, "lowest `level` that is logged: debug, info, warn or error")
 	command.Args = noArguments
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		if to.URL == "" {
 			return errors.New("--producer is missing; wanted the producer's URL, such as http://127.0.0.1:8080")
 		}
+		if to.CAFile != "" && to.CertificateDir != "" {
+			return errors.New("wanted at most one of --ca-file and --certificate-dir")
+		}
 		logger := slog.New(slog.NewJSONHandler(command.ErrOrStderr(), &slog.HandlerOptions{Level: level}))
 		source, err := newSource(logger)
 		if err != nil {
 			return err
 		}
-		return relay.Run(command.Context(), source, to, logger)
+		var health net.Listener
+		if healthAddress != "" {
+			if health, err = new(net.ListenConfig).Listen(context.WithoutCancel(command.Context()), "tcp", healthAddress); err != nil {
+				return fmt.Errorf("cannot use --health-address: %w; wanted a free port, such as :8081", err)
+			}
+			defer health.Close()
+		}
+		return relay.Run(command.Context(), source, to, health, logger)
 	}
 	return command
 }

@@ -1,5 +1,7 @@
 package outbox
 
+import "sync/atomic"
+
 // maxSkipped bounds ledger.skipped.
 const maxSkipped = 10_000
 
@@ -9,15 +11,34 @@ type ledger struct {
 	// before it submits anything else. Otherwise they would become jobs again after an outage of the database that is
 	// longer than the producer's deduplication window.
 	stored []decision
-	// skipped has the rows that are set aside, and whose reasons the table does not take.
-	skipped []row
+	// skipped has the rows that are set aside, and whose reasons the table does not take. The counter reads it too, so
+	// it is replaced, never changed.
+	skipped atomic.Pointer[[]row]
 }
 
-// skippedKeys returns the keys of skipped as a parameter, which must not be NULL.
-func (l *ledger) skippedKeys() []string {
-	keys := make([]string, len(l.skipped))
-	for i, r := range l.skipped {
+func (l *ledger) skippedRows() []row {
+	if rows := l.skipped.Load(); rows != nil {
+		return *rows
+	}
+	return nil
+}
+
+// skippedKeys returns the keys of skipped as a parameter.
+func (l *ledger) skippedKeys() []string { return keysOf(l.skippedRows()) }
+
+// keysOf and placesOf return parameters, which must not be NULL.
+func keysOf(rows []row) []string {
+	keys := make([]string, len(rows))
+	for i, r := range rows {
 		keys[i] = r.key
 	}
 	return keys
+}
+
+func placesOf(rows []row) []string {
+	places := make([]string, len(rows))
+	for i, r := range rows {
+		places[i] = r.place
+	}
+	return places
 }

@@ -27,7 +27,7 @@ func (m *mover) waitingPriorities(ctx context.Context) (priorities []int, _ erro
 		return err
 	})
 	var changed bool
-	if len(m.ledger.skipped) > 0 { // the column for their reasons may have been added
+	if len(m.ledger.skippedRows()) > 0 { // the column for their reasons may have been added
 		m.table.compare(b, &changed)
 	}
 	if err := m.session.commit(ctx, b); err != nil {

@@ -15,6 +15,9 @@ import (
 	"github.com/workpull/operator/relay/internal/relay"
 )
 
+// server is the subject of the message that an answer is late.
+const server = "the database, in which the table may be locked,"
+
 // Config describes an outbox.
 type Config struct {
 	// Database is called for each new connection, so that a password can change.
@@ -31,6 +34,7 @@ type Source struct {
 	config     Config
 	firstPause time.Duration
 	ledger     ledger
+	counter    counter
 	advice     string            // about the table, as it was last logged
 	types      map[string]string // of the table's columns, as they were last read
 }
@@ -40,8 +44,10 @@ func New(config Config) *Source { return &Source{config: config, firstPause: fir
 
 // Run implements relay.Source.
 func (s *Source) Run(ctx context.Context, to *relay.Producer) error {
+	to.Awaiting(server)
 	session, err := s.connect(ctx)
 	if err != nil {
+		s.counter.release(ctx)
 		return err
 	}
 	defer session.close(ctx)
@@ -53,6 +59,7 @@ func (s *Source) Run(ctx context.Context, to *relay.Producer) error {
 
 // Close implements relay.Source.
 func (s *Source) Close(ctx context.Context) error {
+	s.counter.release(ctx)
 	if len(s.ledger.stored) == 0 {
 		return nil
 	}
@@ -83,6 +90,7 @@ func (s *Source) follow(ctx context.Context, session *session, to *relay.Produce
 	p := pace{first: s.firstPause, pause: s.firstPause, poll: s.config.PollInterval}
 	for ctx.Err() == nil {
 		session.forgetNotifications()
+		to.Awaiting(server)
 		r, err := pass(ctx, m, lanes)
 		if err != nil {
 			return err
@@ -107,7 +115,8 @@ func (s *Source) open(ctx context.Context, session *session) (*settler, error) {
 		return nil, err
 	}
 	if !maps.Equal(t.types, s.types) {
-		s.types, s.ledger.skipped = t.types, nil // the rows may be valid now, or the table may take their reasons
+		s.types = t.types
+		s.ledger.skipped.Store(nil) // the rows may be valid now, or the table may take their reasons
 	}
 	indexed, err := t.check(ctx, session)
 	if err != nil {

@@ -58,10 +58,9 @@ func TestTransactions(t *testing.T) {
 		r.start()
 		r.leaves()
 		r.exec(`INSERT INTO workpull_outbox (id, body) VALUES ('twice', '"other"')`)
-		r.leaves()
+		assert.Contains(t, r.reason("twice"), "the id belongs to a job with another body")
 		_, body := r.body("twice")
 		assert.Equal(t, "{}", body)
-		assert.Equal(t, 1, r.log.Count("another body"))
 	})
 
 	t.Run("a notification wakes the relay", func(t *testing.T) {

@@ -192,13 +192,7 @@ func (r *rig) start() (stop func()) {
 		target, err := url.Parse(to.URL)
 		require.NoError(r.t, err)
 		producer := httputil.NewSingleHostReverseProxy(target)
-		proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
-			if request.Method == http.MethodPost {
-				r.intercept(w, request, producer)
-			} else {
-				producer.ServeHTTP(w, request)
-			}
-		}))
+		proxy := httptest.NewServer(relaytest.Divert(func(w http.ResponseWriter, request *http.Request) { r.intercept(w, request, producer) }, producer))
 		r.t.Cleanup(proxy.Close)
 		to.URL = proxy.URL
 	}

@@ -26,7 +26,10 @@ const (
 	lockLifetime = relay.SubmitTimeout + 15*time.Second
 )
 
-// session is the one connection of a relay. A pooler may run each transaction in another session of the server, so each
+// applySettings sets the members of a JSON object until the end of the transaction.
+const applySettings = "SELECT pg_catalog.set_config(key, value, true) FROM pg_catalog.json_each_text($1)"
+
+// session is a connection of a relay. A pooler may run each transaction in another session of the server, so each
 // transaction applies the settings itself, and no statement is prepared.
 type session struct {
 	conn     *pgx.Conn
@@ -106,7 +109,7 @@ func (s *session) close(ctx context.Context) {
 func (s *session) begin() *pgx.Batch {
 	b := new(pgx.Batch)
 	b.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
-	b.Queue("SELECT pg_catalog.set_config(key, value, true) FROM pg_catalog.json_each_text($1)", s.settings)
+	b.Queue(applySettings, s.settings)
 	return b
 }
 

@@ -173,12 +173,9 @@ func (s *settler) skip(ctx context.Context, refused []decision) error {
 	if len(refused) == 0 {
 		return nil
 	}
-	places, present := make([]string, len(s.ledger.skipped)), map[string]bool{}
-	for i, r := range s.ledger.skipped {
-		places[i] = r.place
-	}
+	skipped, present := s.ledger.skippedRows(), map[string]bool{}
 	b := s.session.begin()
-	b.Queue(s.table.keys(), places).Query(func(rows pgx.Rows) error {
+	b.Queue(s.table.keys(), placesOf(skipped)).Query(func(rows pgx.Rows) error {
 		var key string
 		_, err := pgx.ForEachRow(rows, []any{&key}, func() error {
 			present[key] = true
@@ -189,14 +186,15 @@ func (s *settler) skip(ctx context.Context, refused []decision) error {
 	if err := s.session.commit(ctx, b); err != nil {
 		return s.table.explain(err, s.session)
 	}
-	s.ledger.skipped = slices.DeleteFunc(s.ledger.skipped, func(r row) bool { return !present[r.key] })
-	if len(s.ledger.skipped)+len(refused) > maxSkipped {
+	skipped = slices.DeleteFunc(slices.Clone(skipped), func(r row) bool { return !present[r.key] })
+	if len(skipped)+len(refused) > maxSkipped {
 		return fmt.Errorf("more than %d rows of %s are refused, and the relay cannot mark them: delete them, or give it a column %s of type text that it may update",
 			maxSkipped, s.table.name, errorColumn)
 	}
 	for _, d := range refused {
-		s.ledger.skipped = append(s.ledger.skipped, d.row)
+		skipped = append(skipped, d.row)
 	}
+	s.ledger.skipped.Store(&skipped)
 	s.log(refused)
 	return nil
 }

@@ -101,6 +101,20 @@ func (t *table) claim(priority, limit int) string {
 	return fmt.Sprintf("SELECT place, row_key, row_group, size, %s FROM (%s) summed WHERE total - size < %d", strings.Join(results, ", "), summed, maxBytes)
 }
 
+// count returns the query for the numbers of rows without a reason, with a reason, and among those that the ledger sets
+// aside. Its parameters are the ctids and the keys of the latter. The first two conditions are those of the usual indexes.
+func (t *table) count() string {
+	upTo := func(limit int, condition string) string {
+		return fmt.Sprintf("(SELECT count(*) FROM (SELECT FROM %s WHERE %s LIMIT %d) counted)", t.name, condition, limit)
+	}
+	without, with := "true", "false"
+	if t.has(errorColumn) {
+		without, with = unmarked, errorColumn+" <> ''"
+	}
+	return fmt.Sprintf("SELECT %s, %s, %s", upTo(relay.MaxCount+maxSkipped, without), upTo(relay.MaxCount, with),
+		upTo(maxSkipped, "ctid = ANY ($1::tid[]) AND "+rowKey+" = ANY ($2::text[])"))
+}
+
 // stored is the condition for the rows whose jobs are stored. Its parameters are their ctids and their ids. The ctid finds
 // a row without an index. The id protects another row that has taken the place, after the lock was lost.
 const stored = "ctid = ANY ($1::tid[]) AND id::text = ANY ($2::text[])"

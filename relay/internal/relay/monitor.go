@@ -1,24 +1,34 @@
 package relay
 
 import (
+	"fmt"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/relaystatus"
 )
 
-// reminder is the time after which a lasting condition is logged again.
-const reminder = time.Minute
+const (
+	// reminder is the time after which a lasting condition is logged again.
+	reminder = time.Minute
+	// patience is how long a relay waits for an answer before it reports a failure. It keeps waiting after that.
+	patience = 15 * time.Second
+)
 
-// monitor logs what happens to a relay, without repeating itself.
+// monitor logs what happens to a relay, without repeating itself, and makes its report. It is safe for concurrent use.
 type monitor struct {
 	logger *slog.Logger
 
-	healthy bool   // the source has worked since the last failure
-	logged  string // the last failure that was logged
-	failure string // the last failure
+	mu        sync.Mutex
+	condition condition
+	counts    Counts
+	relayed   int64
+	awaited   string      // whose answer the relay waits for, or ""
+	overdue   *time.Timer // reports that this answer is late
 
-	failureLog, fullLog, warningLog throttle
+	failureLog, fullLog, warningLog, countLog throttle
 }
 
 // throttle allows one line in the log for each reminder.
@@ -32,34 +42,99 @@ func (t *throttle) allow() bool {
 	return true
 }
 
-func (m *monitor) working() {
-	if !m.healthy {
-		m.logger.Info("the relay is working")
-	}
-	m.healthy, m.failureLog = true, throttle{}
+func (m *monitor) report() relaystatus.Report {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r := relaystatus.Report{Waiting: capped(m.counts.Waiting), SetAside: capped(m.counts.SetAside), Relayed: m.relayed}
+	r.State, r.Message = m.condition.state()
+	return r
 }
 
-// failed logs the first failure at once, and another one when it comes twice in a row. Some errors have a new port or
-// request id each time.
-func (m *monitor) failed(err error) {
-	if text := err.Error(); m.failureLog.allow() || text == m.failure && text != m.logged {
-		m.logger.Error("cannot relay messages; they stay in their source, and the relay keeps trying", "error", err)
-		m.logged = text
+func capped(count *int64) *int64 {
+	if count == nil {
+		return nil
 	}
-	m.healthy, m.failure = false, err.Error()
+	return new(min(*count, MaxCount))
+}
+
+func (m *monitor) healthy() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.condition.healthy()
+}
+
+// await begins the wait for an answer, and ends the previous one, which it returns. With "", no wait begins.
+func (m *monitor) await(whose string) (previous string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.overdue != nil {
+		m.overdue.Stop()
+	}
+	previous, m.awaited, m.overdue = m.awaited, whose, nil
+	if whose == "" {
+		return previous
+	}
+	var timer *time.Timer
+	timer = time.AfterFunc(patience, func() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		if m.overdue == timer && !m.condition.failing { // a failure that has ended an attempt says more
+			m.fail(fmt.Errorf("%s has not answered for %s", whose, patience))
+		}
+	})
+	m.overdue = timer
+	return previous
+}
+
+func (m *monitor) working() {
+	m.await("")
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if !m.condition.healthy() {
+		m.logger.Info("the relay is working")
+	}
+	m.condition.working()
+	m.failureLog = throttle{}
+}
+
+func (m *monitor) failed(err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.fail(err)
+}
+
+// fail logs a failure if it changes the report, and otherwise as a reminder.
+func (m *monitor) fail(err error) {
+	before := m.condition.cause
+	m.condition.failed(err.Error())
+	if m.failureLog.allow() || m.condition.cause != before {
+		m.logger.Error("cannot relay messages; they stay in their source, and the relay keeps trying", "error", m.condition.last)
+	}
 }
 
 func (m *monitor) full(reason string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.condition.full(reason)
 	if m.fullLog.allow() {
 		m.logger.Info("messages wait in their source until the producer has room", "reason", reason)
 	}
 }
 
 func (m *monitor) accepted(answer *httpapi.Outcome) {
-	switch {
-	case answer.Changed():
-		m.logger.Warn("a message creates no job, because its id belongs to a job with another body", "id", answer.ID)
-	case len(answer.Warnings) > 0 && m.warningLog.allow():
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.relayed++
+	if len(answer.Warnings) > 0 && m.warningLog.allow() {
 		m.logger.Warn("the producer has warnings about a message", "id", answer.ID, "warnings", answer.Warnings)
+	}
+}
+
+// counted logs an error only while the relay works. Otherwise the log has the cause already.
+func (m *monitor) counted(counts Counts, err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.counts = counts; err != nil && m.condition.healthy() && m.countLog.allow() {
+		m.logger.Warn("cannot count the messages in the source", "error", err)
 	}
 }

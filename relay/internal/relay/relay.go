@@ -6,7 +6,9 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/workpull/operator/internal/httpapi"
@@ -22,24 +24,30 @@ const closeTimeout = 5 * time.Second
 type Source interface {
 	// Run connects, and submits messages until ctx ends or something fails. It is called again after a failure.
 	Run(ctx context.Context, to *Producer) error
+	// Count counts the messages, at a cost that does not grow beyond MaxCount of them. It is called from another goroutine,
+	// also between two calls of Run, and only if the relay has a health address. After an error, the counts are nil.
+	Count(ctx context.Context) (Counts, error)
 	// Close makes a last attempt to remove the messages that have become jobs, if a failure has left some.
 	Close(ctx context.Context) error
 }
 
 // Run relays messages until ctx ends. It returns an error only for an invalid address. All other failures can pass,
-// so it logs them and tries again.
-func Run(ctx context.Context, from Source, to Address, logger *slog.Logger) error {
+// so it logs them and tries again. It serves the routes of package relaystatus at health, unless that is nil.
+func Run(ctx context.Context, from Source, to Address, health net.Listener, logger *slog.Logger) error {
 	if _, err := to.client(); err != nil {
 		return err
 	}
 	defer closeSource(ctx, from, logger)
 	m := &monitor{logger: logger}
+	if health != nil {
+		defer serveHealth(ctx, health, from, m)()
+	}
 	for pause := firstRetry; ; pause = min(2*pause, longestRetry) {
 		err := connect(ctx, from, to, m)
 		if ctx.Err() != nil {
 			return nil
 		}
-		if m.healthy {
+		if m.healthy() {
 			pause = firstRetry
 		}
 		m.failed(err)
@@ -68,5 +76,11 @@ func connect(ctx context.Context, from Source, to Address, m *monitor) error {
 	if err := p.check(ctx); err != nil {
 		return fmt.Errorf("the producer at %s: %w", api.URL, err)
 	}
-	return from.Run(ctx, p)
+	ctx, cancel := context.WithCancelCause(ctx)
+	var watcher sync.WaitGroup
+	watcher.Go(func() { cancel(fmt.Errorf("the producer at %s: %w", api.URL, p.watch(ctx))) })
+	cancel(from.Run(ctx, p))
+	watcher.Wait()
+	m.await("")
+	return context.Cause(ctx) // of the two, the one that has ended first
 }

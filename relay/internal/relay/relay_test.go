@@ -23,6 +23,7 @@ import (
 type sourceFunc func(context.Context, *relay.Producer) error
 
 func (f sourceFunc) Run(ctx context.Context, to *relay.Producer) error { return f(ctx, to) }
+func (sourceFunc) Count(context.Context) (relay.Counts, error)         { return relay.Counts{}, nil }
 func (sourceFunc) Close(context.Context) error                         { return nil }
 
 // submit runs a relay for one call of Submit.
@@ -35,7 +36,7 @@ func submit(t *testing.T, producerURL string, messages ...relay.Message) (outcom
 		defer cancel()
 		outcomes, err = to.Submit(ctx, messages)
 		return nil
-	}), relay.Address{URL: producerURL}, log.Logger()))
+	}), relay.Address{URL: producerURL}, nil, log.Logger()))
 	require.Len(t, outcomes, len(messages), log.String())
 	return outcomes, err
 }
@@ -83,10 +84,7 @@ func TestSubmit(t *testing.T) {
 		},
 	} {
 		t.Run("a message is kept if a proxy answers with "+name, func(t *testing.T) {
-			routes := http.NewServeMux()
-			routes.Handle("GET /", forward)
-			routes.Handle("POST /", batches)
-			outcomes, err := submit(t, serve(t, routes.ServeHTTP), relay.Message{ID: "kept"})
+			outcomes, err := submit(t, serve(t, relaytest.Divert(batches, forward)), relay.Message{ID: "kept"})
 			require.Error(t, err)
 			assert.NotErrorIs(t, err, relay.ErrFull)
 			assert.Equal(t, []relay.Outcome{{Verdict: relay.Keep}}, outcomes)
@@ -117,14 +115,8 @@ func TestSubmit(t *testing.T) {
 	})
 
 	t.Run("a message is kept if the producer has returned with a memory queue", func(t *testing.T) {
-		forgetful, restarted := proxyTo(t, relaytest.NewProducer(t, "--queue=memory")), new(atomic.Bool)
-		outcomes, err := submit(t, serve(t, func(w http.ResponseWriter, r *http.Request) {
-			if restarted.Swap(true) {
-				forgetful.ServeHTTP(w, r)
-				return
-			}
-			forward.ServeHTTP(w, r)
-		}), relay.Message{ID: "precious"})
+		forgetful := proxyTo(t, relaytest.NewProducer(t, "--queue=memory"))
+		outcomes, err := submit(t, serve(t, relaytest.Divert(forgetful.ServeHTTP, forward)), relay.Message{ID: "precious"})
 		require.ErrorContains(t, err, "queue is in memory")
 		assert.Equal(t, []relay.Outcome{{Verdict: relay.Keep}}, outcomes)
 	})

@@ -2,6 +2,7 @@ package relaytest
 
 import (
 	"context"
+	"net/http"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -15,7 +16,7 @@ func Run(t testing.TB, from relay.Source, to relay.Address, log *Log) (stop func
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- relay.Run(ctx, from, to, log.Logger())
+		ended <- relay.Run(ctx, from, to, nil, log.Logger())
 		close(ended)
 	}()
 	stop = func() {
@@ -28,4 +29,15 @@ func Run(t testing.TB, from relay.Source, to relay.Address, log *Log) (stop func
 		}
 	})
 	return stop
+}
+
+// Divert returns a proxy's handler that passes a relay's messages to batches, and its checks of the producer to others.
+func Divert(batches http.HandlerFunc, others http.Handler) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if r.ContentLength > 1 {
+			batches(w, r)
+		} else {
+			others.ServeHTTP(w, r)
+		}
+	}
 }

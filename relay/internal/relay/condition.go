@@ -1,0 +1,100 @@
+package relay
+
+import (
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/internal/relaystatus"
+)
+
+const (
+	// fullHold is how long the producer counts as full after the last message that found no room.
+	fullHold = 3 * time.Second
+	// probation is how long a recovery must last. After a shorter one, the next recovery shows only when it has lasted so long.
+	probation = 10 * time.Second
+	// maxMessageBytes bounds the message of a report.
+	maxMessageBytes = 1000
+)
+
+var (
+	// localPort matches the relay's end of a connection in an error of package net. It is new for each connection.
+	localPort = regexp.MustCompile(`\S+:\d+->`)
+	// numbered matches a word that can differ between two errors with one cause, such as a request id or a time.
+	numbered = regexp.MustCompile(`[\w-]*\d[\w-]*`)
+)
+
+// condition derives a relay's state from its events. The operator writes each change to the Kubernetes API, so state and
+// message stay the same while their cause does.
+type condition struct {
+	failing     bool      // the source has not worked since the last failure
+	relapsed    bool      // that failure came soon after a recovery
+	recovered   time.Time // when the source began to work; zero if it never has
+	cause, last string    // the failure that is reported, and the latest one
+
+	fullNow, fullBefore bool // a message has found no room since the last call of working, and between the last two calls
+	lastFull            time.Time
+	fullReason          string
+}
+
+// healthy reports whether the source has worked since the last failure.
+func (c *condition) healthy() bool { return !c.failing && !c.recovered.IsZero() }
+
+func (c *condition) showsFailure() bool {
+	return c.failing || c.relapsed && time.Since(c.recovered) < probation
+}
+
+func (c *condition) showsFull() bool {
+	return c.fullNow || c.fullBefore || time.Since(c.lastFull) < fullHold
+}
+
+func (c *condition) working() {
+	if !c.healthy() {
+		c.failing, c.recovered = false, time.Now()
+	}
+	c.fullNow, c.fullBefore = false, c.fullNow
+}
+
+// full keeps the first reason, because the producer's reasons name the group and the priority of each message.
+func (c *condition) full(reason string) {
+	if !c.showsFull() {
+		c.fullReason = reason
+	}
+	c.fullNow, c.lastFull = true, time.Now()
+}
+
+// failed reports the first failure at once, and another one when it comes twice in a row.
+func (c *condition) failed(text string) {
+	text = localPort.ReplaceAllString(text, "")
+	if !c.showsFailure() || text == c.last || alike(text, c.last) && !alike(text, c.cause) {
+		c.cause = text
+	}
+	if !c.failing {
+		c.failing, c.relapsed = true, time.Since(c.recovered) < probation
+	}
+	c.last, c.fullNow, c.fullBefore = text, false, false
+}
+
+func alike(a, b string) bool {
+	return numbered.ReplaceAllString(a, "") == numbered.ReplaceAllString(b, "")
+}
+
+func (c *condition) state() (_ relaystatus.State, message string) {
+	switch {
+	case c.showsFailure():
+		return relaystatus.Failing, shorten(c.cause)
+	case c.showsFull():
+		return relaystatus.ProducerFull, shorten(c.fullReason)
+	case c.healthy():
+		return relaystatus.Working, ""
+	}
+	return relaystatus.Starting, ""
+}
+
+func shorten(text string) string {
+	const more = "..."
+	if len(text) > maxMessageBytes {
+		text = text[:maxMessageBytes-len(more)] + more
+	}
+	return strings.ToValidUTF8(text, "")
+}

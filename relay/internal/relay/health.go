@@ -1,0 +1,68 @@
+package relay
+
+import (
+	"context"
+	"encoding/json"
+	"log/slog"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/relaystatus"
+)
+
+// MaxCount is the number at which a source may stop counting. A higher count is reported as this one.
+const MaxCount = 100_000
+
+// After a count, the relay rests countRestFactor times as long as the count took, within these bounds.
+const (
+	countRestFactor                     = 50
+	shortestCountRest, longestCountRest = 5 * time.Second, 5 * time.Minute
+)
+
+// healthTimeout bounds the reading of a request to the health address, and the writing of its answer.
+const healthTimeout = 10 * time.Second
+
+// Counts are the numbers of messages in a source. One that the source cannot know is nil.
+type Counts struct{ Waiting, SetAside *int64 }
+
+// serveHealth answers at a listener, and keeps the counts current, until stop is called. A relay that is finishing its
+// last batch still answers.
+func serveHealth(ctx context.Context, listener net.Listener, from Source, m *monitor) (stop func()) {
+	routes := http.NewServeMux()
+	routes.HandleFunc("GET "+relaystatus.LivenessPath, func(http.ResponseWriter, *http.Request) {})
+	routes.HandleFunc("GET "+relaystatus.Path, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(w).Encode(m.report()) // it fails only if the client is gone
+	})
+	server := &http.Server{
+		Handler: routes, ReadTimeout: healthTimeout, WriteTimeout: healthTimeout, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10,
+		ErrorLog: slog.NewLogLogger(m.logger.Handler(), slog.LevelWarn),
+	}
+	var running sync.WaitGroup
+	running.Go(func() { _ = server.Serve(listener) }) // it outlasts temporary errors
+	running.Go(func() { keepCounting(ctx, from, m) })
+	return func() {
+		_ = server.Close()
+		running.Wait()
+	}
+}
+
+// keepCounting does not depend on the producer, because the counts matter most while that is away.
+func keepCounting(ctx context.Context, from Source, m *monitor) {
+	for ctx.Err() == nil {
+		start := time.Now()
+		counts, err := from.Count(ctx)
+		if ctx.Err() != nil {
+			return
+		}
+		m.counted(counts, err)
+		rest := min(countRestFactor*time.Since(start), longestCountRest)
+		if err != nil { // the time went into waiting, not into work
+			rest = min(rest, time.Since(start)*3)
+		}
+		_ = httpapi.Sleep(ctx, max(rest, shortestCountRest)) // the loop ends with ctx
+	}
+}
