@@ -36,6 +36,11 @@ metadata: {name: jobs}
 spec: {queue: {postgres: {urlSecretKeyRef: {name: database, key: url}}}}
 ---
 apiVersion: workpull.dev/v1alpha1
+kind: Producer
+metadata: {name: orders}
+spec: {sources: [{name: shop, postgres: {urlSecretKeyRef: {name: database, key: url}}}]}
+---
+apiVersion: workpull.dev/v1alpha1
 kind: WorkerBudget
 metadata: {name: gpus}
 spec: {limit: 8}
@@ -86,6 +91,10 @@ func TestKustomizeTransformsProducersAndPools(t *testing.T) {
 			require.EqualValues(t, 5, *pool.Replicas)
 			require.Equal(t, "blue", pool.Template.Labels["team"])
 			require.Equal(t, "blue", producer.Template.Labels["team"])
+			require.Empty(t, producer.Sources)
+			source := named[*v1alpha1.Producer](t, found, "dev-orders-a").Spec.Sources[0]
+			require.Equal(t, all[*corev1.Secret](found)[0].Name, source.Postgres.URLSecretKeyRef.Name)
+			require.Equal(t, "blue", source.Template.Labels["team"])
 			require.Equal(t, "dev-mailers-a", all[*autoscalingv2.HorizontalPodAutoscaler](found)[0].Spec.ScaleTargetRef.Name)
 		})
 	}

@@ -20,6 +20,7 @@ nameReference:
       - {group: workpull.dev, kind: Producer, path: spec/intake/tls/secretName}
       - {group: workpull.dev, kind: Producer, path: spec/intake/auth/apiKeysSecretName}
       - {group: workpull.dev, kind: Producer, path: spec/queue/postgres/urlSecretKeyRef/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/postgres/urlSecretKeyRef/name}
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/containers/env/valueFrom/secretKeyRef/name}
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/containers/env/valueFrom/secretKeyRef/name}
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/containers/envFrom/secretRef/name}
@@ -52,6 +53,14 @@ nameReference:
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/volumes/scaleIO/secretRef/name}
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/volumes/storageos/secretRef/name}
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/volumes/storageos/secretRef/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/containers/env/valueFrom/secretKeyRef/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/containers/envFrom/secretRef/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/initContainers/env/valueFrom/secretKeyRef/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/initContainers/envFrom/secretRef/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/imagePullSecrets/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/volumes/secret/secretName}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/volumes/projected/sources/secret/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/volumes/csi/nodePublishSecretRef/name}
   - version: v1
     kind: ConfigMap
     fieldSpecs:
@@ -67,6 +76,12 @@ nameReference:
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/volumes/configMap/name}
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/volumes/projected/sources/configMap/name}
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/volumes/projected/sources/configMap/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/containers/env/valueFrom/configMapKeyRef/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/containers/envFrom/configMapRef/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/initContainers/env/valueFrom/configMapKeyRef/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/initContainers/envFrom/configMapRef/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/volumes/configMap/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/volumes/projected/sources/configMap/name}
   - version: v1
     kind: ServiceAccount
     fieldSpecs:
@@ -76,6 +91,8 @@ nameReference:
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/serviceAccountName}
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/serviceAccount}
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/serviceAccount}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/serviceAccountName}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/serviceAccount}
   - version: v1
     kind: PersistentVolumeClaim
     fieldSpecs:
@@ -107,32 +124,38 @@ nameReference:
     fieldSpecs:
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/priorityClassName}
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/priorityClassName}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/priorityClassName}
   - group: node.k8s.io
     kind: RuntimeClass
     fieldSpecs:
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/runtimeClassName}
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/runtimeClassName}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/runtimeClassName}
   - group: resource.k8s.io
     kind: ResourceClaim
     fieldSpecs:
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/resourceClaims/resourceClaimName}
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/resourceClaims/resourceClaimName}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/resourceClaims/resourceClaimName}
   - group: resource.k8s.io
     kind: ResourceClaimTemplate
     fieldSpecs:
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/resourceClaims/resourceClaimTemplateName}
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/resourceClaims/resourceClaimTemplateName}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/template/spec/resourceClaims/resourceClaimTemplateName}
 
 replicas:
   - {group: workpull.dev, kind: Producer, path: spec/replicas, create: true}
   - {group: workpull.dev, kind: WorkerPool, path: spec/replicas, create: true}
 
-# For `labels` with includeSelectors, and for commonLabels.
+# For `labels` with includeSelectors, and for commonLabels. With `[]`, kustomize creates no list that is missing.
 commonLabels:
   - {group: workpull.dev, kind: Producer, path: spec/template/metadata/labels, create: true}
   - {group: workpull.dev, kind: WorkerPool, path: spec/template/metadata/labels, create: true}
+  - {group: workpull.dev, kind: Producer, path: "spec/sources[]/template/metadata/labels", create: true}
 
 # For `labels` with includeTemplates.
 templateLabels:
   - {group: workpull.dev, kind: Producer, path: spec/template/metadata/labels, create: true}
   - {group: workpull.dev, kind: WorkerPool, path: spec/template/metadata/labels, create: true}
+  - {group: workpull.dev, kind: Producer, path: "spec/sources[]/template/metadata/labels", create: true}
