@@ -11,7 +11,7 @@ import (
 )
 
 // hour has the values of series for an hour, one a minute, in the notation of promtool. In the labels, JOBS stands for
-// a Producer, BASE and PEAK for two of its pools, and GPUS for a budget.
+// a Producer, BASE and PEAK for two of its pools, SHOP for one of its sources, and GPUS for a budget.
 type hour map[string]string
 
 type alertCase struct {
@@ -24,6 +24,11 @@ const (
 	unstartedAge = "oldest_unstarted_job_age_seconds{JOBS}"
 	runningAge   = "longest_running_job_age_seconds{JOBS}"
 	rateWait     = "rate_limit_wait_seconds{JOBS}"
+	available    = `producer_condition{JOBS,condition="Available"}`
+	starting     = `source_state{SHOP,state="Starting"}`
+	failing      = `source_state{SHOP,state="Failing"}`
+	unknown      = `source_state{SHOP,state="Unknown"}`
+	setAside     = "source_messages_set_aside{SHOP}"
 )
 
 var alertCases = []alertCase{
@@ -35,14 +40,14 @@ var alertCases = []alertCase{
 	{"webhook down", hour{"controller_runtime_reconcile_errors_total": "0 14x5 15x10 16x16 17x16 18x16"}, "ReconcileErrors"},
 	{"API server restarts", hour{"controller_runtime_reconcile_errors_total": "0 9 14x60"}, ""},
 	{"errors of another operator", hour{`controller_runtime_reconcile_errors_total{job="other"}`: "0+9x60"}, ""},
-	{"producer crashes after each start", hour{`producer_condition{JOBS,condition="Available"}`: strings.Repeat("1 0x4 ", 10)}, "ProducerUnavailable"},
+	{"producer crashes after each start", hour{available: strings.Repeat("1 0x4 ", 10)}, "ProducerUnavailable"},
 	{"standby crashes", hour{
-		`producer_condition{JOBS,condition="Available"}`: "1x60", `producer_condition{JOBS,condition="Degraded"}`: strings.Repeat("0 1x4 ", 10),
+		available: "1x60", `producer_condition{JOBS,condition="Degraded"}`: strings.Repeat("0 1x4 ", 10),
 	}, "ProducerDegraded"},
-	{"no PodMonitor", hour{`producer_condition{JOBS,condition="Available"}`: "1x60", "jobs_waiting{JOBS}": "_"}, "ProducerNotScraped"},
-	{"producer down", hour{`producer_condition{JOBS,condition="Available"}`: "0x60", "pool_producer_reachable{BASE}": "0x60"}, "ProducerUnavailable"},
-	{"producer restarts", hour{`producer_condition{JOBS,condition="Available"}`: "1 0 0 1x60", "pool_producer_reachable{BASE}": "1 0 0 0 1x60"}, ""},
-	{"control port blocked", hour{`producer_condition{JOBS,condition="Available"}`: "1x60", "pool_producer_reachable{BASE}": "0x60"}, "ProducerUnreachable"},
+	{"no PodMonitor", hour{available: "1x60", "jobs_waiting{JOBS}": "_"}, "ProducerNotScraped"},
+	{"producer down", hour{available: "0x60", "pool_producer_reachable{BASE}": "0x60"}, "ProducerUnavailable"},
+	{"producer restarts", hour{available: "1 0 0 1x60", "pool_producer_reachable{BASE}": "1 0 0 0 1x60"}, ""},
+	{"control port blocked", hour{available: "1x60", "pool_producer_reachable{BASE}": "0x60"}, "ProducerUnreachable"},
 	{"wrong image", hour{`pool_condition{BASE,condition="Degraded"}`: "1x60", `pool_condition{BASE,condition="ReplicaFailure"}`: "1x60"}, "PoolDegraded"},
 	{"crashing pods are replaced", hour{
 		`pool_condition{BASE,condition="ReplicaFailure",reason="CrashLoopBackOff"}`: strings.Repeat("1 1 1 stale ", 15),
@@ -131,11 +136,38 @@ var alertCases = []alertCase{
 	{"database loses commits", hour{"queue_gaps_total{JOBS}": "0 0 1x60"}, "QueueWentBack"},
 	{"backlog full", hour{`intake_requests_total{JOBS,code="429"}`: "0+9x60"}, "BacklogFull"},
 	{"backlog full for a moment", hour{`intake_requests_total{JOBS,code="429"}`: "0 9x60", `intake_requests_total{JOBS,code="202"}`: "0+9x60"}, ""},
+	{"wrong password of a source", hour{
+		available: "1x60", failing: "1x60", `producer_condition{JOBS,condition="Degraded",reason="SourceFailing"}`: "1x60",
+		`producer_condition{JOBS,condition="Ready",reason="SourceFailing"}`: "0x60",
+	}, "SourceNotWorking"},
+	{"relay finds no node", hour{
+		available: "1x60", starting: "1x60", `producer_condition{JOBS,condition="Ready",reason="SourceStarting"}`: "0x60",
+	}, "SourceNotWorking"},
+	{"relay's port blocked", hour{available: "1x60", unknown: "1x60"}, "SourceNotWorking"},
+	{"relay crashes after each start", hour{
+		starting: strings.Repeat("1 0 0 0 ", 15), unknown: strings.Repeat("0 0 1 0 ", 15), failing: strings.Repeat("0 0 0 1 ", 15),
+		`source_state{SHOP,state="Working"}`: strings.Repeat("0 1 0 0 ", 15),
+	}, "SourceNotWorking"},
+	{"source's database fails over", hour{failing: "0 1x4 0x55"}, ""},
+	{"relay often connects again", hour{failing: strings.Repeat("1 0 0 ", 20)}, ""},
+	{"failing source is removed", hour{failing: "1x6 stale"}, ""},
+	{"source of a producer that is down", hour{available: "0x30 1x30", failing: "1x32 0x28"}, "ProducerUnavailable"},
+	{"source of a producer that crashes after each start", hour{available: strings.Repeat("1 0x4 ", 10), failing: "1x60"}, "ProducerUnavailable"},
+	{"source of a producer whose disk is full", hour{available: "1x60", "queue_errors_total{JOBS}": "0+9x60", failing: "1x60"}, "QueueErrors"},
+	{"operator reaches neither producer nor relay", hour{available: "1x60", "pool_producer_reachable{BASE}": "0x60", unknown: "1x60"}, "ProducerUnreachable"},
+	{"source fails while a standby crashes", hour{
+		available: "1x60", failing: "1x60", `producer_condition{JOBS,condition="Degraded",reason="CrashLoopBackOff"}`: "1x60",
+	}, "ProducerDegraded SourceNotWorking"},
+	{"source waits for room", hour{
+		`source_state{SHOP,state="ProducerFull"}`: "1x60", failing: "0x60", setAside: "0x60", `intake_requests_total{JOBS,code="429"}`: "0+60x60",
+	}, "BacklogFull"},
+	{"row refused", hour{setAside: "2x60"}, "SourceMessagesSetAside"},
+	{"refused row is corrected at once", hour{setAside: "0 1x3 0x56"}, ""},
 }
 
 // withRestarts returns the cases again with an operator that restarts every four minutes, and has no series then.
 func withRestarts(cases []alertCase) (restarted []alertCase) {
-	ofOperator := regexp.MustCompile(`^(operator_|pool_|decision_|budget_|producer_condition)`)
+	ofOperator := regexp.MustCompile(`^(operator_|pool_|decision_|budget_|source_|producer_condition)`)
 	for _, c := range cases {
 		if c.series["operator_leader"] != "" || c.fires == "ReconcileErrors" { // errors count for one process
 			continue
@@ -166,7 +198,8 @@ func oneOfEachOutcome(cases []alertCase) (first []alertCase) {
 func TestEachFaultFiresOneAlert(t *testing.T) {
 	type object = map[string]any
 	const jobs = `namespace="mail",producer="jobs"`
-	expand := strings.NewReplacer("JOBS", jobs, "BASE", jobs+`,pool="base"`, "PEAK", jobs+`,pool="peak"`, "GPUS", `namespace="mail",budget="gpus"`)
+	expand := strings.NewReplacer("JOBS", jobs, "BASE", jobs+`,pool="base"`, "PEAK", jobs+`,pool="peak"`,
+		"SHOP", jobs+`,source="shop"`, "GPUS", `namespace="mail",budget="gpus"`)
 	group, fired := alertsOf(t, monitored), map[string]bool{}
 	var tests []object
 	cases := slices.Concat(alertCases, withRestarts(alertCases))

@@ -40,9 +40,10 @@ groups:
           summary: A Producer is not accepting jobs.
           description: "To find the cause, run: kubectl -n {{ $labels.namespace }} describe producer {{ $labels.producer }}"
 
+      # A failing source has an alert of its own.
       - alert: WorkpullProducerDegraded
         expr: |
-          max by (namespace, producer) (max_over_time(workpull_producer_condition{condition="Degraded"}[3m])) == 1
+          max by (namespace, producer) (max_over_time(workpull_producer_condition{condition="Degraded", reason!="SourceFailing"}[3m])) == 1
           and on (namespace, producer) workpull_producer_condition{condition="Available"} == 1
           or max by (namespace, producer) (ALERTS{alertname="WorkpullProducerDegraded"})
             and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
@@ -236,6 +237,7 @@ groups:
           summary: PostgreSQL has lost commits that it had acknowledged.
           description: Accepted jobs may be missing. The log of Producer {{ $labels.namespace }}/{{ $labels.producer }} says how many, and since when to submit jobs again.
 
+      # This covers a source in the state ProducerFull, because its relay gets 429 at least once a second.
       - alert: WorkpullBacklogFull
         expr: sum by (namespace, producer) (rate(workpull_intake_requests_total{code="429"}[3m])) > 0
         for: 5m
@@ -244,3 +246,31 @@ groups:
         annotations:
           summary: A Producer is refusing jobs because its backlog is full.
           description: Add workers to Producer {{ $labels.namespace }}/{{ $labels.producer }}, or raise its spec.intake.maxPending. If workpull_job_memory_ratio is 1 or more, remove dead jobs or raise its memory limit.
+
+      # Three of the last five minutes, which covers a relay that crashes soon after each start, and a restart of the
+      # operator. A fault of the producer affects all its sources, so those minutes do not count.
+      - alert: WorkpullSourceNotWorking
+        expr: |
+          count_over_time((
+            max by (namespace, producer, source) (workpull_source_state{state=~"Starting|Failing|Unknown"}) == 1
+            unless on (namespace, producer) (
+              workpull_producer_condition{condition="Available"} == 0
+              or ALERTS{alertname=~"WorkpullQueueErrors|WorkpullProducerUnreachable", alertstate="firing"}
+            )
+          )[5m:1m]) >= 3
+        for: 8m
+        labels:
+          severity: critical
+        annotations:
+          summary: The messages of a source are not becoming jobs, or its relay does not answer.
+          description: "To find the cause, read the status of source {{ $labels.source }} in: kubectl -n {{ $labels.namespace }} describe producer {{ $labels.producer }}"
+
+      # The range bridges a restart of the relay or the operator.
+      - alert: WorkpullSourceMessagesSetAside
+        expr: max by (namespace, producer, source) (last_over_time(workpull_source_messages_set_aside[3m])) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Messages of a source were refused, and stay in the source.
+          description: "Messages set aside in source {{ $labels.source }} of Producer {{ $labels.namespace }}/{{ $labels.producer }}: {{ $value }}. Correct or delete them. An outbox has the reasons in its column relay_error."
