@@ -84,7 +84,7 @@ func stateOf(state relaystatus.State) v1alpha1.SourceState {
 func (r *relay) deploymentFault(refusal error) string {
 	switch {
 	case r.lacksImage:
-		return "the operator has no image for relays: run it with --relay-image, or name the image of the container relay in the source's template"
+		return "the operator has no image for relays: set the Helm value relayImage or the flag --relay-image, or name the image of the container relay in the source's template"
 	case r.foreign:
 		return fmt.Sprintf("Deployment %s exists and is not owned by this Producer: delete it, or rename the source", r.name)
 	case refusal != nil:
