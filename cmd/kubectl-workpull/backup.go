@@ -105,7 +105,12 @@ func (c *connection) restore(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
-	return c.runStock(untilSignal(ctx), p, c.passOn("restore", "verify", "cancel", "delete-replaced"), archive, nil)
+	command := c.passOn("restore", "verify", "cancel", "delete-replaced")
+	if replaces := len(command) == 1; replaces && len(p.Sources) > 0 {
+		c.note("Warning: %s has sources, whose relays delete each message that becomes a job. Jobs from between the backup and the producer's next start "+
+			"will be only in the replaced queue. Remove spec.sources until that start, so that new messages wait.", p.Name)
+	}
+	return c.runStock(untilSignal(ctx), p, command, archive, nil)
 }
 
 // metered shows the progress of the reads or the writes of a file.

@@ -142,6 +142,7 @@ func TestCommandsForTheObjectsOfACluster(t *testing.T) {
 	require.Regexp(t, `^NAMESPACE +PRODUCER .*\ndefault +jobs +7 .* 3 busy, 1 idle\nshop +jobs +4 [0 ?]+\njobs in default: .*"default"\npool/mailers in default: .*\njobs in shop: .*"shop"`, c.do(0, "top -A --as bob"))
 
 	c.checkBudgets(shop)
+	c.checkSources()
 
 	// logs
 	require.Equal(t, "[pod/mailers-9/worker] line 0, tail=3\n[pod/mailers-10/worker] line 0, tail=3\n", c.do(0, "logs pool/mailers --tail 3"))

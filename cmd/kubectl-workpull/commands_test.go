@@ -20,6 +20,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testchild"
@@ -321,7 +322,7 @@ func TestIDsAndReasonsStayText(t *testing.T) {
 		require.NoError(t, json.Unmarshal([]byte(line), &j))
 		require.Equal(t, reasons[j.ID], j.Reason)
 		delete(reasons, j.ID)
-		require.Contains(t, p.do("explain jobs -- "+shellWord(j.ID)), j.ID+" is dead after attempt 1 of 10.")
+		require.Contains(t, p.do("explain jobs -- "+display.ShellWord(j.ID)), j.ID+" is dead after attempt 1 of 10.")
 	}
 	require.Empty(t, reasons)
 	require.JSONEq(t, `{"name":"..","error":"`+quoted+`"}`, p.do("explain jobs .. --body"))
@@ -337,7 +338,7 @@ func TestIDsAndReasonsStayText(t *testing.T) {
 	p.write("repaired", "")
 	id := "-a/b?c#d%20 $(touch pwned)'"
 	p.await("the job is dead again", func() error {
-		if _, report = p.paste(0, "kubectl workpull explain jobs --url $URL -- "+shellWord(id)); report == "" {
+		if _, report = p.paste(0, "kubectl workpull explain jobs --url $URL -- "+display.ShellWord(id)); report == "" {
 			return errors.New("there is no advice")
 		}
 		return nil

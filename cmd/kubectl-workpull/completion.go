@@ -41,7 +41,7 @@ func (c *connection) completion(more completer) cobra.CompletionFunc {
 		}
 		// The scripts of shells evaluate some of these words.
 		return slices.DeleteFunc(words, func(word string) bool {
-			return !strings.HasPrefix(word, begun) || shellWord(word) != word
+			return !strings.HasPrefix(word, begun) || display.ShellWord(word) != word
 		}), cobra.ShellCompDirectiveNoFileComp
 	}
 }

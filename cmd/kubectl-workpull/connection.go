@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/plugin/site"
 )
@@ -275,7 +276,7 @@ func (c *connection) command(words ...string) string {
 	}
 	line := "kubectl workpull"
 	for _, word := range slices.Concat(words, rest) {
-		line += " " + shellWord(word)
+		line += " " + display.ShellWord(word)
 	}
 	return line
 }
@@ -286,15 +287,6 @@ func (c *connection) jobCommand(name string, p *site.Producer, id string) string
 		return c.command(name, p.Name, "--", id)
 	}
 	return c.command(name, p.Name, id)
-}
-
-// shellWord quotes a word for sh, bash and zsh, if it needs that.
-func shellWord(word string) string {
-	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:@,+"
-	if word != "" && strings.Trim(word, safe) == "" {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
 // takes checks the number of arguments against the command's usage line. A most of -1 is no limit.

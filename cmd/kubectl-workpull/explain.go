@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -30,7 +31,7 @@ func explainCommand() *cobra.Command {
 		Short: "Say what has happened to a job, or why a pool has its number of workers",
 		Long: `Say what has happened to a job, with its progress, its headers and its last failures.
 Without an id, say why each pool of the Producer has its number of workers, and
-show the WorkerBudgets of these pools.`,
+show the WorkerBudgets of these pools and the sources of the Producer.`,
 		Example: `  kubectl workpull explain mails mail-4712
   kubectl workpull explain mails mail-4712 --body > mail.json
   kubectl workpull explain pool/mailers`,
@@ -64,6 +65,9 @@ func (f *explainFlags) run(ctx context.Context, arguments []string) error {
 			f.explainLimits(ctx, pools[0].Producer)
 		}
 		f.explainBudgets(pools)
+		if p != nil && len(p.Sources) > 0 {
+			f.text("%s", describeSources(reading{Producer: p.Name, Sources: p.Sources}))
+		}
 		return err
 	case arguments[1] == "":
 		return errors.New("the id is empty: want the id of a job")
@@ -116,6 +120,9 @@ func (f *explainFlags) printBody(ctx context.Context, p *site.Producer, id strin
 
 func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id string) error {
 	j, err := p.Get(ctx, id)
+	if httpapi.Refused(err, http.StatusNotFound) && len(p.Sources) > 0 {
+		f.note("The job may still be in a source, where it waits or was set aside:%s", describeSources(reading{Producer: p.Name, Sources: p.Sources}))
+	}
 	if err != nil {
 		return err
 	}

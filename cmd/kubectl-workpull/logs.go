@@ -28,17 +28,18 @@ func logsCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "logs (PRODUCER | pool/POOL)",
 		Short: "Print the logs of all pods of a Producer or of a pool",
-		Long: `Print the logs of a Producer's own pods, or of all workers of a pool. Each line
-begins with its pod and container. --follow also prints the logs of new pods and
-restarted containers, until you press Ctrl-C.`,
+		Long: `Print the logs of a Producer's own pods and its relays, or of all workers of a
+pool. Each line begins with its pod and container. --follow also prints the logs
+of new pods and restarted containers, until you press Ctrl-C.`,
 		Example: `  kubectl workpull logs pool/mailers -f
   kubectl workpull logs pool/mailers -c workpull-agent --since 10m
-  kubectl workpull logs mails --tail 20`,
+  kubectl workpull logs mails --tail 20
+  kubectl workpull logs mails -c relay`,
 		Args: takes(1, 1),
 	}
 	flags := command.Flags()
 	flags.BoolVarP(&f.request.Follow, "follow", "f", false, "keep printing new lines, also of new pods")
-	flags.StringVarP(&f.request.Container, "container", "c", "", "`name` of the container, if not worker or producer")
+	flags.StringVarP(&f.request.Container, "container", "c", "", "`name` of the container, if not worker, producer or relay")
 	flags.BoolVar(&f.request.AllContainers, "all-containers", false, "print the logs of all containers")
 	flags.BoolVarP(&f.request.Previous, "previous", "p", false, "print the logs from before each container's last restart")
 	flags.Int64Var(&f.tail, "tail", -1, "number of `lines` from the end of each log, or -1 for all")

@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/browser"
@@ -150,7 +151,7 @@ func TestPageInABrowser(t *testing.T) {
 		payload, err := json.Marshal(map[string]string{"error": "</pre><script>alert(2)</script>\u202e" + id})
 		require.NoError(t, err)
 		payload = []byte(strings.NewReplacer(`\u003c`, "<", `\u003e`, ">").Replace(string(payload)))
-		p.paste(1, "kubectl workpull submit jobs --url $URL --wait --id="+shellWord(id)+" -d "+shellWord(string(payload)))
+		p.paste(1, "kubectl workpull submit jobs --url $URL --wait --id="+display.ShellWord(id)+" -d "+display.ShellWord(string(payload)))
 		b.Open(address + "jobs?producer=jobs&state=dead&prefix=" + url.QueryEscape(id[:2]))
 		const noElement = `document.querySelector("main img, main script") === null`
 		b.Await(".list .id, a.reason", `^</pre><script>alert\(\*\)</script>\x{FFFD}.*\n`+regexp.QuoteMeta(id)+"$")

@@ -297,7 +297,7 @@ func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
 	case len(f.files) > 0:
 		return fmt.Errorf("%w; run the same command to continue", err)
 	default:
-		return fmt.Errorf("%w; the job may be accepted, so try again with --id %s", err, shellWord(f.options.ID))
+		return fmt.Errorf("%w; the job may be accepted, so try again with --id %s", err, display.ShellWord(f.options.ID))
 	}
 	return err
 }

@@ -45,7 +45,8 @@ func topCommand() *cobra.Command {
 the jobs that each worker runs, with their progress. OLDEST is the age of the oldest
 waiting job. IN/S and OUT/S are the jobs that are accepted and done per second, over
 the last 30 s. If a pool is in a WorkerBudget, also show how much each pool of that
-budget needs, gets as its share, and uses.`,
+budget needs, gets as its share, and uses. If a Producer has sources, also show
+the state of each, and how many of its messages wait or were set aside.`,
 		Example: "  kubectl workpull top -A\n  kubectl workpull top mails --watch",
 		Args:    takes(0, 1),
 	}
@@ -63,9 +64,11 @@ type reading struct {
 	Status *producer.Status `json:"status,omitempty"`
 	Error  string           `json:"error,omitempty"`
 	// Jobs are the counts in the Producer's own status. They are read only if there is an Error.
-	Jobs   *v1alpha1.JobCounts `json:"jobs,omitempty"`
-	Pools  []site.Pool         `json:"pools,omitempty"`
-	failed bool                // for another cause than the user's rights, or without any counts
+	Jobs  *v1alpha1.JobCounts `json:"jobs,omitempty"`
+	Pools []site.Pool         `json:"pools,omitempty"`
+	// Sources are from the Producer's own status, so they are also known if there is an Error.
+	Sources []v1alpha1.SourceStatus `json:"sources,omitempty"`
+	failed  bool                    // for another cause than the user's rights, or without any counts
 }
 
 func (f *topFlags) run(ctx context.Context, arguments []string) error {
@@ -94,6 +97,30 @@ func (f *topFlags) run(ctx context.Context, arguments []string) error {
 		}
 		if err := errors.Join(screen.Err(), f.writeErr(), httpapi.Sleep(ctx, watchInterval)); err != nil {
 			return err
+		}
+		f.refreshSources(ctx, producers, len(arguments) > 0)
+	}
+}
+
+// refreshSources reads the sources again, and keeps the connections. One named Producer needs no right to list.
+func (f *topFlags) refreshSources(ctx context.Context, producers []*site.Producer, named bool) {
+	ctx, cancel := context.WithTimeoutCause(ctx, topTimeout, fmt.Errorf("no answer within %s", topTimeout))
+	defer cancel()
+	var err error
+	latest := make([]*site.Producer, 1)
+	if named {
+		latest[0], err = f.site.Producer(ctx, producers[0].Name)
+	} else {
+		latest, err = f.site.Producers(ctx)
+	}
+	for _, p := range producers {
+		if err != nil {
+			p.Sources = site.UnreadSources(p.Sources, err)
+			continue
+		}
+		p.Sources = nil
+		if i := slices.IndexFunc(latest, func(l *site.Producer) bool { return l.Name == p.Name && l.Namespace == p.Namespace }); i >= 0 {
+			p.Sources = latest[i].Sources
 		}
 	}
 }
@@ -139,7 +166,7 @@ func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ [
 	for i, p := range producers {
 		ask(func(ctx context.Context) error {
 			status, err := p.Status(ctx)
-			if readings[i] = (reading{Namespace: p.Namespace, Producer: p.Name, Status: status}); err != nil {
+			if readings[i] = (reading{Namespace: p.Namespace, Producer: p.Name, Status: status, Sources: p.Sources}); err != nil {
 				readings[i].Status, readings[i].Error = nil, err.Error()
 				where := f.site
 				if p.Namespace != "" {
@@ -162,7 +189,7 @@ func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ [
 	return readings, poolsErr
 }
 
-// tables shows the readings and their budgets. With details, it also shows their pools and slots.
+// tables shows the readings with their sources and budgets. With details, it also shows their pools and slots.
 func tables(readings []reading, details bool, poolsErr error) string {
 	var b strings.Builder
 	headings, first := []string{"NAMESPACE", "PRODUCER", "WAITING", "RUNNING", "DELAYED", "DEAD", "SCHEDULED", "OLDEST", "IN/S", "OUT/S", "WORKERS"}, 0
@@ -208,11 +235,14 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		for _, pool := range r.Pools {
 			b.WriteString(describePool(pool) + "\n")
 		}
-		b.WriteString(describeBudgets(r.Pools))
+		b.WriteString(describeSources(r) + describeBudgets(r.Pools))
 		if r.Status != nil && len(r.Status.Workers) > 0 {
 			b.WriteString("\n")
 			slotTable(&b, r.Status.Workers)
 		}
+	}
+	if !details {
+		b.WriteString(describeSources(readings...))
 	}
 	return b.String() + describeBudgets(listed)
 }

@@ -27,6 +27,7 @@ type producer struct {
 	*instance
 	name     string
 	queueDir string
+	sources  []v1alpha1.Source
 	started  bool // it has been ready
 	advised  bool // the user was told how to see its dead jobs
 	view     atomic.Pointer[control.View]
@@ -37,7 +38,7 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name, queueDir: filepath.Join(dir, "queue")}
+	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name, queueDir: filepath.Join(dir, "queue"), sources: object.Spec.Sources}
 	p.startupDeadline, p.readyHint = time.Duration(v1alpha1.DefaultStartupDeadlineSeconds)*time.Second, "call producer.Run"+goRunHint
 	main := program{container: v1alpha1.ProducerContainer, runName: producerRunPrefix + p.name}
 	if container(&p.pod.Spec, main.container).Image == "" {
@@ -115,6 +116,9 @@ func (p *producer) step(ctx context.Context, now time.Time) error {
 	case p.phase == scaling.Ready:
 		p.started = true
 		p.machine.say("Producer %s is ready. Submit a job: curl -d hello %s/v1/jobs", p.name, p.url())
+		for _, line := range relayNotice(p.name, p.url(), p.sources) {
+			p.machine.say("%s", line)
+		}
 		return p.connect(ctx)
 	}
 	return nil

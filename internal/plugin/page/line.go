@@ -19,9 +19,11 @@ const (
 	noTrouble trouble = iota
 	heldBack          // on purpose, by a pause, a limit or a budget
 	expiredJobs
+	doubtfulSource // it is starting, or its state is unknown
 	sickPool
 	deadJobs
 	lostJobs
+	failingSource
 	noWorkers
 	refusing
 	unreachable
@@ -63,6 +65,7 @@ func lineOf(v *producerView) line {
 	}
 	l := line{summary: v.summary, Workers: toneCounts(pods)}
 	l.noteJobs()
+	l.noteSources(v.Sources)
 	l.noteWorkers(v, pods)
 	slices.SortStableFunc(l.Remarks, func(a, b remark) int { return cmp.Compare(b.trouble, a.trouble) })
 	return l

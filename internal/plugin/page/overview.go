@@ -39,8 +39,9 @@ type summary struct {
 
 type producerView struct {
 	summary
-	Plots []plot
-	Pools []poolView
+	Plots   []plot
+	Pools   []poolView
+	Sources []sourceView
 	// NoPools is set if the site is known to have no pool for it.
 	NoPools bool
 }
@@ -85,6 +86,7 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 		all = append(all, pools...)
 		v := producerView{
 			summary: p.summary(), Pools: poolViews(pools, tilesOf(p.Name, r.pods, p.status), q.Producer != ""), NoPools: r.poolsErr == nil && len(pools) == 0,
+			Sources: sourceViews(p.sources),
 		}
 		if q.Producer == "" {
 			o.Lines = append(o.Lines, lineOf(&v))

@@ -28,6 +28,7 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"pattern":  briefPattern,
 	"sentence": sentence,
 	"number":   number,
+	"messages": sourceCount,
 	"counted":  counted,
 	"since":    display.Since,
 	"ago":      display.Ago,

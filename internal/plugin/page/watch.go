@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/runtime/producer"
@@ -56,6 +57,8 @@ type reading struct {
 	status  *producer.Status
 	err     error
 	history history
+	// sources are those of the latest list. The Producer is that of the first, because it has the connections.
+	sources []v1alpha1.SourceStatus
 	stop    context.CancelFunc // ends its readings
 	// healthy ends with the error of the next reading that fails.
 	healthy context.Context
@@ -160,6 +163,7 @@ func (w *watch) follow(ctx context.Context, listed []*site.Producer) {
 			r.healthy, r.fail = context.WithCancelCause(context.Background())
 			keep(ctx, w, new(sync.WaitGroup), readInterval, p.Status, func(s *producer.Status, err error) { w.record(p, s, err) })
 		}
+		r.sources = p.Sources
 		w.producers = append(w.producers, r)
 	}
 	for _, gone := range before {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/plugin/site"
 )
@@ -25,9 +26,10 @@ type scripted struct {
 	requests atomic.Int64
 	frozen   atomic.Bool // no Producer answers
 
-	mu    sync.Mutex
-	names []string
-	err   error
+	mu      sync.Mutex
+	names   []string
+	err     error
+	sources []v1alpha1.SourceStatus // of each Producer
 
 	budget *site.Budget // of its one pool
 }
@@ -44,7 +46,7 @@ func (s *scripted) Producers(context.Context) (all []*site.Producer, _ error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, name := range s.names {
-		all = append(all, &site.Producer{Name: name, Key: name, Client: httpapi.Client{URL: "http://" + name, Transport: s}})
+		all = append(all, &site.Producer{Name: name, Key: name, Sources: s.sources, Client: httpapi.Client{URL: "http://" + name, Transport: s}})
 	}
 	return all, s.err
 }

@@ -93,7 +93,7 @@ func (b *Budget) fill(objects []v1alpha1.WorkerBudget) {
 	s := &object.Status
 	b.Resource, b.Limit, b.Need, b.Used, b.Pools = object.Spec.Resource, &object.Spec.Limit, s.Need, s.Used, s.Pools
 	if s.ObservedGeneration < object.Generation {
-		b.Problem = "the operator has not seen the latest spec yet"
+		b.Problem = unseenSpec
 	} else if ready := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionReady); ready != nil && ready.Status != metav1.ConditionTrue {
 		b.Problem = ready.Message
 	}

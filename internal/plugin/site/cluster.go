@@ -164,9 +164,13 @@ func (c *cluster) connect(object *unstructured.Unstructured) *Producer {
 		return p
 	}
 	forwarded := &http.Transport{DialContext: (&forwarder{cluster: c, producer: object.GetName()}).dial, IdleConnTimeout: idleTimeout, MaxIdleConnsPerHost: idleConnections}
-	ephemeral, _, _ := unstructured.NestedBool(object.Object, "spec", "queue", "embedded", "ephemeral")
-	// The admin port wants a Host on loopback.
-	return &Producer{Client: httpapi.Client{URL: "http://localhost", Transport: forwarded}, Name: object.GetName(), Key: string(object.GetUID()), Ephemeral: ephemeral}
+	var p v1alpha1.Producer
+	_, _ = untyped.Decode(object.Object, &p) // a field that cannot be read must not keep a command from the producer
+	embedded := p.Spec.Queue.Embedded
+	return &Producer{
+		Client: httpapi.Client{URL: "http://localhost", Transport: forwarded}, // the admin port wants a Host on loopback
+		Name:   object.GetName(), Key: string(object.GetUID()), Ephemeral: embedded != nil && embedded.Ephemeral, Sources: sourcesOf(&p),
+	}
 }
 
 // producer reads a Producer. Like the operator, it leaves out the fields that cannot be read.

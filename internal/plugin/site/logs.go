@@ -3,6 +3,7 @@ package site
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,7 +31,7 @@ const (
 
 // Logs is a request for the logs of all pods of an object.
 type Logs struct {
-	// PodLogOptions apply to each pod. Without a container, it is the worker's or the producer's.
+	// PodLogOptions apply to each pod. Without a container, it is the pod's main one.
 	corev1.PodLogOptions
 	AllContainers bool
 	// MostStreams bounds the logs that are followed at once.
@@ -49,24 +50,30 @@ type logSource struct {
 
 // sources returns the containers of a pod that have a log, and whether each still runs.
 func (l *Logs) sources(pod *corev1.Pod) (all []logSource, runs []bool) {
+	chosen := cmp.Or(l.Container, mainContainer(pod))
 	statuses := slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
 	for i := range statuses {
 		s := &statuses[i]
 		hasLog := s.LastTerminationState.Terminated != nil || !l.Previous && s.State.Waiting == nil
-		if hasLog && (l.AllContainers || s.Name == l.Container) {
+		if hasLog && (l.AllContainers || s.Name == chosen) {
 			all, runs = append(all, logSource{pod.Name, string(pod.UID), s.Name, s.RestartCount}), append(runs, s.State.Running != nil)
 		}
 	}
 	return all, runs
 }
 
+func mainContainer(pod *corev1.Pod) string {
+	switch pod.Labels[v1alpha1.LabelComponent] {
+	case v1alpha1.ComponentWorker:
+		return v1alpha1.WorkerContainer
+	case v1alpha1.ComponentRelay:
+		return v1alpha1.RelayContainer
+	}
+	return v1alpha1.ProducerContainer
+}
+
 // Logs reads the logs of the object's pods, one after the other. With Follow, it reads them side by side until ctx ends.
 func (o *Object) Logs(ctx context.Context, l *Logs) error {
-	if l.Container == "" && o.Pool != nil {
-		l.Container = v1alpha1.WorkerContainer
-	} else if l.Container == "" {
-		l.Container = v1alpha1.ProducerContainer
-	}
 	pods, err := o.pods(ctx, o.selector())
 	if err != nil {
 		return err
@@ -83,7 +90,7 @@ func (o *Object) Logs(ctx context.Context, l *Logs) error {
 		own, _ := l.sources(&pods[i])
 		sources = append(sources, own...)
 	}
-	if slices.Sort(names); len(pods) > 0 && !slices.Contains(names, l.Container) {
+	if slices.Sort(names); l.Container != "" && len(pods) > 0 && !slices.Contains(names, l.Container) {
 		return fmt.Errorf("%s has no container %q: want one of %s", o, l.Container, strings.Join(slices.Compact(names), ", "))
 	}
 	if len(sources) == 0 {

@@ -88,12 +88,12 @@ func (o *Object) read(ctx context.Context) error {
 	return err
 }
 
-// selector selects the object's own pods.
+// selector selects the workers of a pool, or a Producer's own pods and its relays.
 func (o *Object) selector() string {
 	if o.Pool != nil {
 		return labels.Set{v1alpha1.LabelComponent: v1alpha1.ComponentWorker, v1alpha1.LabelPool: o.Name}.String()
 	}
-	return labels.Set{v1alpha1.LabelComponent: v1alpha1.ComponentProducer, v1alpha1.LabelProducer: o.Name}.String()
+	return fmt.Sprintf("%s in (%s,%s),%s=%s", v1alpha1.LabelComponent, v1alpha1.ComponentProducer, v1alpha1.ComponentRelay, v1alpha1.LabelProducer, o.Name)
 }
 
 func (o *Object) pods(ctx context.Context, selector string) ([]corev1.Pod, error) {

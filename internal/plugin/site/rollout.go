@@ -64,7 +64,7 @@ func running(pods []corev1.Pod) (n int) {
 func rolloutOf(conditions []metav1.Condition, generation int64) Rollout {
 	ready := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady)
 	if ready == nil || ready.ObservedGeneration < generation {
-		return Rollout{Message: "the operator has not seen the latest spec yet"}
+		return Rollout{Message: unseenSpec}
 	}
 	r := Rollout{Done: ready.Status == metav1.ConditionTrue, Reason: ready.Reason, Message: ready.Message}
 	r.Faulty = !r.Done && meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionDegraded)
@@ -92,6 +92,10 @@ func producerRollout(p *v1alpha1.Producer) Rollout {
 	r := rolloutOf(p.Status.Conditions, p.Generation)
 	if c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionProgressing); r.Done && c != nil && c.Status == metav1.ConditionTrue {
 		r = Rollout{Reason: c.Reason, Message: c.Message}
+	}
+	ofSource := r.Reason == v1alpha1.ReasonSourceStarting || r.Reason == v1alpha1.ReasonSourceFailing
+	if ofSource && meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.ConditionAvailable) {
+		r.Message += " (the producer itself is available)"
 	}
 	// Workers make room in a quota when their jobs end, and a switch of the transport waits for those too.
 	if !r.Done && r.Reason != "" && r.Reason != v1alpha1.ReasonSwitchingTransport && (!r.Faulty || r.Reason == v1alpha1.ReasonQuotaExceeded) {

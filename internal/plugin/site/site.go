@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/runtime/producer"
 )
@@ -41,6 +42,9 @@ var ErrNoPools = errors.New("--url leads to a producer alone, and this needs its
 // ErrFailed is the error of a command of Run that has failed. The last line of its report says why.
 var ErrFailed = errors.New("the command has failed")
 
+// unseenSpec is said of an object whose status is older than its spec.
+const unseenSpec = "the operator has not seen the latest spec yet"
+
 // lookupTimeout bounds a request to the API server or to local mode, and the first request to a URL.
 const lookupTimeout = 15 * time.Second
 
@@ -56,6 +60,8 @@ type Producer struct {
 	Ephemeral bool
 	// Dir is a folder that is deleted with the queue. Only local mode has one.
 	Dir string
+	// Sources are as they were when the Producer was read. Only a cluster has them.
+	Sources []v1alpha1.SourceStatus
 }
 
 // Status returns the producer's counts and workers.
