@@ -1,8 +1,10 @@
 package producer
 
 import (
+	"bufio"
 	"fmt"
 	"net"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -84,4 +86,18 @@ func TestAMemoryQueueRefusesABatchThatMustBeDurable(t *testing.T) {
 	refused := endBatch(t, connection, lines)
 	require.Equal(t, 412, refused.code)
 	require.Contains(t, refused.problem(t).Error, "queue is in memory")
+}
+
+func TestADurableBatchWithoutABodyAsksWhetherOneWouldBeTaken(t *testing.T) {
+	t.Parallel()
+	for want, settings := range map[int]map[string]string{412: nil, 204: {podenv.Queue: podenv.QueueEmbedded, podenv.QueueDir: t.TempDir()}} {
+		_, r := ready(t, settings)
+		connection := r.dial(t)
+		_, err := fmt.Fprint(connection, "POST /v1/batch HTTP/1.1\r\nHost: x\r\nWorkpull-Durable: true\r\nContent-Length: 0\r\n\r\n")
+		require.NoError(t, err)
+		response, err := http.ReadResponse(bufio.NewReader(connection), nil)
+		require.NoError(t, err)
+		require.NoError(t, response.Body.Close())
+		require.Equal(t, want, response.StatusCode)
+	}
 }

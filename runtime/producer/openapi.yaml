@@ -126,6 +126,8 @@ paths:
           description: Every line is accepted.
           headers: {Workpull-Combine: {$ref: "#/components/headers/Combine"}}
           content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}}
+        "204":
+          description: The batch has `Workpull-Durable` and no body, and the producer would take one with jobs.
         "422":
           description: A line is refused. Do not repeat the whole batch. Each line's answer says what to do.
           headers: {Workpull-Combine: {$ref: "#/components/headers/Combine"}}

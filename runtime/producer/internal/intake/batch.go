@@ -31,6 +31,10 @@ func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 		refused.write(w)
 		return
 	}
+	if r.ContentLength == 0 { // the sender only asks whether a durable batch would be taken
+		w.WriteHeader(http.StatusNoContent)
+		return
+	}
 	b := &batchRequest{
 		options: options, combined: isCombined(r), children: h.views.pods.isFromWorker(r), maxBytes: &h.maxBytes,
 		views: h.views, answers: newBatchAnswers(h.lines),
@@ -75,16 +79,16 @@ func (h *submitHandler) checkBatch(r *http.Request) *reply {
 			return badInput(fmt.Sprintf("a batch cannot have the header %s", name), `the fields "id" and "header" in each line`)
 		}
 	}
-	switch {
+	switch durable := r.Header.Get(joboption.DurableHeader) == "true"; {
 	case r.URL.Query().Has("id"):
 		return badInput("a batch cannot have the query parameter id", `the field "id" in each line`)
 	case strings.HasPrefix(strings.ToLower(r.Header.Get("Content-Type")), "multipart/"):
 		return refusal(http.StatusUnsupportedMediaType, "the batch is a multipart form, as curl -F sends it", "the file itself as the body: curl --data-binary @FILE")
 	case r.ContentLength > maxBatchBytes:
 		return batchTooLarge()
-	case r.ContentLength == 0:
+	case r.ContentLength == 0 && !durable:
 		return emptyBatch()
-	case r.Header.Get(joboption.DurableHeader) == "true" && !h.jobs.Durable():
+	case durable && !h.jobs.Durable():
 		return refusal(http.StatusPreconditionFailed, "the batch needs a durable queue, and this producer's queue is in memory", "an embedded or PostgreSQL queue in spec.queue")
 	}
 	if refused := cmp.Or(checkEncoding(r.Header), h.views.refusalOf(h.jobs.Availability.Check())); refused != nil {
