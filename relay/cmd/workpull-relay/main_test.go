@@ -3,14 +3,21 @@ package main
 import (
 	"context"
 	"fmt"
+	"net"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/relaystatus"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/relay/internal/relaytest"
@@ -47,7 +54,10 @@ func TestAnInvalidCommandLineExitsWith2AndShowsNoPassword(t *testing.T) {
 	database, producer := addresses(t)
 	empty := filepath.Join(t.TempDir(), "empty")
 	require.NoError(t, os.WriteFile(empty, nil, 0o600))
-	expand := strings.NewReplacer(
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer taken.Close()
+	expand := strings.NewReplacer("$TAKEN", taken.Addr().String(),
 		"VALID", "postgres --database-url "+database+" --producer "+producer, "$DATABASE", database, "$PRODUCER", producer,
 		"$HTTPS", strings.Replace(producer, "http:", "https:", 1), "$PASSWORD", password, "$EMPTY", empty)
 	for line, want := range map[string]string{
@@ -80,6 +90,12 @@ func TestAnInvalidCommandLineExitsWith2AndShowsNoPassword(t *testing.T) {
 		"VALID --token-file $EMPTY.missing":                           "no such file",
 		"VALID --ca-file $EMPTY":                                      "wanted https://",
 		"VALID --producer $HTTPS --ca-file $EMPTY":                    "PEM",
+		"VALID --certificate-dir $EMPTY":                              "wanted https://",
+		"VALID --producer $HTTPS --certificate-dir $EMPTY.missing":    "tls.crt",
+		"VALID --certificate-dir $EMPTY --ca-file $EMPTY":             "at most one of",
+		"VALID --health-address $TAKEN":                               "address already in use",
+		"VALID --health-address 8081":                                 "such as :8081",
+		"VALID --health-address $DATABASE":                            "--health-address",
 		"VALID WORKPULL_RELAY_POLL_INTERVAL=soon":                     "WORKPULL_RELAY_POLL_INTERVAL is invalid",
 		"VALID WORKPULL_RELAY_POLL_INTERVAL=0s":                       "from 10ms to 1m",
 	} {
@@ -108,14 +124,56 @@ func TestVariablesStandInForFlags(t *testing.T) {
 	}
 }
 
-func TestTheRelayOutlastsAnAbsentDatabaseAndLogsNoPassword(t *testing.T) {
+func TestTheCommandReadsTheVariablesThatTheOperatorSets(t *testing.T) {
+	command, _, err := newCommand(os.Getenv).Find([]string{relaystatus.CommandPostgres})
+	require.NoError(t, err)
+	for flag, variable := range map[string]string{
+		"producer": relaystatus.EnvProducer, "token-file": relaystatus.EnvTokenFile, "certificate-dir": relaystatus.EnvCertificateDir,
+		"health-address": relaystatus.EnvHealthAddress, "database-url-file": relaystatus.EnvDatabaseURLFile, "table": relaystatus.EnvTable,
+	} {
+		assert.NotNil(t, command.Flags().Lookup(flag), flag)
+		assert.Equal(t, variable, variableOf(flag))
+	}
+}
+
+func TestTheRelayOutlastsABadDatabaseAndShowsNoPassword(t *testing.T) {
 	database, _ := addresses(t)
-	args := []string{"postgres", "--database-url", database, "--producer", relaytest.NewProducer(t).URL, "--log-level", "debug"}
-	ctx, stop := context.WithCancel(t.Context())
-	log, code := new(relaytest.Log), make(chan int, 1)
-	go func() { code <- run(ctx, args, func(string) string { return "" }, log, log) }()
-	log.Await(t, "refused")
-	stop()
-	assert.Zero(t, await.Value(t, "the relay ends", code))
-	assert.NotContains(t, log.String(), password)
+	producer := relaytest.NewProducer(t)
+	with := func(text string) string { return strings.Replace(database, password, text, 1) }
+	for name, c := range map[string]struct{ url, cause string }{
+		"an absent server":   {database, "refused"},
+		"escaped characters": {with(password + "%40%2F%20%22%25" + password), "refused"},
+		"a space":            {with(password + " " + password), "the database"},
+		"an @":               {with(password + "@" + password), "not escaped"},
+		"a slash":            {with(password + "/" + password), "not escaped"},
+		"a percent sign":     {with(password + "%" + password), "percent"},
+		"no @":               {strings.Replace(database, "@", "", 1), "is missing"},
+		"only the password":  {password, "does not begin with"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			// The relay reads the file at its start, and again when the producer has admitted it.
+			folder, health := t.TempDir(), relaytest.NewHealth(t)
+			file := relaytest.Replace(t, folder, "url", database)
+			target, err := url.Parse(producer.URL)
+			require.NoError(t, err)
+			replace := sync.OnceFunc(func() { relaytest.Replace(t, folder, "url", c.url) })
+			proxy := httptest.NewServer(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+				replace()
+				r.SetURL(target)
+			}})
+			defer proxy.Close()
+
+			args := []string{"postgres", "--database-url-file", file, "--producer", proxy.URL, "--log-level", "debug", "--health-address", health.Address}
+			ctx, stop := context.WithCancel(t.Context())
+			log, code := new(relaytest.Log), make(chan int, 1)
+			go func() { code <- run(ctx, args, func(string) string { return "" }, log, log) }()
+			report := health.Await(t, relaystatus.Failing)
+			stop()
+			assert.Zero(t, await.Value(t, "the relay ends", code))
+			assert.Contains(t, report.Message, c.cause)
+			assert.Contains(t, log.String(), strconv.Quote(report.Message))
+			assert.NotContains(t, log.String(), password)
+			assert.Nil(t, report.Waiting)
+		})
+	}
 }

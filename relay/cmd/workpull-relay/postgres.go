@@ -42,6 +42,7 @@ func postgresCommand() *cobra.Command {
 			return nil, fmt.Errorf("--poll-interval is %s; wanted from 10ms to 1m", config.PollInterval)
 		}
 		config.Logger, config.Database = logger, func() (*pgurl.Config, error) { return readDatabase(url, urlFile) }
+		config.LargestRow = fitContainer()
 		_, err := config.Database()
 		return outbox.New(config), cmp.Or(err, outbox.CheckName(config.Table))
 	})

@@ -24,7 +24,7 @@ type row struct {
 }
 
 // read takes the result of table.claim.
-func (c *claimed) read(rows pgx.Rows, t *table) error {
+func (c *claimed) read(rows pgx.Rows, t *table, largest int64) error {
 	var r row
 	var size int64
 	columns := t.present()
@@ -40,6 +40,8 @@ func (c *claimed) read(rows pgx.Rows, t *table) error {
 		}
 		if size > relay.MaxMessageBytes {
 			m.Flaw = fmt.Errorf("the row has %d bytes; wanted at most the Producer's maxJobBytes, which cannot exceed 15 MiB", size)
+		} else if size > largest {
+			m.Flaw = fmt.Errorf("the row has %d bytes; wanted at most %d, or a higher memory limit for the relay", size, largest)
 		} else if m.ID == "" {
 			m.Flaw = errors.New("the row has no id, so its job could be created twice; wanted a unique text such as mail-7")
 		}

@@ -2,9 +2,12 @@ package outbox
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"sync"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/workpull/operator/relay/internal/relay"
 )
@@ -29,39 +32,58 @@ func (s *Source) Count(ctx context.Context) (_ relay.Counts, err error) {
 			return relay.Counts{}, err
 		}
 	}
-	for {
-		counts, changed, err := c.count(ctx, s.config.Table, &s.ledger)
-		switch {
-		case err != nil:
-			c.disconnect(ctx)
-			return relay.Counts{}, err
-		case !changed:
-			return counts, nil
-		}
+	counts, err := c.count(ctx, s.config.Table, &s.ledger)
+	if errors.Is(err, errChanged) {
 		c.table = nil
+		counts, err = c.count(ctx, s.config.Table, &s.ledger)
 	}
+	if err != nil {
+		c.disconnect(ctx)
+	}
+	return counts, err
 }
 
-func (c *counter) count(ctx context.Context, name string, l *ledger) (_ relay.Counts, changed bool, err error) {
+// count takes the waiting rows first. Without an index, the search for the others reads the whole table, and can time out.
+func (c *counter) count(ctx context.Context, name string, l *ledger) (counts relay.Counts, err error) {
 	if c.table == nil {
 		if c.table, err = findTable(ctx, c.session, name); err != nil {
-			return relay.Counts{}, false, err
+			return counts, err
 		}
 	}
-	var unmarked, marked, skipped int64
-	rows := l.skippedRows()
-	b := c.session.begin()
+	var changed bool
+	var skipped int64
+	b, remembered := c.session.begin(), l.skippedRows()
 	b.Queue(applySettings, countSettings)
-	b.Queue(c.table.count(), placesOf(rows), keysOf(rows)).QueryRow(func(row pgx.Row) error { return row.Scan(&unmarked, &marked, &skipped) })
 	c.table.compare(b, &changed)
-	if err := c.session.commit(ctx, b); err != nil {
-		return relay.Counts{}, false, c.table.explain(err, c.session)
+	b.Queue(c.table.countUnmarked(), placesOf(remembered), keysOf(remembered)).QueryRow(func(row pgx.Row) (err error) {
+		var rows int64
+		if err = row.Scan(&rows, &skipped); err == nil {
+			counts.Waiting = new(rows - skipped)
+		}
+		return err
+	})
+	b.Queue(c.table.countMarked()).QueryRow(func(row pgx.Row) (err error) {
+		var rows int64
+		if err = row.Scan(&rows); err == nil {
+			counts.SetAside = new(rows + skipped)
+		}
+		return err
+	})
+	err = c.session.commit(ctx, b)
+	failure, _ := errors.AsType[*pgconn.PgError](err)
+	switch {
+	case failure != nil && failure.Code == "57014": // query_canceled
+		return counts, fmt.Errorf("%w: give %s the indexes that 'workpull-relay table' prints (%w)", relay.ErrSlowCount, c.table.name, err)
+	case err != nil:
+		return counts, c.table.explain(err, c.session)
+	case changed:
+		return relay.Counts{}, errChanged
 	}
-	return relay.Counts{Waiting: new(unmarked - skipped), SetAside: new(marked + skipped)}, changed, nil
+	return counts, nil
 }
 
-// release closes the connection, unless a count is using it. The relay may need its place among the role's connections,
-// or the URL may lead to another server by now.
+// release closes the connection, unless a count is using it. A relay that connects again may need its place among the
+// role's connections, and the URL may lead to another server by then.
 func (c *counter) release(ctx context.Context) {
 	if c.mu.TryLock() {
 		defer c.mu.Unlock()

@@ -15,8 +15,9 @@ import (
 // mover moves batches of rows from a table to a producer.
 type mover struct {
 	*settler
-	producer *relay.Producer
-	search   time.Duration // see passResult
+	producer   *relay.Producer
+	largestRow int64         // in bytes
+	search     time.Duration // see passResult
 }
 
 // waitingPriorities returns the priorities that have rows, the highest first. It locks no row.
@@ -62,7 +63,7 @@ func (m *mover) move(ctx context.Context, priority int, from string, limit int) 
 func (m *mover) claim(ctx context.Context, priority int, from string, limit int) (*claimed, error) {
 	c, changed := new(claimed), false
 	start, b := time.Now(), m.session.begin()
-	b.Queue(m.table.claim(priority, limit), from, m.ledger.skippedKeys()).Query(func(rows pgx.Rows) error { return c.read(rows, m.table) })
+	b.Queue(m.table.claim(priority, limit, m.largestRow), from, m.ledger.skippedKeys()).Query(func(rows pgx.Rows) error { return c.read(rows, m.table, m.largestRow) })
 	m.table.compare(b, &changed) // after the query, whose lock keeps the columns as they are
 	if err := m.session.send(ctx, b); err != nil {
 		return nil, m.table.explain(err, m.session)

@@ -5,6 +5,7 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -15,8 +16,8 @@ import (
 	"github.com/workpull/operator/relay/internal/relay"
 )
 
-// server is the subject of the message that an answer is late.
-const server = "the database, in which the table may be locked,"
+// errLate is the relay's report while it waits too long for the database.
+var errLate = errors.New("the database is slow to answer: check the network, and look in pg_stat_activity for a lock on the table")
 
 // Config describes an outbox.
 type Config struct {
@@ -26,7 +27,9 @@ type Config struct {
 	Table string
 	// PollInterval is the longest time between two looks at the table.
 	PollInterval time.Duration
-	Logger       *slog.Logger
+	// LargestRow is the size above which a row is set aside unread, because of the relay's memory limit. 0 means no limit.
+	LargestRow int64
+	Logger     *slog.Logger
 }
 
 // Source is a relay.Source. Its fields outlast a connection.
@@ -44,10 +47,10 @@ func New(config Config) *Source { return &Source{config: config, firstPause: fir
 
 // Run implements relay.Source.
 func (s *Source) Run(ctx context.Context, to *relay.Producer) error {
-	to.Awaiting(server)
+	s.counter.release(ctx)
+	to.Awaiting(errLate)
 	session, err := s.connect(ctx)
 	if err != nil {
-		s.counter.release(ctx)
 		return err
 	}
 	defer session.close(ctx)
@@ -72,6 +75,10 @@ func (s *Source) Close(ctx context.Context) error {
 	return err
 }
 
+func (s *Source) largestRow() int64 {
+	return min(cmp.Or(s.config.LargestRow, relay.MaxMessageBytes), relay.MaxMessageBytes)
+}
+
 func (s *Source) connect(ctx context.Context) (*session, error) {
 	database, err := s.config.Database()
 	if err != nil {
@@ -86,11 +93,11 @@ func (s *Source) follow(ctx context.Context, session *session, to *relay.Produce
 	if err != nil {
 		return err
 	}
-	m, lanes := &mover{settler: settler, producer: to}, newLanes(len(settler.table.priorities()))
+	m, lanes := &mover{settler: settler, producer: to, largestRow: s.largestRow()}, newLanes(len(settler.table.priorities()))
 	p := pace{first: s.firstPause, pause: s.firstPause, poll: s.config.PollInterval}
 	for ctx.Err() == nil {
 		session.forgetNotifications()
-		to.Awaiting(server)
+		to.Awaiting(errLate)
 		r, err := pass(ctx, m, lanes)
 		if err != nil {
 			return err

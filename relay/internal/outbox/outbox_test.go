@@ -63,6 +63,25 @@ func TestTransactions(t *testing.T) {
 		assert.Equal(t, "{}", body)
 	})
 
+	for _, typ := range []string{"json", "jsonb", "text", "bytea"} {
+		t.Run("a row of the type "+typ+" whose answer was lost is deleted, not set aside", func(t *testing.T) {
+			r := s.rig(t, "CREATE TABLE workpull_outbox (id text, relay_error text, body "+typ+")",
+				`INSERT INTO workpull_outbox (id, body) VALUES ('lost-`+typ+`', '{"long": 1.50,  "b": [1e3, "ü"], "b": null}'), ('empty-`+typ+`', NULL)`)
+			batches := r.afterFirstBatch(func() { panic(http.ErrAbortHandler) })
+			r.start()
+			r.leaves()
+			assert.EqualValues(t, 2, batches.Load())
+		})
+	}
+
+	t.Run("a row that is too large for the relay's memory is set aside", func(t *testing.T) {
+		r := s.usual(t, insert("fits", "too-large"))
+		r.config.LargestRow = int64(len("fits{}"))
+		r.start()
+		assert.Contains(t, r.reason("too-large"), "a higher memory limit")
+		r.leaves("too-large")
+	})
+
 	t.Run("a notification wakes the relay", func(t *testing.T) {
 		r := s.usual(t)
 		r.config.PollInterval = never

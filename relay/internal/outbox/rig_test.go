@@ -64,6 +64,8 @@ type rig struct {
 	// config is that of the relay. A test can change it before start.
 	config   outbox.Config
 	relayURL atomic.Value
+	// source is that of the relay that was started last.
+	source *outbox.Source
 	// intercept, if set before start, gets each batch on its way to the producer.
 	intercept func(w http.ResponseWriter, r *http.Request, producer http.Handler)
 	// stopping is closed when the relay is told to stop.
@@ -196,11 +198,11 @@ func (r *rig) start() (stop func()) {
 		r.t.Cleanup(proxy.Close)
 		to.URL = proxy.URL
 	}
-	source := outbox.New(r.config)
+	r.source = outbox.New(r.config)
 	if r.config.PollInterval == never {
-		source.SetFirstPause(never)
+		r.source.SetFirstPause(never)
 	}
-	return relaytest.Run(r.t, &watchedSource{Source: source, rig: r}, to, &r.log)
+	return relaytest.Run(r.t, &watchedSource{Source: r.source, rig: r}, to, &r.log)
 }
 
 // afterFirstBatch calls a function when the producer has stored the first batch, before the relay learns of it. It returns

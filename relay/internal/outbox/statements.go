@@ -81,9 +81,9 @@ func (t *table) present() []column {
 }
 
 // claim returns the query that locks and reads a batch. It has the parameters of waiting. Each row has its ctid, its
-// key, its group, its size, and the values of present. The server leaves out the values of an oversized row, and the
+// key, its group, its size, and the values of present. The server leaves out the values of a row above largest, and the
 // rows after maxBytes, so the relay's memory does not depend on what the table holds.
-func (t *table) claim(priority, limit int) string {
+func (t *table) claim(priority, limit int, largest int64) string {
 	var values, sizes, results []string
 	for _, c := range t.present() {
 		values = append(values, c.value(t.types[c.name])+" AS "+c.name)
@@ -91,7 +91,7 @@ func (t *table) claim(priority, limit int) string {
 		if c.name == idColumn {
 			results = append(results, fmt.Sprintf("left(%s, %d)", c.name, shownIDLength))
 		} else {
-			results = append(results, fmt.Sprintf("CASE WHEN size <= %d THEN %s END", relay.MaxMessageBytes, c.name))
+			results = append(results, fmt.Sprintf("CASE WHEN size <= %d THEN %s END", largest, c.name))
 		}
 	}
 	locked := fmt.Sprintf("SELECT ctid::text AS place, %s AS row_key, %s AS row_group, %s %s LIMIT %d FOR UPDATE SKIP LOCKED",
@@ -101,18 +101,27 @@ func (t *table) claim(priority, limit int) string {
 	return fmt.Sprintf("SELECT place, row_key, row_group, size, %s FROM (%s) summed WHERE total - size < %d", strings.Join(results, ", "), summed, maxBytes)
 }
 
-// count returns the query for the numbers of rows without a reason, with a reason, and among those that the ledger sets
-// aside. Its parameters are the ctids and the keys of the latter. The first two conditions are those of the usual indexes.
-func (t *table) count() string {
-	upTo := func(limit int, condition string) string {
-		return fmt.Sprintf("(SELECT count(*) FROM (SELECT FROM %s WHERE %s LIMIT %d) counted)", t.name, condition, limit)
-	}
-	without, with := "true", "false"
+// countUnmarked returns the query for the number of rows without a reason, and of those among them that the ledger sets
+// aside. Its parameters are the ctids and the keys of the latter.
+func (t *table) countUnmarked() string {
+	condition := "true"
 	if t.has(errorColumn) {
-		without, with = unmarked, errorColumn+" <> ''"
+		condition = unmarked
 	}
-	return fmt.Sprintf("SELECT %s, %s, %s", upTo(relay.MaxCount+maxSkipped, without), upTo(relay.MaxCount, with),
-		upTo(maxSkipped, "ctid = ANY ($1::tid[]) AND "+rowKey+" = ANY ($2::text[])"))
+	return fmt.Sprintf("SELECT (%s), (%s)", t.count(condition, relay.MaxCount+maxSkipped),
+		t.count("ctid = ANY ($1::tid[]) AND "+rowKey+" = ANY ($2::text[])", maxSkipped))
+}
+
+// countMarked returns the query for the number of rows with a reason. Its condition is that of the usual index.
+func (t *table) countMarked() string {
+	if !t.has(errorColumn) {
+		return "SELECT 0"
+	}
+	return t.count(errorColumn+" <> ''", relay.MaxCount)
+}
+
+func (t *table) count(condition string, limit int) string {
+	return fmt.Sprintf("SELECT count(*) FROM (SELECT FROM %s WHERE %s LIMIT %d) counted", t.name, condition, limit)
 }
 
 // stored is the condition for the rows whose jobs are stored. Its parameters are their ctids and their ids. The ctid finds

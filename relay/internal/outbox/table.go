@@ -99,7 +99,7 @@ func (t *table) check(ctx context.Context, s *session) (indexed bool, _ error) {
 	if t.has(errorColumn) {
 		b.Queue(t.setAside(), "(0,0)", "", "")
 	}
-	b.Queue("EXPLAIN "+t.claim(t.normalPriority(), minRows), "", []string{}).Query(func(rows pgx.Rows) error {
+	b.Queue("EXPLAIN "+t.claim(t.normalPriority(), minRows, 0), "", []string{}).Query(func(rows pgx.Rows) error {
 		plan, err := pgx.CollectRows(rows, pgx.RowTo[string])
 		indexed = !strings.Contains(strings.Join(plan, "\n"), "Sort  (") // not "Sort Key", which partitions have too
 		return err

@@ -26,7 +26,7 @@ type trust struct {
 func trustFolder(folder string) (*tls.Config, error) {
 	_, err := readTrust(folder)
 	return &tls.Config{
-		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection checks the certificate
+		InsecureSkipVerify: true, // VerifyConnection checks the certificate
 		VerifyConnection: func(state tls.ConnectionState) error {
 			t, err := readTrust(folder)
 			if err != nil {

@@ -22,16 +22,34 @@ const (
 
 // check returns an error unless the producer would take a message.
 func (p *Producer) check(ctx context.Context) error {
-	if err := p.checkQueue(ctx); err != nil {
+	durable, err := p.sendEmptyBatch(ctx)
+	if err != nil || durable {
 		return err
 	}
-	return p.checkAdmission(ctx)
+	return p.checkQueue(ctx)
 }
 
-// checkQueue returns an error if the producer would lose its jobs in a restart. A producer refuses batches for that too,
-// but earlier releases do not.
+// sendEmptyBatch returns the refusal that a batch would get. An earlier release checks only the caller, and then refuses
+// the batch as empty. It is not known to be durable then.
+func (p *Producer) sendEmptyBatch(ctx context.Context) (durable bool, _ error) {
+	answer, err := p.ask(ctx, http.MethodPost, "/v1/batch")
+	if err != nil {
+		return false, err
+	}
+	switch refusal := answer.Err(); {
+	case answer.Status == http.StatusNoContent:
+		return true, nil
+	case httpapi.Refused(refusal, http.StatusBadRequest), httpapi.Refused(refusal, http.StatusTooManyRequests):
+		return false, nil
+	case refusal != nil:
+		return false, refusal
+	}
+	return false, noProducer(answer)
+}
+
+// checkQueue returns an error if the status says that the producer would lose its jobs in a restart.
 func (p *Producer) checkQueue(ctx context.Context) error {
-	answer, err := p.ask(ctx, http.MethodGet, "/v1/status", nil)
+	answer, err := p.ask(ctx, http.MethodGet, "/v1/status")
 	if err != nil {
 		return err
 	}
@@ -45,26 +63,17 @@ func (p *Producer) checkQueue(ctx context.Context) error {
 	case refusal != nil:
 		return refusal
 	}
+	return noProducer(answer)
+}
+
+func noProducer(answer *httpapi.Answer) error {
 	return errors.New("a server that is no producer answered " + answer.Excerpt())
 }
 
-// checkAdmission submits a batch without a line. The producer calls it empty only after it has checked the caller's role,
-// the kind of its queue, and that it accepts jobs.
-func (p *Producer) checkAdmission(ctx context.Context) error {
-	answer, err := p.ask(ctx, http.MethodPost, "/v1/batch", []byte("\n"))
-	if err == nil {
-		err = answer.Err()
-	}
-	if httpapi.Refused(err, http.StatusBadRequest) || httpapi.Refused(err, http.StatusTooManyRequests) {
-		return nil
-	}
-	return err
-}
-
-func (p *Producer) ask(ctx context.Context, method, path string, body []byte) (*httpapi.Answer, error) {
+func (p *Producer) ask(ctx context.Context, method, path string) (*httpapi.Answer, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, checkTimeout, fmt.Errorf("no answer within %s", checkTimeout))
 	defer cancel()
-	return p.api.Send(ctx, method, path, body)
+	return p.api.Send(ctx, method, path, nil)
 }
 
 // watch returns an error when ctx ends, or when the producer would no longer take a message. Without it, an idle relay
@@ -77,7 +86,7 @@ func (p *Producer) watch(ctx context.Context) error {
 		if p.used.Swap(false) {
 			continue
 		}
-		if err := p.checkAdmission(ctx); err != nil {
+		if _, err := p.sendEmptyBatch(ctx); err != nil {
 			return err
 		}
 	}

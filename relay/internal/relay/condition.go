@@ -12,7 +12,8 @@ const (
 	// fullHold is how long the producer counts as full after the last message that found no room.
 	fullHold = 3 * time.Second
 	// probation is how long a recovery must last. After a shorter one, the next recovery shows only when it has lasted so long.
-	probation = 10 * time.Second
+	// It exceeds patience, so that answers which are always late count as one failure.
+	probation = patience + 5*time.Second
 	// maxMessageBytes bounds the message of a report.
 	maxMessageBytes = 1000
 )
@@ -27,9 +28,10 @@ var (
 // condition derives a relay's state from its events. The operator writes each change to the Kubernetes API, so state and
 // message stay the same while their cause does.
 type condition struct {
+	started     bool      // the source has worked once
 	failing     bool      // the source has not worked since the last failure
 	relapsed    bool      // that failure came soon after a recovery
-	recovered   time.Time // when the source began to work; zero if it never has
+	recovered   time.Time // when the source last began to work after a failure
 	cause, last string    // the failure that is reported, and the latest one
 
 	fullNow, fullBefore bool // a message has found no room since the last call of working, and between the last two calls
@@ -38,7 +40,7 @@ type condition struct {
 }
 
 // healthy reports whether the source has worked since the last failure.
-func (c *condition) healthy() bool { return !c.failing && !c.recovered.IsZero() }
+func (c *condition) healthy() bool { return c.started && !c.failing }
 
 func (c *condition) showsFailure() bool {
 	return c.failing || c.relapsed && time.Since(c.recovered) < probation
@@ -49,9 +51,10 @@ func (c *condition) showsFull() bool {
 }
 
 func (c *condition) working() {
-	if !c.healthy() {
-		c.failing, c.recovered = false, time.Now()
+	if c.failing {
+		c.recovered = time.Now()
 	}
+	c.started, c.failing = true, false
 	c.fullNow, c.fullBefore = false, c.fullNow
 }
 

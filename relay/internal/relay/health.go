@@ -3,6 +3,7 @@ package relay
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"log/slog"
 	"net"
 	"net/http"
@@ -24,6 +25,9 @@ const (
 
 // healthTimeout bounds the reading of a request to the health address, and the writing of its answer.
 const healthTimeout = 10 * time.Second
+
+// ErrSlowCount is the error of a count that the source has given up, because it costs its server too much.
+var ErrSlowCount = errors.New("the count takes too long")
 
 // Counts are the numbers of messages in a source. One that the source cannot know is nil.
 type Counts struct{ Waiting, SetAside *int64 }
@@ -59,10 +63,10 @@ func keepCounting(ctx context.Context, from Source, m *monitor) {
 			return
 		}
 		m.counted(counts, err)
-		rest := min(countRestFactor*time.Since(start), longestCountRest)
-		if err != nil { // the time went into waiting, not into work
-			rest = min(rest, time.Since(start)*3)
+		rest := shortestCountRest
+		if err == nil || errors.Is(err, ErrSlowCount) { // other failures take their time for waiting, not for work
+			rest = min(max(rest, countRestFactor*time.Since(start)), longestCountRest)
 		}
-		_ = httpapi.Sleep(ctx, max(rest, shortestCountRest)) // the loop ends with ctx
+		_ = httpapi.Sleep(ctx, rest) // the loop ends with ctx
 	}
 }

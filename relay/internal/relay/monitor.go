@@ -1,7 +1,6 @@
 package relay
 
 import (
-	"fmt"
 	"log/slog"
 	"sync"
 	"time"
@@ -25,8 +24,8 @@ type monitor struct {
 	condition condition
 	counts    Counts
 	relayed   int64
-	awaited   string      // whose answer the relay waits for, or ""
-	overdue   *time.Timer // reports that this answer is late
+	late      error       // the failure if the answer for which the relay waits is late; nil if it waits for none
+	overdue   *time.Timer // reports late
 
 	failureLog, fullLog, warningLog, countLog throttle
 }
@@ -63,15 +62,15 @@ func (m *monitor) healthy() bool {
 	return m.condition.healthy()
 }
 
-// await begins the wait for an answer, and ends the previous one, which it returns. With "", no wait begins.
-func (m *monitor) await(whose string) (previous string) {
+// await ends the wait for an answer, and returns its error. Unless late is nil, it begins the wait for another one.
+func (m *monitor) await(late error) (previous error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.overdue != nil {
 		m.overdue.Stop()
 	}
-	previous, m.awaited, m.overdue = m.awaited, whose, nil
-	if whose == "" {
+	previous, m.late, m.overdue = m.late, late, nil
+	if late == nil {
 		return previous
 	}
 	var timer *time.Timer
@@ -79,7 +78,7 @@ func (m *monitor) await(whose string) (previous string) {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		if m.overdue == timer && !m.condition.failing { // a failure that has ended an attempt says more
-			m.fail(fmt.Errorf("%s has not answered for %s", whose, patience))
+			m.fail(late)
 		}
 	})
 	m.overdue = timer
@@ -87,7 +86,7 @@ func (m *monitor) await(whose string) (previous string) {
 }
 
 func (m *monitor) working() {
-	m.await("")
+	m.await(nil)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !m.condition.healthy() {

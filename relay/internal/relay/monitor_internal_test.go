@@ -1,14 +1,22 @@
 package relay
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+	"unicode/utf8"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/relaystatus"
 )
 
 func TestTheLogDoesNotRepeatItself(t *testing.T) {
@@ -45,4 +53,123 @@ func TestTheLogDoesNotRepeatItself(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTheReportChangesOnlyWithItsCause(t *testing.T) {
+	// An event is ok, wait for an answer, full:REASON, a duration that passes, or the text of a failure.
+	for name, c := range map[string]struct{ events, reports string }{
+		"a working relay":                {"1s wait 1s ok 1m wait 14s ok 1m", "Starting Working"},
+		"a recovery":                     {"down down ok 1m down ok", "Failing:down Working Failing:down Working"},
+		"a failure that keeps returning": {"down ok 1s down ok 1s down ok 19s down ok 19s 1s", "Failing:down Working Failing:down Working"},
+		"another cause":                  {"down reset down denied denied", "Failing:down Failing:denied"},
+		"another number":                 {"502 503 503", "Failing:502 Failing:503"},
+		"a new port each time":           {"127.0.0.1:4001->db [::1]:4002->db", "Failing:db"},
+		"a new request id each time":     {"down id=7f-a id=c9-b 1m id=0e-c id=11-d", "Failing:down Failing:id=c9-b"},
+		"a late answer":                  {"ok wait 15s 1m ok", "Working Failing:late Working"},
+		"a late first answer":            {"wait 15s", "Starting Failing:late"},
+		"attempts that time out":         {"wait 30s locked wait 30s locked wait 30s locked", "Starting Failing:late Failing:locked"},
+		"answers that are always late":   {"wait 16s ok wait 16s ok wait 16s ok wait 16s ok", "Starting Failing:late Working Failing:late"},
+		"some messages find room":        {"full:a ok 1s ok ok 1s full:b ok 2s ok", "ProducerFull:a"},
+		"a long rest without room":       {"full:a ok 10s full:a ok", "ProducerFull:a"},
+		"room again":                     {"full:a ok ok 3s", "ProducerFull:a Working"},
+		"a full producer that fails":     {"full:a ok down 1m ok", "ProducerFull:a Failing:down Working"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				m := &monitor{logger: slog.New(slog.DiscardHandler)}
+				var reports []string
+				for event := range strings.FieldsSeq(c.events) {
+					if d, err := time.ParseDuration(event); err == nil {
+						time.Sleep(d)
+					} else if reason, full := strings.CutPrefix(event, "full:"); full {
+						m.full(reason)
+					} else if event == "ok" {
+						m.working()
+					} else if event == "wait" {
+						m.await(errors.New("late"))
+					} else {
+						m.failed(errors.New(event))
+					}
+					synctest.Wait()
+					r := m.report()
+					reports = append(reports, strings.TrimSuffix(string(r.State)+":"+r.Message, ":"))
+				}
+				assert.Equal(t, c.reports, strings.Join(slices.Compact(reports), " "))
+			})
+		})
+	}
+}
+
+func TestTheReportIsBounded(t *testing.T) {
+	m := &monitor{logger: slog.New(slog.DiscardHandler)}
+	m.failed(errors.New(strings.Repeat("ü", 5000)))
+	m.counted(Counts{Waiting: new(int64(MaxCount + 1))}, nil)
+	r := m.report()
+	assert.InDelta(t, maxMessageBytes-1, len(r.Message), 1)
+	assert.True(t, utf8.ValidString(r.Message))
+	assert.EqualValues(t, MaxCount, *r.Waiting)
+	assert.Nil(t, r.SetAside)
+}
+
+// slowSource takes some time for each count, and notes when each begins.
+type slowSource struct {
+	Source
+	takes  time.Duration
+	err    error
+	begins chan time.Time
+}
+
+func (s *slowSource) Count(context.Context) (Counts, error) {
+	s.begins <- time.Now()
+	time.Sleep(s.takes)
+	return Counts{}, s.err
+}
+
+func TestTheRestAfterACountFollowsItsCost(t *testing.T) {
+	for _, c := range []struct {
+		takes time.Duration
+		err   error
+		rest  time.Duration
+	}{
+		{time.Millisecond, nil, 5 * time.Second},
+		{time.Second, nil, 50 * time.Second},
+		{10 * time.Second, fmt.Errorf("%w: no index", ErrSlowCount), 5 * time.Minute},
+		{10 * time.Second, errors.New("no connection"), 5 * time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			source := &slowSource{takes: c.takes, err: c.err, begins: make(chan time.Time)}
+			ctx, stop := context.WithCancel(t.Context())
+			go keepCounting(ctx, source, &monitor{logger: slog.New(slog.DiscardHandler)})
+			first, second := <-source.begins, <-source.begins
+			assert.Equal(t, c.rest, second.Sub(first)-c.takes)
+			stop()
+			time.Sleep(c.takes)
+		})
+	}
+}
+
+// hungProducer answers no request.
+type hungProducer struct{}
+
+func (hungProducer) RoundTrip(r *http.Request) (*http.Response, error) {
+	<-r.Context().Done()
+	return nil, context.Cause(r.Context())
+}
+
+func TestAHungProducerShowsBeforeItsBatchTimesOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := &monitor{logger: slog.New(slog.DiscardHandler)}
+		p := &Producer{api: &httpapi.Client{URL: "http://mails", Transport: hungProducer{}}, monitor: m}
+		p.Working()
+		p.Awaiting(errors.New("the source is late"))
+		failure := make(chan error)
+		go func() {
+			_, err := p.Submit(t.Context(), []Message{{ID: "a"}})
+			failure <- err
+		}()
+		time.Sleep(patience)
+		synctest.Wait()
+		assert.Equal(t, relaystatus.Report{State: relaystatus.Failing, Message: "the producer at http://mails has not answered a batch for 15s"}, m.report())
+		assert.ErrorContains(t, <-failure, "no answer within 45s")
+	})
 }

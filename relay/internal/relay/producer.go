@@ -26,8 +26,8 @@ type Producer struct {
 }
 
 // Awaiting tells the relay that the source waits for its server, until it calls Working. The time in Submit does not count.
-// If the wait is long, the relay reports that the server, such as "the broker", has not answered.
-func (p *Producer) Awaiting(server string) { p.monitor.await(server) }
+// If the wait is long, the relay reports late as its failure.
+func (p *Producer) Awaiting(late error) { p.monitor.await(late) }
 
 // Working tells the relay that the source has passed on all messages that it could. A source calls it regularly.
 func (p *Producer) Working() { p.monitor.working() }
@@ -72,7 +72,7 @@ func (p *Producer) send(ctx context.Context, r request) error {
 		return nil
 	}
 	p.used.Store(true)
-	defer p.monitor.await(p.monitor.await("the producer at " + p.api.URL))
+	defer p.monitor.await(p.monitor.await(fmt.Errorf("the producer at %s has not answered a batch for %s", p.api.URL, patience)))
 	err := p.api.SubmitBatch(ctx, httpapi.Batch{Lines: r.lines, Decided: func(answers []httpapi.Outcome) error {
 		for i := range answers {
 			*r.outcomes[answers[i].Index] = p.outcomeOf(&answers[i])

@@ -25,7 +25,7 @@ type Source interface {
 	// Run connects, and submits messages until ctx ends or something fails. It is called again after a failure.
 	Run(ctx context.Context, to *Producer) error
 	// Count counts the messages, at a cost that does not grow beyond MaxCount of them. It is called from another goroutine,
-	// also between two calls of Run, and only if the relay has a health address. After an error, the counts are nil.
+	// also between two calls of Run, and only if the relay has a health address. An error can come with some of the counts.
 	Count(ctx context.Context) (Counts, error)
 	// Close makes a last attempt to remove the messages that have become jobs, if a failure has left some.
 	Close(ctx context.Context) error
@@ -81,6 +81,6 @@ func connect(ctx context.Context, from Source, to Address, m *monitor) error {
 	watcher.Go(func() { cancel(fmt.Errorf("the producer at %s: %w", api.URL, p.watch(ctx))) })
 	cancel(from.Run(ctx, p))
 	watcher.Wait()
-	m.await("")
-	return context.Cause(ctx) // of the two, the one that has ended first
+	m.await(nil)
+	return context.Cause(ctx) // the error of the source or of the watch, whichever came first
 }

@@ -20,6 +20,9 @@ import (
 // otherWorkpull names a variable with the path of a workpull program, such as a released one, that replaces the current one.
 const otherWorkpull = "TEST_WORKPULL_PROGRAM"
 
+// CgroupVariable names a variable with the folder of a cgroup, such as one with a memory limit, in which each relay starts.
+const CgroupVariable = "TEST_RELAY_CGROUP"
+
 // workpullProgram is built in the root module, so that this module needs none of its dependencies.
 var workpullProgram = sync.OnceValues(func() (string, error) {
 	if path := os.Getenv(otherWorkpull); path != "" {
@@ -69,7 +72,15 @@ type Process struct {
 // StartRelay starts workpull-relay. If the test has the race detector, so has the relay, and a race ends it.
 func StartRelay(t testing.TB, args ...string) *Process {
 	t.Helper()
-	return start(t, relayProgram, []string{"GORACE=halt_on_error=1 atexit_sleep_ms=0"}, args...)
+	environment := []string{"GORACE=halt_on_error=1 atexit_sleep_ms=0"}
+	cgroup := os.Getenv(CgroupVariable)
+	if cgroup == "" {
+		return start(t, relayProgram, environment, args...)
+	}
+	path, err := relayProgram()
+	require.NoError(t, err)
+	shell := func() (string, error) { return exec.LookPath("sh") }
+	return start(t, shell, environment, append([]string{"-c", `echo $$ > "$0/cgroup.procs" && exec "$@"`, cgroup, path}, args...)...)
 }
 
 func start(t testing.TB, program func() (string, error), environment []string, args ...string) *Process {

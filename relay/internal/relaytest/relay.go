@@ -34,7 +34,7 @@ func Run(t testing.TB, from relay.Source, to relay.Address, log *Log) (stop func
 // Divert returns a proxy's handler that passes a relay's messages to batches, and its checks of the producer to others.
 func Divert(batches http.HandlerFunc, others http.Handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if r.ContentLength > 1 {
+		if r.ContentLength > 0 {
 			batches(w, r)
 		} else {
 			others.ServeHTTP(w, r)

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/race"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/relay/internal/relaytest"
@@ -106,6 +107,23 @@ func TestABadMessageIsSetAsideAndBlocksNoOther(t *testing.T) {
 	})
 }
 
+func TestAMessageWithTheIDOfAnotherJobIsSetAside(t *testing.T) {
+	eachSource(t, func(t *testing.T, open opener) {
+		from, producer := open(t, false), relaytest.NewProducer(t)
+		startRelay(t, from, producer.URL)
+		first := numbered("mail", 2)
+		from.publish(first...)
+		awaitEmpty(t, from)
+		producer.Kill() // the next process must read the bodies from its queue
+		producer.Start(t)
+		from.publish(first[0], message{id: first[1].id, body: []byte("another")})
+		awaitEmpty(t, from)
+		reasons := from.setAside()
+		assert.Len(t, reasons, 1)
+		assert.Contains(t, reasons[first[1].id], "the id belongs to a job with another body")
+	})
+}
+
 // In each case, the messages together are larger than the bound.
 func TestMemoryDoesNotGrowWithTheWaitingMessages(t *testing.T) {
 	if testing.Short() {
@@ -135,6 +153,35 @@ func TestMemoryDoesNotGrowWithTheWaitingMessages(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTheRelayOutlastsEachSizeOfMessageUnderALimitOf64Mi(t *testing.T) {
+	if os.Getenv(relaytest.CgroupVariable) == "" {
+		t.Skipf("it needs a cgroup with a memory limit of 64Mi, whose folder is in %s", relaytest.CgroupVariable)
+	}
+	eachSource(t, func(t *testing.T, open opener) {
+		from, producer := open(t, false), relaytest.NewProducer(t, fmt.Sprint("--max-job-bytes=", 15<<20))
+		// The small messages come first, so that the relay asks for large batches.
+		messages, body := numbered("small", 300), make([]byte, 15<<20)
+		for i, m := range numbered("large", 70) {
+			size := 1 << 20
+			if i >= 60 {
+				size = 4<<20 - 100 // two of them make the largest batch
+			}
+			messages = append(messages, message{id: m.id, body: body[:size]})
+		}
+		for some := range slices.Chunk(append(messages, message{id: "too large", body: body}), 4) {
+			from.publish(some...)
+		}
+		relay := startRelay(t, from, producer.URL, "--health-address", relaytest.NewHealth(t).Address)
+		await.True(t, "the source is empty", func() bool {
+			relay.RequireRunning(t)
+			return from.left() == 0
+		})
+		assert.Len(t, producer.IDs(t), len(messages))
+		assert.Contains(t, from.setAside()["too large"], "a higher memory limit")
+		checkPeakMemory(t, relay, 64<<20)
+	})
 }
 
 // checkPeakMemory checks nothing without Linux, or with the race detector, which multiplies the memory.

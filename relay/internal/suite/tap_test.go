@@ -102,7 +102,7 @@ func (p *tap) timesAccepted(id string) int {
 // forward reports whether it has answered the relay.
 func (p *tap) forward(w http.ResponseWriter, r *http.Request, from *tapped) bool {
 	body, err := io.ReadAll(r.Body)
-	if err != nil || r.Method == http.MethodPost && !p.reach(r.Context(), sent, from, "") {
+	if err != nil || len(body) > 0 && !p.reach(r.Context(), sent, from, "") {
 		return false
 	}
 	request, err := http.NewRequestWithContext(r.Context(), r.Method, p.producer.URL+r.RequestURI, bytes.NewReader(body))
