@@ -224,7 +224,9 @@ func TestEachFaultFiresOneAlert(t *testing.T) {
 			"expr": `sum by (alertname) (max_over_time(ALERTS{alertstate="firing"}[1h]))`, "eval_time": "59m", "exp_samples": want,
 		}}})
 	}
-	promtool(t, "test", "rules", yamlFile(t, object{"rule_files": []string{ruleFile(t, group)}, "tests": tests}))
+	for some := range slices.Chunk(tests, 25) { // on a busy machine, all cases take longer than one command may
+		promtool(t, "test", "rules", yamlFile(t, object{"rule_files": []string{ruleFile(t, group)}, "tests": some}))
+	}
 	for _, rule := range group.Rules {
 		require.True(t, fired[rule.Alert], "no case fires %s", rule.Alert)
 	}
