@@ -95,7 +95,7 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 // stockImageName matches the stock image under any prefix. A mirror without folders may call it workpull-workpull.
 var stockImageName = regexp.MustCompile(`^([^@]+/(?:[^:/]+[_.-])?)workpull(?:(:[\w.-]+)(?:@.+)?)?$`)
 
-// relayImageBeside returns the relay's image with the prefix and the tag of the stock image, so that whoever has moved
+// relayImageBeside returns the relay's image with the prefix and the tag of the stock image, so that a user who has moved
 // the stock image needs no further setting. It returns "" for an image with another name, or with a digest and no tag.
 // A guess could then give a database's password to an unrelated program, or to another version.
 func relayImageBeside(stock string) string {
