@@ -62,9 +62,13 @@ func objectName(path *field.Path, name, of string) field.ErrorList {
 	return field.ErrorList{field.Invalid(path, name, "must be the lower-case name of "+of)}
 }
 
-func (i *Intake) accessWarnings() []string {
-	if i.Auth == nil || len(i.Auth.Callers) == 0 || i.TLS != nil {
-		return nil
+func (s *ProducerSpec) accessWarnings() []string {
+	switch auth := s.Intake.Auth; {
+	case auth == nil || s.Intake.TLS != nil:
+	case len(auth.Callers) > 0:
+		return []string{"spec.intake.auth has callers, and their credentials travel in clear text: set spec.intake.tls, unless the network is encrypted"}
+	case len(s.Sources) > 0:
+		return []string{"the relays of spec.sources send their tokens in clear text: set spec.intake.tls, unless the network is encrypted"}
 	}
-	return []string{"spec.intake.auth has callers, and their credentials travel in clear text: set spec.intake.tls, unless the network is encrypted"}
+	return nil
 }

@@ -16,8 +16,8 @@ const (
 	LabelPool = "workpull.dev/pool"
 	// LabelSource is the name of the source that a relay's Deployment or pod belongs to.
 	LabelSource = "workpull.dev/source"
-	// LabelRevision is the hash of the template that a worker pod was created
-	// from.
+	// LabelRevision is the hash of the template that the pod of a worker or
+	// a relay was created from.
 	LabelRevision = "workpull.dev/revision"
 	// LabelBudget is the name of the WorkerBudget that admitted a worker pod.
 	LabelBudget = "workpull.dev/budget"

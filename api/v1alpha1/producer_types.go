@@ -125,7 +125,8 @@ type ProducerStatus struct {
 	// +optional
 	Jobs *JobCounts `json:"jobs,omitempty"`
 
-	// The state of each source in spec.sources. The counts are updated at most every 5 seconds.
+	// The state of each source in spec.sources. The counts are updated at most every 5 seconds. Absent while the spec
+	// is invalid.
 	// +optional
 	// +listType=map
 	// +listMapKey=name

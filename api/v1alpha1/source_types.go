@@ -12,7 +12,8 @@ const RelayContainer = "relay"
 //
 // +kubebuilder:validation:XValidation:rule="has(self.postgres)",message="a source needs its kind, for example postgres: {urlSecretKeyRef: {name: shop-database, key: url}}"
 type Source struct {
-	// Name of the source in the status and in metrics. Its relay's Deployment is named `PRODUCER-relay-NAME`.
+	// Name of the source in the status and in metrics: at most 40 lower-case letters, digits or dashes. Its relay's
+	// Deployment is named `PRODUCER-relay-NAME`.
 	// +required
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:XValidation:rule="self.size() <= 40 && self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="the name of a source must be at most 40 lower-case letters, digits or dashes, such as orders"
@@ -23,7 +24,8 @@ type Source struct {
 	Postgres *PostgresSource `json:"postgres,omitempty"`
 
 	// Template of the relay's pod. The operator completes the container named "relay", or adds it. If the template
-	// names a ServiceAccount, all pods with that account may submit jobs to this Producer.
+	// names a ServiceAccount, all pods with that account may submit jobs to this Producer. Volumes may be of the kinds
+	// `secret`, `configMap`, `projected`, `downwardAPI`, `emptyDir`, `csi` and `hostPath`.
 	// +optional
 	Template *corev1.PodTemplateSpec `json:"template,omitempty"`
 }
@@ -35,11 +37,11 @@ type PostgresSource struct {
 	// +required
 	URLSecretKeyRef SecretKeyRef `json:"urlSecretKeyRef"`
 
-	// Name of the table as SQL writes it, such as `outbox`, `shop.outbox` or `"Outbox"`. If unset, it is
-	// `workpull_outbox`.
+	// Name of the table as SQL writes it, such as `outbox` or `shop.outbox`. Capitals count only inside double
+	// quotes. If unset, it is `workpull_outbox`.
 	// +optional
 	// +kubebuilder:validation:MaxLength=255
-	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^((?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")\.)?(?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")$')`,message=`table must be a name as SQL writes it, such as outbox, shop.outbox or "Outbox"`
+	// +kubebuilder:validation:XValidation:rule=`size(self) == 0 || self.matches(r'^((?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")\.)?(?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")$')`,message=`table must be a name as SQL writes it, such as outbox, shop.outbox or "Outbox"`
 	Table string `json:"table,omitempty"`
 }
 

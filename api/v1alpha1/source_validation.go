@@ -2,14 +2,16 @@ package v1alpha1
 
 import (
 	"regexp"
+	"slices"
 	"time"
+	"unicode/utf8"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
 const (
-	// mostSources is a bound of the schema.
-	mostSources = 16
+	// mostSources and longestTable are bounds of the schema.
+	mostSources, longestTable = 16, 255
 	// leastSourceWindow is how long a producer with sources must know the ids of finished jobs. It covers the replacement of a relay
 	// on a lost node, after which the last batch is submitted again.
 	leastSourceWindow = 5 * time.Minute
@@ -55,8 +57,24 @@ func (s *Source) validate(path *field.Path) (errs field.ErrorList) {
 	if s.Postgres == nil {
 		return append(errs, field.Required(path, "a source needs its kind, for example postgres: {urlSecretKeyRef: {name: shop-database, key: url}}"))
 	}
-	if table := s.Postgres.Table; table != "" && !tableName.MatchString(table) {
+	if table := s.Postgres.Table; table != "" && (utf8.RuneCountInString(table) > longestTable || !tableName.MatchString(table)) {
 		errs = append(errs, field.Invalid(path.Child("postgres", "table"), table, `must be a name as SQL writes it, such as outbox, shop.outbox or "Outbox"`))
 	}
 	return append(errs, s.Postgres.URLSecretKeyRef.validate(path.Child("postgres", "urlSecretKeyRef"))...)
+}
+
+// sourceWarnings finds the likely mistakes in the templates of the sources.
+func (s *ProducerSpec) sourceWarnings() (warnings []string) {
+	for i, source := range s.Sources {
+		if source.Template == nil {
+			continue
+		}
+		path, pod := field.NewPath("spec", "sources").Index(i).Child("template", "spec"), &source.Template.Spec
+		warnings = slices.Concat(warnings, misnamed(path, pod, RelayContainer), notRestarted(path, pod, RelayContainer), lostUnits(path, pod))
+		if s.Intake.Auth != nil && pod.ServiceAccountName == "default" {
+			warnings = append(warnings, path.Child("serviceAccountName").String()+
+				" is default, so each pod of this namespace that names no account may submit jobs: remove the field")
+		}
+	}
+	return warnings
 }

@@ -23,7 +23,7 @@ const (
 // Warnings returns a sentence for each value that is valid and almost certainly a mistake. Such values are not refused,
 // because stored objects and Deployments may have them.
 func (p *Producer) Warnings() []string {
-	warnings := append(p.Spec.networkWarnings(), p.Spec.Intake.accessWarnings()...)
+	warnings := slices.Concat(p.Spec.networkWarnings(), p.Spec.accessWarnings(), p.Spec.sourceWarnings())
 	if size := p.Spec.Intake.MaxJobBytes; size > 0 && size < fewestJobBytes {
 		warnings = append(warnings, fmt.Sprintf("spec.intake.maxJobBytes is %d, which counts bytes: write %d for %[1]d MiB", size, size<<20))
 	}
@@ -40,7 +40,7 @@ func (p *Producer) Warnings() []string {
 	if q := p.Spec.Queue; q.Memory != nil || q.Embedded != nil && q.Embedded.Ephemeral {
 		warnings = append(warnings, protectedOnSpot(p.Spec.Template, `set the annotation `+safeToEvict+`: "true" in the template`)...)
 	}
-	return slices.Concat(warnings, misnamed(pod, ProducerContainer), notRestarted(pod, ProducerContainer), lostUnits(pod))
+	return slices.Concat(warnings, misnamed(templateSpec, pod, ProducerContainer), notRestarted(templateSpec, pod, ProducerContainer), lostUnits(templateSpec, pod))
 }
 
 // Warnings returns a sentence for each value that is valid and almost certainly a mistake.
@@ -50,7 +50,7 @@ func (w *WorkerPool) Warnings() []string {
 	if w.Spec.EvictionSafe() != EvictionSafeAlways {
 		warnings = protectedOnSpot(&w.Spec.Template, "set spec.eviction.safe: Always")
 	}
-	return slices.Concat(warnings, notRestarted(pod, WorkerContainer, AgentContainer), lostUnits(pod))
+	return slices.Concat(warnings, notRestarted(templateSpec, pod, WorkerContainer, AgentContainer), lostUnits(templateSpec, pod))
 }
 
 const (
@@ -78,7 +78,7 @@ func protectedOnSpot(template *corev1.PodTemplateSpec, remedy string) []string {
 }
 
 // notRestarted finds the named containers whose own restartPolicy leaves them dead after an exit.
-func notRestarted(pod *corev1.PodSpec, names ...string) (warnings []string) {
+func notRestarted(podPath *field.Path, pod *corev1.PodSpec, names ...string) (warnings []string) {
 	for i, c := range pod.Containers {
 		if policy := c.RestartPolicy; policy != nil && *policy != corev1.ContainerRestartPolicyAlways && slices.Contains(names, c.Name) {
 			warnings = append(warnings, fmt.Sprintf("%s is %s, so the kubelet does not always restart the container %s: remove the field",
@@ -88,10 +88,10 @@ func notRestarted(pod *corev1.PodSpec, names ...string) (warnings []string) {
 	return warnings
 }
 
-var podPath = field.NewPath("spec", "template", "spec")
+var templateSpec = field.NewPath("spec", "template", "spec")
 
 // misnamed finds containers that were meant to configure the container whose image the operator sets.
-func misnamed(pod *corev1.PodSpec, name string) (warnings []string) {
+func misnamed(podPath *field.Path, pod *corev1.PodSpec, name string) (warnings []string) {
 	for i, c := range pod.Containers {
 		if c.Name != name && c.Image == "" {
 			warnings = append(warnings, fmt.Sprintf("%s is %q, and the container has no image: write name: %s to configure the %[3]s",
@@ -102,7 +102,7 @@ func misnamed(pod *corev1.PodSpec, name string) (warnings []string) {
 }
 
 // lostUnits finds the quantities of a pod that have no unit or the wrong one.
-func lostUnits(pod *corev1.PodSpec) (warnings []string) {
+func lostUnits(podPath *field.Path, pod *corev1.PodSpec) (warnings []string) {
 	for i := range pod.InitContainers {
 		warnings = append(warnings, oddResources(podPath.Child("initContainers").Index(i), &pod.InitContainers[i].Resources)...)
 	}

@@ -1,12 +1,14 @@
 package children
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
@@ -37,26 +39,47 @@ type relayRendering struct {
 	Template *corev1ac.PodTemplateSpecApplyConfiguration `json:"template"`
 }
 
-// RelayDeployment returns the Deployment of a source's relay. rendered is the RenderedAnnotation of the present one, or "".
-// Its pod template is kept until a change of the Producer shows in it, so an upgrade of the operator replaces no relay.
-func RelayDeployment(p *v1alpha1.Producer, source *v1alpha1.Source, image StockImage, rendered string) (Child, error) {
-	r := relayRendering{Relay: relayOf(p, source)}
-	var before relayRendering
-	if json.Unmarshal([]byte(rendered), &before) == nil && before.Template != nil && sameRelay(&before.Relay, &r.Relay) {
-		return relayDeployment(p, source.Name, before.Template, rendered), nil
+// ErrNoRelayImage means that neither the operator nor the source's template names the image of a relay.
+var ErrNoRelayImage = errors.New("the operator has no image for relays: set the Helm value relayImage or the flag --relay-image, " +
+	"or name the image of the container relay in the source's template")
+
+// RelayDeployment returns the Deployment of a source's relay, and the value of LabelRevision on its pods. rendered is the
+// RenderedAnnotation of the present Deployment, or "". Its pod template is kept until a change of the Producer shows in it,
+// so an upgrade of the operator replaces no relay.
+func RelayDeployment(p *v1alpha1.Producer, source *v1alpha1.Source, image StockImage, rendered string) (child Child, revision string, err error) {
+	wanted := relayOf(p, source)
+	var r relayRendering
+	if json.Unmarshal([]byte(rendered), &r) != nil || r.Template == nil || !sameRelay(&r.Relay, &wanted) {
+		if r.Template, rendered, err = wanted.render(image); err != nil {
+			return Child{}, "", err
+		}
 	}
-	var err error
-	if r.Template, err = applyTemplate(r.Relay.pod(image)); err != nil {
-		return Child{}, fmt.Errorf("render the relay of source %s: %w", source.Name, err)
+	return relayDeployment(p, source.Name, r.Template, rendered), r.Template.Labels[v1alpha1.LabelRevision], nil
+}
+
+// render returns the pod template, and the value of RenderedAnnotation. That is "" if it would be too large.
+func (r *relay) render(image StockImage) (*corev1ac.PodTemplateSpecApplyConfiguration, string, error) {
+	pod := r.pod(image)
+	if container(&pod.Spec, v1alpha1.RelayContainer).Image == "" {
+		return nil, "", ErrNoRelayImage
 	}
-	text, err := json.Marshal(r)
+	text, err := json.Marshal(pod)
 	if err != nil {
-		return Child{}, fmt.Errorf("encode the relay of source %s: %w", source.Name, err)
+		return nil, "", fmt.Errorf("encode the pod of source %s: %w", r.Source.Name, err)
+	}
+	sum := sha256.Sum256(text)
+	pod.Labels[v1alpha1.LabelRevision] = hex.EncodeToString(sum[:5])
+	template, err := applyTemplate(pod)
+	if err != nil {
+		return nil, "", fmt.Errorf("render the relay of source %s: %w", r.Source.Name, err)
+	}
+	if text, err = json.Marshal(relayRendering{Relay: *r, Template: template}); err != nil {
+		return nil, "", fmt.Errorf("encode the relay of source %s: %w", r.Source.Name, err)
 	}
 	if len(text) > renderingBytes {
 		text = nil
 	}
-	return relayDeployment(p, source.Name, r.Template, string(text)), nil
+	return template, string(text), nil
 }
 
 // sameRelay renders both with the present code, so that only the specs make a difference.
@@ -83,13 +106,4 @@ func relayDeployment(p *v1alpha1.Producer, source string, template *corev1ac.Pod
 		config.WithAnnotations(map[string]string{RenderedAnnotation: rendered})
 	}
 	return newChild("Deployment", name, config, func() *appsv1.Deployment { return &appsv1.Deployment{} }, appsv1ac.ExtractDeployment)
-}
-
-// HasRelayImage reports whether a source's template names the image of its relay.
-func HasRelayImage(source *v1alpha1.Source) bool {
-	var main *corev1.Container
-	if source.Template != nil {
-		main = container(&source.Template.Spec, v1alpha1.RelayContainer)
-	}
-	return main != nil && main.Image != ""
 }

@@ -3,6 +3,7 @@ package children
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -54,6 +55,8 @@ func (r *relay) pod(image StockImage) corev1.PodTemplateSpec {
 	if r.Source.Template != nil {
 		r.Source.Template.DeepCopyInto(&template)
 	}
+	// With a label that was copied from a worker or a producer, the pod would be taken for one.
+	maps.DeleteFunc(template.Labels, func(key, _ string) bool { return strings.HasPrefix(key, v1alpha1.GroupVersion.Group+"/") })
 	template.Labels = overlay(template.Labels, sourceLabels(r.Producer, r.Source.Name))
 	pod := &template.Spec
 	pod.ServiceAccountName = RelayAccountOf(r.Producer, &r.Source)

@@ -114,6 +114,18 @@ func lastEnd(pod *corev1.Pod, s *corev1.ContainerStatus) string {
 	return "keeps exiting"
 }
 
+// LastEnd says how a container last ended, or returns "" if it never has.
+func LastEnd(pod *corev1.Pod, container string) string {
+	s := Container(pod, container)
+	if s == nil {
+		return ""
+	}
+	if end := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated); end != nil {
+		return howItEnded(pod, container, end)
+	}
+	return ""
+}
+
 func howItEnded(pod *corev1.Pod, container string, end *corev1.ContainerStateTerminated) string {
 	switch message := Plain(end.Message); {
 	case end.Reason == "StartError", end.Reason == "ContainerCannotRun":

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -33,7 +34,7 @@ type outcome struct {
 	refused     []error // requests for children
 	unprotected error   // the refusal to annotate the claim
 	keysRefused bool
-	// refusedRelays has the refused Deployments of sources, by name. Each is a fault of its source only.
+	// refusedRelays has the refused children of sources, by name. Each is a fault of its sources only.
 	refusedRelays map[string]error
 }
 
@@ -55,7 +56,7 @@ func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p
 	if out.keysRefused = keysReason(p.keysErr) != ""; !out.keysRefused {
 		note(p.keysErr)
 	}
-	for _, child := range p.apply {
+	for i, child := range slices.Concat(p.apply, p.relays) {
 		written, err := r.answers.Apply(ctx, r.Client, client.ObjectKeyFromObject(producer), child)
 		if written.Overridden != nil {
 			out.overridden = append(out.overridden, written.Overridden)
@@ -68,7 +69,7 @@ func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p
 			return out, nil // the namespace is being deleted, so a retry cannot succeed
 		case child.Live == nil && apierrors.IsConflict(err) && !apply.Refused(err):
 			out.conflicts = append(out.conflicts, child.Kind+" "+child.Name) // a stranger's, made meanwhile
-		case isWorkload(child) && child.Name != children.ProducerName(producer.Name) && apply.Refused(err):
+		case i >= len(p.apply) && apply.Refused(err):
 			out.refusedRelays[child.Name] = err
 		case apply.Refuses(err, "spec.loadBalancerClass"):
 			note(fmt.Errorf("the class of a load balancer cannot be changed; delete Service %s, and the operator creates it again: %w", child.Name, err))

@@ -16,9 +16,10 @@ import (
 // plan is what to write.
 type plan struct {
 	apply     []apply.Observed
-	conflicts []string    // objects of somebody else that have our names
-	roles     []roleOf    // in the order in which they are written
-	recreate  *recreation // in place of applying the StatefulSet
+	relays    []apply.Observed // to apply after the others
+	conflicts []string         // objects of somebody else that have our names
+	roles     []roleOf         // in the order in which they are written
+	recreate  *recreation      // in place of applying the StatefulSet
 	tune      []tuning
 	claim     *corev1.PersistentVolumeClaim // to protect; may be nil
 	unwanted  []client.Object               // to delete
@@ -55,7 +56,7 @@ func makePlan(s state) plan {
 	}
 	for _, relay := range s.relays.Children {
 		if relay.Wanted() { // the status of the source tells of a foreign one
-			p.apply = append(p.apply, relay)
+			p.relays = append(p.relays, relay)
 		}
 	}
 	if children.Standbys(s.producer) {

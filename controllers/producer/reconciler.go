@@ -70,9 +70,7 @@ type Reconciler struct {
 	answers  apply.Answers
 	objects  client.Reader   // reads Producers without a type; nil without a manager
 	policies *optional.Watch // of NetworkPolicies; nil without a manager
-
-	relayNotes podevents.Notes // about the pods of relays
-	reports    sources.Reports
+	relays   sources.Memory
 
 	mu        sync.Mutex
 	found     map[client.ObjectKey]found // by Producer
@@ -96,6 +94,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	if producer.DeletionTimestamp != nil {
+		r.relays.Forget(req.NamespacedName)
 		r.Metrics.ForgetProducer(req.NamespacedName)
 		return ctrl.Result{}, nil // the garbage collector deletes the children
 	}
@@ -141,12 +140,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 // next is when to reconcile again without an event; 0 for never.
 func next(s state, out outcome, wait time.Duration, times ...time.Time) time.Duration {
 	var after time.Duration
-	if len(out.conflicts) > 0 || len(out.refused)+len(out.refusedRelays) > 0 || s.relays.HasConflict() || out.unprotected != nil || out.keysRefused || claimRemark(&s) != "" { // none of these is watched
+	relaysHeld := len(out.refusedRelays) > 0 || s.relays.HasConflict()
+	if len(out.conflicts) > 0 || len(out.refused) > 0 || relaysHeld || out.unprotected != nil || out.keysRefused || claimRemark(&s) != "" { // none of these is watched
 		after = conflictInterval
 	}
 	_, graceEnd := dueTrouble(s)
-	times = append(times, s.setup.Again, s.again, s.unready.Again, s.relays.Again, graceEnd, s.transport.deadline, s.transport.rotation.NextStep(), s.now.Add(wait))
-	for _, again := range times {
+	times = append(times, s.setup.Again, s.again, s.unready.Again, graceEnd, s.transport.deadline, s.transport.rotation.NextStep(), s.now.Add(wait))
+	for _, again := range append(times, s.relays.Again()...) {
 		if d := again.Sub(s.now); d > 0 && (after == 0 || d < after) {
 			after = d
 		}

@@ -60,7 +60,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Owns(&rbacv1.RoleBinding{}).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.producerOf)).
 		WatchesRawSource(&r.unready).
-		WatchesRawSource(&r.reports).
+		WatchesRawSource(&r.relays.Reports).
 		WatchesRawSource(policies).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrentReconciles})
 	if r.Keys != nil {

@@ -19,25 +19,18 @@ import (
 // Producer, the update of the callers, and the failover of a database.
 const sourceGrace = 30 * time.Second
 
-// observeRelays reads the relays of the Producer's sources, and their ServiceAccount.
-func (r *Reconciler) observeRelays(ctx context.Context, s *state) (err error) {
-	p, account := s.producer, children.RelayAccountName(s.producer.Name)
+// observeRelays reads the relays of the Producer's sources. With an invalid spec, they stay as they are.
+func (r *Reconciler) observeRelays(ctx context.Context, s *state) error {
+	p := s.producer
 	if len(s.invalid) > 0 {
-		r.reports.Forget(client.ObjectKeyFromObject(p))
+		r.relays.Forget(client.ObjectKeyFromObject(p))
 		return nil
 	}
-	if slices.ContainsFunc(p.Spec.Sources, func(source v1alpha1.Source) bool { return children.RelayAccountOf(p.Name, &source) == account }) {
-		pullSecrets, err := r.pullSecrets(ctx, p.Namespace, account)
-		if err != nil {
-			return err
-		}
-		observed, err := r.answers.Observe(ctx, r.Client, r.Live, p, children.RelayAccount(p, pullSecrets...))
-		if err != nil {
-			return err
-		}
-		s.children = append(s.children, observed)
+	pullSecrets, err := r.pullSecrets(ctx, p.Namespace, children.RelayAccountName(p.Name))
+	if err != nil {
+		return err
 	}
-	observer := sources.Observer{Cached: r.Client, Live: r.Live, Answers: &r.answers, Image: r.RelayImage, Reports: &r.reports, Notes: &r.relayNotes}
+	observer := sources.Observer{Cached: r.Client, Live: r.Live, Answers: &r.answers, Image: r.RelayImage, PullSecrets: pullSecrets, Memory: &r.relays}
 	s.relays, err = observer.Observe(ctx, p, s.now)
 	return err
 }

@@ -129,7 +129,7 @@ func (r *Reconciler) forget(producer client.ObjectKey) {
 	r.refusals.Forget(producer)
 	r.unready.Forget(producer)
 	r.answers.Forget(producer)
-	r.reports.Forget(producer)
+	r.relays.Forget(producer)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.found, producer)

@@ -121,6 +121,13 @@ var examples = map[string]string{
 	"roles":                    "[Submit, Read]",
 	"roles[]":                  "Submit, Read or Operate",
 
+	// Sources
+	"spec.sources":            "[{name: orders, postgres: {urlSecretKeyRef: {name: database, key: url}}}]",
+	"spec.sources[]":          "{name: orders, postgres: {urlSecretKeyRef: {name: database, key: url}}}",
+	"spec.sources[].name":     "orders",
+	"spec.sources[].template": "{spec: {serviceAccountName: orders}}",
+	"postgres.table":          "shop.outbox",
+
 	// Metadata, and the usual fields of a pod template
 	"metadata":                        "{labels: {team: media}}",
 	"labels":                          "{team: media}",

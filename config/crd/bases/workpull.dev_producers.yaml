@@ -2022,7 +2022,8 @@ spec:
               sources:
                 anyOf:
                 - enum:
-                  - 'a list, such as sources: [...]'
+                  - 'a list, such as sources: [{name: orders, postgres: {urlSecretKeyRef:
+                    {name: database, key: url}}}]'
                 - not:
                     maxItems: 0
                     minItems: 1
@@ -2034,7 +2035,8 @@ spec:
                 items:
                   anyOf:
                   - enum:
-                    - 'a map, such as {name: value}'
+                    - 'a map, such as {name: orders, postgres: {urlSecretKeyRef: {name:
+                      database, key: url}}}'
                   - not:
                       maxProperties: 0
                       minProperties: 1
@@ -2044,13 +2046,14 @@ spec:
                     name:
                       anyOf:
                       - enum:
-                        - 'a string: put it in quotes if it is a number or a word
-                          like true, yes or off'
+                        - 'a string, such as orders: put it in quotes if it is a number
+                          or a word like true, yes or off'
                       - not:
                           maxLength: 0
                           minLength: 1
-                      description: Name of the source in the status and in metrics.
-                        Its relay's Deployment is named `PRODUCER-relay-NAME`.
+                      description: 'Name of the source in the status and in metrics:
+                        at most 40 lower-case letters, digits or dashes. Its relay''s
+                        Deployment is named `PRODUCER-relay-NAME`.'
                       maxLength: 253
                       type: string
                       x-kubernetes-validations:
@@ -2072,21 +2075,21 @@ spec:
                         table:
                           anyOf:
                           - enum:
-                            - 'a string: put it in quotes if it is a number or a word
-                              like true, yes or off'
+                            - 'a string, such as shop.outbox: put it in quotes if
+                              it is a number or a word like true, yes or off'
                           - not:
                               maxLength: 0
                               minLength: 1
                           description: Name of the table as SQL writes it, such as
-                            `outbox`, `shop.outbox` or `"Outbox"`. If unset, it is
-                            `workpull_outbox`.
+                            `outbox` or `shop.outbox`. Capitals count only inside
+                            double quotes. If unset, it is `workpull_outbox`.
                           maxLength: 255
                           nullable: true
                           type: string
                           x-kubernetes-validations:
                           - message: table must be a name as SQL writes it, such as
                               outbox, shop.outbox or "Outbox"
-                            rule: self.matches(r'^((?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")\.)?(?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")$')
+                            rule: size(self) == 0 || self.matches(r'^((?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")\.)?(?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")$')
                         urlSecretKeyRef:
                           anyOf:
                           - enum:
@@ -2145,14 +2148,15 @@ spec:
                     template:
                       anyOf:
                       - enum:
-                        - 'a map, such as template: {spec: {containers: [...]}}'
+                        - 'a map, such as template: {spec: {serviceAccountName: orders}}'
                       - not:
                           maxProperties: 0
                           minProperties: 1
                       description: Template of the relay's pod. The operator completes
                         the container named "relay", or adds it. If the template names
                         a ServiceAccount, all pods with that account may submit jobs
-                        to this Producer.
+                        to this Producer. Volumes may be of the kinds `secret`, `configMap`,
+                        `projected`, `downwardAPI`, `emptyDir`, `csi` and `hostPath`.
                       nullable: true
                       properties:
                         metadata:
@@ -12153,7 +12157,7 @@ spec:
                 type: integer
               sources:
                 description: The state of each source in spec.sources. The counts
-                  are updated at most every 5 seconds.
+                  are updated at most every 5 seconds. Absent while the spec is invalid.
                 items:
                   description: SourceStatus is the state of one source.
                   properties:

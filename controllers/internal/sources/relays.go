@@ -4,6 +4,7 @@ package sources
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -15,34 +16,31 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/controllers/podevents"
 	"github.com/workpull/operator/controllers/podstate"
 )
 
 // A relay's Deployment is deleted when its source is removed.
 // +kubebuilder:rbac:groups=apps,resources=deployments,verbs=delete
 
-// Observer reads the relays of Producers.
+// Observer reads the relays of a Producer.
 type Observer struct {
 	// Cached reads from the manager's cache, and Live from the API server.
 	Cached, Live client.Reader
 	// Answers is shared with the reconciler that applies the children.
 	Answers *apply.Answers
 	// Image is the relay's image. Its name is "" if the operator was given none.
-	Image   children.StockImage
-	Reports *Reports
-	// Notes has the events of the relays' pods, by the name of their Deployment.
-	Notes *podevents.Notes
+	Image children.StockImage
+	// PullSecrets are those of the relays' ServiceAccount.
+	PullSecrets []string
+	Memory      *Memory
 }
 
 // Relays is what was observed of one Producer's relays. The zero value has none.
 type Relays struct {
-	// Children are the Deployments that the sources need.
+	// Children are the ServiceAccount and the Deployments that the sources need, in the order in which they are applied.
 	Children []apply.Observed
 	// Unwanted are the Deployments of removed sources.
 	Unwanted []client.Object
-	// Again is when an event may tell why a pod does not start, or zero.
-	Again time.Time
 
 	all []relay
 }
@@ -50,122 +48,138 @@ type Relays struct {
 // relay is what is known of one source.
 type relay struct {
 	source     string
-	name       string // of the Deployment
-	lacksImage bool
-	foreign    bool               // the Deployment's name is taken
-	outdated   bool               // no pod has the present spec yet
+	name       string             // of the Deployment
+	account    string             // the operator's ServiceAccount, or "" if the template names one
+	withheld   string             // why the Deployment is not applied, or ""
 	deployment *appsv1.Deployment // nil if there is none
-	pod        *corev1.Pod        // the newest one; nil if there is none
+	pod        *corev1.Pod        // the newest one with the present spec; nil if there is none
 	setup      string             // why the kubelet cannot set up that pod, or ""
+	again      time.Time          // when an event may tell that, or zero
 	answer     answer
 }
 
 // Observe reads the relays of a valid Producer, and has those that run asked for their reports.
 func (o *Observer) Observe(ctx context.Context, p *v1alpha1.Producer, now time.Time) (Relays, error) {
-	var relays Relays
 	var deployments appsv1.DeploymentList
+	if err := o.list(ctx, p, &deployments); err != nil {
+		return Relays{}, err
+	}
+	relays := Relays{Unwanted: unwanted(p, deployments.Items)}
+	if len(p.Spec.Sources) == 0 {
+		o.Memory.Forget(client.ObjectKeyFromObject(p))
+		return relays, nil
+	}
 	var pods corev1.PodList
-	lists := []client.ObjectList{&deployments}
-	if len(p.Spec.Sources) > 0 {
-		lists = append(lists, &pods)
+	if err := o.list(ctx, p, &pods); err != nil {
+		return relays, err
 	}
-	for _, list := range lists {
-		if err := o.Cached.List(ctx, list, client.InNamespace(p.Namespace), client.MatchingLabels(children.RelaySelector(p.Name))); err != nil {
-			return relays, fmt.Errorf("list the relays: %w", err)
-		}
-	}
-	running := map[string]*corev1.Pod{}
 	for i := range p.Spec.Sources {
-		source := &p.Spec.Sources[i]
-		r := relay{source: source.Name, name: children.RelayName(p.Name, source.Name), pod: newestPod(pods.Items, source.Name)}
-		if err := o.observeDeployment(ctx, p, source, deployments.Items, &r, &relays); err != nil {
+		if err := o.observeSource(ctx, p, &p.Spec.Sources[i], deployments.Items, pods.Items, &relays); err != nil {
 			return relays, err
 		}
-		o.observeSetup(ctx, p.Namespace, &r, &relays, now)
-		if r.runs() {
-			running[source.Name] = r.pod
-		}
-		relays.all = append(relays.all, r)
 	}
-	answers := o.Reports.follow(client.ObjectKeyFromObject(p), running)
-	for i := range relays.all {
-		relays.all[i].answer = answers[relays.all[i].source]
-	}
-	for i := range deployments.Items {
-		d := &deployments.Items[i]
-		if apply.Owns(p, d) && d.DeletionTimestamp == nil && !slices.ContainsFunc(relays.all, func(r relay) bool { return r.name == d.Name }) {
-			relays.Unwanted = append(relays.Unwanted, d)
-			o.Notes.Forget(client.ObjectKeyFromObject(d))
-		}
-	}
+	o.Memory.recall(ctx, o.Live, client.ObjectKeyFromObject(p), relays.all, now)
 	return relays, nil
 }
 
-// observeDeployment adds the source's Deployment to the children, unless there is no image for it.
-func (o *Observer) observeDeployment(
-	ctx context.Context, p *v1alpha1.Producer, source *v1alpha1.Source, existing []appsv1.Deployment, r *relay, relays *Relays,
-) error {
-	rendered := ""
-	if i := slices.IndexFunc(existing, func(d appsv1.Deployment) bool { return d.Name == r.name }); i >= 0 && !o.cannotPullImage(source, r.pod) {
-		rendered = existing[i].Annotations[children.RenderedAnnotation]
+func (o *Observer) list(ctx context.Context, p *v1alpha1.Producer, into client.ObjectList) error {
+	if err := o.Cached.List(ctx, into, client.InNamespace(p.Namespace), client.MatchingLabels(children.RelaySelector(p.Name))); err != nil {
+		return fmt.Errorf("list the relays: %w", err)
 	}
-	if r.lacksImage = o.Image.Name == "" && !children.HasRelayImage(source); r.lacksImage {
-		return nil
-	}
-	child, err := children.RelayDeployment(p, source, o.Image, rendered)
-	if err != nil {
-		return err
-	}
-	observed, err := o.Answers.Observe(ctx, o.Cached, o.Live, p, child)
-	if err != nil {
-		return err
-	}
-	relays.Children = append(relays.Children, observed)
-	if r.foreign = observed.Foreign; !r.foreign {
-		r.deployment, _ = observed.Live.(*appsv1.Deployment)
-	}
-	d := r.deployment
-	r.outdated = d == nil || d.Status.ObservedGeneration < d.Generation || d.Status.UpdatedReplicas == 0 ||
-		observed.Wanted() && p.Status.ObservedGeneration != p.Generation
 	return nil
 }
 
-// cannotPullImage reports whether a pod cannot pull the image that an operator gave it. The present operator's image then
-// replaces that one, so that correcting the operator's settings is enough.
-func (o *Observer) cannotPullImage(source *v1alpha1.Source, pod *corev1.Pod) bool {
-	if pod == nil || children.HasRelayImage(source) {
-		return false
+// unwanted returns the Deployments of removed sources. One that does not have the name of its source stays: users may run a
+// relay of their own with the same labels.
+func unwanted(p *v1alpha1.Producer, deployments []appsv1.Deployment) (all []client.Object) {
+	for i := range deployments {
+		d := &deployments[i]
+		source := d.Labels[v1alpha1.LabelSource]
+		wanted := slices.ContainsFunc(p.Spec.Sources, func(s v1alpha1.Source) bool { return s.Name == source })
+		if !wanted && d.Name == children.RelayName(p.Name, source) && apply.Owns(p, d) && d.DeletionTimestamp == nil {
+			all = append(all, d)
+		}
 	}
-	obstacle := podstate.ObstacleOf(pod, v1alpha1.RelayContainer)
-	return obstacle != nil && obstacle.Container == v1alpha1.RelayContainer && obstacle.Reason == v1alpha1.ReasonImagePullFailed
+	return all
 }
 
-// observeSetup reads from events why a pod does not start. Nothing else tells of a missing Secret.
-func (o *Observer) observeSetup(ctx context.Context, namespace string, r *relay, relays *Relays, now time.Time) {
-	var pods []*corev1.Pod
-	if r.pod != nil {
-		pods = append(pods, r.pod)
+// observeSource adds a source and its children to the relays.
+func (o *Observer) observeSource(
+	ctx context.Context, p *v1alpha1.Producer, source *v1alpha1.Source, deployments []appsv1.Deployment, pods []corev1.Pod, relays *Relays,
+) error {
+	relays.all = append(relays.all, relay{source: source.Name, name: children.RelayName(p.Name, source.Name)})
+	r := &relays.all[len(relays.all)-1]
+	if source.Template == nil || source.Template.Spec.ServiceAccountName == "" {
+		account, err := o.observeChild(ctx, p, children.RelayAccount(p, o.PullSecrets...), relays)
+		if r.account = account.Name; account.Foreign {
+			r.withheld = fmt.Sprintf("ServiceAccount %s exists and is not owned by this Producer: "+
+				"to use it, set template.spec.serviceAccountName: %[1]s in the source; otherwise delete it", account.Name)
+		}
+		if err != nil || account.Foreign {
+			return err
+		}
 	}
-	setup := o.Notes.About(ctx, o.Live, client.ObjectKey{Namespace: namespace, Name: r.name}, pods, now)
-	r.setup = setup.Text
-	if relays.Again.IsZero() || !setup.Again.IsZero() && setup.Again.Before(relays.Again) {
-		relays.Again = setup.Again
+	own := podsOf(pods, source.Name)
+	rendered := ""
+	// A relay that cannot start is rendered again, so that it is enough to correct the operator's settings.
+	if i := slices.IndexFunc(deployments, func(d appsv1.Deployment) bool { return d.Name == r.name }); i >= 0 && !slices.ContainsFunc(own, cannotStart) {
+		rendered = deployments[i].Annotations[children.RenderedAnnotation]
 	}
+	child, revision, err := children.RelayDeployment(p, source, o.Image, rendered)
+	if errors.Is(err, children.ErrNoRelayImage) {
+		r.withheld = err.Error()
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	observed, err := o.observeChild(ctx, p, child, relays)
+	if observed.Foreign {
+		r.withheld = fmt.Sprintf("Deployment %s exists and is not owned by this Producer: delete it, or rename the source", r.name)
+		return nil
+	}
+	r.deployment, _ = observed.Live.(*appsv1.Deployment)
+	r.pod = newest(own, revision)
+	return err
 }
 
-// newestPod returns the last pod of a source that is not leaving, or nil. During a rollout, it is the one with the present spec.
-func newestPod(pods []corev1.Pod, source string) (newest *corev1.Pod) {
+// observeChild adds a child to the relays, unless they have it already.
+func (o *Observer) observeChild(ctx context.Context, p *v1alpha1.Producer, child children.Child, relays *Relays) (apply.Observed, error) {
+	if i := slices.IndexFunc(relays.Children, func(known apply.Observed) bool { return known.Name == child.Name }); i >= 0 {
+		return relays.Children[i], nil
+	}
+	observed, err := o.Answers.Observe(ctx, o.Cached, o.Live, p, child)
+	relays.Children = append(relays.Children, observed)
+	return observed, err
+}
+
+// podsOf returns the pods of a source that are not leaving.
+func podsOf(pods []corev1.Pod, source string) (own []*corev1.Pod) {
 	for i := range pods {
-		pod := &pods[i]
-		if pod.Labels[v1alpha1.LabelSource] != source || pod.DeletionTimestamp != nil || podstate.Ended(pod) {
+		if pod := &pods[i]; pod.Labels[v1alpha1.LabelSource] == source && pod.DeletionTimestamp == nil && !podstate.Ended(pod) {
+			own = append(own, pod)
+		}
+	}
+	return own
+}
+
+func cannotStart(pod *corev1.Pod) bool {
+	obstacle := podstate.ObstacleOf(pod, v1alpha1.RelayContainer)
+	return obstacle != nil && obstacle.Blocks
+}
+
+// newest returns the last pod of a revision, or nil. There are two during kubectl rollout restart.
+func newest(pods []*corev1.Pod, revision string) (last *corev1.Pod) {
+	for _, pod := range pods {
+		if pod.Labels[v1alpha1.LabelRevision] != revision {
 			continue
 		}
-		if newest == nil || newest.CreationTimestamp.Before(&pod.CreationTimestamp) ||
-			newest.CreationTimestamp.Equal(&pod.CreationTimestamp) && newest.Name < pod.Name {
-			newest = pod
+		if last == nil || last.CreationTimestamp.Before(&pod.CreationTimestamp) ||
+			last.CreationTimestamp.Equal(&pod.CreationTimestamp) && last.Name < pod.Name {
+			last = pod
 		}
 	}
-	return newest
+	return last
 }
 
 // runs reports whether the relay's program can be asked.
@@ -177,9 +191,17 @@ func (r *relay) runs() bool {
 	return c != nil && c.State.Running != nil
 }
 
-// HasConflict reports whether the name of a relay's Deployment is taken.
+// HasConflict reports whether the name of a child is taken.
 func (r *Relays) HasConflict() bool {
-	return slices.ContainsFunc(r.all, func(relay relay) bool { return relay.foreign })
+	return slices.ContainsFunc(r.Children, func(o apply.Observed) bool { return o.Foreign })
+}
+
+// Again returns the times at which a state may change although no object does. Some may be zero or past.
+func (r *Relays) Again() (times []time.Time) {
+	for i := range r.all {
+		times = append(times, r.all[i].again, steadyAt(r.all[i].pod))
+	}
+	return times
 }
 
 // Relayed returns, by source, how many messages each relay has passed on since it started.

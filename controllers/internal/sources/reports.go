@@ -79,9 +79,6 @@ func (r *Reports) Start(ctx context.Context, producers workqueue.TypedRateLimiti
 	return nil
 }
 
-// Forget stops asking the relays of a Producer.
-func (r *Reports) Forget(producer types.NamespacedName) { r.follow(producer, nil) }
-
 // follow has exactly these pods of a Producer asked, and returns their last answers. Both maps are by source. It does not block.
 func (r *Reports) follow(producer types.NamespacedName, pods map[string]*corev1.Pod) map[string]answer {
 	r.mu.Lock()
@@ -91,8 +88,7 @@ func (r *Reports) follow(producer types.NamespacedName, pods map[string]*corev1.
 	}
 	before, after, answers := r.byProducer[producer], map[string]*follower{}, map[string]answer{}
 	for name, pod := range pods {
-		address := net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(podenv.DefaultHealthPort))
-		p := process{pod.UID, address, podstate.Container(pod, v1alpha1.RelayContainer).RestartCount}
+		p := process{pod.UID, net.JoinHostPort(pod.Status.PodIP, healthPort(pod)), podstate.Container(pod, v1alpha1.RelayContainer).RestartCount}
 		f := before[name]
 		if f == nil || f.process != p {
 			f = &follower{process: p}
@@ -109,6 +105,20 @@ func (r *Reports) follow(producer types.NamespacedName, pods map[string]*corev1.
 		delete(r.byProducer, producer)
 	}
 	return answers
+}
+
+// healthPort returns the port that the operator which rendered a pod gave to its relay.
+func healthPort(pod *corev1.Pod) string {
+	port := strconv.Itoa(podenv.DefaultHealthPort)
+	for i := range pod.Spec.Containers {
+		c := &pod.Spec.Containers[i]
+		for _, e := range c.Env {
+			if _, given, err := net.SplitHostPort(e.Value); err == nil && e.Name == relaystatus.EnvHealthAddress && c.Name == v1alpha1.RelayContainer {
+				port = given
+			}
+		}
+	}
+	return port
 }
 
 func (r *Reports) poll(ctx context.Context, f *follower, changed func()) {

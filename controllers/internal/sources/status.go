@@ -15,10 +15,16 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/internal/relaystatus"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
-// Status returns status.sources. before is the stored one, and refused has the refusals of this reconcile by the name of the Deployment.
+const (
+	// steadyRun is how long a relay in a crash loop must run before its reports count again. It may crash at its first batch.
+	steadyRun = 30 * time.Second
+	// longestBackOff is the kubelet's longest pause before a restart.
+	longestBackOff = 5 * time.Minute
+)
+
+// Status returns status.sources. before is the stored one, and refused has the refusals of this reconcile by the name of the child.
 func (r *Relays) Status(before []v1alpha1.SourceStatus, refused map[string]error, now time.Time) []v1alpha1.SourceStatus {
 	var all []v1alpha1.SourceStatus
 	for i := range r.all {
@@ -27,7 +33,7 @@ func (r *Relays) Status(before []v1alpha1.SourceStatus, refused map[string]error
 		if at := slices.IndexFunc(before, func(s v1alpha1.SourceStatus) bool { return s.Name == relay.source }); at >= 0 {
 			last = before[at]
 		}
-		s := relay.status(last, refused[relay.name])
+		s := relay.status(last, cmp.Or(refused[relay.account], refused[relay.name]), now)
 		s.Name, s.Message, s.LastTransitionTime = relay.source, podstate.Plain(strings.Map(printable, s.Message)), last.LastTransitionTime
 		if s.State != last.State {
 			s.LastTransitionTime = metav1.NewTime(now)
@@ -45,24 +51,18 @@ func printable(r rune) rune {
 	return r
 }
 
-// status prefers what keeps the present spec from running to what an older pod reports.
-func (r *relay) status(last v1alpha1.SourceStatus, refusal error) v1alpha1.SourceStatus {
-	fault := r.deploymentFault(refusal)
-	if fault == "" && r.outdated {
-		return v1alpha1.SourceStatus{State: v1alpha1.SourceStarting, Message: fmt.Sprintf("Deployment %s is rolling out", r.name)}
-	}
-	if fault = cmp.Or(fault, r.podFault()); fault != "" {
+// status describes the present spec, also while a pod of an earlier one still works.
+func (r *relay) status(last v1alpha1.SourceStatus, refusal error, now time.Time) v1alpha1.SourceStatus {
+	if fault := cmp.Or(r.deploymentFault(refusal), r.podFault(now)); fault != "" {
 		return v1alpha1.SourceStatus{State: v1alpha1.SourceFailing, Message: fault}
 	}
 	switch report := r.answer.report; {
 	case r.answer.silent:
-		return v1alpha1.SourceStatus{State: v1alpha1.SourceUnknown, Message: fmt.Sprintf("pod %s does not answer the operator on port %d; "+
-			"if a NetworkPolicy or a service mesh restricts the pod, allow that port; see kubectl logs %[1]s", r.pod.Name, podenv.DefaultHealthPort)}
+		return v1alpha1.SourceStatus{State: v1alpha1.SourceUnknown, Message: fmt.Sprintf("pod %s does not answer the operator on port %s; "+
+			"if a NetworkPolicy or a service mesh restricts the pod, allow that port; see kubectl logs %[1]s", r.pod.Name, healthPort(r.pod))}
 	case report != nil && report.State != relaystatus.Starting:
 		return v1alpha1.SourceStatus{State: stateOf(report.State), Message: report.Message, Waiting: report.Waiting, SetAside: report.SetAside}
-	case last.State == v1alpha1.SourceFailing && r.crashed(): // it may crash again
-		return last
-	case last.State != "" && report == nil && r.runs() && podstate.Ready(r.pod): // the operator has restarted
+	case report == nil && r.runs() && last.State != "" && last.State != v1alpha1.SourceStarting: // the operator or the relay has restarted
 		return last
 	}
 	return v1alpha1.SourceStatus{State: v1alpha1.SourceStarting, Message: r.awaits()}
@@ -83,13 +83,11 @@ func stateOf(state relaystatus.State) v1alpha1.SourceState {
 // deploymentFault says why the source gets no pod with its present spec, or returns "".
 func (r *relay) deploymentFault(refusal error) string {
 	switch {
-	case r.lacksImage:
-		return "the operator has no image for relays: set the Helm value relayImage or the flag --relay-image, or name the image of the container relay in the source's template"
-	case r.foreign:
-		return fmt.Sprintf("Deployment %s exists and is not owned by this Producer: delete it, or rename the source", r.name)
+	case r.withheld != "":
+		return r.withheld
 	case refusal != nil:
 		return refusal.Error()
-	case r.deployment == nil:
+	case r.deployment == nil, r.pod != nil, r.deployment.Status.ObservedGeneration < r.deployment.Generation:
 		return ""
 	}
 	for _, c := range r.deployment.Status.Conditions {
@@ -101,7 +99,7 @@ func (r *relay) deploymentFault(refusal error) string {
 }
 
 // podFault says why the relay's pod does not run, or returns "".
-func (r *relay) podFault() string {
+func (r *relay) podFault(now time.Time) string {
 	if r.pod == nil {
 		return ""
 	}
@@ -113,6 +111,8 @@ func (r *relay) podFault() string {
 		return fmt.Sprintf("pod %s %s: container %s: %s", r.pod.Name, what, o.Container, o.Message)
 	}
 	switch {
+	case now.Before(steadyAt(r.pod)):
+		return fmt.Sprintf("pod %s keeps crashing: container %s: %s", r.pod.Name, v1alpha1.RelayContainer, podstate.LastEnd(r.pod, v1alpha1.RelayContainer))
 	case r.setup != "":
 		return fmt.Sprintf("pod %s cannot start: %s", r.pod.Name, r.setup)
 	case podstate.NodeLost(r.pod):
@@ -121,20 +121,31 @@ func (r *relay) podFault() string {
 	return ""
 }
 
-// crashed reports whether the relay's container has ended before.
-func (r *relay) crashed() bool {
-	if r.pod == nil {
-		return false
+// steadyAt returns when a relay in a crash loop has run for long enough, and otherwise the zero time. A crash loop has two or more ends,
+// the last one after a short run. The kubelet reports the loop only while it waits for the next start.
+func steadyAt(pod *corev1.Pod) time.Time {
+	if pod == nil {
+		return time.Time{}
 	}
-	c := podstate.Container(r.pod, v1alpha1.RelayContainer)
-	return c != nil && (c.RestartCount > 0 || c.State.Terminated != nil)
+	c := podstate.Container(pod, v1alpha1.RelayContainer)
+	short := func(end *corev1.ContainerStateTerminated) bool {
+		return end != nil && end.FinishedAt.Sub(end.StartedAt.Time) < steadyRun
+	}
+	switch {
+	case c == nil:
+	case c.RestartCount >= 1 && short(c.State.Terminated):
+		return c.State.Terminated.FinishedAt.Add(longestBackOff + steadyRun)
+	case c.RestartCount >= 2 && short(c.LastTerminationState.Terminated) && c.State.Running != nil:
+		return c.State.Running.StartedAt.Add(steadyRun)
+	}
+	return time.Time{}
 }
 
 // awaits says what a relay without a fault waits for.
 func (r *relay) awaits() string {
 	switch {
 	case r.pod == nil:
-		return fmt.Sprintf("Deployment %s has no pod yet", r.name)
+		return fmt.Sprintf("Deployment %s has no pod with the present spec yet", r.name)
 	case podstate.Unschedulable(r.pod):
 		return fmt.Sprintf("pod %s cannot be scheduled: %s", r.pod.Name, podstate.Condition(r.pod, corev1.PodScheduled).Message)
 	case r.runs():
