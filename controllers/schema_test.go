@@ -207,6 +207,7 @@ func objectWith(t *testing.T, spec object, at place, value string) []byte {
 		return out
 	}
 	body := build(spec, at.path[1:]).(object)
+	completeSources(body)
 	completeQueue(body)
 	completeService(body)
 	completeCallers(body)
@@ -218,6 +219,18 @@ func objectWith(t *testing.T, spec object, at place, value string) []byte {
 	})
 	require.NoError(t, err)
 	return data
+}
+
+// completeSources gives each source its kind, and the sources a queue that keeps its jobs.
+func completeSources(spec object) {
+	sources, _ := spec["sources"].([]any)
+	for _, item := range sources {
+		outbox := json.RawMessage(`{"urlSecretKeyRef":{"name":"database","key":"url"}}`)
+		if source, ok := item.(object); ok && source["postgres"] == nil {
+			source["postgres"] = outbox
+		}
+		spec["queue"] = object{"postgres": outbox}
+	}
 }
 
 // completeQueue makes the queue one that the rules of its union allow.

@@ -19,7 +19,17 @@ func TestValuesThatAreValidAndNotMeantGetAWarning(t *testing.T) {
 	namespaces := func(selector string) string {
 		return "security: {networkPolicy: {intakeFrom: [{namespaceSelector: {" + selector + "}}]}}"
 	}
+	relay := func(spec string) string { return "sources: [{name: a}, {name: b, " + pod(spec) + "}]" }
 	for spec, want := range map[string]string{
+		relay("containers: [{name: main}]"):                                      `spec.sources[1].template.spec.containers[0].name is "main", and the container has no image: write name: relay`,
+		relay("containers: [{name: relay, restartPolicy: Never}]"):               "spec.sources[1].template.spec.containers[0].restartPolicy is Never",
+		relay("containers: [{name: relay, resources: {limits: {memory: 64m}}}]"): "spec.sources[1].template.spec.containers[0].resources.limits.memory is 64m",
+		relay("serviceAccountName: default"):                                     "",
+
+		"intake: {auth: {}, tls: {secretName: a}}\n" + relay("serviceAccountName: default"): "spec.sources[1].template.spec.serviceAccountName is default",
+		"intake: {auth: {}, tls: {secretName: a}}\n" + relay("serviceAccountName: orders"):  "",
+		"intake: {auth: {}}\n" + relay(""):                                                  "send their tokens in clear text",
+
 		requests("memory: 512m"):           "requests.memory is 512m, which is 0.512 bytes",
 		requests("memory: 512"):            "which is 512 bytes",
 		requests("memory: 0.5"):            "which is 0.5 bytes",

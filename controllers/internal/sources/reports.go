@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -25,20 +26,25 @@ import (
 )
 
 const (
-	// A relay that passes on messages is asked every slowInterval. Any other is asked more often, so that its recovery shows soon.
-	fastInterval, slowInterval = time.Second, 5 * time.Second
-	askTimeout                 = 3 * time.Second
 	// mostMisses is the number of unanswered requests in a row after which a relay counts as silent.
 	mostMisses = 5
 	// reportBytes is how much of an answer's header and of its body is read.
 	reportBytes = 16 << 10
 )
 
+// pace says how a relay is asked. One that passes on messages is asked at the slow interval. Any other is asked at the fast one,
+// so that its recovery shows soon.
+type pace struct{ fast, slow, timeout time.Duration }
+
+var usualPace = pace{fast: time.Second, slow: 5 * time.Second, timeout: 3 * time.Second}
+
 var _ source.Source = (*Reports)(nil)
 
 // Reports asks each running relay for its report, in the background. As a source, it has a Producer reconciled when a
 // report changes. The zero value is ready for use, and asks nothing until it is started.
 type Reports struct {
+	pace pace // zero for usualPace
+
 	mu         sync.Mutex
 	begin      func(producer types.NamespacedName, f *follower) // nil before Start
 	byProducer map[types.NamespacedName]map[string]*follower    // then by source
@@ -122,14 +128,15 @@ func healthPort(pod *corev1.Pod) string {
 }
 
 func (r *Reports) poll(ctx context.Context, f *follower, changed func()) {
+	timing := cmp.Or(r.pace, usualPace)
 	// The client uses no proxy, and follows no redirect.
 	client := &http.Client{
-		Transport: &http.Transport{MaxResponseHeaderBytes: reportBytes}, Timeout: askTimeout,
+		Transport: &http.Transport{MaxResponseHeaderBytes: reportBytes}, Timeout: timing.timeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	defer client.CloseIdleConnections()
 	for misses := 0; ; {
-		interval := fastInterval
+		interval := timing.fast
 		report, err := ask(ctx, client, f.process.address)
 		if misses++; err == nil {
 			misses = 0
@@ -138,7 +145,7 @@ func (r *Reports) poll(ctx context.Context, f *follower, changed func()) {
 			changed()
 		}
 		if misses >= mostMisses || err == nil && (report.State == relaystatus.Working || report.State == relaystatus.ProducerFull) {
-			interval = slowInterval
+			interval = timing.slow
 		}
 		select {
 		case <-ctx.Done():
