@@ -131,10 +131,11 @@ func operatorWithFirstRole(t *testing.T, ns string) *running {
 		return slices.Contains(r.Resources, "networkpolicies") || slices.Contains(r.Resources, "secrets")
 	})
 	for i, rule := range role.Rules {
-		if slices.Contains(rule.Resources, "poddisruptionbudgets") {
+		if slices.Contains(rule.Resources, "poddisruptionbudgets") || slices.Contains(rule.Resources, "deployments") {
 			role.Rules[i].Verbs = slices.DeleteFunc(rule.Verbs, func(verb string) bool { return verb == "delete" })
 		}
 	}
+	role.Rules = append(role.Rules, rbacv1.PolicyRule{APIGroups: []string{"apps"}, Resources: []string{"controllerrevisions", "statefulsets"}, Verbs: []string{"delete"}})
 	name := metav1.ObjectMeta{Namespace: ns, Name: "operator"}
 	create(t, &rbacv1.Role{ObjectMeta: name, Rules: role.Rules}, &rbacv1.RoleBinding{ // a Role grants no nodes
 		ObjectMeta: name,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -18,7 +19,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	clocktesting "k8s.io/utils/clock/testing"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -54,18 +54,37 @@ func relayOf(t *testing.T, ns, source string) *appsv1.Deployment {
 	return d
 }
 
-// relayPod creates a pod of the source's Deployment, as its controllers do. With an answer, it runs a server that gives it.
-func relayPod(t *testing.T, ns, source string, answer func() string) *corev1.Pod {
+// relayServer answers the operator as a relay does.
+type relayServer struct {
+	address     string
+	answer      atomic.Value // a string
+	connections atomic.Int64
+}
+
+func serveReport(t *testing.T, answer string) *relayServer {
+	t.Helper()
+	s := &relayServer{}
+	s.answer.Store(answer)
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, s.answer.Load().(string)) }))
+	server.Config.ConnState = func(_ net.Conn, state http.ConnState) {
+		s.connections.Add(map[http.ConnState]int64{http.StateNew: 1, http.StateClosed: -1}[state])
+	}
+	server.Start()
+	t.Cleanup(server.Close)
+	s.address = server.Listener.Addr().String()
+	return s
+}
+
+// relayPod creates a pod of the source's Deployment, as its controllers do. With a server, the pod runs.
+func relayPod(t *testing.T, ns, source string, server *relayServer) *corev1.Pod {
 	t.Helper()
 	template := relayOf(t, ns, source).Spec.Template
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, GenerateName: "relay-", Labels: template.Labels}, Spec: template.Spec}
-	if answer == nil {
+	if server == nil {
 		create(t, pod)
 		return pod
 	}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, answer()) }))
-	t.Cleanup(server.Close)
-	pod.Spec.Containers[0].Env = []corev1.EnvVar{{Name: relaystatus.EnvHealthAddress, Value: server.Listener.Addr().String()}}
+	pod.Spec.Containers[0].Env = []corev1.EnvVar{{Name: relaystatus.EnvHealthAddress, Value: server.address}}
 	create(t, pod)
 	report(t, pod, func(s *corev1.PodStatus) {
 		runs(true)(s)
@@ -158,9 +177,8 @@ func TestReportOfARelayReachesTheStatus(t *testing.T) {
 	producerPod(t, ns, "jobs-producer-a", &rolledOut(t, ns).Spec.Template)
 	waitForCondition(t, p, v1alpha1.ConditionReady, "False SourceStarting")
 
-	var answer atomic.Value
-	answer.Store(`{"state":"Failing","message":"no table"}`)
-	relayPod(t, ns, "orders", func() string { return answer.Load().(string) })
+	first := serveReport(t, `{"state":"Failing","message":"no table"}`)
+	relayPod(t, ns, "orders", first)
 	require.Equal(t, "source orders: no table", waitForCondition(t, p, v1alpha1.ConditionReady, "False SourceFailing"))
 	waitForCondition(t, p, v1alpha1.ConditionDegraded, "False AsExpected")
 	o.pass(30 * time.Second)
@@ -169,7 +187,7 @@ func TestReportOfARelayReachesTheStatus(t *testing.T) {
 	waitForCondition(t, p, v1alpha1.ConditionAvailable, "True Ready")
 	waitForEvent(t, p, v1alpha1.ReasonSourceFailing)
 
-	answer.Store(`{"state":"Working","waiting":3,"setAside":1}`)
+	first.answer.Store(`{"state":"Working","waiting":3,"setAside":1}`)
 	waitForCondition(t, p, v1alpha1.ConditionReady, "True Ready")
 	require.EqualValues(t, []int64{3, 1}, []int64{*p.Status.Sources[0].Waiting, *p.Status.Sources[0].SetAside})
 	require.Len(t, eventsOf(t, t, p, v1alpha1.ReasonSourceFailing), 1)
@@ -185,8 +203,12 @@ func TestReportOfARelayReachesTheStatus(t *testing.T) {
 	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Sources[0].Postgres.Table = "typo" })
 	waitForCondition(t, p, v1alpha1.ConditionReady, "False SourceStarting")
 	require.Equal(t, "relay:2", relayOf(t, ns, "orders").Spec.Template.Spec.Containers[0].Image)
-	relayPod(t, ns, "orders", func() string { return `{"state":"Failing","message":"no table typo"}` })
+	second := serveReport(t, `{"state":"Failing","message":"no table typo"}`)
+	relayPod(t, ns, "orders", second)
 	require.Contains(t, waitForCondition(t, p, v1alpha1.ConditionReady, "False SourceFailing"), "typo", "although the old pod works")
+
+	require.NoError(t, api.Delete(t.Context(), p))
+	eventually(t, "no relay asked", func(c *complaints) { assert.Zero(c, first.connections.Load()+second.connections.Load()) })
 }
 
 func TestEachRelayNamesItsMissingSecret(t *testing.T) {
@@ -281,16 +303,16 @@ func TestProducerAdoptsTheRelaysOfItsNamesake(t *testing.T) {
 	create(t, second)
 
 	// An operator with the role of an earlier release says what it lacks, and does the rest.
-	earlier := interceptor.NewClient(api, interceptor.Funcs{Delete: func(_ context.Context, _ client.WithWatch, o client.Object, _ ...client.DeleteOption) error {
-		return apierrors.NewForbidden(schema.GroupResource{Group: "apps", Resource: "deployments"}, o.GetName(), errAway)
-	}})
-	statesAfter(t, relayReconciler(earlier, "relay:2"), second)
+	o := operatorWithFirstRole(t, ns)
 	require.Contains(t, waitForCondition(t, second, v1alpha1.ConditionDegraded, "True ChildFailed"), "delete Deployment jobs-relay-removed")
 	requireAdopted(t, second, left)
 
-	statesAfter(t, relayReconciler(api, "relay:2"), second)
+	grantPresentRole(t, ns)
+	eventually(t, "the relay deleted", func(c *complaints) {
+		reconcileAll(t, o)
+		assert.True(c, apierrors.IsNotFound(api.Get(t.Context(), client.ObjectKeyFromObject(removed), removed)))
+	})
 	waitForCondition(t, second, v1alpha1.ConditionDegraded, "False AsExpected")
-	require.True(t, apierrors.IsNotFound(api.Get(t.Context(), client.ObjectKeyFromObject(removed), removed)))
 }
 
 // A miss in the cache is checked against the API server. No relay may be looked up in that way at rest.
