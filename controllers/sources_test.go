@@ -302,17 +302,28 @@ func TestProducerAdoptsTheRelaysOfItsNamesake(t *testing.T) {
 	orphanAll(t, first)
 	create(t, second)
 
-	// An operator with the role of an earlier release says what it lacks, and does the rest.
-	o := operatorWithFirstRole(t, ns)
-	require.Contains(t, waitForCondition(t, second, v1alpha1.ConditionDegraded, "True ChildFailed"), "delete Deployment jobs-relay-removed")
+	statesAfter(t, relayReconciler(api, "relay:2"), second)
 	requireAdopted(t, second, left)
+	require.True(t, apierrors.IsNotFound(api.Get(t.Context(), client.ObjectKeyFromObject(removed), removed)))
+}
+
+func TestRemovedRelayIsDeletedWhenTheRoleAllowsIt(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	p := withSources(ns, "orders")
+	create(t, p)
+	statesAfter(t, relayReconciler(api, "relay:1"), p)
+	removed := relayOf(t, ns, "orders")
+	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Sources = nil })
+	o := operatorWithFirstRole(t, ns)
+	require.Contains(t, waitForCondition(t, p, v1alpha1.ConditionDegraded, "True ChildFailed"), "delete Deployment jobs-relay-orders")
 
 	grantPresentRole(t, ns)
 	eventually(t, "the relay deleted", func(c *complaints) {
 		reconcileAll(t, o)
 		assert.True(c, apierrors.IsNotFound(api.Get(t.Context(), client.ObjectKeyFromObject(removed), removed)))
 	})
-	waitForCondition(t, second, v1alpha1.ConditionDegraded, "False AsExpected")
+	waitForCondition(t, p, v1alpha1.ConditionDegraded, "False AsExpected")
 }
 
 // A miss in the cache is checked against the API server. No relay may be looked up in that way at rest.
