@@ -92,7 +92,7 @@ func TestKustomizeTransformsProducersAndPools(t *testing.T) {
 			require.Equal(t, "blue", pool.Template.Labels["team"])
 			require.Equal(t, "blue", producer.Template.Labels["team"])
 			require.Empty(t, producer.Sources)
-			source := named[*v1alpha1.Producer](t, found, "dev-orders-a").Spec.Sources[0]
+			source := named[*v1alpha1.Producer](t, found, "dev-orders-a").Spec.SourceList()[0]
 			require.Equal(t, all[*corev1.Secret](found)[0].Name, source.Postgres.URLSecretKeyRef.Name)
 			require.Equal(t, "blue", source.Template.Labels["team"])
 			require.Equal(t, "dev-mailers-a", all[*autoscalingv2.HorizontalPodAutoscaler](found)[0].Spec.ScaleTargetRef.Name)

@@ -87,7 +87,7 @@ func TestTemplateOfASourceNeedsNoContainers(t *testing.T) {
 	requireTaken(t, manifest(t, ns, typedQueue("{"+typedOutbox+"}, sources: [{name: a, "+typedOutbox+", template: {spec: {serviceAccountName: x}}}]")))
 
 	p := withSources(ns, "orders")
-	p.Spec.Sources[0].Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{ServiceAccountName: "x"}}
+	p.Spec.SourceList()[0].Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{ServiceAccountName: "x"}}
 	p.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.ProducerKind))
 	text, err := json.Marshal(p)
 	require.NoError(t, err)
@@ -95,5 +95,5 @@ func TestTemplateOfASourceNeedsNoContainers(t *testing.T) {
 	require.NoError(t, api.Patch(t.Context(), p.DeepCopy(), client.RawPatch(types.ApplyPatchType, text), client.FieldOwner("test"), client.DryRunAll))
 	require.NoError(t, api.Create(t.Context(), p, client.FieldValidation("Strict")))
 	require.NoError(t, api.Update(t.Context(), p, client.FieldValidation("Strict")))
-	require.Equal(t, "x", p.Spec.Sources[0].Template.Spec.ServiceAccountName)
+	require.Equal(t, "x", p.Spec.SourceList()[0].Template.Spec.ServiceAccountName)
 }

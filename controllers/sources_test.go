@@ -35,9 +35,9 @@ import (
 func withSources(ns string, names ...string) *v1alpha1.Producer {
 	p := inPostgres(newProducer(ns, "jobs"), 1)
 	for _, name := range names {
-		p.Spec.Sources = append(p.Spec.Sources, v1alpha1.Source{
+		p.Spec.Sources = new(append(p.Spec.SourceList(), v1alpha1.Source{
 			Name: name, Postgres: &v1alpha1.PostgresSource{URLSecretKeyRef: v1alpha1.SecretKeyRef{Name: name, Key: "url"}},
-		})
+		}))
 	}
 	return p
 }
@@ -144,14 +144,14 @@ func TestRelaysFollowTheSourcesOfAClosedProducer(t *testing.T) {
 
 	change(t, p, func(p *v1alpha1.Producer) {
 		p.Spec.Sources = withSources(ns, "a", "b", "c").Spec.Sources
-		p.Spec.Sources[2].Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{ServiceAccountName: "own"}}
+		p.Spec.SourceList()[2].Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{ServiceAccountName: "own"}}
 	})
 	requireCallers("jobs-relay", "own")
 	waitForPolicies(t, ns, "jobs-producer", "jobs-relay", "jobs-workers")
 	require.NoError(t, admitPod(t, ns, &relayOf(t, ns, "a").Spec.Template))
 	require.Empty(t, eventsOf(t, t, p, v1alpha1.EventFieldsOverridden))
 
-	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Sources = p.Spec.Sources[2:] })
+	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Sources = new(p.Spec.SourceList()[2:]) })
 	requireCallers("own")
 	require.Regexp(t, "^c Starting[^\n]*$", statesOf(t, p))
 	require.Contains(t, waitForEvent(t, p, v1alpha1.EventChildDeleted), "Deployment jobs-relay-")
@@ -200,7 +200,7 @@ func TestReportOfARelayReachesTheStatus(t *testing.T) {
 	require.Zero(t, o.statuses.Load(), "the state outlasts the restart")
 	require.Equal(t, before.ResourceVersion, relayOf(t, ns, "orders").ResourceVersion, "an upgrade replaces no relay")
 
-	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Sources[0].Postgres.Table = "typo" })
+	change(t, p, func(p *v1alpha1.Producer) { p.Spec.SourceList()[0].Postgres.Table = "typo" })
 	waitForCondition(t, p, v1alpha1.ConditionReady, "False SourceStarting")
 	require.Equal(t, "relay:2", relayOf(t, ns, "orders").Spec.Template.Spec.Containers[0].Image)
 	second := serveReport(t, `{"state":"Failing","message":"no table typo"}`)
@@ -257,7 +257,7 @@ func TestFaultOfOneRelayLeavesTheOthersAlone(t *testing.T) {
 	p, r := withSources(ns, "account", "taken", "refused", "fine"), relayReconciler(api, "relay:1")
 	for i, pod := range []corev1.PodSpec{{}, {RestartPolicy: corev1.RestartPolicyNever}, {}} {
 		pod.ServiceAccountName = "jobs-relay"
-		p.Spec.Sources[i+1].Template = &corev1.PodTemplateSpec{Spec: pod}
+		p.Spec.SourceList()[i+1].Template = &corev1.PodTemplateSpec{Spec: pod}
 	}
 	selector, template := podsAndLabels()
 	taken := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "jobs-relay-taken"}, Spec: appsv1.DeploymentSpec{Selector: selector, Template: template}}

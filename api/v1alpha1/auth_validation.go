@@ -67,7 +67,7 @@ func (s *ProducerSpec) accessWarnings() []string {
 	case auth == nil || s.Intake.TLS != nil:
 	case len(auth.Callers) > 0:
 		return []string{"spec.intake.auth has callers, and their credentials travel in clear text: set spec.intake.tls, unless the network is encrypted"}
-	case len(s.Sources) > 0:
+	case len(s.SourceList()) > 0:
 		return []string{"the relays of spec.sources send their tokens in clear text: set spec.intake.tls, unless the network is encrypted"}
 	}
 	return nil

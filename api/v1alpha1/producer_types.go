@@ -49,7 +49,7 @@ type ProducerSpec struct {
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=16
-	Sources []Source `json:"sources,omitempty"`
+	Sources *[]Source `json:"sources,omitempty"`
 
 	// Template of the producer's pods. The operator adds environment variables, ports and probes to the container named
 	// "producer". If there is no template, or that container has no image, the pods run the default producer image.

@@ -8,6 +8,9 @@ import (
 // RelayContainer is the reserved container of a source's template.
 const RelayContainer = "relay"
 
+// SourceList returns the sources, or nil. The field is a pointer so that specs stay comparable.
+func (s *ProducerSpec) SourceList() []Source { return orZero(s.Sources) }
+
 // Source is a place outside Workpull whose messages become jobs.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.postgres)",message="a source needs its kind, for example postgres: {urlSecretKeyRef: {name: shop-database, key: url}}"

@@ -25,10 +25,10 @@ var tableName = regexp.MustCompile(`^(` + sqlIdentifier + `\.)?` + sqlIdentifier
 func (s *ProducerSpec) validateSources(spec *field.Path) field.ErrorList {
 	path := spec.Child("sources")
 	switch window := s.Delivery.DeduplicationWindow.Duration; {
-	case len(s.Sources) == 0:
+	case len(s.SourceList()) == 0:
 		return nil
-	case len(s.Sources) > mostSources:
-		return field.ErrorList{field.TooMany(path, len(s.Sources), mostSources)}
+	case len(s.SourceList()) > mostSources:
+		return field.ErrorList{field.TooMany(path, len(s.SourceList()), mostSources)}
 	case s.Queue.Memory != nil || s.Queue.Embedded != nil && s.Queue.Embedded.Ephemeral:
 		return field.ErrorList{field.Forbidden(path, "a source deletes each message that has become a job, and a memory or ephemeral queue "+
 			"loses its jobs with the pod; use queue.postgres or queue.embedded.volumeClaimTemplate")}
@@ -37,8 +37,8 @@ func (s *ProducerSpec) validateSources(spec *field.Path) field.ErrorList {
 			"must be at least 5m with sources, because a relay submits its last messages again after a crash")}
 	}
 	names := map[string]bool{}
-	for i := range s.Sources {
-		source := &s.Sources[i]
+	for i := range s.SourceList() {
+		source := &s.SourceList()[i]
 		if names[source.Name] {
 			return field.ErrorList{field.Duplicate(path.Index(i).Child("name"), source.Name)}
 		}
@@ -65,7 +65,7 @@ func (s *Source) validate(path *field.Path) (errs field.ErrorList) {
 
 // sourceWarnings finds the likely mistakes in the templates of the sources.
 func (s *ProducerSpec) sourceWarnings() (warnings []string) {
-	for i, source := range s.Sources {
+	for i, source := range s.SourceList() {
 		if source.Template == nil {
 			continue
 		}

@@ -801,9 +801,13 @@ func (in *ProducerSpec) DeepCopyInto(out *ProducerSpec) {
 	in.Security.DeepCopyInto(&out.Security)
 	if in.Sources != nil {
 		in, out := &in.Sources, &out.Sources
-		*out = make([]Source, len(*in))
-		for i := range *in {
-			(*in)[i].DeepCopyInto(&(*out)[i])
+		*out = new([]Source)
+		if **in != nil {
+			in, out := *in, *out
+			*out = make([]Source, len(*in))
+			for i := range *in {
+				(*in)[i].DeepCopyInto(&(*out)[i])
+			}
 		}
 	}
 	if in.Template != nil {

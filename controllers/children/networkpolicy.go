@@ -34,7 +34,7 @@ func NetworkPolicies(p *v1alpha1.Producer, pods []corev1.Pod, operatorNamespace 
 	}
 	metrics := admit(orNamespace(spec.MetricsFrom), podenv.DefaultHealthPort)
 	clients := orNamespace(spec.IntakeFrom)
-	if len(p.Spec.Sources) > 0 {
+	if len(p.Spec.SourceList()) > 0 {
 		clients = append(slices.Clone(clients), v1alpha1.NetworkPeer{PodSelector: metav1.SetAsLabelSelector(RelaySelector(p.Name))})
 	}
 	producers := []*ingressRule{admitOwnPods(p, podenv.DefaultLinkPort), admit(clients, intakeTarget(p)), metrics}
@@ -58,7 +58,7 @@ func NetworkPolicies(p *v1alpha1.Producer, pods []corev1.Pod, operatorNamespace 
 		networkPolicy(p, producersName, v1alpha1.ComponentProducer, producers),
 		networkPolicy(p, workersName, v1alpha1.ComponentWorker, workers),
 	}
-	if len(p.Spec.Sources) > 0 {
+	if len(p.Spec.SourceList()) > 0 {
 		policies = append(policies, networkPolicy(p, RelayAccountName(p.Name), v1alpha1.ComponentRelay, relays))
 	}
 	return policies

@@ -30,7 +30,7 @@ func renderRelay(t *testing.T, p *v1alpha1.Producer, image StockImage, present *
 	if present != nil {
 		rendered = present.Annotations[RenderedAnnotation]
 	}
-	child, revision, err := RelayDeployment(p, &p.Spec.Sources[0], image, rendered)
+	child, revision, err := RelayDeployment(p, &p.Spec.SourceList()[0], image, rendered)
 	require.NoError(t, err)
 	text, err := json.Marshal(child.Config)
 	require.NoError(t, err)
@@ -43,7 +43,7 @@ func renderRelay(t *testing.T, p *v1alpha1.Producer, image StockImage, present *
 
 func TestRelayGetsItsSourceAndItsProducer(t *testing.T) {
 	p := withSource(t, "", "")
-	p.Spec.Sources[0].Postgres.Table = `"a$(b)"`
+	p.Spec.SourceList()[0].Postgres.Table = `"a$(b)"`
 	d := renderRelay(t, p, relayImage, nil)
 	pod := d.Spec.Template.Spec
 	require.Equal(t, "jobs-relay-orders", d.Name)
@@ -86,7 +86,7 @@ func TestValuesOfASourcesTemplateStay(t *testing.T) {
 	  serviceAccountName: orders, automountServiceAccountToken: true, terminationGracePeriodSeconds: 5, tolerations: [{operator: Exists}],
 	  containers: [{name: proxy, image: proxy}, {name: relay, image: own, args: [--verbose], env: [{name: A, value: b}], livenessProbe: {tcpSocket: {port: 1}}}]}}`)
 	before := p.DeepCopy()
-	template, given := renderRelay(t, p, StockImage{}, nil).Spec.Template, before.Spec.Sources[0].Template
+	template, given := renderRelay(t, p, StockImage{}, nil).Spec.Template, before.Spec.SourceList()[0].Template
 	require.Equal(t, before, p)
 	require.Subset(t, template.Labels, given.Labels)
 	require.Equal(t, given.Annotations, template.Annotations)
@@ -106,7 +106,7 @@ func TestValuesOfASourcesTemplateStay(t *testing.T) {
 func TestCopiedLabelsMakeNoRelayAWorkerOrAProducer(t *testing.T) {
 	p := withSource(t, "", "template: {}")
 	want := renderRelay(t, p, relayImage, nil).Spec.Template.Labels
-	p.Spec.Sources[0].Template.Labels = overlay(PoolLabels("pool", "other"), map[string]string{
+	p.Spec.SourceList()[0].Template.Labels = overlay(PoolLabels("pool", "other"), map[string]string{
 		v1alpha1.LabelRole: v1alpha1.RoleActive, v1alpha1.LabelMembership: "Member", v1alpha1.LabelBudget: "gpus",
 		v1alpha1.LabelRevision: "a", v1alpha1.LabelSource: "other",
 	})
@@ -147,7 +147,7 @@ func TestRelayKeepsWhatAnotherOperatorRendered(t *testing.T) {
 	present.Annotations[RenderedAnnotation] = strings.Replace(present.Annotations[RenderedAnnotation], `"terminationGracePeriodSeconds":60`, `"terminationGracePeriodSeconds":7`, 1)
 	require.EqualValues(t, 7, *renderRelay(t, p, StockImage{}, present).Spec.Template.Spec.TerminationGracePeriodSeconds)
 
-	_, _, err := RelayDeployment(p, &p.Spec.Sources[0], StockImage{}, "")
+	_, _, err := RelayDeployment(p, &p.Spec.SourceList()[0], StockImage{}, "")
 	require.ErrorIs(t, err, ErrNoRelayImage)
 }
 

@@ -65,7 +65,7 @@ func (r *Reconciler) observePolicies(ctx context.Context, s *state) error {
 		}
 		s.children = slices.Insert(s.children, i, o) // applied before the workload
 	}
-	if len(p.Spec.Sources) == 0 {
+	if len(p.Spec.SourceList()) == 0 {
 		return observeUnwantedPolicies(ctx, from, s, relays)
 	}
 	return nil

@@ -55,7 +55,7 @@ func makePlan(s state) plan {
 		}
 	}
 	for _, relay := range s.relays.Children {
-		if relay.Wanted() { // the status of the source tells of a foreign one
+		if relay.Wanted() { // the status of the source reports a foreign one
 			p.relays = append(p.relays, relay)
 		}
 	}

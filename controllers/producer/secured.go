@@ -38,7 +38,7 @@ func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
 		c.Reason, c.Message = v1alpha1.ReasonNotVerified, "the operator cannot update the callers, so removed ones may still be admitted; see the Degraded condition"
 	default:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonVerified, "the pods have mutual TLS, and the intake authenticates its clients"
-		if intake.TLS == nil && len(intake.Auth.Callers)+len(s.producer.Spec.Sources) > 0 {
+		if intake.TLS == nil && len(intake.Auth.Callers)+len(s.producer.Spec.SourceList()) > 0 {
 			c.Message += "; their credentials travel in clear text, because spec.intake.tls is unset"
 		}
 	}

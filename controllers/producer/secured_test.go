@@ -46,7 +46,7 @@ func TestSecuredGoesByWhatThePodsReport(t *testing.T) {
 		require.Equal(t, c.want, string(got.Status)+" "+got.Reason, name)
 		if got.Reason == v1alpha1.ReasonVerified {
 			require.NotContains(t, got.Message, "clear text")
-			s.producer.Spec.Sources = []v1alpha1.Source{{Name: "orders"}}
+			s.producer.Spec.Sources = &[]v1alpha1.Source{{Name: "orders"}}
 			require.Contains(t, secured(s, mutual).Message, "clear text", "a relay is a caller")
 		}
 	}

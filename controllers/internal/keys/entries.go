@@ -125,8 +125,8 @@ func nextCallers(secret *corev1.Secret, p *v1alpha1.Producer) ([]byte, error) {
 // relayCallers lets the ServiceAccounts of a Producer's relays submit jobs.
 func relayCallers(p *v1alpha1.Producer) (callers []v1alpha1.Caller) {
 	var accounts []string
-	for i := range p.Spec.Sources {
-		accounts = append(accounts, children.RelayAccountOf(p.Name, &p.Spec.Sources[i]))
+	for i := range p.Spec.SourceList() {
+		accounts = append(accounts, children.RelayAccountOf(p.Name, &p.Spec.SourceList()[i]))
 	}
 	slices.Sort(accounts)
 	for _, name := range slices.Compact(accounts) {

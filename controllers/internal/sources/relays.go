@@ -65,7 +65,7 @@ func (o *Observer) Observe(ctx context.Context, p *v1alpha1.Producer, now time.T
 		return Relays{}, err
 	}
 	relays := Relays{Unwanted: unwanted(p, deployments.Items)}
-	if len(p.Spec.Sources) == 0 {
+	if len(p.Spec.SourceList()) == 0 {
 		o.Memory.Forget(client.ObjectKeyFromObject(p))
 		return relays, nil
 	}
@@ -73,8 +73,8 @@ func (o *Observer) Observe(ctx context.Context, p *v1alpha1.Producer, now time.T
 	if err := o.list(ctx, p, &pods); err != nil {
 		return relays, err
 	}
-	for i := range p.Spec.Sources {
-		if err := o.observeSource(ctx, p, &p.Spec.Sources[i], deployments.Items, pods.Items, &relays); err != nil {
+	for i := range p.Spec.SourceList() {
+		if err := o.observeSource(ctx, p, &p.Spec.SourceList()[i], deployments.Items, pods.Items, &relays); err != nil {
 			return relays, err
 		}
 	}
@@ -95,7 +95,7 @@ func unwanted(p *v1alpha1.Producer, deployments []appsv1.Deployment) (all []clie
 	for i := range deployments {
 		d := &deployments[i]
 		source := d.Labels[v1alpha1.LabelSource]
-		wanted := slices.ContainsFunc(p.Spec.Sources, func(s v1alpha1.Source) bool { return s.Name == source })
+		wanted := slices.ContainsFunc(p.Spec.SourceList(), func(s v1alpha1.Source) bool { return s.Name == source })
 		if !wanted && d.Name == children.RelayName(p.Name, source) && apply.Owns(p, d) && d.DeletionTimestamp == nil {
 			all = append(all, d)
 		}

@@ -38,7 +38,7 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name, queueDir: filepath.Join(dir, "queue"), sources: object.Spec.Sources}
+	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name, queueDir: filepath.Join(dir, "queue"), sources: object.Spec.SourceList()}
 	p.startupDeadline, p.readyHint = time.Duration(v1alpha1.DefaultStartupDeadlineSeconds)*time.Second, "call producer.Run"+goRunHint
 	main := program{container: v1alpha1.ProducerContainer, runName: producerRunPrefix + p.name}
 	if container(&p.pod.Spec, main.container).Image == "" {

@@ -36,8 +36,8 @@ func UnreadSources(last []v1alpha1.SourceStatus, cause error) (all []v1alpha1.So
 // sourcesOf returns the sources in a Producer's status, and then those that are only in its spec.
 func sourcesOf(p *v1alpha1.Producer) []v1alpha1.SourceStatus {
 	all := slices.Clone(p.Status.Sources)
-	for i := range p.Spec.Sources {
-		if name := p.Spec.Sources[i].Name; !slices.ContainsFunc(all, func(s v1alpha1.SourceStatus) bool { return s.Name == name }) {
+	for i := range p.Spec.SourceList() {
+		if name := p.Spec.SourceList()[i].Name; !slices.ContainsFunc(all, func(s v1alpha1.SourceStatus) bool { return s.Name == name }) {
 			all = append(all, v1alpha1.SourceStatus{Name: name, State: SourceNoStatus, Message: whyNoStatus(p)})
 		}
 	}
