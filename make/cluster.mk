@@ -28,12 +28,13 @@ E2E_RELEASE := $(CURDIR)/build/e2e-release/v0.0.0-e2e
 export E2E_RELEASE
 
 # The tests of e2e-smoke: installations from the checkout and from a release, jobs, the death and the removal of workers,
-# the plug-in, NetworkPolicies and authentication.
+# the plug-in, NetworkPolicies, authentication and sources.
 SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestRejectedJobIsTriedAgain \
   TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
   TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob TestRelease TestImageWithoutRegistryIsFound \
   TestDeletedHandlerFinishesItsJob TestCrashedHandlerGetsItsJobAgain TestExitCodesDecideAndOrphansAreReaped \
-  TestDeadJobsAreRedrivenByReason TestNetworkPoliciesKeepStrangersOut TestOnlyCallersUseTheIntake
+  TestDeadJobsAreRedrivenByReason TestNetworkPoliciesKeepStrangersOut TestOnlyCallersUseTheIntake \
+  TestSourceFeedsAClosedProducer
 empty :=
 space := $(empty) $(empty)
 

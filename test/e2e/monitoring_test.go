@@ -67,7 +67,7 @@ func (w *world) prometheus() promv1.API {
 	return promv1.NewAPI(client)
 }
 
-// Every query of the dashboard has a result, and a pool with too many jobs raises its alert.
+// Every query of the dashboard has a result, a source has its metrics, and a pool with too many jobs raises its alert.
 func TestDashboardAndAlertsHaveData(t *testing.T) {
 	needOperator(t)
 	w := newWorld(t, "monitored")
@@ -76,12 +76,20 @@ func TestDashboardAndAlertsHaveData(t *testing.T) {
 	})
 	pool := w.pool("workers", "jobs", 0, autoscaled(2, 60))
 	pool.Spec.Budget = &v1alpha1.BudgetReference{Name: "pods"}
-	in := w.open(pool)
+	w.outbox()
+	w.insert("row")
+	w.create(w.producer("jobs", onVolume(w.volume()), withSource("orders", "")), pool)
+	w.awaitProducer("jobs")
+	in := w.intake("jobs")
 	prometheus := w.prometheus()
 	in.submitMany("long", 10, work{Hold: "long"})
 	board, err := os.ReadFile(filepath.Join(env.root, "charts/workpull/files/dashboard.json"))
 	w.must(err, "read the dashboard")
-	for _, query := range append(dashboard.Queries(t, board, w.ns, "jobs"), `ALERTS{alertname="WorkpullPoolAtMaximum"}`) {
+	source := fmt.Sprintf(`namespace=%q, producer="jobs", source="orders"`, w.ns)
+	for _, query := range append(dashboard.Queries(t, board, w.ns, "jobs"), `ALERTS{alertname="WorkpullPoolAtMaximum"}`,
+		`workpull_source_state{state="Working", `+source+`} == 1`, `workpull_source_messages_relayed_total{`+source+`} == 1`,
+		`workpull_source_messages_waiting{`+source+`} == 0`, `workpull_source_messages_set_aside{`+source+`} == 0`,
+	) {
 		w.eventually("a result of "+query, func() error {
 			result, _, err := prometheus.Query(w.ctx, query, time.Now())
 			if err == nil && result.String() == "" {

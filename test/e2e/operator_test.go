@@ -63,8 +63,8 @@ func installChart(ctx context.Context, t testing.TB) {
 	installChartOf(ctx, t, env.root, env.tag)
 }
 
-// installChartOf is installChart with the charts of a checkout and the images of a tag.
-func installChartOf(ctx context.Context, t testing.TB, root, tag string) {
+// installChartOf is installChart with the charts of a checkout and the images of a tag. values are further values for --set.
+func installChartOf(ctx context.Context, t testing.TB, root, tag string, values ...string) {
 	t.Helper()
 	charts := filepath.Join(root, "charts")
 	for _, args := range [][]string{
@@ -72,7 +72,7 @@ func installChartOf(ctx context.Context, t testing.TB, root, tag string) {
 		{"upgrade", "--install", "workpull", filepath.Join(charts, "workpull"), "--wait", patience, "-n", operatorNamespace,
 			"--set", "image.registry=,image.repository=" + env.prefix + "/operator,image.tag=" + tag,
 			"--set", "workpullImage.registry=,workpullImage.repository=" + env.prefix + "/workpull,workpullImage.tag=" + tag,
-			"--set", `nodeSelector.kubernetes\.io/hostname=` + safeNode},
+			"--set", strings.Join(append(values, `nodeSelector.kubernetes\.io/hostname=`+safeNode), ",")},
 	} {
 		if _, err := run(ctx, env.helm, args...); err != nil {
 			t.Fatalf("install by chart: %v", err)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -25,11 +26,7 @@ type release struct{ folder, version string }
 // TestRelease uses the files of a release as a user does: without the checkout, and without setting any value.
 func TestRelease(t *testing.T) {
 	r := copyRelease(t)
-	load := []string{"load-image"}
-	for _, name := range []string{"operator", "workpull", "example-hello"} {
-		load = append(load, r.path("image-"+name+"-"+r.version+"-linux-"+runtime.GOARCH+".tar"))
-	}
-	succeed(t.Context(), t, env.cluster, load...)
+	r.load(t, "operator", "workpull", "example-hello")
 
 	t.Run("plug-in", func(t *testing.T) {
 		bin := t.TempDir()
@@ -37,18 +34,50 @@ func TestRelease(t *testing.T) {
 		t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 		r.wantVersion(t, succeed(t.Context(), t, env.cluster, "kubectl", "workpull", "version"))
 	})
+	r.inEachInstallation(t, r.runJob)
+}
+
+func TestReleaseRunsItsRelay(t *testing.T) {
+	r := copyRelease(t)
+	r.load(t, "operator", "workpull", "relay")
+	r.inEachInstallation(t, func(t *testing.T) {
+		w := newWorld(t, "release-relay")
+		w.outbox()
+		w.insert("row")
+		in := w.start(w.producer("jobs", onVolume(w.volume()), withSource("orders", "")))
+		in.awaitWaiting(1)
+		relay := w.relayPod("orders")
+		require.Equal(t, r.image("relay"), relay.Spec.Containers[0].Image)
+		r.wantVersion(t, w.kubectl("exec", relay.Name, "--", "/relay", "version"))
+	})
+}
+
+// load puts images of the release on the nodes.
+func (r release) load(t *testing.T, names ...string) {
+	t.Helper()
+	load := []string{"load-image"}
+	for _, name := range names {
+		load = append(load, r.path("image-"+name+"-"+r.version+"-linux-"+runtime.GOARCH+".tar"))
+	}
+	succeed(t.Context(), t, env.cluster, load...)
+}
+
+// inEachInstallation runs a test with the release's charts, and then with its manifest.
+func (r release) inEachInstallation(t *testing.T, test func(*testing.T)) {
 	t.Run("helm install", func(t *testing.T) {
 		r.startEmpty(t)
 		for _, chart := range []string{"workpull-crds", "workpull"} {
 			file := r.path(chart + "-" + strings.TrimPrefix(r.version, "v") + ".tgz")
 			succeed(t.Context(), t, env.helm, "install", chart, file, "-n", operatorNamespace, "--create-namespace")
 		}
-		r.runJob(t)
+		awaitOperator(t)
+		test(t)
 	})
 	t.Run("kubectl apply", func(t *testing.T) {
 		r.startEmpty(t)
 		succeed(t.Context(), t, env.cluster, "kubectl", "apply", "-f", r.path("install.yaml"))
-		r.runJob(t)
+		awaitOperator(t)
+		test(t)
 	})
 }
 
@@ -86,7 +115,6 @@ func (r release) startEmpty(t *testing.T) {
 // runJob runs a job with the release's operator, producer and example worker.
 func (r release) runJob(t *testing.T) {
 	t.Helper()
-	awaitOperator(t)
 	w := newWorld(t, "release")
 	in := w.start(w.producer("jobs"), w.pool("greeters", "jobs", 1, func(p *v1alpha1.WorkerPool) {
 		p.Spec.Template.Spec.Containers[0].Image = r.image("example-hello")
@@ -114,6 +142,7 @@ func (r release) wantVersion(t *testing.T, printed string) {
 
 // TestImageWithoutRegistryIsFound loads an image that is named like those of a release without IMAGE_PREFIX.
 func TestImageWithoutRegistryIsFound(t *testing.T) {
+	t.Parallel()
 	succeed(t.Context(), t, env.cluster, "load-image", filepath.Join(env.root, "build", "images", "e2e-no-registry.tar"))
 	w := newWorld(t, "no-registry")
 	w.eventually("the namespace has its ServiceAccount", func() error { return w.get("default", &corev1.ServiceAccount{}) })

@@ -49,6 +49,10 @@ func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
 	w.awaitRun("long", 1)
 	secured := w.start(w.producer("secured", mutualTLS, func(p *v1alpha1.Producer) { p.Spec.Delivery.Results = &v1alpha1.Results{} }),
 		w.pool("handlers", "secured", 1, python(plainServer)))
+	locked := newWorld(t, "upgrade-locked")
+	locked.create(locked.producer("jobs", onVolume(locked.volume()), locked.locked()), locked.pool("workers", "jobs", 1, released))
+	locked.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonVerified, "")
+	lockedProducer := locked.producerPod("jobs")
 	pods := func(selector string) string {
 		return w.kubectl("get", "pods", "-l", selector, "-o", "custom-columns=:.metadata.uid,:.metadata.deletionTimestamp,:..restartCount")
 	}
@@ -76,8 +80,18 @@ func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
 	other.awaitWaiting(1)
 	require.Equal(t, all, pods(v1alpha1.LabelProducer))
 
-	// The producer gets the new image with its first change, and the released workers go on.
-	before := w.producerPod("jobs").UID
+	// A released producer stays when it gets a source, whether it is open or closed.
+	producer := w.producerPod("jobs")
+	for site, pod := range map[*world]*corev1.Pod{w: producer, locked: lockedProducer} {
+		site.outbox()
+		update(site, "jobs", &v1alpha1.Producer{}, withSource("orders", ""))
+		site.insert("row")
+		site.awaitRun("row", 1)
+		site.awaitSource("orders", v1alpha1.SourceWorking, "")
+		site.wantSameProcess(pod)
+	}
+
+	// The producer gets the new image with its first change, and the released workers go on. The relay gets a token.
 	update(w, "jobs", &v1alpha1.Producer{}, func(p *v1alpha1.Producer) { p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{} })
 	w.eventually("the intake refuses a stranger", func() error {
 		if answer := in.call("GET", "/v1/status", nil); answer.code != 401 {
@@ -85,9 +99,11 @@ func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
 		}
 		return nil
 	})
-	require.NotEqual(t, before, w.producerPod("jobs").UID)
+	require.NotEqual(t, producer.UID, w.producerPod("jobs").UID)
 	_, err := w.plugin().try(`{"id":"closed","json":{}}`, "submit", "jobs", "-f", "-", "--wait")
 	w.must(err, "submit with the plug-in")
-	w.ranOnce(append(ids, "closed")...)
+	w.insert("closed-row")
+	w.awaitRun("closed-row", 1)
+	w.ranOnce(append(ids, "row", "closed")...)
 	require.Equal(t, workers, pods(v1alpha1.LabelPool))
 }
