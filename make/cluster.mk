@@ -29,12 +29,11 @@ export E2E_RELEASE
 
 # The tests of e2e-smoke: installations from the checkout and from a release, jobs, the death and the removal of workers,
 # the plug-in, NetworkPolicies, authentication and sources.
-SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestRejectedJobIsTriedAgain \
+SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestSourceFeedsAClosedProducer \
   TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
   TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob TestRelease TestImageWithoutRegistryIsFound \
   TestDeletedHandlerFinishesItsJob TestCrashedHandlerGetsItsJobAgain TestExitCodesDecideAndOrphansAreReaped \
-  TestDeadJobsAreRedrivenByReason TestNetworkPoliciesKeepStrangersOut TestOnlyCallersUseTheIntake \
-  TestSourceFeedsAClosedProducer
+  TestDeadJobsAreRedrivenByReason TestNetworkPoliciesKeepStrangersOut TestOnlyCallersUseTheIntake
 empty :=
 space := $(empty) $(empty)
 

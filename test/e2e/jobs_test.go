@@ -97,12 +97,8 @@ func TestJobsAreDoneOnce(t *testing.T) {
 	if status.Accepted != 200 || status.Confirmed != 200 || status.Requeued != 0 || status.Waiting+status.InFlight+status.Delayed != 0 {
 		t.Errorf("want 200 accepted and confirmed, none requeued or left, got %+v", status)
 	}
-}
 
-func TestRejectedJobIsTriedAgain(t *testing.T) {
-	shareOperator(t)
-	w := newWorld(t, "reject")
-	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 1))
+	// Only a rejected job is tried again.
 	in.submit("stubborn", work{Fail: 2})
 	in.awaitDone("stubborn")
 	if starts := w.of("start")["stubborn"]; len(starts) != 3 || starts[2].Attempt != 3 {

@@ -3,9 +3,10 @@
 package e2e
 
 import (
-	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -65,7 +66,12 @@ func TestSourceFeedsAClosedProducer(t *testing.T) {
 
 	update(w, "jobs", &v1alpha1.Producer{}, func(p *v1alpha1.Producer) { p.Spec.Sources = nil })
 	w.kubectl("wait", "--for=delete", patience, "deployment/jobs-relay-orders", "networkpolicy/jobs-relay", "pod/"+relay)
-	require.Empty(t, w.kubectl("get", "producer/jobs", "-o", "jsonpath={.status.sources}"))
+	w.eventually("the status has no source", func() error {
+		if left := w.kubectl("get", "producer/jobs", "-o", "jsonpath={.status.sources}"); left != "" {
+			return errors.New(left)
+		}
+		return nil
+	})
 	w.ranOnce("good")
 	w.wantSameProcess(producer)
 }
@@ -282,7 +288,11 @@ func TestNewOperatorReplacesNoRelay(t *testing.T) {
 	}
 	working := since()
 
-	t.Cleanup(func() { installChart(context.WithoutCancel(t.Context()), t) })
+	t.Cleanup(func() {
+		if t.Failed() { // the next test must not use this operator
+			uninstallChart(w.ctx, t)
+		}
+	})
 	installChartOf(t.Context(), t, env.root, env.tag, "relayImage.tag=absent", "workpullImage.pullPolicy=Never")
 	w.eventually("the first operator has ended", func() error {
 		pods, err := operatorPods(w.ctx)
@@ -303,4 +313,31 @@ func TestNewOperatorReplacesNoRelay(t *testing.T) {
 	w.wantSameProcess(relay)
 	require.Equal(t, relay.Name, w.relayPod("orders").Name)
 	require.Equal(t, working, since(), "the source has changed its state")
+}
+
+// The example has its queue in the outbox's database, no callers, and a pool without workers.
+func TestOutboxExampleGreets(t *testing.T) {
+	shareOperator(t)
+	w := newWorld(t, "outbox-example")
+	built := os.Getenv("E2E_RELEASE")
+	r := release{folder: built, version: filepath.Base(built)}
+	r.load(t, "example-hello")
+	read := func(name string) string {
+		content, err := os.ReadFile(filepath.Join(env.root, "examples/outbox", name))
+		w.must(err, "read the example")
+		return string(content)
+	}
+	w.outbox()
+	w.query(shopDatabase, "DROP TABLE workpull_outbox; ALTER DATABASE postgres OWNER TO relay;\n"+read("outbox.sql"))
+	manifest := strings.Replace(read("workpull.yaml"), "localhost/workpull/example-hello:dev", r.image("example-hello"), 1)
+	_, err := runWith(w.ctx, manifest, env.cluster, "kubectl", "-n", w.ns, "apply", "-f", "-")
+	w.must(err, "apply the example")
+	w.kubectl("wait", "producer/greetings", "--for=condition=Ready", patience)
+
+	w.query(shopDatabase, `BEGIN; INSERT INTO workpull_outbox (id, body) VALUES ('greeting-1', '"Bob"'); ROLLBACK;
+		INSERT INTO workpull_outbox (id, body) VALUES ('greeting-2', '"Ann"')`)
+	w.awaitQuery("SELECT count(*) FROM workpull_outbox", "0")
+	plugin := w.plugin()
+	require.Contains(t, plugin.run("result", "greetings", "greeting-2", "--wait"), `Hello, "Ann"!`)
+	plugin.refuses("greeting-1", "result", "greetings", "greeting-1")
 }

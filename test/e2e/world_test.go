@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -109,8 +110,10 @@ func (w *world) deleteObjects() {
 // deleteNamespace deletes the namespace and waits until it is gone.
 func (w *world) deleteNamespace() {
 	w.Helper()
+	// A claim has a finalizer. If Kubernetes finds one in the namespace, it looks again only five seconds later.
+	claims := env.api.DeleteAllOf(w.ctx, &corev1.PersistentVolumeClaim{}, client.InNamespace(w.ns))
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.ns}}
-	if err := client.IgnoreNotFound(env.api.Delete(w.ctx, namespace)); err != nil {
+	if err := errors.Join(claims, client.IgnoreNotFound(env.api.Delete(w.ctx, namespace))); err != nil {
 		w.Errorf("delete namespace %s: %v", w.ns, err)
 		return
 	}
