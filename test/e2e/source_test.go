@@ -104,7 +104,7 @@ func TestRelayMayOnlySubmit(t *testing.T) {
 	neighborReaches, strangerReaches := w.visitor(), elsewhere.visitor()
 	w.outbox()
 	w.create(w.pool("workers", "jobs", 1), w.producer("jobs", onVolume(w.volume()), w.locked(), withSource("orders", ""), func(p *v1alpha1.Producer) {
-		p.Spec.Sources[0].Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{{
+		(*p.Spec.Sources)[0].Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{{
 			Name: "sidecar", Image: env.image("e2e-python"), VolumeMounts: []corev1.VolumeMount{{Name: "workpull-token", MountPath: "/token"}},
 			Command: []string{"python3", "-c", "import signal, sys; signal.signal(signal.SIGTERM, lambda *_: sys.exit()); signal.pause()"},
 		}}}}
