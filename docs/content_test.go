@@ -69,14 +69,19 @@ func TestProductionPagePrintsTheExample(t *testing.T) {
 	require.Contains(t, read(t, "docs/operate/production.md"), "```yaml\n"+read(t, "examples/production/workpull.yaml")+"```\n")
 }
 
-func TestOutboxGuidePrintsTheSourceOfItsExample(t *testing.T) {
+// An end-to-end test applies the example, which has the first of them.
+func TestSourcesOfTheOutboxGuideAreValid(t *testing.T) {
+	const producer = "apiVersion: workpull.dev/v1alpha1\nkind: Producer\nmetadata: {name: jobs}\n%s  queue: {postgres: {urlSecretKeyRef: {name: queue, key: url}}}\n"
+	var specs []string
 	for _, block := range fenced.FindAllStringSubmatch(read(t, "docs/guides/outbox.md"), -1) {
 		if block[1] == "yaml" {
-			require.Contains(t, read(t, "examples/outbox/workpull.yaml"), block[2])
-			return
+			specs = append(specs, block[2])
+			_, err := manifest.Read([]string{"-"}, strings.NewReader(fmt.Sprintf(producer, block[2])))
+			require.NoError(t, err)
 		}
 	}
-	t.Fatal("the guide has no manifest")
+	require.NotEmpty(t, specs)
+	require.Contains(t, read(t, "examples/outbox/workpull.yaml"), specs[0])
 }
 
 // The programs are not linked, which would take seconds for each. Only a missing main function would fail there.
