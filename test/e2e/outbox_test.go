@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -68,7 +67,7 @@ func (w *world) insert(id string) {
 // withSource adds a source to a Producer. The table "" is the default one.
 func withSource(name, table string) func(*v1alpha1.Producer) {
 	return func(p *v1alpha1.Producer) {
-		p.Spec.Sources = new(append(ptr.Deref(p.Spec.Sources, nil), v1alpha1.Source{Name: name, Postgres: &v1alpha1.PostgresSource{
+		p.Spec.Sources = new(append(p.Spec.SourceList(), v1alpha1.Source{Name: name, Postgres: &v1alpha1.PostgresSource{
 			URLSecretKeyRef: v1alpha1.SecretKeyRef{Name: shopDatabase, Key: "url"}, Table: table,
 		}}))
 	}

@@ -104,7 +104,7 @@ func TestRelayMayOnlySubmit(t *testing.T) {
 	neighborReaches, strangerReaches := w.visitor(), elsewhere.visitor()
 	w.outbox()
 	w.create(w.pool("workers", "jobs", 1), w.producer("jobs", onVolume(w.volume()), w.locked(), withSource("orders", ""), func(p *v1alpha1.Producer) {
-		(*p.Spec.Sources)[0].Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{{
+		p.Spec.SourceList()[0].Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{{
 			Name: "sidecar", Image: env.image("e2e-python"), VolumeMounts: []corev1.VolumeMount{{Name: "workpull-token", MountPath: "/token"}},
 			Command: []string{"python3", "-c", "import signal, sys; signal.signal(signal.SIGTERM, lambda *_: sys.exit()); signal.pause()"},
 		}}}}
@@ -150,6 +150,7 @@ func TestRelayFollowsItsSecret(t *testing.T) {
 	pod := w.relayPod("orders")
 	write := func(url string, state v1alpha1.SourceState, text string) {
 		w.writeShopURL(url)
+		written := time.Now()
 		w.eventually(fmt.Sprintf("the source is %s with %q", state, text), func() error {
 			_, err := w.sourceIs("orders", state, text)
 			if err != nil { // a change of a pod makes its kubelet update the files at once
@@ -157,6 +158,7 @@ func TestRelayFollowsItsSecret(t *testing.T) {
 			}
 			return err
 		})
+		t.Logf("the source is %s %.1f s after the change of the Secret", state, time.Since(written).Seconds())
 	}
 
 	write("postgres://relay:"+relayPassword+"@"+shopDatabase+":port/postgres", v1alpha1.SourceFailing, "cannot use the database's URL")
