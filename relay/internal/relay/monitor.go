@@ -62,16 +62,26 @@ func (m *monitor) healthy() bool {
 	return m.condition.healthy()
 }
 
-// await ends the wait for an answer, and returns its error. Unless late is nil, it begins the wait for another one.
-func (m *monitor) await(late error) (previous error) {
+// interrupt replaces the present wait with one whose failure is late, until resume is called.
+func (m *monitor) interrupt(late error) (resume func()) {
+	m.mu.Lock()
+	previous := m.late
+	m.mu.Unlock()
+	m.await(late)
+	return func() { m.await(previous) }
+}
+
+// await begins a wait for an answer, and ends the previous wait. If it lasts too long, late is reported as a failure.
+// With nil, the relay waits for nothing.
+func (m *monitor) await(late error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.overdue != nil {
 		m.overdue.Stop()
 	}
-	previous, m.late, m.overdue = m.late, late, nil
+	m.late, m.overdue = late, nil
 	if late == nil {
-		return previous
+		return
 	}
 	var timer *time.Timer
 	timer = time.AfterFunc(patience, func() {
@@ -82,7 +92,6 @@ func (m *monitor) await(late error) (previous error) {
 		}
 	})
 	m.overdue = timer
-	return previous
 }
 
 func (m *monitor) working() {

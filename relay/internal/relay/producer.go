@@ -72,7 +72,8 @@ func (p *Producer) send(ctx context.Context, r request) error {
 		return nil
 	}
 	p.used.Store(true)
-	defer p.monitor.await(p.monitor.await(fmt.Errorf("the producer at %s has not answered a batch for %s", p.api.URL, patience)))
+	resume := p.monitor.interrupt(fmt.Errorf("the producer at %s has not answered a batch for %s", p.api.URL, patience))
+	defer resume()
 	err := p.api.SubmitBatch(ctx, httpapi.Batch{Lines: r.lines, Decided: func(answers []httpapi.Outcome) error {
 		for i := range answers {
 			*r.outcomes[answers[i].Index] = p.outcomeOf(&answers[i])
