@@ -166,6 +166,7 @@ func TestRelayFollowsItsSecret(t *testing.T) {
 	w.awaitRun("first", 1)
 	running := w.relayPod("orders")
 	require.Equal(t, pod.UID, running.UID)
+	require.Zero(t, running.Status.ContainerStatuses[0].RestartCount, "after a crash, the kubelet would delay the correction")
 
 	w.query(shopDatabase, "ALTER ROLE relay PASSWORD '"+relayPassword+"-2'")
 	w.query(shopDatabase, endRelaySessions)

@@ -4,14 +4,10 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -70,7 +66,6 @@ func TestAnInvalidCommandLineExitsWith2AndShowsNoPassword(t *testing.T) {
 		"postgres --database-url $DATABASE":                           "--producer is missing",
 		"postgres --producer $PRODUCER":                               "exactly one of --database-url and --database-url-file",
 		"postgres --producer $PRODUCER --database-url-file $DATABASE": "cannot be read",
-		"postgres --producer $PRODUCER --database-url-file $EMPTY":    "database's URL",
 		"VALID --database-url-file $EMPTY":                            "exactly one of",
 		"VALID --database=$DATABASE":                                  "unknown flag: --database",
 		"VALID -database-url=$DATABASE":                               "unknown shorthand flag",
@@ -149,21 +144,12 @@ func TestTheRelayOutlastsABadDatabaseAndShowsNoPassword(t *testing.T) {
 		"a percent sign":     {with(password + "%" + password), "percent"},
 		"no @":               {strings.Replace(database, "@", "", 1), "is missing"},
 		"only the password":  {password, "does not begin with"},
+		"an empty file":      {"", "the URL is empty"},
+		"a missing CA":       {database + "?sslmode=verify-full&sslrootcert=" + filepath.Join(t.TempDir(), "ca.crt"), "mount the file"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			// The relay reads the file at its start, and again when the producer has admitted it.
-			folder, health := t.TempDir(), relaytest.NewHealth(t)
-			file := relaytest.Replace(t, folder, "url", database)
-			target, err := url.Parse(producer.URL)
-			require.NoError(t, err)
-			replace := sync.OnceFunc(func() { relaytest.Replace(t, folder, "url", c.url) })
-			proxy := httptest.NewServer(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
-				replace()
-				r.SetURL(target)
-			}})
-			defer proxy.Close()
-
-			args := []string{"postgres", "--database-url-file", file, "--producer", proxy.URL, "--log-level", "debug", "--health-address", health.Address}
+			health, file := relaytest.NewHealth(t), relaytest.Replace(t, t.TempDir(), "url", c.url)
+			args := []string{"postgres", "--database-url-file", file, "--producer", producer.URL, "--log-level", "debug", "--health-address", health.Address}
 			ctx, stop := context.WithCancel(t.Context())
 			log, code := new(relaytest.Log), make(chan int, 1)
 			go func() { code <- run(ctx, args, func(string) string { return "" }, log, log) }()

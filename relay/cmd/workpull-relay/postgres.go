@@ -21,6 +21,8 @@ const (
 	maxURLFile                = 64 << 10
 )
 
+var errURL = errors.New("cannot use the database's URL")
+
 func postgresCommand() *cobra.Command {
 	var config outbox.Config
 	var url, urlFile string
@@ -44,6 +46,10 @@ func postgresCommand() *cobra.Command {
 		config.Logger, config.Database = logger, func() (*pgurl.Config, error) { return readDatabase(url, urlFile) }
 		config.LargestRow = fitContainer()
 		_, err := config.Database()
+		// A wrong URL in a file does not end the relay. The file can be corrected, and a kubelet would delay the restart by minutes.
+		if urlFile != "" && errors.Is(err, errURL) {
+			err = nil
+		}
 		return outbox.New(config), cmp.Or(err, outbox.CheckName(config.Table))
 	})
 }
@@ -64,7 +70,7 @@ func readDatabase(url, path string) (*pgurl.Config, error) {
 	}
 	database, err := pgurl.Parse(url)
 	if err != nil {
-		return nil, fmt.Errorf("cannot use the database's URL: %w", err)
+		return nil, fmt.Errorf("%w: %w", errURL, err)
 	}
 	return database, nil
 }

@@ -23,8 +23,11 @@ type trust struct {
 }
 
 // trustFolder returns a configuration that reads the folder for each handshake, because the kubelet replaces its files.
+// It fails only if tls.crt cannot be read. A file with the wrong content fails each handshake until it is corrected.
 func trustFolder(folder string) (*tls.Config, error) {
-	_, err := readTrust(folder)
+	if _, err := readCertificates(filepath.Join(folder, certificateFile)); err != nil {
+		return nil, fmt.Errorf("read the producer's certificate: %w", err)
+	}
 	return &tls.Config{
 		InsecureSkipVerify: true, // VerifyConnection checks the certificate
 		VerifyConnection: func(state tls.ConnectionState) error {
@@ -34,7 +37,7 @@ func trustFolder(folder string) (*tls.Config, error) {
 			}
 			return t.verify(state.PeerCertificates, nil)
 		},
-	}, err
+	}, nil
 }
 
 func readTrust(folder string) (*trust, error) {

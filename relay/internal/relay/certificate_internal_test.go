@@ -3,6 +3,7 @@ package relay
 import (
 	"crypto/ed25519"
 	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
@@ -108,4 +109,16 @@ func TestWhichCertificatesAreTheProducers(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnInvalidCertificateCanBeCorrectedWithoutARestart(t *testing.T) {
+	folder, own := t.TempDir(), issue(t, nil, &x509.Certificate{})
+	path, served := filepath.Join(folder, certificateFile), tls.ConnectionState{PeerCertificates: []*x509.Certificate{own.Certificate}}
+	require.NoError(t, os.WriteFile(path, own.Raw, 0o600))
+	config, err := trustFolder(folder)
+	require.NoError(t, err)
+	require.ErrorContains(t, config.VerifyConnection(served), "in PEM")
+
+	require.NoError(t, os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: own.Raw}), 0o600))
+	require.NoError(t, config.VerifyConnection(served))
 }
