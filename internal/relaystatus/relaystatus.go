@@ -38,6 +38,9 @@ const (
 	Failing State = "Failing"
 )
 
+// MaxCount is the number at which a source may stop counting. A higher count is reported as this one.
+const MaxCount = 100_000
+
 // Report is the state of a relay.
 type Report struct {
 	State State `json:"state"`

@@ -6,20 +6,18 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/relaystatus"
 )
 
 // SourceNoStatus is the state of a source for which no report of the operator is known.
 const SourceNoStatus v1alpha1.SourceState = "NoStatus"
-
-// mostCounted is the number of messages at which a relay stops counting.
-const mostCounted = 100_000
 
 // SourceCount formats a count of a source's messages. It marks a lower bound with a plus, and returns unknown for nil.
 func SourceCount(count *int64, format func(int) string, unknown string) string {
 	switch {
 	case count == nil:
 		return unknown
-	case *count >= mostCounted:
+	case *count >= relaystatus.MaxCount:
 		return format(int(*count)) + "+"
 	}
 	return format(int(*count))

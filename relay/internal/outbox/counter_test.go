@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/relaystatus"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/relay/internal/outbox"
@@ -49,7 +50,7 @@ func TestCounts(t *testing.T) {
 
 	t.Run("stop before the end of a large table", func(t *testing.T) {
 		r := s.rig(t, "CREATE UNLOGGED TABLE workpull_outbox AS SELECT i AS id, '' AS body FROM generate_series(1, 120000) i")
-		assert.Equal(t, fmt.Sprint(relay.MaxCount+10_000, 0), r.counts())
+		assert.Equal(t, fmt.Sprint(relaystatus.MaxCount+10_000, 0), r.counts())
 	})
 
 	t.Run("do not wait for a migration, and return after it", func(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/workpull/operator/internal/relaystatus"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/relay/internal/relay"
 )
 
 // rowKey is the SQL for a text that names one version of one row, also in a partitioned table.
@@ -108,7 +108,7 @@ func (t *table) countUnmarked() string {
 	if t.has(errorColumn) {
 		condition = unmarked
 	}
-	return fmt.Sprintf("SELECT (%s), (%s)", t.count(condition, relay.MaxCount+maxSkipped),
+	return fmt.Sprintf("SELECT (%s), (%s)", t.count(condition, relaystatus.MaxCount+maxSkipped),
 		t.count("ctid = ANY ($1::tid[]) AND "+rowKey+" = ANY ($2::text[])", maxSkipped))
 }
 
@@ -117,7 +117,7 @@ func (t *table) countMarked() string {
 	if !t.has(errorColumn) {
 		return "SELECT 0"
 	}
-	return t.count(errorColumn+" <> ''", relay.MaxCount)
+	return t.count(errorColumn+" <> ''", relaystatus.MaxCount)
 }
 
 func (t *table) count(condition string, limit int) string {

@@ -14,9 +14,6 @@ import (
 	"github.com/workpull/operator/internal/relaystatus"
 )
 
-// MaxCount is the number at which a source may stop counting. A higher count is reported as this one.
-const MaxCount = 100_000
-
 // After a count, the relay rests countRestFactor times as long as the count took, within these bounds.
 const (
 	countRestFactor                     = 50

@@ -53,7 +53,7 @@ func capped(count *int64) *int64 {
 	if count == nil {
 		return nil
 	}
-	return new(min(*count, MaxCount))
+	return new(min(*count, relaystatus.MaxCount))
 }
 
 func (m *monitor) healthy() bool {

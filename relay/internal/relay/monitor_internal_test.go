@@ -103,11 +103,11 @@ func TestTheReportChangesOnlyWithItsCause(t *testing.T) {
 func TestTheReportIsBounded(t *testing.T) {
 	m := &monitor{logger: slog.New(slog.DiscardHandler)}
 	m.failed(errors.New(strings.Repeat("ü", 5000)))
-	m.counted(Counts{Waiting: new(int64(MaxCount + 1))}, nil)
+	m.counted(Counts{Waiting: new(int64(relaystatus.MaxCount + 1))}, nil)
 	r := m.report()
 	assert.InDelta(t, maxMessageBytes-1, len(r.Message), 1)
 	assert.True(t, utf8.ValidString(r.Message))
-	assert.EqualValues(t, MaxCount, *r.Waiting)
+	assert.EqualValues(t, relaystatus.MaxCount, *r.Waiting)
 	assert.Nil(t, r.SetAside)
 }
 

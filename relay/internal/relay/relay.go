@@ -24,8 +24,8 @@ const closeTimeout = 5 * time.Second
 type Source interface {
 	// Run connects, and submits messages until ctx ends or something fails. It is called again after a failure.
 	Run(ctx context.Context, to *Producer) error
-	// Count counts the messages, at a cost that does not grow beyond MaxCount of them. It is called from another goroutine,
-	// also between two calls of Run, and only if the relay has a health address. An error can come with some of the counts.
+	// Count counts the messages, at a cost that does not grow beyond relaystatus.MaxCount of them. It is called from another
+	// goroutine, also between two calls of Run, and only if the relay has a health address. It may return some counts with an error.
 	Count(ctx context.Context) (Counts, error)
 	// Close makes a last attempt to remove the messages that have become jobs, if a failure has left some.
 	Close(ctx context.Context) error
