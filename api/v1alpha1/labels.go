@@ -30,6 +30,9 @@ const (
 	LabelMembership = "workpull.dev/membership"
 )
 
+// AnnotationRestartedAt is the annotation of a template that kubectl workpull restart sets, as kubectl rollout restart does.
+const AnnotationRestartedAt = "kubectl.kubernetes.io/restartedAt"
+
 // Values of the labels.
 const (
 	NameWorkpull      = "workpull"

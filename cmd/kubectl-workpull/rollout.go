@@ -29,9 +29,9 @@ func restartCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "restart (PRODUCER | pool/POOL)",
 		Short: "Replace the pods of a Producer or of a pool",
-		Long: `Replace a Producer's own pods, or the workers of a pool, as a change of the
-template does. Workers finish their jobs first. New pods get the operator's
-current default image for producers and agents.
+		Long: `Replace a Producer's own pods and its relays, or the workers of a pool. Workers
+finish their jobs first. New pods get the operator's current default images for
+producers, relays and agents.
 
 A memory or ephemeral queue is lost with its pod. The command refuses to restart
 such a producer while it has jobs, unless you add --yes.`,

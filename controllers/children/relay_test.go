@@ -130,6 +130,7 @@ func TestRelayIsReplacedOnlyForAChangeThatShowsInIt(t *testing.T) {
 		"the intake's port":  {withSource(t, "intake: {service: {port: 81}}", ""), true},
 		"authentication":     {withSource(t, "intake: {auth: {}}", ""), true},
 		"the namespace":      {restored, true},
+		"a restart":          {withSource(t, "template: {metadata: {annotations: {kubectl.kubernetes.io/restartedAt: now}}}", ""), true},
 	} {
 		got := renderRelay(t, c.p, next, present)
 		if !c.replaced {
@@ -138,6 +139,7 @@ func TestRelayIsReplacedOnlyForAChangeThatShowsInIt(t *testing.T) {
 		}
 		require.Equal(t, renderRelay(t, c.p, next, nil), got, name)
 		require.NotEqual(t, present.Spec.Template.Labels, got.Spec.Template.Labels, name)
+		require.NotContains(t, got.Spec.Template.Annotations, v1alpha1.AnnotationRestartedAt, "%s: kubectl rollout restart needs this one", name)
 	}
 }
 

@@ -20,6 +20,10 @@ const (
 	certificateVolume = "workpull-certificate"
 	tokenFile         = "token"
 
+	// producerRestartedAt is the annotation that passes a Producer's restart on to its relays. If the operator set kubectl's own
+	// annotation, it would undo each kubectl rollout restart of a relay.
+	producerRestartedAt = "workpull.dev/producer-restarted-at"
+
 	// relayGraceSeconds lets a relay finish a batch, for which the producer may take 45 s, and remove its messages.
 	relayGraceSeconds = 60
 	// relayLostSeconds is how long a relay stays on a node that has stopped reporting. With Kubernetes' default of five minutes,
@@ -36,6 +40,8 @@ type relay struct {
 	Audience string `json:"audience,omitempty"`
 	// CertificateSecret is the Secret with the intake's certificate, or "" without HTTPS.
 	CertificateSecret string `json:"certificateSecret,omitempty"`
+	// RestartedAt is the time of the Producer's last kubectl workpull restart, or "".
+	RestartedAt string `json:"restartedAt,omitempty"`
 }
 
 func relayOf(p *v1alpha1.Producer, source *v1alpha1.Source) relay {
@@ -45,6 +51,9 @@ func relayOf(p *v1alpha1.Producer, source *v1alpha1.Source) relay {
 	}
 	if tls := p.Spec.Intake.TLS; tls != nil {
 		r.CertificateSecret = tls.SecretName
+	}
+	if t := p.Spec.Template; t != nil {
+		r.RestartedAt = t.Annotations[v1alpha1.AnnotationRestartedAt]
 	}
 	return r
 }
@@ -58,6 +67,9 @@ func (r *relay) pod(image StockImage) corev1.PodTemplateSpec {
 	// With a label that was copied from a worker or a producer, the pod would be taken for one.
 	maps.DeleteFunc(template.Labels, func(key, _ string) bool { return strings.HasPrefix(key, v1alpha1.GroupVersion.Group+"/") })
 	template.Labels = overlay(template.Labels, sourceLabels(r.Producer, r.Source.Name))
+	if r.RestartedAt != "" {
+		template.Annotations = overlay(template.Annotations, map[string]string{producerRestartedAt: r.RestartedAt})
+	}
 	pod := &template.Spec
 	pod.ServiceAccountName = RelayAccountOf(r.Producer, &r.Source)
 	pod.AutomountServiceAccountToken = cmp.Or(pod.AutomountServiceAccountToken, new(false))

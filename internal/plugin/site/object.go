@@ -18,9 +18,6 @@ import (
 	"github.com/workpull/operator/controllers/untyped"
 )
 
-// restartedAt is the annotation that kubectl rollout restart writes.
-const restartedAt = "kubectl.kubernetes.io/restartedAt"
-
 // ErrNoCluster is the error of a command that needs pods, for another site.
 var ErrNoCluster = errors.New("this command needs a cluster: leave --url out")
 
@@ -106,7 +103,7 @@ func (o *Object) pods(ctx context.Context, selector string) ([]corev1.Pod, error
 
 // Restart changes an annotation of the template, so that the operator replaces the pods.
 func (o *Object) Restart(ctx context.Context, now time.Time) error {
-	patch := fmt.Appendf(nil, `{"spec":{"template":{"metadata":{"annotations":{%q:%q}}}}}`, restartedAt, now.UTC().Format(time.RFC3339Nano))
+	patch := fmt.Appendf(nil, `{"spec":{"template":{"metadata":{"annotations":{%q:%q}}}}}`, v1alpha1.AnnotationRestartedAt, now.UTC().Format(time.RFC3339Nano))
 	if _, err := o.resource().Patch(ctx, o.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: fieldManager}); err != nil {
 		return o.cluster.failed(err)
 	}
