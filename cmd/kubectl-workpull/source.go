@@ -11,7 +11,7 @@ import (
 )
 
 // describeSources shows the sources of these Producers in one table, after an empty line. It is "" if they have none.
-// The message is last, because its width and direction then move no other column.
+// The message is the last column, so that a long or right-to-left text moves no other.
 func describeSources(readings ...reading) string {
 	var all []v1alpha1.SourceStatus
 	for i := range readings {

@@ -102,7 +102,8 @@ func (f *topFlags) run(ctx context.Context, arguments []string) error {
 	}
 }
 
-// refreshSources reads the sources again, and keeps the connections. One named Producer needs no right to list.
+// refreshSources reads the sources again, and keeps the connections to the producers. If the user named one Producer, it gets
+// only that one, which needs no permission to list.
 func (f *topFlags) refreshSources(ctx context.Context, producers []*site.Producer, named bool) {
 	ctx, cancel := context.WithTimeoutCause(ctx, topTimeout, fmt.Errorf("no answer within %s", topTimeout))
 	defer cancel()

@@ -44,8 +44,8 @@ var ErrNoRelayImage = errors.New("the operator has no image for relays: set the 
 	"or name the image of the container relay in the source's template")
 
 // RelayDeployment returns the Deployment of a source's relay, and the value of LabelRevision on its pods. rendered is the
-// RenderedAnnotation of the present Deployment, or "". Its pod template is kept until a change of the Producer shows in it,
-// so an upgrade of the operator replaces no relay.
+// RenderedAnnotation of the present Deployment, or "". The pod template in it is kept until a change of the Producer affects
+// the relay's pod, so an upgrade of the operator replaces no relay.
 func RelayDeployment(p *v1alpha1.Producer, source *v1alpha1.Source, image StockImage, rendered string) (child Child, revision string, err error) {
 	wanted := relayOf(p, source)
 	var r relayRendering
@@ -57,7 +57,7 @@ func RelayDeployment(p *v1alpha1.Producer, source *v1alpha1.Source, image StockI
 	return relayDeployment(p, source.Name, r.Template, rendered), r.Template.Labels[v1alpha1.LabelRevision], nil
 }
 
-// render returns the pod template, and the value of RenderedAnnotation. That is "" if it would be too large.
+// render returns the pod template and the value of RenderedAnnotation. The value is "" if it is too large for an annotation.
 func (r *relay) render(image StockImage) (*corev1ac.PodTemplateSpecApplyConfiguration, string, error) {
 	pod := r.pod(image)
 	if container(&pod.Spec, v1alpha1.RelayContainer).Image == "" {
@@ -82,7 +82,7 @@ func (r *relay) render(image StockImage) (*corev1ac.PodTemplateSpecApplyConfigur
 	return template, string(text), nil
 }
 
-// sameRelay renders both with the present code, so that only the specs make a difference.
+// sameRelay reports whether two relays get the same pod. It renders both anew, so a change of the operator's code makes no difference.
 func sameRelay(a, b *relay) bool {
 	first, err := asValue(a.pod(StockImage{}))
 	second, other := asValue(b.pod(StockImage{}))

@@ -149,7 +149,7 @@ func (r *relay) mountAccess(pod *corev1.PodSpec, main *corev1.Container) {
 	setEnv(main, env)
 }
 
-// mountProjection returns the folder.
+// mountProjection mounts a projected volume into the container, and returns its folder.
 func mountProjection(pod *corev1.PodSpec, main *corev1.Container, volume string, sources ...corev1.VolumeProjection) string {
 	folder := "/var/run/" + volume
 	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volume, VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{Sources: sources}}})
@@ -157,7 +157,7 @@ func mountProjection(pod *corev1.PodSpec, main *corev1.Container, volume string,
 	return folder
 }
 
-// serveHealth has the relay report to the operator and the kubelet. It is ready as soon as it runs. Otherwise a wrong
+// serveHealth adds the health port and the probes. A relay is ready as soon as it runs. Otherwise a wrong
 // change of the source would leave the old pod at work, and the mistake would not show until that pod is replaced.
 func serveHealth(main *corev1.Container) {
 	addPorts(main, tcpPort(podenv.HealthPortName, podenv.DefaultHealthPort))

@@ -34,7 +34,7 @@ type outcome struct {
 	refused     []error // requests for children
 	unprotected error   // the refusal to annotate the claim
 	keysRefused bool
-	// refusedRelays has the refused children of sources, by name. Each is a fault of its sources only.
+	// refusedRelays has the errors for relays' children that the API server refused, by name. They fail only the sources that need them.
 	refusedRelays map[string]error
 }
 

@@ -55,7 +55,7 @@ func makePlan(s state) plan {
 		}
 	}
 	for _, relay := range s.relays.Children {
-		if relay.Wanted() { // the status of the source reports a foreign one
+		if relay.Wanted() { // a child that the Producer does not own is reported in its source's status
 			p.relays = append(p.relays, relay)
 		}
 	}

@@ -35,8 +35,8 @@ func (r *Reconciler) observeRelays(ctx context.Context, s *state) error {
 	return err
 }
 
-// withSources returns Ready and Degraded of a Producer with these sources. The producer's own faults come first, because
-// each of them makes the relays fail too.
+// withSources adjusts the conditions Ready and Degraded for the states of the sources. The producer's own faults come first,
+// because each of them makes the relays fail too.
 func withSources(s *state, all []v1alpha1.SourceStatus, ready, degraded metav1.Condition) (metav1.Condition, metav1.Condition) {
 	if degraded.Status == metav1.ConditionTrue || s.activePod() == "" {
 		return ready, degraded

@@ -45,8 +45,8 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 	return status
 }
 
-// mayWait reports whether a status differs at most in the counts, and in the text of a refusal or of a source's fault. That text
-// may change with each attempt, and each write of the status causes the next attempt.
+// mayWait reports whether the write of a status can be delayed: it differs at most in the counts, and in the text of a refusal or
+// of a source's fault. That text may change with each attempt, and each write of the status causes the next attempt.
 func mayWait(before, after v1alpha1.ProducerStatus, out outcome) bool {
 	before.Jobs, before.Conditions = after.Jobs, slices.Clone(before.Conditions)
 	if sameSourceStates(before.Sources, after.Sources) {

@@ -10,7 +10,7 @@ const (
 	Path = "/status"
 )
 
-// Variables that the operator sets. A relay ignores a variable that it does not know, but not such a flag.
+// Variables that the operator sets. It uses no flags, because an older relay would refuse one that it does not know.
 const (
 	EnvProducer        = "WORKPULL_RELAY_PRODUCER"
 	EnvTokenFile       = "WORKPULL_RELAY_TOKEN_FILE"

@@ -21,8 +21,8 @@ type Memory struct {
 	notes map[client.ObjectKey]map[string]*podevents.Notes // by Producer, then by source
 }
 
-// recall gives each relay its last answer, and what events say about its pod. Nothing else reports a missing Secret. It forgets
-// the Producer's other relays.
+// recall gives each relay its last answer and the fault in its pod's Events, which are the only sign of a missing Secret.
+// It forgets the Producer's relays that are not in the list.
 func (m *Memory) recall(ctx context.Context, live client.Reader, producer client.ObjectKey, relays []relay, now time.Time) {
 	notes, running := m.keepNotes(producer, relays), map[string]*corev1.Pod{}
 	for i := range relays {

@@ -54,11 +54,11 @@ type relay struct {
 	deployment *appsv1.Deployment // nil if there is none
 	pod        *corev1.Pod        // the newest one with the present spec; nil if there is none
 	setup      string             // why the kubelet cannot set up that pod, or ""
-	again      time.Time          // when an event may tell that, or zero
+	again      time.Time          // when to read the pod's Events again for such a cause, or zero
 	answer     answer
 }
 
-// Observe reads the relays of a valid Producer, and has those that run asked for their reports.
+// Observe reads the relays of a valid Producer, and starts polling those that run.
 func (o *Observer) Observe(ctx context.Context, p *v1alpha1.Producer, now time.Time) (Relays, error) {
 	var deployments appsv1.DeploymentList
 	if err := o.list(ctx, p, &deployments); err != nil {
@@ -89,8 +89,8 @@ func (o *Observer) list(ctx context.Context, p *v1alpha1.Producer, into client.O
 	return nil
 }
 
-// unwanted returns the Deployments of removed sources. One that does not have the name of its source stays: users may run a
-// relay of their own with the same labels.
+// unwanted returns the Deployments of removed sources. It goes by name and owner too, because users may run a relay of their
+// own with the same labels.
 func unwanted(p *v1alpha1.Producer, deployments []appsv1.Deployment) (all []client.Object) {
 	for i := range deployments {
 		d := &deployments[i]
@@ -168,7 +168,7 @@ func cannotStart(pod *corev1.Pod) bool {
 	return obstacle != nil && obstacle.Blocks
 }
 
-// newest returns the last pod of a revision, or nil. There are two during kubectl rollout restart.
+// newest returns the youngest pod of a revision, or nil. During kubectl rollout restart, two pods have the same revision.
 func newest(pods []*corev1.Pod, revision string) (last *corev1.Pod) {
 	for _, pod := range pods {
 		if pod.Labels[v1alpha1.LabelRevision] != revision {
@@ -182,7 +182,7 @@ func newest(pods []*corev1.Pod, revision string) (last *corev1.Pod) {
 	return last
 }
 
-// runs reports whether the relay's program can be asked.
+// runs reports whether the relay's container is running and has an address to poll.
 func (r *relay) runs() bool {
 	if r.pod == nil || r.pod.Status.PodIP == "" {
 		return false
@@ -191,7 +191,7 @@ func (r *relay) runs() bool {
 	return c != nil && c.State.Running != nil
 }
 
-// HasConflict reports whether the name of a child is taken.
+// HasConflict reports whether an object that the Producer does not own has the name of one of the children.
 func (r *Relays) HasConflict() bool {
 	return slices.ContainsFunc(r.Children, func(o apply.Observed) bool { return o.Foreign })
 }

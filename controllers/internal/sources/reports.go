@@ -32,16 +32,16 @@ const (
 	reportBytes = 16 << 10
 )
 
-// pace says how a relay is asked. One that passes on messages is asked at the slow interval. Any other is asked at the fast one,
-// so that its recovery shows soon.
+// pace has the intervals at which relays are polled. The slow one is for a relay that passes on messages. Any other relay is
+// polled at the fast one, so that its recovery shows soon.
 type pace struct{ fast, slow, timeout time.Duration }
 
 var usualPace = pace{fast: time.Second, slow: 5 * time.Second, timeout: 3 * time.Second}
 
 var _ source.Source = (*Reports)(nil)
 
-// Reports asks each running relay for its report, in the background. As a source, it has a Producer reconciled when a
-// report changes. The zero value is ready for use, and asks nothing until it is started.
+// Reports polls each running relay in the background. It is an event source of controller-runtime, and queues a Producer for
+// a reconcile when one of its reports changes. The zero value is ready for use, and polls nothing until it is started.
 type Reports struct {
 	pace pace // zero for usualPace
 
@@ -50,7 +50,7 @@ type Reports struct {
 	byProducer map[types.NamespacedName]map[string]*follower    // then by source
 }
 
-// follower asks one run of one container.
+// follower polls one process of a relay. A restarted container gets a new follower.
 type follower struct {
 	process process
 	stop    context.CancelFunc
@@ -69,7 +69,7 @@ type answer struct {
 	silent bool
 }
 
-// String names the source in the log.
+// String names this event source in controller-runtime's log.
 func (r *Reports) String() string { return "relays" }
 
 // Start implements source.Source.
@@ -85,7 +85,8 @@ func (r *Reports) Start(ctx context.Context, producers workqueue.TypedRateLimiti
 	return nil
 }
 
-// follow has exactly these pods of a Producer asked, and returns their last answers. Both maps are by source. It does not block.
+// follow starts polling these pods of a Producer, and stops polling its others. It returns their last answers without waiting.
+// The keys of both maps are the names of sources.
 func (r *Reports) follow(producer types.NamespacedName, pods map[string]*corev1.Pod) map[string]answer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -113,7 +114,7 @@ func (r *Reports) follow(producer types.NamespacedName, pods map[string]*corev1.
 	return answers
 }
 
-// healthPort returns the port that the operator which rendered a pod gave to its relay.
+// healthPort reads the relay's health port from the pod, because an earlier operator may have chosen another one.
 func healthPort(pod *corev1.Pod) string {
 	port := strconv.Itoa(podenv.DefaultHealthPort)
 	for i := range pod.Spec.Containers {

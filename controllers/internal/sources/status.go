@@ -18,13 +18,15 @@ import (
 )
 
 const (
-	// steadyRun is how long a relay in a crash loop must run before its reports count again. It may crash at its first batch.
+	// steadyRun is how long a relay in a crash loop must run before its reports are believed again. It may report Working, and
+	// then crash at its first batch.
 	steadyRun = 30 * time.Second
 	// longestBackOff is the kubelet's longest pause before a restart.
 	longestBackOff = 5 * time.Minute
 )
 
-// Status returns status.sources. before is the stored one, and refused has the refusals of this reconcile by the name of the child.
+// Status returns the new status.sources, of which before is the stored value. refused has the errors with which the API server
+// refused children in this reconcile, by the child's name.
 func (r *Relays) Status(before []v1alpha1.SourceStatus, refused map[string]error, now time.Time) []v1alpha1.SourceStatus {
 	var all []v1alpha1.SourceStatus
 	for i := range r.all {
@@ -77,7 +79,7 @@ func stateOf(state relaystatus.State) v1alpha1.SourceState {
 	case relaystatus.Failing:
 		return v1alpha1.SourceFailing
 	}
-	return v1alpha1.SourceUnknown // of a later relay
+	return v1alpha1.SourceUnknown // a state that a later release has added
 }
 
 // deploymentFault says why the source gets no pod with its present spec, or returns "".
@@ -121,8 +123,8 @@ func (r *relay) podFault(now time.Time) string {
 	return ""
 }
 
-// steadyAt returns when a relay in a crash loop has run for long enough, and otherwise the zero time. A crash loop has two or more ends,
-// the last one after a short run. The kubelet reports the loop only while it waits for the next start.
+// steadyAt returns the time until which a relay counts as crashing, or zero if it is in no crash loop. It is in one if it has ended
+// at least twice, the last time after a short run. The kubelet's CrashLoopBackOff is not enough, because it shows only between runs.
 func steadyAt(pod *corev1.Pod) time.Time {
 	if pod == nil {
 		return time.Time{}

@@ -57,7 +57,7 @@ type reading struct {
 	status  *producer.Status
 	err     error
 	history history
-	// sources are those of the latest list. The Producer is that of the first, because it has the connections.
+	// sources come from the latest list of Producers. The Producer itself is kept from the first list, because it holds the connections.
 	sources []v1alpha1.SourceStatus
 	stop    context.CancelFunc // ends its readings
 	// healthy ends with the error of the next reading that fails.

@@ -23,7 +23,7 @@ func SourceCount(count *int64, format func(int) string, unknown string) string {
 	return format(int(*count))
 }
 
-// UnreadSources returns the sources of a Producer that could not be read again. Their last states may no longer be true.
+// UnreadSources gives each source the state NoStatus after its Producer could not be read, because the last state may be stale.
 func UnreadSources(last []v1alpha1.SourceStatus, cause error) (all []v1alpha1.SourceStatus) {
 	for i := range last {
 		all = append(all, v1alpha1.SourceStatus{Name: last[i].Name, State: SourceNoStatus, Message: "the Producer cannot be read: " + cause.Error()})

@@ -43,7 +43,7 @@ func (s *Source) Count(ctx context.Context) (_ relay.Counts, err error) {
 	return counts, err
 }
 
-// count takes the waiting rows first. Without an index, the search for the others reads the whole table, and can time out.
+// count counts the waiting rows first. Without an index, the count of the rows that are set aside reads the whole table, and can time out.
 func (c *counter) count(ctx context.Context, name string, l *ledger) (counts relay.Counts, err error) {
 	if c.table == nil {
 		if c.table, err = findTable(ctx, c.session, name); err != nil {
@@ -82,8 +82,8 @@ func (c *counter) count(ctx context.Context, name string, l *ledger) (counts rel
 	return counts, nil
 }
 
-// release closes the connection, unless a count is using it. A relay that connects again may need its place among the
-// role's connections, and the URL may lead to another server by then.
+// release closes the counter's connection, unless a count is using it. When the relay connects again, the role may be at its
+// connection limit, and the URL may lead to another server by then.
 func (c *counter) release(ctx context.Context) {
 	if c.mu.TryLock() {
 		defer c.mu.Unlock()

@@ -11,7 +11,7 @@ type ledger struct {
 	// before it submits anything else. Otherwise they would become jobs again after an outage of the database that is
 	// longer than the producer's deduplication window.
 	stored []decision
-	// skipped has the rows that are set aside, and whose reasons the table does not take. The counter reads it too, so
+	// skipped has the rows that are set aside, but whose reasons the table cannot store. The counter reads it too, so
 	// it is replaced, never changed.
 	skipped atomic.Pointer[[]row]
 }
@@ -23,10 +23,10 @@ func (l *ledger) skippedRows() []row {
 	return nil
 }
 
-// skippedKeys returns the keys of skipped as a parameter.
+// skippedKeys returns the keys of the skipped rows, for use as a query's parameter.
 func (l *ledger) skippedKeys() []string { return keysOf(l.skippedRows()) }
 
-// keysOf and placesOf return parameters, which must not be NULL.
+// keysOf and placesOf never return nil, which a query would get as NULL.
 func keysOf(rows []row) []string {
 	keys := make([]string, len(rows))
 	for i, r := range rows {

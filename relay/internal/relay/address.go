@@ -29,7 +29,7 @@ func (a Address) client() (*httpapi.Client, error) {
 		// The error does not quote the URL, which may have a password.
 		return nil, errors.New("the producer's URL is invalid; wanted one such as http://127.0.0.1:8080, without a user, a query or a fragment")
 	}
-	// While a batch waits for room, the source could pass on no message of another group or priority.
+	// wait=0 makes a full producer answer at once. A batch that waited for room would hold up the other groups and priorities.
 	c := &httpapi.Client{URL: address, Header: http.Header{"Prefer": {"wait=0"}, joboption.DurableHeader: {"true"}}}
 	if a.TokenFile != "" {
 		c.Token = httpapi.FileToken(a.TokenFile)

@@ -79,7 +79,7 @@ func poolOf(certificates []*x509.Certificate) *x509.CertPool {
 }
 
 // verify accepts the producer's own certificate, and a renewal of it, which can reach the producer before the relay.
-// The chain is the server's, and is not empty. If public is nil, the system's CAs stand for it.
+// The chain is the server's, and is not empty. public has the public CAs, or is nil for those of the system.
 func (t *trust) verify(chain []*x509.Certificate, public *x509.CertPool) (err error) {
 	served := chain[0]
 	if served.Equal(t.own) {

@@ -29,8 +29,8 @@ func (p *Producer) check(ctx context.Context) error {
 	return p.checkQueue(ctx)
 }
 
-// sendEmptyBatch returns the refusal that a batch would get. An earlier release checks only the caller, and then refuses
-// the batch as empty. It is not known to be durable then.
+// sendEmptyBatch asks whether the producer would take a batch, and returns its refusal. A producer of an earlier release checks
+// only the caller, and answers 400 for the empty body. durable is then false, because its kind of queue is unknown.
 func (p *Producer) sendEmptyBatch(ctx context.Context) (durable bool, _ error) {
 	answer, err := p.ask(ctx, http.MethodPost, "/v1/batch")
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 const (
 	// fullHold is how long the producer counts as full after the last message that found no room.
 	fullHold = 3 * time.Second
-	// probation is how long a recovery must last. After a shorter one, the next recovery shows only when it has lasted so long.
-	// It exceeds patience, so that answers which are always late count as one failure.
+	// probation keeps the state from flapping. If a relay fails within this time after a recovery, it stays Failing until it has
+	// worked for this long. It exceeds patience, so that answers which are always late count as one failure.
 	probation = patience + 5*time.Second
 	// maxMessageBytes bounds the message of a report.
 	maxMessageBytes = 1000
@@ -34,9 +34,10 @@ type condition struct {
 	recovered   time.Time // when the source last began to work after a failure
 	cause, last string    // the failure that is reported, and the latest one
 
-	fullNow, fullBefore bool // a message has found no room since the last call of working, and between the last two calls
-	lastFull            time.Time
-	fullReason          string
+	fullNow    bool // a message has found no room since the last call of working
+	fullBefore bool // one found no room between the last two calls
+	lastFull   time.Time
+	fullReason string
 }
 
 // healthy reports whether the source has worked since the last failure.
@@ -58,7 +59,7 @@ func (c *condition) working() {
 	c.fullNow, c.fullBefore = false, c.fullNow
 }
 
-// full keeps the first reason, because the producer's reasons name the group and the priority of each message.
+// full records that a message found no room. It keeps the first reason, because the reasons differ by group and priority.
 func (c *condition) full(reason string) {
 	if !c.showsFull() {
 		c.fullReason = reason
@@ -66,7 +67,7 @@ func (c *condition) full(reason string) {
 	c.fullNow, c.lastFull = true, time.Now()
 }
 
-// failed reports the first failure at once, and another one when it comes twice in a row.
+// failed records a failure. The first one becomes the message at once. A different one replaces it only when it comes twice in a row.
 func (c *condition) failed(text string) {
 	text = localPort.ReplaceAllString(text, "")
 	if !c.showsFailure() || text == c.last || alike(text, c.last) && !alike(text, c.cause) {

@@ -26,7 +26,7 @@ type Producer struct {
 }
 
 // Awaiting tells the relay that the source waits for its server, until it calls Working. The time in Submit does not count.
-// If the wait is long, the relay reports late as its failure.
+// If the wait is long, the relay reports the error late as its failure.
 func (p *Producer) Awaiting(late error) { p.monitor.await(late) }
 
 // Working tells the relay that the source has passed on all messages that it could. A source calls it regularly.

@@ -16,7 +16,7 @@ const (
 	operatorChart = "workpull"
 )
 
-// namedImages are the images that the chart and install.yaml name. The operator derives the relay's from the second.
+// namedImages are the images that the chart and install.yaml name. The operator derives the relay's image from workpull.
 var namedImages = []string{"operator", "workpull"}
 
 // writeChart packages a chart with the release's version and images. The archive has the same files as that of
