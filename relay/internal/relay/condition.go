@@ -52,7 +52,8 @@ func (c *condition) showsFull() bool {
 }
 
 func (c *condition) working() {
-	if c.failing {
+	// The first success is no recovery. A new pod often fails for a moment, until its producer or its network is ready.
+	if c.failing && c.started {
 		c.recovered = time.Now()
 	}
 	c.started, c.failing = true, false

@@ -58,21 +58,22 @@ func TestTheLogDoesNotRepeatItself(t *testing.T) {
 func TestTheReportChangesOnlyWithItsCause(t *testing.T) {
 	// An event is ok, wait for an answer, full:REASON, a duration that passes, or the text of a failure.
 	for name, c := range map[string]struct{ events, reports string }{
-		"a working relay":                {"1s wait 1s ok 1m wait 14s ok 1m", "Starting Working"},
-		"a recovery":                     {"down down ok 1m down ok", "Failing:down Working Failing:down Working"},
-		"a failure that keeps returning": {"down ok 1s down ok 1s down ok 19s down ok 19s 1s", "Failing:down Working Failing:down Working"},
-		"another cause":                  {"down reset down denied denied", "Failing:down Failing:denied"},
-		"another number":                 {"502 503 503", "Failing:502 Failing:503"},
-		"a new port each time":           {"127.0.0.1:4001->db [::1]:4002->db", "Failing:db"},
-		"a new request id each time":     {"down id=7f-a id=c9-b 1m id=0e-c id=11-d", "Failing:down Failing:id=c9-b"},
-		"a late answer":                  {"ok wait 15s 1m ok", "Working Failing:late Working"},
-		"a late first answer":            {"wait 15s", "Starting Failing:late"},
-		"attempts that time out":         {"wait 30s locked wait 30s locked wait 30s locked", "Starting Failing:late Failing:locked"},
-		"answers that are always late":   {"wait 16s ok wait 16s ok wait 16s ok wait 16s ok", "Starting Failing:late Working Failing:late"},
-		"some messages find room":        {"full:a ok 1s ok ok 1s full:b ok 2s ok", "ProducerFull:a"},
-		"a long rest without room":       {"full:a ok 10s full:a ok", "ProducerFull:a"},
-		"room again":                     {"full:a ok ok 3s", "ProducerFull:a Working"},
-		"a full producer that fails":     {"full:a ok down 1m ok", "ProducerFull:a Failing:down Working"},
+		"a working relay":                   {"1s wait 1s ok 1m wait 14s ok 1m", "Starting Working"},
+		"a recovery":                        {"down down ok 1m down ok", "Failing:down Working Failing:down Working"},
+		"a failure that keeps returning":    {"ok down ok 1s down ok 1s down ok 19s down ok 19s 1s", "Working Failing:down Working Failing:down Working"},
+		"a failure soon after a slow start": {"down ok 1s down ok", "Failing:down Working Failing:down Working"},
+		"another cause":                     {"down reset down denied denied", "Failing:down Failing:denied"},
+		"another number":                    {"502 503 503", "Failing:502 Failing:503"},
+		"a new port each time":              {"127.0.0.1:4001->db [::1]:4002->db", "Failing:db"},
+		"a new request id each time":        {"down id=7f-a id=c9-b 1m id=0e-c id=11-d", "Failing:down Failing:id=c9-b"},
+		"a late answer":                     {"ok wait 15s 1m ok", "Working Failing:late Working"},
+		"a late first answer":               {"wait 15s", "Starting Failing:late"},
+		"attempts that time out":            {"wait 30s locked wait 30s locked wait 30s locked", "Starting Failing:late Failing:locked"},
+		"answers that are always late":      {"ok wait 16s ok wait 16s ok wait 16s ok wait 16s ok", "Working Failing:late Working Failing:late"},
+		"some messages find room":           {"full:a ok 1s ok ok 1s full:b ok 2s ok", "ProducerFull:a"},
+		"a long rest without room":          {"full:a ok 10s full:a ok", "ProducerFull:a"},
+		"room again":                        {"full:a ok ok 3s", "ProducerFull:a Working"},
+		"a full producer that fails":        {"full:a ok down 1m ok", "ProducerFull:a Failing:down Working"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
