@@ -82,7 +82,7 @@ func (r *relay) render(image StockImage) (*corev1ac.PodTemplateSpecApplyConfigur
 	return template, string(text), nil
 }
 
-// sameRelay reports whether two relays get the same pod. It renders both anew, so a change of the operator's code makes no difference.
+// sameRelay reports whether two relays get the same pod. It renders both again, so a change of the operator's code makes no difference.
 func sameRelay(a, b *relay) bool {
 	first, err := asValue(a.pod(StockImage{}))
 	second, other := asValue(b.pod(StockImage{}))
