@@ -10,7 +10,7 @@ const (
 	Path = "/status"
 )
 
-// Variables that the operator sets. It uses no flags, because an older relay would refuse one that it does not know.
+// Variables that the operator sets. It passes no flags, because an older relay exits at an unknown flag.
 const (
 	EnvProducer        = "WORKPULL_RELAY_PRODUCER"
 	EnvTokenFile       = "WORKPULL_RELAY_TOKEN_FILE"
