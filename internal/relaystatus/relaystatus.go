@@ -18,10 +18,17 @@ const (
 	EnvHealthAddress   = "WORKPULL_RELAY_HEALTH_ADDRESS"
 	EnvDatabaseURLFile = "WORKPULL_RELAY_DATABASE_URL_FILE"
 	EnvTable           = "WORKPULL_RELAY_TABLE"
+	EnvBrokerURLFile   = "WORKPULL_RELAY_BROKER_URL_FILE"
+	EnvQueue           = "WORKPULL_RELAY_QUEUE"
+	EnvQueueURL        = "WORKPULL_RELAY_QUEUE_URL"
 )
 
-// CommandPostgres is the relay's command for an outbox.
-const CommandPostgres = "postgres"
+// The relay's commands for the kinds of source.
+const (
+	CommandPostgres = "postgres"
+	CommandRabbitMQ = "rabbitmq"
+	CommandSQS      = "sqs"
+)
 
 // State says whether messages become jobs.
 type State string

@@ -1,0 +1,175 @@
+// Package broker is the source for a queue of a message broker. Each kind of broker implements Queue.
+//
+// A broker counts how often it delivers a message, and may discard one that has come too often. So the relay never
+// returns a message for which the producer has no room. It keeps the message, and receives no others until that one is a job.
+package broker
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/relay/internal/relay"
+)
+
+const (
+	// While the producer is full, the pause between two attempts doubles from firstPause up to longestPause.
+	firstPause, longestPause = 10 * time.Millisecond, time.Second
+	// leastOffer is how many messages each of those attempts has at least, if the relay holds so many.
+	leastOffer = 4
+)
+
+// Queue is the client of one queue. It keeps its connection and the received messages while the producer is away.
+// Only Count is called from another goroutine.
+type Queue[R Receipt] interface {
+	// Receive connects if necessary, and returns the messages that have arrived. It waits some seconds for the first one,
+	// except on a new connection. If it returns an error, it returns no messages.
+	Receive(ctx context.Context) ([]*Delivery[R], error)
+	// Limit sets how many messages the relay may have received and not settled. It is 1 at first and on each new connection.
+	Limit(messages int)
+	// Settle removes or sets aside the messages with those verdicts, which are then no longer held. It removes messages
+	// even if ctx has ended. After an error, it is called again with the messages that are still held.
+	Settle(ctx context.Context, batch []*Delivery[R]) error
+	// Count implements relay.Source. The messages that the relay holds count as waiting.
+	Count(ctx context.Context) (relay.Counts, error)
+	// Close returns the messages that are still held to the broker.
+	Close(ctx context.Context) error
+	// Late returns the failure to report if Receive or Settle takes too long.
+	Late() error
+}
+
+// Receipt is what a Queue needs to settle a message.
+type Receipt interface {
+	// Held reports whether the message is unsettled, and the broker still keeps it from other consumers.
+	Held() bool
+}
+
+// Delivery is a received message.
+type Delivery[R Receipt] struct {
+	// Message has no id if its publisher has given none.
+	Message relay.Message
+	// Repeated is set if the broker may have delivered the message before.
+	Repeated bool
+	Receipt  R
+	Outcome  relay.Outcome
+}
+
+// Source is a relay.Source.
+type Source[R Receipt] struct {
+	queue  Queue[R]
+	logger *slog.Logger
+	held   []*Delivery[R]
+	window window
+	stored *history
+	namer  namer
+}
+
+// New returns a source. It does not connect yet.
+func New[R Receipt](queue Queue[R], logger *slog.Logger) *Source[R] {
+	return &Source[R]{queue: queue, logger: logger, window: window{size: 1}, stored: newHistory(), namer: namer{logger: logger}}
+}
+
+// Run implements relay.Source.
+func (s *Source[R]) Run(ctx context.Context, to *relay.Producer) error {
+	defer s.stopReceiving()
+	pause, offer := firstPause, leastOffer
+	for ctx.Err() == nil {
+		start := time.Now()
+		to.Awaiting(s.queue.Late())
+		if err := s.settle(ctx); err != nil { // it has work only after a failure, or if the broker has taken messages back
+			return err
+		}
+		if len(s.held) == 0 {
+			if err := s.receive(ctx); err != nil {
+				return err
+			}
+			offer = len(s.held)
+		}
+		decided, err := s.submit(ctx, to, offer)
+		full := errors.Is(err, relay.ErrFull)
+		if err != nil {
+			s.stopReceiving() // before the removals, each of which would allow another message
+		} else {
+			s.queue.Limit(s.window.size)
+		}
+		if settleErr := s.settle(ctx); settleErr != nil {
+			return settleErr
+		}
+		if err != nil && !full {
+			return err
+		}
+		to.Working()
+		if offer = max(2*decided, leastOffer); decided > 0 {
+			pause = firstPause
+		}
+		if full {
+			_ = httpapi.Sleep(ctx, pause) // the loop ends with ctx
+			pause = min(2*pause, longestPause)
+		}
+		s.stored.age(time.Since(start))
+	}
+	return ctx.Err()
+}
+
+// Count implements relay.Source.
+func (s *Source[R]) Count(ctx context.Context) (relay.Counts, error) { return s.queue.Count(ctx) }
+
+// Close implements relay.Source.
+func (s *Source[R]) Close(ctx context.Context) error {
+	return errors.Join(s.settle(ctx), s.queue.Close(ctx))
+}
+
+func (s *Source[R]) stopReceiving() {
+	s.window = window{size: 1}
+	s.queue.Limit(1)
+}
+
+func (s *Source[R]) receive(ctx context.Context) (err error) {
+	s.held, err = s.queue.Receive(ctx)
+	for _, d := range s.held {
+		if d.Message.ID == "" {
+			d.Message.ID = s.namer.next()
+		} else if d.Repeated && s.stored.has(&d.Message) {
+			d.Outcome.Verdict = relay.Remove
+		}
+	}
+	return err
+}
+
+// submit offers the first undecided messages to the producer, and returns how many of them it has decided.
+func (s *Source[R]) submit(ctx context.Context, to *relay.Producer, limit int) (decided int, _ error) {
+	var offered []*Delivery[R]
+	var messages []relay.Message
+	for _, d := range s.held {
+		if d.Outcome.Verdict == relay.Keep && len(offered) < limit {
+			offered, messages = append(offered, d), append(messages, d.Message)
+		}
+	}
+	outcomes, err := to.Submit(ctx, messages)
+	for i, d := range offered {
+		switch d.Outcome = outcomes[i]; d.Outcome.Verdict {
+		case relay.Keep:
+			continue
+		case relay.Remove:
+			s.stored.add(&d.Message)
+		case relay.SetAside:
+			s.logger.Warn("a message is set aside", "id", d.Message.ID, "reason", d.Outcome.Reason)
+		}
+		s.window.passed(len(d.Message.Body) + len(d.Message.Header))
+		decided++
+	}
+	return decided, err
+}
+
+// settle also forgets the messages that the broker has taken back. Another relay may have made jobs of them long ago.
+func (s *Source[R]) settle(ctx context.Context) (err error) {
+	released := func(d *Delivery[R]) bool { return !d.Receipt.Held() }
+	if s.held = slices.DeleteFunc(s.held, released); len(s.held) > 0 {
+		err = s.queue.Settle(ctx, s.held)
+		s.held = slices.DeleteFunc(s.held, released)
+	}
+	return err
+}

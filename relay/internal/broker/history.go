@@ -1,0 +1,54 @@
+package broker
+
+import (
+	"hash/maphash"
+	"time"
+
+	"github.com/workpull/operator/relay/internal/relay"
+)
+
+const (
+	// historySize is how many messages a history has at least, once so many have passed.
+	historySize = 8 * MaxWindow
+	// historyTime is how long it has each at least. Twice that is below the least deduplication window for a source.
+	historyTime = 2 * time.Minute
+)
+
+// history has the latest messages that became jobs. A broker that crashes can forget their removal, and deliver them again
+// after the producer has forgotten their ids. The history outlasts such an outage, because it ages only while the relay works.
+type history struct {
+	seed         maphash.Seed
+	newer, older map[trace]struct{}
+	newerAge     time.Duration
+}
+
+// trace has the body's hash, so that another message with the same id still reaches the producer.
+type trace struct {
+	id   string
+	body uint64
+}
+
+func newHistory() *history { return &history{seed: maphash.MakeSeed(), newer: map[trace]struct{}{}} }
+
+func (h *history) traceOf(m *relay.Message) trace { return trace{m.ID, maphash.Bytes(h.seed, m.Body)} }
+
+func (h *history) add(m *relay.Message) {
+	if h.newer[h.traceOf(m)] = struct{}{}; len(h.newer) >= historySize {
+		h.rotate()
+	}
+}
+
+func (h *history) has(m *relay.Message) bool {
+	t := h.traceOf(m)
+	_, newer := h.newer[t]
+	_, older := h.older[t]
+	return m.Flaw == nil && (newer || older)
+}
+
+func (h *history) age(worked time.Duration) {
+	if h.newerAge += worked; h.newerAge >= historyTime {
+		h.rotate()
+	}
+}
+
+func (h *history) rotate() { h.newer, h.older, h.newerAge = map[trace]struct{}{}, h.newer, 0 }

@@ -1,0 +1,48 @@
+package rabbitmq
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"sync"
+	"time"
+
+	"github.com/workpull/operator/relay/internal/relay"
+)
+
+const countTimeout = 10 * time.Second
+
+// counter has a connection of its own, because the consumer's may be closed, or stopped at a message.
+type counter struct {
+	mu   sync.Mutex
+	link *link
+}
+
+// count returns the messages that wait for a consumer, and those that are set aside.
+func (c *counter) count(ctx context.Context, config *Config) (counts relay.Counts, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	ctx, cancel := context.WithTimeoutCause(ctx, countTimeout, fmt.Errorf("no answer within %s", countTimeout))
+	defer cancel()
+	if !c.link.alive() {
+		if c.link, err = dial(ctx, config.Address, "counter", func(socket net.Conn) net.Conn { return socket }); err != nil {
+			return counts, err
+		}
+	}
+	waiting, err := c.link.ready(ctx, config.Queue)
+	if err != nil {
+		return counts, err
+	}
+	counts.Waiting = &waiting
+	setAside, err := c.link.ready(ctx, config.setAsideQueue())
+	if err == nil || isMissing(err) { // a user may delete that queue, and the relay creates it only when it is needed
+		counts.SetAside, err = &setAside, nil
+	}
+	return counts, err
+}
+
+func (c *counter) close(ctx context.Context) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	_ = c.link.close(ctx) // nothing depends on it
+}

@@ -1,0 +1,149 @@
+package rabbitmq
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+const (
+	heartbeat = 10 * time.Second
+	// silence is the time without a byte after which a connection counts as lost.
+	silence     = 3 * heartbeat
+	dialTimeout = 10 * time.Second
+)
+
+// link is a connection with one channel. It ends with the first error of either.
+type link struct {
+	connection *amqp.Connection
+	channel    *amqp.Channel
+	socket     net.Conn
+	// life has the cause of the link's end.
+	life context.Context
+	end  context.CancelCauseFunc
+}
+
+// dial connects. The role shows in the broker's list of connections. The library uses the socket that wrap returns.
+func dial(ctx context.Context, address func() (*Address, error), role string, wrap func(net.Conn) net.Conn) (*link, error) {
+	a, err := address()
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, dialTimeout, fmt.Errorf("no answer within %s", dialTimeout))
+	defer cancel()
+	socket, err := dialSocket(ctx, a)
+	if err != nil {
+		return nil, fmt.Errorf("connect to the broker at %s: %w", a.hostPort(), err)
+	}
+	l := &link{socket: wrap(watchedSocket{socket})}
+	l.life, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
+	context.AfterFunc(l.life, func() { _ = l.socket.Close() }) // this ends each call of the library
+	if err := l.do(ctx, func() error { return l.open(a, role) }); err != nil {
+		return nil, fmt.Errorf("connect to the broker at %s: %w", a.hostPort(), explainHandshake(err, a))
+	}
+	return l, nil
+}
+
+func dialSocket(ctx context.Context, a *Address) (net.Conn, error) {
+	config, err := a.tlsConfig()
+	if err != nil {
+		return nil, err
+	}
+	if config == nil {
+		return new(net.Dialer).DialContext(ctx, "tcp", a.hostPort())
+	}
+	return (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", a.hostPort())
+}
+
+func (l *link) open(a *Address, role string) (err error) {
+	properties := amqp.NewConnectionProperties()
+	properties.SetClientConnectionName("workpull-relay " + role)
+	l.connection, err = amqp.DialConfig(a.plainURL(), amqp.Config{
+		Vhost: a.uri.Vhost, Heartbeat: heartbeat, Properties: properties,
+		Dial: func(string, string) (net.Conn, error) { return l.socket, nil },
+	})
+	if err != nil {
+		return err
+	}
+	if l.channel, err = l.connection.Channel(); err != nil {
+		return err
+	}
+	closed := l.channel.NotifyClose(make(chan *amqp.Error, 1))
+	go func() {
+		if err := <-closed; err != nil {
+			l.end(err)
+		}
+		l.end(net.ErrClosed)
+	}()
+	return nil
+}
+
+func explainHandshake(err error, a *Address) error {
+	refusal, refused := errors.AsType[*amqp.Error](err)
+	switch {
+	case !refused:
+	case refusal.Code == amqp.AccessRefused || refusal.Code == amqp.NotAllowed:
+		return fmt.Errorf("%w; check the URL's user, password and virtual host, which is %q", err, a.uri.Vhost)
+	case refusal.Code == amqp.FrameError:
+		return fmt.Errorf("%w; wanted the AMQP port, usually 5672 with amqp:// or 5671 with amqps://", err)
+	}
+	return err
+}
+
+func (l *link) alive() bool { return l != nil && l.life.Err() == nil }
+
+// do calls the library, which knows no contexts. The link ends if ctx ends in that time, or if the call fails.
+func (l *link) do(ctx context.Context, call func() error) error {
+	defer context.AfterFunc(ctx, func() { l.end(context.Cause(ctx)) })()
+	err := call()
+	if err == nil {
+		return nil
+	}
+	if errors.Is(err, amqp.ErrClosed) { // the cause is on its way
+		select {
+		case <-l.life.Done():
+		case <-time.After(time.Second):
+		}
+	}
+	l.end(err)
+	return context.Cause(l.life)
+}
+
+// close returns when the broker has processed all that was sent, or when ctx ends.
+func (l *link) close(ctx context.Context) error {
+	if !l.alive() {
+		return nil
+	}
+	defer l.end(net.ErrClosed)
+	return l.do(ctx, l.connection.Close)
+}
+
+// ready returns the number of messages that wait in a queue for a consumer. A missing queue ends the link.
+func (l *link) ready(ctx context.Context, queue string) (messages int64, _ error) {
+	err := l.do(ctx, func() error {
+		q, err := l.channel.QueueDeclarePassive(queue, false, false, false, false, nil)
+		messages = int64(q.Messages)
+		return err
+	})
+	return messages, err
+}
+
+// watchedSocket fails if the broker is silent during a read. It ignores the library's deadline, which would also count
+// the time in which the relay does not read.
+type watchedSocket struct{ net.Conn }
+
+func (s watchedSocket) Read(p []byte) (int, error) {
+	if err := s.Conn.SetReadDeadline(time.Now().Add(silence)); err != nil {
+		return 0, err
+	}
+	return s.Conn.Read(p)
+}
+
+func (watchedSocket) SetReadDeadline(time.Time) error { return nil }
+
+func (watchedSocket) SetDeadline(time.Time) error { return nil }

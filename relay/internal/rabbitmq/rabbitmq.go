@@ -1,0 +1,186 @@
+// Package rabbitmq is the client of a RabbitMQ queue, over AMQP 0-9-1. It acknowledges a message when its job is stored,
+// or when the broker has stored a copy in the queue for the messages that are set aside.
+package rabbitmq
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/workpull/operator/relay/internal/broker"
+	"github.com/workpull/operator/relay/internal/relay"
+)
+
+const (
+	// SetAsideSuffix makes the name of the queue for the messages that are set aside.
+	SetAsideSuffix = ".set-aside"
+	// LongestName is the number of bytes that a queue's name may have, so that the suffix fits.
+	LongestName = 255 - len(SetAsideSuffix)
+
+	// idleWait is how long Receive waits for a message.
+	idleWait = 5 * time.Second
+	// steadyAge is the age from which the end of a connection is no failure, if the next one succeeds. The broker ends
+	// each consumer that has held a message for its consumer_timeout, or that has not read for 30 s.
+	steadyAge = 25 * time.Second
+	// renewalCount is the number of deliveries after which a message that finds no room is published again, to the end of its
+	// queue. A quorum queue discards a message after 20 by default, and each restart of the relay causes one.
+	renewalCount = 10
+)
+
+var errLate = errors.New("the broker is slow to answer: check the network, and whether the broker has a memory or disk alarm")
+
+// Config describes a queue.
+type Config struct {
+	// Address is called for each new connection, so that a password can change.
+	Address func() (*Address, error)
+	Queue   string
+	// LargestMessage is the size above which a message is set aside without being read into memory. 0 means relay.MaxMessageBytes.
+	LargestMessage int64
+	Logger         *slog.Logger
+}
+
+func (c *Config) setAsideQueue() string { return c.Queue + SetAsideSuffix }
+
+type delivery = broker.Delivery[*Receipt]
+
+// queue is a broker.Queue.
+type queue struct {
+	config    Config
+	consumer  atomic.Pointer[consumer] // nil before the first connection, and after the end of one was noticed
+	publisher *publisher
+	counter   counter
+
+	// uncopied is the error of the last copy. The relay does not consume again before retryAt.
+	uncopied error
+	retryAt  time.Time
+}
+
+// New returns a source. It does not connect yet.
+func New(config Config) relay.Source {
+	config.LargestMessage = min(cmp.Or(config.LargestMessage, relay.MaxMessageBytes), relay.MaxMessageBytes)
+	return broker.New(&queue{config: config}, config.Logger)
+}
+
+func (q *queue) Late() error { return errLate }
+
+func (q *queue) Receive(ctx context.Context) ([]*delivery, error) {
+	c := q.consumer.Load()
+	if c == nil {
+		return nil, q.connect(ctx)
+	}
+	if batch := c.next(ctx, idleWait); c.alive() {
+		return batch, nil
+	}
+	q.consumer.Store(nil)
+	if time.Since(c.opened) < steadyAge {
+		return nil, fmt.Errorf("consume from the queue %q: %w", q.config.Queue, context.Cause(c.life))
+	}
+	q.config.Logger.Info("the connection to the broker has ended, and the relay connects again", "cause", context.Cause(c.life))
+	return nil, q.connect(ctx)
+}
+
+func (q *queue) connect(ctx context.Context) error {
+	if time.Now().Before(q.retryAt) {
+		return q.uncopied
+	}
+	if err := checkAccess(ctx, &q.config); err != nil {
+		return err
+	}
+	c, err := openConsumer(ctx, &q.config)
+	q.consumer.Store(c)
+	return err
+}
+
+func (q *queue) Limit(messages int) {
+	if c := q.consumer.Load(); c != nil {
+		c.setLimit(messages)
+	}
+}
+
+func (q *queue) Settle(ctx context.Context, batch []*delivery) error {
+	for _, d := range batch {
+		if d.Outcome.Verdict == relay.Remove {
+			d.Receipt.acknowledge()
+		}
+	}
+	for _, d := range batch {
+		var err error
+		switch r := d.Receipt; {
+		case !r.Held() || ctx.Err() != nil:
+		case d.Outcome.Verdict == relay.SetAside:
+			err = q.move(ctx, r, q.config.setAsideQueue(), d.Outcome.Reason)
+		case r.stream == nil && deliveryCount(&r.original) >= renewalCount:
+			err = q.move(ctx, r, q.config.Queue, "")
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// move acknowledges a message when the broker has stored its copy in a queue.
+func (q *queue) move(ctx context.Context, r *Receipt, to, reason string) error {
+	err := q.copy(ctx, r, to, reason)
+	if err == nil {
+		q.retryAt = time.Time{}
+		r.acknowledge()
+		return nil
+	}
+	q.uncopied, q.retryAt = fmt.Errorf("move a message to the queue %q: %w", to, err), time.Now().Add(retryDelay(&r.original))
+	if r.stream != nil && r.stream.begun.Load() { // only another delivery has the whole body
+		r.from.end(q.uncopied)
+	}
+	return q.uncopied
+}
+
+func (q *queue) copy(ctx context.Context, r *Receipt, to, reason string) error {
+	if q.publisher == nil || !q.publisher.alive() {
+		p, err := openPublisher(ctx, &q.config)
+		if err != nil {
+			return err
+		}
+		if err := p.do(ctx, func() error { return p.channel.Confirm(false) }); err != nil {
+			return err
+		}
+		q.publisher = p
+	}
+	// The broker would confirm a message for a missing queue, and discard it.
+	if to != q.config.Queue {
+		if err := q.publisher.declare(ctx, to); err != nil {
+			return err
+		}
+	}
+	return q.publisher.copy(ctx, r, to, reason)
+}
+
+func (q *queue) Count(ctx context.Context) (relay.Counts, error) {
+	counts, err := q.counter.count(ctx, &q.config)
+	if c := q.consumer.Load(); counts.Waiting != nil && c != nil && c.alive() {
+		*counts.Waiting += c.gate.unsettled()
+	}
+	return counts, err
+}
+
+func (q *queue) Close(ctx context.Context) (err error) {
+	if c := q.consumer.Load(); c != nil {
+		c.gate.drain()
+		err = c.close(ctx) // without the broker's answer, the last acknowledgements may be lost
+	}
+	if q.publisher != nil {
+		_ = q.publisher.close(ctx) // each copy is confirmed
+	}
+	q.counter.close(ctx)
+	return err
+}
+
+func isMissing(err error) bool {
+	refusal, refused := errors.AsType[*amqp.Error](err)
+	return refused && refusal.Code == amqp.NotFound
+}
