@@ -54,7 +54,7 @@ func newCommand(getenv func(string) string) *cobra.Command {
 		SilenceErrors: true, SilenceUsage: true, CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 		PersistentPreRunE: func(command *cobra.Command, _ []string) error { return readVariables(command.Flags(), getenv) },
 	}
-	root.AddCommand(postgresCommand(), rabbitMQCommand(), tableCommand(), version.Command())
+	root.AddCommand(postgresCommand(), rabbitMQCommand(), sqsCommand(getenv), tableCommand(), version.Command())
 	return root
 }
 
