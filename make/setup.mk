@@ -93,6 +93,33 @@ servers-setup: languages-setup
 	  npm install --prefix $(SERVERS) --ignore-scripts --no-audit --no-fund express@5; \
 	fi
 
+# The brokers of the relay's tests. Debian 12 has RabbitMQ 3.10, and moto imitates SQS.
+RABBITMQ_3 := $(BIN)/rabbitmq-3
+RABBITMQ_4 := $(BIN)/rabbitmq-4.2.5
+MOTO := $(BIN)/moto-5.1.22
+
+.PHONY: brokers-setup
+brokers-setup: $(RABBITMQ_3)/complete $(RABBITMQ_4)/complete $(MOTO)/complete ## Put RabbitMQ 3, RabbitMQ 4 and moto into the cache (needs Debian, and micromamba or conda)
+
+# The packages of RabbitMQ and of Erlang would each start and enable a service, so they are only unpacked.
+$(RABBITMQ_3)/complete:
+	@echo "the tests run RabbitMQ servers of their own: unpacking Debian's, without its service"
+	@command -v apt-get > /dev/null || { echo "RabbitMQ 3 comes from Debian: run this on Debian or Ubuntu" >&2; exit 1; }
+	@[ "$$(id -u)" != 0 ] || apt-get update -q
+	@scratch="$$(mktemp -d)"; trap 'rm -rf "$$scratch"' EXIT; cd "$$scratch"; \
+	apt-get download -q rabbitmq-server erlang-asn1 $$(apt-cache depends --important rabbitmq-server | grep -oE 'erlang-[a-z-]+$$' | grep -v hipe); \
+	rm -rf $(@D); mkdir -p $(@D); for package in ./*.deb; do dpkg-deb -x "$$package" $(@D); done
+	@sed -i 's|ROOTDIR="\?/usr/lib/erlang"\?|ROOTDIR=$(@D)/usr/lib/erlang|' $(@D)/usr/lib/erlang/bin/erl
+	@touch $@
+
+$(RABBITMQ_4)/complete: PACKAGES := $(subst rabbitmq-,rabbitmq-server=,$(notdir $(RABBITMQ_4)))
+$(MOTO)/complete: PACKAGES := $(subst -,=,$(notdir $(MOTO))) flask flask-cors
+$(RABBITMQ_4)/complete $(MOTO)/complete:
+	@[ -n "$(CONDA)" ] || { echo "RabbitMQ 4 and moto come from conda-forge: install micromamba or conda" >&2; exit 1; }
+	@rm -rf $(@D)
+	$(CONDA) create --yes --quiet --prefix $(@D) --override-channels --channel conda-forge $(PACKAGES)
+	@touch $@
+
 .PHONY: python-linters-setup
 python-linters-setup:
 	@if ! command -v flake8 > /dev/null || ! command -v mypy > /dev/null || ! { /usr/bin/python3 -c 'import aiohttp' || python3 -c 'import aiohttp'; } 2> /dev/null; then \

@@ -18,6 +18,7 @@ const (
 	Kubectl      Program = "kubectl"
 	Kustomize    Program = "kustomize"
 	Make         Program = "make"
+	Moto         Program = "moto_server"
 	NFT          Program = "nft"
 	Node         Program = "node"
 	NPM          Program = "npm"
@@ -27,6 +28,8 @@ const (
 	Postgres     Program = "postgres" // PostgreSQL's other programs are in the same folder
 	Promtool     Program = "promtool"
 	Python       Program = "python3"
+	RabbitMQ3    Program = "rabbitmq-3" // its path is that of rabbitmq-server, and Erlang is in ../../erlang
+	RabbitMQ4    Program = "rabbitmq-4" // likewise
 	Setpriv      Program = "setpriv"
 	Setsid       Program = "setsid"
 	SHA256Sum    Program = "sha256sum"
@@ -92,6 +95,11 @@ var table = map[Program]source{
 		get: "install Debian's python3-venv and python3-wheel-whl",
 	},
 	TSC: {cached: "tools-js-*/node_modules/.bin/tsc", get: "run make lint-js"},
+
+	RabbitMQ3: {cached: "rabbitmq-3/usr/lib/rabbitmq/bin/rabbitmq-server", get: getBrokers},
+	RabbitMQ4: {cached: "rabbitmq-4.*/lib/rabbitmq/sbin/rabbitmq-server", get: getBrokers},
+	Moto:      {cached: "moto-*/bin/moto_server", get: getBrokers},
+
 	// The PATH of a user other than root often lacks the sbin folders.
 	PgBouncer:    {places: []string{"pgbouncer", "/usr/local/sbin/pgbouncer", "/usr/sbin/pgbouncer"}, get: "install PgBouncer (Debian: pgbouncer)"},
 	Buildah:      {places: []string{"buildah"}, get: "install buildah"},
@@ -111,3 +119,5 @@ var table = map[Program]source{
 }
 
 const getAssets = "run make assets, or set KUBEBUILDER_ASSETS to a folder with etcd, kube-apiserver and kubectl"
+
+const getBrokers = "run make brokers-setup"
