@@ -24,7 +24,7 @@ import (
 // everyType has values of each type of JSON, and strings for the schemas that take few.
 var everyType = strings.Fields(`
 	null true false {} {"a":1} [] [1] ["a"] [{"name":"worker"}] 1 0.5
-	"" "a" "1" "ReadWriteOnce" "Percent" "10.0.0.0/8" "pods" "0\u00208\u0020*\u0020*\u0020*"`)
+	"" "a" "1" "ReadWriteOnce" "Percent" "10.0.0.0/8" "http://a/b" "pods" "0\u00208\u0020*\u0020*\u0020*"`)
 
 // oddNumbers are at the edges of what Go's types read.
 var oddNumbers = strings.Fields(`
@@ -226,7 +226,7 @@ func completeSources(spec object) {
 	sources, _ := spec["sources"].([]any)
 	for _, item := range sources {
 		outbox := json.RawMessage(`{"urlSecretKeyRef":{"name":"database","key":"url"}}`)
-		if source, ok := item.(object); ok && source["postgres"] == nil {
+		if source, ok := item.(object); ok && source["postgres"] == nil && source["rabbitmq"] == nil && source["sqs"] == nil {
 			source["postgres"] = outbox
 		}
 		spec["queue"] = object{"postgres": outbox}

@@ -27,6 +27,10 @@ func TestInvalidSourcesAreRefused(t *testing.T) {
 	table := func(name string) string {
 		return source("name: a, postgres: {urlSecretKeyRef: {name: shop, key: url}, table: '" + name + "'}")
 	}
+	rabbit := func(queue string) string {
+		return source(`name: a, rabbitmq: {urlSecretKeyRef: {name: shop, key: url}, queue: "` + queue + `"}`)
+	}
+	sqs := func(url string) string { return source(`name: a, sqs: {queueURL: "` + url + `"}`) }
 	many := func(n int) string { // with the longest values, which cost the rules most
 		var all []string
 		for i := range n {
@@ -35,6 +39,8 @@ func TestInvalidSourcesAreRefused(t *testing.T) {
 		return durable + "sources: [" + strings.Join(all, ", ") + "]"
 	}
 	const badName, badTable = `sources\[0\].name.*such as orders`, `sources\[0\].postgres.table.*such as outbox`
+	const badKind, badQueue = `sources\[0\].*exactly one kind.*postgres, rabbitmq and sqs`, `sources\[0\].rabbitmq.queue.*1 to 245 bytes`
+	const account, badURL = "https://sqs.eu-west-1.amazonaws.com/123456789012/", `sources\[0\].sqs.queueURL.*not its ARN or name, such as https://`
 	for _, c := range [][2]string{
 		{"{memory: {}}, sources: [], delivery: {deduplicationWindow: 0s}", ""},
 		{"{memory: {}}, sources: null", ""},
@@ -50,8 +56,10 @@ func TestInvalidSourcesAreRefused(t *testing.T) {
 		{named("''"), badName},
 		{named(strings.Repeat("a", 41)), badName},
 		{source("name: a, " + typedOutbox + "}, {name: a, " + typedOutbox), `sources\[1\].*Duplicate value`},
-		{source("name: a"), `sources\[0\].*needs its kind, for example postgres`},
-		{source("name: a, postgres: null"), `sources\[0\].*needs its kind, for example postgres`},
+		{source("name: a"), badKind},
+		{source("name: a, postgres: null"), badKind},
+		{source("name: a, sqs: {queueURL: '" + account + "a'}, " + typedOutbox), badKind},
+		{source("name: a, sqs: {queueURL: '" + account + "a'}, rabbitmq: {urlSecretKeyRef: {name: shop, key: url}, queue: a}"), badKind},
 		{source("name: a, postgres: {urlSecretKeyRef: {name: shop/db, key: url}}"), `sources\[0\].postgres.urlSecretKeyRef.name.*such as database`},
 		{table(""), ""},
 		{table("shop.Aufträge_1"), ""},
@@ -61,6 +69,24 @@ func TestInvalidSourcesAreRefused(t *testing.T) {
 		{table(`"outbox`), badTable},
 		{table("outbox; select 1"), badTable},
 		{table(strings.Repeat("a", 256)), `sources\[0\].postgres.table`},
+		{source("name: a, rabbitmq: {urlSecretKeyRef: {name: shop/mq, key: url}, queue: a}"), `sources\[0\].rabbitmq.urlSecretKeyRef.name.*lower-case name`},
+		{rabbit("Shop/mails: $(new) 1"), ""},
+		{rabbit(strings.Repeat("é", 122) + "a"), ""},
+		{rabbit(strings.Repeat("é", 123)), badQueue},
+		{rabbit(""), badQueue},
+		{rabbit(`mails\n`), badQueue},
+		{sqs(account + "Up_loads-fifo"), ""},
+		{sqs("http://[fd00::1]:9324/queue/uploads"), ""},
+		{sqs(account + "uploads.fifo"), `sources\[0\].sqs.queueURL.*order of a FIFO queue`},
+		{sqs("arn:aws:sqs:eu-west-1:123456789012:uploads"), badURL},
+		{sqs("uploads"), badURL},
+		{sqs(""), badURL},
+		{sqs(account), badURL},
+		{sqs(account + `uploads\n`), badURL},
+		{sqs("https://sqs.eu-west-1.amazonaws.com"), badURL},
+		{sqs("https://key:secret@sqs.eu-west-1.amazonaws.com/123456789012/uploads"), badURL},
+		{sqs("https://eu-west-1.console.aws.amazon.com/sqs/v3/home?region=eu-west-1#/queues/uploads"), badURL},
+		{sqs(account + strings.Repeat("a", 1024)), `sources\[0\].sqs.queueURL`},
 		{many(16), ""},
 		{many(17), "spec.sources.*at most 16"},
 	} {

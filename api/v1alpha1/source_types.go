@@ -11,9 +11,9 @@ const RelayContainer = "relay"
 // SourceList returns the sources, or nil. The field is a pointer so that specs stay comparable.
 func (s *ProducerSpec) SourceList() []Source { return orZero(s.Sources) }
 
-// Source is a place outside Workpull whose messages become jobs.
+// Source is a place outside Workpull whose messages become jobs. It has exactly one kind.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.postgres)",message="a source needs its kind, for example postgres: {urlSecretKeyRef: {name: shop-database, key: url}}"
+// +kubebuilder:validation:XValidation:rule="(has(self.postgres) ? 1 : 0) + (has(self.rabbitmq) ? 1 : 0) + (has(self.sqs) ? 1 : 0) == 1",message="set exactly one kind of source, for example postgres: {urlSecretKeyRef: {name: shop-database, key: url}}; the kinds are postgres, rabbitmq and sqs"
 type Source struct {
 	// Name of the source in the status and in metrics: at most 40 lower-case letters, digits or dashes. Its relay's
 	// Deployment is named `PRODUCER-relay-NAME`.
@@ -25,6 +25,15 @@ type Source struct {
 	// An outbox: a table in your application's PostgreSQL database. Each committed row becomes a job.
 	// +optional
 	Postgres *PostgresSource `json:"postgres,omitempty"`
+
+	// A queue of a RabbitMQ broker. Each message becomes a job.
+	// +optional
+	RabbitMQ *RabbitMQSource `json:"rabbitmq,omitempty"`
+
+	// A standard queue of Amazon SQS. Each message becomes a job. The relay gets its credentials from the template:
+	// a ServiceAccount with an IAM role, or variables such as `AWS_ACCESS_KEY_ID` in the container "relay".
+	// +optional
+	SQS *SQSSource `json:"sqs,omitempty"`
 
 	// Template of the relay's pod. The operator completes the container named "relay", or adds it. If the template
 	// names a ServiceAccount, all pods with that account may submit jobs to this Producer. Volumes may be of the kinds
@@ -46,6 +55,32 @@ type PostgresSource struct {
 	// +kubebuilder:validation:MaxLength=255
 	// +kubebuilder:validation:XValidation:rule=`size(self) == 0 || self.matches(r'^((?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")\.)?(?:[\pL_][\pL0-9_$]*|"(?:[^"\pC]|"")+")$')`,message=`table must be a name as SQL writes it, such as outbox, shop.outbox or "Outbox"`
 	Table string `json:"table,omitempty"`
+}
+
+// RabbitMQSource names a broker and one of its queues.
+type RabbitMQSource struct {
+	// Key of a Secret, in the same namespace, that holds the broker's URL in the form
+	// amqp://user:password@host:port/vhost, or with amqps for TLS. A change of the Secret replaces no pod.
+	// +required
+	URLSecretKeyRef SecretKeyRef `json:"urlSecretKeyRef"`
+
+	// Name of a classic or quorum queue that exists: at most 245 bytes. Refused messages are moved to the queue
+	// `NAME.set-aside`, which the relay creates.
+	// +required
+	// +kubebuilder:validation:MaxLength=1024
+	// +kubebuilder:validation:XValidation:rule=`size(bytes(self)) <= 245 && self.matches(r'^\P{Cc}+$')`,message="queue must be the name of a queue, such as mails: 1 to 245 bytes without control characters"
+	Queue string `json:"queue"`
+}
+
+// SQSSource names a queue of Amazon SQS.
+type SQSSource struct {
+	// URL of the queue, such as `https://sqs.eu-west-1.amazonaws.com/123456789012/uploads`. Refused messages are moved
+	// to the dead-letter queue of its redrive policy. Without one, they stay in the queue.
+	// +required
+	// +kubebuilder:validation:MaxLength=1024
+	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^https?://[-.:\w\[\]]+(/[-.\w]+)+$')`,message="queueURL must be the URL of a queue, not its ARN or name, such as https://sqs.eu-west-1.amazonaws.com/123456789012/uploads"
+	// +kubebuilder:validation:XValidation:rule="!self.endsWith('.fifo')",message="queueURL must name a standard queue, because jobs would not keep the order of a FIFO queue"
+	QueueURL string `json:"queueURL"`
 }
 
 // SourceState says whether a source's messages become jobs.
@@ -84,13 +119,14 @@ type SourceStatus struct {
 	// +optional
 	LastTransitionTime metav1.Time `json:"lastTransitionTime,omitzero"`
 
-	// Messages in the source that have not become jobs yet. An outbox counts up to 100,000. Absent while the relay
+	// Messages in the source that have not become jobs yet. The count stops at 100,000. Absent while the relay
 	// cannot count them.
 	// +optional
 	Waiting *int64 `json:"waiting,omitempty"`
 
-	// Messages that were refused, and stay in the source until you correct or delete them. An outbox counts up to
-	// 100,000. Absent while the relay cannot count them.
+	// Messages that were refused, and are kept for you to correct or delete: in an outbox's table, in RabbitMQ's queue
+	// `NAME.set-aside`, or in SQS's dead-letter queue. The count stops at 100,000. Absent while the relay cannot
+	// count them.
 	// +optional
 	SetAside *int64 `json:"setAside,omitempty"`
 }

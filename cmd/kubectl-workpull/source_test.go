@@ -114,12 +114,16 @@ func TestLocalModeNamesTheCommandOfEachRelay(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "all.yaml"), fmt.Appendf(nil, `{apiVersion: workpull.dev/v1alpha1, kind: Producer, metadata: {name: jobs}, spec: {queue: {%s},
-  sources: [{name: orders, %[1]s, template: {spec: {serviceAccountName: shop}}}, {name: news, postgres: {urlSecretKeyRef: {name: db, key: url}, table: '"New$"'}}]}}`, outbox), 0o600))
+  sources: [{name: orders, %[1]s, template: {spec: {serviceAccountName: shop}}}, {name: news, postgres: {urlSecretKeyRef: {name: db, key: url}, table: '"New$"'}},
+    {name: mails, rabbitmq: {urlSecretKeyRef: {name: mq, key: url}, queue: new mails}}, {name: uploads, sqs: {queueURL: "https://sqs.example/1/production"}}]}}`, outbox), 0o600))
 	p := start(t, dir)
-	p.awaitLog(`--table '"New$"'`)
+	p.awaitLog("workpull-relay sqs")
 	await.True(t, "the status", func() bool { return p.status.Load() != nil })
-	command := `workpull-relay postgres --database-url "$DATABASE_URL" --producer ` + p.status.Load().Producers[0].URL
+	producer := " --producer " + p.status.Load().Producers[0].URL
+	command := `workpull-relay postgres --database-url "$DATABASE_URL"` + producer
 	require.Contains(t, p.log(), command+"\n")
 	require.Contains(t, p.log(), command+` --table '"New$"'`+"\n")
+	require.Contains(t, p.log(), `workpull-relay rabbitmq --broker-url "$BROKER_URL"`+producer+" --queue 'new mails'\n")
+	require.Contains(t, p.log(), `workpull-relay sqs --queue-url "$QUEUE_URL"`+producer+"\n")
 	require.Equal(t, 1, strings.Count(p.log(), "Local mode runs no relays."))
 }

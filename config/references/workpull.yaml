@@ -21,6 +21,7 @@ nameReference:
       - {group: workpull.dev, kind: Producer, path: spec/intake/auth/apiKeysSecretName}
       - {group: workpull.dev, kind: Producer, path: spec/queue/postgres/urlSecretKeyRef/name}
       - {group: workpull.dev, kind: Producer, path: spec/sources/postgres/urlSecretKeyRef/name}
+      - {group: workpull.dev, kind: Producer, path: spec/sources/rabbitmq/urlSecretKeyRef/name}
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/containers/env/valueFrom/secretKeyRef/name}
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/containers/env/valueFrom/secretKeyRef/name}
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/containers/envFrom/secretRef/name}

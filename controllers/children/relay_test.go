@@ -62,6 +62,31 @@ func TestRelayGetsItsSourceAndItsProducer(t *testing.T) {
 	}
 }
 
+func TestRelayOfRabbitMQGetsItsURLAsAFile(t *testing.T) {
+	p := producerWithSpec(t, "sources: [{name: mails, rabbitmq: {urlSecretKeyRef: {name: broker, key: uri}, queue: a$(b)}}]")
+	pod := renderRelay(t, p, relayImage, nil).Spec.Template.Spec
+	require.Equal(t, []string{"rabbitmq"}, pod.Containers[0].Args)
+	require.Equal(t, map[string]string{
+		relaystatus.EnvProducer: "http://jobs.shop.svc", relaystatus.EnvBrokerURLFile: "/var/run/workpull-source/url",
+		relaystatus.EnvQueue: "a$$(b)", relaystatus.EnvHealthAddress: ":8081",
+	}, env(pod.Containers[0]))
+	require.Equal(t, &corev1.SecretVolumeSource{SecretName: "broker", Items: []corev1.KeyToPath{{Key: "uri", Path: "url"}}}, pod.Volumes[0].Secret)
+}
+
+// The operator sets no variable of AWS, because one would override envFrom, and stop EKS from adding its own.
+func TestRelayOfSQSGetsItsCredentialsFromTheTemplate(t *testing.T) {
+	p := producerWithSpec(t, `sources: [{name: uploads, sqs: {queueURL: "https://sqs.example/1/a"},
+	  template: {spec: {serviceAccountName: uploads, containers: [{name: relay, envFrom: [{secretRef: {name: aws}}]}]}}}]`)
+	pod := renderRelay(t, p, relayImage, nil).Spec.Template.Spec
+	require.Equal(t, []string{"sqs"}, pod.Containers[0].Args)
+	require.Equal(t, map[string]string{
+		relaystatus.EnvProducer: "http://jobs.shop.svc", relaystatus.EnvQueueURL: "https://sqs.example/1/a", relaystatus.EnvHealthAddress: ":8081",
+	}, env(pod.Containers[0]))
+	require.Equal(t, "uploads", pod.ServiceAccountName)
+	require.Equal(t, "aws", pod.Containers[0].EnvFrom[0].SecretRef.Name)
+	require.Empty(t, pod.Volumes)
+}
+
 func TestRelayOfAClosedProducerGetsATokenAndNoKey(t *testing.T) {
 	p := withSource(t, "intake: {auth: {apiKeysSecretName: keys}, tls: {secretName: https}}, security: {transport: MutualTLS}", "")
 	pod := renderRelay(t, p, relayImage, nil).Spec.Template.Spec
@@ -127,6 +152,7 @@ func TestRelayIsReplacedOnlyForAChangeThatShowsInIt(t *testing.T) {
 		"the producer's own": {withSource(t, "delivery: {maxAttempts: 2}, security: {transport: MutualTLS}, template: {metadata: {labels: {a: b}}}", ""), false},
 		"the template":       {withSource(t, "", "template: {metadata: {labels: {a: b}}}"), true},
 		"the Secret":         {producerWithSpec(t, "sources: [{name: orders, postgres: {urlSecretKeyRef: {name: other, key: uri}}}]"), true},
+		"the kind":           {producerWithSpec(t, "sources: [{name: orders, rabbitmq: {urlSecretKeyRef: {name: shop, key: uri}, queue: a}}]"), true},
 		"the intake's port":  {withSource(t, "intake: {service: {port: 81}}", ""), true},
 		"authentication":     {withSource(t, "intake: {auth: {}}", ""), true},
 		"the namespace":      {restored, true},

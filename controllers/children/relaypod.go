@@ -111,19 +111,19 @@ func leaveLostNode(pod *corev1.PodSpec) {
 	}
 }
 
-// mountSource gives the relay its source. The URL is a file, so that the relay follows a changed password.
+// mountSource gives the relay its source. A URL from a Secret is a file, so that the relay follows a changed password.
 func (r *relay) mountSource(pod *corev1.PodSpec, main *corev1.Container) {
-	outbox := r.Source.Postgres
-	if outbox == nil { // a later operator has rendered a kind that this one does not know
-		return
+	command := RelayCommandOf(&r.Source)
+	if !slices.Contains(slices.Concat(main.Command, main.Args), command.Name) {
+		main.Args = append([]string{command.Name}, main.Args...)
 	}
-	if !slices.Contains(slices.Concat(main.Command, main.Args), relaystatus.CommandPostgres) {
-		main.Args = append([]string{relaystatus.CommandPostgres}, main.Args...)
+	var env []corev1.EnvVar
+	if secret := command.Secret; secret != nil {
+		folder := mountSecret(pod, main, sourceVolume, secret.Name, corev1.KeyToPath{Key: secret.Key, Path: queueURLFile})
+		env = append(env, corev1.EnvVar{Name: command.SecretVariable, Value: folder + "/" + queueURLFile})
 	}
-	folder := mountSecret(pod, main, sourceVolume, outbox.URLSecretKeyRef.Name, corev1.KeyToPath{Key: outbox.URLSecretKeyRef.Key, Path: queueURLFile})
-	env := []corev1.EnvVar{{Name: relaystatus.EnvDatabaseURLFile, Value: folder + "/" + queueURLFile}}
-	if outbox.Table != "" {
-		env = append(env, corev1.EnvVar{Name: relaystatus.EnvTable, Value: strings.ReplaceAll(outbox.Table, "$", "$$")}) // the kubelet expands $
+	if command.Place != "" {
+		env = append(env, corev1.EnvVar{Name: command.PlaceVariable, Value: strings.ReplaceAll(command.Place, "$", "$$")}) // the kubelet expands $
 	}
 	setEnv(main, env)
 }

@@ -39,9 +39,9 @@ func (s series) source(source *source) {
 		s.with("state", string(state)).flag("workpull_source_state", source.State == state,
 			"1 for the state that the source has, and 0 for the others: Starting, Working, ProducerFull, Failing and Unknown.")
 	}
-	optional(s, "workpull_source_messages_waiting", source.Waiting, "Messages in the source that have not become jobs yet. An outbox counts up to 100,000.")
+	optional(s, "workpull_source_messages_waiting", source.Waiting, "Messages in the source that have not become jobs yet. The count stops at 100,000.")
 	optional(s, "workpull_source_messages_set_aside", source.SetAside,
-		"Messages that were refused, and stay in the source until you correct or delete them. An outbox counts up to 100,000.")
+		"Messages that were refused, and are kept for you to correct or delete. The count stops at 100,000.")
 	if source.relayed != nil {
 		s.counter("workpull_source_messages_relayed_total", int(*source.relayed), "Messages that the producer has accepted from the source since its relay started.")
 	}

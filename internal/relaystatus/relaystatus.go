@@ -10,6 +10,9 @@ const (
 	Path = "/status"
 )
 
+// EnvPrefix starts the variable of each flag. The flag's name follows, in capitals and with underscores.
+const EnvPrefix = "WORKPULL_RELAY_"
+
 // Variables that the operator sets. It passes no flags, because an older relay exits at an unknown flag.
 const (
 	EnvProducer        = "WORKPULL_RELAY_PRODUCER"

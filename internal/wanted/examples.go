@@ -127,6 +127,10 @@ var examples = map[string]string{
 	"spec.sources[].name":     "orders",
 	"spec.sources[].template": "{spec: {serviceAccountName: orders}}",
 	"postgres.table":          "shop.outbox",
+	"rabbitmq":                "{urlSecretKeyRef: {name: broker, key: url}, queue: mails}",
+	"rabbitmq.queue":          "mails",
+	"sqs":                     "{queueURL: https://sqs.eu-west-1.amazonaws.com/123456789012/uploads}",
+	"sqs.queueURL":            "https://sqs.eu-west-1.amazonaws.com/123456789012/uploads",
 
 	// Metadata, and the usual fields of a pod template
 	"metadata":                        "{labels: {team: media}}",

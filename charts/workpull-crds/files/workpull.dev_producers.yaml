@@ -2041,7 +2041,7 @@ spec:
                       maxProperties: 0
                       minProperties: 1
                   description: Source is a place outside Workpull whose messages become
-                    jobs.
+                    jobs. It has exactly one kind.
                   properties:
                     name:
                       anyOf:
@@ -2144,6 +2144,129 @@ spec:
                           type: object
                       required:
                       - urlSecretKeyRef
+                      type: object
+                    rabbitmq:
+                      anyOf:
+                      - enum:
+                        - 'a map, such as rabbitmq: {urlSecretKeyRef: {name: broker,
+                          key: url}, queue: mails}'
+                      - not:
+                          maxProperties: 0
+                          minProperties: 1
+                      description: A queue of a RabbitMQ broker. Each message becomes
+                        a job.
+                      nullable: true
+                      properties:
+                        queue:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as mails: put it in quotes if it is
+                              a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
+                          description: 'Name of a classic or quorum queue that exists:
+                            at most 245 bytes. Refused messages are moved to the queue
+                            `NAME.set-aside`, which the relay creates.'
+                          maxLength: 1024
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'queue must be the name of a queue, such as mails:
+                              1 to 245 bytes without control characters'
+                            rule: size(bytes(self)) <= 245 && self.matches(r'^\P{Cc}+$')
+                        urlSecretKeyRef:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as urlSecretKeyRef: {name: database, key:
+                              url}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
+                          description: Key of a Secret, in the same namespace, that
+                            holds the broker's URL in the form amqp://user:password@host:port/vhost,
+                            or with amqps for TLS. A change of the Secret replaces
+                            no pod.
+                          properties:
+                            key:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as url: put it in quotes if it is
+                                  a number or a word like true, yes or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
+                              description: Key within the Secret.
+                              maxLength: 253
+                              type: string
+                              x-kubernetes-validations:
+                              - message: 'urlSecretKeyRef.key must be the name of
+                                  a key: letters, digits, -, _ and ., such as url'
+                                rule: self.matches('^[-._a-zA-Z0-9]+$')
+                            name:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as database: put it in quotes if
+                                  it is a number or a word like true, yes or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
+                              description: Name of the Secret.
+                              maxLength: 253
+                              type: string
+                              x-kubernetes-validations:
+                              - message: urlSecretKeyRef.name must be the name of
+                                  a Secret
+                                rule: self.size() >= 1
+                              - message: urlSecretKeyRef.name must be the lower-case
+                                  name of a Secret in the same namespace, such as
+                                  database
+                                optionalOldSelf: true
+                                rule: oldSelf.hasValue() && oldSelf.value() == self
+                                  || self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          required:
+                          - key
+                          - name
+                          type: object
+                      required:
+                      - queue
+                      - urlSecretKeyRef
+                      type: object
+                    sqs:
+                      anyOf:
+                      - enum:
+                        - 'a map, such as sqs: {queueURL: https://sqs.eu-west-1.amazonaws.com/123456789012/uploads}'
+                      - not:
+                          maxProperties: 0
+                          minProperties: 1
+                      description: 'A standard queue of Amazon SQS. Each message becomes
+                        a job. The relay gets its credentials from the template: a
+                        ServiceAccount with an IAM role, or variables such as `AWS_ACCESS_KEY_ID`
+                        in the container "relay".'
+                      nullable: true
+                      properties:
+                        queueURL:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as https://sqs.eu-west-1.amazonaws.com/123456789012/uploads:
+                              put it in quotes if it is a number or a word like true,
+                              yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
+                          description: URL of the queue, such as `https://sqs.eu-west-1.amazonaws.com/123456789012/uploads`.
+                            Refused messages are moved to the dead-letter queue of
+                            its redrive policy. Without one, they stay in the queue.
+                          maxLength: 1024
+                          type: string
+                          x-kubernetes-validations:
+                          - message: queueURL must be the URL of a queue, not its
+                              ARN or name, such as https://sqs.eu-west-1.amazonaws.com/123456789012/uploads
+                            rule: self.matches(r'^https?://[-.:\w\[\]]+(/[-.\w]+)+$')
+                          - message: queueURL must name a standard queue, because
+                              jobs would not keep the order of a FIFO queue
+                            rule: '!self.endsWith(''.fifo'')'
+                      required:
+                      - queueURL
                       type: object
                     template:
                       anyOf:
@@ -6235,9 +6358,11 @@ spec:
                   - name
                   type: object
                   x-kubernetes-validations:
-                  - message: 'a source needs its kind, for example postgres: {urlSecretKeyRef:
-                      {name: shop-database, key: url}}'
-                    rule: has(self.postgres)
+                  - message: 'set exactly one kind of source, for example postgres:
+                      {urlSecretKeyRef: {name: shop-database, key: url}}; the kinds
+                      are postgres, rabbitmq and sqs'
+                    rule: '(has(self.postgres) ? 1 : 0) + (has(self.rabbitmq) ? 1
+                      : 0) + (has(self.sqs) ? 1 : 0) == 1'
                 maxItems: 16
                 nullable: true
                 type: array
@@ -12173,9 +12298,11 @@ spec:
                       description: Name of the source in spec.sources.
                       type: string
                     setAside:
-                      description: Messages that were refused, and stay in the source
-                        until you correct or delete them. An outbox counts up to 100,000.
-                        Absent while the relay cannot count them.
+                      description: 'Messages that were refused, and are kept for you
+                        to correct or delete: in an outbox''s table, in RabbitMQ''s
+                        queue `NAME.set-aside`, or in SQS''s dead-letter queue. The
+                        count stops at 100,000. Absent while the relay cannot count
+                        them.'
                       format: int64
                       type: integer
                     state:
@@ -12186,8 +12313,8 @@ spec:
                       type: string
                     waiting:
                       description: Messages in the source that have not become jobs
-                        yet. An outbox counts up to 100,000. Absent while the relay
-                        cannot count them.
+                        yet. The count stops at 100,000. Absent while the relay cannot
+                        count them.
                       format: int64
                       type: integer
                   required:

@@ -272,5 +272,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Messages of a source were refused, and stay in the source.
-          description: "Messages set aside in source {{ $labels.source }} of Producer {{ $labels.namespace }}/{{ $labels.producer }}: {{ $value }}. Correct or delete them. An outbox has the reasons in its column relay_error."
+          summary: Messages of a source were refused, and did not become jobs.
+          description: "Messages set aside in source {{ $labels.source }} of Producer {{ $labels.namespace }}/{{ $labels.producer }}: {{ $value }}. Correct or delete them. An outbox has the reasons in its column relay_error. RabbitMQ's queue NAME.set-aside and SQS's dead-letter queue have them as Workpull-Reason on each message. The relay also logs them."
