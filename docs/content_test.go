@@ -69,19 +69,19 @@ func TestProductionPagePrintsTheExample(t *testing.T) {
 	require.Contains(t, read(t, "docs/operate/production.md"), "```yaml\n"+read(t, "examples/production/workpull.yaml")+"```\n")
 }
 
-// An end-to-end test applies the example, which has the first of them.
-func TestSourcesOfTheOutboxGuideAreValid(t *testing.T) {
+// Each guide prints the sources of its examples, of which an end-to-end test applies the outbox's.
+func TestSourcesOfTheManualAreValid(t *testing.T) {
 	const producer = "apiVersion: workpull.dev/v1alpha1\nkind: Producer\nmetadata: {name: jobs}\n%s  queue: {postgres: {urlSecretKeyRef: {name: queue, key: url}}}\n"
 	var specs []string
-	for _, block := range fenced.FindAllStringSubmatch(read(t, "docs/guides/outbox.md"), -1) {
-		if block[1] == "yaml" {
-			specs = append(specs, block[2])
-			_, err := manifest.Read([]string{"-"}, strings.NewReader(fmt.Sprintf(producer, block[2])))
-			require.NoError(t, err)
-		}
+	eachExample(t, "yaml", "spec:\n  sources:", func(t *testing.T, code string) {
+		specs = append(specs, code)
+		_, err := manifest.Read([]string{"-"}, strings.NewReader(fmt.Sprintf(producer, code)))
+		require.NoError(t, err)
+	})
+	for _, file := range files(t, "examples/outbox/*.yaml", "examples/brokers/*.yaml") {
+		example := read(t, file)
+		assert.True(t, slices.ContainsFunc(specs, func(spec string) bool { return strings.Contains(example, spec) }), "no page has the source of %s", file)
 	}
-	require.NotEmpty(t, specs)
-	require.Contains(t, read(t, "examples/outbox/workpull.yaml"), specs[0])
 }
 
 // The programs are not linked, which would take seconds for each. Only a missing main function would fail there.

@@ -15,8 +15,6 @@ import (
 	"github.com/workpull/operator/relay/internal/relaytest"
 )
 
-const guidePage, referencePage = "../docs/guides/outbox.md", "../docs/reference/relay.md"
-
 // output returns what the relay's program prints.
 func output(t *testing.T, args ...string) string {
 	t.Helper()
@@ -35,16 +33,37 @@ func matches(t *testing.T, pattern, text string) (all []string) {
 	return all
 }
 
-func TestReferenceHasEveryFlagAndColumn(t *testing.T) {
-	page, err := os.ReadFile(referencePage)
+// section returns the text below a heading of a reference page.
+func section(t *testing.T, page, heading string) string {
+	t.Helper()
+	data, err := os.ReadFile("../docs/reference/" + page)
 	require.NoError(t, err)
-	listed := func(heading string) []string {
-		_, section, _ := strings.Cut(string(page), "\n## "+heading)
-		section, _, _ = strings.Cut(section, "\n## ")
-		return matches(t, "\\| `(.+?)`", section)
+	_, text, _ := strings.Cut(string(data), "\n## "+heading+"\n")
+	text, _, _ = strings.Cut(text, "\n## ")
+	return text
+}
+
+func TestReferenceHasEveryCommandAndFlag(t *testing.T) {
+	commands := matches(t, "\\| `workpull-relay (.+?)`", section(t, "relay.md", "Commands"))
+	assert.ElementsMatch(t, matches(t, `  ([a-z]+)  `, output(t, "--help")), append([]string{"help"}, commands...))
+
+	shared, own, _ := strings.Cut(section(t, "relay.md", "Flags"), "| Flag | Command |")
+	for _, command := range commands {
+		var listed []string
+		switch command {
+		case "version":
+			continue
+		case "table":
+			listed = []string{"--table"}
+		default:
+			listed = append(matches(t, "\\| `(.+?)`", shared), matches(t, "\\| `(.+?)` \\| `"+command+"`", own)...)
+		}
+		assert.ElementsMatch(t, matches(t, ` +(--[a-z-]+)`, output(t, command, "--help")), listed, command)
 	}
-	assert.ElementsMatch(t, matches(t, ` +(--[a-z-]+)`, output(t, "postgres", "--help")), listed("Flags"))
-	assert.ElementsMatch(t, matches(t, `  ([a-z_]+) `, output(t, "table")), listed("Columns"))
+}
+
+func TestReferenceHasEveryColumn(t *testing.T) {
+	assert.ElementsMatch(t, matches(t, `  ([a-z_]+) `, output(t, "table")), matches(t, "\\| `(.+?)`", section(t, "relay-postgres.md", "Columns")))
 }
 
 func TestTheExampleHasTheTableThatTheRelayPrints(t *testing.T) {
@@ -58,7 +77,7 @@ func TestStatementsOfTheGuideCreateItsJobs(t *testing.T) {
 	server, producer := pgtest.New(t), relaytest.NewProducer(t)
 	server.Exec(t, "postgres", output(t, "table"))
 	var statements []string
-	for _, block := range guide.Read(t, guidePage) {
+	for _, block := range guide.Read(t, "../docs/guides/outbox.md") {
 		switch {
 		case strings.HasPrefix(block.Code, "CREATE ROLE"):
 			server.Exec(t, "postgres", block.Code)
