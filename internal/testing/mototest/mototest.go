@@ -32,6 +32,10 @@ const (
 	SecretKey = "testing"
 )
 
+// launch runs moto so that Python changes threads only when one waits. Moto replaces a queue's list of messages without
+// a lock, so concurrent requests could otherwise lose a message, or bring a deleted one back.
+const launch = "import sys; from moto.server import main; sys.setswitchinterval(600); main()"
+
 // Server is a moto behind a proxy.
 type Server struct {
 	// URL is the endpoint. The URLs of the queues begin with it.
@@ -50,7 +54,7 @@ func New(t testing.TB) *Server {
 	program, ports := programs.Path(t, programs.Moto), testport.Free(t, 2)
 	s := &Server{address: fmt.Sprint("127.0.0.1:", ports[0]), motoAddress: fmt.Sprint("127.0.0.1:", ports[1])}
 	s.URL = "http://" + s.address
-	cmd := exec.Command(program, "--host", "127.0.0.1", "--port", strconv.Itoa(ports[1]))
+	cmd := exec.Command(filepath.Join(filepath.Dir(program), "python"), "-c", launch, "--host", "127.0.0.1", "--port", strconv.Itoa(ports[1]))
 	cmd.Dir, cmd.Env = t.TempDir(), s.Environment()
 	moto, err := testchild.StartServer(cmd, filepath.Join(cmd.Dir, "log"), syscall.SIGKILL)
 	require.NoError(t, err)

@@ -72,7 +72,13 @@ type Process struct {
 // StartRelay starts workpull-relay. If the test has the race detector, so has the relay, and a race ends it.
 func StartRelay(t testing.TB, args ...string) *Process {
 	t.Helper()
-	environment := []string{"GORACE=halt_on_error=1 atexit_sleep_ms=0"}
+	return StartRelayWith(t, nil, args...)
+}
+
+// StartRelayWith is StartRelay with environment variables. The relay inherits none from the test.
+func StartRelayWith(t testing.TB, variables []string, args ...string) *Process {
+	t.Helper()
+	environment := append([]string{"GORACE=halt_on_error=1 atexit_sleep_ms=0"}, variables...)
 	cgroup := os.Getenv(CgroupVariable)
 	if cgroup == "" {
 		return start(t, relayProgram, environment, args...)
