@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	awshttp "github.com/aws/aws-sdk-go-v2/aws/transport/http"
 	"github.com/aws/aws-sdk-go-v2/credentials/processcreds"
 	"github.com/aws/smithy-go"
 )
@@ -45,7 +46,11 @@ func (f *failure) Error() string { return f.text }
 func (f *failure) Unwrap() error { return f.cause }
 
 func credentialsFailure(err error) error {
-	return &failure{"cannot get credentials for AWS: " + causeOf(err) + "; wanted a ServiceAccount with an IAM role that trusts it " +
+	text := "cannot get credentials for AWS"
+	if call, is := errors.AsType[*smithy.OperationError](err); is && call.ServiceID == "STS" {
+		text += " from STS"
+	}
+	return &failure{text + ": " + causeOf(err) + "; wanted a ServiceAccount with an IAM role that trusts it " +
 		"(IRSA or Pod Identity), or the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", err}
 }
 
@@ -69,10 +74,10 @@ func (c *client) callFailure(action, queue string, err error) error {
 // causeOf returns the part of an error that is the same for each attempt, and has no secret.
 func causeOf(err error) string {
 	if refusal, is := errors.AsType[smithy.APIError](err); is {
-		if hasCode(err, badSignature...) || refusal.ErrorMessage() == "" {
+		if hasCode(err, badSignature...) {
 			return refusal.ErrorCode()
 		}
-		return refusal.ErrorCode() + ": " + strings.TrimSuffix(refusal.ErrorMessage(), ".")
+		return strings.Trim(refusal.ErrorCode()+": "+refusal.ErrorMessage(), ":. \n") // either may be empty
 	}
 	if _, is := errors.AsType[*processcreds.ProviderError](err); is { // it can quote the program's output
 		return "the profile's credential_process has failed"
@@ -88,6 +93,9 @@ func causeOf(err error) string {
 	}
 	if request, is := errors.AsType[*url.Error](err); is {
 		return request.Err.Error()
+	}
+	if answer, is := errors.AsType[*awshttp.ResponseError](err); is { // without the request's id
+		return fmt.Sprintf("an unreadable answer with the HTTP status %d", answer.HTTPStatusCode())
 	}
 	return err.Error()
 }
