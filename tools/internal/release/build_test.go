@@ -92,21 +92,24 @@ func TestFolderHoldsTheRelease(t *testing.T) {
 		if info.Main.Path != module+"/relay" || !strings.Contains(info.String(), "GOOS=darwin\n") {
 			t.Errorf("want the relay for darwin, got\n%s", info)
 		}
-		if program.mode != 0o755 || !bytes.Contains(program.data, []byte(o.Version)) || len(members["LICENSE"].data) == 0 {
-			t.Errorf("want LICENSE and an executable with the version %s", o.Version)
+		if program.mode != 0o755 || !bytes.Contains(program.data, []byte(o.Version)) || len(members["LICENSE"].data) == 0 || len(members[noticesFile].data) == 0 {
+			t.Errorf("want LICENSE, NOTICES and an executable with the version %s", o.Version)
 		}
 	})
 
-	t.Run("the images that connect to PostgreSQL have the public root certificates", func(t *testing.T) {
+	t.Run("the images that connect to PostgreSQL have the public root certificates, and their notices", func(t *testing.T) {
 		for _, file := range []string{
 			"image-workpull-v1.2.3-rc.1-linux-amd64.tar", "image-workpull-v1.2.3-rc.1-linux-arm64.tar", "image-relay-v1.2.3-rc.1-linux-amd64.tar",
 		} {
 			archive, err := image.Read(bytes.NewReader(read(t, o.folder(), file)))
 			must(t, err)
 			layers := mutate.Extract(archive.Image)
-			bundle := untar(t, layers)["etc/ssl/certs/ca-certificates.crt"]
+			members := untar(t, layers)
 			must(t, layers.Close())
-			if !x509.NewCertPool().AppendCertsFromPEM(bundle.data) {
+			if len(members[noticesFile].data) == 0 {
+				t.Errorf("%s has no %s", file, noticesFile)
+			}
+			if !x509.NewCertPool().AppendCertsFromPEM(members["etc/ssl/certs/ca-certificates.crt"].data) {
 				t.Errorf("%s has no certificate in etc/ssl/certs/ca-certificates.crt", file)
 			}
 		}

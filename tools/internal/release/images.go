@@ -3,6 +3,7 @@ package release
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -28,9 +29,13 @@ func (b builder) writeImages(ctx context.Context, p platform) (map[string]string
 		if err != nil {
 			return nil, err
 		}
+		tree, err := b.imageTree(ctx, p, pkg)
+		if err != nil {
+			return nil, err
+		}
 		archives[name] = filepath.Join(b.out, file)
 		err = image.Write(image.Options{
-			Ref: b.imageRef(name), Binaries: []string{program}, PublicCAs: true, Compress: true,
+			Ref: b.imageRef(name), Binaries: []string{program}, Tree: tree, PublicCAs: true, Compress: true,
 			Labels: map[string]string{
 				"org.opencontainers.image.version":  b.Version,
 				"org.opencontainers.image.source":   "https://" + module,
@@ -42,4 +47,21 @@ func (b builder) writeImages(ctx context.Context, p platform) (map[string]string
 		}
 	}
 	return archives, nil
+}
+
+// imageTree returns a folder with the files that an image has beside its program.
+func (b builder) imageTree(ctx context.Context, p platform, pkg string) (string, error) {
+	notices, err := b.notices(ctx, p, pkg)
+	if err != nil {
+		return "", err
+	}
+	tree, err := os.MkdirTemp(b.scratch, "tree")
+	if err != nil {
+		return "", err
+	}
+	file := filepath.Join(tree, noticesFile)
+	if err := os.WriteFile(file, notices, 0o644); err != nil {
+		return "", err
+	}
+	return tree, os.Chmod(file, 0o644) // the caller's umask must not reach a release
 }

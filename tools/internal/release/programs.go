@@ -43,7 +43,11 @@ func (b builder) writePrograms(ctx context.Context, p platform) error {
 		if err != nil {
 			return err
 		}
-		if err := b.writeTarball(file, []member{{"LICENSE", 0o644, license}, {prog.name, 0o755, data}}); err != nil {
+		notices, err := b.notices(ctx, p, prog.pkg)
+		if err != nil {
+			return err
+		}
+		if err := b.writeTarball(file, []member{{"LICENSE", 0o644, license}, {noticesFile, 0o644, notices}, {prog.name, 0o755, data}}); err != nil {
 			return err
 		}
 	}
