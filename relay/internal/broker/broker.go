@@ -57,6 +57,8 @@ type Delivery[R Receipt] struct {
 	Outcome  relay.Outcome
 }
 
+func (d *Delivery[R]) undecided() bool { return d.Outcome.Verdict == relay.Keep }
+
 // Source is a relay.Source.
 type Source[R Receipt] struct {
 	queue  Queue[R]
@@ -92,7 +94,7 @@ func (s *Source[R]) Run(ctx context.Context, to *relay.Producer) error {
 		full := errors.Is(err, relay.ErrFull)
 		if err != nil {
 			s.stopReceiving() // before the removals, each of which would allow another message
-		} else {
+		} else if !slices.ContainsFunc(s.held, (*Delivery[R]).undecided) { // otherwise messages could arrive faster than they leave
 			s.queue.Limit(s.window.size)
 		}
 		if settleErr := s.settle(ctx); settleErr != nil {
@@ -132,8 +134,11 @@ func (s *Source[R]) receive(ctx context.Context) (err error) {
 	for _, d := range s.held {
 		if d.Message.ID == "" {
 			d.Message.ID = s.namer.next()
+		}
+		if d.Message.Flaw != nil {
+			s.decide(d, relay.Outcome{Verdict: relay.SetAside, Reason: d.Message.Flaw.Error()})
 		} else if d.Repeated && s.stored.has(&d.Message) {
-			d.Outcome.Verdict = relay.Remove
+			s.decide(d, relay.Outcome{Verdict: relay.Remove})
 		}
 	}
 	return err
@@ -144,24 +149,28 @@ func (s *Source[R]) submit(ctx context.Context, to *relay.Producer, limit int) (
 	var offered []*Delivery[R]
 	var messages []relay.Message
 	for _, d := range s.held {
-		if d.Outcome.Verdict == relay.Keep && len(offered) < limit {
+		if d.undecided() && len(offered) < limit {
 			offered, messages = append(offered, d), append(messages, d.Message)
 		}
 	}
 	outcomes, err := to.Submit(ctx, messages)
 	for i, d := range offered {
-		switch d.Outcome = outcomes[i]; d.Outcome.Verdict {
-		case relay.Keep:
-			continue
-		case relay.Remove:
+		if outcomes[i].Verdict == relay.Remove {
 			s.stored.add(&d.Message)
-		case relay.SetAside:
-			s.logger.Warn("a message is set aside", "id", d.Message.ID, "reason", d.Outcome.Reason)
 		}
-		s.window.passed(len(d.Message.Body) + len(d.Message.Header))
-		decided++
+		if outcomes[i].Verdict != relay.Keep {
+			s.decide(d, outcomes[i])
+			decided++
+		}
 	}
 	return decided, err
+}
+
+func (s *Source[R]) decide(d *Delivery[R], outcome relay.Outcome) {
+	if d.Outcome = outcome; outcome.Verdict == relay.SetAside {
+		s.logger.Warn("a message is set aside", "id", d.Message.ID, "reason", outcome.Reason)
+	}
+	s.window.passed(len(d.Message.Body) + len(d.Message.Header))
 }
 
 // settle also forgets the messages that the broker has taken back. Another relay may have made jobs of them long ago.

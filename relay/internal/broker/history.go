@@ -42,7 +42,7 @@ func (h *history) has(m *relay.Message) bool {
 	t := h.traceOf(m)
 	_, newer := h.newer[t]
 	_, older := h.older[t]
-	return m.Flaw == nil && (newer || older)
+	return newer || older
 }
 
 func (h *history) age(worked time.Duration) {

@@ -44,7 +44,7 @@ func NewMessage(id, contentType string, body []byte, headers []Header) relay.Mes
 		case name == "content-type":
 			m.ContentType = cmp.Or(h.Value, contentType)
 		default:
-			fields[strings.TrimPrefix(name, "workpull-header-")] = printable(h.Value)
+			fields[token(strings.TrimPrefix(name, "workpull-header-"))] = printable(h.Value)
 		}
 	}
 	if len(fields) > 0 {
@@ -55,6 +55,16 @@ func NewMessage(id, contentType string, body []byte, headers []Header) relay.Mes
 		m.ContentType = "application/json"
 	}
 	return m
+}
+
+// token returns a name that an HTTP header can have, for one in lower case. A hyphen replaces each other character.
+func token(name string) string {
+	return cmp.Or(strings.Map(func(r rune) rune {
+		if 'a' <= r && r <= 'z' || '0' <= r && r <= '9' || strings.ContainsRune("!#$%&'*+.^_`|~", r) {
+			return r
+		}
+		return '-'
+	}, name), "-")
 }
 
 // printable returns a value that an HTTP header can carry: bytes as Base64, and a text with control characters as a JSON string.

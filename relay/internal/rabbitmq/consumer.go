@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"time"
 
@@ -13,30 +14,32 @@ import (
 	"github.com/workpull/operator/relay/internal/broker"
 )
 
-// resizeWait bounds the wait for a new limit. The broker's answer can be behind messages at which the gate has stopped.
-const resizeWait = 200 * time.Millisecond
+// resizeWait bounds the wait for a new limit.
+const resizeWait = 2 * time.Second
 
 // consumer receives the messages of a queue over one connection.
 //
-// The limit of a subscription cannot change. So a consumer has one subscription for a single message, and a second one
-// for the rest of its limit, which it replaces. The first one lasts, because a queue may be deleted with its last subscription.
+// The limit of a subscription cannot change, so a consumer replaces its subscription. It starts the new one before it
+// cancels the old one, for two reasons. A queue may be deleted with its last subscription. And a quorum queue counts
+// a delivery that crosses the end of its subscription, but sends those that are due before it confirms the new one.
 type consumer struct {
 	*link
 	gate     *gate
 	queue    string
 	opened   time.Time
-	arrivals chan amqp.Delivery
+	arrivals chan *amqp.Delivery
 	limit    int
 	resizes  chan resize // has at most the latest one
 }
 
+// resize is an order to replace the subscription. With the limit 0, there is no new one.
 type resize struct {
 	limit int
 	done  chan struct{}
 }
 
 func openConsumer(ctx context.Context, config *Config) (*consumer, error) {
-	c := &consumer{queue: config.Queue, opened: time.Now(), arrivals: make(chan amqp.Delivery, broker.MaxWindow), limit: 1, resizes: make(chan resize, 1)}
+	c := &consumer{queue: config.Queue, opened: time.Now(), arrivals: make(chan *amqp.Delivery, broker.MaxWindow), limit: 1, resizes: make(chan resize, 1)}
 	var err error
 	c.link, err = dial(ctx, config.Address, "consumer", func(socket net.Conn) net.Conn {
 		c.gate = newGate(socket, config.LargestMessage)
@@ -45,31 +48,34 @@ func openConsumer(ctx context.Context, config *Config) (*consumer, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.gate.setFrameSize(c.connection.Config.FrameSize)
 	canceled := c.channel.NotifyCancel(make(chan string, 2))
 	go func() {
 		for range canceled {
 			c.end(errors.New("the broker has canceled the subscription, because the queue is deleted or unavailable"))
 		}
 	}()
-	if err := c.do(ctx, func() error { return c.subscribe("workpull-relay", 1) }); err != nil {
+	if err := c.do(ctx, func() error { return c.subscribe(0, 1) }); err != nil {
 		return nil, fmt.Errorf("consume from the queue %q: %w", c.queue, err)
 	}
 	go c.keepResizing()
 	return c, nil
 }
 
-func (c *consumer) subscribe(tag string, limit int) error {
+func tagOf(subscription int) string { return "workpull-relay-" + strconv.Itoa(subscription) }
+
+func (c *consumer) subscribe(subscription, limit int) error {
 	if err := c.channel.Qos(limit, 0, false); err != nil {
 		return err
 	}
-	deliveries, err := c.channel.Consume(c.queue, tag, false, false, false, false, nil)
+	deliveries, err := c.channel.Consume(c.queue, tagOf(subscription), false, false, false, false, nil)
 	if err != nil {
 		return err
 	}
 	go func() {
 		for d := range deliveries {
 			select {
-			case c.arrivals <- d:
+			case c.arrivals <- &d:
 			case <-c.life.Done():
 				return
 			}
@@ -78,46 +84,60 @@ func (c *consumer) subscribe(tag string, limit int) error {
 	return nil
 }
 
-// setLimit waits briefly for the broker. A quorum queue counts a delivery that crosses the end of its subscription,
-// so the change should be complete before the next acknowledgements cause deliveries.
+// setLimit waits for the broker, so that the next acknowledgements cause no deliveries to the old subscription.
+// It does not wait if the broker's answer is behind a message at which the gate has stopped.
 func (c *consumer) setLimit(limit int) {
 	if limit == c.limit {
 		return
 	}
-	c.limit = limit
 	select {
-	case <-c.resizes:
-	default:
-	}
-	r := resize{limit, make(chan struct{})}
-	c.resizes <- r
-	select {
-	case <-r.done:
+	case <-c.resize(limit):
+	case <-c.gate.stopped():
 	case <-c.life.Done():
 	case <-time.After(resizeWait):
 	}
 }
 
+func (c *consumer) resize(limit int) (done <-chan struct{}) {
+	select {
+	case <-c.resizes:
+	default:
+	}
+	r := resize{limit, make(chan struct{})}
+	c.limit = limit
+	c.resizes <- r
+	return r.done
+}
+
 func (c *consumer) keepResizing() {
-	tag := ""
-	for n := 1; ; n++ {
+	for old := 0; ; old++ {
 		select {
 		case <-c.life.Done():
 			return
 		case r := <-c.resizes:
-			_ = c.do(c.life, func() (err error) { // an error ends the link
-				if tag != "" {
-					tag, err = "", c.channel.Cancel(tag, false)
+			_ = c.do(c.life, func() error { // an error ends the link
+				if r.limit > 0 {
+					if err := c.subscribe(old+1, r.limit); err != nil {
+						return err
+					}
 				}
-				if err != nil || r.limit == 1 {
-					return err
-				}
-				tag = "workpull-relay-" + strconv.Itoa(n)
-				return c.subscribe(tag, r.limit-1)
+				return c.channel.Cancel(tagOf(old), false)
 			})
 			close(r.done)
 		}
 	}
+}
+
+// close returns when the broker has the last acknowledgements. A busy quorum queue would lose them with the connection,
+// but it confirms the end of a subscription only after them.
+func (c *consumer) close(ctx context.Context) error {
+	c.gate.drain()
+	select {
+	case <-c.resize(0):
+	case <-c.life.Done():
+	case <-ctx.Done():
+	}
+	return c.link.close(ctx)
 }
 
 // next waits for a message, and returns all that have arrived. It returns none if the connection or ctx has ended.
@@ -138,31 +158,38 @@ func (c *consumer) next(ctx context.Context, wait time.Duration) (batch []*deliv
 	return batch
 }
 
-func (c *consumer) convert(d amqp.Delivery) *delivery {
-	r := &Receipt{from: c, original: d, stream: c.gate.streamOf(d.DeliveryTag)}
-	converted := &delivery{Message: messageOf(&d), Repeated: d.Redelivered, Receipt: r}
-	if r.stream != nil {
-		converted.Message.Flaw = broker.TooLarge(r.stream.size, c.gate.largest)
-	}
+func (c *consumer) convert(d *amqp.Delivery) *delivery {
+	admitted := c.gate.admissionOf(d.DeliveryTag)
+	converted := &delivery{Message: messageOf(d), Repeated: d.Redelivered, Receipt: &Receipt{from: c, original: d, stream: admitted.stream}}
+	converted.Message.Flaw = admitted.flaw
 	return converted
+}
+
+// acknowledge removes messages from the queue, with one frame for all that no unsettled message precedes.
+// A failure ends the connection, and the messages come again.
+func (c *consumer) acknowledge(receipts ...*Receipt) {
+	tags := make([]uint64, len(receipts))
+	for i, r := range receipts {
+		r.settled, tags[i] = true, r.original.DeliveryTag
+	}
+	slices.Sort(tags)
+	leading, _ := slices.BinarySearch(tags, c.gate.release(tags...))
+	for i := max(leading-1, 0); i < len(tags); i++ {
+		if err := c.channel.Ack(tags[i], i < leading); err != nil && !errors.Is(err, amqp.ErrClosed) { // otherwise the link learns the cause
+			c.end(err)
+		}
+	}
 }
 
 // Receipt is a broker.Receipt.
 type Receipt struct {
 	from     *consumer
-	original amqp.Delivery
+	original *amqp.Delivery
 	stream   *stream // the body, if it is too large for memory
 	settled  bool
+	// unrenewable is set after an attempt to publish the message again has failed.
+	unrenewable bool
 }
 
 // Held implements broker.Receipt.
 func (r *Receipt) Held() bool { return !r.settled && r.from.alive() }
-
-// acknowledge removes the message from its queue. A failure ends the connection, and the message comes again.
-func (r *Receipt) acknowledge() {
-	if err := r.original.Ack(false); err != nil && !errors.Is(err, amqp.ErrClosed) { // otherwise the link learns the cause
-		r.from.end(err)
-	}
-	r.settled = true
-	r.from.gate.release(r.original.DeliveryTag)
-}

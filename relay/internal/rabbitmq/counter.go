@@ -29,14 +29,11 @@ func (c *counter) count(ctx context.Context, config *Config) (counts relay.Count
 			return counts, err
 		}
 	}
-	waiting, err := c.link.ready(ctx, config.Queue)
-	if err != nil {
+	if counts.Waiting, err = c.link.inspect(ctx, config.Queue); counts.Waiting == nil {
 		return counts, err
 	}
-	counts.Waiting = &waiting
-	setAside, err := c.link.ready(ctx, config.setAsideQueue())
-	if err == nil || isMissing(err) { // a user may delete that queue, and the relay creates it only when it is needed
-		counts.SetAside, err = &setAside, nil
+	if counts.SetAside, err = c.link.inspect(ctx, config.setAsideQueue()); err == nil && counts.SetAside == nil {
+		counts.SetAside = new(int64) // a user may delete that queue, and the relay creates it again when it is needed
 	}
 	return counts, err
 }

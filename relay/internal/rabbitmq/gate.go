@@ -2,10 +2,13 @@ package rabbitmq
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/workpull/operator/relay/internal/broker"
@@ -25,14 +28,15 @@ var errStopped = fmt.Errorf("the relay has had no room for further messages for 
 
 // gate is the socket of a consumer. RabbitMQ limits a consumer's messages only by their number, and the library reads
 // each one whole. The gate stops reading while the unsettled messages have gateBytes. It hides the body of a message
-// above the size largest from the library, and offers it as a stream.
+// above the size largest from the library, and offers it as a stream. It also removes the headers that the library cannot read.
 type gate struct {
 	net.Conn
 	in      *bufio.Reader
 	largest int64
 
 	// These belong to the library's reader.
-	open   int64   // bytes of the present frame that it has not read
+	header []byte  // what it has not read of the present frame, if that is a message's header
+	open   int64   // bytes that it has not read of any other frame
 	tag    uint64  // of the last message; the broker numbers the messages of a channel from 1
 	hidden *stream // the body that follows the present frame
 
@@ -40,7 +44,10 @@ type gate struct {
 	closed chan struct{}
 	once   sync.Once
 
+	frameSize atomic.Int64
+
 	mu       sync.Mutex
+	stop     chan struct{}        // is closed while the gate does not read
 	admitted map[uint64]admission // by tag
 	bytes    int64
 	draining bool
@@ -49,21 +56,30 @@ type gate struct {
 type admission struct {
 	bytes  int64
 	stream *stream // nil unless the body is hidden
+	flaw   error
 }
 
 func newGate(socket net.Conn, largest int64) *gate {
 	return &gate{
 		Conn: socket, in: bufio.NewReaderSize(socket, 32<<10), largest: largest,
-		wake: make(chan struct{}, 1), closed: make(chan struct{}), admitted: map[uint64]admission{},
+		wake: make(chan struct{}, 1), closed: make(chan struct{}), stop: make(chan struct{}), admitted: map[uint64]admission{},
 	}
 }
 
+// setFrameSize must be called before the first message arrives.
+func (g *gate) setFrameSize(bytes int) { g.frameSize.Store(int64(bytes)) }
+
 // Read returns bytes of one frame only, so that the library has all earlier messages before the gate stops.
 func (g *gate) Read(p []byte) (int, error) {
-	if g.open == 0 {
+	if g.open == 0 && len(g.header) == 0 {
 		if err := g.nextFrame(); err != nil {
 			return 0, err
 		}
+	}
+	if len(g.header) > 0 {
+		n := copy(p, g.header)
+		g.header = g.header[n:]
+		return n, nil
 	}
 	n, err := g.in.Read(p[:min(int64(len(p)), g.open)])
 	g.open -= int64(n)
@@ -93,28 +109,35 @@ func (g *gate) nextFrame() error {
 	if err != nil {
 		return err
 	}
-	if g.open = frameLength(frame); frame[0] != headerFrame || g.open < sizeEnd {
+	if frame[0] != headerFrame || g.frameSize.Load() == 0 { // the library refuses a header before the handshake
+		g.open = frameLength(frame)
 		return nil
 	}
-	if frame, err = g.in.Peek(sizeEnd); err != nil {
-		return err
+	h, err := readHeader(g.in, int(g.frameSize.Load()))
+	if err == nil {
+		err = g.admit(h.frame, h.flaw())
 	}
-	return g.admit(frame)
+	if err == nil {
+		g.header = h.frame
+	}
+	return err
 }
 
 // admit waits until there is room for the message of a header frame.
-func (g *gate) admit(header []byte) error {
+func (g *gate) admit(header []byte, flaw error) error {
 	size := bodySize(header)
-	a := admission{bytes: headerWeight * g.open}
+	a := admission{bytes: headerWeight * int64(len(header)), flaw: flaw}
 	if size <= g.largest {
 		a.bytes += size
+	} else {
+		a.flaw = cmp.Or(flaw, broker.TooLarge(size, g.largest))
 	}
 	return g.await(func() bool {
 		if g.bytes > 0 && g.bytes+a.bytes > gateBytes && !g.draining {
 			return false
 		}
 		if size > g.largest || g.draining {
-			setBodySize(header, 0) // in the buffer, from which the library will read it
+			setBodySize(header, 0)
 			g.hidden = &stream{in: g.in, size: size, left: size}
 			a.stream = g.hidden
 		}
@@ -143,12 +166,15 @@ func (g *gate) await(condition func() bool) error {
 	for {
 		g.mu.Lock()
 		met := condition()
+		if !met && timeout == nil {
+			close(g.stop)
+			timeout = time.Tick(longestStop)
+		} else if met && timeout != nil {
+			g.stop = make(chan struct{})
+		}
 		g.mu.Unlock()
 		if met {
 			return nil
-		}
-		if timeout == nil {
-			timeout = time.After(longestStop)
 		}
 		select {
 		case <-g.wake:
@@ -158,24 +184,37 @@ func (g *gate) await(condition func() bool) error {
 			if g.hidden == nil || !g.hidden.begun.Load() { // otherwise the stream is reading
 				return errStopped
 			}
-			timeout = nil
 		}
 	}
 }
 
-// streamOf returns the hidden body of a message, or nil. It may be read until the message is released.
-func (g *gate) streamOf(tag uint64) *stream {
+// stopped returns a channel that is closed if the gate does not read, or when it stops to.
+func (g *gate) stopped() <-chan struct{} {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.admitted[tag].stream
+	return g.stop
 }
 
-// release frees the room of a settled message.
-func (g *gate) release(tag uint64) {
+// admissionOf returns what the gate knows of a message. Its stream may be read until the message is released.
+func (g *gate) admissionOf(tag uint64) admission {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.admitted[tag]
+}
+
+// release frees the room of settled messages. It returns the lowest tag that is still unsettled, or the highest number.
+func (g *gate) release(tags ...uint64) (oldest uint64) {
 	g.change(func() {
-		g.bytes -= g.admitted[tag].bytes
-		delete(g.admitted, tag)
+		for _, tag := range tags {
+			g.bytes -= g.admitted[tag].bytes
+			delete(g.admitted, tag)
+		}
+		oldest = math.MaxUint64
+		for tag := range g.admitted {
+			oldest = min(oldest, tag)
+		}
 	})
+	return oldest
 }
 
 // drain discards all further bodies, so that the library reaches the broker's answer to its farewell.

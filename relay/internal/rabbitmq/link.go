@@ -38,7 +38,7 @@ func dial(ctx context.Context, address func() (*Address, error), role string, wr
 	defer cancel()
 	socket, err := dialSocket(ctx, a)
 	if err != nil {
-		return nil, fmt.Errorf("connect to the broker at %s: %w", a.hostPort(), err)
+		return nil, fmt.Errorf("connect to the broker at %s: %w", a.hostPort(), explainHandshake(err, a))
 	}
 	l := &link{socket: wrap(watchedSocket{socket})}
 	l.life, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
@@ -84,12 +84,10 @@ func (l *link) open(a *Address, role string) (err error) {
 }
 
 func explainHandshake(err error, a *Address) error {
-	refusal, refused := errors.AsType[*amqp.Error](err)
 	switch {
-	case !refused:
-	case refusal.Code == amqp.AccessRefused || refusal.Code == amqp.NotAllowed:
+	case isRefusal(err, amqp.AccessRefused), isRefusal(err, amqp.NotAllowed):
 		return fmt.Errorf("%w; check the URL's user, password and virtual host, which is %q", err, a.uri.Vhost)
-	case refusal.Code == amqp.FrameError:
+	case isRefusal(err, amqp.FrameError), errors.As(err, new(tls.RecordHeaderError)):
 		return fmt.Errorf("%w; wanted the AMQP port, usually 5672 with amqp:// or 5671 with amqps://", err)
 	}
 	return err
@@ -123,14 +121,32 @@ func (l *link) close(ctx context.Context) error {
 	return l.do(ctx, l.connection.Close)
 }
 
-// ready returns the number of messages that wait in a queue for a consumer. A missing queue ends the link.
-func (l *link) ready(ctx context.Context, queue string) (messages int64, _ error) {
+// inspect returns the number of messages that wait in a queue for a consumer, or nil if the queue is missing.
+func (l *link) inspect(ctx context.Context, queue string) (messages *int64, _ error) {
 	err := l.do(ctx, func() error {
-		q, err := l.channel.QueueDeclarePassive(queue, false, false, false, false, nil)
-		messages = int64(q.Messages)
+		channel, err := l.connection.Channel() // the broker closes it if the queue is missing
+		if err != nil {
+			return err
+		}
+		q, err := channel.QueueDeclarePassive(queue, false, false, false, false, nil)
+		if err == nil {
+			messages = new(int64(q.Messages))
+			return channel.Close()
+		}
+		if isRefusal(err, amqp.NotFound) {
+			return nil
+		}
 		return err
 	})
-	return messages, err
+	if err != nil {
+		return nil, fmt.Errorf("look for the queue %q: %w", queue, err)
+	}
+	return messages, nil
+}
+
+func isRefusal(err error, code int) bool {
+	refusal, refused := errors.AsType[*amqp.Error](err)
+	return refused && refusal.Code == code
 }
 
 // watchedSocket fails if the broker is silent during a read. It ignores the library's deadline, which would also count

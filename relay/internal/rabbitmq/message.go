@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -16,6 +18,9 @@ import (
 
 // countHeader is how often a quorum queue has delivered a message before.
 const countHeader = "x-delivery-count"
+
+// longestReason is the number of bytes after which a reason is cut.
+const longestReason = 1000
 
 // ownHeaders has the beginnings of the headers in which the broker records a message's way. They can grow without bound.
 var ownHeaders = []string{countHeader, "x-acquired-count", "x-death", "x-first-death-", "x-last-death-"}
@@ -53,19 +58,42 @@ func setHeaders(all []broker.Header) []broker.Header {
 }
 
 func textOf(value any) string {
-	switch v := value.(type) {
+	switch v := plain(value).(type) {
+	case string:
+		return v
 	case []byte:
 		return string(v)
+	default:
+		text, _ := json.Marshal(v) // a plain value always encodes
+		return string(text)
+	}
+}
+
+// plain returns a header's value as one that JSON can express.
+func plain(value any) any {
+	switch v := value.(type) {
 	case time.Time:
 		return v.UTC().Format(time.RFC3339)
 	case amqp.Decimal:
-		return fmt.Sprintf("%de-%d", v.Value, v.Scale)
-	case amqp.Table, []any, float32, float64:
-		if text, err := json.Marshal(v); err == nil {
-			return string(text)
+		return json.Number(strconv.FormatFloat(float64(v.Value)/math.Pow10(int(v.Scale)), 'f', int(v.Scale), 64))
+	case float32, float64:
+		if _, err := json.Marshal(v); err != nil { // not a number, or infinite
+			return fmt.Sprint(v)
 		}
+	case []any:
+		list := make([]any, len(v))
+		for i := range v {
+			list[i] = plain(v[i])
+		}
+		return list
+	case amqp.Table:
+		table := make(map[string]any, len(v))
+		for name := range v {
+			table[name] = plain(v[name])
+		}
+		return table
 	}
-	return fmt.Sprint(value)
+	return value
 }
 
 // deliveryCount returns how often the broker has delivered a message before, or 0 if it does not count.
@@ -85,11 +113,11 @@ func copyOf(d *amqp.Delivery, reason string) amqp.Publishing {
 		headers[h.Name] = h.Value
 	}
 	maps.Copy(headers, d.Headers)
-	for _, name := range []string{"CC", "BCC", countHeader, broker.ReasonHeader} {
+	for _, name := range []string{"CC", "BCC", countHeader, "x-acquired-count", broker.ReasonHeader} {
 		delete(headers, name)
 	}
 	if reason != "" {
-		headers[broker.ReasonHeader] = reason
+		headers[broker.ReasonHeader] = strings.ToValidUTF8(reason[:min(len(reason), longestReason)], "")
 	}
 	return amqp.Publishing{
 		Headers: headers, ContentType: d.ContentType, ContentEncoding: d.ContentEncoding, DeliveryMode: amqp.Persistent, Priority: d.Priority,

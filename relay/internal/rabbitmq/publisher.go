@@ -1,6 +1,7 @@
 package rabbitmq
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +17,8 @@ var errBlocked = errors.New("the broker blocks publishers")
 // disk space stops reading from each connection that publishes, and would miss the acknowledgements too.
 type publisher struct {
 	*link
-	splicer *splicer
+	splicer  *splicer
+	returned chan amqp.Return // has a copy for which the broker has found no queue
 }
 
 func openPublisher(ctx context.Context, config *Config) (*publisher, error) {
@@ -29,16 +31,26 @@ func openPublisher(ctx context.Context, config *Config) (*publisher, error) {
 	return p, err
 }
 
+// openConfirmed returns a publisher that can move messages.
+func openConfirmed(ctx context.Context, config *Config) (*publisher, error) {
+	p, err := openPublisher(ctx, config)
+	if err != nil {
+		return nil, err
+	}
+	p.returned = p.channel.NotifyReturn(make(chan amqp.Return, 1))
+	return p, p.do(ctx, func() error { return p.channel.Confirm(false) })
+}
+
 // checkAccess returns an error unless the queue exists, and the relay could set a message aside. It changes no queue,
-// except that it creates the one for such messages.
+// except that it creates the one for such messages. It returns errBlocked if the broker has an alarm.
 func checkAccess(ctx context.Context, config *Config) error {
 	p, err := openPublisher(ctx, config)
 	if err != nil {
 		return err
 	}
 	defer p.end(net.ErrClosed)
-	if _, err := p.ready(ctx, config.Queue); err != nil {
-		return fmt.Errorf("look for the queue %q: %w", config.Queue, err)
+	if messages, err := p.inspect(ctx, config.Queue); messages == nil {
+		return cmp.Or(err, fmt.Errorf("the queue %q does not exist in the URL's virtual host, or its node is down", config.Queue))
 	}
 	if err := p.declare(ctx, config.setAsideQueue()); err != nil {
 		return err
@@ -58,24 +70,20 @@ func checkAccess(ctx context.Context, config *Config) error {
 		}
 		return p.channel.TxRollback()
 	})
-	if err != nil && !errors.Is(err, errBlocked) { // such a broker needs its consumers most
+	if isRefusal(err, amqp.AccessRefused) {
 		return fmt.Errorf("the relay could not set a message aside: %w; wanted the permission to write to amq.default", err)
 	}
 	_ = p.close(ctx) // nothing depends on it
-	return nil
+	return err
 }
 
 // declare creates a durable queue, unless one with that name exists.
 func (p *publisher) declare(ctx context.Context, queue string) error {
+	if messages, err := p.inspect(ctx, queue); messages != nil || err != nil {
+		return err
+	}
 	err := p.do(ctx, func() error {
-		probe, err := p.connection.Channel() // the broker closes it if the queue is missing
-		if err != nil {
-			return err
-		}
-		if _, err = probe.QueueDeclarePassive(queue, false, false, false, false, nil); err == nil {
-			return probe.Close()
-		}
-		_, err = p.channel.QueueDeclare(queue, true, false, false, false, nil)
+		_, err := p.channel.QueueDeclare(queue, true, false, false, false, nil)
 		return err
 	})
 	if err != nil {
@@ -84,19 +92,25 @@ func (p *publisher) declare(ctx context.Context, queue string) error {
 	return nil
 }
 
-// copy returns when the broker has stored a copy of a message in a queue. It waits for as long as the broker blocks
+// move acknowledges a message when the broker has stored its copy in a queue. It waits for as long as the broker blocks
 // publishers, because each attempt that it gave up could still arrive.
-func (p *publisher) copy(ctx context.Context, r *Receipt, queue, reason string) error {
+func (p *publisher) move(ctx context.Context, r *Receipt, queue, reason string) error {
 	return p.do(ctx, func() error {
 		if r.stream != nil {
 			defer context.AfterFunc(ctx, func() { r.from.end(context.Cause(ctx)) })()
 			p.splicer.splice(r.stream)
 		}
-		confirmation, err := p.channel.PublishWithDeferredConfirmWithContext(ctx, "", queue, false, false, copyOf(&r.original, reason))
-		if err != nil || confirmation.Wait() {
+		confirmation, err := p.channel.PublishWithDeferredConfirmWithContext(ctx, "", queue, true, false, copyOf(r.original, reason))
+		if err != nil {
 			return err
 		}
-		if p.channel.IsClosed() {
+		switch confirmed := confirmation.Wait(); {
+		case len(p.returned) > 0: // the broker confirms such a message too
+			return errors.New("the queue does not exist")
+		case confirmed:
+			r.from.acknowledge(r)
+			return nil
+		case p.channel.IsClosed():
 			return amqp.ErrClosed
 		}
 		return errors.New("the broker has refused the message, as a queue does at its length limit")
@@ -106,5 +120,5 @@ func (p *publisher) copy(ctx context.Context, r *Receipt, queue, reason string) 
 // retryDelay is the time before the relay consumes again, after it could not copy a message. It doubles with each delivery,
 // so that a quorum queue reaches its default limit of 20 only after days.
 func retryDelay(d *amqp.Delivery) time.Duration {
-	return time.Second<<min(deliveryCount(d), 20) - time.Second
+	return 2 * time.Second << min(deliveryCount(d), 20)
 }

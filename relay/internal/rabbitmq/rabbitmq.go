@@ -11,8 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	amqp "github.com/rabbitmq/amqp091-go"
-
 	"github.com/workpull/operator/relay/internal/broker"
 	"github.com/workpull/operator/relay/internal/relay"
 )
@@ -89,7 +87,7 @@ func (q *queue) connect(ctx context.Context) error {
 	if time.Now().Before(q.retryAt) {
 		return q.uncopied
 	}
-	if err := checkAccess(ctx, &q.config); err != nil {
+	if err := checkAccess(ctx, &q.config); err != nil && !errors.Is(err, errBlocked) { // such a broker needs its consumers most
 		return err
 	}
 	c, err := openConsumer(ctx, &q.config)
@@ -104,60 +102,69 @@ func (q *queue) Limit(messages int) {
 }
 
 func (q *queue) Settle(ctx context.Context, batch []*delivery) error {
+	var stored []*Receipt
 	for _, d := range batch {
 		if d.Outcome.Verdict == relay.Remove {
-			d.Receipt.acknowledge()
+			stored = append(stored, d.Receipt)
 		}
 	}
+	if len(stored) > 0 {
+		stored[0].from.acknowledge(stored...) // all held messages have one consumer
+	}
 	for _, d := range batch {
-		var err error
 		switch r := d.Receipt; {
 		case !r.Held() || ctx.Err() != nil:
 		case d.Outcome.Verdict == relay.SetAside:
-			err = q.move(ctx, r, q.config.setAsideQueue(), d.Outcome.Reason)
-		case r.stream == nil && deliveryCount(&r.original) >= renewalCount:
-			err = q.move(ctx, r, q.config.Queue, "")
-		}
-		if err != nil {
-			return err
+			if err := q.setAside(ctx, r, d.Outcome.Reason); err != nil {
+				return err
+			}
+		case deliveryCount(r.original) >= renewalCount && !r.unrenewable:
+			if err := q.renew(ctx, r); err != nil {
+				r.unrenewable = true
+				q.config.Logger.Warn("cannot publish a message again before it reaches its queue's delivery limit", "id", d.Message.ID, "error", err)
+			}
 		}
 	}
 	return nil
 }
 
-// move acknowledges a message when the broker has stored its copy in a queue.
-func (q *queue) move(ctx context.Context, r *Receipt, to, reason string) error {
-	err := q.copy(ctx, r, to, reason)
+func (q *queue) setAside(ctx context.Context, r *Receipt, reason string) error {
+	to := q.config.setAsideQueue()
+	err := q.connectPublisher(ctx)
+	if err == nil {
+		err = q.publisher.declare(ctx, to)
+	}
+	if err == nil {
+		err = q.publisher.move(ctx, r, to, reason)
+	}
 	if err == nil {
 		q.retryAt = time.Time{}
-		r.acknowledge()
 		return nil
 	}
-	q.uncopied, q.retryAt = fmt.Errorf("move a message to the queue %q: %w", to, err), time.Now().Add(retryDelay(&r.original))
+	q.uncopied, q.retryAt = fmt.Errorf("move a message to the queue %q: %w", to, err), time.Now().Add(retryDelay(r.original))
 	if r.stream != nil && r.stream.begun.Load() { // only another delivery has the whole body
 		r.from.end(q.uncopied)
 	}
 	return q.uncopied
 }
 
-func (q *queue) copy(ctx context.Context, r *Receipt, to, reason string) error {
+// renew moves a message to the end of its queue. It must not wait for a queue that is full, or for a broker that has
+// an alarm, because those may wait for the relay.
+func (q *queue) renew(ctx context.Context, r *Receipt) error {
+	if err := checkAccess(ctx, &q.config); err != nil {
+		return err
+	}
+	if err := q.connectPublisher(ctx); err != nil {
+		return err
+	}
+	return q.publisher.move(ctx, r, q.config.Queue, "")
+}
+
+func (q *queue) connectPublisher(ctx context.Context) (err error) {
 	if q.publisher == nil || !q.publisher.alive() {
-		p, err := openPublisher(ctx, &q.config)
-		if err != nil {
-			return err
-		}
-		if err := p.do(ctx, func() error { return p.channel.Confirm(false) }); err != nil {
-			return err
-		}
-		q.publisher = p
+		q.publisher, err = openConfirmed(ctx, &q.config)
 	}
-	// The broker would confirm a message for a missing queue, and discard it.
-	if to != q.config.Queue {
-		if err := q.publisher.declare(ctx, to); err != nil {
-			return err
-		}
-	}
-	return q.publisher.copy(ctx, r, to, reason)
+	return err
 }
 
 func (q *queue) Count(ctx context.Context) (relay.Counts, error) {
@@ -170,7 +177,6 @@ func (q *queue) Count(ctx context.Context) (relay.Counts, error) {
 
 func (q *queue) Close(ctx context.Context) (err error) {
 	if c := q.consumer.Load(); c != nil {
-		c.gate.drain()
 		err = c.close(ctx) // without the broker's answer, the last acknowledgements may be lost
 	}
 	if q.publisher != nil {
@@ -178,9 +184,4 @@ func (q *queue) Close(ctx context.Context) (err error) {
 	}
 	q.counter.close(ctx)
 	return err
-}
-
-func isMissing(err error) bool {
-	refusal, refused := errors.AsType[*amqp.Error](err)
-	return refused && refusal.Code == amqp.NotFound
 }

@@ -86,7 +86,7 @@ func (s *splicer) Write(p []byte) (int, error) {
 	for len(s.pending) >= frameStart && int64(len(s.pending)) >= frameLength(s.pending) {
 		frame := s.pending[:frameLength(s.pending)]
 		if s.pending = s.pending[len(frame):]; frame[0] == headerFrame {
-			return len(p), s.writeContent(frame) // nothing follows the header of an empty message
+			return len(p), s.writeContent(frame)
 		}
 		if _, err := s.Conn.Write(frame); err != nil {
 			return 0, err
@@ -96,8 +96,8 @@ func (s *splicer) Write(p []byte) (int, error) {
 }
 
 func (s *splicer) writeContent(header []byte) error {
-	body := s.body
-	s.body = nil
+	body, following := s.body, s.pending // a heartbeat can follow
+	s.body, s.pending = nil, nil
 	setBodySize(header, body.size)
 	out := bufio.NewWriterSize(s.Conn, 64<<10)
 	_, err := out.Write(header)
@@ -114,5 +114,6 @@ func (s *splicer) writeContent(header []byte) error {
 	if err != nil {
 		return err
 	}
+	_, _ = out.Write(following) // Flush returns its error
 	return out.Flush()
 }
