@@ -16,7 +16,7 @@ import (
 )
 
 // errAddress does not quote the URL, which has a password.
-var errAddress = errors.New("it is invalid; wanted amqp://user:password@host:5672/vhost or amqps://..., with characters such as @, / and # in the password percent-encoded")
+var errAddress = errors.New("it is invalid; wanted amqp://user:password@host:5672/vhost or amqps://..., with one host, and with characters such as @, / and # in the password percent-encoded")
 
 // Address says how to reach a broker.
 type Address struct{ uri amqp.URI }
@@ -26,7 +26,8 @@ func ParseAddress(text string) (*Address, error) {
 	text = strings.TrimSpace(strings.TrimPrefix(text, "\ufeff"))
 	u, err := url.Parse(text)
 	// An @ after the host is the end of a password that was not encoded. Its beginning would be taken for the host and the port.
-	if err != nil || u.Hostname() == "" || strings.Contains(u.EscapedPath()+u.RawQuery+u.Fragment, "@") {
+	// A comma or a semicolon makes a list of hosts.
+	if err != nil || u.Hostname() == "" || strings.ContainsAny(u.Host, ",;") || strings.Contains(u.EscapedPath()+u.RawQuery+u.Fragment, "@") {
 		return nil, errAddress
 	}
 	uri, err := amqp.ParseURI(text)

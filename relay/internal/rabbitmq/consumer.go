@@ -7,6 +7,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -55,7 +56,10 @@ func openConsumer(ctx context.Context, config *Config) (*consumer, error) {
 			c.end(errors.New("the broker has canceled the subscription, because the queue is deleted or unavailable"))
 		}
 	}()
-	if err := c.do(ctx, func() error { return c.subscribe(0, 1) }); err != nil {
+	err = c.do(ctx, func() error { return c.subscribe(0, 1) })
+	if isRefusal(err, amqp.PreconditionFailed) && strings.Contains(err.Error(), "'x-priority'") {
+		return nil, fmt.Errorf("the queue %q is a stream, from which the relay cannot remove messages; wanted a classic or quorum queue", c.queue)
+	} else if err != nil {
 		return nil, fmt.Errorf("consume from the queue %q: %w", c.queue, err)
 	}
 	go c.keepResizing()
@@ -68,7 +72,8 @@ func (c *consumer) subscribe(subscription, limit int) error {
 	if err := c.channel.Qos(limit, 0, false); err != nil {
 		return err
 	}
-	deliveries, err := c.channel.Consume(c.queue, tagOf(subscription), false, false, false, false, nil)
+	// The priority is the default one. A stream refuses it, and AMQP has no other way to learn a queue's type.
+	deliveries, err := c.channel.Consume(c.queue, tagOf(subscription), false, false, false, false, amqp.Table{"x-priority": int32(0)})
 	if err != nil {
 		return err
 	}

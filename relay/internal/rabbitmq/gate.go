@@ -162,20 +162,17 @@ func (g *gate) skipHidden() error {
 
 // await waits for a condition, which it calls with the lock.
 func (g *gate) await(condition func() bool) error {
-	var timeout <-chan time.Time
-	for {
+	met := func() bool {
 		g.mu.Lock()
-		met := condition()
-		if !met && timeout == nil {
-			close(g.stop)
-			timeout = time.Tick(longestStop)
-		} else if met && timeout != nil {
-			g.stop = make(chan struct{})
-		}
-		g.mu.Unlock()
-		if met {
-			return nil
-		}
+		defer g.mu.Unlock()
+		return condition()
+	}
+	if met() {
+		return nil
+	}
+	close(g.stop)
+	defer g.change(func() { g.stop = make(chan struct{}) })
+	for timeout := time.Tick(longestStop); !met(); {
 		select {
 		case <-g.wake:
 		case <-g.closed:
@@ -186,9 +183,10 @@ func (g *gate) await(condition func() bool) error {
 			}
 		}
 	}
+	return nil
 }
 
-// stopped returns a channel that is closed if the gate does not read, or when it stops to.
+// stopped returns a channel that is closed as soon as the gate has stopped reading.
 func (g *gate) stopped() <-chan struct{} {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -13,6 +13,8 @@ const (
 	// copyRoom is the part of a frame that a message's headers must leave free: for its other properties,
 	// and for the reason, the exchange and the routing key that its copy gains.
 	copyRoom = 4096
+	// copyHeaders is the number of headers that a copy can gain, from the relay and from its queue.
+	copyHeaders = 8
 	// The library ends its connection at a table or an array that is nested deeper, or has more elements.
 	deepest, mostElements = 32, 8192
 
@@ -64,7 +66,7 @@ func (h header) flaw() error {
 	if h.leftOut == "" {
 		return nil
 	}
-	return fmt.Errorf("the headers are too large for one frame; the copy lacks %s and any other that did not fit", h.leftOut)
+	return fmt.Errorf("the headers are too large or too many; the copy lacks %s and any other that did not fit", h.leftOut)
 }
 
 // fieldReader copies the fields of one frame. After an error it does nothing.
@@ -113,7 +115,7 @@ func (r *fieldReader) table(room int) (leftOut string) {
 		if !fixed {
 			size = r.number(4)
 		}
-		if len(r.out)+size-begin <= room && count < mostElements {
+		if len(r.out)+size-begin <= room && count < mostElements-copyHeaders {
 			if r.take(size); r.err == nil && mend(r.out[at:], 0) < 0 {
 				r.out[at] = 'x' // bytes, which have the same layout
 			}

@@ -3,6 +3,7 @@ package rabbitmq
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
@@ -89,6 +90,8 @@ func explainHandshake(err error, a *Address) error {
 		return fmt.Errorf("%w; check the URL's user, password and virtual host, which is %q", err, a.uri.Vhost)
 	case isRefusal(err, amqp.FrameError), errors.As(err, new(tls.RecordHeaderError)):
 		return fmt.Errorf("%w; wanted the AMQP port, usually 5672 with amqp:// or 5671 with amqps://", err)
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		return fmt.Errorf("%w; name the CA's file in the URL, as in ?cacertfile=/etc/broker/ca.crt", err)
 	}
 	return err
 }
