@@ -9,9 +9,9 @@ test-long: test-setup ## The slow tests of the demo, the charts, the simulation,
 	cd relay && go test -count=1 -vet=off -timeout 30m ./internal/outbox
 
 .PHONY: race
-race: test-setup ## The tests of all concurrent code with the race detector, including slow ones
+race: test-setup brokers-setup ## The tests of all concurrent code with the race detector, including slow ones
 	CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 60m $$(go list ./... | grep -vxF "$$(go list $(NO_RACE))")
-	cd relay && CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 30m ./...
+	cd relay && CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 60m ./...
 
 # The servers of docs/guides/servers.md. Debian's gunicorn is too old, and Debian 12 has no llama.cpp.
 SERVER_PACKAGES := python=3.11 django=5 fastapi uvicorn flask=3 gunicorn=25 gguf 'llama.cpp=*=cpu*'
@@ -31,11 +31,17 @@ crash: postgres-setup ## Kill producers of each durable queue and check that no 
 RELEASED_PRODUCER := $(CURDIR)/build/relaytest/workpull-$(RELEASED)
 
 .PHONY: test-relay
-test-relay: postgres-setup ## Kill relays, the producer and each source's server, and check that each message becomes one job (KILLS=100)
-	cd relay && KILLS=$(or $(KILLS),100) go test -count 1 -vet=off -timeout 60m -v ./internal/suite
+test-relay: postgres-setup brokers-setup ## Kill relays, the producer and each source's server, and check that each message becomes one job (KILLS=100)
+	go test -count 1 -vet=off ./internal/testing/rabbittest ./internal/testing/mototest
+	cd relay && go test -count 1 -vet=off -timeout 30m ./internal/rabbitmq ./internal/sqs
+	cd relay && KILLS=$(or $(KILLS),100) go test -count 1 -vet=off -timeout 90m -v ./internal/suite
 	sources="$$(mktemp -d)"; trap 'rm -rf "$$sources"' EXIT; git archive $(RELEASED) | tar -x -C "$$sources"; \
 	go -C "$$sources" build -ldflags "-s -w" -o $(RELEASED_PRODUCER) ./cmd/workpull
 	cd relay && KILLS=10 TEST_WORKPULL_PROGRAM=$(RELEASED_PRODUCER) go test -short -count 1 -vet=off -timeout 30m ./internal/suite
+
+.PHONY: brokers
+brokers: brokers-setup ## Run RabbitMQ 3, RabbitMQ 4 and moto on 127.0.0.1 until Ctrl-C, and print a relay's command for each
+	cd relay/internal/suite && go test -vet=off -timeout 0 -run '^TestServe$$' -serve
 
 .PHONY: memory
 memory: postgres-setup ## Put a producer under heavy loads and check that it stays below 512 MiB (RUN selects loads)

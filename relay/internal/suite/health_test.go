@@ -16,7 +16,7 @@ func TestTheReportCountsWhileTheProducerIsDownOrFull(t *testing.T) {
 	eachSource(t, func(t *testing.T, open opener) {
 		from, producer, health := open(t, false), relaytest.NewProducer(t, "--max-pending=20"), relaytest.NewHealth(t)
 		producer.Kill()
-		from.publish(message{id: "workpull:reserved"})
+		from.publish(message{id: "workpull:reserved", body: filler(1)})
 		from.publish(numbered("mail", 30)...)
 		startRelay(t, from, producer.URL, "--health-address", health.Address)
 

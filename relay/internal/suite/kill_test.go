@@ -88,11 +88,16 @@ func (s *system) publish() {
 		if i == 0 {
 			padding = rand.N(1 << 19)
 		}
-		m.body = append(m.body, make([]byte, padding)...)
+		m.body = append(m.body, filler(padding)...)
 		m.options = map[string]string{"priority": []string{"high", "normal", "low"}[rand.N(3)], "group": strconv.Itoa(rand.N(3))}
 	}
+	if from, names := s.source.(naming); names {
+		from.publishUnnamed(messages)
+	} else {
+		s.source.publish(messages...)
+	}
 	s.published = append(s.published, messages...)
-	s.source.publish(append(messages, s.published[rand.N(len(s.published))])...)
+	s.source.publish(s.published[rand.N(len(s.published))])
 }
 
 // awaitRandomMoment mostly returns while messages flow. Otherwise the processes may still recover from the last fault.

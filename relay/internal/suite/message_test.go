@@ -1,7 +1,6 @@
 package suite
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"runtime"
@@ -32,7 +31,7 @@ func TestAMessageArrivesUnchanged(t *testing.T) {
 	}
 	runAt := time.Now().Add(time.Hour).UTC().Truncate(time.Millisecond)
 	options := job.Options{RunAt: runAt, Deadline: runAt.Add(time.Hour), Priority: job.Low, Group: "Zoë & Co", MaxAttempts: 7, Timeout: job.Duration(90500 * time.Millisecond)}
-	scheduled := message{id: "scheduled", options: map[string]string{
+	scheduled := message{id: "scheduled", body: filler(1), options: map[string]string{
 		"runAt": runAt.In(time.FixedZone("", 5*3600+1800)).Format(time.RFC3339Nano), "deadline": options.Deadline.Format(time.RFC3339Nano),
 		"priority": "low", "group": options.Group, "maxAttempts": "7", "timeout": "90.5s",
 	}}
@@ -40,6 +39,7 @@ func TestAMessageArrivesUnchanged(t *testing.T) {
 		from, producer := open(t, false), relaytest.NewProducer(t)
 		w := startWorker(t, producer)
 		startRelay(t, from, producer.URL)
+		messages := slices.DeleteFunc(slices.Clone(messages), func(m message) bool { return !from.carries(m) })
 		from.publish(append(slices.Clone(messages), scheduled)...)
 		awaitEmpty(t, from)
 		require.Empty(t, from.setAside())
@@ -69,8 +69,8 @@ func TestABadMessageIsSetAsideAndBlocksNoOther(t *testing.T) {
 		reason string
 	}
 	bad := []badMessage{
-		{message{id: "100 MB", body: make([]byte, 100e6)}, "maxJobBytes"},
-		{message{id: "one byte too many", body: make([]byte, maxJobBytes+1)}, "1000"},
+		{message{id: "100 MB", body: filler(100e6)}, "maxJobBytes"},
+		{message{id: "one byte too many", body: filler(maxJobBytes + 1)}, "1000"},
 		{message{id: "line\nbreak"}, "control character"},
 		{message{id: "workpull:reserved"}, "workpull:"},
 		{message{id: "content type", contentType: "text/"}, "text/"},
@@ -79,14 +79,20 @@ func TestABadMessageIsSetAsideAndBlocksNoOther(t *testing.T) {
 		{message{id: "attempts", options: map[string]string{"maxAttempts": "0"}}, "maxAttempts"},
 		{message{id: "deadline", options: map[string]string{"deadline": "2001-01-01T00:00:00Z"}}, "deadline"},
 	}
-	large := make([]byte, 1<<20)
-	for _, m := range numbered("large", 70) { // together they exceed the bound on memory
-		bad = append(bad, badMessage{message{id: m.id, body: large}, "maxJobBytes"})
+	for i := range bad {
+		if bad[i].body == nil {
+			bad[i].body = filler(1)
+		}
 	}
 	eachSource(t, func(t *testing.T, open opener) {
 		from, producer := open(t, false), relaytest.NewProducer(t, fmt.Sprint("--max-job-bytes=", maxJobBytes))
+		bad := slices.DeleteFunc(slices.Clone(bad), func(m badMessage) bool { return !from.carries(m.message) })
+		large := filler(min(1<<20, from.largestBody()))
+		for _, m := range numbered("large", 70) { // together they exceed the bound on memory
+			bad = append(bad, badMessage{message{id: m.id, body: large}, "maxJobBytes"})
+		}
 		good := numbered("good", len(bad))
-		good[0].body = make([]byte, maxJobBytes)
+		good[0].body = filler(maxJobBytes)
 		for i := range bad {
 			from.publish(bad[i].message, good[i])
 		}
@@ -139,8 +145,8 @@ func TestMemoryDoesNotGrowWithTheWaitingMessages(t *testing.T) {
 				from, producer := open(t, false), relaytest.NewProducer(t, fmt.Sprint("--max-job-bytes=", c.size))
 				w := startWorker(t, producer)
 				// The small messages come first, so that the relay asks for large batches.
-				messages, body := numbered("small", 300), bytes.Repeat([]byte{'x'}, c.size)
-				for _, m := range numbered("large", c.messages) {
+				messages, body := numbered("small", 300), filler(min(c.size, from.largestBody()))
+				for _, m := range numbered("large", c.messages*c.size/len(body)) {
 					messages = append(messages, message{id: m.id, body: body})
 				}
 				for some := range slices.Chunk(messages, 4) {
@@ -162,16 +168,20 @@ func TestTheRelayOutlastsEachSizeOfMessageUnderALimitOf64Mi(t *testing.T) {
 	eachSource(t, func(t *testing.T, open opener) {
 		from, producer := open(t, false), relaytest.NewProducer(t, fmt.Sprint("--max-job-bytes=", 15<<20))
 		// The small messages come first, so that the relay asks for large batches.
-		messages, body := numbered("small", 300), make([]byte, 15<<20)
+		messages, body := numbered("small", 300), filler(15<<20)
 		for i, m := range numbered("large", 70) {
 			size := 1 << 20
 			if i >= 60 {
 				size = 4<<20 - 100 // two of them make the largest batch
 			}
-			messages = append(messages, message{id: m.id, body: body[:size]})
+			messages = append(messages, message{id: m.id, body: body[:min(size, from.largestBody())]})
 		}
-		for some := range slices.Chunk(append(messages, message{id: "too large", body: body}), 4) {
+		for some := range slices.Chunk(messages, 4) {
 			from.publish(some...)
+		}
+		tooLarge := message{id: "too large", body: body}
+		if from.carries(tooLarge) {
+			from.publish(tooLarge)
 		}
 		relay := startRelay(t, from, producer.URL, "--health-address", relaytest.NewHealth(t).Address)
 		await.True(t, "the source is empty", func() bool {
@@ -179,7 +189,9 @@ func TestTheRelayOutlastsEachSizeOfMessageUnderALimitOf64Mi(t *testing.T) {
 			return from.left() == 0
 		})
 		assert.Len(t, producer.IDs(t), len(messages))
-		assert.Contains(t, from.setAside()["too large"], "a higher memory limit")
+		if from.carries(tooLarge) {
+			assert.Contains(t, from.setAside()[tooLarge.id], "a higher memory limit")
+		}
 		checkPeakMemory(t, relay, 64<<20)
 	})
 }

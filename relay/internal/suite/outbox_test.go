@@ -45,7 +45,13 @@ func (o *outbox) connect() {
 	o.conn = conn
 }
 
-func (o *outbox) arguments() []string { return []string{"postgres", "--database-url", o.url} }
+func (o *outbox) command() (arguments, environment []string) {
+	return []string{"postgres", "--database-url", o.url}, nil
+}
+
+func (o *outbox) largestBody() int { return 1e9 }
+
+func (o *outbox) carries(m message) bool { return len(m.body) <= o.largestBody() }
 
 func (o *outbox) publish(messages ...message) {
 	var transaction pgx.Batch

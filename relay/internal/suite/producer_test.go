@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/relaystatus"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/relay/internal/relaytest"
 )
 
@@ -104,6 +105,8 @@ func TestSIGTERMLeavesNoMessageWhoseJobIsStored(t *testing.T) {
 		time.Sleep(100 * time.Millisecond) // gives a faulty relay the time to exit; a correct one passes with any pause
 		batch.release()
 		require.Zero(t, relay.Wait(t), relay.Log)
-		require.Equal(t, len(messages)-len(producer.IDs(t)), from.left())
+		unstored := len(messages) - len(producer.IDs(t))
+		await.True(t, "the server has carried out the relay's removals", func() bool { return from.left() <= unstored })
+		require.Equal(t, unstored, from.left())
 	})
 }

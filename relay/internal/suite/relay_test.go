@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"net/http"
@@ -17,7 +18,8 @@ import (
 )
 
 func startRelay(t *testing.T, from source, producerURL string, flags ...string) *relaytest.Process {
-	relay := relaytest.StartRelay(t, slices.Concat(from.arguments(), []string{"--producer", producerURL}, flags)...)
+	arguments, environment := from.command()
+	relay := relaytest.StartRelayWith(t, environment, slices.Concat(arguments, []string{"--producer", producerURL}, flags)...)
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("the log of relay %d:\n%.2000s", relay.PID(), relay.Log)
@@ -43,6 +45,9 @@ func numbered(prefix string, n int) []message {
 	}
 	return messages
 }
+
+// filler returns a body that is text, because not every source carries other bytes.
+func filler(size int) []byte { return bytes.Repeat([]byte{'x'}, size) }
 
 func idsOf(messages []message) (ids []string) {
 	for _, m := range messages {
