@@ -47,7 +47,7 @@ type Server struct {
 	folder   string // everything of it; the socket lies here
 	programs string
 	owner    *syscall.Credential // who it runs as, nil for who runs the tests
-	process  *process
+	process  *testchild.Server
 }
 
 // New makes a server and starts it. Settings are lines of postgresql.conf. It

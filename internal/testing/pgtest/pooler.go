@@ -2,7 +2,6 @@ package pgtest
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,7 +9,6 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testport"
@@ -38,35 +36,19 @@ auth_file = %s
 %s
 `, s.Port, port, users, strings.Join(settings, "\n")))
 
-	var output strings.Builder // read only after the process has ended
 	cmd := exec.Command(programs.Path(t, programs.PgBouncer), ini)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = s.folder, &output, &output
+	cmd.Dir = s.folder
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.owner} // it refuses to run as root
-	testchild.EndWithParent(cmd)
-	if err := cmd.Start(); err != nil {
+	process, err := testchild.StartServer(cmd, ini+".log", syscall.SIGKILL)
+	if err != nil {
 		t.Fatalf("start PgBouncer: %v", err)
 	}
-	ended := make(chan struct{})
-	go func() {
-		_ = cmd.Wait() // its output says why
-		close(ended)
-	}()
 	t.Cleanup(func() {
-		_ = cmd.Process.Kill() // it may have ended
-		<-ended
-	})
-	await.Until(t, "PgBouncer listens", func() error {
-		select {
-		case <-ended:
-			t.Fatalf("PgBouncer ended:\n%s", output.String())
-		default:
+		if err := process.End(syscall.SIGKILL); err != nil {
+			t.Error(err)
 		}
-		conn, err := net.Dial("tcp", p.own)
-		if err != nil {
-			return err
-		}
-		return conn.Close()
 	})
+	process.AwaitListening(t, p.own)
 	return p
 }
 

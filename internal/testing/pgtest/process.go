@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
@@ -18,12 +17,6 @@ import (
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testchild"
 )
-
-// process is a running server.
-type process struct {
-	pid   int
-	ended chan struct{} // closed once it is gone
-}
 
 // stillThere is what a server says that finds the memory block of a killed one in
 // use: the kernel has not taken the last process of that one apart yet.
@@ -45,34 +38,11 @@ func (s *Server) Start() error {
 }
 
 func (s *Server) start() error {
-	log, err := os.OpenFile(s.log(), os.O_APPEND|os.O_WRONLY, 0)
-	if err != nil {
-		return err
-	}
-	defer log.Close()
 	cmd := exec.Command(filepath.Join(s.programs, "postgres"), "-D", s.data(), "-p", strconv.Itoa(s.Port))
-	cmd.Dir, cmd.Stdout, cmd.Stderr = s.folder, log, log
-	// It ends at once if the tests do without ending it. Not by SIGKILL: it has to
-	// end its own processes.
+	cmd.Dir = s.folder
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.owner}
-	testchild.SignalWithParent(cmd, syscall.SIGQUIT)
-	p := &process{ended: make(chan struct{})}
-	started := make(chan error)
-	go func() {
-		// The signal comes when the thread ends that started it.
-		runtime.LockOSThread()
-		defer runtime.UnlockOSThread()
-		err := cmd.Start()
-		if err == nil {
-			p.pid = cmd.Process.Pid
-		}
-		started <- err
-		if err == nil {
-			_ = cmd.Wait() // its log tells why
-			close(p.ended)
-		}
-	}()
-	if err := <-started; err != nil {
+	p, err := testchild.StartServer(cmd, s.log(), syscall.SIGQUIT) // after SIGKILL, it could not end its own processes
+	if err != nil {
 		return err
 	}
 	s.process = p
@@ -103,7 +73,7 @@ func (s *Server) ready() error {
 		}
 		select {
 		case <-tick.C:
-		case <-s.process.ended:
+		case <-s.process.Ended():
 			return fmt.Errorf("the server ended:\n%s", s.Log())
 		case <-ctx.Done():
 			return fmt.Errorf("the server takes no queries: %w\n%s", err, s.Log())
@@ -112,17 +82,17 @@ func (s *Server) ready() error {
 }
 
 // Ended is closed once the server has ended, of itself or not.
-func (s *Server) Ended() <-chan struct{} { return s.process.ended }
+func (s *Server) Ended() <-chan struct{} { return s.process.Ended() }
 
 // Stop ends the server in order, once all clients are cut off.
-func (s *Server) Stop() error { return s.end(syscall.SIGINT) }
+func (s *Server) Stop() error { return s.process.End(syscall.SIGINT) }
 
 // Kill ends the server and all of its processes on the spot, as a loss of power
 // does but for what the kernel holds of its files. It returns once none of them
 // has any memory left.
 func (s *Server) Kill() error {
 	select {
-	case <-s.process.ended:
+	case <-s.process.Ended():
 		return nil
 	default:
 	}
@@ -130,11 +100,11 @@ func (s *Server) Kill() error {
 	if err != nil {
 		return err
 	}
-	children, err := s.process.children()
+	children, err := s.children()
 	if err != nil {
 		return err
 	}
-	if err := s.end(syscall.SIGKILL); err != nil {
+	if err := s.process.End(syscall.SIGKILL); err != nil {
 		return err
 	}
 	for _, pid := range children {
@@ -185,28 +155,11 @@ func attached(block string) (int, error) {
 }
 
 // Signal sends a signal to the server's first process.
-func (s *Server) Signal(signal syscall.Signal) error { return syscall.Kill(s.process.pid, signal) }
+func (s *Server) Signal(signal syscall.Signal) error { return syscall.Kill(s.process.PID(), signal) }
 
-func (s *Server) end(signal syscall.Signal) error {
-	select {
-	case <-s.process.ended:
-		return nil
-	default:
-	}
-	if err := s.Signal(signal); err != nil {
-		return fmt.Errorf("end the server: %w", err)
-	}
-	select {
-	case <-s.process.ended:
-		return nil
-	case <-time.After(await.Patience):
-		return fmt.Errorf("the server does not end:\n%s", s.Log())
-	}
-}
-
-// children of the process, as far as they are there now.
-func (p *process) children() ([]int, error) {
-	lists, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", p.pid))
+// children of the server's first process, as far as they are there now.
+func (s *Server) children() ([]int, error) {
+	lists, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", s.process.PID()))
 	if err != nil {
 		return nil, err
 	}
@@ -232,10 +185,8 @@ func (s *Server) remove(report func(string, ...any)) {
 	if s == nil {
 		return
 	}
-	if s.process != nil {
-		if err := s.end(syscall.SIGQUIT); err != nil {
-			report("%v", err)
-		}
+	if err := s.process.End(syscall.SIGQUIT); err != nil {
+		report("%v", err)
 	}
 	if err := os.RemoveAll(s.folder); err != nil {
 		report("%v", err)
