@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -165,7 +166,10 @@ func TestTheRelayOutlastsEachSizeOfMessageUnderALimitOf64Mi(t *testing.T) {
 	if os.Getenv(relaytest.CgroupVariable) == "" {
 		t.Skipf("it needs a cgroup with a memory limit of 64Mi, whose folder is in %s", relaytest.CgroupVariable)
 	}
+	var cgroup sync.Mutex // the limit is for one relay
 	eachSource(t, func(t *testing.T, open opener) {
+		cgroup.Lock()
+		t.Cleanup(cgroup.Unlock)
 		from, producer := open(t, false), relaytest.NewProducer(t, fmt.Sprint("--max-job-bytes=", 15<<20))
 		// The small messages come first, so that the relay asks for large batches.
 		messages, body := numbered("small", 300), filler(15<<20)
