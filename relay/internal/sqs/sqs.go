@@ -60,7 +60,7 @@ func newQueue(config Config) *queue {
 		limit: 1, fitting: mostMessages,
 	}
 	if config.LargestMessage > 0 {
-		q.fitting = int(min(max(2*config.LargestMessage/maxMessageBytes, 1), mostMessages))
+		q.fitting = int(min(max(config.LargestMessage/maxMessageBytes, 1), mostMessages))
 	}
 	return q
 }

@@ -38,12 +38,12 @@ func TestReceiving(t *testing.T) {
 			}
 			assert.Equal(t, []int{1, 5, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 5}, waits)
 		},
-		"a memory limit of 64Mi allows 8 messages": func(t *testing.T, r *rig) {
+		"a memory limit of 64Mi allows 4 messages": func(t *testing.T, r *rig) {
 			r.queue = newQueue(Config{Address: r.client.Address, LargestMessage: 4 << 20})
 			r.publish(20)
 			r.Limit(broker.MaxWindow)
-			assert.Len(t, r.take(relay.Keep), 8)
-			assert.Len(t, r.take(relay.Keep), 8)
+			assert.Len(t, r.take(relay.Keep), 4)
+			assert.Len(t, r.take(relay.Keep), 4)
 		},
 		"a poll outlasts its context, and Close makes its message visible": func(t *testing.T, r *rig) {
 			r.publish(1)
