@@ -62,7 +62,7 @@ func (a *aside) copy(ctx context.Context, d *delivery, to string) error {
 	return err
 }
 
-// count counts all messages of the dead-letter queue as set aside, whoever has put them there.
+// count counts all messages of the dead-letter queue as set aside, also those that SQS has moved there.
 func (a *aside) count(ctx context.Context) (relay.Counts, error) {
 	source, err := a.client.attributes(ctx, a.client.name)
 	if err != nil {

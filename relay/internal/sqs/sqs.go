@@ -69,7 +69,7 @@ func (q *queue) Late() error { return errLate }
 
 func (q *queue) Limit(messages int) { q.limit = messages }
 
-// Receive finishes its polls when ctx ends, because SQS can give a message to a poll that nobody waits for.
+// Receive finishes its polls when ctx ends, because SQS can give a message to a poll that its client has abandoned.
 func (q *queue) Receive(ctx context.Context) ([]*delivery, error) {
 	// More than one call is worthwhile only while the calls come back at least half full.
 	wanted := min(q.limit, q.fitting, max(2*q.last/batchSize, 1)*batchSize)
@@ -102,8 +102,8 @@ func (q *queue) Receive(ctx context.Context) ([]*delivery, error) {
 	return nil, err
 }
 
-// checkAccess tries each action that a received message needs. A message that could not be deleted would become a job again
-// and again. The receipt is made up, so any answer but a denial will do.
+// checkAccess tries each action that a received message needs. A message that could not be deleted would become a job
+// repeatedly. The receipt is made up, so any answer but a denial will do.
 func (q *queue) checkAccess(ctx context.Context) error {
 	if _, err := q.client.attributes(ctx, q.client.name); err != nil {
 		return err
