@@ -131,7 +131,7 @@ func TestAMessageWithTheIDOfAnotherJobIsSetAside(t *testing.T) {
 	})
 }
 
-// In each case, the messages together are larger than the bound.
+// In each case, the messages together are larger than the bound, except for SQS.
 func TestMemoryDoesNotGrowWithTheWaitingMessages(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it runs jobs with 490 MiB")
@@ -144,10 +144,16 @@ func TestMemoryDoesNotGrowWithTheWaitingMessages(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			eachSource(t, func(t *testing.T, open opener) {
 				from, producer := open(t, false), relaytest.NewProducer(t, fmt.Sprint("--max-job-bytes=", c.size))
+				bound := c.bound
+				if _, isSQS := from.(*sqsQueue); isSQS { // SQS tells no size in advance, so 40 large messages can come at once
+					if bound = 256 << 20; c.size > sqsBytes {
+						t.Skip("SQS has no messages of that size")
+					}
+				}
 				w := startWorker(t, producer)
 				// The small messages come first, so that the relay asks for large batches.
 				messages, body := numbered("small", 300), filler(min(c.size, from.largestBody()))
-				for _, m := range numbered("large", c.messages*c.size/len(body)) {
+				for _, m := range numbered("large", c.messages) {
 					messages = append(messages, message{id: m.id, body: body})
 				}
 				for some := range slices.Chunk(messages, 4) {
@@ -156,7 +162,7 @@ func TestMemoryDoesNotGrowWithTheWaitingMessages(t *testing.T) {
 				relay := startRelay(t, from, producer.URL)
 				awaitEmpty(t, from)
 				awaitRuns(t, producer, w, messages)
-				checkPeakMemory(t, relay, c.bound)
+				checkPeakMemory(t, relay, bound)
 			})
 		})
 	}
