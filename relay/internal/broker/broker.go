@@ -76,7 +76,7 @@ func New[R Receipt](queue Queue[R], logger *slog.Logger) *Source[R] {
 
 // Run implements relay.Source.
 func (s *Source[R]) Run(ctx context.Context, to *relay.Producer) error {
-	defer s.stopReceiving()
+	defer s.stopReceiving() // with RabbitMQ, this also waits until the queue has the last acknowledgements
 	pause, offer := firstPause, leastOffer
 	for ctx.Err() == nil {
 		start := time.Now()
@@ -119,8 +119,9 @@ func (s *Source[R]) Run(ctx context.Context, to *relay.Producer) error {
 // Count implements relay.Source.
 func (s *Source[R]) Count(ctx context.Context) (relay.Counts, error) { return s.queue.Count(ctx) }
 
-// Close implements relay.Source.
+// Close implements relay.Source. It leaves refused messages to the next relay, because a copy may take all of its time.
 func (s *Source[R]) Close(ctx context.Context) error {
+	s.held = slices.DeleteFunc(s.held, func(d *Delivery[R]) bool { return d.Outcome.Verdict != relay.Remove })
 	return errors.Join(s.settle(ctx), s.queue.Close(ctx))
 }
 

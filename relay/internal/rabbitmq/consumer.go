@@ -33,7 +33,7 @@ type consumer struct {
 	resizes  chan resize // has at most the latest one
 }
 
-// resize is an order to replace the subscription. With the limit 0, there is no new one.
+// resize is an order to replace the subscription.
 type resize struct {
 	limit int
 	done  chan struct{}
@@ -56,7 +56,7 @@ func openConsumer(ctx context.Context, config *Config) (*consumer, error) {
 			c.end(errors.New("the broker has canceled the subscription, because the queue is deleted or unavailable"))
 		}
 	}()
-	err = c.do(ctx, func() error { return c.subscribe(0, 1) })
+	err = c.do(ctx, func() error { return c.subscribe(tagOf(0), 1) })
 	if isRefusal(err, amqp.PreconditionFailed) && strings.Contains(err.Error(), "'x-priority'") {
 		return nil, fmt.Errorf("the queue %q is a stream, from which the relay cannot remove messages; wanted a classic or quorum queue", c.queue)
 	} else if err != nil {
@@ -68,12 +68,12 @@ func openConsumer(ctx context.Context, config *Config) (*consumer, error) {
 
 func tagOf(subscription int) string { return "workpull-relay-" + strconv.Itoa(subscription) }
 
-func (c *consumer) subscribe(subscription, limit int) error {
+func (c *consumer) subscribe(tag string, limit int) error {
 	if err := c.channel.Qos(limit, 0, false); err != nil {
 		return err
 	}
 	// The priority is the default one. A stream refuses it, and AMQP has no other way to learn a queue's type.
-	deliveries, err := c.channel.Consume(c.queue, tagOf(subscription), false, false, false, false, amqp.Table{"x-priority": int32(0)})
+	deliveries, err := c.channel.Consume(c.queue, tag, false, false, false, false, amqp.Table{"x-priority": int32(0)})
 	if err != nil {
 		return err
 	}
@@ -95,23 +95,19 @@ func (c *consumer) setLimit(limit int) {
 	if limit == c.limit {
 		return
 	}
-	select {
-	case <-c.resize(limit):
-	case <-c.gate.stopped():
-	case <-c.life.Done():
-	case <-time.After(resizeWait):
-	}
-}
-
-func (c *consumer) resize(limit int) (done <-chan struct{}) {
+	c.limit = limit
 	select {
 	case <-c.resizes:
 	default:
 	}
 	r := resize{limit, make(chan struct{})}
-	c.limit = limit
 	c.resizes <- r
-	return r.done
+	select {
+	case <-r.done:
+	case <-c.gate.stopped():
+	case <-c.life.Done():
+	case <-time.After(resizeWait):
+	}
 }
 
 func (c *consumer) keepResizing() {
@@ -120,29 +116,26 @@ func (c *consumer) keepResizing() {
 		case <-c.life.Done():
 			return
 		case r := <-c.resizes:
-			_ = c.do(c.life, func() error { // an error ends the link
-				if r.limit > 0 {
-					if err := c.subscribe(old+1, r.limit); err != nil {
-						return err
-					}
-				}
-				return c.channel.Cancel(tagOf(old), false)
-			})
+			_ = c.do(c.life, func() error { return c.replace(old, r.limit) }) // an error ends the link
 			close(r.done)
 		}
 	}
 }
 
-// close returns when the broker has the last acknowledgements. A busy quorum queue would lose them with the connection,
-// but it confirms the end of a subscription only after them.
-func (c *consumer) close(ctx context.Context) error {
-	c.gate.drain()
-	select {
-	case <-c.resize(0):
-	case <-c.life.Done():
-	case <-ctx.Done():
+func (c *consumer) replace(old, limit int) error {
+	if err := c.subscribe(tagOf(old+1), limit); err != nil {
+		return err
 	}
-	return c.link.close(ctx)
+	err := c.channel.Cancel(tagOf(old), false)
+	if version, _ := c.connection.Properties["version"].(string); err != nil || !strings.HasPrefix(version, "3.") {
+		return err
+	}
+	// In RabbitMQ 3.10, a classic queue whose single active consumer has canceled delivers nothing until a subscription begins.
+	nudge := tagOf(old) + "-nudge"
+	if err := c.subscribe(nudge, 1); err != nil {
+		return err
+	}
+	return c.channel.Cancel(nudge, false)
 }
 
 // next waits for a message, and returns all that have arrived. It returns none if the connection or ctx has ended.

@@ -2,15 +2,11 @@ package rabbitmq
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"sync"
-	"time"
 
 	"github.com/workpull/operator/relay/internal/relay"
 )
-
-const countTimeout = 10 * time.Second
 
 // counter has a connection of its own, because the consumer's may be closed, or stopped at a message.
 type counter struct {
@@ -22,7 +18,7 @@ type counter struct {
 func (c *counter) count(ctx context.Context, config *Config) (counts relay.Counts, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	ctx, cancel := context.WithTimeoutCause(ctx, countTimeout, fmt.Errorf("no answer within %s", countTimeout))
+	ctx, cancel := withAnswerTimeout(ctx)
 	defer cancel()
 	if !c.link.alive() {
 		if c.link, err = dial(ctx, config.Address, "counter", func(socket net.Conn) net.Conn { return socket }); err != nil {

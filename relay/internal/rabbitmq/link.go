@@ -15,9 +15,14 @@ import (
 const (
 	heartbeat = 10 * time.Second
 	// silence is the time without a byte after which a connection counts as lost.
-	silence     = 3 * heartbeat
-	dialTimeout = 10 * time.Second
+	silence = 3 * heartbeat
+	// answerTimeout bounds the opening of a connection, a count, and a renewal.
+	answerTimeout = 10 * time.Second
 )
+
+func withAnswerTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, answerTimeout, fmt.Errorf("no answer within %s", answerTimeout))
+}
 
 // link is a connection with one channel. It ends with the first error of either.
 type link struct {
@@ -35,7 +40,7 @@ func dial(ctx context.Context, address func() (*Address, error), role string, wr
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, dialTimeout, fmt.Errorf("no answer within %s", dialTimeout))
+	ctx, cancel := withAnswerTimeout(ctx)
 	defer cancel()
 	socket, err := dialSocket(ctx, a)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -112,20 +113,24 @@ func (q *queue) Settle(ctx context.Context, batch []*delivery) error {
 		stored[0].from.acknowledge(stored...) // all held messages have one consumer
 	}
 	for _, d := range batch {
-		switch r := d.Receipt; {
-		case !r.Held() || ctx.Err() != nil:
-		case d.Outcome.Verdict == relay.SetAside:
-			if err := q.setAside(ctx, r, d.Outcome.Reason); err != nil {
+		if d.Outcome.Verdict == relay.SetAside && d.Receipt.Held() && ctx.Err() == nil {
+			if err := q.setAside(ctx, d.Receipt, d.Outcome.Reason); err != nil {
 				return err
-			}
-		case deliveryCount(r.original) >= renewalCount && !r.unrenewable:
-			if err := q.renew(ctx, r); err != nil {
-				r.unrenewable = true
-				q.config.Logger.Warn("cannot publish a message again before it reaches its queue's delivery limit", "id", d.Message.ID, "error", err)
 			}
 		}
 	}
+	if i := slices.IndexFunc(batch, needsRenewal); i >= 0 { // one at a time, because the others may find room meanwhile
+		if err := q.renew(ctx, batch[i].Receipt); err != nil {
+			batch[i].Receipt.unrenewable = true
+			q.config.Logger.Warn("cannot publish a message again before it reaches its queue's delivery limit", "id", batch[i].Message.ID, "error", err)
+		}
+	}
 	return nil
+}
+
+func needsRenewal(d *delivery) bool {
+	r := d.Receipt
+	return d.Outcome.Verdict == relay.Keep && r.Held() && !r.unrenewable && deliveryCount(r.original) >= renewalCount
 }
 
 func (q *queue) setAside(ctx context.Context, r *Receipt, reason string) error {
@@ -149,8 +154,10 @@ func (q *queue) setAside(ctx context.Context, r *Receipt, reason string) error {
 }
 
 // renew moves a message to the end of its queue. It must not wait for a queue that is full, or for a broker that has
-// an alarm, because those may wait for the relay.
+// an alarm, because those may wait for the relay. It continues when ctx ends, because a restart costs a delivery.
 func (q *queue) renew(ctx context.Context, r *Receipt) error {
+	ctx, cancel := withAnswerTimeout(context.WithoutCancel(ctx))
+	defer cancel()
 	if err := checkAccess(ctx, &q.config); err != nil {
 		return err
 	}
@@ -177,6 +184,7 @@ func (q *queue) Count(ctx context.Context) (relay.Counts, error) {
 
 func (q *queue) Close(ctx context.Context) (err error) {
 	if c := q.consumer.Load(); c != nil {
+		c.gate.drain()
 		err = c.close(ctx) // without the broker's answer, the last acknowledgements may be lost
 	}
 	if q.publisher != nil {

@@ -1,0 +1,198 @@
+package rabbitmq
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/relaystatus"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/rabbittest"
+	"github.com/workpull/operator/internal/testing/testport"
+	"github.com/workpull/operator/relay/internal/broker"
+	"github.com/workpull/operator/relay/internal/relaytest"
+)
+
+// These tests change their server or need its plugins. They use one of each version in turn, because it takes long to start.
+func TestWithAServerOfItsOwn(t *testing.T) {
+	t.Parallel()
+	for name, version := range versions {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			keys, ports := t.TempDir(), testport.Free(t, 2)
+			writeCertificate(t, keys)
+			secure, management := fmt.Sprint("127.0.0.1:", ports[0]), fmt.Sprint("127.0.0.1:", ports[1])
+			server := rabbittest.New(t, version, rabbittest.Options{Plugins: []string{"rabbitmq_management", "rabbitmq_shovel"}, Settings: []string{
+				"listeners.ssl.1 = " + secure, "ssl_options.certfile = " + filepath.Join(keys, "tls.crt"), "ssl_options.keyfile = " + filepath.Join(keys, "tls.key"),
+				"management.tcp.ip = 127.0.0.1", fmt.Sprint("management.tcp.port = ", ports[1]), "frame_max = 1048576",
+			}})
+			run := func(name string, test func(*rig)) { t.Run(name, func(t *testing.T) { test(newRig(t, server)) }) }
+			run("amqps needs the right port and CA", func(r *rig) { testPorts(r, secure, management, filepath.Join(keys, "tls.crt")) })
+			run("a message runs when a shovel moves it back", testMovingBack)
+			run("headers above the size of a frame block nothing", testHeadersAboveAFrame)
+			if version == rabbittest.V4 {
+				run("a message of AMQP 1.0 keeps its id", testAMQP10)
+			}
+			run("consumer timeouts lose no message", testConsumerTimeouts)
+			run("a memory alarm holds up only the copies", testMemoryAlarm)
+			run("a memory alarm does not hold up a message that is due for renewal", testRenewalInAnAlarm)
+			run("a crash creates no second job", testCrash)
+		})
+	}
+}
+
+// writeCertificate writes tls.crt and tls.key for 127.0.0.1. The certificate is its own CA.
+func writeCertificate(t *testing.T, folder string) {
+	server := httptest.NewTLSServer(nil)
+	defer server.Close()
+	key, err := x509.MarshalPKCS8PrivateKey(server.TLS.Certificates[0].PrivateKey)
+	require.NoError(t, err)
+	relaytest.Replace(t, folder, "tls.key", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})))
+	relaytest.Replace(t, folder, "tls.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})))
+}
+
+func testPorts(r *rig, secure, management, ca string) {
+	r.declare(mails, "classic", nil)
+	r.requireFailure(management, nil, "wanted the AMQP port", r.correctURL)
+	r.requireFailure(secure, nil, "wanted the AMQP port", r.correctURL)
+	r.requireFailure(secure, []string{"amqp:", "amqps:"}, "unknown authority.*cacertfile", func() {
+		r.useURL(strings.NewReplacer("amqp:", "amqps:", r.server.Address, secure).Replace(r.host.URL) + "?cacertfile=" + ca)
+	})
+	r.publish(amqp.Publishing{Body: random(largest + 1)})
+	r.startRelay()
+	assert.Len(r, r.take(aside).Body, largest+1)
+}
+
+func testMovingBack(r *rig) {
+	r.declare(mails, "quorum", nil)
+	require.NoError(r, r.channel.QueueBind(mails, "sent", "amq.direct", false, nil))
+	r.startProducer("--max-job-bytes=1024")
+	r.publishTo("amq.direct", "sent", amqp.Publishing{MessageId: "a", Body: random(2000), Headers: amqp.Table{"tenant": "acme"}})
+	relay := r.startRelay()
+	r.awaitMessages(mails, 0)
+	relay.stop()
+
+	r.startProducer()
+	r.startRelay()
+	r.server.Ctl(r, "set_parameter", "-p", r.host.Name, "shovel", "move-back", fmt.Sprintf(
+		`{"src-uri": "amqp:///%[1]s", "src-queue": "mails.set-aside", "dest-uri": "amqp:///%[1]s", "dest-queue": "mails", "src-delete-after": "queue-length"}`, r.host.Name))
+	assert.Equal(r, map[string]string{"tenant": "acme", "amqp-exchange": "amq.direct", "amqp-routing-key": "sent"}, r.headerOf("a"))
+	r.awaitMessages(aside, 0)
+}
+
+func testHeadersAboveAFrame(r *rig) {
+	r.declare(mails, "quorum", nil)
+	r.publish(amqp.Publishing{MessageId: "a", Headers: amqp.Table{"trace": strings.Repeat("x", 900_000)}}, good("b"))
+	relay := r.startRelay()
+	r.producer.Job(r, "b")
+	assert.Contains(r, r.take(aside).Headers[broker.ReasonHeader], `the copy lacks "trace"`)
+	assert.Zero(r, relay.Count(failing))
+}
+
+func testAMQP10(r *rig) {
+	r.declare(mails, "quorum", nil)
+	_, port, _ := strings.Cut(r.server.Address, ":")
+	r.server.Eval(r, fmt.Sprintf(`
+		{ok, C} = amqp10_client:open_connection(#{address => "127.0.0.1", port => %s, hostname => <<"vhost:%s">>, container_id => <<"test">>, sasl => {plain, <<%q>>, <<%q>>}}),
+		{ok, S} = amqp10_client:begin_session_sync(C),
+		{ok, L} = amqp10_client:attach_sender_link(S, <<"sender">>, <<"/queues/mails">>),
+		receive {amqp10_event, {link, L, credited}} -> ok end,
+		[begin
+			M = amqp10_msg:set_properties(#{message_id => Id}, amqp10_msg:new(<<"tag">>, <<"body">>, false)),
+			ok = amqp10_client:send_msg(L, amqp10_msg:set_application_properties(#{<<"tenant">> => <<"acme">>}, M)),
+			receive {amqp10_disposition, {accepted, _}} -> ok end
+		end || Id <- [{utf8, <<"text">>}, {ulong, 7}, {uuid, <<1:128>>}, {binary, <<255, 0>>}, {utf8, binary:copy(<<"x">>, 256)}]],
+		amqp10_client:close_connection(C)`, port, r.host.Name, rabbittest.User, rabbittest.Password))
+	r.startRelay()
+	r.awaitMessages(mails, 0)
+	for _, id := range r.producer.IDs(r) {
+		r.Log(id, r.headerOf(id))
+	}
+	assert.Subset(r, r.producer.IDs(r), []string{"text", "7", "urn:uuid:00000000-0000-0000-0000-000000000001"})
+	assert.Equal(r, 5, len(r.producer.IDs(r))+r.host.Messages(r, aside))
+	assert.Equal(r, "acme", r.headerOf("text")["tenant"])
+}
+
+func testConsumerTimeouts(r *rig) {
+	const set = "application:set_env(rabbit, consumer_timeout, %d), application:set_env(rabbit, channel_tick_interval, %d)"
+	r.server.Eval(r, fmt.Sprintf(set, 200, 50))
+	restore := func() { r.server.Eval(r, fmt.Sprintf(set, 1_800_000, 60_000)) }
+	defer restore()
+	r.declareLimited(20)
+	r.startFullProducer()
+	r.publish(good("a"))
+	r.startRelay()
+	await.True(r, "the broker has ended more consumers than the limit allows", func() bool {
+		return strings.Count(r.server.Log(), "has timed out waiting for") > 22
+	})
+	restore()
+	r.awaitRuns(r.startWorker(), 2)
+}
+
+func (r *rig) raiseAlarm() (end func()) {
+	set := func(limit, alarms string) {
+		r.server.Eval(r, "vm_memory_monitor:set_vm_memory_high_watermark("+limit+")")
+		await.True(r, "the alarm has changed", func() bool { return r.server.Eval(r, "length(rabbit_alarm:get_alarms())") == alarms })
+	}
+	set("{absolute, 1}", "1")
+	return func() { set("0.6", "0") }
+}
+
+func testRenewalInAnAlarm(r *rig) {
+	r.declareLimited(20)
+	r.startFullProducer()
+	r.publish(good("a"))
+	r.restartRelay(renewalCount)
+	defer r.raiseAlarm()()
+	r.startRelay().Await(r, errBlocked.Error())
+	r.awaitRuns(r.startWorker(), 2)
+}
+
+func testMemoryAlarm(r *rig) {
+	r.declare(mails, "classic", nil)
+	r.publish(append(numbered("m", 100), bad("bad"))...)
+	endAlarm := r.raiseAlarm()
+	defer endAlarm()
+	wire, _ := r.useWire(r.server.Address)
+	relay := r.startRelay()
+	assert.Contains(r, relay.health.Await(r, relaystatus.Failing).Message, "alarm")
+	assert.Len(r, r.producer.IDs(r), 100)
+	assert.EqualValues(r, 4, wire.opened.Load(), "the check, the consumer, the counter and the publisher")
+	endAlarm()
+	r.awaitMessages(mails, 0)
+	assert.Equal(r, 1, r.host.Messages(r, aside))
+}
+
+// The producer forgets each id at once here, as it would in a long outage.
+func testCrash(r *rig) {
+	r.declare(mails, "classic", nil)
+	r.startProducer("--deduplication-window=0s")
+	r.publish(numbered("m", 300)...)
+	wire, _ := r.useWire(r.server.Address)
+	var batches atomic.Int64
+	frozen := make(chan struct{})
+	relay := r.startRelayTo(r.proxy(func(w http.ResponseWriter, request *http.Request, producer http.Handler) {
+		if producer.ServeHTTP(w, request); batches.Add(1) == 4 {
+			wire.freeze() // the broker certainly misses the acknowledgements of this batch
+			close(frozen)
+		}
+	}))
+	worker := r.startWorker()
+	await.Value(r, "the relay has submitted some batches", frozen)
+	r.server.Kill(r)
+	await.True(r, "all jobs have run", func() bool { return len(r.producer.IDs(r)) == 0 })
+	wire.cut()
+	relay.Await(r, failing)
+	r.server.Start(r)
+	r.awaitRuns(worker, 300)
+}
