@@ -35,10 +35,14 @@ TEST_FLAGS := -short -count=1 -vet=off -timeout 20m -toolexec '$(LINK_ONCE)'
 testrun:
 	CGO_ENABLED=0 go build -o $(TESTRUN) ./internal/tools/testrun
 
+# These simulations play fixed seeds in virtual time and start no process, so the same code always has the same result.
+# They use Go's cache of results, and run again only if they or a package that they import have changed.
+SIMULATIONS := ./controllers/internal/sim ./workpull/internal/sim
+
 # These packages are tested without the race detector, which makes them up to ten times as slow. The charts have
 # no Go code, and the state machines and the simulations use one goroutine. The exception is
 # TestReportAndPlot, which test-exact runs a second time with the race detector.
-NO_RACE := ./charts ./controllers/internal/sim ./workpull/internal/sim ./workpull/internal/core ./controllers/scaling/sim
+NO_RACE := ./charts $(SIMULATIONS) ./workpull/internal/core ./controllers/scaling/sim
 
 # The race detector needs a C compiler. Go looks for only one name, which is gcc on Linux.
 GO_CC = $(shell go env CC)
@@ -47,7 +51,8 @@ RACE_CC = $(if $(shell command -v $(firstword $(GO_CC))),$(GO_CC),$(firstword $(
 .PHONY: test-exact
 test-exact: testrun tools-setup ## Run the deterministic tests: state machines, codecs, simulation, scaling, validation, charts
 	CC='$(RACE_CC)' CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)' | grep -vxF "$$(go list $(NO_RACE))") -- $(TEST_FLAGS) -race
-	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/no-race.jsonl $(NO_RACE) -- $(TEST_FLAGS)
+	$(TESTRUN) -record $(RESULTS)/simulations.jsonl $(SIMULATIONS) -- $(filter-out -count=1,$(TEST_FLAGS))
+	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/no-race.jsonl $(filter-out $(SIMULATIONS),$(NO_RACE)) -- $(TEST_FLAGS)
 	CC='$(RACE_CC)' CGO_ENABLED=1 $(TESTRUN) -record $(RESULTS)/sweep.jsonl ./controllers/scaling/sim -- $(TEST_FLAGS) -race -run '^TestReportAndPlot$$'
 
 .PHONY: test-real
