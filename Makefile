@@ -71,8 +71,7 @@ verify: verify-format verify-rules verify-generated verify-api verify-aligned ve
 .PHONY: test
 test: tools-setup ## Run the tests that need no cluster. A test is skipped if a program that it needs is missing
 	rm -rf $(RESULTS)
-	$(MAKE) -o tools-setup test-exact
-	$(MAKE) -o tools-setup test-modules
+	$(MAKE) -o tools-setup -j2 test-exact test-modules
 	$(MAKE) -o tools-setup test-real
 	$(TESTRUN) -summary $(RESULTS)
 

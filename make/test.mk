@@ -61,11 +61,12 @@ test-real: testrun tools-setup ## Run the tests with real time: actors, processe
 	packages="$$(go list ./... | grep -E '$(REAL)')"; \
 	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $(SLOWEST) $$packages -- $(TEST_FLAGS) -p $(SIDE_BY_SIDE)
 
-# The modules test/cluster and bench need Linux.
+# These tests often wait, so `make test` runs them beside test-exact. The modules test/cluster and bench need Linux.
+# Tests of tools run make, which must not inherit -j.
 .PHONY: test-modules
 test-modules: testrun tools-setup ## Run the tests of the modules relay, tools, test/cluster and bench
 	cd relay && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/relay.jsonl -again 2 ./... -- $(TEST_FLAGS) -parallel $(SIDE_BY_SIDE)
-	cd tools && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/tools.jsonl -again 2 ./... -- $(TEST_FLAGS)
+	cd tools && MAKEFLAGS=--no-print-directory $(TESTRUN) -record $(CURDIR)/$(RESULTS)/tools.jsonl -again 2 ./... -- $(TEST_FLAGS)
 ifeq ($(shell uname),Linux)
 	cd test/cluster && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/test-cluster.jsonl -again 2 ./... -- $(TEST_FLAGS)
 	cd bench && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/bench.jsonl -again 2 ./... -- $(TEST_FLAGS)
