@@ -36,6 +36,9 @@ dependencies:
 }
 
 func TestUmbrellaChartSwitchesTheChartsOnAndOff(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it renders the CRDs many times: make test-long runs it")
+	}
 	parent := umbrella(t, "condition: workpull-crds.enabled, tags: [queues]", "condition: workpull.enabled, tags: [queues]")
 	for name, test := range map[string]struct {
 		values         string
@@ -67,6 +70,9 @@ func TestUmbrellaChartSwitchesTheChartsOnAndOff(t *testing.T) {
 // Templates reach values by a name without a dash, so an alias often has a capital or
 // an underscore. Neither may be part of an object's name.
 func TestUmbrellaChartGivesTheChartsAnAlias(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it renders the CRDs many times: make test-long runs it")
+	}
 	for alias, want := range map[string]string{
 		"workPull": "workpull-operator",
 		"my_Queue": "workpull-my-queue-operator",

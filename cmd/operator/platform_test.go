@@ -16,6 +16,9 @@ import (
 )
 
 func TestFSGroupIsLeftToOpenShift(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it needs an API server of its own: make test-long runs it")
+	}
 	admin := apitest.Start(t)
 	config := rest.CopyConfig(admin)
 	config.Impersonate.UserName = "without-permissions"

@@ -127,7 +127,11 @@ func TestAVolumeThatFillsUp(t *testing.T) {
 		}
 		return err
 	}
-	for range 3 {
+	rounds := 3
+	if testing.Short() {
+		rounds = 2
+	}
+	for range rounds {
 		first := next
 		for uint64(next-first)*jobBytes < disk.size/4 {
 			await.Until(t, "there is room for a quarter of the volume", store) // Pebble gives it back in its own time

@@ -13,6 +13,9 @@ import (
 )
 
 func TestUsersObjectsAreLeftAlone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it installs the CRDs in an API server of its own: make test-long runs it")
+	}
 	ctx, m := t.Context(), testMachine(t, io.Discard)
 	c, err := m.connectTo(apitest.Start(t))
 	require.NoError(t, err)
