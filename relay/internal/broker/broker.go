@@ -81,7 +81,7 @@ func (s *Source[R]) Run(ctx context.Context, to *relay.Producer) error {
 	for ctx.Err() == nil {
 		start := time.Now()
 		to.Awaiting(s.queue.Late())
-		if err := s.settle(ctx); err != nil { // it has work only after a failure, or if the broker has taken messages back
+		if err := s.settle(ctx); err != nil { // it has work only after a failure, or if the broker has requeued messages
 			return err
 		}
 		if len(s.held) == 0 {
@@ -174,7 +174,7 @@ func (s *Source[R]) decide(d *Delivery[R], outcome relay.Outcome) {
 	s.window.passed(len(d.Message.Body) + len(d.Message.Header))
 }
 
-// settle also forgets the messages that the broker has taken back. Another relay may have made jobs of them long ago.
+// settle also forgets the messages that the broker has requeued. Another relay may have made jobs of them long ago.
 func (s *Source[R]) settle(ctx context.Context) (err error) {
 	released := func(d *Delivery[R]) bool { return !d.Receipt.Held() }
 	if s.held = slices.DeleteFunc(s.held, released); len(s.held) > 0 {

@@ -22,7 +22,6 @@ func (r *rig) requireFailure(address string, replacements []string, wanted strin
 	r.useURL(strings.NewReplacer(append(replacements, r.server.Address, own)...).Replace(r.host.URL))
 	start, relay := time.Now(), r.startRelay()
 	message := relay.health.Await(r, relaystatus.Failing).Message
-	r.Log(message)
 	require.Regexp(r, wanted, message)
 	await.True(r, "the relay has tried again", func() bool { return wire.opened.Load() >= 5 })
 	assert.Equal(r, message, relay.health.Await(r, relaystatus.Failing).Message)

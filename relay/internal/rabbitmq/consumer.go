@@ -59,7 +59,8 @@ func openConsumer(ctx context.Context, config *Config) (*consumer, error) {
 	err = c.do(ctx, func() error { return c.subscribe(tagOf(0), 1) })
 	if isRefusal(err, amqp.PreconditionFailed) && strings.Contains(err.Error(), "'x-priority'") {
 		return nil, fmt.Errorf("the queue %q is a stream, from which the relay cannot remove messages; wanted a classic or quorum queue", c.queue)
-	} else if err != nil {
+	}
+	if err != nil {
 		return nil, fmt.Errorf("consume from the queue %q: %w", c.queue, err)
 	}
 	go c.keepResizing()

@@ -115,11 +115,8 @@ func testAMQP10(r *rig) {
 		amqp10_client:close_connection(C)`, port, r.host.Name, rabbittest.User, rabbittest.Password))
 	r.startRelay()
 	r.awaitMessages(mails, 0)
-	for _, id := range r.producer.IDs(r) {
-		r.Log(id, r.headerOf(id))
-	}
 	assert.Subset(r, r.producer.IDs(r), []string{"text", "7", "urn:uuid:00000000-0000-0000-0000-000000000001"})
-	assert.Equal(r, 5, len(r.producer.IDs(r))+r.host.Messages(r, aside))
+	assert.Len(r, r.producer.IDs(r), 5)
 	assert.Equal(r, "acme", r.headerOf("text")["tenant"])
 }
 
