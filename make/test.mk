@@ -24,6 +24,8 @@ test-exact: export GORACE := atexit_sleep_ms=0
 # changed is copied from the cache folder. e2e-smoke passes it on to the builds of its images and of its release.
 LINK_ONCE := $(if $(FAST),$(LESS_GC)) $(TESTRUN) -keep $(WORKPULL_CACHE)/linked
 e2e-smoke: export FAST := $(if $(FAST),'-toolexec=$(LINK_ONCE)')
+# This passes it on to tests that build a program themselves.
+BUILDS_LINK_ONCE := GOFLAGS="$$GOFLAGS '-toolexec=$(LINK_ONCE)'"
 
 # -short leaves out the tests that take minutes or depend on timing.
 # -count=1 turns off Go's cache of results, which does not notice the files that a test's child processes read.
@@ -59,13 +61,13 @@ test-exact: testrun tools-setup ## Run the deterministic tests: state machines, 
 test-real: testrun tools-setup ## Run the tests with real time: actors, processes, queues on disk, and the controllers with an API server
 	go list -export -deps -test ./... > /dev/null # so that no compiler runs beside the tests
 	packages="$$(go list ./... | grep -E '$(REAL)')"; \
-	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $(SLOWEST) $$packages -- $(TEST_FLAGS) -p $(SIDE_BY_SIDE)
+	$(BUILDS_LINK_ONCE) RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $(SLOWEST) $$packages -- $(TEST_FLAGS) -p $(SIDE_BY_SIDE)
 
 # These tests often wait, so `make test` runs them beside test-exact. The modules test/cluster and bench need Linux.
 # Tests of tools run make, which must not inherit -j.
 .PHONY: test-modules
 test-modules: testrun tools-setup ## Run the tests of the modules relay, tools, test/cluster and bench
-	cd relay && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/relay.jsonl -again 2 ./... -- $(TEST_FLAGS) -parallel $(SIDE_BY_SIDE)
+	cd relay && $(BUILDS_LINK_ONCE) $(TESTRUN) -record $(CURDIR)/$(RESULTS)/relay.jsonl -again 2 ./... -- $(TEST_FLAGS) -parallel $(SIDE_BY_SIDE)
 	cd tools && MAKEFLAGS=--no-print-directory $(TESTRUN) -record $(CURDIR)/$(RESULTS)/tools.jsonl -again 2 ./... -- $(TEST_FLAGS)
 ifeq ($(shell uname),Linux)
 	cd test/cluster && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/test-cluster.jsonl -again 2 ./... -- $(TEST_FLAGS)
