@@ -260,8 +260,8 @@ const (
 	ReasonQueueSecretNotFound = "QueueSecretNotFound"
 
 	// ReasonSourceFailing: The messages of a source do not become jobs, and wait in that source. The message names the source
-	// and the cause, such as a wrong password or a missing table. The Producer is Degraded after 30 s. It still accepts
-	// and dispatches jobs.
+	// and the cause, such as a wrong password or a missing table or queue. The Producer is Degraded after 30 s. It still
+	// accepts and dispatches jobs.
 	//
 	// Producer: Degraded=True, Ready=False
 	ReasonSourceFailing = "SourceFailing"

@@ -24,7 +24,7 @@ func (w *world) replicatedDatabase() *replicated {
 	for _, name := range []string{d.primary, d.replica} {
 		pod := w.postgresPod(name, "trap exit TERM; sleep infinity & wait")
 		pod.Spec.ShareProcessNamespace = ptr.To(true) // the pause container reaps the stopped servers
-		w.startPostgresPod(pod)
+		w.startServerPod(pod, postgresPort)
 	}
 	w.onServer(d.primary, `initdb -U postgres --auth=trust --no-locale -E UTF8 --no-sync
 		printf '%s\n' 'host replication postgres all trust' 'host all all all scram-sha-256' >> $PGDATA/pg_hba.conf

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -36,17 +37,23 @@ func (w *world) startShopDatabase() {
 	pod.Spec.Containers[0].ReadinessProbe = &corev1.Probe{PeriodSeconds: 1, ProbeHandler: corev1.ProbeHandler{Exec: &corev1.ExecAction{
 		Command: []string{"pg_isready", "-h", "/data", "-U", "postgres"},
 	}}}
-	w.startPostgresPod(pod)
+	w.startServerPod(pod, postgresPort)
 }
 
 func shopURL(password string) string {
 	return "postgres://relay:" + password + "@" + shopDatabase + "/postgres?sslmode=disable"
 }
 
-// writeShopURL creates or changes the Secret of the sources.
+// writeShopURL creates or changes the Secret of the outboxes.
 func (w *world) writeShopURL(url string) {
 	w.Helper()
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: shopDatabase, Namespace: w.ns}, StringData: map[string]string{"url": url}}
+	w.writeSecret(shopDatabase, map[string]string{"url": url})
+}
+
+// writeSecret creates or changes a Secret.
+func (w *world) writeSecret(name string, data map[string]string) {
+	w.Helper()
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: w.ns}, StringData: data}
 	w.must(client.IgnoreAlreadyExists(env.api.Create(w.ctx, secret.DeepCopy())), "create the Secret")
 	w.must(env.api.Update(w.ctx, secret), "change the Secret")
 }
@@ -101,6 +108,33 @@ func (w *world) awaitSource(name string, state v1alpha1.SourceState, text string
 		return err
 	})
 	w.Logf("source %s is %s after %.1f s: %s", name, state, time.Since(begun).Seconds(), status.Message)
+}
+
+// awaitSourceWithNewSecret is awaitSource after a change of the source's Secret. It saves the minute until the kubelet's next update.
+func (w *world) awaitSourceWithNewSecret(name string, state v1alpha1.SourceState, text string) {
+	w.Helper()
+	pod, written := w.relayPod(name), time.Now()
+	w.eventually(fmt.Sprintf("source %s is %s with %q", name, state, text), func() error {
+		_, err := w.sourceIs(name, state, text)
+		if err != nil { // a change of a pod makes its kubelet update the files at once
+			w.kubectl("annotate", "pod", pod.Name, "--overwrite", "example.com/sync="+time.Now().Format(time.RFC3339))
+		}
+		return err
+	})
+	w.Logf("source %s is %s %.1f s after the change of the Secret", name, state, time.Since(written).Seconds())
+}
+
+// awaitOneSetAside waits until the jobs have finished, and a working source has no message but one that is set aside.
+func (w *world) awaitOneSetAside(name string, jobs ...string) {
+	w.Helper()
+	w.eventually(fmt.Sprintf("one message of source %s is set aside, and %v have finished", name, jobs), func() error {
+		s, err := w.sourceIs(name, v1alpha1.SourceWorking, "")
+		unfinished := slices.ContainsFunc(jobs, func(id string) bool { return len(w.of("end")[id]) == 0 })
+		if err == nil && (ptr.Deref(s.SetAside, -1) != 1 || ptr.Deref(s.Waiting, -1) != 0 || unfinished) {
+			err = fmt.Errorf("%d are set aside, %d wait, and the jobs are %v", ptr.Deref(s.SetAside, -1), ptr.Deref(s.Waiting, -1), w.recorded())
+		}
+		return err
+	})
 }
 
 // relayPod waits until a source has exactly one pod, and returns it.

@@ -195,7 +195,7 @@ func (w *world) database() {
 		ObjectMeta: metav1.ObjectMeta{Name: "database", Namespace: w.ns},
 		StringData: map[string]string{"url": "postgres://postgres@database." + w.ns + ".svc:5432/postgres?sslmode=disable"},
 	})
-	w.startPostgresPod(pod)
+	w.startServerPod(pod, postgresPort)
 }
 
 // postgresPod is a pod of the safe node that runs a script with Debian's PostgreSQL of this machine.
@@ -203,20 +203,28 @@ func (w *world) postgresPod(name, script string) *corev1.Pod {
 	w.Helper()
 	folder, err := programs()
 	w.must(err, "find PostgreSQL")
+	pod := w.serverPod(name, script, folder)
+	main := &pod.Spec.Containers[0]
+	main.Name, main.Env = "postgres", append(main.Env, corev1.EnvVar{Name: "PGDATA", Value: "/data/db"})
+	return pod
+}
+
+// serverPod runs a script with this machine's programs, and with folder first in PATH. It also mounts the further paths. /data is writable.
+func (w *world) serverPod(name, script, folder string, further ...string) *corev1.Pod {
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: w.ns, Labels: map[string]string{"app": name}},
 		Spec: corev1.PodSpec{
 			NodeSelector:    map[string]string{hostname: safeNode},
 			SecurityContext: &corev1.PodSecurityContext{RunAsUser: ptr.To[int64](65534), RunAsGroup: ptr.To[int64](65534), FSGroup: ptr.To[int64](65534)},
 			Containers: []corev1.Container{{
-				Name: "postgres", Image: env.image("e2e-worker"), Command: []string{"/bin/sh", "-ec", script},
-				Env:          []corev1.EnvVar{{Name: "PATH", Value: folder + ":/usr/bin:/bin"}, {Name: "PGDATA", Value: "/data/db"}},
+				Name: "server", Image: env.image("e2e-worker"), Command: []string{"/bin/sh", "-ec", script},
+				Env:          []corev1.EnvVar{{Name: "PATH", Value: folder + ":/usr/bin:/bin"}},
 				VolumeMounts: []corev1.VolumeMount{{Name: "data", MountPath: "/data"}},
 			}},
 			Volumes: []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}},
 		},
 	}
-	for n, path := range []string{"/usr", "/etc/passwd", "/etc/group", "/lib", "/lib64", "/bin"} {
+	for n, path := range append([]string{"/usr", "/etc/passwd", "/etc/group", "/lib", "/lib64", "/bin"}, further...) {
 		name := fmt.Sprintf("host-%d", n)
 		pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{
 			HostPath: &corev1.HostPathVolumeSource{Path: path}}})
@@ -226,12 +234,14 @@ func (w *world) postgresPod(name, script string) *corev1.Pod {
 	return pod
 }
 
-// startPostgresPod creates a pod and a Service of its name, and waits until the pod is ready.
-func (w *world) startPostgresPod(pod *corev1.Pod) {
+const postgresPort = 5432
+
+// startServerPod creates a pod and a Service of its name, and waits until the pod is ready.
+func (w *world) startServerPod(pod *corev1.Pod, port int32) {
 	w.Helper()
 	w.create(pod, &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{Name: pod.Name, Namespace: w.ns},
-		Spec:       corev1.ServiceSpec{Selector: pod.Labels, Ports: []corev1.ServicePort{{Port: 5432}}},
+		Spec:       corev1.ServiceSpec{Selector: pod.Labels, Ports: []corev1.ServicePort{{Port: port}}},
 	})
 	w.Cleanup(func() { _ = env.api.Delete(w.ctx, pod) })
 	w.eventually("pod "+pod.Name+" ready", func() error {

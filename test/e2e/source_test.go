@@ -53,13 +53,7 @@ func TestSourceFeedsAClosedProducer(t *testing.T) {
 	relay := w.relayPod("orders").Name
 	w.query(shopDatabase, w.kubectl("exec", relay, "--", "/relay", "table", "--table", "orders")+
 		`INSERT INTO orders (id, body, priority) VALUES ('bad', '{}', 'urgent'), ('good', '{}', 'high')`)
-	w.eventually("one row is set aside, and the other is a finished job", func() error {
-		s, err := w.sourceIs("orders", v1alpha1.SourceWorking, "")
-		if err == nil && (s.SetAside == nil || *s.SetAside != 1 || s.Waiting == nil || *s.Waiting != 0 || len(w.of("end")) == 0) {
-			err = fmt.Errorf("the source is %+v, and the jobs are %v", s, w.recorded())
-		}
-		return err
-	})
+	w.awaitOneSetAside("orders", "good")
 	w.awaitReason(v1alpha1.ConditionReady, v1alpha1.ReasonReady, "")
 	require.Regexp(t, `^bad\|.*priority.*$`, w.query(shopDatabase, "SELECT id, relay_error FROM orders"))
 	require.NotContains(t, w.kubectl("logs", relay), relayPassword)
@@ -150,15 +144,7 @@ func TestRelayFollowsItsSecret(t *testing.T) {
 	pod := w.relayPod("orders")
 	write := func(url string, state v1alpha1.SourceState, text string) {
 		w.writeShopURL(url)
-		written := time.Now()
-		w.eventually(fmt.Sprintf("the source is %s with %q", state, text), func() error {
-			_, err := w.sourceIs("orders", state, text)
-			if err != nil { // a change of a pod makes its kubelet update the files at once
-				w.kubectl("annotate", "pod", pod.Name, "--overwrite", "example.com/sync="+time.Now().Format(time.RFC3339))
-			}
-			return err
-		})
-		t.Logf("the source is %s %.1f s after the change of the Secret", state, time.Since(written).Seconds())
+		w.awaitSourceWithNewSecret("orders", state, text)
 	}
 
 	write("postgres://relay:"+relayPassword+"@"+shopDatabase+":port/postgres", v1alpha1.SourceFailing, "cannot use the database's URL")
