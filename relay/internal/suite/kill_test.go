@@ -79,9 +79,12 @@ func startSystem(t *testing.T, from source) *system {
 	return s
 }
 
-// publish publishes new messages of mixed sizes, priorities and groups, and one earlier message again.
-func (s *system) publish() {
-	messages := numbered(fmt.Sprint("from-", len(s.published)), 40)
+// publish adds fewer messages while many are left, so that they do not pile up in a slow source.
+func (s *system) publish() { s.publishNew(max(40-s.source.left(), 4)) }
+
+// publishNew publishes new messages of mixed sizes, priorities and groups, and one earlier message again.
+func (s *system) publishNew(n int) {
+	messages := numbered(fmt.Sprint("from-", len(s.published)), n)
 	for i := range messages {
 		m := &messages[i]
 		padding := rand.N(1 << rand.N(14))
@@ -136,11 +139,8 @@ func (s *system) killRelayAfterTheJobIsStored() { s.killRelay(s.interrupt().rela
 func (s *system) killRelayAtAFullBacklog() {
 	s.worker.paused.Lock()
 	defer s.worker.paused.Unlock()
-	s.killRelay(s.tap.catch(refused, func() {
-		for range 4 { // more than the three priorities have room for
-			s.publish()
-		}
-	}).relay)
+	overfill := func() { s.publishNew(90) } // more than the worker and the three priorities have room for
+	s.killRelay(s.tap.catch(refused, overfill).relay)
 }
 
 func (s *system) killProducerBeforeItAnswers() {
