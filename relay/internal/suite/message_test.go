@@ -131,7 +131,7 @@ func TestAMessageWithTheIDOfAnotherJobIsSetAside(t *testing.T) {
 	})
 }
 
-// In each case, the messages together are larger than the bound, except for SQS.
+// In each case, the messages together are larger than the bound.
 func TestMemoryDoesNotGrowWithTheWaitingMessages(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it runs jobs with 490 MiB")
@@ -153,7 +153,7 @@ func TestMemoryDoesNotGrowWithTheWaitingMessages(t *testing.T) {
 				w := startWorker(t, producer)
 				// The small messages come first, so that the relay asks for large batches.
 				messages, body := numbered("small", 300), filler(min(c.size, from.largestBody()))
-				for _, m := range numbered("large", c.messages) {
+				for _, m := range numbered("large", max(c.messages, bound/len(body)+1)) {
 					messages = append(messages, message{id: m.id, body: body})
 				}
 				for some := range slices.Chunk(messages, 4) {
