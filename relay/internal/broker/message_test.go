@@ -35,7 +35,7 @@ func TestOtherHeadersBecomeOnesThatHTTPCanCarry(t *testing.T) {
 
 func TestOnlyAJSONObjectOrArrayGetsAType(t *testing.T) {
 	for body, wanted := range map[string]string{
-		`{"a":1}`: "application/json", " \n[1]\n": "application/json", "": "", "7": "", `"a"`: "", "{a}": "", "[\"\xff\"]": "",
+		`{"a":1}`: "application/json", "\t\n[1]\n": "application/json", "": "", "7": "", `"a"`: "", "{a}": "", "[\"\xff\"]": "",
 	} {
 		assert.Equal(t, wanted, NewMessage("id", "", []byte(body), nil).ContentType, body)
 	}
