@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -14,6 +15,8 @@ import (
 
 // countSettings bound the work of a count. A bitmap scan would read a whole index, whatever the query's limit.
 const countSettings = `{"statement_timeout": "10s", "lock_timeout": "1s", "enable_bitmapscan": "off", "max_parallel_workers_per_gather": "0"}`
+
+var errSlowCount = errors.New("the count takes too long")
 
 // counter counts the rows on a connection of its own, because the other one exists only while the producer answers.
 type counter struct {
@@ -32,10 +35,14 @@ func (s *Source) Count(ctx context.Context) (_ relay.Counts, err error) {
 			return relay.Counts{}, err
 		}
 	}
+	start := time.Now()
 	counts, err := c.count(ctx, s.config.Table, &s.ledger)
 	if errors.Is(err, errChanged) {
 		c.table = nil
 		counts, err = c.count(ctx, s.config.Table, &s.ledger)
+	}
+	if err == nil || errors.Is(err, errSlowCount) { // other failures spend their time waiting
+		counts.Cost = time.Since(start)
 	}
 	if err != nil {
 		c.disconnect(ctx)
@@ -73,7 +80,7 @@ func (c *counter) count(ctx context.Context, name string, l *ledger) (counts rel
 	failure, _ := errors.AsType[*pgconn.PgError](err)
 	switch {
 	case failure != nil && failure.Code == "57014": // query_canceled
-		return counts, fmt.Errorf("%w: give %s the indexes that 'workpull-relay table' prints (%w)", relay.ErrSlowCount, c.table.name, err)
+		return counts, fmt.Errorf("%w: give %s the indexes that 'workpull-relay table' prints (%w)", errSlowCount, c.table.name, err)
 	case err != nil:
 		return counts, c.table.explain(err, c.session)
 	case changed:

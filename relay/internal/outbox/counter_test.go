@@ -25,6 +25,7 @@ func (r *rig) counts() string {
 	}
 	counts, err := r.source.Count(await.Context(r.t))
 	require.NoError(r.t, err)
+	require.Positive(r.t, counts.Cost)
 	return fmt.Sprint(*counts.Waiting, *counts.SetAside)
 }
 

@@ -77,7 +77,7 @@ func (c *condition) failed(text string) {
 	if !c.failing {
 		c.failing, c.relapsed = true, time.Since(c.recovered) < probation
 	}
-	c.last, c.fullNow, c.fullBefore = text, false, false
+	c.last, c.fullNow, c.fullBefore, c.lastFull = text, false, false, time.Time{}
 }
 
 func alike(a, b string) bool {

@@ -3,7 +3,6 @@ package relay
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"log/slog"
 	"net"
 	"net/http"
@@ -14,7 +13,7 @@ import (
 	"github.com/workpull/operator/internal/relaystatus"
 )
 
-// After a count, the relay rests countRestFactor times as long as the count took, within these bounds.
+// After a count, the relay rests for countRestFactor times the count's cost, within these bounds.
 const (
 	countRestFactor                     = 50
 	shortestCountRest, longestCountRest = 5 * time.Second, 5 * time.Minute
@@ -23,11 +22,12 @@ const (
 // healthTimeout bounds the reading of a request to the health address, and the writing of its answer.
 const healthTimeout = 10 * time.Second
 
-// ErrSlowCount is the error of a count that the source has given up, because it costs its server too much.
-var ErrSlowCount = errors.New("the count takes too long")
-
 // Counts are the numbers of messages in a source. One that the source cannot know is nil.
-type Counts struct{ Waiting, SetAside *int64 }
+type Counts struct {
+	Waiting, SetAside *int64
+	// Cost is how long the source's server has worked on the count. It is 0 for a broker, which has the numbers ready.
+	Cost time.Duration
+}
 
 // serveHealth answers at a listener, and keeps the counts current, until stop is called. A relay that is finishing its
 // last batch still answers.
@@ -54,16 +54,12 @@ func serveHealth(ctx context.Context, listener net.Listener, from Source, m *mon
 // keepCounting does not depend on the producer, because the counts matter most while that is away.
 func keepCounting(ctx context.Context, from Source, m *monitor) {
 	for ctx.Err() == nil {
-		start := time.Now()
 		counts, err := from.Count(ctx)
 		if ctx.Err() != nil {
 			return
 		}
 		m.counted(counts, err)
-		rest := shortestCountRest
-		if err == nil || errors.Is(err, ErrSlowCount) { // other failures take their time for waiting, not for work
-			rest = min(max(rest, countRestFactor*time.Since(start)), longestCountRest)
-		}
+		rest := min(max(shortestCountRest, countRestFactor*counts.Cost), longestCountRest)
 		_ = httpapi.Sleep(ctx, rest) // the loop ends with ctx
 	}
 }

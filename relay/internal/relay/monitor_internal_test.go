@@ -3,7 +3,6 @@ package relay
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -73,6 +72,7 @@ func TestTheReportChangesOnlyWithItsCause(t *testing.T) {
 		"some messages find room":           {"full:a ok 1s ok ok 1s full:b ok 2s ok", "ProducerFull:a"},
 		"a long rest without room":          {"full:a ok 10s full:a ok", "ProducerFull:a"},
 		"room again":                        {"full:a ok ok 3s", "ProducerFull:a Working"},
+		"a restart with another limit":      {"full:a ok down full:b ok", "ProducerFull:a Failing:down ProducerFull:b"},
 		"a full producer that fails":        {"full:a ok down 1m ok", "ProducerFull:a Failing:down Working"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -116,6 +116,7 @@ func TestTheReportIsBounded(t *testing.T) {
 type slowSource struct {
 	Source
 	takes  time.Duration
+	cost   time.Duration
 	err    error
 	begins chan time.Time
 }
@@ -123,22 +124,23 @@ type slowSource struct {
 func (s *slowSource) Count(context.Context) (Counts, error) {
 	s.begins <- time.Now()
 	time.Sleep(s.takes)
-	return Counts{}, s.err
+	return Counts{Cost: s.cost}, s.err
 }
 
 func TestTheRestAfterACountFollowsItsCost(t *testing.T) {
 	for _, c := range []struct {
-		takes time.Duration
-		err   error
-		rest  time.Duration
+		takes, cost time.Duration
+		err         error
+		rest        time.Duration
 	}{
-		{time.Millisecond, nil, 5 * time.Second},
-		{time.Second, nil, 50 * time.Second},
-		{10 * time.Second, fmt.Errorf("%w: no index", ErrSlowCount), 5 * time.Minute},
-		{10 * time.Second, errors.New("no connection"), 5 * time.Second},
+		{time.Millisecond, time.Millisecond, nil, 5 * time.Second},
+		{time.Second, time.Second, nil, 50 * time.Second},
+		{10 * time.Second, 10 * time.Second, errors.New("no index"), 5 * time.Minute},
+		{8 * time.Second, 0, nil, 5 * time.Second}, // a broker that was electing a leader
+		{10 * time.Second, 0, errors.New("no connection"), 5 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			source := &slowSource{takes: c.takes, err: c.err, begins: make(chan time.Time)}
+			source := &slowSource{takes: c.takes, cost: c.cost, err: c.err, begins: make(chan time.Time)}
 			ctx, stop := context.WithCancel(t.Context())
 			go keepCounting(ctx, source, &monitor{logger: slog.New(slog.DiscardHandler)})
 			first, second := <-source.begins, <-source.begins
