@@ -18,7 +18,7 @@ import (
 const (
 	// While the producer is full, the pause between two attempts doubles from firstPause up to longestPause.
 	firstPause, longestPause = 10 * time.Millisecond, time.Second
-	// leastOffer is how many messages each of those attempts has at least, if the relay holds so many.
+	// Each of those attempts offers twice as many held messages as the last one decided, and at least leastOffer.
 	leastOffer = 4
 )
 
@@ -81,7 +81,7 @@ func (s *Source[R]) Run(ctx context.Context, to *relay.Producer) error {
 	for ctx.Err() == nil {
 		start := time.Now()
 		to.Awaiting(s.queue.Late())
-		if err := s.settle(ctx); err != nil { // it has work only after a failure, or if the broker has requeued messages
+		if err := s.settle(ctx); err != nil { // for what a failure has left unsettled
 			return err
 		}
 		if len(s.held) == 0 {
@@ -93,7 +93,7 @@ func (s *Source[R]) Run(ctx context.Context, to *relay.Producer) error {
 		decided, err := s.submit(ctx, to, offer)
 		full := errors.Is(err, relay.ErrFull)
 		if err != nil {
-			s.stopReceiving() // before the removals, each of which would allow another message
+			s.stopReceiving() // before settling, because the broker replaces each removed message
 		} else if !slices.ContainsFunc(s.held, (*Delivery[R]).undecided) { // otherwise messages could arrive faster than they leave
 			s.queue.Limit(s.window.size)
 		}
@@ -119,7 +119,7 @@ func (s *Source[R]) Run(ctx context.Context, to *relay.Producer) error {
 // Count implements relay.Source.
 func (s *Source[R]) Count(ctx context.Context) (relay.Counts, error) { return s.queue.Count(ctx) }
 
-// Close implements relay.Source. It leaves refused messages to the next relay, because a copy may take all of its time.
+// Close implements relay.Source. It leaves refused messages to the next relay, because copying one could use up the time to stop.
 func (s *Source[R]) Close(ctx context.Context) error {
 	s.held = slices.DeleteFunc(s.held, func(d *Delivery[R]) bool { return d.Outcome.Verdict != relay.Remove })
 	return errors.Join(s.settle(ctx), s.queue.Close(ctx))
@@ -174,7 +174,8 @@ func (s *Source[R]) decide(d *Delivery[R], outcome relay.Outcome) {
 	s.window.passed(len(d.Message.Body) + len(d.Message.Header))
 }
 
-// settle also forgets the messages that the broker has requeued. Another relay may have made jobs of them long ago.
+// settle removes or sets aside the decided messages. It forgets those that the broker has requeued, because another
+// relay may have made jobs of them since.
 func (s *Source[R]) settle(ctx context.Context) (err error) {
 	released := func(d *Delivery[R]) bool { return !d.Receipt.Held() }
 	if s.held = slices.DeleteFunc(s.held, released); len(s.held) > 0 {

@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	// historySize is how many messages a history has at least, once so many have passed.
+	// A history keeps a message until historySize more have passed, or the relay has worked for historyTime, and at most
+	// twice as long. That is still less than the shortest deduplication window that a source may have.
 	historySize = 8 * MaxWindow
-	// historyTime is how long it has each at least. Twice that is below the least deduplication window for a source.
 	historyTime = 2 * time.Minute
 )
 

@@ -3,14 +3,14 @@ package broker
 const (
 	// MaxWindow is the highest value for Queue.Limit.
 	MaxWindow = 1024
-	// WindowBytes is the size that the messages of a window should have together. They may have twice as much.
+	// WindowBytes is the total size of messages up to which a window grows. It shrinks above twice that size.
 	WindowBytes = 4 << 20
 
 	growth = 4
 )
 
-// window decides how many messages the relay receives ahead. It grows each time that the producer has taken so many
-// without a refusal. So a relay holds only what it can pass on soon, however slow the workers or large the messages are.
+// window decides how many messages the relay receives ahead. It grows each time that the producer has had room
+// for a whole window. So a relay holds only what it can pass on soon, however slow the workers or large the messages are.
 type window struct {
 	size            int
 	messages, bytes int // passed on since the last decision

@@ -16,7 +16,7 @@ type aside struct {
 	client *client
 	hidden *hidden
 	logger *slog.Logger
-	warned bool // since the last copy
+	warned bool // the log has had the warning since the last successful copy
 }
 
 // put reads the redrive policy each time, so that it notices a new one.

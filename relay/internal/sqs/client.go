@@ -29,7 +29,7 @@ const (
 // client calls SQS, and explains its errors. It is safe for concurrent use.
 type client struct {
 	Address
-	// api is nil before the first call, and after a fault of the credentials. Their files may be corrected by the next call.
+	// api is nil before the first call, and after a fault of the credentials. The next call then reads their files again.
 	api atomic.Pointer[sdk.Client]
 }
 

@@ -95,7 +95,7 @@ func (l *leases) keepRenewing(ctx context.Context) {
 	}
 }
 
-// check returns the error of the latest renewal, while that matters to a message.
+// check returns the error of the latest renewal, unless no message is held.
 func (l *leases) check() error {
 	if len(l.held()) == 0 {
 		return nil

@@ -19,7 +19,8 @@ import (
 const (
 	// longWait is how long a poll waits for a message. It also delays the end of the relay.
 	longWait = 5 * time.Second
-	// shortWait is for a poll whose end something else waits for. The SDK omits 0, and SQS would then use the queue's own wait.
+	// shortWait is for the first poll, which the relay's state waits for, and for parallel polls, which wait for each other.
+	// It is not 0, because the SDK omits that value, and SQS would then use the queue's own wait.
 	shortWait = time.Second
 	// mostMessages is how many messages the relay receives at once, in calls side by side.
 	mostMessages = 4 * batchSize
@@ -97,7 +98,7 @@ func (q *queue) Receive(ctx context.Context) ([]*delivery, error) {
 		batch = append(batch, &delivery{Message: r.message([]byte(aws.ToString(m.Body))), Repeated: true, Receipt: r})
 	}
 	if q.last, q.checked = len(batch), err == nil; len(batch) > 0 {
-		return batch, nil // a lasting failure comes again
+		return batch, nil // if one poll has failed for a lasting cause, the next call reports it
 	}
 	return nil, err
 }
