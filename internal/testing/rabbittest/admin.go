@@ -57,6 +57,11 @@ func (s *Server) VirtualHost(t testing.TB) *VirtualHost {
 	return &VirtualHost{Name: name, URL: fmt.Sprintf("amqp://%s:%s@%s/%s", User, Password, s.Address, name), server: s}
 }
 
+// At returns the virtual host as another node of its cluster serves it.
+func (h *VirtualHost) At(node *Server) *VirtualHost {
+	return &VirtualHost{Name: h.Name, URL: strings.Replace(h.URL, h.server.Address, node.Address, 1), server: node}
+}
+
 // Messages counts the messages of a queue, including those that are delivered and not yet acknowledged.
 // It asks the queue's process, because rabbitmqctl and the HTTP API report counts that may be seconds old.
 func (h *VirtualHost) Messages(t testing.TB, queue string) int {
@@ -64,7 +69,7 @@ func (h *VirtualHost) Messages(t testing.TB, queue string) int {
 	n, err := strconv.Atoi(h.server.Eval(t, fmt.Sprintf(`
 		{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<%q>>, queue, <<%q/utf8>>)),
 		case amqqueue:get_type(Q) of
-			rabbit_quorum_queue -> {ok, N, _} = ra:consistent_query(amqqueue:get_pid(Q), fun rabbit_fifo:query_messages_total/1, 60000), N;
+			rabbit_quorum_queue -> {ok, N, _} = ra:consistent_query(setelement(2, amqqueue:get_pid(Q), node()), fun rabbit_fifo:query_messages_total/1, 60000), N;
 			_ -> proplists:get_value(messages, rabbit_amqqueue:info(Q, [messages]))
 		end`, h.Name, queue)))
 	require.NoError(t, err)

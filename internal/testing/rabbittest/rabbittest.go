@@ -48,10 +48,7 @@ const (
 	Password = "correct-horse"
 )
 
-const (
-	node   = "rabbit@localhost"
-	cookie = ".erlang.cookie"
-)
+const cookie = ".erlang.cookie"
 
 // Options change a server from RabbitMQ's defaults.
 type Options struct {
@@ -66,7 +63,9 @@ type Server struct {
 	// Address is the host and port of AMQP.
 	Address string
 
+	version            Version
 	program, folder    string
+	node, secret       string // its name in Erlang, and the cookie
 	epmdPort, nodePort int
 	epmd, process      *testchild.Server
 	hosts              atomic.Int64
@@ -89,24 +88,42 @@ func blank(t testing.TB, version Version) *Server {
 	program, ports := programs.Path(t, programs.Program(version)), testport.Free(t, 3)
 	folder, err := os.MkdirTemp("", "workpull-rabbitmq-")
 	require.NoError(t, err)
-	return &Server{Address: fmt.Sprint("127.0.0.1:", ports[0]), program: program, folder: folder, epmdPort: ports[1], nodePort: ports[2]}
+	return &Server{Address: fmt.Sprint("127.0.0.1:", ports[0]), version: version, program: program, folder: folder,
+		node: "rabbit@localhost", secret: rand.Text(), epmdPort: ports[1], nodePort: ports[2]}
 }
 
 func (s *Server) create(t testing.TB, options Options) {
 	t.Helper()
-	settings := append([]string{"listeners.tcp.1 = " + s.Address, "default_user = " + User, "default_pass = " + Password}, options.Settings...)
-	for name, text := range map[string]string{
-		"rabbitmq.conf":   strings.Join(settings, "\n") + "\n",
-		"enabled_plugins": "[" + strings.Join(options.Plugins, ",") + "].\n",
-		cookie:            rand.Text(),
-	} {
-		require.NoError(t, os.WriteFile(s.file(name), []byte(text), 0o600))
-	}
+	s.configure(t, options)
 	var err error
 	s.epmd, err = testchild.StartServer(s.command(s.erlang("epmd"), s.nodePort), s.file("log"), syscall.SIGKILL)
 	require.NoError(t, err)
 	s.epmd.AwaitListening(t, fmt.Sprint("127.0.0.1:", s.epmdPort))
 	s.Start(t)
+}
+
+// Join starts another node in the cluster of a server from New. It ends with the test, and has the default options.
+func (s *Server) Join(t testing.TB) *Server {
+	t.Helper()
+	other := blank(t, s.version)
+	t.Cleanup(func() { require.NoError(t, other.remove()) })
+	other.node, other.secret, other.epmdPort = fmt.Sprintf("rabbit%d@localhost", other.nodePort), s.secret, s.epmdPort
+	other.configure(t, Options{})
+	other.Start(t)
+	other.Ctl(t, "join_cluster", s.node) // only RabbitMQ 4 does this without stop_app
+	return other
+}
+
+func (s *Server) configure(t testing.TB, options Options) {
+	t.Helper()
+	settings := append([]string{"listeners.tcp.1 = " + s.Address, "default_user = " + User, "default_pass = " + Password}, options.Settings...)
+	for name, text := range map[string]string{
+		"rabbitmq.conf":   strings.Join(settings, "\n") + "\n",
+		"enabled_plugins": "[" + strings.Join(options.Plugins, ",") + "].\n",
+		cookie:            s.secret,
+	} {
+		require.NoError(t, os.WriteFile(s.file(name), []byte(text), 0o600))
+	}
 }
 
 func (s *Server) file(name string) string { return filepath.Join(s.folder, name) }
@@ -129,7 +146,7 @@ func (s *Server) command(program string, nodePort int, args ...string) *exec.Cmd
 		fmt.Sprint("RABBITMQ_CTL_DIST_PORT_MIN=", nodePort), fmt.Sprint("RABBITMQ_CTL_DIST_PORT_MAX=", nodePort),
 		"RABBITMQ_SCHEDULER_BIND_TYPE=u", // or else all servers are bound to the first processor
 		"RUNNING_UNDER_SYSTEMD=true",     // the script then becomes the server's process, and so signals reach the server
-		"RABBITMQ_NODENAME=" + node, "RABBITMQ_LOGS=-", "RABBITMQ_LOG_BASE=" + s.folder, "RABBITMQ_MNESIA_BASE=" + s.file("data"),
+		"RABBITMQ_NODENAME=" + s.node, "RABBITMQ_LOGS=-", "RABBITMQ_LOG_BASE=" + s.folder, "RABBITMQ_MNESIA_BASE=" + s.file("data"),
 		"RABBITMQ_CONFIG_FILE=" + s.file("rabbitmq.conf"), "RABBITMQ_ENABLED_PLUGINS_FILE=" + s.file("enabled_plugins"),
 		// These do not exist. Naming them keeps the system's files out.
 		"RABBITMQ_CONF_ENV_FILE=" + s.file("env.conf"), "RABBITMQ_ADVANCED_CONFIG_FILE=" + s.file("advanced.config"),

@@ -42,7 +42,7 @@ func ParseAddress(text string) (*Address, error) {
 
 func (a *Address) hostPort() string { return net.JoinHostPort(a.uri.Host, strconv.Itoa(a.uri.Port)) }
 
-// plainURL returns the URL for the library. It has no TLS, because the relay must see the frames of a connection.
+// plainURL returns the URL for the library. It begins with amqp://, because the relay does TLS itself, so that it can read the frames.
 func (a *Address) plainURL() string {
 	u := url.URL{Scheme: "amqp", User: url.UserPassword(a.uri.Username, a.uri.Password), Host: a.hostPort()}
 	u.RawQuery = url.Values{"auth_mechanism": a.uri.AuthMechanism}.Encode()

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -21,8 +22,8 @@ const resizeWait = 2 * time.Second
 // consumer receives the messages of a queue over one connection.
 //
 // The limit of a subscription cannot change, so a consumer replaces its subscription. It starts the new one before it
-// cancels the old one, for two reasons. A queue may be deleted with its last subscription. And a quorum queue counts
-// a delivery that crosses the end of its subscription, but sends those that are due before it confirms the new one.
+// cancels the old one, for two reasons. An auto-delete queue is deleted with its last subscription. And a message that is
+// on its way to a canceled subscription uses up a delivery. The wait for the new subscription lets those arrive first.
 type consumer struct {
 	*link
 	gate     *gate
@@ -30,10 +31,12 @@ type consumer struct {
 	opened   time.Time
 	arrivals chan *amqp.Delivery
 	limit    int
-	resizes  chan resize // has at most the latest one
+	resizes  chan resize // has only the latest request
+	// resizing is the start of the replacement that is in progress, or nil.
+	resizing atomic.Pointer[time.Time]
 }
 
-// resize is an order to replace the subscription.
+// resize is a request to replace the subscription. done is closed when the attempt has ended.
 type resize struct {
 	limit int
 	done  chan struct{}
@@ -59,6 +62,9 @@ func openConsumer(ctx context.Context, config *Config) (*consumer, error) {
 	err = c.do(ctx, func() error { return c.subscribe(tagOf(0), 1) })
 	if isRefusal(err, amqp.PreconditionFailed) && strings.Contains(err.Error(), "'x-priority'") {
 		return nil, fmt.Errorf("the queue %q is a stream, from which the relay cannot remove messages; wanted a classic or quorum queue", c.queue)
+	}
+	if isRefusal(err, amqp.InternalError) && strings.Contains(err.Error(), "quorum queue") { // the rest of the text varies
+		err = errNoMajority
 	}
 	if err != nil {
 		return nil, fmt.Errorf("consume from the queue %q: %w", c.queue, err)
@@ -117,7 +123,9 @@ func (c *consumer) keepResizing() {
 		case <-c.life.Done():
 			return
 		case r := <-c.resizes:
+			c.resizing.Store(new(time.Now()))
 			_ = c.do(c.life, func() error { return c.replace(old, r.limit) }) // an error ends the link
+			c.resizing.Store(nil)
 			close(r.done)
 		}
 	}
@@ -128,7 +136,7 @@ func (c *consumer) replace(old, limit int) error {
 		return err
 	}
 	err := c.channel.Cancel(tagOf(old), false)
-	if version, _ := c.connection.Properties["version"].(string); err != nil || !strings.HasPrefix(version, "3.") {
+	if err != nil || !c.isVersion3() {
 		return err
 	}
 	// In RabbitMQ 3.10, a classic queue whose single active consumer has canceled delivers nothing until a subscription begins.
@@ -145,6 +153,10 @@ func (c *consumer) next(ctx context.Context, wait time.Duration) (batch []*deliv
 	case d := <-c.arrivals:
 		batch = append(batch, c.convert(d))
 	case <-time.After(wait):
+		// If the queue's leader has fallen silent, the channel would wait a minute for it. A new one reaches the next leader.
+		if start := c.resizing.Load(); start != nil && time.Since(*start) > answerTimeout && c.gate.unsettled() == 0 {
+			c.end(errNoAnswer)
+		}
 	case <-c.life.Done():
 	case <-ctx.Done():
 	}
@@ -164,7 +176,7 @@ func (c *consumer) convert(d *amqp.Delivery) *delivery {
 	return converted
 }
 
-// acknowledge removes messages from the queue, with one frame for all that no unsettled message precedes.
+// acknowledge removes messages from the queue. One frame covers all those before the oldest unsettled message.
 // A failure ends the connection, and the messages come again.
 func (c *consumer) acknowledge(receipts ...*Receipt) {
 	tags := make([]uint64, len(receipts))

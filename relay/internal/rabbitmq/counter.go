@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"sync"
+	"sync/atomic"
 
 	"github.com/workpull/operator/relay/internal/relay"
 )
@@ -12,23 +13,31 @@ import (
 type counter struct {
 	mu   sync.Mutex
 	link *link
+	// owed is set if, by the last count, an idle consumer should not be idle: the queue does not know of it, or has
+	// messages and no other consumer. With other consumers, the queue may prefer one of those.
+	owed atomic.Bool
 }
 
 // count returns the messages that wait for a consumer, and those that are set aside.
 func (c *counter) count(ctx context.Context, config *Config) (counts relay.Counts, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	ctx, cancel := withAnswerTimeout(ctx)
-	defer cancel()
 	if !c.link.alive() {
 		if c.link, err = dial(ctx, config.Address, "counter", func(socket net.Conn) net.Conn { return socket }); err != nil {
+			c.owed.Store(false)
 			return counts, err
 		}
 	}
-	if counts.Waiting, err = c.link.inspect(ctx, config.Queue); counts.Waiting == nil {
+	source, err := c.link.inspect(ctx, config.Queue)
+	c.owed.Store(source != nil && (source.Consumers == 0 || source.Consumers == 1 && source.Messages > 0))
+	if source == nil || source.Messages+source.Consumers == 0 { // RabbitMQ reports zeros for a quorum queue without a leader
 		return counts, err
 	}
-	if counts.SetAside, err = c.link.inspect(ctx, config.setAsideQueue()); err == nil && counts.SetAside == nil {
+	counts.Waiting = new(int64(source.Messages))
+	aside, err := c.link.inspect(ctx, config.setAsideQueue())
+	if aside != nil {
+		counts.SetAside = new(int64(aside.Messages))
+	} else if err == nil {
 		counts.SetAside = new(int64) // a user may delete that queue, and the relay creates it again when it is needed
 	}
 	return counts, err

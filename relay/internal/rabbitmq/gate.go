@@ -34,9 +34,9 @@ type gate struct {
 	in      *bufio.Reader
 	largest int64
 
-	// These belong to the library's reader.
-	header []byte  // what it has not read of the present frame, if that is a message's header
-	open   int64   // bytes that it has not read of any other frame
+	// Only the goroutine that calls Read uses these.
+	header []byte  // the unread rest of the present frame, if that is a header frame
+	open   int64   // the number of unread bytes of any other frame
 	tag    uint64  // of the last message; the broker numbers the messages of a channel from 1
 	hidden *stream // the body that follows the present frame
 
@@ -160,7 +160,7 @@ func (g *gate) skipHidden() error {
 	return err
 }
 
-// await waits for a condition, which it calls with the lock.
+// await waits for a condition, which it calls while it holds the lock.
 func (g *gate) await(condition func() bool) error {
 	met := func() bool {
 		g.mu.Lock()
@@ -200,7 +200,7 @@ func (g *gate) admissionOf(tag uint64) admission {
 	return g.admitted[tag]
 }
 
-// release frees the room of settled messages. It returns the lowest tag that is still unsettled, or the highest number.
+// release frees the room of settled messages. It returns the lowest tag that is still unsettled, or math.MaxUint64 if none is.
 func (g *gate) release(tags ...uint64) (oldest uint64) {
 	g.change(func() {
 		for _, tag := range tags {
@@ -215,7 +215,7 @@ func (g *gate) release(tags ...uint64) (oldest uint64) {
 	return oldest
 }
 
-// drain discards all further bodies, so that the library reaches the broker's answer to its farewell.
+// drain discards all further bodies, so that the library can read the broker's answer when it closes the connection.
 func (g *gate) drain() { g.change(func() { g.draining = true }) }
 
 func (g *gate) change(apply func()) {

@@ -27,8 +27,8 @@ var fixedSizes = map[byte]int{'V': 0, 't': 1, 'b': 1, 'B': 1, 's': 2, 'u': 2, 'I
 
 var errHeader = errors.New("the broker has sent a message with invalid properties")
 
-// header is a header frame that the library can read, and that the broker accepts for a copy. RabbitMQ delivers others too,
-// and each would end the connection whenever its message comes.
+// header is a header frame that the library can read, and that the broker accepts for a copy. RabbitMQ also delivers
+// frames that fail one of these tests. Unchanged, such a frame would end the connection at each delivery.
 type header struct {
 	frame   []byte
 	leftOut string // the name of the first header that the frame lacks, in quotes
@@ -136,7 +136,7 @@ func (r *fieldReader) table(room int) (leftOut string) {
 }
 
 // mend returns the length of the value at the beginning of b, or -1 if the library cannot read it.
-// It gives the library's type to a 64-bit integer that has the type of the specification.
+// It changes the specification's tag for a 64-bit integer, L, into the one that the library knows.
 func mend(b []byte, depth int) int {
 	if len(b) == 0 {
 		return -1

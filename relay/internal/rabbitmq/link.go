@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
+	"strings"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -16,12 +18,17 @@ const (
 	heartbeat = 10 * time.Second
 	// silence is the time without a byte after which a connection counts as lost.
 	silence = 3 * heartbeat
-	// answerTimeout bounds the opening of a connection, a count, and a renewal.
+	// answerTimeout bounds the opening of a connection, a look at a queue, a change of the limit, and a renewal.
 	answerTimeout = 10 * time.Second
 )
 
+var (
+	errBroken   = errors.New("the connection has failed")
+	errNoAnswer = fmt.Errorf("no answer within %s", answerTimeout)
+)
+
 func withAnswerTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(ctx, answerTimeout, fmt.Errorf("no answer within %s", answerTimeout))
+	return context.WithTimeoutCause(ctx, answerTimeout, errNoAnswer)
 }
 
 // link is a connection with one channel. It ends with the first error of either.
@@ -30,8 +37,17 @@ type link struct {
 	channel    *amqp.Channel
 	socket     net.Conn
 	// life has the cause of the link's end.
-	life context.Context
-	end  context.CancelCauseFunc
+	life   context.Context
+	cancel context.CancelCauseFunc
+}
+
+// end closes the socket. Only the first cause counts.
+func (l *link) end(cause error) {
+	// The library reports each failure of its socket as "Exception (501)", as if the broker had said that.
+	if failure, is := errors.AsType[*amqp.Error](cause); is && failure.Code == amqp.FrameError && !failure.Server {
+		cause = fmt.Errorf("%w: %s", errBroken, failure.Reason)
+	}
+	l.cancel(cause)
 }
 
 // dial connects. The role shows in the broker's list of connections. The library uses the socket that wrap returns.
@@ -47,7 +63,7 @@ func dial(ctx context.Context, address func() (*Address, error), role string, wr
 		return nil, fmt.Errorf("connect to the broker at %s: %w", a.hostPort(), explainHandshake(err, a))
 	}
 	l := &link{socket: wrap(watchedSocket{socket})}
-	l.life, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
+	l.life, l.cancel = context.WithCancelCause(context.WithoutCancel(ctx))
 	context.AfterFunc(l.life, func() { _ = l.socket.Close() }) // this ends each call of the library
 	if err := l.do(ctx, func() error { return l.open(a, role) }); err != nil {
 		return nil, fmt.Errorf("connect to the broker at %s: %w", a.hostPort(), explainHandshake(err, a))
@@ -90,11 +106,16 @@ func (l *link) open(a *Address, role string) (err error) {
 }
 
 func explainHandshake(err error, a *Address) error {
+	refused := isRefusal(err, amqp.AccessRefused) || isRefusal(err, amqp.NotAllowed)
 	switch {
-	case isRefusal(err, amqp.AccessRefused), isRefusal(err, amqp.NotAllowed):
+	case refused && slices.ContainsFunc(a.uri.AuthMechanism, func(name string) bool { return strings.EqualFold(name, "external") }):
+		return fmt.Errorf("%w; check that the broker allows EXTERNAL, and that the certificate names a user of the virtual host %q", err, a.uri.Vhost)
+	case refused:
 		return fmt.Errorf("%w; check the URL's user, password and virtual host, which is %q", err, a.uri.Vhost)
-	case isRefusal(err, amqp.FrameError), errors.As(err, new(tls.RecordHeaderError)):
-		return fmt.Errorf("%w; wanted the AMQP port, usually 5672 with amqp:// or 5671 with amqps://", err)
+	case strings.Contains(err.Error(), "remote error: tls:"): // the library keeps only the text
+		return fmt.Errorf("%w; if the broker wants a client certificate, name one that it trusts in the URL's certfile and keyfile", err)
+	case errors.Is(err, errBroken), errors.As(err, new(tls.RecordHeaderError)):
+		return fmt.Errorf("%w; wanted the AMQP port of a running broker, usually 5672 with amqp:// or 5671 with amqps://", err)
 	case errors.As(err, new(x509.UnknownAuthorityError)):
 		return fmt.Errorf("%w; name the CA's file in the URL, as in ?cacertfile=/etc/broker/ca.crt", err)
 	}
@@ -129,8 +150,16 @@ func (l *link) close(ctx context.Context) error {
 	return l.do(ctx, l.connection.Close)
 }
 
-// inspect returns the number of messages that wait in a queue for a consumer, or nil if the queue is missing.
-func (l *link) inspect(ctx context.Context, queue string) (messages *int64, _ error) {
+// isVersion3 reports whether the broker is RabbitMQ 3.
+func (l *link) isVersion3() bool {
+	version, _ := l.connection.Properties["version"].(string)
+	return strings.HasPrefix(version, "3.")
+}
+
+// inspect returns a queue's counts, or nil if the queue is missing. They leave out the messages that consumers have received.
+func (l *link) inspect(ctx context.Context, queue string) (found *amqp.Queue, _ error) {
+	ctx, cancel := withAnswerTimeout(ctx)
+	defer cancel()
 	err := l.do(ctx, func() error {
 		channel, err := l.connection.Channel() // the broker closes it if the queue is missing
 		if err != nil {
@@ -138,7 +167,7 @@ func (l *link) inspect(ctx context.Context, queue string) (messages *int64, _ er
 		}
 		q, err := channel.QueueDeclarePassive(queue, false, false, false, false, nil)
 		if err == nil {
-			messages = new(int64(q.Messages))
+			found = &q
 			return channel.Close()
 		}
 		if isRefusal(err, amqp.NotFound) {
@@ -146,10 +175,13 @@ func (l *link) inspect(ctx context.Context, queue string) (messages *int64, _ er
 		}
 		return err
 	})
+	if errors.Is(err, errNoAnswer) { // RabbitMQ waits for the node of a classic queue
+		err = fmt.Errorf("%w; check that the queue's node is running", err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("look for the queue %q: %w", queue, err)
 	}
-	return messages, nil
+	return found, nil
 }
 
 func isRefusal(err error, code int) bool {

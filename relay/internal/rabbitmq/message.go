@@ -22,7 +22,7 @@ const countHeader = "x-delivery-count"
 // longestReason is the number of bytes after which a reason is cut.
 const longestReason = 1000
 
-// ownHeaders has the beginnings of the headers in which the broker records a message's way. They can grow without bound.
+// ownHeaders has the prefixes of the headers in which the broker records a message's history. They can grow without bound.
 var ownHeaders = []string{countHeader, "x-acquired-count", "x-death", "x-first-death-", "x-last-death-"}
 
 func messageOf(d *amqp.Delivery) relay.Message {

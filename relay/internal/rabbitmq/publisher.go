@@ -41,18 +41,24 @@ func openConfirmed(ctx context.Context, config *Config) (*publisher, error) {
 	return p, p.do(ctx, func() error { return p.channel.Confirm(false) })
 }
 
-// checkAccess returns an error unless the queue exists, and the relay could set a message aside. It changes no queue,
-// except that it creates the one for such messages. It returns errBlocked if the broker has an alarm.
-func checkAccess(ctx context.Context, config *Config) error {
+// checkAccess returns the queue's counts. It returns an error unless the queue exists and the relay could set a message aside.
+// If the broker has an alarm, it returns the counts and errBlocked.
+func checkAccess(ctx context.Context, config *Config) (*amqp.Queue, error) {
 	p, err := openPublisher(ctx, config)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer p.end(net.ErrClosed)
-	if messages, err := p.inspect(ctx, config.Queue); messages == nil {
-		return cmp.Or(err, fmt.Errorf("the queue %q does not exist in the URL's virtual host, or its node is down", config.Queue))
+	found, err := p.inspect(ctx, config.Queue)
+	if found == nil {
+		return nil, cmp.Or(err, fmt.Errorf("the queue %q does not exist in the URL's virtual host, or its node is down", config.Queue))
 	}
-	if err := p.declare(ctx, config.setAsideQueue()); err != nil {
+	return found, p.tryCopy(ctx, config.setAsideQueue())
+}
+
+// tryCopy creates a queue if it is missing, and publishes to it in a transaction that it rolls back. It uses up the publisher.
+func (p *publisher) tryCopy(ctx context.Context, queue string) error {
+	if err := p.declare(ctx, queue); err != nil {
 		return err
 	}
 	blocked := p.connection.NotifyBlocked(make(chan amqp.Blocking, 1))
@@ -61,11 +67,11 @@ func checkAccess(ctx context.Context, config *Config) error {
 			p.end(errBlocked)
 		}
 	}()
-	err = p.do(ctx, func() error { // the broker checks the permission, but stores nothing
+	err := p.do(ctx, func() error { // the broker checks the permission, but stores nothing
 		if err := p.channel.Tx(); err != nil {
 			return err
 		}
-		if err := p.channel.PublishWithContext(ctx, "", config.setAsideQueue(), false, false, amqp.Publishing{}); err != nil {
+		if err := p.channel.PublishWithContext(ctx, "", queue, false, false, amqp.Publishing{}); err != nil {
 			return err
 		}
 		return p.channel.TxRollback()
@@ -77,13 +83,18 @@ func checkAccess(ctx context.Context, config *Config) error {
 	return err
 }
 
-// declare creates a durable queue, unless one with that name exists.
+// declare creates the queue for the messages that are set aside, unless it exists. It creates a quorum queue, because
+// a classic one lives on one node, whose loss would stop the relay.
 func (p *publisher) declare(ctx context.Context, queue string) error {
-	if messages, err := p.inspect(ctx, queue); messages != nil || err != nil {
+	if found, err := p.inspect(ctx, queue); found != nil || err != nil {
 		return err
 	}
+	arguments := amqp.Table{"x-queue-type": "quorum"}
+	if !p.isVersion3() { // RabbitMQ 4 would discard a message that a user has looked at 20 times
+		arguments["x-delivery-limit"] = int32(-1)
+	}
 	err := p.do(ctx, func() error {
-		_, err := p.channel.QueueDeclare(queue, true, false, false, false, nil)
+		_, err := p.channel.QueueDeclare(queue, true, false, false, false, arguments)
 		return err
 	})
 	if err != nil {
@@ -93,7 +104,7 @@ func (p *publisher) declare(ctx context.Context, queue string) error {
 }
 
 // move acknowledges a message when the broker has stored its copy in a queue. It waits for as long as the broker blocks
-// publishers, because each attempt that it gave up could still arrive.
+// publishers, because each abandoned attempt could still become a copy.
 func (p *publisher) move(ctx context.Context, r *Receipt, queue, reason string) error {
 	return p.do(ctx, func() error {
 		if r.stream != nil {

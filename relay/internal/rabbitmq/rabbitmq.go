@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/workpull/operator/relay/internal/broker"
 	"github.com/workpull/operator/relay/internal/relay"
 )
@@ -24,15 +26,15 @@ const (
 
 	// idleWait is how long Receive waits for a message.
 	idleWait = 5 * time.Second
-	// steadyAge is the age from which the end of a connection is no failure, if the next one succeeds. The broker ends
-	// each consumer that has held a message for its consumer_timeout, or that has not read for 30 s.
+	// The end of a connection that is older than steadyAge is no failure, if the relay can connect again. The broker
+	// routinely ends a consumer that has held a message for its consumer_timeout, or that has not read for 30 s.
 	steadyAge = 25 * time.Second
 	// renewalCount is the number of deliveries after which a message that finds no room is published again, to the end of its
 	// queue. A quorum queue discards a message after 20 by default, and each restart of the relay causes one.
 	renewalCount = 10
 )
 
-var errLate = errors.New("the broker is slow to answer: check the network, and whether the broker has a memory or disk alarm")
+var errLate = errors.New("the broker is slow to answer: check the network, that a majority of the queue's nodes is running, and that the broker has no memory or disk alarm")
 
 // Config describes a queue.
 type Config struct {
@@ -54,6 +56,7 @@ type queue struct {
 	consumer  atomic.Pointer[consumer] // nil before the first connection, and after the end of one was noticed
 	publisher *publisher
 	counter   counter
+	outage    outage
 
 	// uncopied is the error of the last copy. The relay does not consume again before retryAt.
 	uncopied error
@@ -73,14 +76,20 @@ func (q *queue) Receive(ctx context.Context) ([]*delivery, error) {
 	if c == nil {
 		return nil, q.connect(ctx)
 	}
-	if batch := c.next(ctx, idleWait); c.alive() {
+	batch := c.next(ctx, idleWait)
+	// A quorum queue without its majority only looks empty. If this wait lasts, the relay reports errLate.
+	for len(batch) == 0 && q.counter.owed.Load() && c.alive() && ctx.Err() == nil {
+		batch = c.next(ctx, idleWait)
+	}
+	if c.alive() {
 		return batch, nil
 	}
 	q.consumer.Store(nil)
-	if time.Since(c.opened) < steadyAge {
-		return nil, fmt.Errorf("consume from the queue %q: %w", q.config.Queue, context.Cause(c.life))
+	cause := context.Cause(c.life)
+	if time.Since(c.opened) < steadyAge && !isRefusal(cause, amqp.ConnectionForced) { // a node that stops sends that code
+		return nil, fmt.Errorf("consume from the queue %q: %w", q.config.Queue, cause)
 	}
-	q.config.Logger.Info("the connection to the broker has ended, and the relay connects again", "cause", context.Cause(c.life))
+	q.config.Logger.Info("the connection to the broker has ended, and the relay connects again", "cause", cause)
 	return nil, q.connect(ctx)
 }
 
@@ -88,10 +97,15 @@ func (q *queue) connect(ctx context.Context) error {
 	if time.Now().Before(q.retryAt) {
 		return q.uncopied
 	}
-	if err := checkAccess(ctx, &q.config); err != nil && !errors.Is(err, errBlocked) { // such a broker needs its consumers most
+	found, err := checkAccess(ctx, &q.config)
+	if err != nil && !errors.Is(err, errBlocked) { // only consumers can end a broker's alarm
+		return err
+	}
+	if err := q.outage.check(*found); err != nil {
 		return err
 	}
 	c, err := openConsumer(ctx, &q.config)
+	q.outage.record(*found, err)
 	q.consumer.Store(c)
 	return err
 }
@@ -158,7 +172,7 @@ func (q *queue) setAside(ctx context.Context, r *Receipt, reason string) error {
 func (q *queue) renew(ctx context.Context, r *Receipt) error {
 	ctx, cancel := withAnswerTimeout(context.WithoutCancel(ctx))
 	defer cancel()
-	if err := checkAccess(ctx, &q.config); err != nil {
+	if _, err := checkAccess(ctx, &q.config); err != nil {
 		return err
 	}
 	if err := q.connectPublisher(ctx); err != nil {

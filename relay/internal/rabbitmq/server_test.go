@@ -1,15 +1,20 @@
 package rabbitmq
 
 import (
+	"crypto/rand"
+	"crypto/rsa"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/pem"
 	"fmt"
+	"net"
 	"net/http"
-	"net/http/httptest"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 	"github.com/stretchr/testify/assert"
@@ -32,12 +37,16 @@ func TestWithAServerOfItsOwn(t *testing.T) {
 			keys, ports := t.TempDir(), testport.Free(t, 2)
 			writeCertificate(t, keys)
 			secure, management := fmt.Sprint("127.0.0.1:", ports[0]), fmt.Sprint("127.0.0.1:", ports[1])
-			server := rabbittest.New(t, version, rabbittest.Options{Plugins: []string{"rabbitmq_management", "rabbitmq_shovel"}, Settings: []string{
+			server := rabbittest.New(t, version, rabbittest.Options{Plugins: []string{"rabbitmq_management", "rabbitmq_shovel", "rabbitmq_auth_mechanism_ssl"}, Settings: []string{
 				"listeners.ssl.1 = " + secure, "ssl_options.certfile = " + filepath.Join(keys, "tls.crt"), "ssl_options.keyfile = " + filepath.Join(keys, "tls.key"),
+				"ssl_options.cacertfile = " + filepath.Join(keys, "ca.crt"), "ssl_options.verify = verify_peer", "ssl_options.fail_if_no_peer_cert = true",
+				"auth_mechanisms.1 = PLAIN", "auth_mechanisms.2 = EXTERNAL", "ssl_cert_login_from = common_name",
 				"management.tcp.ip = 127.0.0.1", fmt.Sprint("management.tcp.port = ", ports[1]), "frame_max = 1048576",
 			}})
 			run := func(name string, test func(*rig)) { t.Run(name, func(t *testing.T) { test(newRig(t, server)) }) }
-			run("amqps needs the right port and CA", func(r *rig) { testPorts(r, secure, management, filepath.Join(keys, "tls.crt")) })
+			run("amqps needs the right port, CA and certificate", func(r *rig) { testPorts(r, secure, management, keys) })
+			run("a node that closes its connections is no failure", testForcedClose)
+			run("a channel that hangs is replaced", testHungChannel)
 			run("a message runs when a shovel moves it back", testMovingBack)
 			run("headers above the size of a frame block nothing", testHeadersAboveAFrame)
 			if version == rabbittest.V4 {
@@ -51,22 +60,48 @@ func TestWithAServerOfItsOwn(t *testing.T) {
 	}
 }
 
-// writeCertificate writes tls.crt and tls.key for 127.0.0.1. The certificate is its own CA.
+// writeCertificate writes ca.crt, tls.crt and tls.key. The certificate is for the server at 127.0.0.1, and for the user "relay".
 func writeCertificate(t *testing.T, folder string) {
-	server := httptest.NewTLSServer(nil)
-	defer server.Close()
-	key, err := x509.MarshalPKCS8PrivateKey(server.TLS.Certificates[0].PrivateKey)
+	write := func(name, kind string, der []byte) {
+		relaytest.Replace(t, folder, name, string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})))
+	}
+	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	require.NoError(t, err)
-	relaytest.Replace(t, folder, "tls.key", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})))
-	relaytest.Replace(t, folder, "tls.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})))
+	write("tls.key", "RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(key))
+	ca := &x509.Certificate{Subject: pkix.Name{CommonName: "CA"}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign}
+	leaf := &x509.Certificate{Subject: pkix.Name{CommonName: "relay"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}}
+	for name, certificate := range map[string]*x509.Certificate{"ca.crt": ca, "tls.crt": leaf} {
+		certificate.NotBefore, certificate.NotAfter = time.Now().Add(-time.Hour), time.Now().Add(24*time.Hour)
+		der, err := x509.CreateCertificate(rand.Reader, certificate, ca, key.Public(), key)
+		require.NoError(t, err)
+		write(name, "CERTIFICATE", der)
+	}
 }
 
-func testPorts(r *rig, secure, management, ca string) {
+func testForcedClose(r *rig) {
+	r.declare(mails, "quorum", nil)
+	relay := r.startRelay()
+	relay.Await(r, working)
+	r.server.Eval(r, `rabbit_networking:close_all_connections("shutdown")`)
+	relay.Await(r, "the relay connects again")
+	r.connect()
+	r.publish(good("a"))
+	r.producer.Job(r, "a")
+	assert.Zero(r, relay.Count(failing))
+}
+
+func testPorts(r *rig, secure, management, keys string) {
 	r.declare(mails, "classic", nil)
 	r.requireFailure(management, nil, "wanted the AMQP port", r.correctURL)
 	r.requireFailure(secure, nil, "wanted the AMQP port", r.correctURL)
-	r.requireFailure(secure, []string{"amqp:", "amqps:"}, "unknown authority.*cacertfile", func() {
-		r.useURL(strings.NewReplacer("amqp:", "amqps:", r.server.Address, secure).Replace(r.host.URL) + "?cacertfile=" + ca)
+	r.requireFailure(secure, []string{"amqp:", "amqps:"}, "unknown authority.*cacertfile", r.correctURL)
+	trusting := r.host.Name + "?cacertfile=" + filepath.Join(keys, "ca.crt")
+	r.requireFailure(secure, []string{"amqp:", "amqps:", r.host.Name, trusting}, "wants a client certificate", r.correctURL)
+	external := fmt.Sprintf("%s&certfile=%s/tls.crt&keyfile=%[2]s/tls.key&auth_mechanism=external", trusting, keys)
+	r.requireFailure(secure, []string{"amqp:", "amqps:", r.host.Name, external}, "the certificate names a user", func() {
+		r.server.Eval(r, fmt.Sprintf(`ok = rabbit_auth_backend_internal:add_user(<<"relay">>, <<"unused">>, <<"test">>),
+			ok = rabbit_auth_backend_internal:set_permissions(<<"relay">>, <<%q>>, <<".*">>, <<".*">>, <<".*">>, <<"test">>)`, r.host.Name))
+		r.useURL("amqps://" + secure + "/" + external)
 	})
 	r.publish(amqp.Publishing{Body: random(largest + 1)})
 	r.startRelay()
@@ -168,6 +203,24 @@ func testMemoryAlarm(r *rig) {
 	endAlarm()
 	r.awaitMessages(mails, 0)
 	assert.Equal(r, 1, r.host.Messages(r, aside))
+}
+
+// A channel hangs like this if the relay changes its limit while the node of the queue's leader is frozen. Heartbeats continue.
+func testHungChannel(r *rig) {
+	r.declare(mails, "quorum", nil)
+	r.startProducer()
+	r.publish(good("a"), good("b"))
+	var first sync.Once
+	arrived, suspended := make(chan struct{}), make(chan struct{})
+	r.startRelayTo(r.proxy(func(w http.ResponseWriter, request *http.Request, producer http.Handler) {
+		first.Do(func() { close(arrived) })
+		<-suspended
+		producer.ServeHTTP(w, request)
+	}))
+	await.Value(r, "the relay submits a message", arrived)
+	r.server.Eval(r, "[catch sys:suspend(C) || C <- rabbit_channel:list_local()], ok")
+	close(suspended)
+	r.producer.Job(r, "b")
 }
 
 // The producer forgets each id at once here, as it would in a long outage.

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/relaystatus"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/relay/internal/broker"
 )
 
@@ -67,6 +68,25 @@ func TestASetAsideQueueThatRefusesMessagesLosesNone(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestLookingAtACopyDoesNotDiscardIt(t *testing.T) {
+	eachVersion(t, func(r *rig) {
+		r.declare(mails, "classic", nil)
+		r.publish(bad("a"))
+		r.startRelay()
+		r.awaitMessages(mails, 0)
+		looks := 0
+		await.True(r, "the copy has had more deliveries than the default limit", func() bool {
+			d, found, err := r.channel.Get(aside, false)
+			require.NoError(r, err)
+			if found {
+				looks++
+				require.NoError(r, d.Reject(true))
+			}
+			return looks == 25
+		})
+	})
 }
 
 func TestDeletedQueuesCanBeCreatedAgain(t *testing.T) {
