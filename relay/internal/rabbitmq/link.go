@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -62,10 +63,14 @@ func dial(ctx context.Context, address func() (*Address, error), role string, wr
 	if err != nil {
 		return nil, fmt.Errorf("connect to the broker at %s: %w", a.hostPort(), explainHandshake(err, a))
 	}
-	l := &link{socket: wrap(watchedSocket{socket})}
+	watched := &watchedSocket{Conn: socket}
+	l := &link{socket: wrap(watched)}
 	l.life, l.cancel = context.WithCancelCause(context.WithoutCancel(ctx))
 	context.AfterFunc(l.life, func() { _ = l.socket.Close() }) // this ends each call of the library
 	if err := l.do(ctx, func() error { return l.open(a, role) }); err != nil {
+		if failure := watched.failure.Load(); failure != nil && errors.Is(err, amqp.ErrClosed) { // the library has lost the cause
+			err = fmt.Errorf("%w: %w", errBroken, *failure)
+		}
 		return nil, fmt.Errorf("connect to the broker at %s: %w", a.hostPort(), explainHandshake(err, a))
 	}
 	return l, nil
@@ -191,15 +196,22 @@ func isRefusal(err error, code int) bool {
 
 // watchedSocket fails if the broker is silent during a read. It ignores the library's deadline, which would also count
 // the time in which the relay does not read.
-type watchedSocket struct{ net.Conn }
+type watchedSocket struct {
+	net.Conn
+	failure atomic.Pointer[error] // of the first read that has failed
+}
 
-func (s watchedSocket) Read(p []byte) (int, error) {
+func (s *watchedSocket) Read(p []byte) (int, error) {
 	if err := s.Conn.SetReadDeadline(time.Now().Add(silence)); err != nil {
 		return 0, err
 	}
-	return s.Conn.Read(p)
+	n, err := s.Conn.Read(p)
+	if err != nil {
+		s.failure.CompareAndSwap(nil, new(err))
+	}
+	return n, err
 }
 
-func (watchedSocket) SetReadDeadline(time.Time) error { return nil }
+func (*watchedSocket) SetReadDeadline(time.Time) error { return nil }
 
-func (watchedSocket) SetDeadline(time.Time) error { return nil }
+func (*watchedSocket) SetDeadline(time.Time) error { return nil }
