@@ -33,6 +33,11 @@ func rabbitOpener(version rabbittest.Version, queueType string) opener {
 		q.connect()
 		_, err := q.channel.QueueDeclare(queueName, true, false, false, false, amqp.Table{amqp.QueueTypeArg: queueType})
 		require.NoError(t, err)
+		if ownServer { // RabbitMQ records a new quorum queue on disk after a delay, and a kill before that leaves the queue unusable
+			_, err = q.channel.QueueDeclare(queueName+".set-aside", true, false, false, false, amqp.Table{amqp.QueueTypeArg: "quorum"})
+			require.NoError(t, err)
+			q.server.Eval(t, "[dets:sync(Table) || Table <- dets:all()], ok")
+		}
 		return q
 	}
 }
