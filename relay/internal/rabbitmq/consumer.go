@@ -24,6 +24,9 @@ const resizeWait = 2 * time.Second
 // The limit of a subscription cannot change, so a consumer replaces its subscription. It starts the new one before it
 // cancels the old one, for two reasons. An auto-delete queue is deleted with its last subscription. And a message that is
 // on its way to a canceled subscription uses up a delivery. The wait for the new subscription lets those arrive first.
+//
+// A classic queue of RabbitMQ 3 can crash when its single active consumer cancels. So with such a queue, a consumer keeps
+// its subscription and changes the limit of its channel. Quorum queues refuse that limit, and RabbitMQ 4 deprecates it.
 type consumer struct {
 	*link
 	gate     *gate
@@ -32,17 +35,27 @@ type consumer struct {
 	arrivals chan *amqp.Delivery
 	limit    int
 	resizes  chan resize // has only the latest request
-	// resizing is the start of the replacement that is in progress, or nil.
+	// limitsChannel is set if the limit is that of the channel.
+	limitsChannel bool
+	// resizing is the start of the change that is in progress, or nil.
 	resizing atomic.Pointer[time.Time]
 }
 
-// resize is a request to replace the subscription. done is closed when the attempt has ended.
+// resize is a request to change the limit. done is closed when the attempt has ended.
 type resize struct {
 	limit int
 	done  chan struct{}
 }
 
 func openConsumer(ctx context.Context, config *Config) (*consumer, error) {
+	c, err := tryConsumer(ctx, config, true)
+	if isRefusal(err, amqp.NotImplemented) { // the queue is not a classic one
+		return tryConsumer(ctx, config, false)
+	}
+	return c, err
+}
+
+func tryConsumer(ctx context.Context, config *Config, mayBeClassic bool) (*consumer, error) {
 	c := &consumer{queue: config.Queue, opened: time.Now(), arrivals: make(chan *amqp.Delivery, broker.MaxWindow), limit: 1, resizes: make(chan resize, 1)}
 	var err error
 	c.link, err = dial(ctx, config.Address, "consumer", func(socket net.Conn) net.Conn {
@@ -53,6 +66,7 @@ func openConsumer(ctx context.Context, config *Config) (*consumer, error) {
 		return nil, err
 	}
 	c.gate.setFrameSize(c.connection.Config.FrameSize)
+	c.limitsChannel = mayBeClassic && c.isVersion3()
 	canceled := c.channel.NotifyCancel(make(chan string, 2))
 	go func() {
 		for range canceled {
@@ -76,7 +90,7 @@ func openConsumer(ctx context.Context, config *Config) (*consumer, error) {
 func tagOf(subscription int) string { return "workpull-relay-" + strconv.Itoa(subscription) }
 
 func (c *consumer) subscribe(tag string, limit int) error {
-	if err := c.channel.Qos(limit, 0, false); err != nil {
+	if err := c.channel.Qos(limit, 0, c.limitsChannel); err != nil {
 		return err
 	}
 	// The priority is the default one. A stream refuses it, and AMQP has no other way to learn a queue's type.
@@ -124,27 +138,21 @@ func (c *consumer) keepResizing() {
 			return
 		case r := <-c.resizes:
 			c.resizing.Store(new(time.Now()))
-			_ = c.do(c.life, func() error { return c.replace(old, r.limit) }) // an error ends the link
+			_ = c.do(c.life, func() error { return c.change(old, r.limit) }) // an error ends the link
 			c.resizing.Store(nil)
 			close(r.done)
 		}
 	}
 }
 
-func (c *consumer) replace(old, limit int) error {
+func (c *consumer) change(old, limit int) error {
+	if c.limitsChannel {
+		return c.channel.Qos(limit, 0, true)
+	}
 	if err := c.subscribe(tagOf(old+1), limit); err != nil {
 		return err
 	}
-	err := c.channel.Cancel(tagOf(old), false)
-	if err != nil || !c.isVersion3() {
-		return err
-	}
-	// In RabbitMQ 3.10, a classic queue whose single active consumer has canceled delivers nothing until a subscription begins.
-	nudge := tagOf(old) + "-nudge"
-	if err := c.subscribe(nudge, 1); err != nil {
-		return err
-	}
-	return c.channel.Cancel(nudge, false)
+	return c.channel.Cancel(tagOf(old), false)
 }
 
 // next waits for a message, and returns all that have arrived. It returns none if the connection or ctx has ended.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -124,6 +125,20 @@ func TestTwoRelaysShareAQueueWithASingleActiveConsumer(t *testing.T) {
 		first.stop()
 		r.awaitRuns(worker, 1000)
 		assert.Zero(r, first.Count(failing)+second.Count(failing))
+	})
+}
+
+// In RabbitMQ 3.10, a classic queue crashes if a message arrives just after its single active consumer has canceled.
+func TestASingleActiveConsumerChangesItsWindowWhileMessagesArrive(t *testing.T) {
+	eachQueue(t, amqp.Table{"x-single-active-consumer": true}, func(r *rig) {
+		r.startProducer("--max-pending=20")
+		relay, worker := r.startRelay(), r.startWorker()
+		for some := range slices.Chunk(numbered("m", 3000), 10) {
+			r.publish(some...)
+		}
+		r.awaitRuns(worker, 3000)
+		assert.Positive(r, relay.Count(noRoom))
+		assert.Zero(r, relay.Count(failing))
 	})
 }
 
