@@ -9,6 +9,7 @@ import (
 
 // proxy forwards TCP connections until it is closed.
 type proxy struct {
+	address net.Addr
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 }
@@ -20,7 +21,7 @@ func startProxy(address, target string) (*proxy, error) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	context.AfterFunc(ctx, func() { _ = listener.Close() })
-	p := &proxy{cancel: cancel}
+	p := &proxy{address: listener.Addr(), cancel: cancel}
 	p.running.Go(func() {
 		for {
 			client, err := listener.Accept()
