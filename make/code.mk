@@ -10,7 +10,7 @@ generate-js: $(JS_TOOLS)
 	$(JS_TOOLS)/.bin/tsc --project client/typescript
 
 # The newest release. No program or manifest that was written against it may break.
-export RELEASED := ea4bb45
+export RELEASED := 0744a24
 
 .PHONY: verify-api
 verify-api: ## Fail if a change breaks the Go API or the CRDs of the newest release
