@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -84,6 +85,23 @@ func TestNetworkPoliciesFollowTheProducer(t *testing.T) {
 	require.Contains(t, waitForEvent(t, p, v1alpha1.EventChildDeleted), "NetworkPolicy jobs-producer, NetworkPolicy jobs-workers")
 	read(t, ns, "jobs-producer", &after)
 	require.Equal(t, before.ResourceVersion, after.ResourceVersion, "no pod is replaced")
+}
+
+func TestWorkersKeepTheirIPv6ProbesWhileTheProducerHasNoPod(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	worker := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "worker", Labels: map[string]string{
+			v1alpha1.LabelProducer: "jobs", v1alpha1.LabelComponent: v1alpha1.ComponentWorker,
+		}},
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "worker", Image: "worker"}}},
+	}
+	create(t, worker)
+	worker.Status.PodIP = "fd00::1"
+	require.NoError(t, api.Status().Update(t.Context(), worker))
+	operator(t, ns)
+	applySecurity(t, ns, "networkPolicy: {}")
+	require.Contains(t, waitForPolicies(t, ns, "jobs-producer", "jobs-workers")[1].String(), "fd16:9254:")
 }
 
 func TestNetworkPoliciesOfUsersStay(t *testing.T) {

@@ -28,6 +28,11 @@ func NetworkPolicyNames(producer string) (producers, workers string) {
 // NetworkPolicies returns the policies that a Producer asks for (docs/decisions/030-network-policies.md). pods are its present
 // producer pods. operatorNamespace is "" if the operator runs in no pod, and no rule admits it then.
 func NetworkPolicies(p *v1alpha1.Producer, pods []corev1.Pod, operatorNamespace string) []Child {
+	return NetworkPoliciesOn(NetworkOf(pods), p, pods, operatorNamespace)
+}
+
+// NetworkPoliciesOn is NetworkPolicies for a caller that knows the network from other pods.
+func NetworkPoliciesOn(network PodNetwork, p *v1alpha1.Producer, pods []corev1.Pod, operatorNamespace string) []Child {
 	spec := p.Spec.Security.NetworkPolicy
 	if spec == nil {
 		return nil
@@ -38,7 +43,7 @@ func NetworkPolicies(p *v1alpha1.Producer, pods []corev1.Pod, operatorNamespace 
 		clients = append(slices.Clone(clients), v1alpha1.NetworkPeer{PodSelector: metav1.SetAsLabelSelector(RelaySelector(p.Name))})
 	}
 	producers := []*ingressRule{admitOwnPods(p, podenv.DefaultLinkPort), admit(clients, intakeTarget(p)), metrics}
-	relays := []*ingressRule{admitAmbientProbes()}
+	relays := []*ingressRule{admitAmbientProbes(network)}
 	workers := []*ingressRule{admitOwnPods(p), metrics}
 	trusted := ownPods(p)
 	if operatorNamespace != "" {
@@ -48,15 +53,15 @@ func NetworkPolicies(p *v1alpha1.Producer, pods []corev1.Pod, operatorNamespace 
 		relays = append(relays, admit(operator, podenv.DefaultHealthPort, ambientTunnel))
 		trusted = append(trusted, operator...)
 	}
-	workers = append(workers, admit(trusted, ambientTunnel), admitAmbientProbes())
+	workers = append(workers, admit(trusted, ambientTunnel), admitAmbientProbes(network))
 	if p.Spec.Security.Transport == v1alpha1.TransportMutualTLS && !slices.ContainsFunc(pods, lacksTLS) { // or clients could take jobs
 		trusted = append(trusted, clients...)
 	}
-	producers = append(producers, admit(trusted, ambientTunnel), admitAmbientProbes())
+	producers = append(producers, admit(trusted, ambientTunnel), admitAmbientProbes(network))
 	producersName, workersName := NetworkPolicyNames(p.Name)
 	policies := []Child{
-		networkPolicy(p, producersName, v1alpha1.ComponentProducer, producers),
-		networkPolicy(p, workersName, v1alpha1.ComponentWorker, workers),
+		networkPolicy(p, producersName, v1alpha1.ComponentProducer, network.reachable(producers)),
+		networkPolicy(p, workersName, v1alpha1.ComponentWorker, network.reachable(workers)),
 	}
 	if len(p.Spec.SourceList()) > 0 {
 		policies = append(policies, networkPolicy(p, RelayAccountName(p.Name), v1alpha1.ComponentRelay, relays))
@@ -123,9 +128,13 @@ func ownPods(p *v1alpha1.Producer) []v1alpha1.NetworkPeer {
 }
 
 // admitAmbientProbes admits the addresses that Istio's ambient mode gives to the kubelet's probes. A template can have probes on any port.
-func admitAmbientProbes() *ingressRule {
+func admitAmbientProbes(network PodNetwork) *ingressRule {
 	rule := networkingv1ac.NetworkPolicyIngressRule().WithPorts(networkingv1ac.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP))
-	for _, cidr := range []string{"169.254.7.127/32", "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128"} {
+	sources := []string{"169.254.7.127/32"}
+	if network == ipv6First {
+		sources = append(sources, "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128")
+	}
+	for _, cidr := range sources {
 		rule.WithFrom(networkingv1ac.NetworkPolicyPeer().WithIPBlock(networkingv1ac.IPBlock().WithCIDR(cidr)))
 	}
 	return rule

@@ -37,7 +37,7 @@ func TestNetworkPoliciesOpenEachPortToItsClients(t *testing.T) {
 		members = `{protocol: TCP, port: 9000}, {protocol: TCP, port: 9001}, {protocol: UDP, port: 9001}, {protocol: TCP, port: 9002}`
 		ambient = `
 - {from: [` + ownPeer + `, ` + operatorPeer + `], ports: [{protocol: TCP, port: 15008}]}
-- {from: [{ipBlock: {cidr: 169.254.7.127/32}}, {ipBlock: {cidr: "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128"}}], ports: [{protocol: TCP}]}`
+- {from: [{ipBlock: {cidr: 169.254.7.127/32}}], ports: [{protocol: TCP}]}`
 	)
 	policies := NetworkPolicies(producerWithSpec(t, "security: {networkPolicy: {intakeFrom: "+clients+"}}"), nil, "platform")
 	require.Len(t, policies, 2)
@@ -106,4 +106,42 @@ func TestClientsGetTheTunnelOfAMeshOnlyWithMutualTLS(t *testing.T) {
 	require.Equal(t, []bool{true, false}, admitted(mutual, mutual))
 	require.Equal(t, []bool{false, false}, admitted(mutual, plain))
 	require.Equal(t, []bool{false, false}, admitted(plain, mutual))
+}
+
+// Azure's Network Policy Manager ignores a whole policy that has an IPv6 network.
+func TestNetworkPoliciesNameOnlyIPv6NetworksThatReachThePods(t *testing.T) {
+	const (
+		clients = `intakeFrom: [{ipBlock: {cidr: 0.0.0.0/0}}, {ipBlock: {cidr: "::/0"}}], metricsFrom: [{ipBlock: {cidr: "fd00::/8"}}]`
+		probe4  = "169.254.7.127/32"
+		probe6  = "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128"
+	)
+	for name, c := range map[string]struct {
+		policy          string
+		addresses, want []string
+	}{
+		"no address yet":         {"", nil, []string{probe4, probe4}},
+		"IPv4":                   {"", []string{"10.0.0.1"}, []string{probe4, probe4}},
+		"IPv4 first":             {"", []string{"10.0.0.1", "fd00::1"}, []string{probe4, probe4}},
+		"IPv6 first":             {"", []string{"fd00::1", "10.0.0.1"}, []string{probe4, probe6, probe4, probe6}},
+		"clients and IPv4":       {clients, []string{"10.0.0.1"}, []string{"0.0.0.0/0", probe4, probe4}},
+		"clients and dual-stack": {clients, []string{"10.0.0.1", "fd00::1"}, []string{"0.0.0.0/0", "::/0", "fd00::/8", probe4, "fd00::/8", probe4}},
+	} {
+		p := producerWithSpec(t, "security: {networkPolicy: {"+c.policy+"}}")
+		pod := corev1.Pod{Spec: ProducerTemplate(p, StockImage{}).Spec}
+		for _, address := range c.addresses {
+			pod.Status.PodIP, pod.Status.PodIPs = c.addresses[0], append(pod.Status.PodIPs, corev1.PodIP{IP: address})
+		}
+		var got []string
+		for _, policy := range NetworkPolicies(p, []corev1.Pod{pod}, "platform") {
+			for _, rule := range policySpec(policy).Ingress {
+				require.NotEmpty(t, rule.From, "%s: a rule admits all clients", name)
+				for _, peer := range rule.From {
+					if peer.IPBlock != nil {
+						got = append(got, *peer.IPBlock.CIDR)
+					}
+				}
+			}
+		}
+		require.Equal(t, c.want, got, name)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -53,7 +54,11 @@ func (r *Reconciler) observePolicies(ctx context.Context, s *state) error {
 		}
 		return observeUnwantedPolicies(ctx, from, s, producers, workers, relays)
 	}
-	for i, child := range children.NetworkPolicies(s.producer, s.pods, r.OperatorNamespace) {
+	network, err := r.podNetwork(ctx, s)
+	if err != nil {
+		return err
+	}
+	for i, child := range children.NetworkPoliciesOn(network, s.producer, s.pods, r.OperatorNamespace) {
 		o, err := r.answers.Observe(ctx, from, r.Live, s.producer, child)
 		if apierrors.IsForbidden(err) {
 			s.forbidden = fmt.Errorf("spec.security.networkPolicy is not applied; "+
@@ -69,6 +74,20 @@ func (r *Reconciler) observePolicies(ctx context.Context, s *state) error {
 		return observeUnwantedPolicies(ctx, from, s, relays)
 	}
 	return nil
+}
+
+// podNetwork returns the network of the producer's pods. While they are being replaced, it returns that of the workers
+// and relays, whose probes must still be admitted.
+func (r *Reconciler) podNetwork(ctx context.Context, s *state) (children.PodNetwork, error) {
+	if network := children.NetworkOf(s.pods); network != children.UnknownNetwork {
+		return network, nil
+	}
+	var pods corev1.PodList
+	ours := client.MatchingLabels{v1alpha1.LabelProducer: s.producer.Name}
+	if err := r.Client.List(ctx, &pods, client.InNamespace(s.producer.Namespace), ours, client.UnsafeDisableDeepCopy); err != nil {
+		return children.UnknownNetwork, fmt.Errorf("list the Producer's workers and relays: %w", err)
+	}
+	return children.NetworkOf(pods.Items), nil
 }
 
 // observeUnwantedPolicies finds the policies that the Producer once asked for. A policy without an owner stays: users
