@@ -39,7 +39,7 @@ func (p *process) run(ctx context.Context) error {
 	if p.cluster != nil {
 		go p.cluster.Run(ctx)
 	}
-	go p.jobs.WatchDatabase(ctx)
+	go p.jobs.WatchDatabase(ctx, p.settings.Lease == "") // an election keeps the database awake anyway
 	serve := p.serveActive
 	if p.settings.Lease != "" {
 		serve = p.runElection

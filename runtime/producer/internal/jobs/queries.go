@@ -14,6 +14,7 @@ import (
 
 // find returns a job from the history, the controller or the inbox.
 func (s *Service) find(ctx context.Context, id string) (job.Info, error) {
+	s.verifier.noteRead()
 	if finished, ok := s.history.Lookup(id); ok { // the history answers even while there is no controller
 		return finished, nil
 	}
@@ -58,6 +59,7 @@ func (s *Service) Reasons(ctx context.Context, filter job.Filter) (job.Reasons, 
 
 // selectJobs runs a query with a time limit. It turns every failure except a bad filter into Unavailable.
 func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query func(context.Context, job.Filter) (T, error)) (T, error) {
+	s.verifier.noteRead()
 	ctx, release := s.WithTimeout(ctx)
 	defer release()
 	result, err := query(ctx, filter)

@@ -4,11 +4,15 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+
+	"github.com/workpull/operator/workpull"
 )
 
 const (
 	// verifyInterval is the pause between two background verifications. They report a loss even if no request comes.
 	verifyInterval = 5 * time.Second
+	// idleVerifyInterval is that pause for an idle queue. It bounds how long the jobs of a restored dump go unnoticed.
+	idleVerifyInterval = 6 * time.Hour
 	// unverified tells a client why its request is not answered from memory.
 	unverified = "the producer cannot confirm that its database has all that it stored there"
 )
@@ -22,6 +26,7 @@ type verifier struct {
 	running  chan struct{} // holds a token during a verification
 	last     atomic.Pointer[verification]
 	reloaded atomic.Pointer[time.Time] // when the producer last discarded its memory of the queue
+	read     atomic.Bool               // a client has read jobs since WatchDatabase last looked
 }
 
 // verification is one check that the database has all writes that it has acknowledged.
@@ -41,14 +46,33 @@ func newVerifier(verify func(context.Context) bool) *verifier {
 }
 
 // WatchDatabase verifies the database at intervals until ctx ends. It returns at once without [Config.Verify].
-func (s *Service) WatchDatabase(ctx context.Context) {
-	for s.verifier != nil {
+// With letSleep, it leaves the database of an idle queue alone, so that a serverless one can be suspended.
+func (s *Service) WatchDatabase(ctx context.Context, letSleep bool) {
+	var before workpull.Snapshot
+	for passed, last := true, time.Now(); s.verifier != nil; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(verifyInterval):
-			s.verifier.passedSince(ctx, time.Now())
 		}
+		now, err := s.Inspect(ctx)
+		wasRead := s.verifier.read.Swap(false)
+		idle := err == nil && !wasRead && now.Accepted == before.Accepted && !hasWork(now) && !hasWork(before)
+		before = now
+		if letSleep && idle && passed && time.Since(last) < idleVerifyInterval {
+			continue
+		}
+		last = time.Now()
+		passed = s.verifier.passedSince(ctx, last)
+	}
+}
+
+func hasWork(s workpull.Snapshot) bool { return s.Waiting+s.InFlight+s.Delayed+s.Scheduled > 0 }
+
+// noteRead has the database verified within verifyInterval, because a client has read jobs from the producer's memory.
+func (v *verifier) noteRead() {
+	if v != nil {
+		v.read.Store(true)
 	}
 }
 
