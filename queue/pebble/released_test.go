@@ -92,6 +92,13 @@ func thirdSample() *sample {
 	return s
 }
 
+// fourthSample has the jobs of the third.
+func fourthSample() *sample {
+	s := thirdSample()
+	s.file, s.day = "pebble-0744a24.tar.gz", time.Date(2027, 1, 3, 0, 0, 0, 0, time.UTC)
+	return s
+}
+
 // add adds an accepted job without options. Rest is the encoded job after its body.
 func (s *sample) add(sequence int, id, body, rest, progress string) {
 	s.addWithOptions(sequence, id, body, rest, "", progress)
@@ -124,7 +131,11 @@ func (s *sample) clock() pebble.Option { return pebble.WithClock(func() time.Tim
 func (s *sample) unpack(t *testing.T) string {
 	t.Helper()
 	parent := t.TempDir()
-	out, err := exec.CommandContext(t.Context(), "tar", "-xzf", filepath.Join("testdata", s.file), "-C", parent).CombinedOutput()
+	archive, err := os.ReadFile(filepath.Join("testdata", s.file))
+	require.NoError(t, err)
+	tar := exec.CommandContext(t.Context(), "tar", "-xzf", "-", "-C", parent)
+	tar.Stdin = bytes.NewReader(archive)
+	out, err := tar.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	return filepath.Join(parent, "queue")
 }
@@ -155,7 +166,7 @@ func (s *sample) load(t *testing.T, q *pebble.Queue, wantEpoch int) workpull.Que
 }
 
 func TestStoresOfReleases(t *testing.T) {
-	for release, s := range map[string]*sample{"v0.1.0": firstSample(), "v0.2.0": secondSample(), "v0.3.0": thirdSample()} {
+	for release, s := range map[string]*sample{"v0.1.0": firstSample(), "v0.2.0": secondSample(), "v0.3.0": thirdSample(), "v0.4.0": fourthSample()} {
 		t.Run(release, func(t *testing.T) {
 			dir := s.unpack(t)
 			q := pebble.New(dir, s.clock())

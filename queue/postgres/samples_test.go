@@ -38,7 +38,7 @@ type sample struct {
 	ended   map[string]endedJob
 }
 
-// samples returns what the dumps hold, by file. v0.1.0 wrote schema 2, v0.2.0 schema 3, and v0.3.0 schema 4.
+// samples returns what the dumps hold, by file. v0.1.0 wrote schema 2, v0.2.0 schema 3, v0.3.0 schema 4, and v0.4.0 schema 5.
 func samples() map[string]*sample {
 	const (
 		text   = "\x12\ntext/plain\x1a\x0c\n\x06tenant\x12\x02é"
@@ -74,7 +74,9 @@ func samples() map[string]*sample {
 			Timeout: job.Duration(90 * time.Second), Deadline: time.Date(2027, 12, 30, 0, 0, 0, 0, time.UTC), MaxAttempts: 7, Priority: job.High, Group: "acme",
 		}},
 		sampleJob{id: "scheduled-1", payload: encode("later", text), sequence: 19, options: job.Options{RunAt: time.Date(2027, 12, 1, 0, 0, 0, 0, time.UTC)}})
-	return map[string]*sample{"schema-2.sql": two, "schema-3.sql": three, "schema-4.sql": four}
+	five := *four
+	five.written = time.Date(2027, 1, 3, 0, 0, 0, 0, time.UTC)
+	return map[string]*sample{"schema-2.sql": two, "schema-3.sql": three, "schema-4.sql": four, "schema-5.sql": &five}
 }
 
 func TestStoresOfReleasesOpenWhole(t *testing.T) {
