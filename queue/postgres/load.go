@@ -62,6 +62,9 @@ func (q *Queue) load(ctx context.Context, writer *int64) (state workpull.WorkQue
 	for more := true; more; {
 		err = q.repeat(ctx, patience, func(ctx context.Context, conn *pgx.Conn) error {
 			return transact(ctx, conn, readCommitted, func(tx pgx.Tx) error {
+				if err := checkNumber(ctx, tx, q.address.flow); err != nil {
+					return err
+				}
 				if more, err = forget(ctx, tx, q.address.flow, writer); err != nil {
 					return fmt.Errorf("delete expired completed jobs: %w", err)
 				}

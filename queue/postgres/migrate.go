@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"embed"
 	"errors"
@@ -33,14 +34,15 @@ func migrations() fs.FS {
 const lock = 0x776f726b70756c6c // "workpull"
 
 // oldestUsable is the oldest version of the schema that a queue works with. Version 3 made the
-// same functions faster, and version 4 added options and results. Version 5 added the count of a rate limit.
+// same functions faster, and version 4 added options and results. Version 5 added the count of a rate limit,
+// and version 6 made the numbers of flows unique.
 const oldestUsable = 2
 
 // compatible are the versions that older programs can use, because their statements keep their
 // meaning. These numbers are stored as negative ones, which older programs do not count. So an
 // older program can start beside a newer one. Version 4 refuses it only a flow whose unfinished
 // jobs have options.
-var compatible = map[int]bool{3: true, 4: true, 5: true}
+var compatible = map[int]bool{3: true, 4: true, 5: true, 6: true}
 
 // migrationPause is how long producers work undisturbed between two tries of Migrate.
 const migrationPause = time.Second
@@ -83,6 +85,9 @@ func MigrateAndGrant(ctx context.Context, url string, roles ...string) (Migratio
 	if code(err) == codeNoRight || errors.Is(err, errNotGranted) {
 		const advice = "role %q lacks the privileges to migrate or grant: run 'workpull migrate' with the URL of a role that owns the database and the schema workpull"
 		return Migration{}, pgurl.Advise(fmt.Sprintf(advice, c.ConnConfig.User), err)
+	}
+	if code(err) == codeDuplicate {
+		return Migration{}, cmp.Or(checkNumber(ctx, alone{conn}, anyFlow), err)
 	}
 	if code(err) == codeLocked {
 		return Migration{}, pgurl.Advise("the tables of the schema workpull are in use by "+holders(ctx, conn)+": try again later, or end the session that keeps its lock", err)

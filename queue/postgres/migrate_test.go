@@ -198,7 +198,7 @@ func TestFailedMigration(t *testing.T) {
 func TestNewerSchema(t *testing.T) {
 	url := pgtest.Shared(t).Database(t)
 	conn := connect(t, url)
-	if err := migrate(t.Context(), conn, first(t, 5, "0006_new.sql", "ALTER TABLE workpull.flows ADD news text")); err != nil {
+	if err := migrate(t.Context(), conn, first(t, knownVersions(), fmt.Sprintf("%04d_new.sql", knownVersions()+1), "ALTER TABLE workpull.flows ADD news text")); err != nil {
 		t.Fatal(err)
 	}
 	q := New(url, "f")

@@ -34,7 +34,7 @@ type pool struct {
 	users int // guarded by pools
 
 	// migrating lets one goroutine at a time check or migrate the schema. ready is set when the
-	// schema is usable. postponed is set when a migration did not get its locks.
+	// schema is usable. postponed is set when a migration did not get its locks, or found flows with one number.
 	migrating        chan struct{}
 	ready, postponed atomic.Bool
 }
@@ -114,8 +114,8 @@ func (p *pool) prepare(ctx context.Context, again bool, allowed func(context.Con
 		if err == nil {
 			p.postponed.Store(false)
 		}
-		if c := code(err); c == codeNoRight || c == codeLocked {
-			p.postponed.Store(c == codeLocked)
+		if c := code(err); c == codeNoRight || c == codeLocked || c == codeDuplicate {
+			p.postponed.Store(c != codeNoRight)
 			// A producer that cannot migrate uses the present schema, unless that is too old.
 			if there, failed := currentVersion(ctx, conn); failed == nil && there >= oldestUsable {
 				return nil

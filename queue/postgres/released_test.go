@@ -92,7 +92,7 @@ func restricted(t *testing.T, url string, version int) (as, role string) {
 
 // The role of both programs got its privileges before the migration.
 func TestReleasedProgramsShareTheDatabase(t *testing.T) {
-	for _, version := range []int{2, 3, 4} {
+	for _, version := range []int{2, 3, 4, 5} {
 		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
 			url := pgtest.Shared(t).Database(t)
 			as, _ := restricted(t, url, version)

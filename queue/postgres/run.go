@@ -33,6 +33,7 @@ const (
 	// codeLocked: lock_timeout has passed.
 	codeLocked = "55P03"
 
+	codeDuplicate  = "23505"
 	codeProtocol   = "08P01" // and every error of PgBouncer
 	codeNoDatabase = "3D000"
 	codeNoTable    = "42P01"

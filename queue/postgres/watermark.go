@@ -286,6 +286,11 @@ func beginEpoch(ctx context.Context, tx pgx.Tx, flow string, writer *int64, own,
 			return s, found.fence(own)
 		}
 	}
+	if writer == nil {
+		if err := createFlow(ctx, tx, flow); err != nil {
+			return s, err
+		}
+	}
 	if err := tx.QueryRow(ctx, "SELECT which FROM workpull.load_1($1, $2)", flow, writer).Scan(&s.flow); err != nil {
 		return s, err
 	}

@@ -1,0 +1,43 @@
+-- Gives a queue that shares its number with another a new number, and moves its jobs there. It deletes no job.
+-- docs/operate/postgresql.md has the command. These variables of psql are required:
+--   queue  the queue that moves, as namespace/name
+--   jobs   a condition on workpull.jobs that is true for the jobs of that queue
+\set ON_ERROR_STOP on
+\set QUIET on
+BEGIN ISOLATION LEVEL READ COMMITTED;
+LOCK workpull.flows IN EXCLUSIVE MODE;
+
+SELECT max(number) AS old, count(*) > 1 AS shared FROM workpull.flows
+WHERE number = (SELECT number FROM workpull.flows WHERE flow = :'queue') \gset
+\if :shared
+\else
+    DO $$ BEGIN RAISE 'the variable queue must name a queue that shares its number with another'; END $$;
+\endif
+
+SELECT setval(pg_get_serial_sequence('workpull.flows', 'number'),
+    greatest(max(number), (SELECT max(flow) FROM workpull.jobs), (SELECT max(flow) FROM workpull.completed)))
+FROM workpull.flows \gset
+UPDATE workpull.flows SET number = DEFAULT WHERE flow = :'queue' RETURNING number AS new \gset
+UPDATE workpull.jobs SET flow = :new WHERE flow = :old AND (:jobs);
+
+-- Each queue keeps a list of its own finished jobs, by which it deletes them later.
+INSERT INTO workpull.completed
+SELECT moved.* FROM workpull.completed c, jsonb_populate_record(c, jsonb_build_object('flow', :new)) moved WHERE c.flow = :old;
+UPDATE workpull.completed c
+SET keys = ARRAY(SELECT key FROM workpull.jobs j WHERE j.flow = c.flow AND j.key = ANY (c.keys) AND j.state & 3 = 3)
+WHERE flow IN (:old, :new);
+
+-- The queues may have given one sequence number to two jobs, so the unfinished jobs get new ones.
+SELECT greatest(max(cursor), (SELECT max(sequence) FROM workpull.jobs WHERE flow IN (:old, :new))) AS top
+FROM workpull.flows WHERE number IN (:old, :new) \gset
+UPDATE workpull.jobs j SET sequence = :top + n.place
+FROM (SELECT flow, key, row_number() OVER (ORDER BY sequence) AS place FROM workpull.jobs WHERE flow IN (:old, :new) AND state & 2 = 0) n
+WHERE j.flow = n.flow AND j.key = n.key;
+
+-- The new epoch makes a running producer restart.
+UPDATE workpull.flows f SET epoch = epoch + 1, forgotten = 0,
+    cursor = greatest(:top, (SELECT max(sequence) FROM workpull.jobs WHERE flow = f.number)),
+    completed = greatest(completed, (SELECT max(last) FROM workpull.completed WHERE flow = f.number))
+WHERE number IN (:old, :new)
+RETURNING flow AS queue, (SELECT count(*) FROM workpull.jobs WHERE flow = f.number AND state & 2 = 0) AS "unfinished jobs";
+COMMIT;

@@ -1,0 +1,122 @@
+package postgres
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/testing/programs"
+	"github.com/workpull/operator/workpull"
+)
+
+// resetSequence leaves a database as logical replication does, which copies rows and no sequences.
+const resetSequence = "ALTER TABLE workpull.flows ALTER number RESTART"
+
+func (w *writer) loadIDs() (ids []string) {
+	w.t.Helper()
+	for _, m := range w.load() {
+		ids = append(ids, m.MessageID())
+	}
+	return ids
+}
+
+func TestANewFlowInAMovedDatabaseGetsNoJobsOfAnother(t *testing.T) {
+	for _, version := range []int{oldestUsable, 5, knownVersions()} {
+		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
+			url := pgtest.Shared(t).Database(t)
+			as, _ := restricted(t, url, version)
+			mails := newWriter(t, as, "mails")
+			mails.must(batchOf(t, "", []string{"mail"}, nil, nil))
+			empty := newWriter(t, as, "empty")
+			newWriter(t, as, "deleted").must(batchOf(t, "", []string{"orphan"}, nil, nil))
+			owner := &program{Conn: connect(t, url)}
+			owner.must(t, "DELETE FROM workpull.flows WHERE flow = 'deleted'; "+resetSequence)
+
+			exports := newWriter(t, as, "exports")
+			exports.must(batchOf(t, "", []string{"export"}, nil, nil))
+			require.Equal(t, []string{"export"}, exports.loadIDs())
+			require.Equal(t, []string{"mail"}, mails.loadIDs())
+			require.Empty(t, empty.loadIDs())
+		})
+	}
+}
+
+func TestAReleasedProgramGetsAFreeNumberAfterTheMigration(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	newWriter(t, url, "mails").must(batchOf(t, "", []string{"mail"}, nil, nil))
+	exports := &program{Conn: connect(t, url), flow: "exports"}
+	exports.must(t, resetSequence)
+	keys, err := exports.load(t)
+	require.NoError(t, err)
+	require.Empty(t, keys)
+}
+
+func TestFlowsWithOneNumberAreRefusedUntilTheyAreSeparated(t *testing.T) {
+	psql := filepath.Join(filepath.Dir(programs.Path(t, programs.Postgres)), "psql")
+	script, err := os.ReadFile("../../examples/queues/separate.sql")
+	require.NoError(t, err)
+	for _, version := range []int{oldestUsable, 5} {
+		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
+			url := pgtest.Shared(t).Database(t)
+			require.NoError(t, migrate(t.Context(), connect(t, url), first(t, version)))
+			old := load(t, url, "mails")
+			old.must(t, resetSequence)
+			other := load(t, url, "exports")
+			old.must(t, "UPDATE workpull.flows SET kept = $1", time.Hour.Microseconds())
+			require.NoError(t, old.commit(t, []string{"mail-1", "mail-2", "mail-done"}, nil))
+			require.NoError(t, other.commit(t, []string{"export-1", "export-done"}, nil))
+			require.NoError(t, old.commit(t, nil, []string{"mail-done", "export-done"}))
+
+			const message = `the queues "exports" and "mails" have the same number 1`
+			for _, flow := range []string{"mails", "exports"} {
+				q := New(url, flow)
+				t.Cleanup(func() { _ = q.Close() })
+				_, _, err := q.Load(t.Context())
+				require.ErrorContains(t, err, message)
+				require.NotErrorIs(t, err, workpull.ErrQueueConflict, "the producer retries, and shows the error")
+				_, err = q.Probe(t.Context())
+				require.ErrorIs(t, err, ErrSharedNumber)
+			}
+			require.ErrorContains(t, Migrate(t.Context(), url), message)
+			require.Empty(t, newWriter(t, url, "third").loadIDs(), "other flows work")
+
+			separate := func() (string, error) {
+				command := exec.CommandContext(t.Context(), psql, url, "-X", "-v", "queue=exports", "-v", "jobs=key LIKE 'export-%'")
+				command.Stdin = bytes.NewReader(script)
+				out, err := command.CombinedOutput()
+				return string(out), err
+			}
+			out, err := separate()
+			require.NoError(t, err, out)
+			out, err = separate()
+			require.Error(t, err)
+			require.Contains(t, out, "must name a queue that shares its number")
+			require.Equal(t, codeFenced, code(old.commit(t, nil, []string{"mail-1"})))
+
+			for flow, c := range map[string]struct {
+				waiting      []string
+				own, foreign string
+			}{"mails": {[]string{"mail-1", "mail-2"}, "mail-done", "export-done"}, "exports": {[]string{"export-1"}, "export-done", "mail-done"}} {
+				w := newWriter(t, url, flow)
+				_, known, err := w.Completed(t.Context(), c.own)
+				require.NoError(t, err)
+				require.True(t, known)
+				// The id of the other's finished job is free, and its new job stays when the finished ones are deleted.
+				w.must(batchOf(t, "", []string{c.foreign, "new"}, []string{"new"}, []string{"new"}))
+				require.NoError(t, w.KeepCompleted(t.Context(), w.epoch, 0))
+				require.Equal(t, append(c.waiting, c.foreign), w.loadIDs())
+			}
+			require.EqualValues(t, 5, count(t, old.Conn, "workpull.jobs"))
+			reached, err := currentVersion(t.Context(), old.Conn)
+			require.NoError(t, err)
+			require.Equal(t, knownVersions(), reached)
+		})
+	}
+}
