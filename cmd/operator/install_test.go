@@ -41,7 +41,7 @@ func newTerminal(t *testing.T) terminal {
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
 	require.NoError(t, os.Symlink(root, filepath.Join(term.folder, "clone")))
-	term.run("helm package --version 0.4.0-dev clone/charts/workpull clone/charts/workpull-crds")
+	term.run("helm package --version 0.5.0-dev clone/charts/workpull clone/charts/workpull-crds")
 	return term
 }
 
@@ -104,7 +104,7 @@ func TestChangingTheWayOfInstallingKeepsProducers(t *testing.T) {
 	require.Contains(t, term.run("kubectl get crd workerpools.workpull.dev -o jsonpath={.spec}"), "Number of worker pods.")
 
 	// This fails if kubectl still owns the Service's port.
-	term.run("helm upgrade workpull workpull-0.4.0-dev.tgz -n workpull-system --set metrics.port=9090")
+	term.run("helm upgrade workpull workpull-0.5.0-dev.tgz -n workpull-system --set metrics.port=9090")
 
 	term.write("install.yaml", current)
 	term.run(term.manual("From Helm to")...)

@@ -26,8 +26,8 @@ func buildReleased(t *testing.T) (root, tag string) {
 	succeed(t.Context(), t, "git", "-C", env.root, "archive", "-o", archive, tag)
 	succeed(t.Context(), t, "tar", "-xf", archive, "-C", root)
 	succeed(t.Context(), t, "make", "-C", root, "images", "IMAGE_PREFIX="+env.prefix, "IMAGE_TAG="+tag,
-		"IMAGES=operator:./cmd/operator workpull:./cmd/workpull e2e-worker:./test/e2e/worker")
-	for _, name := range []string{"operator", "workpull", "e2e-worker"} {
+		"IMAGES=operator:./cmd/operator workpull:./cmd/workpull relay:./relay/cmd/workpull-relay e2e-worker:./test/e2e/worker")
+	for _, name := range []string{"operator", "workpull", "relay", "e2e-worker"} {
 		succeed(t.Context(), t, env.cluster, "load-image", filepath.Join(root, "build", "images", name+".tar"))
 	}
 	return root, tag
@@ -53,10 +53,15 @@ func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
 	locked.create(locked.producer("jobs", onVolume(locked.volume()), locked.locked()), locked.pool("workers", "jobs", 1, released))
 	locked.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonVerified, "")
 	lockedProducer := locked.producerPod("jobs")
-	pods := func(selector string) string {
+	fed := newWorld(t, "upgrade-fed")
+	fed.outbox()
+	fed.create(fed.producer("jobs", onVolume(fed.volume()), withSource("orders", "")), fed.pool("workers", "jobs", 1, released))
+	fed.insert("before")
+	fed.awaitRun("before", 1)
+	pods := func(w *world, selector string) string {
 		return w.kubectl("get", "pods", "-l", selector, "-o", "custom-columns=:.metadata.uid,:.metadata.deletionTimestamp,:..restartCount")
 	}
-	all, workers := pods(v1alpha1.LabelProducer), pods(v1alpha1.LabelPool)
+	all, workers, withRelay := pods(w, v1alpha1.LabelProducer), pods(w, v1alpha1.LabelPool), pods(fed, v1alpha1.LabelProducer)
 
 	installChart(t.Context(), t)
 	w.eventually("the released operator has ended", func() error {
@@ -78,7 +83,11 @@ func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
 	w.awaitPool("workers")
 	w.awaitPool("members")
 	other.awaitWaiting(1)
-	require.Equal(t, all, pods(v1alpha1.LabelProducer))
+	require.Equal(t, all, pods(w, v1alpha1.LabelProducer))
+	fed.insert("after")
+	fed.awaitRun("after", 1)
+	fed.awaitSource("orders", v1alpha1.SourceWorking, "")
+	require.Equal(t, withRelay, pods(fed, v1alpha1.LabelProducer))
 
 	// A released producer stays when it gets a source, whether it is open or closed.
 	producer := w.producerPod("jobs")
@@ -105,5 +114,5 @@ func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
 	w.insert("closed-row")
 	w.awaitRun("closed-row", 1)
 	w.ranOnce(append(ids, "row", "closed")...)
-	require.Equal(t, workers, pods(v1alpha1.LabelPool))
+	require.Equal(t, workers, pods(w, v1alpha1.LabelPool))
 }
