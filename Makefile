@@ -1,4 +1,4 @@
-# This file has the ten targets that most people need, and `make` lists them. The folder make/ has
+# This file has the targets that most people need, and `make` lists them. The folder make/ has
 # the other targets and the variables, in one file for each subject. `make help-all` lists those targets too.
 # Everything that is built or downloaded goes to build/ and to the cache folder (make/settings.mk).
 
@@ -68,16 +68,24 @@ lint: lint-words lint-go lint-js lint-python lint-dependencies lint-charts lint-
 .PHONY: verify
 verify: verify-format verify-rules verify-generated verify-api verify-aligned verify-tidy ## Check formatting, generated files, the released API and go.mod files
 
+.PHONY: quick
+quick: testrun ## Test the packages with uncommitted changes. BASE=main adds those since a commit, PKG=./job names others, and RUN selects tests
+	@folders="$(or $(PKG),$$(tools/changed-packages.sh $(call quoted,$(or $(BASE),HEAD))))"; status=0; \
+	[ -n "$$folders" ] || echo "No package with tests has changed. Set BASE to an earlier commit, or PKG to a folder."; \
+	for folder in $$folders; do \
+	  (cd "$$folder" && $(RUN_TESTS) -record $(ROOT)/build/quick.jsonl . -- $(TEST_FLAGS) -count=1 -run $(call quoted,$(RUN))) || status=1; \
+	done; exit $$status
+
 .PHONY: test
-test: tools-setup ## Run the tests that need no cluster. A test is skipped if a program that it needs is missing
+test: tools-setup ## Run most tests that need no cluster, and skip those whose programs are missing. test-all runs the rest too
 	rm -rf $(RESULTS)
-	$(MAKE) -o tools-setup -j2 test-exact test-modules
-	$(MAKE) -o tools-setup test-real
-	$(TESTRUN) -summary $(RESULTS)
+	go list -export -deps -test ./... > /dev/null # so that no compiler runs beside the tests
+	$(MAKE) -o tools-setup -j3 test-uncached test-real test-exact
+	@$(MAKE) -s -o testrun test-summary
 
 .PHONY: check-all
 check-all: ## Run the slow checks, which take hours, and print a table. ONLY=race,soaks selects parts
-	@cd tools && go build -o $(CURDIR)/build/bin/checkall ./checkall
+	@cd tools && go build -o $(ROOT)/build/bin/checkall ./checkall
 	@WORKPULL_REQUIRE_PROGRAMS=1 build/bin/checkall -make $(call quoted,$(MAKE_COMMAND)) -only $(call quoted,$(ONLY))
 
 ##@ Publish it

@@ -13,13 +13,13 @@ BULLMQ := $(BIN)/bench-js-$(firstword $(shell cksum bench/peers/package-lock.jso
 .PHONY: bench-product
 bench-product: build postgres-setup languages-setup redis-setup $(BULLMQ) ## Measure jobs from submission over HTTP to done beside other job queues, memory and HTTP handlers: a table, and .bench/product.jsonl
 	mkdir -p .bench
-	cd bench/peers && $(GO_BUILD) -o $(CURDIR)/build/bench/peers .
+	cd bench/peers && $(GO_BUILD) -o $(ROOT)/build/bench/peers .
 	cd examples/node && npm install --offline --no-audit --no-fund
-	cd bench && NODE_PATH=$(BULLMQ) go run ./product -dir $(CURDIR)/.bench -run '$(BENCH)' -out $(CURDIR)/.bench/product.jsonl $(BENCH_FLAGS)
+	cd bench && NODE_PATH=$(BULLMQ) go run ./product -dir $(ROOT)/.bench -run '$(BENCH)' -out $(ROOT)/.bench/product.jsonl $(BENCH_FLAGS)
 
 .PHONY: bench-headline
 bench-headline: ## Measure only the headline rows of bench-product, and plot the ratios in docs/benchmarks.svg
-	$(MAKE) bench-product BENCH=headline BENCH_FLAGS='-plot $(CURDIR)/docs/benchmarks.svg $(BENCH_FLAGS)'
+	$(MAKE) bench-product BENCH=headline BENCH_FLAGS='-plot ../docs/benchmarks.svg $(BENCH_FLAGS)'
 
 $(BULLMQ): | languages-setup
 	mkdir -p $(@D) && cp bench/peers/package*.json $(@D) && cd $(@D) && { npm ci --ignore-scripts --no-audit --no-fund || { rm -rf $@; exit 1; }; }
@@ -34,12 +34,12 @@ bench-results: ## Measure the rate and the memory of kubectl workpull submit --r
 
 .PHONY: bench-workpull
 bench-workpull: ## Measure the work-pulling library: a table, and .bench/workpull.jsonl
-	cd bench && go run ./workpull -out $(CURDIR)/.bench/workpull.jsonl
+	cd bench && go run ./workpull -out $(ROOT)/.bench/workpull.jsonl
 
 .PHONY: bench-queue
 bench-queue: ## Measure the durable queues: a table, and .bench/queue.jsonl
 	mkdir -p .bench
-	cd bench && go run ./queue -dir $(CURDIR)/.bench -out $(CURDIR)/.bench/queue.jsonl
+	cd bench && go run ./queue -dir $(ROOT)/.bench -out $(ROOT)/.bench/queue.jsonl
 
 .PHONY: bench-handler
 bench-handler:
@@ -54,6 +54,6 @@ bench-elastic: $(KWOK) build ## Measure scaling on a real cluster and with kwok 
 	$(ELASTIC) ./controllers/scaling | tee .bench/elastic.txt
 	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
 	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e $(ELASTIC) -benchtime 1x ./test/e2e | tee -a .bench/elastic.txt
-	KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)" OPERATOR=$(CURDIR)/build/bin/operator \
+	KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)" OPERATOR=$(ROOT)/build/bin/operator \
 	  $(ELASTIC) -benchtime 1x ./test/load | tee -a .bench/elastic.txt
-	cd bench && go run ./elastic -out $(CURDIR)/.bench/elastic.jsonl < $(CURDIR)/.bench/elastic.txt
+	cd bench && go run ./elastic -out $(ROOT)/.bench/elastic.jsonl < $(ROOT)/.bench/elastic.txt

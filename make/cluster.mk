@@ -19,13 +19,13 @@ demo-down: ## Remove what make demo has left: its cluster with CLUSTER=own, its 
 	@go run $(DEMO_TAGS) ./test/demo down
 
 # The program that starts and stops clusters. The tests name their cluster e2e, so it can run beside the demo's.
-E2E_CLUSTER := $(CURDIR)/build/bin/cluster
+E2E_CLUSTER := $(ROOT)/build/bin/cluster
 # RUN selects tests by a regular expression, here and in the targets memory and link.
 RUN ?= .
 
 # The release that the tests install. It is built for one platform, because each platform compiles everything again.
-E2E_RELEASE := $(CURDIR)/build/e2e-release/v0.0.0-e2e
-export E2E_RELEASE
+E2E_VERSION := v0.0.0-e2e
+export E2E_RELEASE := $(CURDIR)/build/e2e-release/$(E2E_VERSION)
 
 # The tests of e2e-smoke: installations from the checkout and from a release, jobs, the death and the removal of workers,
 # the plug-in, NetworkPolicies, authentication and sources.
@@ -52,7 +52,7 @@ e2e-smoke: testrun ## The end-to-end tests that a change has to pass (needs root
 
 .PHONY: e2e-up
 e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup e2e-images ## Start the cluster of the end-to-end tests, and load their images (needs root)
-	$(MAKE) release VERSION=$(notdir $(E2E_RELEASE)) RELEASE_DIR=$(dir $(E2E_RELEASE)) \
+	$(MAKE) release VERSION=$(E2E_VERSION) RELEASE_DIR=build/e2e-release \
 	  IMAGE_PREFIX=localhost/release PLATFORMS=linux/$$(go env GOHOSTARCH)
 	@mkdir -p build/bin
 	cd test/cluster && go build -o $(E2E_CLUSTER) ./cmd/cluster
@@ -64,25 +64,25 @@ e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup e2e-images ## Start 
 e2e-images: e2e-python-image e2e-shell-image
 	$(MAKE) images IMAGES='$(filter-out example-%,$(IMAGES)) e2e-worker:./test/e2e/worker'
 	cd tools && go run ./mkimage --ref "workpull/e2e-no-registry:$(IMAGE_TAG)" \
-	  --out "$(CURDIR)/build/images/e2e-no-registry.tar" "$(CURDIR)/build/images/bin/workpull"
+	  --out $(ROOT)/build/images/e2e-no-registry.tar $(ROOT)/build/images/bin/workpull
 	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-root:$(IMAGE_TAG)" --user 0 \
-	  --out "$(CURDIR)/build/images/e2e-root.tar" "$(CURDIR)/build/images/bin/e2e-worker"
+	  --out $(ROOT)/build/images/e2e-root.tar $(ROOT)/build/images/bin/e2e-worker
 
 .PHONY: e2e-python-image
 e2e-python-image: languages-setup
 	@mkdir -p build/images
 	rm -rf build/images/python
 	test/e2e/python-tree.sh build/images/python
-	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-python:$(IMAGE_TAG)" --tree "$(CURDIR)/build/images/python" \
-	  --out "$(CURDIR)/build/images/e2e-python.tar" --entrypoint /usr/bin/python3,/app/worker.py
+	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-python:$(IMAGE_TAG)" --tree $(ROOT)/build/images/python \
+	  --out $(ROOT)/build/images/e2e-python.tar --entrypoint /usr/bin/python3,/app/worker.py
 
 .PHONY: e2e-shell-image
 e2e-shell-image:
 	@mkdir -p build/images
 	rm -rf build/images/shell
 	test/e2e/shell-tree.sh build/images/shell
-	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-shell:$(IMAGE_TAG)" --tree "$(CURDIR)/build/images/shell" \
-	  --out "$(CURDIR)/build/images/e2e-shell.tar" --entrypoint /bin/sh
+	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-shell:$(IMAGE_TAG)" --tree $(ROOT)/build/images/shell \
+	  --out $(ROOT)/build/images/e2e-shell.tar --entrypoint /bin/sh
 
 .PHONY: e2e-run
 e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS) guides-setup brokers-setup ## Run end-to-end tests on the cluster of e2e-up: make e2e-run RUN=TestScale

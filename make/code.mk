@@ -14,7 +14,7 @@ export RELEASED := 0744a24
 
 .PHONY: verify-api
 verify-api: ## Fail if a change breaks the Go API or the CRDs of the newest release
-	cd tools && go run ./apicheck -root .. -accepted $(CURDIR)/tools/apicheck/accepted.txt $(RELEASED)
+	cd tools && go run ./apicheck -root .. -accepted $(ROOT)/tools/apicheck/accepted.txt $(RELEASED)
 
 # verify-generated compares these files before and after `make generate`. It does not compare them
 # with a commit, so it also works on uncommitted changes.
@@ -63,7 +63,7 @@ lint-go: export GOMEMLIMIT := 3GiB
 
 .PHONY: lint-go
 lint-go: $(GOLANGCI_LINT) ## Run golangci-lint
-	for m in $(MODULES); do (cd "$$m" && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...); done
+	for m in $(MODULES); do (cd "$$m" && $(GOLANGCI_LINT) run --config $(ROOT)/.golangci.yml ./...); done
 
 .PHONY: lint-js
 lint-js: $(JS_TOOLS) ## Run ESLint and tsc

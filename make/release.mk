@@ -15,9 +15,9 @@ images: ## Build the images as archives into build/images (no daemon needed)
 	@mkdir -p build/images/bin
 	for image in $(IMAGES); do \
 	  name="$${image%%:*}"; \
-	  (cd "$${image#*:}" && GOOS=linux $(GO_BUILD) -o "$(CURDIR)/build/images/bin/$$name" .); \
+	  (cd "$${image#*:}" && GOOS=linux $(GO_BUILD) -o $(ROOT)/build/images/bin/$$name .); \
 	  (cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/$$name:$(IMAGE_TAG)" \
-	    --public-cas --out "$(CURDIR)/build/images/$$name.tar" --entrypoint "/$$name" "$(CURDIR)/build/images/bin/$$name"); \
+	    --public-cas --out $(ROOT)/build/images/$$name.tar --entrypoint "/$$name" $(ROOT)/build/images/bin/$$name); \
 	done
 
 # The images that `make local-install` loads into the cluster.
@@ -25,7 +25,7 @@ LOCAL_IMAGES = $(filter-out example-thumbnailer:%,$(IMAGES))
 
 # RELEASING.md describes the variables. A release is written to $(RELEASE_DIR)/$(VERSION).
 RELEASE_DIR ?= build/release
-RELEASE_TOOL := $(CURDIR)/build/bin/release
+RELEASE_TOOL := $(ROOT)/build/bin/release
 
 # The default IMAGE_PREFIX of settings.mk is for development. A release uses the variable only if the caller sets it.
 RELEASE_FLAGS = --version $(call quoted,$(VERSION)) --dir $(call quoted,$(RELEASE_DIR)) \

@@ -11,7 +11,7 @@ tools-setup: ## Find or build the programs of the tests that need no root
 	@$(MAKE) -s -k $(TEST_TOOLS) $(JS_TOOLS) || echo "warning: a program could not be built, so its tests cannot run" >&2
 
 .PHONY: test-setup
-test-setup: $(TEST_TOOLS) $(PROMTOOL) compiler-setup postgres-setup languages-setup $(JS_TOOLS) browser-setup containerd-setup ## Install the programs that the tests start (needs root on Debian)
+test-setup: $(TEST_TOOLS) $(PROMTOOL) postgres-setup languages-setup $(JS_TOOLS) browser-setup containerd-setup ## Install the programs that the tests start (needs root on Debian)
 
 .PHONY: compiler-setup
 compiler-setup:

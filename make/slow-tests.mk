@@ -8,9 +8,19 @@ test-long: test-setup ## The slow tests of the demo, the charts, the simulation,
 	cd tools && go test -count=1 -vet=off -timeout 30m ./...
 	cd relay && go test -count=1 -vet=off -timeout 30m ./internal/outbox
 
+# These packages are tested without the race detector, which makes them up to ten times as slow. The charts have
+# no Go code, and the state machines and the simulations use one goroutine. The exception is
+# TestReportAndPlot, which has a command of its own.
+NO_RACE := ./charts ./controllers/internal/sim ./workpull/internal/sim ./workpull/internal/core ./controllers/scaling/sim
+
+# The race detector needs a C compiler. Go looks for only one name, which is gcc on Linux.
+GO_CC = $(shell go env CC)
+RACE_CC = $(if $(shell command -v $(firstword $(GO_CC))),$(GO_CC),$(firstword $(shell command -v cc clang gcc) $(GO_CC)))
+
 .PHONY: race
-race: test-setup brokers-setup ## The tests of all concurrent code with the race detector, including slow ones
+race: compiler-setup test-setup brokers-setup ## The tests of all concurrent code with the race detector, including slow ones
 	CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 60m $$(go list ./... | grep -vxF "$$(go list $(NO_RACE))")
+	CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -short -run '^TestReportAndPlot$$' ./controllers/scaling/sim
 	cd relay && CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 60m ./...
 
 # The servers of docs/guides/servers.md. Debian's gunicorn is too old, and Debian 12 has no llama.cpp.
@@ -28,7 +38,7 @@ crash: postgres-setup ## Kill producers of each durable queue and check that no 
 	go test -tags e2e -count 1 -timeout 20m ./test/restart
 
 # The producer of the newest release, with which the relay must work too.
-RELEASED_PRODUCER := $(CURDIR)/build/relaytest/workpull-$(RELEASED)
+RELEASED_PRODUCER := $(ROOT)/build/relaytest/workpull-$(RELEASED)
 
 .PHONY: test-relay
 test-relay: postgres-setup brokers-setup ## Kill relays, the producer and each source's server, and check that each message becomes one job (KILLS=100)
@@ -42,8 +52,8 @@ test-relay: postgres-setup brokers-setup ## Kill relays, the producer and each s
 # The test runs as a program of its own, because `go test` exits with 1 after an interrupt.
 .PHONY: brokers
 brokers: brokers-setup ## Run RabbitMQ 3, RabbitMQ 4 and moto on 127.0.0.1 until Ctrl-C, and print a relay's command for each
-	go -C relay test -c -vet=off -o $(CURDIR)/build/relaytest/suite.test ./internal/suite
-	cd relay/internal/suite && exec $(CURDIR)/build/relaytest/suite.test -test.run '^TestServe$$' -serve
+	go -C relay test -c -vet=off -o $(ROOT)/build/relaytest/suite.test ./internal/suite
+	cd relay/internal/suite && exec $(ROOT)/build/relaytest/suite.test -test.run '^TestServe$$' -serve
 
 .PHONY: memory
 memory: postgres-setup ## Put a producer under heavy loads and check that it stays below 512 MiB (RUN selects loads)
@@ -98,4 +108,4 @@ verify-scaling: ## Fail if evidence/scaling.* is out of date
 .PHONY: screenshots
 screenshots: browser-setup ## Take pictures of the page, light and dark, into build/screenshots
 	mkdir -p build/screenshots
-	go test -count 1 ./cmd/kubectl-workpull -run TestScreenshots -screenshots $(CURDIR)/build/screenshots
+	go test -count 1 ./cmd/kubectl-workpull -run TestScreenshots -screenshots $(ROOT)/build/screenshots

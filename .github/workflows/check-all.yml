@@ -17,18 +17,18 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [race, soaks, crash, relay, memory, fuzz, mutants, servers, long, evidence]
+        part: [race, soaks, crash, relay, released, clients, memory, fuzz, mutants, servers, long, evidence]
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the part relay builds a released commit
+          fetch-depth: 0 # the parts relay and released build a released commit
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
           cache: false
       - name: Install the programs that the tests start
-        if: matrix.part == 'race' || matrix.part == 'crash' || matrix.part == 'relay' || matrix.part == 'memory' || matrix.part == 'servers' || matrix.part == 'long'
+        if: matrix.part == 'race' || matrix.part == 'crash' || matrix.part == 'relay' || matrix.part == 'released' || matrix.part == 'clients' || matrix.part == 'memory' || matrix.part == 'servers' || matrix.part == 'long'
         run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends postgresql pgbouncer python3-pip python3-setuptools python3-wheel python3-aiohttp
       - name: Install PHP and Rails
         if: matrix.part == 'servers'

@@ -23,7 +23,7 @@ jobs:
       matrix:
         include:
           - {name: lint, targets: vet lint verify}
-          - {name: test, targets: test-setup test verify-conformance}
+          - {name: test, targets: test-setup test-all verify-conformance}
     steps:
       - uses: actions/checkout@v5
         with:

@@ -33,6 +33,8 @@ var checks = []check{
 	{part: "soaks", target: "soak-pools"},
 	{part: "crash", target: "crash"},
 	{part: "relay", target: "test-relay"},
+	{part: "released", target: "test-released"},
+	{part: "clients", target: "test-clients"},
 	{part: "memory", target: "memory"},
 	{part: "link", target: "link", needsRoot: true},
 	{part: "fuzz", target: "fuzz"},

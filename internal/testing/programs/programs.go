@@ -18,6 +18,10 @@ import (
 
 const requireVariable = "WORKPULL_REQUIRE_PROGRAMS"
 
+// RunVariable has another value in each run of testrun. A test reads it before it is skipped, so that Go does not
+// report the skip from its cache once the program is installed.
+const RunVariable = "WORKPULL_TEST_RUN"
+
 // errMissing means that a program is not installed, or not in a version that the tests can use.
 var errMissing = errors.New("missing program")
 
@@ -44,6 +48,7 @@ func Need(t testing.TB, all ...Program) (paths []string) {
 	if value := os.Getenv(requireVariable); value != "" && value != "0" {
 		t.Fatalf("%v\nThe test is not skipped, because %s is set.", missing, requireVariable)
 	}
+	_ = os.Getenv(RunVariable)
 	t.Skipf("%v", missing)
 	return nil
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testresult"
 )
 
@@ -92,6 +94,7 @@ func (r runner) goTest(record io.Writer, packages []string, flags ...string) (re
 	args := slices.Concat([]string{"test", "-json"}, packages, r.flags[:own], flags, r.flags[own:])
 	command := exec.Command("go", args...)
 	command.Stderr = os.Stderr
+	command.Env = append(os.Environ(), programs.RunVariable+"="+rand.Text())
 	stdout, err := command.StdoutPipe()
 	if err != nil {
 		return nil, fmt.Errorf("run the tests: %w", err)

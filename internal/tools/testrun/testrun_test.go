@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
 )
@@ -114,6 +115,30 @@ func TestB(t *testing.T) {
 	require.NoError(t, summarise(&out, "."))
 	require.Contains(t, out.String(), "skipped.\n     2  curl: install curl\n     1  npm: install npm\nOn Debian")
 	require.True(t, strings.HasSuffix(out.String(), "\n0 passed, 0 failed, 2 skipped\n"), out.String())
+}
+
+func TestAPassIsCachedAndASkipForAMissingProgramIsNot(t *testing.T) {
+	sources, err := filepath.Abs("../../testing/programs")
+	require.NoError(t, err)
+	module(t, `package x
+
+import ("testing"; "example.com/x/programs")
+
+func TestA(t *testing.T) { programs.Need(t, programs.Moto) }`)
+	require.NoError(t, os.CopyFS("programs", os.DirFS(sources)))
+	cache := t.TempDir()
+	t.Setenv("WORKPULL_CACHE", cache)
+	t.Setenv("WORKPULL_REQUIRE_PROGRAMS", "0")
+	run := func() string {
+		var out bytes.Buffer
+		require.NoError(t, runner{out: &out}.run("x.jsonl", []string{"."}))
+		require.NoError(t, summarise(&out, "."))
+		return out.String()
+	}
+	require.Contains(t, run(), "0 passed, 0 failed, 1 skipped")
+	require.NoError(t, os.CopyFS(cache, fstest.MapFS{"bin/moto-1/bin/moto_server": {Mode: 0o755}}))
+	require.Contains(t, run(), "1 passed, 0 failed, 0 skipped")
+	require.Regexp(t, `(?s)\(cached\).*1 passed`, run())
 }
 
 // module makes a module of one package with these tests, and goes there.
