@@ -79,7 +79,7 @@ test-modules: testrun tools-setup ## Run the tests of the modules relay, tools, 
 	done
 
 .PHONY: conformance
-conformance: ## Write evidence/conformance.md from the results of `make test-all`
+conformance: ## Write evidence/conformance.md from the results of `make test`
 	go run ./workpull/internal/conformance
 
 # Reports those errors of verify-conformance that the sources show, without waiting for the tests.
