@@ -3,6 +3,7 @@
 import json
 import os
 import pickle
+import select
 import socket
 import subprocess
 import sys
@@ -37,8 +38,10 @@ class Handler(BaseHTTPRequestHandler):
             self.close_connection = True
         elif "endless" in self.path:
             with suppress(OSError):
-                while True:
-                    self.wfile.write(b"HTTP/1.1 100 Continue\r\n\r\n")
+                self.wfile.write(b"HTTP/1.1 200 OK\r\n\r\n")
+                while not select.select([self.connection], [], [], 0.01)[0]:  # until the client hangs up
+                    self.wfile.write(b"x")
+            self.close_connection = True
         elif id == "huge":
             self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 67108865\r\n\r\n")
         elif id == "openapi.json":

@@ -6,6 +6,7 @@ import dataclasses
 import functools
 import inspect
 import json
+import re
 import types
 import typing
 from collections.abc import Callable, Mapping, Sequence
@@ -16,9 +17,22 @@ from pathlib import Path
 from typing import Any
 from uuid import UUID
 
+from . import _hints
 from ._handler import Failure, Handler, RunningJob, Undecodable
 
 _Decoder = Callable[[Any, str], Any]  # takes parsed JSON, and its place in the body
+
+_TIME = re.compile(r"(\d{4}-\d\d-\d\d[Tt ]\d\d:\d\d:\d\d)(?:[.,](\d+))?(?:([+-]\d\d)(?::?(\d\d(?::\d\d)?))?)?", re.ASCII)
+
+
+def _time(text: str) -> datetime:
+    """Rewrite a time for Python 3.10, which needs three or six decimals, and a zone such as +01:00."""
+    text = text.replace("Z", "+00:00")
+    if match := _TIME.fullmatch(text.replace("z", "+00:00")):
+        seconds, decimals, zone_hours, zone_rest = match.groups("")
+        text = f"{seconds}.{decimals[:6]:0<6}" + (zone_hours and f"{zone_hours}:{zone_rest or '00'}")
+    return datetime.fromisoformat(text)
+
 
 _SCALARS: dict[object, tuple[str, tuple[type, ...], Callable[[Any], object]]] = {
     str: ("a string", (str,), str),
@@ -26,7 +40,7 @@ _SCALARS: dict[object, tuple[str, tuple[type, ...], Callable[[Any], object]]] = 
     float: ("a number", (int, float), float),
     bool: ("true or false", (bool,), bool),
     type(None): ("null", (type(None),), lambda _: None),
-    datetime: ("a time in ISO 8601", (str,), lambda text: datetime.fromisoformat(text.replace("Z", "+00:00"))),
+    datetime: ("a time in ISO 8601", (str,), _time),
     date: ("a date in ISO 8601", (str,), date.fromisoformat),
     Decimal: ("a decimal number", (str, int, float), lambda value: Decimal(str(value))),
     UUID: ("a UUID", (str,), UUID),
@@ -56,13 +70,15 @@ def by_kind(handlers: Mapping[str, Callable[..., object]]) -> Handler:
 
 
 def _with_body(kind: str, function: Callable[..., object]) -> Handler:
+    invalid = f"the handler of the kind {_show(kind)} is invalid"
     try:
-        signature = inspect.signature(function)
-        if not (parameter := _body_parameter(signature)):
+        if not (parameter := _body_parameter(_hints.signature(function))):
             return function
-        decode = _Decoders().of(_annotation(function, parameter))
-    except (NameError, TypeError) as error:
-        raise TypeError(f"the handler of the kind {_show(kind)} is invalid: {error}; wanted a function of (job) or (job, body)") from None
+        decode = _Decoders().of(*_hints.of_parameter(function, parameter))
+    except (AttributeError, NameError) as error:
+        raise TypeError(f"{invalid}: {error}; wanted the body's types defined in the module, and not under TYPE_CHECKING") from None
+    except (RecursionError, TypeError) as error:
+        raise TypeError(f"{invalid}: {error}; wanted a function of (job) or (job, body)") from None
 
     optional = parameter.default is not parameter.empty
 
@@ -89,16 +105,6 @@ def _body_parameter(signature: inspect.Signature) -> inspect.Parameter | None:
     return None
 
 
-def _annotation(function: Any, parameter: inspect.Parameter) -> Any:
-    """Resolve only this annotation. Others may name types that are imported only for a type checker."""
-    if parameter.annotation is parameter.empty:
-        return Any
-    while isinstance(function, functools.partial):
-        function = function.func
-    names = getattr(inspect.unwrap(function), "__globals__", None) or vars(inspect.getmodule(function))
-    return typing.get_type_hints(types.SimpleNamespace(__annotations__={"body": parameter.annotation}), names)["body"]
-
-
 def _show(value: object) -> str:
     if isinstance(value, (dict, list)):
         return "an object" if isinstance(value, dict) else "an array"
@@ -111,9 +117,15 @@ class _Decoders:
 
     def __init__(self) -> None:
         self._records: dict[type, _Decoder] = {}  # a record can contain itself
+        self._aliases: list[tuple[object, _Decoder]] = []  # not every type can be hashed
 
-    def of(self, hint: Any) -> _Decoder:
+    def of(self, hint: Any, names: _hints.Names) -> _Decoder:
+        hint = type(None) if hint is None else hint
         origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
+        if isinstance(quoted := getattr(hint, "__forward_arg__", hint), str):
+            return self._alias((quoted, id(names), names), lambda: self.of(_hints.resolve(quoted, names), names))
+        if _hints.is_alias(hint):  # only the text tells unions apart that differ in their order
+            return self._alias((repr(hint), hint), lambda: self.of(*_hints.of_alias(hint)))
         if hint in (Any, object):
             return lambda value, _: value
         if hasattr(hint, "model_validate_json"):  # pydantic; its strict mode takes times only from JSON
@@ -121,26 +133,35 @@ class _Decoders:
         if isinstance(hint, type) and (dataclasses.is_dataclass(hint) or hasattr(hint, "__required_keys__")):
             return self._records.get(hint) or self._record(hint)
         if _qualifier(hint):  # before Python 3.11, get_type_hints keeps those of typing_extensions
-            return self.of(arguments[0])
+            return self.of(arguments[0], names)
         if hasattr(hint, "__supertype__"):  # a NewType
-            return self.of(hint.__supertype__)
+            return self.of(hint.__supertype__, names)
         if origin in (typing.Union, types.UnionType):
-            return _union([self.of(each) for each in arguments])
+            return _union([self.of(each, names) for each in arguments])
         if origin is typing.Literal:
-            return _choice([(each, each) for each in arguments])
+            return _choice([(each, each) for each in _literals(hint)])
         if isinstance(hint, type(Enum)):
             return _choice([(each.value, each) for each in typing.cast("type[Enum]", hint)])
         if origin is tuple and arguments and arguments[-1] is not ...:
-            return _tuple([self.of(each) for each in arguments])
+            return _tuple([self.of(each, names) for each in arguments])
         if origin in (list, Sequence, tuple, set, frozenset):
-            item, make = self.of(arguments[0] if arguments else Any), list if origin is Sequence else origin
+            item, make = self.of(arguments[0] if arguments else Any, names), list if origin is Sequence else origin
             return lambda value, at: make(item(each, f"{at}[{i}]") for i, each in enumerate(_need(value, at, "an array", list)))
-        if origin in (dict, Mapping) and arguments[:1] in ((), (str,), (Any,)):
-            item = self.of(arguments[1] if arguments else Any)
+        if origin in (dict, Mapping) and (not arguments or _hints.unaliased(_hints.resolve(arguments[0], names)) in (str, Any)):
+            item = self.of(arguments[1] if arguments else Any, names)
             return lambda value, at: {key: item(each, f"{at}[{_show(key)}]") for key, each in _need(value, at, "an object", dict).items()}
         if hint in _SCALARS:
             return functools.partial(_scalar, *_SCALARS[hint])
         raise TypeError(f"JSON is not decoded into {hint!r}, except in a pydantic model")
+
+    def _alias(self, key: object, make: Callable[[], _Decoder]) -> _Decoder:
+        """Make the decoder of an alias only once, because it can contain itself."""
+        for known, decoder in self._aliases:
+            if known == key:
+                return decoder
+        self._aliases.append((key, lambda value, at: made(value, at)))
+        made: _Decoder = make()
+        return made
 
     def _record(self, record: Any) -> _Decoder:
         """Decode a dataclass or TypedDict. Unknown fields are ignored, because a newer client may send them."""
@@ -151,22 +172,30 @@ class _Decoders:
             return _construct(lambda: record(**values), record, at)
 
         self._records[record] = decode
-        hints = typing.get_type_hints(record)
         if dataclasses.is_dataclass(record):
-            parameters = inspect.signature(typing.cast(type, record)).parameters
-            hints = {name: hints.get(name, Any) for name in parameters}
+            parameters = _hints.signature(typing.cast(type, record)).parameters
+            fields = {name: self.of(*_hints.of_field(typing.cast(type, record), name)) for name in parameters}
             required = {name for name, each in parameters.items() if each.default is each.empty}
         else:
             # __required_keys__ misses the qualifiers under `from __future__ import annotations`.
             marks = {name: _qualifier(hint) for name, hint in typing.get_type_hints(record, include_extras=True).items()}
             required = {name for name, mark in marks.items() if mark == "Required" or not mark and name in record.__required_keys__}
-        fields = {name: self.of(hint) for name, hint in hints.items()}
+            fields = {name: self.of(hint, _hints.module_names(record)) for name, hint in typing.get_type_hints(record).items()}
         return decode
+
+
+def _literals(hint: Any) -> list[object]:
+    """Return the values of a Literal, which may contain aliases of others."""
+    if typing.get_origin(hint := _hints.unaliased(hint)) in (typing.Literal, typing.Union):
+        return [value for each in typing.get_args(hint) for value in _literals(each)]
+    return [None if type(None) is hint else hint]
 
 
 def _qualifier(hint: Any) -> str:
     """Return "Required" or "NotRequired" for a field of a TypedDict that has one."""
     name = getattr(typing.get_origin(hint), "_name", "")
+    if name == "ReadOnly" or typing.get_origin(hint) is typing.Annotated:
+        return _qualifier(typing.get_args(hint)[0])
     return name if name in ("Required", "NotRequired") else ""
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import inspect
 import io
 import os
 import signal
@@ -15,6 +14,7 @@ from contextlib import suppress
 from ._handler import Answer, Handler, RunningJob, answer_to_error
 from ._handler_http import Connection
 from ._handler_run import Run, Runner
+from ._hints import signature
 
 _EXIT_GRACE = 3  # seconds that canceled handlers have after SIGTERM
 _ANY_CONCURRENCY = 10_000  # without the agent's variable
@@ -166,7 +166,7 @@ def _unblock_sigterm() -> None:
 def _check(handler: Handler) -> None:
     try:
         with suppress(ValueError):  # some functions in C have no signature
-            inspect.signature(handler, follow_wrapped=False).bind(None)
+            signature(handler, follow_wrapped=False).bind(None)
     except TypeError as error:
         raise TypeError(f"the handler cannot be called with a job: {error}; wanted a function with one argument") from None
 
