@@ -55,7 +55,9 @@ func findCluster(ctx context.Context, root string) (cluster, error) {
 	c.arch, c.loader = nodes.Items[0].Status.NodeInfo.Architecture, loaderOf(c.context, nodes.Items[0], root)
 	if c.loader == nil {
 		return cluster{}, fmt.Errorf("the context %q is not one of kind, k3d or minikube, so nothing was installed: "+
-			"select such a context with kubectl config use-context, or install from a registry as docs/operate/install.md describes", c.context)
+			"select such a context with kubectl config use-context, or install from a registry as docs/operate/install.md describes\n"+
+			"Images are not loaded into the built-in Kubernetes of Docker Desktop, OrbStack or Rancher Desktop. "+
+			"To use their Docker engine, %s", c.context, create)
 	}
 	return c, nil
 }

@@ -45,7 +45,7 @@ func Install(ctx context.Context, o release.Options, load []string) error {
 	defer os.RemoveAll(folder)
 	archives := make([]string, len(load))
 	for i, entry := range load { // before the long build, so that a wrong name is reported at once
-		if archives[i], err = archiveOf(ctx, entry, filepath.Join(folder, "own-"+strconv.Itoa(i)+".tar")); err != nil {
+		if archives[i], err = archiveOf(ctx, entry, c.arch, filepath.Join(folder, "own-"+strconv.Itoa(i)+".tar")); err != nil {
 			return err
 		}
 	}

@@ -35,12 +35,53 @@ func TestEntriesOfLoadThatCannotWorkAreRefused(t *testing.T) {
 		folder:          "which is not a file: correct the path",
 		"mailer:1":      "neither docker nor podman is in PATH",
 	} {
-		_, err := archiveOf(t.Context(), entry, filepath.Join(folder, "saved.tar"))
+		_, err := archiveOf(t.Context(), entry, "amd64", filepath.Join(folder, "saved.tar"))
 		require.ErrorContains(t, err, want, entry)
 	}
 	archive := filepath.Join(folder, "mailer.tar")
 	require.NoError(t, os.WriteFile(archive, nil, 0o600))
-	got, err := archiveOf(t.Context(), archive, "")
+	got, err := archiveOf(t.Context(), archive, "amd64", "")
 	require.NoError(t, err)
 	require.Equal(t, archive, got)
+}
+
+// onlyPrograms replaces PATH with a folder of shell scripts.
+func onlyPrograms(t *testing.T, scripts map[string]string) {
+	folder := t.TempDir()
+	t.Setenv("PATH", folder)
+	for name, script := range scripts {
+		require.NoError(t, os.WriteFile(filepath.Join(folder, name), []byte("#!/bin/sh\n"+script), 0o700))
+	}
+}
+
+func TestAnImageIsSavedForTheNodesPlatformIfTheEngineCan(t *testing.T) {
+	const (
+		saves   = `file=$3; shift 3; echo "${0##*/} $*" > "$file"`
+		noFlag  = `case "$*" in *--platform*) echo unknown flag >&2; exit 125; esac; `
+		noImage = `echo no such image >&2; exit 1`
+	)
+	file := filepath.Join(t.TempDir(), "saved.tar")
+	for want, engines := range map[string]map[string]string{
+		"docker --platform linux/arm64 redis:7\n": {"docker": saves, "podman": saves},
+		"docker redis:7\n":                        {"docker": noFlag + saves, "podman": saves},
+		"podman redis:7\n":                        {"docker": noImage, "podman": noFlag + saves},
+	} {
+		onlyPrograms(t, engines)
+		archive, err := archiveOf(t.Context(), "redis:7", "arm64", file)
+		require.NoError(t, err)
+		got, err := os.ReadFile(archive)
+		require.NoError(t, err)
+		require.Equal(t, want, string(got))
+	}
+	onlyPrograms(t, map[string]string{"docker": noFlag + noImage})
+	_, err := archiveOf(t.Context(), "redis:7", "arm64", file)
+	require.ErrorContains(t, err, "no such image")
+	require.NotContains(t, err.Error(), "unknown flag")
+}
+
+func TestTheRefusalOfADesktopClusterSaysHowToCreateAnother(t *testing.T) {
+	onlyPrograms(t, map[string]string{"kubectl": `[ "$1" = config ] && echo docker-desktop || echo '{"items":[{}]}'`})
+	_, err := findCluster(t.Context(), ".")
+	require.ErrorContains(t, err, `"docker-desktop" is not one of`)
+	require.ErrorContains(t, err, "kind create cluster")
 }
