@@ -98,11 +98,9 @@ func nodeOf(ctx context.Context, system actor.ActorSystem, options []remote.Remo
 	starting.Lock()
 	defer starting.Unlock()
 	name := directoryName(system.Host(), system.Port())
-	if pid, err := system.LocalActor(name); err == nil {
-		if n, ok := pid.Actor().(*node); ok && pid.IsRunning() {
-			n.configure(options)
-			return n, nil
-		}
+	if n, _ := runningNode(system); n != nil {
+		n.configure(options)
+		return n, nil
 	}
 	n := &node{
 		system: system, origin: time.Now(), remote: options, defaults: clientDefaults(system),
@@ -211,8 +209,8 @@ func (n *node) answer(m *wire.Lookup) *wire.LookupReply {
 	case m.GetFollowed() != "":
 		return n.announce(m.GetFollowed(), core.Peer(m.GetController()))
 	case m.GetActor() != "":
-		pid, err := n.system.LocalActor(m.GetActor())
-		return &wire.LookupReply{Alive: err == nil && !pid.IsStopping()}
+		pid, ok := localActor(n.system, m.GetActor())
+		return &wire.LookupReply{Alive: ok && !pid.IsStopping()}
 	}
 	return &wire.LookupReply{}
 }

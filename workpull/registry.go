@@ -71,11 +71,16 @@ func (n *node) trySpawn(ctx, lasting context.Context, name string, a actor.Actor
 	return nil, err
 }
 
+// localActor looks up an actor of this system. If the actor leaves the tree during the call, GoAkt returns nil and no error.
+func localActor(system actor.ActorSystem, name string) (*actor.PID, bool) {
+	pid, err := system.LocalActor(name)
+	return pid, err == nil && pid != nil
+}
+
 // inTree makes sure that GoAkt has the actor in its tree: it ignores the error
 // when the node cannot be added.
 func (n *node) inTree(pid *actor.PID) error {
-	found, err := n.system.LocalActor(pid.Name())
-	if err == nil && found == pid {
+	if found, _ := localActor(n.system, pid.Name()); found == pid {
 		return nil
 	}
 	return errors.Join(fmt.Errorf("%s was not added to the actor tree", pid.Name()), pid.Shutdown(context.Background()))
@@ -135,8 +140,8 @@ func (n *node) free(ctx context.Context, name string) error {
 // its node refuses or says so, or is silent and no longer a member.
 func (n *node) holds(ctx context.Context, holder *address.Address) bool {
 	if n.isHere(holder.Host(), holder.Port()) {
-		pid, err := n.system.LocalActor(holder.Name())
-		return err == nil && pid.ID() == holder.String()
+		pid, ok := localActor(n.system, holder.Name())
+		return ok && pid.ID() == holder.String()
 	}
 	asking, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()

@@ -141,7 +141,7 @@ func endAstray(system actor.ActorSystem, self *actor.PID) {
 	ctx, cancel := context.WithTimeout(context.Background(), astrayPatience)
 	defer cancel()
 	for {
-		if pid, err := system.LocalActor(self.Name()); err == nil && pid == self {
+		if pid, _ := localActor(system, self.Name()); pid == self {
 			break
 		}
 		select {

@@ -215,8 +215,8 @@ func (n *node) awaitGone(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(ctx, goneTimeout)
 	defer cancel()
 	return poll(ctx, func() bool {
-		pid, err := n.system.LocalActor(name)
-		return err != nil || pid == nil
+		_, found := localActor(n.system, name)
+		return !found
 	})
 }
 

@@ -79,8 +79,8 @@ func Stop(ctx context.Context, system actor.ActorSystem) error {
 
 // runningNode is the system's node, if there is one.
 func runningNode(system actor.ActorSystem) (*node, *actor.PID) {
-	pid, err := system.LocalActor(directoryName(system.Host(), system.Port()))
-	if err != nil {
+	pid, found := localActor(system, directoryName(system.Host(), system.Port()))
+	if !found {
 		return nil, nil
 	}
 	n, ok := pid.Actor().(*node)
