@@ -40,6 +40,7 @@ func TestPythonPackage(t *testing.T) {
 	t.Parallel()
 	runToEnd(t, pythonScript(t, "python/test_workpull.py"))
 	runToEnd(t, pythonScript(t, "python/test_handler.py"))
+	runToEnd(t, pythonScript(t, "python/test_kinds.py"))
 }
 
 func TestPythonPackageWithAiohttp(t *testing.T) {
@@ -50,6 +51,21 @@ func TestPythonPackageWithAiohttp(t *testing.T) {
 func TestTypeScriptPackage(t *testing.T) {
 	t.Parallel()
 	runToEnd(t, nodeScript(t, "typescript/workpull.test.mjs"))
+}
+
+func TestScriptsRunOnTheChosenVersions(t *testing.T) {
+	if testing.Short() {
+		t.Skip("run make test-clients")
+	}
+	const python = "import sys; print('running on python3', sys.version)\n"
+	dir := t.TempDir()
+	plain := runToEnd(t, pythonScript(t, writeFile(t, dir, "plain.py", python)))
+	async := runToEnd(t, asyncScript(t, writeFile(t, dir, "async.py", python+"import aiohttp; print('running on aiohttp', aiohttp.__version__)")))
+	node := runToEnd(t, nodeScript(t, writeFile(t, dir, "node.mjs", "console.log('running on node', process.versions.node)")))
+	programs.RequireVersion(t, programs.Python, plain)
+	programs.RequireVersion(t, programs.Python, async)
+	programs.RequireVersion(t, programs.Aiohttp, async)
+	programs.RequireVersion(t, programs.Node, node)
 }
 
 // pythonScript returns the unstarted command of a script that imports the package. With -S, it finds no other package.
@@ -114,9 +130,12 @@ func inProject(program string, args ...string) *exec.Cmd {
 	return command
 }
 
-func runToEnd(t *testing.T, command *exec.Cmd) {
+func runToEnd(t *testing.T, command *exec.Cmd) string {
 	t.Helper()
-	if output, err := command.CombinedOutput(); err != nil {
+	output, err := command.CombinedOutput()
+	if err != nil {
 		t.Fatalf("%s: %v\n%s", command, err, output)
 	}
+	require.NotRegexp(t, `skipped[= ][1-9]`, string(output), "a test of the script was skipped")
+	return string(output)
 }

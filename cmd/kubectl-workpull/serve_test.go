@@ -114,6 +114,9 @@ func TestServe(t *testing.T) {
 			if strings.HasPrefix(s.name, "python") {
 				p.submitKind("fork", "fork", "7", nil)
 				p.requireResult("fork", "[-15,7]", jsonType)
+				programs.RequireVersion(t, programs.Python, p.log())
+			} else {
+				programs.RequireVersion(t, programs.Node, p.log())
 			}
 			require.NotRegexp(t, "sent again|Restarting the handler|Warning", p.log())
 			if s.concurrency == 1 {

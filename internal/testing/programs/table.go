@@ -83,8 +83,9 @@ var table = map[Program]source{
 		get: "install Python 3.10 or later (Debian: python3)",
 	},
 	Pip: {
-		places: []string{"/usr/bin/python3", "python3"}, probe: []string{"-c", recentPython + "; import setuptools, wheel, pip"},
-		get: "install Python 3.10 or later with pip, setuptools and wheel (Debian: python3-pip python3-setuptools python3-wheel)",
+		variable: "WHEEL_PYTHON", places: []string{"/usr/bin/python3", "python3"},
+		probe: []string{"-c", recentPython + "; import setuptools, wheel, pip"},
+		get:   "install Python 3.10 or later with pip, setuptools and wheel (Debian: python3-pip python3-setuptools python3-wheel), or set WHEEL_PYTHON to such a Python",
 	},
 	Aiohttp: {
 		variable: "AIOHTTP_PYTHON", places: []string{"/usr/bin/python3", "python3"},

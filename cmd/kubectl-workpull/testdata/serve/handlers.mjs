@@ -22,6 +22,7 @@ const Mail = {
 
 setInterval(() => {}, 3_600_000); // keeps the process, as a database connection does
 
+console.log("running on node", process.versions.node);
 await serve(byKind({
   describe: ({ id, attempt, token, contentType, headers, trace, body }) =>
     ({ id, attempt, hasToken: token !== "", contentType, headers, trace, sha256: createHash("sha256").update(body).digest("hex") }),

@@ -187,5 +187,6 @@ async def dispatch_async(job: RunningJob) -> object:
     return await value if inspect.isawaitable(value) else value
 
 
+print("running on python3", sys.version)
 workpull.serve(dispatch_async if ASYNC else dispatch)
 print("serve has returned")
