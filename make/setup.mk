@@ -122,6 +122,19 @@ $(RABBITMQ_4)/complete $(MOTO)/complete $(PIKA)/complete:
 	$(CONDA) create --yes --quiet --prefix $(@D) --override-channels --channel conda-forge $(PACKAGES)
 	@touch $@
 
+# The oldest and the newest versions that the clients support, each as Python-aiohttp-Node.js.
+# docs/reference/compatibility.md names them too.
+CLIENT_VERSIONS ?= 3.10-3.8-20 3.15-3.13-26
+
+.PHONY: clients-setup
+clients-setup: $(CLIENT_VERSIONS:%=$(BIN)/clients-%/complete) ## Put the oldest and the newest Python and Node.js into the cache (needs micromamba or conda)
+
+$(BIN)/clients-%/complete:
+	@[ -n "$(CONDA)" ] || { echo "these versions of Python and Node.js come from conda-forge: install micromamba or conda" >&2; exit 1; }
+	@rm -rf $(@D)
+	$(CONDA) create --yes --quiet --prefix $(@D) --override-channels --channel conda-forge $(join python= aiohttp= nodejs=,$(subst -, ,$*)) pip setuptools wheel
+	@touch $@
+
 .PHONY: python-linters-setup
 python-linters-setup:
 	@if ! command -v flake8 > /dev/null || ! command -v mypy > /dev/null || ! { /usr/bin/python3 -c 'import aiohttp' || python3 -c 'import aiohttp'; } 2> /dev/null; then \

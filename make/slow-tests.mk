@@ -31,6 +31,26 @@ SERVERS := $(BIN)/servers-$(firstword $(shell echo $(SERVER_PACKAGES) | cksum))
 test-servers: servers-setup ## Run the manual's table of servers with the real ones (needs micromamba or conda, and 1.3 GB)
 	PATH="$(SERVERS)/bin:$$PATH" go test -count 1 -vet=off -v -run '^TestServers' ./cmd/kubectl-workpull -args -servers $(SERVERS)
 
+SERVE_TESTS := TestServe TestServeOutlastsItsAgentAndEndsAfterSIGTERM TestExamplesGreetAndFinishTheirJobAfterCtrlC TestGuidesLeadToAResultOnALaptop
+CLIENT_GO_TEST := go test -count 1 -vet=off -v
+
+# With TEST_CLIENT_VERSIONS, the tests check the versions that their scripts report.
+.PHONY: test-clients
+test-clients: clients-setup assets $(JS_TOOLS) ## Test the clients and serve on the oldest and the newest Python and Node.js (needs micromamba or conda)
+	@mkdir -p build/test-clients
+	@for versions in $(CLIENT_VERSIONS); do \
+	  bin=$(BIN)/clients-$$versions/bin log=build/test-clients/$$versions.log; \
+	  export PATH="$$bin:$$PATH" WHEEL_PYTHON=$$bin/python3 AIOHTTP_PYTHON=$$bin/python3 PYTHONNOUSERSITE=1 TEST_CLIENT_VERSIONS=$$versions; \
+	  { $(CLIENT_GO_TEST) -skip '^TestMeasure' ./client && \
+	    $(CLIENT_GO_TEST) -run "^($$(echo $(SERVE_TESTS) | tr ' ' '|'))\$$" ./cmd/kubectl-workpull; } > $$log 2>&1 || { cat $$log; exit 1; }; \
+	  if grep -e '--- SKIP' $$log; then echo "no test may be skipped: $$log has the reason" >&2; exit 1; fi; \
+	  for test in TestScriptsRunOnTheChosenVersions $(SERVE_TESTS); do \
+	    grep -q "^--- PASS: $$test " $$log || { echo "$$test did not run" >&2; exit 1; }; \
+	  done; \
+	  grep -o 'running on .*' $$log | sort -u; \
+	  echo "$$(grep -c -e '--- PASS' $$log) tests passed, and none was skipped"; \
+	done
+
 .PHONY: crash
 crash: postgres-setup ## Kill producers of each durable queue and check that no job is lost (KILLS=500)
 	KILLS=$(or $(KILLS),500) go test -count 1 -timeout 60m -v ./queue/internal/crash
