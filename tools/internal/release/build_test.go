@@ -265,7 +265,7 @@ func TestMakefileQuotesThePathOfTheClone(t *testing.T) {
 	programs.Need(t, programs.Make)
 	clone := filepath.Join(t.TempDir(), "Ann's Projects")
 	run(t, repository, nil, "sh", "-ec", `mkdir "$0"; cp -R Makefile make tools "$0"`, clone)
-	out := run(t, clone, nil, "env", "-u", "MAKEFLAGS", "make", "-n", "demo", "local-install", "test-all", "images", "lint-go", "verify-api", "check-all")
+	out := run(t, clone, nil, "env", "-u", "MAKEFLAGS", "make", "-n", "--no-print-directory", "demo", "local-install", "test-all", "images", "lint-go", "verify-api", "check-all")
 	if quoted := strings.Count(out, `Ann'\''s Projects'`); quoted == 0 || quoted != strings.Count(out, "Projects") {
 		t.Errorf("a command has the path of the clone without quotes:\n%s", out)
 	}
