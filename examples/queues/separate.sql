@@ -1,7 +1,8 @@
 -- Gives a queue that shares its number with another a new number, and moves its jobs there. It deletes no job.
--- docs/operate/postgresql.md has the command. These variables of psql are required:
+-- docs/operate/postgresql.md has the command. It takes these variables of psql:
 --   queue  the queue that moves, as namespace/name
 --   jobs   a condition on workpull.jobs that is true for the jobs of that queue
+--   apply  yes to keep the changes; without it, the script only shows what it would do
 \set ON_ERROR_STOP on
 \set QUIET on
 BEGIN ISOLATION LEVEL READ COMMITTED;
@@ -34,10 +35,31 @@ UPDATE workpull.jobs j SET sequence = :top + n.place
 FROM (SELECT flow, key, row_number() OVER (ORDER BY sequence) AS place FROM workpull.jobs WHERE flow IN (:old, :new) AND state & 2 = 0) n
 WHERE j.flow = n.flow AND j.key = n.key;
 
+-- From version 4 of the schema on, two counters tell which results are still to be deleted.
+SELECT max(abs(version)) >= 4 AS results FROM workpull.migrations \gset
+\if :results
+    UPDATE workpull.flows f SET expired = 0, last_result = (SELECT coalesce(max(last), 0) FROM workpull.completed WHERE flow = f.number)
+    WHERE number IN (:old, :new);
+\endif
+
 -- The new epoch makes a running producer restart.
 UPDATE workpull.flows f SET epoch = epoch + 1, forgotten = 0,
     cursor = greatest(:top, (SELECT max(sequence) FROM workpull.jobs WHERE flow = f.number)),
     completed = greatest(completed, (SELECT max(last) FROM workpull.completed WHERE flow = f.number))
-WHERE number IN (:old, :new)
-RETURNING flow AS queue, (SELECT count(*) FROM workpull.jobs WHERE flow = f.number AND state & 2 = 0) AS "unfinished jobs";
-COMMIT;
+WHERE number IN (:old, :new);
+
+SELECT string_agg(flow, ' and ') AS queue,
+    (SELECT count(*) FROM workpull.jobs WHERE flow = number AND state & 2 = 0) AS "unfinished jobs",
+    (SELECT count(*) FROM workpull.jobs WHERE flow = number AND state & 2 <> 0) AS "finished jobs"
+FROM workpull.flows WHERE number IN (:old, :new) GROUP BY number;
+
+\if :{?apply}
+\else
+    \set apply no
+\endif
+\if :apply
+    COMMIT;
+\else
+    ROLLBACK;
+    \echo 'No job was moved. If these counts are right, repeat the command with -v apply=yes.'
+\endif

@@ -1,7 +1,6 @@
 package postgres
 
 import (
-	"cmp"
 	"context"
 	"embed"
 	"errors"
@@ -86,9 +85,6 @@ func MigrateAndGrant(ctx context.Context, url string, roles ...string) (Migratio
 		const advice = "role %q lacks the privileges to migrate or grant: run 'workpull migrate' with the URL of a role that owns the database and the schema workpull"
 		return Migration{}, pgurl.Advise(fmt.Sprintf(advice, c.ConnConfig.User), err)
 	}
-	if code(err) == codeDuplicate {
-		return Migration{}, cmp.Or(checkNumber(ctx, alone{conn}, anyFlow), err)
-	}
 	if code(err) == codeLocked {
 		return Migration{}, pgurl.Advise("the tables of the schema workpull are in use by "+holders(ctx, conn)+": try again later, or end the session that keeps its lock", err)
 	}
@@ -108,7 +104,12 @@ func migrateAndGrant(ctx context.Context, conn *pgx.Conn, roles []string) (m Mig
 	if m.From, err = currentVersion(ctx, conn); err != nil {
 		return m, err
 	}
-	if err := migratePatiently(ctx, conn); err != nil {
+	err = migratePatiently(ctx, conn)
+	// A version proves no index, because logical replication copies the rows of migrations and no changes of the schema.
+	if shared := checkNumber(ctx, alone{conn}, anyFlow); errors.Is(shared, ErrSharedNumber) {
+		return m, shared
+	}
+	if err != nil {
 		return m, err
 	}
 	if m.To, err = currentVersion(ctx, conn); err != nil {

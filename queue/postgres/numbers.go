@@ -18,19 +18,15 @@ const anyFlow = ""
 // checkNumber returns ErrSharedNumber if another flow has the number of this one.
 func checkNumber(ctx context.Context, conn querier, flow string) error {
 	const query = `
-		SELECT number, string_agg('"' || flow || '"', ' and ' ORDER BY flow) FROM workpull.flows
-		WHERE $1::text = '' OR number = (SELECT number FROM workpull.flows WHERE flow = $1)
-		GROUP BY number HAVING count(*) > 1 ORDER BY number LIMIT 1`
-	var shared int32
-	var names string
-	switch err := conn.QueryRow(ctx, query, flow).Scan(&shared, &names); {
-	case errors.Is(err, pgx.ErrNoRows):
-		return nil
-	case err != nil:
+		SELECT coalesce(string_agg(format('the queues %s have the same number %s', names, number), ', ' ORDER BY number), '') FROM (
+			SELECT number, string_agg('"' || flow || '"', ' and ' ORDER BY flow) AS names FROM workpull.flows
+			WHERE $1::text = '' OR number = (SELECT number FROM workpull.flows WHERE flow = $1)
+			GROUP BY number HAVING count(*) > 1) shared`
+	var shared string
+	if err := conn.QueryRow(ctx, query, flow).Scan(&shared); err != nil || shared == "" {
 		return err
 	}
-	return fmt.Errorf(`the queues %s have the same number %d in workpull.flows, so %w; the jobs stay stored until you follow "Separate two queues" in docs/operate/postgresql.md`,
-		names, shared, ErrSharedNumber)
+	return fmt.Errorf(`%s in workpull.flows, so %w; the jobs stay stored until you follow "Separate two queues" in docs/operate/postgresql.md`, shared, ErrSharedNumber)
 }
 
 // createFlow creates a flow unless it exists, with a number that no row has. The sequence repeats numbers in a

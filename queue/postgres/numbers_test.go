@@ -58,6 +58,18 @@ func TestAReleasedProgramGetsAFreeNumberAfterTheMigration(t *testing.T) {
 	require.Empty(t, keys)
 }
 
+// A migration during logical replication leaves the copy with version 6 and without its index.
+func TestAllSharedNumbersAreReportedWithoutTheIndex(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	running := newWriter(t, url, "a")
+	load(t, url, "b").must(t, "DROP INDEX workpull.flows_number_idx; "+resetSequence)
+	load(t, url, "c")
+	load(t, url, "d")
+	require.ErrorContains(t, Migrate(t.Context(), url), `"a" and "c" have the same number 1, the queues "b" and "d" have the same number 2`)
+	_, err := running.watermark().Verify(t.Context())
+	require.ErrorContains(t, err, `"a" and "c" have the same number 1 in`)
+}
+
 func TestFlowsWithOneNumberAreRefusedUntilTheyAreSeparated(t *testing.T) {
 	psql := filepath.Join(filepath.Dir(programs.Path(t, programs.Postgres)), "psql")
 	script, err := os.ReadFile("../../examples/queues/separate.sql")
@@ -87,15 +99,20 @@ func TestFlowsWithOneNumberAreRefusedUntilTheyAreSeparated(t *testing.T) {
 			require.ErrorContains(t, Migrate(t.Context(), url), message)
 			require.Empty(t, newWriter(t, url, "third").loadIDs(), "other flows work")
 
-			separate := func() (string, error) {
+			separate := func(flags ...string) (string, error) {
 				command := exec.CommandContext(t.Context(), psql, url, "-X", "-v", "queue=exports", "-v", "jobs=key LIKE 'export-%'")
+				command.Args = append(command.Args, flags...)
 				command.Stdin = bytes.NewReader(script)
 				out, err := command.CombinedOutput()
 				return string(out), err
 			}
 			out, err := separate()
 			require.NoError(t, err, out)
-			out, err = separate()
+			require.Regexp(t, `exports +\| +1 \| +1\n`, out)
+			require.ErrorContains(t, Migrate(t.Context(), url), message, "that was a preview")
+			out, err = separate("-v", "apply=yes")
+			require.NoError(t, err, out)
+			out, err = separate("-v", "apply=yes")
 			require.Error(t, err)
 			require.Contains(t, out, "must name a queue that shares its number")
 			require.Equal(t, codeFenced, code(old.commit(t, nil, []string{"mail-1"})))

@@ -81,10 +81,10 @@ func (q *Queue) probe(ctx context.Context, p *pool, conn *pgx.Conn) (none workpu
 	if err := checkNewer(ctx, conn, knownVersions()); err != nil {
 		return none, err
 	}
-	if err := checkNumber(ctx, alone{conn}, q.address.flow); err != nil {
-		return none, err
-	}
 	found, err := sight(ctx, alone{conn}, q.address.flow)
+	if found.shared {
+		err = checkNumber(ctx, alone{conn}, q.address.flow)
+	}
 	if err != nil || found.epoch == 0 {
 		return none, err
 	}

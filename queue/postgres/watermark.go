@@ -148,7 +148,8 @@ func (w *Watermark) begin(q *Queue, s start) {
 // sighting is a flow as the database has it. The zero value is a missing flow.
 type sighting struct {
 	position
-	at time.Time // of a write that the flow has
+	at     time.Time // of a write that the flow has
+	shared bool      // another flow has its number
 }
 
 // behind reports whether the flow lacks writes of own, and no other writer has loaded it since.
@@ -168,14 +169,15 @@ func (s sighting) fence(own position) error {
 func sight(ctx context.Context, conn querier, flow string) (s sighting, err error) {
 	const query = `
 		SELECT f.epoch, coalesce(f.began, 0), coalesce(c.cursor, f.stored), coalesce(c.written, f.commits, 0),
-			greatest(c.at, to_timestamp(nullif(f.began, 0) / 1000000)), pg_is_in_recovery()
+			greatest(c.at, to_timestamp(nullif(f.began, 0) / 1000000)), pg_is_in_recovery(),
+			EXISTS (SELECT FROM workpull.flows WHERE number = f.number AND flow <> $1)
 		FROM (SELECT NULL::bigint AS loaded, NULL::bigint AS written, NULL::bigint AS cursor) absent
 		LEFT JOIN LATERAL (SELECT number, epoch, completed, loaded AS began, cursor AS stored, written AS commits FROM workpull.flows WHERE flow = $1) f ON true
 		LEFT JOIN LATERAL (SELECT cursor, written, at FROM workpull.completed WHERE flow = f.number AND last > f.completed ORDER BY last DESC LIMIT 1) c ON true`
 	var epoch, cursor *int64
 	var at *time.Time
 	var standby bool
-	switch err := conn.QueryRow(ctx, query, flow).Scan(&epoch, &s.loaded, &cursor, &s.written, &at, &standby); {
+	switch err := conn.QueryRow(ctx, query, flow).Scan(&epoch, &s.loaded, &cursor, &s.written, &at, &standby, &s.shared); {
 	case err != nil:
 		return sighting{}, err
 	case standby: // it may only lag
@@ -191,6 +193,7 @@ func sight(ctx context.Context, conn querier, flow string) (s sighting, err erro
 
 // Verify returns nil if the database has all writes that it has acknowledged to this writer, and the epoch that it
 // checked. The error is ErrWentBack if some are missing, and workpull.ErrQueueFenced if the flow was loaded again.
+// It is ErrSharedNumber if an older program has given the flow's number to another.
 // Verify is one round trip, and neither writes nor migrates. It uses the queue that loaded last, and does
 // nothing before the first load.
 func (w *Watermark) Verify(ctx context.Context) (workpull.QueueEpoch, error) {
@@ -216,6 +219,9 @@ func (q *Queue) verify(ctx context.Context, own position) error {
 	var ended bool
 	look := func(ctx context.Context, conn *pgx.Conn) (err error) {
 		found, err = sight(ctx, alone{conn}, q.address.flow)
+		if found.shared {
+			err = checkNumber(ctx, alone{conn}, q.address.flow)
+		}
 		ended = conn.IsClosed()
 		return err
 	}

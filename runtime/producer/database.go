@@ -70,7 +70,7 @@ func (d *database) open() *postgres.Queue {
 }
 
 // verify reports whether the database has all acknowledged writes. It makes the controller reload if the database
-// has lost some or has another writer. Other errors are left to the next write.
+// has lost some, has another writer or has mixed two queues. Other errors are left to the next write.
 func (d *database) verify(ctx context.Context) bool {
 	defer d.verifications.Add(1)
 	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
@@ -80,7 +80,7 @@ func (d *database) verify(ctx context.Context) bool {
 		return false
 	}
 	epoch, err := d.watermark.Verify(ctx)
-	if errors.Is(err, postgres.ErrWentBack) || errors.Is(err, workpull.ErrQueueFenced) {
+	if errors.Is(err, postgres.ErrWentBack) || errors.Is(err, postgres.ErrSharedNumber) || errors.Is(err, workpull.ErrQueueFenced) {
 		_ = workpull.Reload(ctx, pid, epoch) // after a failure, the next verification tries again
 	}
 	return err == nil
