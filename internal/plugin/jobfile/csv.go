@@ -38,15 +38,9 @@ func (r *Reader) openCSV(delimiter rune, o Options) error {
 	if err != nil {
 		return err
 	}
-	r.text.skipTo(l.line())
-	t := &table{text: r.text, in: newCSVReader(r.text, l.delimiter), o: o, header: l.line(), quoted: l.rows[0].quoted, guess: l.guess(o)}
-	t.in.ReuseRecord = true
-	if err := t.readHeader(l.rowNames); err != nil {
+	t, err := openTable(r.text, l, o)
+	if err != nil {
 		return err
-	}
-	// Some programs end every row with a delimiter. If only some rows have one, their cells may have shifted.
-	if len(l.rows) > 1 {
-		t.width = max(t.width, len(slices.MinFunc(l.rows[1:], func(a, b row) int { return len(a.cells) - len(b.cells) }).cells))
 	}
 	r.next, r.warnings, r.fields = t.next, t.warnings, t.names
 	r.format = "CSV with " + cmp.Or(delimiterNames[l.delimiter], fmt.Sprintf("%q", l.delimiter))
@@ -56,6 +50,21 @@ func (r *Reader) openCSV(delimiter rune, o Options) error {
 	}
 	r.detail = fmt.Sprintf("header in line %d: %s", t.header, list(shown))
 	return nil
+}
+
+// openTable reads up to the end of the header.
+func openTable(in *text, l layout, o Options) (*table, error) {
+	in.skipTo(l.line())
+	t := &table{text: in, in: newCSVReader(in, l.delimiter), o: o, header: l.line(), quoted: l.rows[0].quoted, guess: l.guess(o)}
+	t.in.ReuseRecord = true
+	if err := t.readHeader(l.rowNames); err != nil {
+		return nil, err
+	}
+	// Some programs end every row with a delimiter. If only some rows have one, their cells may have shifted.
+	if len(l.rows) > 1 {
+		t.width = max(t.width, len(slices.MinFunc(l.rows[1:], func(a, b row) int { return len(a.cells) - len(b.cells) }).cells))
+	}
+	return t, nil
 }
 
 // fieldOf returns the field of a column. The index of pandas and R has no name, and keeps that.

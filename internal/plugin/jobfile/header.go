@@ -66,6 +66,7 @@ type layout struct {
 	titles    []row
 	rows      []row // the header and the first rows
 	rowNames  bool  // each row begins with a cell that the header lacks. The header in rows has an empty one there.
+	otherLine int   // the header's line if this header is a title, or 0 if it cannot be one
 }
 
 func (l layout) line() int { return l.rows[0].line }
@@ -97,26 +98,49 @@ func findLayout(t *text, delimiter rune, o Options) (layout, error) {
 			return layout{}, err
 		}
 	}
+	// A row with one filled cell can be a header or a title. If the file can be read in both ways, it is the header.
+	l, err := chooseLayout(head, t.ended, delimiters, o, false)
+	titled, titledErr := chooseLayout(head, t.ended, delimiters, o, true)
+	if titledErr != nil || len(titled.titles) == 0 || len(titled.rows) == 1 {
+		return l, err
+	}
+	if valid, named := titled.try(head, t.ended, o); !valid || !named {
+		return l, err
+	}
+	if err != nil {
+		return titled, nil
+	}
+	if valid, _ := l.try(head, t.ended, o); !valid {
+		return titled, nil
+	}
+	if titled.line() > l.line() {
+		l.otherLine = titled.line()
+	}
+	return l, nil
+}
+
+// chooseLayout returns the layout with the best of the delimiters. The head begins after the skipped lines.
+func chooseLayout(head []byte, skipped int, delimiters []rune, o Options, preferTitles bool) (layout, error) {
 	var found []layout
 	for _, d := range delimiters {
-		if l, ok := arrange(sample(head, d, t.ended), d, o); ok {
+		if l, ok := arrange(sample(head, d, skipped), d, o, preferTitles); ok {
 			found = append(found, l)
 		}
 	}
 	if found == nil { // The table has one column.
-		found = []layout{{delimiter: delimiters[0], rows: sample(head, delimiters[0], t.ended)}}
+		found = []layout{{delimiter: delimiters[0], rows: sample(head, delimiters[0], skipped)}}
 	}
 	slices.SortStableFunc(found, func(a, b layout) int { return slices.Compare(b.rank(), a.rank()) })
 	l := found[0]
 	switch {
 	case l.rows == nil, o.HeaderLine > 0 && l.line() != o.HeaderLine:
-		return l, fmt.Errorf("line %d: no header was found, or it has a stray quote; want column names, and --header-line if they are in another line", max(o.HeaderLine, t.ended+1))
+		return l, fmt.Errorf("line %d: no header was found, or it has a stray quote; want column names, and --header-line if they are in another line", max(o.HeaderLine, skipped+1))
 	case len(found) > 1 && len(l.rows[0].cells) > 1 && slices.Equal(l.rank(), found[1].rank()):
 		return l, fmt.Errorf("line %d: both %q and %q could separate the columns; want --delimiter", l.line(), l.delimiter, found[1].delimiter)
 	case o.HeaderLine > 0:
 		return l, nil
 	}
-	return l, l.doubt(o)
+	return l, l.doubt(o, preferTitles)
 }
 
 // sample reads up to 100 rows. The head begins after the skipped lines.
@@ -141,14 +165,15 @@ func sample(head []byte, delimiter rune, skipped int) (rows []row) {
 
 // arrange finds the header among rows. It is the first row, unless that is a title: a row with one filled cell
 // above a table of several columns. It reports false if there is no such table.
-func arrange(rows []row, delimiter rune, o Options) (layout, bool) {
+// With preferTitles, it does not look for the headers of pandas and R, which can have one filled cell too.
+func arrange(rows []row, delimiter rune, o Options, preferTitles bool) (layout, bool) {
 	for i, r := range rows {
 		l := layout{delimiter: delimiter, titles: rows[:i], rows: rows[i:]}
-		if l.rowNames = l.hasRowNames(o); l.rowNames {
+		if l.rowNames = !preferTitles && l.hasRowNames(o); l.rowNames {
 			l.rows[0].cells = slices.Insert(r.cells, 0, "")
 			return l, true
 		}
-		if o.HeaderLine > 0 || o.ID != "" && r.cells[0] == o.ID || l.namesOneColumn() {
+		if o.HeaderLine > 0 || o.ID != "" && r.cells[0] == o.ID || !preferTitles && l.namesOneColumn() {
 			return l, true
 		}
 		if filled(r.cells) > 1 {
@@ -158,6 +183,21 @@ func arrange(rows []row, delimiter rune, o Options) (layout, bool) {
 		}
 	}
 	return layout{}, false
+}
+
+// try reads the head with this layout. It reports whether each row makes a job, and whether each value has a column's name.
+func (l layout) try(head []byte, skipped int, o Options) (valid, named bool) {
+	in := &text{in: bufio.NewReader(bytes.NewReader(head)), ended: skipped}
+	t, err := openTable(in, l, o)
+	if err != nil {
+		return false, false
+	}
+	for err == nil {
+		_, err = t.next()
+	}
+	_, end := in.in.Peek(1)
+	cutOff := end != nil && len(head) == headBytes // The last row may go on after the head.
+	return errors.Is(err, io.EOF) || cutOff, t.unnamed.count == 0
 }
 
 // hasRowNames recognizes R's write.table, whose header has one cell fewer than each row. A cell with an
@@ -248,7 +288,7 @@ func (l layout) rank() []int {
 }
 
 // doubt returns an error if the detected header could be something else.
-func (l layout) doubt(o Options) error {
+func (l layout) doubt(o Options, preferTitles bool) error {
 	header := l.rows[0].cells
 	spaced := func(cells []string) bool { return len(cells) > 1 && strings.HasPrefix(cells[1], " ") } // as in a sentence
 	switch value := dataIn(header); {
@@ -260,7 +300,8 @@ func (l layout) doubt(o Options) error {
 		return fmt.Errorf("line %d: %.64q is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter", l.line(), header[0])
 	case value != "" && len(l.titles) == 0:
 		return fmt.Errorf("line %d: %.64q looks like data, not like a column's name; want a header: add one, or give its line with --header-line", l.line(), value)
-	case len(l.titles) > 0 && (value != "" || len(l.titles) > maxTitles || couldName(l.titles, l.rows)), l.line() > 1 && spaced(header): // Such as "Smith, Ann" below "name".
+	case len(l.titles) > 0 && (value != "" || len(l.titles) > maxTitles || !preferTitles && couldName(l.titles, l.rows)),
+		l.line() > 1 && spaced(header): // Such as "Smith, Ann" below "name".
 		return fmt.Errorf("line %d: this could be the header, or a row below it; want --header-line with the header's line, and --delimiter if there is one column", l.line())
 	case looksLikeHeader(l.rows[1:]), len(l.rows) > 2 && dataIn(l.rows[1].cells) == "" && spaced(header) && !spaced(l.rows[1].cells):
 		return fmt.Errorf("line %d: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it", l.line())
@@ -274,9 +315,11 @@ func (l layout) isOneColumn(o Options) bool {
 	return tableFile.MatchString(o.Name) && !strings.ContainsAny(name, ";\t|") && (word.MatchString(name) || looksLikeHeader(l.rows))
 }
 
-// guess returns a warning if a row that makes no job could be one, or "".
+// guess returns a warning if a row that makes no job could be one, or if the header could be a title. Otherwise it returns "".
 func (l layout) guess(o Options) string {
 	switch header := l.rows[0].cells; {
+	case l.otherLine > 0:
+		return fmt.Sprintf("line %d is read as the header, but it could be a title. Add --header-line %[1]d if it is the header, or --header-line %d if it is a title.", l.line(), l.otherLine)
 	case len(l.titles) > 0:
 		return fmt.Sprintf("line %d is the header, so the text above it makes no job. Add --header-line %[1]d if this is right, or give the header's line.", l.line())
 	case o.Format == "" && len(header) == 1 && header[0] != o.ID:

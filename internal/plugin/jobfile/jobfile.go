@@ -1,5 +1,5 @@
 // Package jobfile reads the files that people submit as jobs: CSV, JSON, batch files and lines of text.
-// It reads a stream in bounded memory. If a file can be read in two ways, the error names the flag that decides.
+// It reads a stream in bounded memory. If a file can be read in two ways, an error or a warning names the flag that decides.
 package jobfile
 
 import (

@@ -72,6 +72,51 @@ func TestTablesOfPandasAndRLoseNoRow(t *testing.T) {
 	}
 }
 
+func TestATitleIsSkippedWithAWarning(t *testing.T) {
+	const table, want = "name,city\nann,Rome\nbob,Oslo\n", `{"name":"ann","city":"Rome"} {"name":"bob","city":"Oslo"}`
+	for name, c := range map[string]struct {
+		file string
+		o    Options
+		want string
+	}{
+		"short":                    {"Customer report\n" + table, Options{}, want},
+		"from a spreadsheet":       {"Customers,\n" + table, Options{}, want},
+		"two titles":               {"Customers\nMarch\n" + table, Options{}, want},
+		"with a margin":            {",Customers,\n,name,city\n,ann,Rome\n,bob,Oslo\n", Options{}, want},
+		"at the right, with ids":   {",Customers\n" + table, Options{ID: "name"}, want},
+		"at the right, and groups": {",Customers\n" + table, Options{GroupBy: "city"}, want},
+		"at the right of numbers":  {",Customers\nname,age\nann,30\n", Options{}, `{"name":"ann","age":"30"}`},
+		"two above a margin":       {",Customers\n,March\n,name,city\n,ann,Rome\n,bob,Oslo\n", Options{}, want},
+		"left and right":           {"Customers,\n,March\n" + table, Options{}, want},
+		"a year at the right":      {",2026\n" + table, Options{}, want},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, delimiter := range []string{",", ";", "\t", "|"} {
+				got, warnings := bodies(t, strings.ReplaceAll(c.file, ",", delimiter), c.o)
+				require.Equal(t, c.want, strings.Join(got, " "))
+				require.Regexp(t, "^line [23] is the header.* --header-line", strings.Join(warnings, "\n"))
+			}
+		})
+	}
+}
+
+func TestARowAcrossTheEndOfTheHeadDoesNotDecideOnATitle(t *testing.T) {
+	for _, long := range []string{strings.Repeat("x", headBytes), `"` + strings.Repeat("x\n", headBytes) + `"`} {
+		for first, jobs := range map[string]int{"Customers": 2, ",Customers": 3} {
+			got, _ := bodies(t, first+"\nname,city\nann,Rome\n"+long+",Oslo\n", Options{})
+			require.Len(t, got, jobs, first)
+		}
+	}
+}
+
+func TestAHeaderThatCannotBeATitleGetsNoWarning(t *testing.T) {
+	for file, o := range map[string]Options{",prompt\n0,cat\n1,dog\n": {}, ",prompt\na,cat\nb,dog\n": {ID: "prompt"}} {
+		got, warnings := bodies(t, file, o)
+		require.Len(t, got, 2)
+		require.Empty(t, warnings)
+	}
+}
+
 func TestWarningsNameTheFlagThatEndsThem(t *testing.T) {
 	for _, c := range []struct {
 		file, warning string
@@ -82,6 +127,9 @@ func TestWarningsNameTheFlagThatEndsThem(t *testing.T) {
 		{"a,b\n,\n\nx,y\n", "line 2: .*1 in all.* --keep-empty-rows", Options{KeepEmptyRows: true}, `{"a":"","b":""}`},
 		{"Orders,\n1,ann\n", "line 2: .* --header-line 1", Options{HeaderLine: 1}, `{"Orders":"1","column2":"ann"}`},
 		{"Orders\n\nto,cc\nann,\n", "line 3 is the header.* --header-line 3", Options{HeaderLine: 3}, `{"to":"ann","cc":""}`},
+		{",Customers\nname,city\nann,Rome\n", "line 1 .* --header-line 2 if it is a title", Options{HeaderLine: 2}, `{"name":"ann","city":"Rome"}`},
+		{",prompt\na,cat\nb,dog\n", "line 1 .* --header-line 1 if it is the header", Options{HeaderLine: 1}, `{"":"a","prompt":"cat"}`},
+		{"name,\nAnn,vip\nBob,new\n", "line 2 is the header.* --header-line", Options{HeaderLine: 1}, `{"name":"Ann","column2":"vip"}`},
 		{"cat\ndog\n", `line 1: "cat" .* --format lines`, Options{Format: "lines"}, "cat"},
 		{`{"id":1,"text":"hello"}`, "line 1: .* --format json", Options{Format: "json"}, `{"id":1,"text":"hello"}`},
 		{`{"prompt":{"0":"a","1":"b"}}`, "line 1: .* one job.* --format json", Options{Format: "json"}, `{"prompt":{"0":"a","1":"b"}}`},
