@@ -25,9 +25,10 @@ type Filter struct {
 	Prefix string
 	// Group is the whole of Options.Group.
 	Group string
-	// Reason is a part of Info.Reason. Upper and lower case differ.
+	// Reason is a part of Info.Reason, as it is stored or as a list shows it. A space or " | " can stand for a line break.
+	// Upper and lower case differ.
 	Reason string
-	// Pattern is the whole result of Info.Pattern.
+	// Pattern is the whole result of Info.Pattern. It may have " | " for all line breaks of the reason.
 	Pattern string
 	// Until leaves out the jobs whose last failure is later.
 	Until time.Time
@@ -61,7 +62,7 @@ func (f *Filter) Validate() error {
 // Matches reports whether the filter selects a job.
 func (f *Filter) Matches(j *Info) bool {
 	return (f.State == "" || j.State == f.State) && strings.HasPrefix(j.ID, f.Prefix) && (f.Group == "" || j.Group == f.Group) &&
-		strings.Contains(j.Reason, f.Reason) && (f.Pattern == "" || j.Pattern() == f.Pattern) &&
+		reasonHas(j.Reason, f.Reason) && (f.Pattern == "" || j.hasPattern(f.Pattern)) &&
 		(f.Until.IsZero() || !j.LastFailure().After(f.Until))
 }
 

@@ -75,6 +75,8 @@ func (s *selection) noMatch(f job.Filter) string {
 	switch {
 	case strings.Contains(f.Reason+f.Prefix+f.Group, "*"):
 		text += " * is no wildcard. For a line of jobs --by reason, use --pattern."
+	case strings.Contains(f.Reason, "…"):
+		text += " If the list has shortened the error, give all that it shows, or a part that has no … in it."
 	case f.Pattern != "":
 		text += " --pattern wants a whole line of jobs --by reason, and --reason takes a part."
 	}
