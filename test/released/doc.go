@@ -9,7 +9,8 @@
 //
 // A scenario first runs with the release alone. It then runs with each combination of its parts replaced by today's,
 // and each step must give the same exit status and stdout. JSON may gain fields. Of times, measurements and
-// messages for people, only the type is compared. The table accepted has the differences that can no longer be undone.
+// messages for people, only the type is compared.
+// The table accepted has the differences that can no longer be undone.
 //
 // To add a case, add a line to a file testdata/*.steps. Each line is a command of bash, with the functions
 // of testdata/functions.sh. Its first character says what the release must do, so that a mistyped step cannot pass:

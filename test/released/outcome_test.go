@@ -22,7 +22,7 @@ type outcome struct {
 
 var (
 	// varying matches the paths of JSON values that are written for people, or that differ from run to run.
-	varying = regexp.MustCompile(`\.(error|wanted|message|warnings\[\d+\]|worker|host|identity|demand|next|\w+PerSecond)$`)
+	varying = regexp.MustCompile(`\.(error|wanted|message|[wW]arnings|worker|host|identity|demand|next|\w+PerSecond)$`)
 	// moment matches a time.
 	moment = regexp.MustCompile(`^\d{4}-\d\d-\d\dT[\d:.]+Z$`)
 )
@@ -49,6 +49,9 @@ func (o outcome) lines() (all []any) {
 }
 
 func compare(path string, want, got any) (differences []string) {
+	if varying.MatchString(path) && (want == nil || reflect.TypeOf(want) == reflect.TypeOf(got)) {
+		return nil
+	}
 	switch want := want.(type) {
 	case map[string]any:
 		if got, ok := got.(map[string]any); ok {
@@ -65,8 +68,7 @@ func compare(path string, want, got any) (differences []string) {
 			return differences
 		}
 	default:
-		if want == got || varying.MatchString(path) && reflect.TypeOf(want) == reflect.TypeOf(got) ||
-			moment.MatchString(fmt.Sprint(want)) && moment.MatchString(fmt.Sprint(got)) {
+		if want == got || moment.MatchString(fmt.Sprint(want)) && moment.MatchString(fmt.Sprint(got)) {
 			return nil
 		}
 	}

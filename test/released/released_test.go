@@ -56,7 +56,17 @@ var scenarios = []scenario{
 
 // accepted has patterns of differences from a release, which a later release has made its own promise.
 // They are matched against "test: step: difference".
-var accepted = map[string][]string{}
+var accepted = map[string][]string{
+	"ea4bb45": {
+		// Since v0.4.0, this first line is the header of pandas.
+		`/new-plugin.*: rows ',Customers\\nname,city\\nann,Rome\\nbob,Oslo\\n': stdout`,
+		// Since v0.4.0, agents keep the line breaks of a reason. An earlier producer compares them exactly.
+		`-handler/new-worker.*\.reason was .*, and is ".*upstream failed:\\n  connection refused"$`,
+		`-handler/new-worker: wp jobs --(reason|pattern) '.*failed: `,
+		// Since v0.4.0, advice can follow the reason of a time-out.
+		`/http-handler/new-worker.*\.reason was "timed out after 1s", and is "timed out after 1s; `,
+	},
+}
 
 func TestReleased(t *testing.T) {
 	programs.Need(t, programs.Git, programs.Curl, programs.Python, programs.Node)
