@@ -31,6 +31,10 @@ SERVERS := $(BIN)/servers-$(firstword $(shell echo $(SERVER_PACKAGES) | cksum))
 test-servers: servers-setup ## Run the manual's table of servers with the real ones (needs micromamba or conda, and 1.3 GB)
 	PATH="$(SERVERS)/bin:$$PATH" go test -count 1 -vet=off -v -run '^TestServers' ./cmd/kubectl-workpull -args -servers $(SERVERS)
 
+.PHONY: test-released
+test-released: languages-setup ## Mix the programs of RELEASED with those of the working tree, or of the commit CURRENT, and compare what they do (RUN selects cases)
+	CURRENT=$(call quoted,$(CURRENT)) WORKPULL_REQUIRE_PROGRAMS=1 go test -tags e2e -count 1 -vet=off -timeout 1h -parallel 4 -v -run '$(RUN)' ./test/released
+
 SERVE_TESTS := TestServe TestServeOutlastsItsAgentAndEndsAfterSIGTERM TestExamplesGreetAndFinishTheirJobAfterCtrlC TestGuidesLeadToAResultOnALaptop
 CLIENT_GO_TEST := go test -count 1 -vet=off -v
 
