@@ -38,6 +38,15 @@ func (s *spec) budget() budget.Budget {
 	return budget.Of(s.memoryLimit)
 }
 
+// warnIfOverdrawn says once a minute why jobs wait beside idle workers.
+func (c *producerController) warnIfOverdrawn() {
+	if c.core.Overdrawn() && time.Since(c.overdrawnWarned) >= time.Minute {
+		c.overdrawnWarned = time.Now()
+		c.node.system.Logger().Warnf("%s: failed jobs have used up the memory, so few jobs are dispatched until they succeed again; "+
+			"mend the cause of the failures, drop dead jobs, or raise the memory limit", c.endpoint.spec.name)
+	}
+}
+
 // endedSends collects the bytes of payloads that have left the outboxes, until the controller's next turn.
 type endedSends struct {
 	mu        sync.Mutex

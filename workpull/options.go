@@ -12,6 +12,7 @@ import (
 	"github.com/tochemey/goakt/v3/remote"
 
 	"github.com/workpull/operator/internal/admission"
+	"github.com/workpull/operator/internal/arrival"
 	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -63,10 +64,11 @@ type spec struct {
 	queue        DurableWorkQueue // nil is none
 	retry        queueRetry
 	oneCommit    bool
-	memoryLimit  int                    // 0 is none
-	history      *core.History          // nil is none
-	backlogWatch func(Full)             // nil without a limit
-	gate         *admission.Gate        // nil unless the program reserves places
+	memoryLimit  int             // 0 is none
+	history      *core.History   // nil is none
+	backlogWatch func(Full)      // nil without a limit
+	gate         *admission.Gate // nil unless the program reserves places
+	arrivals     *arrival.Gate
 	endWatch     func(messageID string) // nil is none
 
 	// of a worker

@@ -48,7 +48,7 @@ type producerController struct {
 	reportedFull Full       // as the watch was last told
 	full         bool       // the queue had no room for the last job
 
-	outdatedWarned time.Time
+	outdatedWarned, overdrawnWarned time.Time
 }
 
 var _ actor.Actor = (*producerController)(nil)
@@ -170,7 +170,9 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 		c.core.SetClock(clock{c.node.origin}.now())
 		c.obey(now)                 // a job that was held back is canceled before the tick dispatches it
 		c.sends.report(now, c.core) // a restart of the actor loses the notice
+		c.excuseWaiting(now)
 		c.core.Tick(now, m.generation)
+		c.warnIfOverdrawn()
 		if m.generation == c.core.Generation() {
 			c.arm()
 		}
@@ -259,6 +261,9 @@ func (c *producerController) start(ctx *actor.ReceiveContext, now time.Duration)
 	c.node.enter(companion{pid: c.self, endpoint: c.endpoint})
 	c.core.SetClock(clock{c.node.origin}.now())
 	c.core.Start(now, randomID(), c.endpoint.takeQueue())
+	if gate := c.endpoint.spec.arrivals; gate != nil {
+		gate.SetReceiver(c.awaitHandled)
+	}
 	c.reportBacklog(true)
 	c.reportEnd(AnyJob)
 	c.arm()

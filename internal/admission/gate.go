@@ -81,6 +81,8 @@ const (
 // State is what the controller knows beside the jobs of the backlog.
 type State struct {
 	Memory Memory
+	// Squeeze is the number by which the shares of the buffers are divided, because the jobs have borrowed from them.
+	Squeeze int
 	// Overflow admits children beyond their room, because the backlog cannot shrink otherwise.
 	Overflow bool
 }
@@ -151,6 +153,13 @@ func (g *Gate) SetState(s State) {
 	defer g.mu.Unlock()
 	g.state = s
 	g.wake()
+}
+
+// Squeeze returns that of the state, and at least 1.
+func (g *Gate) Squeeze() int {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return max(1, g.state.Squeeze)
 }
 
 // Reserve takes a place for a job, or returns why there is none. The place is held until Enter or Release.

@@ -132,6 +132,7 @@ func (p *process) startActors(ctx context.Context) error {
 	s := p.settings
 	n, err := node.Start(ctx, &s.Settings, node.Options{
 		Role: node.Producer, Logger: p.logger, Kinds: []actor.Actor{jobs.DispatcherKind()}, Successor: s.Lease != "", Started: p.podStarted, TLS: p.tls,
+		Arrivals: p.jobs.Arrivals,
 	})
 	if err != nil {
 		return err

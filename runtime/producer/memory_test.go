@@ -1,10 +1,15 @@
 package producer
 
 import (
+	"context"
+	"encoding/binary"
 	"fmt"
+	"io"
+	"net"
 	"net/http"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,6 +17,7 @@ import (
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/worker"
 )
 
 func TestAMemoryQueueRefusesAtItsShareOfTheLimit(t *testing.T) {
@@ -23,7 +29,7 @@ func TestAMemoryQueueRefusesAtItsShareOfTheLimit(t *testing.T) {
 	for _, header := range [][]string{nil, {"Workpull-Group", "new"}, {"Workpull-Run-At", "1h"}} {
 		a := r.call(t, "POST", "/v1/jobs", "x", header...)
 		require.Equal(t, http.StatusTooManyRequests, a.code)
-		require.Equal(t, "unfinished and dead jobs have used up their 16 MiB of the producer's memory limit of 32 MiB", a.problem(t).Error)
+		require.Equal(t, "unfinished and dead jobs have used up their share of the producer's memory limit of 32 MiB", a.problem(t).Error)
 	}
 	require.Equal(t, http.StatusTooManyRequests, r.call(t, "POST", "/v1/batch", `{"id":"line","text":"x"}`).code)
 	require.Equal(t, http.StatusAccepted, r.call(t, "POST", "/v1/jobs?id=3", body).code, "a known job needs no room")
@@ -41,4 +47,38 @@ func TestTheMemoryLimitIsFoundOrSetInBytes(t *testing.T) {
 	for value, want := range map[string]string{"512": "a number of bytes of at least 32 MiB", "512Mi": "in digits only"} {
 		require.ErrorContains(t, node.Parse(new(Settings), map[string]string{podenv.Producer: "jobs", podenv.MemoryLimit: value}), want)
 	}
+}
+
+func TestAResultWaitsForMemoryAndItsJobRunsOnce(t *testing.T) {
+	const size = leastMemoryLimit / 16 // it takes all room
+	set := map[string]string{
+		podenv.RemotingPort: free(t), podenv.LinkPort: free(t), podenv.MemoryLimit: strconv.Itoa(leastMemoryLimit),
+		podenv.ResultRetention: "1h", podenv.MaxResultBytes: strconv.Itoa(size),
+	}
+	p, r := ready(t, set)
+	sender, accepted := net.Pipe()
+	go func() { _, _ = sender.Write(append(binary.BigEndian.AppendUint32(nil, size), make([]byte, size)...)) }()
+	other, err := p.jobs.Arrivals.Wrap(accepted)
+	require.NoError(t, err)
+	_, err = io.CopyN(io.Discard, other, size)
+	require.NoError(t, err)
+
+	var runs atomic.Int32
+	workerPod(t, set, "large", func(ctx context.Context, _ *worker.Job) error {
+		runs.Add(1)
+		worker.SetResult(ctx, make([]byte, size), "application/octet-stream")
+		return nil
+	})
+	for _, id := range []string{"a", "b"} {
+		r.answers(t, http.StatusAccepted, "POST", "/v1/jobs?id="+id, "x")
+	}
+	await.True(t, "a result waits, and its sender is known", func() bool {
+		waiting := p.jobs.Arrivals.Waiting()
+		return len(waiting) == 1 && strings.HasPrefix(waiting[0].Host, "127.0.0.1:") && waiting[0].Host != "127.0.0.1:"+set[podenv.RemotingPort]
+	})
+	require.Zero(t, r.status(t).Confirmed)
+
+	require.NoError(t, other.Close())
+	r.until(t, "both results arrive", func(s Status) bool { return s.Confirmed == 2 })
+	require.EqualValues(t, 2, runs.Load())
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/http"
+	"os"
 	"strconv"
 	"strings"
 	"sync"
@@ -106,15 +107,61 @@ func TestResultsOfFiveHundredSlotsOverloadTheQueue(t *testing.T) {
 func TestManyPodsReturnResultsAtOneMoment(t *testing.T) {
 	const pods, slots = 200, 8
 	s := start(t, podenv.QueueEmbedded, map[string]string{podenv.ResultRetention: "1h"})
-	for started := 20; started <= pods; started += 20 {
-		s.addWorkers(20, slots)
-		await.True(t, "the workers register", func() bool {
-			status, err := s.status()
-			return err == nil && len(status.Workers) == started*slots
-		})
-	}
-	s.submit(8, pods*slots, 1, "Workpull-Header-Ends", time.Now().Add(20*time.Second).Format(time.RFC3339), result, "250000")
+	s.addRegisteredWorkers(pods, slots)
+	headers, runs := s.atOneMoment(250_000, 20*time.Second)
+	s.submit(8, pods*slots, 1, headers...)
 	s.awaitConfirmed(pods * slots)
+	require.Equal(s, pods*slots, runs())
+}
+
+func TestTheLargestResultsArriveAtOneMoment(t *testing.T) {
+	for _, pool := range []struct{ pods, slots int }{{30, 1}, {20, 8}} {
+		for _, tls := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%dx%d/TLS=%t", pool.pods, pool.slots, tls), func(t *testing.T) {
+				settings := map[string]string{podenv.ResultRetention: "1h", podenv.MaxResultBytes: strconv.Itoa(len(noise))}
+				if tls {
+					settings[podenv.TLSDir] = t.TempDir()
+				}
+				onEachQueue(t, settings, func(s *system) {
+					jobs := pool.pods * pool.slots
+					s.addRegisteredWorkers(pool.pods, pool.slots)
+					headers, runs := s.atOneMoment(len(noise), 5*time.Second)
+					s.submit(8, jobs, 1, headers...)
+					s.awaitConfirmed(uint64(jobs))
+					require.Equal(s, jobs, runs())
+					require.Zero(s, s.awaitRest().Requeued)
+				})
+			})
+		}
+	}
+}
+
+// The jobs end while no producer runs. One runs again if its worker is slow to register, so the runs are only logged.
+func TestTheLargestResultsArriveAfterARestart(t *testing.T) {
+	const pods = 30
+	onEachQueue(t, map[string]string{podenv.ResultRetention: "1h", podenv.MaxResultBytes: strconv.Itoa(len(noise))}, func(s *system) {
+		s.addRegisteredWorkers(pods, 1)
+		headers, runs := s.atOneMoment(len(noise), 4*time.Second)
+		ended := time.After(4 * time.Second)
+		s.submit(8, pods, 1, headers...)
+		await.True(s, "all jobs have started", func() bool { return runs() >= pods })
+		s.killProducer()
+		<-ended
+		s.startProducer(os.Args[0])
+		require.Zero(s, s.awaitRest().Dead)
+		s.Logf("%d jobs ran %d times", pods, runs())
+	})
+}
+
+// atOneMoment returns the headers of jobs that all end after a time, with results of a size. Runs counts their starts.
+func (s *system) atOneMoment(size int, after time.Duration) (headers []string, runs func() int) {
+	folder := s.TempDir()
+	headers = []string{"Workpull-Header-Runs", folder, "Workpull-Header-Ends", time.Now().Add(after).Format(time.RFC3339), result, strconv.Itoa(size)}
+	return headers, func() int {
+		files, err := os.ReadDir(folder)
+		require.NoError(s, err)
+		return len(files)
+	}
 }
 
 func TestDeadJobsWithLongReasons(t *testing.T) {
@@ -163,10 +210,6 @@ func TestAMemoryQueueRefusesAndRecovers(t *testing.T) {
 }
 
 func TestHTTPSClientsWithManyHeadersWaitBesideABacklog(t *testing.T) {
-	var headers []string
-	for n := range 60 {
-		headers = append(headers, fmt.Sprint("Workpull-Header-", n), strings.Repeat("x", 240))
-	}
 	for queue, size := range map[string]int{podenv.QueueEmbedded: 16_000, podenv.QueueMemory: 100_000} {
 		t.Run(queue, func(t *testing.T) {
 			s := start(t, queue, map[string]string{podenv.IntakeTLSDir: t.TempDir()})
@@ -174,15 +217,24 @@ func TestHTTPSClientsWithManyHeadersWaitBesideABacklog(t *testing.T) {
 				s.submitBatches(2, 28, 10_000, `"text":"x","runAt":"24h"`)
 				s.restartProducer()
 			}
-			inParallel(3200, 3200, func(int) {
-				for range 3 {
-					_, _ = s.ask("POST", "/v1/jobs?wait=20s", noise[:size], headers...) // any answer will do
-				}
-			})
+			s.waitWithManyHeaders(size)
 			s.addWorkers(2, 8)
 			s.awaitConfirmed(s.awaitRest().Accepted)
 		})
 	}
+}
+
+// waitWithManyHeaders has almost as many clients as the producer takes submit jobs of a size, and wait for them.
+func (s *system) waitWithManyHeaders(size int) {
+	var headers []string
+	for n := range 60 {
+		headers = append(headers, fmt.Sprint("Workpull-Header-", n), strings.Repeat("x", 240))
+	}
+	inParallel(3200, 3200, func(int) {
+		for range 3 {
+			_, _ = s.ask("POST", "/v1/jobs?wait=20s", noise[:size], headers...) // any answer will do
+		}
+	})
 }
 
 func TestManyListsOfDeadJobs(t *testing.T) {

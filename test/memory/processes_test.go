@@ -42,6 +42,8 @@ const (
 
 var firstProducer = flag.String("first-producer", "", "a workpull program that runs until the first restart, such as that of an earlier release")
 
+var workerProgram = flag.String("worker", os.Args[0], "the workers' program, such as these tests compiled with an earlier release")
+
 func TestMain(m *testing.M) {
 	switch os.Getenv(role) {
 	case "producer":
@@ -54,6 +56,11 @@ func TestMain(m *testing.M) {
 
 // handle does what a job's headers ask for.
 func handle(ctx context.Context, job *worker.Job) error {
+	if folder := job.Header["runs"]; folder != "" { // it gets a file for each run
+		if err := os.WriteFile(filepath.Join(folder, rand.Text()), nil, 0o600); err != nil {
+			return err
+		}
+	}
 	takes, _ := time.ParseDuration(job.Header["takes"]) // 0 without the header
 	if ends, err := time.Parse(time.RFC3339, job.Header["ends"]); err == nil {
 		takes = time.Until(ends)
@@ -79,7 +86,9 @@ type system struct {
 	url         string       // of the intake
 	clients     *http.Client // keep their connections, as separate programs would
 	producer    *exec.Cmd
+	workerKeys  string // their folder, with mutual TLS
 	workers     []*exec.Cmd
+	logFile     *os.File
 	peaks       []string
 }
 
@@ -91,7 +100,10 @@ func onEachQueue(t *testing.T, settings map[string]string, test func(*system)) {
 }
 
 func start(t *testing.T, queue string, settings map[string]string) *system {
-	s := &system{T: t, environment: ports(t)}
+	logFile, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = logFile.Close() })
+	s := &system{T: t, environment: ports(t), logFile: logFile}
 	maps.Copy(s.environment, map[string]string{
 		role: "producer", podenv.MemoryLimit: strconv.Itoa(limit), podenv.AdminPort: "0",
 		podenv.Queue: queue, podenv.QueueDir: filepath.Join(t.TempDir(), "queue"),
@@ -104,6 +116,11 @@ func start(t *testing.T, queue string, settings map[string]string) *system {
 	if folder := s.environment[podenv.IntakeTLSDir]; folder != "" {
 		transport.TLSClientConfig.RootCAs.AppendCertsFromPEM(testkeys.ServerCertificate(t, folder))
 		s.url = strings.Replace(s.url, "http", "https", 1)
+	}
+	if folder := s.environment[podenv.TLSDir]; folder != "" {
+		ring := testkeys.Rings(t, "shop/jobs", 0)[0]
+		testkeys.Write(t, folder, ring.Producer, ring.Trust)
+		s.workerKeys = testkeys.Write(t, t.TempDir(), ring.Worker, ring.Trust)
 	}
 	t.Cleanup(transport.CloseIdleConnections)
 	s.startProducer(cmp.Or(*firstProducer, os.Args[0]))
@@ -129,6 +146,9 @@ func (s *system) run(environment map[string]string, program string, arguments ..
 	for name, value := range environment {
 		command.Env = append(command.Env, name+"="+value)
 	}
+	if environment[role] == "producer" {
+		command.Stdout, command.Stderr = s.logFile, s.logFile
+	}
 	testchild.EndWithParent(command)
 	require.NoError(s, command.Start())
 	return command
@@ -145,17 +165,32 @@ func (s *system) startProducer(program string) {
 	})
 }
 
-// killProducer checks the producer's peak, and ends it as the kernel would.
-func (s *system) killProducer() {
+// peak returns the most resident memory that the producer has had, in MiB.
+func (s *system) peak() int {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.producer.Process.Pid))
-	kill(s.producer)
 	require.NoError(s, err)
 	found := regexp.MustCompile(`VmHWM:\s*(\d+) kB`).FindSubmatch(status)
 	require.NotNil(s, found, "the producer has ended by itself")
 	kibibytes, _ := strconv.Atoi(string(found[1])) // the pattern has only digits
-	s.peaks = append(s.peaks, fmt.Sprintf("%d MiB", kibibytes>>10))
-	if kibibytes<<10 >= limit {
-		s.Errorf("the producer had %d MiB, wanted less than %d", kibibytes>>10, limit>>20)
+	return kibibytes >> 10
+}
+
+func (s *system) logPeak(after string) { s.Logf("%d MiB after %s", s.peak(), after) }
+
+// log returns what the producers have logged.
+func (s *system) log() string {
+	text, err := os.ReadFile(s.logFile.Name())
+	require.NoError(s, err)
+	return string(text)
+}
+
+// killProducer checks the producer's peak, and ends it as the kernel would.
+func (s *system) killProducer() {
+	defer kill(s.producer)
+	peak := s.peak()
+	s.peaks = append(s.peaks, fmt.Sprintf("%d MiB", peak))
+	if peak >= limit>>20 {
+		s.Errorf("the producer had %d MiB, wanted less than %d", peak, limit>>20)
 	}
 }
 
@@ -169,10 +204,21 @@ func (s *system) addWorkers(processes, slots int) {
 	for range processes {
 		environment := map[string]string{
 			podenv.Producer: "jobs", podenv.RemotingPort: strconv.Itoa(testport.Free(s, 1)[0]), podenv.HealthPort: "0",
-			role: "worker", podenv.Concurrency: strconv.Itoa(slots), podenv.ProducerHost: "127.0.0.1",
+			role: "worker", podenv.Concurrency: strconv.Itoa(slots), podenv.ProducerHost: "127.0.0.1", podenv.TLSDir: s.workerKeys,
 			podenv.LinkPort: s.environment[podenv.LinkPort], "WORKPULL_PRODUCER_PORT": s.environment[podenv.RemotingPort],
 		}
-		s.workers = append(s.workers, s.run(environment, os.Args[0]))
+		s.workers = append(s.workers, s.run(environment, *workerProgram))
+	}
+}
+
+// addRegisteredWorkers is addWorkers for a producer that has none. It returns when all slots have registered.
+func (s *system) addRegisteredWorkers(processes, slots int) {
+	for len(s.workers) < processes {
+		s.addWorkers(min(20, processes-len(s.workers)), slots)
+		await.True(s, "the workers register", func() bool {
+			status, err := s.status()
+			return err == nil && len(status.Workers) == len(s.workers)*slots
+		})
 	}
 }
 

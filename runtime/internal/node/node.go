@@ -15,6 +15,7 @@ import (
 	goakttls "github.com/tochemey/goakt/v3/tls"
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/internal/arrival"
 	"github.com/workpull/operator/internal/goaktcompat"
 	"github.com/workpull/operator/workpull"
 )
@@ -60,6 +61,8 @@ type Options struct {
 	Started time.Time
 	// TLS is the result of LoadTLS. If it is nil, Start calls LoadTLS.
 	TLS *TLS
+	// Arrivals is for the stock producer. It bounds the memory of the requests that are being read. Nil is no bound.
+	Arrivals *arrival.Gate
 }
 
 // Node is a running actor system.
@@ -113,17 +116,16 @@ func Start(ctx context.Context, s *Settings, o Options) (*Node, error) {
 var starting sync.Mutex
 
 func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, error) {
+	members := &membership{peers: o.Peers, tls: o.TLS, reach: o.TLS.reaches, clock: clock.RealClock{}, logger: o.Logger}
 	options := []actor.Option{
-		actor.WithLogger(logger),
+		actor.WithLogger(wrappingLog{logger, &o, members}),
 		actor.WithRemote(remote.NewConfig(s.PodIP, s.RemotingPort,
 			remote.WithCompression(compression), remote.WithContextPropagator(ignoreDeadlines{}))),
 		actor.WithShutdownTimeout(stopTimeout),
 		actor.WithoutRelocation(),
 	}
-	members := &membership{peers: o.Peers, tls: o.TLS, reach: o.TLS.reaches, clock: clock.RealClock{}, logger: o.Logger}
 	if o.TLS != nil {
-		options = append(options, actor.WithLogger(refusalLog{logger, o.TLS, members}),
-			actor.WithTLS(&goakttls.Info{ClientConfig: o.TLS.peers, ServerConfig: o.TLS.peers}))
+		options = append(options, actor.WithTLS(&goakttls.Info{ClientConfig: o.TLS.peers, ServerConfig: o.TLS.peers}))
 	}
 	if o.Role != Attached {
 		cluster, err := joinCluster(ctx, s, &o, members)

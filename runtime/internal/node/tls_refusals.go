@@ -13,21 +13,6 @@ import (
 // The servers of remoting and of the registry have no option that reports a failed handshake. This file gets the reports in other ways. It only
 // logs. With another version of GoAkt the lines may be missing, but the handshakes still fail.
 
-// refusalLog is GoAkt's logger in a process with TLS.
-type refusalLog struct {
-	bridge
-	tls     *TLS
-	members *membership // has the actor system
-}
-
-// Infof adds remotingHandshake to the remoting server before its first connection.
-func (l refusalLog) Infof(format string, args ...any) {
-	if format == goaktcompat.ListeningFormat {
-		goaktcompat.WrapAcceptedConns(l.members.system, remotingHandshake{l.tls})
-	}
-	l.bridge.Infof(format, args...)
-}
-
 // remotingHandshake makes the handshake before GoAkt's first read would.
 type remotingHandshake struct{ tls *TLS }
 

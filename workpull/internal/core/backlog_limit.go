@@ -66,12 +66,12 @@ func (a *admissions) follow(j *Job, to jobState) {
 func (bl *backlog) counted() int { return bl.length() + len(bl.delayed) - bl.admissions.uncounted }
 
 // updateGate tells the gate how much of their memory budget the jobs use, and whether the overflow has room.
-func (bl *backlog) updateGate(bytes, budget int) {
+func (bl *backlog) updateGate(bytes, budget, squeeze int) {
 	a := &bl.admissions
 	if a.gate == nil {
 		return
 	}
-	s := admission.State{Memory: memoryLevel(bytes, budget), Overflow: bl.overflow.open && bl.overflow.children.length < MaxScheduled}
+	s := admission.State{Memory: memoryLevel(bytes, budget), Squeeze: squeeze, Overflow: bl.overflow.open && bl.overflow.children.length < MaxScheduled}
 	if s != a.state {
 		a.state = s
 		a.gate.SetState(s)

@@ -19,6 +19,7 @@ type heldJobs struct {
 	bySequence    sequenceIndex
 	payloads      payloads
 	memory        memoryEstimate
+	trials        trials
 	withRunAt     runAtUsage
 	sharedOptions map[string]*Receipt // by group: a receipt with the latest options in that group
 	illegal       illegalChanges
@@ -83,6 +84,9 @@ func (held *heldJobs) setState(j *Job, to jobState) {
 	held.payloads.move(j, to)
 	if t := j.runs; t != nil {
 		t.awaitsResend = false
+		if t.countedBytes == 0 { // its first run without success
+			held.trials.fail()
+		}
 		held.memory.recount(t, to)
 	}
 	j.state = to

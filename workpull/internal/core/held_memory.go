@@ -21,13 +21,18 @@ const (
 )
 
 // memoryEstimate estimates the memory of the held jobs, in bytes.
-type memoryEstimate struct{ bytes int }
+type memoryEstimate struct {
+	bytes int
+	plain int // the part that the jobs without options take, apart from their histories and payloads
+}
 
 // count adds a job without its history if n is 1, and removes it if n is -1.
 func (m *memoryEstimate) count(j *Job, withPayload bool, n int) {
 	m.bytes += n * (jobBytes + len(j.ID))
 	if j.receipt.options() != nil {
 		m.bytes += n * optionsBytes
+	} else {
+		m.plain += n * (jobBytes + len(j.ID))
 	}
 	if withPayload {
 		m.bytes += n * len(j.Body().Value)

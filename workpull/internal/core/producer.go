@@ -173,8 +173,9 @@ func (p *Producer) pump(now time.Duration) {
 		p.followClock(now)
 	}
 	p.rate.forgetRequest()
+	p.workers.limitSending(p.Budget.Sending / p.squeeze())
 	p.inviteResults()
-	if !p.storage.results.full(p.Budget.Results) && !p.expiring {
+	if !p.storage.results.full(p.resultsBudget()) && !p.expiring {
 		p.dispatch(now)
 	}
 	if p.stopped {
@@ -185,7 +186,7 @@ func (p *Producer) pump(now time.Duration) {
 			p.setAlarm(now, p.clock.wall(now+wait))
 		}
 	}
-	p.backlog.updateGate(p.JobBytes(), p.Budget.Jobs)
+	p.backlog.updateGate(p.JobBytes(), p.Budget.Jobs, p.squeeze())
 	p.handshakes.grantUpTo(min(p.cfg.Credits, p.creditsWanted()))
 	p.prefetch()
 	p.writeNext(now)

@@ -20,7 +20,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		p.endBinding(now, b, ReasonIllegal)
 		p.pump(now)
 		return
-	case p.storage.results.refuses(b, m, p.Budget.Results): // the worker repeats the message
+	case p.storage.results.refuses(b, m, p.resultsBudget()): // the worker repeats the message
 		w.hear(now, b)
 		return
 	}
@@ -103,6 +103,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 			continue
 		}
 		p.totals.endDeclined()
+		p.held.trials.succeed()
 		p.backlog.overload.completed(now, p.clock.lifetime(j), took)
 		if b.reg.IgnoresTimeouts && j.runs != nil && p.cfg.timeout(j) > 0 {
 			j.runs.podFailures = nil // a success without the time-out is no evidence against the pods that failed the job

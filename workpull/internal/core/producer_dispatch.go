@@ -23,7 +23,7 @@ func (p *Producer) dispatch(now time.Duration) {
 		if b == nil {
 			return
 		}
-		if !p.sendable(now, j) {
+		if !p.sendable(now, j) || j.runs == nil && p.Overdrawn() && !p.held.trials.take(now) {
 			p.backlog.restoreTurns(turns)
 			return
 		}

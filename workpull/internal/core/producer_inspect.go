@@ -70,14 +70,6 @@ func (p *Producer) GroupsAtLimit() *GroupNames {
 // ScheduleFull reports whether the jobs with a run-at time have reached a limit.
 func (p *Producer) ScheduleFull() bool { return p.held.withRunAt.full() }
 
-// JobBytes estimates the memory of the held jobs and their groups.
-func (p *Producer) JobBytes() int {
-	return p.held.memory.bytes + groupBytes*len(p.backlog.groups.byName)
-}
-
-// MemoryFull reports whether the held jobs have used up their budget.
-func (p *Producer) MemoryFull() bool { return p.JobBytes() >= p.Budget.Jobs }
-
 // Job returns the job that the controller holds under an id, or nil.
 func (p *Producer) Job(id string) *Job { return p.held.get(id) }
 

@@ -42,7 +42,7 @@ func (p *Producer) acknowledge(b *binding) {
 // inviteResults lets the workers whose results were refused repeat them, as far as there is room.
 func (p *Producer) inviteResults() {
 	for {
-		b, withheld := p.storage.results.inviteNext(p.Budget.Results)
+		b, withheld := p.storage.results.inviteNext(p.resultsBudget())
 		if b == nil {
 			return
 		}

@@ -6,7 +6,7 @@ import "time"
 func (p *Producer) enqueue(now time.Duration, j *Job) {
 	p.setState(j, jobWaiting)
 	p.backlog.pushBack(now, j)
-	p.held.payloads.freeIfFarBack(j, j.prev, p.Budget.Payloads)
+	p.held.payloads.freeIfFarBack(j, j.prev, p.payloadsBudget())
 }
 
 // arrive enqueues a job that was accepted or has become due.

@@ -118,7 +118,7 @@ func (p *Producer) writeNext(now time.Duration) {
 		return
 	}
 	commit := s.commitPending()
-	if commit && s.delaysCommit(now, p.Budget.Results) {
+	if commit && s.delaysCommit(now, p.resultsBudget()) {
 		commit = false
 		p.setAlarm(now, p.clock.wall(s.delayUntil))
 	}
@@ -192,14 +192,14 @@ func (p *Producer) unclear(o *QueueOperation, outcomes []StoreOutcome) bool {
 }
 
 // pageBytes returns about how much is fetched at once.
-func (p *Producer) pageBytes() int { return max(1, min(p.cfg.PageBytes, p.Budget.Payloads/8)) }
+func (p *Producer) pageBytes() int { return max(1, min(p.cfg.PageBytes, p.payloadsBudget()/8)) }
 
 // prefetch frees the payloads beyond the budget, and begins the next fetch unless one is under way. Payloads that workers lack come first.
 func (p *Producer) prefetch() {
 	if !p.cfg.Pages {
 		return
 	}
-	p.held.payloads.trim(p.Budget.Payloads)
+	p.held.payloads.trim(p.payloadsBudget())
 	if p.storage.fetch.number != 0 {
 		return
 	}

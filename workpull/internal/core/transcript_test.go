@@ -160,7 +160,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			return err.Error()
 		}
 		p.OneCommit = a.has("one-commit")
-		for name, share := range map[string]*int{"jobs": &p.Budget.Jobs, "payloads": &p.Budget.Payloads, "sending": &p.Budget.Sending, "slot": &p.Budget.Slot, "results": &p.Budget.Results} {
+		for name, share := range map[string]*int{"whole": &p.Budget.Limit, "loan": &p.Budget.Loan, "jobs": &p.Budget.Jobs, "payloads": &p.Budget.Payloads, "sending": &p.Budget.Sending, "slot": &p.Budget.Slot, "results": &p.Budget.Results} {
 			*share = int(a.num(name+"-budget", uint64(*share)))
 		}
 		if p.Limited = a.has("limited"); a.has("history") {
@@ -184,6 +184,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		s.p.Fetched(s.now, a.num("session", s.p.session), a.num("operation", s.p.storage.fetch.number), payloads, a.err(), 777)
 	case "sent":
 		s.p.Sent(s.now, a.first(), a.num("binding", 0), int(a.num("bytes", 0)))
+	case "unread":
+		s.p.Unread(s.now, a.first(), a.has("late"))
 	case "memory":
 		return fmt.Sprintf("jobs=%d full=%v payloads=%d", s.p.JobBytes(), s.p.MemoryFull(), s.p.PayloadBytes())
 	case "exhaust":

@@ -34,6 +34,14 @@ func (r *reachability) hear(now time.Duration) {
 	}
 }
 
+// excuse renews the lease of a worker whose message the producer has not read yet. The worker may have ended since, so
+// any doubt stays.
+func (r *reachability) excuse(now time.Duration) {
+	if !r.ignored {
+		r.heardAt = now
+	}
+}
+
 // answered notes a message that the worker sends only after it has heard from the producer. Call it before hear, which
 // would otherwise leave the worker suspended.
 func (r *reachability) answered() { r.sendFailed, r.ignored = false, false }
@@ -100,6 +108,18 @@ func (w *workers) pauseLeases(late time.Duration) { w.leasePause += max(0, late)
 
 // hear notes a message from a worker.
 func (w *workers) hear(now time.Duration, b *binding) { b.reach.hear(w.leaseClock(now)) }
+
+// excuse renews the leases of the process at a host, and reports whether there is one.
+func (w *workers) excuse(now time.Duration, host string) bool {
+	h := w.processes[host]
+	if h == nil || host == "" {
+		return false
+	}
+	for _, b := range h.bindings {
+		b.reach.excuse(w.leaseClock(now))
+	}
+	return true
+}
 
 func (w *workers) leaseExpired(now time.Duration, b *binding) bool {
 	return b.reach.expired(w.leaseClock(now), w.limits.lease)

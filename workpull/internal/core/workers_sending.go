@@ -1,6 +1,9 @@
 package core
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // A payload takes memory until its send has ended, and a network can be slower than the queue. So the
 // controller counts the large payloads that are on their way, and the caller reports the end of each send.
@@ -38,6 +41,17 @@ func (w *workers) admitsSend(j *Job) bool { return !w.sendingFull() || j.payload
 
 // sendingFull reports whether the payloads on their way have used up their budget.
 func (w *workers) sendingFull() bool { return w.sending.bytes >= w.limits.sendingBytes }
+
+// limitSending changes the budget for sends.
+func (w *workers) limitSending(bytes int) {
+	if bytes == w.limits.sendingBytes {
+		return
+	}
+	w.limits.sendingBytes = bytes
+	for _, host := range slices.Sorted(maps.Keys(w.sending.byHost)) {
+		w.countSending(host, 0)
+	}
+}
 
 func (s *sending) add(host string, bytes int) {
 	if s.byHost == nil {

@@ -5,7 +5,7 @@ var queueMutants = []mutant{
 	// Paging.
 	{"B11", "the payloads of a long backlog stay", "(c.needed.bytes > limit/2 || before", "(before"},
 	{"B11", "a job keeps its payload behind a job without one", "limit/2 || before != nil && before.payload == nil && !before.fetching)", "limit/2)"},
-	{"B11", "no payload is freed", "p.held.payloads.trim(p.Budget.Payloads)", ""},
+	{"B11", "no payload is freed", "p.held.payloads.trim(p.payloadsBudget())", ""},
 	{"B11", "needed payloads are freed before spare ones", "c.spare.empty()", "!c.needed.empty()"},
 	{"B11", "nothing is read ahead", "from.line.untilLook--", ""},
 	{"B11", "a missing payload is not fetched", "p.backlog.listOf(j).line.lookNow()", ""},

@@ -60,7 +60,7 @@ func New(c Config) *Intake {
 	}
 	views := jobViews{pods: c.Pods, keepsResults: c.Status.ResultRetention > 0}
 	i.submissions = &submitHandler{
-		jobs: c.Jobs, server: c.Server, views: views, timeouts: i.Timeouts, uploads: newUploads(c.Budget), pacing: i.shedder.pacing, lines: i.metrics.lines,
+		jobs: c.Jobs, server: c.Server, views: views, timeouts: i.Timeouts, uploads: newUploads(c.Budget, c.Jobs.Squeeze), pacing: i.shedder.pacing, lines: i.metrics.lines,
 	}
 	i.routes = newRoutes(i.submissions, &queryHandler{jobs: c.Jobs, views: views}, newResultHandler(c.Jobs, views, c.Budget, c.Status.MaxResultBytes),
 		&changeHandler{jobs: c.Jobs, views: views, logger: c.Logger}, i.status, serveOpenAPI(c.OpenAPI))

@@ -38,8 +38,11 @@ type uploads struct {
 	medium, large, lines *memoryQuota
 }
 
-func newUploads(b budget.Budget) *uploads {
-	return &uploads{medium: newMemoryQuota(b.Uploads/4, b.Unread/2), large: newMemoryQuota(b.Uploads, b.Unread/2), lines: newMemoryQuota(b.Uploads/2, math.MaxInt)}
+func newUploads(b budget.Budget, squeeze func() int) *uploads {
+	quota := func(size, maxWaitingBytes int) *memoryQuota {
+		return &memoryQuota{free: semaphore.NewWeighted(int64(size)), size: int64(size), maxWaitingBytes: int64(maxWaitingBytes), squeeze: squeeze}
+	}
+	return &uploads{medium: quota(b.Uploads/4, b.Unread/2), large: quota(b.Uploads, b.Unread/2), lines: quota(b.Uploads/2, math.MaxInt)}
 }
 
 // memoryQuota is a fixed number of bytes, which bodies reserve in the order of their arrival. The reservations never
@@ -48,10 +51,7 @@ type memoryQuota struct {
 	free                  *semaphore.Weighted
 	size, maxWaitingBytes int64
 	waitingBytes          atomic.Int64 // the total size of the bodies that wait for a reservation
-}
-
-func newMemoryQuota(size, maxWaitingBytes int) *memoryQuota {
-	return &memoryQuota{free: semaphore.NewWeighted(int64(size)), size: int64(size), maxWaitingBytes: int64(maxWaitingBytes)}
+	squeeze               func() int   // how many times each byte counts at the moment
 }
 
 // reservation is the memory that one request holds. The zero value holds none. A repeated release does nothing.
@@ -70,7 +70,7 @@ func (r *reservation) release() {
 // reserve waits until the bytes are free, and reserves them. It returns errBusy when ctx ends. It returns errBusy at
 // once if the waiting bodies would exceed maxWaitingBytes, unless no other body waits.
 func (p *memoryQuota) reserve(ctx context.Context, bytes int64) (reservation, error) {
-	bytes = min(bytes, p.size)
+	bytes = min(bytes*int64(p.squeeze()), p.size)
 	if !p.free.TryAcquire(bytes) {
 		defer p.waitingBytes.Add(-bytes)
 		if p.waitingBytes.Add(bytes) > max(bytes, p.maxWaitingBytes) || p.free.Acquire(ctx, bytes) != nil {

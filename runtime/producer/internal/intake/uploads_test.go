@@ -148,7 +148,7 @@ func TestAStalledBodyKeepsItsMemoryOnlyUntilOthersWait(t *testing.T) {
 
 func TestALongLineWaitsForItsTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		u := newUploads(budget.Budget{Uploads: 2 * large}).lines
+		u := newUploads(budget.Budget{Uploads: 2 * large}, func() int { return 1 }).lines
 		other, err := u.reserve(t.Context(), large)
 		require.NoError(t, err)
 		lines := newLineReader(strings.NewReader("short\n"+strings.Repeat("x", large)+"\nshort\n"), -1, large, func(bytes int64) (reservation, error) {

@@ -210,8 +210,7 @@ func (a *acceptor) notStored(id string, err error) error {
 	_, unencodable := errors.AsType[*workpull.MessageError](err)
 	switch {
 	case errors.Is(err, admission.ErrNoMemory):
-		memory := a.config.Budget
-		return refuse(Full, fmt.Sprintf("unfinished and dead jobs have used up their %d MiB of the producer's memory limit of %d MiB", memory.Jobs>>20, memory.Limit>>20),
+		return refuse(Full, fmt.Sprintf("unfinished and dead jobs have used up their share of the producer's memory limit of %d MiB", a.config.Budget.Limit>>20),
 			"a retry when some have run, fewer dead jobs, or a higher memory limit")
 	case errors.Is(err, admission.ErrNoRoom):
 		return refuse(Full, fmt.Sprintf("the backlog is at its limit of %d jobs (maxPending)", a.maxPending.Load()), TryLater)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tochemey/goakt/v3/actor"
 
+	"github.com/workpull/operator/internal/arrival"
 	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
@@ -74,6 +75,8 @@ type Service struct {
 	Timeouts     *Timeouts
 	// Bodies bounds how many job bodies and lists of jobs are being read or sent at a time.
 	Bodies Downloads
+	// Arrivals bounds the results that are being read from workers.
+	Arrivals *arrival.Gate
 
 	config   *Config
 	acceptor *acceptor
@@ -99,6 +102,7 @@ func New(ctx context.Context, c Config) *Service {
 		config: &c, inbox: newInbox(c.MaxPending), batches: newBatchSlots(), history: workpull.NewHistory(historyJobs, c.historyAge()),
 		waiters: newWaiters(c.Budget.Connections), verifier: newVerifier(c.Verify),
 	}
+	s.Arrivals = arrival.New(c.Budget, s.Squeeze)
 	s.losses = &lossCounter{inMemory: c.inMemory(), inbox: s.inbox, history: s.history, logger: c.Logger}
 	s.acceptor = &acceptor{
 		config: s.config, timeouts: s.Timeouts, availability: s.Availability, inbox: s.inbox, history: s.history,
@@ -115,10 +119,14 @@ func (s *Service) NewDispatcher() (actor.Actor, []workpull.ProducerOption) {
 		workpull.WithReliableHistory(s.history),
 		workpull.WithReliableBacklogLimit(s.inbox.setFull),
 		workpull.WithReliableAdmission(s.inbox.gate),
+		workpull.WithReliableArrivals(s.Arrivals),
 		workpull.WithReliableEndWatch(s.noteEnd),
 		workpull.WithReliableCredits(credits),
 	}
 }
+
+// Squeeze returns the number by which the shares of the buffers are divided at the moment; see [budget.Budget.Squeeze].
+func (s *Service) Squeeze() int { return s.inbox.gate.Squeeze() }
 
 // SetMaxPending tells the service the new limit of the backlog. The controller enforces it, and must be told too.
 func (s *Service) SetMaxPending(jobs int) { s.acceptor.maxPending.Store(int64(jobs)) }

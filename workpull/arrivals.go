@@ -1,0 +1,33 @@
+package workpull
+
+import (
+	"context"
+	"time"
+
+	"github.com/workpull/operator/internal/arrival"
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// WithReliableArrivals is for the stock producer, whose workers' large messages wait at a gate until there is memory
+// for them. A message then keeps its room until the controller has handled it, and its wait costs no worker its lease.
+func WithReliableArrivals(gate *arrival.Gate) ProducerOption {
+	return func(s *spec) error {
+		s.arrivals = gate
+		return nil
+	}
+}
+
+// awaitHandled is the controller's arrival.Receiver.
+func (c *producerController) awaitHandled(ctx context.Context, late bool) {
+	// After an error the controller is gone or ctx has ended, and the room must be freed too.
+	_ = orderUntil(ctx, c.actor, func(p *core.Producer, _ time.Duration) bool { return !late || p.TakesResults() })
+}
+
+// excuseWaiting tells the core whose messages wait for memory.
+func (c *producerController) excuseWaiting(now time.Duration) {
+	if gate := c.endpoint.spec.arrivals; gate != nil {
+		for _, sender := range gate.Waiting() {
+			c.core.Unread(now, sender.Host, sender.Late)
+		}
+	}
+}

@@ -1,0 +1,69 @@
+package core
+
+import "time"
+
+// heldBytes estimates the memory of the held jobs and their groups.
+func (p *Producer) heldBytes() int {
+	return p.held.memory.bytes + groupBytes*len(p.backlog.groups.byName)
+}
+
+// JobBytes returns how much of that memory counts against the budget for jobs.
+func (p *Producer) JobBytes() int { return p.heldBytes() - p.Budget.Lent(p.held.memory.plain) }
+
+// MemoryFull reports whether the held jobs have used up their budget.
+func (p *Producer) MemoryFull() bool { return p.JobBytes() >= p.Budget.Jobs }
+
+// squeeze returns the number by which the budgets of the buffers are divided at the moment.
+func (p *Producer) squeeze() int { return p.Budget.Squeeze(p.heldBytes(), p.held.memory.plain) }
+
+func (p *Producer) payloadsBudget() int { return p.Budget.Payloads / p.squeeze() }
+
+func (p *Producer) resultsBudget() int { return p.Budget.Results / p.squeeze() }
+
+// TakesResults reports whether a control message with results would be accepted now.
+func (p *Producer) TakesResults() bool {
+	return p.storage.results.bytes <= refusedResults*p.resultsBudget()
+}
+
+// Overdrawn reports whether failures have used up the memory beside a long backlog. Jobs that have not failed before are
+// then dispatched only as trials.
+func (p *Producer) Overdrawn() bool { return p.Budget.Overdrawn(p.heldBytes(), p.held.memory.plain) }
+
+// Unread reports that a message of the process at a host waits for memory. Call it before each tick. The workers there
+// keep their leases, because those of v0.3.0 send no heartbeat beside a large message. If the message has a late outcome,
+// the loaded jobs stay held back, because it may complete one of them.
+func (p *Producer) Unread(now time.Duration, host string, late bool) {
+	if p.stopped || !p.workers.excuse(now, host) {
+		return
+	}
+	if late {
+		p.Hold(now, max(p.cfg.Settle, p.backlog.holdBackUntil-now))
+	}
+}
+
+// trialInterval is the time between two trials that fail. Their failures take a few megabytes a day.
+const trialInterval = 10 * time.Second
+
+// trials paces dispatch while the memory has no room for more failures. To dispatch nothing would stop the producer for
+// good, because only jobs that succeed free memory. So each success allows two more jobs, and a failure takes them back.
+type trials struct {
+	earned int
+	nextAt time.Duration
+}
+
+// take reports whether a job may be dispatched, and counts it.
+func (t *trials) take(now time.Duration) bool {
+	switch {
+	case t.earned > 0:
+		t.earned--
+	case now >= t.nextAt:
+		t.nextAt = now + trialInterval
+	default:
+		return false
+	}
+	return true
+}
+
+func (t *trials) succeed() { t.earned += 2 }
+
+func (t *trials) fail() { t.earned = 0 }
