@@ -10,6 +10,7 @@ import (
 
 // WithReliableArrivals is for the stock producer, whose workers' large messages wait at a gate until there is memory
 // for them. A message then keeps its room until the controller has handled it, and its wait costs no worker its lease.
+// The gate's brake also delays the reading of payloads.
 func WithReliableArrivals(gate *arrival.Gate) ProducerOption {
 	return func(s *spec) error {
 		s.arrivals = gate
@@ -18,9 +19,9 @@ func WithReliableArrivals(gate *arrival.Gate) ProducerOption {
 }
 
 // awaitHandled is the controller's arrival.Receiver.
-func (c *producerController) awaitHandled(ctx context.Context, late bool) {
+func (c *producerController) awaitHandled(ctx context.Context, untilRoom bool) {
 	// After an error the controller is gone or ctx has ended, and the room must be freed too.
-	_ = orderUntil(ctx, c.actor, func(p *core.Producer, _ time.Duration) bool { return !late || p.TakesResults() })
+	_ = orderUntil(ctx, c.actor, func(p *core.Producer, _ time.Duration) bool { return !untilRoom || p.TakesResults() })
 }
 
 // excuseWaiting tells the core whose messages wait for memory.

@@ -101,7 +101,7 @@ func (c *connection) begin() error {
 		return err
 	}
 	r := c.gate.newRequest(Sender{Host: goaktcompat.FrameSender(c.ahead), Late: bytes.Contains(c.ahead, []byte(lateType))}, size)
-	if !r.room.free.TryAcquire(r.weight) {
+	if c.gate.Brake.Engaged() || !r.room.free.TryAcquire(r.weight) {
 		if err := c.await(r); err != nil {
 			return err
 		}
@@ -116,7 +116,7 @@ func (c *connection) await(r *request) error {
 	g := c.gate
 	g.countWaiting(r, 1)
 	defer g.countWaiting(r, -1)
-	wait, unread, limit := patience, min(c.left, firstBufferBytes), g.maxUnread/g.squeeze()
+	wait, unread, limit := patience, min(c.left, firstBufferBytes), g.maxUnread/g.Brake.Squeeze()
 	if c.grown { // the other half is for the new connections, with which the refused senders return
 		unread, limit = c.left, limit/2
 	}
@@ -125,14 +125,23 @@ func (c *connection) await(r *request) error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), wait)
 	defer cancel()
-	if g.addUnread(unread, limit) {
+	if !r.room.free.TryAcquire(r.weight) {
+		if !g.addUnread(unread, limit) {
+			if !c.grown {
+				c.discard(ctx, r)
+			}
+			return errNoRoom
+		}
 		defer g.removeUnread(unread)
-		return r.room.free.Acquire(ctx, r.weight)
+		if err := r.room.free.Acquire(ctx, r.weight); err != nil {
+			return err
+		}
 	}
-	if !c.grown {
-		c.discard(ctx, r)
+	err := g.Brake.Await(ctx)
+	if err != nil {
+		r.room.free.Release(r.weight)
 	}
-	return errNoRoom
+	return err
 }
 
 // discard throws a request away, and then waits for its turn. A sender that was refused at once would return at once.

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/workpull/operator/internal/brake"
 	"github.com/workpull/operator/internal/budget"
 )
 
@@ -38,15 +39,17 @@ type Sender struct {
 	Late bool
 }
 
-// Receiver returns when the controller has handled all messages in its mailbox, or ctx has ended. After a late
-// outcome, it also waits until the controller has room for the next one.
-type Receiver func(ctx context.Context, late bool)
+// Receiver returns when the controller has handled all messages in its mailbox, or ctx has ended. If untilRoom is
+// set, it also waits until the controller has room for more results.
+type Receiver func(ctx context.Context, untilRoom bool)
 
 // Gate has the room for the requests of all connections. It is safe for concurrent use.
 type Gate struct {
+	// Brake is the one for all transfers of the producer.
+	Brake *brake.Brake
+
 	medium, large        room
 	roomBytes, maxUnread int
-	squeeze              func() int
 	receiver             atomic.Pointer[Receiver]
 
 	mu      sync.Mutex
@@ -60,9 +63,9 @@ type room struct {
 	waiting atomic.Int32
 }
 
-// New returns an empty gate. Squeeze returns the number by which the shares are divided at the moment.
-func New(b budget.Budget, squeeze func() int) *Gate {
-	g := &Gate{roomBytes: b.Arrivals, maxUnread: b.Unread, squeeze: squeeze, waiting: map[Sender]int{}}
+// New returns an empty gate.
+func New(b budget.Budget, transfers *brake.Brake) *Gate {
+	g := &Gate{roomBytes: b.Arrivals, maxUnread: b.Unread, Brake: transfers, waiting: map[Sender]int{}}
 	g.medium.free, g.large.free = semaphore.NewWeighted(int64(b.Arrivals)), semaphore.NewWeighted(int64(b.Arrivals))
 	return g
 }
@@ -89,7 +92,7 @@ type request struct {
 }
 
 func (g *Gate) newRequest(from Sender, bytes int) *request {
-	r := &request{Sender: from, room: &g.medium, weight: int64(min(bytes*g.squeeze(), g.roomBytes))}
+	r := &request{Sender: from, room: &g.medium, weight: int64(min(bytes*g.Brake.Squeeze(), g.roomBytes))}
 	if bytes > mediumBytes {
 		r.room = &g.large
 	}
@@ -123,12 +126,13 @@ func (g *Gate) removeUnread(bytes int) {
 	g.unread -= bytes
 }
 
-// release frees a request's room once the receiver has handled it.
+// release frees a request's room once the receiver has handled it. The controller refuses results while the queue is
+// behind. That would lose the next late outcome, or make garbage when memory is short, so the room is then kept longer.
 func (g *Gate) release(r *request) {
 	if receiver := g.receiver.Load(); receiver != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), latePatience)
 		defer cancel()
-		(*receiver)(ctx, r.Late)
+		(*receiver)(ctx, r.Late || g.Brake.Squeeze() > 1)
 	}
 	r.room.free.Release(r.weight)
 }

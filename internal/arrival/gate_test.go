@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"io"
+	"math"
 	"net"
 	"slices"
 	"sync/atomic"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/brake"
 	"github.com/workpull/operator/internal/budget"
 )
 
@@ -21,7 +23,7 @@ const large = 2 * mediumBytes
 
 // newGate has room for two large requests, and lets two new connections wait.
 func newGate() *Gate {
-	return New(budget.Budget{Arrivals: 2 * large, Unread: 2 * firstBufferBytes}, func() int { return 1 })
+	return New(budget.Budget{Arrivals: 2 * large, Unread: 2 * firstBufferBytes}, brake.New(math.MaxInt, func() int { return 1 }))
 }
 
 func frame(size int, text string) []byte {
@@ -83,7 +85,7 @@ func (p *peer) trickle(d time.Duration) {
 func TestARequestKeepsItsRoomUntilItIsHandled(t *testing.T) {
 	for squeeze, fit := range map[int]int{1: 2, 2: 1, 4: 1} {
 		synctest.Test(t, func(t *testing.T) {
-			g, handled := New(budget.Budget{Arrivals: 2 * large, Unread: large}, func() int { return squeeze }), make(chan struct{})
+			g, handled := New(budget.Budget{Arrivals: 2 * large, Unread: large}, brake.New(math.MaxInt, func() int { return squeeze })), make(chan struct{})
 			g.SetReceiver(func(context.Context, bool) { <-handled })
 			for range fit {
 				require.EqualValues(t, large, connect(t, g).send(frame(large, "")).passed.Load())

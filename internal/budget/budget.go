@@ -44,6 +44,9 @@ type Budget struct {
 	Slot int
 	// Pressure is the memory in use from which a producer with many clients refuses new requests.
 	Pressure int
+	// Ceiling is the memory, garbage included, above which large transfers wait while the jobs use their loan. It is just
+	// above the producer's GOMEMLIMIT.
+	Ceiling int
 	// Connections is a number of clients, and no size.
 	Connections int
 }
@@ -75,6 +78,7 @@ func Of(limit int) Budget {
 		Unread:      limit / 8,
 		Downloads:   min(limit/32, 64<<20),
 		Pressure:    limit / 8 * 5,
+		Ceiling:     limit / 16 * 13,
 		Slot:        1 << 20,
 		Connections: limit / connectionBytes,
 	}

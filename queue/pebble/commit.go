@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/workpull/operator/workpull"
 )
 
@@ -225,7 +227,11 @@ func (c *change) confirm(t *touched, now uint64) error {
 // apply writes what the commit changes, and takes it into memory. Nothing is
 // refused any more: after an error the store is broken.
 func (c *change) apply(now uint64) error {
-	b := c.db.NewBatchWithSize(c.bytes + 64*len(c.jobs) + 1024)
+	size := c.bytes + 64*len(c.jobs) + 1024
+	for _, r := range c.results {
+		size += r.Size() + 128
+	}
+	b := c.db.NewBatch(pebble.WithInitialSizeBytes(size)) // NewBatchWithSize would round it up to a power of two
 	defer b.Close()
 	w := c.newWriter(b)
 	c.writeOptions(&w)

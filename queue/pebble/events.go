@@ -20,6 +20,11 @@ func (s *store) listener() *pebble.EventListener {
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
 			log.Error(info.Details, "A table is corrupt", "directory", s.dir, "path", info.Path)
 		},
+		TableCreated: func(info pebble.TableCreateInfo) {
+			if s.mergePause != nil && info.Reason == "compacting" {
+				s.mergePause()
+			}
+		},
 		WriteStallBegin: func(info pebble.WriteStallBeginInfo) {
 			if stalls.begin() {
 				log.Info("Writes are stalled until tables are written", "directory", s.dir, "reason", info.Reason)

@@ -22,6 +22,8 @@ type settings struct {
 	maxMemory uint64
 	// ephemeral is the limit of WithEphemeralLimit, in bytes.
 	ephemeral uint64
+	// mergePause is that of WithMergePause, or nil.
+	mergePause func()
 	// noMerges keeps Pebble from merging tables while a restore checks the store.
 	noMerges bool
 	// What tests put in place of the real ones.
@@ -65,6 +67,10 @@ func WithMemory(bytes uint64) Option { return func(s *settings) { s.memory = byt
 
 // WithMaxMemory replaces DefaultMemory, in bytes. Unlike WithMemory, it lets a small volume lower the size.
 func WithMaxMemory(bytes uint64) Option { return func(s *settings) { s.maxMemory = bytes } }
+
+// WithMergePause has the store call pause before each table that a merge writes in the background. Merges of large
+// jobs make much garbage, so a program that is short of memory can delay them. Pause must not use the queue.
+func WithMergePause(pause func()) Option { return func(s *settings) { s.mergePause = pause } }
 
 // WithReserve sets how much has to be free on the volume for a job to be stored,
 // in bytes, instead of DefaultReserve.

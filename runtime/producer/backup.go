@@ -38,7 +38,8 @@ const embeddedMemory, embeddedCache = 16 << 20, 8 << 20
 func (p *process) openEmbedded() *embeddedQueue {
 	q := &embeddedQueue{restore: &p.restore, dir: p.settings.QueueDir, health: p.queueHealth, logger: p.logger}
 	q.Queue = pebble.New(q.dir, q.logging(), pebble.WithMaxMemory(embeddedMemory), pebble.WithCache(embeddedCache),
-		pebble.WithEphemeralLimit(uint64(p.settings.EphemeralStorage)))
+		pebble.WithEphemeralLimit(uint64(p.settings.EphemeralStorage)),
+		pebble.WithMergePause(func() { _ = p.jobs.Brake.Await(context.Background()) }))
 	return q
 }
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"strconv"
 	"strings"
 	"sync"
@@ -24,8 +25,11 @@ import (
 
 const megabyte = 1_000_000
 
-// noise cannot be compressed.
+// noise cannot be compressed. A producer has none, because it would count as its memory.
 var noise = func() []byte {
+	if os.Getenv(role) == "producer" {
+		return nil
+	}
 	all := make([]byte, 8<<20)
 	_, _ = rand.Read(all) // it never fails
 	return all

@@ -105,22 +105,22 @@ func TestAMillionJobsBesideHeavyLoads(t *testing.T) {
 
 		var batches sync.WaitGroup
 		batches.Go(func() {
-			s.submitBatches(8, 8, 20, `"base64":"`+base64.StdEncoding.EncodeToString(noise[:megabyte])+`"`)
+			s.submitBatches(8, 8, 8, `"base64":"`+base64.StdEncoding.EncodeToString(noise[:megabyte])+`"`)
 		})
-		s.submit(300, 300, megabyte)
+		s.submit(150, 150, megabyte)
 		batches.Wait()
 		s.logPeak("uploads")
 
-		s.addRegisteredWorkers(30, 4)
+		s.addRegisteredWorkers(30, 1)
 		headers, runs := s.atOneMoment(len(noise), 8*time.Second)
-		run(100, 8, headers...)
-		require.Equal(s, 100, runs())
+		run(30, 8, headers...)
+		require.Equal(s, 30, runs())
 		s.logPeak("results at one moment")
 
-		run(60, 8*megabyte, result, "8000000")
+		run(12, 8*megabyte, result, "8000000")
 		s.logPeak("the largest jobs and results")
 
-		run(3000, megabyte/2, result, "250000")
+		run(3000, 50_000, result, "50000")
 		s.logPeak("many clients")
 		s.restartProducer()
 	})

@@ -56,11 +56,11 @@ func New(c Config) *Intake {
 		Timeouts: &Timeouts{Upload: 5 * time.Minute, Silence: httpserver.ReadTimeout},
 		jobs:     c.Jobs, metrics: newMetrics(c.Registry),
 		status:  &statusHandler{jobs: c.Jobs, pods: c.Pods, fixed: c.Status},
-		shedder: &loadShedder{server: c.Server, pacing: new(pacing), limit: c.Budget.Pressure, used: usedMemory},
+		shedder: &loadShedder{server: c.Server, pacing: new(pacing), limit: c.Budget.Pressure, used: usedMemory, brake: c.Jobs.Brake},
 	}
 	views := jobViews{pods: c.Pods, keepsResults: c.Status.ResultRetention > 0}
 	i.submissions = &submitHandler{
-		jobs: c.Jobs, server: c.Server, views: views, timeouts: i.Timeouts, uploads: newUploads(c.Budget, c.Jobs.Squeeze), pacing: i.shedder.pacing, lines: i.metrics.lines,
+		jobs: c.Jobs, server: c.Server, views: views, timeouts: i.Timeouts, uploads: newUploads(c.Budget, c.Jobs.Brake), pacing: i.shedder.pacing, lines: i.metrics.lines,
 	}
 	i.routes = newRoutes(i.submissions, &queryHandler{jobs: c.Jobs, views: views}, newResultHandler(c.Jobs, views, c.Budget, c.Status.MaxResultBytes),
 		&changeHandler{jobs: c.Jobs, views: views, logger: c.Logger}, i.status, serveOpenAPI(c.OpenAPI))

@@ -5,6 +5,7 @@ import (
 	runtimemetrics "runtime/metrics"
 	"time"
 
+	"github.com/workpull/operator/internal/brake"
 	"github.com/workpull/operator/runtime/producer/internal/httpserver"
 )
 
@@ -15,6 +16,7 @@ import (
 type loadShedder struct {
 	server *httpserver.Server
 	pacing *pacing
+	brake  *brake.Brake
 	limit  int        // in bytes
 	used   func() int // usedMemory, unless a test has its own
 }
@@ -24,6 +26,12 @@ func usedMemory() int {
 	samples := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}}
 	runtimemetrics.Read(samples)
 	return int(samples[0].Value.Uint64() + samples[1].Value.Uint64())
+}
+
+// full reports whether the memory has no room for more clients. A million jobs reach the limit by themselves. So it rises
+// as the jobs borrow from the buffers, and the brake watches the garbage.
+func (s *loadShedder) full() bool {
+	return s.used() >= s.limit+s.limit/20*(s.brake.Squeeze()-1) || s.brake.Engaged()
 }
 
 // protect adds load shedding to a handler.
@@ -36,7 +44,7 @@ func (s *loadShedder) protect(next http.Handler) http.Handler {
 		open, limit := s.server.Connections()
 		// Up to a twelfth of the limit, connections use too little memory to matter.
 		many, nearLimit := open > limit/12, open >= limit-limit/8
-		outOfMemory := many && s.used() >= s.limit
+		outOfMemory := many && s.full()
 		if outOfMemory || nearLimit || many && (r.ContentLength < 0 || r.ContentLength > smallUpload) {
 			w.Header().Set("Connection", "close")
 		}

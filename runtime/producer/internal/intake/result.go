@@ -78,5 +78,8 @@ func (h *resultHandler) read(ctx context.Context, j job.Info) (job.Result, error
 		return job.Result{}, err
 	}
 	defer h.reading.End()
+	if err := h.jobs.AwaitMemory(ctx); err != nil {
+		return job.Result{}, err
+	}
 	return h.jobs.Result(ctx, j)
 }

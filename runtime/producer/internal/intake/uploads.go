@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/workpull/operator/internal/brake"
 	"github.com/workpull/operator/internal/budget"
 )
 
@@ -38,9 +39,9 @@ type uploads struct {
 	medium, large, lines *memoryQuota
 }
 
-func newUploads(b budget.Budget, squeeze func() int) *uploads {
+func newUploads(b budget.Budget, transfers *brake.Brake) *uploads {
 	quota := func(size, maxWaitingBytes int) *memoryQuota {
-		return &memoryQuota{free: semaphore.NewWeighted(int64(size)), size: int64(size), maxWaitingBytes: int64(maxWaitingBytes), squeeze: squeeze}
+		return &memoryQuota{free: semaphore.NewWeighted(int64(size)), size: int64(size), maxWaitingBytes: int64(maxWaitingBytes), brake: transfers}
 	}
 	return &uploads{medium: quota(b.Uploads/4, b.Unread/2), large: quota(b.Uploads, b.Unread/2), lines: quota(b.Uploads/2, math.MaxInt)}
 }
@@ -51,7 +52,7 @@ type memoryQuota struct {
 	free                  *semaphore.Weighted
 	size, maxWaitingBytes int64
 	waitingBytes          atomic.Int64 // the total size of the bodies that wait for a reservation
-	squeeze               func() int   // how many times each byte counts at the moment
+	brake                 *brake.Brake
 }
 
 // reservation is the memory that one request holds. The zero value holds none. A repeated release does nothing.
@@ -70,12 +71,16 @@ func (r *reservation) release() {
 // reserve waits until the bytes are free, and reserves them. It returns errBusy when ctx ends. It returns errBusy at
 // once if the waiting bodies would exceed maxWaitingBytes, unless no other body waits.
 func (p *memoryQuota) reserve(ctx context.Context, bytes int64) (reservation, error) {
-	bytes = min(bytes*int64(p.squeeze()), p.size)
+	bytes = min(bytes*int64(p.brake.Squeeze()), p.size)
 	if !p.free.TryAcquire(bytes) {
 		defer p.waitingBytes.Add(-bytes)
 		if p.waitingBytes.Add(bytes) > max(bytes, p.maxWaitingBytes) || p.free.Acquire(ctx, bytes) != nil {
 			return reservation{}, errBusy
 		}
+	}
+	if p.brake.Await(ctx) != nil {
+		p.free.Release(bytes)
+		return reservation{}, errBusy
 	}
 	return reservation{p, bytes}, nil
 }

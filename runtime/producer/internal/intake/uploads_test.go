@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/brake"
 	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer/internal/httpserver/pipetest"
@@ -148,7 +149,7 @@ func TestAStalledBodyKeepsItsMemoryOnlyUntilOthersWait(t *testing.T) {
 
 func TestALongLineWaitsForItsTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		u := newUploads(budget.Budget{Uploads: 2 * large}, func() int { return 1 }).lines
+		u := newUploads(budget.Budget{Uploads: 2 * large}, brake.New(0, func() int { return 1 })).lines
 		other, err := u.reserve(t.Context(), large)
 		require.NoError(t, err)
 		lines := newLineReader(strings.NewReader("short\n"+strings.Repeat("x", large)+"\nshort\n"), -1, large, func(bytes int64) (reservation, error) {

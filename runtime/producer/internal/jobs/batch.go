@@ -33,6 +33,7 @@ type Batch struct {
 	state      batchState
 
 	pipeline    []*batchJob   // the jobs whose outcomes were not taken yet, in order
+	maxBytes    int           // pipelineBytes, or less while the jobs borrow from the buffers
 	bytes       int           // the total size of the jobs in the pipeline
 	accepted    bool          // some job has got a receipt
 	contended   bool          // see batchSlots
@@ -103,7 +104,7 @@ func (s *Service) BeginBatch(ctx context.Context, combined bool) (*Batch, error)
 	case !combined && !s.batches.take(s.Availability.Context(), s.Timeouts.BatchSlot, s.inbox.gate):
 		return nil, cmp.Or(s.Availability.Check(), unavailable(fmt.Sprintf("the producer is at its limit of %d batches at a time", maxBatches)))
 	}
-	return &Batch{
+	return &Batch{maxBytes: pipelineBytes / s.Brake.Squeeze(),
 		acceptor: s.acceptor, slots: s.batches, clientGone: ctx.Done(), began: time.Now(), doneWaiting: combined,
 		state: batchState{combined: combined, refused: refusedKinds{}, lookupTime: batchLookupTime},
 	}, nil
@@ -191,7 +192,7 @@ func (b *Batch) markContended() {
 
 func (b *Batch) pipelineFull() bool {
 	jobs := len(b.pipeline)
-	return b.bytes >= pipelineBytes || jobs >= pipelineJobs && jobs >= b.longestPipeline()
+	return b.bytes >= b.maxBytes || jobs >= pipelineJobs && jobs >= b.longestPipeline()
 }
 
 // longestPipeline returns the bound of a pipeline that has grown to pipelineJobs. The only gain of a longer pipeline is

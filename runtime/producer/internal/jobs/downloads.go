@@ -34,3 +34,11 @@ func (d Downloads) TryBegin() bool {
 
 // End releases the token that Begin or TryBegin has taken.
 func (d Downloads) End() { <-d }
+
+// AwaitMemory waits for the brake, and refuses a download if ctx ends first.
+func (s *Service) AwaitMemory(ctx context.Context) error {
+	if s.Brake.Await(ctx) != nil {
+		return unavailable("the producer has no memory for more downloads at a time")
+	}
+	return nil
+}

@@ -16,6 +16,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 
 	"github.com/workpull/operator/internal/arrival"
+	"github.com/workpull/operator/internal/brake"
 	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
@@ -75,6 +76,8 @@ type Service struct {
 	Timeouts     *Timeouts
 	// Bodies bounds how many job bodies and lists of jobs are being read or sent at a time.
 	Bodies Downloads
+	// Brake slows down large transfers beside a long backlog.
+	Brake *brake.Brake
 	// Arrivals bounds the results that are being read from workers.
 	Arrivals *arrival.Gate
 
@@ -102,7 +105,8 @@ func New(ctx context.Context, c Config) *Service {
 		config: &c, inbox: newInbox(c.MaxPending), batches: newBatchSlots(), history: workpull.NewHistory(historyJobs, c.historyAge()),
 		waiters: newWaiters(c.Budget.Connections), verifier: newVerifier(c.Verify),
 	}
-	s.Arrivals = arrival.New(c.Budget, s.Squeeze)
+	s.Brake = brake.New(c.Budget.Ceiling, s.inbox.gate.Squeeze)
+	s.Arrivals = arrival.New(c.Budget, s.Brake)
 	s.losses = &lossCounter{inMemory: c.inMemory(), inbox: s.inbox, history: s.history, logger: c.Logger}
 	s.acceptor = &acceptor{
 		config: s.config, timeouts: s.Timeouts, availability: s.Availability, inbox: s.inbox, history: s.history,
@@ -124,9 +128,6 @@ func (s *Service) NewDispatcher() (actor.Actor, []workpull.ProducerOption) {
 		workpull.WithReliableCredits(credits),
 	}
 }
-
-// Squeeze returns the number by which the shares of the buffers are divided at the moment; see [budget.Budget.Squeeze].
-func (s *Service) Squeeze() int { return s.inbox.gate.Squeeze() }
 
 // SetMaxPending tells the service the new limit of the backlog. The controller enforces it, and must be told too.
 func (s *Service) SetMaxPending(jobs int) { s.acceptor.maxPending.Store(int64(jobs)) }
