@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/workpull/operator/workpull"
 )
 
@@ -231,7 +229,7 @@ func (c *change) apply(now uint64) error {
 	for _, r := range c.results {
 		size += r.Size() + 128
 	}
-	b := c.db.NewBatch(pebble.WithInitialSizeBytes(size)) // NewBatchWithSize would round it up to a power of two
+	b := c.newBatch(size)
 	defer b.Close()
 	w := c.newWriter(b)
 	c.writeOptions(&w)

@@ -226,3 +226,19 @@ func TestABackupHasOptionsResultsAndFormat(t *testing.T) {
 	require.True(t, finish(t, dir))
 	l.holds(t, dir)
 }
+
+func TestMergesCallThePause(t *testing.T) {
+	var pauses atomic.Int32
+	q := pebble.New(t.TempDir(), pebble.WithMemory(256<<10), pebble.WithMergePause(func() { pauses.Add(1) }))
+	defer closeQueue(t, q)
+	epoch, n := loadNew(t, q), 0
+	await.True(t, "a merge pauses", func() bool {
+		n++
+		id := fmt.Sprint(n)
+		for _, batch := range []workpull.WorkBatch{storing(t, id, "{}"), confirming(id, make([]byte, 2<<20), forever)} {
+			_, err := q.Commit(within(t), epoch, batch)
+			require.NoError(t, err)
+		}
+		return pauses.Load() > 0
+	})
+}

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/batchrepr"
 
 	"github.com/workpull/operator/workpull"
 )
@@ -18,6 +19,17 @@ type writer struct {
 	err   error
 	// metadata reports that the batch has options or a result.
 	metadata bool
+}
+
+// newBatch returns a batch with room for a number of bytes. Pebble rounds that up to a power of two, which would double
+// a large result, so a large batch gets a buffer from here.
+func (s *store) newBatch(bytes int) *pebble.Batch {
+	if bytes <= 1<<20 {
+		return s.db.NewBatchWithSize(bytes)
+	}
+	b := s.db.NewBatch()
+	_ = b.SetRepr(make([]byte, batchrepr.HeaderLen, bytes)) // a header of zeros is a valid, empty batch
+	return b
 }
 
 func (s *store) newWriter(b *pebble.Batch) writer {

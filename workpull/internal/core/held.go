@@ -83,10 +83,10 @@ func (held *heldJobs) setState(j *Job, to jobState) {
 	}
 	held.payloads.move(j, to)
 	if t := j.runs; t != nil {
-		t.awaitsResend = false
 		if t.countedBytes == 0 { // its first run without success
 			held.trials.fail()
 		}
+		t.awaitsResend = false
 		held.memory.recount(t, to)
 	}
 	j.state = to

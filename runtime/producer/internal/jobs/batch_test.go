@@ -20,7 +20,7 @@ func TestAPipelineIsLongOnlyWhileThereIsRoom(t *testing.T) {
 		"a large backlog":            {maxPending: 1_000_000, lines: 1024},
 		"a group, or a full backlog": {maxPending: 1_000_000, contended: true, lines: 256},
 	} {
-		b := &Batch{acceptor: &acceptor{}, contended: c.contended}
+		b := &Batch{acceptor: &acceptor{}, maxBytes: pipelineBytes, contended: c.contended}
 		b.acceptor.maxPending.Store(int64(c.maxPending))
 		for !b.pipelineFull() {
 			b.pipeline = append(b.pipeline, nil)
