@@ -10,7 +10,7 @@ import (
 
 // WithReliableArrivals is for the stock producer, whose workers' large messages wait at a gate until there is memory
 // for them. A message then keeps its room until the controller has handled it, and its wait costs no worker its lease.
-// The gate's brake also delays the reading of payloads.
+// The gate's brake also delays the payloads that are read from the queue.
 func WithReliableArrivals(gate *arrival.Gate) ProducerOption {
 	return func(s *spec) error {
 		s.arrivals = gate
@@ -30,5 +30,16 @@ func (c *producerController) excuseWaiting(now time.Duration) {
 		for _, sender := range gate.Waiting() {
 			c.core.Unread(now, sender.Host, sender.Late)
 		}
+	}
+}
+
+// awaitBrake delays fetched payloads until there is memory to send them. It must not be called in a turn.
+func (c *producerController) awaitBrake(ctx context.Context, payloads []core.Payload) {
+	if gate := c.endpoint.spec.arrivals; gate != nil {
+		bytes := 0
+		for i := range payloads {
+			bytes += len(payloads[i].Value)
+		}
+		_ = gate.Brake.Await(ctx, bytes) // ctx ends only with the controller
 	}
 }

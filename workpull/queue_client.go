@@ -283,10 +283,8 @@ func (c *producerController) load(e *core.Effect) {
 func (c *producerController) fetch(e *core.Effect) {
 	ctx, queue, self, session, o := c.queueCtx, c.node.queueClient(c.endpoint.spec), c.self, e.Session, e.Operation
 	go func() {
-		if gate := c.endpoint.spec.arrivals; gate != nil {
-			_ = gate.Brake.Await(ctx) // if ctx has ended, the fetch reports that
-		}
 		payloads, err := queue.fetch(ctx, o.Epoch, o.Fetches, o.FetchBytes)
+		c.awaitBrake(ctx, payloads)
 		_ = self.Tell(context.Background(), self, &fetched{session: session, number: o.Number, payloads: payloads, err: err})
 	}()
 }

@@ -101,7 +101,7 @@ func (c *connection) begin() error {
 		return err
 	}
 	r := c.gate.newRequest(Sender{Host: goaktcompat.FrameSender(c.ahead), Late: bytes.Contains(c.ahead, []byte(lateType))}, size)
-	if c.gate.Brake.Engaged() || !r.room.free.TryAcquire(r.weight) {
+	if c.gate.Brake.Squeeze() > 1 || !r.room.free.TryAcquire(r.weight) {
 		if err := c.await(r); err != nil {
 			return err
 		}
@@ -137,7 +137,7 @@ func (c *connection) await(r *request) error {
 			return err
 		}
 	}
-	err := g.Brake.Await(ctx)
+	err := g.Brake.Await(ctx, c.left)
 	if err != nil {
 		r.room.free.Release(r.weight)
 	}

@@ -8,16 +8,26 @@ import (
 	"context"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync"
 )
 
-// collections is how many one transfer waits for at most. Memory that stays in use must not stop all work.
-const collections = 2
+const (
+	// collections is how many one transfer waits for at most. Memory that stays in use must not stop all work.
+	collections = 3
+	// A transfer above largeBytes has memory set aside for the copies that it will make. Otherwise several could begin just
+	// below the ceiling.
+	largeBytes, copies = 1 << 20, 6
+)
 
 // Brake is safe for concurrent use.
 type Brake struct {
 	squeeze func() int
 	ceiling int
 	turn    chan struct{} // holds a value while a caller collects
+
+	mu       sync.Mutex
+	expected int // the bytes that were set aside since the collection with the number cycle
+	cycle    uint64
 }
 
 // New returns a brake that acts while Go's runtime holds more bytes than the ceiling, and squeeze returns more than 1.
@@ -28,13 +38,10 @@ func New(ceiling int, squeeze func() int) *Brake {
 // Squeeze returns the number by which the shares of the buffers are divided at the moment.
 func (b *Brake) Squeeze() int { return b.squeeze() }
 
-// Engaged reports whether a transfer would wait now.
-func (b *Brake) Engaged() bool { return b.squeeze() > 1 && heldBytes() > b.ceiling }
-
-// Await returns when a transfer may begin. Its only error is that of ctx. Callers take turns, so that they begin one by
-// one if collections do not help.
-func (b *Brake) Await(ctx context.Context) error {
-	if !b.Engaged() {
+// Await returns when a transfer of a size in bytes may begin. Its only error is that of ctx. Callers take turns, so that
+// they begin one by one if collections do not help.
+func (b *Brake) Await(ctx context.Context, bytes int) error {
+	if b.squeeze() == 1 || need(bytes) == 0 && b.fits(0) {
 		return nil
 	}
 	select {
@@ -43,15 +50,40 @@ func (b *Brake) Await(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	for n := 0; n < collections && b.Engaged(); n++ {
+	// A later collection frees only what others have finished with, so each one halves the demand.
+	for n := 0; n < collections && !b.fits(need(bytes)>>n); n++ {
 		debug.FreeOSMemory()
 	}
+	b.expect(need(bytes))
 	return nil
 }
 
-// heldBytes returns the memory that GOMEMLIMIT counts.
-func heldBytes() int {
-	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+// need returns the memory that is set aside for a transfer.
+func need(bytes int) int {
+	if bytes <= largeBytes {
+		return 0
+	}
+	return copies * bytes
+}
+
+// fits reports whether bytes can be set aside. A transfer that needs none may exceed the ceiling by a 16th, because
+// many clients alone can keep the memory near it.
+func (b *Brake) fits(bytes int) bool {
+	if bytes == 0 {
+		bytes = -b.ceiling / 16
+	}
+	return b.expect(0)+bytes <= b.ceiling
+}
+
+// expect sets bytes aside until the next collection ends. It returns all such bytes, plus the memory that GOMEMLIMIT counts.
+func (b *Brake) expect(bytes int) int {
+	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}, {Name: "/gc/cycles/total:gc-cycles"}}
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	metrics.Read(samples)
-	return int(samples[0].Value.Uint64() - samples[1].Value.Uint64())
+	if cycle := samples[2].Value.Uint64(); cycle != b.cycle {
+		b.cycle, b.expected = cycle, 0
+	}
+	b.expected += bytes
+	return int(samples[0].Value.Uint64()-samples[1].Value.Uint64()) + b.expected
 }

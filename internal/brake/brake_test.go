@@ -11,21 +11,26 @@ import (
 
 func TestATransferWaitsUntilTheGarbageIsGone(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	debug.FreeOSMemory()
 	squeeze := 1
-	b := New(heldBytes()+32<<20, func() int { return squeeze })
+	b := New(new(Brake).expect(0)+32<<20, func() int { return squeeze })
 	runtime.KeepAlive(make([]byte, 64<<20))
-	require.False(t, b.Engaged(), "the jobs have borrowed nothing")
+	require.NoError(t, b.Await(t.Context(), 0))
+	require.False(t, b.fits(0), "the jobs have borrowed nothing, so nothing is collected")
 	squeeze = 2
-	require.True(t, b.Engaged())
-	require.NoError(t, b.Await(t.Context()))
-	require.False(t, b.Engaged())
+	require.NoError(t, b.Await(t.Context(), 0))
+	require.True(t, b.fits(0))
+
+	require.True(t, b.fits(need(4<<20)))
+	require.NoError(t, b.Await(t.Context(), 4<<20))
+	require.False(t, b.fits(need(4<<20)), "the copies of the first transfer are still to come")
 }
 
 func TestTransfersGoOnInTurnIfTheMemoryStaysInUse(t *testing.T) {
 	b := New(0, func() int { return 2 })
-	require.NoError(t, b.Await(t.Context()))
+	require.NoError(t, b.Await(t.Context(), 0))
 	b.turn <- struct{}{}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	require.ErrorIs(t, b.Await(ctx), context.Canceled)
+	require.ErrorIs(t, b.Await(ctx, 0), context.Canceled)
 }

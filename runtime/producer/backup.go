@@ -35,11 +35,14 @@ type restoreCheck struct {
 // each costs up to twice its size.
 const embeddedMemory, embeddedCache = 16 << 20, 8 << 20
 
+// mergedBytes is the usual size of a table that a merge writes.
+const mergedBytes = 2 << 20
+
 func (p *process) openEmbedded() *embeddedQueue {
 	q := &embeddedQueue{restore: &p.restore, dir: p.settings.QueueDir, health: p.queueHealth, logger: p.logger}
 	q.Queue = pebble.New(q.dir, q.logging(), pebble.WithMaxMemory(embeddedMemory), pebble.WithCache(embeddedCache),
 		pebble.WithEphemeralLimit(uint64(p.settings.EphemeralStorage)),
-		pebble.WithMergePause(func() { _ = p.jobs.Brake.Await(context.Background()) }))
+		pebble.WithMergePause(func() { _ = p.jobs.Brake.Await(context.Background(), mergedBytes) }))
 	return q
 }
 

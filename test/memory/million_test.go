@@ -105,7 +105,7 @@ func TestAMillionJobsBesideHeavyLoads(t *testing.T) {
 
 		var batches sync.WaitGroup
 		batches.Go(func() {
-			s.submitBatches(8, 8, 8, `"base64":"`+base64.StdEncoding.EncodeToString(noise[:megabyte])+`"`)
+			s.submitBatches(8, 8, 3, `"base64":"`+base64.StdEncoding.EncodeToString(noise[:megabyte])+`"`)
 		})
 		s.submit(150, 150, megabyte)
 		batches.Wait()

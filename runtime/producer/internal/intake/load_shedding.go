@@ -29,9 +29,9 @@ func usedMemory() int {
 }
 
 // full reports whether the memory has no room for more clients. A million jobs reach the limit by themselves. So it rises
-// as the jobs borrow from the buffers, and the brake watches the garbage.
+// as the jobs borrow from the buffers.
 func (s *loadShedder) full() bool {
-	return s.used() >= s.limit+s.limit/20*(s.brake.Squeeze()-1) || s.brake.Engaged()
+	return s.used() >= s.limit+s.limit/15*(s.brake.Squeeze()-1)
 }
 
 // protect adds load shedding to a handler.

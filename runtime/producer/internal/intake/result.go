@@ -3,6 +3,7 @@ package intake
 import (
 	"context"
 	"net/http"
+	"sync/atomic"
 
 	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/job"
@@ -22,11 +23,14 @@ type resultHandler struct {
 	jobs             *jobs.Service
 	views            jobViews
 	reading, sending jobs.Downloads
+	largest          atomic.Int64 // estimates the next result's size, which is known only after the read
 }
 
 func newResultHandler(service *jobs.Service, views jobViews, memory budget.Budget, maxBytes int) *resultHandler {
 	most := min(maxResultDownloads, max(1, memory.Downloads/max(1, maxBytes)))
-	return &resultHandler{service, views, make(jobs.Downloads, most), make(jobs.Downloads, most)}
+	h := &resultHandler{jobs: service, views: views, reading: make(jobs.Downloads, most), sending: make(jobs.Downloads, most)}
+	h.largest.Store(int64(maxBytes))
+	return h
 }
 
 // result answers with a job's result. With the parameter wait, it first waits for the job's end.
@@ -78,8 +82,10 @@ func (h *resultHandler) read(ctx context.Context, j job.Info) (job.Result, error
 		return job.Result{}, err
 	}
 	defer h.reading.End()
-	if err := h.jobs.AwaitMemory(ctx); err != nil {
+	if err := h.jobs.AwaitMemory(ctx, int(h.largest.Load())); err != nil {
 		return job.Result{}, err
 	}
-	return h.jobs.Result(ctx, j)
+	result, err := h.jobs.Result(ctx, j)
+	h.largest.Store(max(int64(len(result.Body)), h.largest.Load()/8*7))
+	return result, err
 }

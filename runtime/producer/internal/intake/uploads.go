@@ -70,15 +70,16 @@ func (r *reservation) release() {
 
 // reserve waits until the bytes are free, and reserves them. It returns errBusy when ctx ends. It returns errBusy at
 // once if the waiting bodies would exceed maxWaitingBytes, unless no other body waits.
-func (p *memoryQuota) reserve(ctx context.Context, bytes int64) (reservation, error) {
-	bytes = min(bytes*int64(p.brake.Squeeze()), p.size)
+func (p *memoryQuota) reserve(ctx context.Context, size int64) (reservation, error) {
+	bytes := min(size*int64(p.brake.Squeeze()), p.size)
 	if !p.free.TryAcquire(bytes) {
 		defer p.waitingBytes.Add(-bytes)
 		if p.waitingBytes.Add(bytes) > max(bytes, p.maxWaitingBytes) || p.free.Acquire(ctx, bytes) != nil {
 			return reservation{}, errBusy
 		}
 	}
-	if p.brake.Await(ctx) != nil {
+	// The size is capped, because that of a line or a chunked body is only an upper bound.
+	if p.brake.Await(ctx, int(min(size, p.size/4))) != nil {
 		p.free.Release(bytes)
 		return reservation{}, errBusy
 	}

@@ -36,8 +36,8 @@ func (d Downloads) TryBegin() bool {
 func (d Downloads) End() { <-d }
 
 // AwaitMemory waits for the brake, and refuses a download if ctx ends first.
-func (s *Service) AwaitMemory(ctx context.Context) error {
-	if s.Brake.Await(ctx) != nil {
+func (s *Service) AwaitMemory(ctx context.Context, bytes int) error {
+	if s.Brake.Await(ctx, bytes) != nil {
 		return unavailable("the producer has no memory for more downloads at a time")
 	}
 	return nil
