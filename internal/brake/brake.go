@@ -66,14 +66,7 @@ func need(bytes int) int {
 	return copies * bytes
 }
 
-// fits reports whether bytes can be set aside. A transfer that needs none may exceed the ceiling by a 16th, because
-// many clients alone can keep the memory near it.
-func (b *Brake) fits(bytes int) bool {
-	if bytes == 0 {
-		bytes = -b.ceiling / 16
-	}
-	return b.expect(0)+bytes <= b.ceiling
-}
+func (b *Brake) fits(bytes int) bool { return b.expect(0)+bytes <= b.ceiling }
 
 // expect sets bytes aside until the next collection ends. It returns all such bytes, plus the memory that GOMEMLIMIT counts.
 func (b *Brake) expect(bytes int) int {

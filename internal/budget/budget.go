@@ -78,7 +78,7 @@ func Of(limit int) Budget {
 		Unread:      limit / 8,
 		Downloads:   min(limit/32, 64<<20),
 		Pressure:    limit / 8 * 5,
-		Ceiling:     limit / 16 * 13,
+		Ceiling:     limit / 32 * 27,
 		Slot:        1 << 20,
 		Connections: limit / connectionBytes,
 	}
@@ -88,10 +88,11 @@ func Of(limit int) Budget {
 // of each, so that the share fills evenly, and a backlog of other jobs gets no loan.
 func (b *Budget) Lent(plain int) int { return min(b.Loan, plain/5*3) }
 
-// Squeeze returns the number from 1 to 4 by which Payloads, Sending, Results, Arrivals, Uploads and Unread are divided.
-// It is 1 while the jobs fit their share without the loan. The arguments are the bytes of all jobs and of the plain ones.
+// Squeeze returns the number from 1 to 4 by which Payloads, Sending, Results, Arrivals, Uploads, Unread and Connections
+// are divided. It is 1 while the jobs fit their share and the sixteenth for high priority without the loan.
+// The arguments are the bytes of all jobs and of the plain ones.
 func (b *Budget) Squeeze(all, plain int) int {
-	borrowed := min(all-b.Jobs, b.Lent(plain))
+	borrowed := min(all-b.Jobs-b.Jobs/16, b.Lent(plain))
 	if borrowed <= 0 {
 		return 1
 	}

@@ -187,6 +187,7 @@ func (p *process) buildIntake(registry prometheus.Registerer) {
 		config.Verify = p.database.verify
 	}
 	p.jobs = jobs.New(p.server.Context(), config)
+	p.server.Squeeze = p.jobs.Brake.Squeeze
 	status := Status{Producer: s.Producer, Queue: s.Queue, Since: started.UTC(), LocalMode: s.LocalMode}
 	if s.ResultRetention > 0 {
 		status.ResultRetention, status.MaxResultBytes = job.Duration(s.ResultRetention), s.MaxResultBytes

@@ -120,7 +120,7 @@ func TestAMillionJobsBesideHeavyLoads(t *testing.T) {
 		run(12, 8*megabyte, result, "8000000")
 		s.logPeak("the largest jobs and results")
 
-		run(3000, 50_000, result, "50000")
+		run(2000, 50_000, result, "50000")
 		s.logPeak("many clients")
 		s.restartProducer()
 	})

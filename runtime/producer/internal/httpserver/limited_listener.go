@@ -17,19 +17,20 @@ const (
 // limit. That bounds their memory. Further clients wait in the kernel's queue.
 type limitedListener struct {
 	net.Listener
-	open   chan struct{} // has a token for each connection
-	idle   *idleConnections
-	closed chan struct{}
-	once   sync.Once
+	open    chan struct{} // has a token for each connection
+	squeeze func() int
+	idle    *idleConnections
+	closed  chan struct{}
+	once    sync.Once
 }
 
 // Limit returns a listener whose connections count towards the server's limit.
 func (s *Server) Limit(l net.Listener) net.Listener {
-	return &limitedListener{Listener: l, open: s.open, idle: &s.idle, closed: make(chan struct{})}
+	return &limitedListener{Listener: l, open: s.open, squeeze: s.Squeeze, idle: &s.idle, closed: make(chan struct{})}
 }
 
 // Connections returns the number of open connections that count towards the limit, and the limit.
-func (s *Server) Connections() (open, limit int) { return len(s.open), cap(s.open) }
+func (s *Server) Connections() (open, limit int) { return len(s.open), cap(s.open) / s.Squeeze() }
 
 // CloseOldestIdle closes the connection that has been idle longest, if it has been idle for at least a second.
 func (s *Server) CloseOldestIdle() { s.idle.closeOldest(evictAfter) }
@@ -42,14 +43,14 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 	}
 	counted := &countedConnection{peekedConnection: peekedConnection{Conn: connection}, end: sync.OnceFunc(func() { <-l.open })}
 	select {
-	case l.open <- struct{}{}:
+	case l.room() <- struct{}{}:
 		return counted, nil
 	default:
 	}
 	for {
 		l.idle.closeOldest(evictAfter)
 		select {
-		case l.open <- struct{}{}:
+		case l.room() <- struct{}{}:
 			return counted, nil
 		case <-time.After(evictPoll):
 		case <-l.closed:
@@ -57,6 +58,14 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 			return nil, net.ErrClosed
 		}
 	}
+}
+
+// room returns the channel that takes a token, or nil while the connections are at a limit that is lower than usual.
+func (l *limitedListener) room() chan<- struct{} {
+	if squeeze := l.squeeze(); squeeze > 1 && len(l.open) >= cap(l.open)/squeeze {
+		return nil
+	}
+	return l.open
 }
 
 // Close also ends the wait of Accept.

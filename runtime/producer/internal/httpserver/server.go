@@ -34,6 +34,8 @@ type Server struct {
 	// After an early answer, the server reads and discards the rest of the request's body. LingerTime bounds that
 	// reading, and LingerSilence bounds the wait for the next byte.
 	LingerTime, LingerSilence time.Duration
+	// Squeeze returns the number by which the limit of connections is divided at the moment. Set it before Serve.
+	Squeeze func() int
 
 	logger *slog.Logger
 	open   chan struct{} // has a token for each connection of a listener that Limit has returned
@@ -45,7 +47,7 @@ type Server struct {
 // New returns a server without ports. MaxConnections is the limit that Limit enforces.
 func New(maxConnections int, logger *slog.Logger) *Server {
 	return &Server{
-		LingerTime: 30 * time.Second, LingerSilence: 5 * time.Second,
+		LingerTime: 30 * time.Second, LingerSilence: 5 * time.Second, Squeeze: func() int { return 1 },
 		logger: logger, open: make(chan struct{}, maxConnections), busy: newBusyConnections(),
 	}
 }

@@ -27,7 +27,7 @@ func (s *Service) Await(ctx context.Context, id string, wait time.Duration) (job
 	if wait == 0 {
 		return s.find(ctx, id)
 	}
-	waiter := s.waiters.join(id) // joining before the first lookup ensures that no end is missed
+	waiter := s.waiters.join(id, s.Brake.Squeeze()) // joining before the first lookup ensures that no end is missed
 	if waiter != nil {
 		defer s.waiters.leave(waiter)
 	}
@@ -49,7 +49,7 @@ func (s *Service) Await(ctx context.Context, id string, wait time.Duration) (job
 		case closedFor != nil:
 			return j, unavailable("cannot wait for the job: " + closedFor.Error())
 		case waiter == nil:
-			return j, refuse(Full, fmt.Sprintf("cannot wait for the job: %d other requests are waiting", s.waiters.limit), TryLater+", or a request without wait")
+			return j, refuse(Full, fmt.Sprintf("cannot wait for the job: %d other requests are waiting", s.waiters.limit/s.Brake.Squeeze()), TryLater+", or a request without wait")
 		}
 		select {
 		case <-waiter.woken:

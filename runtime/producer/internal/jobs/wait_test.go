@@ -44,7 +44,7 @@ func TestWaitsCostNoPollingAndAreBounded(t *testing.T) {
 			go func() { causes <- wait(fmt.Sprint(n)) }()
 		}
 		for range maxWaiters - sent {
-			require.NotNil(t, s.waiters.join("other"))
+			require.NotNil(t, s.waiters.join("other", s.Brake.Squeeze()))
 		}
 		time.Sleep(time.Hour - time.Second)
 		require.EqualValues(t, sent, lookups.Load())

@@ -34,11 +34,12 @@ type waiter struct {
 	finished atomic.Pointer[job.Info]
 }
 
-// join returns a new waiter for a job, or nil if there are too many.
-func (ws *waiters) join(id string) *waiter {
+// join returns a new waiter for a job, or nil if there are too many. The limit is divided by squeeze, as that of
+// the connections is.
+func (ws *waiters) join(id string, squeeze int) *waiter {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
-	if ws.count.Load() >= int64(ws.limit) {
+	if ws.count.Load() >= int64(ws.limit/squeeze) {
 		return nil
 	}
 	if ws.byID[id] == nil {
