@@ -45,7 +45,7 @@ func (p *Producer) Unread(now time.Duration, host string, late bool) {
 const trialInterval = 10 * time.Second
 
 // trials paces dispatch while the memory has no room for more failures. To dispatch nothing would stop the producer for
-// good, because only jobs that succeed free memory. So each success allows two more jobs, and a failure takes them back.
+// good, because only jobs that succeed free memory. So each success allows two more jobs, until the next failure.
 type trials struct {
 	earned int
 	nextAt time.Duration
