@@ -140,7 +140,7 @@ func TestAMillionJobsThatAllFail(t *testing.T) {
 		dead := 0
 		for overdrawn := false; !overdrawn; {
 			s.awaitCount("jobs fail", dead+1, func(status producer.Status) int { dead = max(dead, status.Dead); return dead })
-			overdrawn = strings.Contains(s.log(), "failed jobs have used up the memory")
+			overdrawn = strings.Contains(s.newLog(), "failed jobs have used up the memory")
 		}
 		s.Logf("%d dead jobs", dead)
 		s.restartProducer()

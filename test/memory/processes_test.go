@@ -3,6 +3,7 @@
 package memory
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -11,6 +12,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"maps"
 	"net/http"
 	"os"
@@ -89,6 +91,7 @@ type system struct {
 	workerKeys  string // their folder, with mutual TLS
 	workers     []*exec.Cmd
 	logFile     *os.File
+	logRead     int64 // bytes
 	peaks       []string
 }
 
@@ -177,10 +180,11 @@ func (s *system) peak() int {
 
 func (s *system) logPeak(after string) { s.Logf("%d MiB after %s", s.peak(), after) }
 
-// log returns what the producers have logged.
-func (s *system) log() string {
-	text, err := os.ReadFile(s.logFile.Name())
+// newLog returns the lines that the producers have logged since the last call.
+func (s *system) newLog() string {
+	text, err := io.ReadAll(io.NewSectionReader(s.logFile, s.logRead, 1<<40))
 	require.NoError(s, err)
+	s.logRead += int64(bytes.LastIndexByte(text, '\n') + 1)
 	return string(text)
 }
 
