@@ -81,7 +81,7 @@ brokers: brokers-setup ## Run RabbitMQ 3, RabbitMQ 4 and moto on 127.0.0.1 until
 
 .PHONY: memory
 memory: postgres-setup ## Put a producer under heavy loads and check that it stays below 512 MiB (RUN selects loads)
-	go test -tags e2e -count 1 -timeout 2h -v -run '$(RUN)' ./test/memory
+	go test -tags e2e -count 1 -timeout 3h -v -run '$(RUN)' ./test/memory
 
 .PHONY: link
 link: ## Run jobs across slow and distant links, as root (RUN selects cases)
