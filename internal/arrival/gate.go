@@ -83,7 +83,7 @@ func (g *Gate) Waiting() []Sender {
 // Wrap implements goaktcompat.ConnWrapper. The connection must have no compression.
 func (g *Gate) Wrap(c net.Conn) (net.Conn, error) { return &connection{Conn: c, gate: g}, nil }
 
-// request is one that needs room.
+// request is a message of a worker that is large enough to need room.
 type request struct {
 	Sender
 	room   *room

@@ -71,7 +71,7 @@ func (p *peer) send(b []byte) *peer {
 	return p
 }
 
-// hold takes all room for large requests with one that is not complete.
+// hold takes all room for large requests with an incomplete request.
 func hold(t *testing.T, g *Gate) *peer { return connect(t, g).send(frame(3*large, "")[:large]) }
 
 // trickle sends a byte each second.
