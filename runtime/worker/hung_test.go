@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -113,12 +114,25 @@ func TestAttemptOfAHungHandlerEndsWithItsKill(t *testing.T) {
 			environment, stop := f.agent(map[string]string{
 				podenv.Handler: kind, podenv.PullPort: port, podenv.HungFile: filepath.Join(dir, "hung"), podenv.DrainTimeout: "1s",
 			}, worker.WithClock(clock))
-			server := serve(t, environment, func(http.ResponseWriter, *http.Request) { <-t.Context().Done() })
+			var arrived atomic.Bool
+			server := serve(t, environment, func(http.ResponseWriter, *http.Request) {
+				arrived.Store(true)
+				<-t.Context().Done()
+			})
 			f.post("hung", "")
 			if kind == podenv.HandlerPull {
 				clock.until("the loop takes the job", func() bool {
 					response, err := http.Get("http://127.0.0.1:" + port + "/v1/next?wait=0s")
 					return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
+				})
+			} else {
+				// On a busy machine the job can time out before it is sent. It then runs again after a pause. If the
+				// clock advanced during that first run, the agent would take its own delay for a hung handler.
+				await.True(t, "the server gets the job", func() bool {
+					if f.status().InFlight == 0 {
+						clock.Step(time.Second)
+					}
+					return arrived.Load()
 				})
 			}
 			clock.until("the agent asks for the kill", func() bool {
