@@ -55,6 +55,8 @@ const (
 	ChildrenFirst Detail = "childrenFirst"
 	// ShortOfTime is the detail of a waiting job that later jobs pass, because it would probably miss its deadline.
 	ShortOfTime Detail = "shortOfTime"
+	// ShortOfMemory is the detail of a waiting job while the producer has no memory for more failures, and starts few jobs.
+	ShortOfMemory Detail = "shortOfMemory"
 	// Confirming is the detail of a job that has ended, until the queue has stored that.
 	Confirming Detail = "confirming"
 	// Backoff is the detail of a delayed job whose last attempt failed.

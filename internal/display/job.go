@@ -21,6 +21,7 @@ var whyWaiting = map[job.Detail]string{
 	job.HeldBack:      "until the workers have reported to the restarted producer",
 	job.ChildrenFirst: "behind the jobs that handlers have submitted into the full backlog",
 	job.ShortOfTime:   "behind later jobs, because it would probably miss its deadline",
+	job.ShortOfMemory: "because failed jobs have used up the producer's memory",
 }
 
 // Job says what state a job is in. The text follows a subject, such as the id. Settings are

@@ -501,7 +501,7 @@ components:
     State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
     Detail:
       type: string
-      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, confirming, backoff, snoozed, expired]
+      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, confirming, backoff, snoozed, expired]
       description: Why the job is in its state.
     Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
     Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}

@@ -110,6 +110,8 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 		return job.ChildrenFirst
 	case p.backlog.shortOfTime(now, p.clock, j):
 		return job.ShortOfTime
+	case j.runs == nil && p.Overdrawn():
+		return job.ShortOfMemory
 	}
 	return ""
 }

@@ -26,6 +26,9 @@ func (w *World) judgeWait(j *job, s *core.Explanation) {
 	if detail == "" && !transient && w.waitsNew(j) && w.core.Pulse().Idle {
 		w.fail(noSlotIdles, "%s waits without a reason: %s", j.id, w.backlog())
 	}
+	if detail == "" && w.waitsNew(j) && w.core.Overdrawn() {
+		w.fail(noSlotIdles, "%s does not say that it waits for memory", j.id)
+	}
 	if runs := j.starts + j.announced; detail != described.OtherPod || j.awaited.since == 0 || j.awaited.runs != runs {
 		j.awaited = awaited{runs: runs}
 		if detail == described.OtherPod {

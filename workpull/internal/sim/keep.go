@@ -46,7 +46,7 @@ func (w *World) judgeResumed() {
 		}
 		j := &w.jobs[jobNumber(l.ID)]
 		s, held := w.core.Explain(l.ID)
-		if n := len(k.Failures); len(s.Failures) == n+1 && s.Attempt == max(1, k.Attempt)+1 && s.Failures[n].Reason == string(core.ReasonReplaced)+" while it ran" {
+		if n := len(s.Failures) - 1; (n == len(k.Failures) || w.opt.Tight && n == 0) && s.Attempt == max(1, k.Attempt)+1 && s.Failures[n].Reason == string(core.ReasonReplaced)+" while it ran" {
 			continue // its worker and that worker's successor both registered during the load; judgeCharges checks the charge
 		}
 		if j.binding != nil && j.skipped { // adopted with later charges; noteAdopted checks them

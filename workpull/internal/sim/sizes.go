@@ -21,6 +21,9 @@ func (w *World) budget() budget.Budget {
 	if b.Payloads = 8 * w.opt.Page; w.opt.Sizes {
 		b.Payloads, b.Sending, b.Slot = min(b.Payloads, 6*largestPayload), 3*largestPayload, largestPayload
 	}
+	if w.opt.Tight {
+		b.Limit, b.Jobs, b.Loan = 32<<10, 4<<10, 12<<10
+	}
 	return b
 }
 
@@ -100,6 +103,9 @@ func (w *World) judgeSlot(b *binding) {
 
 // judgePayloads: the payloads in memory are within the budget, whatever the jobs' sizes and states are.
 func (w *World) judgePayloads() {
+	if w.core.Overdrawn() {
+		w.Seen[Overdrawn]++
+	}
 	if held := w.core.PayloadBytes(); w.opt.Pages && held > w.core.Budget.Payloads {
 		w.fail(boundsMemory, "%d bytes of payloads are in memory, wanted at most %d", held, w.core.Budget.Payloads)
 	}
