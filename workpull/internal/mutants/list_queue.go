@@ -32,6 +32,12 @@ var queueMutants = []mutant{
 	{"memory", "failures count no memory", "held.memory.recount(t, to)", ""},
 	{"memory", "histories grow in scarce memory", "used >= limit/2", "false"},
 	{"memory", "reasons stay whole in full memory", "used >= limit &&", "false &&"},
+	{"memory", "plain jobs get no loan", " - p.Budget.Lent(p.held.memory.plain)", ""},
+	{"memory", "sends lend nothing", "p.Budget.Sending / p.squeeze()", "p.Budget.Sending"},
+	{"memory", "failures overdraw without a bound", "!p.held.trials.take(now)", "false"},
+	{"memory", "a success earns no trial", "t.earned += 2", ""},
+	{"memory", "a wait for memory has no detail", "return job.ShortOfMemory", `return ""`},
+	{"memory", "an unread message costs its worker the lease", "b.reach.excuse(w.leaseClock(now))", "_ = b"},
 	{"memory", "late results have no bound", "if result != nil", "if false"},
 
 	// A queue without room, and one whose answer was lost.
