@@ -53,7 +53,7 @@ bench-elastic: $(KWOK) build ## Measure scaling on a real cluster and with kwok 
 	mkdir -p .bench
 	$(ELASTIC) ./controllers/scaling | tee .bench/elastic.txt
 	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
-	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e $(ELASTIC) -benchtime 1x ./test/e2e | tee -a .bench/elastic.txt
+	E2E_CLUSTER=$(CLUSTER_PROGRAM) WORKPULL_CLUSTER=e2e $(ELASTIC) -benchtime 1x ./test/e2e | tee -a .bench/elastic.txt
 	KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)" OPERATOR=$(ROOT)/build/bin/operator \
 	  $(ELASTIC) -benchtime 1x ./test/load | tee -a .bench/elastic.txt
 	cd bench && go run ./elastic -out $(ROOT)/.bench/elastic.jsonl < $(ROOT)/.bench/elastic.txt

@@ -19,7 +19,8 @@ demo-down: ## Remove what make demo has left: its cluster with CLUSTER=own, its 
 	@go run $(DEMO_TAGS) ./test/demo down
 
 # The program that starts and stops clusters. The tests name their cluster e2e, so it can run beside the demo's.
-E2E_CLUSTER := $(ROOT)/build/bin/cluster
+# They find it in E2E_CLUSTER. A variable of that name here would replace that path with a quoted one when a test runs make.
+CLUSTER_PROGRAM := $(ROOT)/build/bin/cluster
 # RUN selects tests by a regular expression, here and in the targets memory and link.
 RUN ?= .
 
@@ -47,7 +48,7 @@ e2e-smoke: testrun ## The end-to-end tests that a change has to pass (needs root
 	  grep -q "^func $$name(" test/e2e/*_test.go || { echo "test/e2e has no $$name" >&2; exit 1; }; \
 	done; \
 	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
-	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e $(TESTRUN) -record $(RESULTS)/e2e.jsonl -again 1 \
+	E2E_CLUSTER=$(CLUSTER_PROGRAM) WORKPULL_CLUSTER=e2e $(TESTRUN) -record $(RESULTS)/e2e.jsonl -again 1 \
 	  ./test/e2e -- -tags e2e -count=1 -vet=off -parallel 4 -timeout 20m -run '^($(subst $(space),|,$(strip $(SMOKE))))$$'
 
 .PHONY: e2e-up
@@ -55,9 +56,9 @@ e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup e2e-images ## Start 
 	$(MAKE) release VERSION=$(E2E_VERSION) RELEASE_DIR=build/e2e-release \
 	  IMAGE_PREFIX=localhost/release PLATFORMS=linux/$$(go env GOHOSTARCH)
 	@mkdir -p build/bin
-	cd test/cluster && go build -o $(E2E_CLUSTER) ./cmd/cluster
-	$(E2E_CLUSTER) --name e2e up --nodes 3
-	$(E2E_CLUSTER) --name e2e load-image build/images/{operator,workpull,relay,e2e-worker,e2e-root,e2e-python,e2e-shell}.tar
+	cd test/cluster && go build -o $(CLUSTER_PROGRAM) ./cmd/cluster
+	$(CLUSTER_PROGRAM) --name e2e up --nodes 3
+	$(CLUSTER_PROGRAM) --name e2e load-image build/images/{operator,workpull,relay,e2e-worker,e2e-root,e2e-python,e2e-shell}.tar
 
 # The examples' images are left out, because the tests take them from the release.
 .PHONY: e2e-images
@@ -86,7 +87,7 @@ e2e-shell-image:
 
 .PHONY: e2e-run
 e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS) guides-setup brokers-setup ## Run end-to-end tests on the cluster of e2e-up: make e2e-run RUN=TestScale
-	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e go test -tags e2e -count 1 -timeout 90m -v -run '$(RUN)' ./test/e2e
+	E2E_CLUSTER=$(CLUSTER_PROGRAM) WORKPULL_CLUSTER=e2e go test -tags e2e -count 1 -timeout 90m -v -run '$(RUN)' ./test/e2e
 
 .PHONY: e2e-down
 e2e-down: ## Remove the cluster of e2e-up
@@ -102,5 +103,5 @@ chaos-production:
 
 .PHONY: chaos-run
 chaos-run: $(HELM) $(KUSTOMIZE) ## Run the faults of make chaos on the cluster of e2e-up
-	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e go test -tags e2e -count 1 -timeout 0 -v -run '^TestChaos$$' ./test/e2e \
+	E2E_CLUSTER=$(CLUSTER_PROGRAM) WORKPULL_CLUSTER=e2e go test -tags e2e -count 1 -timeout 0 -v -run '^TestChaos$$' ./test/e2e \
 	  -args -chaos $(or $(DURATION),20m) -seed $(or $(SEED),0) -setup $(or $(SETUP),embedded) -faults '$(FAULTS)'
