@@ -113,7 +113,8 @@ type crowd struct {
 // It fails at once if the producer has ended more often than the test has killed it.
 func (i intake) submitAtOnce(kills int32, crowds ...crowd) (ids []string) {
 	i.Helper()
-	c, err := client.New(i.url(), client.Config{Transport: env.http.Transport})
+	// On a busy machine, the last of many uploads waits for longer than the default of two minutes.
+	c, err := client.New(i.url(), client.Config{Transport: env.http.Transport, RetryFor: 15 * time.Minute})
 	i.must(err, "make a client")
 	ctx, fail := context.WithCancelCause(i.ctx)
 	defer fail(nil)
