@@ -17,13 +17,13 @@ SLOWEST := ./runtime/producer ./runtime/worker ./queue/postgres ./workpull ./que
 
 # Go repeats a package's tests only if their code, or a file or variable that they have read, has changed. It does not
 # see what child processes read. The children of these packages read files of the repository, so their tests always run.
-UNCACHED := ./cmd/kubectl-workpull ./client ./test/demo ./docs ./queue/internal/crash
-# So do those of the installation, which belong to test-others.
-INSTALLATION := ./charts ./cmd/operator
-LIST_CACHED = go list ./... | grep -vxF "$$(go list ./controllers $(UNCACHED) $(INSTALLATION))"
+UNCACHED := ./client ./test/demo ./docs ./queue/internal/crash
+# So do those of test-programs, which run whole programs and take longer.
+PROGRAM_TESTS := ./cmd/kubectl-workpull ./charts ./cmd/operator
+LIST_CACHED = go list ./... | grep -vxF "$$(go list ./controllers $(UNCACHED) $(PROGRAM_TESTS))"
 
 # The tests and their servers collect garbage less often, to save time. FAST in settings.mk turns this on.
-quick test-exact test-real test-uncached test-controllers test-modules test-installation e2e-smoke: export GOGC := $(if $(FAST),400,100)
+quick test-exact test-real test-uncached test-controllers test-modules test-programs e2e-smoke: export GOGC := $(if $(FAST),400,100)
 
 # Linking a program takes seconds, and Go does it in every run. With this wrapper of its tools, a program that has not
 # changed is copied from the cache folder. e2e-smoke passes it on to the builds of its images and of its release.
@@ -55,27 +55,27 @@ test-real: testrun tools-setup ## Run the tests with real time: actors, processe
 	$(RUN_TESTS) -record $(RESULTS)/real.jsonl -again 2 $(SLOWEST) $$($(LIST_CACHED) | grep -E '$(REAL)') -- $(TEST_FLAGS) -p $(SIDE_BY_SIDE)
 
 .PHONY: test-uncached
-test-uncached: testrun tools-setup ## Run the tests of the plug-in, the clients and the manual
+test-uncached: testrun tools-setup ## Run the tests of the clients, the manual, the demo and of killed producers
 	$(RUN_TESTS) -record $(RESULTS)/uncached.jsonl -again 2 $(UNCACHED) -- $(TEST_FLAGS) -count=1
 
 ##@ The other tests of the gate
 
 .PHONY: test-all
-test-all: test ## Run make test, test-controllers, test-modules and test-installation
+test-all: test ## Run make test, test-controllers, test-modules and test-programs
 	$(MAKE) -o tools-setup test-others
 	@$(MAKE) -s -o testrun test-summary
 
 .PHONY: test-others
 test-others: tools-setup
-	$(MAKE) -o tools-setup -j3 test-controllers test-modules test-installation
+	$(MAKE) -o tools-setup -j3 test-controllers test-modules test-programs
 
 .PHONY: test-controllers
 test-controllers: testrun tools-setup ## Run the tests of the reconcilers with a real API server
 	$(RUN_TESTS) -record $(RESULTS)/controllers.jsonl -again 2 ./controllers -- $(TEST_FLAGS)
 
-.PHONY: test-installation
-test-installation: testrun tools-setup ## Run the tests of the charts and of the operator's program
-	$(RUN_TESTS) -record $(RESULTS)/installation.jsonl -again 2 $(INSTALLATION) -- $(TEST_FLAGS) -count=1
+.PHONY: test-programs
+test-programs: testrun tools-setup ## Run the tests of the plug-in's and the operator's programs, and of the charts
+	$(RUN_TESTS) -record $(RESULTS)/programs.jsonl -again 2 $(PROGRAM_TESTS) -- $(TEST_FLAGS) -count=1
 
 # These tests always run, because Go does not see changes of files outside a module. test/cluster and bench need Linux.
 .PHONY: test-modules
