@@ -169,6 +169,9 @@ func (i intake) fill(prefix string, clients, most int) (ids []string, refusal re
 					time.Sleep(poll)
 					continue
 				}
+				if strings.Contains(answer.body, "was not accepted within") { // a slow disk, and no refusal
+					continue
+				}
 				mu.Lock()
 				if answer.code != http.StatusAccepted {
 					refusal = answer

@@ -294,7 +294,7 @@ func avoids(pod *corev1.Pod, node string) bool {
 // After a burst, each small batch has a job for every worker, so none is idle for the idle timeout. The batches need a
 // third of a slot, and the pool shrinks to one worker.
 func TestPoolShrinksWhileSmallBatchesArrive(t *testing.T) {
-	shareOperator(t)
+	needOperator(t) // beside other tests, the jobs can take so long that they need two workers
 	w := newWorld(t, "batches")
 	in := w.open(w.pool("workers", "jobs", 0, autoscaled(6, 10)))
 	ids := in.submitMany("burst", 6, work{Hold: "burst"})
