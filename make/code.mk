@@ -22,13 +22,16 @@ GENERATED = git ls-files --cached --others --exclude-standard -- \
   '*.pb.go' '*zz_generated*' config/crd/bases config/rbac/role.yaml charts/workpull-crds/files charts/workpull/files \
   docs/reference client/typescript/dist
 
+# The files and their folders get their times back. Otherwise Go would repeat each test that reads one of them.
 .PHONY: verify-generated
 verify-generated:
-	@mkdir -p build
+	@mkdir -p build/times
+	@for file in $$($(GENERATED)); do for p in "$$file" "$${file%/*}"; do touch -r "$$p" "build/times/$${p//\//-}.time"; done; done
 	$(GENERATED) | sort | xargs sha256sum > build/generated.before
 	$(MAKE) generate > build/generate.log 2>&1 || { cat build/generate.log; exit 1; }
 	$(GENERATED) | sort | xargs sha256sum > build/generated.after
 	diff build/generated.before build/generated.after || { echo "generated files were out of date: commit the result of make generate" >&2; exit 1; }
+	@for file in $$($(GENERATED)); do for p in "$$file" "$${file%/*}"; do touch -r "build/times/$${p//\//-}.time" "$$p"; done; done
 
 # `go mod tidy` gets three tries, because a request to the module proxy can fail. Modules that only pin
 # programs are left out. Their builds fail if a requirement is missing, and tidying them
