@@ -18,6 +18,8 @@ const (
 	MaxAttempts = 1000
 	// MaxGroupBytes is the greatest length of Options.Group.
 	MaxGroupBytes = 128
+	// MaxSourceBytes is the greatest length of Options.Source.
+	MaxSourceBytes = 300
 )
 
 // Options change how one job is run. A zero field leaves the choice to the producer. The JSON names
@@ -35,6 +37,9 @@ type Options struct {
 	Priority Priority `json:"priority,omitzero"`
 	// Group names a tenant, a customer or a host, in printable UTF-8. Groups take turns within each priority.
 	Group string `json:"group,omitzero"`
+	// Source identifies the queue or table that the job came from, in printable UTF-8. The jobs of a source that
+	// have no group take turns like one group, which has no limit of running jobs. Clients do not send it.
+	Source string `json:"-"`
 }
 
 // Priority says which waiting jobs are dispatched first. One dispatch in ten takes a job of a lower priority.

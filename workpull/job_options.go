@@ -25,7 +25,7 @@ func (m *Produced) WithOptions(options job.Options) (*Produced, error) {
 	if err != nil {
 		return nil, &MessageError{Message: "Produced", Field: "options", Reason: "are invalid: " + err.Error()}
 	}
-	if err := m.spec.checkMetadata(); err != nil {
+	if err := m.spec.checkMetadata(); err != nil && !onlySource(&options) {
 		return nil, fmt.Errorf("%w: %w", ErrOptionsUnsupported, err)
 	}
 	with.options = &options
@@ -43,18 +43,23 @@ func (s *spec) checkMetadata() error {
 	return fmt.Errorf("%T does not implement MetadataWorkQueue", s.queue)
 }
 
-// storeRequest returns the request to store a job with its options.
-func storeRequest(j *core.StoredJob) (StoreRequest, error) {
-	request := StoreRequest{id: j.ID, sequence: j.Sequence, payload: ReliablePayload{j.Payload}}
-	if j.Options == nil {
-		return request, nil
+// storeRequest returns the request to store a job with its options and its digest.
+func (s *spec) storeRequest(j *core.StoredJob) (request StoreRequest, err error) {
+	request = StoreRequest{id: j.ID, sequence: j.Sequence, payload: ReliablePayload{j.Payload}}
+	var options []byte
+	if j.Options != nil && (!onlySource(j.Options) || s.checkMetadata() == nil) {
+		if options, err = joboption.Encode(*j.Options); err != nil {
+			return request, err
+		}
 	}
-	options, err := joboption.Encode(*j.Options)
-	if err != nil {
-		return request, err
+	if s.storesDigests && j.Digest != 0 {
+		request.digest = encodeDigest(j.Digest, options)
 	}
 	return request.WithOptions(options)
 }
+
+// onlySource reports whether a job still runs correctly if the queue loses its options.
+func onlySource(o *job.Options) bool { return *o == job.Options{Source: o.Source} }
 
 // loadOptions decodes the options of loaded jobs. Neighbours with the same options share one value.
 func loadOptions(messages []UnconfirmedMessage) ([]*job.Options, error) {

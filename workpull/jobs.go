@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
@@ -58,11 +59,72 @@ func completed(ctx context.Context, queue DurableWorkQueue, id string) (job.Info
 	if err != nil || !ok {
 		return job.Info{}, cmp.Or(err, ErrUnknownJob)
 	}
+	return m.describe(id), nil
+}
+
+func (m CompletedMessage) describe(id string) job.Info {
 	info := job.Info{ID: id, State: job.Confirmed, Confirmed: m.time.UTC()}
 	if m.dropped {
 		info.State = job.Dropped
 	}
-	return info, nil
+	var options *job.Options
+	if info.Digest, options = decodeDigest(m.digest); options != nil {
+		info.Options = *options
+	}
+	return info
+}
+
+// LookupAll is Lookup for up to a few thousand jobs, and leaves out the unknown ones. It calls a DigestWorkQueue at most
+// once. It also gets the digest of a job that was loaded from that queue and has finished since, which Lookup lacks.
+func LookupAll(ctx context.Context, producer *actor.PID, messageIDs []string) (map[string]job.Info, error) {
+	found, err := query(ctx, producer, func(p *core.Producer, now time.Duration) (map[string]job.Info, error) {
+		found := map[string]job.Info{}
+		for _, id := range messageIDs {
+			if info, ok := p.Lookup(now, id); ok {
+				found[id] = info
+			}
+		}
+		return found, nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("look up jobs: %w", err)
+	}
+	e, _ := endpointOf(producer)
+	stored, err := allCompleted(ctx, e.spec.queue, slices.DeleteFunc(slices.Clone(messageIDs), func(id string) bool {
+		info, ok := found[id]
+		return ok && (info.Digest != 0 || !info.State.Finished() && info.Detail != job.Confirming)
+	}))
+	if err != nil {
+		return nil, fmt.Errorf("look up finished jobs: %w", err)
+	}
+	for id, m := range stored {
+		info := m.describe(id)
+		if remembered, ok := found[id]; ok {
+			remembered.Digest = info.Digest
+			info = remembered
+		}
+		found[id] = info
+	}
+	return found, nil
+}
+
+func allCompleted(ctx context.Context, queue DurableWorkQueue, ids []string) (map[string]CompletedMessage, error) {
+	if digests, ok := queue.(DigestWorkQueue); ok && len(ids) > 0 {
+		return digests.AllCompleted(ctx, ids)
+	}
+	all := map[string]CompletedMessage{}
+	remembering, ok := queue.(DeduplicatingWorkQueue)
+	if !ok {
+		return all, nil
+	}
+	for _, id := range ids {
+		if m, ok, err := remembering.Completed(ctx, id); err != nil {
+			return nil, err
+		} else if ok {
+			all[id] = m
+		}
+	}
+	return all, nil
 }
 
 // Payload returns the payload of an unfinished job of a producer endpoint. For any other job the

@@ -93,7 +93,8 @@ func NewProduced(request *RequestNext, messageID string, payload proto.Message) 
 }
 
 // WithReceipt returns the same answer with two values that Lookup and List report for the job: when
-// the program received it, and a digest of the program's choice. No queue stores them.
+// the program received it, and a digest of the program's choice. A queue stores only the digest, and only with
+// WithReliableStoredDigests.
 func (m *Produced) WithReceipt(received time.Time, digest uint64) *Produced {
 	with := *m
 	with.note = &note{received, digest}

@@ -60,16 +60,17 @@ type spec struct {
 	stays        bool // relocation is disabled
 
 	// of a producer
-	producer     core.ProducerConfig
-	queue        DurableWorkQueue // nil is none
-	retry        queueRetry
-	oneCommit    bool
-	memoryLimit  int             // 0 is none
-	history      *core.History   // nil is none
-	backlogWatch func(Full)      // nil without a limit
-	gate         *admission.Gate // nil unless the program reserves places
-	arrivals     *arrival.Gate
-	endWatch     func(messageID string) // nil is none
+	producer      core.ProducerConfig
+	queue         DurableWorkQueue // nil is none
+	retry         queueRetry
+	oneCommit     bool
+	storesDigests bool
+	memoryLimit   int             // 0 is none
+	history       *core.History   // nil is none
+	backlogWatch  func(Full)      // nil without a limit
+	gate          *admission.Gate // nil unless the program reserves places
+	arrivals      *arrival.Gate
+	endWatch      func(messageID string) // nil is none
 
 	// of a worker
 	follows  string

@@ -111,6 +111,7 @@ type StoreRequest struct {
 	sequence uint64
 	payload  ReliablePayload
 	options  string
+	digest   string
 }
 
 // NewStoreRequest returns a request. Sequence is the proposed one, or zero in a
@@ -145,6 +146,7 @@ func (r StoreRequest) Payload() ReliablePayload { return r.payload }
 type StoreResult struct {
 	sequence uint64
 	payload  ReliablePayload
+	digest   string
 	already  bool
 	dropped  bool
 }

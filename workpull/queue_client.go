@@ -127,6 +127,7 @@ func (q queueClient) commit(ctx context.Context, o *core.QueueOperation) (outcom
 				Sequence: r.sequence, Payload: r.payload.payload,
 				Already: r.already, Dropped: r.dropped, Unclear: r.already && attempts > 1,
 			}
+			outcomes[i].Digest, outcomes[i].Options = decodeDigest(r.digest)
 		}
 		return nil
 	})
@@ -172,7 +173,7 @@ func (q queueClient) write(ctx context.Context, o *core.QueueOperation, accepts 
 	stores := make([]StoreRequest, len(o.Stores))
 	for i := range o.Stores {
 		var err error
-		if stores[i], err = storeRequest(&o.Stores[i]); err != nil {
+		if stores[i], err = q.storeRequest(&o.Stores[i]); err != nil {
 			return nil, err
 		}
 	}

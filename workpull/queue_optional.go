@@ -304,6 +304,7 @@ type CompletedMessage struct {
 	sequence uint64
 	time     time.Time
 	dropped  bool
+	digest   string
 }
 
 // NewCompletedMessage returns a job that was confirmed at that wall time, or
@@ -312,7 +313,7 @@ func NewCompletedMessage(sequence uint64, at time.Time, dropped bool) (Completed
 	if sequence == 0 {
 		return CompletedMessage{}, &MessageError{Message: "CompletedMessage", Field: "sequence", Reason: "is zero"}
 	}
-	return CompletedMessage{sequence, at, dropped}, nil
+	return CompletedMessage{sequence: sequence, time: at, dropped: dropped}, nil
 }
 
 // Sequence of its first write.

@@ -52,6 +52,9 @@ func Normalize(o job.Options, now time.Time) (job.Options, error) {
 			return o, fmt.Errorf("%s is %.64s, wanted %s", option.Field, text, option.Wanted)
 		}
 	}
+	if o.Source != "" && !ValidSource(o.Source) {
+		return o, fmt.Errorf("source is %.64q, wanted %s", o.Source, WantedSource)
+	}
 	return o, CheckDeadline(o, time.Time{})
 }
 
@@ -70,8 +73,15 @@ func CheckDeadline(o job.Options, now time.Time) error {
 // WantedDeadline is the advice for an error of CheckDeadline.
 const WantedDeadline = "a deadline in the future and after the run-at time; a duration counts from now"
 
-// Encode returns the form that a queue stores.
-func Encode(o job.Options) ([]byte, error) { return json.Marshal(o) }
+// Encode returns the form that a queue stores. It is a JSON object, followed by the source. Releases up to v0.4.0
+// read only the object, so they can still run a source's jobs.
+func Encode(o job.Options) ([]byte, error) {
+	var text bytes.Buffer
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false) // with these escapes, the longest group and source would exceed a queue's limit
+	err := encoder.Encode(o)
+	return append(bytes.TrimSpace(text.Bytes()), o.Source...), err
+}
 
 // Decode returns the options from a result of Encode. It refuses an option of a later release,
 // because a job must not run without it.
@@ -82,5 +92,6 @@ func Decode(data []byte) (job.Options, error) {
 	if err := decoder.Decode(&o); err != nil {
 		return job.Options{}, fmt.Errorf("decode the options %.200q, which may need a later release: %w", data, err)
 	}
+	o.Source = string(bytes.TrimSpace(data[decoder.InputOffset():]))
 	return o, nil
 }

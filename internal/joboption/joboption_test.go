@@ -59,6 +59,14 @@ func TestStoredFormOfOptions(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, options, decoded)
 
+	options.Source = `"mails"~0a1b2c3d`
+	encoded, err = joboption.Encode(options)
+	require.NoError(t, err)
+	require.Equal(t, stored+options.Source, string(encoded))
+	decoded, err = joboption.Decode(encoded)
+	require.NoError(t, err)
+	require.Equal(t, options, decoded)
+
 	_, err = joboption.Decode([]byte(`{"timeout":"1s","invented":1}`))
 	require.ErrorContains(t, err, `may need a later release: json: unknown field "invented"`)
 }

@@ -85,7 +85,6 @@ func Priority() Option {
 
 // Group describes job.Options.Group.
 func Group() Option {
-	unprintable := func(r rune) bool { return !unicode.IsGraphic(r) || r == unicode.ReplacementChar }
 	return Option{
 		Field: "group", Header: "Workpull-Group", Wanted: "1 to 128 bytes of printable UTF-8 text, such as a tenant's name", Near: []string{"tenant", "fairness", "partition"},
 		set: func(o job.Options, text string, _ time.Time) (job.Options, bool) {
@@ -95,6 +94,8 @@ func Group() Option {
 		get: func(o job.Options) string { return o.Group },
 	}
 }
+
+func unprintable(r rune) bool { return !unicode.IsGraphic(r) || r == unicode.ReplacementChar }
 
 func unlessZero[T ~int | ~int64](value T, format func(T) string) string {
 	if value == 0 {

@@ -114,17 +114,28 @@ func (q *Queue) KeepCompleted(ctx context.Context, epoch workpull.QueueEpoch, wi
 
 // Completed implements workpull.DeduplicatingWorkQueue.
 func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.CompletedMessage, bool, error) {
+	all, err := q.AllCompleted(ctx, []string{messageID})
+	return all[messageID], len(all) > 0, err
+}
+
+// AllCompleted implements workpull.DigestWorkQueue.
+func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[string]workpull.CompletedMessage, error) {
 	s, err := q.lock(ctx)
 	if err != nil {
-		return workpull.CompletedMessage{}, false, fmt.Errorf("look up a job in queue %q: %w", q.name, err)
+		return nil, fmt.Errorf("look up a job in queue %q: %w", q.name, err)
 	}
 	defer s.Unlock()
-	j := s.known(messageID)
-	if j == nil || !j.confirmed {
-		return workpull.CompletedMessage{}, false, nil
+	all := map[string]workpull.CompletedMessage{}
+	for _, id := range messageIDs {
+		if j := s.known(id); j != nil && j.confirmed {
+			m, err := workpull.NewCompletedMessage(j.sequence, j.confirmedAt, j.dropped)
+			if err != nil {
+				return nil, err
+			}
+			all[id] = m.WithDigest(j.digest)
+		}
 	}
-	m, err := workpull.NewCompletedMessage(j.sequence, j.confirmedAt, j.dropped)
-	return m, err == nil, err
+	return all, nil
 }
 
 // CheckMetadata implements workpull.MetadataWorkQueue. It always returns nil.

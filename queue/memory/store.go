@@ -46,8 +46,9 @@ type job struct {
 	sequence            uint64
 	payload             workpull.ReliablePayload // the zero value once it is compacted
 	options             []byte                   // nil once it is compacted
-	output              workpull.JobResult       // of its first confirmation, or the zero value
-	outputFreed         bool                     // after it expired
+	digest              string
+	output              workpull.JobResult // of its first confirmation, or the zero value
+	outputFreed         bool               // after it expired
 	accepted, confirmed bool
 	progress            *workpull.JobProgress
 	dropped             bool
@@ -176,7 +177,7 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 				return nil, fmt.Errorf("request without a MessageID: %w", workpull.ErrQueueConflict)
 			}
 			cursor++
-			j = &job{sequence: cursor, payload: request.Payload(), options: request.Options()}
+			j = &job{sequence: cursor, payload: request.Payload(), options: request.Options(), digest: request.Digest()}
 			added[request.MessageID()] = j
 		}
 		result, err := j.result(request, already)
@@ -218,6 +219,9 @@ func (j *job) result(request workpull.StoreRequest, already bool) (workpull.Stor
 	result, err := workpull.NewStoreResult(j.sequence, payload, already)
 	if err == nil && j.confirmed && j.dropped {
 		result = result.AsDropped()
+	}
+	if j.confirmed {
+		result = result.WithDigest(j.digest)
 	}
 	return result, err
 }

@@ -28,7 +28,7 @@ type touched struct {
 	// What was noted before this commit, and what it notes.
 	wasAccepted, wasConfirmed bool
 	accept, confirm           bool
-	finish                    // of a job that is or becomes confirmed
+	finish                    // of a job that is or becomes confirmed; a fresh one has its digest
 	// row is that of a completed job; stale tells that its window is over.
 	row   completed
 	stale bool
@@ -133,7 +133,7 @@ func (c *change) look(t *touched) error {
 	if t.sequence = c.live.jobs.Get(t.id).sequence; t.sequence == 0 { // it has the turn
 		var ok bool
 		if t.row, ok = c.done.get(t.id); ok {
-			t.knowledge, t.sequence, t.dropped = compacted, t.row.sequence, t.row.dropped
+			t.knowledge, t.sequence, t.finish = compacted, t.row.sequence, t.row.finish
 			return nil
 		}
 		return c.lookCompleted(t)
@@ -171,8 +171,8 @@ func (c *change) add(request workpull.StoreRequest, proposed bool) (workpull.Sto
 			return none, fmt.Errorf("job %q has no payload: %w", t.id, workpull.ErrQueueConflict)
 		}
 		c.cursor++
-		c.bytes += len(t.id) + payloadSize(payload)
-		t.knowledge, t.sequence, t.payload = fresh, c.cursor, payload
+		c.bytes += len(t.id) + payloadSize(payload) + len(request.Digest())
+		t.knowledge, t.sequence, t.payload, t.digest = fresh, c.cursor, payload, request.Digest()
 		if options := request.Options(); options != nil {
 			c.bytes += len(options)
 			c.options = append(c.options, newOptions{c.byID[t.id], options})
@@ -194,6 +194,9 @@ func (c *change) add(request workpull.StoreRequest, proposed bool) (workpull.Sto
 	if t.dropped {
 		result = result.AsDropped()
 	}
+	if already {
+		result = result.WithDigest(t.digest)
+	}
 	return result, nil
 }
 
@@ -207,10 +210,12 @@ func (c *change) known(id string) (*touched, error) {
 }
 
 // confirm notes a job's first confirmation. It reads from the progress whether the job was dropped.
-func (c *change) confirm(t *touched, now uint64) error {
-	t.confirm, t.confirmed = true, now
-	if t.knowledge == fresh || !c.marks(t.sequence).progress.has(t.sequence) {
+func (c *change) confirm(t *touched, now uint64) (err error) {
+	if t.confirm, t.confirmed = true, now; t.knowledge == fresh {
 		return nil
+	}
+	if t.digest, err = c.takeDigest(t.sequence); err != nil || !c.marks(t.sequence).progress.has(t.sequence) {
+		return err
 	}
 	return c.must(numberKey(tagProgress, t.sequence), func(v []byte) error {
 		progress, err := workpull.DecodeJobProgress(t.id, v)
@@ -237,6 +242,9 @@ func (c *change) apply(now uint64) error {
 	finished := 0
 	c.live.mu.Lock()
 	for _, t := range c.bySequence() {
+		if t.digest != "" {
+			w.needs = digestFormat
+		}
 		if t.stale && t.knowledge == fresh {
 			w.remove(idKey(tagDone, t.id))
 			w.remove(timeKey(tagExpiry, t.row.at, t.row.sequence))
@@ -259,9 +267,9 @@ func (c *change) apply(now uint64) error {
 		c.expire(&w, c.byID, 256+2*finished, now)
 	}
 	c.writeMarks(&w)
-	raises := w.metadata && !c.hasMetadata
+	raises := w.needs > c.storedFormat
 	if raises {
-		w.failed(c.setFormat(b, metadataFormat))
+		w.failed(c.setFormat(b, w.needs))
 	}
 	if err := w.flush(); err != nil {
 		return c.disk.freeze("build a batch", err)
@@ -271,9 +279,7 @@ func (c *change) apply(now uint64) error {
 		return err
 	}
 	if raises {
-		c.log.Info("Upgraded the queue's store", "directory", c.dir, "format", metadataFormat)
-		c.hasMetadata = true
-		go c.sweep()
+		c.raised(w.needs)
 	}
 	c.finished(finished)
 	return nil
@@ -293,7 +299,8 @@ func (c *change) bySequence() []*touched {
 func (c *change) note(w *writer, t *touched) {
 	if t.knowledge == fresh {
 		w.set(idKey(tagIndex, t.id), appendNumber(nil, t.sequence))
-		w.setPayload(t.sequence, t.payload)
+		w.setPayload(t.sequence, t.payload, t.digest)
+		c.digests.put(t.sequence, t.digest)
 		c.live.jobs.Put(indexed{t.id, t.sequence})
 		m := c.span(t.sequence)
 		m.live++

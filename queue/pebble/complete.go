@@ -32,7 +32,7 @@ func (c *change) complete(w *writer, t *touched, now uint64) {
 			w.dirty[t.sequence/span] = m
 		}
 	}
-	c.done.put(t.id, row)
+	c.done.put(t.id, row, len(row.digest))
 	if c.window > 0 {
 		c.keep(w, t.id, row)
 	}
@@ -92,7 +92,7 @@ func (c *change) lookCompleted(t *touched) error {
 	case c.expired(t.row, nanos(c.now())):
 		t.stale = true
 	default:
-		t.knowledge, t.sequence, t.dropped = compacted, t.row.sequence, t.row.dropped
+		t.knowledge, t.sequence, t.finish = compacted, t.row.sequence, t.row.finish
 	}
 	return nil
 }

@@ -26,6 +26,20 @@ var current = format{number: 1}
 // the first of them raises the number, so that a downgrade is possible until then.
 const metadataFormat = 2
 
+// digestFormat is the format of a store that has had a digest. The number is raised in the same way.
+const digestFormat = 3
+
+func (s *store) hasMetadata() bool { return s.storedFormat >= metadataFormat }
+
+// raised notes that a commit has raised the store's format.
+func (s *store) raised(format uint64) {
+	s.log.Info("Upgraded the queue's store", "directory", s.dir, "format", format)
+	if !s.hasMetadata() {
+		go s.sweep()
+	}
+	s.storedFormat = format
+}
+
 // upgrade takes the store step by step to the current format. A crash between
 // two steps leaves one or the other. A format of the future is refused, for what
 // it means is not known here, and so is one that no step begins with.
@@ -42,7 +56,7 @@ func (s *store) upgrade() error {
 	if !found {
 		return s.begin()
 	}
-	newest := max(s.format.number, metadataFormat)
+	newest := max(s.format.number, digestFormat)
 	for have < s.format.number || have > newest {
 		step := s.format.steps[have]
 		if have > newest || step == nil {
@@ -63,7 +77,7 @@ func (s *store) upgrade() error {
 		hit("after-upgrade")
 		s.log.Info("Upgraded the queue's store", "directory", s.dir, "format", have)
 	}
-	s.hasMetadata = have >= metadataFormat
+	s.storedFormat = have
 	return nil
 }
 
@@ -81,7 +95,7 @@ func (s *store) begin() error {
 	if !empty {
 		return fmt.Errorf("%w: got a store without a format number, wanted %d", ErrFormat, s.format.number)
 	}
-	s.hasMetadata = s.format.number >= metadataFormat
+	s.storedFormat = s.format.number
 	b := s.db.NewBatch()
 	defer b.Close()
 	if err := s.setFormat(b, s.format.number); err != nil {

@@ -72,7 +72,7 @@ func (s *store) makeRoom() {
 // mostlyResults reports whether results take more than half of the tables. A merge would then
 // copy more than it frees, and its copy would take the room of new results.
 func (s *store) mostlyResults() bool {
-	if !s.hasMetadata {
+	if !s.hasMetadata() {
 		return false
 	}
 	results, err := s.tableBytes([]byte{tagResult}, after(tagResult))
@@ -102,7 +102,7 @@ func (s *store) tellGaps() error {
 	w := s.newWriter(b)
 	for _, gap := range s.largestGaps() {
 		w.failed(b.DeleteRange(numberKey(tagPayload, gap.from), numberKey(tagPayload, gap.to), nil))
-		if s.hasMetadata {
+		if s.hasMetadata() {
 			w.failed(b.DeleteRange(numberKey(tagOptions, gap.from), numberKey(tagOptions, gap.to), nil))
 		}
 	}

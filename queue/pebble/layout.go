@@ -28,6 +28,9 @@ import (
 //	o + sequence             options of a job that is not compacted
 //	r + expiry + sequence    a result
 //
+// Format 3 adds a job's digest to its rows. In 'p', a zero, the digest's length and the digest come first. In 'f' and
+// 'd', the digest follows the expiry.
+//
 // A job that is stored, accepted and confirmed costs four rows and its share of
 // the marks. Sequences and times are big endian in keys, so that they ascend.
 const (
@@ -94,9 +97,8 @@ type completed struct {
 }
 
 func (c completed) encode() []byte {
-	b := binary.AppendUvarint(nil, c.sequence)
-	b = binary.AppendUvarint(b, c.at)
-	return append(b, c.finish.encode()...)
+	b := binary.AppendUvarint(make([]byte, 0, 4*binary.MaxVarintLen64+len(c.digest)), c.sequence)
+	return c.appendTo(binary.AppendUvarint(b, c.at))
 }
 
 func decodeCompleted(b []byte) (completed, error) {
@@ -106,7 +108,8 @@ func decodeCompleted(b []byte) (completed, error) {
 }
 
 func (c completed) message() (workpull.CompletedMessage, error) {
-	return workpull.NewCompletedMessage(c.sequence, time.Unix(0, int64(c.confirmed)).UTC(), c.dropped)
+	m, err := workpull.NewCompletedMessage(c.sequence, time.Unix(0, int64(c.confirmed)).UTC(), c.dropped)
+	return m.WithDigest(c.digest), err
 }
 
 // finish describes a job's first confirmation.
@@ -114,17 +117,20 @@ type finish struct {
 	confirmed uint64 // when
 	expires   uint64 // when its result expires, even an omitted one; zero without a result
 	dropped   bool
+	digest    string
 }
 
-func (f finish) encode() []byte {
-	b := append(binary.AppendUvarint(nil, f.confirmed), 0)
+func (f finish) encode() []byte { return f.appendTo(nil) }
+
+func (f finish) appendTo(b []byte) []byte {
+	b = append(binary.AppendUvarint(b, f.confirmed), 0)
 	if f.dropped {
 		b[len(b)-1] = 1
 	}
-	if f.expires != 0 {
+	if f.expires != 0 || f.digest != "" {
 		b = binary.AppendUvarint(b, f.expires)
 	}
-	return b
+	return append(b, f.digest...)
 }
 
 func decodeFinish(b []byte) (finish, error) {
@@ -144,10 +150,23 @@ func payloadSize(p workpull.ReliablePayload) int {
 	return binary.MaxVarintLen32 + len(p.TypeURL()) + p.Size()
 }
 
-func decodePayload(b []byte) (workpull.ReliablePayload, error) {
+// cutDigest splits the row of a payload. The rest is empty if the row is damaged.
+func cutDigest(row []byte) (digest, rest []byte) {
+	if len(row) == 0 || row[0] != 0 { // no type URL has the length zero
+		return nil, row
+	}
+	r := reader{b: row[1:]}
+	if n := r.number(); !r.bad && n <= uint64(len(r.b)) {
+		return r.b[:n], r.b[n:]
+	}
+	return nil, nil
+}
+
+func decodePayload(row []byte) (workpull.ReliablePayload, error) {
+	_, b := cutDigest(row)
 	n, used := binary.Uvarint(b)
 	if used <= 0 || n > uint64(len(b)-used) {
-		return workpull.ReliablePayload{}, fmt.Errorf("payload of %d bytes: %w", len(b), ErrCorrupt)
+		return workpull.ReliablePayload{}, fmt.Errorf("payload of %d bytes: %w", len(row), ErrCorrupt)
 	}
 	p, err := workpull.NewReliablePayload(string(b[used:used+int(n)]), b[used+int(n):])
 	if err != nil {
@@ -177,6 +196,7 @@ func (r *reader) finish() finish {
 	f := finish{confirmed: r.number(), dropped: r.number() != 0}
 	if len(r.b) > 0 {
 		f.expires = r.number()
+		f.digest, r.b = string(r.b), nil
 	}
 	return f
 }

@@ -151,6 +151,7 @@ func (s *store) messages(jobs []indexed) ([]workpull.UnconfirmedMessage, error) 
 				if err != nil {
 					return workpull.UnconfirmedMessage{}, err
 				}
+				s.digests.putFrom(sequence, value)
 				size += max(leastPayload, payload.Size())
 				return workpull.NewUnconfirmedMessage(j.id, j.sequence, payload, accepted)
 			})
@@ -186,7 +187,7 @@ func (s *store) addProgress(messages []workpull.UnconfirmedMessage) error {
 
 // addOptions adds the jobs' options.
 func (s *store) addOptions(messages []workpull.UnconfirmedMessage) error {
-	if !s.hasMetadata {
+	if !s.hasMetadata() {
 		return nil
 	}
 	return s.attach(tagOptions, messages, workpull.UnconfirmedMessage.WithOptions)

@@ -31,7 +31,7 @@ func (c *change) writeOptions(w *writer) {
 		m.options.set(t.sequence, true)
 		w.dirty[t.sequence/span] = m
 		w.set(numberKey(tagOptions, t.sequence), o.value)
-		w.metadata = true
+		w.needs = max(w.needs, metadataFormat)
 	}
 }
 
@@ -93,7 +93,7 @@ func (c *change) writeResults(w *writer) {
 		if t := &c.jobs[r.job]; !r.omitted {
 			w.set(timeKey(tagResult, t.expires, t.sequence), r.Value())
 		}
-		w.metadata = true
+		w.needs = max(w.needs, metadataFormat)
 	}
 }
 
@@ -133,7 +133,7 @@ func (s *store) sweep() {
 
 // expireResults removes all expired results, and logs a failure. It needs the turn.
 func (s *store) expireResults() {
-	if !s.hasMetadata {
+	if !s.hasMetadata() {
 		return
 	}
 	if err := s.removeResults(timeKey(tagResult, nanos(s.now())+1, 0)); err != nil {

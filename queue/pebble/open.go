@@ -69,7 +69,7 @@ func (s *store) open() (err error) {
 		return err
 	}
 	s.opened.Store(true)
-	if s.hasMetadata {
+	if s.hasMetadata() {
 		go s.sweep()
 	}
 	return nil

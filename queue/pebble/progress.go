@@ -93,6 +93,7 @@ func (s *store) readPayloads(ids []string, maxBytes int) (all []workpull.Reliabl
 		if err != nil {
 			return nil, fmt.Errorf("job %q: %w", id, err)
 		}
+		s.digests.putFrom(sequences[i], value)
 		all = append(all, payload)
 		if maxBytes -= payload.Size(); maxBytes <= 0 {
 			break

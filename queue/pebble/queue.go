@@ -144,12 +144,26 @@ func (q *Queue) KeepCompleted(ctx context.Context, epoch workpull.QueueEpoch, wi
 // Completed implements workpull.DeduplicatingWorkQueue. It waits for the commit
 // in progress, so its answer is on the disk.
 func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.CompletedMessage, bool, error) {
-	f, err := do(ctx, q, "look up a job in", func(s *store) (found, error) { return s.lookUp(messageID) })
-	if err != nil || !f.ok {
-		return workpull.CompletedMessage{}, false, err
-	}
-	message, err := f.message()
-	return message, err == nil, err
+	all, err := q.AllCompleted(ctx, []string{messageID})
+	return all[messageID], len(all) > 0, err
+}
+
+// AllCompleted implements workpull.DigestWorkQueue. The first commit with a digest raises the store to format 3,
+// which v0.4.0 and older refuse.
+func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[string]workpull.CompletedMessage, error) {
+	return do(ctx, q, "look up a job in", func(s *store) (map[string]workpull.CompletedMessage, error) {
+		all := map[string]workpull.CompletedMessage{}
+		for _, id := range messageIDs {
+			f, err := s.lookUp(id)
+			if f.ok {
+				all[id], err = f.message()
+			}
+			if err != nil {
+				return nil, err
+			}
+		}
+		return all, nil
+	})
 }
 
 // CheckMetadata implements workpull.MetadataWorkQueue. It always returns nil. The first commit

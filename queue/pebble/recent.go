@@ -2,7 +2,7 @@ package pebble
 
 // recent remembers the latest of something by MessageID, within a bound.
 type recent[V any] struct {
-	count, bytes int // at most; bytes counts the MessageIDs
+	count, bytes int // at most; bytes counts the MessageIDs and the sizes given to put
 	known        map[string]numbered[V]
 	// order holds all that were put, the oldest first, also those that were put
 	// again since: what tells is the number.
@@ -19,6 +19,7 @@ type numbered[V any] struct {
 type numberedID struct {
 	id     string
 	number uint64
+	bytes  int
 }
 
 func newRecent[V any](count, bytes int) *recent[V] {
@@ -30,11 +31,11 @@ func (r *recent[V]) get(id string) (V, bool) {
 	return n.value, ok
 }
 
-func (r *recent[V]) put(id string, value V) {
+func (r *recent[V]) put(id string, value V, size int) {
 	r.last++
 	r.known[id] = numbered[V]{r.last, value}
-	r.order = append(r.order, numberedID{id, r.last})
-	r.used += len(id)
+	r.order = append(r.order, numberedID{id, r.last, len(id) + size})
+	r.used += len(id) + size
 }
 
 // trim forgets the oldest beyond the bounds, but none of the latest that are to
@@ -47,7 +48,7 @@ func (r *recent[V]) trim(keep int) {
 		if r.known[old.id].number == old.number {
 			delete(r.known, old.id)
 		}
-		r.used -= len(old.id)
+		r.used -= old.bytes
 		n++
 	}
 	r.order = r.order[n:] // append moves it when the room behind is used up

@@ -53,11 +53,12 @@ type store struct {
 	// the first of them expires at the earliest.
 	remembers bool
 	due       uint64
-	// hasMetadata reports that the store has metadataFormat.
-	hasMetadata bool
-	free        free
-	giveBack    giveBack
-	lost        lostResults
+	// storedFormat is the number in the row m/format.
+	storedFormat uint64
+	digests      digestCache
+	free         free
+	giveBack     giveBack
+	lost         lostResults
 }
 
 func newStore(at place, with settings) *store {

@@ -17,8 +17,8 @@ type writer struct {
 	byTag ['z' - 'a' + 1]*pebble.Batch
 	dirty map[uint64]*marks
 	err   error
-	// metadata reports that the batch has options or a result.
-	metadata bool
+	// needs is the lowest format that can have the batch's rows, or 0 for any.
+	needs uint64
 }
 
 // newBatch returns a batch with room for a number of bytes. Pebble rounds that up to a power of two, which would double
@@ -75,9 +75,13 @@ func (w *writer) remove(key []byte) { w.failed(w.rowsOf(key[0]).SingleDelete(key
 // removeRewritten is for a row that may have been written many times.
 func (w *writer) removeRewritten(key []byte) { w.failed(w.rowsOf(key[0]).Delete(key, nil)) }
 
-func (w *writer) setPayload(sequence uint64, p workpull.ReliablePayload) {
+func (w *writer) setPayload(sequence uint64, p workpull.ReliablePayload, digest string) {
 	url := p.TypeURL()
-	n := appendNumber(make([]byte, 0, binary.MaxVarintLen64), uint64(len(url)))
+	n := make([]byte, 0, 128)
+	if digest != "" {
+		n = append(appendNumber(append(n, 0), uint64(len(digest))), digest...)
+	}
+	n = appendNumber(n, uint64(len(url)))
 	op := w.batch.SetDeferred(9, len(n)+len(url)+p.Size())
 	op.Key[0] = tagPayload
 	binary.BigEndian.PutUint64(op.Key[1:], sequence)

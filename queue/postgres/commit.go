@@ -39,6 +39,7 @@ type written struct {
 	already           bool
 	state             int16
 	typeURL, contents []byte
+	digest            []byte
 }
 
 // number is an epoch as the server has it: zero, which no epoch is, for one that
@@ -72,11 +73,11 @@ func (q *Queue) commit(ctx context.Context, epoch workpull.QueueEpoch, batch wor
 		failpoint.Hit("postgres-before-commit")
 		defer failpoint.Hit("postgres-after-commit")
 		if len(p.statements) == 1 {
-			return q.execute(ctx, alone{conn}, current, own, p.statements[0], proposed, &done)
+			return q.execute(ctx, alone{conn}, found, own, p.statements[0], proposed, &done)
 		}
 		return transact(ctx, conn, "", func(tx pgx.Tx) error {
 			for _, s := range p.statements {
-				if err := q.execute(ctx, tx, current, own, s, proposed, &done); err != nil {
+				if err := q.execute(ctx, tx, found, own, s, proposed, &done); err != nil {
 					return err
 				}
 				failpoint.Hit("postgres-between-statements")
@@ -107,25 +108,31 @@ type querier interface {
 }
 
 const (
-	commit1SQL = "SELECT before, known, sequences, states, types, payloads FROM workpull.commit_1($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9)"
-	commit2SQL = "SELECT before, known, sequences, states, types, payloads FROM workpull.commit_2($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)"
+	commit1SQL = "SELECT before, known, sequences, states, types, payloads, NULL::bytea[] FROM workpull.commit_1($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9)"
+	commit2SQL = "SELECT before, known, sequences, states, types, payloads, NULL::bytea[] FROM workpull.commit_2($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)"
+	commit3SQL = "SELECT before, known, sequences, states, types, payloads, digests FROM workpull.commit_3($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)"
 )
 
-// execute does one statement, and appends what became of its stores. It calls commit_2 if current
-// is set, and otherwise commit_1, which every schema has.
-func (q *Queue) execute(ctx context.Context, conn querier, current bool, own position, s *statement, proposed *int64, done *progress) error {
+// execute does one statement, and appends what became of its stores. It calls the newest function that the role can.
+func (q *Queue) execute(ctx context.Context, conn querier, can *support, own position, s *statement, proposed *int64, done *progress) error {
 	sql, args := commit1SQL, []any{q.address.flow, own.argument(), proposed, s.keys, s.ids, s.types, s.payloads, s.marked, s.bits}
-	if current {
+	if can.missing == nil {
 		sql, args = commit2SQL, append(args, s.accepted, s.options, s.results, s.retentions)
+	}
+	if can.digests {
+		sql, args = commit3SQL, append(args, s.digests)
 	}
 	var before int64
 	var known []int32
 	var sequences []int64
 	var states []int16
-	var types, payloads [][]byte
-	err := conn.QueryRow(ctx, sql, args...).Scan(&before, &known, &sequences, &states, &types, &payloads)
+	var types, payloads, digests [][]byte
+	err := conn.QueryRow(ctx, sql, args...).Scan(&before, &known, &sequences, &states, &types, &payloads, &digests)
 	if err != nil {
 		return naming(err, s.named)
+	}
+	if digests == nil {
+		digests = make([][]byte, len(known))
 	}
 	found := make(map[int]int, len(known)) // by place, from 1
 	for i, place := range known {
@@ -133,7 +140,7 @@ func (q *Queue) execute(ctx context.Context, conn querier, current bool, own pos
 	}
 	for place := range s.keys {
 		if i, ok := found[place+1]; ok {
-			done.stores = append(done.stores, written{sequences[i], true, states[i], types[i], payloads[i]})
+			done.stores = append(done.stores, written{sequences[i], true, states[i], types[i], payloads[i], digests[i]})
 			continue
 		}
 		before++
@@ -176,6 +183,7 @@ func (p *planned) results(all []written) ([]workpull.StoreResult, error) {
 		if results[i], err = workpull.NewStoreResult(uint64(w.sequence), payload, already); err != nil {
 			return nil, fmt.Errorf("job %q: %w: %w", p.stores[i].MessageID(), workpull.ErrQueueConflict, err)
 		}
+		results[i] = results[i].WithDigest(string(w.digest))
 		if w.state&stateConfirmed != 0 && w.state&stateDropped != 0 {
 			results[i] = results[i].AsDropped()
 		}

@@ -11,22 +11,26 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// support is what a database offers its role for options and results.
+// support is what a database offers its role for options, results and digests.
 type support struct {
 	// columns reports whether the schema has version 4, so that a load can read options.
 	columns bool
 	// missing is why the role cannot store options and results, or nil.
 	missing error
+	// digests reports whether the role can call the functions of version 6.
+	digests bool
 }
 
 // findSupport asks the database. A producer that could not migrate finds an older schema.
 func findSupport(ctx context.Context, conn querier) (*support, error) {
 	const query = `
-		SELECT current_user, bool_and(has_function_privilege(oid, 'EXECUTE')) FROM pg_proc
-		WHERE pronamespace = 'workpull'::regnamespace AND proname IN ('commit_2', 'expire_1', 'result_1')`
+		SELECT current_user, bool_and(permitted) FILTER (WHERE proname IN ('commit_2', 'expire_1', 'result_1')),
+			count(*) FILTER (WHERE permitted AND proname IN ('commit_3', 'completed_2')) = 2
+		FROM pg_proc, has_function_privilege(oid, 'EXECUTE') permitted WHERE pronamespace = 'workpull'::regnamespace`
+	var digests bool
 	var role string
 	var permitted *bool // nil without the functions
-	if err := conn.QueryRow(ctx, query).Scan(&role, &permitted); err != nil {
+	if err := conn.QueryRow(ctx, query).Scan(&role, &permitted, &digests); err != nil {
 		return nil, fmt.Errorf("look for the functions of the schema workpull: %w", err)
 	}
 	const remedy = "with the URL of the database's owner, then restart the producer"
@@ -36,6 +40,8 @@ func findSupport(ctx context.Context, conn querier) (*support, error) {
 		s.missing = fmt.Errorf("the schema workpull is too old for options and results, because its tables were in use or role %q may not migrate it: run 'workpull migrate' %s", role, remedy)
 	case !*permitted:
 		s.missing = fmt.Errorf("role %q lacks the privileges for options and results: run 'workpull migrate --grant %s' %s", role, role, remedy)
+	default:
+		s.digests = digests
 	}
 	return s, nil
 }

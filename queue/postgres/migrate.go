@@ -34,7 +34,7 @@ const lock = 0x776f726b70756c6c // "workpull"
 
 // oldestUsable is the oldest version of the schema that a queue works with. Version 3 made the
 // same functions faster, and version 4 added options and results. Version 5 added the count of a rate limit,
-// and version 6 made the numbers of flows unique.
+// and version 6 added digests and made the numbers of flows unique.
 const oldestUsable = 2
 
 // compatible are the versions that older programs can use, because their statements keep their

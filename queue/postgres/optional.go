@@ -110,23 +110,47 @@ func (q *Queue) KeepCompleted(ctx context.Context, epoch workpull.QueueEpoch, wi
 
 // Completed implements workpull.DeduplicatingWorkQueue.
 func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.CompletedMessage, bool, error) {
-	message, known, err := q.completed(ctx, messageID)
-	return message, known, q.failed("look up a completed job in", err)
+	all, err := q.AllCompleted(ctx, []string{messageID})
+	return all[messageID], len(all) > 0, err
 }
 
-func (q *Queue) completed(ctx context.Context, id string) (message workpull.CompletedMessage, known bool, err error) {
-	key, _ := keyOf(id)
-	var sequence int64
+// AllCompleted implements workpull.DigestWorkQueue. Jobs have digests if the schema has version 6.
+func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[string]workpull.CompletedMessage, error) {
+	keys := make(byteaArray, len(messageIDs))
+	for i, id := range messageIDs {
+		keys[i], _ = keyOf(id)
+	}
+	var all map[string]workpull.CompletedMessage
+	err := q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
+		can, err := q.supported(ctx, conn)
+		if err != nil {
+			return err
+		}
+		query := "SELECT place, sequence, state, confirmed_at, digest FROM workpull.completed_2($1, $2)"
+		if !can.digests {
+			query = "SELECT place, sequence, state, confirmed_at, NULL::bytea FROM unnest($2::bytea[]) WITH ORDINALITY AS k (key, place), workpull.completed_1($1, key)"
+		}
+		return alone{conn}.query(ctx, func(rows pgx.Rows) (err error) {
+			all, err = collectCompleted(rows, messageIDs)
+			return err
+		}, query, q.address.flow, keys)
+	})
+	if err != nil {
+		return nil, q.failed("look up a completed job in", err)
+	}
+	return all, nil
+}
+
+func collectCompleted(rows pgx.Rows, ids []string) (map[string]workpull.CompletedMessage, error) {
+	all := map[string]workpull.CompletedMessage{}
+	var place, sequence int64
 	var state int16
 	var at time.Time
-	err = q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
-		return alone{conn}.QueryRow(ctx, "SELECT sequence, state, confirmed_at FROM workpull.completed_1($1, $2)", q.address.flow, key).Scan(&sequence, &state, &at)
+	var digest []byte
+	_, err := pgx.ForEachRow(rows, []any{&place, &sequence, &state, &at, &digest}, func() error {
+		m, err := workpull.NewCompletedMessage(uint64(sequence), at, state&stateDropped != 0)
+		all[ids[place-1]] = m.WithDigest(string(digest))
+		return err
 	})
-	if errors.Is(err, pgx.ErrNoRows) {
-		return message, false, nil
-	}
-	if err == nil {
-		message, err = workpull.NewCompletedMessage(uint64(sequence), at, state&stateDropped != 0)
-	}
-	return message, err == nil, err
+	return all, err
 }

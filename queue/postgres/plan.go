@@ -16,17 +16,18 @@ const statementBytes = 32 << 20
 // byteaArray is encoded by pgx without reflection.
 type byteaArray = pgtype.FlatArray[[]byte]
 
-// statement is the arguments of one call of commit_2.
+// statement is the arguments of one call of commit_3.
 type statement struct {
 	keys, ids, types, payloads byteaArray
 	marked                     byteaArray
 	bits                       []int16
 
 	// commit_1 lacks these. Each ends with its last value, so a batch without such values sends none.
-	accepted   []bool   // by keys
-	options    [][]byte // by keys
-	results    [][]byte // by marked
-	retentions []*int64 // by marked, in microseconds
+	accepted   []bool     // by keys
+	options    [][]byte   // by keys
+	results    [][]byte   // by marked
+	retentions []*int64   // by marked, in microseconds
+	digests    byteaArray // by keys; commit_2 lacks it too
 
 	named []string // the MessageIDs of keys, then those of marked
 	size  int      // in bytes
@@ -69,9 +70,12 @@ func plan(batch workpull.WorkBatch, insertAccepted bool) (*planned, error) {
 			place = len(p.first)
 			places[id] = place
 			p.first = append(p.first, i)
-			s := p.roomFor(len(id) + len(payload.TypeURL()) + payload.Size() + len(options))
+			s := p.roomFor(len(id) + len(payload.TypeURL()) + payload.Size() + len(options) + len(r.Digest()))
 			if at, ok := markOf[id]; ok && insertAccepted && marks[at].bits == stateAccepted {
 				s.accepted, marks[at].bits = put(s.accepted, len(s.keys), true), 0
+			}
+			if r.Digest() != "" {
+				s.digests = put(s.digests, len(s.keys), []byte(r.Digest()))
 			}
 			s.store(id, payload, options)
 		}

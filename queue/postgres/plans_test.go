@@ -59,6 +59,7 @@ func TestOperationsReadOnlyTheirJobs(t *testing.T) {
 		}},
 		{"completed", func(n int) {
 			s.must(t, "SELECT workpull.completed_1('planned', $1)", fmt.Append(nil, "job ", n-1))
+			s.must(t, "SELECT workpull.completed_2('planned', ARRAY[$1::bytea])", fmt.Append(nil, "job ", n-1))
 		}},
 		{"verify", func(int) {
 			for range 6 { // the server keeps a plan from the sixth call on

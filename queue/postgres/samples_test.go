@@ -98,6 +98,7 @@ func TestStoresOfReleasesOpenWhole(t *testing.T) {
 				m, known, err := w.Completed(t.Context(), id)
 				require.NoError(t, err)
 				require.True(t, known, id)
+				require.Empty(t, m.Digest(), id)
 				require.Equal(t, ended, endedJob{m.Sequence(), m.Dropped(), w.result(id)}, id)
 				require.WithinRange(t, m.Time(), now.Add(-24*time.Hour), now, id)
 			}

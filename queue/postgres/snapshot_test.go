@@ -41,9 +41,9 @@ func (s *singleJobs) exec(statement string, arguments ...any) {
 	require.NoError(s, err)
 }
 
-// commit calls commit_2 with these arguments after the sequence, in which $1 stands for the keys.
+// commit calls commit_3 with these arguments after the sequence, in which $1 stands for the keys.
 func (s *singleJobs) commit(arguments string, keys [][]byte) {
-	s.exec("SELECT workpull.commit_2('f', "+writerSQL+", NULL, "+arguments+", NULL, NULL, NULL)", keys, s.own.argument())
+	s.exec("SELECT workpull.commit_3('f', "+writerSQL+", NULL, "+arguments+", NULL, NULL, NULL, NULL)", keys, s.own.argument())
 	s.own.written++
 }
 

@@ -93,6 +93,7 @@ func Run(t *testing.T, factory Factory) {
 		{"metadata is written with its batch or not at all", metadataAtomic},
 		{"metadata of a former job is not inherited", metadataOfReusedID},
 		{"metadata of any bytes", metadataBytes},
+		{"digests stay with their finished jobs", digestsKept},
 		{"starts are kept over loads", startsKept},
 		{"starts are fenced", startsFenced},
 		{"identifiers of any bytes", identifiers},

@@ -114,6 +114,10 @@ paths:
           in: header
           schema: {type: boolean, enum: [true]}
           description: A producer with a memory queue refuses the batch.
+        - name: Workpull-Source
+          in: header
+          schema: {type: string, maxLength: 300, example: mails}
+          description: The queue or table that the lines come from. A line whose id belongs to other work from elsewhere gets the id `ID@SOURCE`.
         - name: Prefer
           in: header
           schema: {type: string, example: wait=0}
@@ -565,7 +569,7 @@ components:
       type: object
       properties:
         known: {type: boolean, description: The id already has a job. It is absent if the request created the job.}
-        sameBody: {type: boolean, description: Whether that job has the same body. It is absent if the bodies were not compared.}
+        sameBody: {type: boolean, description: Whether that job has the same body and kind. It is absent if they were not compared.}
     Submission:
       allOf:
         - $ref: "#/components/schemas/JobAnswer"

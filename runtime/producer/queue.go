@@ -14,6 +14,7 @@ type durable interface {
 	workpull.AttemptWorkQueue
 	workpull.ConditionalWorkQueue
 	workpull.RateLimitWorkQueue
+	workpull.DigestWorkQueue
 	io.Closer
 }
 
@@ -69,6 +70,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	return append(options,
 		workpull.WithReliableDurableWorkQueue(queue),
 		workpull.WithReliableOneCommit(),
+		workpull.WithReliableStoredDigests(),
 		workpull.WithReliableAdoption(adoptionTime),
 		workpull.WithReliableQueueRetry(s.QueueAttempts, s.QueueBackoff),
 		workpull.WithReliableQueueWatch(watch),

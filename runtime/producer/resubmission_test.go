@@ -7,8 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -29,6 +32,7 @@ func verdict(t *testing.T, code int, answer string) string {
 		words += map[bool]string{true: " same", false: " different"}[*told.SameBody]
 	}
 	require.Equal(t, strings.HasSuffix(words, "different"), strings.Contains(strings.Join(told.Warnings, ""), "body differs"), answer)
+	require.Equal(t, strings.HasSuffix(words, "known"), strings.Contains(strings.Join(told.Warnings, ""), "not compared"), answer)
 	return words
 }
 
@@ -76,4 +80,86 @@ func TestAResubmissionIsWarnedOfOtherOptions(t *testing.T) {
 	line, _, _ := strings.Cut(r.batch(t, fmt.Sprintf(`{"id":"a","text":"x","runAt":%q}`, sameInstant)).body, "\n")
 	warns(t, line, "the option group differs")
 	require.Equal(t, kept, r.job(t, "a"))
+}
+
+// eachDurableQueue runs a test with the settings of an empty queue of each kind.
+func eachDurableQueue(t *testing.T, test func(t *testing.T, set map[string]string)) {
+	t.Parallel()
+	for name, queue := range map[string]func(*testing.T) map[string]string{podenv.QueueEmbedded: embedded, podenv.QueuePostgres: inPostgres} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			set := queue(t)
+			set[podenv.DeduplicationWindow] = "1h"
+			test(t, set)
+		})
+	}
+}
+
+func inPostgres(t *testing.T) map[string]string {
+	return map[string]string{podenv.Queue: podenv.QueuePostgres, podenv.QueueURL: pgtest.Shared(t).Database(t), podenv.DeduplicationWindow: "1h"}
+}
+
+func TestARestartChangesNoAnswerToAResubmission(t *testing.T) {
+	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
+		const kind, group = "Workpull-Header-Kind", "Workpull-Group"
+		answers := func(r *running, id string, code int) (texts []string) {
+			for _, c := range []struct {
+				body, want string
+				header     []string
+			}{
+				{"monday", "same", []string{kind, "mail", group, "acme"}},
+				{"monday", "same", []string{kind, "mail", "Workpull-Header-Request-Id", "retry", "Content-Type", "text/csv"}},
+				{"tuesday", "different", []string{kind, "mail", group, "acme"}},
+				{"monday", "different", []string{kind, "invoice"}},
+				{"mailmonday", "different", nil},
+			} {
+				a := r.call(t, "POST", "/v1/jobs?id="+id, c.body, c.header...)
+				require.Equal(t, fmt.Sprint(code, " known ", c.want), verdict(t, a.code, a.body), "%s %v", id, c)
+				texts = append(texts, a.body)
+			}
+			return texts
+		}
+		_, r := ready(t, set)
+		for _, id := range []string{"a", "dropped"} {
+			require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id="+id, "monday", kind, "mail", group, "acme").code)
+		}
+		r.dropsByCancel(t, "dropped")
+		waiting := answers(r, "a", 202)
+		require.NoError(t, r.stop())
+
+		p, r := ready(t, set)
+		require.Equal(t, waiting, answers(r, "a", 202))
+		answers(r, "dropped", 409)
+		spawnRecorder(t, p, r)
+		r.becomes(t, "a", job.Confirmed)
+		confirmed := answers(r, "a", 200)
+		require.NoError(t, r.stop())
+
+		_, r = ready(t, set)
+		require.Equal(t, confirmed, answers(r, "a", 200))
+	})
+}
+
+// execute changes the queue of a producer that has stopped.
+func execute(t *testing.T, set map[string]string, statement string) {
+	t.Helper()
+	conn, err := pgx.Connect(t.Context(), set[podenv.QueueURL])
+	require.NoError(t, err)
+	defer conn.Close(t.Context())
+	_, err = conn.Exec(t.Context(), statement)
+	require.NoError(t, err)
+}
+
+func TestAnIDWithoutADigestIsReportedAsNotCompared(t *testing.T) {
+	t.Parallel()
+	set := inPostgres(t)
+	_, r := ready(t, set)
+	require.Equal(t, 200, r.batch(t, jobLines(1, 2)).code)
+	r.dropsByCancel(t, "job-1")
+	require.NoError(t, r.stop())
+	execute(t, set, "UPDATE workpull.jobs SET digest = NULL")
+
+	_, r = ready(t, set)
+	r.resubmits(t, "job-1", `{"n":1}`, "409 known")
+	r.resubmits(t, "job-2", `{"n":2}`, "202 known same")
 }

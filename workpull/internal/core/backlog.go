@@ -164,7 +164,7 @@ func (bl *backlog) tick() { bl.overload.nearDeadline = false }
 // describe fills in what a snapshot says of the jobs without a worker.
 func (bl *backlog) describe(now time.Duration, clock wallClock, s *Snapshot) {
 	s.Waiting, s.Delayed, s.Dead, s.Scheduled = bl.length(), len(bl.delayed), bl.dead.length, bl.scheduled.length
-	s.Groups, s.FullGroups, s.FullGroupClasses, s.Blocked = len(bl.groups.byName), bl.groups.full, bl.groups.classes, bl.groups.blocked
+	s.Groups, s.FullGroups, s.FullGroupClasses, s.Blocked = bl.groups.named, bl.groups.full, bl.groups.classes, bl.groups.blocked
 	s.DeadlineSlots, s.UnstartedAge = bl.overload.slots(), bl.ages.highest(now)
 	s.Alone = bl.isolated.open
 	if j := bl.scheduled.first; j != nil {

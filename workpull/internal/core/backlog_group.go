@@ -4,10 +4,11 @@ import (
 	"sync"
 
 	"github.com/workpull/operator/internal/fullgroups"
+	"github.com/workpull/operator/internal/joboption"
 )
 
 // Groups take turns in each line, and each has GroupConcurrency places for dispatched jobs. The jobs
-// without a group take turns as one more group, which has no limit.
+// without a group take turns as one more group, which has no limit. Each source has such a group of its own.
 //
 // Two kinds of waiting jobs also occupy one of these places. A loaded job that is held back does, because it may still
 // run at a worker. An isolated job does, because the group's other jobs would otherwise take each free place before it
@@ -64,7 +65,8 @@ func (n *GroupNames) Has(name string) bool {
 type groups struct {
 	*GroupNames
 	limit int                // of the dispatched jobs of each named group; 0 is none
-	none  group              // the jobs without a group
+	named int                // the groups, without those of sources
+	none  group              // the jobs without a group or a source
 	all   linkedList[*group] // in the order in which they began
 	groupSums
 }
@@ -85,10 +87,15 @@ func (s *groupSums) add(g *group, n int) {
 
 // of returns the group of a job, or nil if that does not exist now.
 func (all *groups) of(j *Job) *group {
-	if name := j.Group(); name != "" {
+	if name := j.turn(); name != "" {
 		return all.byName[name]
 	}
 	return &all.none
+}
+
+// mayCompete reports whether there is a group, or a source beside other jobs.
+func (all *groups) mayCompete() bool {
+	return all.named > 0 || len(all.byName)+min(1, all.none.waiting+all.none.dispatched) > 1
 }
 
 // inGroup has a bit for each state that a group counts.
@@ -112,7 +119,7 @@ func (all *groups) follow(j *Job, to jobState, lastToken uint64) {
 	}
 	g := all.of(j)
 	if g == nil {
-		g = &group{name: j.Group(), limit: all.limit, lastTurn: [...]uint64{lastToken, lastToken, lastToken}}
+		g = &group{name: j.turn(), lastTurn: [...]uint64{lastToken, lastToken, lastToken}}
 		all.begin(g)
 	}
 	all.add(g, -1)
@@ -130,14 +137,19 @@ func (all *groups) follow(j *Job, to jobState, lastToken uint64) {
 func (all *groups) begin(g *group) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	all.byName[g.name] = g
+	if all.byName[g.name] = g; joboption.IsGroup(g.name) {
+		g.limit = all.limit
+		all.named++
+	}
 	all.all.put(g, false)
 }
 
 func (all *groups) end(g *group) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	delete(all.byName, g.name)
+	if delete(all.byName, g.name); joboption.IsGroup(g.name) {
+		all.named--
+	}
 	all.all.remove(g)
 }
 
@@ -152,7 +164,7 @@ func (all *groups) start(limit int) {
 func (all *groups) tune(limit int) {
 	all.limit, all.groupSums = limit, groupSums{}
 	for g := all.all.head; g != nil; g = g.node.next {
-		if g.name != "" {
+		if joboption.IsGroup(g.name) {
 			g.limit = limit
 		}
 		all.add(g, 1)

@@ -100,5 +100,5 @@ func (bl *backlog) candidates(now time.Duration, clock wallClock, priority int) 
 func (bl *backlog) reorders() bool {
 	n := &bl.ages.byPriority
 	return max(n[highLine], n[normalLine], n[lowLine]) < n[highLine]+n[normalLine]+n[lowLine] ||
-		bl.overload.nearDeadline || bl.overflow.children.length > 0 || len(bl.groups.byName) > 0 && bl.length() > bl.groups.none.waiting
+		bl.overload.nearDeadline || bl.overflow.children.length > 0 || bl.groups.mayCompete() && bl.length() > bl.groups.none.waiting
 }

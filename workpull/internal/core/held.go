@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/idindex"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
@@ -99,13 +100,13 @@ func (held *heldJobs) setOptions(j *Job, options *job.Options) {
 	}
 	rest := *options
 	rest.RunAt = time.Time{}
-	shared := held.sharedOptions[rest.Group]
+	shared := held.sharedOptions[joboption.Turn(&rest)]
 	if shared == nil || rest != *shared.Options {
 		shared = &Receipt{Options: new(rest)}
 		if held.sharedOptions == nil || len(held.sharedOptions) > MaxGroups {
 			held.sharedOptions = map[string]*Receipt{}
 		}
-		held.sharedOptions[rest.Group] = shared
+		held.sharedOptions[joboption.Turn(&rest)] = shared
 	}
 	if j.loaded {
 		j.receipt, j.storedOrRunAt = shared, int64(wallTimeOf(options.RunAt))

@@ -43,12 +43,12 @@ func (j *Job) State() (job.State, job.Detail) {
 // because any goroutine may describe the jobs in a History.
 func (j *Job) describe(origin time.Time) job.Info {
 	at := func(d time.Duration) time.Time { return origin.Add(d).UTC() }
-	info := job.Info{ID: j.ID, Attempt: int(j.Attempt)}
+	info := job.Info{ID: j.ID, Attempt: int(j.Attempt), Digest: j.receipt.digest()}
 	if stored := j.storedAt(); stored != 0 {
 		info.Accepted = at(stored)
 	}
 	if r := j.receipt; r != nil && r.Received != 0 {
-		info.Received, info.Digest = at(r.Received), r.Digest
+		info.Received = at(r.Received)
 	}
 	if o := j.receipt.options(); o != nil {
 		info.Options = *o

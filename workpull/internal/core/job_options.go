@@ -4,13 +4,14 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/admission"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
 // A million jobs can have options that differ only in the run-at time. A job therefore stores that time separately.
 // Consecutive jobs of a group share one copy of the other options if these are equal.
 
-// Receipt holds what the producer actor submitted with a job besides its payload. The queue stores only the options.
+// Receipt holds what the producer actor submitted with a job besides its payload. A loaded job has only the options.
 type Receipt struct {
 	Received time.Duration // 0 is unknown
 	Digest   uint64
@@ -23,6 +24,13 @@ func (r *Receipt) options() *job.Options {
 		return nil
 	}
 	return r.Options
+}
+
+func (r *Receipt) digest() uint64 {
+	if r == nil {
+		return 0
+	}
+	return r.Digest
 }
 
 // runAt returns the job's run-at time, or 0.
@@ -68,6 +76,14 @@ func (j *Job) Group() string {
 	return ""
 }
 
+// turn returns the name under which the job takes turns.
+func (j *Job) turn() string {
+	if o := j.receipt.options(); o != nil {
+		return joboption.Turn(o)
+	}
+	return ""
+}
+
 // priority returns the number of the job's line.
 func (j *Job) priority() int {
 	switch o := j.receipt.options(); {
@@ -82,7 +98,7 @@ func (j *Job) priority() int {
 
 func (j *Job) kind() admission.Kind {
 	if o := j.receipt.options(); o != nil {
-		return admission.Kind{Group: o.Group, Priority: o.Priority}.Normalized()
+		return admission.Kind{Group: joboption.Turn(o), Priority: o.Priority}.Normalized()
 	}
 	return admission.Kind{Priority: job.Normal}
 }

@@ -26,6 +26,8 @@ type StoredJob struct {
 	ID       string
 	Sequence uint64
 	Payload  Payload
+	// Digest is that of a new job's Receipt.
+	Digest uint64
 	// Accepted is set if the producer actor acknowledged Stored.
 	Accepted bool
 	// Paged is set if the payload stays in the queue until it is fetched.
@@ -197,6 +199,9 @@ type StoreOutcome struct {
 	Already bool
 	// Dropped is set if that job was dropped.
 	Dropped bool
+	// Digest and Options are what the queue has kept of that job, if it has finished.
+	Digest  uint64
+	Options *job.Options
 	// Unclear is set if the operation was retried after a lost answer, and its own earlier try may have stored the job.
 	Unclear bool
 }

@@ -56,7 +56,7 @@ func (s *storage) beginCommit(handshakes *handshakes) error {
 	o.Stores, o.Accepts, o.Confirms = slices.Grow(o.Stores, len(c.stores)), slices.Grow(o.Accepts, len(c.accepts)), slices.Grow(o.Confirms, len(c.confirms))
 	for i, token := range c.stores {
 		h := handshakes.find(token)
-		j := StoredJob{ID: h.id, Payload: h.payload, Options: h.receipt.options()}
+		j := StoredJob{ID: h.id, Payload: h.payload, Options: h.receipt.options(), Digest: h.receipt.digest()}
 		if !s.queue.batches {
 			j.Sequence = s.cursor + 1 + uint64(i)
 		}

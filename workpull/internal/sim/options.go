@@ -27,7 +27,9 @@ func (w *World) drawOptions(n int32, at time.Duration) (o described.Options) {
 		return w.opt.Load(n).options(at)
 	}
 	o.Timeout = described.Duration(w.ownTimeout(n))
-	o.Group = w.drawGroup(n)
+	if o.Group = w.drawGroup(n); w.opt.Groups > 1 {
+		o.Source = [...]string{"", "0", "mails"}[n/6%3] // one has the name of a group
+	}
 	if w.opt.Times && n%5 == 1 {
 		at += time.Duration(n%9-1) * time.Second
 		o.RunAt = wall(at)

@@ -34,7 +34,15 @@ type turn struct {
 	passed *job
 }
 
-func (w *World) turnKey(j *job) turnKey { return turnKey{w.session, j.options.Group, j.urgency()} }
+func (w *World) turnKey(j *job) turnKey { return turnKey{w.session, j.party(), j.urgency()} }
+
+// party names the jobs with which a job shares its turns.
+func (j *job) party() string {
+	if j.options.Group == "" {
+		return "source " + j.options.Source
+	}
+	return j.options.Group
+}
 
 // drawGroup gives half of the jobs to one group, and a sixth to none.
 func (w *World) drawGroup(n int32) string {
@@ -103,7 +111,7 @@ func (w *World) judgeGroup(j *job, token uint64) {
 	for i := range w.jobs {
 		switch other := &w.jobs[i]; {
 		case other.state != jobHeld:
-		case other.options.Group == j.options.Group:
+		case other.options.Group == j.options.Group && (j.options.Group != "" || other.options.Source == j.options.Source):
 			if s, _ := w.core.Explain(other.id); s.Binding != 0 || heldBack && other.loaded && s.State == core.StateWaiting {
 				taken++
 			}

@@ -31,6 +31,13 @@ func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 		refused.write(w)
 		return
 	}
+	source := r.Header.Get(joboption.SourceHeader)
+	if source != "" && !joboption.ValidSource(source) {
+		badInput(fmt.Sprintf("the header %s is %.64q", joboption.SourceHeader, source), joboption.WantedSource).write(w)
+		return
+	} else if source != "" {
+		w.Header().Set(joboption.SourceHeader, source)
+	}
 	if r.ContentLength == 0 { // the sender only asks whether a durable batch would be taken
 		w.WriteHeader(http.StatusNoContent)
 		return
@@ -39,14 +46,17 @@ func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 		options: options, combined: isCombined(r), children: h.views.pods.isFromWorker(r), maxBytes: &h.maxBytes,
 		views: h.views, answers: newBatchAnswers(h.lines),
 	}
-	var err error
-	if b.batch, err = h.jobs.BeginBatch(r.Context(), b.combined); err != nil {
+	batch, err := h.jobs.BeginBatch(r.Context(), b.combined)
+	if err != nil {
 		h.views.refusalOf(err).write(w)
 		return
 	}
-	defer b.batch.End()
+	defer batch.End()
 	if prefersNoWait(r) {
-		b.batch.NeverWait()
+		batch.NeverWait()
+	}
+	if b.batch = batch; source != "" {
+		b.batch = batch.From(source)
 	}
 	if parent := r.Header["Traceparent"]; parent != nil {
 		b.trace = http.Header{"Traceparent": parent, "Tracestate": r.Header["Tracestate"]}
@@ -60,7 +70,7 @@ func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 	lines := newLineReader(body, r.ContentLength, h.maxBytes.Load(), h.reserveLine)
 	defer lines.reserved.release()
 	refused = b.submitAll(ctx, lines, h.whyUnread)
-	refused = cmp.Or(h.views.refusalOf(b.batch.Verify()), refused)
+	refused = cmp.Or(h.views.refusalOf(batch.Verify()), refused)
 	_ = connection.SetWriteDeadline(time.Now().Add(httpserver.WriteTimeout))
 	if refused != nil {
 		refused.write(w)
@@ -153,10 +163,18 @@ type batchRequest struct {
 	maxBytes *atomic.Int64
 	views    jobViews
 
-	batch         *jobs.Batch
+	batch         pipeline
 	unanswered    []batchLine // one for each job of the batch whose outcome was not taken yet
 	answers       *batchAnswers
 	warnedOfNames bool
+}
+
+// pipeline is a jobs.Batch or a jobs.SourceBatch.
+type pipeline interface {
+	Add(ctx context.Context, r jobs.Request, size int, read func() (jobs.Job, error)) bool
+	AddRefused(err error)
+	Due() bool
+	Next(ctx context.Context) jobs.Outcome
 }
 
 // batchLine has what the answer to a line needs in addition to the job's outcome.

@@ -90,7 +90,7 @@ func (a *batchAnswers) addCreated(line batchLine, receipt jobs.Receipt) {
 	if line.id == "" {
 		a.hasGeneratedID = true
 	} else {
-		a.firstLine[line.id] = line.number
+		a.firstLine[receipt.ID] = line.number
 	}
 	a.totals.Accepted++
 	a.counted.WithLabelValues("202").Inc()
@@ -104,6 +104,9 @@ func (a *batchAnswers) add(line batchLine, generatedID string, r *reply) {
 	entry.Warnings = slices.Concat(entry.Warnings, line.notes).bounded()
 	if r.wantedOfLine != "" {
 		entry.Problem = &job.Problem{Error: r.problem.Error, Wanted: r.wantedOfLine}
+	}
+	if r.job != nil && line.id != "" {
+		entry.ID = r.job.ID // the job of a source's line can have a scoped id
 	}
 	if generatedID != "" {
 		entry.ID, a.hasGeneratedID = generatedID, true

@@ -34,7 +34,7 @@ type reply struct {
 type Remarks struct {
 	// Known is true if the submission created no job, because a job with its id already exists.
 	Known bool `json:"known,omitempty"`
-	// SameBody reports whether that job has the same body. It is nil if they were not compared.
+	// SameBody reports whether that job has the same body and kind. It is nil if they were not compared.
 	SameBody *bool `json:"sameBody,omitempty"`
 	// Warnings name what was ignored.
 	Warnings warnings `json:"warnings,omitempty"`
@@ -138,7 +138,10 @@ func remarksOf(d *jobs.Duplicate) (r Remarks) {
 		r.Warnings.add("the option %s differs from that of the first job with this id, and was ignored; wanted %s", option.Field, wanted)
 	}
 	if d.SameBody != nil && !*d.SameBody {
-		r.Warnings.add("the body differs from that of the first job with this id, and was ignored; wanted a new id for a new job")
+		r.Warnings.add("the body differs from that of the first job with this id, or the kind does, and was ignored; wanted a new id for a new job")
+	}
+	if d.NotCompared != nil {
+		r.Warnings.add("the body was not compared with that of the first job with this id, because %s; wanted a new id for a new job", d.NotCompared)
 	}
 	return r
 }

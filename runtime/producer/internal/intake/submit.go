@@ -30,7 +30,7 @@ const (
 
 // Limits of one request.
 const (
-	maxIDLength   = 256 // in characters, which are Unicode code points
+	maxIDLength   = jobs.MaxIDLength
 	maxFields     = 64
 	maxFieldBytes = 16 << 10
 	maxTypeBytes  = 256

@@ -100,7 +100,7 @@ func (in input) ignored(r *http.Request) (notes warnings) {
 		case in == jobInput && (name == IDHeader || name == keyHeader):
 		case in == jobInput && strings.HasPrefix(name, FieldPrefix):
 			notes.checkHeaderName(name[len(FieldPrefix):])
-		case in == batchInput && (name == joboption.CombineHeader || name == joboption.DurableHeader):
+		case in == batchInput && (name == joboption.CombineHeader || name == joboption.DurableHeader || name == joboption.SourceHeader):
 		case in.submits() && isOptionHeader(name), in == runAtInput && name == runAtHeader:
 		case meantForWorkpull(name):
 			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader(name))

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"sync/atomic"
 	"time"
 
@@ -68,7 +67,6 @@ type acceptor struct {
 	verifier     *verifier
 	bodies       Downloads
 
-	seed       maphash.Seed // seeds the digests of bodies, which are therefore valid only in this process
 	maxPending atomic.Int64
 }
 
@@ -130,8 +128,7 @@ func (a *acceptor) newSubmission(id string, j Job) submission {
 	if id == "" {
 		id = jobid.New(now)
 	}
-	digest := maphash.Bytes(a.seed, j.Payload.GetBody()) | 1 // a digest is never 0, which stands for no digest
-	return submission{id: id, Job: j, digest: digest, received: now}
+	return submission{id: id, Job: j, digest: digestOf(j.Payload), received: now}
 }
 
 // enqueue gives a job to the inbox, and wakes the dispatcher if necessary. A batch calls it again for a job that found

@@ -1,7 +1,6 @@
 package jobs
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -17,12 +16,22 @@ import (
 type Duplicate struct {
 	// State is the state of the earlier job.
 	State job.State
-	// SameBody reports whether the submission and the earlier job have the same body. It is nil if the bodies could not
-	// be compared.
-	SameBody *bool
+	// SameBody reports whether the submission and the earlier job have the same body and kind. It is nil if they
+	// could not be compared, and NotCompared then says why.
+	SameBody    *bool
+	NotCompared error
 	// OtherOptions are the options in which the submission differs from the earlier job. The earlier job keeps its own.
 	OtherOptions []joboption.Option
+
+	options job.Options // of the earlier job
 }
+
+// The reasons for which a submission is not compared.
+var (
+	errUnreadable = errors.New("this submission is invalid")
+	errNoDigest   = errors.New("the queue has no digest of that job, as for one that an older release or PostgreSQL schema has stored")
+	errSlowQueue  = errors.New("the queue did not return that job in time")
+)
 
 // findOriginal withdraws a refusal if the controller already has a job with the same id.
 //
@@ -94,28 +103,54 @@ func checkRunnable(j *job.Info) *Error {
 // compare returns the differences between a submission and the earlier job with its id. It leaves out what it cannot
 // compare.
 func (a *acceptor) compare(ctx context.Context, t *ticket, batch *batchState) *Duplicate {
-	original := t.original
+	original := *t.original
 	d := &Duplicate{State: original.State}
-	if t.submitted.Payload == nil || original.Digest == 0 && original.State.Finished() {
-		// The submission could not be read, or only the queue remembers the finished job, and it keeps only the id.
+	if t.submitted.Payload == nil {
+		d.NotCompared = errUnreadable
 		return d
 	}
-	d.OtherOptions = differingOptions(original.Options, t.submitted.Options)
-	if original.Digest != 0 {
+	if original.Digest == 0 { // an earlier process has accepted the job
+		d.NotCompared = a.readDigest(ctx, &original, t.submitted.Options.Source, batch)
+	}
+	if d.options = original.Options; d.NotCompared == nil {
 		d.SameBody = new(original.Digest == t.submitted.digest)
-	} else if stored := a.storedPayload(ctx, original.ID, batch); stored != nil {
-		// The job has no digest, because an earlier process accepted it.
-		d.SameBody = new(bytes.Equal(stored.GetBody(), t.submitted.Payload.GetBody()))
+	}
+	if d.NotCompared == nil || !original.State.Finished() { // otherwise the options may be lost too
+		d.OtherOptions = differingOptions(original.Options, t.submitted.Options)
 	}
 	return d
 }
 
-// storedPayload returns the payload of a stored job, or nil if it cannot be read in time.
-func (a *acceptor) storedPayload(ctx context.Context, id string, batch *batchState) *jobpb.Job {
+// readDigest sets a job's digest from its stored payload, or from what the queue has kept once the job has finished.
+// The source is that of the submission with which the job is compared.
+func (a *acceptor) readDigest(ctx context.Context, j *job.Info, source string, batch *batchState) error {
 	ctx, done := batch.limitLookup(ctx)
 	defer done()
 	ctx, cancel := context.WithTimeout(ctx, a.timeouts.Compare)
 	defer cancel()
+	if !j.State.Finished() {
+		if stored := a.storedPayload(ctx, j.ID); stored != nil {
+			// An old PostgreSQL schema stores no options, so only the header shows that the job has another source.
+			if name := stored.GetHeader()[sourceHeader]; j.Source == "" && name != joboption.SourceName(source) {
+				j.Source = name
+			}
+			j.Digest = digestOf(stored)
+			return nil
+		}
+	}
+	all, err := a.config.Controller.LookupAll(ctx, []string{j.ID}) // the job may have finished meanwhile
+	switch found := all[j.ID]; {
+	case found.Digest != 0:
+		j.Digest = found.Digest
+		return nil
+	case err == nil && found.State.Finished():
+		return errNoDigest
+	}
+	return errSlowQueue
+}
+
+// storedPayload returns the payload of a stored job, or nil if it cannot be read in time.
+func (a *acceptor) storedPayload(ctx context.Context, id string) *jobpb.Job {
 	if a.bodies.Begin(ctx) != nil {
 		return nil
 	}

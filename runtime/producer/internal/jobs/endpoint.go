@@ -33,6 +33,7 @@ type Controller interface {
 	Wake(ctx context.Context) error
 	Inspect(ctx context.Context) (workpull.Snapshot, error)
 	Lookup(ctx context.Context, id string) (job.Info, error)
+	LookupAll(ctx context.Context, ids []string) (map[string]job.Info, error)
 	Payload(ctx context.Context, id string) (*jobpb.Job, error)
 	Result(ctx context.Context, id string) (job.Result, error)
 	List(ctx context.Context, filter job.Filter) (job.Page, error)
@@ -134,6 +135,11 @@ func (e *Endpoint) Lookup(ctx context.Context, id string) (job.Info, error) {
 	ctx, cancel := context.WithTimeout(ctx, e.Timeout)
 	defer cancel()
 	return call(ctx, e, workpull.Lookup, id)
+}
+
+// LookupAll implements Controller.
+func (e *Endpoint) LookupAll(ctx context.Context, ids []string) (map[string]job.Info, error) {
+	return call(ctx, e, workpull.LookupAll, ids)
 }
 
 // Result implements Controller.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/admission"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull"
 )
@@ -37,7 +38,7 @@ const maxOfferBytes = 4 << 20
 type submission struct {
 	Job
 	id       string
-	digest   uint64 // of the body
+	digest   uint64 // see digestOf
 	received time.Time
 
 	// The inbox's mutex guards these two fields.
@@ -54,7 +55,7 @@ type submission struct {
 type refusedKinds map[admission.Kind]error
 
 func (s *submission) kind() admission.Kind {
-	return admission.Kind{Group: s.Options.Group, Priority: s.Options.Priority}.Normalized()
+	return admission.Kind{Group: joboption.Turn(&s.Options), Priority: s.Options.Priority}.Normalized()
 }
 
 // scheduled reports whether the job's run-at time was in the future when it was submitted.

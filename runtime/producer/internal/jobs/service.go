@@ -9,7 +9,6 @@ package jobs
 
 import (
 	"context"
-	"hash/maphash"
 	"log/slog"
 	"time"
 
@@ -110,7 +109,7 @@ func New(ctx context.Context, c Config) *Service {
 	s.losses = &lossCounter{inMemory: c.inMemory(), inbox: s.inbox, history: s.history, logger: c.Logger}
 	s.acceptor = &acceptor{
 		config: s.config, timeouts: s.Timeouts, availability: s.Availability, inbox: s.inbox, history: s.history,
-		verifier: s.verifier, bodies: s.Bodies, seed: maphash.MakeSeed(),
+		verifier: s.verifier, bodies: s.Bodies,
 	}
 	s.SetMaxPending(c.MaxPending)
 	return s
