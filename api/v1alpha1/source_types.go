@@ -15,8 +15,8 @@ func (s *ProducerSpec) SourceList() []Source { return orZero(s.Sources) }
 //
 // +kubebuilder:validation:XValidation:rule="(has(self.postgres) ? 1 : 0) + (has(self.rabbitmq) ? 1 : 0) + (has(self.sqs) ? 1 : 0) == 1",message="set exactly one kind of source, for example postgres: {urlSecretKeyRef: {name: shop-database, key: url}}; the kinds are postgres, rabbitmq and sqs"
 type Source struct {
-	// Name of the source in the status and in metrics: at most 40 lower-case letters, digits or dashes. Its relay's
-	// Deployment is named `PRODUCER-relay-NAME`.
+	// Name of the source in the status, in metrics and in its jobs' header `relay-source`: at most 40 lower-case letters,
+	// digits or dashes. Its relay's Deployment is named `PRODUCER-relay-NAME`.
 	// +required
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:XValidation:rule="self.size() <= 40 && self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="the name of a source must be at most 40 lower-case letters, digits or dashes, such as orders"

@@ -117,7 +117,7 @@ func (r *relay) mountSource(pod *corev1.PodSpec, main *corev1.Container) {
 	if !slices.Contains(slices.Concat(main.Command, main.Args), command.Name) {
 		main.Args = append([]string{command.Name}, main.Args...)
 	}
-	var env []corev1.EnvVar
+	env := []corev1.EnvVar{{Name: relaystatus.EnvName, Value: r.Source.Name}}
 	if secret := command.Secret; secret != nil {
 		folder := mountSecret(pod, main, sourceVolume, secret.Name, corev1.KeyToPath{Key: secret.Key, Path: queueURLFile})
 		env = append(env, corev1.EnvVar{Name: command.SecretVariable, Value: folder + "/" + queueURLFile})

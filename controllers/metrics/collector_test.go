@@ -18,6 +18,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/relaystatus"
 	"github.com/workpull/operator/internal/testing/reftest"
 	"github.com/workpull/operator/internal/testing/scrape"
 )
@@ -51,8 +52,9 @@ func complete() (*Collector, *decided, *prometheus.Registry) {
 	registry.MustRegister(c)
 	conditions := []metav1.Condition{{Type: "Ready", Status: metav1.ConditionTrue, Reason: "Ready"}}
 	c.RecordProducer(types.NamespacedName{Namespace: "mail", Name: "jobs"}, conditions)
-	c.RecordSources(types.NamespacedName{Namespace: "mail", Name: "jobs"},
-		[]v1alpha1.SourceStatus{{Name: "orders", State: v1alpha1.SourceWorking, Waiting: new(int64(3)), SetAside: new(int64(2))}}, map[string]int64{"orders": 7})
+	c.RecordRelays(types.NamespacedName{Namespace: "mail", Name: "jobs"},
+		[]v1alpha1.SourceStatus{{Name: "orders", State: v1alpha1.SourceWorking, Waiting: new(int64(3)), SetAside: new(int64(2))}},
+		map[string]*relaystatus.Report{"orders": {Relayed: 7, Totals: &relaystatus.Totals{Created: 6, Repeated: 1}}})
 	c.RecordPool(mailers("a"), &v1alpha1.WorkerPoolStatus{BusyReplicas: new(int32), IdleReplicas: new(int32), Conditions: conditions}, 2, nil)
 	return c, d, registry
 }
@@ -148,10 +150,12 @@ func TestSourcesHaveSeriesForWhatIsKnown(t *testing.T) {
 	}
 	const of = `{namespace="mail",producer="jobs",source="orders"`
 	require.Equal(t, scrape.Samples{
-		"workpull_source_state" + of + `,state="Working"}`:  1,
-		"workpull_source_messages_waiting" + of + "}":       3,
-		"workpull_source_messages_set_aside" + of + "}":     2,
-		"workpull_source_messages_relayed_total" + of + "}": 7,
+		"workpull_source_state" + of + `,state="Working"}`:                                                         1,
+		"workpull_source_messages_waiting" + of + "}":                                                              3,
+		"workpull_source_messages_set_aside" + of + "}":                                                            2,
+		"workpull_source_messages_relayed_total" + of + "}":                                                        7,
+		"workpull_source_messages_total" + `{namespace="mail",outcome="created",producer="jobs",source="orders"}`:  6,
+		"workpull_source_messages_total" + `{namespace="mail",outcome="repeated",producer="jobs",source="orders"}`: 1,
 	}, nonZero())
 
 	c.RecordSources(jobs, []v1alpha1.SourceStatus{{Name: "orders", State: v1alpha1.SourceFailing}}, nil)

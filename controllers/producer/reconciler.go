@@ -117,7 +117,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	out, executeErr := r.execute(ctx, s.producer, makePlan(s))
 	status := makeStatus(s, out)
 	r.Metrics.RecordProducer(req.NamespacedName, status.Conditions)
-	r.Metrics.RecordSources(req.NamespacedName, status.Sources, s.relays.Relayed())
+	r.Metrics.RecordRelays(req.NamespacedName, status.Sources, s.relays.Reports())
 	if executeErr != nil { // the present spec is not carried out yet (carriedOut)
 		status.ObservedGeneration = s.producer.Status.ObservedGeneration
 	}

@@ -29,6 +29,8 @@ func FitsBatch(lines, size int) bool {
 type Line struct {
 	ID   string
 	Text []byte
+	// MayBeRenamed is set for the line of a source, whose job gets another id if its own is taken.
+	MayBeRenamed bool
 }
 
 // Batch is the work of SubmitBatch.
@@ -61,7 +63,7 @@ func (o *Outcome) Changed() bool { return o.SameBody != nil && !*o.SameBody }
 // answers reports whether the outcome is a receipt for the line's job, or a refusal.
 func (o *Outcome) answers(line Line) bool {
 	if o.Status < http.StatusMultipleChoices {
-		return o.ID == line.ID && o.State != ""
+		return (o.ID == line.ID || line.MayBeRenamed && strings.Contains(o.ID, "@")) && o.State != ""
 	}
 	return o.Problem != ""
 }

@@ -16,6 +16,7 @@ const EnvPrefix = "WORKPULL_RELAY_"
 // Variables that the operator sets. It passes no flags, because an older relay exits at an unknown flag.
 const (
 	EnvProducer        = "WORKPULL_RELAY_PRODUCER"
+	EnvName            = "WORKPULL_RELAY_NAME"
 	EnvTokenFile       = "WORKPULL_RELAY_TOKEN_FILE"
 	EnvCertificateDir  = "WORKPULL_RELAY_CERTIFICATE_DIR"
 	EnvHealthAddress   = "WORKPULL_RELAY_HEALTH_ADDRESS"
@@ -59,6 +60,19 @@ type Report struct {
 	// Waiting and SetAside count the messages in the source. They are nil while the relay cannot count them.
 	Waiting  *int64 `json:"waiting,omitempty"`
 	SetAside *int64 `json:"setAside,omitempty"`
-	// Relayed counts the messages that the producer has accepted since the relay started.
+	// Relayed counts the messages that have been removed from the source since the relay started. It is the sum of
+	// Created and Repeated.
 	Relayed int64 `json:"relayed"`
+	// Totals is nil in the report of a relay of v0.4.0.
+	*Totals
+}
+
+// Totals count what has become of the messages since the relay started.
+type Totals struct {
+	// Created messages have become new jobs.
+	Created int64 `json:"created"`
+	// Repeated messages were shown to be the same work as an earlier job.
+	Repeated int64 `json:"repeated"`
+	// Refused messages were set aside.
+	Refused int64 `json:"refused"`
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/internal/relaystatus"
 )
 
 // A relay's Deployment is deleted when its source is removed.
@@ -204,13 +205,11 @@ func (r *Relays) Again() (times []time.Time) {
 	return times
 }
 
-// Relayed returns, by source, how many messages each relay has passed on since it started.
-func (r *Relays) Relayed() map[string]int64 {
-	counts := map[string]int64{}
+// Reports returns the latest report of each relay by its source, or nil for a relay without one.
+func (r *Relays) Reports() map[string]*relaystatus.Report {
+	reports := map[string]*relaystatus.Report{}
 	for i := range r.all {
-		if report := r.all[i].answer.report; report != nil {
-			counts[r.all[i].source] = report.Relayed
-		}
+		reports[r.all[i].source] = r.all[i].answer.report
 	}
-	return counts
+	return reports
 }

@@ -27,8 +27,8 @@ func relayNotice(producer, url string, sources []v1alpha1.Source) (lines []strin
 				place = " " + relayFlag(command.PlaceVariable) + " " + display.ShellWord(command.Place)
 			}
 		}
-		lines = append(lines, fmt.Sprintf(`  workpull-relay %s %s "$%s" --producer %s%s`,
-			command.Name, relayFlag(address), strings.TrimPrefix(address, relaystatus.EnvPrefix), url, place))
+		lines = append(lines, fmt.Sprintf(`  workpull-relay %s %s "$%s" --producer %s%s --name %s`,
+			command.Name, relayFlag(address), strings.TrimPrefix(address, relaystatus.EnvPrefix), url, place, sources[i].Name))
 	}
 	return lines
 }

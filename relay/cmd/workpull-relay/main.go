@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/version"
 	"github.com/workpull/operator/relay/internal/relay"
 )
@@ -89,6 +90,7 @@ func sourceCommand(command *cobra.Command, newSource func(*slog.Logger) (relay.S
 	var healthAddress string
 	flags := command.Flags()
 	flags.StringVar(&to.URL, "producer", "", "`URL` of the producer, such as http://127.0.0.1:8080")
+	flags.StringVar(&to.Name, "name", "", "`name` of the source among those of the producer (default that of the queue or table)")
 	flags.StringVar(&to.TokenFile, "token-file", "", "`file` with an API key or a ServiceAccount token for the producer")
 	flags.StringVar(&to.CAFile, "ca-file", "", "`file` with the CA of the producer's certificate, in PEM")
 	flags.StringVar(&to.CertificateDir, "certificate-dir", "", "`folder` with the producer's own tls.crt, which is then trusted whatever names it has")
@@ -98,6 +100,9 @@ func sourceCommand(command *cobra.Command, newSource func(*slog.Logger) (relay.S
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		if to.URL == "" {
 			return errors.New("--producer is missing; wanted the producer's URL, such as http://127.0.0.1:8080")
+		}
+		if to.Name != "" && !joboption.ValidSource(to.Name) {
+			return fmt.Errorf("--name is %.64q; wanted %s", to.Name, joboption.WantedSource)
 		}
 		if to.CAFile != "" && to.CertificateDir != "" {
 			return errors.New("wanted at most one of --ca-file and --certificate-dir")

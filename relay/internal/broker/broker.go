@@ -39,6 +39,8 @@ type Queue[R Receipt] interface {
 	Close(ctx context.Context) error
 	// Late returns the failure to report if Receive or Settle takes too long.
 	Late() error
+	// Identity returns the arguments of relay.Producer.Identify.
+	Identity() (name, place string, err error)
 }
 
 // Receipt is what a Queue needs to settle a message.
@@ -77,6 +79,11 @@ func New[R Receipt](queue Queue[R], logger *slog.Logger) *Source[R] {
 // Run implements relay.Source.
 func (s *Source[R]) Run(ctx context.Context, to *relay.Producer) error {
 	defer s.stopReceiving() // with RabbitMQ, this also waits until the queue has the last acknowledgements
+	name, place, err := s.queue.Identity()
+	if err != nil {
+		return err
+	}
+	to.Identify(name, place)
 	pause, offer := firstPause, leastOffer
 	for ctx.Err() == nil {
 		start := time.Now()
@@ -85,7 +92,7 @@ func (s *Source[R]) Run(ctx context.Context, to *relay.Producer) error {
 			return err
 		}
 		if len(s.held) == 0 {
-			if err := s.receive(ctx); err != nil {
+			if err := s.receive(ctx, to); err != nil {
 				return err
 			}
 			offer = len(s.held)
@@ -130,16 +137,16 @@ func (s *Source[R]) stopReceiving() {
 	s.queue.Limit(1)
 }
 
-func (s *Source[R]) receive(ctx context.Context) (err error) {
+func (s *Source[R]) receive(ctx context.Context, to *relay.Producer) (err error) {
 	s.held, err = s.queue.Receive(ctx)
 	for _, d := range s.held {
 		if d.Message.ID == "" {
 			d.Message.ID = s.namer.next()
 		}
 		if d.Message.Flaw != nil {
-			s.decide(d, relay.Outcome{Verdict: relay.SetAside, Reason: d.Message.Flaw.Error()})
+			s.decide(d, to.Refused(d.Message.Flaw.Error()))
 		} else if d.Repeated && s.stored.has(&d.Message) {
-			s.decide(d, relay.Outcome{Verdict: relay.Remove})
+			s.decide(d, to.Repeated(d.Message.ID))
 		}
 	}
 	return err

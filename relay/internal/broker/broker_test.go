@@ -97,6 +97,7 @@ func (q *memoryQueue) Settle(_ context.Context, batch []*Delivery[*receipt]) err
 
 func (*memoryQueue) Count(context.Context) (relay.Counts, error) { return relay.Counts{}, nil }
 func (*memoryQueue) Close(context.Context) error                 { return nil }
+func (*memoryQueue) Identity() (string, string, error)           { return "mails", "", nil }
 func (*memoryQueue) Late() error                                 { return errors.New("late") }
 
 func (q *memoryQueue) awaitEmpty(t *testing.T) {

@@ -22,15 +22,17 @@ type history struct {
 	newerAge     time.Duration
 }
 
-// trace has the body's hash, so that another message with the same id still reaches the producer.
+// trace has hashes of the message, so that another message with the same id still reaches the producer.
 type trace struct {
-	id   string
-	body uint64
+	id             string
+	body, metadata uint64
 }
 
 func newHistory() *history { return &history{seed: maphash.MakeSeed(), newer: map[trace]struct{}{}} }
 
-func (h *history) traceOf(m *relay.Message) trace { return trace{m.ID, maphash.Bytes(h.seed, m.Body)} }
+func (h *history) traceOf(m *relay.Message) trace {
+	return trace{m.ID, maphash.Bytes(h.seed, m.Body), maphash.Comparable(h.seed, [...]string{m.Header, m.Options["group"]})}
+}
 
 func (h *history) add(m *relay.Message) {
 	if h.newer[h.traceOf(m)] = struct{}{}; len(h.newer) >= historySize {

@@ -93,6 +93,9 @@ func (s *Source) follow(ctx context.Context, session *session, to *relay.Produce
 	if err != nil {
 		return err
 	}
+	if err := identify(ctx, session, settler.table, to); err != nil {
+		return err
+	}
 	m, lanes := &mover{settler: settler, producer: to, largestRow: s.largestRow()}, newLanes(len(settler.table.priorities()))
 	p := pace{first: s.firstPause, pause: s.firstPause, poll: s.config.PollInterval}
 	for ctx.Err() == nil {

@@ -72,6 +72,15 @@ func New(config Config) relay.Source {
 
 func (q *queue) Late() error { return errLate }
 
+// Identity leaves out the host, because the relays of one queue may connect to different nodes.
+func (q *queue) Identity() (name, place string, err error) {
+	address, err := q.config.Address()
+	if err != nil {
+		return "", "", err
+	}
+	return q.config.Queue, "rabbitmq " + address.uri.Vhost, nil
+}
+
 func (q *queue) Receive(ctx context.Context) ([]*delivery, error) {
 	c := q.consumer.Load()
 	if c == nil {

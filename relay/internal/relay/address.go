@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"net/http"
@@ -14,6 +15,8 @@ import (
 // Address says how to reach a producer.
 type Address struct {
 	URL string
+	// Name is that of the source. If it is empty, the source names itself with Producer.Identify.
+	Name string
 	// TokenFile has an API key or a ServiceAccount token, and CAFile has the CAs to trust. Both are optional, and can
 	// change while the relay runs.
 	TokenFile, CAFile string
@@ -31,6 +34,7 @@ func (a Address) client() (*httpapi.Client, error) {
 	}
 	// wait=0 makes a full producer answer at once. A batch that waited for room would hold up the other groups and priorities.
 	c := &httpapi.Client{URL: address, Header: http.Header{"Prefer": {"wait=0"}, joboption.DurableHeader: {"true"}}}
+	c.Header.Set(joboption.SourceHeader, cmp.Or(a.Name, "relay")) // the default serves only the checks
 	if a.TokenFile != "" {
 		c.Token = httpapi.FileToken(a.TokenFile)
 		if _, err := c.Token(); err != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -36,6 +37,7 @@ func (p *Producer) sendEmptyBatch(ctx context.Context) (durable bool, _ error) {
 	if err != nil {
 		return false, err
 	}
+	p.knowsSources.Store(answer.Header.Get(joboption.SourceHeader) != "")
 	switch refusal := answer.Err(); {
 	case answer.Status == http.StatusNoContent:
 		return true, nil

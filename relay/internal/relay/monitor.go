@@ -23,11 +23,11 @@ type monitor struct {
 	mu        sync.Mutex
 	condition condition
 	counts    Counts
-	relayed   int64
+	totals    relaystatus.Totals
 	late      error       // the failure if the answer for which the relay waits is late; nil if it waits for none
 	overdue   *time.Timer // reports late
 
-	failureLog, fullLog, warningLog, countLog throttle
+	failureLog, fullLog, warningLog, countLog, repeatLog throttle
 }
 
 // throttle allows one line in the log for each reminder.
@@ -44,7 +44,7 @@ func (t *throttle) allow() bool {
 func (m *monitor) report() relaystatus.Report {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	r := relaystatus.Report{Waiting: capped(m.counts.Waiting), SetAside: capped(m.counts.SetAside), Relayed: m.relayed}
+	r := relaystatus.Report{Waiting: capped(m.counts.Waiting), SetAside: capped(m.counts.SetAside), Relayed: m.totals.Created + m.totals.Repeated, Totals: new(m.totals)}
 	r.State, r.Message = m.condition.state()
 	return r
 }
@@ -129,10 +129,33 @@ func (m *monitor) full(reason string) {
 	}
 }
 
-func (m *monitor) accepted(answer *httpapi.Outcome) {
+func (m *monitor) created() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.relayed++
+	m.totals.Created++
+}
+
+func (m *monitor) refused() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.totals.Refused++
+}
+
+func (m *monitor) repeated(id string, producerKnowsSources bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	switch m.totals.Repeated++; {
+	case !m.repeatLog.allow():
+	case producerKnowsSources:
+		m.logger.Info("a message repeats an earlier job, and is removed", "id", id, "repeated", m.totals.Repeated)
+	default:
+		m.logger.Warn("a message has the id and body of an earlier job, and is removed; upgrade the producer, which compares neither sources nor kinds", "id", id, "repeated", m.totals.Repeated)
+	}
+}
+
+func (m *monitor) warned(answer *httpapi.Outcome) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	if len(answer.Warnings) > 0 && m.warningLog.allow() {
 		m.logger.Warn("the producer has warnings about a message", "id", answer.ID, "warnings", answer.Warnings)
 	}

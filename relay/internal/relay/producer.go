@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/joboption"
 )
 
 // SubmitTimeout bounds one call of Submit. A source must keep its messages from other relays for longer.
@@ -20,9 +21,34 @@ var ErrFull = errors.New("the producer has no room")
 
 // Producer is what a source submits to. Only one goroutine may use it.
 type Producer struct {
-	api     *httpapi.Client
-	monitor *monitor
-	used    atomic.Bool // a batch was sent since the last check
+	api          *httpapi.Client
+	batches      *httpapi.Client // is api with the source's name
+	named        bool            // the user has named the source
+	knowsSources atomic.Bool     // the producer told sources apart at the last check
+	monitor      *monitor
+	used         atomic.Bool // a batch was sent since the last check
+}
+
+// Identify gives the source its default name, which is that of its queue or table. The place tells apart sources
+// with one name, and must be the same for all relays of a source. A source calls Identify before it submits.
+func (p *Producer) Identify(name, place string) {
+	if !p.named {
+		p.batches = new(*p.api)
+		p.batches.Header = p.api.Header.Clone()
+		p.batches.Header.Set(joboption.SourceHeader, joboption.SourceAt(name, place))
+	}
+}
+
+// Repeated counts a message as a repetition, and returns its outcome. A source calls it for one that it need not submit.
+func (p *Producer) Repeated(id string) Outcome {
+	p.monitor.repeated(id, p.knowsSources.Load())
+	return Outcome{Verdict: Remove}
+}
+
+// Refused counts a message as set aside, and returns its outcome. A source calls it for one that it cannot submit.
+func (p *Producer) Refused(reason string) Outcome {
+	p.monitor.refused()
+	return Outcome{SetAside, reason}
 }
 
 // Awaiting tells the relay that the source waits for its server, until it calls Working. The time in Submit does not count.
@@ -44,9 +70,10 @@ func (p *Producer) Submit(ctx context.Context, messages []Message) ([]Outcome, e
 	for i := range messages {
 		line, err := messages[i].line()
 		if err != nil {
-			outcomes[i] = Outcome{SetAside, err.Error()}
+			outcomes[i] = p.Refused(err.Error())
 			continue
 		}
+		line.MayBeRenamed = true
 		if !httpapi.FitsBatch(len(r.lines)+1, r.bytes+len(line.Text)) {
 			if err := p.send(ctx, r); err != nil {
 				return outcomes, err
@@ -74,7 +101,7 @@ func (p *Producer) send(ctx context.Context, r request) error {
 	p.used.Store(true)
 	resume := p.monitor.interrupt(fmt.Errorf("the producer at %s has not answered a batch for %s", p.api.URL, patience))
 	defer resume()
-	err := p.api.SubmitBatch(ctx, httpapi.Batch{Lines: r.lines, Decided: func(answers []httpapi.Outcome) error {
+	err := p.batches.SubmitBatch(ctx, httpapi.Batch{Lines: r.lines, Decided: func(answers []httpapi.Outcome) error {
 		for i := range answers {
 			*r.outcomes[answers[i].Index] = p.outcomeOf(&answers[i])
 		}
@@ -96,7 +123,7 @@ func (p *Producer) send(ctx context.Context, r request) error {
 // sendHalves handles a request that is too large for a proxy. It sets aside only a message that is too large alone.
 func (p *Producer) sendHalves(ctx context.Context, r request, refusal error) error {
 	if len(r.lines) == 1 {
-		*r.outcomes[0] = Outcome{SetAside, refusal.Error()}
+		*r.outcomes[0] = p.Refused(refusal.Error())
 		return nil
 	}
 	half := len(r.lines) / 2
@@ -106,17 +133,23 @@ func (p *Producer) sendHalves(ctx context.Context, r request, refusal error) err
 	return p.send(ctx, request{lines: r.lines[half:], outcomes: r.outcomes[half:]})
 }
 
+// outcomeOf lets a message be removed only if it has created a job, or is shown to repeat one that runs or has run.
 func (p *Producer) outcomeOf(answer *httpapi.Outcome) Outcome {
-	if strings.HasPrefix(answer.Problem, "the line is longer") { // the producer's advice is about files and curl
-		return Outcome{SetAside, "the message is too large; wanted a body of at most the Producer's maxJobBytes"}
+	known := answer.Known || answer.Status != http.StatusAccepted // the first releases had no field known
+	switch {
+	case strings.HasPrefix(answer.Problem, "the line is longer"): // the producer's advice is about files and curl
+		return p.Refused("the message is too large; wanted a body of at most the Producer's maxJobBytes")
+	case answer.Changed():
+		return p.Refused("the id belongs to a job with another body or kind; wanted an id that no other message of this source has")
+	case answer.Problem != "":
+		return p.Refused(answer.Error())
+	case known && answer.SameBody == nil:
+		return p.Refused("the id belongs to an earlier job that could not be compared, as one that an older release or PostgreSQL schema has stored; " +
+			"wanted a new id, unless this message has run already")
 	}
-	if answer.Changed() { // removing it would lose a job, as when two sources number their messages from 1
-		return Outcome{SetAside, "the id belongs to a job with another body; wanted an id that no other job of this producer has"}
+	if p.monitor.warned(answer); known {
+		return p.Repeated(answer.ID)
 	}
-	// 409 says that the id has a job already, which is dead or dropped.
-	if answer.Problem != "" && answer.Status != http.StatusConflict {
-		return Outcome{SetAside, answer.Error()}
-	}
-	p.monitor.accepted(answer)
+	p.monitor.created()
 	return Outcome{Verdict: Remove}
 }

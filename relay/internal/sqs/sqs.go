@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"path"
 	"slices"
 	"time"
 
@@ -67,6 +68,11 @@ func newQueue(config Config) *queue {
 }
 
 func (q *queue) Late() error { return errLate }
+
+// Identity leaves out the host, because one queue has several endpoints.
+func (q *queue) Identity() (name, place string, err error) {
+	return q.client.name, "sqs " + q.client.region + " " + path.Base(q.client.account), nil
+}
 
 func (q *queue) Limit(messages int) { q.limit = messages }
 

@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -172,7 +173,9 @@ func (s *system) restartServer() {
 
 func (s *system) check() {
 	awaitEmpty(s.T, s.source)
-	require.Empty(s, s.source.setAside())
+	for id, reason := range s.source.setAside() {
+		require.True(s, producerIsReleased() && strings.Contains(reason, "could not be compared"), "%s is set aside: %s", id, reason)
+	}
 	reruns, repeated := 0, 0
 	for id, runs := range awaitRuns(s.T, s.producer, s.worker, s.published) {
 		first := runs[0].header.Get(markHeader)

@@ -49,7 +49,7 @@ func TestAMessageArrivesUnchanged(t *testing.T) {
 		for _, m := range messages {
 			var headers map[string]string
 			for name, values := range runs[m.id][0].header {
-				if name, ok := strings.CutPrefix(strings.ToLower(name), "workpull-header-"); ok {
+				if name, ok := strings.CutPrefix(strings.ToLower(name), "workpull-header-"); ok && name != "relay-source" {
 					if headers == nil {
 						headers = map[string]string{}
 					}
@@ -114,23 +114,6 @@ func TestABadMessageIsSetAsideAndBlocksNoOther(t *testing.T) {
 		}
 		assert.Equal(t, len(bad), relay.Log.Count("is set aside"), relay.Log)
 		checkPeakMemory(t, relay, 64<<20)
-	})
-}
-
-func TestAMessageWithTheIDOfAnotherJobIsSetAside(t *testing.T) {
-	eachSource(t, func(t *testing.T, open opener) {
-		from, producer := open(t, false), relaytest.NewProducer(t)
-		startRelay(t, from, producer.URL)
-		first := numbered("mail", 2)
-		from.publish(first...)
-		awaitEmpty(t, from)
-		producer.Kill() // the next process must read the bodies from its queue
-		producer.Start(t)
-		from.publish(first[0], message{id: first[1].id, body: []byte("another")})
-		awaitEmpty(t, from)
-		reasons := from.setAside()
-		assert.Len(t, reasons, 1)
-		assert.Contains(t, reasons[first[1].id], "the id belongs to a job with another body")
 	})
 }
 

@@ -14,16 +14,17 @@ const queueName = "mails"
 
 // rabbitQueue is a durable queue in a virtual host of its own.
 type rabbitQueue struct {
-	t       *testing.T
-	server  *rabbittest.Server
-	host    *rabbittest.VirtualHost
-	conn    *amqp.Connection
-	channel *amqp.Channel
+	t              *testing.T
+	server         *rabbittest.Server
+	host           *rabbittest.VirtualHost
+	conn           *amqp.Connection
+	channel        *amqp.Channel
+	name, exchange string
 }
 
 func rabbitOpener(version rabbittest.Version, queueType string) opener {
 	return func(t *testing.T, ownServer bool) source {
-		q := &rabbitQueue{t: t}
+		q := &rabbitQueue{t: t, name: queueName}
 		if ownServer {
 			q.server = rabbittest.New(t, version, rabbittest.Options{Settings: []string{rabbittest.LargeMessages}})
 		} else {
@@ -53,7 +54,7 @@ func (q *rabbitQueue) connect() {
 }
 
 func (q *rabbitQueue) command() (arguments, environment []string) {
-	return []string{"rabbitmq", "--broker-url", q.host.URL, "--queue", queueName}, nil
+	return []string{"rabbitmq", "--broker-url", q.host.URL, "--queue", q.name}, nil
 }
 
 func (q *rabbitQueue) largestBody() int { return 128 << 20 }
@@ -68,7 +69,7 @@ func (q *rabbitQueue) publish(messages ...message) {
 		for name, value := range m.allHeaders() {
 			headers[name] = value
 		}
-		confirmation, err := q.channel.PublishWithDeferredConfirmWithContext(ctx, "", queueName, false, false,
+		confirmation, err := q.channel.PublishWithDeferredConfirmWithContext(ctx, q.exchange, q.name, false, false,
 			amqp.Publishing{MessageId: m.id, ContentType: m.contentType, Headers: headers, Body: m.body, DeliveryMode: amqp.Persistent})
 		require.NoError(q.t, err)
 		confirmations = append(confirmations, confirmation)
@@ -80,7 +81,7 @@ func (q *rabbitQueue) publish(messages ...message) {
 	}
 }
 
-func (q *rabbitQueue) left() int { return q.host.Messages(q.t, queueName) }
+func (q *rabbitQueue) left() int { return q.host.Messages(q.t, q.name) }
 
 func (q *rabbitQueue) setAside() map[string]string {
 	channel, err := q.conn.Channel()
@@ -88,7 +89,7 @@ func (q *rabbitQueue) setAside() map[string]string {
 	defer channel.Close() // which returns the messages to their queue
 	reasons := map[string]string{}
 	for {
-		d, found, err := channel.Get(queueName+".set-aside", false)
+		d, found, err := channel.Get(q.name+".set-aside", false)
 		require.NoError(q.t, err)
 		if !found {
 			return reasons
