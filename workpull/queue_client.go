@@ -127,7 +127,7 @@ func (q queueClient) commit(ctx context.Context, o *core.QueueOperation) (outcom
 				Sequence: r.sequence, Payload: r.payload.payload,
 				Already: r.already, Dropped: r.dropped, Unclear: r.already && attempts > 1,
 			}
-			outcomes[i].Digest, outcomes[i].Options = decodeDigest(r.digest)
+			outcomes[i].Digest, outcomes[i].FirstOptions = decodeDigest(r.digest)
 		}
 		return nil
 	})

@@ -53,8 +53,9 @@ func FuzzArchive(f *testing.F) {
 // FuzzRows checks that a row is corrupt, or survives a round trip. A restored store can hold any row.
 func FuzzRows(f *testing.F) {
 	f.Add(header{1, 300, time.Hour}.encode())
-	f.Add(completed{1, 2, finish{3, 4, true}}.encode())
+	f.Add(completed{1, 2, finish{3, 4, true, "digest"}}.encode())
 	f.Add((&marks{options: &bitset{1}}).encode())
+	f.Add([]byte("\x00\x06digest\x03a/bbody"))
 	f.Add([]byte("\x03a/bbody"))
 	f.Fuzz(func(t *testing.T, row []byte) {
 		requireRoundTrip(t, row, decodeHeader)

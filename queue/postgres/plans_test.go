@@ -40,7 +40,7 @@ func TestOperationsReadOnlyTheirJobs(t *testing.T) {
 		t.Helper()
 		p, err := plan(withResults(t, batchOf(t, "options", stores, stores, done), "result", 1), true)
 		require.NoError(t, err)
-		require.NoError(t, q.execute(t.Context(), s.Conn, true, q.watermark().at(epoch), p.statements[0], nil, new(progress)))
+		require.NoError(t, q.execute(t.Context(), s.Conn, &support{digests: true}, q.watermark().at(epoch), p.statements[0], nil, new(progress)))
 	}
 	operations := []struct {
 		name string

@@ -78,3 +78,11 @@ func (q *silent) Result(ctx context.Context, id string) ([]byte, bool, error) {
 	}
 	return value, ok, err
 }
+
+// undigested leaves the digest out of Completed.
+type undigested struct{ whole }
+
+func (q *undigested) Completed(ctx context.Context, id string) (workpull.CompletedMessage, bool, error) {
+	m, ok, err := q.whole.Completed(ctx, id)
+	return m.WithDigest(""), ok, err
+}

@@ -108,6 +108,7 @@ var flaws = map[string]struct {
 	"results are kept by MessageID": {open: named[caching], noticed: "metadata of a former"},
 	"results end at NUL":            {open: named[textual], noticed: "metadata of any"},
 
+	"a digest is lost":      {open: named[undigested], noticed: "digests stay"},
 	"the first starts stay": {open: named[stale], noticed: "starts are kept"},
 	"starts are not fenced": {open: named[unfenced], noticed: "starts are fenced"},
 }

@@ -61,7 +61,7 @@ func TestAKnownIDNeedsNoRoomAfterARestart(t *testing.T) {
 
 	_, second := ready(t, set)
 	second.resubmits(t, "job-2", "x", "202 known same")
-	second.resubmits(t, "dropped", "x", "409 known")
+	second.resubmits(t, "dropped", "x", "409 known same")
 	require.Equal(t, []int{429, 202, 429}, second.batch(t, jobLines(1, 3)).statuses())
 	require.Equal(t, 200, second.call(t, "POST", "/v1/jobs/job-2/cancel", "").code)
 	require.Contains(t, second.call(t, "POST", "/v1/jobs?id=dropped", "x").fields(t), "confirmed", "the time of the drop")

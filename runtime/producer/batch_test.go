@@ -243,7 +243,7 @@ func TestABatchNamesRepeatedIDsAndCountsItsLines(t *testing.T) {
 	b := r.batch(t, `{"id":"a","text":"1"}`+"\n\n"+`{"id":"a","text":"2"}`+"\n"+`{"id":"b"}`)
 	require.Equal(t, 422, b.code)
 	require.Equal(t, `{"line":1,"status":202,"id":"a","state":"waiting"}
-{"line":3,"status":202,"id":"a","duplicateOf":1,"state":"waiting","known":true,"sameBody":false,"warnings":["the body differs from that of the first job with this id, and was ignored; wanted a new id for a new job"]}
+{"line":3,"status":202,"id":"a","duplicateOf":1,"state":"waiting","known":true,"sameBody":false,"warnings":["the body differs from that of the first job with this id, and was ignored; wanted a new id for a new job, also if only its kind differs"]}
 {"line":4,"status":400,"id":"b","error":"the line has no payload","wanted":`+fmt.Sprintf("%q", wantedBody)+`}
 {"accepted":2,"refused":1,"duplicates":1}
 `, b.body)

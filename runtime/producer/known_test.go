@@ -133,7 +133,7 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 			require.NoError(t, r.stop())
 			r = start(t, set)
 			r.resubmits(t, "dead", "y", "409 known different")
-			r.resubmits(t, "done", "y", "200 known") // its body is gone
+			r.resubmits(t, "done", "y", "200 known different") // its body is gone
 			judge(t, r)
 			s, again := r.status(t), r.job(t, "done")
 			require.Equal(t, Done, again.State)

@@ -132,6 +132,7 @@ paths:
           content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}}
         "204":
           description: The batch has `Workpull-Durable` and no body, and the producer would take one with jobs.
+          headers: {Workpull-Source: {schema: {type: string}, description: That of the request. It shows that the producer tells sources apart.}}
         "422":
           description: A line is refused. Do not repeat the whole batch. Each line's answer says what to do.
           headers: {Workpull-Combine: {$ref: "#/components/headers/Combine"}}

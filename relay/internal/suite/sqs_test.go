@@ -28,6 +28,7 @@ type sqsQueue struct {
 	t            *testing.T
 	server       *mototest.Server
 	url, deadURL string
+	reasons      map[string]string // of the dead letters that setAside has received, and so hidden
 }
 
 type sqsAttribute struct{ DataType, StringValue string }
@@ -39,7 +40,7 @@ type sqsEntry struct {
 }
 
 func openSQS(t *testing.T, _ bool) source {
-	q := &sqsQueue{t: t, server: mototest.New(t)}
+	q := &sqsQueue{t: t, server: mototest.New(t), reasons: map[string]string{}}
 	q.deadURL = q.server.Queue(t, "dead", nil)
 	policy := fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":10}`, q.server.Attributes(t, q.deadURL)["QueueArn"])
 	q.url = q.server.Queue(t, queueName, map[string]string{"RedrivePolicy": policy})
@@ -127,7 +128,7 @@ func (q *sqsQueue) left() (n int) {
 
 // setAside receives the messages and hides them for an hour, so a test can call it only once.
 func (q *sqsQueue) setAside() map[string]string {
-	reasons := map[string]string{}
+	reasons := q.reasons
 	for {
 		var answer struct {
 			Messages []struct {

@@ -89,7 +89,7 @@ func (p *Producer) storeCommitted(now time.Duration, h *handshake, s *StoreOutco
 	case s.Already: // it is not held, so it has finished and does not run again
 		_, dropped := p.storage.dropped[h.id]
 		j = &Job{ID: h.id, StoreSequence: s.Sequence, dropped: dropped || s.Dropped, receipt: &Receipt{Digest: s.Digest}}
-		p.held.setOptions(j, s.Options)
+		p.held.setOptions(j, s.FirstOptions)
 		p.setState(j, jobFinished)
 		p.handshakes.markStored(h, j, true)
 	case s.Payload.TypeURL != "":

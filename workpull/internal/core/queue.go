@@ -199,9 +199,9 @@ type StoreOutcome struct {
 	Already bool
 	// Dropped is set if that job was dropped.
 	Dropped bool
-	// Digest and Options are what the queue has kept of that job, if it has finished.
-	Digest  uint64
-	Options *job.Options
+	// Digest and FirstOptions are what the queue has kept of that job, if it has finished.
+	Digest       uint64
+	FirstOptions *job.Options
 	// Unclear is set if the operation was retried after a lost answer, and its own earlier try may have stored the job.
 	Unclear bool
 }

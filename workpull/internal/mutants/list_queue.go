@@ -64,7 +64,7 @@ var queueMutants = []mutant{
 	{"B3", "saves wait for all commits", "!s.lastWasCommit && ", ""},
 	{"B3", "saves go before all commits", "0 || !s.lastWasCommit && s.commitPending()", "0"},
 	{"B3", "a redrive is not saved", "p.storage.markUnsaved(j)\n\tif", "if j.state != jobDead { p.storage.markUnsaved(j) }\n\tif"},
-	{"B3, 16", "a job that the queue knows as dropped is reported as confirmed", "dropped || s.Dropped}", "dropped}"},
+	{"B3, 16", "a job that the queue knows as dropped is reported as confirmed", "dropped || s.Dropped,", "dropped,"},
 
 	// Deduplication.
 	{"B9", "a MessageID stays known for ever", "now.Sub(f.origin)-f.at >= age", "now.Sub(f.origin)-f.at < 0"},

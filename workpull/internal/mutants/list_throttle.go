@@ -4,7 +4,7 @@ package main
 var throttleMutants = []mutant{
 	{"groups", "a group keeps its turn", "s.node.next != nil", "false"},
 	{"groups", "a group that joins goes first", "l.turns.put(s, false)", "l.turns.put(s, true)"},
-	{"groups", "a new group has no limit", "limit: all.limit, ", ""},
+	{"groups", "a new group has no limit", "g.limit = all.limit", ""},
 	{"groups", "jobs without a group have a limit", "if joboption.IsGroup(g.name) {", "if true {"},
 	{"groups", "a source has the limit of a group", "= g; joboption.IsGroup(g.name) {", "= g; true {"},
 	{"groups", "a full group stays closed", "g.limit > 0:", "g.limit > 0 && to == jobDispatched:"},

@@ -2,7 +2,7 @@ package main
 
 // timeoutMutants are those of options and time-outs.
 var timeoutMutants = []mutant{
-	{"time-outs", "options are not stored", "h.payload, Options: h.receipt.options()}", "h.payload}"},
+	{"time-outs", "options are not stored", "h.payload, Options: h.receipt.options(),", "h.payload,"},
 	{"time-outs", "options are not loaded", "p.held.setOptions(j, s.Options)", ""},
 	{"time-outs", "the producer's time-out replaces the job's", "o.Timeout >", "c.JobTimeout =="},
 	{"time-outs", "a job without options has no time-out", "c.JobTimeout", "0"},

@@ -35,10 +35,9 @@ func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 	if source != "" && !joboption.ValidSource(source) {
 		badInput(fmt.Sprintf("the header %s is %.64q", joboption.SourceHeader, source), joboption.WantedSource).write(w)
 		return
-	} else if source != "" {
-		w.Header().Set(joboption.SourceHeader, source)
 	}
 	if r.ContentLength == 0 { // the sender only asks whether a durable batch would be taken
+		w.Header()[joboption.SourceHeader] = r.Header[joboption.SourceHeader]
 		w.WriteHeader(http.StatusNoContent)
 		return
 	}

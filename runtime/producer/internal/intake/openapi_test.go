@@ -68,7 +68,7 @@ func inputsOf(to route) (names []string) {
 			names = append(names, "query "+name)
 		}
 	}
-	headers := []string{IDHeader, keyHeader, joboption.CombineHeader, joboption.DurableHeader}
+	headers := []string{IDHeader, keyHeader, joboption.CombineHeader, joboption.DurableHeader, joboption.SourceHeader}
 	for _, option := range joboption.All() {
 		headers = append(headers, option.Header)
 	}

@@ -138,7 +138,7 @@ func remarksOf(d *jobs.Duplicate) (r Remarks) {
 		r.Warnings.add("the option %s differs from that of the first job with this id, and was ignored; wanted %s", option.Field, wanted)
 	}
 	if d.SameBody != nil && !*d.SameBody {
-		r.Warnings.add("the body differs from that of the first job with this id, or the kind does, and was ignored; wanted a new id for a new job")
+		r.Warnings.add("the body differs from that of the first job with this id, and was ignored; wanted a new id for a new job, also if only its kind differs")
 	}
 	if d.NotCompared != nil {
 		r.Warnings.add("the body was not compared with that of the first job with this id, because %s; wanted a new id for a new job", d.NotCompared)

@@ -167,11 +167,15 @@ func (unreadable) Payload(context.Context, string) (*jobpb.Job, error) {
 	return nil, context.DeadlineExceeded
 }
 
+func (unreadable) LookupAll(context.Context, []string) (map[string]job.Info, error) {
+	return nil, context.DeadlineExceeded
+}
+
 func TestABodyIsNotCalledTheSameWithoutTheFirst(t *testing.T) {
 	a := openService(t, unreadable{}, nil).acceptor
 	for _, state := range []job.State{job.Waiting, job.Confirmed} {
 		duplicate := &ticket{submitted: a.newSubmission("a", Job{Payload: &jobpb.Job{}}), original: &job.Info{ID: "a", State: state}}
-		require.Equal(t, &Duplicate{State: state}, a.compare(t.Context(), duplicate, nil))
+		require.Equal(t, &Duplicate{State: state, NotCompared: errSlowQueue}, a.compare(t.Context(), duplicate, nil))
 	}
 }
 
