@@ -15,15 +15,16 @@ import (
 // singleJobs is a writer that stores and confirms each job in commits of its own. It does not wait for the disk.
 type singleJobs struct {
 	testing.TB
-	conn *pgx.Conn
-	last int
-	own  position
+	conn    *pgx.Conn
+	version int
+	last    int
+	own     position
 }
 
 // newSingleJobs makes a database of a version. With snapshot, another session holds one as a dump does.
 func newSingleJobs(tb testing.TB, version int, snapshot bool) *singleJobs {
 	url := pgtest.Shared(tb).Database(tb)
-	s := &singleJobs{TB: tb, conn: connect(tb, url)}
+	s := &singleJobs{TB: tb, version: version, conn: connect(tb, url)}
 	require.NoError(tb, migrate(tb.Context(), s.conn, first(tb, version)))
 	s.exec("SET synchronous_commit = off; SELECT workpull.load_1('f', NULL)")
 	found, err := sight(tb.Context(), s.conn, "f")
@@ -41,9 +42,13 @@ func (s *singleJobs) exec(statement string, arguments ...any) {
 	require.NoError(s, err)
 }
 
-// commit calls commit_3 with these arguments after the sequence, in which $1 stands for the keys.
+// commit calls the version's newest function with these arguments after the sequence, in which $1 stands for the keys.
 func (s *singleJobs) commit(arguments string, keys [][]byte) {
-	s.exec("SELECT workpull.commit_3('f', "+writerSQL+", NULL, "+arguments+", NULL, NULL, NULL, NULL)", keys, s.own.argument())
+	function, rest := "commit_2", ", NULL, NULL, NULL)"
+	if s.version >= 6 {
+		function, rest = "commit_3", ", NULL, NULL, NULL, '{12345678}')"
+	}
+	s.exec("SELECT workpull."+function+"('f', "+writerSQL+", NULL, "+arguments+rest, keys, s.own.argument())
 	s.own.written++
 }
 
@@ -82,7 +87,7 @@ func (s *singleJobs) processorTime() (used time.Duration) {
 
 // The server keeps each version of a row while an old snapshot exists. No commit may have to read them all.
 func TestAnOldSnapshotMakesNoCommitDearer(t *testing.T) {
-	s := newSingleJobs(t, 5, true)
+	s := newSingleJobs(t, 6, true)
 	for _, confirm := range []bool{true, false} {
 		s.run(600, confirm)
 		require.LessOrEqual(t, s.pages("flows", confirm), 4)
@@ -94,12 +99,12 @@ func TestAnOldSnapshotMakesNoCommitDearer(t *testing.T) {
 	require.LessOrEqual(t, s.pages("completed", false), 8)
 }
 
-// BenchmarkOldSnapshot runs b.N jobs on two versions of the schema. It then reports the server's processor
+// BenchmarkOldSnapshot runs b.N jobs on three versions of the schema. It then reports the server's processor
 // time for a job's two commits, and the pages that they read. It needs Linux.
 func BenchmarkOldSnapshot(b *testing.B) {
 	for _, snapshot := range []bool{false, true} {
 		b.Run(fmt.Sprint("snapshot=", snapshot), func(b *testing.B) {
-			schemas := map[string]*singleJobs{"v4": newSingleJobs(b, 4, snapshot), "v5": newSingleJobs(b, 5, snapshot)}
+			schemas := map[string]*singleJobs{"v4": newSingleJobs(b, 4, snapshot), "v5": newSingleJobs(b, 5, snapshot), "v6": newSingleJobs(b, 6, snapshot)}
 			for b.Loop() {
 				for _, s := range schemas {
 					s.run(1, true)
