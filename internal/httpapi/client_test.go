@@ -65,7 +65,7 @@ func scripted(t *testing.T, exchanges ...exchange) *Client {
 // lines returns a line for each letter, which is its id and its text.
 func lines(letters string) (all []Line) {
 	for _, id := range strings.Split(letters, "") {
-		all = append(all, Line{id, []byte(id)})
+		all = append(all, Line{ID: id, Text: []byte(id)})
 	}
 	return all
 }

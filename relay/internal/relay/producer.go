@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,7 +23,7 @@ var ErrFull = errors.New("the producer has no room")
 // Producer is what a source submits to. Only one goroutine may use it.
 type Producer struct {
 	api          *httpapi.Client
-	batches      *httpapi.Client // is api with the source's name
+	batches      *httpapi.Client // api with the source's default name, or nil
 	named        bool            // the user has named the source
 	knowsSources atomic.Bool     // the producer told sources apart at the last check
 	monitor      *monitor
@@ -101,7 +102,7 @@ func (p *Producer) send(ctx context.Context, r request) error {
 	p.used.Store(true)
 	resume := p.monitor.interrupt(fmt.Errorf("the producer at %s has not answered a batch for %s", p.api.URL, patience))
 	defer resume()
-	err := p.batches.SubmitBatch(ctx, httpapi.Batch{Lines: r.lines, Decided: func(answers []httpapi.Outcome) error {
+	err := cmp.Or(p.batches, p.api).SubmitBatch(ctx, httpapi.Batch{Lines: r.lines, Decided: func(answers []httpapi.Outcome) error {
 		for i := range answers {
 			*r.outcomes[answers[i].Index] = p.outcomeOf(&answers[i])
 		}

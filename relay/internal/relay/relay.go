@@ -72,7 +72,7 @@ func connect(ctx context.Context, from Source, to Address, m *monitor) error {
 		return err
 	}
 	defer (&http.Client{Transport: api.Transport}).CloseIdleConnections()
-	p := &Producer{api: api, batches: api, named: to.Name != "", monitor: m}
+	p := &Producer{api: api, named: to.Name != "", monitor: m}
 	if err := p.check(ctx); err != nil {
 		return fmt.Errorf("the producer at %s: %w", api.URL, err)
 	}
