@@ -51,6 +51,7 @@ func TestRelayGetsItsSourceAndItsProducer(t *testing.T) {
 	require.False(t, *pod.AutomountServiceAccountToken)
 	require.Equal(t, []string{"postgres"}, pod.Containers[0].Args)
 	require.Equal(t, map[string]string{
+		relaystatus.EnvName:     "orders",
 		relaystatus.EnvProducer: "http://jobs.shop.svc", relaystatus.EnvDatabaseURLFile: "/var/run/workpull-source/url",
 		relaystatus.EnvTable: `"a$$(b)"`, relaystatus.EnvHealthAddress: ":8081",
 	}, env(pod.Containers[0]))
@@ -67,6 +68,7 @@ func TestRelayOfRabbitMQGetsItsURLAsAFile(t *testing.T) {
 	pod := renderRelay(t, p, relayImage, nil).Spec.Template.Spec
 	require.Equal(t, []string{"rabbitmq"}, pod.Containers[0].Args)
 	require.Equal(t, map[string]string{
+		relaystatus.EnvName:     "mails",
 		relaystatus.EnvProducer: "http://jobs.shop.svc", relaystatus.EnvBrokerURLFile: "/var/run/workpull-source/url",
 		relaystatus.EnvQueue: "a$$(b)", relaystatus.EnvHealthAddress: ":8081",
 	}, env(pod.Containers[0]))
@@ -80,6 +82,7 @@ func TestRelayOfSQSGetsItsCredentialsFromTheTemplate(t *testing.T) {
 	pod := renderRelay(t, p, relayImage, nil).Spec.Template.Spec
 	require.Equal(t, []string{"sqs"}, pod.Containers[0].Args)
 	require.Equal(t, map[string]string{
+		relaystatus.EnvName:     "uploads",
 		relaystatus.EnvProducer: "http://jobs.shop.svc", relaystatus.EnvQueueURL: "https://sqs.example/1/a", relaystatus.EnvHealthAddress: ":8081",
 	}, env(pod.Containers[0]))
 	require.Equal(t, "uploads", pod.ServiceAccountName)

@@ -54,7 +54,7 @@ func complete() (*Collector, *decided, *prometheus.Registry) {
 	c.RecordProducer(types.NamespacedName{Namespace: "mail", Name: "jobs"}, conditions)
 	c.RecordRelays(types.NamespacedName{Namespace: "mail", Name: "jobs"},
 		[]v1alpha1.SourceStatus{{Name: "orders", State: v1alpha1.SourceWorking, Waiting: new(int64(3)), SetAside: new(int64(2))}},
-		map[string]*relaystatus.Report{"orders": {Relayed: 7, Totals: &relaystatus.Totals{Created: 6, Repeated: 1}}})
+		map[string]*relaystatus.Report{"orders": {Relayed: 7, Totals: &relaystatus.Totals{Created: 6, Repeated: 1, Refused: 2}}})
 	c.RecordPool(mailers("a"), &v1alpha1.WorkerPoolStatus{BusyReplicas: new(int32), IdleReplicas: new(int32), Conditions: conditions}, 2, nil)
 	return c, d, registry
 }
@@ -156,6 +156,7 @@ func TestSourcesHaveSeriesForWhatIsKnown(t *testing.T) {
 		"workpull_source_messages_relayed_total" + of + "}":                                                        7,
 		"workpull_source_messages_total" + `{namespace="mail",outcome="created",producer="jobs",source="orders"}`:  6,
 		"workpull_source_messages_total" + `{namespace="mail",outcome="repeated",producer="jobs",source="orders"}`: 1,
+		"workpull_source_messages_total" + `{namespace="mail",outcome="refused",producer="jobs",source="orders"}`:  2,
 	}, nonZero())
 
 	c.RecordSources(jobs, []v1alpha1.SourceStatus{{Name: "orders", State: v1alpha1.SourceFailing}}, nil)

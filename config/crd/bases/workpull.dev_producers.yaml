@@ -2051,9 +2051,10 @@ spec:
                       - not:
                           maxLength: 0
                           minLength: 1
-                      description: 'Name of the source in the status and in metrics:
-                        at most 40 lower-case letters, digits or dashes. Its relay''s
-                        Deployment is named `PRODUCER-relay-NAME`.'
+                      description: 'Name of the source in the status, in metrics and
+                        in its jobs'' header `relay-source`: at most 40 lower-case
+                        letters, digits or dashes. Its relay''s Deployment is named
+                        `PRODUCER-relay-NAME`.'
                       maxLength: 253
                       type: string
                       x-kubernetes-validations:
