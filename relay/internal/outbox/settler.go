@@ -17,6 +17,9 @@ import (
 // errIgnored is the error of a statement that has succeeded without changing its rows.
 var errIgnored = errors.New("a trigger, a rule or a row security policy keeps the row as it is")
 
+// errSurplus is the error of a deletion that would take other rows with it.
+var errSurplus = errors.New("a foreign key, a trigger or a rule would delete other rows of the outbox with it")
+
 // decision says that a row must be deleted, or set aside if there is a reason.
 type decision struct {
 	row
@@ -108,7 +111,7 @@ func (s *settler) remove(ctx context.Context, d decision) error {
 	}
 	var exists bool // another relay may have deleted it, or this one before its connection broke
 	b := s.session.begin()
-	b.Queue(s.table.exists(), []string{d.place}, []string{d.id}).QueryRow(func(row pgx.Row) error { return row.Scan(&exists) })
+	b.Queue(s.table.exists(), []string{d.place}, []string{d.key}, []string{d.id}).QueryRow(func(row pgx.Row) error { return row.Scan(&exists) })
 	if err := s.session.commit(ctx, b); err != nil || !exists {
 		return err
 	}
@@ -122,33 +125,41 @@ func (s *settler) remove(ctx context.Context, d decision) error {
 }
 
 // write carries out all decisions or none, in the transaction of b. It commits only after it has counted the changed
-// rows, because a trigger that updates a row instead of deleting it would make that row look like a new one.
+// rows. A trigger that updates a row instead of deleting it would make that row look like a new one, and a cascade could
+// delete a row that is no job yet.
 func (s *settler) write(ctx context.Context, b *pgx.Batch, decisions ...decision) error {
-	var places, ids []string
-	missing := int64(len(decisions))
+	var places, keys, ids []string
+	var marked, deleted, before, after int
 	for _, d := range decisions {
 		if d.reason == "" {
-			places, ids = append(places, d.place), append(ids, d.id)
+			places, keys, ids = append(places, d.place), append(keys, d.key), append(ids, d.id)
 			continue
 		}
 		b.Queue(s.table.setAside(), d.place, d.key, s.session.storable(d.reason)).Query(func(rows pgx.Rows) error {
 			waits, err := pgx.CollectRows(rows, pgx.RowTo[bool])
-			if slices.Contains(waits, false) {
-				missing--
+			if slices.Equal(waits, []bool{false}) {
+				marked++
 			}
 			return err
 		})
 	}
 	if len(places) > 0 {
-		b.Queue(s.table.remove(), places, ids).Exec(func(tag pgconn.CommandTag) error {
-			missing -= tag.RowsAffected()
+		b.Queue(deletionsQuery, s.table.name).QueryRow(func(row pgx.Row) error { return row.Scan(&before) })
+		b.Queue(s.table.remove(), places, keys, ids).Exec(func(tag pgconn.CommandTag) error {
+			deleted = int(tag.RowsAffected())
 			return nil
 		})
+		b.Queue("SET CONSTRAINTS ALL IMMEDIATE") // deferred triggers must run before the count
+		b.Queue(deletionsQuery, s.table.name).QueryRow(func(row pgx.Row) error { return row.Scan(&after) })
 	}
 	err := s.session.send(ctx, b)
-	if err == nil && missing > 0 {
+	switch {
+	case err != nil:
+	case max(deleted, after-before) > len(places):
+		err = errSurplus
+	case marked+deleted < len(decisions):
 		err = errIgnored
-	} else if err == nil {
+	default:
 		err = s.session.commit(ctx, new(pgx.Batch))
 	}
 	if isObjection(err) {
@@ -165,7 +176,7 @@ func isObjection(err error) bool {
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return !slices.Contains([]string{"08", "25", "40", "53", "55", "57", "58"}, fmt.Sprintf("%.2s", e.Code))
 	}
-	return errors.Is(err, errIgnored)
+	return errors.Is(err, errIgnored) || errors.Is(err, errSurplus)
 }
 
 // skip sets rows aside in the ledger. First it forgets the rows that were deleted or changed since.

@@ -131,6 +131,20 @@ func TestRowsThatCannotBeDeleted(t *testing.T) {
 		})
 	}
 
+	for name, cascade := range map[string]string{
+		"a cascade": "ALTER TABLE workpull_outbox ADD parent bigint REFERENCES workpull_outbox ON DELETE CASCADE; UPDATE workpull_outbox SET parent = 1",
+		"a deferred trigger": `CREATE FUNCTION own() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN DELETE FROM workpull_outbox WHERE OLD.seq = 1; RETURN NULL; END $$;
+			CREATE CONSTRAINT TRIGGER own AFTER DELETE ON workpull_outbox INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION own()`,
+	} {
+		t.Run(name+" deletes no row that is not a job yet", func(t *testing.T) {
+			r := s.usual(t, insert("parent"), "INSERT INTO workpull_outbox (id, body, priority) VALUES ('"+name+"', '{}', 'low')", cascade)
+			r.start()
+			assert.Contains(t, r.reason("parent"), "would delete other rows")
+			r.leaves("parent")
+			r.producer.Job(t, name)
+		})
+	}
+
 	t.Run("without relay_error, the relay submits nothing until the row is gone", func(t *testing.T) {
 		r := s.rig(t, minimalTable, insert("kept", "after"), reference+"); INSERT INTO orders VALUES ('kept')")
 		batches, connections := r.countBatches(), r.countConnections()
@@ -209,6 +223,16 @@ func TestADatabaseThatFailsBetweenSubmitAndDelete(t *testing.T) {
 		r.exec("TRUNCATE workpull_outbox;" + insert("in-its-place"))
 		r.logIn(r.schema, "secret")
 		r.producer.Job(t, "in-its-place")
+	})
+
+	t.Run("a new row with the place and the id of a stored one is not deleted", func(t *testing.T) {
+		r := s.usual(t, insert("reused"))
+		cut(r)
+		r.start()
+		r.log.Await(t, failure)
+		r.exec("TRUNCATE workpull_outbox; INSERT INTO workpull_outbox (id, body) VALUES ('reused', '2')")
+		r.logIn(r.schema, "secret")
+		assert.Contains(t, r.reason("reused"), "another")
 	})
 
 	t.Run("a relay that stops makes a last attempt", func(t *testing.T) {

@@ -124,9 +124,17 @@ func (t *table) count(condition string, limit int) string {
 	return fmt.Sprintf("SELECT count(*) FROM (SELECT FROM %s WHERE %s LIMIT %d) counted", t.name, condition, limit)
 }
 
-// stored is the condition for the rows whose jobs are stored. Its parameters are their ctids and their ids. The ctid finds
-// a row without an index. The id protects another row that has taken the place, after the lock was lost.
-const stored = "ctid = ANY ($1::tid[]) AND id::text = ANY ($2::text[])"
+// stored is the condition for the rows whose jobs are stored. Its parameters are their ctids, keys and ids. The ctid finds
+// a row without an index, and the key tells it from the rows of other partitions and from a later row in its place. The id
+// guards against a promoted standby, which can use a key again.
+const stored = "ctid = ANY ($1::tid[]) AND " + rowKey + " = ANY ($2::text[]) AND id::text = ANY ($3::text[])"
+
+// deletionsQuery returns a counter of the rows that this session has deleted from a table, its partitions and its children.
+// Unlike the result of a DELETE, it includes the work of cascades and triggers. It only grows during a transaction.
+const deletionsQuery = `
+WITH RECURSIVE family(oid) AS (
+	SELECT $1::regclass::oid UNION SELECT inhrelid FROM pg_catalog.pg_inherits JOIN family ON inhparent = family.oid)
+SELECT sum(pg_catalog.pg_stat_get_xact_tuples_deleted(oid))::bigint FROM family`
 
 func (t *table) remove() string { return "DELETE FROM " + t.name + " WHERE " + stored }
 

@@ -95,7 +95,7 @@ func (t *table) compare(b *pgx.Batch, changed *bool) {
 func (t *table) check(ctx context.Context, s *session) (indexed bool, _ error) {
 	indexed = true
 	b := s.begin()
-	b.Queue(t.remove(), []string{}, []string{})
+	b.Queue(t.remove(), []string{}, []string{}, []string{})
 	if t.has(errorColumn) {
 		b.Queue(t.setAside(), "(0,0)", "", "")
 	}

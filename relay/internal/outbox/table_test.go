@@ -101,6 +101,20 @@ func TestTables(t *testing.T) {
 		assert.Zero(t, r.log.Count(advice))
 	})
 
+	for name, children := range map[string]string{
+		"partitions": "PARTITION BY LIST (group_name); CREATE TABLE a PARTITION OF workpull_outbox FOR VALUES IN ('a'); CREATE TABLE b PARTITION OF workpull_outbox DEFAULT",
+		"children":   "; CREATE TABLE a () INHERITS (workpull_outbox); CREATE TABLE b () INHERITS (workpull_outbox)",
+	} {
+		t.Run("rows of different "+name+" have the same ctid, transaction and id", func(t *testing.T) {
+			r := s.rig(t, "CREATE TABLE workpull_outbox (id text, body text, group_name text, relay_error text) "+children,
+				"INSERT INTO a SELECT '"+name+"' || i, 'a', 'a' FROM generate_series(1, 20) i; INSERT INTO b SELECT id, 'b', 'b' FROM a")
+			r.start()
+			r.until("SELECT count(*) = count(relay_error) FROM workpull_outbox", "true")
+			assert.Equal(t, "20", r.query("SELECT count(*) FROM workpull_outbox"))
+			assert.Zero(t, r.log.Count("cannot be deleted"))
+		})
+	}
+
 	t.Run("the advised index ends the advice", func(t *testing.T) {
 		r := s.rig(t, "CREATE TABLE workpull_outbox (id text, body text, priority varchar, group_name uuid, created_at timestamp, relay_error varchar)")
 		stop := r.start()
