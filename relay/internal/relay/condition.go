@@ -14,6 +14,8 @@ const (
 	// probation keeps the state from flapping. If a relay fails within this time after a recovery, it stays Failing until it has
 	// worked for this long. It exceeds patience, so that answers which are always late count as one failure.
 	probation = patience + 5*time.Second
+	// staleAfter is how long only other causes must occur, until one of them replaces the cause that is reported.
+	staleAfter = 5 * time.Second
 	// maxMessageBytes bounds the message of a report.
 	maxMessageBytes = 1000
 )
@@ -38,6 +40,23 @@ type condition struct {
 	fullBefore bool // one found no room between the last two calls
 	lastFull   time.Time
 	fullReason string
+
+	causeAbsence, fullAbsence absence
+}
+
+// absence measures how long a reported cause has not occurred while others have. Causes that take turns keep it short.
+type absence struct{ since time.Time }
+
+// outdates records an event, which has the reported cause or another. It returns true if the event's cause must be reported instead.
+func (a *absence) outdates(reported bool) bool {
+	if a.since.IsZero() {
+		a.since = time.Now()
+	}
+	if !reported && time.Since(a.since) < staleAfter {
+		return false
+	}
+	*a = absence{}
+	return !reported
 }
 
 // healthy reports whether the source has worked since the last failure.
@@ -60,19 +79,21 @@ func (c *condition) working() {
 	c.fullNow, c.fullBefore = false, c.fullNow
 }
 
-// full records that a message found no room. It keeps the first reason, because the reasons differ by group and priority.
+// full records that a message found no room. It keeps a reason while that recurs, because the reasons differ by group and priority.
 func (c *condition) full(reason string) {
-	if !c.showsFull() {
-		c.fullReason = reason
+	if !c.showsFull() || c.fullAbsence.outdates(reason == c.fullReason) {
+		c.fullReason, c.fullAbsence = reason, absence{}
 	}
 	c.fullNow, c.lastFull = true, time.Now()
 }
 
-// failed records a failure. The first one becomes the message at once. A different one replaces it only when it comes twice in a row.
+// failed records a failure. The first one becomes the message at once. A different one replaces it when it comes twice
+// in a row, or when the first no longer occurs.
 func (c *condition) failed(text string) {
 	text = localPort.ReplaceAllString(text, "")
-	if !c.showsFailure() || text == c.last || alike(text, c.last) && !alike(text, c.cause) {
-		c.cause = text
+	reported := alike(text, c.cause)
+	if !c.showsFailure() || text == c.last || alike(text, c.last) && !reported || c.causeAbsence.outdates(reported) {
+		c.cause, c.causeAbsence = text, absence{}
 	}
 	if !c.failing {
 		c.failing, c.relapsed = true, time.Since(c.recovered) < probation
