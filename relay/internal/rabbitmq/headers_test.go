@@ -99,14 +99,14 @@ func TestHeadersThatTheLibraryCannotReadBlockNothing(t *testing.T) {
 			good("last"))
 		relay := r.startRelay()
 		r.awaitMessages(mails, 0)
-		assert.Equal(r, []string{"deep", "long", "last"}, r.producer.IDs(r))
+		assert.Equal(r, []string{"deep", "long", "large", "last"}, r.producer.IDs(r))
 		copies := map[string]amqp.Delivery{}
-		for range 3 {
+		for range 2 {
 			d := r.take(aside)
 			copies[d.MessageId] = d
 		}
 		assert.Contains(r, copies, "many")
-		assert.Len(r, copies["large"].Headers["trace"], 100_000)
+		assert.NotContains(r, r.headerOf("large"), "trace")
 		assert.Equal(r, "body", string(copies["full"].Body))
 		assert.Equal(r, "acme", copies["full"].Headers["tenant"])
 		assert.Contains(r, copies["full"].Headers[broker.ReasonHeader], `the copy lacks "trace"`)

@@ -1,11 +1,11 @@
 package relay
 
 import (
-	"bytes"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/workpull/operator/internal/httpapi"
@@ -15,7 +15,7 @@ import (
 // It is the highest value of a Producer's maxJobBytes, and room for the headers.
 const MaxMessageBytes = 15<<20 + 64<<10
 
-// Message is a job as its source has it. The producer checks the values, and its words become the reason of a refusal.
+// Message is a job as its source has it. The producer checks the id, the body and the options, and its words become the reason of a refusal.
 type Message struct {
 	// ID becomes the job's id. It must be the same each time that the message comes.
 	ID          string
@@ -27,6 +27,40 @@ type Message struct {
 	Options map[string]string
 	// Flaw, if set, is the reason for which the source itself refuses the message.
 	Flaw error
+	// Warnings say what the job lacks of the message, or has in another form.
+	Warnings []string
+}
+
+// maxWarnings bounds the warnings of one message.
+const maxWarnings = 8
+
+// Warn adds a warning.
+func (m *Message) Warn(format string, args ...any) {
+	if len(m.Warnings) < maxWarnings {
+		m.Warnings = append(m.Warnings, fmt.Sprintf(format, args...))
+	}
+}
+
+// SetOption sets the text of a job option.
+func (m *Message) SetOption(field, text string) {
+	if m.Options == nil {
+		m.Options = map[string]string{}
+	}
+	m.Options[field] = text
+}
+
+// ParseTime reads a date or a time in the usual forms of ISO 8601. It returns one without a zone as if it were in UTC,
+// and the zero time for any other text.
+func ParseTime(text string) (_ time.Time, zoned bool) {
+	text = strings.ReplaceAll(strings.Replace(strings.ToUpper(text), " ", "T", 1), " ", "")
+	for _, layout := range []string{"2006-01-02T15:04:05", "2006-01-02T15:04", time.DateOnly} {
+		for _, zone := range []string{"Z07:00", "", "Z0700", "Z07", "UTC"} {
+			if at, err := time.Parse(layout+zone, text); err == nil {
+				return at, zone != ""
+			}
+		}
+	}
+	return time.Time{}, false
 }
 
 // Verdict says what a source must do with a message.
@@ -48,9 +82,9 @@ type Outcome struct {
 	Reason string
 }
 
-// line returns the message as a line of a batch, or the reason why it cannot be one.
+// line mends the message. It returns it as a line of a batch, or the reason why it cannot be one.
 func (m *Message) line() (httpapi.Line, error) {
-	if m.Flaw != nil {
+	if m.mend(); m.Flaw != nil {
 		return httpapi.Line{}, m.Flaw
 	}
 	const room = 64 // for the names of the usual fields
@@ -68,11 +102,7 @@ func (m *Message) line() (httpapi.Line, error) {
 		return httpapi.Line{}, err
 	}
 	if m.Header != "" {
-		buffer := bytes.NewBuffer(append(text, `"header":`...))
-		if json.Compact(buffer, []byte(m.Header)) != nil { // it also removes line breaks
-			return httpapi.Line{}, errors.New(`the headers are not JSON; wanted an object such as {"language":"en"}`)
-		}
-		text = append(buffer.Bytes(), ',')
+		text = append(append(append(text, `"header":`...), m.Header...), ',')
 	}
 	text = base64.StdEncoding.AppendEncode(append(text, `"base64":"`...), m.Body)
 	return httpapi.Line{ID: m.ID, Text: append(text, `"}`...)}, nil
