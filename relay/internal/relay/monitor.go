@@ -27,7 +27,7 @@ type monitor struct {
 	late      error       // the failure if the answer for which the relay waits is late; nil if it waits for none
 	overdue   *time.Timer // reports late
 
-	failureLog, fullLog, warningLog, countLog throttle
+	failureLog, fullLog, warningLog, countLog, messageLog throttle
 }
 
 // throttle allows one line in the log for each reminder.
@@ -135,6 +135,15 @@ func (m *monitor) accepted(answer *httpapi.Outcome) {
 	m.relayed++
 	if len(answer.Warnings) > 0 && m.warningLog.allow() {
 		m.logger.Warn("the producer has warnings about a message", "id", answer.ID, "warnings", answer.Warnings)
+	}
+}
+
+// warn logs the relay's own warnings about a message.
+func (m *monitor) warn(about *Message) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(about.Warnings) > 0 && m.messageLog.allow() {
+		m.logger.Warn("the relay has warnings about a message", "id", about.ID, "warnings", about.Warnings)
 	}
 }
 

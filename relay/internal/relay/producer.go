@@ -47,6 +47,7 @@ func (p *Producer) Submit(ctx context.Context, messages []Message) ([]Outcome, e
 			outcomes[i] = Outcome{SetAside, err.Error()}
 			continue
 		}
+		p.monitor.warn(&messages[i])
 		if !httpapi.FitsBatch(len(r.lines)+1, r.bytes+len(line.Text)) {
 			if err := p.send(ctx, r); err != nil {
 				return outcomes, err

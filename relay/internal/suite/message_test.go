@@ -74,8 +74,6 @@ func TestABadMessageIsSetAsideAndBlocksNoOther(t *testing.T) {
 		{message{id: "one byte too many", body: filler(maxJobBytes + 1)}, "1000"},
 		{message{id: "line\nbreak"}, "control character"},
 		{message{id: "workpull:reserved"}, "workpull:"},
-		{message{id: "content type", contentType: "text/"}, "text/"},
-		{message{id: "long header", headers: map[string]string{"note": string(filler(20_000))}}, "header"},
 		{message{id: "priority", options: map[string]string{"priority": "urgent"}}, "urgent"},
 		{message{id: "attempts", options: map[string]string{"maxAttempts": "0"}}, "maxAttempts"},
 		{message{id: "deadline", options: map[string]string{"deadline": "2001-01-01T00:00:00Z"}}, "deadline"},
@@ -88,9 +86,6 @@ func TestABadMessageIsSetAsideAndBlocksNoOther(t *testing.T) {
 	eachSource(t, func(t *testing.T, open opener) {
 		from, producer := open(t, false), relaytest.NewProducer(t, fmt.Sprint("--max-job-bytes=", maxJobBytes))
 		bad := slices.DeleteFunc(slices.Clone(bad), func(m badMessage) bool { return !from.carries(m.message) })
-		if _, isOutbox := from.(*outbox); isOutbox { // in a broker's message, the relay repairs the name
-			bad = append(bad, badMessage{message{id: "header name", headers: map[string]string{"a b": "c"}}, "a b"})
-		}
 		large := filler(min(1<<20, from.largestBody()))
 		for _, m := range numbered("large", 70) { // together they exceed the bound on memory
 			bad = append(bad, badMessage{message{id: m.id, body: large}, "maxJobBytes"})
