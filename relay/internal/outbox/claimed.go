@@ -3,9 +3,11 @@ package outbox
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/relay/internal/relay"
 )
 
@@ -27,17 +29,19 @@ type row struct {
 func (c *claimed) read(rows pgx.Rows, t *table, largest int64) error {
 	var r row
 	var size int64
+	var localNow string
 	columns := t.present()
-	values := make([][]byte, len(columns))
-	targets := []any{&r.place, &r.key, &r.group, &size}
+	values := make([][]byte, len(columns)+len(t.times))
+	targets := []any{&r.place, &r.key, &r.group, &size, &localNow}
 	for i := range values {
 		targets = append(targets, &values[i])
 	}
 	_, err := pgx.ForEachRow(rows, targets, func() error {
-		m := relay.Message{ContentType: contentTypes[t.types[bodyColumn]]}
+		m := relay.Message{ContentType: contentTypes[t.columns[bodyColumn].Type]}
 		for i, column := range columns {
-			column.set(&m, values[i])
+			column.set(&m, t.columns[column.name].Name, values[i])
 		}
+		schedule(&m, t.times, values[len(columns):], localNow, time.Now())
 		if size > relay.MaxMessageBytes {
 			m.Flaw = fmt.Errorf("the row has %d bytes; wanted at most the Producer's maxJobBytes, which cannot exceed 15 MiB", size)
 		} else if size > largest {
@@ -52,7 +56,8 @@ func (c *claimed) read(rows pgx.Rows, t *table, largest int64) error {
 }
 
 // set puts a column's value into a message. An empty value counts as NULL, because some frameworks write it for one.
-func (c column) set(m *relay.Message, value []byte) {
+// An invalid option is left out unless the table has the usual name for it, because the column may mean something else.
+func (c column) set(m *relay.Message, name string, value []byte) {
 	switch {
 	case len(value) == 0:
 	case c.name == idColumn:
@@ -63,11 +68,16 @@ func (c column) set(m *relay.Message, value []byte) {
 		m.ContentType = string(value)
 	case c.name == headersColumn:
 		m.Header = string(value)
-	case m.Options == nil:
-		m.Options = map[string]string{c.option: string(value)}
+	case name == c.name || c.allows(string(value)):
+		m.SetOption(c.option.Field, string(value))
 	default:
-		m.Options[c.option] = string(value)
+		m.Warn("the column %s has %.64q, which is left out; wanted %s", name, value, c.option.Wanted)
 	}
+}
+
+func (c column) allows(value string) bool {
+	_, valid := c.option.Parse(job.Options{}, value, time.Now())
+	return valid
 }
 
 // result sums up a batch whose rows were all decided, or found no room.

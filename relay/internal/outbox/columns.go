@@ -3,6 +3,7 @@ package outbox
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/workpull/operator/internal/joboption"
 )
@@ -15,6 +16,7 @@ const (
 	headersColumn  = "headers"
 	priorityColumn = "priority"
 	groupColumn    = "group_name"
+	runAtColumn    = "run_at"
 	createdColumn  = "created_at"
 	errorColumn    = "relay_error"
 	// keyColumn is the primary key of the usual definition. The relay does not read it.
@@ -26,14 +28,16 @@ type column struct {
 	name string
 	// types are the allowed ones, with the usual one first. "text" includes varchar. Nil allows all.
 	types []string
-	// option is the column's field in a batch line, if it is a job option.
-	option string
+	// option is set if the column is a job option.
+	option joboption.Option
 }
+
+const zonedTime, localTime = "timestamp with time zone", "timestamp without time zone"
 
 var (
 	integers = []string{"integer", "smallint", "bigint"}
-	text     = []string{"text"}
-	instant  = []string{"timestamp with time zone"} // without a zone, a job could run hours early
+	text     = []string{"text", "enum"}
+	instant  = []string{zonedTime} // without a zone, a job could run hours early
 )
 
 // jobColumns make up the job.
@@ -42,29 +46,53 @@ var jobColumns = []column{
 	{name: bodyColumn, types: []string{"json", "jsonb", "text", "bytea"}},
 	{name: typeColumn, types: text},
 	{name: headersColumn, types: []string{"jsonb", "json", "text"}},
-	{name: priorityColumn, types: text, option: joboption.Priority().Field},
-	{name: groupColumn, types: slices.Concat(text, integers, []string{"uuid"}), option: joboption.Group().Field},
-	{name: "run_at", types: instant, option: joboption.RunAt().Field},
-	{name: "deadline", types: instant, option: joboption.Deadline().Field},
-	{name: "max_attempts", types: integers, option: joboption.MaxAttempts().Field},
-	{name: "timeout", types: []string{"interval", "text"}, option: joboption.Timeout().Field},
+	{name: priorityColumn, types: text, option: joboption.Priority()},
+	{name: groupColumn, types: slices.Concat(text, integers, []string{"uuid"}), option: joboption.Group()},
+	{name: runAtColumn, types: instant, option: joboption.RunAt()},
+	{name: "deadline", types: instant, option: joboption.Deadline()},
+	{name: "max_attempts", types: integers, option: joboption.MaxAttempts()},
+	{name: "timeout", types: []string{"interval", "text"}, option: joboption.Timeout()},
 }
 
-var allColumns = append(slices.Clone(jobColumns), column{name: createdColumn}, column{name: errorColumn, types: text}, column{name: keyColumn})
+var allColumns = append(slices.Clone(jobColumns), column{name: createdColumn}, column{name: errorColumn, types: []string{"text"}}, column{name: keyColumn})
 
-// value returns the SQL for a column's value, as the producer reads it. It is text, except for a body of bytes.
-func (c column) value(typ string) string {
-	switch typ {
-	case "bytea":
-		if c.name == bodyColumn {
-			return c.name
+// find returns the attribute that has the column's name. Without one, it returns those that spell the name in another way,
+// or have the name of the column's field in a batch line. The other spellings of run_at are each a timeColumn.
+func (c column) find(attributes []attribute) (found []attribute) {
+	for _, a := range attributes {
+		switch name := fold(a.Name); {
+		case a.Name == c.name:
+			return []attribute{a}
+		case c.name == runAtColumn, name == "":
+		case name == fold(c.name), name == fold(c.option.Field), c.name == headersColumn && name == "header" && a.Type != "text":
+			found = append(found, a)
 		}
-	case instant[0]:
-		return fmt.Sprintf("(pg_catalog.to_json(%s) #>> '{}')", c.name)
-	case "interval":
-		return fmt.Sprintf("(extract(epoch FROM %s)::text || 's')", c.name)
 	}
-	return c.name + "::text"
+	return found
+}
+
+// check returns an error unless the result of find is one attribute that the relay can use.
+func (c column) check(found []attribute, table string) error {
+	switch {
+	case len(found) == 0:
+		return fmt.Errorf("the table %s has no column %s; wanted at least the columns id and body", table, c.name)
+	case len(found) > 1:
+		return fmt.Errorf("the columns %s and %s of %s could both be %s; wanted one with exactly that name", found[0].Name, found[1].Name, table, c.name)
+	case c.types != nil && !slices.Contains(c.types, found[0].Type):
+		return fmt.Errorf("the column %s of %s has the type %s; wanted %s", found[0].Name, table, found[0].Type, strings.Join(c.types, " or "))
+	}
+	return nil
+}
+
+// value returns the SQL for a column's value. It is text, except for a body of bytes.
+func (c column) value(a attribute) string {
+	switch {
+	case c.name == bodyColumn && a.Type == "bytea":
+		return a.Name
+	case c.name == idColumn && a.isLocal():
+		return a.Name + "::text"
+	}
+	return a.text()
 }
 
 // contentTypes has the content type of a row without one, by the type of the body.

@@ -69,9 +69,9 @@ func Definition(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	t := table{name: name, types: map[string]string{}}
+	t := table{name: name, columns: map[string]attribute{}}
 	for _, c := range allColumns {
-		t.types[c.name] = "any"
+		t.columns[c.name] = attribute{Name: c.name}
 	}
 	return fmt.Sprintf(definition, name, schema, t.createIndex()), nil
 }

@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"maps"
 	"time"
 
 	"github.com/workpull/operator/internal/pgurl"
@@ -38,8 +37,8 @@ type Source struct {
 	firstPause time.Duration
 	ledger     ledger
 	counter    counter
-	advice     string            // about the table, as it was last logged
-	types      map[string]string // of the table's columns, as they were last read
+	advice     string // about the table, as it was last logged
+	shape      string // of the table's columns, as they were last read
 }
 
 // New returns a source. It does not connect yet.
@@ -121,8 +120,8 @@ func (s *Source) open(ctx context.Context, session *session) (*settler, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !maps.Equal(t.types, s.types) {
-		s.types = t.types
+	if t.shape != s.shape {
+		s.shape = t.shape
 		s.ledger.skipped.Store(nil) // the rows may be valid now, or the table may take their reasons
 	}
 	indexed, err := t.check(ctx, session)

@@ -36,16 +36,14 @@ func TestRefusedRows(t *testing.T) {
 		r := s.usual(t, "ALTER TABLE workpull_outbox ALTER relay_error TYPE varchar(255)")
 		r.start()
 		for id, c := range map[string]struct{ column, value, reason string }{
-			"":            {"priority", "NULL", "no id"},
-			"workpull:7":  {"priority", "NULL", "workpull:"},
-			"type":        {"content_type", "'not a type'", "not a type"},
-			"headers":     {"headers", `'["a"]'`, "an array"},
-			"header-name": {"headers", `'{"a\u0001b": "c"}'`, "header name"},
-			"group":       {"group_name", "(SELECT string_agg(md5(i::text), '') FROM generate_series(1, 500) i)", "128"},
-			"run-at":      {"run_at", "'infinity'", "infinity"},
-			"deadline":    {"deadline", "now() - interval '1 hour'", "deadline"},
-			"attempts":    {"max_attempts", "0", "1000"},
-			"timeout":     {"timeout", "'1 year'", "168h"},
+			"":           {"priority", "NULL", "no id"},
+			"workpull:7": {"priority", "NULL", "workpull:"},
+			"headers":    {"headers", `'["kind", "mail"]'`, "not a JSON object"},
+			"group":      {"group_name", "(SELECT string_agg(md5(i::text), '') FROM generate_series(1, 500) i)", "128"},
+			"run-at":     {"run_at", "'infinity'", "infinity"},
+			"deadline":   {"deadline", "now() - interval '1 hour'", "deadline"},
+			"attempts":   {"max_attempts", "0", "1000"},
+			"timeout":    {"timeout", "'1 year'", "168h"},
 		} {
 			r.exec("INSERT INTO workpull_outbox (id, body, " + c.column + ") VALUES ('" + id + "', '{}', " + c.value + ")")
 			assert.Contains(t, r.reason(id), c.reason)
@@ -87,7 +85,7 @@ func TestRefusedRows(t *testing.T) {
 		"a trigger that fails":            trigger("UPDATE", "RAISE 'rows are immutable';"),
 		"a trigger that skips the update": trigger("UPDATE", "RETURN NULL;"),
 		"a trigger that clears it":        trigger("UPDATE", "NEW.relay_error = NULL; RETURN NEW;"),
-		"a short column":                  "ALTER TABLE workpull_outbox ALTER relay_error TYPE varchar(5)",
+		"a constraint":                    "ALTER TABLE workpull_outbox ADD CHECK (length(relay_error) < 5)",
 	} {
 		t.Run("a row is skipped if its reason meets "+name, func(t *testing.T) {
 			bad := []string{"workpull:1", "workpull:2", "workpull:3", "workpull:4", "workpull:5"}

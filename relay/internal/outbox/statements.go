@@ -15,8 +15,11 @@ const rowKey = "pg_catalog.concat(tableoid, ctid, xmin)"
 // shownIDLength is more than the length of a valid id, also in a database that counts bytes instead of characters.
 const shownIDLength = 1100
 
+// longestTime is more than the length of a time as text.
+const longestTime = 64
+
 // unmarked is the SQL condition for a row that is not set aside. Some frameworks write an empty text for NULL.
-const unmarked = "coalesce(" + errorColumn + ", '') = ''"
+func (t *table) unmarked() string { return "coalesce(" + t.columns[errorColumn].Name + ", '') = ''" }
 
 // priorities returns the condition for the rows of each priority, the highest first.
 func (t *table) priorities() []string {
@@ -31,7 +34,7 @@ func (t *table) normalPriority() int { return len(t.priorities()) / 2 }
 
 // rank is the SQL for a row's priority as a number. An invalid priority counts as normal, until the producer refuses it.
 func (t *table) rank() string {
-	return fmt.Sprintf("(CASE lower(%s) WHEN '%s' THEN 0 WHEN '%s' THEN 2 ELSE 1 END)", priorityColumn, job.High, job.Low)
+	return fmt.Sprintf("(CASE lower(%s) WHEN '%s' THEN 0 WHEN '%s' THEN 2 ELSE 1 END)", t.columns[priorityColumn].indexable(), job.High, job.Low)
 }
 
 // group is the SQL for a row's group. It is cut, because an index refuses long values, and would fail the INSERT.
@@ -39,7 +42,7 @@ func (t *table) group() string {
 	if !t.has(groupColumn) {
 		return "''::text"
 	}
-	return fmt.Sprintf(`(left(coalesce(%s::text, ''), %d) COLLATE "C")`, groupColumn, job.MaxGroupBytes)
+	return fmt.Sprintf(`(left(coalesce(%s::text, ''), %d) COLLATE "C")`, t.columns[groupColumn].indexable(), job.MaxGroupBytes)
 }
 
 // order returns the expressions that order the rows of one priority.
@@ -48,7 +51,7 @@ func (t *table) order() (keys []string) {
 		keys = append(keys, t.group())
 	}
 	if t.has(createdColumn) {
-		keys = append(keys, createdColumn)
+		keys = append(keys, t.columns[createdColumn].Name)
 	}
 	return keys
 }
@@ -58,7 +61,7 @@ func (t *table) order() (keys []string) {
 func (t *table) waiting(priority int) string {
 	query := fmt.Sprintf("FROM %s WHERE %s AND %s >= $1::text AND %s <> ALL ($2::text[])", t.name, t.priorities()[priority], t.group(), rowKey)
 	if t.has(errorColumn) {
-		query += " AND " + unmarked
+		query += " AND " + t.unmarked()
 	}
 	if keys := t.order(); len(keys) > 0 {
 		query += " ORDER BY " + strings.Join(keys, ", ")
@@ -81,12 +84,12 @@ func (t *table) present() []column {
 }
 
 // claim returns the query that locks and reads a batch. It has the parameters of waiting. Each row has its ctid, its
-// key, its group, its size, and the values of present. The server leaves out the values of a row above largest, and the
-// rows after maxBytes, so the relay's memory does not depend on what the table holds.
+// key, its group, its size, its localNow, and the values of present and of times. The server leaves out the values of a row
+// above largest, and the rows after maxBytes, so the relay's memory does not depend on what the table holds.
 func (t *table) claim(priority, limit int, largest int64) string {
 	var values, sizes, results []string
 	for _, c := range t.present() {
-		values = append(values, c.value(t.types[c.name])+" AS "+c.name)
+		values = append(values, c.value(t.columns[c.name])+" AS "+c.name)
 		sizes = append(sizes, fmt.Sprintf("coalesce(octet_length(%s), 0)::bigint", c.name))
 		if c.name == idColumn {
 			results = append(results, fmt.Sprintf("left(%s, %d)", c.name, shownIDLength))
@@ -94,11 +97,15 @@ func (t *table) claim(priority, limit int, largest int64) string {
 			results = append(results, fmt.Sprintf("CASE WHEN size <= %d THEN %s END", largest, c.name))
 		}
 	}
-	locked := fmt.Sprintf("SELECT ctid::text AS place, %s AS row_key, %s AS row_group, %s %s LIMIT %d FOR UPDATE SKIP LOCKED",
-		rowKey, t.group(), strings.Join(values, ", "), t.waiting(priority), limit)
+	for i, c := range t.times {
+		values = append(values, fmt.Sprintf("left(%s, %d) AS time_%d", c.text(), longestTime, i))
+		results = append(results, fmt.Sprint("time_", i))
+	}
+	locked := fmt.Sprintf("SELECT ctid::text AS place, %s AS row_key, %s AS row_group, %s AS local_now, %s %s LIMIT %d FOR UPDATE SKIP LOCKED",
+		rowKey, t.group(), t.localNow(), strings.Join(values, ", "), t.waiting(priority), limit)
 	sized := fmt.Sprintf("SELECT *, %s AS size FROM (%s) locked", strings.Join(sizes, " + "), locked)
 	summed := fmt.Sprintf("SELECT *, sum(size) OVER (ROWS UNBOUNDED PRECEDING) AS total FROM (%s) sized", sized)
-	return fmt.Sprintf("SELECT place, row_key, row_group, size, %s FROM (%s) summed WHERE total - size < %d", strings.Join(results, ", "), summed, maxBytes)
+	return fmt.Sprintf("SELECT place, row_key, row_group, size, local_now, %s FROM (%s) summed WHERE total - size < %d", strings.Join(results, ", "), summed, maxBytes)
 }
 
 // countUnmarked returns the query for the number of rows without a reason, and of those among them that the ledger sets
@@ -106,7 +113,7 @@ func (t *table) claim(priority, limit int, largest int64) string {
 func (t *table) countUnmarked() string {
 	condition := "true"
 	if t.has(errorColumn) {
-		condition = unmarked
+		condition = t.unmarked()
 	}
 	return fmt.Sprintf("SELECT (%s), (%s)", t.count(condition, relaystatus.MaxCount+maxSkipped),
 		t.count("ctid = ANY ($1::tid[]) AND "+rowKey+" = ANY ($2::text[])", maxSkipped))
@@ -117,7 +124,7 @@ func (t *table) countMarked() string {
 	if !t.has(errorColumn) {
 		return "SELECT 0"
 	}
-	return t.count(errorColumn+" <> ''", relaystatus.MaxCount)
+	return t.count(t.columns[errorColumn].Name+" <> ''", relaystatus.MaxCount)
 }
 
 func (t *table) count(condition string, limit int) string {
@@ -127,7 +134,10 @@ func (t *table) count(condition string, limit int) string {
 // stored is the condition for the rows whose jobs are stored. Its parameters are their ctids, keys and ids. The ctid finds
 // a row without an index, and the key tells it from the rows of other partitions and from a later row in its place. The id
 // guards against a promoted standby, which can use a key again.
-const stored = "ctid = ANY ($1::tid[]) AND " + rowKey + " = ANY ($2::text[]) AND id::text = ANY ($3::text[])"
+func (t *table) stored() string {
+	id := column{name: idColumn}.value(t.columns[idColumn])
+	return fmt.Sprintf("ctid = ANY ($1::tid[]) AND %s = ANY ($2::text[]) AND %s = ANY ($3::text[])", rowKey, id)
+}
 
 // deletionsQuery returns a counter of the rows that this session has deleted from a table, its partitions and its children.
 // Unlike the result of a DELETE, it includes the work of cascades and triggers. It only grows during a transaction.
@@ -136,9 +146,9 @@ WITH RECURSIVE family(oid) AS (
 	SELECT $1::regclass::oid UNION SELECT inhrelid FROM pg_catalog.pg_inherits JOIN family ON inhparent = family.oid)
 SELECT sum(pg_catalog.pg_stat_get_xact_tuples_deleted(oid))::bigint FROM family`
 
-func (t *table) remove() string { return "DELETE FROM " + t.name + " WHERE " + stored }
+func (t *table) remove() string { return "DELETE FROM " + t.name + " WHERE " + t.stored() }
 
-func (t *table) exists() string { return "SELECT count(*) > 0 FROM " + t.name + " WHERE " + stored }
+func (t *table) exists() string { return "SELECT count(*) > 0 FROM " + t.name + " WHERE " + t.stored() }
 
 // keys returns the query for the keys of the rows at some ctids.
 func (t *table) keys() string {
@@ -148,7 +158,11 @@ func (t *table) keys() string {
 // setAside returns the statement that writes a reason into a row. Its parameters are the ctid, the key and the reason.
 // Its result says whether the row still waits.
 func (t *table) setAside() string {
-	return fmt.Sprintf("UPDATE %s SET %s = $3::text WHERE ctid = $1::tid AND %s = $2::text RETURNING %s", t.name, errorColumn, rowKey, unmarked)
+	a, reason := t.columns[errorColumn], "$3::text"
+	if a.Length > 0 {
+		reason = fmt.Sprintf("left(%s, %d)", reason, a.Length)
+	}
+	return fmt.Sprintf("UPDATE %s SET %s = %s WHERE ctid = $1::tid AND %s = $2::text RETURNING %s", t.name, a.Name, reason, rowKey, t.unmarked())
 }
 
 func (t *table) addErrorColumn() string {
@@ -163,7 +177,7 @@ func (t *table) createIndex() string {
 	}
 	statement := fmt.Sprintf("CREATE INDEX ON %s (%s)", t.name, strings.Join(keys, ", "))
 	if t.has(errorColumn) {
-		statement += " WHERE " + unmarked
+		statement += " WHERE " + t.unmarked()
 	}
 	return statement + ";"
 }

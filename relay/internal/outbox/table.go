@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -19,10 +18,15 @@ var errChanged = errors.New("the table's columns have changed")
 
 // table is an outbox as the database describes it.
 type table struct {
-	name    string            // with the schema, and quoted for SQL
-	channel string            // of the notifications
-	types   map[string]string // by the name of the column
-	secured bool              // row security applies to the relay's role
+	name    string // with the schema, and quoted for SQL
+	channel string // of the notifications
+	secured bool   // row security applies to the relay's role
+	shape   string // see shapeQuery
+
+	columns map[string]attribute // those of allColumns that the table has, by their usual names
+	times   []timeColumn
+	ignored []string // the names of the columns that have no effect
+	remarks []string // sentences about the columns whose effect may surprise
 }
 
 // findTableQuery returns the table that a name means, or else one whose name is similar.
@@ -32,13 +36,6 @@ SELECT coalesce(c.oid = pg_catalog.to_regclass($1), false) AS found, pg_catalog.
 FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 'p') AND (c.oid = pg_catalog.to_regclass($1) OR lower(c.relname) = lower($2))
 ORDER BY found DESC LIMIT 1`
-
-// columnsQuery returns the types of a table's columns as a JSON object. A domain counts as its base type.
-const columnsQuery = `
-SELECT coalesce(pg_catalog.json_object_agg(a.attname, CASE WHEN t.typcategory = 'S' THEN 'text'
-	ELSE pg_catalog.format_type(coalesce(nullif(t.typbasetype, 0), t.oid), NULL) END), '{}')
-FROM pg_catalog.pg_attribute a JOIN pg_catalog.pg_type t ON t.oid = a.atttypid
-WHERE a.attrelid = $1::regclass AND a.attnum > 0 AND NOT a.attisdropped`
 
 func findTable(ctx context.Context, s *session, name string) (*table, error) {
 	_, bare, err := splitName(name)
@@ -59,33 +56,73 @@ func findTable(ctx context.Context, s *session, name string) (*table, error) {
 		return nil, fmt.Errorf("there is no table %s in the schemas that are in the search path and on which the relay has USAGE: did you mean %s?", name, t.name)
 	}
 	b = s.begin()
-	b.Queue(columnsQuery, t.name).QueryRow(func(row pgx.Row) error { return row.Scan(&t.types) })
+	b.Queue(shapeQuery, t.name).QueryRow(func(row pgx.Row) error { return row.Scan(&t.shape) }) // first, so that compare notices a change between the two
+	var attributes []attribute
+	b.Queue(attributesQuery, t.name).Query(func(rows pgx.Rows) (err error) {
+		attributes, err = pgx.CollectRows(rows, pgx.RowToStructByPos[attribute])
+		return err
+	})
 	if err := s.commit(ctx, b); err != nil {
 		return nil, fmt.Errorf("read the columns of %s: %w", t.name, err)
 	}
-	return t, t.checkColumns()
+	return t, t.assign(attributes)
 }
 
-func (t *table) has(column string) bool { return t.types[column] != "" }
+func (t *table) has(column string) bool { return t.columns[column].Name != "" }
 
-func (t *table) checkColumns() error {
+// assign finds the meaning of each attribute. An unusable one is an error only if the relay needs it, or if it has exactly
+// a known name. With a similar name, the application may have it for a purpose of its own.
+func (t *table) assign(attributes []attribute) error {
+	t.columns = map[string]attribute{}
 	for _, c := range allColumns {
-		switch typ := t.types[c.name]; {
-		case typ == "" && (c.name == idColumn || c.name == bodyColumn):
-			return fmt.Errorf("the table %s has no column %s; wanted at least the columns id and body", t.name, c.name)
-		case typ != "" && c.types != nil && !slices.Contains(c.types, typ):
-			return fmt.Errorf("the column %s of %s has the type %s; wanted %s", c.name, t.name, typ, strings.Join(c.types, " or "))
+		found := c.find(attributes)
+		switch err := c.check(found, t.name); {
+		case err == nil:
+			t.columns[c.name] = found[0]
+			attributes = slices.DeleteFunc(attributes, func(a attribute) bool { return a.Name == found[0].Name })
+		case c.name == idColumn, c.name == bodyColumn, len(found) == 1 && found[0].Name == c.name:
+			return err
+		case len(found) > 0:
+			t.remark("The relay has no %s, because %s.", c.name, err)
 		}
+	}
+	for _, a := range attributes {
+		t.assignOther(a)
 	}
 	return nil
 }
 
+// assignOther finds the meaning of an attribute that is none of allColumns.
+func (t *table) assignOther(a attribute) {
+	c, isTime := timeColumnOf(a)
+	if isTime {
+		t.times = append(t.times, c)
+	}
+	switch name := fold(a.Name); {
+	case name == "groupid" && !t.has(groupColumn): // any foreign key to a table of groups has this name
+		t.remark("The column %s does not set a job's group, unless you name it %s.", a.Name, groupColumn)
+	case name == "updatedat": // ORMs add it unasked
+	case !isTime || c.meaning == meansUnknown:
+		t.ignored = append(t.ignored, a.Name)
+	case a.isLocal():
+		t.remark("The column %s has no time zone, so a row with a later time in it is set aside: give it the type timestamptz.", a.Name)
+	case c.meaning == meansDelay:
+		t.remark("A row with a delay in the column %s is set aside, unless it has a time in %s.", a.Name, runAtColumn)
+	case c.meaning == meansStart:
+		t.remark("A job waits for the time in the column %s, unless its row has one in %s.", a.Name, runAtColumn)
+	}
+}
+
+func (t *table) remark(format string, args ...any) {
+	t.remarks = append(t.remarks, fmt.Sprintf(format, args...))
+}
+
 // compare adds a statement that finds out whether the table has other columns now.
 func (t *table) compare(b *pgx.Batch, changed *bool) {
-	b.Queue(columnsQuery, t.name).QueryRow(func(row pgx.Row) error {
-		var types map[string]string
-		err := row.Scan(&types)
-		*changed = !maps.Equal(types, t.types)
+	b.Queue(shapeQuery, t.name).QueryRow(func(row pgx.Row) error {
+		var shape string
+		err := row.Scan(&shape)
+		*changed = shape != t.shape
 		return err
 	})
 }
@@ -129,12 +166,9 @@ func (t *table) explain(err error, s *session) error {
 
 // advice returns what the owner of the table should know, or "".
 func (t *table) advice(indexed bool) string {
-	var advice []string
-	ignored := slices.DeleteFunc(slices.Sorted(maps.Keys(t.types)), func(name string) bool {
-		return slices.ContainsFunc(allColumns, func(c column) bool { return c.name == name })
-	})
-	if len(ignored) > 0 {
-		advice = append(advice, "The relay ignores these columns: "+strings.Join(ignored, ", ")+".")
+	advice := slices.Clone(t.remarks)
+	if len(t.ignored) > 0 {
+		advice = append(advice, "The relay ignores these columns: "+strings.Join(t.ignored, ", ")+".")
 	}
 	if !t.has(errorColumn) {
 		advice = append(advice, "To see in the table why a row was refused, run: "+t.addErrorColumn())

@@ -45,7 +45,7 @@ func TestTables(t *testing.T) {
 		"no body":      {columns: "id text, body bytea", values: "'empty', NULL", id: "empty", contentType: octets},
 		"empty values": {columns: "id text, body text, priority text, headers text, content_type text, relay_error text", values: "'blanks', 'x', '', '', '', ''", id: "blanks", contentType: textType, body: "x"},
 		"other columns": {columns: "id text PRIMARY KEY, body bytea NOT NULL, due timestamptz NOT NULL DEFAULT now(), size int, place text", rest: "; CREATE INDEX ON workpull_outbox (due)",
-			values: "'due', 'x'", id: "due", contentType: octets, body: "x", advice: "ignores these columns: due, place, size"},
+			values: "'due', 'x'", id: "due", contentType: octets, body: "x", advice: "ignores these columns: place, size"},
 	} {
 		t.Run("a table with "+name, func(t *testing.T) {
 			r := s.rig(t, "CREATE TABLE workpull_outbox ("+c.columns+")"+c.rest, "INSERT INTO workpull_outbox VALUES ("+c.values+")")

@@ -1,0 +1,140 @@
+package outbox
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/relay/internal/relay"
+)
+
+// These match folded names. startName leaves out those that usually describe the business, such as due_date and starts_at.
+var (
+	startName = regexp.MustCompile(`^(eta|due|notbefore|schedule|scheduled|next(run|try|retry|attempt)` +
+		`|(next|earliest|scheduled)?(run|exec|execute|execution|perform|process|send|publish|dispatch|enqueue|fire|trigger|remind|notify|try|retry|attempt|schedule|scheduled)(at|after|on|for|time|date|datetime|timestamp)` +
+		`|(start|deliver|due|available|visible|ready)(at|after)|(available|visible)from` +
+		`|(delay|delayed|defer|deferred|hold|wait|snooze|snoozed)until)(utc|ms)?$`)
+	delayName = regexp.MustCompile(`^(delay|countdown|runin)(ms|millis|s|sec|secs|seconds|minutes|hours|days)?$`)
+	// otherName matches the times that are plainly not a start.
+	otherName = regexp.MustCompile(`creat|updat|modif|delet|expir|until|deadline`)
+)
+
+const (
+	// clockSlack allows for clocks that differ, and for the time between the start of a transaction and its INSERT.
+	clockSlack = time.Minute
+	// westmostOffset is how far a local time can be behind UTC.
+	westmostOffset = 12 * time.Hour
+)
+
+// timeColumn is a column other than run_at that may say that a row is meant for later.
+type timeColumn struct {
+	attribute
+	meaning timeMeaning
+}
+
+type timeMeaning int
+
+const (
+	meansRunAt   timeMeaning = iota // another spelling of run_at
+	meansStart                      // see startName
+	meansDelay                      // see delayName
+	meansUnknown                    // any other time
+)
+
+func timeColumnOf(a attribute) (_ timeColumn, ok bool) {
+	isTime := a.Type == zonedTime || a.isLocal()
+	readable := isTime || slices.Contains([]string{"text", "interval", "smallint", "integer", "bigint", "numeric", "real", "double precision"}, a.Type)
+	switch name := fold(a.Name); {
+	case name == fold(runAtColumn):
+		return timeColumn{a, meansRunAt}, readable
+	case startName.MatchString(name) && a.Type != "interval":
+		return timeColumn{a, meansStart}, readable
+	case delayName.MatchString(name), startName.MatchString(name) && strings.HasSuffix(name, "after"):
+		return timeColumn{a, meansDelay}, readable
+	default:
+		return timeColumn{a, meansUnknown}, isTime && !otherName.MatchString(name)
+	}
+}
+
+func (a attribute) isLocal() bool { return a.Type == localTime || a.Type == "date" }
+
+// localNow returns the SQL for the time without a zone that a row's writer means by "at once". A created_at without a
+// zone shows that. Otherwise the writer probably uses UTC or the database's zone.
+func (t *table) localNow() string {
+	if !slices.ContainsFunc(t.times, func(c timeColumn) bool { return c.isLocal() || c.Type == "text" }) {
+		return "''"
+	}
+	now := "(SELECT greatest(localtimestamp, now() AT TIME ZONE reset_val) FROM pg_catalog.pg_settings WHERE name = 'TimeZone')"
+	if created := t.columns[createdColumn]; created.Type == localTime {
+		now = fmt.Sprintf("coalesce(%s, %s)", created.Name, now)
+	}
+	return attribute{Name: now, Type: localTime}.text()
+}
+
+// schedule gives a message the latest future time that its row has in the columns. If the row is meant for later but its
+// time is uncertain, the message gets a flaw. A row with a value in any spelling of run_at needs no column of another name.
+func schedule(m *relay.Message, columns []timeColumn, values [][]byte, localNow string, now time.Time) {
+	field := joboption.RunAt().Field
+	stated := m.Options[field] != ""
+	for i, c := range columns {
+		stated = stated || c.meaning == meansRunAt && len(values[i]) > 0
+	}
+	for i, c := range columns {
+		value := strings.TrimSpace(string(values[i]))
+		if value == "" || stated && c.meaning != meansRunAt {
+			continue
+		}
+		switch at, err := c.start(value, localNow, now); {
+		case c.meaning == meansUnknown:
+			if err != nil || at.Sub(now) > clockSlack {
+				m.Warn("the column %s has a future time, for which the job does not wait; to make it wait, put the time into %s", c.Name, runAtColumn)
+			}
+		case err != nil:
+			m.Flaw = cmp.Or(m.Flaw, err)
+		case at.After(now):
+			if other, _ := parseTime(m.Options[field]); at.After(other) {
+				m.SetOption(field, at.UTC().Format(time.RFC3339Nano))
+			}
+		}
+	}
+}
+
+// start returns the time that a value stands for, or the zero time. An error means that the row is for some later time.
+func (c timeColumn) start(value, localNow string, now time.Time) (time.Time, error) {
+	delay, _ := time.ParseDuration(value)
+	number, _ := strconv.ParseFloat(value, 64)
+	if delay > 0 || number > 0 && c.meaning == meansDelay {
+		return time.Time{}, fmt.Errorf("the column %s has the delay %s; wanted a time in a column %s of type timestamptz", c.Name, value, runAtColumn)
+	}
+	at, zoned := parseTime(value)
+	if !zoned && at.After(now.Add(-westmostOffset)) {
+		if reference, _ := parseTime(localNow); at.Sub(reference) > clockSlack {
+			return at, fmt.Errorf("the column %s has the later time %s without a zone, so the job could run hours early; wanted the type timestamptz", c.Name, value)
+		}
+		if at.Sub(now) > clockSlack { // the writer's zone is east of UTC
+			return time.Time{}, nil
+		}
+	}
+	return at, nil
+}
+
+// parseTime reads a time, or a number of seconds, milliseconds, microseconds or nanoseconds since 1970.
+// It returns a time without a zone as if it were in UTC, and the zero time for any other text.
+func parseTime(text string) (_ time.Time, zoned bool) {
+	const lastSecond = 1e11 // in the year 5138, which as milliseconds is in 1973
+	if text == "infinity" {
+		return time.Unix(lastSecond, 0), true
+	}
+	if seconds, err := strconv.ParseFloat(text, 64); err == nil && seconds > 0 && seconds < 1e19 {
+		for seconds > lastSecond {
+			seconds /= 1000
+		}
+		return time.UnixMilli(int64(seconds * 1000)), true
+	}
+	return relay.ParseTime(text)
+}

@@ -1,0 +1,3 @@
+-- Written by sync of Sequelize 6.37.8.
+DO 'BEGIN CREATE TYPE "public"."enum_workpull_outbox_priority" AS ENUM(''high'', ''normal'', ''low''); EXCEPTION WHEN duplicate_object THEN null; END';
+CREATE TABLE IF NOT EXISTS "workpull_outbox" ("id"   SERIAL , "body" JSONB, "contentType" VARCHAR(255), "headers" JSONB, "priority" "public"."enum_workpull_outbox_priority", "groupName" VARCHAR(255), "runAt" TIMESTAMP WITH TIME ZONE, "maxAttempts" INTEGER NOT NULL DEFAULT 0, "relayError" VARCHAR(255), "createdAt" TIMESTAMP WITH TIME ZONE NOT NULL, "updatedAt" TIMESTAMP WITH TIME ZONE NOT NULL, PRIMARY KEY ("id"));
