@@ -71,7 +71,7 @@ func tryConsumer(ctx context.Context, config *Config, mayBeClassic bool) (*consu
 	canceled := c.channel.NotifyCancel(make(chan string, 2))
 	go func() {
 		for range canceled {
-			c.end(errors.New("the broker has canceled the subscription, because the queue is deleted or unavailable"))
+			c.end(errors.New("the broker has canceled the subscription, because the queue is deleted or unavailable, or a message was held for its consumer timeout"))
 		}
 	}()
 	err = c.do(ctx, func() error { return c.subscribe(tagOf(0), 1) })

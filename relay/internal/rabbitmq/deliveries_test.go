@@ -148,8 +148,11 @@ func TestAnAutoDeleteQueueOutlastsTheChangesOfTheWindow(t *testing.T) {
 		require.NoError(r, err)
 		r.startProducer("--max-pending=20")
 		r.publish(numbered("m", 200)...)
-		r.startRelay().Await(r, noRoom)
+		relay := r.startRelay()
+		relay.Await(r, noRoom)
 		r.awaitRuns(r.startWorker(), 200)
+		relay.stop()
+		r.startRelay().Await(r, "without auto-delete")
 	})
 }
 

@@ -62,7 +62,8 @@ func checkAccess(ctx context.Context, config *Config) (*amqp.Queue, error) {
 	defer p.end(net.ErrClosed)
 	found, err := p.inspect(ctx, config.Queue)
 	if found == nil {
-		return nil, cmp.Or(err, fmt.Errorf("the queue %q does not exist in the URL's virtual host, or its node is down", config.Queue))
+		return nil, cmp.Or(err, fmt.Errorf("the queue %q does not exist in the URL's virtual host, or its node is down; "+
+			"the relay does not create it, so declare it with its bindings, as durable and without auto-delete", config.Queue))
 	}
 	return found, p.tryCopy(ctx, config.setAsideQueue())
 }
