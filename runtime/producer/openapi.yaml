@@ -114,6 +114,10 @@ paths:
           in: header
           schema: {type: boolean, enum: [true]}
           description: A producer with a memory queue refuses the batch.
+        - name: Workpull-Source
+          in: header
+          schema: {type: string, maxLength: 300, example: mails}
+          description: The queue or table that the lines come from. A line whose id belongs to other work from elsewhere gets the id `ID@SOURCE`.
         - name: Prefer
           in: header
           schema: {type: string, example: wait=0}
@@ -128,6 +132,7 @@ paths:
           content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}}
         "204":
           description: The batch has `Workpull-Durable` and no body, and the producer would take one with jobs.
+          headers: {Workpull-Source: {schema: {type: string}, description: That of the request. It shows that the producer tells sources apart.}}
         "422":
           description: A line is refused. Do not repeat the whole batch. Each line's answer says what to do.
           headers: {Workpull-Combine: {$ref: "#/components/headers/Combine"}}
@@ -565,7 +570,7 @@ components:
       type: object
       properties:
         known: {type: boolean, description: The id already has a job. It is absent if the request created the job.}
-        sameBody: {type: boolean, description: Whether that job has the same body. It is absent if the bodies were not compared.}
+        sameBody: {type: boolean, description: Whether that job has the same body and kind. It is absent if they were not compared.}
     Submission:
       allOf:
         - $ref: "#/components/schemas/JobAnswer"
