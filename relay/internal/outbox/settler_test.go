@@ -36,16 +36,14 @@ func TestRefusedRows(t *testing.T) {
 		r := s.usual(t, "ALTER TABLE workpull_outbox ALTER relay_error TYPE varchar(255)")
 		r.start()
 		for id, c := range map[string]struct{ column, value, reason string }{
-			"":            {"priority", "NULL", "no id"},
-			"workpull:7":  {"priority", "NULL", "workpull:"},
-			"type":        {"content_type", "'not a type'", "not a type"},
-			"headers":     {"headers", `'["a"]'`, "an array"},
-			"header-name": {"headers", `'{"a\u0001b": "c"}'`, "header name"},
-			"group":       {"group_name", "(SELECT string_agg(md5(i::text), '') FROM generate_series(1, 500) i)", "128"},
-			"run-at":      {"run_at", "'infinity'", "infinity"},
-			"deadline":    {"deadline", "now() - interval '1 hour'", "deadline"},
-			"attempts":    {"max_attempts", "0", "1000"},
-			"timeout":     {"timeout", "'1 year'", "168h"},
+			"":           {"priority", "NULL", "no id"},
+			"workpull:7": {"priority", "NULL", "workpull:"},
+			"headers":    {"headers", `'["kind", "mail"]'`, "not a JSON object"},
+			"group":      {"group_name", "(SELECT string_agg(md5(i::text), '') FROM generate_series(1, 500) i)", "128"},
+			"run-at":     {"run_at", "'infinity'", "infinity"},
+			"deadline":   {"deadline", "now() - interval '1 hour'", "deadline"},
+			"attempts":   {"max_attempts", "0", "1000"},
+			"timeout":    {"timeout", "'1 year'", "168h"},
 		} {
 			r.exec("INSERT INTO workpull_outbox (id, body, " + c.column + ") VALUES ('" + id + "', '{}', " + c.value + ")")
 			assert.Contains(t, r.reason(id), c.reason)
@@ -87,7 +85,7 @@ func TestRefusedRows(t *testing.T) {
 		"a trigger that fails":            trigger("UPDATE", "RAISE 'rows are immutable';"),
 		"a trigger that skips the update": trigger("UPDATE", "RETURN NULL;"),
 		"a trigger that clears it":        trigger("UPDATE", "NEW.relay_error = NULL; RETURN NEW;"),
-		"a short column":                  "ALTER TABLE workpull_outbox ALTER relay_error TYPE varchar(5)",
+		"a constraint":                    "ALTER TABLE workpull_outbox ADD CHECK (length(relay_error) < 5)",
 	} {
 		t.Run("a row is skipped if its reason meets "+name, func(t *testing.T) {
 			bad := []string{"workpull:1", "workpull:2", "workpull:3", "workpull:4", "workpull:5"}
@@ -128,6 +126,20 @@ func TestRowsThatCannotBeDeleted(t *testing.T) {
 			r.leaves("kept")
 			assert.EqualValues(t, 2, batches.Load())
 			assert.Zero(t, r.log.Count(failure))
+		})
+	}
+
+	for name, cascade := range map[string]string{
+		"a cascade": "ALTER TABLE workpull_outbox ADD parent bigint REFERENCES workpull_outbox ON DELETE CASCADE; UPDATE workpull_outbox SET parent = 1",
+		"a deferred trigger": `CREATE FUNCTION own() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN DELETE FROM workpull_outbox WHERE OLD.seq = 1; RETURN NULL; END $$;
+			CREATE CONSTRAINT TRIGGER own AFTER DELETE ON workpull_outbox INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION own()`,
+	} {
+		t.Run(name+" deletes no row that is not a job yet", func(t *testing.T) {
+			r := s.usual(t, insert("parent"), "INSERT INTO workpull_outbox (id, body, priority) VALUES ('"+name+"', '{}', 'low')", cascade)
+			r.start()
+			assert.Contains(t, r.reason("parent"), "would delete other rows")
+			r.leaves("parent")
+			r.producer.Job(t, name)
 		})
 	}
 
@@ -209,6 +221,16 @@ func TestADatabaseThatFailsBetweenSubmitAndDelete(t *testing.T) {
 		r.exec("TRUNCATE workpull_outbox;" + insert("in-its-place"))
 		r.logIn(r.schema, "secret")
 		r.producer.Job(t, "in-its-place")
+	})
+
+	t.Run("a new row with the place and the id of a stored one is not deleted", func(t *testing.T) {
+		r := s.usual(t, insert("reused"))
+		cut(r)
+		r.start()
+		r.log.Await(t, failure)
+		r.exec("TRUNCATE workpull_outbox; INSERT INTO workpull_outbox (id, body) VALUES ('reused', '2')")
+		r.logIn(r.schema, "secret")
+		assert.Contains(t, r.reason("reused"), "another")
 	})
 
 	t.Run("a relay that stops makes a last attempt", func(t *testing.T) {

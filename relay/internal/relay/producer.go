@@ -74,6 +74,7 @@ func (p *Producer) Submit(ctx context.Context, messages []Message) ([]Outcome, e
 			outcomes[i] = p.Refused(err.Error())
 			continue
 		}
+		p.monitor.warn(&messages[i])
 		line.MayBeRenamed = true
 		if !httpapi.FitsBatch(len(r.lines)+1, r.bytes+len(line.Text)) {
 			if err := p.send(ctx, r); err != nil {
