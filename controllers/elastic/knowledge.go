@@ -41,7 +41,7 @@ func (n *knowledge) jobs() *scaling.Snapshot {
 		At: n.heard, Waiting: count(s.Waiting), Buffered: count(s.Buffered), Running: count(s.Running), Delayed: count(s.Delayed),
 		ArrivalRate: pointer(s.ArrivalRate), ServiceRate: pointer(s.ServiceRate), JobTime: pointer(s.JobTime), RejectionRate: n.rejections,
 		Blocked: number(s.Blocked), FullGroups: s.FullGroups, DeclinedInARow: number(s.DeclinedInARow), DeadlineSlots: number(s.DeadlineSlots), AvoidedSlots: number(s.AvoidedSlots),
-		Urgent: number(s.Urgent), Alone: number(s.Alone),
+		Urgent: number(s.Urgent), Alone: number(s.Alone), InSources: number(s.InSources),
 	}
 	out.UrgentLifetime, _ = s.UrgentLifetime.Get()
 	if confirmed, known := s.Confirmed.Get(); known {

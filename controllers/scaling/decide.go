@@ -343,7 +343,7 @@ func (d *deciding) numbers(v *view) Numbers {
 	n.OnLeaving = d.leaving
 	if s := d.producer.Snapshot; s != nil {
 		n.Waiting, n.Buffered, n.Running, n.Delayed = s.Waiting, s.Buffered, s.Running, s.Delayed
-		n.ArrivalRate, n.ServiceRate = s.ArrivalRate, s.ServiceRate
+		n.ArrivalRate, n.ServiceRate, n.InSources = s.ArrivalRate, s.ServiceRate, s.InSources
 	}
 	if v.Autoscaling != nil {
 		n.JobTime, n.Measured = d.demand.time(v.Autoscaling)

@@ -15,8 +15,8 @@ const unusual = 3
 
 // demand is the jobs of a producer, as far as they are known.
 type demand struct {
-	jobs       float64 // waiting, buffered and running
-	queued     float64 // waiting and buffered
+	jobs       float64 // queued and running
+	queued     float64 // waiting, buffered and in sources
 	running    float64
 	arrivals   float64 // jobs per second; zero if not measured
 	flow       float64 // the lower of the arrival rate and the service rate, in jobs per second
@@ -70,6 +70,7 @@ func demandOf(s *Snapshot, leaving int, h History) demand {
 	if avoided := float64(s.AvoidedSlots); d.queued > 0 {
 		d.jobs, d.running, d.overdue = d.jobs+avoided, d.running+avoided, d.overdue+avoided
 	}
+	d.addSources(s)
 	return d
 }
 

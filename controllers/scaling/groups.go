@@ -1,6 +1,10 @@
 package scaling
 
-import "github.com/workpull/operator/internal/fullgroups"
+import (
+	"math"
+
+	"github.com/workpull/operator/internal/fullgroups"
+)
 
 // slotsInGroups is the sum of the slots for each class of full groups and for all other jobs, and the limit that reduced
 // it. Blocked jobs count, so that a full group gets all the slots that it may use. It gets no more.
@@ -10,6 +14,7 @@ func (d demand) slotsInGroups(s *Snapshot, p plan) (float64, Limit) {
 	forFull, by := 0.0, Unlimited
 	for i := 0; d.blocked > 0 && i < len(s.FullGroups); i++ {
 		c := s.FullGroups[i]
+		c.Blocked = int(math.Ceil(float64(c.Blocked) * (d.blocked / float64(s.Blocked)))) // with its part of the sources' messages
 		slots, _ := d.take(c, s.BlockedRate*float64(c.Blocked)/d.blocked).slots(full)
 		if slots > float64(c.Slots) {
 			slots, by = float64(c.Slots), GroupConcurrency

@@ -153,6 +153,9 @@ func (v *view) demandInWords(n *Numbers, idle, need string) string {
 	if jobs == 1 {
 		verb = "needs"
 	}
+	if n.InSources > 0 {
+		verb = fmt.Sprintf("and %s in sources need", counted(int(n.InSources), "message"))
+	}
 	switch v.cappedBy {
 	case RateLimit:
 		need += " under the producer's rate limit"

@@ -59,6 +59,8 @@ type Snapshot struct {
 	// Running jobs are in the handler of a worker. Delayed jobs wait for their next attempt,
 	// and need no worker until then.
 	Waiting, Buffered, Running, Delayed *int64
+	// InSources counts the messages that stay in their sources, because waiting jobs fill the backlog.
+	InSources int64
 
 	// ArrivalRate is the number of accepted jobs per second, ServiceRate that of confirmed jobs
 	// and RejectionRate that of rejected attempts. All are measured over the same time.

@@ -223,7 +223,7 @@ func snapshotOf(a args, now time.Time) *Snapshot {
 	}
 	s.Waited, s.UrgentLifetime = a.duration("waited", 0), a.duration("lifetime", 0)
 	s.Urgent, s.Alone = orZero(a.int64("urgent")), orZero(a.int64("alone"))
-	s.AvoidedSlots = orZero(a.int64("avoided-slots"))
+	s.AvoidedSlots, s.InSources = orZero(a.int64("avoided-slots")), orZero(a.int64("in-sources"))
 	s.DeclinedInARow, s.DeadlineSlots = orZero(a.int64("declined")), orZero(a.int64("deadline-slots"))
 	if a.has("rate-wait") {
 		s.NextStart = new(now.Add(a.duration("rate-wait", 0)))

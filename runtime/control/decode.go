@@ -92,7 +92,7 @@ func decodeState(s *controlpb.State) State {
 		Session: known(s.Session), Epoch: known(s.Epoch),
 		Waiting: fromNumber(s.Waiting), Buffered: fromNumber(s.Buffered), Running: fromNumber(s.Running), Delayed: fromNumber(s.Delayed), Dead: fromNumber(s.Dead),
 		Scheduled: fromNumber(s.Scheduled), NextDue: fromDurationMillis(s.NextDueMs), DeadlineSlots: fromNumber(s.DeadlineSlots), AvoidedSlots: fromNumber(s.AvoidedSlots),
-		Urgent: fromNumber(s.Urgent), UrgentLifetime: fromDurationMillis(s.UrgentLifetimeMs), Alone: fromNumber(s.Alone),
+		Urgent: fromNumber(s.Urgent), UrgentLifetime: fromDurationMillis(s.UrgentLifetimeMs), Alone: fromNumber(s.Alone), InSources: fromNumber(s.InSources),
 		ArrivalRate: fromRate(s.ArrivalRate), ServiceRate: fromRate(s.ServiceRate),
 		OldestAge: fromDurationMillis(s.OldestAgeMs), UnstartedAge: fromDurationMillis(s.UnstartedAgeMs),
 		Accepted: known(s.Accepted), Confirmed: known(s.Confirmed), Requeued: known(s.Requeued), Rejected: known(s.Rejected), Recalled: known(s.Recalled),

@@ -56,7 +56,7 @@ func encodeState(s *State) *controlpb.State {
 		Session:  pointer(s.Session), Epoch: pointer(s.Epoch),
 		Waiting: number(s.Waiting), Buffered: number(s.Buffered), Running: number(s.Running), Delayed: number(s.Delayed), Dead: number(s.Dead),
 		Scheduled: number(s.Scheduled), NextDueMs: durationMillis(s.NextDue), DeadlineSlots: number(s.DeadlineSlots), AvoidedSlots: number(s.AvoidedSlots),
-		Urgent: number(s.Urgent), UrgentLifetimeMs: durationMillis(s.UrgentLifetime), Alone: number(s.Alone),
+		Urgent: number(s.Urgent), UrgentLifetimeMs: durationMillis(s.UrgentLifetime), Alone: number(s.Alone), InSources: number(s.InSources),
 		ArrivalRate: pointer(s.ArrivalRate), ServiceRate: pointer(s.ServiceRate),
 		OldestAgeMs: durationMillis(s.OldestAge), UnstartedAgeMs: durationMillis(s.UnstartedAge),
 		Accepted: pointer(s.Accepted), Confirmed: pointer(s.Confirmed), Requeued: pointer(s.Requeued),

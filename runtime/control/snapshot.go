@@ -69,6 +69,8 @@ type State struct {
 	Alone Known[int]
 	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
 	AvoidedSlots Known[int]
+	// InSources counts the messages that stay in their sources, because waiting jobs fill the backlog.
+	InSources Known[int]
 	// Authenticates reports whether the intake requires credentials.
 	Authenticates Known[bool]
 	// Blocked is the part of Waiting that cannot start because its groups are full. FullGroups describes those groups.

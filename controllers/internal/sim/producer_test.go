@@ -92,6 +92,8 @@ type producer struct {
 	waiting []*job
 	due     []time.Time // of the scheduled jobs, in order
 
+	inSources int // messages that have found no room yet
+
 	accepted, done     uint64
 	repeats            int // jobs that were interrupted
 	worked             time.Duration
@@ -300,7 +302,7 @@ func (pr *producer) push() {
 		}
 	}
 	s.State = control.State{
-		At: control.Some(now), Session: control.Some(pr.session), Accepted: control.Some(pr.accepted),
+		At: control.Some(now), Session: control.Some(pr.session), Accepted: control.Some(pr.accepted), InSources: control.Some(pr.inSources),
 		Waiting: control.Some(len(pr.waiting)), Buffered: control.Some(0), Running: control.Some(running), Delayed: control.Some(0),
 		ArrivalRate: known(pr.arrivals.PerSecond()), ServiceRate: known(pr.services.PerSecond()), JobTime: known(pr.jobTime.Mean()),
 	}

@@ -244,7 +244,9 @@ type State struct {
 	Urgent           *uint64 `protobuf:"varint,33,opt,name=urgent,proto3,oneof" json:"urgent,omitempty"`
 	UrgentLifetimeMs *uint64 `protobuf:"varint,34,opt,name=urgent_lifetime_ms,json=urgentLifetimeMs,proto3,oneof" json:"urgent_lifetime_ms,omitempty"`
 	// The waiting jobs that must run alone in a process.
-	Alone         *uint64 `protobuf:"varint,35,opt,name=alone,proto3,oneof" json:"alone,omitempty"`
+	Alone *uint64 `protobuf:"varint,35,opt,name=alone,proto3,oneof" json:"alone,omitempty"`
+	// The messages that stay in their sources, because waiting jobs fill the backlog.
+	InSources     *uint64 `protobuf:"varint,36,opt,name=in_sources,json=inSources,proto3,oneof" json:"in_sources,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -520,6 +522,13 @@ func (x *State) GetUrgentLifetimeMs() uint64 {
 func (x *State) GetAlone() uint64 {
 	if x != nil && x.Alone != nil {
 		return *x.Alone
+	}
+	return 0
+}
+
+func (x *State) GetInSources() uint64 {
+	if x != nil && x.InSources != nil {
+		return *x.InSources
 	}
 	return 0
 }
@@ -2282,7 +2291,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\x8f\x0e\n" +
+	"\b_trouble\"\xc2\x0e\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2324,7 +2333,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\ravoided_slots\x18  \x01(\x04H\x1eR\favoidedSlots\x88\x01\x01\x12\x1b\n" +
 	"\x06urgent\x18! \x01(\x04H\x1fR\x06urgent\x88\x01\x01\x121\n" +
 	"\x12urgent_lifetime_ms\x18\" \x01(\x04H R\x10urgentLifetimeMs\x88\x01\x01\x12\x19\n" +
-	"\x05alone\x18# \x01(\x04H!R\x05alone\x88\x01\x01B\r\n" +
+	"\x05alone\x18# \x01(\x04H!R\x05alone\x88\x01\x01\x12\"\n" +
+	"\n" +
+	"in_sources\x18$ \x01(\x04H\"R\tinSources\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2366,7 +2377,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x0e_avoided_slotsB\t\n" +
 	"\a_urgentB\x15\n" +
 	"\x13_urgent_lifetime_msB\b\n" +
-	"\x06_alone\"\\\n" +
+	"\x06_aloneB\r\n" +
+	"\v_in_sources\"\\\n" +
 	"\n" +
 	"FullGroups\x12\x14\n" +
 	"\x05slots\x18\x01 \x01(\rR\x05slots\x12\x1e\n" +
