@@ -30,7 +30,7 @@ type controlService struct {
 	*controlendpoint.Current
 	health *jobs.QueueHealth
 	logger *slog.Logger
-	intake *intake.Intake // its status shows the rates
+	intake *intake.Intake // its status shows the rates, and it knows the backlogs of the sources
 	stop   func()
 
 	authenticates bool // the intake checks credentials
@@ -56,6 +56,8 @@ func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error)
 		return nil, err
 	}
 	s.Authenticates = control.Some(c.authenticates)
+	waiting, _ := s.Waiting.Get()
+	s.InSources = control.Some(c.intake.Sources.Behind(waiting, time.Now()))
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	pauses := map[string]int{}

@@ -9,10 +9,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/podenv"
@@ -126,4 +128,18 @@ func TestControlServiceLeavesThePortsOfTheProducerAlone(t *testing.T) {
 	r := start(t, map[string]string{podenv.LinkPort: port, podenv.ControlPort: port})
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
 	require.Equal(t, podenv.ControlPort, r.logs.line(t, "the control service is off")["setting"])
+}
+
+func TestTheOperatorSeesTheBacklogOfASourceBehindWaitingJobs(t *testing.T) {
+	port := free(t)
+	p, r := inProcess(t, settings(t, map[string]string{podenv.MaxPending: "1", podenv.ControlPort: port}))
+	r.runs(t, p)
+	r.becomesReady(t, "it has started")
+	w := watch(t, port)
+	r.call(t, "POST", "/v1/batch", `{"id":"a","base64":""}`, joboption.SourceHeader, "mails", joboption.BacklogHeader, "28000")
+	w.sees(t, "the messages count", func(v control.View) bool { return v.Snapshot != nil && v.Snapshot.InSources.Is(28000) })
+	r.cancels(t, "a")
+	w.sees(t, "no job waits", func(v control.View) bool {
+		return v.Snapshot.Waiting.Is(0) && assert.Equal(t, control.Some(0), v.Snapshot.InSources)
+	})
 }

@@ -118,6 +118,10 @@ paths:
           in: header
           schema: {type: string, example: wait=0}
           description: With `wait=0`, a line without room in the backlog gets 429 at once. Other preferences are ignored.
+        - name: Workpull-Source-Backlog
+          in: header
+          schema: {type: integer, minimum: 0}
+          description: The number of further messages that are due in the source which `Workpull-Source` names. Autoscaled pools count them for 15 s.
       requestBody:
         required: true
         content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/Batch"}}}

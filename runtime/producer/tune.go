@@ -106,6 +106,7 @@ func (p *process) requestSettings(first *Settings, text string) {
 func (p *process) adopt(s *Settings) {
 	p.settings = s
 	p.jobs.SetMaxPending(s.MaxPending)
+	p.intake.Sources.SetMaxPending(s.MaxPending)
 	p.queueHealth.SetRetryInterval(s.RetryInterval)
 	p.intake.Configure(s.MaxJobBytes, s.changeable())
 }

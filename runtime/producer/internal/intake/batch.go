@@ -45,6 +45,7 @@ func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer b.batch.End()
+	h.backlogs.note(r.Header, time.Now())
 	if prefersNoWait(r) {
 		b.batch.NeverWait()
 	}

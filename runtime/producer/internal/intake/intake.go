@@ -41,6 +41,7 @@ type Timeouts struct {
 // no memory for uploads or downloads.
 type Intake struct {
 	Timeouts *Timeouts
+	Sources  *SourceBacklogs
 
 	jobs        *jobs.Service
 	submissions *submitHandler
@@ -54,6 +55,7 @@ type Intake struct {
 func New(c Config) *Intake {
 	i := &Intake{
 		Timeouts: &Timeouts{Upload: 5 * time.Minute, Silence: httpserver.ReadTimeout},
+		Sources:  &SourceBacklogs{bySource: map[string]sourceBacklog{}},
 		jobs:     c.Jobs, metrics: newMetrics(c.Registry),
 		status:  &statusHandler{jobs: c.Jobs, pods: c.Pods, fixed: c.Status},
 		shedder: &loadShedder{server: c.Server, pacing: new(pacing), limit: c.Budget.Pressure, used: usedMemory, brake: c.Jobs.Brake},
@@ -61,6 +63,7 @@ func New(c Config) *Intake {
 	views := jobViews{pods: c.Pods, keepsResults: c.Status.ResultRetention > 0}
 	i.submissions = &submitHandler{
 		jobs: c.Jobs, server: c.Server, views: views, timeouts: i.Timeouts, uploads: newUploads(c.Budget, c.Jobs.Brake), pacing: i.shedder.pacing, lines: i.metrics.lines,
+		backlogs: i.Sources,
 	}
 	i.routes = newRoutes(i.submissions, &queryHandler{jobs: c.Jobs, views: views}, newResultHandler(c.Jobs, views, c.Budget, c.Status.MaxResultBytes),
 		&changeHandler{jobs: c.Jobs, views: views, logger: c.Logger}, i.status, serveOpenAPI(c.OpenAPI))

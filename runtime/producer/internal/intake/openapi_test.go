@@ -68,13 +68,13 @@ func inputsOf(to route) (names []string) {
 			names = append(names, "query "+name)
 		}
 	}
-	headers := []string{IDHeader, keyHeader, joboption.CombineHeader, joboption.DurableHeader}
+	headers := []string{IDHeader, keyHeader, joboption.CombineHeader, joboption.DurableHeader, joboption.BacklogHeader}
 	for _, option := range joboption.All() {
 		headers = append(headers, option.Header)
 	}
 	for _, name := range headers {
 		request := httptest.NewRequest(to.method, "/", nil)
-		if request.Header.Set(name, "x"); to.reads.ignored(request) == nil {
+		if request.Header.Set(name, "1"); to.reads.ignored(request) == nil {
 			names = append(names, "header "+name)
 		}
 	}

@@ -42,6 +42,7 @@ type submitHandler struct {
 	jobs     *jobs.Service
 	server   *httpserver.Server
 	views    jobViews
+	backlogs *SourceBacklogs
 	timeouts *Timeouts
 	uploads  *uploads
 	pacing   *pacing

@@ -102,6 +102,10 @@ func (in input) ignored(r *http.Request) (notes warnings) {
 			notes.checkHeaderName(name[len(FieldPrefix):])
 		case in == batchInput && (name == joboption.CombineHeader || name == joboption.DurableHeader):
 		case in.submits() && isOptionHeader(name), in == runAtInput && name == runAtHeader:
+		case in == batchInput && name == joboption.BacklogHeader:
+			if _, valid := backlogOf(r.Header); !valid {
+				notes.add("the header %q was ignored; wanted a number of messages", name)
+			}
 		case meantForWorkpull(name):
 			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader(name))
 		case in == jobInput && name == "Content-Type":
