@@ -1,7 +1,6 @@
 package relay
 
 import (
-	"context"
 	"encoding/json"
 	"log/slog"
 	"net"
@@ -9,14 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/relaystatus"
-)
-
-// After a count, the relay rests for countRestFactor times the count's cost, within these bounds.
-const (
-	countRestFactor                     = 50
-	shortestCountRest, longestCountRest = 5 * time.Second, 5 * time.Minute
 )
 
 // healthTimeout bounds the reading of a request to the health address, and the writing of its answer.
@@ -25,13 +17,15 @@ const healthTimeout = 10 * time.Second
 // Counts are the numbers of messages in a source. One that the source cannot know is nil.
 type Counts struct {
 	Waiting, SetAside *int64
+	// Later is the part of Waiting that is known to have a run-at time in the future.
+	Later int64
 	// Cost is how long the source's server has worked on the count. It is 0 for a broker, which has the numbers ready.
 	Cost time.Duration
 }
 
-// serveHealth answers at a listener, and keeps the counts current, until stop is called. A relay that is finishing its
+// serveHealth answers at a listener until stop is called. A relay that is finishing its
 // last batch still answers.
-func serveHealth(ctx context.Context, listener net.Listener, from Source, m *monitor) (stop func()) {
+func serveHealth(listener net.Listener, m *monitor) (stop func()) {
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET "+relaystatus.LivenessPath, func(http.ResponseWriter, *http.Request) {})
 	routes.HandleFunc("GET "+relaystatus.Path, func(w http.ResponseWriter, _ *http.Request) {
@@ -44,22 +38,8 @@ func serveHealth(ctx context.Context, listener net.Listener, from Source, m *mon
 	}
 	var running sync.WaitGroup
 	running.Go(func() { _ = server.Serve(listener) }) // it outlasts temporary errors
-	running.Go(func() { keepCounting(ctx, from, m) })
 	return func() {
 		_ = server.Close()
 		running.Wait()
-	}
-}
-
-// keepCounting does not depend on the producer, because the counts matter most while that is away.
-func keepCounting(ctx context.Context, from Source, m *monitor) {
-	for ctx.Err() == nil {
-		counts, err := from.Count(ctx)
-		if ctx.Err() != nil {
-			return
-		}
-		m.counted(counts, err)
-		rest := min(max(shortestCountRest, countRestFactor*counts.Cost), longestCountRest)
-		_ = httpapi.Sleep(ctx, rest) // the loop ends with ctx
 	}
 }

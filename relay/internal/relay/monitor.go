@@ -18,7 +18,8 @@ const (
 
 // monitor logs what happens to a relay, without repeating itself, and makes its report. It is safe for concurrent use.
 type monitor struct {
-	logger *slog.Logger
+	logger  *slog.Logger
+	backlog backlog
 
 	mu        sync.Mutex
 	condition condition

@@ -141,12 +141,24 @@ func TestTheRestAfterACountFollowsItsCost(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			source := &slowSource{takes: c.takes, cost: c.cost, err: c.err, begins: make(chan time.Time)}
-			ctx, stop := context.WithCancel(t.Context())
-			go keepCounting(ctx, source, &monitor{logger: slog.New(slog.DiscardHandler)})
+			defer new(backlog).keepCounting(t.Context(), source, true, func(Counts, error) {})()
 			first, second := <-source.begins, <-source.begins
 			assert.Equal(t, c.rest, second.Sub(first)-c.takes)
-			stop()
-			time.Sleep(c.takes)
+		})
+	}
+}
+
+func TestAProducerThatBecomesFullBringsOneCountForward(t *testing.T) {
+	for cost, rest := range map[time.Duration]time.Duration{0: 0, 40 * time.Millisecond: 2 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			b, source := new(backlog), &slowSource{cost: cost, begins: make(chan time.Time)}
+			defer b.keepCounting(t.Context(), source, true, func(Counts, error) {})()
+			first := <-source.begins
+			b.full()
+			second := <-source.begins
+			assert.Equal(t, rest, second.Sub(first))
+			b.full()
+			assert.Equal(t, shortestCountRest, (<-source.begins).Sub(second))
 		})
 	}
 }

@@ -74,7 +74,9 @@ func (p *Producer) send(ctx context.Context, r request) error {
 	p.used.Store(true)
 	resume := p.monitor.interrupt(fmt.Errorf("the producer at %s has not answered a batch for %s", p.api.URL, patience))
 	defer resume()
-	err := p.api.SubmitBatch(ctx, httpapi.Batch{Lines: r.lines, Decided: func(answers []httpapi.Outcome) error {
+	api := p.monitor.backlog.announcing(p.api, len(r.lines))
+	err := api.SubmitBatch(ctx, httpapi.Batch{Lines: r.lines, Decided: func(answers []httpapi.Outcome) error {
+		p.monitor.backlog.decided(len(answers))
 		for i := range answers {
 			*r.outcomes[answers[i].Index] = p.outcomeOf(&answers[i])
 		}
@@ -86,6 +88,7 @@ func (p *Producer) send(ctx context.Context, r request) error {
 		return nil
 	case httpapi.Refused(err, http.StatusTooManyRequests):
 		p.monitor.full(refusal.Problem)
+		p.monitor.backlog.full()
 		return ErrFull
 	case refused && refusal.Status == http.StatusRequestEntityTooLarge:
 		return p.sendHalves(ctx, r, refusal)

@@ -25,7 +25,7 @@ type Source interface {
 	// Run connects, and submits messages until ctx ends or something fails. It is called again after a failure.
 	Run(ctx context.Context, to *Producer) error
 	// Count counts the messages, at a cost that does not grow beyond relaystatus.MaxCount of them. It is called from another
-	// goroutine, also between two calls of Run, and only if the relay has a health address. It may return some counts with an error.
+	// goroutine, also between two calls of Run. It may return some counts with an error.
 	Count(ctx context.Context) (Counts, error)
 	// Close makes a last attempt to remove the messages that have become jobs, if a failure has left some.
 	Close(ctx context.Context) error
@@ -40,8 +40,9 @@ func Run(ctx context.Context, from Source, to Address, health net.Listener, logg
 	defer closeSource(ctx, from, logger)
 	m := &monitor{logger: logger}
 	if health != nil {
-		defer serveHealth(ctx, health, from, m)()
+		defer serveHealth(health, m)()
 	}
+	defer m.backlog.keepCounting(ctx, from, health != nil, m.counted)()
 	for pause := firstRetry; ; pause = min(2*pause, longestRetry) {
 		err := connect(ctx, from, to, m)
 		if ctx.Err() != nil {
