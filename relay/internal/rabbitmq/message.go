@@ -32,6 +32,7 @@ func messageOf(d *amqp.Delivery) relay.Message {
 		{Name: "amqp-reply-to", Value: d.ReplyTo},
 		{Name: "amqp-content-encoding", Value: d.ContentEncoding},
 		{Name: "amqp-app-id", Value: d.AppId},
+		priorityOf(d.Priority),
 	})...)
 	if !d.Timestamp.IsZero() {
 		headers = append(headers, broker.Header{Name: "amqp-timestamp", Value: fmt.Sprint(d.Timestamp.Unix())}) // many publishers send milliseconds

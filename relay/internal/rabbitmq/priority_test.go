@@ -1,0 +1,24 @@
+package rabbitmq
+
+import (
+	"cmp"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+	"github.com/stretchr/testify/assert"
+
+	"github.com/workpull/operator/job"
+)
+
+func TestAHighPriorityOfTheBrokerMakesAHighJob(t *testing.T) {
+	eachVersion(t, func(r *rig) {
+		r.declare(mails, "classic", amqp.Table{"x-max-priority": 10})
+		r.publish(amqp.Publishing{MessageId: "none"}, amqp.Publishing{MessageId: "four", Priority: 4},
+			amqp.Publishing{MessageId: "five", Priority: 5}, amqp.Publishing{MessageId: "nine", Priority: 9},
+			amqp.Publishing{MessageId: "header", Priority: 9, Headers: amqp.Table{"Workpull-Priority": "low"}})
+		r.startRelay()
+		for id, want := range map[string]job.Priority{"none": job.Normal, "four": job.Normal, "five": job.High, "nine": job.High, "header": job.Low} {
+			assert.Equal(r, want, cmp.Or(r.producer.Job(r, id).Options.Priority, job.Normal), id)
+		}
+	})
+}
