@@ -69,6 +69,7 @@ func (c *counter) count(ctx context.Context, name string, l *ledger) (counts rel
 		}
 		return err
 	})
+	c.table.estimateLater(b, &counts)
 	b.Queue(c.table.countMarked()).QueryRow(func(row pgx.Row) (err error) {
 		var rows int64
 		if err = row.Scan(&rows); err == nil {

@@ -49,6 +49,19 @@ func TestCounts(t *testing.T) {
 		assert.Equal(t, "0 1", r.counts())
 	})
 
+	for column, tomorrow := range map[string]string{
+		"run_at": "now() + '1 day'", `"runAt"`: "localtimestamp + '1 day'", "available_at": "extract(epoch FROM now())::bigint + 86400",
+	} {
+		t.Run("tell the rows for tomorrow by "+column, func(t *testing.T) {
+			r := s.rig(t, fmt.Sprintf(`CREATE TABLE workpull_outbox AS SELECT i AS id, '' AS body, localtimestamp AS created_at,
+				CASE WHEN i > 1000 THEN %s END AS %s FROM generate_series(1, 4000) i`, tomorrow, column))
+			require.Equal(t, "4000 0", r.counts())
+			counts, err := r.source.Count(await.Context(t))
+			require.NoError(t, err)
+			assert.InDelta(t, 3000, counts.Later, 200)
+		})
+	}
+
 	t.Run("stop before the end of a large table", func(t *testing.T) {
 		r := s.rig(t, "CREATE UNLOGGED TABLE workpull_outbox AS SELECT i AS id, '' AS body FROM generate_series(1, 120000) i")
 		assert.Equal(t, fmt.Sprint(relaystatus.MaxCount+10_000, 0), r.counts())

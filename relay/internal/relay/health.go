@@ -17,7 +17,7 @@ const healthTimeout = 10 * time.Second
 // Counts are the numbers of messages in a source. One that the source cannot know is nil.
 type Counts struct {
 	Waiting, SetAside *int64
-	// Later is the part of Waiting that is known to have a run-at time in the future.
+	// Later estimates the part of Waiting that has a run-at time in the future. It is 0 if the source cannot tell.
 	Later int64
 	// Cost is how long the source's server has worked on the count. It is 0 for a broker, which has the numbers ready.
 	Cost time.Duration
