@@ -69,7 +69,7 @@ func (c *Combiner) submit(ctx context.Context, client *Client, s Submission, alo
 	if err != nil || len(text) > maxCombinedLine {
 		return alone(false)
 	}
-	request, index := c.add(client, Line{s.ID, text})
+	request, index := c.add(client, Line{ID: s.ID, Text: text})
 	select {
 	case <-request.answered:
 	case <-ctx.Done():

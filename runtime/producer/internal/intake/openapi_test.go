@@ -68,7 +68,7 @@ func inputsOf(to route) (names []string) {
 			names = append(names, "query "+name)
 		}
 	}
-	headers := []string{IDHeader, keyHeader, joboption.CombineHeader, joboption.DurableHeader, joboption.BacklogHeader}
+	headers := []string{IDHeader, keyHeader, joboption.CombineHeader, joboption.DurableHeader, joboption.SourceHeader, joboption.BacklogHeader}
 	for _, option := range joboption.All() {
 		headers = append(headers, option.Header)
 	}
