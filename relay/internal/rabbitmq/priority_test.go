@@ -18,7 +18,7 @@ func TestAHighPriorityOfTheBrokerMakesAHighJob(t *testing.T) {
 			amqp.Publishing{MessageId: "header", Priority: 9, Headers: amqp.Table{"Workpull-Priority": "low"}})
 		r.startRelay()
 		for id, want := range map[string]job.Priority{"none": job.Normal, "four": job.Normal, "five": job.High, "nine": job.High, "header": job.Low} {
-			assert.Equal(r, want, cmp.Or(r.producer.Job(r, id).Options.Priority, job.Normal), id)
+			assert.Equal(r, want, cmp.Or(r.producer.Job(r, id).Priority, job.Normal), id)
 		}
 	})
 }
