@@ -22,3 +22,16 @@ func TestAHighPriorityOfTheBrokerMakesAHighJob(t *testing.T) {
 		}
 	})
 }
+
+func TestAnUrgentMessagePassesMoreMessagesThanTheDefaultBacklog(t *testing.T) {
+	eachVersion(t, func(r *rig) {
+		r.declare(mails, "classic", nil)
+		bulk := numbered("m", 13_000)
+		for i := range bulk {
+			bulk[i].Headers = amqp.Table{"Workpull-Priority": "low", "Workpull-Group": "noisy"}
+		}
+		r.publish(append(bulk, amqp.Publishing{MessageId: "urgent", Priority: 9})...)
+		r.startRelay()
+		assert.Equal(r, job.High, r.producer.Job(r, "urgent").Priority, "it is stored although no worker makes room")
+	})
+}
