@@ -51,6 +51,7 @@ func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer batch.End()
+	h.backlogs.note(r.Header, time.Now())
 	if prefersNoWait(r) {
 		batch.NeverWait()
 	}
