@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/client"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
@@ -74,6 +75,35 @@ var cases = []clientCase{
 			require.Len(t, receipt.Warnings, 1)
 		}
 		require.Equal(t, "first", string(u.result("known").Base64))
+	}},
+	{"receipts and refusals have the comparison", func(t *testing.T, u *user) {
+		for _, first := range u.submitMany(named("monday", "die")...).ok(t).Jobs {
+			require.Empty(t, first.Comparison)
+			u.result(first.ID)
+		}
+		for _, c := range []struct {
+			id, text string
+			faults   []fault
+			known    bool
+			want     client.Comparison
+		}{
+			{"monday", "monday", nil, true, client.Same},
+			{"monday", "tuesday", nil, true, client.Different},
+			{"monday", "tuesday", []fault{hideComparison}, true, client.NotCompared},
+			{"monday", "monday", []fault{loseAnswer, pass}, false, ""},
+			{"monday", "tuesday", []fault{loseAnswer, pass}, true, client.Different},
+			{"monday", "tuesday", []fault{loseAnswer, hideComparison}, false, client.NotCompared},
+			{"", "tuesday", []fault{loseAnswer, hideComparison}, false, ""},
+			{"die", "die", nil, false, client.Same},
+			{"die", "tuesday", nil, false, client.Different},
+			{"die", "tuesday", []fault{hideComparison}, false, client.NotCompared},
+		} {
+			u.spoil(slices.Repeat(c.faults, 2)...)
+			for _, o := range u.bothWays(newJob{ID: c.id, Text: c.text}) {
+				require.Equal(t, []any{c.known, c.want, c.id == "die"}, []any{o.Known, o.Comparison, o.Status == 409}, "%+v", c)
+			}
+		}
+		require.Empty(t, u.cancel("monday").refused(t, 409, "confirmed").Comparison)
 	}},
 	{"every option arrives", func(t *testing.T, u *user) {
 		at := tomorrow()

@@ -102,6 +102,14 @@ func TestCombinedSubmissions(t *testing.T) {
 			got.ID = want.ID
 			require.Equal(t, want, got, name)
 		}
+		for want, f := range map[client.Comparison]fault{client.Different: pass, client.NotCompared: hideComparison} {
+			c, g := busyClient(t, r, client.Config{}, pass)
+			g.spoil(f)
+			receipt, err := c.Submit(t.Context(), client.Job{ID: "done", Body: []byte("y")})
+			require.NoError(t, err)
+			require.Equal(t, combinedOnly, g.submissions())
+			require.Equal(t, want, receipt.Comparison())
+		}
 	})
 	t.Run("many callers get their own receipts", func(t *testing.T) {
 		c, g := busyClient(t, r, client.Config{}, pass)

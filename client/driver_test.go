@@ -78,6 +78,8 @@ type outcome struct {
 	Reason   string   `json:"reason"`
 	Known    bool     `json:"known"`
 	Warnings []string `json:"warnings"`
+	// Comparison is that of a receipt or a refusal.
+	Comparison client.Comparison `json:"comparison"`
 
 	// Progress is that of get.
 	Progress *job.Progress `json:"progress"`
@@ -177,7 +179,7 @@ func (n newJob) inGo() client.Job {
 }
 
 func outcomeOf(r client.Receipt, err error) outcome {
-	return outcome{ID: r.ID, State: string(r.State), Known: r.Known, Warnings: r.Warnings}.with(err)
+	return outcome{ID: r.ID, State: string(r.State), Known: r.Known, Warnings: r.Warnings, Comparison: r.Comparison()}.with(err)
 }
 
 func (o outcome) with(err error) outcome {
@@ -189,7 +191,7 @@ func (o outcome) with(err error) outcome {
 		o.Error = "batch"
 	case isRefused:
 		if o.Error, o.Status, o.Wanted = "refused", refused.Status, refused.Wanted; refused.Job != nil {
-			o.State, o.Reason = string(refused.Job.State), refused.Job.Reason
+			o.State, o.Reason, o.Comparison = string(refused.Job.State), refused.Job.Reason, refused.Comparison()
 		}
 	case errors.Is(err, client.ErrUnavailable):
 		o.Error = "unavailable"

@@ -116,6 +116,14 @@ func cutAnswer(w http.ResponseWriter, r *http.Request, producer http.Handler) {
 	_, _ = w.Write(whole.Body.Next(whole.Body.Len() / 2))
 }
 
+// hideComparison answers as v0.4.0 does for a job that finished before a restart.
+func hideComparison(w http.ResponseWriter, r *http.Request, producer http.Handler) {
+	whole := httptest.NewRecorder()
+	producer.ServeHTTP(whole, r)
+	body := strings.NewReplacer(`"sameBody"`, `"hidden"`, `"warnings"`, `"unsaid"`).Replace(whole.Body.String())
+	reply(whole.Code, body, "Content-Type", whole.Header().Get("Content-Type"))(w, r, nil)
+}
+
 // reply answers by itself. The headers are pairs of a name and a value.
 func reply(status int, body string, headers ...string) fault {
 	return func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {

@@ -16,7 +16,7 @@ type Receipt struct {
 	ID    string
 	State job.State
 	// Known is set if the id had a job before the call, so that the call created none. It is not set
-	// if an unanswered request of the same call may have created the job.
+	// if an unanswered request of the same call may have created the job. See also [Receipt.Comparison].
 	Known bool
 	// Warnings name what the producer has ignored or doubts.
 	Warnings []string
@@ -25,6 +25,7 @@ type Receipt struct {
 // Submit returns when a job is accepted. A durable queue has stored it by then.
 // Concurrent calls with small jobs can share a request.
 func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
+	given := j
 	j, err := j.complete()
 	if err == nil {
 		err = c.checkOptions(ctx, j)
@@ -33,7 +34,7 @@ func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
 		return Receipt{ID: j.ID}, err
 	}
 	receipt, err := c.api.Submit(ctx, httpapi.Submission{ID: j.ID, Header: j.requestHeader(), Body: j.Body, Line: j.line})
-	return Receipt(receipt), publicError(err)
+	return publicAnswer(&given, receipt, err)
 }
 
 // SubmitMany submits any number of jobs in batches, and returns a receipt for each. If that fails for
@@ -53,7 +54,7 @@ func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) 
 	err := c.checkOptions(ctx, jobs...)
 	for first := 0; first < len(lines) && err == nil; {
 		end := first + nextBatch(lines[first:])
-		err = c.submitBatch(ctx, lines[first:end], receipts[first:end], errs[first:end])
+		err = c.submitBatch(ctx, jobs[first:end], lines[first:end], receipts[first:end], errs[first:end])
 		first = end
 	}
 	failUndecided(receipts, errs, err)
@@ -75,14 +76,14 @@ func nextBatch(lines []httpapi.Line) int {
 }
 
 // submitBatch sets the receipt or the error of each decided line. It returns an error if later batches would fail too.
-func (c *Client) submitBatch(ctx context.Context, lines []httpapi.Line, receipts []Receipt, errs []error) error {
+func (c *Client) submitBatch(ctx context.Context, jobs []Job, lines []httpapi.Line, receipts []Receipt, errs []error) error {
 	err := c.api.SubmitBatch(ctx, httpapi.Batch{Lines: lines, Decided: func(outcomes []httpapi.Outcome) error {
 		for _, o := range outcomes {
+			var refusal error
 			if o.Problem != "" {
-				errs[o.Index] = publicError(&o.Refusal)
-			} else {
-				receipts[o.Index] = Receipt(o.Receipt)
+				o.ID, refusal = lines[o.Index].ID, &o.Refusal
 			}
+			receipts[o.Index], errs[o.Index] = publicAnswer(&jobs[o.Index], o.Receipt, refusal)
 		}
 		return nil
 	}})

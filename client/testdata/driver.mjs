@@ -16,6 +16,9 @@ function job({ text, base64, runAt, deadline, timeout, ...same }) {
   };
 }
 
+/** @param {import("workpull").Receipt} fields */
+const receipt = (fields) => ({ ...fields, comparison: fields.comparison });
+
 /** @param {any} call */
 async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit }) {
   const settings = { retryForMs: retryFor && retryFor * 1000, requestTimeoutMs: requestTimeout && requestTimeout * 1000, headers };
@@ -24,9 +27,9 @@ async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, m
   clients.set(key, client);
   switch (method) {
     case "submit":
-      return client.submit(job(jobs[0]));
+      return receipt(await client.submit(job(jobs[0])));
     case "submitMany":
-      return { jobs: await client.submitMany((jobs ?? []).map(job)) };
+      return { jobs: (await client.submitMany((jobs ?? []).map(job))).map(receipt) };
     case "get":
       return client.get(id);
     case "result": {
@@ -46,10 +49,11 @@ async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, m
 function failure(error) {
   const outcome = { message: error.message, id: error.id };
   if (error instanceof RefusedError) {
-    return { ...outcome, error: "refused", status: error.status, wanted: error.wanted, state: error.job?.state, reason: error.job?.reason };
+    const { status, wanted, comparison } = error;
+    return { ...outcome, error: "refused", status, wanted, comparison, state: error.job?.state, reason: error.job?.reason };
   }
   if (error instanceof BatchError) {
-    return { ...outcome, error: "batch", jobs: error.outcomes.map((each) => (each instanceof Error ? failure(each) : each)) };
+    return { ...outcome, error: "batch", jobs: error.outcomes.map((each) => (each instanceof Error ? failure(each) : receipt(each))) };
   }
   if (error.name === "TimeoutError") return { ...outcome, error: "limit" };
   return { ...outcome, error: error instanceof UnavailableError ? "unavailable" : "other" };

@@ -26,6 +26,9 @@ export type Job = ({ json: unknown; body?: undefined } | { body: string | Uint8A
 
 export type State = "scheduled" | "waiting" | "running" | "delayed" | "dead" | "confirmed" | "dropped";
 
+/** How a submission compares with the job that had its id already. */
+export type Comparison = "same" | "different" | "notCompared";
+
 /** An accepted job. */
 export interface Receipt {
   id: string;
@@ -33,6 +36,8 @@ export interface Receipt {
   /** The id had a job before the call. */
   known: boolean;
   warnings: string[];
+  /** It is absent if the call created the job. If you choose ids, check it before you use the result. It is not enumerable. */
+  readonly comparison?: Comparison;
 }
 
 /** A job's fields, as the producer sends them. Times are in RFC 3339. */
@@ -98,6 +103,8 @@ export class WorkpullError extends Error {
 /** The producer would refuse the same request again. `job` is set for the statuses 409 and 410. */
 export class RefusedError extends WorkpullError {
   override name = "RefusedError";
+  /** As in Receipt, for a submission with the status 409. */
+  declare readonly comparison?: Comparison;
   constructor(readonly status: number, readonly error: string, readonly wanted: string, readonly job?: JobInfo) {
     super(`${error}; wanted ${wanted}`);
   }
@@ -182,7 +189,7 @@ export class Client {
         return sent.receipt(answer.job(sent.id));
       });
     } catch (error) {
-      if (error instanceof WorkpullError && error !== signal?.reason) error.id = sent.id;
+      if (error instanceof WorkpullError && error !== signal?.reason) sent.describe(error);
       throw error;
     }
   }
@@ -285,7 +292,7 @@ export class Client {
         cause ??= refusal(reply.status, reply);
         continue;
       }
-      job.outcome = reply.status < 300 ? job.receipt(reply) : errorFor(job.id, refusal(reply.status, reply));
+      job.outcome = reply.status < 300 ? job.receipt(reply) : job.describe(refusal(reply.status, reply));
       retry.since = performance.now();
       retry.failures = 0;
     }
@@ -350,11 +357,14 @@ type Bytes = Uint8Array<ArrayBuffer>;
 type Line = { job: Submission; bytes: Bytes };
 type Retry = { since: number; failures: number; last?: Temporary };
 /** One JSON object of an answer. Any field can be absent until `names` or `refuses` has checked it. */
-type Reply = JobInfo & Partial<Receipt> & { status: number; error: string; wanted: string; line?: number; unreadFrom?: number; openapi?: string };
+type Reply = JobInfo & Partial<Receipt> & {
+  status: number; error: string; wanted: string; sameBody?: boolean; line?: number; unreadFrom?: number; openapi?: string;
+};
 
 /** A checked and encoded job, and what a call has learned about it. */
 class Submission {
   readonly id: string;
+  readonly generated: boolean; // so no other job has the id
   readonly kind: "json" | "text" | "base64";
   readonly body: Bytes;
   readonly contentType: string;
@@ -371,6 +381,7 @@ class Submission {
     need(body !== undefined, "json must be a value that JSON can represent");
     need(typeof body === "string" || is(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
     this.id = job.id === undefined ? newId() : checkId(job.id);
+    this.generated = job.id === undefined;
     this.kind = job.body === undefined ? "json" : typeof body === "string" ? "text" : "base64";
     this.body = typeof body === "string" ? encode(body) : new Uint8Array(body);
     const usual = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" }[this.kind];
@@ -395,7 +406,22 @@ class Submission {
   }
 
   receipt(reply: Reply): Receipt {
-    return { id: this.id, state: reply.state, known: reply.known === true && !this.inDoubt, warnings: reply.warnings ?? [] };
+    const known = reply.known === true && (!this.inDoubt || reply.sameBody === false);
+    return this.withComparison({ id: this.id, state: reply.state, known, warnings: reply.warnings ?? [] }, reply);
+  }
+
+  /** Adds to an error what concerns this job. */
+  describe(error: WorkpullError): WorkpullError {
+    error.id = this.id;
+    return error instanceof RefusedError ? this.withComparison(error, error.job ?? {}) : error;
+  }
+
+  // The property is not enumerable, because programs compare receipts with objects that they build.
+  withComparison<T>(outcome: T, { known, state, sameBody }: Partial<Reply>): T {
+    const earlier = known || state === "confirmed"; // before v0.3.0, only this state shows an earlier job
+    if (this.generated || !earlier || (sameBody && this.inDoubt)) return outcome;
+    const value: Comparison = sameBody ? "same" : sameBody === false ? "different" : "notCompared";
+    return Object.defineProperty(outcome, "comparison", { value });
   }
 }
 

@@ -47,7 +47,11 @@ func (s web) submit(w http.ResponseWriter, r *http.Request) {
 		fail(w, err)
 		return
 	}
-	for _, warning := range receipt.Warnings { // for example, another order under a known number
+	if c := receipt.Comparison(); c == client.Different || c == client.NotCompared { // its invoice may be another order's
+		refuse(w, http.StatusConflict, "an earlier order has this number")
+		return
+	}
+	for _, warning := range receipt.Warnings {
 		log.Printf("%s: %s", receipt.ID, warning)
 	}
 	url := "/invoices/" + o.Number

@@ -51,8 +51,6 @@ type Outcome struct {
 	Receipt
 	// Index is the line's place in the Batch.
 	Index int `json:"-"`
-	// SameBody is nil unless the producer has compared the body with that of a known id.
-	SameBody *bool `json:"sameBody"`
 }
 
 // Changed reports whether the id belongs to a job with another body.
@@ -90,7 +88,7 @@ func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
 		final := make([]Outcome, 0, len(outcomes))
 		var again []int
 		for _, o := range outcomes {
-			if o.Known = o.Known && !inDoubt[o.Index]; o.Temporary() {
+			if o.compare(inDoubt[o.Index]); o.Temporary() {
 				inDoubt[o.Index] = inDoubt[o.Index] || mayBeAccepted(&o.Refusal)
 				again, err = append(again, o.Index), cmp.Or[error](err, &o.Refusal)
 			} else {

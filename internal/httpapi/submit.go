@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -18,6 +19,10 @@ type Receipt struct {
 	// Known is set if the id had a job before the call. It is not set if an earlier request of the call may have made that job.
 	Known    bool     `json:"known"`
 	Warnings []string `json:"warnings"`
+	// SameBody is nil unless the producer has compared the body with that of a known id.
+	SameBody *bool `json:"sameBody"`
+	// Comparison can be NotCompared without Known. A refusal with the status 409 has it too.
+	Comparison Comparison `json:"-"`
 }
 
 // Submission is one job, as POST /v1/jobs takes it.
@@ -44,17 +49,21 @@ func (c *Client) Submit(ctx context.Context, s Submission) (r Receipt, err error
 		inDoubt, combiner = inDoubt || err != nil && mayBeAccepted(err), nil
 		return err
 	})
-	if err != nil {
+	if err != nil && !Refused(err, http.StatusConflict) {
 		return Receipt{ID: s.ID}, err
 	}
-	r.Known = r.Known && !inDoubt
-	return r, nil
+	r.ID = s.ID
+	r.compare(inDoubt)
+	return r, err
 }
 
 func (c *Client) submitAlone(ctx context.Context, s Submission) (r Receipt, err error) {
 	answer, err := c.send(ctx, http.MethodPost, "/v1/jobs?id="+url.QueryEscape(s.ID), s.Header, s.Body)
 	if err == nil {
 		err = answer.Decode(&r)
+	}
+	if Refused(err, http.StatusConflict) {
+		_ = json.Unmarshal(answer.Body, &r) // a producer's refusal is JSON
 	}
 	if err == nil && (r.ID != s.ID || r.State == "") {
 		err = answer.notOfProducer()

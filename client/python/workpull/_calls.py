@@ -66,7 +66,7 @@ class Calls:
             yield from self._check_options([new])
             return (yield from _Retry(self.retry_for).run(attempt))
         except WorkpullError as error:
-            error.id = new.id
+            new.describe(error)
             raise
 
     def submit_many(self, jobs: Iterable[Job]) -> Steps[list[Receipt]]:

@@ -2,9 +2,11 @@
 
 import json
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any, Literal, TypedDict
+
+Comparison = Literal["same", "different", "notCompared"]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -26,12 +28,17 @@ class Job:
 
 @dataclass(frozen=True, kw_only=True)
 class Receipt:
-    """An accepted job. known means that the id had a job before the call."""
+    """An accepted job. known means that the id had a job before the call.
+
+    comparison says whether that job is the same work, and is None if the call created the job. If you choose ids, check it
+    before you use the result.
+    """
 
     id: str
     state: str
     known: bool = False
     warnings: tuple[str, ...] = ()
+    comparison: Comparison | None = field(default=None, compare=False)  # programs compare receipts with ones that they build
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -100,6 +107,8 @@ class WorkpullError(Exception):
 
 class RefusedError(WorkpullError):
     """The producer would refuse the same request again. job is set for the statuses 409 and 410."""
+
+    comparison: Comparison | None = None  # as in Receipt, for a submission with the status 409
 
     # Pickle passes only the message, and then restores the attributes.
     def __init__(self, message: str, *, status: int = 0, error: str = "", wanted: str = "", job: JobInfo | None = None) -> None:

@@ -25,6 +25,8 @@ export type Job = ({
     group?: string;
 };
 export type State = "scheduled" | "waiting" | "running" | "delayed" | "dead" | "confirmed" | "dropped";
+/** How a submission compares with the job that had its id already. */
+export type Comparison = "same" | "different" | "notCompared";
 /** An accepted job. */
 export interface Receipt {
     id: string;
@@ -32,6 +34,8 @@ export interface Receipt {
     /** The id had a job before the call. */
     known: boolean;
     warnings: string[];
+    /** It is absent if the call created the job. If you choose ids, check it before you use the result. It is not enumerable. */
+    readonly comparison?: Comparison;
 }
 /** A job's fields, as the producer sends them. Times are in RFC 3339. */
 export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority" | "group"> {
@@ -104,6 +108,8 @@ export declare class RefusedError extends WorkpullError {
     readonly wanted: string;
     readonly job?: JobInfo | undefined;
     name: string;
+    /** As in Receipt, for a submission with the status 409. */
+    readonly comparison?: Comparison;
     constructor(status: number, error: string, wanted: string, job?: JobInfo | undefined);
 }
 /** The retries are used up. A submitted job may be accepted, so submit it again with the same id. */

@@ -111,7 +111,7 @@ class Client {
         }
         catch (error) {
             if (error instanceof WorkpullError && error !== signal?.reason)
-                error.id = sent.id;
+                sent.describe(error);
             throw error;
         }
     }
@@ -219,7 +219,7 @@ class Client {
                 cause ??= refusal(reply.status, reply);
                 continue;
             }
-            job.outcome = reply.status < 300 ? job.receipt(reply) : errorFor(job.id, refusal(reply.status, reply));
+            job.outcome = reply.status < 300 ? job.receipt(reply) : job.describe(refusal(reply.status, reply));
             retry.since = performance.now();
             retry.failures = 0;
         }
@@ -291,6 +291,7 @@ exports.Client = Client;
 /** A checked and encoded job, and what a call has learned about it. */
 class Submission {
     id;
+    generated; // so no other job has the id
     kind;
     body;
     contentType;
@@ -306,6 +307,7 @@ class Submission {
         need(body !== undefined, "json must be a value that JSON can represent");
         need(typeof body === "string" || is(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
         this.id = job.id === undefined ? newId() : checkId(job.id);
+        this.generated = job.id === undefined;
         this.kind = job.body === undefined ? "json" : typeof body === "string" ? "text" : "base64";
         this.body = typeof body === "string" ? encode(body) : new Uint8Array(body);
         const usual = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" }[this.kind];
@@ -330,7 +332,21 @@ class Submission {
         return encode(`${fields.slice(0, -1)},"${this.kind}":${this.kind === "json" ? body : JSON.stringify(body)}}\n`);
     }
     receipt(reply) {
-        return { id: this.id, state: reply.state, known: reply.known === true && !this.inDoubt, warnings: reply.warnings ?? [] };
+        const known = reply.known === true && (!this.inDoubt || reply.sameBody === false);
+        return this.withComparison({ id: this.id, state: reply.state, known, warnings: reply.warnings ?? [] }, reply);
+    }
+    /** Adds to an error what concerns this job. */
+    describe(error) {
+        error.id = this.id;
+        return error instanceof RefusedError ? this.withComparison(error, error.job ?? {}) : error;
+    }
+    // The property is not enumerable, because programs compare receipts with objects that they build.
+    withComparison(outcome, { known, state, sameBody }) {
+        const earlier = known || state === "confirmed"; // before v0.3.0, only this state shows an earlier job
+        if (this.generated || !earlier || (sameBody && this.inDoubt))
+            return outcome;
+        const value = sameBody ? "same" : sameBody === false ? "different" : "notCompared";
+        return Object.defineProperty(outcome, "comparison", { value });
     }
 }
 function* batches(jobs) {
