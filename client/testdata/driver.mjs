@@ -1,4 +1,5 @@
 // Makes calls with the TypeScript client. driver_test.go describes the protocol.
+import { deepStrictEqual } from "node:assert";
 import { createInterface } from "node:readline";
 import { BatchError, Client, RefusedError, UnavailableError } from "workpull";
 
@@ -17,7 +18,11 @@ function job({ text, base64, runAt, deadline, timeout, ...same }) {
 }
 
 /** @param {import("workpull").Receipt} fields */
-const receipt = (fields) => ({ ...fields, comparison: fields.comparison });
+function receipt(fields) {
+  const { id, state, known, warnings, comparison } = fields;
+  deepStrictEqual(fields, { id, state, known, warnings }); // as a released program may
+  return { ...fields, comparison };
+}
 
 /** @param {any} call */
 async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit }) {

@@ -47,7 +47,9 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
     client, jobs = clients[key], map(job, call["jobs"] or [])
     match call["method"]:
         case "submit":
-            return asdict(await value(client.submit(next(jobs))))
+            got = await value(client.submit(next(jobs)))
+            assert got == workpull.Receipt(id=got.id, state=got.state, known=got.known, warnings=got.warnings)  # as a released program may
+            return asdict(got)
         case "submitMany":
             return {"jobs": [asdict(receipt) for receipt in await value(client.submit_many(jobs))]}
         case "get":

@@ -30,7 +30,7 @@ import (
 )
 
 // mail notes each run in the file runs. A job with an error dies of it, until the file repaired exists.
-// The field result has its result, in base64.
+// The field result has its result, in base64. The result for a field q is that question, with the header model.
 func mail(ctx context.Context, j *worker.Job) error {
 	runs, err := os.OpenFile("runs", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -39,10 +39,13 @@ func mail(ctx context.Context, j *worker.Job) error {
 	defer runs.Close()
 	fmt.Fprintln(runs, j.ID)
 	var fields struct {
-		Error, Hold, Retry string
-		Result             []byte
+		Error, Hold, Retry, Q string
+		Result                []byte
 	}
 	_ = json.Unmarshal(j.Body, &fields)
+	if fields.Q != "" {
+		fields.Result = []byte(fields.Q + j.Header["model"])
+	}
 	if fields.Result != nil {
 		worker.SetResult(ctx, fields.Result, "text/html")
 	}

@@ -26,9 +26,6 @@ import (
 // mostShown is how many warnings, and how many jobs that are not done, of a run are printed for people.
 const mostShown = 10
 
-// freshRecord is how long the same command continues an interrupted run. Later it may be tomorrow's run of the same file.
-const freshRecord = 12 * time.Hour
-
 type submitFlags struct {
 	connection
 	files, data, headers              []string
@@ -56,7 +53,8 @@ POST /v1/batch override flags such as --priority.
 The command waits for room in the backlog. If it is interrupted, run it again,
 and it continues where it stopped. The exit status is 1 if a job is refused, or
 if a job that it waits for does not end as done. With -d and --wait, it prints
-the command that gets the job's result.
+the command that gets the job's result. --wait refuses a job whose id belongs
+to other work.
 
 --results writes a line of JSON for each job that ends, with its row, id, state
 and result. If that file exists, the command skips the rows that are in it.
@@ -82,7 +80,7 @@ and result. If that file exists, the command skips the rows that are in it.
 	flags.StringVar(&f.options.ID, "id", "", "with -f, the `column` or field that has each job's id; with -d, the id")
 	flags.StringVar(&f.naming.Prefix, "id-prefix", "", "`text` to put before each id")
 	flags.BoolVar(&f.naming.Stable, "stable-ids", false, "make ids from the payloads alone, so that they stay when the file is edited")
-	flags.BoolVar(&f.refuseChanged, "refuse-changed", false, "count a job as refused if the producer knows its id with a different payload")
+	flags.BoolVar(&f.refuseChanged, "refuse-changed", false, "refuse a job if its id belongs to one that differs, or that cannot be compared")
 	flags.StringArrayVar(&f.headers, "header", nil, "`name=value` of a header that the handler gets with each job; can be repeated")
 	for _, option := range optionFlags {
 		flags.String(option.name, "", option.usage)
@@ -172,11 +170,15 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	}
 	f.noteRateLimit(before, spool.Jobs)
 	ctx = untilSignal(ctx)
-	defer context.AfterFunc(ctx, func() { f.note("Stopping after the current request. Press Ctrl-C again to stop at once.") })()
-	run, began := &submit.Run{Client: &p.Client, Spool: spool, Record: record, Options: f.jobOptions, RefuseChanged: f.refuseChanged}, time.Now()
+	defer context.AfterFunc(ctx, f.noteStop)()
+	run, began := &submit.Run{
+		Client: &p.Client, Spool: spool, Record: record, Ledger: f.openLedger(spool, p, before),
+		Options: f.jobOptions, RefuseChanged: f.refuseChanged, WillWait: f.wait,
+	}, time.Now()
 	if err = f.send(ctx, run); err == nil && f.wait && run.Totals.Accepted > 0 {
 		err = f.await(ctx, p, run, before, began)
 	}
+	f.closeLedger(run.Ledger, err != nil)
 	f.object(run.Totals)
 	if err := errors.Join(err, record.Close(err != nil)); err != nil {
 		return err
@@ -185,6 +187,10 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 		return errReported
 	}
 	return nil
+}
+
+func (f *submitFlags) noteStop() {
+	f.note("Stopping after the current request. Press Ctrl-C again to stop at once.")
 }
 
 // status returns the producer's status. It is empty if the caller lacks the role Read.
@@ -214,24 +220,47 @@ func queueKey(p *site.Producer, s *producer.Status) string {
 	return p.Key
 }
 
+// recordDir returns the folder for what the plug-in notes about a producer's jobs.
+func recordDir(p *site.Producer) (dir string, err error) {
+	if dir = p.Dir; dir == "" {
+		dir, err = os.UserCacheDir()
+	}
+	return filepath.Join(dir, "kubectl-workpull"), err
+}
+
+func (f *submitFlags) openLedger(spool *submit.Spool, p *site.Producer, status *producer.Status) *submit.Ledger {
+	const window = 5 * time.Minute // the default of deduplicationWindow, which the status of a durable queue lacks
+	ledger := &submit.Ledger{Spool: spool, Queue: queueKey(p, status), Window: max(window, time.Duration(status.ResultRetention)), Now: time.Now}
+	if dir, err := recordDir(p); err == nil && !f.naming.Random {
+		ledger.Share(dir)
+	}
+	if f.results != "" {
+		ledger.Accompany(f.results)
+	}
+	return ledger
+}
+
+func (f *submitFlags) closeLedger(ledger *submit.Ledger, cut bool) {
+	if err := ledger.Close(cut); err != nil {
+		f.note("Warning: a later run may be unable to compare its jobs with these: %v", err)
+	}
+}
+
 // openRecord returns the record of a file's jobs, which an earlier run may have begun.
 func (f *submitFlags) openRecord(spool *submit.Spool, p *site.Producer, status *producer.Status) (*submit.Record, error) {
 	record := submit.NewRecord(spool)
 	if len(f.files) == 0 {
 		return record, nil
 	}
-	dir, err := p.Dir, error(nil)
-	if dir == "" {
-		dir, err = os.UserCacheDir()
-	}
+	dir, err := recordDir(p)
 	if err == nil {
-		err = record.Open(spool, filepath.Join(dir, "kubectl-workpull"), queueKey(p, status), f.restart)
+		err = record.Open(spool, dir, queueKey(p, status), f.restart)
 	}
 	if err != nil {
 		f.note("Warning: this run cannot be continued if it is interrupted: %v", err)
 	}
 	// An empty status does not show whether a restart has lost the accepted jobs.
-	if jobs, last := record.Accepted(); jobs > 0 && (time.Since(last) > freshRecord || status.Producer == "") && !f.resume {
+	if jobs, last := record.Accepted(); jobs > 0 && (time.Since(last) > submit.FreshRun || status.Producer == "") && !f.resume {
 		return nil, errors.Join(record.Close(true), fmt.Errorf("a run of the same jobs was interrupted %s, after %d of %d: "+
 			"add --continue to skip those, or --restart to send all", display.Ago(last), jobs, spool.Jobs))
 	}
@@ -265,9 +294,12 @@ func (f *submitFlags) endWarnings() {
 func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
 	t := &run.Totals
 	run.Progress = func() { f.progress(t.Accepted+t.Refused, t.Jobs, "submitted") }
-	run.Answered = func(line int, id string, o httpapi.Outcome) {
+	run.Answered = func(line int, id string, o submit.Answer) {
 		where := whereIs(line, id)
 		f.warn(where, o.Warnings)
+		if o.Match != submit.Own && !o.Changed() && o.Problem != o.Match.Problem() { // the producer itself warns of another body
+			f.warn(where, []string{o.Match.Problem()})
+		}
 		if o.Status == http.StatusConflict { // the producer's advice has routes
 			o.Wanted = "a new id, or kubectl workpull redrive for a dead job"
 		}
@@ -275,7 +307,7 @@ func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
 		case o.Problem != "":
 			f.object(refusedJob{Line: line, ID: id, Refusal: &o.Refusal})
 			f.text("  %s  %d  %s", where, o.Status, describeRefusal(&o.Refusal))
-		case line == 0 && o.Known:
+		case line == 0 && t.Known > 0:
 			f.object(map[string]any{"id": id, "known": true})
 			f.text("%s is known already, so there is no new job", where)
 		case line == 0:
@@ -302,6 +334,12 @@ func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
 	return err
 }
 
+func (f *submitFlags) noteNotCompared(t *submit.Totals) {
+	if t.NotCompared > 0 {
+		f.note("Warning: %s had the id of a job that was not compared, and may be other work.", display.Counted(t.NotCompared, "row"))
+	}
+}
+
 func (f *submitFlags) summarize(t *submit.Totals, complete bool) {
 	text := fmt.Sprint(t.Accepted, " accepted")
 	if t.Refused > 0 {
@@ -318,8 +356,9 @@ func (f *submitFlags) summarize(t *submit.Totals, complete bool) {
 		f.note("%d of them had an id that the producer knew, and made no new job. Another --id-prefix makes new jobs.", t.Known)
 	}
 	if t.Changed > 0 {
-		f.note("Warning: %d of those have another body than the known job, and will not run. --refuse-changed makes that an error.", t.Changed)
+		f.note("Warning: %d of those differ from the known job, and will not run. --refuse-changed makes that an error.", t.Changed)
 	}
+	f.noteNotCompared(t)
 	if complete && t.Refused > 0 && t.Accepted > 0 {
 		f.note("Submit only the refused lines again, because the producer forgets the ids of finished jobs.")
 	}

@@ -23,6 +23,7 @@ const maxPayload = 15 << 20
 
 // read reads and checks all jobs of -f or -d.
 func (f *submitFlags) read() (*submit.Spool, error) {
+	f.naming.Group = f.jobOptions.Group
 	if len(f.data) > 0 {
 		return f.readOne(f.data[0])
 	}
@@ -100,6 +101,7 @@ func (f *submitFlags) readOne(data string) (*submit.Spool, error) {
 		}
 	}
 	mediaType, _ := json.Marshal(cmp.Or(f.mediaType, mediaTypeOf(payload))) // a string has a JSON form
+	f.naming.Random = f.options.ID == ""
 	f.options.ID = cmp.Or(f.options.ID, strings.ToLower(jobid.New(time.Now())))
 	if id := f.naming.Prefix + f.options.ID; !utf8.ValidString(id) {
 		return nil, fmt.Errorf("the id %q is not UTF-8", id)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +14,6 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/internal/plugin/submit"
 	"github.com/workpull/operator/runtime/podenv"
@@ -71,13 +71,19 @@ func (f *submitFlags) collect(ctx context.Context, p *site.Producer) error {
 		return errors.Join(err, results.Close())
 	}
 	f.noteRateLimit(status, t.Jobs-t.Accepted-t.Refused)
-	c, began := &submit.Collection{Client: &p.Client, Spool: spool, Results: results, Keeping: keeping(status), Options: f.jobOptions}, time.Now()
+	c, began := &submit.Collection{
+		Client: &p.Client, Spool: spool, Results: results, Ledger: f.openLedger(spool, p, status),
+		Keeping: keeping(status), Options: f.jobOptions, RefuseChanged: f.refuseChanged,
+	}, time.Now()
 	if window := c.Keeping.Window(); c.Keeping.InMemory && window < min(t.Jobs, submit.Keeping{}.Window()) {
 		f.note("At most %d jobs are submitted at a time, so that their results fit the memory queue. "+
 			"A lower spec.delivery.results.maxBytes or a durable queue allows more.", window)
 	}
 	f.follow(c, t)
-	err = errors.Join(c.Run(untilSignal(ctx)), results.Close())
+	ctx = untilSignal(ctx)
+	defer context.AfterFunc(ctx, f.noteStop)()
+	err = errors.Join(c.Run(ctx), results.Close())
+	f.closeLedger(c.Ledger, err != nil)
 	f.endWarnings()
 	f.object(t)
 	if err != nil {
@@ -96,12 +102,16 @@ func keeping(s *producer.Status) submit.Keeping {
 func (f *submitFlags) follow(c *submit.Collection, t *submit.Totals) {
 	shown := 0
 	c.Progress = func() { f.progress(t.Accepted+t.Refused, t.Jobs, "rows ended") }
-	c.Answered = func(line int, id string, o httpapi.Outcome) {
+	c.Answered = func(line int, id string, o submit.Answer) {
 		if len(o.Warnings) > 0 {
 			f.warn(whereIs(line, id), o.Warnings)
 		}
-		if o.Known && o.Problem == "" {
-			t.Known++
+		t.CountAnswer(o)
+	}
+	c.Renamed = func(line int, id string, m submit.Match) {
+		f.warn(whereIs(line, id), []string{m.Problem() + ", so the row gets another id"})
+		if t.Renamed++; m != submit.OtherSetting {
+			t.NotCompared++
 		}
 	}
 	c.Lost = func(string) {
@@ -113,7 +123,7 @@ func (f *submitFlags) follow(c *submit.Collection, t *submit.Totals) {
 		}
 		f.object(e)
 		if shown++; shown <= mostShown {
-			f.text("  row %d  %s  %s  %s", e.Row, display.Cell(e.ID, idWidth), e.State, display.Cell(e.Reason, 2*reasonWidth))
+			f.text("  row %d  %s  %s  %s", e.Row, display.Cell(cmp.Or(e.Job, e.ID), idWidth), e.State, display.Cell(e.Reason, 2*reasonWidth))
 		}
 	}
 }
@@ -122,6 +132,9 @@ func (f *submitFlags) summarizeResults(t *submit.Totals, began time.Time) error 
 	f.text("%s%s", ends(t, began), ifAny(t.Refused, "refused"))
 	if t.Known > 0 && t.Earlier == 0 {
 		f.note("%d of them had an id that the producer knew, and made no new job. Another --id-prefix makes new jobs.", t.Known)
+	}
+	if f.noteNotCompared(t); t.Renamed > 0 {
+		f.note(`%s ran under another id, which is in the field "job". --refuse-changed refuses such rows.`, display.Counted(t.Renamed, "row"))
 	}
 	if failed := t.Jobs - t.Done + t.Missing; failed > 0 {
 		f.note(`error: %s has a "reason" in place of a result for %s.`, f.results, display.Counted(failed, "row"))

@@ -49,7 +49,7 @@ func TestACutSubmitContinuesWithoutAJobTwice(t *testing.T) {
 	p.do("resume jobs")
 	p.awaitJobs(dev.Jobs{Done: 1200})
 	p.restartProducer()
-	records := filepath.Join(p.command.Dir, ".workpull", "jobs", "kubectl-workpull", "*")
+	records := filepath.Join(p.command.Dir, ".workpull", "jobs", "kubectl-workpull", "submit-*")
 	_, notes := p.paste(1, "touch -t 202601010000 "+records+"; "+line)
 	require.Contains(t, notes, "after 1200 of 1500: add --continue")
 	text, notes := p.paste(1, line+" --continue --wait")

@@ -12,6 +12,8 @@
 // messages for people, only the type is compared.
 // The table accepted has the differences that can no longer be undone.
 //
+// Another test reuses ids that v0.4.0 has stored, after a restart and after an upgrade.
+//
 // To add a case, add a line to a file testdata/*.steps. Each line is a command of bash, with the functions
 // of testdata/functions.sh. Its first character says what the release must do, so that a mistyped step cannot pass:
 //

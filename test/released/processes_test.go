@@ -55,6 +55,7 @@ type system struct {
 	t           *testing.T
 	folder      string
 	environment []string
+	adminPort   int
 	servers     []*testchild.Server
 }
 
@@ -75,15 +76,22 @@ func start(t *testing.T, of scenario, released, current side, replaced []string)
 		s.environment = append(s.environment, fmt.Sprint(name, "=", free[i]))
 	}
 	t.Cleanup(s.stop)
-	for i, command := range of.servers {
+	s.adminPort = free[0]
+	s.serve(of.servers)
+	return s
+}
+
+// serve starts servers, of which the first serves the API.
+func (s *system) serve(commands []string) {
+	t := s.t
+	for i, command := range commands {
 		server, err := testchild.StartServer(s.shell(context.WithoutCancel(t.Context()), command), filepath.Join(s.folder, fmt.Sprint(i, ".log")), syscall.SIGTERM)
 		require.NoError(t, err)
 		if s.servers = append(s.servers, server); i == 0 {
-			server.AwaitListening(t, fmt.Sprint("127.0.0.1:", free[0]))
+			server.AwaitListening(t, fmt.Sprint("127.0.0.1:", s.adminPort))
 			s.run(`await /v1/status '"accepting":"yes"'`)
 		}
 	}
-	return s
 }
 
 // stop ends the workers before their producer.
@@ -91,6 +99,7 @@ func (s *system) stop() {
 	for _, server := range slices.Backward(s.servers) {
 		assert.NoError(s.t, server.End(syscall.SIGTERM))
 	}
+	s.servers = nil
 }
 
 func (s *system) shell(ctx context.Context, command string) *exec.Cmd {

@@ -54,7 +54,7 @@ func (h Header) AddTo(j Job) Job {
 	var out members
 	var header []string
 	rest := maps.Clone(h)
-	for f := range rawjson.Members(j.object()) {
+	for f := range rawjson.Members(j.Object()) {
 		if f.Name != "header" || f.Value[0] != '{' && string(f.Value) != "[]" { // The producer refuses another value.
 			out.Write(f.Text)
 			out.WriteByte(',')
@@ -72,7 +72,8 @@ func (h Header) AddTo(j Job) Job {
 	return j
 }
 
-func (j Job) object() []byte { return slices.Concat([]byte("{"), j.Members, []byte("}")) }
+// Object returns the Members as a JSON object.
+func (j Job) Object() []byte { return slices.Concat([]byte("{"), j.Members, []byte("}")) }
 
 // BatchLine returns the job as a line of POST /v1/batch, without a line end.
 func (j Job) BatchLine() []byte {
@@ -87,7 +88,7 @@ func (j Job) BatchLine() []byte {
 
 // Body returns what the handler gets, and the other members of the batch line.
 func (j Job) Body() (body []byte, others []string) {
-	for f := range rawjson.Members(j.object()) {
+	for f := range rawjson.Members(j.Object()) {
 		switch {
 		case f.Name == "json":
 			body = f.Value

@@ -33,12 +33,17 @@ type Collection struct {
 	Client  *httpapi.Client
 	Spool   *Spool
 	Results *Results
+	Ledger  *Ledger
 	Keeping Keeping
+	// RefuseChanged refuses the rows that would be renamed.
+	RefuseChanged bool
+	// Renamed gets a row that is sent again with another id, because its own has a job that may be other work.
+	Renamed func(line int, id string, m Match)
 	// Options apply to each job that does not have them.
 	Options job.Options
 	// Answered gets the answer for each job that is sent. Ended gets each line that is written. Lost gets
 	// a job that is sent again, because the producer no longer knows it. Progress is called after each round.
-	Answered func(line int, id string, o httpapi.Outcome)
+	Answered func(line int, id string, a Answer)
 	Ended    func(End)
 	Lost     func(id string)
 	Progress func()
@@ -54,13 +59,14 @@ type Collection struct {
 type openJob struct {
 	index     int
 	id, input string
+	rowID     string // empty unless the row is renamed
 	watch
 }
 
 // answers are some outcomes of a batch. The last message of a batch has none, and the batch's error.
 type answers struct {
 	part     []spooled
-	outcomes []httpapi.Outcome
+	outcomes []Answer
 	err      error
 }
 
@@ -75,7 +81,7 @@ func (c *Collection) Run(ctx context.Context) error {
 		}
 	}()
 	c.pace, c.losses = newPace(c.Keeping), map[int]int{}
-	c.rows = backlog{spool: c.Spool, taken: slices.Clone(c.Results.has), again: true}
+	c.rows = backlog{spool: c.Spool, taken: slices.Clone(c.Results.has), renamed: make([]bool, c.Spool.Jobs), again: true}
 	defer c.rows.close()
 	for pause := time.Duration(0); ; c.Progress() {
 		if err := c.submit(ctx); err != nil || len(c.open) == 0 && c.answers == nil {
@@ -136,10 +142,15 @@ func (c *Collection) submit(ctx context.Context) error {
 	c.answers = to
 	go func() {
 		decided := func(outcomes []httpapi.Outcome) error {
-			to <- answers{part: part, outcomes: outcomes}
-			return nil
+			judged, err := c.Ledger.judge(part, outcomes)
+			if err == nil {
+				to <- answers{part: part, outcomes: judged}
+			}
+			return err
 		}
-		to <- answers{err: c.Client.SubmitBatch(ctx, httpapi.Batch{Lines: linesOf(part), Options: c.Options, Decided: decided, WaitForRoom: true})}
+		// The ledger needs the answer to the last request too.
+		batch := httpapi.Batch{Lines: linesOf(part), Options: c.Options, Decided: decided, WaitForRoom: true, FinishRequest: true}
+		to <- answers{err: c.Client.SubmitBatch(ctx, batch)}
 	}()
 	return nil
 }
@@ -151,9 +162,16 @@ func (c *Collection) receive(a answers) error {
 	}
 	for _, o := range a.outcomes {
 		j := a.part[o.Index]
-		open := &openJob{j.index, j.ID, inputOf(j.Job), watch{asked: time.Now()}}
-		if o.Changed() { // its result is that of another payload
-			refuseChanged(&o)
+		open := &openJob{j.index, j.ID, inputOf(j.Job), j.rowID, watch{asked: time.Now()}}
+		switch {
+		case o.Match == Own:
+		case o.Match == OtherBody || c.RefuseChanged:
+			o.refuse()
+		default:
+			c.rows.renamed[j.index] = true
+			c.rows.putBack(j.index)
+			c.Renamed(j.Line, j.ID, o.Match)
+			continue
 		}
 		c.Answered(j.Line, j.ID, o)
 		if o.Problem == "" || o.Job != nil { // the latter is known, and dead or dropped
@@ -250,6 +268,9 @@ func (c *Collection) settle(j *openJob, result job.Result, err error) error {
 
 func (c *Collection) end(j *openJob, state job.State, reason string, result job.Result) error {
 	end := End{Row: j.index + 1, ID: j.id, State: state, Reason: reason}
+	if j.rowID != "" {
+		end.ID, end.Job = j.rowID, j.id
+	}
 	if err := c.Results.add(end, j.input, result); err != nil {
 		return err
 	}
@@ -260,12 +281,12 @@ func (c *Collection) end(j *openJob, state job.State, reason string, result job.
 
 // backlog has the rows that are still to be submitted. It passes over the spool again for those that were put back.
 type backlog struct {
-	spool *Spool
-	taken []bool
-	again bool // another pass is needed
-	next  func() (spooled, error, bool)
-	stop  func()
-	held  *spooled // it did not fit the last batch
+	spool          *Spool
+	taken, renamed []bool
+	again          bool // another pass is needed
+	next           func() (spooled, error, bool)
+	stop           func()
+	held           *spooled // it did not fit the last batch
 }
 
 func (b *backlog) putBack(index int) { b.taken[index], b.again = false, true }
@@ -297,7 +318,9 @@ func (b *backlog) advance() error {
 		case !ok:
 			b.next = nil
 		case !b.taken[j.index]:
-			b.held = &j
+			if b.held = &j; b.renamed[j.index] {
+				j.rename(b.spool.group)
+			}
 		}
 	}
 	return nil

@@ -27,7 +27,7 @@ type Record struct {
 func NewRecord(s *Spool) *Record { return &Record{marks: make([]byte, s.Jobs)} }
 
 // Open stores the record in a folder from now on. It loads the record of an earlier run with the same
-// jobs and queue, unless fresh is set. After an error, the record still works.
+// jobs, group and queue, unless fresh is set. After an error, the record still works.
 func (r *Record) Open(s *Spool, dir, queue string, fresh bool) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -42,10 +42,21 @@ func (r *Record) Open(s *Spool, dir, queue string, fresh bool) error {
 		return err
 	}
 	r.file = file
-	if _, err := file.ReadAt(r.marks, 0); err != nil && !errors.Is(err, io.EOF) {
+	stored, err := io.ReadAll(file)
+	if err != nil {
 		return err
 	}
-	return nil
+	// The group follows the marks, except in a record of v0.4.0 or earlier. The jobs of another group are other work.
+	group := []byte(s.group + "\n")
+	if len(stored) > 0 && (len(stored) <= s.Jobs || bytes.Equal(stored[s.Jobs:], group)) {
+		copy(r.marks, stored)
+		return nil
+	}
+	if err := file.Truncate(0); err != nil {
+		return err
+	}
+	_, err = file.WriteAt(group, int64(s.Jobs))
+	return err
 }
 
 // Accepted returns the number of accepted jobs, and when the last of them was stored.

@@ -33,20 +33,22 @@ var (
 // End is how a row has ended.
 type End struct {
 	// Row is the job's number in the file, from 1.
-	Row   int       `json:"row"`
-	ID    string    `json:"id"`
+	Row int    `json:"row"`
+	ID  string `json:"id"`
+	// Job is the id under which the row has run, if that is not ID.
+	Job   string    `json:"job,omitempty"`
 	State job.State `json:"state"`
 	// Reason says why the row has no result. It is empty for a confirmed job that returned none.
 	Reason string `json:"reason,omitempty"`
 }
 
-// Results is a file with a line of JSON for each row that has ended. It is the only record of a run
-// that collects results: the next run submits the rows that it lacks.
+// Results is a file with a line of JSON for each row that has ended. The next run submits the rows that it lacks.
 type Results struct {
-	file *os.File
-	has  []bool // for each job of the spool, when the file was opened
-	line bytes.Buffer
-	err  error // of a write, after which the last line may be torn
+	file  *os.File
+	has   []bool // for each job of the spool, when the file was opened
+	group string // of the spool
+	line  bytes.Buffer
+	err   error // of a write, after which the last line may be torn
 }
 
 // OpenResults creates the file, or continues it if each of its lines is for a job of the spool. It passes
@@ -59,7 +61,7 @@ func OpenResults(path string, s *Spool, earlier func(End)) (*Results, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Results{file: file, has: make([]bool, s.Jobs)}
+	r := &Results{file: file, has: make([]bool, s.Jobs), group: s.group}
 	if lockedByOther(file) {
 		err = errors.New("another command is writing to it; want one at a time")
 	} else {
@@ -92,6 +94,7 @@ func (r *Results) load(s *Spool, earlier func(End)) error {
 		var line struct {
 			End
 			Input string `json:"input"`
+			Group string `json:"group"`
 		}
 		text := lines.Bytes()
 		if isTorn(text) {
@@ -104,6 +107,8 @@ func (r *Results) load(s *Spool, earlier func(End)) error {
 			return fmt.Errorf("line %d is not a result of this command; %s", n, want)
 		case line.Row > s.Jobs || wanted[line.Row-1] != s.hash(line.ID+line.Input):
 			return fmt.Errorf("line %d is the result of another input, whose row %d had another id or payload; %s", n, line.Row, want)
+		case line.Group != "" && line.Group != s.group:
+			return fmt.Errorf("line %d is a result for the group %.64q; %s", n, line.Group, want)
 		case !r.has[line.Row-1]:
 			r.has[line.Row-1] = true
 			earlier(line.End)
@@ -157,7 +162,8 @@ func (r *Results) add(end End, input string, result job.Result) error {
 		Base64      []byte `json:"base64,omitempty"`
 		ContentType string `json:"contentType,omitempty"`
 		Input       string `json:"input"`
-	}{End: end, Input: input}
+		Group       string `json:"group,omitempty"`
+	}{End: end, Input: input, Group: r.group}
 	if body := result.Body; len(body) > 0 {
 		switch line.ContentType = result.ContentType; {
 		case !display.IsText(body):

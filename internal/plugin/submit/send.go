@@ -2,7 +2,6 @@ package submit
 
 import (
 	"context"
-	"net/http"
 
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/job"
@@ -16,8 +15,12 @@ type Totals struct {
 	// job was accepted in a run that was cut, and is not sent again.
 	Known   int `json:"known,omitempty"`
 	Earlier int `json:"earlier,omitempty"`
-	// Changed jobs are among the known ones. Their body differs from that of the producer's job, and was ignored.
+	// Changed jobs are among the known ones. They differ from the producer's job, and do not run.
 	Changed int `json:"changed,omitempty"`
+	// NotCompared jobs have the id of a job that may be other work. They are accepted, refused or renamed.
+	NotCompared int `json:"notCompared,omitempty"`
+	// Renamed jobs have got another id from a Collection, because their own had a job that was not shown to be the same work.
+	Renamed int `json:"renamed,omitempty"`
 	Refused int `json:"refused"`
 	// Wait counts the rest. The producer has forgotten an unknown job, which may be done, dropped, expired or lost.
 	Done    int `json:"done,omitempty"`
@@ -31,6 +34,22 @@ type Totals struct {
 
 // Ended is the number of jobs that Wait has counted.
 func (t *Totals) Ended() int { return t.Done + t.Dead + t.Dropped + t.Expired + t.Unknown }
+
+// CountAnswer counts what an answer says about an earlier job with the id.
+func (t *Totals) CountAnswer(a Answer) {
+	if a.Match == UnknownBody || a.Match == UnknownSetting {
+		t.NotCompared++
+	}
+	if a.Problem != "" {
+		return
+	}
+	if a.Known || a.Match != Own {
+		t.Known++
+	}
+	if a.Match == OtherBody || a.Match == OtherSetting {
+		t.Changed++
+	}
+}
 
 // Count counts a line of Results.
 func (t *Totals) Count(e End) {
@@ -57,13 +76,15 @@ type Run struct {
 	Client *httpapi.Client
 	Spool  *Spool
 	Record *Record
+	Ledger *Ledger
 	// Options apply to each job that does not have them.
 	Options job.Options
-	// RefuseChanged counts a known id with another body as refused.
-	RefuseChanged bool
+	// RefuseChanged refuses a row whose id has a job that differs, or whose body was not compared.
+	// WillWait does so too, because the end of that job says nothing about the row.
+	RefuseChanged, WillWait bool
 	// Answered gets the last answer for each job that is sent. Ended gets each job whose end
 	// Wait has seen. Progress is called when Totals has changed.
-	Answered func(line int, id string, o httpapi.Outcome)
+	Answered func(line int, id string, a Answer)
 	Ended    func(job.Info)
 	Progress func()
 	// Disruptions returns a text that changes whenever the producer may have dropped or lost a job.
@@ -108,32 +129,23 @@ func linesOf(part []spooled) []httpapi.Line {
 	return lines
 }
 
-// refuseChanged turns the answer for a known id with another body into a refusal.
-func refuseChanged(o *httpapi.Outcome) {
-	o.Warnings, o.Refusal = nil, httpapi.Refusal{
-		Status: http.StatusUnprocessableEntity, Problem: "the id belongs to a job with another body", Wanted: "a new id, or another --id-prefix",
-	}
-}
-
 func (r *Run) sendPart(ctx context.Context, part []spooled) error {
 	decided := func(outcomes []httpapi.Outcome) error {
-		for _, o := range outcomes {
-			j := &part[o.Index]
-			if o.Changed() && r.RefuseChanged {
-				refuseChanged(&o)
+		answers, err := r.Ledger.judge(part, outcomes)
+		if err != nil {
+			return err
+		}
+		for _, a := range answers {
+			j, foreign := &part[a.Index], a.Match != Own && a.Match != UnknownSetting
+			if foreign && (r.RefuseChanged || r.WillWait && a.Problem == "") {
+				a.refuse()
 			}
-			if o.Problem != "" {
+			if r.Totals.CountAnswer(a); a.Problem != "" {
 				r.Totals.Refused++
-			} else {
+			} else if r.Totals.Accepted++; !foreign { // otherwise a run that continues this one must report the row again
 				r.Record.marks[j.index] = accepted
-				if r.Totals.Accepted++; o.Known {
-					r.Totals.Known++
-				}
-				if o.Changed() {
-					r.Totals.Changed++
-				}
 			}
-			r.Answered(j.Line, j.ID, o)
+			r.Answered(j.Line, j.ID, a)
 		}
 		r.Progress()
 		return r.Record.store(part[0].index, part[len(part)-1].index)

@@ -31,7 +31,8 @@ type Spool struct {
 	file      *os.File
 	digest    hash.Hash // of the ids and payloads
 	seed      maphash.Seed
-	deadlines bool // a job has its own
+	group     string // of each job without its own
+	deadlines bool   // a job has its own
 }
 
 // Naming says how jobs get their ids. A job without one gets it from its number and its payload, so
@@ -41,6 +42,10 @@ type Naming struct {
 	Prefix string
 	// Stable counts a job only among those with the same payload. So its id stays when other rows are added or removed.
 	Stable bool
+	// Random is true if the given ids were generated for this run.
+	Random bool
+	// Group is that of each job without its own. It is in no id.
+	Group string
 }
 
 // NewSpool reads jobs until io.EOF, and gives each its id. The error names the first bad lines.
@@ -49,7 +54,7 @@ func NewSpool(next func() (jobfile.Job, error), naming Naming) (*Spool, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create a temporary file: %w", err)
 	}
-	s := &Spool{file: file, digest: sha256.New(), seed: maphash.MakeSeed()}
+	s := &Spool{file: file, digest: sha256.New(), seed: maphash.MakeSeed(), group: naming.Group}
 	if err := s.fill(next, naming); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
@@ -78,9 +83,12 @@ func (s *Spool) fill(next func() (jobfile.Job, error), naming Naming) error {
 			}
 			break
 		}
+		shows := showsPayload
 		switch s.Jobs++; {
+		case naming.Random:
+			j.ID, shows = naming.Prefix+j.ID, showsWork
 		case j.ID != "":
-			j.ID = naming.Prefix + j.ID
+			j.ID, shows = naming.Prefix+j.ID, showsNothing
 			chosen = append(chosen, s.hash(j.ID))
 		case naming.Stable:
 			sum := sha256.Sum256(j.Members)
@@ -93,7 +101,7 @@ func (s *Spool) fill(next func() (jobfile.Job, error), naming Naming) error {
 		}
 		s.deadlines = s.deadlines || j.HasDeadline
 		fmt.Fprintf(s.digest, "%s\n%s\n", j.ID, j.Members)
-		if err := encoder.Encode(&j); err != nil {
+		if err := encoder.Encode(&spooled{Job: j, Shows: shows}); err != nil {
 			return fmt.Errorf(full, err)
 		}
 	}
@@ -142,8 +150,19 @@ func (s *Spool) checkUnique(hashes []uint64) error {
 // spooled is a job with its place in the spool, from 0.
 type spooled struct {
 	jobfile.Job
+	Shows evidence
 	index int
+	rowID string // the id before rename, or empty
 }
+
+// evidence is what two jobs must have in common if they have the same id.
+type evidence int
+
+const (
+	showsNothing evidence = iota // the user has chosen the id
+	showsPayload                 // the id has a hash of the body and the headers
+	showsWork                    // it also covers the group, or is random
+)
 
 func (j *spooled) size() int { return len(j.ID) + len(j.Group) + len(j.Members) }
 
@@ -170,7 +189,7 @@ func (s *Spool) all() iter.Seq2[spooled, error] {
 		decoder := gob.NewDecoder(bufio.NewReaderSize(io.NewSectionReader(s.file, 0, 1<<62), 256<<10))
 		for i := range s.Jobs {
 			j := spooled{index: i}
-			if err := decoder.Decode(&j.Job); err != nil {
+			if err := decoder.Decode(&j); err != nil {
 				yield(j, fmt.Errorf("read the temporary copy of the jobs: %w", err))
 				return
 			}
