@@ -77,8 +77,8 @@ class Submission:
     def describe(self, error: WorkpullError) -> None:
         """Add to an error what concerns this job."""
         error.id = self.id
-        if isinstance(error, RefusedError):
-            error.comparison = self._compare(error.job or {})
+        if isinstance(error, RefusedError) and error.job:
+            error.comparison = self._compare(error.job)
 
     def fail(self, error: WorkpullError) -> None:
         """Give the job a copy of the error, with its own id, unless it is decided."""
