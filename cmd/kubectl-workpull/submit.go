@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -172,7 +173,7 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	ctx = untilSignal(ctx)
 	defer context.AfterFunc(ctx, f.noteStop)()
 	run, began := &submit.Run{
-		Client: &p.Client, Spool: spool, Record: record, Ledger: f.openLedger(spool, p, before),
+		Client: &p.Client, Spool: spool, Record: record, Ledger: f.openLedger(ctx, spool, p, before),
 		Options: f.jobOptions, RefuseChanged: f.refuseChanged, WillWait: f.wait,
 	}, time.Now()
 	if err = f.send(ctx, run); err == nil && f.wait && run.Totals.Accepted > 0 {
@@ -228,9 +229,10 @@ func recordDir(p *site.Producer) (dir string, err error) {
 	return filepath.Join(dir, "kubectl-workpull"), err
 }
 
-func (f *submitFlags) openLedger(spool *submit.Spool, p *site.Producer, status *producer.Status) *submit.Ledger {
+func (f *submitFlags) openLedger(ctx context.Context, spool *submit.Spool, p *site.Producer, status *producer.Status) *submit.Ledger {
 	const window = 5 * time.Minute // the default of deduplicationWindow, which the status of a durable queue lacks
 	ledger := &submit.Ledger{Spool: spool, Queue: queueKey(p, status), Window: max(window, time.Duration(status.ResultRetention)), Now: time.Now}
+	ledger.ComparesKinds = sync.OnceValue(func() bool { return p.ComparesKinds(ctx) })
 	if dir, err := recordDir(p); err == nil && !f.naming.Random {
 		ledger.Share(dir)
 	}

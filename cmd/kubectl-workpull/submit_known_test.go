@@ -20,6 +20,7 @@ func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 	p.write("tuesday.csv", "id,q\nk1,tuesday\n")
 	const submit, monday, tuesday = "kubectl workpull submit jobs --url $URL ", "-f monday.csv --id id ", "-f tuesday.csv --id id "
 	const modelA, modelB = monday + "--id-prefix m- --header model=-a ", monday + "--id-prefix m- --header model=-b "
+	const compared = monday + "--id-prefix c- --header kind=a --group red " // by the producer
 	changeMachine := func() {
 		require.NoError(t, os.RemoveAll(filepath.Join(p.command.Dir, ".workpull", "jobs", "kubectl-workpull")))
 	}
@@ -41,7 +42,7 @@ func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 	changeMachine()
 	check(monday+"--id-prefix cut- --group blue --wait", 1, "another header, content type or group")
 	p.do("resume jobs")
-	for _, flags := range []string{monday, modelA, "-f monday.csv --group red "} {
+	for _, flags := range []string{monday, modelA, compared, "-f monday.csv --group red "} {
 		check(flags+"--results", 0, `"result":"monday`)
 	}
 	p.restartProducer()
@@ -53,17 +54,17 @@ func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 	check(modelA+"--results", 0, `"result":"monday-a"`)
 	check(modelB+"--wait", 1, "another header")
 	check(modelB+"--results --refuse-changed", 1, `"state":"refused"`)
-	require.Len(t, p.runs(), 4)
+	require.Len(t, p.runs(), 5)
 	check(modelB+"--results", 0, `"id":"m-k1","job":"m-k1~\w{16}","state":"confirmed","result":"monday-b"`)
 	check(monday+"--id-prefix m- --results", 0, `"result":"monday"`)
 	check("-f monday.csv --group blue --results", 0, `"job":"1-\w+~`)
 
 	changeMachine()
 	check(modelB+"--results -o json", 0, `"notCompared":1,"renamed":1.*"result":"monday-b"`)
-	check(monday+"--results", 0, `"id":"k1","state":"confirmed","result":"monday"`)
+	check(compared+"--results", 0, `"id":"c-k1","state":"confirmed","result":"monday"`)
 	check(tuesday, 0, "1 of those differ")
 	for _, flags := range []string{tuesday + "--results", tuesday + "--wait", tuesday + "--refuse-changed", "-d tuesday --id k1 --wait", monday + "--header kind=b --wait"} {
 		check(flags, 1, "another body or kind")
 	}
-	require.Len(t, p.runs(), 7)
+	require.Len(t, p.runs(), 8)
 }

@@ -71,8 +71,10 @@ func (f *submitFlags) collect(ctx context.Context, p *site.Producer) error {
 		return errors.Join(err, results.Close())
 	}
 	f.noteRateLimit(status, t.Jobs-t.Accepted-t.Refused)
+	ctx = untilSignal(ctx)
+	defer context.AfterFunc(ctx, f.noteStop)()
 	c, began := &submit.Collection{
-		Client: &p.Client, Spool: spool, Results: results, Ledger: f.openLedger(spool, p, status),
+		Client: &p.Client, Spool: spool, Results: results, Ledger: f.openLedger(ctx, spool, p, status),
 		Keeping: keeping(status), Options: f.jobOptions, RefuseChanged: f.refuseChanged,
 	}, time.Now()
 	if window := c.Keeping.Window(); c.Keeping.InMemory && window < min(t.Jobs, submit.Keeping{}.Window()) {
@@ -80,8 +82,6 @@ func (f *submitFlags) collect(ctx context.Context, p *site.Producer) error {
 			"A lower spec.delivery.results.maxBytes or a durable queue allows more.", window)
 	}
 	f.follow(c, t)
-	ctx = untilSignal(ctx)
-	defer context.AfterFunc(ctx, f.noteStop)()
 	err = errors.Join(c.Run(ctx), results.Close())
 	f.closeLedger(c.Ledger, err != nil)
 	f.endWarnings()

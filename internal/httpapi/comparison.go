@@ -1,6 +1,12 @@
 package httpapi
 
-import "github.com/workpull/operator/job"
+import (
+	"bytes"
+	"context"
+
+	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/job"
+)
 
 // Comparison says how a submission compares with the job that had its id already. It is empty if there was none.
 type Comparison string
@@ -11,6 +17,13 @@ const (
 	Different   Comparison = "different"
 	NotCompared Comparison = "notCompared"
 )
+
+// ComparesKinds reports whether the producer is shown to compare the header kind too. That began with the release
+// whose API has the header of sources.
+func (c *Client) ComparesKinds(ctx context.Context) bool {
+	answer, err := c.get(ctx, "/v1/openapi.json", 0)
+	return err == nil && bytes.Contains(answer.Body, []byte(joboption.SourceHeader))
+}
 
 // compare sets the Comparison of a receipt that was just decoded. InDoubt is true if an earlier request of the call may
 // have made the job. A job with the same body then counts as the call's own, and one with another body cannot be.

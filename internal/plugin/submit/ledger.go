@@ -23,13 +23,15 @@ const (
 )
 
 // Ledger notes the work for which the plug-in has made each job. A producer compares only the body and the kind, and
-// v0.4.0 forgets those at a restart. The ledger's files only grow at their ends, so commands can share them.
+// v0.4.0 only the body, until it restarts. The files only grow at their ends, so commands can share them.
 type Ledger struct {
 	Spool *Spool
 	// Queue names the producer's queue, which keeps an id for at least Window. So no other job can have it until then.
 	Queue  string
 	Window time.Duration
 	Now    func() time.Time
+	// ComparesKinds reports whether the producer does so. It is called only for a row that needs it.
+	ComparesKinds func() bool
 
 	shared, own string // paths, which may be empty
 	files       []*os.File
@@ -92,7 +94,7 @@ func (l *Ledger) judge(part []spooled, outcomes []httpapi.Outcome) ([]Answer, er
 			if err := l.load(); err != nil {
 				return nil, err
 			}
-			a.Match = match(j, w, &a.Outcome, *cmp.Or(l.find(id), new(entry)))
+			a.Match = l.match(j, w, &a.Outcome, *cmp.Or(l.find(id), new(entry)))
 		}
 		if a.Problem == "" && a.Comparison == "" && a.Match == Own {
 			for _, n := range []uint64{id, w.body, w.setting, uint64(until)} {

@@ -52,14 +52,14 @@ func (a *Answer) refuse() {
 
 // work has hashes of what a job asks its handler to do.
 type work struct {
-	body    uint64 // with the header kind, as a producer compares it
-	setting uint64 // the other headers, the content type and the group
+	body    uint64
+	setting uint64 // the headers, the content type and the group
 }
 
-// rowWork is the work of a row. Its flags say what the row has beside its body and kind.
+// rowWork is the work of a row. Its flags say what the row has beside its body. The kind is not among hasHeaders.
 type rowWork struct {
 	work
-	hasHeaders, hasGroup bool
+	hasKind, hasHeaders, hasGroup bool
 }
 
 // workOf reads a row's work. The group is that of a row without its own.
@@ -91,7 +91,8 @@ func workOf(j *spooled, group string) rowWork {
 	slices.Sort(headers)
 	body, _ := j.Body()
 	return rowWork{
-		work:       work{hashOf(kind, string(body)), hashOf(append(headers, cmp.Or(contentType, usualType), cmp.Or(j.Group, group))...)},
+		work:       work{hashOf(string(body)), hashOf(append(headers, kind, cmp.Or(contentType, usualType), cmp.Or(j.Group, group))...)},
+		hasKind:    kind != "",
 		hasHeaders: len(headers) > 0,
 		hasGroup:   group != "", // that of --group-by is in the body
 	}
@@ -112,7 +113,7 @@ func hashOf(texts ...string) uint64 {
 }
 
 // match weighs what the producer, the id and the ledger say about the job that had a row's id.
-func match(j *spooled, w rowWork, o *httpapi.Outcome, earlier entry) Match {
+func (l *Ledger) match(j *spooled, w rowWork, o *httpapi.Outcome, earlier entry) Match {
 	compared := o.SameBody != nil
 	switch {
 	case o.Changed():
@@ -128,8 +129,8 @@ func match(j *spooled, w rowWork, o *httpapi.Outcome, earlier entry) Match {
 		return OtherBody
 	case !compared && j.Shows == showsNothing:
 		return UnknownBody
-	case w.hasHeaders && j.Shows == showsNothing,
-		w.hasGroup && o.State.Finished(): // a producer warns of another group, but forgets those of finished jobs
+	case j.Shows == showsNothing && (w.hasHeaders || w.hasKind && !l.ComparesKinds()),
+		w.hasGroup && !compared: // a producer that compares bodies also warns of another group
 		return UnknownSetting
 	}
 	return Own
