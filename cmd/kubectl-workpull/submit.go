@@ -358,7 +358,7 @@ func (f *submitFlags) summarize(t *submit.Totals, complete bool) {
 		f.note("%d of them had an id that the producer knew, and made no new job. Another --id-prefix makes new jobs.", t.Known)
 	}
 	if t.Changed > 0 {
-		f.note("Warning: %d of those differ from the known job, and will not run. --refuse-changed makes that an error.", t.Changed)
+		f.note("Warning: %d of those differ from the known job, and will not run. --refuse-changed makes another body, kind or group an error.", t.Changed)
 	}
 	f.noteNotCompared(t)
 	if complete && t.Refused > 0 && t.Accepted > 0 {

@@ -40,7 +40,7 @@ func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 	require.NoError(t, cut.Process.Signal(os.Interrupt))
 	require.ErrorContains(t, cut.Wait(), "exit status 130")
 	changeMachine()
-	check(monday+"--id-prefix cut- --group blue --wait", 1, "another header, content type or group")
+	check(monday+"--id-prefix cut- --group blue --wait", 1, "of another group")
 	p.do("resume jobs")
 	for _, flags := range []string{monday, modelA, compared, "-f monday.csv --group red "} {
 		check(flags+"--results", 0, `"result":"monday`)
@@ -52,7 +52,7 @@ func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 	_, report := p.paste(1, interrupted+" --group blue")
 	require.Contains(t, report, `is a result for the group "red"`)
 	check(modelA+"--results", 0, `"result":"monday-a"`)
-	check(modelB+"--wait", 1, "another header")
+	check(modelB+"--wait", 0, "another header")
 	check(modelB+"--results --refuse-changed", 1, `"state":"refused"`)
 	require.Len(t, p.runs(), 5)
 	check(modelB+"--results", 0, `"id":"m-k1","job":"m-k1~\w{16}","state":"confirmed","result":"monday-b"`)

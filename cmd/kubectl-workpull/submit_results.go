@@ -110,7 +110,7 @@ func (f *submitFlags) follow(c *submit.Collection, t *submit.Totals) {
 	}
 	c.Renamed = func(line int, id string, m submit.Match) {
 		f.warn(whereIs(line, id), []string{m.Problem() + ", so the row gets another id"})
-		if t.Renamed++; m != submit.OtherSetting {
+		if t.Renamed++; m == submit.UnknownBody || m == submit.UnknownSetting {
 			t.NotCompared++
 		}
 	}

@@ -609,7 +609,7 @@ spec:
                     description: |-
                       Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429.
 
-                      Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit.
+                      Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit. At 10000, which is the default, the messages of sources may fill the backlog up to 100,000 jobs.
                     format: int32
                     type: integer
                     x-kubernetes-validations:

@@ -21,7 +21,10 @@ const (
 	Own Match = iota
 	// OtherBody is a job with another body or kind.
 	OtherBody
-	// OtherSetting is a job with the same body, and other headers, another content type or another group.
+	// OtherGroup is a job with the same body in another group.
+	OtherGroup
+	// OtherSetting is a job with the same body, of which the Ledger has other headers, another content type or another group.
+	// It may still be the same work, because a sender can change a header when it retries.
 	OtherSetting
 	// UnknownBody is a job that could not be compared at all.
 	UnknownBody
@@ -33,6 +36,7 @@ const (
 func (m Match) Problem() string {
 	return "the id belongs to a job " + [...]string{
 		OtherBody:      "with another body or kind",
+		OtherGroup:     "of another group",
 		OtherSetting:   "with another header, content type or group",
 		UnknownBody:    "whose body was not compared",
 		UnknownSetting: "whose headers or group were not compared",
@@ -120,8 +124,9 @@ func (l *Ledger) match(j *spooled, w rowWork, o *httpapi.Outcome, earlier entry)
 		return OtherBody
 	case j.Shows == showsWork:
 		return Own
-	case slices.ContainsFunc(o.Warnings, func(text string) bool { return strings.HasPrefix(text, "the option group differs") }),
-		earlier.body == w.body && earlier.setting != w.setting:
+	case slices.ContainsFunc(o.Warnings, func(text string) bool { return strings.HasPrefix(text, "the option group differs") }):
+		return OtherGroup
+	case earlier.body == w.body && earlier.setting != w.setting:
 		return OtherSetting
 	case earlier.current && earlier.work == w.work, o.Comparison == "":
 		return Own

@@ -46,7 +46,7 @@ func (t *Totals) CountAnswer(a Answer) {
 	if a.Known || a.Match != Own {
 		t.Known++
 	}
-	if a.Match == OtherBody || a.Match == OtherSetting {
+	if a.Match == OtherBody || a.Match == OtherGroup || a.Match == OtherSetting {
 		t.Changed++
 	}
 }
@@ -79,7 +79,7 @@ type Run struct {
 	Ledger *Ledger
 	// Options apply to each job that does not have them.
 	Options job.Options
-	// RefuseChanged refuses a row whose id has a job that differs, or whose body was not compared.
+	// RefuseChanged refuses a row whose id has a job with another body, kind or group, or whose body was not compared.
 	// WillWait does so too, because the end of that job says nothing about the row.
 	RefuseChanged, WillWait bool
 	// Answered gets the last answer for each job that is sent. Ended gets each job whose end
@@ -136,7 +136,7 @@ func (r *Run) sendPart(ctx context.Context, part []spooled) error {
 			return err
 		}
 		for _, a := range answers {
-			j, foreign := &part[a.Index], a.Match != Own && a.Match != UnknownSetting
+			j, foreign := &part[a.Index], a.Match == OtherBody || a.Match == OtherGroup || a.Match == UnknownBody
 			if foreign && (r.RefuseChanged || r.WillWait && a.Problem == "") {
 				a.refuse()
 			}

@@ -56,6 +56,7 @@ func (r *rig) headerOf(id string) (header map[string]string) {
 		header, err = r.producer.Admin.JobHeader(r.Context(), id)
 		return err
 	})
+	delete(header, "relay-source")
 	return header
 }
 

@@ -188,7 +188,7 @@ func TestAHungProducerShowsBeforeItsBatchTimesOut(t *testing.T) {
 		}()
 		time.Sleep(patience)
 		synctest.Wait()
-		assert.Equal(t, relaystatus.Report{State: relaystatus.Failing, Message: "the producer at http://mails has not answered a batch for 15s"}, m.report())
+		assert.Equal(t, relaystatus.Report{State: relaystatus.Failing, Message: "the producer at http://mails has not answered a batch for 15s", Totals: &relaystatus.Totals{}}, m.report())
 		assert.ErrorContains(t, <-failure, "no answer within 45s")
 	})
 }

@@ -140,7 +140,6 @@ func (p *Producer) sendHalves(ctx context.Context, r request, refusal error) err
 
 // outcomeOf lets a message be removed only if it has created a job, or is shown to repeat one that runs or has run.
 func (p *Producer) outcomeOf(answer *httpapi.Outcome) Outcome {
-	known := answer.Known || answer.Status != http.StatusAccepted // the first releases had no field known
 	switch {
 	case strings.HasPrefix(answer.Problem, "the line is longer"): // the producer's advice is about files and curl
 		return p.Refused("the message is too large; wanted a body of at most the Producer's maxJobBytes")
@@ -148,11 +147,11 @@ func (p *Producer) outcomeOf(answer *httpapi.Outcome) Outcome {
 		return p.Refused("the id belongs to a job with another body or kind; wanted an id that no other message of this source has")
 	case answer.Problem != "":
 		return p.Refused(answer.Error())
-	case known && answer.SameBody == nil:
+	case answer.Comparison == httpapi.NotCompared:
 		return p.Refused("the id belongs to an earlier job that could not be compared, as one that an older release or PostgreSQL schema has stored; " +
 			"wanted a new id, unless this message has run already")
 	}
-	if p.monitor.warned(answer); known {
+	if p.monitor.warned(answer); answer.Comparison == httpapi.Same {
 		return p.Repeated(answer.ID)
 	}
 	p.monitor.created()

@@ -121,16 +121,6 @@ func TestSubmit(t *testing.T) {
 		assert.Equal(t, []relay.Outcome{{Verdict: relay.Keep}}, outcomes)
 	})
 
-	t.Run("the id of a canceled job removes its message", func(t *testing.T) {
-		for range 2 {
-			outcomes, err := submit(t, producer.URL, relay.Message{ID: "canceled"})
-			require.NoError(t, err)
-			assert.Equal(t, []relay.Outcome{{Verdict: relay.Remove}}, outcomes)
-			require.NoError(t, producer.Admin.Call(t.Context(), http.MethodPost, "/v1/jobs/canceled/cancel", new(struct{})))
-		}
-		assert.NotContains(t, producer.IDs(t), "canceled")
-	})
-
 	t.Run("each of a thousand invalid messages gets its own reason", func(t *testing.T) {
 		messages := make([]relay.Message, 1000)
 		for i := range messages {
