@@ -121,9 +121,9 @@ func TestLocalModeNamesTheCommandOfEachRelay(t *testing.T) {
 	await.True(t, "the status", func() bool { return p.status.Load() != nil })
 	producer := " --producer " + p.status.Load().Producers[0].URL
 	command := `workpull-relay postgres --database-url "$DATABASE_URL"` + producer
-	require.Contains(t, p.log(), command+"\n")
-	require.Contains(t, p.log(), command+` --table '"New$"'`+"\n")
-	require.Contains(t, p.log(), `workpull-relay rabbitmq --broker-url "$BROKER_URL"`+producer+" --queue 'new mails'\n")
-	require.Contains(t, p.log(), `workpull-relay sqs --queue-url "$QUEUE_URL"`+producer+"\n")
+	require.Contains(t, p.log(), command+" --name orders\n")
+	require.Contains(t, p.log(), command+` --table '"New$"'`+" --name news\n")
+	require.Contains(t, p.log(), `workpull-relay rabbitmq --broker-url "$BROKER_URL"`+producer+" --queue 'new mails' --name mails\n")
+	require.Contains(t, p.log(), `workpull-relay sqs --queue-url "$QUEUE_URL"`+producer+" --name uploads\n")
 	require.Equal(t, 1, strings.Count(p.log(), "Local mode runs no relays."))
 }
