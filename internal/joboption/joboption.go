@@ -76,6 +76,9 @@ const WantedDeadline = "a deadline in the future and after the run-at time; a du
 // Encode returns the form that a queue stores. It is a JSON object, followed by the source. Releases up to v0.4.0
 // read only the object, so they can still run a source's jobs.
 func Encode(o job.Options) ([]byte, error) {
+	if o == (job.Options{Source: o.Source}) { // as most messages are
+		return []byte("{}" + o.Source), nil
+	}
 	var text bytes.Buffer
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false) // with these escapes, the longest group and source would exceed a queue's limit

@@ -40,13 +40,13 @@ func (p *Producer) Identify(name, place string) {
 	}
 }
 
-// Repeated counts a message as a repetition, and returns its outcome. A source calls it for one that it need not submit.
+// Repeated counts a message as a repetition, and returns its outcome. A source calls it for a message that it need not submit.
 func (p *Producer) Repeated(id string) Outcome {
 	p.monitor.repeated(id, p.knowsSources.Load())
 	return Outcome{Verdict: Remove}
 }
 
-// Refused counts a message as set aside, and returns its outcome. A source calls it for one that it cannot submit.
+// Refused counts a message as set aside, and returns its outcome. A source calls it for a message that it cannot submit.
 func (p *Producer) Refused(reason string) Outcome {
 	p.monitor.refused()
 	return Outcome{SetAside, reason}
@@ -138,7 +138,7 @@ func (p *Producer) sendHalves(ctx context.Context, r request, refusal error) err
 	return p.send(ctx, request{lines: r.lines[half:], outcomes: r.outcomes[half:]})
 }
 
-// outcomeOf lets a message be removed only if it has created a job, or is shown to repeat one that runs or has run.
+// outcomeOf lets a message be removed only if it has created a job, or is shown to repeat a job that runs or has run.
 func (p *Producer) outcomeOf(answer *httpapi.Outcome) Outcome {
 	switch {
 	case strings.HasPrefix(answer.Problem, "the line is longer"): // the producer's advice is about files and curl

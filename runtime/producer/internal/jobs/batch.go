@@ -37,6 +37,7 @@ type Batch struct {
 	bytes       int           // the total size of the jobs in the pipeline
 	accepted    bool          // some job has got a receipt
 	contended   bool          // see batchSlots
+	fromSource  bool          // a SourceBatch adds many jobs at once, and waits for all of them
 	waited      time.Duration // the total time spent waiting for room in the backlog
 	doneWaiting bool          // the batch waits for no more room, so batchState.refused is never cleared again
 }
@@ -198,7 +199,7 @@ func (b *Batch) pipelineFull() bool {
 // longestPipeline returns the bound of a pipeline that has grown to pipelineJobs. The only gain of a longer pipeline is
 // fuller commits.
 func (b *Batch) longestPipeline() int {
-	if b.contended {
+	if b.contended && !b.fromSource {
 		// Other groups would wait behind a long pipeline. With a full backlog, all its jobs would also be enqueued
 		// again each time that one job leaves the backlog.
 		return pipelineJobs

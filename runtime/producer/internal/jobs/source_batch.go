@@ -46,6 +46,7 @@ type message struct {
 
 // From returns the batch as one whose jobs all come from a source.
 func (b *Batch) From(source string) *SourceBatch {
+	b.fromSource = true
 	b.markContended() // there can be more relays than slots
 	return &SourceBatch{batch: b, source: source, name: joboption.SourceName(source)}
 }
