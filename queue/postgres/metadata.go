@@ -17,7 +17,7 @@ type support struct {
 	columns bool
 	// missing is why the role cannot store options and results, or nil.
 	missing error
-	// digests reports whether the role can call the functions of version 6.
+	// digests reports whether the role can call the functions of version 7.
 	digests bool
 }
 

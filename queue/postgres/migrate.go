@@ -34,14 +34,14 @@ const lock = 0x776f726b70756c6c // "workpull"
 
 // oldestUsable is the oldest version of the schema that a queue works with. Version 3 made the
 // same functions faster, and version 4 added options and results. Version 5 added the count of a rate limit,
-// and version 6 added digests and made the numbers of flows unique.
+// version 6 made the numbers of flows unique, and version 7 added digests.
 const oldestUsable = 2
 
 // compatible are the versions that older programs can use, because their statements keep their
 // meaning. These numbers are stored as negative ones, which older programs do not count. So an
 // older program can start beside a newer one. Version 4 refuses it only a flow whose unfinished
 // jobs have options.
-var compatible = map[int]bool{3: true, 4: true, 5: true, 6: true}
+var compatible = map[int]bool{3: true, 4: true, 5: true, 6: true, 7: true}
 
 // migrationPause is how long producers work undisturbed between two tries of Migrate.
 const migrationPause = time.Second

@@ -114,7 +114,7 @@ func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.Compl
 	return all[messageID], len(all) > 0, err
 }
 
-// AllCompleted implements workpull.DigestWorkQueue. Jobs have digests if the schema has version 6.
+// AllCompleted implements workpull.DigestWorkQueue. Jobs have digests if the schema has version 7.
 func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[string]workpull.CompletedMessage, error) {
 	keys := make(byteaArray, len(messageIDs))
 	for i, id := range messageIDs {

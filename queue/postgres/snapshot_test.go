@@ -45,7 +45,7 @@ func (s *singleJobs) exec(statement string, arguments ...any) {
 // commit calls the version's newest function with these arguments after the sequence, in which $1 stands for the keys.
 func (s *singleJobs) commit(arguments string, keys [][]byte) {
 	function, rest := "commit_2", ", NULL, NULL, NULL)"
-	if s.version >= 6 {
+	if s.version >= 7 {
 		function, rest = "commit_3", ", NULL, NULL, NULL, '{12345678}')"
 	}
 	s.exec("SELECT workpull."+function+"('f', "+writerSQL+", NULL, "+arguments+rest, keys, s.own.argument())
@@ -87,7 +87,7 @@ func (s *singleJobs) processorTime() (used time.Duration) {
 
 // The server keeps each version of a row while an old snapshot exists. No commit may have to read them all.
 func TestAnOldSnapshotMakesNoCommitDearer(t *testing.T) {
-	s := newSingleJobs(t, 6, true)
+	s := newSingleJobs(t, 7, true)
 	for _, confirm := range []bool{true, false} {
 		s.run(600, confirm)
 		require.LessOrEqual(t, s.pages("flows", confirm), 4)
@@ -104,7 +104,7 @@ func TestAnOldSnapshotMakesNoCommitDearer(t *testing.T) {
 func BenchmarkOldSnapshot(b *testing.B) {
 	for _, snapshot := range []bool{false, true} {
 		b.Run(fmt.Sprint("snapshot=", snapshot), func(b *testing.B) {
-			schemas := map[string]*singleJobs{"v4": newSingleJobs(b, 4, snapshot), "v5": newSingleJobs(b, 5, snapshot), "v6": newSingleJobs(b, 6, snapshot)}
+			schemas := map[string]*singleJobs{"v4": newSingleJobs(b, 4, snapshot), "v5": newSingleJobs(b, 5, snapshot), "v7": newSingleJobs(b, 7, snapshot)}
 			for b.Loop() {
 				for _, s := range schemas {
 					s.run(1, true)

@@ -1,10 +1,4 @@
 -- A job has a digest, which stays for as long as its row. The table of jobs is neither read nor rewritten.
---
--- No two flows have the same number. Logical replication copies no sequences, so after a move the
--- sequence gives out numbers again. The insert in load_1 now conflicts for those, and its loop takes
--- the next. That protects older programs too.
---
--- This fails while two flows share a number. The other flows then go on with version 5.
 
 -- The locks are taken as in version 4.
 SET LOCAL lock_timeout = '1500ms';
@@ -13,7 +7,6 @@ SET LOCAL lock_timeout = '300ms';
 
 -- Every writer locks flows first, so this lock prevents a deadlock over jobs.
 LOCK workpull.flows IN ACCESS EXCLUSIVE MODE;
-CREATE UNIQUE INDEX ON workpull.flows (number);
 
 -- Null is none, as for a job that an older program has stored.
 ALTER TABLE workpull.jobs ADD digest bytea;
