@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
@@ -17,11 +18,13 @@ import (
 var (
 	startName = regexp.MustCompile(`^(eta|due|notbefore|schedule|scheduled|next(run|try|retry|attempt)` +
 		`|(next|earliest|scheduled)?(run|exec|execute|execution|perform|process|send|publish|dispatch|enqueue|fire|trigger|remind|notify|try|retry|attempt|schedule|scheduled)(at|after|on|for|time|date|datetime|timestamp)` +
-		`|(start|deliver|due|available|visible|ready)(at|after)|(available|visible)from` +
-		`|(delay|delayed|defer|deferred|hold|wait|snooze|snoozed)until)(utc|ms)?$`)
+		`|(start|deliver|due|available|visible|ready)(at|after)|(available|visible)(from|on)|deliveron` +
+		`|(delay|delayed|defer|deferred|hold|wait|snooze|snoozed|postpone|postponed|donotrun)until)(utc|ms)?$`)
 	delayName = regexp.MustCompile(`^(delay|countdown|runin)(ms|millis|s|sec|secs|seconds|minutes|hours|days)?$`)
+	// hasYear matches a value that is probably a date.
+	hasYear = regexp.MustCompile(`20\d\d|\d[/.]\d+[/.]\d\d`)
 	// otherName matches the times that are plainly not a start.
-	otherName = regexp.MustCompile(`creat|updat|modif|delet|expir|until|deadline`)
+	otherName = regexp.MustCompile(`creat|updat|modif|delet|expir|(valid|lock|locked)until|deadline`)
 )
 
 const (
@@ -80,6 +83,9 @@ func (t *table) localNow() string {
 // time is uncertain, the message gets a flaw. A row with a value in any spelling of run_at needs no column of another name.
 func schedule(m *relay.Message, columns []timeColumn, values [][]byte, localNow string, now time.Time) {
 	field := joboption.RunAt().Field
+	if text := runAtHeader(m.Header); text != "" && m.Options[field] == "" {
+		m.SetOption(field, text)
+	}
 	stated := m.Options[field] != ""
 	for i, c := range columns {
 		stated = stated || c.meaning == meansRunAt && len(values[i]) > 0
@@ -104,6 +110,20 @@ func schedule(m *relay.Message, columns []timeColumn, values [][]byte, localNow 
 	}
 }
 
+// runAtHeader returns the value of the run-at option among a row's headers, where a broker's message would have it.
+func runAtHeader(object string) string {
+	var headers map[string]any
+	if !strings.Contains(strings.ToLower(object), "run-at") || json.Unmarshal([]byte(object), &headers) != nil {
+		return ""
+	}
+	for name, value := range headers {
+		if value != nil && strings.EqualFold(name, joboption.RunAt().Header) {
+			return fmt.Sprint(value)
+		}
+	}
+	return ""
+}
+
 // start returns the time that a value stands for, or the zero time. An error means that the row is for some later time.
 func (c timeColumn) start(value, localNow string, now time.Time) (time.Time, error) {
 	delay, _ := time.ParseDuration(value)
@@ -112,6 +132,9 @@ func (c timeColumn) start(value, localNow string, now time.Time) (time.Time, err
 		return time.Time{}, fmt.Errorf("the column %s has the delay %s; wanted a time in a column %s of type timestamptz", c.Name, value, runAtColumn)
 	}
 	at, zoned := parseTime(value)
+	if at.IsZero() && c.Type == "text" && hasYear.MatchString(value) {
+		return at, fmt.Errorf("the column %s has %q, which may be a later time; wanted a time such as 2027-03-01T09:00:00Z", c.Name, value)
+	}
 	if !zoned && at.After(now.Add(-westmostOffset)) {
 		if reference, _ := parseTime(localNow); at.Sub(reference) > clockSlack {
 			return at, fmt.Errorf("the column %s has the later time %s without a zone, so the job could run hours early; wanted the type timestamptz", c.Name, value)
