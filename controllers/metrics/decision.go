@@ -27,6 +27,7 @@ func (s series) demand(n *scaling.Numbers) {
 			"Jobs of the producer, by state: `waiting` (not dispatched), `buffered` (dispatched, not started), `running`, "+
 				"or `delayed` (waiting for a retry).")
 	}
+	optional(s, "workpull_decision_source_messages", &n.InSources, "Messages in the sources of a full producer that the decision counts as work.")
 	gauge(s, "workpull_decision_finishing_jobs", n.OnLeaving, "Running jobs on workers that are leaving. They need no other worker.")
 	optional(s, "workpull_decision_arrivals_per_second", n.ArrivalRate, "Accepted jobs per second, as a moving average over 30 s. A scheduled job counts when it is due.")
 	optional(s, "workpull_decision_completions_per_second", n.ServiceRate, "Confirmed jobs per second, as a moving average over 30 s.")
