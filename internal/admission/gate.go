@@ -15,6 +15,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
@@ -195,13 +196,16 @@ func (g *Gate) HasRoom(k Kind, child bool) (has bool, changed <-chan struct{}) {
 
 // room is the rule of admission.
 func (g *Gate) room(k Kind, child bool) (overflow bool, err error) {
-	r := k.rank()
+	r, shares := k.rank(), g.limit
+	if k.Group != "" && !joboption.IsGroup(k.Group) { // the many groups of one source must not keep another source out
+		shares *= 2
+	}
 	switch {
 	case g.state.Memory == MemoryExceeded, g.state.Memory == MemoryFull && r != high:
 		return false, ErrNoMemory
 	case g.total[r] < g.limit:
 		return false, nil
-	case g.withinShares[r] < g.limit && (g.of(k.Group) == nil || g.of(k.Group)[r] < g.share):
+	case g.withinShares[r] < shares && (g.of(k.Group) == nil || g.of(k.Group)[r] < g.share):
 		return false, nil
 	case !child:
 		return false, ErrNoRoom

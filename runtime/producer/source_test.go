@@ -37,6 +37,10 @@ func TestTheSameIDFromAnotherSourceIsAnotherJob(t *testing.T) {
 		require.Equal(t, 200, r.batch(t, direct).code)
 		require.Equal(t, "7 202, 8 202 known same", r.relays(t, "mails", event, direct))
 		require.Equal(t, "7@bills 202, 9 400, 7@bills 202 known same, 8@bills 202", r.relays(t, "bills", event, `{"id":9}`, event, `{"id":8,"text":"b"}`))
+		const copied = `{"id":6,"text":"a","header":{"amqp-routing-key":"paid"}}`
+		require.Equal(t, 200, r.batch(t, copied).code) // as a relay of v0.4.0 does
+		require.Equal(t, "6 409, 7 409, 7 202 known different",
+			r.relays(t, "mails", copied, `{"id":7,"text":"a","runAt":"24h"}`, `{"id":7,"text":"a","header":{"task":"bill"}}`))
 		repeats := func(r *running, code int) {
 			for source, id := range map[string]string{"mails": "7", "bills": "7@bills"} {
 				require.Equal(t, fmt.Sprintf("%s %d known same, %[1]s %[2]d known different, 7 409", id, code),
@@ -113,4 +117,15 @@ func TestSourcesWorkWithASchemaThatIsNotMigrated(t *testing.T) {
 		require.Equal(t, "7 409 known", r.relays(t, "mails", event), dump)
 		require.NoError(t, r.stop())
 	}
+}
+
+func TestASourceHasRoomBesideAnotherSourcesManyGroups(t *testing.T) {
+	t.Parallel()
+	_, r := ready(t, map[string]string{podenv.MaxPending: "20"})
+	var lines []string
+	for i := range 21 {
+		lines = append(lines, fmt.Sprintf(`{"id":%d,"text":"","group":%[1]d}`, i))
+	}
+	require.Contains(t, r.relays(t, "bulk", lines...), "19 202, 20 429")
+	require.Equal(t, "job-1 202, job-2 202, job-3 429", r.relays(t, "urgent", strings.Fields(jobLines(1, 3))...))
 }

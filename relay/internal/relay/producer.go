@@ -144,7 +144,7 @@ func (p *Producer) outcomeOf(answer *httpapi.Outcome) Outcome {
 	case strings.HasPrefix(answer.Problem, "the line is longer"): // the producer's advice is about files and curl
 		return p.Refused("the message is too large; wanted a body of at most the Producer's maxJobBytes")
 	case answer.Changed():
-		return p.Refused("the id belongs to a job with another body or kind; wanted an id that no other message of this source has")
+		return p.Refused("the id belongs to a job with another body, kind or routing key; wanted an id that no other message of this source has")
 	case answer.Problem != "":
 		return p.Refused(answer.Error())
 	case answer.Comparison == httpapi.NotCompared:

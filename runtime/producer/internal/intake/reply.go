@@ -140,6 +140,9 @@ func remarksOf(d *jobs.Duplicate) (r Remarks) {
 	if d.SameBody != nil && !*d.SameBody {
 		r.Warnings.add("the body differs from that of the first job with this id, and was ignored; wanted a new id for a new job, also if only its kind differs")
 	}
+	if d.NoSource {
+		r.Warnings.add("the first job with this id has no source, so it stands for an equal message of any source; wanted ids that differ between sources, if each message must run")
+	}
 	if d.NotCompared != nil {
 		r.Warnings.add("the body was not compared with that of the first job with this id, because %s; wanted a new id for a new job", d.NotCompared)
 	}

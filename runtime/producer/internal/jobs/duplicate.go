@@ -22,6 +22,8 @@ type Duplicate struct {
 	NotCompared error
 	// OtherOptions are the options in which the submission differs from the earlier job. The earlier job keeps its own.
 	OtherOptions []joboption.Option
+	// NoSource is true if the submission has a source, and the earlier job has none.
+	NoSource bool
 
 	options job.Options // of the earlier job
 }

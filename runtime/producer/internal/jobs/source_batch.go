@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 	"unicode/utf8"
 
 	"github.com/workpull/operator/internal/joboption"
@@ -162,6 +163,7 @@ func (s *SourceBatch) submit(ctx context.Context, messages []*message) {
 // settle corrects the outcome of a message whose id is known. It returns false if the message must be submitted again.
 //
 // The same work without a source counts as this message, because relays and producers up to v0.4.0 recorded no source.
+// That does not hold for a message from an exchange, whose job may as well be that of another queue's copy.
 func (s *SourceBatch) settle(m *message) bool {
 	d := m.outcome.Receipt.Duplicate
 	if refusal, ok := errors.AsType[*Error](m.outcome.Err); ok {
@@ -172,7 +174,9 @@ func (s *SourceBatch) settle(m *message) bool {
 	}
 	otherBody := d.SameBody != nil && !*d.SameBody
 	otherGroup := d.SameBody != nil && d.options.Group != m.job.Options.Group
-	foreign := s.isOther(d.options.Source) || d.options.Source == "" && (otherBody || otherGroup)
+	otherTime := d.SameBody != nil && d.options.RunAt.IsZero() != m.job.Options.RunAt.IsZero() && cmp.Or(d.options.RunAt, m.job.Options.RunAt).After(time.Now())
+	d.NoSource = d.options.Source == ""
+	foreign := s.isOther(d.options.Source) || d.NoSource && (otherBody || otherGroup)
 	const wanted = "an id that no other message of this source has"
 	switch {
 	case foreign && m.request.ID != m.scoped:
@@ -182,7 +186,12 @@ func (s *SourceBatch) settle(m *message) bool {
 		m.outcome = Outcome{Err: refuse(Conflict, fmt.Sprintf("the id and %q both belong to jobs from elsewhere", m.scoped), "another id")}
 	case errors.Is(d.NotCompared, errSlowQueue):
 		m.outcome = Outcome{Err: unavailable("the id belongs to an earlier job, and " + errSlowQueue.Error())}
-	case otherGroup && !otherBody:
+	case otherBody: // the answer says that
+	case d.NoSource && m.job.Payload.GetHeader()[routingKeyHeader] != "":
+		m.outcome = Outcome{Err: refuse(Conflict, "the id belongs to a job that an older release has taken from this queue or from another", "a new id, unless this message has run already")}
+	case otherTime:
+		m.outcome = Outcome{Err: refuse(Conflict, "the id belongs to a job with the same body, but only one of the two is for later", wanted)}
+	case otherGroup:
 		m.outcome = Outcome{Err: refuse(Conflict, "the id belongs to a job of another group", wanted)}
 	}
 	return true
