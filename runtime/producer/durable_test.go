@@ -212,7 +212,11 @@ func (r *running) runs(t *testing.T, p *process) {
 		cancel()
 		return ends(ended)
 	})
-	t.Cleanup(func() { _ = r.stop() })
+	t.Cleanup(func() {
+		if err := r.stop(); t.Failed() {
+			t.Logf("the producer has ended with %v, and has logged:\n%.4000s", err, r.logs)
+		}
+	})
 }
 
 // spawnHandler adds a worker to the producer's own system.
