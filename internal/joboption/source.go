@@ -13,6 +13,9 @@ import (
 // answer to a batch without a body. Releases up to v0.4.0 ignore it.
 const SourceHeader = "Workpull-Source"
 
+// RowKindHeader is the job's header with the values of an outbox's columns such as event_type.
+const RowKindHeader = "outbox-kind"
+
 // WantedSource describes the values that ValidSource accepts.
 const WantedSource = "1 to 300 bytes of printable UTF-8 text without spaces at its ends, such as a queue's name"
 

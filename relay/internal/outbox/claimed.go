@@ -29,15 +29,15 @@ type row struct {
 func (c *claimed) read(rows pgx.Rows, t *table, largest int64) error {
 	var r row
 	var size int64
-	var localNow string
+	var localNow, kind string
 	columns := t.present()
 	values := make([][]byte, len(columns)+len(t.times))
-	targets := []any{&r.place, &r.key, &r.group, &size, &localNow}
+	targets := []any{&r.place, &r.key, &r.group, &size, &localNow, &kind}
 	for i := range values {
 		targets = append(targets, &values[i])
 	}
 	_, err := pgx.ForEachRow(rows, targets, func() error {
-		m := relay.Message{ContentType: contentTypes[t.columns[bodyColumn].Type]}
+		m := relay.Message{ContentType: contentTypes[t.columns[bodyColumn].Type], RowKind: kind}
 		for i, column := range columns {
 			column.set(&m, t.columns[column.name].Name, values[i])
 		}

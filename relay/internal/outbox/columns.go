@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,6 +23,10 @@ const (
 	// keyColumn is the primary key of the usual definition. The relay does not read it.
 	keyColumn = "seq"
 )
+
+// kindName matches the folded names of columns that usually say what work a body is for.
+var kindName = regexp.MustCompile(`^(kind|type|name|(event|job|task|message|aggregate|queue|topic|handler|worker)(kind|type|name|class)` +
+	`|event|job|task|queue|topic|handler|action|command|operation|channel|destination|routingkey)$`)
 
 // column describes a column that the relay knows.
 type column struct {

@@ -104,6 +104,14 @@ func TestColumns(t *testing.T) {
 		})
 	}
 
+	t.Run("rows that differ only in a column for their kind are no repetitions", func(t *testing.T) {
+		r := s.rig(t, `CREATE TABLE workpull_outbox (id text, body text, kind text, "eventType" text, relay_error text);
+			INSERT INTO workpull_outbox VALUES ('order-7', '', 'mail', 'paid'), ('order-7', '', 'mail', 'paid'),
+				('order-7', '', 'invoice', 'paid'), ('order-7', '', 'mail', 'sent')`)
+		r.start()
+		r.until(`SELECT string_agg(concat_ws(' ', kind, "eventType", relay_error <> ''), ', ' ORDER BY kind) FROM workpull_outbox`, "invoice paid t, mail sent t")
+	})
+
 	t.Run("the present in the database's zone is not a later time", func(t *testing.T) {
 		r := s.rig(t, "CREATE TABLE workpull_outbox (id text, body text, available_at timestamp DEFAULT timezone('Asia/Tokyo', now()))", insert("tokyo"))
 		r.role("GRANT ALL ON workpull_outbox TO ROLE_; ALTER ROLE ROLE_ SET timezone = 'Asia/Tokyo'")

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/pgurl"
 )
 
@@ -25,6 +26,7 @@ type table struct {
 
 	columns map[string]attribute // those of allColumns that the table has, by their usual names
 	times   []timeColumn
+	kinds   []string // the names of the columns that match kindName
 	ignored []string // the names of the columns that have no effect
 	remarks []string // sentences about the columns whose effect may surprise
 }
@@ -101,6 +103,9 @@ func (t *table) assignOther(a attribute) {
 	switch name := fold(a.Name); {
 	case name == "groupid" && !t.has(groupColumn): // any foreign key to a table of groups has this name
 		t.remark("The column %s does not set a job's group, unless you name it %s.", a.Name, groupColumn)
+	case kindName.MatchString(name) && slices.Contains(slices.Concat(text, integers), a.Type):
+		t.kinds = append(t.kinds, a.Name)
+		t.remark("The column %s goes into the header %s, and chooses no handler: put a kind into %s for that.", a.Name, joboption.RowKindHeader, headersColumn)
 	case name == "updatedat": // ORMs add it unasked
 	case !isTime || c.meaning == meansUnknown:
 		t.ignored = append(t.ignored, a.Name)

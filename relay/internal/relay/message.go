@@ -23,6 +23,8 @@ type Message struct {
 	ContentType string
 	// Header is a JSON object, or empty.
 	Header string
+	// RowKind becomes the header joboption.RowKindHeader, unless it is empty or repeats the header kind.
+	RowKind string
 	// Options has the text of each job option that is set, by its field name in a batch line.
 	Options map[string]string
 	// Flaw, if set, is the reason for which the source itself refuses the message.

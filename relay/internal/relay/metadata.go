@@ -12,6 +12,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/rawjson"
 )
 
@@ -33,7 +34,7 @@ func (m *Message) mend() {
 		m.Warn("the content type %.100q is invalid, and becomes %q", m.ContentType, mended)
 		m.ContentType = mended
 	}
-	if m.Header != "" {
+	if m.Header != "" || m.RowKind != "" {
 		m.mendHeader()
 	}
 }
@@ -81,22 +82,29 @@ func (m *Message) mendHeader() {
 	if bytes.HasPrefix(object, []byte(`"`)) && json.Valid(object) { // the writer has encoded it twice
 		object = bytes.TrimSpace([]byte(rawjson.Unquote(object)))
 	}
+	fields := map[string]string{}
 	switch {
 	case json.Valid(object) && object[0] == '{':
-		fields := m.fieldsOf(object)
-		m.fit(fields)
-		var text strings.Builder
-		encoder := json.NewEncoder(&text)
-		encoder.SetEscapeHTML(false)
-		_ = encoder.Encode(fields) // strings always encode
-		m.Header = strings.TrimSpace(text.String())
+		fields = m.fieldsOf(object)
 	case bytes.Contains(bytes.ToLower(object), []byte("kind")): // without its kind, the job would reach the wrong handler
 		m.Flaw = errors.New(`the headers seem to name a kind, but are not a JSON object; wanted one such as {"kind":"mail"}`)
+		return
 	default:
 		if m.Header = ""; !slices.Contains([]string{"", "null", "[]"}, string(object)) {
 			m.Warn("the headers are not a JSON object, and are left out")
 		}
 	}
+	if kind := strings.TrimSpace(m.RowKind); kind != "" && kind != fields["kind"] {
+		fields[joboption.RowKindHeader] = HeaderValue(kind)
+	} else if m.Header == "" {
+		return
+	}
+	m.fit(fields)
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(fields) // strings always encode
+	m.Header = strings.TrimSpace(text.String())
 }
 
 // fieldsOf returns the members of an object as headers that HTTP can carry. Of two with one name, the later counts.
@@ -141,7 +149,7 @@ func (m *Message) fit(fields map[string]string) {
 		return
 	}
 	for _, name := range slices.SortedFunc(maps.Keys(fields), func(a, b string) int { return cmp.Or(size(b)-size(a), cmp.Compare(b, a)) }) {
-		if !fits() && name != "kind" && name != "amqp-content-encoding" {
+		if !fits() && name != "kind" && name != joboption.RowKindHeader && name != "amqp-content-encoding" {
 			m.Warn("the header %.64q is left out, because a job can have %d headers with %d bytes in total", name, maxHeaders, maxHeaderBytes)
 			total -= size(name)
 			delete(fields, name)

@@ -3,12 +3,13 @@ package jobs
 import (
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 )
 
 // kindHeaders say what kind of work a body is for: in Workpull, RabbitMQ, Celery, Spring, CloudEvents and by common use.
 // Any other header may change when its sender retries, as a trace context or a time stamp does.
-var kindHeaders = [...]string{"kind", "amqp-type", routingKeyHeader, "task", "__typeid__", "ce-type", "type", "event-type", "event_type"}
+var kindHeaders = [...]string{"kind", "amqp-type", routingKeyHeader, "task", "__typeid__", "ce-type", "type", "event-type", "event_type", joboption.RowKindHeader}
 
 // routingKeyHeader is set by a relay if a message has come through an exchange of RabbitMQ.
 const routingKeyHeader = "amqp-routing-key"
