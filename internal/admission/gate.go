@@ -2,7 +2,7 @@
 //
 // A job competes only with the jobs of its own and of higher priorities. It has room while they are fewer than the
 // limit. Beyond that, a small group still has room for a tenth of the limit, until such tenths fill the limit too. So
-// the jobs of each priority stay below twice the limit.
+// the jobs of each priority stay below twice the limit. Each source has such a tenth too, whatever its groups are.
 //
 // A child, which a handler submits, has further room. Without it, all slots could wait for room that only they can make.
 package admission
@@ -15,7 +15,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
@@ -24,6 +23,9 @@ const ChildRoom = 100_000
 
 // shares divides the limit to give the number of jobs from which a group is large.
 const shares = 10
+
+// maxSources bounds the sources that have a share at one time. A Producer can list no more.
+const maxSources = 16
 
 var (
 	// ErrNoRoom refuses a job because the backlog is at its limit.
@@ -34,8 +36,8 @@ var (
 
 // Kind is what the room for a job depends on.
 type Kind struct {
-	Group    string
-	Priority job.Priority
+	Group, Source string
+	Priority      job.Priority
 }
 
 // The ranks of the priorities.
@@ -104,6 +106,7 @@ type Gate struct {
 	withinShares counts             // as total, but each group counts with at most its share
 	ungrouped    counts             // of the group ""
 	groups       map[string]*counts // the others that have jobs
+	sources      map[string]counts  // those that have jobs
 	large        map[string]bool
 	largeNames   []string         // the sorted keys of large; nil after a change
 	reserved     map[string]place // by id
@@ -125,7 +128,7 @@ func (g *Gate) Reset() {
 	defer g.mu.Unlock()
 	g.total, g.withinShares, g.ungrouped, g.largeNames = counts{}, counts{}, counts{}, nil
 	g.groups, g.large, g.reserved = map[string]*counts{}, map[string]bool{}, map[string]place{}
-	g.starving = starving{}
+	g.sources, g.starving = map[string]counts{}, starving{}
 	g.wake()
 }
 
@@ -196,16 +199,14 @@ func (g *Gate) HasRoom(k Kind, child bool) (has bool, changed <-chan struct{}) {
 
 // room is the rule of admission.
 func (g *Gate) room(k Kind, child bool) (overflow bool, err error) {
-	r, shares := k.rank(), g.limit
-	if k.Group != "" && !joboption.IsGroup(k.Group) { // the many groups of one source must not keep another source out
-		shares *= 2
-	}
-	switch {
+	switch r := k.rank(); {
 	case g.state.Memory == MemoryExceeded, g.state.Memory == MemoryFull && r != high:
 		return false, ErrNoMemory
 	case g.total[r] < g.limit:
 		return false, nil
-	case g.withinShares[r] < shares && (g.of(k.Group) == nil || g.of(k.Group)[r] < g.share):
+	case g.withinShares[r] < g.limit && (g.of(k.Group) == nil || g.of(k.Group)[r] < g.share):
+		return false, nil
+	case k.Source != "" && len(g.sources) <= maxSources && g.sources[k.Source][r] < g.share:
 		return false, nil
 	case !child:
 		return false, ErrNoRoom
@@ -267,9 +268,22 @@ func (g *Gate) count(k Kind, n int) {
 	if c[low] == 0 {
 		delete(g.groups, k.Group)
 	}
+	if k.Source != "" {
+		g.countSource(k, n)
+	}
 	if n < 0 {
 		g.starving.note(k, false)
 		g.wake()
+	}
+}
+
+func (g *Gate) countSource(k Kind, n int) {
+	c := g.sources[k.Source]
+	for r := k.rank(); r <= low; r++ {
+		c[r] += n
+	}
+	if g.sources[k.Source] = c; c[low] == 0 {
+		delete(g.sources, k.Source)
 	}
 }
 

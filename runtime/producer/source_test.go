@@ -128,4 +128,5 @@ func TestASourceHasRoomBesideAnotherSourcesManyGroups(t *testing.T) {
 	}
 	require.Contains(t, r.relays(t, "bulk", lines...), "19 202, 20 429")
 	require.Equal(t, "job-1 202, job-2 202, job-3 429", r.relays(t, "urgent", strings.Fields(jobLines(1, 3))...))
+	require.Equal(t, "0@tenants 202, 1@tenants 202, 2 429", r.relays(t, "tenants", lines[:3]...))
 }

@@ -71,7 +71,7 @@ func (bl *backlog) listOf(j *Job) *groupList {
 	case j.loaded && bl.holdsBack():
 		l = &bl.loaded[j.priority()]
 	}
-	return bl.groupList(bl.groups.of(j), l)
+	return bl.groupList(bl.groups.of(j), j.source(), l)
 }
 
 // allLines returns the lines of all waiting jobs.
@@ -152,7 +152,7 @@ func (bl *backlog) setAside(now time.Duration, j *Job) {
 
 // moveBack moves the head of a line to its end.
 func (l *line) moveBack() {
-	j, s := l.head(), l.turns.head
+	j, s := l.head(), l.turns.first()
 	s.remove(j)
 	s.pushBack(j)
 	s.endTurn()

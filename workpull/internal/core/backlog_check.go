@@ -62,7 +62,7 @@ func (bl *backlog) checkLists(held *heldJobs) error {
 
 func (l *line) check() error {
 	open := 0
-	for s := l.turns.head; s != nil; s = s.node.next {
+	for s := l.turns.first(); s != nil; s = l.turns.after(s) {
 		if g := s.group; s.length == 0 || g.limit > 0 && g.dispatched >= g.limit {
 			return fmt.Errorf("group %q has a turn with %d jobs, while %d are dispatched", g.name, s.length, g.dispatched)
 		}

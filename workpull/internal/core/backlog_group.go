@@ -1,6 +1,7 @@
 package core
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/workpull/operator/internal/fullgroups"
@@ -14,12 +15,16 @@ import (
 // run at a worker. An isolated job does, because the group's other jobs would otherwise take each free place before it
 // finds an empty process.
 
+// sourcesPerGroup bounds the lists of a group. Its jobs from further sources take turns like jobs without a source.
+const sourcesPerGroup = 16
+
 // group counts the jobs of one group. A named group exists only while it has waiting, delayed or dispatched jobs.
 type group struct {
 	name                         string
 	limit                        int // 0 is none
 	waiting, delayed, dispatched int
-	lists                        []*groupList
+	lists                        []*groupList       // if there are sources, the one that had the last turn is at the end
+	sources                      []string           // those that have lists of their own
 	lastTurn                     [priorities]uint64 // by priority: the token of its last dispatch, or the latest token when it began
 	node                         listNode[*group]
 }
@@ -34,7 +39,8 @@ func (g *group) blocked() int {
 	return max(0, g.waiting-max(0, g.limit-g.dispatched))
 }
 
-// index closes the group's lists whose jobs would exceed its concurrency limit, and opens its other lists.
+// index closes the group's lists whose jobs would exceed its concurrency limit, and opens its other lists. Under a
+// limit, only one of its sources takes turns in a line. Otherwise the source with fewer groups would get every free place.
 func (g *group) index() {
 	taken := g.dispatched
 	for _, s := range g.lists {
@@ -42,7 +48,9 @@ func (g *group) index() {
 			taken += s.length
 		}
 	}
-	for _, s := range g.lists {
+	for i, s := range g.lists {
+		s.yields = g.limit > 0 && len(g.sources) > 0 &&
+			slices.ContainsFunc(g.lists[:i], func(other *groupList) bool { return other.line == s.line && other.length > 0 })
 		s.closed = g.limit > 0 && (g.dispatched >= g.limit || !s.usesGroupLimit && taken >= g.limit)
 		s.index()
 	}
@@ -172,14 +180,21 @@ func (all *groups) tune(limit int) {
 	}
 }
 
-// groupList returns a group's part of a line.
-func (bl *backlog) groupList(g *group, l *line) *groupList {
+// groupList returns the part of a line that has a group's jobs from a source.
+func (bl *backlog) groupList(g *group, source string, l *line) *groupList {
+	switch {
+	case source == "" || slices.Contains(g.sources, source):
+	case len(g.sources) < sourcesPerGroup:
+		g.sources = append(g.sources, source)
+	default:
+		source = ""
+	}
 	for _, s := range g.lists {
-		if s.line == l {
+		if s.line == l && s.source == source {
 			return s
 		}
 	}
-	s := &groupList{line: l, group: g, usesGroupLimit: l == &bl.isolated}
+	s := &groupList{line: l, source: source, group: g, usesGroupLimit: l == &bl.isolated}
 	for i := range bl.loaded {
 		s.usesGroupLimit = s.usesGroupLimit || l == &bl.loaded[i]
 	}
@@ -187,18 +202,23 @@ func (bl *backlog) groupList(g *group, l *line) *groupList {
 	return s
 }
 
-// takeTurn removes a job from its line, because the job is about to be dispatched under token. The job's group then
-// moves behind the other groups of that priority.
+// takeTurn removes a job from its line, because the job is about to be dispatched under token. The job's group and source
+// then move behind the others of that priority.
 func (bl *backlog) takeTurn(j *Job, token uint64) {
 	from, priority := bl.listOf(j), j.priority()
-	from.remove(j)
 	from.line.untilLook--
-	from.group.lastTurn[priority] = token
-	for _, s := range from.group.lists {
-		if s == from || s.line == &bl.waiting[priority] || s.line == &bl.retries[priority] {
+	g := from.group
+	g.lastTurn[priority] = token
+	for _, s := range g.lists {
+		if s == from || s.source == from.source && (s.line == &bl.waiting[priority] || s.line == &bl.retries[priority]) {
 			s.endTurn()
 		}
 	}
+	if len(g.sources) > 0 {
+		i := slices.Index(g.lists, from)
+		g.lists = append(slices.Delete(g.lists, i, i+1), from)
+	}
+	from.remove(j)
 }
 
 // hasTurnBefore reports whether the group of j has waited longer for a dispatch than the group of other.

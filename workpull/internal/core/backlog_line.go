@@ -5,34 +5,53 @@ import (
 	"iter"
 )
 
-// line is a sequence of waiting jobs in which groups take turns. It has one list of jobs for each group.
+// line is a sequence of waiting jobs in which sources take turns, and within each source its groups. It has one list of
+// jobs for each group and source.
 type line struct {
-	turns   linkedList[*groupList] // the lists that have jobs and are not closed, the next at the head
-	length  int                    // jobs in all lists
-	open    int                    // jobs in the lists of turns
-	lists   int                    // lists that have jobs
-	inTurns int                    // lists in turns
+	turns  turnOrder
+	length int // jobs in all lists
+	open   int // jobs in the lists of turns
+	lists  int // lists that have jobs
 	readAhead
 }
 
 // head returns the job that has the turn, or nil.
 func (l *line) head() *Job {
-	if l.turns.head == nil {
-		return nil
+	if s := l.turns.first(); s != nil {
+		return s.first()
 	}
-	return l.turns.head.first()
+	return nil
 }
 
-// upcoming yields about n of the next jobs, in the order in which they would be dispatched. Each group contributes an
-// equal share of n, and at least one job.
+// upcoming yields about n of the next jobs, beginning with the head. Several sources have equal shares of half of n,
+// because the caller may stop there.
 func (l *line) upcoming(n int) iter.Seq[*Job] {
+	sources := len(l.turns.named) + min(1, l.turns.none.length)
+	return func(yield func(*Job) bool) {
+		for from := l.turns.sources.head; from != nil; from = from.node.next {
+			left := n / 2 / sources
+			for j := range from.upcoming(n / sources) {
+				if !yield(j) {
+					return
+				}
+				if left--; left <= 0 && sources > 1 {
+					break
+				}
+			}
+		}
+	}
+}
+
+// upcoming yields about n of the source's next jobs, in the order in which they would be dispatched. Each group
+// contributes an equal share of n, and at least one job.
+func (from *sourceTurns) upcoming(n int) iter.Seq[*Job] {
 	type cursor struct {
 		job  *Job
 		left int
 	}
 	return func(yield func(*Job) bool) {
 		var later []cursor
-		for s := l.turns.head; s != nil || len(later) > 0; {
+		for s := from.lists.head; s != nil || len(later) > 0; {
 			var c cursor
 			if s != nil {
 				c, s = cursor{s.first(), n / s.sharers()}, s.node.next
@@ -61,19 +80,21 @@ func (s *groupList) sharers() int {
 	if s.group.limit > 0 {
 		return s.line.lists
 	}
-	return s.line.inTurns
+	return s.among.length
 }
 
-// groupList has the jobs of one group in one line.
+// groupList has the jobs of one group and one source in one line.
 type groupList struct {
 	jobList
 	line           *line
 	group          *group
+	source         string
+	among          *sourceTurns // nil while it takes no turns
 	node           listNode[*groupList]
 	counted        int  // its length as last added to the sums of the line
 	usesGroupLimit bool // its jobs count against the limit of their group while they wait
 	closed         bool // its group is at that limit
-	inTurns        bool
+	yields         bool // another source has the next place of its group
 
 	// firstInTime is where the search for a job that can meet its deadline continues. The jobs before it were short of
 	// time, and are skipped while skipping is set.
@@ -118,39 +139,25 @@ func (s *groupList) index() {
 	if s.length > 0 != (s.counted > 0) {
 		l.lists += sign(s.length > 0)
 	}
-	if s.inTurns {
+	if s.among != nil {
 		l.open += s.length - s.counted
 	}
 	l.length += s.length - s.counted
 	s.counted = s.length
-	switch open := s.length > 0 && !s.closed; {
-	case open && !s.inTurns:
-		s.joinTurns()
-	case !open && s.inTurns:
-		s.leaveTurns()
+	switch open := s.length > 0 && !s.closed && !s.yields; {
+	case open && s.among == nil:
+		l.turns.join(s)
+		l.open += s.counted
+	case !open && s.among != nil:
+		l.turns.leave(s)
+		l.open -= s.counted
 	}
 }
 
-// endTurn moves the list behind the others.
+// endTurn moves the list behind the others of its source, and the source behind the other sources.
 func (s *groupList) endTurn() {
-	if s.node.next != nil {
-		s.leaveTurns()
-		s.joinTurns()
+	if s.among != nil {
+		s.among.lists.move(s, false)
+		s.line.turns.sources.move(s.among, false)
 	}
-}
-
-func (s *groupList) joinTurns() {
-	l := s.line
-	l.turns.put(s, false)
-	l.inTurns++
-	l.open += s.counted
-	s.inTurns = true
-}
-
-func (s *groupList) leaveTurns() {
-	l := s.line
-	l.turns.remove(s)
-	l.inTurns--
-	l.open -= s.counted
-	s.inTurns = false
 }

@@ -124,20 +124,25 @@ func (bl *backlog) shortOfTime(now time.Duration, clock wallClock, j *Job) bool 
 // another job with a deadline, so a wrong estimate cannot starve the group.
 func (bl *backlog) passOver(now time.Duration, clock wallClock, l *line) {
 	var short []*groupList
-	s := l.turns.head
-	for looked := 0; s != nil && looked < groupsPerTurn; s, looked = s.node.next, looked+1 {
+	s, looked := l.turns.first(), 0
+	for ; s != nil && looked < groupsPerTurn; s, looked = l.turns.after(s), looked+1 {
 		if !bl.findInTime(now, clock, s) {
 			short = append(short, s)
 		} else if looked == 0 || s.first().deadline() != 0 {
-			l.turns.remove(s)
-			l.turns.put(s, true)
 			break
 		}
 	}
-	if s != nil { // otherwise no group is better
-		for _, s := range short {
-			s.endTurn()
+	switch {
+	case s == nil: // no group is better
+	case looked == groupsPerTurn: // the source keeps its turn, and the next search looks at other groups
+		for _, passed := range short {
+			passed.among.lists.move(passed, false)
 		}
+	default:
+		for _, passed := range short {
+			passed.endTurn()
+		}
+		l.turns.giveTurn(s)
 	}
 	if j := l.head(); j != nil && j.deadline() != 0 {
 		need := bl.overload.timeNeeded(now, clock.lifetime(j))

@@ -76,6 +76,13 @@ func (j *Job) Group() string {
 	return ""
 }
 
+func (j *Job) source() string {
+	if o := j.receipt.options(); o != nil {
+		return o.Source
+	}
+	return ""
+}
+
 // turn returns the name under which the job takes turns.
 func (j *Job) turn() string {
 	if o := j.receipt.options(); o != nil {
@@ -98,7 +105,7 @@ func (j *Job) priority() int {
 
 func (j *Job) kind() admission.Kind {
 	if o := j.receipt.options(); o != nil {
-		return admission.Kind{Group: joboption.Turn(o), Priority: o.Priority}.Normalized()
+		return admission.Kind{Group: joboption.Turn(o), Source: o.Source, Priority: o.Priority}.Normalized()
 	}
 	return admission.Kind{Priority: job.Normal}
 }

@@ -47,6 +47,14 @@ func (s *linkedList[T]) remove(m T) {
 	*n = listNode[T]{}
 }
 
+// move makes a member the first or the last.
+func (s *linkedList[T]) move(m T, front bool) {
+	if s.head != s.tail {
+		s.remove(m)
+		s.put(m, front)
+	}
+}
+
 // sign returns the change of a count: 1 for one more, -1 for one less.
 func sign(more bool) int {
 	if more {

@@ -91,6 +91,46 @@ func TestGroupsTakeTurnsWithinEachPriority(t *testing.T) {
 	require.Zero(t, w.p.Snapshot(w.now).Groups)
 }
 
+func TestASourceHasEverySecondTurnBesideAnotherSourcesGroups(t *testing.T) {
+	for _, group := range []string{"", "own", "7"} { // the other source has the group 7 too
+		w := newThrottled(t, ProducerConfig{}, 1, 1, time.Second)
+		w.options = func(n int) job.Options {
+			if n < 600 {
+				return job.Options{Source: "bulk", Group: strconv.Itoa(n % 300)}
+			}
+			return job.Options{Source: "urgent", Group: group}
+		}
+		w.submitAll(603)
+		w.play(10 * time.Second)
+		require.Subset(t, w.started[:7], []int{600, 601, 602}, group)
+	}
+}
+
+func TestSourcesShareThePlacesOfAGroup(t *testing.T) {
+	for _, slots := range []int{1, 20} {
+		w := newThrottled(t, ProducerConfig{GroupConcurrency: 1}, 1, slots, time.Second)
+		w.options = func(n int) job.Options {
+			if n < 200 {
+				return job.Options{Source: "many", Group: strconv.Itoa(n % 5)}
+			}
+			return job.Options{Source: "one", Group: "0"}
+		}
+		w.submitAll(300)
+		w.play(35 * time.Second)
+		require.Subset(t, w.started, []int{5, 10, 15, 200, 201, 202}, slots)
+	}
+}
+
+func TestAGroupWithCountlessSourcesKeepsFewLists(t *testing.T) {
+	w := newThrottled(t, ProducerConfig{GroupConcurrency: 1}, 1, 1, time.Second)
+	w.options = func(n int) job.Options { return job.Options{Source: strconv.Itoa(n), Group: "acme"} }
+	w.submitAll(50)
+	w.play(time.Second)
+	require.Len(t, w.p.backlog.groups.byName["acme"].lists, sourcesPerGroup+1)
+	w.play(2 * time.Minute)
+	require.Len(t, w.started, 50)
+}
+
 func TestGroupHasItsTurnAmongRetriesThatWaitForAnotherPod(t *testing.T) {
 	w, healthy := newThrottled(t, ProducerConfig{}, 2, 8, 0), []int{}
 	w.options = negativeIn("b", "a")

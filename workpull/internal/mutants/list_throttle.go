@@ -2,8 +2,10 @@ package main
 
 // throttleMutants are those of groups and the rate limit.
 var throttleMutants = []mutant{
-	{"groups", "a group keeps its turn", "s.node.next != nil", "false"},
-	{"groups", "a group that joins goes first", "l.turns.put(s, false)", "l.turns.put(s, true)"},
+	{"groups", "a group keeps its turn", "s.among.lists.move(s, false)", ""},
+	{"groups", "a source keeps its turn", "s.line.turns.sources.move(s.among, false)", ""},
+	{"groups", "one source gets every place of a group", " && !s.yields", ""},
+	{"groups", "a group that joins goes first", "s.among.lists.put(s, false)", "s.among.lists.put(s, true)"},
 	{"groups", "a new group has no limit", "g.limit = all.limit", ""},
 	{"groups", "jobs without a group have a limit", "if joboption.IsGroup(g.name) {", "if true {"},
 	{"groups", "a source has the limit of a group", "= g; joboption.IsGroup(g.name) {", "= g; true {"},

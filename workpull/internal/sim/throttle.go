@@ -22,26 +22,26 @@ type throttle struct {
 	lastTurns                 map[turnKey]turn
 }
 
+// turnKey names a source's jobs of one priority, or those of one of its groups.
 type turnKey struct {
-	session uint64
-	group   string
-	urgency int
+	session       uint64
+	source, group string
+	wholeSource   bool
+	urgency       int
 }
 
-// turn is the last dispatch of a group, and a new job of another group that waited then.
+// turn is the last dispatch of a source or group, and a new job of another one that waited then.
 type turn struct {
 	token  uint64
 	passed *job
 }
 
-func (w *World) turnKey(j *job) turnKey { return turnKey{w.session, j.party(), j.urgency()} }
+func (w *World) groupKey(j *job) turnKey {
+	return turnKey{session: w.session, source: j.options.Source, group: j.options.Group, urgency: j.urgency()}
+}
 
-// party names the jobs with which a job shares its turns.
-func (j *job) party() string {
-	if j.options.Group == "" {
-		return "source " + j.options.Source
-	}
-	return j.options.Group
+func (w *World) sourceKey(j *job) turnKey {
+	return turnKey{session: w.session, source: j.options.Source, wholeSource: true, urgency: j.urgency()}
 }
 
 // drawGroup gives half of the jobs to one group, and a sixth to none.
@@ -107,21 +107,31 @@ func (w *World) judgeGroup(j *job, token uint64) {
 		return
 	}
 	taken, heldBack := 0, w.opt.Settle > 0 && w.lastTick < w.loadedAt+w.opt.Settle
-	var passed *job
+	var passedGroup, passedSource *job
 	for i := range w.jobs {
-		switch other := &w.jobs[i]; {
-		case other.state != jobHeld:
-		case other.options.Group == j.options.Group && (j.options.Group != "" || other.options.Source == j.options.Source):
+		other := &w.jobs[i]
+		if other.state != jobHeld {
+			continue
+		}
+		if other.options.Group == j.options.Group {
 			if s, _ := w.core.Explain(other.id); s.Binding != 0 || heldBack && other.loaded && s.State == core.StateWaiting {
 				taken++
 			}
-		case passed == nil && !heldBack && other.urgency() == j.urgency() && w.waitsNew(other):
-			passed = other
+		}
+		switch {
+		case heldBack || other.urgency() != j.urgency():
+		case other.options.Source != j.options.Source:
+			if passedSource == nil && j.seq == 0 && w.waitsNew(other) { // a retry may come from another line
+				passedSource = other
+			}
+		case passedGroup == nil && other.options.Group != j.options.Group && w.waitsNew(other):
+			passedGroup = other
 		}
 	}
 	switch limit := w.opt.GroupConcurrency; {
 	case limit == 0:
-		w.judgeTurn(j, turn{token, passed})
+		w.judgeTurn(j, w.groupKey, turn{token, passedGroup})
+		w.judgeTurn(j, w.sourceKey, turn{token, passedSource})
 	case j.options.Group == "":
 	case taken > limit:
 		w.fail(keepsGroupLimit, "with %s, %d jobs of %s may run, wanted at most %d", j.id, taken, j.options.Group, limit)
@@ -136,17 +146,17 @@ func (w *World) waitsNew(j *job) bool {
 	return j.seq == 0 && s.State == core.StateWaiting
 }
 
-// judgeTurn checks that a group with a new job has a turn between two turns of another group.
-func (w *World) judgeTurn(j *job, now turn) {
-	if last := w.lastTurns[w.turnKey(j)]; j.seq == 0 && last.passed != nil && w.waitsNew(last.passed) {
-		if w.Seen[GroupTurns]++; w.lastTurns[w.turnKey(last.passed)].token < last.token {
-			w.fail("groups take turns", "%s is the second job of %q that passes %s", j.id, j.options.Group, last.passed.id)
+// judgeTurn checks that a source or group with a new job has a turn between two turns of another one.
+func (w *World) judgeTurn(j *job, key func(*job) turnKey, now turn) {
+	if last := w.lastTurns[key(j)]; j.seq == 0 && last.passed != nil && w.waitsNew(last.passed) {
+		if w.Seen[GroupTurns]++; w.lastTurns[key(last.passed)].token < last.token {
+			w.fail("groups take turns", "%s is the second job of %+v that passes %s", j.id, key(j), last.passed.id)
 		}
 	}
 	if w.lastTurns == nil {
 		w.lastTurns = map[turnKey]turn{}
 	}
-	w.lastTurns[w.turnKey(j)] = now
+	w.lastTurns[key(j)] = now
 }
 
 // judgeBlocked recounts the jobs that are no demand.

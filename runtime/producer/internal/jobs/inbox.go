@@ -57,7 +57,7 @@ type submission struct {
 type refusedKinds map[admission.Kind]error
 
 func (s *submission) kind() admission.Kind {
-	return admission.Kind{Group: joboption.Turn(&s.Options), Priority: s.Options.Priority}.Normalized()
+	return admission.Kind{Group: joboption.Turn(&s.Options), Source: s.Options.Source, Priority: s.Options.Priority}.Normalized()
 }
 
 // scheduled reports whether the job's run-at time was in the future when it was submitted.
