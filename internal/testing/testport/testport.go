@@ -9,6 +9,7 @@ package testport
 
 import (
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"strconv"
@@ -25,13 +26,15 @@ const (
 )
 
 var (
-	mu   sync.Mutex
-	next int
-	held net.Listener // on the first port of this process's block, which keeps other processes away
+	mu     sync.Mutex
+	next   int
+	owners = map[int]testing.TB{} // by port, until the test ends
+	held   net.Listener           // on the first port of this process's block, which keeps other processes away
 )
 
 // Free returns n ports of 127.0.0.1 on which nobody listens, neither TCP nor
-// UDP. A process gets each of its ports again only after all others.
+// UDP. A process gets each of its ports again only after all others. No other test
+// gets them before t ends, because t may listen much later.
 func Free(t testing.TB, n int) []int {
 	t.Helper()
 	mu.Lock()
@@ -45,14 +48,19 @@ func Free(t testing.TB, n int) []int {
 	}
 	base := held.Addr().(*net.TCPAddr).Port + 1
 	var ports []int
+	t.Cleanup(func() {
+		mu.Lock()
+		defer mu.Unlock()
+		maps.DeleteFunc(owners, func(_ int, owner testing.TB) bool { return owner == t })
+	})
 	for tried := 0; len(ports) < n; tried++ {
 		if tried == block-1 {
 			t.Fatalf("find a free port: none of the %d from %d on is", block-1, base)
 		}
 		port := base + next%(block-1)
 		next++
-		if free(port) == nil {
-			ports = append(ports, port)
+		if (owners[port] == nil || owners[port] == t) && free(port) == nil {
+			ports, owners[port] = append(ports, port), t
 		}
 	}
 	return ports

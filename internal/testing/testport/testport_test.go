@@ -35,3 +35,10 @@ func TestABlockIsTakenOnce(t *testing.T) {
 		taken[port] = true
 	}
 }
+
+func TestNoOtherTestGetsAPortBeforeItsTestEnds(t *testing.T) {
+	unused := Free(t, 1)[0]
+	for range 3 {
+		t.Run("another test", func(t *testing.T) { require.NotContains(t, Free(t, block/2), unused) })
+	}
+}
