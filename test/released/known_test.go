@@ -18,7 +18,8 @@ func checkReusedIDs(t *testing.T, released, current side, restarted string) {
 		assert.Regexp(t, "(?s)"+want, got.stdout+got.stderr, command)
 	}
 	check("ask monday --id id --results a; ask monday --results b", 0, `"done":1`)
-	check("ask monday --id id --header kind=b --wait", 1, "another header")
+	check("ask monday --id id --header kind=b --wait", 1, "another body or kind")
+	check("ask monday --id id --header sent=now --wait", 0, "another header")
 	check("HOME=$PWD/other ask monday --id id --header kind=b --results k; cat k", 0, `"job":"k1~.*application/json b `)
 	s.stop()
 	s.serve([]string{"producer='" + restarted + "'; " + producer, goWorker})

@@ -63,7 +63,7 @@ func TestAJobIsARowsOwnOnlyIfThatIsShown(t *testing.T) {
 		"another header and a lost answer": {modelA, modelB, answerLost, 0, OtherSetting},
 		"only a lost answer":               {"", modelB, answerLost, 0, Own},
 		"a header less":                    {modelA, monday, sameBody, 2, OtherSetting},
-		"v0.4.0 overlooks another kind":    {`{"id":"k","json":1,"header":{"kind":"a"}}`, monday, sameBody, 0, OtherSetting},
+		"v0.4.0 overlooks another kind":    {`{"id":"k","json":1,"header":{"kind":"a"}}`, monday, sameBody, 0, OtherBody},
 		"another content type":             {monday, `{"id":"k","text":"1"}`, sameBody, 0, OtherSetting},
 		"the id may have a new job":        {modelA, modelA, sameBody, 2, UnknownSetting},
 		"the id has a new job":             {monday, tuesday, sameBody, 2, Own},

@@ -57,8 +57,10 @@ func (a *Answer) refuse() {
 // work has hashes of what a job asks its handler to do.
 type work struct {
 	body    uint64
-	setting uint64 // the headers, the content type and the group
+	setting uint64 // the kind in its kindBits; the headers, the content type and the group in the others
 }
+
+const kindBits = 1<<20 - 1
 
 // rowWork is the work of a row. Its flags say what the row has beside its body. The kind is not among hasHeaders.
 type rowWork struct {
@@ -94,8 +96,9 @@ func workOf(j *spooled, group string) rowWork {
 	}
 	slices.Sort(headers)
 	body, _ := j.Body()
+	setting := hashOf(append(headers, kind, cmp.Or(contentType, usualType), cmp.Or(j.Group, group))...)
 	return rowWork{
-		work:       work{hashOf(string(body)), hashOf(append(headers, kind, cmp.Or(contentType, usualType), cmp.Or(j.Group, group))...)},
+		work:       work{hashOf(string(body)), setting&^kindBits | hashOf(kind)&kindBits},
 		hasKind:    kind != "",
 		hasHeaders: len(headers) > 0,
 		hasGroup:   group != "", // that of --group-by is in the body
@@ -126,6 +129,8 @@ func (l *Ledger) match(j *spooled, w rowWork, o *httpapi.Outcome, earlier entry)
 		return Own
 	case slices.ContainsFunc(o.Warnings, func(text string) bool { return strings.HasPrefix(text, "the option group differs") }):
 		return OtherGroup
+	case earlier.body == w.body && earlier.setting&kindBits != w.setting&kindBits:
+		return OtherBody
 	case earlier.body == w.body && earlier.setting != w.setting:
 		return OtherSetting
 	case earlier.current && earlier.work == w.work, o.Comparison == "":
