@@ -37,6 +37,8 @@ func TestTheSameIDFromAnotherSourceIsAnotherJob(t *testing.T) {
 		require.Equal(t, 200, r.batch(t, direct).code)
 		require.Equal(t, "7 202, 8 202 known same", r.relays(t, "mails", event, direct))
 		require.Equal(t, "7@bills 202, 9 400, 7@bills 202 known same, 8@bills 202", r.relays(t, "bills", event, `{"id":9}`, event, `{"id":8,"text":"b"}`))
+		require.Equal(t, "7 202 known different, 8 202 known same",
+			r.relays(t, "mails", `{"id":7,"text":"a","header":{"outbox-kind":"paid"}}`, `{"id":8,"text":"a","header":{"outbox-kind":"paid"}}`))
 		const copied = `{"id":6,"text":"a","header":{"amqp-routing-key":"paid"}}`
 		require.Equal(t, 200, r.batch(t, copied).code) // as a relay of v0.4.0 does
 		require.Equal(t, "6 409, 7 409, 7 202 known different",

@@ -16,10 +16,13 @@ const routingKeyHeader = "amqp-routing-key"
 
 // digestOf returns a hash of a job's body and kind. It is never 0, which stands for no digest. Queues store it, so it
 // must never change. Only jobs with one id are compared, so 63 bits are enough however many jobs there are.
-func digestOf(payload *jobpb.Job) uint64 {
+func digestOf(payload *jobpb.Job) uint64 { return digestWithout("", payload) }
+
+// digestWithout returns the digest that a job would have without a header.
+func digestWithout(header string, payload *jobpb.Job) uint64 {
 	hash := xxhash.New()
 	for _, name := range kindHeaders {
-		if value := payload.GetHeader()[name]; value != "" {
+		if value := payload.GetHeader()[name]; value != "" && name != header {
 			_, _ = hash.WriteString(name + ":" + value + "\n") // a hash returns no error
 		}
 	}

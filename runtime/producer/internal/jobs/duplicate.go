@@ -115,7 +115,10 @@ func (a *acceptor) compare(ctx context.Context, t *ticket, batch *batchState) *D
 		d.NotCompared = a.readDigest(ctx, &original, t.submitted.Options.Source, batch)
 	}
 	if d.options = original.Options; d.NotCompared == nil {
-		d.SameBody = new(original.Digest == t.submitted.digest)
+		// A row's job that has come over HTTP, or through a relay of v0.4.0, lacks the header for the row's columns.
+		sourceless := original.Source == "" && t.submitted.Options.Source != ""
+		d.SameBody = new(original.Digest == t.submitted.digest ||
+			sourceless && original.Digest == digestWithout(joboption.RowKindHeader, t.submitted.Payload))
 	}
 	if d.NotCompared == nil || !original.State.Finished() { // otherwise the options may be lost too
 		d.OtherOptions = differingOptions(original.Options, t.submitted.Options)
