@@ -22,6 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/rabbittest"
 	"github.com/workpull/operator/relay/internal/relay"
@@ -171,7 +172,9 @@ func (r *rig) startProducer(flags ...string) { r.producer = relaytest.NewProduce
 // startFullProducer starts a producer whose only room is taken by the job "first", until a worker starts.
 func (r *rig) startFullProducer() {
 	r.startProducer("--max-pending=1")
-	answer, err := (&httpapi.Client{URL: r.producer.URL, Transport: httpapi.NewTransport(nil)}).Send(r.Context(), http.MethodPost, "/v1/jobs?id=first", []byte("first"))
+	source := http.Header{joboption.SourceHeader: {joboption.SourceAt(mails, "rabbitmq "+r.host.Name)}} // each source has its own room
+	client := httpapi.Client{URL: r.producer.URL, Transport: httpapi.NewTransport(nil), Header: source}
+	answer, err := client.Send(r.Context(), http.MethodPost, "/v1/batch", []byte(`{"id":"first","text":"first"}`))
 	require.NoError(r, err)
 	require.NoError(r, answer.Err())
 }
