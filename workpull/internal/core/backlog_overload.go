@@ -132,15 +132,16 @@ func (bl *backlog) passOver(now time.Duration, clock wallClock, l *line) {
 			break
 		}
 	}
-	switch {
-	case s == nil: // no group is better
-	case looked == groupsPerTurn: // the source keeps its turn, and the next search looks at other groups
+	if s != nil { // otherwise no group is better
 		for _, passed := range short {
 			passed.among.lists.move(passed, false)
 		}
-	default:
+	}
+	if s != nil && looked < groupsPerTurn { // otherwise the source keeps its turn, and the next search looks at other groups
 		for _, passed := range short {
-			passed.endTurn()
+			if passed.among.lists.head == passed { // all groups of its source are short of time
+				l.turns.sources.move(passed.among, false)
+			}
 		}
 		l.turns.giveTurn(s)
 	}

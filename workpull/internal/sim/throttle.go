@@ -149,7 +149,7 @@ func (w *World) waitsNew(j *job) bool {
 // judgeTurn checks that a source or group with a new job has a turn between two turns of another one.
 func (w *World) judgeTurn(j *job, key func(*job) turnKey, now turn) {
 	if last := w.lastTurns[key(j)]; j.seq == 0 && last.passed != nil && w.waitsNew(last.passed) {
-		if w.Seen[GroupTurns]++; w.lastTurns[key(last.passed)].token < last.token {
+		if w.Seen[GroupTurns]++; w.lastTurns[key(last.passed)].token < last.token && !w.mayInheritTurn(j) {
 			w.fail("groups take turns", "%s is the second job of %+v that passes %s", j.id, key(j), last.passed.id)
 		}
 	}
@@ -157,6 +157,19 @@ func (w *World) judgeTurn(j *job, key func(*job) turnKey, now turn) {
 		w.lastTurns = map[turnKey]turn{}
 	}
 	w.lastTurns[key(j)] = now
+}
+
+// mayInheritTurn reports whether a job may have the turn of another group, whose job is too near its deadline. That
+// delays no third group.
+func (w *World) mayInheritTurn(j *job) bool {
+	for i := 0; i < len(w.jobs) && !j.options.Deadline.IsZero(); i++ {
+		if other := &w.jobs[i]; !other.options.Deadline.IsZero() && other.urgency() == j.urgency() && w.groupKey(other) != w.groupKey(j) {
+			if s, _ := w.core.Explain(other.id); s.State == core.StateWaiting {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // judgeBlocked recounts the jobs that are no demand.
