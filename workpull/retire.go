@@ -59,7 +59,8 @@ type PodRetirement struct {
 	// Workers counts those that are registered. Another one of the pod may hold
 	// what an earlier controller gave it.
 	Workers int
-	// Held counts the jobs that the registered ones may hold.
+	// Held counts the jobs that the registered ones may hold. It is not 0 until the queue has stored their
+	// confirmations, because only they could repeat those to the next controller.
 	Held int
 }
 

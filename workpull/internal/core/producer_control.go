@@ -109,6 +109,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 			j.runs.podFailures = nil // a success without the time-out is no evidence against the pods that failed the job
 		}
 		p.workers.confirmedAt(now, b.pod, j)
+		b.noteDone(j)
 		p.succeed(now, j, resultOf(results, b.confirmed))
 	}
 	if completed := held - b.held; completed > 0 && !adopted {

@@ -34,7 +34,9 @@ func (p *Producer) applyLate(now time.Duration, from Peer, b *binding, o *Outcom
 	}
 	switch {
 	case o.Declined == nil:
-		p.confirmLate(now, j, o.Result)
+		if p.confirmLate(now, j, o.Result); b != nil {
+			b.noteDone(j)
+		}
 	case b == nil: // the worker repeats the outcome once it has a binding
 	case o.Session != p.session && !p.cfg.Keeps: // the restart has reset the attempts, and lost any record of a redrive
 	default:

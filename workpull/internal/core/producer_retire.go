@@ -35,7 +35,9 @@ func (p *Producer) RetirePods(now time.Duration, pods []string) []PodRetirement 
 		if r := known[podOf(b.reg.Identity)]; r != nil {
 			p.changeRetirement(now, b)
 			r.Workers++
-			r.Held += b.holds()
+			if r.Held += b.holds(); b.holds() == 0 && b.awaitsQueue() {
+				r.Held++
+			}
 		}
 	}
 	answer := make([]PodRetirement, len(pods))

@@ -26,6 +26,7 @@ type binding struct {
 	bytes      int           // the size of their payloads, each rounded up to a power of two
 	canceled   []uint64      // sequences of canceled jobs; each tick removes those that have ended
 	adopted    *HeldAttempt  // began under an earlier producer, and continues as the first sequence
+	lastDone   *Job          // the job that it has confirmed last
 	transit    transit
 	reported   reportedProgress
 

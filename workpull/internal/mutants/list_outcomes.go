@@ -5,6 +5,7 @@ var outcomeMutants = []mutant{
 	{"late outcomes", "a worker repeats only confirmations", "if !o.void", "if o.Declined == nil"},
 	{"late outcomes", "a canceled run is charged", " || r.canceled),", "),"},
 	{"late outcomes", "a drain waits only to report confirmations", "!o.void &&", "o.Declined == nil &&"},
+	{"late outcomes", "a pod with unstored confirmations is empty", "b.holds() == 0 && b.awaitsQueue()", "false"},
 	{"late outcomes", "a stalled queue is taken to store", " - c.stalled", ""},
 	{"late outcomes", "reasons have no bound", "0 || o.reasons.bytes > maxReasons", "0"},
 	{"late outcomes", "the revision is ignored", "h.Revision >= j.Revision() && ", ""},
