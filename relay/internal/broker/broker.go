@@ -55,6 +55,8 @@ type Delivery[R Receipt] struct {
 	Message relay.Message
 	// Repeated is set if the broker may have delivered the message before.
 	Repeated bool
+	// BrokerID tells a redelivery from an equal message that was published again. It is empty if the broker has no such id.
+	BrokerID string
 	Receipt  R
 	Outcome  relay.Outcome
 }
@@ -145,7 +147,7 @@ func (s *Source[R]) receive(ctx context.Context, to *relay.Producer) (err error)
 		}
 		if d.Message.Flaw != nil {
 			s.decide(d, to.Refused(d.Message.Flaw.Error()))
-		} else if d.Repeated && s.stored.has(&d.Message) {
+		} else if d.Repeated && s.stored.has(&d.Message, d.BrokerID) {
 			s.decide(d, to.Repeated(d.Message.ID))
 		}
 	}
@@ -164,7 +166,7 @@ func (s *Source[R]) submit(ctx context.Context, to *relay.Producer, limit int) (
 	outcomes, err := to.Submit(ctx, messages)
 	for i, d := range offered {
 		if outcomes[i].Verdict == relay.Remove {
-			s.stored.add(&d.Message)
+			s.stored.add(&d.Message, d.BrokerID)
 		}
 		if outcomes[i].Verdict != relay.Keep {
 			s.decide(d, outcomes[i])

@@ -30,18 +30,18 @@ type trace struct {
 
 func newHistory() *history { return &history{seed: maphash.MakeSeed(), newer: map[trace]struct{}{}} }
 
-func (h *history) traceOf(m *relay.Message) trace {
-	return trace{m.ID, maphash.Bytes(h.seed, m.Body), maphash.Comparable(h.seed, [...]string{m.Header, m.Options["group"]})}
+func (h *history) traceOf(m *relay.Message, brokerID string) trace {
+	return trace{m.ID, maphash.Bytes(h.seed, m.Body), maphash.Comparable(h.seed, [...]string{m.Header, m.Options["group"], brokerID})}
 }
 
-func (h *history) add(m *relay.Message) {
-	if h.newer[h.traceOf(m)] = struct{}{}; len(h.newer) >= historySize {
+func (h *history) add(m *relay.Message, brokerID string) {
+	if h.newer[h.traceOf(m, brokerID)] = struct{}{}; len(h.newer) >= historySize {
 		h.rotate()
 	}
 }
 
-func (h *history) has(m *relay.Message) bool {
-	t := h.traceOf(m)
+func (h *history) has(m *relay.Message, brokerID string) bool {
+	t := h.traceOf(m, brokerID)
 	_, newer := h.newer[t]
 	_, older := h.older[t]
 	return newer || older

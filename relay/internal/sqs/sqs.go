@@ -101,7 +101,7 @@ func (q *queue) Receive(ctx context.Context) ([]*delivery, error) {
 		q.leases.add(ctx, r)
 		q.aside.hidden.forget(r.id)
 		// Even a message whose receive count is 1 can be a duplicate.
-		batch = append(batch, &delivery{Message: r.message([]byte(aws.ToString(m.Body))), Repeated: true, Receipt: r})
+		batch = append(batch, &delivery{Message: r.message([]byte(aws.ToString(m.Body))), Repeated: true, BrokerID: r.id, Receipt: r})
 	}
 	if q.last, q.checked = len(batch), err == nil; len(batch) > 0 {
 		return batch, nil // if one poll has failed for a lasting cause, the next call reports it

@@ -20,7 +20,7 @@ import (
 func TestBothProgramsOfTheKEDAGuideSendAMailAndKeepInvalidOnes(t *testing.T) {
 	t.Parallel()
 	const deadLetters, sent = "dead-letters", "Sending a mail to ann@example.com"
-	q := &rabbitQueue{t: t, host: rabbittest.Shared(t, rabbittest.V4).VirtualHost(t)}
+	q := &rabbitQueue{t: t, name: queueName, host: rabbittest.Shared(t, rabbittest.V4).VirtualHost(t)}
 	q.connect()
 	for name, arguments := range map[string]amqp.Table{deadLetters: nil, queueName: {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": deadLetters}} {
 		_, err := q.channel.QueueDeclare(name, true, false, false, false, arguments)
