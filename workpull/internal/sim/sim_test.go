@@ -76,7 +76,7 @@ func TestSeeds(t *testing.T) {
 
 // Each of these seeds has broken an invariant, and is beyond those that TestSeeds plays by default.
 func TestSeedsThatFoundFaults(t *testing.T) {
-	for _, s := range []uint64{3379, 5454, 6555, 7172, 10105, 100254, 101015, 101064, 111146, 111184, 128895, 131200, 140414} {
+	for _, s := range []uint64{3379, 5454, 6555, 7172, 10105, 100254, 101015, 101064, 105509, 111146, 111184, 128895, 131200, 140414} {
 		opt := OptionsFor(s)
 		opt.Tight = false // it would change the history that had the fault
 		if _, err := Run(opt); err != nil {

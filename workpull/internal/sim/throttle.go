@@ -20,6 +20,7 @@ const (
 type throttle struct {
 	dispatchTimes, startTimes []time.Duration
 	lastTurns                 map[turnKey]turn
+	lastInherited             time.Duration // when a dispatched job last met mayInheritTurn
 }
 
 // turnKey names a source's jobs of one priority, or those of one of its groups.
@@ -33,6 +34,7 @@ type turnKey struct {
 // turn is the last dispatch of a source or group, and a new job of another one that waited then.
 type turn struct {
 	token  uint64
+	at     time.Duration
 	passed *job
 }
 
@@ -130,8 +132,11 @@ func (w *World) judgeGroup(j *job, token uint64) {
 	}
 	switch limit := w.opt.GroupConcurrency; {
 	case limit == 0:
-		w.judgeTurn(j, w.groupKey, turn{token, passedGroup})
-		w.judgeTurn(j, w.sourceKey, turn{token, passedSource})
+		if w.mayInheritTurn(j) {
+			w.lastInherited = w.now
+		}
+		w.judgeTurn(j, w.groupKey, turn{token, w.now, passedGroup})
+		w.judgeTurn(j, w.sourceKey, turn{token, w.now, passedSource})
 	case j.options.Group == "":
 	case taken > limit:
 		w.fail(keepsGroupLimit, "with %s, %d jobs of %s may run, wanted at most %d", j.id, taken, j.options.Group, limit)
@@ -149,7 +154,8 @@ func (w *World) waitsNew(j *job) bool {
 // judgeTurn checks that a source or group with a new job has a turn between two turns of another one.
 func (w *World) judgeTurn(j *job, key func(*job) turnKey, now turn) {
 	if last := w.lastTurns[key(j)]; j.seq == 0 && last.passed != nil && w.waitsNew(last.passed) {
-		if w.Seen[GroupTurns]++; w.lastTurns[key(last.passed)].token < last.token && !w.mayInheritTurn(j) {
+		gaveTurnAway := !last.passed.options.Deadline.IsZero() && w.lastInherited >= last.at
+		if w.Seen[GroupTurns]++; w.lastTurns[key(last.passed)].token < last.token && !gaveTurnAway && !w.mayInheritTurn(j) {
 			w.fail("groups take turns", "%s is the second job of %+v that passes %s", j.id, key(j), last.passed.id)
 		}
 	}
