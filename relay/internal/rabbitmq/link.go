@@ -68,7 +68,7 @@ func dial(ctx context.Context, address func() (*Address, error), role string, wr
 	l.life, l.cancel = context.WithCancelCause(context.WithoutCancel(ctx))
 	context.AfterFunc(l.life, func() { _ = l.socket.Close() }) // this ends each call of the library
 	if err := l.do(ctx, func() error { return l.open(a, role) }); err != nil {
-		if failure := watched.failure.Load(); failure != nil && errors.Is(err, amqp.ErrClosed) { // the library has lost the cause
+		if failure := watched.failure.Load(); failure != nil && (errors.Is(err, amqp.ErrClosed) || errors.Is(err, net.ErrClosed)) { // the library has lost the cause
 			err = fmt.Errorf("%w: %w", errBroken, *failure)
 		}
 		return nil, fmt.Errorf("connect to the broker at %s: %w", a.hostPort(), explainHandshake(err, a))
