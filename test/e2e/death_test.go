@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -191,6 +192,11 @@ func TestCrashedNodeLosesNothing(t *testing.T) {
 
 	w.eventually("the lost worker replaced in another slot", func() error {
 		made, _ := w.history.workers(w, "workers", from)
+		// Until the crashed node has its taint, the scheduler can still put a replacement there.
+		made = slices.DeleteFunc(made, func(name string) bool {
+			pod := &corev1.Pod{}
+			return name != first.Pod && w.get(name, pod) == nil && pod.Spec.NodeName == first.Node
+		})
 		if len(made) != 1 || made[0] == first.Pod {
 			return fmt.Errorf("pods made since the crash: %v", made)
 		}
