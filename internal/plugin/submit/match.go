@@ -60,6 +60,7 @@ type work struct {
 	setting uint64 // the kind in its kindBits; the headers, the content type and the group in the others
 }
 
+// kindBits masks the part of a setting that depends only on the kind. Another kind is refused, while another header may be a retry.
 const kindBits = 1<<20 - 1
 
 // rowWork is the work of a row. Its flags say what the row has beside its body. The kind is not among hasHeaders.
