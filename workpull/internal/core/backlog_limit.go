@@ -8,7 +8,7 @@ import (
 
 // With Local.Limited, the controller tells an admission gate which jobs count against the limit of the backlog. These
 // are the waiting jobs, and the jobs with a short delay. The producer actor reserves a place at that gate before it
-// submits a job.
+// submits a job. A spared job does not count, or bad jobs would keep out the good one that closes the circuit breaker.
 
 // MaxGroups is the limit of the groups that have waiting, delayed or dispatched jobs.
 const MaxGroups = 100_000
@@ -20,7 +20,7 @@ const LongDelay = 30 * time.Second
 type admissions struct {
 	gate      *admission.Gate // nil without a limit
 	state     admission.State // the state that the gate was last told
-	uncounted int             // delayed jobs that do not count
+	uncounted int             // waiting and delayed jobs that do not count
 }
 
 // start begins to count the jobs of a new session at a gate.
@@ -33,7 +33,7 @@ func (a *admissions) start(gate *admission.Gate, limit int) {
 
 // counts reports whether a job counts against the limit in a state.
 func (j *Job) counts(state jobState) bool {
-	return state == jobWaiting || state == jobDelayed && !j.runs.uncounted
+	return (state == jobWaiting || state == jobDelayed) && (j.runs == nil || !j.runs.uncounted)
 }
 
 // follow counts a change of a job's state. The job is in no line.
@@ -46,7 +46,8 @@ func (a *admissions) follow(j *Job, to jobState) {
 		if t.uncounted {
 			a.uncounted--
 		}
-		if t.overflow, t.uncounted = false, to == jobDelayed && t.longDelay && a.uncounted < MaxScheduled; t.uncounted {
+		exempt := to == jobDelayed && t.longDelay || t.spared && (to == jobDelayed || to == jobWaiting)
+		if t.overflow, t.uncounted = false, exempt && a.uncounted < MaxScheduled; t.uncounted {
 			a.uncounted++
 		}
 	}

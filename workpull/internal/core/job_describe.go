@@ -102,6 +102,8 @@ type Explanation struct {
 	// Due is when a delayed job is due.
 	Due             time.Duration
 	Alone, Canceled bool
+	// Spared is set if the latest failure was not charged, and Probe if the circuit breaker has dispatched the job out of turn.
+	Spared, Probe bool
 }
 
 // The results of Phase.

@@ -1,33 +1,41 @@
 package core
 
-import "time"
+import (
+	"time"
+
+	"github.com/workpull/operator/internal/canary"
+)
 
 // maxHistory bounds the failures that a job remembers, and its attempts without an outcome.
 const maxHistory = 32
 
 // runHistory records the runs of a job that did not succeed.
 type runHistory struct {
-	interruptions uint32
-	failures      []Failure
-	openAttempts  []openAttempt // the last maxHistory
-	deaths        uint32        // workers that died while they held the job
-	longestRun    time.Duration // the longest time for which it ran in a process that died
-	due           time.Duration // the end of its backoff or snooze
-	revision      Revision
-	snoozed       bool // due is the end of a snooze, not of a backoff
-	longDelay     bool // its latest delay is above LongDelay
-	uncounted     bool // it is delayed, and does not count against the limit of the backlog
-	overflow      bool // it is a child job beyond the limit, and waits in the overflow
-	canceledDead  bool // it was dead when it was canceled
-	heapIndex     int
-	podFailures   []podFailure  // the last maxHistory
-	waitsSince    time.Duration // when it began to wait for another pod, 0 before that
-	setAside      bool          // it is in a line of retries, if it is waiting
-	awaitsResend  bool          // it is dispatched, and waits to be sent again
-	countedBytes  int           // its share of the memoryEstimate
+	interruptions    uint32
+	failures         []Failure
+	openAttempts     []openAttempt // the last maxHistory
+	deaths           uint32        // workers that died while they held the job
+	longestRun       time.Duration // the longest time for which it ran in a process that died
+	due              time.Duration // the end of its backoff or snooze
+	revision         Revision
+	snoozed          bool // due is the end of a snooze, not of a backoff
+	longDelay        bool // its latest delay is above LongDelay
+	uncounted        bool // it is delayed or spared, and does not count against the limit of the backlog
+	overflow         bool // it is a child job beyond the limit, and waits in the overflow
+	canceledDead     bool // it was dead when it was canceled
+	heapIndex        int
+	podFailures      []podFailure  // the last maxHistory
+	waitsSince       time.Duration // when it began to wait for another pod, 0 before that
+	setAside         bool          // it is in a line of retries, if it is waiting
+	awaitsResend     bool          // it is dispatched, and waits to be sent again
+	spared           bool          // its latest failure was not charged
+	sparedByCanaries uint8         // how often a canary has failed its last attempt
+	outage           outageMark
+	canary           canary.Mark
+	countedBytes     int // its share of the memoryEstimate
 }
 
-// Failure is one charged attempt of a job.
+// Failure is one failed attempt of a job. Only the last one may be uncharged, and the next failure then replaces it.
 type Failure struct {
 	Attempt uint32
 	// Worker is the identity of the worker that had it.

@@ -27,6 +27,7 @@ type Producer struct {
 	workers    workers
 	storage    storage
 	rate       rateLimiter
+	breaker    breaker
 	totals     totals
 
 	history      *History // nil if no finished job is remembered
@@ -63,6 +64,7 @@ func (p *Producer) start(now time.Duration, session uint64, queue *LoadedQueue) 
 	p.storage.restart(p.out, session, abilities{durable: cfg.Durable, batches: cfg.Batches, keeps: cfg.Keeps, reloads: cfg.Reloads, oneCommit: p.OneCommit && cfg.Batches})
 	p.rate.restart()
 	p.totals = totals{}
+	p.breaker = breaker{cfg: cfg.Breaker}
 	switch {
 	case !cfg.Durable:
 		p.openGate()
@@ -121,6 +123,7 @@ func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.cfg, p.lastTick = t.Over(p.cfg), now
 	p.backlog.tune(t.GroupConcurrency, t.StoreAhead)
 	p.rate.tune(t.RateLimit)
+	p.breaker.tune(t.Breaker)
 	p.pump(now)
 }
 
@@ -155,6 +158,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		p.rotate(now, &p.backlog.retries[i])
 	}
 	p.rotate(now, &p.backlog.isolated)
+	p.tickBreaker(now)
 	p.makeRoom(now)
 	p.backlog.watchChildren(now, p.rate.atLimit, p.shortOfMemory(), p.workers.running(now))
 	if p.backlog.length() == 0 {

@@ -3,6 +3,8 @@ package core
 import (
 	"slices"
 	"time"
+
+	"github.com/workpull/operator/internal/canary"
 )
 
 // A job is charged an attempt when its worker rejects it, or dies while it is the only job of that process.
@@ -66,6 +68,9 @@ func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason
 // suspect requeues a job that may have ended its process, without a charge.
 func (p *Producer) suspect(now time.Duration, b *binding, j *Job) {
 	j.noteDeath(now, b)
+	if j.sequence <= max(b.started, b.confirmed+1) {
+		b.pod.countFailed(j, canary.Failure{At: now, Took: b.ranFor(now, j), Reason: "the handler or its process ended while it ran"})
+	}
 	j.isolated = j.isolated || j.runs.deaths >= deathsBeforeIsolation
 	p.requeue(now, j)
 }
@@ -75,8 +80,11 @@ func (p *Producer) suspect(now time.Duration, b *binding, j *Job) {
 func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what string) {
 	j.noteDeath(now, b)
 	p.workers.crashes.note(now, b, j)
-	p.charge(now, b, j, what+" while it ran")
 	p.workers.failedAt(now, b.pod, j)
+	if p.spare(now, b, j, what+" while it ran") {
+		return
+	}
+	p.charge(now, b, j, what+" while it ran")
 	if j.runs.deaths > 1 || p.cfg.exhausted(j) {
 		p.retry(now, j)
 		return
@@ -101,16 +109,28 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 		return
 	}
 	p.totals.count(jobsRejected)
+	if p.spare(now, b, j, x.Reason) {
+		return
+	}
 	p.charge(now, b, j, x.Reason)
 	p.retry(now, j)
 }
 
 // charge counts the job's current attempt as failed.
 func (p *Producer) charge(now time.Duration, b *binding, j *Job, reason string) {
-	j.editRuns().addFailure(Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}, p.JobBytes(), p.Budget.Jobs)
-	b.countFailure()
+	p.recordFailure(now, b, j, reason)
 	j.Attempt++
 	p.storage.markUnsaved(j)
+}
+
+// recordFailure adds a failure to the job's history. It replaces an uncharged failure of the same attempt.
+func (p *Producer) recordFailure(now time.Duration, b *binding, j *Job, reason string) {
+	t := j.editRuns()
+	if last := len(t.failures) - 1; last >= 0 && t.failures[last].Attempt == j.Attempt {
+		t.failures = t.failures[:last]
+	}
+	t.addFailure(Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}, p.JobBytes(), p.Budget.Jobs)
+	b.countFailure()
 }
 
 // retry delays a charged job for its backoff, or makes it a dead letter if it has no attempt left.

@@ -62,6 +62,8 @@ type ProducerConfig struct {
 	// Zero means no limit, and is omitted from the JSON for the same reason as Announces.
 	RateLimit        RateLimit `json:",omitzero"`
 	GroupConcurrency int       `json:",omitempty"`
+	// Breaker is the circuit breaker. The zero value is omitted from the JSON for the same reason as Announces.
+	Breaker Breaker `json:",omitzero"`
 }
 
 // Local holds the settings that do not move with a relocated endpoint. Set them before Start.
@@ -127,6 +129,8 @@ func withDefaults(cfg ProducerConfig) (ProducerConfig, error) {
 		return cfg, fmt.Errorf("rate limit: %d jobs in %v, wanted more than zero of both", cfg.RateLimit.Jobs, cfg.RateLimit.Interval)
 	case cfg.GroupConcurrency < 0:
 		return cfg, fmt.Errorf("group concurrency: is %d, wanted zero or more", cfg.GroupConcurrency)
+	case cfg.Breaker.Jobs < 0 || cfg.Breaker.MaxDuration < 0:
+		return cfg, fmt.Errorf("circuit breaker: after %d jobs for at most %v, wanted zero or more of both", cfg.Breaker.Jobs, cfg.Breaker.MaxDuration)
 	case cfg.Lease < 0:
 		return cfg, fmt.Errorf("lease: is %v, wanted more than zero", cfg.Lease)
 	}
@@ -199,6 +203,7 @@ type Tuning struct {
 	JobTimeout                time.Duration
 	RateLimit                 RateLimit
 	GroupConcurrency          int
+	Breaker                   Breaker
 }
 
 // Over returns a copy of cfg with the settings of t.
@@ -206,5 +211,6 @@ func (t Tuning) Over(cfg ProducerConfig) ProducerConfig {
 	cfg.RetryInterval, cfg.StoreAhead, cfg.MaxAttempts = t.RetryInterval, t.StoreAhead, t.MaxAttempts
 	cfg.FirstBackoff, cfg.LastBackoff, cfg.JobTimeout = t.FirstBackoff, t.LastBackoff, t.JobTimeout
 	cfg.RateLimit, cfg.GroupConcurrency = t.RateLimit, t.GroupConcurrency
+	cfg.Breaker = t.Breaker
 	return cfg
 }

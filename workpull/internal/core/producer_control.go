@@ -80,6 +80,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 			p.snooze(now, j, x.After)
 		case x.Kind == Dead:
 			p.totals.count(jobsRejected)
+			p.countDeclaredDead(now, b, j, x.Reason)
 			p.charge(now, b, j, x.Reason)
 			p.markDead(j)
 		default:
@@ -109,6 +110,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 			j.runs.podFailures = nil // a success without the time-out is no evidence against the pods that failed the job
 		}
 		p.workers.confirmedAt(now, b.pod, j)
+		p.countSuccess(now, b, j)
 		b.noteDone(j)
 		p.succeed(now, j, resultOf(results, b.confirmed))
 	}

@@ -13,6 +13,16 @@ func (p *Producer) dispatch(now time.Duration) {
 	if w.buffers() && p.choosesEachStart() {
 		w.stopBuffering(now)
 	}
+	if p.breaker.searches() {
+		p.dispatchProbe(now)
+	}
+	if p.breaker.open {
+		w.limitEmptying(0)
+		if at := p.breaker.probes.nextAt; at > now && p.backlog.length() > 0 {
+			p.setAlarm(now, p.clock.wall(at))
+		}
+		return
+	}
 	if p.backlog.isolated.length+w.isolation.emptying > 0 {
 		p.dispatchIsolated(now)
 	}
@@ -26,6 +36,9 @@ func (p *Producer) dispatch(now time.Duration) {
 		if !p.sendable(now, j) || j.runs == nil && p.Overdrawn() && !p.held.trials.take(now) {
 			p.backlog.restoreTurns(turns)
 			return
+		}
+		if b.pod.role != (role{}) {
+			b = w.forComparison(j, b, p.cfg.lastAttempt(j))
 		}
 		if b.dispatched == math.MaxUint64 {
 			p.fail(StageProtocol, fmt.Errorf("worker %s: %w", b.reg.Identity, ErrExhausted))
@@ -48,7 +61,9 @@ func (p *Producer) dispatch(now time.Duration) {
 
 // choosesEachStart reports whether the producer must choose each job at the moment when a worker can start it. Workers
 // then buffer no jobs.
-func (p *Producer) choosesEachStart() bool { return p.cfg.rateLimited() || p.backlog.reorders() }
+func (p *Producer) choosesEachStart() bool {
+	return p.breaker.open || p.cfg.rateLimited() || p.backlog.reorders()
+}
 
 // next returns the next job to dispatch and its worker, and counts the turn of the job's priority. The worker is nil if
 // no job can be dispatched. A priority is skipped only if all its jobs wait for another pod.

@@ -40,6 +40,8 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 		JobMemory: float64(p.JobBytes()) / float64(max(1, p.Budget.Jobs)),
 	}
 	p.totals.describe(&s)
+	p.breaker.describe(now, &s)
+	s.Overdrawn = p.Overdrawn()
 	p.backlog.describe(now, p.clock, &s)
 	p.workers.describe(now, &s)
 	s.Urgent, s.UrgentLifetime = p.backlog.overload.mostUrgent(p.clock, p.workers.nextJobs)
@@ -98,6 +100,8 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 	switch now := p.lastTick; {
 	case p.backlog.listOf(j).closed:
 		return job.GroupFull
+	case p.breaker.open:
+		return job.CircuitOpen
 	case p.rate.atLimit || p.rate.reservation.awaited():
 		return job.RateLimited
 	case p.backlog.holdsBack() && (j.loaded || j.isolated):

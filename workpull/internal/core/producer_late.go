@@ -71,8 +71,10 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 	default:
 		p.totals.count(jobsRejected)
 		j.editRuns().notePodFailure(b.pod.name, o.Ended)
-		p.charge(o.Ended, b, j, x.Reason)
-		p.retry(o.Ended, j)
+		if !p.spare(o.Ended, b, j, x.Reason) {
+			p.charge(o.Ended, b, j, x.Reason)
+			p.retry(o.Ended, j)
+		}
 	}
 	if j.state == jobDelayed && j.runs.due <= now {
 		// The job may have run again since this attempt. The smallest possible new revision lets the outcome of that

@@ -1,6 +1,10 @@
 package core
 
-import "time"
+import (
+	"time"
+
+	"github.com/workpull/operator/internal/canary"
+)
 
 // enqueue puts a job at the end of the backlog.
 func (p *Producer) enqueue(now time.Duration, j *Job) {
@@ -68,12 +72,17 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 }
 
 // endDelay returns a delayed job to the backlog. The job goes to the head after its first failure, and always if it has
-// a deadline. Later retries and snoozed jobs go to the end, so that jobs which keep failing cannot take all slots.
+// a deadline. Later retries and snoozed jobs go to the end, so that jobs which keep failing cannot take all slots. The
+// exception is a job that only canaries have failed: its next runs decide about their template.
 func (p *Producer) endDelay(now time.Duration, j *Job) {
-	if j.deadline() != 0 || !j.runs.snoozed && j.charged() == 1 {
+	t := j.runs
+	if j.deadline() != 0 || !t.snoozed && !t.spared && (j.charged() == 1 || t.canary.Pending()) {
 		p.requeue(now, j)
 	} else {
 		p.enqueue(now, j)
+	}
+	if t.spared {
+		p.breaker.noteReturned(j)
 	}
 }
 
@@ -94,6 +103,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 		j.Attempt, j.isolated = 1, false
 		t := j.editRuns()
 		t.failures, t.podFailures, t.deaths = nil, nil, 0
+		t.spared, t.sparedByCanaries, t.outage, t.canary = false, 0, outageMark{}, canary.Mark{}
 		p.backlog.deadlines.watch(j) // the clock may have been set back since its entry was removed
 	}
 	p.enqueue(now, j)

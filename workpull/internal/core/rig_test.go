@@ -30,6 +30,7 @@ type rig struct {
 	snoozes bool                       // a job that fails is snoozed
 	frozen  func(pod int) bool         // such a pod gets no message; may be nil
 	options func(job int) job.Options  // may be nil
+	kind    func(job int) uint64       // may be nil
 	before  func(job int, done func()) // is what a job does first; may be nil
 	backlog []int
 	open    []uint64 // tokens
@@ -124,6 +125,9 @@ func (w *rig) offer() {
 		var receipt *Receipt
 		if w.options != nil {
 			receipt = &Receipt{Options: new(w.options(w.backlog[0]))}
+		}
+		if w.kind != nil {
+			w.p.NoteKind(id, w.kind(w.backlog[0]))
 		}
 		w.backlog, w.open = w.backlog[1:], w.open[1:]
 		w.toProducer(func() { w.p.Produced(w.now, self, session1, token, id, Payload{Value: []byte{1}}, receipt) })

@@ -29,6 +29,16 @@ type Snapshot struct {
 	RateWait         time.Duration
 	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
 	DeclinedInARow int
+	// FailingJobs counts the different jobs that have failed since a job was last confirmed. It is 0 unless several
+	// have failed and FailingAfter has passed, or the breaker is open. FailingFor is the time since the first of these
+	// failures, and FailingReason the first 256 bytes of their commonest reason.
+	FailingJobs   int
+	FailingFor    time.Duration
+	FailingReason string
+	// BreakerTripped is set while more workers would only fail more jobs. BreakerOpen is set too while only probes are dispatched.
+	BreakerTripped, BreakerOpen bool
+	// Overdrawn is set while failures have used up the memory, so that few new jobs start.
+	Overdrawn bool
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int
 	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their

@@ -23,6 +23,7 @@ type workers struct {
 	pods      map[string]*pod     // by name
 	unready   map[string]bool     // names of pods
 	retired   retirements
+	canaries  canaries
 
 	positionSets
 	idle     idleRanking

@@ -115,3 +115,11 @@ func (w *workers) expirePause(now time.Duration, o *pod) {
 		w.indexPod(o)
 	}
 }
+
+// ranFor returns for how long the job that the worker has just failed is known to have run.
+func (b *binding) ranFor(now time.Duration, j *Job) time.Duration {
+	if j.state != jobDispatched || j.sequence != b.started {
+		return 0
+	}
+	return now - b.startedAt
+}

@@ -1,0 +1,156 @@
+// Package canary compares the jobs of a new template's pods, the canaries, with those of the last good template. The
+// operator names the pods, the producer counts, and the operator judges (docs/decisions/042-bad-releases.md).
+package canary
+
+import (
+	"strings"
+	"time"
+)
+
+// Set names the pods of one comparison, by their UIDs.
+type Set struct {
+	// Name identifies the comparison. A new name starts with an empty Tally.
+	Name               string
+	Canaries, LastGood []string
+}
+
+// stuckAfter is the number of a job's failures at canaries from which chance is an unlikely cause.
+const stuckAfter = 3
+
+// maxReason is how many bytes of a reason a Tally keeps.
+const maxReason = 256
+
+// Tally has the outcomes of one comparison.
+type Tally struct {
+	// Confirmed and Failed count the runs at canaries. Died counts the failed runs after which the job was dead.
+	Confirmed, Failed, Died uint64
+	// Stuck counts the jobs that canaries have failed three times, or in their last attempt. Recovered counts those of
+	// them that a canary has then confirmed, and Cleared those that the last good template has failed too.
+	Stuck, Recovered, Cleared uint64
+	// Rescued counts the jobs that a canary has failed and the last good template has then confirmed. RescuedStuck
+	// counts those of them that were stuck.
+	Rescued, RescuedStuck uint64
+	// Relapses counts the failed runs that began after the first rescue, so that no outage explains them. Once a canary has
+	// confirmed a job, only stuck jobs count, for the rescue and for the failure.
+	Relapses uint64
+	// GoodConfirmed and GoodFailed count the runs at the last good template since a canary first failed. GoodStreak counts
+	// its failures since its last confirmation.
+	GoodConfirmed, GoodFailed, GoodStreak uint64
+	// LongestFailure is the longest failed run at a canary, and Reason the beginning of the latest reason.
+	LongestFailure time.Duration
+	Reason         string
+}
+
+// Plus returns the sum of a tally and a later one.
+func (t Tally) Plus(later Tally) Tally {
+	sums := t.Counts()
+	for i, n := range later.Counts() {
+		*sums[i] += *n
+	}
+	if t.GoodStreak, t.LongestFailure = later.GoodStreak, max(t.LongestFailure, later.LongestFailure); later.Failed > 0 {
+		t.Reason = later.Reason
+	}
+	return t
+}
+
+// Counts returns all counts of the tally. The control service sends them in this order, so a new one must come last.
+func (t *Tally) Counts() []*uint64 {
+	return []*uint64{&t.Confirmed, &t.Failed, &t.Died, &t.Stuck, &t.Recovered, &t.Cleared, &t.Rescued, &t.RescuedStuck,
+		&t.Relapses, &t.GoodConfirmed, &t.GoodFailed, &t.GoodStreak}
+}
+
+// Comparison is a Set while the producer counts its outcomes.
+type Comparison struct {
+	Set
+	Tally
+	rescuedAt, rescuedStuckAt time.Duration // the first such rescue
+}
+
+// Mark is what a job remembers of its failures at canaries.
+type Mark struct {
+	in       *Comparison
+	failures uint8
+	// Cleared is set once the last good template has failed the job too.
+	Cleared bool
+}
+
+// StuckIn returns the comparison in which the job is stuck, or nil.
+func (m *Mark) StuckIn() *Comparison {
+	if m.failures < stuckAfter {
+		return nil
+	}
+	return m.in
+}
+
+// Pending reports whether canaries have failed the job, and their comparison goes on.
+func (m *Mark) Pending() bool { return m.in != nil && len(m.in.Canaries) > 0 }
+
+// Failure is a failed run at a canary.
+type Failure struct {
+	At, Took time.Duration
+	Reason   string
+	// Last is set for the job's last attempt, and Died if the job is dead now.
+	Last, Died bool
+}
+
+// CanaryFailed counts a failed run at a canary.
+func (c *Comparison) CanaryFailed(m *Mark, f Failure) {
+	c.Failed++
+	c.LongestFailure, c.Reason = max(c.LongestFailure, f.Took), strings.ToValidUTF8(f.Reason[:min(len(f.Reason), maxReason)], "")
+	if m.in != c {
+		m.in, m.failures = c, 0
+	}
+	switch {
+	case f.Died:
+		c.Died++
+	case m.failures == stuckAfter:
+	case f.Last, m.failures == stuckAfter-1:
+		m.failures = stuckAfter
+		c.Stuck++
+	default:
+		m.failures++
+	}
+	began := f.At - f.Took
+	if c.Confirmed == 0 && c.Rescued > 0 && began > c.rescuedAt || m.failures == stuckAfter && c.RescuedStuck > 0 && began > c.rescuedStuckAt {
+		c.Relapses++
+	}
+}
+
+// CanaryConfirmed counts a job that a canary has confirmed.
+func (c *Comparison) CanaryConfirmed(m Mark) {
+	if c.Confirmed++; c.Confirmed == 1 {
+		c.Relapses = 0
+	}
+	if m.StuckIn() == c {
+		c.Recovered++
+	}
+}
+
+// LastGoodFailed counts a failed run at the last good template.
+func (c *Comparison) LastGoodFailed(m *Mark) {
+	if c.GoodStreak++; c.Failed > 0 {
+		c.GoodFailed++
+	}
+	if m.StuckIn() == c {
+		c.Cleared++
+	}
+	*m = Mark{Cleared: true}
+}
+
+// LastGoodConfirmed counts a job that the last good template has confirmed.
+func (c *Comparison) LastGoodConfirmed(now time.Duration, m Mark) {
+	if c.GoodStreak = 0; c.Failed > 0 {
+		c.GoodConfirmed++
+	}
+	if m.in != c {
+		return
+	}
+	if c.Rescued++; c.Rescued == 1 {
+		c.rescuedAt = now
+	}
+	if m.failures == stuckAfter {
+		if c.RescuedStuck++; c.RescuedStuck == 1 {
+			c.rescuedStuckAt = now
+		}
+	}
+}

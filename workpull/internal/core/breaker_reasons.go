@@ -1,0 +1,54 @@
+package core
+
+import (
+	"hash/fnv"
+	"strings"
+)
+
+// reportedReason is how many bytes of a reason are compared and reported.
+const reportedReason = 256
+
+// reasons finds the commonest reason of a streak in constant memory. A new reason takes the place of the rarest one.
+type reasons [8]struct {
+	key     uint64
+	count   int
+	weight  int    // its count, and those of the reasons whose place it has taken
+	example string // the first, so that a report does not change with each failure
+}
+
+func (all *reasons) add(reason string) {
+	reason = reason[:min(len(reason), reportedReason)]
+	key, rarest := reasonKey(reason), &all[0]
+	for i := range all {
+		r := &all[i]
+		if r.key == key {
+			r.count, r.weight = r.count+1, r.weight+1
+			return
+		}
+		if r.weight <= rarest.weight {
+			rarest = r
+		}
+	}
+	rarest.key, rarest.count, rarest.weight, rarest.example = key, 1, rarest.weight+1, reason
+}
+
+func (all *reasons) commonest() string {
+	best := &all[0]
+	for i := range all {
+		if all[i].count >= best.count {
+			best = &all[i]
+		}
+	}
+	return strings.ToValidUTF8(best.example, "")
+}
+
+// reasonKey hashes a reason without its words that have a digit, such as ids, addresses and times.
+func reasonKey(reason string) uint64 {
+	hash := fnv.New64a()
+	for word := range strings.FieldsSeq(reason) {
+		if !strings.ContainsAny(word, "0123456789") {
+			_, _ = hash.Write([]byte(word)) // a hash returns no error
+		}
+	}
+	return hash.Sum64()
+}

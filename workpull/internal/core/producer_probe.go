@@ -1,0 +1,128 @@
+package core
+
+import (
+	"cmp"
+	"math/bits"
+	"slices"
+	"sort"
+	"time"
+)
+
+// A probe must find the end of an outage, but also a good job among bad ones. So probes take three kinds of job in
+// turn: the latest of a kind, the one that has the turn, which covers the groups, and one from anywhere in the backlog.
+
+// NoteKind tells the circuit breaker the kind of a job that is about to be produced. The argument kind is any hash of it.
+func (p *Producer) NoteKind(id string, kind uint64) { p.breaker.probes.noteKind(id, kind) }
+
+// dispatchProbe dispatches one probe, if that is due.
+func (p *Producer) dispatchProbe(now time.Duration) {
+	br, w := &p.breaker, &p.workers
+	if p.backlog.length() == 0 || !br.probeDue(now, w.lastToken) || p.rate.wait(now, p.cfg.RateLimit) > 0 {
+		return
+	}
+	b := w.nextWorker()
+	if b == nil {
+		return
+	}
+	j := br.probes.chosen
+	if !p.mayProbe(j) {
+		j = p.chooseProbe(now)
+	}
+	switch {
+	case j != nil && j.isolated:
+		b = w.emptyProcessFor(nil)
+	case br.open:
+		b = w.forProbe()
+	}
+	if j == nil || b == nil || !br.open && (j.prev == nil || j.isolated || p.Overdrawn()) { // the head of a list runs soon anyway
+		br.endProbeTurn(now, nil)
+		return
+	}
+	if br.probes.choose(j); !p.sendable(now, j) {
+		return
+	}
+	if j.isolated {
+		w.isolate(now, b)
+	}
+	p.backlog.takeTurn(j, w.lastToken+1)
+	p.assign(now, b, j)
+	b.pod.noteProbe(j)
+	br.endProbeTurn(now, j)
+}
+
+// mayProbe reports whether a job waits for nothing but its turn. The job may be nil.
+func (p *Producer) mayProbe(j *Job) bool {
+	return j != nil && j.state == jobWaiting && (!p.backlog.holdsBack() || !j.loaded && !j.isolated) && !p.backlog.listOf(j).closed
+}
+
+// untried reports whether a job may be a probe, and has never failed.
+func (p *Producer) untried(j *Job) bool { return p.mayProbe(j) && j.runs == nil }
+
+// chooseProbe returns the next probe, or nil.
+func (p *Producer) chooseProbe(now time.Duration) *Job {
+	pr, all := &p.breaker.probes, p.held.bySequence.jobs
+	switch open := p.breaker.open; {
+	case !open && now < pr.nextAt:
+		return p.lastUntried(all[:sort.Search(len(all), func(i int) bool { return all[i].StoreSequence >= pr.near })])
+	case !open:
+		return p.newestUntried()
+	case pr.turn%3 == 0:
+		return cmp.Or(p.newestUntried(), p.nextHead())
+	case pr.turn%3 == 1 || p.Overdrawn():
+		return p.nextHead()
+	}
+	place, _ := bits.Mul64(pr.turn/3*goldenRatio, uint64(len(all)))
+	return cmp.Or(p.lastUntried(all[:place+1]), p.nextHead())
+}
+
+// goldenRatio is the fraction 0.618 of 2 to the power of 64. Its multiples are evenly spread, however many there are.
+const goldenRatio = 0x9e3779b97f4a7c15
+
+func (p *Producer) newestUntried() *Job {
+	for id := p.breaker.probes.takeNewest(); id != ""; id = p.breaker.probes.takeNewest() {
+		if j := p.held.get(id); p.untried(j) {
+			return j
+		}
+	}
+	return p.lastUntried(p.held.bySequence.jobs)
+}
+
+// lastUntried returns an untried job from the end of a list, or nil.
+func (p *Producer) lastUntried(jobs []*Job) *Job {
+	for _, j := range slices.Backward(jobs[max(0, len(jobs)-MaxExamined):]) {
+		if p.untried(j) {
+			return j
+		}
+	}
+	return nil
+}
+
+// nextHead returns the first job of a line, or nil. The lines take turns.
+func (p *Producer) nextHead() *Job {
+	lines := slices.DeleteFunc(p.backlog.allLines(), func(l *line) bool { return !p.mayProbe(l.head()) })
+	if len(lines) == 0 {
+		return nil
+	}
+	return lines[p.breaker.probes.turn/3%uint64(len(lines))].head()
+}
+
+// countSuccess tells the breaker and the comparisons of a job that a worker has confirmed.
+func (p *Producer) countSuccess(now time.Duration, b *binding, j *Job) {
+	b.pod.countConfirmed(now, j)
+	if p.breaker.enabled() {
+		p.backlog.groups.of(j).streak.end()
+	}
+	if witness := p.breaker.countSuccess(j); p.mayProbe(witness) {
+		p.breaker.probes.choose(witness)
+	}
+}
+
+// tickBreaker does the breaker's periodic work.
+func (p *Producer) tickBreaker(now time.Duration) {
+	if p.breaker.tripped() {
+		for j, age := range p.workers.running(now) {
+			p.breaker.noteRunning(now, j, age, p.workers.lastToken)
+		}
+	}
+	p.breaker.tick(now, p.backlog.length()+len(p.backlog.delayed) == 0, p.storage.cursor)
+}

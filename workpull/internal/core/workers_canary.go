@@ -1,0 +1,86 @@
+package core
+
+import (
+	"time"
+
+	"github.com/workpull/operator/internal/canary"
+)
+
+// podsSearched bounds the pods of a comparison among which one dispatch looks for an idle worker.
+const podsSearched = 8
+
+// canaries has the comparisons that the operator has asked for. It names pods before their workers register.
+type canaries struct {
+	byName map[string]*canary.Comparison
+	roles  map[string]role // by the name of the pod
+}
+
+// role is a pod's part in a comparison. At most one field is set.
+type role struct{ canaryIn, lastGoodIn *canary.Comparison }
+
+// compare replaces the comparisons, and returns their tallies.
+func (w *workers) compare(sets []canary.Set) []canary.Tally {
+	next := canaries{byName: map[string]*canary.Comparison{}, roles: map[string]role{}}
+	tallies := make([]canary.Tally, len(sets))
+	for i, set := range sets {
+		c := w.canaries.byName[set.Name]
+		if c == nil {
+			c = &canary.Comparison{}
+		}
+		c.Set, next.byName[set.Name], tallies[i] = set, c, c.Tally
+		for _, name := range set.Canaries {
+			next.roles[name] = role{canaryIn: c}
+		}
+		for _, name := range set.LastGood {
+			next.roles[name] = role{lastGoodIn: c}
+		}
+	}
+	for name, c := range w.canaries.byName {
+		if next.byName[name] == nil {
+			c.Set = canary.Set{} // jobs may still point to it
+		}
+	}
+	w.canaries = next
+	for name, o := range w.pods {
+		o.role = next.roles[name]
+	}
+	return tallies
+}
+
+// countConfirmed counts a job that a pod with this role has confirmed.
+func (r role) countConfirmed(now time.Duration, j *Job) {
+	if r.canaryIn != nil {
+		r.canaryIn.CanaryConfirmed(j.readRuns().canary)
+	} else if r.lastGoodIn != nil {
+		r.lastGoodIn.LastGoodConfirmed(now, j.readRuns().canary)
+	}
+}
+
+// countFailed counts a failed run. A job that the last good template has failed too says nothing about a canary, unless
+// that was in an outage, which may have ended.
+func (r role) countFailed(j *Job, f canary.Failure) {
+	if t := j.editRuns(); r.canaryIn != nil && (!t.canary.Cleared || t.spared) {
+		r.canaryIn.CanaryFailed(&t.canary, f)
+	} else if r.lastGoodIn != nil {
+		r.lastGoodIn.LastGoodFailed(&t.canary)
+	}
+}
+
+// forComparison returns an idle worker of the same pool at which a job gives more evidence than at b, or else b. New
+// jobs go to canaries until these have confirmed one, and a stuck job goes to the last good template.
+func (w *workers) forComparison(j *Job, b *binding, lastAttempt bool) *binding {
+	var pods []string
+	if c := b.pod.lastGoodIn; c != nil && c.Confirmed == 0 && j.runs == nil && (c.Failed == 0 || !lastAttempt) {
+		pods = c.Canaries
+	} else if c := b.pod.canaryIn; c != nil && j.runs != nil && j.runs.canary.StuckIn() == c {
+		pods = c.LastGood
+	}
+	for _, name := range pods[:min(len(pods), podsSearched)] {
+		if o := w.pods[name]; o != nil && o.usable > 0 {
+			if idle := o.bindings[0].process.idle.head; idle != nil && idle.pod == o {
+				return idle
+			}
+		}
+	}
+	return b
+}
