@@ -313,6 +313,12 @@ const (
 	// WorkerPool: ReplicaFailure=True, Ready=False
 	ReasonCrashLoopBackOff = "CrashLoopBackOff"
 
+	// ReasonJobsFail: The workers of a new template fail jobs that the last good template finishes, so the pool has gone back
+	// to that template. The message has the latest error. Correct spec.template.
+	//
+	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
+	ReasonJobsFail = "JobsFail"
+
 	// ReasonSidecarFailed: A container other than "worker" and the agent is not running. The worker still runs, so
 	// the pod is kept and keeps its jobs.
 	//

@@ -31,9 +31,10 @@ type TemplateStatus struct {
 	// +optional
 	Revision string `json:"revision,omitempty"`
 
-	// The state is Trying while the template's first pods start, and Proven once one has been ready for
-	// spec.minReadySeconds. It is Failed if a pod failed before any was ready, and Untried if the pool has needed no
-	// workers.
+	// The state is Trying while the template's first pods start, or their jobs are compared with the last good template's.
+	// It is Proven once a pod has been ready for spec.minReadySeconds and, if short jobs arrive, has confirmed one. It is
+	// Failed if a pod failed before that, or if its pods fail jobs that the template of lastGoodRevision finishes. It is
+	// Untried if the pool has needed no workers.
 	// +optional
 	State TemplateState `json:"state,omitempty"`
 

@@ -244,6 +244,11 @@ type WorkerPoolStatus struct {
 	// +optional
 	CurrentRevision string `json:"currentRevision,omitempty"`
 
+	// Revision of the latest template that has proven itself by confirmed jobs, or else of the pool's first template that
+	// was ready. The pool goes back to it if a later template fails jobs that this one finishes.
+	// +optional
+	LastGoodRevision string `json:"lastGoodRevision,omitempty"`
+
 	// Whether spec.template works. While it fails, new workers get the template of currentRevision.
 	// +optional
 	Template *TemplateStatus `json:"template,omitempty"`

@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/internal/meter"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/podenv"
@@ -28,6 +29,9 @@ const reportInterval = time.Second
 // decisionInterval is the least time between two decisions because of what a producer says. The
 // first job of a producer without workers does not wait for it.
 const decisionInterval = 100 * time.Millisecond
+
+// ArrivalsWithin is how recent the last job must be for more jobs to be expected.
+const ArrivalsWithin = 15 * time.Second
 
 var (
 	errNoActivePod = errors.New("the producer has no active pod")
@@ -49,6 +53,11 @@ type Report struct {
 	Done map[types.UID]uint64
 	// Running has the longest running job of each pod. It is read only.
 	Running map[types.UID]RunningJob
+	// Tallies has the outcomes of the comparisons in Pool.Canaries, by their names. It is read only.
+	Tallies map[string]canary.Tally
+	// JobTime is the mean time of a confirmed job, or 0. JobsArrive is set if a job was accepted within ArrivalsWithin.
+	JobTime    time.Duration
+	JobsArrive bool
 	// Complete reports have all workers. A controller that started less than
 	// control.StaleAfter ago may not have heard from each.
 	Complete bool
@@ -85,24 +94,25 @@ type link struct {
 	silence     silence   // is of Reconcile alone, which runs once at a time for a Producer
 
 	mu         sync.Mutex
-	published  Report                   // what pools go by
-	reported   time.Time                // when it was published
-	connection *connection              // nil without an active pod
-	pods       map[types.UID]Activity   // the last answer
-	heard      time.Time                // when the last answer came, or when the link was made
-	poolsHeard time.Time                // the same time by the clock of the pools
-	session    control.Known[uint64]    // of the controller that gave it
-	since      time.Time                // when that controller answered first
-	steady     time.Time                // since when it has answered without a pause
-	snapshot   *control.Snapshot        // the last answer as a whole
-	holdings   map[types.UID]*holding   // of the last answer
-	arrival    time.Time                // when the producer last took a job
-	rejections meter.Rate               // of attempts
-	scales     bool                     // each answer may change the number of workers
-	retired    map[types.UID]bool       // pods that get no more jobs, and are deleted when they have none
-	done       map[types.UID]uint64     // jobs that pods have finished
-	pauses     map[types.UID]int        // of the last answer
-	unready    unready                  // pods that the producer is to choose last
+	published  Report                 // what pools go by
+	reported   time.Time              // when it was published
+	connection *connection            // nil without an active pod
+	pods       map[types.UID]Activity // the last answer
+	heard      time.Time              // when the last answer came, or when the link was made
+	poolsHeard time.Time              // the same time by the clock of the pools
+	session    control.Known[uint64]  // of the controller that gave it
+	since      time.Time              // when that controller answered first
+	steady     time.Time              // since when it has answered without a pause
+	snapshot   *control.Snapshot      // the last answer as a whole
+	holdings   map[types.UID]*holding // of the last answer
+	arrival    time.Time              // when the producer last took a job
+	rejections meter.Rate             // of attempts
+	scales     bool                   // each answer may change the number of workers
+	retired    map[types.UID]bool     // pods that get no more jobs, and are deleted when they have none
+	done       map[types.UID]uint64   // jobs that pods have finished
+	pauses     map[types.UID]int      // of the last answer
+	unready    unready                // pods that the producer is to choose last
+	canaries   canaries
 	running    map[types.UID]RunningJob // of the last answer
 	before     Jobs                     // the last answer of the session before
 	jobsDue    time.Time                // when the last request of jobsChanged is due
@@ -197,7 +207,7 @@ func (l *link) hear(from Control, v control.View) {
 		}
 		l.note(v)
 		l.expiry.Reset(control.StaleAfter)
-		changed = l.differs(v.Heard) || len(l.ended) > 0 || l.unready.differs(l.holdings)
+		changed = l.differs(v.Heard) || len(l.ended) > 0 || l.unready.differs(l.holdings) || l.canaries.due()
 		if l.scales || len(l.retired) > 0 {
 			changed, pause = true, time.Until(l.attended.Add(decisionInterval))
 		}
@@ -243,6 +253,9 @@ func (l *link) note(v control.View) {
 	pods := holdings(s, v.Heard)
 	if same {
 		keepPauses(l.holdings, pods)
+		l.canaries.note(l.snapshot, s, l.holdings, pods)
+	} else {
+		l.canaries.restart()
 	}
 	l.holdings, l.retired, l.done = pods, map[types.UID]bool{}, make(map[types.UID]uint64, len(l.done))
 	l.pauses = map[types.UID]int{}
@@ -294,13 +307,15 @@ func (l *link) complete(now time.Time) bool {
 }
 
 // report returns what pools go by. It changes only with publish, so that they are told of each
-// change. Done and Running change too often for that, and are always those of the last answer.
+// change. What it says of jobs changes too often for that, and is always from the last answer.
 func (l *link) report() Report {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	r := l.published
 	if r.Pods != nil {
-		r.Done, r.Running = l.done, l.running
+		r.Done, r.Running, r.Tallies = l.done, l.running, l.canaries.tallies
+		r.JobTime, _ = l.snapshot.JobTime.Get()
+		r.JobsArrive = time.Since(l.arrival) < ArrivalsWithin
 	}
 	return r
 }

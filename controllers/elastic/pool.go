@@ -11,6 +11,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/canary"
 )
 
 // patience is how long a pool waits for a decision by what it sees now. Then it goes by an older one:
@@ -31,6 +32,8 @@ type Pool struct {
 	ProducerGone bool
 	// Unready has the pods that fail a readiness probe of the user. The producer chooses them last.
 	Unready []types.UID
+	// Canaries has the pods of templates that have yet to prove themselves by confirmed jobs.
+	Canaries []canary.Set
 	// Pool has all workers. Each is named by the UID of its pod, and what the producer knows
 	// of it is absent.
 	scaling.Pool
@@ -114,7 +117,7 @@ func (r *Reconciler) Observe(key types.NamespacedName, pool Pool) (Order, bool) 
 	}
 	now := s.pools[key.Name]
 	changed := now.changes == 0 || !reflect.DeepEqual(now.Pool, pool)
-	if !slices.Equal(now.Unready, pool.Unready) {
+	if !slices.Equal(now.Unready, pool.Unready) || !reflect.DeepEqual(now.Canaries, pool.Canaries) {
 		r.producers.add(producer, s.pause())
 	}
 	if changed {

@@ -68,6 +68,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	l := r.link(producer)
 	l.reportEnds(ctx)
 	l.reportUnready(ctx, r.unreadyPods(producer))
+	r.compareCanaries(ctx, producer, l)
 	scales := r.scales(producer)
 	decides := l.attend(scales)
 	// Published before the pods are listed: the pool of a pod that the cache shows only later

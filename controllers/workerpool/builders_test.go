@@ -128,7 +128,7 @@ func testState(pool *v1alpha1.WorkerPool, pods ...*corev1.Pod) state {
 	s.autoscaling, s.leftOut = AutoscalingOf(pool.Spec.Autoscaling)
 	s.nodes = func(pod *corev1.Pod) nodes.State { return testNodes[pod.Spec.NodeName] }
 	s.workers = workersOf(&s, pods)
-	s.template = s.observeTemplate(v1alpha1.TemplateStatus{})
+	s.template = s.templateAfter(v1alpha1.TemplateStatus{})
 	return s
 }
 

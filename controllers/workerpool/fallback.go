@@ -1,6 +1,7 @@
 package workerpool
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/internal/compare"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
 )
@@ -16,13 +18,13 @@ import (
 // move to another node.
 const onlyPlaceFor = 2 * scaling.StuckAfter
 
-// fallsBack reports whether new workers get the last good template, because spec.template fails.
-func (s *state) fallsBack() bool { return s.templateFails() && s.lastGood != nil }
+// fallsBack reports whether new workers get the last good template, because spec.template fails or is checked against it.
+func (s *state) fallsBack() bool { return (s.templateFails() || s.proof.checks()) && s.lastGood != nil }
 
 // templateOfNewPods returns the pool with the current template or with the last good one, and that template's revision.
 func (s *state) templateOfNewPods(lastGood bool) (*v1alpha1.WorkerPool, string) {
 	if lastGood {
-		return s.lastGood, s.pool.Status.CurrentRevision
+		return s.lastGood, s.lastGoodRevision
 	}
 	return s.pool, s.current.Labels[v1alpha1.LabelRevision]
 }
@@ -45,13 +47,16 @@ func (s *state) fallBack(workers []worker, desired int) rollout {
 
 	onlyPlace := desired > 0 && (places == 1 || s.holdsOnlyPlace(out.failed, c.older)) && !s.lastGoodForbidden()
 	tries := places > 0 && (!onlyPlace || s.now.Before(s.failing.since.Add(onlyPlaceFor)))
+	if s.proof.failure != "" || s.proof.checks() {
+		tries = places > 0 && !onlyPlace && s.proof.retries(s.now)
+	}
 	if tries && len(trials) == 0 && len(out.failed) > 0 {
 		trials, out.failed = out.failed[:1], out.failed[1:]
 	}
-	if len(trials) > 0 && places > desired {
+	if len(trials) > 0 && places > desired && (!s.proof.checks() || c.staying > desired) {
 		out.extra[trials[0].pod.UID] = true
 	}
-	reserved := len(trials)
+	reserved := len(trials) + len(podsThat(workers, func(w worker) bool { return s.replacedForJobs(w) && !s.retired(w) }))
 	if tries {
 		reserved = max(reserved, 1)
 	}
@@ -63,6 +68,29 @@ func (s *state) fallBack(workers []worker, desired int) rollout {
 		out.missing, out.lastGood = 1, false
 	}
 	return out
+}
+
+// replaceCanaries has all pods leave but those of the last good template, if spec.template has failed jobs. For a check, one
+// leaves if that template has no other room.
+func (s *state) replaceCanaries() {
+	if !s.fallsBack() {
+		return
+	}
+	p := &s.proof
+	canaries := podsThat(s.workers, func(w worker) bool { return w.present() && w.pod.Labels[v1alpha1.LabelRevision] != p.lastGood })
+	switch {
+	case p.failure != "" && !p.retries(s.now):
+		for _, w := range canaries {
+			s.paused.replace(w)
+		}
+	case !p.checks() || p.round.madeRoom || len(canaries) == 0 || !s.settled:
+	case slices.ContainsFunc(s.withRevision(p.lastGood), func(w worker) bool { return w.class != unscheduled }):
+	case s.lastGoodLacksRoom || slices.ContainsFunc(canaries, func(w worker) bool { return w.outdated }) || s.limits(len(canaries), false, false).surge == 0:
+		p.round.madeRoom = true
+		s.paused.replace(slices.MinFunc(canaries, func(a, b worker) int {
+			return cmp.Or(compare.TrueFirst(a.class != unscheduled, b.class != unscheduled), s.idleFirst(a, b), leavesBefore(a, b))
+		}))
+	}
 }
 
 // holdsOnlyPlace reports whether a failed pod has the room that the first older pod needs. A pod without a node holds room

@@ -53,6 +53,7 @@ type ledger struct {
 	vacated  vacated
 	suspects suspects
 	paused   paused
+	proof    proof
 	churn    churn
 	starts   starts
 	kills    kills

@@ -1,27 +1,19 @@
 package workerpool
 
 import (
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 )
 
-const (
-	// pausesToReplace is the pause at which a pod is replaced. The pauses before it last 35 s together.
-	pausesToReplace = 4
-	// provesItselfIn is how long the pods of a template have to work after one of them has failed jobs. Each is available
-	// at first, and needs time to show the same fault.
-	provesItselfIn = 2 * time.Minute
-)
+// pausesToReplace is the pause at which a pod is replaced. The pauses before it last 35 s together.
+const pausesToReplace = 4
 
 // paused has the pods that the producer has paused, because they fail jobs that other pods finish.
 type paused struct {
 	pods map[types.UID]pausedPod
 	// backoff delays the next replacements, because new pods may fail jobs too.
 	backoff backoff
-	// holdsRollout: the current template may be the cause, so available workers of older ones stay.
-	holdsRollout bool
 }
 
 type pausedPod struct {
@@ -51,13 +43,11 @@ func (p paused) advance(s *state) paused {
 		}
 		next.pods[uid] = pod
 	}
-	updated := podsThat(s.workers, func(w worker) bool { return w.present() && !w.outdated })
-	fails := func(w worker) bool { _, is := next.pods[w.pod.UID]; return is }
-	unproven := func(w worker) bool { return w.class != ready || s.now.Before(readySince(w.pod).Add(provesItselfIn)) }
-	next.holdsRollout = slices.ContainsFunc(updated, fails) ||
-		p.holdsRollout && (len(updated) == 0 || slices.ContainsFunc(updated, unproven))
 	return next
 }
+
+// replace has a pod leave like one that was paused too often. Its template is the cause, so no Event names the pod.
+func (p *paused) replace(w worker) { p.pods[w.pod.UID] = pausedPod{announced: true, replaced: true} }
 
 // confirmBy returns by when a pod has to confirm a job. If other pods suffice, it may get no job and no further pause.
 func (s *state) confirmBy(pod pausedPod) time.Time {
@@ -75,11 +65,6 @@ func (s *state) replacedForJobs(w worker) bool { return s.paused.pods[w.pod.UID]
 
 // pausedWakes returns the times at which paused pods change the plan.
 func (s *state) pausedWakes() (wakes []time.Time) {
-	for _, w := range s.workers {
-		if s.paused.holdsRollout {
-			wakes = append(wakes, readySince(w.pod).Add(provesItselfIn))
-		}
-	}
 	for _, pod := range s.paused.pods {
 		wakes = append(wakes, s.confirmBy(pod), s.paused.backoff.until)
 	}

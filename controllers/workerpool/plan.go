@@ -102,7 +102,8 @@ func (p *plan) planRevisions(s state) {
 		p.revision, p.renumber = s.current, true // the template went back to an older one
 	}
 	if s.settled {
-		p.expired = expiredRevisions(s.stored, s.current.Labels[v1alpha1.LabelRevision], s.pool.Status.CurrentRevision, s.workers, int(*s.pool.Spec.RevisionHistoryLimit))
+		p.expired = expiredRevisions(s.stored, s.workers, int(*s.pool.Spec.RevisionHistoryLimit),
+			s.current.Labels[v1alpha1.LabelRevision], s.pool.Status.CurrentRevision, s.proof.lastGood)
 	}
 }
 
@@ -176,6 +177,7 @@ func (p *plan) planWake(s state, workers []worker) {
 	for _, t := range slices.Concat(s.fallBackWakes(), s.pausedWakes()) {
 		wakeAt(t)
 	}
+	wakeAt(s.proof.wake)
 	wakeAt(s.yield.again(s.now))
 	wakeAt(s.setup.Again)
 	wakeAt(s.unready.Again)

@@ -135,7 +135,7 @@ const whyPaused = "spec.paused is true; not all workers have the latest template
 // rollingOut reports whether a pool waits for workers of a new template: older ones are still there, or no new one
 // has become available.
 func (s *state) rollingOut() bool {
-	if len(s.invalid) == 0 && s.fallsBack() {
+	if len(s.invalid) == 0 && (s.fallsBack() || s.proof.pending) {
 		return true
 	}
 	_, updated := s.working()
@@ -149,8 +149,13 @@ func (s *state) rollingOut() bool {
 }
 
 func (s *state) whyRollingOut() string {
-	if s.fallsBack() {
+	switch {
+	case s.proof.checks():
+		return "updated workers fail jobs; checking whether the last good template finishes them"
+	case s.fallsBack():
 		return "the template fails, so new workers get the template that was rolled out last"
+	case s.proof.pending:
+		return "waiting for the updated workers to confirm jobs"
 	}
 	_, updated := s.working()
 	message := fmt.Sprintf("updated workers available: %d of %d", updated, s.desired())
@@ -177,7 +182,7 @@ type progress struct {
 func (p progress) advance(s *state) progress {
 	now := progress{revision: s.current.Labels[v1alpha1.LabelRevision], at: s.now}
 	rollout := s.rollOut(s.workers, int(s.desired()))
-	expected := rollout.missing > 0 || s.fallsBack() || s.paused.holdsRollout
+	expected := rollout.missing > 0 || s.fallsBack() || s.proof.holds
 	for _, w := range s.workers {
 		switch {
 		case !w.present() || w.outdated:

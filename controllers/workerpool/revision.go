@@ -98,16 +98,20 @@ func (r *Reconciler) revisionsOf(ctx context.Context, pool *v1alpha1.WorkerPool)
 	return own, nil
 }
 
-// holdTemplate gives a pool the template that was rolled out last. It returns false if that is not stored.
-func holdTemplate(pool *v1alpha1.WorkerPool, stored []*appsv1.ControllerRevision) bool {
-	for _, revision := range stored {
+// chooseLastGood makes a revision the one to fall back on, unless it is that of spec.template or is not stored.
+func (s *state) chooseLastGood(name string) {
+	for _, revision := range s.stored {
 		var b blueprint
-		if revision.Labels[v1alpha1.LabelRevision] == pool.Status.CurrentRevision && json.Unmarshal(revision.Data.Raw, &b) == nil {
+		if name != s.specRevision && revision.Labels[v1alpha1.LabelRevision] == name && json.Unmarshal(revision.Data.Raw, &b) == nil {
+			pool := *s.pool
 			pool.Spec.Template, pool.Spec.Worker.Membership, pool.Spec.Worker.Handler = b.Template, b.Membership, b.Handler
-			return true
+			s.lastGood, s.lastGoodRevision = &pool, name
 		}
 	}
-	return false
+}
+
+func (s *state) isStored(name string) bool {
+	return slices.ContainsFunc(s.stored, func(r *appsv1.ControllerRevision) bool { return r.Labels[v1alpha1.LabelRevision] == name })
 }
 
 // revisionHash is short enough for names and labels.
@@ -124,10 +128,12 @@ func newestRevision(stored []*appsv1.ControllerRevision) int64 {
 	return newest
 }
 
-// expiredRevisions are the oldest ones beyond the limit. The current one, the one that was rolled out last and those
-// that pods were made from stay.
-func expiredRevisions(stored []*appsv1.ControllerRevision, current, rolledOut string, workers []worker, limit int) []*appsv1.ControllerRevision {
-	used := map[string]bool{current: true, rolledOut: true}
+// expiredRevisions are the oldest ones beyond the limit. The needed ones and those that pods were made from stay.
+func expiredRevisions(stored []*appsv1.ControllerRevision, workers []worker, limit int, needed ...string) []*appsv1.ControllerRevision {
+	used := map[string]bool{}
+	for _, name := range needed {
+		used[name] = true
+	}
 	for _, w := range workers {
 		used[w.pod.Labels[v1alpha1.LabelRevision]] = true
 	}

@@ -130,7 +130,7 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 			if !s.available(w) {
 				c.starting++
 			}
-			if w.outdated || !s.available(w) || !s.canRetire() || s.paused.holdsRollout {
+			if w.outdated || !s.available(w) || !s.canRetire() || s.proof.holds {
 				c.coming = append(c.coming, w)
 			}
 		}
@@ -172,7 +172,7 @@ func (s *state) chooseOlder(c *census, least, mayFinish int, makeRoom bool) []wo
 	for i, w := range c.older {
 		available := s.available(w)
 		atLimit := mayFinish <= 0 || room <= 0 || available && spare <= 0
-		held := available && w.outdated && s.paused.holdsRollout
+		held := available && w.outdated && s.proof.holds
 		stays := !s.canRetire() || held || w.serving() && atLimit
 		if stays && !w.neverStarted() {
 			return c.older[:i]

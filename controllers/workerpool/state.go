@@ -80,8 +80,10 @@ type state struct {
 	// specRevision is that of spec.template. It is another one than current while the pool is paused.
 	specRevision string
 	template     v1alpha1.TemplateStatus
-	// lastGood is the pool with the template of status.currentRevision. It is nil unless that differs from spec.template.
+	// lastGood is the pool with the template to fall back on: that of status.currentRevision, or of status.lastGoodRevision
+	// if jobs fail. It is nil unless that differs from spec.template.
 	lastGood          *v1alpha1.WorkerPool
+	lastGoodRevision  string
 	lastGoodLacksRoom bool // while the pool falls back on it
 
 	children  []apply.Observed // ServiceAccount, Role and RoleBinding of members, and PodDisruptionBudget
@@ -95,6 +97,7 @@ type state struct {
 	vacated               vacated
 	suspects              suspects
 	paused                paused
+	proof                 proof
 	unplaced              map[string]bool // revisions with an unschedulable pod
 	churn                 churn
 	starts                starts
@@ -145,13 +148,15 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	s.failing = book.failing.advance(&s)
 	book.failing = s.failing
 	s.churn, s.starts = book.churn.advance(&s), book.starts.advance(&s)
-	if s.template = book.template; len(s.invalid) == 0 {
-		s.template = s.observeTemplate(book.template)
+	if s.template, s.proof = book.template, book.proof; len(s.invalid) == 0 {
+		s.observeTemplate(book)
 	}
 	if err := r.observeBudget(ctx, &s, book); err != nil {
 		return s, err
 	}
 	s.unplaced, s.lastGoodLacksRoom = unplacedRevisions(s.workers), s.fallsBack() && s.olderLacksRoom()
+	s.replaceCanaries()
+	book.proof = s.proof
 	if err := r.observeYielding(ctx, &s); err != nil {
 		return s, err
 	}
@@ -263,9 +268,7 @@ func (r *Reconciler) observeRevisions(ctx context.Context, s *state) error {
 		return err
 	}
 	s.specRevision = s.current.Labels[v1alpha1.LabelRevision]
-	if good := *s.pool; s.pool.Status.CurrentRevision != s.specRevision && holdTemplate(&good, s.stored) {
-		s.lastGood = &good
-	}
+	s.chooseLastGood(s.pool.Status.CurrentRevision)
 	if s.pool.Spec.Paused && s.lastGood != nil {
 		s.pool.Spec = s.lastGood.Spec
 		s.current, s.newRevision, err = currentRevision(s.pool, s.stored)

@@ -1,6 +1,7 @@
 package workerpool
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -49,6 +50,7 @@ func makeStatus(s state, out outcome) v1alpha1.WorkerPoolStatus {
 	status.RolloutBaseline = int32(s.baseline(int(desired)))
 	if len(s.invalid) == 0 {
 		status.Template, status.CurrentRevision = &s.template, s.rolledOut()
+		status.LastGoodRevision = cmp.Or(s.proof.lastGood, status.CurrentRevision)
 	}
 	apply.SetConditions(&status.Conditions, s.pool, s.now, ready, parts.available, parts.progressing, parts.failure, parts.degraded)
 	return status
@@ -126,7 +128,7 @@ func countBusy(status *v1alpha1.WorkerPoolStatus, workers []worker, report elast
 // lasting are the failures that do not pass until somebody corrects something.
 var lasting = []string{
 	v1alpha1.ReasonInvalidTemplate, v1alpha1.ReasonPodForbidden, v1alpha1.ReasonImagePullFailed,
-	v1alpha1.ReasonContainerConfigError, v1alpha1.ReasonContainerStartFailed, v1alpha1.ReasonPodStartFailed,
+	v1alpha1.ReasonContainerConfigError, v1alpha1.ReasonContainerStartFailed, v1alpha1.ReasonPodStartFailed, v1alpha1.ReasonJobsFail,
 }
 
 // mayBeTheNode reports whether a failure to start may be that of one node, because another worker is ready. A pool with

@@ -27,7 +27,7 @@ func TestStatusCounts(t *testing.T) {
 	require.Equal(t, v1alpha1.WorkerPoolStatus{
 		ObservedGeneration: 1, Selector: "app.kubernetes.io/component=worker,workpull.dev/pool=pool",
 		DesiredReplicas: 5, Replicas: 5, ReadyReplicas: 2, StartingReplicas: 2, TerminatingReplicas: 1,
-		UpdatedReplicas: 6, FailedReplicas: 3, CurrentRevision: "now", RolloutBaseline: 2,
+		UpdatedReplicas: 6, FailedReplicas: 3, CurrentRevision: "now", LastGoodRevision: "now", RolloutBaseline: 2,
 		Template: &v1alpha1.TemplateStatus{Revision: "now", State: v1alpha1.TemplateProven},
 	}, got)
 }

@@ -11,17 +11,32 @@ import (
 	"github.com/workpull/operator/controllers/podstate"
 )
 
-// observeTemplate returns what is known of spec.template now. Pods come and go, so their evidence is kept in
-// status.template. last is from the reconcile before: the cache shows the status later, and an older CRD lacks the field.
-func (s *state) observeTemplate(last v1alpha1.TemplateStatus) v1alpha1.TemplateStatus {
-	t := v1alpha1.TemplateStatus{Revision: s.specRevision, State: v1alpha1.TemplateTrying}
+// observeTemplate notes what is known of spec.template now. Pods come and go, so their evidence is kept in
+// status.template. The ledger comes first: the cache shows the status later, and an older CRD lacks the field.
+func (s *state) observeTemplate(book *ledger) {
+	last := book.template
 	if stored := s.pool.Status.Template; last.Revision == "" && stored != nil {
 		last = *stored
 	}
-	works := func(w worker) bool { return w.pod.Labels[v1alpha1.LabelRevision] == s.specRevision && s.available(w) }
-	if s.pool.Status.CurrentRevision == s.specRevision || slices.ContainsFunc(s.workers, works) {
+	s.proof = book.proof.advance(s, last)
+	if (s.proof.failure != "" || s.proof.checks()) && !s.pool.Spec.Paused {
+		s.chooseLastGood(s.proof.lastGood)
+	}
+	s.template = s.templateAfter(last)
+}
+
+// templateAfter returns the state of spec.template that follows the last one.
+func (s *state) templateAfter(last v1alpha1.TemplateStatus) v1alpha1.TemplateStatus {
+	t := v1alpha1.TemplateStatus{Revision: s.specRevision, State: v1alpha1.TemplateTrying}
+	switch {
+	case s.proof.failure != "":
+		t.State, t.Reason, t.Message = v1alpha1.TemplateFailed, v1alpha1.ReasonJobsFail, s.proof.failure
+		return t
+	case s.proof.checks():
+		return t
+	case s.pool.Status.CurrentRevision == s.specRevision, !s.proof.holds && slices.ContainsFunc(s.withRevision(s.specRevision), s.available):
 		t.State = v1alpha1.TemplateProven
-	} else if last.Revision == t.Revision {
+	case last.Revision == t.Revision && last.Reason != v1alpha1.ReasonJobsFail:
 		t = last
 	}
 	if t.State == v1alpha1.TemplateProven || s.pool.Spec.Paused {
@@ -63,7 +78,7 @@ func (s *state) templateFailure(before v1alpha1.TemplateState) (metav1.Condition
 // noteUntried returns the state of the template after the number of workers was decided.
 func (s *state) noteUntried() v1alpha1.TemplateStatus {
 	t := s.template
-	if t.State == v1alpha1.TemplateTrying && s.desired() == 0 && s.settled && s.producer {
+	if t.State == v1alpha1.TemplateTrying && s.desired() == 0 && !s.proof.needsWorker() && s.settled && s.producer {
 		t.State = v1alpha1.TemplateUntried
 	}
 	if t.State == v1alpha1.TemplateUntried && s.triesTemplate() {
@@ -74,6 +89,9 @@ func (s *state) noteUntried() v1alpha1.TemplateStatus {
 
 // rolledOut returns status.currentRevision. The first is that of any available pod, also if the template has changed since.
 func (s *state) rolledOut() string {
+	if s.proof.failure != "" {
+		return s.proof.lastGood
+	}
 	last := s.pool.Status.CurrentRevision
 	if s.template.State == v1alpha1.TemplateProven && (last == "" || !s.rollingOut() && !s.pool.Spec.Paused) {
 		return s.specRevision
@@ -87,12 +105,14 @@ func (s *state) rolledOut() string {
 // triesTemplate reports whether the pool needs a worker for spec.strategy.tryTemplate.
 func (s *state) triesTemplate() bool {
 	spec := &s.pool.Spec
-	return spec.Strategy.TryTemplate && !spec.Paused && !spec.Suspend && s.template.State != v1alpha1.TemplateProven
+	return spec.Strategy.TryTemplate && !spec.Paused && !spec.Suspend && s.template.State != v1alpha1.TemplateProven && s.proof.failure == ""
 }
 
 // needsTrialWorker reports whether the worker that tries the template counts among the desired ones. While the pool falls
 // back, it comes on top.
-func (s *state) needsTrialWorker() bool { return s.triesTemplate() && !s.fallsBack() }
+func (s *state) needsTrialWorker() bool {
+	return s.triesTemplate() && !s.fallsBack() || s.proof.needsWorker() && s.autoscaling != nil
+}
 
 // templateFails reports whether the pool should have workers of spec.template, and none has worked.
 func (s *state) templateFails() bool {
@@ -104,7 +124,9 @@ func (s *state) templateFails() bool {
 func (s *state) withTemplateFailure(c metav1.Condition) metav1.Condition {
 	milder := []string{v1alpha1.ReasonNoFailure, v1alpha1.ReasonQuotaExceeded, v1alpha1.ReasonUnschedulable,
 		v1alpha1.ReasonSidecarFailed, v1alpha1.ReasonNodeLost}
-	if s.templateFails() && slices.Contains(milder, c.Reason) {
+	if s.templateFails() && s.proof.failure != "" {
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, s.template.Reason, s.template.Message
+	} else if s.templateFails() && slices.Contains(milder, c.Reason) {
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, s.template.Reason, "the template failed earlier: "+s.template.Message
 		if s.desired() > 0 && !slices.ContainsFunc(s.workers, func(w worker) bool { return !w.outdated }) {
 			c.Message += "; no pod is trying it: to try again now, change spec.template"

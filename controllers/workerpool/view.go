@@ -28,7 +28,7 @@ func (s *state) nextView(m *memory, desired int) elastic.Pool {
 func viewOf(s *state, desired int) elastic.Pool {
 	spec := &s.pool.Spec
 	pool := elastic.Pool{
-		UID: s.pool.UID, Producer: spec.ProducerRef.Name, ProducerGone: !s.producer,
+		UID: s.pool.UID, Producer: spec.ProducerRef.Name, ProducerGone: !s.producer, Canaries: s.canaries(),
 		Pool: scaling.Pool{Name: s.pool.Name, Slots: int(spec.Worker.Concurrency), Replicas: spec.Replicas,
 			Weight: spec.Weight, Autoscaling: s.autoscaling, Suspend: spec.Suspend, TriesTemplate: s.needsTrialWorker(),
 			StartTime: s.starts.mean, StartOnNode: s.starts.onNode, Refused: s.refusal != nil && s.refusal.lastGood == s.fallsBack()},

@@ -48,6 +48,7 @@ func Serve(ctx context.Context, listener net.Listener, source Source, options ..
 	controlpb.RegisterControlServer(g, s)
 	controlpb.RegisterBackupServer(g, backupServer{source: source})
 	controlpb.RegisterReadinessServer(g, readinessServer{source: source})
+	controlpb.RegisterCanariesServer(g, canariesServer{source: source})
 	controlpb.RegisterCrashesServer(g, crashesServer{source: source})
 
 	running, cancel := context.WithCancel(ctx)

@@ -7385,6 +7385,12 @@ spec:
                     format: int64
                     type: integer
                 type: object
+              lastGoodRevision:
+                description: Revision of the latest template that has proven itself
+                  by confirmed jobs, or else of the pool's first template that was
+                  ready. The pool goes back to it if a later template fails jobs that
+                  this one finishes.
+                type: string
               observedGeneration:
                 description: The metadata.generation that this status describes. It
                   is -1 in a new object, so that tools such as Helm wait for the operator.
@@ -7440,9 +7446,12 @@ spec:
                     type: string
                   state:
                     description: The state is Trying while the template's first pods
-                      start, and Proven once one has been ready for spec.minReadySeconds.
-                      It is Failed if a pod failed before any was ready, and Untried
-                      if the pool has needed no workers.
+                      start, or their jobs are compared with the last good template's.
+                      It is Proven once a pod has been ready for spec.minReadySeconds
+                      and, if short jobs arrive, has confirmed one. It is Failed if
+                      a pod failed before that, or if its pods fail jobs that the
+                      template of lastGoodRevision finishes. It is Untried if the
+                      pool has needed no workers.
                     type: string
                 type: object
               terminatingReplicas:

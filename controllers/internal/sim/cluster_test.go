@@ -31,6 +31,7 @@ const (
 	hangs      fault = "hangs"       // the worker runs, and never registers
 	pauses     fault = "pauses"      // the worker was ready, and takes no more jobs
 	failsProbe fault = "fails-probe" // the worker was ready, and takes jobs although its probe fails
+	failsKind  fault = "fails-kind"  // the worker is ready, and fails the odd jobs at once
 	failsJobs  fault = "fails-jobs"  // the worker is ready, and fails every job at once
 	tooLarge   fault = "too-large"   // the pod fits no node
 	evicted    fault = "evicted"     // the kubelet ends the pod, or does not admit it

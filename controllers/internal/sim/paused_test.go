@@ -74,29 +74,6 @@ func TestReplacementsThatFailJobsTooComeAfterABackoff(t *testing.T) {
 	})
 }
 
-func TestTemplateThatFailsJobsDoesNotReplaceAllWorkers(t *testing.T) {
-	for name, autoscaling := range map[string]*v1alpha1.Autoscaling{"fixed": nil, "autoscaling": between(4, 9)} {
-		t.Run(name, func(t *testing.T) {
-			play(t, 10, func(w *world) {
-				w.startTime = 30 * time.Second
-				w.addPool(mail, autoscaling, fourWorkers)
-				w.setLoad(steady)
-				w.run(2 * time.Minute)
-				good := imageOf(w.pool(mail))
-				w.deploy(mail, failsJobs)
-				w.run(20 * time.Minute)
-				require.GreaterOrEqual(w.t, len(w.workers(mail, func(p *pod) bool { return !p.failsJobs })), 3)
-				w.requireReady("False ProgressDeadlineExceeded")
-
-				w.setImage(mail, good)
-				w.run(2 * time.Minute)
-				require.Empty(w.t, w.workers(mail, func(p *pod) bool { return p.failsJobs }))
-				w.requireReady("True Ready")
-			})
-		})
-	}
-}
-
 func TestRolloutGoesOnAfterOneNewWorkerFailedJobs(t *testing.T) {
 	play(t, 10, func(w *world) {
 		w.startTime = 30 * time.Second

@@ -14,6 +14,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/internal/meter"
 	"github.com/workpull/operator/runtime/control"
 )
@@ -25,7 +26,7 @@ type worker struct {
 	weight                    int32
 	jobs                      []*job
 	bound, used               time.Time // when it registered, and when it last began or finished a job
-	finished                  uint64
+	finished, rejected        uint64
 	blame
 }
 
@@ -69,7 +70,10 @@ type job struct {
 	length        time.Duration
 	queued, began time.Time
 	lifetime      time.Duration // until its deadline; zero without one
-	alone         bool          // it needs an empty pod, and keeps other jobs out of it
+	odd           bool          // of the kind that failsKind fails
+	mark          canary.Mark
+	retryAt       time.Time // until then no pod fails it again
+	alone         bool      // it needs an empty pod, and keeps other jobs out of it
 }
 
 // runsJob reports whether a job is in a handler. A worker without a producer also holds the jobs that it has finished.
@@ -101,6 +105,7 @@ type producer struct {
 	jobTime            meter.JobTime
 
 	waits
+	comparisons
 	watcher *connection
 	pushes  bool // a snapshot is about to be sent
 }
@@ -151,6 +156,7 @@ func (pr *producer) reportProducer(reason, message string) {
 func (pr *producer) startProducer(p *pod) {
 	pr.active = p
 	pr.session++
+	pr.compared = nil
 	pr.w.setReady(p, true)
 	pr.reportProducer(v1alpha1.ReasonReady, "the producer is accepting jobs")
 	for _, other := range pr.pods() {
@@ -216,20 +222,16 @@ func (pr *producer) submitLike(jobs int, j job) {
 
 // dispatch prefers the greatest weight, then a pod that is busy already, then the pod that was used last.
 func (pr *producer) dispatch() {
-	for _, p := range pr.pods() {
-		if len(pr.waiting) > 0 && p.failsJobs && p.registered && !p.retired && !p.paused() {
-			pr.failJob(p)
-		}
-	}
+	pr.failJobs()
 	for next := 0; next < len(pr.waiting); {
 		j := pr.waiting[next]
 		var best *pod
 		for _, p := range pr.pods() {
-			if p.registered && !p.retired && p.sickness != pauses && !p.failsJobs && p.hasRoomFor(j) && (best == nil || p.before(best)) {
+			if p.registered && !p.retired && p.sickness != pauses && !p.fails(j) && p.hasRoomFor(j) && (best == nil || p.before(best)) {
 				best = p
 			}
 		}
-		if best == nil && j.alone {
+		if best == nil && (j.alone || j.odd) {
 			next++
 			continue
 		} else if best == nil {
@@ -250,6 +252,9 @@ func (p *pod) before(other *pod) bool {
 	if p.weight != other.weight {
 		return p.weight > other.weight
 	}
+	if first := p.awaitsFirstJob(); first != other.awaitsFirstJob() {
+		return first
+	}
 	if busy := len(p.jobs) > 0; busy != (len(other.jobs) > 0) {
 		return busy
 	}
@@ -268,6 +273,7 @@ func (pr *producer) finish(p *pod, j *job) {
 	}
 	p.jobs, p.used = slices.Delete(p.jobs, i, i+1), time.Now()
 	pr.done++
+	pr.countConfirmed(p, j)
 	pr.busyAt = time.Now()
 	p.finished++
 	pr.worked += j.length
@@ -320,7 +326,7 @@ func (p *pod) appendSlots(slots []control.Worker) []control.Worker {
 			Uncertain: control.Some(false), Retired: control.Some(p.retired), Pauses: control.Some(p.reportedPauses()), Paused: control.Some(p.paused()),
 		}
 		if i == 0 {
-			slot.Done = control.Some(p.finished)
+			slot.Done, slot.Failed = control.Some(p.finished+p.rejected), control.Some(p.rejected)
 		}
 		if i < len(p.jobs) {
 			slot.Held, slot.RunningSince, slot.IdleSince = control.Some(1), control.Some(p.jobs[i].began), control.Known[time.Time]{}

@@ -2273,6 +2273,229 @@ func (x *ExplainCrashResponse) GetJobIds() []string {
 	return nil
 }
 
+type CompareRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Sets          []*CanarySet           `protobuf:"bytes,1,rep,name=sets,proto3" json:"sets,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CompareRequest) Reset() {
+	*x = CompareRequest{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CompareRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CompareRequest) ProtoMessage() {}
+
+func (x *CompareRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CompareRequest.ProtoReflect.Descriptor instead.
+func (*CompareRequest) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *CompareRequest) GetSets() []*CanarySet {
+	if x != nil {
+		return x.Sets
+	}
+	return nil
+}
+
+// CanarySet names the pods of one comparison by their UIDs, each 1 to 256 bytes
+// long, without a slash.
+type CanarySet struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A new name starts with an empty tally.
+	Name          string   `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Canaries      []string `protobuf:"bytes,2,rep,name=canaries,proto3" json:"canaries,omitempty"`
+	LastGood      []string `protobuf:"bytes,3,rep,name=last_good,json=lastGood,proto3" json:"last_good,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CanarySet) Reset() {
+	*x = CanarySet{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CanarySet) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CanarySet) ProtoMessage() {}
+
+func (x *CanarySet) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CanarySet.ProtoReflect.Descriptor instead.
+func (*CanarySet) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *CanarySet) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *CanarySet) GetCanaries() []string {
+	if x != nil {
+		return x.Canaries
+	}
+	return nil
+}
+
+func (x *CanarySet) GetLastGood() []string {
+	if x != nil {
+		return x.LastGood
+	}
+	return nil
+}
+
+type CompareResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Session of the controller that has counted.
+	Session uint64 `protobuf:"varint,1,opt,name=session,proto3" json:"session,omitempty"`
+	// One for each set, in the order of the request.
+	Tallies       []*CanaryTally `protobuf:"bytes,2,rep,name=tallies,proto3" json:"tallies,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CompareResponse) Reset() {
+	*x = CompareResponse{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CompareResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CompareResponse) ProtoMessage() {}
+
+func (x *CompareResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CompareResponse.ProtoReflect.Descriptor instead.
+func (*CompareResponse) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *CompareResponse) GetSession() uint64 {
+	if x != nil {
+		return x.Session
+	}
+	return 0
+}
+
+func (x *CompareResponse) GetTallies() []*CanaryTally {
+	if x != nil {
+		return x.Tallies
+	}
+	return nil
+}
+
+// CanaryTally is the type Tally of internal/canary.
+type CanaryTally struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// In the order of Tally.Counts. A missing one is 0, and further ones are ignored.
+	Counts           []uint64 `protobuf:"varint,1,rep,packed,name=counts,proto3" json:"counts,omitempty"`
+	LongestFailureMs uint32   `protobuf:"varint,2,opt,name=longest_failure_ms,json=longestFailureMs,proto3" json:"longest_failure_ms,omitempty"`
+	Reason           string   `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *CanaryTally) Reset() {
+	*x = CanaryTally{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CanaryTally) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CanaryTally) ProtoMessage() {}
+
+func (x *CanaryTally) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CanaryTally.ProtoReflect.Descriptor instead.
+func (*CanaryTally) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *CanaryTally) GetCounts() []uint64 {
+	if x != nil {
+		return x.Counts
+	}
+	return nil
+}
+
+func (x *CanaryTally) GetLongestFailureMs() uint32 {
+	if x != nil {
+		return x.LongestFailureMs
+	}
+	return 0
+}
+
+func (x *CanaryTally) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
 var File_runtime_control_controlpb_control_proto protoreflect.FileDescriptor
 
 const file_runtime_control_controlpb_control_proto_rawDesc = "" +
@@ -2550,7 +2773,20 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"at_unix_ms\x18\x02 \x01(\x03R\batUnixMs\x12\x14\n" +
 	"\x05cause\x18\x03 \x01(\tR\x05cause\"/\n" +
 	"\x14ExplainCrashResponse\x12\x17\n" +
-	"\ajob_ids\x18\x01 \x03(\tR\x06jobIds2\x84\a\n" +
+	"\ajob_ids\x18\x01 \x03(\tR\x06jobIds\"D\n" +
+	"\x0eCompareRequest\x122\n" +
+	"\x04sets\x18\x01 \x03(\v2\x1e.workpull.control.v1.CanarySetR\x04sets\"X\n" +
+	"\tCanarySet\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
+	"\bcanaries\x18\x02 \x03(\tR\bcanaries\x12\x1b\n" +
+	"\tlast_good\x18\x03 \x03(\tR\blastGood\"g\n" +
+	"\x0fCompareResponse\x12\x18\n" +
+	"\asession\x18\x01 \x01(\x04R\asession\x12:\n" +
+	"\atallies\x18\x02 \x03(\v2 .workpull.control.v1.CanaryTallyR\atallies\"k\n" +
+	"\vCanaryTally\x12\x16\n" +
+	"\x06counts\x18\x01 \x03(\x04R\x06counts\x12,\n" +
+	"\x12longest_failure_ms\x18\x02 \x01(\rR\x10longestFailureMs\x12\x16\n" +
+	"\x06reason\x18\x03 \x01(\tR\x06reason2\x84\a\n" +
 	"\aControl\x12I\n" +
 	"\x05Watch\x12!.workpull.control.v1.WatchRequest\x1a\x1b.workpull.control.v1.Update0\x01\x12Q\n" +
 	"\x06Retire\x12\".workpull.control.v1.RetireRequest\x1a#.workpull.control.v1.RetireResponse\x12T\n" +
@@ -2571,7 +2807,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\n" +
 	"SetUnready\x12&.workpull.control.v1.SetUnreadyRequest\x1a'.workpull.control.v1.SetUnreadyResponse2n\n" +
 	"\aCrashes\x12c\n" +
-	"\fExplainCrash\x12(.workpull.control.v1.ExplainCrashRequest\x1a).workpull.control.v1.ExplainCrashResponseB8Z6github.com/workpull/operator/runtime/control/controlpbb\x06proto3"
+	"\fExplainCrash\x12(.workpull.control.v1.ExplainCrashRequest\x1a).workpull.control.v1.ExplainCrashResponse2`\n" +
+	"\bCanaries\x12T\n" +
+	"\aCompare\x12#.workpull.control.v1.CompareRequest\x1a$.workpull.control.v1.CompareResponseB8Z6github.com/workpull/operator/runtime/control/controlpbb\x06proto3"
 
 var (
 	file_runtime_control_controlpb_control_proto_rawDescOnce sync.Once
@@ -2585,7 +2823,7 @@ func file_runtime_control_controlpb_control_proto_rawDescGZIP() []byte {
 	return file_runtime_control_controlpb_control_proto_rawDescData
 }
 
-var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
+var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
 var file_runtime_control_controlpb_control_proto_goTypes = []any{
 	(*WatchRequest)(nil),            // 0: workpull.control.v1.WatchRequest
 	(*Update)(nil),                  // 1: workpull.control.v1.Update
@@ -2620,6 +2858,10 @@ var file_runtime_control_controlpb_control_proto_goTypes = []any{
 	(*SetUnreadyResponse)(nil),      // 30: workpull.control.v1.SetUnreadyResponse
 	(*ExplainCrashRequest)(nil),     // 31: workpull.control.v1.ExplainCrashRequest
 	(*ExplainCrashResponse)(nil),    // 32: workpull.control.v1.ExplainCrashResponse
+	(*CompareRequest)(nil),          // 33: workpull.control.v1.CompareRequest
+	(*CanarySet)(nil),               // 34: workpull.control.v1.CanarySet
+	(*CompareResponse)(nil),         // 35: workpull.control.v1.CompareResponse
+	(*CanaryTally)(nil),             // 36: workpull.control.v1.CanaryTally
 }
 var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	2,  // 0: workpull.control.v1.Update.state:type_name -> workpull.control.v1.State
@@ -2630,37 +2872,41 @@ var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	19, // 5: workpull.control.v1.ExplainResponse.history:type_name -> workpull.control.v1.FailedAttempt
 	22, // 6: workpull.control.v1.ListDeadLettersResponse.letters:type_name -> workpull.control.v1.DeadLetter
 	19, // 7: workpull.control.v1.DeadLetter.history:type_name -> workpull.control.v1.FailedAttempt
-	0,  // 8: workpull.control.v1.Control.Watch:input_type -> workpull.control.v1.WatchRequest
-	5,  // 9: workpull.control.v1.Control.Retire:input_type -> workpull.control.v1.RetireRequest
-	8,  // 10: workpull.control.v1.Control.Release:input_type -> workpull.control.v1.ReleaseRequest
-	10, // 11: workpull.control.v1.Control.RetirePods:input_type -> workpull.control.v1.RetirePodsRequest
-	13, // 12: workpull.control.v1.Control.ReleasePods:input_type -> workpull.control.v1.ReleasePodsRequest
-	15, // 13: workpull.control.v1.Control.WorkerGone:input_type -> workpull.control.v1.WorkerGoneRequest
-	17, // 14: workpull.control.v1.Control.Explain:input_type -> workpull.control.v1.ExplainRequest
-	20, // 15: workpull.control.v1.Control.ListDeadLetters:input_type -> workpull.control.v1.ListDeadLettersRequest
-	23, // 16: workpull.control.v1.Control.Redrive:input_type -> workpull.control.v1.RedriveRequest
-	25, // 17: workpull.control.v1.Control.Drop:input_type -> workpull.control.v1.DropRequest
-	27, // 18: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
-	29, // 19: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
-	31, // 20: workpull.control.v1.Crashes.ExplainCrash:input_type -> workpull.control.v1.ExplainCrashRequest
-	1,  // 21: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
-	6,  // 22: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
-	9,  // 23: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
-	11, // 24: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
-	14, // 25: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
-	16, // 26: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
-	18, // 27: workpull.control.v1.Control.Explain:output_type -> workpull.control.v1.ExplainResponse
-	21, // 28: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
-	24, // 29: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
-	26, // 30: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
-	28, // 31: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
-	30, // 32: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
-	32, // 33: workpull.control.v1.Crashes.ExplainCrash:output_type -> workpull.control.v1.ExplainCrashResponse
-	21, // [21:34] is the sub-list for method output_type
-	8,  // [8:21] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	34, // 8: workpull.control.v1.CompareRequest.sets:type_name -> workpull.control.v1.CanarySet
+	36, // 9: workpull.control.v1.CompareResponse.tallies:type_name -> workpull.control.v1.CanaryTally
+	0,  // 10: workpull.control.v1.Control.Watch:input_type -> workpull.control.v1.WatchRequest
+	5,  // 11: workpull.control.v1.Control.Retire:input_type -> workpull.control.v1.RetireRequest
+	8,  // 12: workpull.control.v1.Control.Release:input_type -> workpull.control.v1.ReleaseRequest
+	10, // 13: workpull.control.v1.Control.RetirePods:input_type -> workpull.control.v1.RetirePodsRequest
+	13, // 14: workpull.control.v1.Control.ReleasePods:input_type -> workpull.control.v1.ReleasePodsRequest
+	15, // 15: workpull.control.v1.Control.WorkerGone:input_type -> workpull.control.v1.WorkerGoneRequest
+	17, // 16: workpull.control.v1.Control.Explain:input_type -> workpull.control.v1.ExplainRequest
+	20, // 17: workpull.control.v1.Control.ListDeadLetters:input_type -> workpull.control.v1.ListDeadLettersRequest
+	23, // 18: workpull.control.v1.Control.Redrive:input_type -> workpull.control.v1.RedriveRequest
+	25, // 19: workpull.control.v1.Control.Drop:input_type -> workpull.control.v1.DropRequest
+	27, // 20: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
+	29, // 21: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
+	31, // 22: workpull.control.v1.Crashes.ExplainCrash:input_type -> workpull.control.v1.ExplainCrashRequest
+	33, // 23: workpull.control.v1.Canaries.Compare:input_type -> workpull.control.v1.CompareRequest
+	1,  // 24: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
+	6,  // 25: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
+	9,  // 26: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
+	11, // 27: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
+	14, // 28: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
+	16, // 29: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
+	18, // 30: workpull.control.v1.Control.Explain:output_type -> workpull.control.v1.ExplainResponse
+	21, // 31: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
+	24, // 32: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
+	26, // 33: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
+	28, // 34: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
+	30, // 35: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
+	32, // 36: workpull.control.v1.Crashes.ExplainCrash:output_type -> workpull.control.v1.ExplainCrashResponse
+	35, // 37: workpull.control.v1.Canaries.Compare:output_type -> workpull.control.v1.CompareResponse
+	24, // [24:38] is the sub-list for method output_type
+	10, // [10:24] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_runtime_control_controlpb_control_proto_init() }
@@ -2687,9 +2933,9 @@ func file_runtime_control_controlpb_control_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_runtime_control_controlpb_control_proto_rawDesc), len(file_runtime_control_controlpb_control_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   33,
+			NumMessages:   37,
 			NumExtensions: 0,
-			NumServices:   4,
+			NumServices:   5,
 		},
 		GoTypes:           file_runtime_control_controlpb_control_proto_goTypes,
 		DependencyIndexes: file_runtime_control_controlpb_control_proto_depIdxs,

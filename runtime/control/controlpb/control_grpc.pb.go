@@ -862,3 +862,115 @@ var Crashes_ServiceDesc = grpc.ServiceDesc{
 	Streams:  []grpc.StreamDesc{},
 	Metadata: "runtime/control/controlpb/control.proto",
 }
+
+const (
+	Canaries_Compare_FullMethodName = "/workpull.control.v1.Canaries/Compare"
+)
+
+// CanariesClient is the client API for Canaries service.
+//
+// For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
+//
+// Canaries is served on the same port as Control, with the same errors.
+type CanariesClient interface {
+	// Compare names the pods of new templates and of the last good ones, in place
+	// of those named before, and returns the outcomes of their jobs. A new session
+	// starts without any.
+	Compare(ctx context.Context, in *CompareRequest, opts ...grpc.CallOption) (*CompareResponse, error)
+}
+
+type canariesClient struct {
+	cc grpc.ClientConnInterface
+}
+
+func NewCanariesClient(cc grpc.ClientConnInterface) CanariesClient {
+	return &canariesClient{cc}
+}
+
+func (c *canariesClient) Compare(ctx context.Context, in *CompareRequest, opts ...grpc.CallOption) (*CompareResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CompareResponse)
+	err := c.cc.Invoke(ctx, Canaries_Compare_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+// CanariesServer is the server API for Canaries service.
+// All implementations must embed UnimplementedCanariesServer
+// for forward compatibility.
+//
+// Canaries is served on the same port as Control, with the same errors.
+type CanariesServer interface {
+	// Compare names the pods of new templates and of the last good ones, in place
+	// of those named before, and returns the outcomes of their jobs. A new session
+	// starts without any.
+	Compare(context.Context, *CompareRequest) (*CompareResponse, error)
+	mustEmbedUnimplementedCanariesServer()
+}
+
+// UnimplementedCanariesServer must be embedded to have
+// forward compatible implementations.
+//
+// NOTE: this should be embedded by value instead of pointer to avoid a nil
+// pointer dereference when methods are called.
+type UnimplementedCanariesServer struct{}
+
+func (UnimplementedCanariesServer) Compare(context.Context, *CompareRequest) (*CompareResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Compare not implemented")
+}
+func (UnimplementedCanariesServer) mustEmbedUnimplementedCanariesServer() {}
+func (UnimplementedCanariesServer) testEmbeddedByValue()                  {}
+
+// UnsafeCanariesServer may be embedded to opt out of forward compatibility for this service.
+// Use of this interface is not recommended, as added methods to CanariesServer will
+// result in compilation errors.
+type UnsafeCanariesServer interface {
+	mustEmbedUnimplementedCanariesServer()
+}
+
+func RegisterCanariesServer(s grpc.ServiceRegistrar, srv CanariesServer) {
+	// If the following call panics, it indicates UnimplementedCanariesServer was
+	// embedded by pointer and is nil.  This will cause panics if an
+	// unimplemented method is ever invoked, so we test this at initialization
+	// time to prevent it from happening at runtime later due to I/O.
+	if t, ok := srv.(interface{ testEmbeddedByValue() }); ok {
+		t.testEmbeddedByValue()
+	}
+	s.RegisterService(&Canaries_ServiceDesc, srv)
+}
+
+func _Canaries_Compare_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CompareRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(CanariesServer).Compare(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Canaries_Compare_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(CanariesServer).Compare(ctx, req.(*CompareRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+// Canaries_ServiceDesc is the grpc.ServiceDesc for Canaries service.
+// It's only intended for direct use with grpc.RegisterService,
+// and not to be introspected or modified (even as a copy)
+var Canaries_ServiceDesc = grpc.ServiceDesc{
+	ServiceName: "workpull.control.v1.Canaries",
+	HandlerType: (*CanariesServer)(nil),
+	Methods: []grpc.MethodDesc{
+		{
+			MethodName: "Compare",
+			Handler:    _Canaries_Compare_Handler,
+		},
+	},
+	Streams:  []grpc.StreamDesc{},
+	Metadata: "runtime/control/controlpb/control.proto",
+}

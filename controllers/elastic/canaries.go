@@ -1,0 +1,156 @@
+package elastic
+
+import (
+	"context"
+	"maps"
+	"reflect"
+	"slices"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/workpull/operator/internal/canary"
+	"github.com/workpull/operator/runtime/control"
+)
+
+// comparer is a Control that compares the pods of new templates with those of the last good ones.
+type comparer interface {
+	Compare(ctx context.Context, sets []canary.Set) (control.Comparison, error)
+}
+
+var _ comparer = (*control.Client)(nil)
+
+// canaries has the comparisons of a Producer's pools. The producer is called only when the pods have changed, or a job has ended.
+type canaries struct {
+	sets []canary.Set // of the last call
+	// changed is set if the producer has restarted since that call, or a job has ended.
+	changed bool
+	next    time.Time // before this, only a change of the pods leads to a call
+	failed  bool      // the last call has, so that such a change waits too
+	// estimates is set if the producer is of a release that does not count. The tallies then come from its snapshots.
+	estimates bool
+
+	session uint64
+	earlier map[string]canary.Tally // of the sessions before
+	tallies map[string]canary.Tally // by the name of the set; it is replaced, never changed
+}
+
+func (c *canaries) due() bool { return c.changed && len(c.sets) > 0 }
+
+// restart notes that the producer has a new session, which knows no canaries.
+func (c *canaries) restart() { c.changed, c.estimates = true, false }
+
+// note takes two snapshots of one session, and their pods.
+func (c *canaries) note(before, now *control.Snapshot, had, has map[types.UID]*holding) {
+	if len(c.sets) == 0 {
+		return
+	}
+	c.changed = c.changed || before.Rejected != now.Rejected || before.Requeued != now.Requeued || before.Confirmed != now.Confirmed ||
+		!maps.EqualFunc(had, has, func(a, b *holding) bool { return a.done == b.done })
+	if !c.estimates {
+		return
+	}
+	next := make(map[string]canary.Tally, len(c.sets))
+	for _, set := range c.sets {
+		next[set.Name] = estimate(c.tallies[set.Name], set, had, has)
+	}
+	c.tallies = next
+}
+
+// estimate adds to a tally what the counts of the workers show. They do not tell what became of a failed job.
+func estimate(t canary.Tally, set canary.Set, had, has map[types.UID]*holding) canary.Tally {
+	confirmed, failed := outcomes(set.Canaries, had, has)
+	t.Confirmed, t.Failed, t.Died = t.Confirmed+confirmed, t.Failed+failed, t.Died+failed
+	confirmed, failed = outcomes(set.LastGood, had, has)
+	if t.GoodStreak += failed; confirmed > 0 {
+		t.GoodStreak = 0
+	}
+	if t.Failed > 0 {
+		t.GoodConfirmed, t.GoodFailed = t.GoodConfirmed+confirmed, t.GoodFailed+failed
+	}
+	return t
+}
+
+// outcomes counts the runs that have ended at some pods between two snapshots.
+func outcomes(pods []string, had, has map[types.UID]*holding) (confirmed, failed uint64) {
+	for _, uid := range pods {
+		before, now := had[types.UID(uid)], has[types.UID(uid)]
+		if before == nil {
+			before = &holding{}
+		}
+		if now != nil && now.failed >= before.failed && now.done+before.failed >= before.done+now.failed { // else a worker has registered again
+			failed += now.failed - before.failed
+			confirmed += now.done - before.done - (now.failed - before.failed)
+		}
+	}
+	return confirmed, failed
+}
+
+// take stores the producer's answer.
+func (c *canaries) take(found control.Comparison) {
+	if found.Session != c.session {
+		c.session, c.earlier = found.Session, c.tallies
+	}
+	c.tallies = make(map[string]canary.Tally, len(c.sets))
+	for i, set := range c.sets {
+		c.tallies[set.Name] = c.earlier[set.Name].Plus(found.Tallies[i])
+	}
+}
+
+// compareCanaries tells a producer of its pools' canaries, and has these pools reconciled if there may be news of their jobs.
+func (r *Reconciler) compareCanaries(ctx context.Context, producer types.NamespacedName, l *link) {
+	var sets []canary.Set
+	var pools []string
+	r.mu.Lock()
+	if s := r.scalers[producer]; s != nil {
+		for _, name := range slices.Sorted(maps.Keys(s.pools)) {
+			if own := s.pools[name].Canaries; len(own) > 0 {
+				sets, pools = append(sets, own...), append(pools, name)
+			}
+		}
+	}
+	r.mu.Unlock()
+	if l.compare(ctx, sets) {
+		for _, name := range pools {
+			r.pools.add(types.NamespacedName{Namespace: producer.Namespace, Name: name}, 0)
+		}
+	}
+}
+
+// compare calls the producer if that is due. It reports whether the tallies may have changed.
+func (l *link) compare(ctx context.Context, sets []canary.Set) bool {
+	n, now, c := l.knowledge(), time.Now(), &l.canaries
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	moved := !reflect.DeepEqual(sets, c.sets)
+	c.sets, c.changed = sets, c.changed || moved
+	switch {
+	case n.client == nil, n.stale(now), !moved && !c.due() && !c.failed:
+		return false
+	case now.Before(c.next) && (c.failed || !moved):
+		return false
+	}
+	c.changed, c.failed, c.next = false, false, now.Add(reportInterval/2)
+	producer, able := n.client.(comparer)
+	if c.estimates = c.estimates || !able; c.estimates {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	l.mu.Unlock()
+	found, err := producer.Compare(ctx, sets)
+	l.mu.Lock()
+	switch {
+	case err == nil:
+		c.take(found)
+	case status.Code(err) == codes.Unimplemented:
+		c.estimates = true
+	default:
+		ctrl.LoggerFrom(ctx).Info("Failed to ask the producer about the jobs of a new template", "reason", control.Cut(err.Error(), longestReason))
+		c.changed, c.failed, c.next = true, true, now.Add(2*callTimeout)
+	}
+	return err == nil
+}

@@ -1,0 +1,238 @@
+package sim
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+var rare = load{"rare", 1, time.Second, 100 * time.Second}
+
+func noSurge(spec *v1alpha1.WorkerPoolSpec) {
+	spec.Strategy.RollingUpdate.MaxSurge = new(intstr.FromInt(0))
+}
+
+// shape adds the pool mail to a world.
+type shape struct {
+	name string
+	add  func(*world)
+}
+
+var shapes = []shape{
+	{"four workers", func(w *world) { w.addPool(mail, nil, fourWorkers) }},
+	{"one worker", func(w *world) { w.addPool(mail, nil) }},
+	{"one worker without a surge", func(w *world) { w.addPool(mail, nil, noSurge) }},
+	{"from zero", func(w *world) { w.addPool(mail, between(0, 4)) }},
+	{"from zero with tryTemplate", func(w *world) {
+		w.addPool(mail, between(0, 4), func(spec *v1alpha1.WorkerPoolSpec) { spec.Strategy.TryTemplate = true })
+	}},
+	{"the only place of a budget", func(w *world) { w.setBudget(gpus, 1); w.producer.addPool(mail) }},
+	{"a full budget", func(w *world) { w.setBudget(gpus, 2); w.producer.addPool(mail, atLeast(2)) }},
+	{"a full quota", func(w *world) { w.quota = 2; w.addPool(mail, between(1, 4)) }},
+}
+
+// eachShape runs a scenario for pools whose first template has done a job.
+func eachShape(t *testing.T, test func(*world)) {
+	for _, s := range shapes {
+		t.Run(s.name, func(t *testing.T) {
+			play(t, 10, func(w *world) {
+				s.add(w)
+				w.useTemplate()
+				test(w)
+			})
+		})
+	}
+}
+
+func (w *world) templateState() v1alpha1.TemplateState { return w.pool(mail).Status.Template.State }
+
+func (w *world) isReady() bool { return readyCondition(w.pool(mail)).Status == metav1.ConditionTrue }
+
+// goesBack requires that the pool reports a bad release in time, and that its last good template does the jobs.
+func (w *world) goesBack(within time.Duration) {
+	w.t.Helper()
+	w.until(within, "the template has failed", func() bool { return w.templateState() == v1alpha1.TemplateFailed })
+	w.requireReady("False JobsFail")
+	w.run(30 * time.Second)
+	require.Empty(w.t, w.workers(mail, func(p *pod) bool { return faultOf(&p.Spec) != healthy && !p.retired }))
+	status := w.pool(mail).Status
+	require.Equal(w.t, status.LastGoodRevision, status.CurrentRevision)
+	require.NotEqual(w.t, status.Template.Revision, status.CurrentRevision)
+}
+
+// endsRollout requires that all workers get spec.template in time.
+func (w *world) endsRollout(within time.Duration) {
+	w.t.Helper()
+	w.run(time.Second + w.lag)
+	w.until(within, "the rollout has ended", func() bool {
+		image := imageOf(w.pool(mail))
+		return w.isReady() && len(w.workers(mail, func(p *pod) bool { return p.Spec.Containers[0].Image != image && !p.retired })) == 0
+	})
+}
+
+func TestBadReleaseUnderLoadIsNeverReady(t *testing.T) {
+	eachShape(t, func(w *world) {
+		w.setLoad(load{"light", 1, 2 * time.Second, 5 * time.Second})
+		w.run(20 * time.Second)
+		w.deploy(mail, failsJobs)
+		w.until(2*time.Minute, "the template has failed", func() bool {
+			w.run(time.Second / 2)
+			require.False(w.t, w.isReady())
+			return w.templateState() == v1alpha1.TemplateFailed
+		})
+		w.goesBack(0)
+		require.Contains(w.t, readyCondition(w.pool(mail)).Message, "wrong password")
+		w.run(time.Minute)
+		w.restartOperator()
+		w.run(time.Second)
+		w.goesBack(0)
+		require.Empty(w.t, w.waiting)
+
+		w.deploy(mail, healthy)
+		w.endsRollout(time.Minute)
+	})
+}
+
+func TestIdlePoolEndsItsRolloutsAndKeepsTheWayBack(t *testing.T) {
+	eachShape(t, func(w *world) {
+		w.change(mail, func(spec *v1alpha1.WorkerPoolSpec) { spec.RevisionHistoryLimit = new(int32(0)) })
+		for range 2 {
+			w.deploy(mail, failsJobs)
+			w.endsRollout(20 * time.Second)
+		}
+		w.restartOperator()
+		w.run(90 * time.Second)
+		calls := w.calls
+		w.run(30 * time.Second)
+		require.Equal(w.t, calls, w.calls, "nothing is asked at rest")
+		w.submit(1, time.Second)
+		w.goesBack(2 * time.Minute)
+		require.EqualValues(w.t, 2, w.done)
+	})
+}
+
+func TestRolloutDoesNotWaitForJobsOfHours(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil)
+		w.submit(5, time.Hour)
+		w.run(20 * time.Second)
+		good := w.pool(mail).Status.CurrentRevision
+		w.deploy(mail, healthy)
+		w.endsRollout(5 * time.Second)
+		require.Equal(w.t, good, w.pool(mail).Status.LastGoodRevision)
+	})
+}
+
+func TestReleaseDuringAnOutageIsRolledOutAndJudgedAfterIt(t *testing.T) {
+	for _, f := range []fault{healthy, failsJobs} {
+		t.Run(string(f), func(t *testing.T) {
+			eachShape(t, func(w *world) {
+				w.outage = true
+				w.submit(10, time.Second)
+				w.run(10 * time.Second)
+				w.deploy(mail, f)
+				w.endsRollout(45 * time.Second)
+				if w.outage = false; f == failsJobs {
+					w.goesBack(3 * time.Minute)
+				} else {
+					w.run(time.Minute)
+					w.endsRollout(0)
+				}
+				require.Empty(w.t, w.waiting)
+			})
+		})
+	}
+}
+
+func TestReleaseThatFailsOneKindGoesBack(t *testing.T) {
+	eachShape(t, func(w *world) {
+		w.setLoad(trickle)
+		w.every(3*time.Second, func() bool { w.submitLike(1, job{length: trickle.length, odd: true}); return true })
+		w.run(10 * time.Second)
+		w.deploy(mail, failsKind)
+		w.goesBack(2 * time.Minute)
+	})
+}
+
+func TestProvenTemplateIsTheNextWayBack(t *testing.T) {
+	for l, after := range map[load]time.Duration{trickle: 90 * time.Second, rare: 12 * time.Minute} {
+		play(t, 10, func(w *world) {
+			w.addPool(mail, nil)
+			w.setLoad(l)
+			w.run(20 * time.Second)
+			w.deploy(mail, healthy)
+			w.run(after)
+			require.Equal(w.t, w.pool(mail).Status.Template.Revision, w.pool(mail).Status.LastGoodRevision)
+			require.Empty(w.t, w.compared)
+			w.outage = true
+			w.run(2 * time.Minute)
+			require.Len(w.t, w.created, 2, "an outage starts no old code")
+		})
+	}
+}
+
+func TestBadReleaseGoesBackWithAReleasedProducer(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.released = true
+		w.addPool(mail, nil, fourWorkers)
+		w.setLoad(steady)
+		w.run(30 * time.Second)
+		w.deploy(mail, failsJobs)
+		w.goesBack(2 * time.Minute)
+	})
+}
+
+func TestCheckEndsIfTheLastGoodTemplateCannotStart(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil, noSurge)
+		w.useTemplate()
+		w.banned["healthy:0"] = true
+		w.deploy(mail, failsKind)
+		w.run(20 * time.Second)
+		w.submitLike(1, job{length: time.Second, odd: true})
+		w.run(20 * time.Second)
+		w.submit(1, time.Second)
+		w.run(2 * time.Minute)
+		require.EqualValues(w.t, 2, w.done)
+	})
+}
+
+// TestSeedsOfReleases plays good and bad releases in a row, with outages and restarts between them.
+func TestSeedsOfReleases(t *testing.T) { eachSeed(t, 4, playReleases) }
+
+func playReleases(t *testing.T, seed uint64) (log []string) {
+	d := dice{rand.New(rand.NewPCG(seed, 8))}
+	play(t, pick(d, 2, 10), func(w *world) {
+		w.startTime, w.lag = pick(d, 0, 2*time.Second, 30*time.Second), pick(d, w.lag, w.lag, 2*time.Second)
+		s := pick(d, shapes...)
+		w.logf("%s; start time %s, lag %s", s.name, w.startTime, w.lag)
+		s.add(w)
+		w.useTemplate()
+		w.setLoad(pick(d, trickle, rare, batches))
+		var last fault
+		for range 1 + d.IntN(3) {
+			last, w.outage = pick(d, healthy, failsJobs), d.IntN(4) == 0
+			w.logf("outage: %t", w.outage)
+			w.deploy(mail, last)
+			w.run(time.Duration(d.IntN(pick(d, 10_000, 100_000))) * time.Millisecond)
+			pick(d, w.restartOperator, w.restartProducer, func() {}, func() {})()
+		}
+		w.logf("outage: false")
+		w.outage = false
+		w.run(8 * time.Minute)
+		if last == healthy {
+			w.endsRollout(time.Minute)
+		} else {
+			w.requireReady("False JobsFail")
+		}
+		w.until(time.Minute, "no job waits", func() bool { return len(w.waiting) == 0 })
+		log = w.log
+	})
+	return log
+}

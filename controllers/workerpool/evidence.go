@@ -1,0 +1,62 @@
+package workerpool
+
+import (
+	"fmt"
+
+	"github.com/workpull/operator/internal/canary"
+	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/runtime/control"
+)
+
+const (
+	// jobsToProve is how many jobs a template must confirm. As many confirmations outweigh one failed run.
+	jobsToProve = 20
+	// manyFailures is the number of failures without a confirmation that make a template suspect.
+	manyFailures = 5
+	// jobsToCompare is the number of jobs from which their outcomes are taken for a pattern.
+	jobsToCompare = 3
+)
+
+// evidence is what the outcomes of jobs say about a template, whenever they came.
+type evidence canary.Tally
+
+// onlyFails reports whether the template has failed a job, and has confirmed none.
+func (e *evidence) onlyFails() bool { return e.Failed > 0 && e.Confirmed == 0 }
+
+func (e *evidence) failsOften() bool { return e.Failed*jobsToProve > e.Confirmed }
+
+// suspect reports whether the last good template should try the jobs.
+func (e *evidence) suspect() bool {
+	stuck := e.Stuck > e.Recovered+e.Cleared+e.RescuedStuck
+	return stuck && e.failsOften() || e.onlyFails() && (e.Failed >= manyFailures || e.RescuedStuck > 0)
+}
+
+// good reports whether the template has confirmed enough jobs, and its failures are rare or are those of the jobs.
+func (e *evidence) good() bool {
+	explained := e.Recovered + e.Cleared
+	return e.Confirmed >= jobsToProve && (!e.failsOften() || explained >= jobsToCompare && explained > e.RescuedStuck)
+}
+
+// bad reports whether the template keeps failing jobs that the last good one confirms. A dead job runs nowhere else,
+// so other jobs stand in for it.
+func (e *evidence) bad() bool {
+	if e.Confirmed > 0 {
+		return e.Relapses > 0 && e.RescuedStuck >= jobsToCompare && e.RescuedStuck > 4*e.Recovered && e.GoodConfirmed > 4*e.GoodFailed
+	}
+	return e.Relapses > 0 && e.Rescued >= jobsToCompare || e.Died >= manyFailures && e.GoodConfirmed >= jobsToCompare && e.GoodFailed == 0
+}
+
+// lastGoodFails reports whether the last good template is no better. If its pods are busy, they may be about to confirm a job.
+func (e *evidence) lastGoodFails(busy bool) bool {
+	return e.GoodStreak >= manyFailures || e.GoodFailed > 0 && e.GoodConfirmed == 0 && !busy
+}
+
+// message is that of a template which has failed.
+func (e *evidence) message() string {
+	text := fmt.Sprintf("the workers of spec.template failed %s and confirmed %s, while the last good template finishes such jobs; the pool has gone back to it",
+		display.Counted(int(e.Failed), "attempt"), display.Counted(int(e.Confirmed), "job"))
+	if e.Reason != "" {
+		text += fmt.Sprintf("; the last error was %q", control.Cut(e.Reason, 256))
+	}
+	return text
+}

@@ -1,0 +1,276 @@
+package workerpool
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/internal/canary"
+)
+
+// A template is proven by its jobs (docs/decisions/042-bad-releases.md). Until then its pods are canaries, and the pool
+// keeps the last good template. If canaries fail jobs, that template gets a pod and checks whether it can finish them.
+
+const (
+	// provenAfter is the least time from a template's first confirmation to its proof. After provenByFewAfter, one job is enough.
+	provenAfter, provenByFewAfter = time.Minute, 10 * time.Minute
+	// shortJob is the longest mean time of a job for which a rollout waits.
+	shortJob = time.Minute
+	// holdsAfterFailure is how long old workers stay after a failure of a template that has confirmed nothing.
+	holdsAfterFailure = time.Minute
+	// checksAfter is how long a template must be suspect until old code is started. It covers a hiccup.
+	checksAfter = 5 * time.Second
+	// checkLasts is how long a pod of the last good template waits for the failed jobs. It covers the default backoff.
+	checkLasts = 90 * time.Second
+	// refutedWithin is how long a template without a confirmation has for its first one, once a job was rescued from it.
+	refutedWithin = 30 * time.Second
+	// retrials is how many more pods try a template that has confirmed nothing. The cause may be one node, or may pass.
+	retrials = 3
+	// The waits before a retrial, and before another check, double between these.
+	firstWait, lastWait = time.Minute, 10 * time.Minute
+)
+
+// proof is what the jobs have shown of spec.template.
+type proof struct {
+	revision, lastGood string
+	round              round
+	confirmed          uint64 // in earlier rounds
+	// When a canary was first available, when one first confirmed a job, and when an older worker was last seen.
+	availableAt, confirmedAt, olderAt time.Time
+	wait                              backoff
+
+	failure  string // why the template has failed, or ""
+	retrials int    // that are left
+
+	// holds: available workers of older templates stay. pending: the rollout is not over, even if none is left.
+	holds, pending bool
+	// awaitsPod: jobs are about to reach the template, but none of its pods has been available yet.
+	awaitsPod bool
+	wake      time.Time
+}
+
+// round is one comparison with the last good template. A new one begins when the evidence is void or has been acted on.
+type round struct {
+	number int
+	evidence
+	failedAt, rescuedAt, suspectAt time.Time
+	// checkedAt is when the check began, or zero without one. preparedAt is when it last waited for its pod, or its pod's first job.
+	checkedAt, preparedAt time.Time
+	madeRoom              bool
+}
+
+func (p *proof) checks() bool { return !p.round.checkedAt.IsZero() }
+
+// needsWorker reports whether the pool must not scale to zero now. Otherwise it would be Ready between two jobs, and
+// jobs that wait for a retry ask for no worker.
+func (p *proof) needsWorker() bool { return p.awaitsPod || p.holds || p.checks() }
+
+// compares reports whether spec.template has yet to prove itself against another.
+func (p *proof) compares() bool { return p.lastGood != "" && p.lastGood != p.revision }
+
+// retries reports whether a pod may try a template that has failed jobs.
+func (p *proof) retries(now time.Time) bool { return p.retrials > 0 && !now.Before(p.wait.until) }
+
+// advance follows the producer's tally. The argument last is the template's state before this reconcile.
+func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
+	p.follow(s, last)
+	p.holds, p.pending, p.awaitsPod, p.wake = false, false, false, time.Time{}
+	if !p.compares() {
+		return p
+	}
+	p.read(s)
+	switch spec := &s.pool.Spec; {
+	case spec.Paused || spec.Suspend:
+		p.round.checkedAt, p.round.suspectAt = time.Time{}, time.Time{}
+	case p.failure != "":
+		p.judgeRetrial(s)
+	case s.producerAnswers():
+		p.judge(s)
+	}
+	if p.failure == "" && p.compares() && !s.pool.Spec.Paused && !p.within(s, p.wait.until, 0) {
+		p.hold(s, last.Revision != p.revision || last.State == v1alpha1.TemplateTrying)
+	}
+	if p.pending || p.needsWorker() { // these also depend on the ages of jobs, which cause no event
+		p.within(s, s.now, time.Second)
+	}
+	return p
+}
+
+// follow starts the proof of a new template, and takes over from an earlier operator.
+func (p *proof) follow(s *state, last v1alpha1.TemplateStatus) {
+	status := &s.pool.Status
+	if p.revision != s.specRevision {
+		if p.failure == "" && p.round.Confirmed > 0 && !p.round.failsOften() {
+			p.lastGood = p.revision
+		}
+		*p = proof{revision: s.specRevision, lastGood: p.lastGood, round: round{number: p.round.number + 1}}
+		if last.Revision == p.revision && last.Reason == v1alpha1.ReasonJobsFail {
+			p.failure = last.Message
+		}
+	}
+	if p.lastGood = cmp.Or(p.lastGood, status.LastGoodRevision); !s.isStored(p.lastGood) {
+		p.lastGood = status.CurrentRevision
+	}
+	if !s.isStored(p.lastGood) { // there is no way back
+		*p = proof{revision: p.revision, round: round{number: p.round.number}}
+	}
+}
+
+// read takes the round's tally, and notes the times of what is new in it.
+func (p *proof) read(s *state) {
+	r := &p.round
+	if tally, known := s.report.Tallies[p.name(s)]; known {
+		if tally.Failed > r.Failed {
+			r.failedAt = s.now
+		}
+		r.evidence = evidence(tally)
+		r.Confirmed += p.confirmed
+	}
+	if r.Confirmed > 0 {
+		p.confirmedAt = cmp.Or(p.confirmedAt, s.now)
+	}
+	if r.Rescued > 0 {
+		r.rescuedAt = cmp.Or(r.rescuedAt, s.now)
+	}
+	if slices.ContainsFunc(s.withRevision(p.revision), s.available) {
+		p.availableAt = cmp.Or(p.availableAt, s.now)
+	}
+	if slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated && w.present() && !s.retired(w) }) {
+		p.olderAt = s.now
+	}
+}
+
+// judge decides about a template that has neither failed nor been proven.
+func (p *proof) judge(s *state) {
+	r, canaries := &p.round, s.withRevision(p.revision)
+	promising := r.Confirmed == 0 && p.outlastsFailures(s)
+	unrefuted := r.onlyFails() && r.Rescued > 0 && !p.within(s, r.rescuedAt, refutedWithin) && !slices.ContainsFunc(canaries, s.busy)
+	switch {
+	case r.lastGoodFails(slices.ContainsFunc(s.withRevision(p.lastGood), s.busy)):
+		p.nextRound(s)
+	case r.bad() && !promising, unrefuted:
+		if p.failure, p.wait = r.message(), (backoff{}); r.Confirmed == 0 && r.Died == 0 {
+			p.retrials = retrials
+		}
+		p.nextRound(s)
+	case r.good() && !p.within(s, p.confirmedAt, provenAfter),
+		r.Confirmed > 0 && !r.suspect() && r.RescuedStuck <= r.Recovered && !p.within(s, p.confirmedAt, provenByFewAfter) && !p.olderAt.Equal(s.now):
+		p.lastGood, r.checkedAt = p.revision, time.Time{}
+	case !r.suspect() || r.good() || promising:
+		r.checkedAt, r.suspectAt, r.madeRoom = time.Time{}, time.Time{}, false
+	case p.checks():
+		p.limitCheck(s)
+	default:
+		r.suspectAt = cmp.Or(r.suspectAt, s.now)
+		if !p.within(s, r.suspectAt, checksAfter) && !p.within(s, p.wait.until, 0) {
+			r.checkedAt, r.preparedAt = s.now, s.now
+		}
+	}
+}
+
+// outlastsFailures reports whether a canary has run a job far longer than any failure took. With jobs of hours, that
+// has to stand in for a confirmation.
+func (p *proof) outlastsFailures(s *state) bool {
+	return slices.ContainsFunc(s.withRevision(p.revision), func(w worker) bool {
+		return s.report.Running[w.pod.UID].Age > elastic.ArrivalsWithin+2*p.round.LongestFailure
+	})
+}
+
+// limitCheck ends a check that brings no result.
+func (p *proof) limitCheck(s *state) {
+	r, pods := &p.round, s.withRevision(p.lastGood)
+	starts := !s.lastGoodForbidden() && p.within(s, r.checkedAt, seconds(*s.pool.Spec.StartupDeadlineSeconds)) &&
+		!slices.ContainsFunc(pods, func(w worker) bool { return w.serving() || w.blocked || w.broken() })
+	if starts || r.GoodConfirmed+r.GoodFailed == 0 && slices.ContainsFunc(pods, s.busy) {
+		r.preparedAt = s.now
+	}
+	if !p.within(s, r.preparedAt, checkLasts) && !p.within(s, r.rescuedAt, refutedWithin) {
+		p.nextRound(s)
+	}
+}
+
+// judgeRetrial decides about the pod that tries a failed template again.
+func (p *proof) judgeRetrial(s *state) {
+	switch {
+	case p.retrials == 0 || p.within(s, p.wait.until, 0):
+	case p.round.Confirmed > 0:
+		p.failure, p.retrials = "", 0
+	case p.round.Failed > 0:
+		p.retrials--
+		p.nextRound(s)
+	}
+}
+
+// nextRound discards the evidence, except the confirmations. The next check or retrial waits.
+func (p *proof) nextRound(s *state) {
+	p.confirmed = p.round.Confirmed
+	p.round = round{number: p.round.number + 1, evidence: evidence{Confirmed: p.confirmed}}
+	if !s.now.Before(p.wait.until) {
+		p.wait = p.wait.fail(s.now, firstWait, lastWait)
+	}
+	p.within(s, p.wait.until, 0)
+}
+
+// hold decides whether the rollout waits for the outcomes of jobs. It waits only for those that will come soon.
+func (p *proof) hold(s *state, trying bool) {
+	r, took := &p.round, s.report.JobTime
+	expected := took > 0 && took < shortJob && (s.report.JobsArrive || slices.ContainsFunc(s.withRevision(p.revision), s.busy))
+	switch {
+	case !trying && !p.within(s, p.olderAt, elastic.ArrivalsWithin):
+	case r.onlyFails():
+		p.holds = p.within(s, r.failedAt, holdsAfterFailure) && !p.outlastsFailures(s)
+	case r.Confirmed == 0:
+		p.holds = trying && expected && p.within(s, p.availableAt, elastic.ArrivalsWithin+2*took)
+		p.awaitsPod = trying && expected && p.availableAt.IsZero() && !p.olderAt.IsZero()
+	default: // retries go to the old workers, so jobs can get stuck only once those are gone
+		p.pending = r.failsOften() && r.GoodFailed == 0 && !r.good() && p.within(s, p.olderAt, elastic.ArrivalsWithin)
+	}
+	p.pending = p.pending || p.holds
+}
+
+// within reports whether less than d has passed since a time. If so, the pool is reconciled again when it has.
+func (p *proof) within(s *state, since time.Time, d time.Duration) bool {
+	end := since.Add(d)
+	if s.now.Before(end) && (p.wake.IsZero() || end.Before(p.wake)) {
+		p.wake = end
+	}
+	return s.now.Before(end)
+}
+
+func (p *proof) name(s *state) string {
+	return fmt.Sprintf("%s/%s/%d", s.pool.UID, p.revision, p.round.number)
+}
+
+// canaries returns the sets for the producer. The pods that are leaving with an unproven or failed template have a set of
+// their own, so that they neither kill a job nor count against spec.template.
+func (s *state) canaries() (sets []canary.Set) {
+	p := &s.proof
+	current, others := canary.Set{Name: p.name(s)}, canary.Set{Name: string(s.pool.UID)}
+	for _, w := range s.workers {
+		switch uid, revision := string(w.pod.UID), w.pod.Labels[v1alpha1.LabelRevision]; {
+		case revision == p.lastGood:
+			current.LastGood = append(current.LastGood, uid)
+		case revision == p.revision && (p.failure == "" || w.present() && !s.replacedForJobs(w)):
+			current.Canaries = append(current.Canaries, uid)
+		case p.lastGood != "":
+			others.Canaries = append(others.Canaries, uid)
+		}
+	}
+	if p.compares() && (p.failure == "" || p.retrials > 0) {
+		sets = append(sets, current)
+	}
+	if len(others.Canaries) > 0 {
+		sets = append(sets, others)
+	}
+	return sets
+}
+
+// withRevision returns the present workers of a revision.
+func (s *state) withRevision(revision string) []worker {
+	return podsThat(s.workers, func(w worker) bool { return w.present() && w.pod.Labels[v1alpha1.LabelRevision] == revision })
+}
+
+func (s *state) busy(w worker) bool { return s.report.Pods[w.pod.UID] == elastic.Busy }
