@@ -37,6 +37,16 @@ type Snapshot struct {
 	RateWait         time.Duration
 	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
 	DeclinedInARow int
+	// FailingJobs counts the different jobs that have failed since a job was last confirmed. It is 0 until several have
+	// failed and 30 s have passed, or the circuit breaker opens. FailingFor is the time since the first of these
+	// failures, and FailingReason the first 256 bytes of their commonest reason.
+	FailingJobs   int
+	FailingFor    time.Duration
+	FailingReason string
+	// BreakerTripped is true while more workers would only fail more jobs. BreakerOpen is true too while only probes are dispatched.
+	BreakerTripped, BreakerOpen bool
+	// Overdrawn is true while failures have used up the memory, so that few new jobs start.
+	Overdrawn bool
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int
 	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their
@@ -137,6 +147,8 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 		IllegalStateChanges: state.IllegalStateChanges, JobMemory: state.JobMemory,
 		Groups: state.Groups, FullGroups: state.FullGroups, FullGroupClasses: state.FullGroupClasses, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
 		GroupConcurrency: state.GroupConcurrency, RateLimit: RateLimit(state.RateLimit), RateWait: state.RateWait, DeclinedInARow: state.DeclinedInARow,
+		FailingJobs: state.FailingJobs, FailingFor: state.FailingFor, FailingReason: state.FailingReason,
+		BreakerTripped: state.BreakerTripped, BreakerOpen: state.BreakerOpen, Overdrawn: state.Overdrawn,
 		Snoozed: state.Snoozed, Canceled: state.Canceled, Workers: make([]WorkerSnapshot, len(state.Workers)),
 	}
 	for i := range state.Workers {

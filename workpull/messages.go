@@ -58,6 +58,7 @@ type Produced struct {
 	payload        core.Payload
 	note           *note
 	options        *job.Options
+	kind           uint64
 	spec           *spec // of the endpoint that asked
 }
 

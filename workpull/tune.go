@@ -27,6 +27,8 @@ type Tuning struct {
 	// A lower limit stops no running job.
 	RateLimit        RateLimit
 	GroupConcurrency int
+	// CircuitBreaker is that of WithReliableCircuitBreaker. Turning it off closes it.
+	CircuitBreaker CircuitBreaker
 }
 
 // Tune changes settings of a producer endpoint and returns when they are in force.
@@ -41,14 +43,14 @@ func Tune(ctx context.Context, producer *actor.PID, t Tuning) error {
 	err := apply(&s, []ProducerOption{
 		WithReliableRetryInterval(t.RetryInterval), WithReliableStoreAhead(t.StoreAhead),
 		WithReliableRetryPolicy(t.MaxAttempts, t.Backoff), WithReliableMaxBackoff(t.MaxBackoff), WithReliableJobTimeout(t.JobTimeout),
-		WithReliableRateLimit(t.RateLimit), WithReliableGroupConcurrency(t.GroupConcurrency),
+		WithReliableRateLimit(t.RateLimit), WithReliableGroupConcurrency(t.GroupConcurrency), WithReliableCircuitBreaker(t.CircuitBreaker),
 	})
 	if err == nil {
 		done := make(chan struct{})
 		_, err = ask(ctx, producer, producerRole, &tune{done: done, Tuning: core.Tuning{
 			RetryInterval: t.RetryInterval, StoreAhead: t.StoreAhead,
 			MaxAttempts: t.MaxAttempts, FirstBackoff: t.Backoff, LastBackoff: t.MaxBackoff, JobTimeout: t.JobTimeout,
-			RateLimit: core.RateLimit(t.RateLimit), GroupConcurrency: t.GroupConcurrency,
+			RateLimit: core.RateLimit(t.RateLimit), GroupConcurrency: t.GroupConcurrency, Breaker: s.producer.Breaker,
 		}}, done)
 	}
 	if err != nil {

@@ -45,6 +45,12 @@ type Delivery struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="groupConcurrency must be between 1 and 1000000; leave it out for no limit"
 	GroupConcurrency *int32 `json:"groupConcurrency,omitempty"`
 
+	// Keeps jobs alive through an outage. While many different jobs fail and none succeeds, failures use up no
+	// attempts, only a few jobs run as probes, and pools do not grow. Write `circuitBreaker: {}` for the defaults.
+	// Without this field, an outage uses up attempts like any other failure.
+	// +optional
+	CircuitBreaker *CircuitBreaker `json:"circuitBreaker,omitempty"`
+
 	// Keeps the result of each successful job, so that clients can fetch it. Write `results: {}` for the defaults.
 	// Without this field, no results are kept. A change replaces the producer's pods, so a memory or ephemeral queue
 	// loses its jobs and results.
@@ -74,6 +80,24 @@ type Delivery struct {
 	// +optional
 	// +kubebuilder:default={}
 	QueueRetry QueueRetry `json:"queueRetry,omitzero"`
+}
+
+// CircuitBreaker configures when failures count as an outage.
+type CircuitBreaker struct {
+	// Number of different jobs that must fail, with no success in between, until the breaker trips.
+	// +optional
+	// +kubebuilder:default=10
+	// +kubebuilder:validation:XValidation:rule="self >= 2 && self <= 1000000",message="circuitBreaker.failedJobs must be between 2 and 1000000; leave out circuitBreaker to turn it off"
+	FailedJobs int32 `json:"failedJobs,omitempty"`
+
+	// Longest outage that jobs outlast, such as `1h`. If no job has succeeded by then, the jobs that were accepted so
+	// far use up their attempts.
+	// +optional
+	// +kubebuilder:default="24h"
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1m') && duration(self) <= duration('720h')",message="circuitBreaker.maxDuration must be a duration between 1m and 720h, such as 1h or 24h"
+	MaxDuration metav1.Duration `json:"maxDuration,omitzero"`
 }
 
 // RateLimit limits how many jobs start in any interval.

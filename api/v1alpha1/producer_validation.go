@@ -121,6 +121,10 @@ func (d *Delivery) validate(path *field.Path) field.ErrorList {
 	if d.GroupConcurrency != nil {
 		errs = append(errs, between(path.Child("groupConcurrency"), *d.GroupConcurrency, 1, 1_000_000)...)
 	}
+	if b := d.CircuitBreaker; b != nil {
+		errs = append(errs, between(path.Child("circuitBreaker", "failedJobs"), b.FailedJobs, 2, 1_000_000)...)
+		errs = append(errs, within(path.Child("circuitBreaker", "maxDuration"), b.MaxDuration.Duration, time.Minute, 720*time.Hour, "1m and 720h")...)
+	}
 	if d.Results != nil {
 		errs = append(errs, d.Results.validate(path.Child("results"))...)
 	}

@@ -35,6 +35,8 @@ const (
 	DefaultDeduplicationWindow           = 5 * time.Minute
 	DefaultResultRetention               = time.Hour
 	DefaultRateInterval                  = time.Second
+	DefaultBreakerFailedJobs             = 10
+	DefaultBreakerMaxDuration            = 24 * time.Hour
 	DefaultMaxResultBytes                = 256 << 10
 	DefaultQueueAttempts           int32 = 3
 	DefaultQueueBackoff                  = 100 * time.Millisecond
@@ -74,6 +76,10 @@ func (p *Producer) SetDefaults() {
 	fill(&delivery.QueueRetry.Backoff.Duration, DefaultQueueBackoff)
 	if limit := delivery.RateLimit; limit != nil {
 		fill(&limit.Interval.Duration, DefaultRateInterval)
+	}
+	if breaker := delivery.CircuitBreaker; breaker != nil {
+		fill(&breaker.FailedJobs, DefaultBreakerFailedJobs)
+		fill(&breaker.MaxDuration.Duration, DefaultBreakerMaxDuration)
 	}
 	if results := delivery.Results; results != nil {
 		fill(&results.Retention.Duration, DefaultResultRetention)

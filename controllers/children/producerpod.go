@@ -191,6 +191,9 @@ func deliveryEnv(d *v1alpha1.Delivery) []corev1.EnvVar {
 	if d.GroupConcurrency != nil {
 		env = append(env, intEnv(podenv.GroupConcurrency, *d.GroupConcurrency))
 	}
+	if b := d.CircuitBreaker; b != nil {
+		env = append(env, intEnv(podenv.BreakerFailedJobs, b.FailedJobs), durationEnv(podenv.BreakerMaxDuration, b.MaxDuration.Duration))
+	}
 	if r := d.Results; r != nil {
 		env = append(env,
 			durationEnv(podenv.ResultRetention, r.Retention.Duration),

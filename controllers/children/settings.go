@@ -23,7 +23,8 @@ func settingsOf(p *v1alpha1.Producer) Settings {
 		names = append(names, podenv.DeduplicationWindow, podenv.QueueAttempts, podenv.QueueBackoff)
 	}
 	// Without these fields there is no variable, but a running program must learn of their removal.
-	s := Settings{podenv.JobTimeout: "0s", podenv.RateLimitJobs: "0", podenv.RateLimitInterval: "1s", podenv.GroupConcurrency: "0"}
+	s := Settings{podenv.JobTimeout: "0s", podenv.RateLimitJobs: "0", podenv.RateLimitInterval: "1s", podenv.GroupConcurrency: "0",
+		podenv.BreakerFailedJobs: "0", podenv.BreakerMaxDuration: v1alpha1.DefaultBreakerMaxDuration.String()}
 	names = slices.AppendSeq(names, maps.Keys(s))
 	for _, e := range producerEnv(p) {
 		if slices.Contains(names, e.Name) {

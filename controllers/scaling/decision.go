@@ -33,6 +33,8 @@ const (
 	RateLimit Limit = "RateLimit"
 	// GroupConcurrency: full groups have all the slots that they may use.
 	GroupConcurrency Limit = "GroupConcurrency"
+	// CircuitBreaker: all jobs fail, so the pool keeps its size.
+	CircuitBreaker Limit = "CircuitBreaker"
 	// SpareReplicas: the pool has spare workers above the need.
 	SpareReplicas Limit = "SpareReplicas"
 	// Busy: fewer workers would do, but the surplus ones are busy.

@@ -98,6 +98,8 @@ func decodeState(s *controlpb.State) State {
 		Accepted: known(s.Accepted), Confirmed: known(s.Confirmed), Requeued: known(s.Requeued), Rejected: known(s.Rejected), Recalled: known(s.Recalled),
 		Timed: known(s.Timed), Worked: fromMicros(s.WorkedUs), JobTime: fromMicros(s.JobTimeUs),
 		RateLimit: fromRate(s.RateLimit), RateWait: fromDurationMillis(s.RateWaitMs), DeclinedInARow: fromNumber(s.DeclinedInARow),
+		FailingJobs: fromNumber(s.FailingJobs), FailingFor: fromDurationMillis(s.FailingForMs), FailingReason: Cut(s.GetFailingReason(), maxText),
+		BreakerTripped: known(s.BreakerTripped), BreakerOpen: known(s.BreakerOpen), Overdrawn: known(s.Overdrawn),
 		Authenticates: known(s.Authenticates),
 		Blocked:       fromNumber(s.Blocked), FullGroups: decodeFullGroups(s.FullGroups), AcceptedBlocked: known(s.AcceptedBlocked), BlockedRate: fromRate(s.BlockedRate),
 	}

@@ -40,6 +40,8 @@ func drawSnapshot(t *rapid.T) *Snapshot {
 		InSources: drawKnown(t, "in sources", number),
 		Urgent:    drawKnown(t, "urgent", number), UrgentLifetime: drawKnown(t, "urgent lifetime", age), Alone: drawKnown(t, "alone", number),
 		RateLimit: drawKnown(t, "rate limit", rate), RateWait: drawKnown(t, "rate wait", age), DeclinedInARow: drawKnown(t, "declined", number),
+		FailingJobs: drawKnown(t, "failing", number), FailingFor: drawKnown(t, "failing for", age), FailingReason: rapid.SampledFrom([]string{"", "a"}).Draw(t, "reason"),
+		BreakerTripped: drawKnown(t, "tripped", rapid.Bool()), BreakerOpen: drawKnown(t, "open", rapid.Bool()), Overdrawn: drawKnown(t, "overdrawn", rapid.Bool()),
 		Authenticates: drawKnown(t, "authenticates", rapid.Bool()),
 		Blocked:       drawKnown(t, "blocked", number), FullGroups: fullgroups.Classes{3: {Slots: rapid.IntRange(0, 9).Draw(t, "group slots"), Dispatched: 1, Blocked: 2}},
 		AcceptedBlocked: drawKnown(t, "accepted blocked", rapid.Uint64()), BlockedRate: drawKnown(t, "blocked rate", rate),

@@ -63,6 +63,8 @@ func encodeState(s *State) *controlpb.State {
 		Rejected: pointer(s.Rejected), Recalled: pointer(s.Recalled),
 		Timed: pointer(s.Timed), WorkedUs: micros(s.Worked), JobTimeUs: micros(s.JobTime),
 		RateLimit: pointer(s.RateLimit), RateWaitMs: durationMillis(s.RateWait), DeclinedInARow: number(s.DeclinedInARow),
+		FailingJobs: number(s.FailingJobs), FailingForMs: durationMillis(s.FailingFor), FailingReason: text(Cut(s.FailingReason, maxText)),
+		BreakerTripped: pointer(s.BreakerTripped), BreakerOpen: pointer(s.BreakerOpen), Overdrawn: pointer(s.Overdrawn),
 		Authenticates: pointer(s.Authenticates),
 		Blocked:       number(s.Blocked), FullGroups: encodeFullGroups(&s.FullGroups), AcceptedBlocked: pointer(s.AcceptedBlocked), BlockedRate: pointer(s.BlockedRate),
 	}

@@ -59,6 +59,16 @@ type State struct {
 	RateWait  Known[time.Duration]
 	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
 	DeclinedInARow Known[int]
+	// FailingJobs counts the different jobs that have failed since a job was last confirmed. It is 0 until several have
+	// failed and 30 s have passed, or the circuit breaker opens. FailingFor is the time since the first of these
+	// failures, and FailingReason the first 256 bytes of their commonest reason.
+	FailingJobs   Known[int]
+	FailingFor    Known[time.Duration]
+	FailingReason string
+	// BreakerTripped is true while more workers would only fail more jobs. BreakerOpen is true too while only probes are dispatched.
+	BreakerTripped, BreakerOpen Known[bool]
+	// Overdrawn is true while failures have used up the memory, so that few new jobs start.
+	Overdrawn Known[bool]
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots Known[int]
 	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their

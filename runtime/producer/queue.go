@@ -40,6 +40,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableJobTimeout(s.JobTimeout),
 		workpull.WithReliableRateLimit(s.rateLimit()),
 		workpull.WithReliableGroupConcurrency(s.GroupConcurrency),
+		workpull.WithReliableCircuitBreaker(s.circuitBreaker()),
 		workpull.WithReliablePackedDispatch(), // surplus pods then hold no jobs
 	}
 	if p.pods != nil {

@@ -35,6 +35,9 @@ type Settings struct {
 	RateLimitInterval time.Duration `env:"WORKPULL_RATE_LIMIT_INTERVAL" envDefault:"1s" min:"10ms" max:"24h" from:"spec.delivery.rateLimit.interval" usage:"interval of the rate limit"`
 	GroupConcurrency  int           `env:"WORKPULL_GROUP_CONCURRENCY" envDefault:"0" min:"0" max:"1000000" from:"spec.delivery.groupConcurrency" usage:"maximum number of jobs of one group that run at once; 0 for no limit"`
 
+	BreakerFailedJobs  int           `env:"WORKPULL_BREAKER_FAILED_JOBS" envDefault:"0" min:"0" max:"1000000" from:"spec.delivery.circuitBreaker.failedJobs" usage:"number of different jobs, at least 2, that must fail in a row until the circuit breaker trips; 0 turns it off"`
+	BreakerMaxDuration time.Duration `env:"WORKPULL_BREAKER_MAX_DURATION" envDefault:"24h" min:"1m" max:"720h" from:"spec.delivery.circuitBreaker.maxDuration" usage:"longest outage that the circuit breaker lets jobs outlast"`
+
 	ResultRetention time.Duration `env:"WORKPULL_RESULT_RETENTION" envDefault:"0s" min:"0s" max:"168h" from:"spec.delivery.results.retention" usage:"how long the result of a job is kept; 0s keeps none"`
 	MaxResultBytes  int           `env:"WORKPULL_MAX_RESULT_BYTES" envDefault:"262144" min:"1" max:"8388608" from:"spec.delivery.results.maxBytes" usage:"maximum size of a result in bytes; a larger one is not kept, and its job is still confirmed"`
 
@@ -79,6 +82,8 @@ func (s *Settings) Complete() error {
 		return &node.SettingError{Setting: podenv.CallersFile, Want: "a file that gives roles to the keys in " + podenv.APIKeysDir}
 	case s.JobTimeout > 0 && s.JobTimeout < job.MinTimeout:
 		return &node.SettingError{Setting: podenv.JobTimeout, Value: s.JobTimeout.String(), Want: "at least 1s, or 0s for no time-out"}
+	case s.BreakerFailedJobs == 1:
+		return &node.SettingError{Setting: podenv.BreakerFailedJobs, Value: "1", Want: "at least 2, or 0 for no circuit breaker"}
 	case s.BackoffMax < s.Backoff:
 		return &node.SettingError{Setting: podenv.BackoffMax, Value: s.BackoffMax.String(), Want: "no less than " + s.Backoff.String() + ", the value of " + podenv.Backoff}
 	}
@@ -91,6 +96,14 @@ func (s *Settings) rateLimit() workpull.RateLimit {
 		return workpull.RateLimit{}
 	}
 	return workpull.RateLimit{Jobs: s.RateLimitJobs, Interval: s.RateLimitInterval}
+}
+
+// circuitBreaker returns the zero value if the breaker is off.
+func (s *Settings) circuitBreaker() workpull.CircuitBreaker {
+	if s.BreakerFailedJobs == 0 {
+		return workpull.CircuitBreaker{}
+	}
+	return workpull.CircuitBreaker{FailedJobs: s.BreakerFailedJobs, MaxDuration: s.BreakerMaxDuration}
 }
 
 // flow identifies this producer's jobs in a database that several producers share.

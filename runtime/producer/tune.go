@@ -26,6 +26,9 @@ func (s *Settings) changeable() map[string]string {
 		podenv.RateLimitJobs:     strconv.Itoa(s.RateLimitJobs),
 		podenv.RateLimitInterval: s.RateLimitInterval.String(),
 		podenv.GroupConcurrency:  strconv.Itoa(s.GroupConcurrency),
+
+		podenv.BreakerFailedJobs:  strconv.Itoa(s.BreakerFailedJobs),
+		podenv.BreakerMaxDuration: s.BreakerMaxDuration.String(),
 	}
 	if s.Queue == podenv.QueueMemory { // only a durable queue uses these, so changing them needs no restart
 		set[podenv.DeduplicationWindow] = s.DeduplicationWindow.String()
@@ -54,6 +57,7 @@ func (s *Settings) changed(values map[string]string) (*Settings, error) {
 	next.MaxAttempts, next.Backoff, next.BackoffMax = parsed.MaxAttempts, parsed.Backoff, parsed.BackoffMax
 	next.JobTimeout = parsed.JobTimeout
 	next.RateLimitJobs, next.RateLimitInterval, next.GroupConcurrency = parsed.RateLimitJobs, parsed.RateLimitInterval, parsed.GroupConcurrency
+	next.BreakerFailedJobs, next.BreakerMaxDuration = parsed.BreakerFailedJobs, parsed.BreakerMaxDuration
 	if s.Queue == podenv.QueueMemory {
 		next.DeduplicationWindow, next.QueueAttempts, next.QueueBackoff = parsed.DeduplicationWindow, parsed.QueueAttempts, parsed.QueueBackoff
 	}
@@ -123,7 +127,7 @@ func (p *process) tune(ctx context.Context, s *Settings) {
 	err := workpull.Tune(ctx, p.endpoint.PID(), workpull.Tuning{
 		RetryInterval: s.RetryInterval, StoreAhead: s.MaxPending,
 		MaxAttempts: s.MaxAttempts, Backoff: s.Backoff, MaxBackoff: s.BackoffMax, JobTimeout: s.JobTimeout,
-		RateLimit: s.rateLimit(), GroupConcurrency: s.GroupConcurrency,
+		RateLimit: s.rateLimit(), GroupConcurrency: s.GroupConcurrency, CircuitBreaker: s.circuitBreaker(),
 	})
 	if err != nil { // the dispatcher is stopping, and the next one starts with the new settings
 		p.logger.Warn("failed to update the dispatcher's settings; they apply when it restarts", "error", err)

@@ -61,6 +61,7 @@ func TestSettingsChangeWhileItRuns(t *testing.T) {
 		podenv.MaxPending: "3", podenv.MaxJobBytes: "10", podenv.MaxAttempts: "1", podenv.RetryInterval: "20ms",
 		podenv.Backoff: "1h0m0s", podenv.BackoffMax: "1h0m0s", podenv.JobTimeout: "2h0m0s",
 		podenv.RateLimitJobs: "0", podenv.RateLimitInterval: "1s", podenv.GroupConcurrency: "0",
+		podenv.BreakerFailedJobs: "0", podenv.BreakerMaxDuration: "24h0m0s",
 		podenv.DeduplicationWindow: "1m0s", podenv.QueueAttempts: "3", podenv.QueueBackoff: "100ms",
 	}, s.Settings, "what the annotation does not name is as at the start")
 	r.answers(t, 413, "POST", "/v1/jobs?id=c", strings.Repeat("x", 11))

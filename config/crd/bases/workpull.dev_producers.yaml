@@ -145,6 +145,58 @@ spec:
                       rule: '!has(self.initial) || !has(self.max) || !self.initial.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
                         || !self.max.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
                         || duration(self.initial) <= duration(self.max)'
+                  circuitBreaker:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as circuitBreaker: {} or {failedJobs: 10, maxDuration:
+                        24h}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
+                    description: 'Keeps jobs alive through an outage. While many different
+                      jobs fail and none succeeds, failures use up no attempts, only
+                      a few jobs run as probes, and pools do not grow. Write `circuitBreaker:
+                      {}` for the defaults. Without this field, an outage uses up
+                      attempts like any other failure.'
+                    nullable: true
+                    properties:
+                      failedJobs:
+                        anyOf:
+                        - enum:
+                          - a whole number without a unit or quotes, such as 10
+                        - multipleOf: 1
+                          not:
+                            maximum: 0
+                            minimum: 1
+                        default: 10
+                        description: Number of different jobs that must fail, with
+                          no success in between, until the breaker trips.
+                        format: int32
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: circuitBreaker.failedJobs must be between 2 and
+                            1000000; leave out circuitBreaker to turn it off
+                          rule: self >= 2 && self <= 1000000
+                      maxDuration:
+                        anyOf:
+                        - enum:
+                          - a duration with the unit ms, s, m or h, such as 24h
+                        - not:
+                            maxLength: 0
+                            minLength: 1
+                        default: 24h
+                        description: Longest outage that jobs outlast, such as `1h`.
+                          If no job has succeeded by then, the jobs that were accepted
+                          so far use up their attempts.
+                        maxLength: 20
+                        type: string
+                        x-kubernetes-validations:
+                        - message: circuitBreaker.maxDuration must be a duration between
+                            1m and 720h, such as 1h or 24h
+                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                            && duration(self) >= duration('1m') && duration(self)
+                            <= duration('720h')
+                    type: object
                   deduplicationWindow:
                     anyOf:
                     - enum:

@@ -24,6 +24,7 @@ func TestSetByMatchesTheOperatorsPods(t *testing.T) {
 		producer.Spec.Delivery.JobTimeout = &metav1.Duration{Duration: time.Minute}
 		producer.Spec.Delivery.RateLimit, producer.Spec.Delivery.GroupConcurrency = &v1alpha1.RateLimit{Jobs: 1}, new(int32(1))
 		producer.Spec.Delivery.Results = &v1alpha1.Results{}
+		producer.Spec.Delivery.CircuitBreaker = &v1alpha1.CircuitBreaker{}
 		producer.Spec.Security.Transport = v1alpha1.TransportMutualTLS
 		producer.Spec.Intake.TLS, producer.Spec.Intake.Auth = &v1alpha1.IntakeTLS{}, &v1alpha1.IntakeAuth{APIKeysSecretName: "keys"}
 		producer.SetDefaults()

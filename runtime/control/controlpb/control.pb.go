@@ -246,7 +246,19 @@ type State struct {
 	// The waiting jobs that must run alone in a process.
 	Alone *uint64 `protobuf:"varint,35,opt,name=alone,proto3,oneof" json:"alone,omitempty"`
 	// The messages that stay in their sources, because waiting jobs fill the backlog.
-	InSources     *uint64 `protobuf:"varint,36,opt,name=in_sources,json=inSources,proto3,oneof" json:"in_sources,omitempty"`
+	InSources *uint64 `protobuf:"varint,36,opt,name=in_sources,json=inSources,proto3,oneof" json:"in_sources,omitempty"`
+	// The different jobs that have failed since a job was last confirmed; 0 until several have failed
+	// and 30 s have passed, or the circuit breaker opens. Absent from an older producer, which has no breaker.
+	FailingJobs *uint64 `protobuf:"varint,37,opt,name=failing_jobs,json=failingJobs,proto3,oneof" json:"failing_jobs,omitempty"`
+	// The time since the first of these failures, and the first 256 bytes of their commonest reason.
+	FailingForMs  *uint64 `protobuf:"varint,38,opt,name=failing_for_ms,json=failingForMs,proto3,oneof" json:"failing_for_ms,omitempty"`
+	FailingReason *string `protobuf:"bytes,39,opt,name=failing_reason,json=failingReason,proto3,oneof" json:"failing_reason,omitempty"`
+	// More workers would only fail more jobs.
+	BreakerTripped *bool `protobuf:"varint,40,opt,name=breaker_tripped,json=breakerTripped,proto3,oneof" json:"breaker_tripped,omitempty"`
+	// Only probes are dispatched.
+	BreakerOpen *bool `protobuf:"varint,41,opt,name=breaker_open,json=breakerOpen,proto3,oneof" json:"breaker_open,omitempty"`
+	// Failures have used up the memory, so that few new jobs start.
+	Overdrawn     *bool `protobuf:"varint,42,opt,name=overdrawn,proto3,oneof" json:"overdrawn,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -531,6 +543,48 @@ func (x *State) GetInSources() uint64 {
 		return *x.InSources
 	}
 	return 0
+}
+
+func (x *State) GetFailingJobs() uint64 {
+	if x != nil && x.FailingJobs != nil {
+		return *x.FailingJobs
+	}
+	return 0
+}
+
+func (x *State) GetFailingForMs() uint64 {
+	if x != nil && x.FailingForMs != nil {
+		return *x.FailingForMs
+	}
+	return 0
+}
+
+func (x *State) GetFailingReason() string {
+	if x != nil && x.FailingReason != nil {
+		return *x.FailingReason
+	}
+	return ""
+}
+
+func (x *State) GetBreakerTripped() bool {
+	if x != nil && x.BreakerTripped != nil {
+		return *x.BreakerTripped
+	}
+	return false
+}
+
+func (x *State) GetBreakerOpen() bool {
+	if x != nil && x.BreakerOpen != nil {
+		return *x.BreakerOpen
+	}
+	return false
+}
+
+func (x *State) GetOverdrawn() bool {
+	if x != nil && x.Overdrawn != nil {
+		return *x.Overdrawn
+	}
+	return false
 }
 
 // FullGroups has sums over some groups that have blocked jobs.
@@ -2291,7 +2345,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xc2\x0e\n" +
+	"\b_trouble\"\xa4\x11\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2335,7 +2389,13 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x12urgent_lifetime_ms\x18\" \x01(\x04H R\x10urgentLifetimeMs\x88\x01\x01\x12\x19\n" +
 	"\x05alone\x18# \x01(\x04H!R\x05alone\x88\x01\x01\x12\"\n" +
 	"\n" +
-	"in_sources\x18$ \x01(\x04H\"R\tinSources\x88\x01\x01B\r\n" +
+	"in_sources\x18$ \x01(\x04H\"R\tinSources\x88\x01\x01\x12&\n" +
+	"\ffailing_jobs\x18% \x01(\x04H#R\vfailingJobs\x88\x01\x01\x12)\n" +
+	"\x0efailing_for_ms\x18& \x01(\x04H$R\ffailingForMs\x88\x01\x01\x12*\n" +
+	"\x0efailing_reason\x18' \x01(\tH%R\rfailingReason\x88\x01\x01\x12,\n" +
+	"\x0fbreaker_tripped\x18( \x01(\bH&R\x0ebreakerTripped\x88\x01\x01\x12&\n" +
+	"\fbreaker_open\x18) \x01(\bH'R\vbreakerOpen\x88\x01\x01\x12!\n" +
+	"\toverdrawn\x18* \x01(\bH(R\toverdrawn\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2378,7 +2438,14 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\a_urgentB\x15\n" +
 	"\x13_urgent_lifetime_msB\b\n" +
 	"\x06_aloneB\r\n" +
-	"\v_in_sources\"\\\n" +
+	"\v_in_sourcesB\x0f\n" +
+	"\r_failing_jobsB\x11\n" +
+	"\x0f_failing_for_msB\x11\n" +
+	"\x0f_failing_reasonB\x12\n" +
+	"\x10_breaker_trippedB\x0f\n" +
+	"\r_breaker_openB\f\n" +
+	"\n" +
+	"_overdrawn\"\\\n" +
 	"\n" +
 	"FullGroups\x12\x14\n" +
 	"\x05slots\x18\x01 \x01(\rR\x05slots\x12\x1e\n" +

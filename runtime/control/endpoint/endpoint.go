@@ -53,6 +53,8 @@ func (e *Endpoint) Inspect(ctx context.Context) (*control.Snapshot, error) {
 			Timed: control.Some(s.Timed), Worked: control.Some(s.Worked),
 			Blocked: control.Some(s.Blocked), FullGroups: s.FullGroupClasses, DeclinedInARow: control.Some(s.DeclinedInARow), DeadlineSlots: control.Some(s.DeadlineSlots), AvoidedSlots: control.Some(s.AvoidedSlots),
 			AcceptedBlocked: control.Some(s.ArrivedBlocked), RateLimit: control.Some(0.0), Alone: control.Some(s.Alone),
+			FailingJobs: control.Some(s.FailingJobs), FailingFor: control.Some(s.FailingFor), FailingReason: s.FailingReason,
+			BreakerTripped: control.Some(s.BreakerTripped), BreakerOpen: control.Some(s.BreakerOpen), Overdrawn: control.Some(s.Overdrawn),
 		},
 		Workers: make([]control.Worker, len(s.Workers)),
 	}
