@@ -39,6 +39,7 @@ func TestKustomizeAndChartAgree(t *testing.T) {
 	inKustomize.Containers[0].Env = nil
 	inKustomize.Containers[0].Args = replaced(inKustomize.Containers[0].Args, "$(WORKPULL_IMAGE)", "workpull/workpull:v0.4.0")
 	require.Equal(t, inKustomize, inChart)
+	require.Equal(t, deployment(t, kustomize).Spec.Replicas, deployment(t, chart).Spec.Replicas)
 
 	require.Len(t, all[*apiextensionsv1.CustomResourceDefinition](kustomize), 3)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/workpull/operator/internal/testing/programs"
@@ -119,12 +120,53 @@ func TestPodMeetsTheRestrictedPolicy(t *testing.T) {
 	require.Equal(t, []corev1.Capability{"ALL"}, security.Capabilities.Drop)
 }
 
+func TestDefaultsOutlastANodeAndFitOnOne(t *testing.T) {
+	rendered := mustTemplate(t, operatorChart, "")
+	spec := deployment(t, rendered).Spec
+	require.EqualValues(t, 2, *spec.Replicas)
+	pod := spec.Template.Spec
+	require.Len(t, pod.TopologySpreadConstraints, 1)
+	spread := pod.TopologySpreadConstraints[0]
+	require.Equal(t, corev1.LabelHostname, spread.TopologyKey)
+	require.Subset(t, spec.Template.Labels, spread.LabelSelector.MatchLabels)
+	require.Equal(t, corev1.ScheduleAnyway, spread.WhenUnsatisfiable)
+	require.Empty(t, pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution)
+	require.Empty(t, all[*policyv1.PodDisruptionBudget](rendered), "it would block the drain of the only node")
+}
+
+func TestDefaultsForALostNodeYieldToValues(t *testing.T) {
+	both := []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable}
+	for values, want := range map[string]struct {
+		replicas int32
+		brief    []string // the taints that are tolerated for 30 s
+		spreads  int
+	}{
+		"":                                  {2, both, 1},
+		"leaderElection: 'off'":             {1, nil, 1},
+		"extraArgs: [--leader-elect=false]": {1, nil, 1},
+		"{replicas: 0, tolerations: [{operator: Exists}]}":                                        {0, nil, 1},
+		"{replicas: 1, tolerations: [{operator: Exists, effect: NoSchedule}]}":                    {1, both, 1},
+		"{affinity: {podAntiAffinity: {}}, tolerations: [{key: node.kubernetes.io/unreachable}]}": {2, both[:1], 0},
+	} {
+		spec := deployment(t, mustTemplate(t, operatorChart, values)).Spec
+		var brief []string
+		for _, toleration := range spec.Template.Spec.Tolerations {
+			if seconds := toleration.TolerationSeconds; seconds != nil && *seconds == 30 {
+				brief = append(brief, toleration.Key)
+			}
+		}
+		require.Equal(t, want.replicas, *spec.Replicas, values)
+		require.Equal(t, want.brief, brief, values)
+		require.Len(t, spec.Template.Spec.TopologySpreadConstraints, want.spreads, values)
+	}
+}
+
 func TestValuesReachThePod(t *testing.T) {
 	rendered := mustTemplate(t, operatorChart, `
 image: {pullPolicy: Never}
 workpullImage: {pullPolicy: Always}
 imagePullSecrets: [{name: pull}]
-replicas: 2
+replicas: 3
 nodeSelector: {disk: fast}
 tolerations: [{key: dedicated, operator: Exists}]
 affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: zone, operator: In, values: [a]}]}]}}}
@@ -137,14 +179,16 @@ metrics: {port: 9090}
 serviceAccount: {create: false, name: mine}
 `)
 	workload := deployment(t, rendered)
-	require.EqualValues(t, 2, *workload.Spec.Replicas)
+	require.EqualValues(t, 3, *workload.Spec.Replicas)
 	template := workload.Spec.Template
 	require.Equal(t, "one", template.Annotations["note"])
 	require.Equal(t, "blue", template.Labels["team"])
 	pod := template.Spec
 	require.Equal(t, []corev1.LocalObjectReference{{Name: "pull"}}, pod.ImagePullSecrets)
 	require.Equal(t, map[string]string{"disk": "fast", "kubernetes.io/os": "linux"}, pod.NodeSelector)
-	require.Equal(t, []corev1.Toleration{{Key: "dedicated", Operator: corev1.TolerationOpExists}}, pod.Tolerations)
+	require.Equal(t, corev1.Toleration{Key: "dedicated", Operator: corev1.TolerationOpExists}, pod.Tolerations[0])
+	require.Len(t, pod.Tolerations, 3, "those for a lost node stay")
+	require.NotNil(t, pod.Affinity.PodAntiAffinity)
 	require.NotNil(t, pod.Affinity.NodeAffinity)
 	require.Equal(t, "system-cluster-critical", pod.PriorityClassName)
 	require.Equal(t, "mine", pod.ServiceAccountName)

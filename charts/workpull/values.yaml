@@ -46,8 +46,8 @@ watchNamespaces: []
 requireSecurity: false
 
 # Operator pods. The elected leader is active and the others stand by.
-# More than one replica requires leaderElection.
-replicas: 1
+# Defaults to 2. Without leaderElection, the default and the maximum are 1.
+replicas: null
 leaderElection: true
 
 # Create the aggregated ClusterRoles workpull-view and workpull-edit.
@@ -116,7 +116,9 @@ securityContext:
 
 # These labels are added to kubernetes.io/os: linux.
 nodeSelector: {}
+# Unless these cover it, the pods tolerate a lost node for 30 s.
 tolerations: []
+# The pods prefer different nodes and zones, unless this has a podAntiAffinity.
 affinity: {}
 priorityClassName: ""
 podAnnotations: {}

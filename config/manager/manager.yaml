@@ -15,7 +15,8 @@ metadata:
     app.kubernetes.io/name: workpull
     app.kubernetes.io/component: operator
 spec:
-  replicas: 1
+  # More than one replica requires --leader-elect=true.
+  replicas: 2
   selector:
     matchLabels:
       app.kubernetes.io/name: workpull
@@ -32,6 +33,27 @@ spec:
       terminationGracePeriodSeconds: 10
       nodeSelector:
         kubernetes.io/os: linux
+      tolerations:
+        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                matchLabelKeys: [pod-template-hash]
+                labelSelector:
+                  matchLabels: {app.kubernetes.io/name: workpull, app.kubernetes.io/component: operator}
+      # The spread is only preferred, so that the pods also start on one node or in a full cluster. Pods of an older
+      # template do not count, because a rollout is about to remove them.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: workpull, app.kubernetes.io/component: operator}
       securityContext:
         # The user is the image's, or the one that the platform assigns.
         runAsNonRoot: true

@@ -101,3 +101,24 @@ older operator, which would exit at the flag, still starts.
 {{- range $name, $value := index . 1 }}{{ $_ := set $labels $name $value }}{{ end -}}
 {{- toYaml $labels -}}
 {{- end -}}
+
+{{- /* Is empty if leaderElection or an extra argument switches the election off; takes the values. */ -}}
+{{- define "workpull.elects" -}}
+{{- if and .leaderElection (not (regexMatch "(^| )--?leader-elect=[0fF]" (join " " .extraArgs))) }}true{{ end -}}
+{{- end -}}
+
+{{- /*
+The user's tolerations, and short ones for a lost node unless the user's cover it. Without an election, Kubernetes'
+five minutes stay, because the pod on a silent node may still work beside its replacement.
+*/ -}}
+{{- define "workpull.tolerations" -}}
+{{- $all := .Values.tolerations -}}
+{{- range $taint := list "node.kubernetes.io/not-ready" "node.kubernetes.io/unreachable" -}}
+{{- $needed := include "workpull.elects" $.Values -}}
+{{- range $.Values.tolerations -}}
+{{- if and (eq (default $taint .key | toString) $taint) (eq (default "NoExecute" .effect) "NoExecute") }}{{ $needed = "" }}{{ end -}}
+{{- end -}}
+{{- if $needed }}{{ $all = append $all (dict "key" $taint "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" 30) }}{{ end -}}
+{{- end -}}
+{{- with $all }}{{ toYaml . }}{{ end -}}
+{{- end -}}

@@ -1,10 +1,11 @@
 {{- /* The part of workpull.checkValues for numbers, switches, names and units; takes the values. */ -}}
 {{- define "workpull.checkScalars" -}}
 {{- $values := . }}{{ $metrics := $values.metrics -}}
-{{- include "workpull.integer" (list $values "" "replicas" 0 10 2) -}}
 {{- include "workpull.integer" (list $metrics "metrics." "port" 1024 65535 8080) -}}
 
 {{- range list "leaderElection" "requireSecurity" }}{{ include "workpull.switch" (list $values "" .) }}{{ end -}}
+{{- if not (hasKey $values "replicas") }}{{ $_ := set $values "replicas" (include "workpull.elects" $values | empty | ternary 1 2) }}{{ end -}}
+{{- include "workpull.integer" (list $values "" "replicas" 0 10 2) -}}
 {{- range list "userRoles" "serviceAccount" }}{{ include "workpull.switch" (list (get $values .) (print . ".") "create") }}{{ end -}}
 {{- include "workpull.switch" (list $metrics "metrics." "enabled") -}}
 {{- include "workpull.switch" (list $metrics.podMonitor "metrics.podMonitor." "workers") -}}

@@ -12,7 +12,6 @@ not have. A template cannot read values.yaml, so the defaults for both cases are
 {{- include "workpull.dropNulls" (list $values (keys (omit $values "global" "exports" "tags"))) -}}
 
 {{- range $name, $default := dict
-  "replicas" 1
   "leaderElection" true
   "producerFSGroup" "auto"
   "userRoles" (dict "create" true)
