@@ -45,7 +45,7 @@ bench-queue: ## Measure the durable queues: a table, and .bench/queue.jsonl
 bench-handler:
 	$(MAKE) bench-product BENCH='HTTP handler'
 
-ELASTIC := go test -tags e2e -run '^$$' -bench '$(BENCH)' -timeout 60m -v
+ELASTIC = go test -tags e2e -run '^$$' -bench '$(BENCH)' -timeout 60m -v
 
 # The parts run one after the other, so that none takes processor time from another.
 .PHONY: bench-elastic
@@ -57,3 +57,9 @@ bench-elastic: $(KWOK) build ## Measure scaling on a real cluster and with kwok 
 	KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)" OPERATOR=$(ROOT)/build/bin/operator \
 	  $(ELASTIC) -benchtime 1x ./test/load | tee -a .bench/elastic.txt
 	cd bench && go run ./elastic -out $(ROOT)/.bench/elastic.jsonl < $(ROOT)/.bench/elastic.txt
+
+.PHONY: bench-idle
+bench-idle: BENCH = IdleProducers
+bench-idle: ## Measure what idle Producers cost the API server, the database and the nodes (needs root)
+	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
+	E2E_CLUSTER=$(CLUSTER_PROGRAM) WORKPULL_CLUSTER=e2e $(ELASTIC) -benchtime 1x ./test/e2e -args -idle $(or $(PRODUCERS),15)

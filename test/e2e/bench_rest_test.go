@@ -17,7 +17,7 @@ import (
 )
 
 // usage is what the kernel has counted for the network and the first process of pods.
-type usage struct{ datagrams, connections, segments, cpuTicks float64 }
+type usage struct{ datagrams, connections, segments, cpuTicks, ownKiB float64 }
 
 // What 1,000 slots and their producer do for a minute. Half of the slots run a long job, and half are idle.
 // Pods send UDP only for DNS.
@@ -53,7 +53,7 @@ func (w *world) usage(pods ...*corev1.Pod) (u usage) {
 	w.Helper()
 	for _, pod := range pods {
 		id := strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://")
-		script := `pid=$(ctr --namespace k8s.io tasks list | awk -v id="$0" '$1 == id {print $2}'); cat /proc/$pid/stat /proc/$pid/net/snmp`
+		script := `pid=$(ctr --namespace k8s.io tasks list | awk -v id="$0" '$1 == id {print $2}'); cat /proc/$pid/stat /proc/$pid/net/snmp /proc/$pid/status`
 		out, err := env.onNode(w.ctx, pod.Spec.NodeName, "sh", "-c", script, id)
 		w.must(err, "read the counters of pod "+pod.Name)
 		lines := strings.Split(out, "\n")
@@ -69,12 +69,14 @@ func (w *world) usage(pods ...*corev1.Pod) (u usage) {
 		u.datagrams += snmp("Udp", "OutDatagrams")
 		u.connections += snmp("Tcp", "ActiveOpens")
 		u.segments += snmp("Tcp", "OutSegs")
+		u.ownKiB += number(slices.IndexFunc(lines, func(l string) bool { return strings.HasPrefix(l, "RssAnon:") }), 1)
 		u.cpuTicks += number(0, 13) + number(0, 14) // of 10 ms, in the program and in the kernel
 	}
 	return u
 }
 
 // countRequests gives a ServiceAccount a FlowSchema of its own, by which the API server counts its requests.
+// The name * stands for all accounts of the namespace.
 func (w *world) countRequests(account string) (count func() float64) {
 	w.Helper()
 	all := []string{"*"}

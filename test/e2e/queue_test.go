@@ -190,7 +190,7 @@ func (w *world) database() {
 		echo 'host all all all trust' >> $PGDATA/pg_hba.conf
 		exec postgres -c listen_addresses='*' -c unix_socket_directories=/data`)
 	pod.Spec.Containers[0].ReadinessProbe = &corev1.Probe{PeriodSeconds: 1, ProbeHandler: corev1.ProbeHandler{Exec: &corev1.ExecAction{
-		Command: []string{"pg_isready", "-h", "/data", "-U", "postgres"}}}}
+		Command: []string{"pg_isready", "-h", "/data", "-U", "postgres", "-d", "template1"}}}} // so its transactions are counted apart
 	w.create(&corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: "database", Namespace: w.ns},
 		StringData: map[string]string{"url": "postgres://postgres@database." + w.ns + ".svc:5432/postgres?sslmode=disable"},
