@@ -13,10 +13,8 @@ import (
 	"testing"
 	"time"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/runtime/podenv"
@@ -62,7 +60,7 @@ var faults = map[chaos.Kind]struct {
 	chaos.Drains:          {inject: (*injection).drainNodes},
 	chaos.CrashNode:       {inject: (*injection).crashProducerNode},
 	chaos.FreezeProducer:  {inject: (*injection).freezeProducer},
-	chaos.LoseBoth:        {inject: (*injection).loseProducerAndOperator},
+	chaos.OperatorNode:    {inject: (*injection).crashOperatorNode},
 	chaos.APIOutage:       {inject: (*injection).freezeAPIServer},
 	chaos.RestartInOutage: {inject: (*injection).freezeAPIServer},
 }
@@ -344,14 +342,6 @@ func (j *injection) restartOperator() {
 			return err
 		})
 	})
-}
-
-// leadingOperator returns the name of the pod that holds the operator's Lease.
-func (j *injection) leadingOperator() (string, error) {
-	lease := &coordinationv1.Lease{}
-	err := env.api.Get(j.ctx, client.ObjectKey{Namespace: operatorNamespace, Name: "operator.workpull.dev"}, lease)
-	name, _, _ := strings.Cut(ptr.Deref(lease.Spec.HolderIdentity, ""), "_")
-	return name, err
 }
 
 // awaitReady waits until a listed pod is ready and not being deleted, and returns it.

@@ -127,18 +127,18 @@ func (j *injection) drainNodes() {
 	})
 }
 
-func (j *injection) crashProducerNode() {
-	active := j.producerPod("jobs")
-	if active.Spec.NodeName == safeNode { // it has the database
-		j.must(env.api.Delete(j.ctx, active), "delete pod "+active.Name)
-		j.awaitTakeOver("jobs", active.Name, time.Now())
-		j.awaitRecovery()
-		active = j.producerPod("jobs")
-	}
+func (j *injection) crashProducerNode() { j.crashNodeOf(j.activeOffSafeNode()) }
+
+func (j *injection) crashOperatorNode() {
+	active := j.activeOffSafeNode()
+	standby := j.leadFrom(active.Spec.NodeName)
+	j.awaitRecovery()
+	j.crashNodeOf(active)
+	j.wantLeader(standby)
+}
+
+func (j *injection) crashNodeOf(active *corev1.Pod) {
 	node := active.Spec.NodeName
-	if node == safeNode {
-		j.Fatalf("both producer pods were on %s", node)
-	}
 	j.fault.Node = node
 	j.during(node, func() {
 		defer j.crash(node)()
@@ -157,29 +157,6 @@ func (j *injection) freezeProducer() {
 		j.awaitSubmission()
 	})
 	j.must(env.api.Delete(j.ctx, active, client.GracePeriodSeconds(1)), "delete pod "+active.Name)
-}
-
-// loseProducerAndOperator stands for the loss of a node with both. Their node cannot be crashed, because it has the database.
-func (j *injection) loseProducerAndOperator() {
-	operators := func(args ...string) {
-		_, err := env.kubectl(j.ctx, append([]string{"-n", operatorNamespace}, args...)...)
-		j.must(err, "change the operator's pods")
-	}
-	selector := "--selector=app.kubernetes.io/component=operator"
-	operators("scale", "deployment", selector, "--replicas=2")
-	operators("rollout", "status", "deployment", selector, patience)
-	name, err := j.leadingOperator()
-	j.must(err, "read the operator's Lease")
-	leader, active := &corev1.Pod{}, j.producerPod("jobs")
-	j.must(env.api.Get(j.ctx, client.ObjectKey{Namespace: operatorNamespace, Name: name}, leader), "read the leading operator's pod")
-	j.during("pods "+name+" and "+active.Name, func() {
-		j.kill(leader, "SIGSTOP")
-		j.kill(active, "SIGKILL")
-		j.must(env.api.Delete(j.ctx, active), "delete pod "+active.Name)
-		j.awaitSubmission()
-	})
-	operators("delete", "pod", name, "--grace-period=1")
-	operators("scale", "deployment", selector, "--replicas=1")
 }
 
 func (j *injection) freezeAPIServer() {

@@ -70,7 +70,7 @@ func TestChaos(t *testing.T) {
 	}
 	kills := 0
 	for _, fault := range outcome.Faults {
-		if slices.Contains([]chaos.Kind{chaos.KillProducer, chaos.CrashNode, chaos.FreezeProducer, chaos.LoseBoth, chaos.RestartInOutage}, fault.Kind) {
+		if slices.Contains([]chaos.Kind{chaos.KillProducer, chaos.CrashNode, chaos.FreezeProducer, chaos.OperatorNode, chaos.RestartInOutage}, fault.Kind) {
 			kills++
 		}
 	}

@@ -56,8 +56,8 @@ func awaitOperator(t testing.TB) {
 	eventually(t, "the operator available", func() error { return operatorAvailable(t.Context()) })
 }
 
-// installChart installs CRDs and operator by their charts. The operator is kept
-// on the node that no test breaks.
+// installChart installs CRDs and operator by their charts. The operator has one pod,
+// so that a test can kill it, and is kept on the node that no test breaks.
 func installChart(ctx context.Context, t testing.TB) {
 	t.Helper()
 	installChartOf(ctx, t, env.root, env.tag)
@@ -66,19 +66,25 @@ func installChart(ctx context.Context, t testing.TB) {
 // installChartOf is installChart with the charts of a checkout and the images of a tag. values are further values for --set.
 func installChartOf(ctx context.Context, t testing.TB, root, tag string, values ...string) {
 	t.Helper()
+	installChartWith(ctx, t, root, tag, append(values, "replicas=1", `nodeSelector.kubernetes\.io/hostname=`+safeNode))
+}
+
+// installChartWith changes only the images and the given values.
+func installChartWith(ctx context.Context, t testing.TB, root, tag string, values []string) {
+	t.Helper()
 	charts := filepath.Join(root, "charts")
 	for _, args := range [][]string{
 		{"upgrade", "--install", "workpull-crds", filepath.Join(charts, "workpull-crds"), "--wait", patience, "-n", operatorNamespace, "--create-namespace"},
 		{"upgrade", "--install", "workpull", filepath.Join(charts, "workpull"), "--wait", patience, "-n", operatorNamespace,
 			"--set", "image.registry=,image.repository=" + env.prefix + "/operator,image.tag=" + tag,
 			"--set", "workpullImage.registry=,workpullImage.repository=" + env.prefix + "/workpull,workpullImage.tag=" + tag,
-			"--set", strings.Join(append(values, `nodeSelector.kubernetes\.io/hostname=`+safeNode), ",")},
+			"--set", strings.Join(values, ",")},
 	} {
 		if _, err := run(ctx, env.helm, args...); err != nil {
 			t.Fatalf("install by chart: %v", err)
 		}
 	}
-	awaitOperator(t)
+	eventually(t, "the operator available", func() error { return operatorAvailable(ctx) })
 }
 
 // overlay writes a kustomization on top of config/default that names the images

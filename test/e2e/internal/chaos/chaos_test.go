@@ -93,6 +93,7 @@ func TestSecondRunNeedsAFault(t *testing.T) {
 		"producer's end during the run":  {[]Fault{fault(KillProducer, "", 105, 108)}, 130, true},
 		"producer's end after the run":   {[]Fault{fault(KillProducer, "", 115, 118)}, 130, false},
 		"crash of its node":              {[]Fault{fault(CrashNode, "node2", 105, 140)}, 130, true},
+		"crash of the operator's node":   {[]Fault{fault(OperatorNode, "node2", 105, 140)}, 130, true},
 		"drains with time to finish":     {[]Fault{fault(Drains, "", 60, 120)}, 130, false},
 		"promotion just after the run":   {[]Fault{fault(Promotion, "", 113, 120)}, 130, true},
 		"promotion long after the run":   {[]Fault{fault(Promotion, "", 115, 120)}, 130, false},

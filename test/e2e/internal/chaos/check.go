@@ -130,7 +130,7 @@ func (o Outcome) podBound() int {
 	bound := o.MaxReplicas * int((o.Duration+wave-1)/wave)
 	for _, f := range o.Faults {
 		switch f.Kind {
-		case LongCut, CrashNode:
+		case LongCut, CrashNode, OperatorNode:
 			bound += o.MaxReplicas
 		case Drains:
 			bound += 2 * o.MaxReplicas
@@ -152,7 +152,7 @@ func (o Outcome) cause(job Job, run Attempt, again time.Time) (cause Kind, ok bo
 	for _, f := range o.Faults {
 		hit := false
 		switch f.Kind {
-		case KillWorker, OneWayCut, LongCut, CrashNode:
+		case KillWorker, OneWayCut, LongCut, CrashNode, OperatorNode:
 			hit = f.hits(run) && during(f.From, f.To)
 		case ForceDelete: // the process runs until the kubelet stops it
 			hit = f.hits(run) && during(f.From, f.To.Add(o.Drain+grace))
@@ -162,7 +162,7 @@ func (o Outcome) cause(job Job, run Attempt, again time.Time) (cause Kind, ok bo
 			hit = !run.Completed && during(f.From.Add(o.Drain), f.To.Add(grace))
 		case Promotion: // the database has forgotten what happened before it
 			hit = during(f.From.Add(-ReplicaLag), f.To)
-		case KillProducer, DeleteProducer, FreezeProducer, LoseBoth, RestartInOutage: // named only if no fault hit the worker
+		case KillProducer, DeleteProducer, FreezeProducer, RestartInOutage: // named only if no fault hit the worker
 			if during(f.From, f.To) {
 				cause, ok = f.Kind, true
 			}
@@ -193,7 +193,7 @@ func (f Fault) hits(a Attempt) bool { return f.Pod == a.Pod || f.Node == a.Node 
 
 // hitAJob reports whether a fault of a pod or node met a running job, or a broken worker failed one.
 func (o Outcome) hitAJob(f Fault) bool {
-	if f.Pod == "" && f.Node == "" || f.Kind == CrashNode { // that node has the producer, and may have no worker
+	if f.Pod == "" && f.Node == "" || f.Kind == CrashNode || f.Kind == OperatorNode { // that node has the producer, and may have no worker
 		return true
 	}
 	return slices.ContainsFunc(o.Attempts, func(a Attempt) bool {

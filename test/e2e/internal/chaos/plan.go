@@ -47,6 +47,7 @@ var lengths = map[Kind][2]time.Duration{
 	DatabaseAway:    {15 * time.Second, 20 * time.Second},
 	Promotion:       {2 * time.Second, 4 * time.Second}, // of the lost commits
 	CrashNode:       {25 * time.Second, 60 * time.Second},
+	OperatorNode:    {25 * time.Second, 60 * time.Second},
 	APIOutage:       {20 * time.Second, 30 * time.Second},
 	RestartInOutage: {20 * time.Second, 30 * time.Second},
 }

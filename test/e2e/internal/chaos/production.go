@@ -11,24 +11,24 @@ import (
 
 // The faults that only the production set-up can have.
 const (
-	DatabaseAway    Kind = "database-away"         // the primary crashes, and starts again later
-	DatabaseCut     Kind = "database-cut"          // the active producer alone cannot reach the database
-	Promotion       Kind = "database-promotion"    // a replica that lacks the last commits becomes the primary
-	NewPassword     Kind = "new-password"          // the password changes, and the database ends all sessions
-	Rollout         Kind = "rollout"               // of the producer
-	BadRollout      Kind = "bad-rollout"           // the new pod has a wrong password; the change is reverted
-	Drains          Kind = "drains"                // each node is drained in turn
-	CrashNode       Kind = "producer-node-crash"   // the active producer's node loses its power
-	FreezeProducer  Kind = "producer-freeze"       // SIGSTOP of the active producer
-	LoseBoth        Kind = "producer-and-operator" // the active producer ends while the leader of two operators is frozen
-	APIOutage       Kind = "api-outage"            // the API server is frozen
-	RestartInOutage Kind = "restart-in-outage"     // SIGKILL of the active producer while the API server is frozen
+	DatabaseAway    Kind = "database-away"       // the primary crashes, and starts again later
+	DatabaseCut     Kind = "database-cut"        // the active producer alone cannot reach the database
+	Promotion       Kind = "database-promotion"  // a replica that lacks the last commits becomes the primary
+	NewPassword     Kind = "new-password"        // the password changes, and the database ends all sessions
+	Rollout         Kind = "rollout"             // of the producer
+	BadRollout      Kind = "bad-rollout"         // the new pod has a wrong password; the change is reverted
+	Drains          Kind = "drains"              // each node is drained in turn
+	CrashNode       Kind = "producer-node-crash" // the active producer's node loses its power
+	FreezeProducer  Kind = "producer-freeze"     // SIGSTOP of the active producer
+	OperatorNode    Kind = "operator-node-crash" // the node with the leading operator and the active producer loses its power
+	APIOutage       Kind = "api-outage"          // the API server is frozen
+	RestartInOutage Kind = "restart-in-outage"   // SIGKILL of the active producer while the API server is frozen
 )
 
 // ProductionKinds has every kind of fault of the production set-up.
 var ProductionKinds = slices.Concat(Kinds, []Kind{
 	DatabaseAway, DatabaseCut, Promotion, NewPassword, Rollout, BadRollout, Drains, CrashNode,
-	FreezeProducer, LoseBoth, APIOutage, RestartInOutage,
+	FreezeProducer, OperatorNode, APIOutage, RestartInOutage,
 })
 
 // ParseKinds returns the kinds that a list names, separated by commas. An empty list is ProductionKinds.
