@@ -179,11 +179,14 @@ func migrate(ctx context.Context, conn *pgx.Conn, files fs.FS) error {
 	return nil
 }
 
+// neededVersionSQL reads the version of the schema that a program must know.
+const neededVersionSQL = "SELECT coalesce(max(version), 0) FROM workpull.migrations"
+
 // checkNewer returns ErrNewerSchema when the database has a version that is not compatible
 // with programs that know versions up to known.
 func checkNewer(ctx context.Context, conn *pgx.Conn, known int) error {
 	var needed int
-	err := alone{conn}.QueryRow(ctx, "SELECT coalesce(max(version), 0) FROM workpull.migrations").Scan(&needed)
+	err := alone{conn}.QueryRow(ctx, neededVersionSQL).Scan(&needed)
 	if err == nil && needed > known {
 		err = fmt.Errorf("the schema has version %d, but this program supports versions up to %d: %w", needed, known, ErrNewerSchema)
 	}

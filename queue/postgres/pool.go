@@ -37,6 +37,10 @@ type pool struct {
 	// schema is usable. postponed is set when a migration did not get its locks, or found flows with one number.
 	migrating        chan struct{}
 	ready, postponed atomic.Bool
+
+	sound   atomic.Bool  // the last probe has passed, and found its flow
+	running atomic.Int32 // operations in progress
+	calm    atomic.Int64 // probes since two operations were last in progress at once
 }
 
 // use returns the pool of the URL, which is opened if need be. It connects to
@@ -143,6 +147,10 @@ func (p *pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 
 // with does an operation on a connection of the pool.
 func (p *pool) with(ctx context.Context, do func(context.Context, *pgx.Conn) error) error {
+	if p.running.Add(1) > 1 {
+		p.calm.Store(0)
+	}
+	defer p.running.Add(-1)
 	pooled, err := p.acquire(ctx)
 	if errors.Is(err, context.DeadlineExceeded) && p.Stat().AcquiredConns() >= p.Config().MaxConns {
 		return unsent{pgurl.Advise("all connections to the database are busy: look in pg_stat_activity for what they wait for, or raise pool_max_conns in the URL", err)}

@@ -30,11 +30,18 @@ const probeCatalog = `
 		SELECT bool_and(has_function_privilege(p.oid, 'EXECUTE')) AS privileged
 		FROM pg_proc p WHERE p.pronamespace = n.oid AND p.proname IN ('load_1', 'forget_1', 'keep_1', 'commit_1', 'commit_2', 'progress_1', 'payloads_1')) f`
 
+// probeAll makes all checks of a probe in one statement. It has a row only if they pass, and cannot say which has failed.
+const probeAll = sightSQL + `
+	WHERE (SELECT complete FROM (` + schemaStateSQL + `) state (begun, complete))
+	AND (SELECT privileged AND NOT read_only FROM (` + probeCatalog + `) rights (read_only, present, privileged))
+	AND (` + neededVersionSQL + `) <= $2`
+
 // Probe checks that Load could succeed: the server is reachable and takes writes, the role has its privileges, and the
 // schema is neither too new nor being restored. It returns the flow's epoch, or the zero value if the flow was never loaded.
 //
 // Probe writes nothing, does not wait for a writer, and fences none. If a connection does not answer before the
 // deadline of ctx, Probe closes the URL's other connections too, because each would cost another time-out.
+// Repeated probes also close the connections that are no longer needed.
 func (q *Queue) Probe(ctx context.Context) (epoch workpull.QueueEpoch, err error) {
 	p, err := q.connections()
 	if err != nil {
@@ -46,6 +53,8 @@ func (q *Queue) Probe(ctx context.Context) (epoch workpull.QueueEpoch, err error
 		return err
 	})
 	switch {
+	case err == nil:
+		p.shrink(ctx)
 	case p.busy(err):
 		err = fmt.Errorf("%w: %w", ErrBusy, err)
 	case wasIdle && errors.Is(err, context.DeadlineExceeded):
@@ -60,7 +69,46 @@ func (p *pool) busy(err error) bool {
 	return errors.As(err, new(unsent)) && (inUse >= p.Config().MaxConns || inUse > 0 && code(err) != "")
 }
 
+// calmProbes is the number of probes after which a pool closes its spare connections, if no operations have overlapped.
+const calmProbes = 10
+
+// shrink counts a probe. A probe that meets another operation opens a second connection, which would stay for half an hour.
+func (p *pool) shrink(ctx context.Context) {
+	if p.calm.Add(1) != calmProbes {
+		return
+	}
+	config := p.Config()
+	keep := int(max(1, config.MinConns, config.MinIdleConns))
+	for i, conn := range p.AcquireAllIdle(ctx) {
+		if i >= keep {
+			_ = conn.Conn().Close(ctx) // the connection is closed in any case
+		}
+		conn.Release()
+	}
+}
+
+// probe needs one statement for as long as all is well.
 func (q *Queue) probe(ctx context.Context, p *pool, conn *pgx.Conn) (none workpull.QueueEpoch, err error) {
+	var found sighting
+	if p.sound.Swap(false) {
+		found, err = scanSighting(alone{conn}.QueryRow(ctx, probeAll, q.address.flow, knownVersions()))
+		if err != nil && (conn.IsClosed() || ctx.Err() != nil) {
+			return none, err
+		}
+	}
+	if found.epoch == 0 || found.shared {
+		if found, err = q.probeEach(ctx, p, conn); err != nil || found.epoch == 0 {
+			return none, err
+		}
+	}
+	p.sound.Store(true)
+	q.watermark().restore.reset()
+	q.watermark().see(found.position)
+	return workpull.NewQueueEpoch(uint64(found.epoch))
+}
+
+// probeEach makes the checks one by one, and so finds the cause of a failure. It reads no table that may be missing.
+func (q *Queue) probeEach(ctx context.Context, p *pool, conn *pgx.Conn) (none sighting, err error) {
 	if err := q.checkRestore(ctx, conn); err != nil {
 		return none, err
 	}
@@ -85,11 +133,7 @@ func (q *Queue) probe(ctx context.Context, p *pool, conn *pgx.Conn) (none workpu
 	if found.shared {
 		err = checkNumber(ctx, alone{conn}, q.address.flow)
 	}
-	if err != nil || found.epoch == 0 {
-		return none, err
-	}
-	q.watermark().see(found.position)
-	return workpull.NewQueueEpoch(uint64(found.epoch))
+	return found, err
 }
 
 // knownVersions is the number of this package's migrations.

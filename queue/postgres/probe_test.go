@@ -2,6 +2,7 @@ package postgres_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -52,22 +53,32 @@ func TestProbeFindsWhatALoadWould(t *testing.T) {
 		"no right to migrate":    {empty: true, cause: "workpull migrate --grant prober"},
 		"an empty schema":        {empty: true, statement: "CREATE SCHEMA workpull AUTHORIZATION prober"},
 		"a newer schema":         {statement: "INSERT INTO workpull.migrations VALUES (99, 'later')", cause: "migrated by a newer version"},
+		"a restore":              {statement: "ALTER TABLE workpull.migrations DROP CONSTRAINT migrations_pkey", cause: "waiting for a restore"},
 		"a compatible schema":    {statement: "INSERT INTO workpull.migrations VALUES (-99, 'later')"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			url := server.Database(t)
+			// This queue has its own connections, and has seen the database work.
+			standby := open(t, url+"&application_name=standby&role=prober"+test.parameters, "earlier")
 			if !test.empty {
 				_, err := postgres.MigrateAndGrant(t.Context(), url, "prober")
 				require.NoError(t, err)
+				_, _, err = open(t, url, "earlier").Load(t.Context())
+				require.NoError(t, err)
+				for range 2 {
+					_, err = standby.Probe(t.Context())
+					require.Equal(t, test.parameters == "", err == nil, err)
+				}
 			}
 			server.Exec(t, database(t, url), test.statement)
 			q := open(t, url+"&role=prober"+test.parameters, "flow")
+			_, again := standby.Probe(t.Context())
 			_, probed := q.Probe(t.Context())
 			_, epoch, used := q.Load(t.Context())
 			if used == nil {
 				_, used = q.Commit(t.Context(), epoch, workpull.WorkBatch{})
 			}
-			for _, err := range []error{probed, used} {
+			for _, err := range []error{probed, again, used} {
 				if test.cause == "" {
 					require.NoError(t, err)
 				} else {
@@ -115,4 +126,37 @@ func TestLoadMigratesADatabaseThatAProbeFoundEmpty(t *testing.T) {
 	require.NoError(t, err)
 	_, _, err = other.Load(t.Context())
 	require.NoError(t, err)
+}
+
+func TestRepeatedProbesNeedOneStatementAndOneConnection(t *testing.T) {
+	t.Parallel()
+	server := pgtest.Shared(t)
+	url := server.Database(t)
+	q := open(t, url+"&application_name=idle&log_statement=all", "flow")
+	probe := func() {
+		_, err := q.Probe(t.Context())
+		require.NoError(t, err)
+	}
+	const sessions = "(SELECT count(*) FROM pg_stat_activity WHERE application_name = 'idle' AND datname = current_database())"
+	_, _, err := q.Load(t.Context())
+	require.NoError(t, err)
+	release := lock(t, url, held)
+	loaded := make(chan error, 1)
+	go func() {
+		_, _, err := q.Load(t.Context())
+		loaded <- err
+	}()
+	waiting(t, server, url, 1)
+	probe()
+	release()
+	require.NoError(t, await.Value(t, "the load ends", loaded))
+	server.Until(t, database(t, url), "SELECT 2 = "+sessions)
+
+	const probes = 12
+	before := len(server.Log())
+	for range probes {
+		probe()
+	}
+	require.Equal(t, probes, strings.Count(server.Log()[before:], "LOG:  execute "), "no other session logs its statements")
+	server.Until(t, database(t, url), "SELECT 1 = "+sessions)
 }

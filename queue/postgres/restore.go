@@ -28,14 +28,16 @@ const (
 	schemaComplete
 )
 
+// schemaStateSQL reads whether the schema is begun, and whether it is complete.
+const schemaStateSQL = `
+	SELECT count(c.oid) > 0 OR EXISTS (SELECT FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace WHERE n.nspname = 'workpull' AND p.proname = 'load_1'),
+		count(i.indrelid) = 4
+	FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_index i ON i.indrelid = c.oid AND i.indisprimary
+	WHERE n.nspname = 'workpull' AND c.relname IN ('migrations', 'flows', 'jobs', 'completed')`
+
 func readSchemaState(ctx context.Context, conn querier) (schemaState, error) {
-	const query = `
-		SELECT count(c.oid) > 0 OR EXISTS (SELECT FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace WHERE n.nspname = 'workpull' AND p.proname = 'load_1'),
-			count(i.indrelid) = 4
-		FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_index i ON i.indrelid = c.oid AND i.indisprimary
-		WHERE n.nspname = 'workpull' AND c.relname IN ('migrations', 'flows', 'jobs', 'completed')`
 	var begun, complete bool
-	switch err := conn.QueryRow(ctx, query).Scan(&begun, &complete); {
+	switch err := conn.QueryRow(ctx, schemaStateSQL).Scan(&begun, &complete); {
 	case err != nil || !begun:
 		return schemaAbsent, err
 	case !complete:

@@ -165,19 +165,24 @@ func (s sighting) fence(own position) error {
 	return fmt.Errorf("a later load began epoch %d, and this writer has epoch %d: %w", s.epoch, own.epoch, workpull.ErrQueueFenced)
 }
 
-// sight reads a flow with any version of the schema. A column that a table lacks is taken from absent.
-func sight(ctx context.Context, conn querier, flow string) (s sighting, err error) {
-	const query = `
-		SELECT f.epoch, coalesce(f.began, 0), coalesce(c.cursor, f.stored), coalesce(c.written, f.commits, 0),
-			greatest(c.at, to_timestamp(nullif(f.began, 0) / 1000000)), pg_is_in_recovery(),
-			EXISTS (SELECT FROM workpull.flows WHERE number = f.number AND flow <> $1)
-		FROM (SELECT NULL::bigint AS loaded, NULL::bigint AS written, NULL::bigint AS cursor) absent
-		LEFT JOIN LATERAL (SELECT number, epoch, completed, loaded AS began, cursor AS stored, written AS commits FROM workpull.flows WHERE flow = $1) f ON true
-		LEFT JOIN LATERAL (SELECT cursor, written, at FROM workpull.completed WHERE flow = f.number AND last > f.completed ORDER BY last DESC LIMIT 1) c ON true`
+// sightSQL reads a flow with any version of the schema. A column that a table lacks is taken from absent.
+const sightSQL = `
+	SELECT f.epoch, coalesce(f.began, 0), coalesce(c.cursor, f.stored), coalesce(c.written, f.commits, 0),
+		greatest(c.at, to_timestamp(nullif(f.began, 0) / 1000000)), pg_is_in_recovery(),
+		EXISTS (SELECT FROM workpull.flows WHERE number = f.number AND flow <> $1)
+	FROM (SELECT NULL::bigint AS loaded, NULL::bigint AS written, NULL::bigint AS cursor) absent
+	LEFT JOIN LATERAL (SELECT number, epoch, completed, loaded AS began, cursor AS stored, written AS commits FROM workpull.flows WHERE flow = $1) f ON true
+	LEFT JOIN LATERAL (SELECT cursor, written, at FROM workpull.completed WHERE flow = f.number AND last > f.completed ORDER BY last DESC LIMIT 1) c ON true`
+
+func sight(ctx context.Context, conn querier, flow string) (sighting, error) {
+	return scanSighting(conn.QueryRow(ctx, sightSQL, flow))
+}
+
+func scanSighting(row pgx.Row) (s sighting, err error) {
 	var epoch, cursor *int64
 	var at *time.Time
 	var standby bool
-	switch err := conn.QueryRow(ctx, query, flow).Scan(&epoch, &s.loaded, &cursor, &s.written, &at, &standby, &s.shared); {
+	switch err := row.Scan(&epoch, &s.loaded, &cursor, &s.written, &at, &standby, &s.shared); {
 	case err != nil:
 		return sighting{}, err
 	case standby: // it may only lag

@@ -15,7 +15,9 @@ import (
 
 const (
 	// probePause is the time between two probes of the database.
-	probePause = time.Second
+	probePause = 2 * time.Second
+	// unfitPause is that time while the pod is unfit.
+	unfitPause = time.Second
 	// probeTimeout is how long a database that worked may take to answer.
 	probeTimeout = 2 * time.Second
 	// reconnectTimeout bounds a probe after a failure. It lets several silent hosts of a URL time out.
@@ -45,7 +47,14 @@ func newFitness(logger *slog.Logger) *fitness { return &fitness{logger: logger, 
 
 // keepProbing probes a queue until ctx ends.
 func (f *fitness) keepProbing(ctx context.Context, queue prober) {
-	for pause(ctx, probePause) == nil {
+	for {
+		wait := probePause
+		if f.err() != nil {
+			wait = unfitPause
+		}
+		if pause(ctx, wait) != nil {
+			return
+		}
 		f.probe(ctx, queue)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"log/slog"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
@@ -43,5 +45,20 @@ func TestWhatMakesAPodUnfit(t *testing.T) {
 		require.Equal(t, test.fit, f.err() == nil, name)
 		operate()
 		require.Equal(t, test.fit, f.err() == nil, name)
+	}
+}
+
+func TestAFitPodProbesHalfAsOftenAsAnUnfitOne(t *testing.T) {
+	for want, result := range map[int]error{30: nil, 60: context.DeadlineExceeded} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute+time.Millisecond)
+			defer cancel()
+			probes := 0
+			newFitness(slog.New(slog.DiscardHandler)).keepProbing(ctx, probeFunc(func() error {
+				probes++
+				return result
+			}))
+			require.Equal(t, want, probes)
+		})
 	}
 }
