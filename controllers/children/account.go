@@ -72,14 +72,14 @@ func (a account) serviceAccount() Child {
 }
 
 // role allows what discovery needs, to see the pods of the namespace, and what
-// an election needs, to read and renew its one Lease. The operator makes that,
+// an election needs, to follow and renew its one Lease. The operator makes that,
 // since the right to create cannot be bound to a name.
 func (a account) role() Child {
 	config := rbacv1ac.Role(a.name, a.namespace).WithLabels(a.labels).WithOwnerReferences(a.owner).
 		WithRules(rbacv1ac.PolicyRule().WithAPIGroups("").WithResources("pods").WithVerbs("get", "list", "watch"))
 	if a.lease != "" {
 		config.WithRules(rbacv1ac.PolicyRule().WithAPIGroups(coordinationv1.GroupName).WithResources("leases").
-			WithResourceNames(a.lease).WithVerbs("get", "update"))
+			WithResourceNames(a.lease).WithVerbs("get", "update", "watch"))
 	}
 	return newChild("Role", a.name, config,
 		func() *rbacv1.Role { return &rbacv1.Role{} }, rbacv1ac.ExtractRole)

@@ -191,7 +191,7 @@ func TestStandbys(t *testing.T) {
 	}
 	const pods = `{"verbs":["get","list","watch"],"apiGroups":[""],"resources":["pods"]}`
 	require.JSONEq(t, "["+pods+"]", rules(producer(inPostgres(1))))
-	require.JSONEq(t, "["+pods+`,{"verbs":["get","update"],"apiGroups":["coordination.k8s.io"],"resources":["leases"],"resourceNames":["thumbs-producer"]}]`, rules(p))
+	require.JSONEq(t, "["+pods+`,{"verbs":["get","update","watch"],"apiGroups":["coordination.k8s.io"],"resources":["leases"],"resourceNames":["thumbs-producer"]}]`, rules(p))
 
 	placed := producer(inPostgres(2), func(p *v1alpha1.Producer) {
 		p.Spec.Template = &corev1.PodTemplateSpec{}

@@ -75,8 +75,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return r.setupDeputy(mgr)
 }
 
-// holderChanged keeps the renewals of a Lease, two a second, from being
-// reconciled.
+// holderChanged keeps the renewals of a Lease from being reconciled.
 func holderChanged(e event.UpdateEvent) bool {
 	before, ok := e.ObjectOld.(*coordinationv1.Lease)
 	after, also := e.ObjectNew.(*coordinationv1.Lease)

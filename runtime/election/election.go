@@ -16,7 +16,6 @@ package election
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -26,18 +25,17 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	coordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
-	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/client-go/util/retry"
 	"k8s.io/klog/v2"
 )
 
-// A standby takes over when the Lease was not renewed for Duration, as it saw
-// it itself. Its holder renews it every RetryPeriod, and gives up an attempt
-// margin before the Lease ends.
 const (
-	Duration    = 3 * time.Second
-	margin      = time.Second
+	// Duration is how long a Lease lasts by default. It is renewed every RetryPeriod.
+	Duration = 3 * time.Second
+	// QuietDuration is the shortest duration with which a Lease is renewed only every two seconds.
+	QuietDuration = Duration + longestRenewal
+	// RetryPeriod is the pause between two requests while a renewal fails or is overdue.
 	RetryPeriod = 500 * time.Millisecond
 	// RequestTimeout bounds one request to the API server: one that is lost must
 	// not use up the deadline.
@@ -48,7 +46,7 @@ const (
 
 // Candidate is a pod that may become the active one.
 type Candidate struct {
-	// Leases of the API server.
+	// Leases of the API server. A time-out of the client would also end its watches.
 	Leases coordinationv1.LeasesGetter
 	// Namespace and Name of the Lease, which the operator has made.
 	Namespace, Name string
@@ -74,6 +72,8 @@ type Candidate struct {
 
 func (c *Candidate) fit() bool { return c.Fit == nil || c.Fit() }
 
+func (c *Candidate) duration() time.Duration { return cmp.Or(c.Duration, Duration) }
+
 // Term is the time for which a pod is the active one.
 type Term struct {
 	candidate Candidate
@@ -93,21 +93,25 @@ type Term struct {
 // Campaign waits until the pod is the active one, or ctx ends. The term goes on
 // beyond ctx, until it is lost or Resign is called.
 func (c Candidate) Campaign(ctx context.Context) (*Term, error) {
+	if c.Identity == "" || c.duration() <= RequestTimeout {
+		return nil, fmt.Errorf("start leader election for Lease %s/%s: invalid settings", c.Namespace, c.Name)
+	}
 	running, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	t := &Term{candidate: c, cancel: cancel, won: make(chan struct{}), lost: make(chan struct{}), ended: make(chan struct{})}
 	t.lose = sync.OnceFunc(func() {
 		cancel()
 		close(t.lost)
 	})
-	go t.run(klog.NewContext(running, logr.Discard()))
+	go func() {
+		defer close(t.ended)
+		(&elector{Candidate: &c, term: t}).run(klog.NewContext(running, logr.Discard()))
+	}()
 	select {
 	case <-t.won:
 		return t, nil
 	case <-ctx.Done():
 		t.Resign()
 		return nil, context.Cause(ctx)
-	case <-t.ended:
-		return nil, fmt.Errorf("start leader election for Lease %s/%s: invalid settings", c.Namespace, c.Name)
 	}
 }
 
@@ -118,7 +122,7 @@ func (t *Term) Lost() <-chan struct{} { return t.lost }
 func (t *Term) Renewed() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.holder == "" && time.Since(t.renewed) < cmp.Or(t.candidate.Duration, Duration)
+	return t.holder == "" && time.Since(t.renewed) < t.candidate.duration()
 }
 
 // Holder is the pod that took over, once the term is lost. It is "" if none was seen.
@@ -174,41 +178,6 @@ func (c *Candidate) lock() *resourcelock.LeaseLock {
 	}
 }
 
-// run elects until the term is over. client-go's elector ends when it cannot
-// renew; another one then tries to get the Lease back while the term goes on.
-func (t *Term) run(ctx context.Context) {
-	defer close(t.ended)
-	duration := cmp.Or(t.candidate.Duration, Duration)
-	failing := false
-	for ctx.Err() == nil {
-		electing, cancel := context.WithCancel(ctx)
-		lock := &watchedLock{LeaseLock: t.candidate.lock(), term: t, anew: cancel}
-		elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
-			Lock: lock, LeaseDuration: duration, RenewDeadline: duration - margin, RetryPeriod: RetryPeriod,
-			Name: t.candidate.Name,
-			Callbacks: leaderelection.LeaderCallbacks{
-				OnStartedLeading: func(context.Context) {}, OnStoppedLeading: func() {},
-			},
-		})
-		if err != nil {
-			cancel()
-			t.candidate.Logger.Error("failed to start leader election", "lease", t.candidate.Name, "error", err)
-			return
-		}
-		elector.Run(electing)
-		cancel()
-		switch {
-		case ctx.Err() != nil, !t.candidate.fit(): // the pod has logged why it is unfit
-		case lock.held: // and then not
-			failing = true
-			t.candidate.Logger.Warn("failed to renew the Lease; staying active until another pod acquires the Lease or takes over the queue", "lease", t.candidate.Name)
-		case failing:
-			t.candidate.Logger.Info("the Lease is readable again", "lease", t.candidate.Name)
-			failing = false
-		}
-	}
-}
-
 // win begins the term, once. The time is that of the write of the Lease, or zero without one.
 func (t *Term) win(renewed time.Time) {
 	t.mu.Lock()
@@ -245,7 +214,7 @@ func (t *Term) noteRead(err error) {
 	if err == nil || apierrors.IsNotFound(err) {
 		t.seen = time.Now()
 	}
-	blind := t.active && time.Since(t.seen) > cmp.Or(t.candidate.Duration, Duration)
+	blind := t.active && time.Since(t.seen) > t.candidate.duration()
 	t.mu.Unlock()
 	if t.candidate.Read != nil {
 		t.candidate.Read(err)
@@ -253,81 +222,4 @@ func (t *Term) noteRead(err error) {
 	if blind && !t.candidate.fit() {
 		t.lose()
 	}
-}
-
-// blindness is how long the Lease may be out of sight before what was seen
-// before counts no more.
-const blindness = 2 * RetryPeriod
-
-// errBlind keeps an elector from deciding by what it saw long ago.
-var errBlind = errors.New("restarting leader election because the Lease was unreadable for too long")
-
-// errUnfit keeps an elector from writing the Lease.
-var errUnfit = errors.New("this pod cannot do the work of the active one")
-
-// watchedLock sees what the elector reads and writes, one after another.
-type watchedLock struct {
-	*resourcelock.LeaseLock
-	term  *Term
-	anew  context.CancelFunc
-	held  bool      // it was written
-	blind time.Time // when reads began to fail; zero when they do not
-}
-
-// Get reads the Lease. After a time in which it could not be read, the elector
-// is replaced by one that has seen nothing: the old one would take a Lease for
-// expired that its holder could not renew either, and is about to. The same holds
-// after a time in which the pod was unfit.
-func (l *watchedLock) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
-	record, raw, err := l.LeaseLock.Get(ctx)
-	c := &l.term.candidate
-	if ctx.Err() == nil {
-		l.term.noteRead(err)
-	}
-	if err == nil && record.HolderIdentity != "" && record.HolderIdentity != c.Identity {
-		l.term.other(record.HolderIdentity)
-	}
-	switch {
-	case !c.fit():
-		err = errUnfit
-	case apierrors.IsNotFound(err):
-		return nil, nil, err
-	case err != nil && ctx.Err() == nil && c.Resumes != nil && c.Resumes():
-		l.term.win(time.Time{})
-	}
-	if err != nil {
-		if l.blind.IsZero() {
-			l.blind = time.Now()
-		}
-		return nil, nil, err
-	}
-	if !l.blind.IsZero() && time.Since(l.blind) > blindness {
-		l.anew()
-		return nil, nil, errBlind
-	}
-	l.blind = time.Time{}
-	return record, raw, nil
-}
-
-// Update writes the Lease, after which it is this pod's.
-func (l *watchedLock) Update(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	return l.write(func() error { return l.LeaseLock.Update(ctx, record) })
-}
-
-// Create makes the Lease, where that is allowed.
-func (l *watchedLock) Create(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	return l.write(func() error { return l.LeaseLock.Create(ctx, record) })
-}
-
-func (l *watchedLock) write(request func() error) error {
-	if !l.term.candidate.fit() {
-		return errUnfit
-	}
-	began := time.Now()
-	err := request()
-	if err == nil {
-		l.held = true
-		l.term.win(began)
-	}
-	return err
 }

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/leaderelection"
 
 	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/await"
@@ -45,6 +46,9 @@ func TestElection(t *testing.T) {
 		{"nothing changes while no pod is fit, or afterwards", noPodIsFit},
 		{"a process resumes without the API server", aRestartResumes},
 		{"a campaign ends with its context", aCampaignEnds},
+		{"two pods make less than a request a second, even without a watch", idlePodsAreQuiet},
+		{"a new pod and one with client-go's election take turns", olderPodsAgree},
+		{"a Lease that is created again stays with its holder", aNewLeaseChangesNothing},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			tls, err := rest.TLSConfigFor(server)
@@ -57,6 +61,22 @@ func TestElection(t *testing.T) {
 			})
 		})
 	}
+	t.Run("a watching standby takes over without a read", func(t *testing.T) {
+		tls, err := rest.TLSConfigFor(server)
+		require.NoError(t, err)
+		lease := newLease(t, server)
+		a, b := newPod(t, server.Host, tls, lease, "a_1"), newPod(t, server.Host, tls, lease, "b_2")
+		b.wire.onlyWatches = true
+		a.Duration = time.Hour
+		term := a.wins(t)
+		won := b.campaigns(t)
+		require.Equal(t, "a_1", await.Value(t, "the standby learns who is active", b.holder))
+		require.Empty(t, won)
+		await.True(t, "the standby takes over", func() bool {
+			term.Resign() // in real time, it can time out
+			return len(won) > 0
+		})
+	})
 }
 
 // wire is a pod's way to the API server.
@@ -65,6 +85,9 @@ type wire struct {
 	refused atomic.Int64
 	served  atomic.Int64
 	next    http.RoundTripper
+	// onlyWatches refuses reads. Otherwise watches are forbidden, as by the Role of an older operator. An open watch would
+	// stop the virtual clock.
+	onlyWatches bool
 	// overtake is called once, before the next write reaches the server.
 	overtake atomic.Pointer[func()]
 }
@@ -73,7 +96,8 @@ var errCut = errors.New("cut off")
 
 // RoundTrip implements http.RoundTripper.
 func (w *wire) RoundTrip(r *http.Request) (*http.Response, error) {
-	if w.cut.Load() {
+	watches := r.URL.Query().Has("watch")
+	if w.cut.Load() || w.onlyWatches && r.Method == http.MethodGet && !watches {
 		w.refused.Add(1)
 		return nil, errCut
 	}
@@ -83,6 +107,9 @@ func (w *wire) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 	}
 	w.served.Add(1)
+	if watches && !w.onlyWatches {
+		return &http.Response{StatusCode: http.StatusForbidden, Body: http.NoBody}, nil
+	}
 	return w.next.RoundTrip(r)
 }
 
@@ -100,10 +127,10 @@ func newPod(t *testing.T, host string, tls *tls.Config, lease, identity string) 
 	// A connection that is kept open is read from all the time, which would stop
 	// the virtual clock.
 	p.wire = &wire{next: &http.Transport{TLSClientConfig: tls, DisableKeepAlives: true}}
-	client, err := kubernetes.NewForConfigAndClient(&rest.Config{Host: host}, &http.Client{Transport: p.wire, Timeout: RequestTimeout})
+	client, err := kubernetes.NewForConfigAndClient(&rest.Config{Host: host}, &http.Client{Transport: p.wire})
 	require.NoError(t, err)
 	p.Candidate = Candidate{
-		Leases: client.CoordinationV1(), Namespace: metav1.NamespaceDefault, Name: lease, Identity: identity,
+		Leases: client.CoordinationV1(), Namespace: metav1.NamespaceDefault, Name: lease, Identity: identity, Duration: QuietDuration,
 		Logger: slog.New(slog.DiscardHandler), Standby: func(holder string) { p.holder <- holder },
 		Fit: func() bool { return !p.unfit.Load() },
 	}
@@ -236,7 +263,7 @@ func anOutageChangesNothing(t *testing.T, a, b *pod) {
 	a.wire.cut.Store(true)
 	b.wire.cut.Store(true)
 	// Each asks every RetryPeriod: the Lease has run out several times over.
-	const often = int64(3 * Duration / RetryPeriod)
+	const often = int64(2 * QuietDuration / RetryPeriod)
 	reaches(t, "the standby asked in vain", &b.wire.refused, often)
 	reaches(t, "the active one asked in vain", &a.wire.refused, often)
 	never(t, "the term was lost", term.Lost())
@@ -244,7 +271,7 @@ func anOutageChangesNothing(t *testing.T, a, b *pod) {
 	served := a.wire.served.Load()
 	b.wire.cut.Store(false)
 	a.wire.cut.Store(false)
-	reaches(t, "the Lease is renewed for longer than it lasts", &a.wire.served, served+often)
+	reaches(t, "the Lease is renewed for longer than it lasts", &a.wire.served, served+5)
 	never(t, "the term was lost", term.Lost())
 	never(t, "the standby took over", won)
 }
@@ -294,7 +321,7 @@ func noPodIsFit(t *testing.T, a, b *pod) {
 	await.Value(t, "the standby learns who is active", b.holder)
 	a.unfit.Store(true)
 	b.unfit.Store(true)
-	const often = int64(2 * Duration / RetryPeriod)
+	const often = int64(QuietDuration/RetryPeriod) + 2
 	reaches(t, "the Lease has run out", &b.wire.served, b.wire.served.Load()+often)
 	b.unfit.Store(false)
 	reaches(t, "the standby is fit first", &b.wire.served, b.wire.served.Load()+2)
@@ -337,4 +364,64 @@ func aCampaignEnds(t *testing.T, a, b *pod) {
 	cancel()
 	require.ErrorIs(t, await.Value(t, "the campaign ends", done), context.Canceled)
 	never(t, "the term was lost", term.Lost())
+}
+
+func idlePodsAreQuiet(t *testing.T, a, b *pod) {
+	term := a.wins(t)
+	won := b.campaigns(t)
+	<-time.After(RetryPeriod / 2)
+	renewals, reads := a.wire.served.Load(), b.wire.served.Load()
+	<-time.After(20 * time.Second)
+	require.EqualValues(t, 10, a.wire.served.Load()-renewals)
+	require.EqualValues(t, 8, b.wire.served.Load()-reads)
+	never(t, "the standby took over", won)
+
+	a.wire.cut.Store(true)
+	lost := time.Now()
+	defer await.Value(t, "the standby takes over", won).Resign()
+	require.False(t, term.Renewed())
+	require.LessOrEqual(t, time.Since(lost), 8*time.Second, "in virtual time")
+}
+
+// Pod b has the election and the times of v0.4.0.
+func olderPodsAgree(t *testing.T, a, b *pod) {
+	term := a.wins(t)
+	leads, stopped := make(chan struct{}), make(chan struct{})
+	go leaderelection.RunOrDie(t.Context(), leaderelection.LeaderElectionConfig{
+		Lock: b.lock(), LeaseDuration: 3 * time.Second, RenewDeadline: 2 * time.Second, RetryPeriod: 500 * time.Millisecond,
+		Callbacks: leaderelection.LeaderCallbacks{
+			OnStartedLeading: func(context.Context) { close(leads) }, OnStoppedLeading: func() { close(stopped) },
+		},
+	})
+	<-time.After(QuietDuration + time.Second)
+	never(t, "the older pod took a Lease that is renewed", leads)
+	a.wire.cut.Store(true)
+	await.Value(t, "the older pod takes over", leads)
+	require.False(t, term.Renewed(), "both may fence")
+	a.wire.cut.Store(false)
+	await.Value(t, "the new pod sees that", term.Lost())
+
+	won := a.campaigns(t)
+	<-time.After(QuietDuration + time.Second)
+	never(t, "the new pod took a Lease that is renewed", won)
+	b.wire.cut.Store(true)
+	await.Value(t, "the older pod gives up", stopped)
+	never(t, "the new pod took over too early", won)
+	await.Value(t, "the new pod takes over", won).Resign()
+}
+
+func aNewLeaseChangesNothing(t *testing.T, a, b *pod) {
+	term := a.wins(t)
+	won := b.campaigns(t)
+	await.Value(t, "the standby learns who is active", b.holder)
+	a.wire.cut.Store(true)
+	leases := b.Leases.Leases(b.Namespace)
+	require.NoError(t, leases.Delete(t.Context(), b.Name, metav1.DeleteOptions{}))
+	_, err := leases.Create(t.Context(), &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: b.Name}}, metav1.CreateOptions{})
+	require.NoError(t, err)
+	<-time.After(longestSilence + RetryPeriod) // the standby sees it first
+	a.wire.cut.Store(false)
+	<-time.After(2 * QuietDuration)
+	never(t, "the standby took over", won)
+	require.True(t, term.Renewed())
 }

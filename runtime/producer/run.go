@@ -88,7 +88,7 @@ type process struct {
 	// Tests may replace these.
 	clock         clock.Clock                 // times the wait for sidecars and the shutdown
 	leases        coordinationv1.LeasesGetter // nil means the Leases of the pod's own cluster
-	leaseDuration time.Duration               // 0 means election.Duration
+	leaseDuration time.Duration               // 0 means election.QuietDuration
 	searchTime    time.Duration
 	newQueue      func() durable
 	controller    jobs.Controller // the job service's view of endpoint

@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -69,7 +70,6 @@ func (p *process) candidate() (*election.Candidate, error) {
 		if err != nil {
 			return nil, err
 		}
-		config.Timeout = election.RequestTimeout
 		client, err := kubernetes.NewForConfig(config)
 		if err != nil {
 			return nil, fmt.Errorf("create the Kubernetes client: %w", err)
@@ -79,7 +79,7 @@ func (p *process) candidate() (*election.Candidate, error) {
 	s := p.settings
 	return &election.Candidate{
 		Leases: p.leases, Namespace: s.PodNamespace, Name: s.Lease,
-		Duration: p.leaseDuration, Identity: podenv.Identity(s.PodName, s.PodUID), Logger: p.logger,
+		Duration: cmp.Or(p.leaseDuration, election.QuietDuration), Identity: podenv.Identity(s.PodName, s.PodUID), Logger: p.logger,
 		Standby: func(holder string) { p.becomeStandby(fmt.Errorf("%w; the active pod is %s", errStandby, holder)) },
 		Read:    func(err error) { p.leaseRead.Store(&err) },
 		Fit:     func() bool { return p.fitness.err() == nil },

@@ -150,7 +150,7 @@ func aWrongPasswordIsNotReady(t *testing.T, pods *replicas) {
 }
 
 func aCutOffPodYields(t *testing.T, pods *replicas) {
-	short := func(p *process) { p.leaseDuration = 0 }
+	short := func(p *process) { p.leaseDuration = election.Duration }
 	cable := newCable(t, pods.url)
 	a := pods.start(t, "a", cable.url, short)
 	await.True(t, "a accepts a job", func() bool { return a.call(t, "POST", "/v1/jobs?id=0", "x").code == 202 })
