@@ -23,7 +23,7 @@ spec:
         - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       containers:
         - name: producer
-          resources: {requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 512Mi}}
+          resources: {requests: {cpu: 100m, memory: 128Mi}, limits: {memory: 512Mi}}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
