@@ -37,6 +37,14 @@ const (
 	// WorkerPool: yes
 	ConditionReplicaFailure = "ReplicaFailure"
 
+	// ConditionStalled: A fault has lasted so long that it needs a person. The condition is Unknown while the fault may
+	// still pass, and absent without one. It has the reason and message of Ready.
+	//
+	// Producer: yes
+	// WorkerPool: yes
+	// WorkerBudget: yes
+	ConditionStalled = "Stalled"
+
 	// ConditionSecured: The pods have mutual TLS, and the intake authenticates its clients. It does not affect Ready.
 	//
 	// Producer: yes

@@ -30,6 +30,7 @@ import (
 	"github.com/workpull/operator/controllers/podevents"
 	"github.com/workpull/operator/controllers/readiness"
 	"github.com/workpull/operator/controllers/untyped"
+	"github.com/workpull/operator/internal/stalled"
 )
 
 // conflictInterval is how often a name that somebody else has is looked at.
@@ -134,7 +135,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err := errors.Join(executeErr, apply.WarnOfRefusal(r.Recorder, s.producer, err)); err != nil {
 		return ctrl.Result{}, err
 	}
-	return ctrl.Result{RequeueAfter: next(s, out, wait, sourceGraceEnds(&s, status.Sources)...)}, nil
+	times := append(sourceGraceEnds(&s, status.Sources), stalled.Object{}.Due(status.Conditions))
+	return ctrl.Result{RequeueAfter: next(s, out, wait, times...)}, nil
 }
 
 // next is when to reconcile again without an event; 0 for never.

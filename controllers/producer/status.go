@@ -15,6 +15,7 @@ import (
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/grace"
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/internal/stalled"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -42,6 +43,7 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 	status.Sources = s.relays.Status(status.Sources, out.refusedRelays, s.now)
 	r, d = withSources(&s, status.Sources, r, d)
 	apply.SetConditions(&status.Conditions, s.producer, s.now, r, a, p, d, secured(s, status.Transport))
+	stalled.Object{Generation: s.producer.Generation}.Set(&status.Conditions, s.now)
 	return status
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/internal/optional"
 	"github.com/workpull/operator/controllers/untyped"
+	"github.com/workpull/operator/internal/stalled"
 	"github.com/workpull/operator/internal/workerbudget"
 )
 
@@ -130,11 +131,17 @@ func (r *Reconciler) writeStatus(ctx context.Context, budget *v1alpha1.WorkerBud
 	}
 	status.ObservedGeneration, status.Conditions = budget.Generation, budget.Status.DeepCopy().Conditions
 	apply.SetConditions(&status.Conditions, budget, now, ready)
+	stalling := stalled.Object{Generation: budget.Generation}
+	stalling.Set(&status.Conditions, now)
+	again := ctrl.Result{RequeueAfter: max(stalling.Due(status.Conditions).Sub(now), 0)}
 	if apiequality.Semantic.DeepEqual(budget.Status, status) {
-		return ctrl.Result{}, nil
+		return again, nil
 	}
 	if wait := r.answers.DetailsDue(budget, now); wait > 0 && apiequality.Semantic.DeepEqual(budget.Status.Conditions, status.Conditions) {
 		return ctrl.Result{RequeueAfter: wait}, nil
 	}
-	return ctrl.Result{}, r.answers.Status(ctx, r.Client, budget, v1alpha1.WorkerBudgetKind, &budget.Status, &status, now)
+	if err := r.answers.Status(ctx, r.Client, budget, v1alpha1.WorkerBudgetKind, &budget.Status, &status, now); err != nil {
+		return ctrl.Result{}, err
+	}
+	return again, nil
 }

@@ -67,7 +67,7 @@ func rolloutOf(conditions []metav1.Condition, generation int64) Rollout {
 		return Rollout{Message: unseenSpec}
 	}
 	r := Rollout{Done: ready.Status == metav1.ConditionTrue, Reason: ready.Reason, Message: ready.Message}
-	r.Faulty = !r.Done && meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionDegraded)
+	r.Faulty = !r.Done && (meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionDegraded) || meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionStalled))
 	if r.Reason != v1alpha1.ReasonProgressDeadlineExceeded && r.Reason != v1alpha1.ReasonInvalidSpec {
 		r.Patience = faultLasts
 	}
