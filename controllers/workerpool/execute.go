@@ -38,6 +38,8 @@ type outcome struct {
 	overtaken bool
 	// recorded: spec.replicas has the number of workers that was decided.
 	recorded bool
+	// scaled: the write of that number has raised the generation.
+	scaled bool
 	// revised: the revision of a new template was created.
 	revised bool
 	// overridden are children that have other values than were written.

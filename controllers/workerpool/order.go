@@ -86,6 +86,7 @@ func (r *Reconciler) writeReplicas(ctx context.Context, s state, book *ledger, o
 	switch {
 	case err == nil:
 		s.pool.Generation++
+		out.scaled = true
 	case apply.Overtaken(err):
 		return nil // the cache is about to show another version
 	case !apply.Refused(err):

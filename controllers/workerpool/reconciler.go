@@ -143,6 +143,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if executeErr != nil {
 		return ctrl.Result{}, executeErr
 	}
+	if wait == 0 {
+		wait = max(s.stalling(out).Due(status.Conditions).Sub(s.now), 0)
+	}
 	return ctrl.Result{RequeueAfter: next(s, p, out, book, wait)}, nil
 }
 

@@ -47,10 +47,12 @@ type state struct {
 	producer        bool   // exists and is not being deleted
 	// producerWaits is why the producer is not available, or "".
 	producerWaits string
-	producerSince time.Time // when it became available
-	producerLeft  time.Time // when it became unavailable
-	yield         yielding
-	transport     transport
+	// producerStalled is true if the Producer has the condition Stalled.
+	producerStalled bool
+	producerSince   time.Time // when it became available
+	producerLeft    time.Time // when it became unavailable
+	yield           yielding
+	transport       transport
 
 	budgeted bool // the pool has a WorkerBudget
 	budget   workerbudget.Standing
@@ -205,7 +207,7 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) er
 
 // readAvailability notes why a Producer is not available, or since when it is.
 func (s *state) readAvailability(producer *unstructured.Unstructured) {
-	s.producerWaits = "it is starting"
+	s.producerWaits, s.producerStalled = "it is starting", isStalled(producer)
 	conditions, _, _ := unstructured.NestedSlice(producer.Object, "status", "conditions")
 	for _, item := range conditions {
 		c, ok := item.(map[string]any)

@@ -51,6 +51,7 @@ func makeStatus(s state, out outcome) v1alpha1.WorkerPoolStatus {
 		status.Template, status.CurrentRevision = &s.template, s.rolledOut()
 	}
 	apply.SetConditions(&status.Conditions, s.pool, s.now, ready, parts.available, parts.progressing, parts.failure, parts.degraded)
+	s.stalling(out).Set(&status.Conditions, s.now)
 	return status
 }
 
