@@ -171,7 +171,7 @@ func TestCommandsForTheObjectsOfACluster(t *testing.T) {
 
 	// restart, and the rollout
 	require.Contains(t, c.do(1, "restart jobs --as ann"), "is in memory, so a restart would lose its unfinished jobs, which cannot be counted now: add --yes")
-	c.put(ours, "WorkerPool", "mailers", "status: {template: {revision: new, state: Proven}, "+conditions(1, "Ready True Ready")+"}")
+	c.put(ours, "WorkerPool", "mailers", "status: {observedGeneration: 2, template: {revision: new, state: Proven}, "+conditions(1, "Ready True Ready")+"}")
 	require.Contains(t, c.do(0, "restart pool/mailers"), "pool/mailers restarted")
 	require.Contains(t, c.do(0, "rollout status pool/mailers --watch=false"), "has not seen the latest spec")
 	c.put(ours, "WorkerPool", "mailers", "status: {"+conditions(2, "Ready False ProgressDeadlineExceeded", "Degraded True ProgressDeadlineExceeded")+"}")
@@ -183,12 +183,14 @@ func TestCommandsForTheObjectsOfACluster(t *testing.T) {
 	require.NoError(t, c.api.Delete(t.Context(), old))
 	require.Equal(t, "pool/mailers successfully rolled out\n", c.do(0, "rollout status pool/mailers"))
 
-	c.put(ours, "Producer", "jobs", "status: {activePod: null}")
-	c.put(ours, "Producer", "durable", `spec: {queue: {postgres: {urlSecretKeyRef: {name: db, key: url}}}}`)
+	c.put(ours, "Producer", "jobs", "status: {observedGeneration: 2, activePod: null}")
+	c.put(ours, "Producer", "durable", `spec: {queue: {postgres: {urlSecretKeyRef: {name: db, key: url}}}}, status: {observedGeneration: 2}`)
 	require.Contains(t, c.do(0, "restart jobs --yes"), "Warning: the queue is in memory")
 	require.NotContains(t, c.do(0, "restart producer/durable"), "Warning")
 	c.put(ours, "Producer", "durable", "status: {"+conditions(2, "Ready True Ready", "Progressing False Stable")+"}")
 	require.Contains(t, c.do(0, "rollout status durable"), "successfully")
+
+	c.checkPause()
 }
 
 func TestHowLongTheWaitForARolloutLasts(t *testing.T) {

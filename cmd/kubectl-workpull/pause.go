@@ -4,8 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
+
+	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/plugin/site"
 )
 
 func pauseCommand() *cobra.Command {
@@ -27,31 +31,104 @@ func resumeCommand() *cobra.Command {
 	})
 }
 
+type suspendFlags struct {
+	connection
+	suspend bool
+	done    string // "paused" or "resumed"
+	wait    bool
+	timeout time.Duration
+}
+
 func suspendCommand(suspend bool, done string, command *cobra.Command) *cobra.Command {
-	c := new(connection)
+	f := &suspendFlags{suspend: suspend, done: done}
 	command.Args = takes(1, 1)
-	return c.attach(command, poolNames, func(ctx context.Context, arguments []string) error {
-		p, pools, err := c.pools(ctx, arguments[0])
+	command.Long += `
+
+The command waits until the operator has acted, but not for jobs or new workers.
+After the time-out, its exit status is 1, and the change stays in the spec.`
+	command.Flags().BoolVar(&f.wait, "wait", true, "wait for the operator; --wait=false only changes the spec")
+	command.Flags().DurationVar(&f.timeout, "timeout", 30*time.Second, "how long to wait for the operator")
+	return f.attach(command, poolNames, f.run)
+}
+
+func (f *suspendFlags) run(ctx context.Context, arguments []string) error {
+	if f.timeout <= 0 {
+		return fmt.Errorf("--timeout is %s: want a duration such as 2m, or --wait=false", f.timeout)
+	}
+	p, pools, err := f.pools(ctx, arguments[0])
+	if err != nil {
+		return err
+	}
+	if len(pools) == 0 {
+		f.note("%s", noPools(p))
+		return errReported
+	}
+	var failures []error
+	var stored []site.Pool
+	for _, pool := range pools {
+		if err := f.site.Suspend(ctx, pool.Name, f.suspend); err != nil {
+			failures = append(failures, fmt.Errorf("pool/%s: %w", pool.Name, err))
+			continue
+		}
+		if stored = append(stored, pool); pool.SuspendApplier != "" && pool.Suspended != f.suspend {
+			f.note("Warning: the manifest of pool/%s has suspend: %t, so the next apply by %s undoes this. To prevent that, remove the field from the manifest.",
+				pool.Name, pool.Suspended, pool.SuspendApplier)
+		}
+	}
+	pending := f.await(ctx, stored)
+	for _, pool := range stored {
+		if cause := pending[pool.Name]; cause != "" {
+			failures = append(failures, fmt.Errorf("pool/%s is not %s yet, although the change was stored: %s", pool.Name, f.done, cause))
+			continue
+		}
+		changed := pool.Suspended != f.suspend
+		if f.object(map[string]any{"pool": pool.Name, "suspended": f.suspend, "changed": changed}); changed {
+			f.text("pool/%s %s", pool.Name, f.done)
+		} else {
+			f.text("pool/%s unchanged", pool.Name)
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// await waits until the change is in effect. It returns the cause for each pool in which it is not, by name.
+func (f *suspendFlags) await(ctx context.Context, pools []site.Pool) map[string]string {
+	if !f.wait || len(pools) == 0 {
+		return nil
+	}
+	pending := map[string]string{}
+	for _, pool := range pools {
+		pending[pool.Name] = "its status could not be read"
+	}
+	poll(ctx, f.timeout, func(ctx context.Context) bool {
+		current, err := f.site.Pools(ctx)
 		if err != nil {
-			return err
+			return false
 		}
-		if len(pools) == 0 {
-			c.note("%s", noPools(p))
-			return errReported
-		}
-		var failures []error
-		for _, pool := range pools {
-			if err := c.site.Suspend(ctx, pool.Name, suspend); err != nil {
-				failures = append(failures, fmt.Errorf("pool/%s: %w", pool.Name, err))
-				continue
-			}
-			changed := pool.Suspended != suspend
-			if c.object(map[string]any{"pool": pool.Name, "suspended": suspend, "changed": changed}); changed {
-				c.text("pool/%s %s", pool.Name, done)
-			} else {
-				c.text("pool/%s unchanged", pool.Name)
+		left := map[string]string{}
+		for _, pool := range current {
+			switch {
+			case pending[pool.Name] == "":
+			case pool.Suspended != f.suspend:
+				left[pool.Name] = "another writer, such as a GitOps tool, has changed spec.suspend back"
+			case pool.Pending != "":
+				left[pool.Name] = pool.Pending
 			}
 		}
-		return errors.Join(failures...)
+		pending = left
+		return len(pending) == 0
 	})
+	return pending
+}
+
+// poll reports whether done returns true before the time-out. It lets each call finish, so there is at least one.
+func poll(ctx context.Context, timeout time.Duration, done func(context.Context) bool) bool {
+	waiting, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	for pause := 100 * time.Millisecond; !done(ctx); pause = min(2*pause, time.Second) {
+		if httpapi.Sleep(waiting, pause) != nil {
+			return false
+		}
+	}
+	return true
 }

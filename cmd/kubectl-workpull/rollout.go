@@ -17,6 +17,9 @@ import (
 // rolloutInterval is the time between two looks at a rollout.
 const rolloutInterval = time.Second
 
+// restartPatience is how long restart waits for the operator before it warns.
+const restartPatience = 3 * time.Second
+
 var errRolloutTimedOut = errors.New("timed out waiting for the rollout")
 
 type restartFlags struct {
@@ -66,6 +69,9 @@ func (f *restartFlags) run(ctx context.Context, arguments []string) error {
 	}
 	f.object(map[string]any{"object": o.String(), "restarted": true})
 	f.text("%s restarted", o)
+	if !poll(ctx, restartPatience, o.Seen) {
+		f.note("Warning: the operator has not seen the restart yet, so no pod is being replaced. Check that it runs.")
+	}
 	f.note("Wait for it: %s", f.command("rollout", "status", o.String()))
 	return nil
 }

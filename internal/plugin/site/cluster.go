@@ -11,9 +11,9 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
@@ -22,6 +22,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/untyped"
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
 )
 
@@ -198,6 +199,7 @@ func (c *cluster) Pools(ctx context.Context) ([]Pool, error) {
 		if all[i] = poolOf(&object); c.namespace == "" {
 			all[i].Namespace = object.Namespace
 		}
+		all[i].Pending, all[i].SuspendApplier = pending(&object), suspendApplier(&list.Items[i])
 		if b := object.Spec.Budget; b != nil {
 			all[i].Budget = &Budget{Name: b.Name, Namespace: all[i].Namespace}
 		}
@@ -229,14 +231,25 @@ func poolOf(object *v1alpha1.WorkerPool) Pool {
 	return p
 }
 
+// pending says why the value of spec.suspend is not in effect, or returns "".
+func pending(pool *v1alpha1.WorkerPool) string {
+	s := &pool.Status
+	switch ready := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionReady); {
+	case s.ObservedGeneration < pool.Generation:
+		return unseenSpec + "; check that it runs"
+	case ready != nil && ready.Reason == v1alpha1.ReasonInvalidSpec:
+		return "the operator changes nothing until the spec is valid: " + ready.Message
+	case pool.Spec.Suspend && s.ReadyReplicas > s.RetiringReplicas:
+		return display.Counted(int(s.ReadyReplicas-s.RetiringReplicas), "worker") + " can still get jobs; check that the operator reaches the producer"
+	}
+	return ""
+}
+
 // Suspend removes the field to resume a pool, so that a manifest without it is in sync again.
 func (c *cluster) Suspend(ctx context.Context, pool string, suspend bool) error {
 	patch := `{"spec":{"suspend":null}}`
 	if suspend {
 		patch = `{"spec":{"suspend":true}}`
 	}
-	// Without the strict check, an earlier CRD would drop the field and report success.
-	options := metav1.PatchOptions{FieldManager: fieldManager, FieldValidation: metav1.FieldValidationStrict}
-	_, err := c.pools.Patch(ctx, pool, types.MergePatchType, []byte(patch), options)
-	return err
+	return patchUnowned(ctx, c.pools, pool, []byte(patch))
 }

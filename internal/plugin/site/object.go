@@ -10,7 +10,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 
@@ -104,8 +103,19 @@ func (o *Object) pods(ctx context.Context, selector string) ([]corev1.Pod, error
 // Restart changes an annotation of the template, so that the operator replaces the pods.
 func (o *Object) Restart(ctx context.Context, now time.Time) error {
 	patch := fmt.Appendf(nil, `{"spec":{"template":{"metadata":{"annotations":{%q:%q}}}}}`, v1alpha1.AnnotationRestartedAt, now.UTC().Format(time.RFC3339Nano))
-	if _, err := o.resource().Patch(ctx, o.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: fieldManager}); err != nil {
+	if err := patchUnowned(ctx, o.resource(), o.Name, patch); err != nil {
 		return o.cluster.failed(err)
 	}
 	return nil
+}
+
+// Seen reads the object again, and reports whether the operator has seen its spec.
+func (o *Object) Seen(ctx context.Context) bool {
+	switch {
+	case o.read(ctx) != nil:
+		return false
+	case o.Pool != nil:
+		return o.Pool.Status.ObservedGeneration >= o.Pool.Generation
+	}
+	return o.Producer.Status.ObservedGeneration >= o.Producer.Generation
 }

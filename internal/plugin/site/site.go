@@ -128,6 +128,10 @@ type Pool struct {
 	Decision  string `json:"decision,omitempty"`
 	// Problems are the messages of the conditions that are not as they should be.
 	Problems []string `json:"problems,omitempty"`
+	// Pending says why the value of Suspended is not in effect yet. It is empty if it is.
+	Pending string `json:"-"`
+	// SuspendApplier is the tool, such as helm, whose manifest is known to state that value.
+	SuspendApplier string `json:"-"`
 	// Budget is nil unless the pool names one.
 	Budget *Budget `json:"budget,omitempty"`
 }
