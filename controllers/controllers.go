@@ -27,6 +27,7 @@ import (
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/internal/budget"
 	"github.com/workpull/operator/controllers/internal/keys"
+	"github.com/workpull/operator/controllers/internal/teardown"
 	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/producer"
@@ -147,6 +148,9 @@ func setup(mgr ctrl.Manager, options Options, now clock.PassiveClock) error {
 	}
 	budgets := &budget.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Accounts: listener.Budgets, Clock: now}
 	if err := budgets.SetupWithManager(mgr, options.WatchNamespaces); err != nil {
+		return err
+	}
+	if err := (&teardown.Reconciler{Client: mgr.GetClient()}).SetupWithManager(mgr); err != nil {
 		return err
 	}
 	pools := &workerpool.Reconciler{

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// idleTimeout bounds RunsNoJob, for which a reconcile waits.
+	// idleTimeout bounds RunsNoJob and TellNoProducer, for which a reconcile waits.
 	idleTimeout = time.Second
 	// metricsBytes is how much of a worker's metrics is read.
 	metricsBytes = 4 << 20

@@ -74,12 +74,17 @@ func unreadyProgram(pod *corev1.Pod) (program, bool) {
 	if podstate.Ready(pod) || pod.DeletionTimestamp != nil || pod.Status.PodIP == "" || podstate.Ended(pod) {
 		return program{}, false
 	}
+	p, runs := runningProgram(pod)
+	return p, runs && !p.status.Ready
+}
+
+func runningProgram(pod *corev1.Pod) (program, bool) {
 	for i := range pod.Spec.Containers {
 		c := &pod.Spec.Containers[i]
 		port, _ := strconv.Atoi(env(c, podenv.HealthPort))
 		if port > 0 && slices.Contains([]string{podenv.ProducerContainer, podenv.WorkerContainer, podenv.AgentContainer}, c.Name) {
 			p := program{pod: pod, container: c, status: podstate.Container(pod, c.Name), port: port}
-			return p, p.status != nil && p.status.State.Running != nil && !p.status.Ready
+			return p, p.status != nil && p.status.State.Running != nil
 		}
 	}
 	return program{}, false

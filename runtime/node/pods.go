@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
@@ -14,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/runtime/internal/pace"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 const (
@@ -93,6 +96,13 @@ func (p *Pods) Deleted(ctx context.Context, name, uid string) bool {
 			return false
 		}
 	}
+}
+
+// ProducersDeleted reports whether all of a Producer's own pods are being deleted. It asks once, and returns false without
+// an answer.
+func (p *Pods) ProducersDeleted(ctx context.Context, producer string) bool {
+	list, err := p.pods.List(ctx, metav1.ListOptions{LabelSelector: podenv.ProducerSelector(producer), FieldSelector: "status.phase!=Failed,status.phase!=Succeeded"})
+	return err == nil && len(list.Items) > 0 && !slices.ContainsFunc(list.Items, func(pod corev1.Pod) bool { return pod.DeletionTimestamp == nil })
 }
 
 func (p *Pods) failed(name string, err error) {

@@ -229,6 +229,8 @@ const (
 	MetricsPath   = "/metrics"
 	// SummaryPath has a producer's counts and settings. The operator reads them there if the intake has HTTPS or authentication.
 	SummaryPath = "/summary"
+	// NoProducerPath is followed by the pod's UID. A POST tells a draining worker that no producer will come.
+	NoProducerPath = "/no-producer/"
 )
 
 // StartupQuery is a query parameter of LivenessPath, with a duration such as 10s. The program delays its answer until it
@@ -281,4 +283,9 @@ const (
 // WorkerSelector is the label selector of the pods of a producer's pools.
 func WorkerSelector(producer string) string {
 	return "app.kubernetes.io/component=worker,workpull.dev/producer=" + producer
+}
+
+// ProducerSelector is the label selector of a producer's own pods.
+func ProducerSelector(producer string) string {
+	return "app.kubernetes.io/component=producer,workpull.dev/producer=" + producer
 }

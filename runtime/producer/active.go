@@ -229,6 +229,9 @@ func (p *process) delayShutdown(reason error) error {
 	p.logger.Info("shutting down; no longer accepting jobs")
 	timer := p.clock.NewTimer(shutdownDelay)
 	defer timer.Stop()
+	if errors.Is(reason, jobs.ErrStopping) {
+		p.awaitLastOutcomes()
+	}
 	if p.term != nil {
 		p.server.AwaitAnswers(p.clock, shutdownDelay)
 		p.finish()

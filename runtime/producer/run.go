@@ -41,7 +41,8 @@ const (
 )
 
 // Run serves until ctx is done. It then answers the requests in flight and
-// returns, within about 15 seconds.
+// returns, within about 15 seconds. If all pods of a Producer with PostgreSQL are
+// deleted together, it first waits up to 15 seconds for running jobs.
 //
 // It returns an error if the producer cannot start, if dispatching stops, or if
 // another process takes over the queue. An unavailable queue is retried without

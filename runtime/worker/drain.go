@@ -3,6 +3,7 @@ package worker
 import (
 	"context"
 	"math"
+	"net/http"
 	"sync"
 	"time"
 
@@ -73,7 +74,7 @@ func (p *process) drain(interrupt context.CancelFunc) {
 					p.logger.Info("waiting for a producer to confirm finished jobs", "atMost", min(patience, timeout-since.Sub(begun)).Round(time.Second).String())
 				}
 			}
-			if p.clock.Since(since) < patience {
+			if p.clock.Since(since) < patience && (patience != resultPatience || !p.noProducer.Load()) {
 				continue
 			}
 			message := "lost the producer during the drain; exiting"
@@ -84,6 +85,24 @@ func (p *process) drain(interrupt context.CancelFunc) {
 			p.interrupt(interrupt, drained)
 			return
 		}
+	}
+}
+
+// serveNoProducer ends a drain's wait for the next producer. Running jobs go on. The health port has no authentication, so
+// the caller must know the pod's UID.
+func (p *process) serveNoProducer(w http.ResponseWriter, r *http.Request) {
+	if r.PathValue("uid") != p.settings.PodUID {
+		http.NotFound(w, r)
+		return
+	}
+	select {
+	case <-p.draining:
+		if !p.noProducer.Swap(true) {
+			p.logger.Info("the namespace is being deleted; not waiting for another producer")
+		}
+		w.WriteHeader(http.StatusNoContent)
+	default:
+		http.Error(w, "the worker is not draining", http.StatusConflict)
 	}
 }
 

@@ -178,7 +178,26 @@ func TestJobOutlastsAnAbsentProducerAndRunsOnce(t *testing.T) {
 	}
 }
 
-// The namespace is deleted, so no producer comes.
+// tellNoProducer sends the operator's request, and returns the status of the answer.
+func tellNoProducer(t *testing.T, environment map[string]string, uid string) int {
+	t.Helper()
+	response, err := http.Post("http://127.0.0.1:"+environment[podenv.HealthPort]+podenv.NoProducerPath+uid, "", nil)
+	require.NoError(t, err)
+	defer response.Body.Close()
+	return response.StatusCode
+}
+
+func TestWorkerOfADeletedNamespaceEndsWithItsJob(t *testing.T) {
+	t.Parallel()
+	d := drainAlone(t, "Go", podenv.QueueEmbedded)
+	require.Equal(t, http.StatusNotFound, tellNoProducer(t, d.environment, "another"))
+	require.Equal(t, http.StatusNoContent, tellNoProducer(t, d.environment, "uid"))
+	require.True(t, d.lasts(time.Hour), "the job runs on")
+	d.finishJob()
+	require.Less(t, d.end(), 30)
+}
+
+// The Producer is deleted, so no producer comes.
 func TestDrainEndsWithoutAProducer(t *testing.T) {
 	t.Run("a running job has the whole timeout", func(t *testing.T) {
 		t.Parallel()

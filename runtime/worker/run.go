@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -143,6 +144,8 @@ type process struct {
 	leave    context.CancelCauseFunc // begins the drain
 	draining chan struct{}           // closed when the drain begins
 
+	noProducer atomic.Bool // the operator has said that no producer will come
+
 	kill         func(context.Context) // may be nil
 	awaitingKill sync.Map              // the error of each hung *task for which kill was called
 
@@ -168,6 +171,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 		return err
 	}
 	defer health.Close()
+	health.Handle("POST "+podenv.NoProducerPath+"{uid}", p.serveNoProducer)
 
 	role := node.Attached
 	if s.Membership == podenv.MembershipMember {
