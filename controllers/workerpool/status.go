@@ -53,6 +53,7 @@ func makeStatus(s state, out outcome) v1alpha1.WorkerPoolStatus {
 		status.LastGoodRevision = cmp.Or(s.proof.lastGood, status.CurrentRevision)
 	}
 	apply.SetConditions(&status.Conditions, s.pool, s.now, ready, parts.available, parts.progressing, parts.failure, parts.degraded)
+	s.stalling(out).Set(&status.Conditions, s.now)
 	return status
 }
 
