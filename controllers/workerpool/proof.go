@@ -79,7 +79,7 @@ func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
 	p.follow(s, last)
 	p.holds, p.pending, p.awaitsPod, p.wake = false, false, false, time.Time{}
 	if !p.compares() {
-		return p
+		return proof{revision: p.revision, lastGood: p.lastGood, round: round{number: p.round.number}}
 	}
 	p.read(s)
 	switch spec := &s.pool.Spec; {
@@ -115,7 +115,7 @@ func (p *proof) follow(s *state, last v1alpha1.TemplateStatus) {
 		p.lastGood = status.CurrentRevision
 	}
 	if !s.isStored(p.lastGood) { // there is no way back
-		*p = proof{revision: p.revision, round: round{number: p.round.number}}
+		p.lastGood = ""
 	}
 }
 
