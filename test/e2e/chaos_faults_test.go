@@ -63,6 +63,8 @@ var faults = map[chaos.Kind]struct {
 	chaos.OperatorNode:    {inject: (*injection).crashOperatorNode},
 	chaos.APIOutage:       {inject: (*injection).freezeAPIServer},
 	chaos.RestartInOutage: {inject: (*injection).freezeAPIServer},
+	chaos.BadRelease:      {inject: (*injection).releaseBadly},
+	chaos.ServiceOutage:   {inject: (*injection).stopService},
 }
 
 // inject follows a plan, and returns the faults that took place when all have ended.

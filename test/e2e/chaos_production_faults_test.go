@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -11,7 +12,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -113,6 +116,42 @@ func (j *injection) rollOutBadly() {
 			j.Errorf("pod %s has taken over from %s", now.Name, active.Name)
 		}
 	})
+}
+
+func (j *injection) releaseBadly() {
+	j.during("pool workers", func() {
+		release := j.fault.From.Format(time.RFC3339)
+		good := j.deploy("bad "+release, failsJobs)
+		defer j.deploy("fix "+release, doesJobs)
+		j.plugin().refuses(v1alpha1.ReasonJobsFail, rolloutStatus()...)
+		j.awaitWayBack(good)
+	})
+	j.plugin().run("rollout", "status", "pool/workers") // it waits for one long job after another
+}
+
+// stopService compares the attempts' numbers, because the example has too many attempts for a job to die in this time.
+func (j *injection) stopService() {
+	size := func() int32 {
+		p := &v1alpha1.WorkerPool{}
+		j.must(j.get("workers", p), "read the pool")
+		return *p.Spec.Replicas
+	}
+	j.during("all workers", func() {
+		defer j.beginOutage()()
+		<-time.After(chaos.LongestJob) // until then, a job from before the outage can succeed
+		j.awaitJobsFailing(metav1.ConditionTrue, v1alpha1.ReasonCircuitBreakerTripped, brokenResult)
+		workers, from := size(), len(j.recorded())
+		j.keepsJobsFor(j.step.Length)
+		require.LessOrEqual(j, size(), workers, "the pool has grown")
+		probes, attempts := j.recorded()[from:], map[string]int{}
+		require.NotEmpty(j, probes, "no job ran as a probe")
+		for _, r := range probes {
+			attempts[r.Job] = cmp.Or(attempts[r.Job], r.Attempt)
+			require.Equal(j, attempts[r.Job], r.Attempt, "the attempt of job %s", r.Job)
+		}
+		j.Logf("%d jobs ran as probes on %d workers, and %d wait", len(attempts), workers, j.now().Waiting)
+	})
+	j.awaitJobsFailing(metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "")
 }
 
 // drainNodes evicts only Workpull's pods. The database and the caller stay.

@@ -93,7 +93,7 @@ func (w *world) release(hold string) {
 	w.must(os.WriteFile(filepath.Join(w.records, "release-"+hold), nil, 0o644), "release "+hold)
 }
 
-// brokenResult is the result of each attempt at a pod that breakWorker has broken.
+// brokenResult is the result of each attempt that breakWorker, beginOutage or failsJobs makes fail.
 const brokenResult = "the worker is broken"
 
 // breakWorker makes a pod fail every job that it starts from now on, at once, until mend is called.
@@ -103,6 +103,14 @@ func (w *world) breakWorker(pod *corev1.Pod) (mend func()) {
 	file := filepath.Join(w.records, "broken-"+string(pod.UID))
 	w.must(os.WriteFile(file, nil, 0o644), "break pod "+pod.Name)
 	return func() { w.must(os.RemoveAll(file), "mend pod "+pod.Name) }
+}
+
+// beginOutage makes all pods fail every job that they start, until end is called.
+func (w *world) beginOutage() (end func()) {
+	w.Helper()
+	file := filepath.Join(w.records, "outage")
+	w.must(os.WriteFile(file, nil, 0o644), "begin the outage")
+	return func() { w.must(os.RemoveAll(file), "end the outage") }
 }
 
 // releaseAll lets every job end, so that no worker has to be killed.

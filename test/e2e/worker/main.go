@@ -57,7 +57,7 @@ type record struct {
 // holdPoll is how often a held job looks for its release.
 const holdPoll = 5 * time.Millisecond
 
-// errBroken fails every job while the file broken-<the pod's UID> is among the records.
+// errBroken fails every job if E2E_BROKEN is set, and while the file broken-<the pod's UID> or outage is among the records.
 var errBroken = errors.New("the worker is broken")
 
 type recorder struct {
@@ -132,7 +132,7 @@ func (r *recorder) handle(ctx context.Context, job *worker.Job) error {
 }
 
 func (r *recorder) do(ctx context.Context, job *worker.Job) error {
-	if _, err := os.Stat(filepath.Join(r.dir, "broken-"+r.uid)); err == nil {
+	if os.Getenv("E2E_BROKEN") != "" || r.hasFile("broken-"+r.uid, "outage") {
 		return errBroken
 	}
 	var w work
@@ -160,7 +160,7 @@ func (r *recorder) do(ctx context.Context, job *worker.Job) error {
 	}
 	ticker := time.NewTicker(holdPoll)
 	defer ticker.Stop()
-	for !r.released(w.Hold) {
+	for !r.hasFile("release-"+w.Hold, "release") {
 		select {
 		case <-ticker.C:
 		case <-ctx.Done():
@@ -170,8 +170,9 @@ func (r *recorder) do(ctx context.Context, job *worker.Job) error {
 	return nil
 }
 
-func (r *recorder) released(hold string) bool {
-	for _, name := range []string{"release-" + hold, "release"} {
+// hasFile reports whether a file with one of the names is among the records.
+func (r *recorder) hasFile(names ...string) bool {
+	for _, name := range names {
 		if _, err := os.Stat(filepath.Join(r.dir, name)); !errors.Is(err, fs.ErrNotExist) {
 			return true
 		}

@@ -55,6 +55,9 @@ func TestEachRuleCanBeViolated(t *testing.T) {
 		"missing kind":         {func(o *Outcome) { o.Faults[0].Kind = Evict }, "no worker-kill took place"},
 		"kill of an idle pod":  {func(o *Outcome) { o.Faults[0].Pod = "c" }, "had no effect"},
 		"broken in vain":       {func(o *Outcome) { o.Attempts[1].Broken = false }, "had no effect"},
+		"outage without a failure": {func(o *Outcome) {
+			o.Faults = append(o.Faults, Fault{Kind: ServiceOutage, From: second(500), To: second(600)})
+		}, "had no effect"},
 		"a failed attempt is no run": {func(o *Outcome) {
 			o.Attempts = append(o.Attempts, Attempt{Job: "j", Pod: "b", Node: "node3", Start: second(90), End: second(90), Broken: true})
 		}, ""},

@@ -124,15 +124,15 @@ worker pods created: %d, of at most %d`,
 	return summary, violations
 }
 
-// podBound is maxReplicas × (peaks of the load + lost or drained nodes of workers) + the number of other faults.
-// A peak can grow the pool to its limit, and a node can have all of its pods.
+// podBound is maxReplicas × (peaks of the load + lost or drained nodes of workers + new templates) + the number of other faults.
+// A peak can grow the pool to its limit, and a node can have all of its pods. The backlog after an outage is a peak.
 func (o Outcome) podBound() int {
 	bound := o.MaxReplicas * int((o.Duration+wave-1)/wave)
 	for _, f := range o.Faults {
 		switch f.Kind {
-		case LongCut, CrashNode, OperatorNode:
+		case LongCut, CrashNode, OperatorNode, ServiceOutage:
 			bound += o.MaxReplicas
-		case Drains:
+		case Drains, BadRelease:
 			bound += 2 * o.MaxReplicas
 		default:
 			bound++
@@ -193,6 +193,9 @@ func (f Fault) hits(a Attempt) bool { return f.Pod == a.Pod || f.Node == a.Node 
 
 // hitAJob reports whether a fault of a pod or node met a running job, or a broken worker failed one.
 func (o Outcome) hitAJob(f Fault) bool {
+	if f.Kind == BadRelease || f.Kind == ServiceOutage {
+		return slices.ContainsFunc(o.Attempts, func(a Attempt) bool { return a.Broken && a.Start.After(f.From) && a.Start.Before(f.To) })
+	}
 	if f.Pod == "" && f.Node == "" || f.Kind == CrashNode || f.Kind == OperatorNode { // that node has the producer, and may have no worker
 		return true
 	}

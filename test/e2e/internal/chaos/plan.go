@@ -49,12 +49,15 @@ var lengths = map[Kind][2]time.Duration{
 	CrashNode:       {25 * time.Second, 60 * time.Second},
 	OperatorNode:    {25 * time.Second, 60 * time.Second},
 	APIOutage:       {20 * time.Second, 30 * time.Second},
+	ServiceOutage:   {30 * time.Second, 45 * time.Second}, // after the circuit breaker has opened
 	RestartInOutage: {20 * time.Second, 30 * time.Second},
 }
 
 const (
 	// Shortest is the least duration of a run.
 	Shortest = 3 * time.Minute
+	// LongestJob bounds the length of a job.
+	LongestJob = 40 * time.Second
 	// round is the time in which each kind of fault occurs once. A short run has two shorter rounds.
 	round = 4 * time.Minute
 	// No fault is planned for the first and the last part of a run.
@@ -146,7 +149,7 @@ func newJob(random *rand.Rand, n int) Job {
 	case percent < 98:
 		return Job{fmt.Sprint("medium-", n), between(random, time.Second, 5*time.Second), bytes}
 	default: // some outlast a lease, and some a drain
-		return Job{fmt.Sprint("long-", n), between(random, 10*time.Second, 40*time.Second), bytes}
+		return Job{fmt.Sprint("long-", n), between(random, 10*time.Second, LongestJob), bytes}
 	}
 }
 

@@ -23,12 +23,14 @@ const (
 	OperatorNode    Kind = "operator-node-crash" // the node with the leading operator and the active producer loses its power
 	APIOutage       Kind = "api-outage"          // the API server is frozen
 	RestartInOutage Kind = "restart-in-outage"   // SIGKILL of the active producer while the API server is frozen
+	BadRelease      Kind = "bad-release"         // the pool's new template fails every job; a corrected one follows
+	ServiceOutage   Kind = "service-outage"      // all workers fail every job
 )
 
 // ProductionKinds has every kind of fault of the production set-up.
 var ProductionKinds = slices.Concat(Kinds, []Kind{
 	DatabaseAway, DatabaseCut, Promotion, NewPassword, Rollout, BadRollout, Drains, CrashNode,
-	FreezeProducer, OperatorNode, APIOutage, RestartInOutage,
+	FreezeProducer, OperatorNode, APIOutage, RestartInOutage, BadRelease, ServiceOutage,
 })
 
 // ParseKinds returns the kinds that a list names, separated by commas. An empty list is ProductionKinds.
