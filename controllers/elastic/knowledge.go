@@ -44,9 +44,12 @@ func (n *knowledge) jobs() *scaling.Snapshot {
 		Urgent: number(s.Urgent), Alone: number(s.Alone), InSources: number(s.InSources),
 	}
 	out.UrgentLifetime, _ = s.UrgentLifetime.Get()
+	out.BreakerTripped = s.BreakerTripped.Is(true)
+	out.FailingFor, _ = s.FailingFor.Get()
+	out.Session, _ = s.Session.Get()
 	if confirmed, known := s.Confirmed.Get(); known {
 		rejected, _ := s.Rejected.Get()
-		out.Ended = new(confirmed + rejected)
+		out.Confirmed, out.Ended = confirmed, new(confirmed+rejected)
 	}
 	// OldestAge leaves out buffered jobs, and UnstartedAge includes blocked ones.
 	out.Waited, _ = s.OldestAge.Get()

@@ -28,6 +28,7 @@ func TestDecisionsGetEveryNumberOfTheProducer(t *testing.T) {
 	s.Blocked, s.FullGroups[0].Slots, s.BlockedRate = control.Some(1), 5, control.Some(0.5)
 	s.Urgent, s.UrgentLifetime, s.Alone = control.Some(2), control.Some(time.Second), control.Some(3)
 	s.Confirmed, s.Rejected = control.Some[uint64](20), control.Some[uint64](1)
+	s.BreakerTripped, s.FailingFor, s.Session = control.Some(true), control.Some(time.Minute), control.Some[uint64](3)
 	s.OldestAge, s.UnstartedAge = control.Some(time.Second), control.Some(time.Minute)
 	n.rejections, n.arrival = ptr.To(9.0), heard.Add(-time.Minute)
 	require.Equal(t, &scaling.Snapshot{
@@ -37,6 +38,7 @@ func TestDecisionsGetEveryNumberOfTheProducer(t *testing.T) {
 		NextDue:   new(heard.Add(time.Minute)),
 		RateLimit: 2.5, NextStart: new(heard.Add(time.Hour)), Blocked: 1, FullGroups: s.FullGroups, BlockedRate: 0.5, DeclinedInARow: 12, DeadlineSlots: 7, AvoidedSlots: 4,
 		Urgent: 2, UrgentLifetime: time.Second, Alone: 3, Ended: new(uint64(21)), Waited: time.Second,
+		BreakerTripped: true, FailingFor: time.Minute, Session: 3, Confirmed: 20,
 	}, n.jobs())
 
 	s.Blocked = control.Some(0)

@@ -44,6 +44,9 @@ func (d *deciding) describeNeed(v *view, out *Decision) {
 		out.Minimum = min(v.bounds.min.pods, out.Desired)
 	}
 	out.Need = min(max(v.share+v.kept(), v.bounds.min.pods), out.Desired)
+	if o := v.outage; d.outage.Lasting && o.most > 0 {
+		out.Need = min(max(out.Need, o.least), max(o.forProbes, v.bounds.min.pods), out.Desired)
+	}
 	if v.counts.Stuck+v.counts.Failing == 0 {
 		return
 	}

@@ -21,13 +21,15 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 		d.leaving += v.leaving
 	}
 	d.takeTurns()
+	d.outage = producer.History.Outage.advance(producer.Snapshot, now)
 	d.demand = demandOf(producer.Snapshot, d.leaving, producer.History)
 	if producer.silent(now) {
 		d.demand = demand{arrivals: d.demand.arrivals, jobTime: d.demand.jobTime, residual: d.demand.residual, queuedTime: d.demand.jobTime}
 	}
-	history := History{Pools: make(map[string]PoolHistory, len(pools)), Progress: d.progress(), Pace: d.demand.pace,
+	history := History{Pools: make(map[string]PoolHistory, len(pools)), Progress: d.progress(), Pace: d.pace(), Outage: d.outage,
 		JobTime: secondsOf(d.demand.jobTime), Residual: secondsOf(d.demand.residual), GoneSince: producer.goneSince(now)}
 	d.awaitRate()
+	d.sizeForOutage()
 	d.expectScheduled()
 	history.Expected = d.expected
 	d.hand(history.Progress.most())
@@ -63,6 +65,7 @@ type deciding struct {
 	leaving   int // jobs of workers that leave
 	demand    demand
 	supply    supply
+	outage    Outage
 	views     []*view
 	dueSoon   bool      // the demand is a scheduled job
 	rateSpent bool      // the rate limit allows no start soon
@@ -70,9 +73,21 @@ type deciding struct {
 	expected  time.Time // History.Expected
 }
 
+// pace returns the pace to remember. The probes of an outage say nothing about the jobs after it.
+func (d *deciding) pace() Pace {
+	p, last := d.demand.pace, d.producer.History.Pace
+	if d.outage.Lasting {
+		p.Busy, p.Variance, p.PerSlot = last.Busy, last.Variance, 0
+	}
+	return p
+}
+
 func (d *deciding) progress() Progress {
 	last := d.producer.History.Progress
-	if d.unknown || d.producer.Gone {
+	if d.outage.Lasting {
+		return Progress{} // the outage limits the throughput, not the slots
+	}
+	if d.unknown || d.producer.Gone || d.outage.Tripped {
 		return last
 	}
 	ready := 0
@@ -221,11 +236,11 @@ func (d *deciding) arrivedWithin(idle time.Duration) bool {
 }
 
 // target returns the number of pods that the pool is to have. It starts with the number that the jobs
-// need and applies, in this order, an unknown producer, idle time and stabilization, policies, and
+// need and applies, in this order, an outage, an unknown producer, idle time and stabilization, policies, and
 // the bounds.
 func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 	a, base, present := v.Autoscaling, v.base, v.counts.Present
-	wanted := v.wanted()
+	wanted := d.withinOutage(v, v.wanted())
 	v.counts.Wanted = wanted
 	limited := func(n int, by Limit) {
 		if n != wanted {
@@ -248,6 +263,8 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 	needed := v.needed()
 	if d.unknown {
 		needed = wanted
+	} else if d.outage.Lasting {
+		needed = max(needed, v.outage.least) // the idle timeout begins when the outage ends
 	}
 	down := window(a.ScaleDown)
 	h.Peaks = remember(h.Peaks, v.withFinishing(needed), d.now, d.now.Add(-max(a.IdleTimeout, down)), more)
@@ -259,6 +276,9 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 		limited(max(wanted, min(a.SpareReplicas, v.bounds.max.pods)), RecentArrival)
 	} else if v.share > 0 && float64(v.slotsOf(v.share)) == v.whole && v.cappedBy == Unlimited && d.arrivedWithin(a.IdleTimeout) {
 		limited(max(wanted, min(v.share+1+v.spare, base, present)), RecentArrival) // running jobs take every slot
+	}
+	if v.outage.most > 0 && !d.unknown {
+		limited(min(wanted, v.outage.most), CircuitBreaker) // no spare worker is added either
 	}
 	if h.Suspended && !v.Suspend {
 		base = min(base, wanted) // the workers that it had before have left long ago

@@ -14,6 +14,8 @@ type History struct {
 	Progress Progress
 	// Pace is how fast jobs have moved through the slots.
 	Pace Pace
+	// Outage is zero unless the circuit breaker has tripped.
+	Outage Outage
 	// JobTime and Residual are the last that were measured, or zero.
 	JobTime, Residual time.Duration
 	// GoneSince is when the producer was first seen to be gone. It is zero while the producer

@@ -47,6 +47,8 @@ func reason(v *view, d *Decision, shared bool, idle string) string {
 		return sentences(v.demandInWords(n, idle, "fewer workers"), boundInWords(v, d))
 	case UntriedTemplate:
 		return sentences(idle, "1 worker tries the template.")
+	case CircuitBreaker:
+		return sentences(fmt.Sprintf("No job succeeds, so the producer's circuit breaker holds the pool at %s.", counted(d.Desired, "worker")), removal(d, "surplus worker"))
 	case NoProgress:
 		return sentences(v.demandInWords(n, idle, "more workers"), "The last scale-up did not increase throughput.")
 	default:

@@ -46,6 +46,7 @@ type view struct {
 	spare        int     // workers to keep beside the share
 	full         int     // the share if no pod were stuck or refused; 0 if none is
 	limit        Limit
+	outage       outageSize
 }
 
 // survey counts the pods of a pool and sets its bounds.
