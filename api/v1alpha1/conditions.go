@@ -37,6 +37,14 @@ const (
 	// WorkerPool: yes
 	ConditionReplicaFailure = "ReplicaFailure"
 
+	// ConditionJobsFailing: Several jobs of the Producer have failed, and none has succeeded since. The message has their
+	// commonest reason. It affects neither Ready nor Degraded, so you can roll out a fix. It is absent while the producer
+	// does not answer, or if its image is v0.4.0 or older.
+	//
+	// Producer: yes
+	// WorkerPool: yes
+	ConditionJobsFailing = "JobsFailing"
+
 	// ConditionSecured: The pods have mutual TLS, and the intake authenticates its clients. It does not affect Ready.
 	//
 	// Producer: yes
@@ -149,8 +157,8 @@ const (
 
 	// ReasonAsExpected: There is no known fault to fix.
 	//
-	// Producer: Degraded=False
-	// WorkerPool: Degraded=False
+	// Producer: Degraded=False, JobsFailing=False
+	// WorkerPool: Degraded=False, JobsFailing=False
 	ReasonAsExpected = "AsExpected"
 
 	// ReasonNoFailure: No pod is failing, and the API server refuses none. A new pod may still be waiting briefly for a
@@ -265,6 +273,19 @@ const (
 	//
 	// Producer: Degraded=True, Ready=False
 	ReasonSourceFailing = "SourceFailing"
+
+	// ReasonNoJobSucceeds: Jobs have failed for 30 s with no success in between, and no circuit breaker holds the others back.
+	//
+	// Producer: JobsFailing=True
+	// WorkerPool: JobsFailing=True
+	ReasonNoJobSucceeds = "NoJobSucceeds"
+
+	// ReasonCircuitBreakerTripped: So many jobs have failed in a row that delivery.circuitBreaker assumes an outage. Jobs
+	// keep their attempts, and pools do not grow, until a job succeeds.
+	//
+	// Producer: JobsFailing=True
+	// WorkerPool: JobsFailing=True
+	ReasonCircuitBreakerTripped = "CircuitBreakerTripped"
 
 	// ReasonContainerConfigError: The kubelet cannot configure a container. The container refers to a Secret or
 	// ConfigMap that does not exist, its image runs as root, or its memory limit is less than 256 KiB.

@@ -102,7 +102,7 @@ type ProducerStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// The conditions Ready, Available, Progressing, Degraded and Secured.
+	// The conditions Ready, Available, Progressing, Degraded, JobsFailing and Secured.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -266,7 +266,7 @@ type WorkerPoolStatus struct {
 	// +optional
 	LastDecision *ScalingDecision `json:"lastDecision,omitempty"`
 
-	// The conditions Ready, Available, Progressing, ReplicaFailure and Degraded.
+	// The conditions Ready, Available, Progressing, ReplicaFailure, JobsFailing and Degraded.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -53,6 +53,8 @@ type Jobs struct {
 	Silent bool
 	// IgnoresLimits: the producer is of a release without a rate limit and groups.
 	IgnoresLimits bool
+	// Failures is zero before the first answer.
+	Failures Failures
 	// Pod is the active pod, if it has answered by the transport that it should have.
 	Pod types.UID
 	// LacksTLS: the active pod should have mutual TLS, and has answered without it.
@@ -90,6 +92,7 @@ func (r *Reconciler) Jobs(producer types.NamespacedName) Jobs {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	jobs := jobsOf(l.snapshot)
+	jobs.Failures = l.failures
 	jobs.Silent = time.Since(l.heard) >= control.StaleAfter
 	if c := l.connection; c != nil {
 		if jobs.LacksTLS = c.plain; c.answered {

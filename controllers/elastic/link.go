@@ -105,6 +105,7 @@ type link struct {
 	unready    unready                  // pods that the producer is to choose last
 	running    map[types.UID]RunningJob // of the last answer
 	before     Jobs                     // the last answer of the session before
+	failures   Failures                 // of the last answer, or of the session before
 	jobsDue    time.Time                // when the last request of jobsChanged is due
 	ended      []types.UID              // ended pods not yet reported
 	attended   time.Time                // when the Producer was last reconciled
@@ -191,11 +192,12 @@ func (l *link) hear(from Control, v control.View) {
 	pause := time.Until(l.reported.Add(reportInterval))
 	if v.Snapshot != nil && v.Heard.After(l.heard) {
 		woken := starved(v.Snapshot) && !starved(l.snapshot)
-		if l.snapshot == nil || l.snapshot.Session != v.Snapshot.Session ||
-			*countsOf(l.snapshot) != *countsOf(v.Snapshot) || time.Since(l.heard) >= control.StaleAfter {
+		recounted := l.snapshot == nil || l.snapshot.Session != v.Snapshot.Session ||
+			*countsOf(l.snapshot) != *countsOf(v.Snapshot) || time.Since(l.heard) >= control.StaleAfter
+		l.note(v)
+		if l.noteFailures() || recounted {
 			l.announceJobs(time.Now())
 		}
-		l.note(v)
 		l.expiry.Reset(control.StaleAfter)
 		changed = l.differs(v.Heard) || len(l.ended) > 0 || l.unready.differs(l.holdings)
 		if l.scales || len(l.retired) > 0 {

@@ -402,3 +402,40 @@ func TestAvailableSaysThatAnOlderProducerIgnoresItsLimits(t *testing.T) {
 	s.jobs.IgnoresLimits = false
 	require.NotContains(t, available(s).Message, "ignores")
 }
+
+func TestAvailableSaysThatAnOlderProducerIgnoresItsCircuitBreaker(t *testing.T) {
+	s := testState(deployed)
+	s.producer.Spec.Delivery.CircuitBreaker = &v1alpha1.CircuitBreaker{}
+	require.NotContains(t, available(s).Message, "ignores", "it has not answered yet")
+	s.jobs.Counts = &v1alpha1.JobCounts{}
+	require.Contains(t, available(s).Message, "it ignores delivery.circuitBreaker")
+	s.jobs.Failures.Reported = true
+	require.NotContains(t, available(s).Message, "ignores")
+}
+
+func TestJobsFailingChangesNoOtherCondition(t *testing.T) {
+	s := testState(deployed)
+	s.jobs.Counts = &v1alpha1.JobCounts{}
+	others := makeStatus(s, outcome{}).Conditions
+	next := func() *metav1.Condition {
+		s.producer.Status = makeStatus(s, outcome{})
+		require.Subset(t, s.producer.Status.Conditions, others)
+		return meta.FindStatusCondition(s.producer.Status.Conditions, v1alpha1.ConditionJobsFailing)
+	}
+	require.Nil(t, next(), "an older producer")
+	f := &s.jobs.Failures
+	f.Reported = true
+	require.Equal(t, metav1.ConditionFalse, next().Status)
+	f.Failing, f.Reason = true, "100%\ndown\x1b"
+	require.Equal(t, v1alpha1.ReasonNoJobSucceeds, next().Reason)
+	require.Contains(t, next().Message, "circuitBreaker is not set; the commonest reason is: 100% down\ufffd")
+	f.Overdrawn = true
+	require.True(t, mayWait(s.producer.Status, makeStatus(s, outcome{}), outcome{}))
+	require.Contains(t, next().Message, "used up the producer's memory")
+	f.Tripped = true
+	require.Equal(t, v1alpha1.ReasonCircuitBreakerTripped, next().Reason)
+	s.jobs = testState(deployed).jobs
+	require.Equal(t, metav1.ConditionTrue, next().Status, "a new operator")
+	s.jobs.Silent = true
+	require.Nil(t, next())
+}

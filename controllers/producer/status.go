@@ -42,11 +42,12 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 	status.Sources = s.relays.Status(status.Sources, out.refusedRelays, s.now)
 	r, d = withSources(&s, status.Sources, r, d)
 	apply.SetConditions(&status.Conditions, s.producer, s.now, r, a, p, d, secured(s, status.Transport))
+	setJobsFailing(&status, &s)
 	return status
 }
 
-// mayWait reports whether the write of a status can be delayed: it differs at most in the counts, and in the text of a refusal or
-// of a source's fault. That text may change with each attempt, and each write of the status causes the next attempt.
+// mayWait reports whether the write of a status can be delayed: it differs at most in the counts, and in the text of a refusal,
+// of a source's fault or of failing jobs. That text may change with each attempt, and each write of the status causes the next attempt.
 func mayWait(before, after v1alpha1.ProducerStatus, out outcome) bool {
 	before.Jobs, before.Conditions = after.Jobs, slices.Clone(before.Conditions)
 	if sameSourceStates(before.Sources, after.Sources) {
@@ -54,7 +55,7 @@ func mayWait(before, after v1alpha1.ProducerStatus, out outcome) bool {
 	}
 	for i := range before.Conditions {
 		c := meta.FindStatusCondition(after.Conditions, before.Conditions[i].Type)
-		if c != nil && (len(out.refused) > 0 || out.unprotected != nil || out.keysRefused || c.Reason == v1alpha1.ReasonSourceFailing) {
+		if c != nil && (len(out.refused) > 0 || out.unprotected != nil || out.keysRefused || c.Reason == v1alpha1.ReasonSourceFailing || c.Type == v1alpha1.ConditionJobsFailing) {
 			before.Conditions[i].Message = c.Message
 		}
 	}
@@ -65,7 +66,7 @@ func available(s state) metav1.Condition {
 	if s.activePod() != "" {
 		return metav1.Condition{
 			Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue,
-			Reason: v1alpha1.ReasonReady, Message: "the producer is accepting jobs" + claimRemark(&s) + limitsRemark(&s) + nodeRemark(&s),
+			Reason: v1alpha1.ReasonReady, Message: "the producer is accepting jobs" + claimRemark(&s) + limitsRemark(&s) + breakerRemark(&s) + nodeRemark(&s),
 		}
 	}
 	c := metav1.Condition{

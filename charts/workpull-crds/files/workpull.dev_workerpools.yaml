@@ -7244,8 +7244,8 @@ spec:
                 format: int32
                 type: integer
               conditions:
-                description: The conditions Ready, Available, Progressing, ReplicaFailure
-                  and Degraded.
+                description: The conditions Ready, Available, Progressing, ReplicaFailure,
+                  JobsFailing and Degraded.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

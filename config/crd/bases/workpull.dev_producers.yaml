@@ -12226,8 +12226,8 @@ spec:
                   it is the pod that holds the Lease.
                 type: string
               conditions:
-                description: The conditions Ready, Available, Progressing, Degraded
-                  and Secured.
+                description: The conditions Ready, Available, Progressing, Degraded,
+                  JobsFailing and Secured.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

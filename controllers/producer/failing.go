@@ -1,0 +1,51 @@
+package producer
+
+import (
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/internal/display"
+)
+
+// setJobsFailing sets the condition JobsFailing, or removes it if nothing is known. The Producer's pools copy it.
+func setJobsFailing(status *v1alpha1.ProducerStatus, s *state) {
+	switch {
+	case status.Jobs != nil && s.jobs.Counts == nil: // a new operator keeps it for as long as the stored counts
+	case status.Jobs == nil || !s.jobs.Failures.Reported:
+		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionJobsFailing)
+	default:
+		apply.SetConditions(&status.Conditions, s.producer, s.now, jobsFailing(s))
+	}
+}
+
+func jobsFailing(s *state) metav1.Condition {
+	f := s.jobs.Failures
+	c := metav1.Condition{
+		Type: v1alpha1.ConditionJobsFailing, Status: metav1.ConditionTrue,
+		Reason: v1alpha1.ReasonNoJobSucceeds, Message: "jobs of Producer " + s.producer.Name + " fail, and none succeeds",
+	}
+	switch {
+	case !f.Failing:
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "the producer reports no series of failed jobs"
+	case f.Tripped:
+		c.Reason = v1alpha1.ReasonCircuitBreakerTripped
+		c.Message += "; the circuit breaker has tripped, so they keep their attempts and pools do not grow"
+	case s.producer.Spec.Delivery.CircuitBreaker == nil:
+		c.Message += "; they use up their attempts, because delivery.circuitBreaker is not set"
+	}
+	if f.Overdrawn {
+		c.Message += "; failed jobs have used up the producer's memory, so few new jobs start"
+	}
+	c.Message += display.Optional("; the commonest reason is: %s", f.Reason)
+	return c
+}
+
+// breakerRemark says that the producer ignores its circuit breaker, as the end of a message.
+func breakerRemark(s *state) string {
+	if s.producer.Spec.Delivery.CircuitBreaker == nil || s.jobs.Counts == nil || s.jobs.Failures.Reported {
+		return ""
+	}
+	return "; it ignores delivery.circuitBreaker, which needs an image later than v0.4.0"
+}
