@@ -45,6 +45,8 @@ type state struct {
 	leftOut         field.ErrorList
 	replicasWarning string // a warning that spec.replicas is ignored, or ""
 	producer        bool   // exists and is not being deleted
+	// jobsFailing is the Producer's condition of that name, or nil.
+	jobsFailing *metav1.Condition
 	// producerWaits is why the producer is not available, or "".
 	producerWaits string
 	producerSince time.Time // when it became available
@@ -119,6 +121,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	}
 	s.producer = err == nil && producer.GetDeletionTimestamp() == nil
 	s.readAvailability(producer)
+	s.jobsFailing = jobsFailingOf(producer)
 	if err != nil {
 		s.producerWaits = "it does not exist yet"
 	}

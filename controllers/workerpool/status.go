@@ -51,6 +51,7 @@ func makeStatus(s state, out outcome) v1alpha1.WorkerPoolStatus {
 		status.Template, status.CurrentRevision = &s.template, s.rolledOut()
 	}
 	apply.SetConditions(&status.Conditions, s.pool, s.now, ready, parts.available, parts.progressing, parts.failure, parts.degraded)
+	s.copyJobsFailing(&status)
 	return status
 }
 
