@@ -25,6 +25,9 @@ func (e *evidence) onlyFails() bool { return e.Failed > 0 && e.Confirmed == 0 }
 
 func (e *evidence) failsOften() bool { return e.Failed*jobsToProve > e.Confirmed }
 
+// works is what a template needs to become the last good one if it is replaced before its proof.
+func (e *evidence) works() bool { return e.Confirmed > 0 && !e.failsOften() }
+
 // suspect reports whether the last good template should try the jobs.
 func (e *evidence) suspect() bool {
 	stuck := e.Stuck > e.Recovered+e.Cleared+e.RescuedStuck

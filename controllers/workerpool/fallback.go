@@ -88,7 +88,8 @@ func (s *state) replaceCanaries() {
 	case s.lastGoodLacksRoom || slices.ContainsFunc(canaries, func(w worker) bool { return w.outdated }) || s.limits(len(canaries), false, false).surge == 0:
 		p.round.madeRoom = true
 		s.paused.replace(slices.MinFunc(canaries, func(a, b worker) int {
-			return cmp.Or(compare.TrueFirst(a.class != unscheduled, b.class != unscheduled), s.idleFirst(a, b), leavesBefore(a, b))
+			return cmp.Or(compare.TrueFirst(a.class != unscheduled, b.class != unscheduled), compare.TrueFirst(a.outdated, b.outdated),
+				s.idleFirst(a, b), leavesBefore(a, b))
 		}))
 	}
 }

@@ -3,6 +3,7 @@ package workerpool
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -103,7 +104,7 @@ func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
 func (p *proof) follow(s *state, last v1alpha1.TemplateStatus) {
 	status := &s.pool.Status
 	if p.revision != s.specRevision {
-		if p.failure == "" && p.round.Confirmed > 0 && !p.round.failsOften() {
+		if p.failure == "" && p.round.works() {
 			p.lastGood = p.revision
 		}
 		*p = proof{revision: s.specRevision, lastGood: p.lastGood, round: round{number: p.round.number + 1}}
@@ -112,6 +113,10 @@ func (p *proof) follow(s *state, last v1alpha1.TemplateStatus) {
 		}
 	}
 	if p.lastGood = cmp.Or(p.lastGood, status.LastGoodRevision); !s.isStored(p.lastGood) {
+		p.lastGood = status.CurrentRevision
+	}
+	// The template before may get its first jobs only now.
+	if before := evidence(s.report.Tallies[s.setName(status.CurrentRevision)]); p.compares() && p.failure == "" && status.CurrentRevision != p.revision && before.works() {
 		p.lastGood = status.CurrentRevision
 	}
 	if !s.isStored(p.lastGood) { // there is no way back
@@ -241,14 +246,14 @@ func (p *proof) within(s *state, since time.Time, d time.Duration) bool {
 }
 
 func (p *proof) name(s *state) string {
-	return fmt.Sprintf("%s/%s/%d", s.pool.UID, p.revision, p.round.number)
+	return fmt.Sprintf("%s/%d", s.setName(p.revision), p.round.number)
 }
 
-// canaries returns the sets for the producer. The pods that are leaving with an unproven or failed template have a set of
+// canaries returns the sets for the producer. The pods that are leaving with an unproven or failed template have sets of
 // their own, so that they neither kill a job nor count against spec.template.
 func (s *state) canaries() (sets []canary.Set) {
 	p := &s.proof
-	current, others := canary.Set{Name: p.name(s)}, canary.Set{Name: string(s.pool.UID)}
+	current, others := canary.Set{Name: p.name(s)}, map[string][]string{}
 	for _, w := range s.workers {
 		switch uid, revision := string(w.pod.UID), w.pod.Labels[v1alpha1.LabelRevision]; {
 		case revision == p.lastGood:
@@ -256,17 +261,19 @@ func (s *state) canaries() (sets []canary.Set) {
 		case revision == p.revision && (p.failure == "" || w.present() && !s.replacedForJobs(w)):
 			current.Canaries = append(current.Canaries, uid)
 		case p.lastGood != "":
-			others.Canaries = append(others.Canaries, uid)
+			others[revision] = append(others[revision], uid)
 		}
 	}
 	if p.compares() && (p.failure == "" || p.retrials > 0) {
 		sets = append(sets, current)
 	}
-	if len(others.Canaries) > 0 {
-		sets = append(sets, others)
+	for _, revision := range slices.Sorted(maps.Keys(others)) {
+		sets = append(sets, canary.Set{Name: s.setName(revision), Canaries: others[revision]})
 	}
 	return sets
 }
+
+func (s *state) setName(revision string) string { return string(s.pool.UID) + "/" + revision }
 
 // withRevision returns the present workers of a revision.
 func (s *state) withRevision(revision string) []worker {

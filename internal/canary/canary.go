@@ -74,6 +74,9 @@ type Mark struct {
 	Cleared bool
 }
 
+// FailedIn returns the comparison whose canaries have failed the job last, or nil.
+func (m *Mark) FailedIn() *Comparison { return m.in }
+
 // StuckIn returns the comparison in which the job is stuck, or nil.
 func (m *Mark) StuckIn() *Comparison {
 	if m.failures < stuckAfter {

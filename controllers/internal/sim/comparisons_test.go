@@ -56,6 +56,12 @@ func (p *pod) awaitsFirstJob() bool {
 	return c != nil && c.Confirmed == 0 && len(c.LastGood) > 0
 }
 
+// rescues reports whether canaries have failed a job, and the pod has their last good template.
+func (p *pod) rescues(j *job) bool {
+	_, c := p.role()
+	return c != nil && c == j.mark.FailedIn()
+}
+
 func (p *pod) fails(j *job) bool {
 	return p.failsJobs || p.producer.outage || j.odd && faultOf(&p.Spec) == failsKind
 }

@@ -227,7 +227,7 @@ func (pr *producer) dispatch() {
 		j := pr.waiting[next]
 		var best *pod
 		for _, p := range pr.pods() {
-			if p.registered && !p.retired && p.sickness != pauses && !p.fails(j) && p.hasRoomFor(j) && (best == nil || p.before(best)) {
+			if p.registered && !p.retired && p.sickness != pauses && !p.fails(j) && p.hasRoomFor(j) && (best == nil || p.rescues(j) || !best.rescues(j) && p.before(best)) {
 				best = p
 			}
 		}

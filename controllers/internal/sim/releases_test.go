@@ -188,6 +188,32 @@ func TestBadReleaseGoesBackWithAReleasedProducer(t *testing.T) {
 	})
 }
 
+func TestBadReleaseGoesBackBesideAnotherPool(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil)
+		w.addPool("other", nil, preferred)
+		w.useTemplate()
+		w.deploy(mail, failsJobs)
+		w.endsRollout(20 * time.Second)
+		w.setLoad(trickle)
+		w.goesBack(2 * time.Minute)
+	})
+}
+
+func TestTemplateThatGetsItsFirstJobsWhileItIsReplacedIsTheWayBack(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil)
+		w.useTemplate()
+		w.deploy(mail, healthy)
+		w.endsRollout(20 * time.Second)
+		second := w.pool(mail).Status.CurrentRevision
+		w.deploy(mail, failsJobs)
+		w.setLoad(trickle)
+		w.goesBack(time.Minute)
+		require.Equal(w.t, second, w.pool(mail).Status.CurrentRevision)
+	})
+}
+
 func TestCheckEndsIfTheLastGoodTemplateCannotStart(t *testing.T) {
 	play(t, 10, func(w *world) {
 		w.addPool(mail, nil, noSurge)
@@ -210,6 +236,7 @@ func playReleases(t *testing.T, seed uint64) (log []string) {
 	d := dice{rand.New(rand.NewPCG(seed, 8))}
 	play(t, pick(d, 2, 10), func(w *world) {
 		w.startTime, w.lag = pick(d, 0, 2*time.Second, 30*time.Second), pick(d, w.lag, w.lag, 2*time.Second)
+		w.startTime = max(w.startTime, w.lag) // the operator names a pod to the producer once its cache shows it
 		s := pick(d, shapes...)
 		w.logf("%s; start time %s, lag %s", s.name, w.startTime, w.lag)
 		s.add(w)
