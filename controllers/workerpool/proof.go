@@ -3,13 +3,11 @@ package workerpool
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/internal/canary"
 )
 
 // A template is proven by its jobs (docs/decisions/042-bad-releases.md). Until then its pods are canaries, and the pool
@@ -43,6 +41,7 @@ type proof struct {
 	availableAt, confirmedAt, olderAt time.Time
 	wait                              backoff
 
+	outage   bool   // the last good template has failed jobs too
 	failure  string // why the template has failed, or ""
 	retrials int    // that are left
 
@@ -137,8 +136,8 @@ func (p *proof) read(s *state) {
 	if r.Confirmed > 0 {
 		p.confirmedAt = cmp.Or(p.confirmedAt, s.now)
 	}
-	if r.Rescued > 0 {
-		r.rescuedAt = cmp.Or(r.rescuedAt, s.now)
+	if r.rescuedAt = cmp.Or(r.rescuedAt, s.now); r.Rescued == 0 {
+		r.rescuedAt = time.Time{}
 	}
 	if slices.ContainsFunc(s.withRevision(p.revision), s.available) {
 		p.availableAt = cmp.Or(p.availableAt, s.now)
@@ -155,7 +154,11 @@ func (p *proof) judge(s *state) {
 	unrefuted := r.onlyFails() && r.Rescued > 0 && !p.within(s, r.rescuedAt, refutedWithin) && !slices.ContainsFunc(canaries, s.busy)
 	switch {
 	case r.lastGoodFails(slices.ContainsFunc(s.withRevision(p.lastGood), s.busy)):
+		p.outage = true
 		p.nextRound(s)
+	case unrefuted && p.outage && r.Relapses == 0: // the outage may have ended just before the rescue
+		p.nextRound(s)
+		p.outage, p.wait = false, backoff{}
 	case r.bad() && !promising, unrefuted:
 		if p.failure, p.wait = r.message(), (backoff{}); r.Confirmed == 0 && r.Died == 0 {
 			p.retrials = retrials
@@ -248,32 +251,6 @@ func (p *proof) within(s *state, since time.Time, d time.Duration) bool {
 func (p *proof) name(s *state) string {
 	return fmt.Sprintf("%s/%d", s.setName(p.revision), p.round.number)
 }
-
-// canaries returns the sets for the producer. The pods that are leaving with an unproven or failed template have sets of
-// their own, so that they neither kill a job nor count against spec.template.
-func (s *state) canaries() (sets []canary.Set) {
-	p := &s.proof
-	current, others := canary.Set{Name: p.name(s)}, map[string][]string{}
-	for _, w := range s.workers {
-		switch uid, revision := string(w.pod.UID), w.pod.Labels[v1alpha1.LabelRevision]; {
-		case revision == p.lastGood:
-			current.LastGood = append(current.LastGood, uid)
-		case revision == p.revision && (p.failure == "" || w.present() && !s.replacedForJobs(w)):
-			current.Canaries = append(current.Canaries, uid)
-		case p.lastGood != "":
-			others[revision] = append(others[revision], uid)
-		}
-	}
-	if p.compares() && (p.failure == "" || p.retrials > 0) {
-		sets = append(sets, current)
-	}
-	for _, revision := range slices.Sorted(maps.Keys(others)) {
-		sets = append(sets, canary.Set{Name: s.setName(revision), Canaries: others[revision]})
-	}
-	return sets
-}
-
-func (s *state) setName(revision string) string { return string(s.pool.UID) + "/" + revision }
 
 // withRevision returns the present workers of a revision.
 func (s *state) withRevision(revision string) []worker {

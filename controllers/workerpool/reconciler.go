@@ -132,6 +132,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	book.marking = s.marking
 	p := makePlan(s)
 	out, executeErr := r.execute(ctx, s, p, book)
+	r.nameCreated(s, p, book)
 	status := makeStatus(s, out)
 	r.recordMetrics(&pool, &status, out)
 	wait, err := r.writeStatus(ctx, s, status)

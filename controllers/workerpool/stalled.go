@@ -17,7 +17,7 @@ func (s *state) stalling(out outcome) stalled.Object {
 	if out.scaled {
 		o.Generation--
 	}
-	if s.templateFails() {
+	if s.templateFails() && s.proof.failure == "" {
 		starts := func(w worker) bool { return !w.outdated && w.present() && w.phase() != scaling.Failing }
 		failure := replicaFailure(*s, s.pool.Status, out)
 		o.Recovering = slices.ContainsFunc(s.workers, starts) && s.withTemplateFailure(failure) != failure

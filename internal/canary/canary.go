@@ -41,18 +41,6 @@ type Tally struct {
 	Reason         string
 }
 
-// Plus returns the sum of a tally and a later one.
-func (t Tally) Plus(later Tally) Tally {
-	sums := t.Counts()
-	for i, n := range later.Counts() {
-		*sums[i] += *n
-	}
-	if t.GoodStreak, t.LongestFailure = later.GoodStreak, max(t.LongestFailure, later.LongestFailure); later.Failed > 0 {
-		t.Reason = later.Reason
-	}
-	return t
-}
-
 // Counts returns all counts of the tally. The control service sends them in this order, so a new one must come last.
 func (t *Tally) Counts() []*uint64 {
 	return []*uint64{&t.Confirmed, &t.Failed, &t.Died, &t.Stuck, &t.Recovered, &t.Cleared, &t.Rescued, &t.RescuedStuck,

@@ -138,13 +138,14 @@ func TestReleaseDuringAnOutageIsRolledOutAndJudgedAfterIt(t *testing.T) {
 				w.run(10 * time.Second)
 				w.deploy(mail, f)
 				w.endsRollout(45 * time.Second)
+				w.every(10*time.Second, func() bool { w.submit(1, time.Millisecond); return true })
 				if w.outage = false; f == failsJobs {
-					w.goesBack(3 * time.Minute)
+					w.goesBack(4 * time.Minute)
 				} else {
 					w.run(time.Minute)
 					w.endsRollout(0)
 				}
-				require.Empty(w.t, w.waiting)
+				require.Greater(w.t, w.done, uint64(11))
 			})
 		})
 	}
@@ -236,7 +237,6 @@ func playReleases(t *testing.T, seed uint64) (log []string) {
 	d := dice{rand.New(rand.NewPCG(seed, 8))}
 	play(t, pick(d, 2, 10), func(w *world) {
 		w.startTime, w.lag = pick(d, 0, 2*time.Second, 30*time.Second), pick(d, w.lag, w.lag, 2*time.Second)
-		w.startTime = max(w.startTime, w.lag) // the operator names a pod to the producer once its cache shows it
 		s := pick(d, shapes...)
 		w.logf("%s; start time %s, lag %s", s.name, w.startTime, w.lag)
 		s.add(w)

@@ -1,0 +1,53 @@
+package workerpool
+
+import (
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/canary"
+)
+
+// canaries returns the sets for the producer. The pods that are leaving with an unproven or failed template have sets of
+// their own, so that they neither kill a job nor count against spec.template.
+func (s *state) canaries() (sets []canary.Set) {
+	p := &s.proof
+	current, others := canary.Set{Name: p.name(s)}, map[string][]string{}
+	for _, w := range s.workers {
+		switch uid, revision := string(w.pod.UID), w.pod.Labels[v1alpha1.LabelRevision]; {
+		case revision == p.lastGood:
+			current.LastGood = append(current.LastGood, uid)
+		case revision == p.revision && (p.failure == "" || w.present() && !s.replacedForJobs(w)):
+			current.Canaries = append(current.Canaries, uid)
+		case p.lastGood != "":
+			others[revision] = append(others[revision], uid)
+		}
+	}
+	if p.compares() && (p.failure == "" || p.retrials > 0) {
+		sets = append(sets, current)
+	}
+	for _, revision := range slices.Sorted(maps.Keys(others)) {
+		sets = append(sets, canary.Set{Name: s.setName(revision), Canaries: others[revision]})
+	}
+	return sets
+}
+
+func (s *state) setName(revision string) string { return string(s.pool.UID) + "/" + revision }
+
+// nameCreated adds the pods that a plan has just created to the sets. A worker may get jobs before the cache shows its pod.
+func (r *Reconciler) nameCreated(s state, p plan, book *ledger) {
+	if r.Producers == nil || len(p.create) == 0 || !s.proof.compares() {
+		return
+	}
+	_, revision := s.templateOfNewPods(p.lastGood)
+	s.workers = slices.Clone(s.workers)
+	for _, uid := range slices.Sorted(maps.Keys(book.created)) {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: uid, Labels: map[string]string{v1alpha1.LabelRevision: revision}}}
+		s.workers = append(s.workers, worker{pod: pod, class: unscheduled})
+	}
+	r.Producers.SetCanaries(client.ObjectKeyFromObject(s.pool), s.canaries())
+}
