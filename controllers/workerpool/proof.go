@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
 )
@@ -41,7 +43,7 @@ type proof struct {
 	availableAt, confirmedAt, olderAt time.Time
 	wait                              backoff
 
-	outage   bool   // the last good template has failed jobs too
+	outage   bool   // jobs failed before the template came, or the last good template has failed them too
 	failure  string // why the template has failed, or ""
 	retrials int    // that are left
 
@@ -107,6 +109,7 @@ func (p *proof) follow(s *state, last v1alpha1.TemplateStatus) {
 			p.lastGood = p.revision
 		}
 		*p = proof{revision: s.specRevision, lastGood: p.lastGood, round: round{number: p.round.number + 1}}
+		p.outage = meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionJobsFailing)
 		if last.Revision == p.revision && last.Reason == v1alpha1.ReasonJobsFail {
 			p.failure = last.Message
 		}
