@@ -29,6 +29,8 @@ const (
 	failing      = `source_state{SHOP,state="Failing"}`
 	unknown      = `source_state{SHOP,state="Unknown"}`
 	setAside     = "source_messages_set_aside{SHOP}"
+	rejected     = "jobs_rejected_total{JOBS}"
+	confirmed    = "jobs_confirmed_total{JOBS}"
 )
 
 var alertCases = []alertCase{
@@ -49,6 +51,11 @@ var alertCases = []alertCase{
 	{"producer restarts", hour{available: "1 0 0 1x60", "pool_producer_reachable{BASE}": "1 0 0 0 1x60"}, ""},
 	{"control port blocked", hour{available: "1x60", "pool_producer_reachable{BASE}": "0x60"}, "ProducerUnreachable"},
 	{"wrong image", hour{`pool_condition{BASE,condition="Degraded"}`: "1x60", `pool_condition{BASE,condition="ReplicaFailure"}`: "1x60"}, "PoolDegraded"},
+	{"bad release", hour{`pool_condition{BASE,condition="Degraded",reason="JobsFail"}`: "1x60", `pool_condition{BASE,condition="ReplicaFailure"}`: "1x60"}, "TemplateFailsJobs"},
+	{"outage", hour{"jobs_failing{JOBS}": "0 0 50x18 0x40", rejected: "0+600x20 12000x40", confirmed: "0x20 60+60x40"}, "JobsFailing"},
+	{"few attempts succeed", hour{rejected: "0+600x60", confirmed: "0+20x60"}, "MostAttemptsFailing"},
+	{"half of the attempts succeed", hour{rejected: "0+600x60", confirmed: "0+600x60"}, ""},
+	{"one job is retried", hour{rejected: "0 6+1x59", confirmed: "0x60"}, ""},
 	{"crashing pods are replaced", hour{
 		`pool_condition{BASE,condition="ReplicaFailure",reason="CrashLoopBackOff"}`: strings.Repeat("1 1 1 stale ", 15),
 		`pool_condition{BASE,condition="ReplicaFailure",reason="NoFailure"}`:        strings.Repeat("stale _ _ 0 ", 15),
@@ -230,4 +237,26 @@ func TestEachFaultFiresOneAlert(t *testing.T) {
 	for _, rule := range group.Rules {
 		require.True(t, fired[rule.Alert], "no case fires %s", rule.Alert)
 	}
+}
+
+// Prometheus scrapes and evaluates every 30 s. The first failure comes just after the scrape at 5m. An evaluation can lag
+// 30 s behind a scrape, which promtool does not model, so the alerts must fire by 6m30s.
+func TestFailingJobsAlertWithinTwoMinutes(t *testing.T) {
+	type object = map[string]any
+	var tests []object
+	for alert, series := range map[string]map[string]string{
+		"JobsFailing":         {"jobs_failing": "0x11 50x5"},
+		"MostAttemptsFailing": {"jobs_rejected_total": "0x10 200+300x5", "jobs_confirmed_total": "0+3000x10 30100+10x5"},
+		"TemplateFailsJobs":   {`pool_condition{condition="Degraded",reason="JobsFail"}`: "_x13 1x5"},
+	} {
+		var input []object
+		for name, values := range series {
+			input = append(input, object{"series": "workpull_" + name, "values": values})
+		}
+		tests = append(tests, object{"name": alert, "interval": "30s", "input_series": input, "promql_expr_test": []object{{
+			"expr": `count(ALERTS{alertstate="firing",alertname="Workpull` + alert + `"})`, "eval_time": "6m30s", "exp_samples": []object{{"labels": "{}", "value": 1}},
+		}}})
+	}
+	rules := ruleFile(t, alertsOf(t, monitored))
+	promtool(t, "test", "rules", yamlFile(t, object{"rule_files": []string{rules}, "evaluation_interval": "30s", "tests": tests}))
 }

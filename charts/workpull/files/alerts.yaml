@@ -80,9 +80,21 @@ groups:
           summary: A running Producer is not responding to the operator.
           description: The pools of {{ $labels.namespace }}/{{ $labels.producer }} cannot scale with their load. Check the operator's log for the cause.
 
+      # The operator has already compared the templates, so this alert does not wait.
+      - alert: WorkpullTemplateFailsJobs
+        expr: |
+          max by (namespace, producer, pool) (workpull_pool_condition{condition="Degraded", reason="JobsFail"}) == 1
+          or max by (namespace, producer, pool) (ALERTS{alertname="WorkpullTemplateFailsJobs"})
+            and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: The new template of a WorkerPool fails jobs that its last good template finishes.
+          description: "Correct the template. To see the jobs' error, run: kubectl -n {{ $labels.namespace }} describe workerpool {{ $labels.pool }}"
+
       - alert: WorkpullPoolDegraded
         expr: |
-          max by (namespace, producer, pool) (workpull_pool_condition{condition="Degraded"}) == 1
+          max by (namespace, producer, pool) (workpull_pool_condition{condition="Degraded", reason!="JobsFail"}) == 1
           or max by (namespace, producer, pool) (ALERTS{alertname="WorkpullPoolDegraded"})
             and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
         for: 5m
@@ -99,7 +111,7 @@ groups:
             max_over_time(workpull_pool_condition{condition="ReplicaFailure", reason!="Unschedulable"}[3m])
             or workpull_pool_condition{condition="ReplicaFailure"}
           ) == 1
-          unless on (namespace, pool) ALERTS{alertname="WorkpullPoolDegraded", alertstate="firing"}
+          unless on (namespace, pool) ALERTS{alertname=~"WorkpullPoolDegraded|WorkpullTemplateFailsJobs", alertstate="firing"}
           or max by (namespace, producer, pool) (ALERTS{alertname="WorkpullWorkersFailing"})
             and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
         for: 15m
@@ -163,6 +175,34 @@ groups:
         annotations:
           summary: Jobs are waiting, and no worker is registered.
           description: "To find the cause, run: kubectl -n {{ $labels.namespace }} get workerpools"
+
+      # The producer has already waited for up to 30 s. The range bridges its restart.
+      - alert: WorkpullJobsFailing
+        expr: max by (namespace, producer) (max_over_time(workpull_jobs_failing[2m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Jobs are failing, and none succeeds.
+          description: "To see the commonest reason, run: kubectl -n {{ $labels.namespace }} describe producer {{ $labels.producer }}"
+
+      # irate notices the start, which earlier successes hide from rate. rate keeps the alert from flapping.
+      # The minimum leaves out the retries of a single job.
+      - alert: WorkpullMostAttemptsFailing
+        expr: |
+          max by (namespace, producer) (
+            increase(workpull_jobs_rejected_total[2m]) >= 20
+            and (
+              irate(workpull_jobs_rejected_total[2m]) > 9 * irate(workpull_jobs_confirmed_total[2m])
+              or rate(workpull_jobs_rejected_total[2m]) > 9 * rate(workpull_jobs_confirmed_total[2m])
+            )
+          )
+          unless on (namespace, producer) max_over_time(workpull_jobs_failing[2m]) > 0
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: More than nine in ten attempts are failing.
+          description: "To see the reasons, run: kubectl workpull jobs {{ $labels.producer }} -n {{ $labels.namespace }} --state delayed --by reason"
 
       - alert: WorkpullJobsNotFinishing
         expr: |
