@@ -6,6 +6,7 @@ spec:
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}} # only kubectl workpull may submit, until you add callers
   delivery:
+    circuitBreaker: {} # an outage does not use up attempts
     results: {} # keeps each result of up to 256 KiB for an hour
     maxAttempts: 25 # with this backoff, retries for about 12 hours
     backoff: {max: 1h}

@@ -14,7 +14,7 @@ spec:
   queue: {embedded: {ephemeral: true}}
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}} # only kubectl workpull may submit, until you add callers
-  delivery: {results: {}}
+  delivery: {results: {}, circuitBreaker: {}}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
@@ -40,7 +40,7 @@ spec:
   queue: {embedded: {ephemeral: true}}
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}}
-  delivery: {results: {}}
+  delivery: {results: {}, circuitBreaker: {}}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
@@ -66,7 +66,7 @@ spec:
   queue: {embedded: {ephemeral: true}}
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}}
-  delivery: {results: {}}
+  delivery: {results: {}, circuitBreaker: {}}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool

@@ -10,6 +10,7 @@ spec:
   intake:
     auth: {callers: [{serviceAccount: {name: web}, roles: [Submit, Read]}]}
   delivery:
+    circuitBreaker: {} # an outage does not use up attempts
     results: {}
     jobTimeout: 5m
     groupConcurrency: 4 # no customer takes all workers

@@ -14,6 +14,7 @@ spec:
   intake:
     auth: {callers: [{serviceAccount: {name: web}, roles: [Submit, Read]}]}
   delivery:
+    circuitBreaker: {} # an outage does not use up attempts
     results: {retention: 24h, maxBytes: 1Mi} # the largest order's invoice fits
     jobTimeout: 1m
     maxAttempts: 25 # with this backoff, retries for about 12 hours
