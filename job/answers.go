@@ -53,6 +53,17 @@ type Status struct {
 	GroupConcurrency int `json:"groupConcurrency,omitempty"`
 	// RateLimit is zero without a rate limit.
 	RateLimit RateLimitStatus `json:"rateLimit,omitzero"`
+	// FailingJobs is the number of different jobs that have failed since the last success. It is 0 until several have
+	// failed and 30 s have passed, or the circuit breaker opens. FailingSeconds is the time since the first of these
+	// failures, and FailingReason the first 256 bytes of their commonest reason.
+	FailingJobs    int     `json:"failingJobs,omitempty"`
+	FailingSeconds float64 `json:"failingSeconds,omitempty"`
+	FailingReason  string  `json:"failingReason,omitempty"`
+	// BreakerTripped is true while the circuit breaker assumes an outage. BreakerOpen is true too while only probes run.
+	BreakerTripped bool `json:"breakerTripped,omitempty"`
+	BreakerOpen    bool `json:"breakerOpen,omitempty"`
+	// ShortOfMemory is true while failed jobs have used up the producer's memory, so that few new jobs start.
+	ShortOfMemory bool `json:"shortOfMemory,omitempty"`
 	// ResultRetention and MaxResultBytes say which results are kept. They are 0 if none are.
 	ResultRetention Duration `json:"resultRetention,omitempty"`
 	MaxResultBytes  int      `json:"maxResultBytes,omitempty"`

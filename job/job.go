@@ -89,7 +89,7 @@ type Info struct {
 	Interruptions int `json:"interruptions,omitempty"`
 	// Reason is the error of the last failed attempt of a delayed or dead job.
 	Reason string `json:"reason,omitempty"`
-	// Failures are the last failed attempts of an unfinished job, the oldest first.
+	// Failures are the last failed runs of an unfinished job, the oldest first.
 	Failures []Failure `json:"failures,omitempty"`
 	// Worker is the identity of the worker endpoint that runs the job.
 	Worker string `json:"worker,omitempty"`
@@ -125,7 +125,7 @@ func (j *Info) LastFailure() time.Time {
 	return j.Failures[len(j.Failures)-1].Time
 }
 
-// Failure is one failed attempt of a job.
+// Failure is one failed run of a job. If it was not counted, as in an outage, the next run has the same Attempt.
 type Failure struct {
 	Attempt int `json:"attempt"`
 	// Worker is the identity of the worker endpoint that had the job.

@@ -12,7 +12,7 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// FailedAttempt is one charged attempt of a job.
+// FailedAttempt is one failed run of a job. If it was not charged, the next run has the same number.
 type FailedAttempt = job.Failure
 
 // DeadLetter is a job that is out of attempts, or that a worker answered with Dead.
@@ -23,7 +23,7 @@ type DeadLetter struct {
 	// Attempts counts those that were charged, Interruptions those that were
 	// cut short by a lost node or a worker that had to leave.
 	Attempts, Interruptions int
-	// History has the last 32 charged attempts.
+	// History has the last 32 failed runs.
 	History []FailedAttempt
 	// TypeURL and Payload are the job as it was produced. Payload must not be
 	// changed.

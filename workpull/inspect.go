@@ -124,7 +124,7 @@ type WorkerSnapshot struct {
 	// Uncertain workers are suspended, or there was news of their end: what they
 	// hold they may never have got.
 	Uncertain bool
-	// Failed counts the attempts that were charged to jobs at this worker since it registered.
+	// Failed counts the runs that have failed at this worker since it registered.
 	Failed uint64
 	// Pauses is how often in a row its pod was paused, because it failed jobs that other pods
 	// confirmed. It is 0 again when the pod confirms a job. Pods are named as for RetirePods.

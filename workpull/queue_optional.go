@@ -271,7 +271,7 @@ func (p JobProgress) Counts() ProgressCounts {
 	return ProgressCounts{p.values.Attempt, p.values.Interruptions, p.values.Deaths}
 }
 
-// Failures is a copy of the last charged attempts, the oldest first.
+// Failures is a copy of the last failed runs, the oldest first.
 func (p JobProgress) Failures() []FailedAttempt {
 	return append([]FailedAttempt(nil), p.values.Failures...)
 }

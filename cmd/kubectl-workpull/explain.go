@@ -82,7 +82,7 @@ func (f *explainFlags) run(ctx context.Context, arguments []string) error {
 	return f.explainJob(ctx, p, arguments[1])
 }
 
-// explainLimits says which limits hold a Producer's jobs back. It says nothing if the producer does not answer,
+// explainLimits says which failures and limits hold a Producer's jobs back. It says nothing if the producer does not answer,
 // because the pools must be explained then too.
 func (f *explainFlags) explainLimits(ctx context.Context, name string) {
 	ctx, cancel := context.WithTimeout(ctx, topTimeout)
@@ -93,7 +93,7 @@ func (f *explainFlags) explainLimits(ctx context.Context, name string) {
 	}
 	p.Patience, p.Waiting = 0, nil
 	status, _ := p.Status(ctx)
-	for _, limit := range site.Limits(status) {
+	for _, limit := range append(display.Failing(status), site.Limits(status)...) {
 		f.text("%s", limit)
 	}
 }

@@ -218,7 +218,7 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		if s := r.Status; s != nil && s.Expired > 0 {
 			fmt.Fprintf(&b, "%s: %s expired in the last %s\n", name, display.Counted(int(s.Expired), "job"), display.Since(s.Since))
 		}
-		for _, limit := range site.Limits(r.Status) {
+		for _, limit := range append(display.Failing(r.Status), site.Limits(r.Status)...) {
 			fmt.Fprintf(&b, "%s: %s\n", name, limit)
 		}
 		if !details {

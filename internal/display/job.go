@@ -22,6 +22,7 @@ var whyWaiting = map[job.Detail]string{
 	job.ChildrenFirst: "behind the jobs that handlers have submitted into the full backlog",
 	job.ShortOfTime:   "behind later jobs, because it would probably miss its deadline",
 	job.ShortOfMemory: "because failed jobs have used up the producer's memory",
+	job.CircuitOpen:   "because no job succeeds and the circuit breaker lets only probes run",
 }
 
 // Job says what state a job is in. The text follows a subject, such as the id. Settings are
@@ -79,6 +80,9 @@ func Job(j *job.Info, settings map[string]string) string {
 		text += " It is past its time-out of " + timeout.String() + ". Its handler has not stopped yet, or its worker is v0.2.0 or older."
 	default:
 		text += " An attempt times out after " + timeout.String() + "."
+	}
+	if n := len(j.Failures); n > 0 && j.Failures[n-1].Attempt == j.Attempt && j.State != job.Dead && !j.State.Finished() && !j.Canceling {
+		text += " Its last failure used no attempt, because an outage or a new template may be the cause."
 	}
 	if j.Interruptions > 0 {
 		text += " It had " + Counted(j.Interruptions, "interruption") + ", which used no attempt."

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control"
 )
 
@@ -36,6 +37,9 @@ func text(v control.View, now time.Time) string {
 		row(count(s.Waiting), count(s.Buffered), count(s.Running), count(s.Delayed), count(s.Dead),
 			oldest, perSecond(s.ArrivalRate), perSecond(s.ServiceRate), jobTime(s.JobTime), count(s.Scheduled))
 	})
+	for _, sentence := range failing(&s.State) {
+		b.WriteString(sentence + "\n")
+	}
 	b.WriteString("\n")
 	if len(s.Workers) == 0 {
 		b.WriteString("No worker is registered.\n")
@@ -57,6 +61,15 @@ func text(v control.View, now time.Time) string {
 		}
 	})
 	return b.String()
+}
+
+func failing(s *control.State) []string {
+	jobs, _ := s.FailingJobs.Get()
+	lasted, _ := s.FailingFor.Get()
+	return display.Failing(&job.Status{
+		FailingJobs: jobs, FailingSeconds: lasted.Seconds(), FailingReason: s.FailingReason,
+		BreakerTripped: s.BreakerTripped.Is(true), BreakerOpen: s.BreakerOpen.Is(true), ShortOfMemory: s.Overdrawn.Is(true),
+	})
 }
 
 func progress(w *control.Worker) string {

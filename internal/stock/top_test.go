@@ -145,6 +145,19 @@ func TestOldestIncludesBufferedJobs(t *testing.T) {
 	}
 }
 
+func TestTopSaysWhyJobsFail(t *testing.T) {
+	s := control.State{
+		FailingJobs: control.Some(12), FailingFor: control.Some(45 * time.Second), FailingReason: "no\nroute\x1b[2J",
+		BreakerOpen: control.Some(true), Overdrawn: control.Some(true),
+	}
+	require.Contains(t, text(control.View{Snapshot: &control.Snapshot{State: s}}, time.Time{}), `
+12 jobs failed in the last 45s, and none succeeded.
+The circuit breaker is open: only probes run, and jobs keep their attempts.
+Failed jobs have used up the producer's memory, so few new jobs start.
+The commonest reason is: no route�[2J
+`)
+}
+
 func TestJobTimesAreReadable(t *testing.T) {
 	for d, want := range map[time.Duration]string{
 		12 * time.Microsecond: "12µs", 1234 * time.Microsecond: "1.23ms", 98765 * time.Microsecond: "98.8ms",

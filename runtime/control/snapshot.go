@@ -162,7 +162,7 @@ type Retirement struct {
 // may be taken away.
 func (r Retirement) Empty() bool { return r.Known && r.Held.Is(0) }
 
-// FailedAttempt is one charged attempt of a job.
+// FailedAttempt is one failed run of a job. If it was not charged, the next run has the same number.
 type FailedAttempt struct {
 	// Attempt counts from 1.
 	Attempt Known[int]
@@ -181,7 +181,7 @@ type Job struct {
 	// Attempt is under way or comes next, from 1; Interruptions are attempts that
 	// were cut short by what is not the job's fault.
 	Attempt, Interruptions Known[int]
-	// History has the last 32 charged attempts.
+	// History has the last 32 failed runs.
 	History []FailedAttempt
 	// Due is when a delayed job is dispatched again.
 	Due Known[time.Time]
@@ -194,7 +194,7 @@ type DeadLetter struct {
 	ID                      string
 	StoreSequence           Known[uint64]
 	Attempts, Interruptions Known[int]
-	// History has the last 32 charged attempts.
+	// History has the last 32 failed runs.
 	History []FailedAttempt
 	// TypeURL is the payload's type and PayloadBytes its size; not known where the
 	// payload was left with the queue.

@@ -35,6 +35,7 @@ func (p *process) run(ctx context.Context) error {
 		go p.stopIfPodDeleted(ctx, stop, p.settings)
 		p.followSettings(ctx, p.settings)
 	}
+	go p.logFailingJobs(ctx)
 	p.admin.openAfterSidecars(p.pods, p.clock)
 	if p.cluster != nil {
 		go p.cluster.Run(ctx)

@@ -19,6 +19,9 @@ type jobMetrics struct {
 
 	scheduled, waiting, inFlight, delayed, dead, running, workers, processes, active, unstartedAge, runningAge,
 	blocked, groups, rateWait, jobMemory, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, illegal scraped
+
+	failing, failingFor, tripped, open, shortOfMemory scraped
+
 	jobTime *prometheus.Desc
 }
 
@@ -30,6 +33,13 @@ type scraped struct {
 
 func (s scraped) sample(value float64) prometheus.Metric {
 	return prometheus.MustNewConstMetric(s.desc, s.kind, value)
+}
+
+func (s scraped) flag(set bool) prometheus.Metric {
+	if set {
+		return s.sample(1)
+	}
+	return s.sample(0)
 }
 
 // scrapeTimeout is how long a scrape waits for the controller.
@@ -62,7 +72,7 @@ func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics
 		accepted:  counter("workpull_jobs_accepted_total", "Jobs that the producer accepted."),
 		confirmed: counter("workpull_jobs_confirmed_total", "Jobs that a worker finished and confirmed."),
 		requeued:  counter("workpull_jobs_requeued_total", "Jobs that were requeued because their worker ended or paused."),
-		rejected:  counter("workpull_jobs_rejected_total", "Attempts that a worker rejected, including those that it declared dead."),
+		rejected:  counter("workpull_jobs_rejected_total", "Runs that a worker rejected, including those that it declared dead and those that used no attempt."),
 		snoozed:   counter("workpull_jobs_snoozed_total", "Runs that ended with a snooze, also because the handler was unavailable."),
 		canceled:  counter("workpull_jobs_canceled_total", "Jobs that were dropped because a client canceled them."),
 		expired:   counter("workpull_jobs_expired_total", "Jobs that were dropped because their deadline had passed."),
@@ -74,12 +84,20 @@ func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics
 			"How long the longest running job has run. 0 if there is none."),
 		jobTime: summary("workpull_job_duration_seconds",
 			"Time that confirmed jobs occupied their worker, without rejected attempts. It has a sum and a count, and no quantiles."),
+
+		failing: gauge("workpull_jobs_failing",
+			"Different jobs that have failed since the last success. 0 until several have failed and 30 s have passed, or the circuit breaker opens."),
+		failingFor:    gauge("workpull_jobs_failing_seconds", "Time since the first failure that `workpull_jobs_failing` counts. 0 if it counts none."),
+		tripped:       gauge("workpull_circuit_breaker_tripped", "1 while the circuit breaker assumes an outage, so that jobs keep their attempts and pools do not grow."),
+		open:          gauge("workpull_circuit_breaker_open", "1 while the circuit breaker lets only probes run."),
+		shortOfMemory: gauge("workpull_producer_short_of_memory", "1 while failed jobs have used up the producer's memory, so that few new jobs start."),
 	}
 }
 
 // Describe implements prometheus.Collector.
 func (m *jobMetrics) Describe(to chan<- *prometheus.Desc) {
 	for _, s := range []scraped{m.scheduled, m.expired, m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes,
+		m.failing, m.failingFor, m.tripped, m.open, m.shortOfMemory,
 		m.blocked, m.groups, m.rateWait, m.jobMemory, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.illegal, m.unstartedAge, m.runningAge} {
 		to <- s.desc
 	}
@@ -93,11 +111,7 @@ func (m *jobMetrics) Collect(to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 	defer cancel()
 	s, err := m.endpoint.Inspect(ctx)
-	active := 1.0
-	if errors.Is(err, jobs.ErrNoDispatcher) {
-		active = 0
-	}
-	to <- m.active.sample(active)
+	to <- m.active.flag(!errors.Is(err, jobs.ErrNoDispatcher))
 	if err != nil {
 		return
 	}
@@ -112,6 +126,11 @@ func (m *jobMetrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.blocked.sample(float64(s.Blocked))
 	to <- m.groups.sample(float64(s.Groups))
 	to <- m.rateWait.sample(s.RateWait.Seconds())
+	to <- m.failing.sample(float64(s.FailingJobs))
+	to <- m.failingFor.sample(s.FailingFor.Seconds())
+	to <- m.tripped.flag(s.BreakerTripped)
+	to <- m.open.flag(s.BreakerOpen)
+	to <- m.shortOfMemory.flag(s.Overdrawn)
 	to <- m.jobMemory.sample(s.JobMemory)
 	to <- m.inFlight.sample(float64(s.InFlight))
 	to <- m.delayed.sample(float64(s.Delayed))

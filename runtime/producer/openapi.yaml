@@ -510,7 +510,7 @@ components:
     State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
     Detail:
       type: string
-      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, confirming, backoff, snoozed, expired]
+      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, circuitOpen, confirming, backoff, snoozed, expired]
       description: Why the job is in its state.
     Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
     Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}
@@ -524,7 +524,7 @@ components:
         attempt: {type: integer, description: "The running or next attempt, from 1. For a dead job, the last attempt. For a finished job, one more than its failed attempts."}
         interruptions: {type: integer, description: Runs that were cut short without using an attempt.}
         reason: {type: string, description: The last error of a delayed or dead job.}
-        failures: {type: array, items: {$ref: "#/components/schemas/Failure"}, description: "The last five failed attempts, the oldest first."}
+        failures: {type: array, items: {$ref: "#/components/schemas/Failure"}, description: "The last five failed runs, the oldest first."}
         worker: {type: string, description: The slot of a running job.}
         pod: {type: string, description: "The pod of a running job, or of the last failure of a delayed or dead job."}
         runAt: {type: string, format: date-time, description: The earliest start.}
@@ -551,7 +551,7 @@ components:
       type: object
       required: [attempt, time]
       properties:
-        attempt: {type: integer, description: The attempt that failed.}
+        attempt: {type: integer, description: "The number of the attempt. If the failure was not counted, as in an outage, the next run has the same number."}
         time: {type: string, format: date-time, description: When it failed.}
         worker: {type: string, description: The slot that had the job.}
         pod: {type: string, description: That slot's pod.}
@@ -678,12 +678,18 @@ components:
         blocked: {type: integer, description: Waiting jobs that `groupConcurrency` holds back.}
         fullGroups: {type: integer, description: The groups of the blocked jobs.}
         rateLimit: {$ref: "#/components/schemas/RateLimit"}
+        failingJobs: {type: integer, description: "Different jobs that have failed since the last success. It is absent until several have failed and 30 s have passed, or the circuit breaker opens."}
+        failingSeconds: {type: number, format: double, description: The time since the first of these failures.}
+        failingReason: {type: string, description: The first 256 bytes of their commonest reason.}
+        breakerTripped: {type: boolean, description: "The circuit breaker assumes an outage, so jobs keep their attempts and pools do not grow."}
+        breakerOpen: {type: boolean, description: The circuit breaker lets only probes run.}
+        shortOfMemory: {type: boolean, description: "Failed jobs have used up the producer's memory, so few new jobs start."}
         resultRetention: {type: string, description: "How long a result is kept, such as `1h`. It is absent if none are kept."}
         maxResultBytes: {type: integer, description: The size of the largest result that is kept.}
         accepted: {type: integer, format: int64, description: Total of accepted jobs.}
         confirmed: {type: integer, format: int64, description: Total of confirmed jobs.}
         requeued: {type: integer, format: int64, description: Total of jobs that returned from a worker that ended or paused.}
-        rejected: {type: integer, format: int64, description: Total of attempts that ended with an error.}
+        rejected: {type: integer, format: int64, description: Total of runs that ended with an error.}
         snoozed: {type: integer, format: int64, description: Total of runs that ended with a snooze.}
         canceled: {type: integer, format: int64, description: Total of jobs that were dropped because a client canceled them.}
         expired: {type: integer, format: int64, description: Total of jobs that were dropped at their deadline.}

@@ -110,6 +110,14 @@ func TestSettingsChangeWhileItRuns(t *testing.T) {
 	limit("0", "0")
 	r.becomes(t, "g", Dead)
 	shows("workpull_rate_limit_wait_seconds 0")
+
+	// The circuit breaker is turned on amid failures, and off again.
+	annotate(map[string]string{podenv.BreakerFailedJobs: "1"})
+	r.logged(t, "want at least 2, or 0 for no circuit breaker")
+	annotate(map[string]string{podenv.BreakerFailedJobs: "2"})
+	shows("workpull_circuit_breaker_tripped 1")
+	annotate(map[string]string{podenv.BreakerFailedJobs: "0"})
+	shows("workpull_circuit_breaker_tripped 0")
 }
 
 // FuzzSettings checks that the settings which a producer shows are read back unchanged.

@@ -24,6 +24,7 @@ const (
 	deadJobs
 	lostJobs
 	failingSource
+	failingJobs
 	noWorkers
 	refusing
 	unreachable
@@ -84,6 +85,9 @@ func (l *line) noteJobs() {
 		return
 	}
 	l.noteIf(l.Refusal() != "", refusing, "accepts no jobs", l.Refusal())
+	l.noteIf(s.FailingJobs > 0, failingJobs, "jobs failing", l.Failing())
+	l.noteIf(s.ShortOfMemory, failingJobs, "short of memory", "")
+	l.noteIf(s.BreakerOpen, heldBack, "circuit open", "")
 	l.noteIf(s.Lost > 0, lostJobs, counted(int(s.Lost), "lost job"), "")
 	l.noteIf(s.Dead > 0, deadJobs, counted(s.Dead, "dead job"), "")
 	l.noteIf(s.Expired > 0, expiredJobs, counted(int(s.Expired), "expired job"), "")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/workpull/operator/internal/display"
@@ -156,6 +157,9 @@ func (s summary) Rates() [2]string {
 
 // Limits describes the limits that hold jobs back.
 func (s summary) Limits() []string { return site.Limits(s.Status) }
+
+// Failing describes the failures while no job succeeds, or returns "".
+func (s summary) Failing() string { return strings.Join(display.Failing(s.Status), " ") }
 
 // Refusal says why a producer that answers accepts no jobs.
 func (s summary) Refusal() string {

@@ -32,6 +32,7 @@ type scripted struct {
 	sources []v1alpha1.SourceStatus // of each Producer
 
 	budget *site.Budget // of its one pool
+	fields string       // further JSON of each status, with a leading comma
 }
 
 func (s *scripted) set(err error, names ...string) {
@@ -65,7 +66,7 @@ func (s *scripted) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, context.Cause(r.Context())
 	}
 	s.requests.Add(1)
-	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(`{"producer":"mails","accepting":"yes","dead":4711}`))}, nil
+	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(`{"producer":"mails","accepting":"yes","dead":4711` + s.fields + "}"))}, nil
 }
 
 func TestAWatchFollowsItsSiteWhileABrowserAsks(t *testing.T) {
@@ -126,4 +127,17 @@ func TestAListEndsWhenItsProducerFreezes(t *testing.T) {
 func sleep(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
+}
+
+func TestTheOverviewSaysWhyJobsFail(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		where := &scripted{names: []string{"mails"}, fields: `,"failingJobs":12,"failingSeconds":45,"breakerOpen":true,"failingReason":"<script>\u202e"`}
+		page := Handler(t.Context(), where)
+		page.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "http://localhost/part/overview", http.NoBody)) // starts the watch
+		sleep(listInterval)
+		answer := httptest.NewRecorder()
+		page.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "http://localhost/part/overview", http.NoBody))
+		require.Regexp(t, "(?s)>jobs failing<.*>circuit open<.*>12 jobs failed in the last 45s.*reason is: &lt;script&gt;\ufffd<", answer.Body.String())
+		require.NotContains(t, answer.Body.String(), "<script>")
+	})
 }

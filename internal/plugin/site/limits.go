@@ -3,6 +3,7 @@ package site
 import (
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/workpull/operator/internal/display"
@@ -29,6 +30,8 @@ func Limits(s *producer.Status) (texts []string) {
 func Limit(s *producer.Status, detail job.Detail) string {
 	switch {
 	case s == nil:
+	case detail == job.CircuitOpen:
+		return strings.Join(display.Failing(s), " ")
 	case detail == job.GroupFull && s.GroupConcurrency > 0:
 		return fmt.Sprintf("Each group may run %s at a time (spec.delivery.groupConcurrency).", display.Counted(s.GroupConcurrency, "job"))
 	case detail == job.RateLimited && s.RateLimit.Jobs > 0:

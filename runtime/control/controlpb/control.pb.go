@@ -1526,7 +1526,7 @@ type ExplainResponse struct {
 	Attempt *uint32 `protobuf:"varint,3,opt,name=attempt,proto3,oneof" json:"attempt,omitempty"`
 	// Attempts that were cut short by what is not the job's fault.
 	Interruptions *uint32 `protobuf:"varint,4,opt,name=interruptions,proto3,oneof" json:"interruptions,omitempty"`
-	// The last 32 charged attempts.
+	// The last 32 failed runs.
 	History []*FailedAttempt `protobuf:"bytes,5,rep,name=history,proto3" json:"history,omitempty"`
 	// When a delayed job is dispatched again. Milliseconds since 1970.
 	DueUnixMs *int64 `protobuf:"varint,6,opt,name=due_unix_ms,json=dueUnixMs,proto3,oneof" json:"due_unix_ms,omitempty"`
@@ -1795,7 +1795,7 @@ type DeadLetter struct {
 	// Attempts that were charged, and those that were cut short.
 	Attempts      *uint32 `protobuf:"varint,3,opt,name=attempts,proto3,oneof" json:"attempts,omitempty"`
 	Interruptions *uint32 `protobuf:"varint,4,opt,name=interruptions,proto3,oneof" json:"interruptions,omitempty"`
-	// The last 32 charged attempts.
+	// The last 32 failed runs.
 	History []*FailedAttempt `protobuf:"bytes,5,rep,name=history,proto3" json:"history,omitempty"`
 	// Type of its payload, and the payload's size in bytes; absent where they were
 	// left with the queue.

@@ -55,6 +55,8 @@ func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 	s.Scheduled, s.Expired = from.Scheduled, from.Expired
 	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked, from.FullGroups, from.GroupConcurrency
 	s.RateLimit = job.RateLimitStatus{Jobs: from.RateLimit.Jobs, Interval: job.Duration(from.RateLimit.Interval), WaitSeconds: from.RateWait.Seconds()}
+	s.FailingJobs, s.FailingSeconds, s.FailingReason = from.FailingJobs, from.FailingFor.Seconds(), from.FailingReason
+	s.BreakerTripped, s.BreakerOpen, s.ShortOfMemory = from.BreakerTripped, from.BreakerOpen, from.Overdrawn
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
 	s.Running, s.Snoozed, s.Canceled, s.OldestSeconds = from.Running, from.Snoozed, from.Canceled, from.UnstartedAge.Seconds()
 	for _, w := range from.Workers {

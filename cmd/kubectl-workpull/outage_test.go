@@ -1,0 +1,35 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/plugin/dev"
+)
+
+func TestAnOutageIsShownAndOutlastedInLocalMode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the circuit breaker opens only after 10 s")
+	}
+	t.Parallel()
+	const reason = "The commonest reason is: no mail server"
+	p := startMailers(t, "delivery: {circuitBreaker: {}, maxAttempts: 3}", "autoscaling: {maxReplicas: 1}")
+	var file strings.Builder
+	for n := range 30 {
+		fmt.Fprintf(&file, `{"n":%d,"retry":"no mail server"}`+"\n", n)
+	}
+	p.write("mails.jsonl", file.String())
+	p.do("submit jobs -f mails.jsonl --id n --id-prefix m")
+	require.Contains(t, p.awaitPart("overview?", "The circuit breaker is open"), reason)
+	p.awaitPart("overview?", "circuit breaker holds the pool at 1 worker")
+	require.Contains(t, p.do("top"), reason)
+	require.Contains(t, p.do("explain jobs"), reason)
+	require.Contains(t, p.do("explain jobs m29"), "Its last failure used no attempt")
+
+	p.write("repaired", "")
+	p.awaitJobs(dev.Jobs{Done: 30})
+	require.NotContains(t, p.do("top"), reason)
+}
