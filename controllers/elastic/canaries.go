@@ -89,14 +89,30 @@ func outcomes(pods []string, had, has map[types.UID]*holding) (confirmed, failed
 	return confirmed, failed
 }
 
-// take stores the producer's answer.
+// take stores the producer's answer. Only confirmations outlive a session, because the next one does not know which jobs have failed where.
 func (c *canaries) take(found control.Comparison) {
 	if found.Session != c.session {
 		c.session, c.earlier = found.Session, c.tallies
 	}
 	c.tallies = make(map[string]canary.Tally, len(c.sets))
 	for i, set := range c.sets {
-		c.tallies[set.Name] = c.earlier[set.Name].Plus(found.Tallies[i])
+		found.Tallies[i].Confirmed += c.earlier[set.Name].Confirmed
+		c.tallies[set.Name] = found.Tallies[i]
+	}
+}
+
+// SetCanaries replaces the Canaries of a WorkerPool until it is observed again.
+func (r *Reconciler) SetCanaries(key types.NamespacedName, sets []canary.Set) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s := r.scalers[r.producerOf[key]]
+	if s == nil {
+		return
+	}
+	if pool, known := s.pools[key.Name]; known {
+		pool.Canaries = sets
+		s.pools[key.Name] = pool
+		r.producers.add(r.producerOf[key], s.pause())
 	}
 }
 

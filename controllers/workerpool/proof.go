@@ -6,9 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/internal/canary"
 )
 
 // A template is proven by its jobs (docs/decisions/042-bad-releases.md). Until then its pods are canaries, and the pool
@@ -42,6 +43,7 @@ type proof struct {
 	availableAt, confirmedAt, olderAt time.Time
 	wait                              backoff
 
+	outage   bool   // jobs failed before the template came, or the last good template has failed them too
 	failure  string // why the template has failed, or ""
 	retrials int    // that are left
 
@@ -103,15 +105,20 @@ func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
 func (p *proof) follow(s *state, last v1alpha1.TemplateStatus) {
 	status := &s.pool.Status
 	if p.revision != s.specRevision {
-		if p.failure == "" && p.round.Confirmed > 0 && !p.round.failsOften() {
+		if p.failure == "" && p.round.works() {
 			p.lastGood = p.revision
 		}
 		*p = proof{revision: s.specRevision, lastGood: p.lastGood, round: round{number: p.round.number + 1}}
+		p.outage = meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionJobsFailing)
 		if last.Revision == p.revision && last.Reason == v1alpha1.ReasonJobsFail {
 			p.failure = last.Message
 		}
 	}
 	if p.lastGood = cmp.Or(p.lastGood, status.LastGoodRevision); !s.isStored(p.lastGood) {
+		p.lastGood = status.CurrentRevision
+	}
+	// The template before may get its first jobs only now.
+	if before := evidence(s.report.Tallies[s.setName(status.CurrentRevision)]); p.compares() && p.failure == "" && status.CurrentRevision != p.revision && before.works() {
 		p.lastGood = status.CurrentRevision
 	}
 	if !s.isStored(p.lastGood) { // there is no way back
@@ -132,8 +139,8 @@ func (p *proof) read(s *state) {
 	if r.Confirmed > 0 {
 		p.confirmedAt = cmp.Or(p.confirmedAt, s.now)
 	}
-	if r.Rescued > 0 {
-		r.rescuedAt = cmp.Or(r.rescuedAt, s.now)
+	if r.rescuedAt = cmp.Or(r.rescuedAt, s.now); r.Rescued == 0 {
+		r.rescuedAt = time.Time{}
 	}
 	if slices.ContainsFunc(s.withRevision(p.revision), s.available) {
 		p.availableAt = cmp.Or(p.availableAt, s.now)
@@ -150,7 +157,11 @@ func (p *proof) judge(s *state) {
 	unrefuted := r.onlyFails() && r.Rescued > 0 && !p.within(s, r.rescuedAt, refutedWithin) && !slices.ContainsFunc(canaries, s.busy)
 	switch {
 	case r.lastGoodFails(slices.ContainsFunc(s.withRevision(p.lastGood), s.busy)):
+		p.outage = true
 		p.nextRound(s)
+	case unrefuted && p.outage && r.Relapses == 0: // the outage may have ended just before the rescue
+		p.nextRound(s)
+		p.outage, p.wait = false, backoff{}
 	case r.bad() && !promising, unrefuted:
 		if p.failure, p.wait = r.message(), (backoff{}); r.Confirmed == 0 && r.Died == 0 {
 			p.retrials = retrials
@@ -241,31 +252,7 @@ func (p *proof) within(s *state, since time.Time, d time.Duration) bool {
 }
 
 func (p *proof) name(s *state) string {
-	return fmt.Sprintf("%s/%s/%d", s.pool.UID, p.revision, p.round.number)
-}
-
-// canaries returns the sets for the producer. The pods that are leaving with an unproven or failed template have a set of
-// their own, so that they neither kill a job nor count against spec.template.
-func (s *state) canaries() (sets []canary.Set) {
-	p := &s.proof
-	current, others := canary.Set{Name: p.name(s)}, canary.Set{Name: string(s.pool.UID)}
-	for _, w := range s.workers {
-		switch uid, revision := string(w.pod.UID), w.pod.Labels[v1alpha1.LabelRevision]; {
-		case revision == p.lastGood:
-			current.LastGood = append(current.LastGood, uid)
-		case revision == p.revision && (p.failure == "" || w.present() && !s.replacedForJobs(w)):
-			current.Canaries = append(current.Canaries, uid)
-		case p.lastGood != "":
-			others.Canaries = append(others.Canaries, uid)
-		}
-	}
-	if p.compares() && (p.failure == "" || p.retrials > 0) {
-		sets = append(sets, current)
-	}
-	if len(others.Canaries) > 0 {
-		sets = append(sets, others)
-	}
-	return sets
+	return fmt.Sprintf("%s/%d", s.setName(p.revision), p.round.number)
 }
 
 // withRevision returns the present workers of a revision.

@@ -138,13 +138,14 @@ func TestReleaseDuringAnOutageIsRolledOutAndJudgedAfterIt(t *testing.T) {
 				w.run(10 * time.Second)
 				w.deploy(mail, f)
 				w.endsRollout(45 * time.Second)
+				w.every(10*time.Second, func() bool { w.submit(1, time.Millisecond); return true })
 				if w.outage = false; f == failsJobs {
-					w.goesBack(3 * time.Minute)
+					w.goesBack(4 * time.Minute)
 				} else {
 					w.run(time.Minute)
 					w.endsRollout(0)
 				}
-				require.Empty(w.t, w.waiting)
+				require.Greater(w.t, w.done, uint64(11))
 			})
 		})
 	}
@@ -185,6 +186,32 @@ func TestBadReleaseGoesBackWithAReleasedProducer(t *testing.T) {
 		w.run(30 * time.Second)
 		w.deploy(mail, failsJobs)
 		w.goesBack(2 * time.Minute)
+	})
+}
+
+func TestBadReleaseGoesBackBesideAnotherPool(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil)
+		w.addPool("other", nil, preferred)
+		w.useTemplate()
+		w.deploy(mail, failsJobs)
+		w.endsRollout(20 * time.Second)
+		w.setLoad(trickle)
+		w.goesBack(2 * time.Minute)
+	})
+}
+
+func TestTemplateThatGetsItsFirstJobsWhileItIsReplacedIsTheWayBack(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil)
+		w.useTemplate()
+		w.deploy(mail, healthy)
+		w.endsRollout(20 * time.Second)
+		second := w.pool(mail).Status.CurrentRevision
+		w.deploy(mail, failsJobs)
+		w.setLoad(trickle)
+		w.goesBack(time.Minute)
+		require.Equal(w.t, second, w.pool(mail).Status.CurrentRevision)
 	})
 }
 

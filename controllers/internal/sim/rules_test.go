@@ -146,7 +146,7 @@ func (w *world) noteTrouble() {
 		})
 		works := w.proven[pool.Name+" "+image]
 		waits := w.workers(pool.Name, func(p *pod) bool { return !works && time.Since(p.CreationTimestamp.Time) > time.Minute })
-		if pr := w.producerOf(pool); pr.active == nil || pr.silent || w.faultyBudget(pool) || len(odd)+len(waits) > 0 || len(w.workers(pool.Name, (*pod).ready)) < least(pool) ||
+		if pr := w.producerOf(pool); pr.active == nil || pr.silent || pr.outage || w.faultyBudget(pool) || len(odd)+len(waits) > 0 || len(w.workers(pool.Name, (*pod).ready)) < least(pool) ||
 			!works && (faultOf(&pool.Spec.Template.Spec) != healthy || len(w.pods) >= w.quota) {
 			w.troubled[pool.Name] = time.Now()
 		}
