@@ -38,6 +38,7 @@ func TestBadReleaseUnderLoadGoesBack(t *testing.T) {
 				budget.Spec.Resource = "" // it counts workers
 				w.create(budget)
 				pool.Spec.Budget = &v1alpha1.BudgetReference{Name: budgetName}
+				pool.Spec.Autoscaling = &v1alpha1.Autoscaling{MinReplicas: &c.workers, MaxReplicas: 4}
 			}
 			in := w.start(w.producer("jobs", twoAttempts), pool)
 			stop := in.submitEvery(c.every, "job", work{Sleep: c.length.String()})

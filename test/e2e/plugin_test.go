@@ -30,11 +30,15 @@ type plugin struct {
 
 func (w *world) plugin() plugin {
 	w.Helper()
+	if w.pluginProgram != "" {
+		return plugin{w, w.pluginProgram}
+	}
 	dir, release := w.TempDir(), os.Getenv("E2E_RELEASE")
 	archive := filepath.Join(release, "kubectl-workpull-"+filepath.Base(release)+"-linux-"+runtime.GOARCH+".tar.gz")
 	_, err := run(w.ctx, "tar", "-xzf", archive, "-C", dir)
 	w.must(err, "unpack the plug-in")
-	return plugin{w, filepath.Join(dir, "kubectl-workpull")}
+	w.pluginProgram = filepath.Join(dir, "kubectl-workpull")
+	return plugin{w, w.pluginProgram}
 }
 
 // try returns the output of a command. Its error also has what went to stderr.

@@ -34,6 +34,8 @@ type world struct {
 	history *history
 
 	dumpFailure func()
+	// pluginProgram is the path of the plug-in, once it is unpacked.
+	pluginProgram string
 }
 
 // poll is the pause after a condition that did not hold. The cluster needs the
