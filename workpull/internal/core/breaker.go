@@ -15,7 +15,7 @@ import (
 type Breaker struct {
 	// Jobs is the number of different jobs that must fail without a success in between.
 	Jobs int
-	// MaxDuration is how long a streak may last until its jobs count as bad. Zero is no limit.
+	// MaxDuration is how long the breaker may stay tripped. After that it does nothing until a job succeeds. Zero is no limit.
 	MaxDuration time.Duration
 }
 
@@ -24,12 +24,18 @@ const (
 	OpensAfter = 10 * time.Second
 	// FailingAfter is how long a streak must last until it is reported.
 	FailingAfter = 30 * time.Second
-	// promisingAfter is by how much a run must outlast twice the longest failure to suggest that the outage is over.
-	promisingAfter = 20 * time.Second
+	// promisingAfter is by how much a run must outlast the failed ones to suggest that it will succeed.
+	promisingAfter = OpensAfter / 2
+	// growsFor is how long pools may grow after any success. Quick bad jobs trip the breaker while slower good ones run.
+	growsFor = 2 * time.Second
+	// recoveryTime is how long a service may go on failing some jobs after an outage.
+	recoveryTime = time.Minute
 	// badGroupAfter is how often a group must fail between the successes of others until its jobs count as bad.
 	badGroupAfter = 3
-	// steadyAfter is the number of successes in a row after which a run of bad jobs counts as over.
+	// steadyAfter is the number of successes without a long streak between them after which a run of bad jobs counts as over.
 	steadyAfter = 10
+	// doubtsFor is the number of successes that end a doubt.
+	doubtsFor = 10
 )
 
 // breaker follows the failures of all pods.
@@ -39,113 +45,184 @@ type breaker struct {
 	ended uint32 // streaks so far
 	// forgiven is the number of the last streak that turned out to be an outage. Failures up to it say nothing about a job.
 	forgiven uint32
+	// doubt is above 0 if a job has lately succeeded after a failure that was not forgiven. Bad jobs are then evidence
+	// too, because a service that fails more and more often makes every job look bad.
+	doubt int
 	// badUpTo is the store sequence of the youngest probe that succeeded, or 0. The jobs that it passed count as bad if
 	// they fail, so that the rest of a run of bad jobs does not open the breaker again.
-	badUpTo   uint64
-	successes int // in a row, without probes
-	probes    probes
+	badUpTo     uint64
+	successes   int           // since the last long streak, without probes
+	growsUntil  time.Duration // growsFor after the latest success
+	recoveredBy time.Duration // recoveryTime after the breaker was last tripped
+	probes      probes
 }
 
 // streak has the failures of all pods since the last confirmation.
 type streak struct {
-	failures      int
-	jobs          int // different jobs that are evidence of an outage
-	declaredDead  int // jobs that are reported with them
-	began, failed time.Duration
-	longest       time.Duration // of the failed runs
-	firstToken    uint64        // a job that was dispatched earlier may have succeeded before the outage began
-	reasons       reasons
-	witness       *Job // the latest job that has returned to the backlog after a failure that was not charged
+	failures                 int
+	jobs                     int // different jobs that are evidence of an outage
+	declaredDead             int // jobs that are reported with them
+	began, failed, trippedAt time.Duration
+	firstToken               uint64 // a job that was dispatched earlier may have used the service before the outage began
+	reasons                  reasons
+	witness                  *Job // the latest job that has returned to the backlog after a failure that was not charged
+	lengths                  failedRuns
 
-	open       bool
-	opensAt    time.Duration
-	afterToken uint64 // only a later run can be promising
-	promised   bool   // a run was
+	// A sign of life is a promising run, or a success that does not end the streak.
+	failing    bool          // a job has failed since the latest sign of life
+	since      time.Duration // the first such failure
+	afterToken uint64        // only a later run can be promising
+	promised   bool          // a run was
+
+	open    bool
+	expired bool // it has lasted for MaxDuration
+}
+
+// failedRuns knows how long a run takes to fail in a streak. Runs that began before the streak may have worked for
+// hours, so they count only until a later one has failed.
+type failedRuns struct {
+	afterToken uint64 // the latest dispatch when the streak began
+	later      bool   // a later run has failed
+	longest    time.Duration
+}
+
+func (r *failedRuns) add(token uint64, took time.Duration) {
+	if later := token > r.afterToken; later == r.later {
+		r.longest = max(r.longest, took)
+	} else if later {
+		r.later, r.longest = true, took
+	}
+}
+
+// promising returns the age from which a run is likely to succeed.
+func (r *failedRuns) promising() time.Duration { return promisingAfter + r.longest + r.longest/2 }
+
+// failedRun is what the breaker is told of a failure.
+type failedRun struct {
+	job       *Job
+	took      time.Duration
+	reason    string
+	last      bool   // the job has been retried, and this was its last attempt
+	lastToken uint64 // of the latest dispatch
 }
 
 // outageMark is what a job remembers of the streaks in which it has failed.
 type outageMark struct {
 	streak    uint32 // the number of the latest, from 1
-	amongMany bool   // many other jobs had failed in it
+	amongMany bool   // one of them was long
 	bad       bool   // it has failed both before and after the success of another job
 	reprieved bool   // one failure of its last attempt was not charged
 	probe     bool   // its latest dispatch was out of turn
 }
 
+func (m *outageMark) noteDispatch() { m.probe = false }
+
 // groupStreak counts the streaks in which a group has failed since its last success.
 type groupStreak struct{ latest, count uint32 }
 
+func (g *groupStreak) end() { *g = groupStreak{} }
+
 func (br *breaker) enabled() bool { return br.cfg.Jobs > 0 }
 
-func (br *breaker) tripped() bool { return br.enabled() && br.jobs >= br.cfg.Jobs }
+func (br *breaker) tripped() bool { return br.enabled() && !br.expired && br.jobs >= br.cfg.Jobs }
 
 // searches reports whether probes look for good jobs.
 func (br *breaker) searches() bool { return br.open || br.badUpTo > 0 }
 
-func (br *breaker) tune(cfg Breaker) {
-	if br.cfg = cfg; !br.tripped() {
-		br.open = false
+func (br *breaker) tune(now time.Duration, cfg Breaker) {
+	if cfg == br.cfg {
+		return
 	}
-	if !br.enabled() {
-		br.badUpTo = 0
+	if !br.tripped() {
+		br.trippedAt, br.expired = now, false
 	}
+	br.cfg, br.badUpTo = cfg, 0
+	br.open = br.open && br.tripped()
 }
 
 // extend adds a failure to the streak.
-func (br *breaker) extend(now time.Duration, j *Job, reason string) {
-	if br.failures++; br.jobs+br.declaredDead == 0 { // bad jobs alone do not age a streak
-		br.began, br.opensAt, br.firstToken, br.afterToken = now, now+OpensAfter, j.token, j.token
+func (br *breaker) extend(now time.Duration, f failedRun) {
+	if br.jobs+br.declaredDead == 0 { // bad jobs alone do not age a streak
+		br.began, br.failing, br.firstToken, br.afterToken = now, false, f.job.token, f.job.token
+		br.lengths = failedRuns{afterToken: f.lastToken}
 	}
-	br.failed, br.successes = now, 0
-	br.reasons.add(reason)
+	if !br.failing {
+		br.failing, br.since = true, now
+	}
+	br.failures++
+	br.failed = now
+	br.lengths.add(f.job.token, f.took)
+	br.reasons.add(f.reason)
 }
 
 // countDeclaredDead notes a job that its handler has declared dead. That is worth a report, but is no sign of an outage.
-func (br *breaker) countDeclaredDead(now time.Duration, j *Job, reason string) {
-	br.extend(now, j, reason)
+func (br *breaker) countDeclaredDead(now time.Duration, f failedRun) {
+	br.extend(now, f)
 	br.declaredDead++
 }
 
 // countFailure notes a failed run of a job in the group g. If the run is not to be charged, it returns how long the job
-// waits, and otherwise 0. The argument last is true if the job has been retried, and this was its last attempt.
-func (br *breaker) countFailure(now, took time.Duration, j *Job, g *groupStreak, reason string, last bool) time.Duration {
-	br.extend(now, j, reason)
-	br.longest = max(br.longest, took)
-	m, number := &j.editRuns().outage, br.ended+1
+// waits, and otherwise 0.
+func (br *breaker) countFailure(now time.Duration, f failedRun, g *groupStreak) time.Duration {
+	br.extend(now, f)
+	m := &f.job.editRuns().outage
 	if m.probe {
-		br.probes.fail(took)
+		br.probes.fail(f.took)
 	}
+	if m.streak <= br.ended {
+		br.countJob(now, f.job, g)
+	}
+	if br.failures >= cmp.Or(br.cfg.Jobs, longStreak) {
+		m.amongMany, br.successes = true, 0
+	}
+	br.open = br.tripped() && now-br.since >= OpensAfter
+	switch {
+	case !br.enabled() || br.expired:
+	case br.open, br.tripped() && !m.bad:
+		return min(max(now-br.began, time.Second), LongDelay)
+	case f.last && !m.reprieved && (!m.bad || br.tripped() || now < br.recoveredBy): // an outage may be beginning or ending
+		m.reprieved = true
+		return max(LongDelay, br.recoveredBy-now)
+	}
+	return 0
+}
+
+// countJob decides at a job's first failure in the streak whether the job is bad, and whether it is evidence.
+func (br *breaker) countJob(now time.Duration, j *Job, g *groupStreak) {
+	m, number := &j.runs.outage, br.ended+1
 	if g.latest != number {
 		if g.latest <= br.forgiven || !br.enabled() {
 			g.count = 0
 		}
 		g.latest, g.count = number, g.count+1
 	}
-	again := m.streak == number
-	m.bad = m.bad || !again && (m.streak > br.forgiven || j.StoreSequence <= br.badUpTo || g.count >= badGroupAfter)
-	if !again && !m.bad {
-		br.jobs++
+	m.bad = m.bad || m.streak > br.forgiven || j.StoreSequence <= br.badUpTo || g.count >= badGroupAfter
+	m.streak = number
+	if m.bad && br.doubt == 0 {
+		return
 	}
-	m.streak, m.amongMany, m.probe = number, br.jobs >= cmp.Or(br.cfg.Jobs, longStreak), false
-	br.open = br.open || br.tripped() && now >= br.opensAt
-	switch {
-	case br.open, br.tripped() && !m.bad:
-	case br.enabled() && last && !m.reprieved && (br.tripped() || again && !m.bad): // an outage may be beginning
-		m.reprieved = true
-		return LongDelay
-	default:
-		return 0
+	if br.jobs++; br.jobs == br.cfg.Jobs {
+		br.trippedAt, br.firstToken = now, max(br.firstToken, j.token)
 	}
-	return min(max(now-br.began, time.Second), LongDelay)
 }
 
 // countSuccess notes a confirmed job. If that closes the breaker, it returns a job that should run next,
 // because its outcome tells an outage from bad jobs.
-func (br *breaker) countSuccess(j *Job) (witness *Job) {
-	if br.failures == 0 && br.badUpTo == 0 && j.runs == nil || j.token < br.firstToken {
+func (br *breaker) countSuccess(now time.Duration, j *Job) (witness *Job) {
+	var m outageMark
+	if j.runs != nil {
+		m = j.runs.outage
+	}
+	misjudged := m.bad || m.streak > br.forgiven
+	if br.growsUntil, br.doubt = now+growsFor, max(0, br.doubt-1); misjudged {
+		br.doubt = doubtsFor
+	}
+	if br.jobs+br.declaredDead > 0 && j.token < br.firstToken {
+		if !br.open && now-br.began < br.lengths.promising() { // no run of the streak can be promising yet
+			br.failing = false
+		}
 		return nil
 	}
-	m := j.readRuns().outage
 	if br.open {
 		witness = br.witness
 	}
@@ -155,10 +232,13 @@ func (br *breaker) countSuccess(j *Job) (witness *Job) {
 	} else if br.successes++; br.successes >= steadyAfter {
 		br.badUpTo = 0
 	}
+	if br.tripped() {
+		br.recoveredBy = now + recoveryTime
+	}
 	if br.failures > 0 {
 		br.endStreak()
 	}
-	if m.amongMany && m.streak > br.forgiven {
+	if m.amongMany && misjudged {
 		br.forgiven, br.badUpTo = br.ended, 0
 	}
 	return witness
@@ -171,27 +251,24 @@ func (br *breaker) noteReturned(j *Job) {
 	}
 }
 
-func (g *groupStreak) end() { *g = groupStreak{} }
-
 func (br *breaker) endStreak() {
 	br.streak = streak{}
 	br.ended++
 }
 
-// noteRunning closes the breaker for a while if a probe has run far longer than any failure. Otherwise jobs of an hour would keep it
+// noteRunning closes the breaker for a while if a job has run far longer than any failure. Otherwise jobs of an hour would keep it
 // open for an hour after the outage. The streak goes on, so failures are still not charged.
-func (br *breaker) noteRunning(now time.Duration, j *Job, age time.Duration, lastToken uint64) {
-	if j.token > br.afterToken && age > promisingAfter+2*br.longest {
-		br.open, br.promised, br.opensAt, br.afterToken = false, true, now+OpensAfter, lastToken
+func (br *breaker) noteRunning(j *Job, age time.Duration) {
+	if j.token > max(br.afterToken, br.firstToken) && age > br.lengths.promising() {
+		br.open, br.failing, br.promised, br.afterToken = false, false, true, j.token
 	}
 }
 
-// tick ends a streak that has lasted too long, or has run out of jobs. The argument cursor is the highest store sequence.
-func (br *breaker) tick(now time.Duration, idle bool, cursor uint64) {
+// tick gives up on a streak that has lasted too long, and ends one that has run out of jobs.
+func (br *breaker) tick(now time.Duration, idle bool) {
 	switch {
-	case br.tripped() && br.cfg.MaxDuration > 0 && now-br.began >= br.cfg.MaxDuration:
-		br.badUpTo = cursor
-		br.endStreak()
+	case br.tripped() && br.cfg.MaxDuration > 0 && now-br.trippedAt >= br.cfg.MaxDuration:
+		br.open, br.expired = false, true
 	case br.failures > 0 && idle && now-br.failed > podMemory:
 		br.endStreak()
 		br.forgiven, br.badUpTo = br.ended, 0
@@ -200,9 +277,9 @@ func (br *breaker) tick(now time.Duration, idle bool, cursor uint64) {
 
 // describe fills in what a snapshot says of failing jobs.
 func (br *breaker) describe(now time.Duration, s *Snapshot) {
-	s.BreakerOpen, s.BreakerTripped = br.open, br.open || br.tripped() && !br.promised
+	s.BreakerOpen, s.BreakerTripped = br.open, br.open || br.tripped() && !br.promised && now >= br.growsUntil
 	several := br.jobs >= 2 && br.failures >= 3 || br.jobs+br.declaredDead >= longStreak
-	if br.open || several && now-br.began >= FailingAfter {
+	if br.open || several && br.failing && now-br.since >= FailingAfter {
 		s.FailingJobs, s.FailingFor, s.FailingReason = br.jobs+br.declaredDead, now-br.began, br.reasons.commonest()
 	}
 }

@@ -6,7 +6,7 @@ const (
 	// ProbeInterval is the time between two probes, once a streak is a minute old. Before that it is shorter in proportion.
 	ProbeInterval = time.Second
 	// slowProbeInterval bounds that time if probes take longer to fail.
-	slowProbeInterval = 10 * time.Second
+	slowProbeInterval = 5 * time.Second
 )
 
 // probes paces the jobs that are dispatched out of turn, and remembers where to look for them.
@@ -14,7 +14,7 @@ type probes struct {
 	nextAt time.Duration
 	took   time.Duration // the latest that failed
 	turn   uint64
-	chosen *Job   // it waits for its payload or the rate limit
+	chosen *Job   // it waits for its payload, another pod or the rate limit
 	token  uint64 // of the latest
 
 	// Each success earns two more probes, which take the jobs before it. Good jobs tend to arrive together.
@@ -46,7 +46,7 @@ func (br *breaker) probeDue(now time.Duration, lastToken uint64) bool {
 	if br.open {
 		return now >= pr.nextAt
 	}
-	return lastToken > pr.token && (pr.earned > 0 || now >= pr.nextAt)
+	return pr.chosen != nil || lastToken > pr.token && (pr.earned > 0 || now >= pr.nextAt)
 }
 
 // choose notes the next probe.
@@ -65,8 +65,8 @@ func (br *breaker) endProbeTurn(now time.Duration, j *Job) {
 	}
 	interval := ProbeInterval
 	if br.open {
-		interval = max(min((now-br.began)/60, ProbeInterval), min(pr.took, slowProbeInterval))
+		interval = min((now-br.began)/60, ProbeInterval)
 	}
-	pr.nextAt = now + interval
+	pr.nextAt = now + max(interval, min(pr.took, slowProbeInterval))
 	pr.turn++
 }

@@ -60,7 +60,7 @@ type podFailure struct {
 // Interruptions counts the runs that ended early and were not charged, for example because a node was lost.
 func (j *Job) Interruptions() uint32 { return j.readRuns().interruptions }
 
-// Failures are the charged attempts, the last maxHistory of them.
+// Failures are the failed attempts, the last maxHistory of them.
 func (j *Job) Failures() []Failure { return j.readRuns().failures }
 
 // charged returns the number of charged attempts.

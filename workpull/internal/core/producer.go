@@ -123,7 +123,7 @@ func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.cfg, p.lastTick = t.Over(p.cfg), now
 	p.backlog.tune(t.GroupConcurrency, t.StoreAhead)
 	p.rate.tune(t.RateLimit)
-	p.breaker.tune(t.Breaker)
+	p.breaker.tune(now, t.Breaker)
 	p.pump(now)
 }
 

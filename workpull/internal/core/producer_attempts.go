@@ -81,7 +81,7 @@ func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what strin
 	j.noteDeath(now, b)
 	p.workers.crashes.note(now, b, j)
 	p.workers.failedAt(now, b.pod, j)
-	if p.spare(now, b, j, what+" while it ran") {
+	if p.spare(now, now, b, j, what+" while it ran") {
 		return
 	}
 	p.charge(now, b, j, what+" while it ran")
@@ -109,7 +109,7 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 		return
 	}
 	p.totals.count(jobsRejected)
-	if p.spare(now, b, j, x.Reason) {
+	if p.spare(now, now, b, j, x.Reason) {
 		return
 	}
 	p.charge(now, b, j, x.Reason)
@@ -153,6 +153,7 @@ func (p *Producer) snooze(now time.Duration, j *Job, after time.Duration) {
 		after = p.cfg.LastBackoff
 	}
 	t := j.editRuns()
+	t.spared = false
 	t.due, t.snoozed = now+min(max(after, MinSnooze), MaxSnooze), true
 	p.delay(now, j)
 	p.storage.markUnsaved(j)

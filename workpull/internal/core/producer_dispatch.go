@@ -13,11 +13,13 @@ func (p *Producer) dispatch(now time.Duration) {
 	if w.buffers() && p.choosesEachStart() {
 		w.stopBuffering(now)
 	}
+	if p.breaker.open {
+		w.limitEmptying(0)
+	}
 	if p.breaker.searches() {
 		p.dispatchProbe(now)
 	}
 	if p.breaker.open {
-		w.limitEmptying(0)
 		if at := p.breaker.probes.nextAt; at > now && p.backlog.length() > 0 {
 			p.setAlarm(now, p.clock.wall(at))
 		}
@@ -33,7 +35,7 @@ func (p *Producer) dispatch(now time.Duration) {
 		if b == nil {
 			return
 		}
-		if !p.sendable(now, j) || j.runs == nil && p.Overdrawn() && !p.held.trials.take(now) {
+		if !p.sendable(now, j) || p.lacksMemoryFor(now, j) {
 			p.backlog.restoreTurns(turns)
 			return
 		}
@@ -135,6 +137,11 @@ func (p *Producer) childOr(now time.Duration, j *Job, b *binding) (*Job, *bindin
 // shortOfMemory reports whether the held jobs use so much of their budget that child jobs should run first.
 func (p *Producer) shortOfMemory() bool { return p.JobBytes() > p.Budget.Jobs/8*5 }
 
+// lacksMemoryFor reports whether a job must wait because its failure would take too much memory. Otherwise it may use up a trial.
+func (p *Producer) lacksMemoryFor(now time.Duration, j *Job) bool {
+	return j.runs == nil && p.Overdrawn() && !p.held.trials.take(now)
+}
+
 // sendable reports whether a line's first job can be dispatched now. Otherwise it asks for what the job
 // lacks: its payload, or a reservation under the rate limit.
 func (p *Producer) sendable(now time.Duration, j *Job) bool {
@@ -148,6 +155,9 @@ func (p *Producer) sendable(now time.Duration, j *Job) bool {
 // assign records a job at a binding, and then sends it.
 func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
 	p.setState(j, jobDispatched)
+	if j.runs != nil {
+		j.runs.outage.noteDispatch()
+	}
 	p.workers.place(now, b, j)
 	if p.cfg.rateLimited() {
 		p.workers.expectStart(b)

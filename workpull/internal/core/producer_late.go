@@ -71,7 +71,7 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 	default:
 		p.totals.count(jobsRejected)
 		j.editRuns().notePodFailure(b.pod.name, o.Ended)
-		if !p.spare(o.Ended, b, j, x.Reason) {
+		if !p.spare(now, o.Ended, b, j, x.Reason) {
 			p.charge(o.Ended, b, j, x.Reason)
 			p.retry(o.Ended, j)
 		}

@@ -9,7 +9,7 @@ import (
 )
 
 // A probe must find the end of an outage, but also a good job among bad ones. So probes take three kinds of job in
-// turn: the latest of a kind, the one that has the turn, which covers the groups, and one from anywhere in the backlog.
+// turn: the latest of a kind, one of the group that has the turn, and one from anywhere in the backlog.
 
 // NoteKind tells the circuit breaker the kind of a job that is about to be produced. The argument kind is any hash of it.
 func (p *Producer) NoteKind(id string, kind uint64) { p.breaker.probes.noteKind(id, kind) }
@@ -20,28 +20,33 @@ func (p *Producer) dispatchProbe(now time.Duration) {
 	if p.backlog.length() == 0 || !br.probeDue(now, w.lastToken) || p.rate.wait(now, p.cfg.RateLimit) > 0 {
 		return
 	}
-	b := w.nextWorker()
+	b, j := w.nextWorker(), br.probes.chosen
 	if b == nil {
 		return
 	}
-	j := br.probes.chosen
 	if !p.mayProbe(j) {
 		j = p.chooseProbe(now)
 	}
-	switch {
-	case j != nil && j.isolated:
+	switch br.probes.choose(j); {
+	case j == nil, !br.open && (j.isolated || p.Overdrawn() || j.runs == nil && j.prev == nil): // the head of a list runs soon anyway
+		b = nil
+	case j.isolated:
 		b = w.emptyProcessFor(nil)
 	case br.open:
 		b = w.forProbe()
+	case p.avoids(now, j, b):
+		if b = p.idleFor(now, j); b == nil {
+			return
+		}
 	}
-	if j == nil || b == nil || !br.open && (j.prev == nil || j.isolated || p.Overdrawn()) { // the head of a list runs soon anyway
+	if b != nil && !p.sendable(now, j) {
+		return
+	}
+	if b == nil || p.lacksMemoryFor(now, j) {
 		br.endProbeTurn(now, nil)
 		return
 	}
-	if br.probes.choose(j); !p.sendable(now, j) {
-		return
-	}
-	if j.isolated {
+	if w.endTurn(b); j.isolated {
 		w.isolate(now, b)
 	}
 	p.backlog.takeTurn(j, w.lastToken+1)
@@ -68,8 +73,10 @@ func (p *Producer) chooseProbe(now time.Duration) *Job {
 		return p.newestUntried()
 	case pr.turn%3 == 0:
 		return cmp.Or(p.newestUntried(), p.nextHead())
-	case pr.turn%3 == 1 || p.Overdrawn():
+	case pr.turn%3 == 1 && scramble(pr.turn)%4 == 0: // the untried jobs may all be bad
 		return p.nextHead()
+	case pr.turn%3 == 1:
+		return p.firstUntried(p.nextHead())
 	}
 	place, _ := bits.Mul64(pr.turn/3*goldenRatio, uint64(len(all)))
 	return cmp.Or(p.lastUntried(all[:place+1]), p.nextHead())
@@ -97,6 +104,16 @@ func (p *Producer) lastUntried(jobs []*Job) *Job {
 	return nil
 }
 
+// firstUntried returns an untried job from the front of a list, where retries may have passed it, or else the head.
+func (p *Producer) firstUntried(head *Job) *Job {
+	for j, n := head, 0; j != nil && n < MaxExamined; j, n = j.next, n+1 {
+		if p.untried(j) {
+			return j
+		}
+	}
+	return head
+}
+
 // nextHead returns the first job of a line, or nil. The lines take turns.
 func (p *Producer) nextHead() *Job {
 	lines := slices.DeleteFunc(p.backlog.allLines(), func(l *line) bool { return !p.mayProbe(l.head()) })
@@ -112,17 +129,17 @@ func (p *Producer) countSuccess(now time.Duration, b *binding, j *Job) {
 	if p.breaker.enabled() {
 		p.backlog.groups.of(j).streak.end()
 	}
-	if witness := p.breaker.countSuccess(j); p.mayProbe(witness) {
+	if witness := p.breaker.countSuccess(now, j); p.mayProbe(witness) {
 		p.breaker.probes.choose(witness)
 	}
 }
 
 // tickBreaker does the breaker's periodic work.
 func (p *Producer) tickBreaker(now time.Duration) {
-	if p.breaker.tripped() {
+	if p.breaker.jobs+p.breaker.declaredDead > 0 {
 		for j, age := range p.workers.running(now) {
-			p.breaker.noteRunning(now, j, age, p.workers.lastToken)
+			p.breaker.noteRunning(j, age)
 		}
 	}
-	p.breaker.tick(now, p.backlog.length()+len(p.backlog.delayed) == 0, p.storage.cursor)
+	p.breaker.tick(now, p.backlog.length()+len(p.backlog.delayed) == 0)
 }

@@ -9,6 +9,9 @@ import (
 // A failure is spared, which means not charged, if an outage or a new template is its likely cause. The job waits a
 // little, and runs again under the same attempt number.
 
+// longestSpare bounds that wait.
+const longestSpare = recoveryTime
+
 // A job's last attempt is spared at canaries until the last good template has tried it. The waits grow by canaryWait,
 // up to a minute. They end after about half an hour, because that template may be unable to start.
 const canaryWait, maxSparedByCanaries = 5 * time.Second, 35
@@ -17,28 +20,37 @@ const canaryWait, maxSparedByCanaries = 5 * time.Second, 35
 // for each set. The sets must not change afterwards.
 func (p *Producer) Compare(sets []canary.Set) []canary.Tally { return p.workers.compare(sets) }
 
-// spare tells the breaker and the comparisons of a failed run. It reports whether the run is spared, and has then delayed the job.
-func (p *Producer) spare(now time.Duration, b *binding, j *Job, reason string) bool {
+// spare tells the breaker and the comparisons of a run that failed at the time ended. It reports whether the run is
+// spared, and has then delayed the job.
+func (p *Producer) spare(now, ended time.Duration, b *binding, j *Job, reason string) bool {
 	t, took, last := j.editRuns(), b.ranFor(now, j), p.cfg.lastAttempt(j)
 	retried := last && j.Attempt > 1 // a job with one attempt may not be safe to repeat
-	wait := p.breaker.countFailure(now, took, j, &p.backlog.groups.of(j).streak, reason, retried)
+	run := failedRun{job: j, took: took, reason: reason, last: retried, lastToken: p.workers.lastToken}
+	wait := p.breaker.countFailure(now, run, &p.backlog.groups.of(j).streak)
 	if wait == 0 && retried && b.pod.canaryIn != nil && !t.canary.Cleared && t.sparedByCanaries < maxSparedByCanaries {
 		t.sparedByCanaries++
-		wait = min(time.Duration(t.sparedByCanaries)*canaryWait, time.Minute)
+		wait = min(time.Duration(t.sparedByCanaries)*canaryWait, longestSpare)
 	}
 	t.spared = wait > 0
-	b.pod.countFailed(j, canary.Failure{At: now, Took: took, Reason: reason, Last: last, Died: last && !t.spared})
-	if t.spared {
-		p.recordFailure(now, b, j, reason)
-		t.due, t.snoozed = now+wait, false
-		p.delay(now, j)
-		p.storage.markUnsaved(j)
+	b.pod.countFailed(j, canary.Failure{At: ended, Took: took, Reason: reason, Last: last, Died: last && !t.spared})
+	if !t.spared {
+		return false
 	}
-	return t.spared
+	if p.breaker.tripped() { // in an outage, the last good template fails good jobs too
+		t.canary.Cleared = false
+	}
+	if j.deadline() != 0 {
+		wait = min(wait, max(p.clock.timeLeft(ended, j)/2, time.Second))
+	}
+	p.recordFailure(ended, b, j, reason)
+	t.due, t.snoozed = ended+wait, false
+	p.delay(ended, j)
+	p.storage.markUnsaved(j)
+	return true
 }
 
 // countDeclaredDead tells the breaker and the comparisons of a job that its handler has declared dead.
 func (p *Producer) countDeclaredDead(now time.Duration, b *binding, j *Job, reason string) {
-	p.breaker.countDeclaredDead(now, j, reason)
+	p.breaker.countDeclaredDead(now, failedRun{job: j, took: b.ranFor(now, j), reason: reason, lastToken: p.workers.lastToken})
 	b.pod.countFailed(j, canary.Failure{At: now, Took: b.ranFor(now, j), Reason: reason, Died: true})
 }

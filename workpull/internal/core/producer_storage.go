@@ -72,6 +72,7 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 			t.podFailures = append(t.podFailures, podFailure{pod: podName(f.Worker), at: f.At})
 		}
 	}
+	t.spared = len(t.failures) > 0 && t.failures[len(t.failures)-1].Attempt == j.Attempt && !k.Snoozed
 	j.isolated = k.Deaths >= deathsBeforeIsolation
 	switch {
 	case k.Dropped:
@@ -87,6 +88,9 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 		p.backlog.dead.pushBack(j)
 	case k.Snoozed && k.Due > now:
 		t.due, t.snoozed = min(k.Due, now+MaxSnooze), true
+		p.delay(now, j)
+	case k.Delayed && k.Due > now && t.spared:
+		t.due = min(k.Due, now+longestSpare)
 		p.delay(now, j)
 	case k.Delayed && k.Due > now:
 		t.due = min(k.Due, now+p.cfg.LastBackoff)

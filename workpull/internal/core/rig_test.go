@@ -48,7 +48,7 @@ func newRig(t *testing.T, cfg ProducerConfig, pods, slots int) *rig {
 	if w.p, err = NewProducer(cfg); err != nil {
 		t.Fatal(err)
 	}
-	w.p.Start(0, session1, nil)
+	w.p.Start(0, session1, &LoadedQueue{Epoch: 1})
 	w.settleProducer()
 	for i := range w.c {
 		name := strconv.Itoa(i)
@@ -66,6 +66,22 @@ func newRig(t *testing.T, cfg ProducerConfig, pods, slots int) *rig {
 	w.every(cfg.RetryInterval, func() { w.p.Tick(w.now, w.p.Generation()); w.settleProducer() })
 	w.play(time.Second)
 	return w
+}
+
+// restart begins a new session of a durable producer that fetches payloads. Its queue has all progress. No job may be on its way in.
+func (w *rig) restart() {
+	var jobs []StoredJob
+	for _, j := range w.p.held.bySequence.jobs {
+		if j.state < jobEnding {
+			jobs = append(jobs, StoredJob{ID: j.ID, Sequence: j.StoreSequence, Accepted: true, Paged: true, Options: j.receipt.options()})
+			if j.runs != nil {
+				jobs[len(jobs)-1].Progress = j.progress()
+			}
+		}
+	}
+	w.open, w.granted = nil, 0
+	w.p.Start(w.now, w.p.session+1, &LoadedQueue{State: StateOf(w.p.storage.cursor, jobs), Epoch: w.p.storage.epoch + 1})
+	w.settleProducer()
 }
 
 // submit submits a job after a while.
@@ -130,7 +146,7 @@ func (w *rig) offer() {
 			w.p.NoteKind(id, w.kind(w.backlog[0]))
 		}
 		w.backlog, w.open = w.backlog[1:], w.open[1:]
-		w.toProducer(func() { w.p.Produced(w.now, self, session1, token, id, Payload{Value: []byte{1}}, receipt) })
+		w.toProducer(func() { w.p.Produced(w.now, self, w.p.session, token, id, Payload{Value: []byte{1}}, receipt) })
 	}
 }
 
@@ -155,14 +171,14 @@ func (w *rig) settleProducer() {
 			switch e.Kind {
 			case RequestNext:
 				w.after(hop, func() {
-					if e.Token > w.granted {
+					if e.Session == w.p.session && e.Token > w.granted {
 						w.granted = e.Token
 						w.open = append(w.open, e.Token)
 						w.offer()
 					}
 				})
 			case Stored:
-				w.after(hop, func() { w.toProducer(func() { w.p.StoredAck(w.now, self, session1, e.Token) }) })
+				w.after(hop, func() { w.toProducer(func() { w.p.StoredAck(w.now, self, e.Session, e.Token) }) })
 			case Verify:
 				w.order++
 				w.p.Verified(w.now, e.Peer, *e.Registration, true, uint64(w.order))
@@ -178,6 +194,12 @@ func (w *rig) settleProducer() {
 				w.toWorker(e.Peer, func(c *Consumer) { c.Cancel(w.now, controllerPeer, e.Session, e.Binding, e.Sequence) })
 			case Dispatch:
 				w.toWorker(e.Peer, func(c *Consumer) { c.Batch(w.now, controllerPeer, e.Session, e.Binding, []*Delivery{e.Delivery}) })
+			case Commit, Save:
+				outcomes := make([]StoreOutcome, len(e.Operation.Stores))
+				for i := range outcomes {
+					outcomes[i].Sequence = w.p.storage.cursor + uint64(i) + 1
+				}
+				w.toProducer(func() { w.p.Committed(w.now, e.Session, e.Operation.Number, outcomes, nil, 0) })
 			case Fetch:
 				w.after(time.Millisecond, func() {
 					w.p.Fetched(w.now, e.Session, e.Operation.Number, slices.Repeat([]Payload{{Value: []byte{1}}}, len(e.Operation.Fetches)), nil, 0)

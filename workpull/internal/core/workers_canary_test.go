@@ -1,0 +1,102 @@
+package core
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/canary"
+)
+
+// compare makes pod 0 a canary, and pod 1 one of the last good template.
+func (w *rig) compare() canary.Tally {
+	return w.p.Compare([]canary.Set{{Name: "release", Canaries: []string{"0"}, LastGood: []string{"1"}}})[0]
+}
+
+// released returns a rig in which only the canary takes jobs, until pod 1 is released.
+func released(t *testing.T, cfg ProducerConfig, slots int) *rig {
+	w := newRig(t, cfg, 2, slots)
+	w.compare()
+	w.p.RetirePods(w.now, []string{"1"})
+	w.handler = brokenBelow(1, time.Second)
+	return w
+}
+
+func attempts(n int) ProducerConfig {
+	cfg := stock
+	cfg.MaxAttempts = n
+	return cfg
+}
+
+func TestTheLastGoodTemplateRescuesWhatCanariesFail(t *testing.T) {
+	for _, cfg := range []ProducerConfig{attempts(2), attempts(5), guarded(2)} {
+		for _, silent := range []bool{false, true} {
+			t.Run(fmt.Sprint(cfg.MaxAttempts, cfg.Breaker, silent), func(t *testing.T) {
+				w := released(t, cfg, 2)
+				w.silent = silent
+				w.submitMany(20, 0)
+				w.play(3 * time.Minute)
+				w.p.ReleasePods(w.now, []string{"1"})
+				w.finish(20, 0)
+				got := w.compare()
+				require.Equal(t, []uint64{20, 20, 0, 0}, []uint64{got.Stuck, got.RescuedStuck, got.Confirmed, got.Died})
+			})
+		}
+	}
+}
+
+func TestAJobThatCanariesFailStillDies(t *testing.T) {
+	for name, c := range map[string]struct {
+		then          func(w *rig)
+		within        time.Duration
+		cleared, died uint64
+	}{
+		"if the last good template fails it too": {func(w *rig) { w.p.ReleasePods(w.now, []string{"1"}) }, time.Minute, 1, 0},
+		"if the comparison ends":                 {func(w *rig) { w.p.Compare(nil) }, time.Minute, 0, 0},
+		"if the last good template never starts": {func(*rig) {}, 30 * time.Minute, 0, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := released(t, attempts(2), 1)
+			w.handler = brokenBelow(2, 0)
+			w.submit(0, 0)
+			w.play(2 * time.Minute)
+			w.want(0, 0)
+			c.then(w)
+			w.play(c.within)
+			w.want(0, 1)
+			require.Equal(t, []uint64{c.cleared, c.died}, []uint64{w.compare().Cleared, w.compare().Died})
+		})
+	}
+}
+
+func TestAFailureInAnOutageDoesNotLeaveAJobToTheCanaries(t *testing.T) {
+	w := newRig(t, guarded(2), 2, 1)
+	w.compare()
+	w.handler = func(_, n int) (time.Duration, bool) { return time.Millisecond, n < 30 }
+	w.submitMany(30, 0)
+	w.play(5 * time.Minute)
+	w.p.RetirePods(w.now, []string{"1"})
+	w.submit(0, 30)
+	w.play(5 * time.Minute)
+	w.want(1, 0)
+}
+
+func TestNewJobsGoToACanaryUntilItHasConfirmedOne(t *testing.T) {
+	for _, pods := range [][]string{{"0", "1"}, {"1", "0"}} {
+		w, sets := newRig(t, stock, 2, 1), []canary.Set{{Name: "release", Canaries: pods[:1], LastGood: pods[1:]}}
+		w.handler = brokenBelow(0, time.Second)
+		w.p.Compare(sets)
+		w.submit(0, 0)
+		w.finish(1, 0)
+		require.Equal(t, canary.Tally{Confirmed: 1}, w.p.Compare(sets)[0])
+	}
+}
+
+func TestAJobWithOneAttemptRunsOnceAtACanary(t *testing.T) {
+	w := released(t, attempts(1), 1)
+	w.submit(0, 0)
+	w.finish(0, 1)
+	require.Equal(t, canary.Tally{Failed: 1, Died: 1}, w.compare())
+}
