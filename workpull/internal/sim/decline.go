@@ -42,6 +42,9 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 		w.fail("a worker tells its handler's answer", "%s: %s, and binding %d tells %+v", j.id, en.outcome, b.id, x)
 	}
 	w.noteCounted(j, en.dispatch)
+	if x.Kind != core.Snoozed {
+		w.noteFailure(j, w.tokenOf(b, x.Sequence))
+	}
 	s, held := w.core.Explain(j.id)
 	if j.pastDeadline(w.now) && (!held || s.Canceled) { // it has expired in the same turn
 		return
@@ -54,6 +57,10 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 		w.at(firstBackoff, lookAtDead, producerParty, uint64(en.job), nil)
 	}
 	switch x.Kind {
+	case core.Rejected:
+		if !x.Unanswered || s.Attempt > en.attempt || s.State == core.StateDelayed { // otherwise it has become a suspect
+			w.judgeFailure(j, en.attempt, &s, false)
+		}
 	case core.Snoozed:
 		w.Seen[Snoozes]++
 		if b.adopted != nil && x.Sequence == 1 {

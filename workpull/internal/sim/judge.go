@@ -191,10 +191,14 @@ func (w *World) judgeCharges(b *binding, worker string) {
 			continue
 		}
 		s, held := w.core.Explain(j.id)
-		if !held || s.Attempt <= en.attempt || s.Failures[len(s.Failures)-1].At < w.now { // then a late outcome has charged it
+		if seq <= b.started || b.adopted != nil {
+			w.noteFailure(j, w.tokenOf(b, seq))
+		}
+		if !held || s.Attempt <= en.attempt && !w.spared(en.attempt, &s) || s.Failures[len(s.Failures)-1].At < w.now { // then a late outcome has charged it
 			continue
 		}
 		charged++
+		w.judgeFailure(j, en.attempt, &s, false)
 		w.judgeAlibi(b, j)
 		if !slices.Contains(j.ran, b.identity) {
 			w.fail("only a job that ran is charged", "%s is charged at %s, where it never ran", j.id, worker)
@@ -269,11 +273,16 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	}
 	w.judgeHeldBack(j)
 	w.judgeTimes(j)
-	w.judgePriority(b, j)
-	w.judgeGroup(j, d.Token)
+	probe := w.judgeProbe(j)
+	if !probe {
+		w.judgePriority(b, j)
+	}
+	w.judgeGroup(j, d.Token, probe)
 	w.judgeRate(&w.dispatchTimes, "dispatches")
 	w.judgeDone(j, d)
-	w.judgeRetry(b, d)
+	if !probe || !w.breakerOpen() {
+		w.judgeRetry(b, d)
+	}
 	if j.notBefore > w.now { // B3
 		w.fail("a job waits for its backoff", "%s goes to %s before %s", j.id, name, j.notBefore)
 	}

@@ -113,6 +113,9 @@ func (w *World) lateDeclines(c *core.Control) (list []lateDecline) {
 func (w *World) judgeLateDecline(l *lateDecline) {
 	j, held := l.job, w.core.Job(l.job.id)
 	s, _ := w.core.Explain(j.id)
+	if held == nil || held.Revision() != l.revision || s.Attempt != l.before.Attempt {
+		w.noteFailure(j, uint64(len(w.attempts)))
+	}
 	if held == nil || s.State == core.StateConfirming || l.before.Attempt == 0 {
 		return
 	}
@@ -154,11 +157,16 @@ func (w *World) undecided(j *job, d dispatch, s *core.Explanation) bool {
 func (w *World) judgeLateEffect(l *lateDecline, d dispatch, s *core.Explanation) {
 	w.Seen[LateDeclines]++
 	j, attempt, ok := l.job, d.attempt+1, false
+	if l.Kind == core.Rejected {
+		w.judgeFailure(j, d.attempt, s, true)
+	}
 	switch limit := w.attemptsOf(j.id); {
 	case l.Kind == core.Snoozed:
 		due := l.ended + cmp.Or(l.After, lastBackoff)
 		attempt, ok = d.attempt, s.Due == due || due <= w.now && s.State != core.StateDelayed
 		j.notBefore = due
+	case l.Kind == core.Rejected && w.spared(d.attempt, s):
+		attempt, ok = d.attempt, s.State != core.StateDead && s.Due <= l.ended+longestSpare
 	case l.Kind == core.Dead, limit > 0 && int(d.attempt) >= limit:
 		j.deadAfter, ok = int(d.attempt), s.State == core.StateDead
 	case s.State == core.StateDelayed:

@@ -1,5 +1,7 @@
 package sim
 
+import "github.com/workpull/operator/workpull/internal/core"
+
 const keepsLimit = "a limited backlog keeps its limit"
 
 // judgeCredit checks that the backlog has room for a new credit and for all that are open. A full one has one, for a scheduled job.
@@ -7,9 +9,19 @@ func (w *World) judgeCredit() {
 	if !w.opt.Limited {
 		return
 	}
-	if s := w.core.Snapshot(w.now); w.unacked > max(1, w.opt.StoreAhead-s.Waiting-s.Delayed) {
+	if s := w.core.Snapshot(w.now); w.unacked > max(1, w.opt.StoreAhead-s.Waiting-s.Delayed+w.uncounted()) {
 		w.fail(keepsLimit, "%d credits are open while %d jobs wait and %d are delayed", w.unacked, s.Waiting, s.Delayed)
 	}
+}
+
+// uncounted counts the spared jobs that take no place in a limited backlog.
+func (w *World) uncounted() (n int) {
+	for i := 0; w.opt.Limited && w.opt.spares() && i < len(w.jobs); i++ {
+		if s, _ := w.core.Explain(w.jobs[i].id); s.Spared && (s.State == core.StateWaiting || s.State == core.StateDelayed) {
+			n++
+		}
+	}
+	return n
 }
 
 // judgeRoom checks that a limited backlog has a credit open.

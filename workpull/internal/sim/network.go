@@ -146,6 +146,7 @@ func (w *World) receive(m *message) {
 		if over {
 			late = w.lateDeclines(m.control)
 		}
+		success := w.lastSuccess(m.control)
 		w.core.Control(w.now, m.from, m.control)
 		for i := range late {
 			w.judgeLateDecline(&late[i])
@@ -153,6 +154,7 @@ func (w *World) receive(m *message) {
 		for _, x := range declined {
 			w.judgeDeclined(w.bindings[m.binding-1], x)
 		}
+		w.noteSuccess(success)
 		w.noteCanceledEnds()
 		w.noteConfirmed(m, over)
 	case core.SendLate:

@@ -145,7 +145,7 @@ func (w *World) producerConfig() core.ProducerConfig {
 		Pages: w.opt.Pages, PageBytes: w.opt.Page, Keeps: w.opt.Keeps, Remembers: w.opt.Remembers, Reloads: w.opt.Reloads,
 		Window: w.opt.Known, Settle: w.opt.Settle,
 		MaxAttempts: w.opt.Attempts, FirstBackoff: firstBackoff, LastBackoff: lastBackoff, JobTimeout: w.opt.JobTimeout, Results: w.results(),
-		RateLimit: w.opt.Rate, GroupConcurrency: w.opt.GroupConcurrency,
+		RateLimit: w.opt.Rate, GroupConcurrency: w.opt.GroupConcurrency, Breaker: w.opt.Breaker,
 	}
 }
 
@@ -219,7 +219,7 @@ func (w *World) beginSession(session uint64) {
 			w.again = append(w.again, int32(i))
 		}
 	}
-	w.session, w.unacked = session, 0
+	w.session, w.unacked, w.outage = session, 0, outageBooks{}
 	if w.queue == nil { // store sequences begin again
 		w.list.rest = core.Span{}
 	}
@@ -296,6 +296,7 @@ func (w *World) tick(generation uint64) {
 	w.core.Tick(w.now, generation)
 	w.core.Hold(w.now, time.Hour)
 	w.settleProducer()
+	w.compare()
 	w.checkLeases()
 	w.judgeReached()
 	w.judgeRepeated()
@@ -321,6 +322,7 @@ func (w *World) settleProducer() {
 	}
 	w.post()
 	w.judgeCancellations()
+	w.judgeBreaker()
 }
 
 func (w *World) produce(e *core.Effect) {

@@ -78,7 +78,7 @@ func (w *World) recount() {
 	w.judgePauses(&s)
 	w.judgeBlocked(&s)
 	w.judgePage()
-	if full := s.Waiting+s.Delayed >= w.opt.StoreAhead; w.core.Full() != full {
+	if full := s.Waiting+s.Delayed-w.uncounted() >= w.opt.StoreAhead; w.core.Full() != full {
 		w.fail(keepsLimit, "%d jobs wait and %d are delayed, and the backlog is full: %v", s.Waiting, s.Delayed, !full)
 	}
 	if sum := s.Scheduled + s.Waiting + s.InFlight + s.Delayed + s.Dead; sum != held || s.Accepted != w.accepted {

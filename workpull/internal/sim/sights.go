@@ -104,6 +104,10 @@ const (
 	DeclinesBeforeRedrive
 	ProgressShown
 	AdoptedProgressShown
+	BreakerOpened
+	Probes
+	SparedInOutage
+	SparedAtCanary
 	sights
 )
 
@@ -161,4 +165,7 @@ var sightTable = [sights]struct {
 	RepeatedDeclines: {"outcome told again", 500}, DeclinesBeforeRedrive: {"outcome from before a redrive", 1},
 
 	ProgressShown: {"progress shown", 4_000}, AdoptedProgressShown: {"progress of an adopted job shown", 150},
+
+	BreakerOpened: {"breaker opened", 15}, Probes: {"probe of an open breaker", 100},
+	SparedInOutage: {"spared in an outage", 3_000}, SparedAtCanary: {"spared at a canary", 100},
 }

@@ -78,7 +78,7 @@ func TestSeeds(t *testing.T) {
 func TestSeedsThatFoundFaults(t *testing.T) {
 	for _, s := range []uint64{3379, 5454, 6555, 7172, 10105, 100254, 101015, 101064, 105509, 111146, 111184, 128895, 131200, 140414} {
 		opt := OptionsFor(s)
-		opt.Tight = false // it would change the history that had the fault
+		opt.Tight, opt.Incidents = false, Incidents{} // they would change the history that had the fault
 		if _, err := Run(opt); err != nil {
 			t.Errorf("seed %d: %v", s, err)
 		}

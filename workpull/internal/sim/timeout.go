@@ -67,7 +67,7 @@ func (w *World) judgeTimedOut(b *binding, x core.Exception, s *core.Explanation)
 	if b.adopted != nil && x.Sequence == 1 {
 		w.Seen[AdoptedTimedOut]++
 	}
-	if want := "timed out after " + described.Duration(w.timeoutOf(j.id)).String(); x.Reason != want || s.Attempt != en.attempt+1 {
+	if want := "timed out after " + described.Duration(w.timeoutOf(j.id)).String(); x.Reason != want || s.Attempt != en.attempt+1 && !w.spared(en.attempt, s) {
 		w.fail("a time-out is charged", "%s has %s in attempt %d, with the reason %q, and is %+v", j.id, want, en.attempt, x.Reason, *s)
 	}
 }

@@ -318,11 +318,13 @@ func (w *World) handle(v *process, e *core.Effect) {
 	}
 	switch {
 	case !w.faults:
-	case w.now < pod.brokenUntil:
+	case w.now < pod.brokenUntil, w.meetsIncident(v) && !w.opt.FailsSlowly:
 		length, outcome = length/100, rejected
 	case j.harm != 0:
 		w.at(length, harm, v.index, v.run, nil)
 		return
+	case w.meetsIncident(v):
+		outcome = rejected
 	}
 	w.at(length, finish, v.index, v.run<<outcomeBits|uint64(outcome), nil)
 }

@@ -31,6 +31,7 @@ type Options struct {
 	Packed          bool
 	Queue           queueMode
 	Abilities
+	Incidents
 	Faulty   time.Duration // faults strike for so long; then every job has to be done
 	Work     time.Duration // a usual job takes up to this
 	Burst    int           // so many jobs are there at once
@@ -56,6 +57,7 @@ func OptionsFor(seed uint64) Options {
 	o.Jobs = []int{800, 600, 400, 60, 40}[pace]
 	o.Queue = queueMode(d.below(uint64(queueModes)))
 	o.Abilities = abilitiesFor(seed, o.Queue, o.StoreAhead, o.Jobs)
+	o.Incidents = incidentsFor(seed)
 	together := draw(seed, Key{Place: placeConfig, Number: 2})
 	o.Together = []int{1, 1, 2, 4}[together.below(4)]
 	if d.below(16) == 0 { // enough for the controller to close the holes that endings leave
@@ -119,6 +121,7 @@ type World struct {
 	producer
 	storage
 	throttle
+	outage     outageBooks
 	sends      sends
 	list       listing
 	slots      []int32    // the process of each worker slot

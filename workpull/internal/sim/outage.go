@@ -1,0 +1,232 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/workpull/operator/internal/canary"
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// In some histories, all pods fail every job for a while, or the pods of a new template do. The producer may have a
+// circuit breaker, and may be told which pods are canaries.
+
+const (
+	onlyProbes = "an open breaker dispatches only probes"
+	// longestSpare is the longest wait after a failure that is not charged.
+	longestSpare = time.Minute
+	// canarySpares is how often canaries may fail a last attempt before it is charged.
+	canarySpares = 35
+)
+
+// Incidents are the outage and the release of a run, and the producer's defenses. The zero value has none.
+type Incidents struct {
+	// Each job fails that starts from DownAt until UpAt. With FailsSlowly, that takes as long as the job.
+	DownAt, UpAt time.Duration
+	FailsSlowly  bool
+	Breaker      core.Breaker
+	// Compares makes every second process a canary. With BadRelease, canaries fail each job until faults stop.
+	Compares, BadRelease bool
+}
+
+func incidentsFor(seed uint64) (in Incidents) {
+	d := draw(seed, Key{Place: placeConfig, Number: 9})
+	if d.below(8) == 0 {
+		in.DownAt = time.Duration(d.below(15)) * time.Second
+		in.UpAt, in.FailsSlowly = in.DownAt+time.Duration(15+d.below(45))*time.Second, d.below(2) == 0
+		in.Breaker = core.Breaker{Jobs: []int{0, 1, 3, 3, 10, 10}[d.below(6)], MaxDuration: []time.Duration{0, 0, 20 * time.Second}[d.below(3)]}
+	}
+	if d.below(16) == 0 || in.UpAt > 0 && d.below(4) == 0 {
+		in.Compares, in.BadRelease = true, d.below(2) == 0
+	}
+	return in
+}
+
+// spares reports whether the producer may leave a failure uncharged.
+func (in Incidents) spares() bool { return in.Breaker.Jobs > 0 || in.Compares }
+
+// outageBooks are what the producer of this session was told of failures and canaries.
+type outageBooks struct {
+	failed       map[jobStart]bool // the jobs that have failed since a later dispatch succeeded
+	since        time.Duration     // the first of these failures
+	lastToken    uint64            // the latest of these dispatches
+	open         bool              // the breaker, at the end of the last turn
+	opened       time.Duration
+	probed       time.Duration
+	canaries     []string
+	lastAttempts map[string]sparedRuns
+}
+
+// jobStart identifies a job. One that is redriven or submitted again counts as another.
+type jobStart struct {
+	id         string
+	life       uint32
+	redrivenAt time.Duration
+}
+
+// sparedRuns counts the uncharged failures of a job's last attempt: all those at canaries, and those that have no other cause.
+type sparedRuns struct{ atCanaries, reprieves int }
+
+func (w *World) isCanary(v *process) bool {
+	first, _ := w.groupOf(v.slot)
+	return w.opt.Compares && int(first)/max(1, w.opt.Together)%2 == 0
+}
+
+// meetsIncident reports whether a job that starts now fails because of the outage or the release.
+func (w *World) meetsIncident(v *process) bool {
+	return w.now >= w.opt.DownAt && w.now < w.opt.UpAt || w.opt.BadRelease && w.isCanary(v)
+}
+
+// compare names the pods of both templates, as the operator does.
+func (w *World) compare() {
+	if !w.opt.Compares {
+		return
+	}
+	set := canary.Set{Name: "release"}
+	for _, v := range slices.Backward(w.processes) {
+		pods := &set.LastGood
+		if w.isCanary(v) {
+			pods = &set.Canaries
+		}
+		if name := podName(w.identities[v.identity].name); !slices.Contains(*pods, name) {
+			*pods = append(*pods, name)
+		}
+	}
+	w.outage.canaries = set.Canaries
+	t := w.core.Compare([]canary.Set{set})[0]
+	if t.Recovered+t.Cleared+t.RescuedStuck > t.Stuck || max(t.Stuck+t.Died, t.Rescued, t.Relapses) > t.Failed {
+		w.fail("a tally counts what has happened", "it is %+v", t)
+	}
+}
+
+func (w *World) breakerOpen() bool {
+	return w.opt.Breaker.Jobs > 0 && w.core.Snapshot(w.now).BreakerOpen
+}
+
+// judgeBreaker checks the breaker at the end of a turn.
+func (w *World) judgeBreaker() {
+	o, open := &w.outage, !w.away() && w.breakerOpen()
+	if open && !o.open {
+		w.Seen[BreakerOpened]++
+		o.opened = w.now
+	}
+	switch o.open = open; {
+	case !open:
+	case len(o.failed) < w.opt.Breaker.Jobs || w.now-o.since < core.OpensAfter:
+		w.fail("a breaker is open only on evidence", "%d jobs have failed since %s", len(o.failed), o.since)
+	case w.opt.Breaker.MaxDuration > 0 && w.lastTick-o.opened > w.opt.Breaker.MaxDuration:
+		w.fail("a breaker keeps its time limit", "it has been open since %s", o.opened)
+	}
+}
+
+// judgeProbe checks a dispatch against the breaker, and reports whether it may be out of turn.
+func (w *World) judgeProbe(j *job) bool {
+	if w.opt.Breaker.Jobs == 0 {
+		return false
+	}
+	s, _ := w.core.Explain(j.id)
+	if o := &w.outage; o.open && w.breakerOpen() {
+		if w.Seen[Probes]++; !s.Probe || w.now-o.probed < core.OpensAfter/60 {
+			w.fail(onlyProbes, "%s is dispatched %s after the last probe, and is %+v", j.id, w.now-o.probed, s)
+		}
+		o.probed = w.now
+	} else if s.Probe && o.opened == 0 && !w.breakerOpen() {
+		w.fail("only a breaker that has opened probes", "%s is %+v", j.id, s)
+	}
+	return s.Probe
+}
+
+// spared reports whether the producer says that it has not charged the failure of an attempt. judgeFailure asks for the cause.
+func (w *World) spared(attempt uint32, s *core.Explanation) bool {
+	return w.opt.spares() && s.Spared && s.Attempt == attempt
+}
+
+// noteFailure notes that the producer may hear of a failed run. Its token is at most the given one.
+func (w *World) noteFailure(j *job, token uint64) {
+	o := &w.outage
+	if w.opt.Breaker.Jobs == 0 {
+		return
+	}
+	if o.failed == nil {
+		o.failed, o.since = map[jobStart]bool{}, w.now
+	}
+	o.failed[jobStart{j.id, j.life, j.verdicts.redrivenAt}], o.lastToken = true, max(o.lastToken, token)
+}
+
+// judgeFailure checks whether a failure that the producer has just recorded had to be charged. If the outcome is late, the
+// producer may have forgotten its pod.
+func (w *World) judgeFailure(j *job, attempt uint32, s *core.Explanation, late bool) {
+	if !w.opt.spares() {
+		return
+	}
+	o, runs := &w.outage, w.outage.lastAttempts[j.id]
+	last := attempt > 1 && int(attempt) == w.attemptsOf(j.id)
+	atCanary := last && slices.Contains(o.canaries, podName(s.Failures[len(s.Failures)-1].Worker))
+	switch {
+	case s.Attempt > attempt && o.open:
+		w.fail("an open breaker charges nothing", "%s is %+v", j.id, *s)
+	case s.Attempt > attempt && atCanary && !late && !w.metLastGood(j) && runs.atCanaries < canarySpares:
+		w.fail("no job dies by canaries alone", "%s is %+v", j.id, *s)
+	case s.Attempt > attempt:
+		runs = sparedRuns{} // a job that begins again is charged before its next last attempt
+	case s.Due > w.now+longestSpare || s.State != core.StateDelayed && !late:
+		w.fail("a spared job waits a little", "%s is %+v", j.id, *s)
+	case atCanary:
+		w.Seen[SparedAtCanary]++
+		runs.atCanaries++
+	case w.opt.Breaker.Jobs > 0 && len(o.failed) >= w.opt.Breaker.Jobs:
+		w.Seen[SparedInOutage]++
+	case w.opt.Breaker.Jobs > 0 && last && runs.reprieves == 0:
+		runs.reprieves++
+	default:
+		w.fail("a spared failure has a cause", "%d jobs have failed, and %s is %+v", len(o.failed), j.id, *s)
+	}
+	if o.lastAttempts == nil {
+		o.lastAttempts = map[string]sparedRuns{}
+	}
+	o.lastAttempts[j.id] = runs
+}
+
+// metLastGood reports whether a worker of the last good template has had the job.
+func (w *World) metLastGood(j *job) bool {
+	return slices.ContainsFunc(w.bindings, func(b *binding) bool {
+		return b != nil && b != refused && !w.isCanary(b.process) && slices.ContainsFunc(b.entries, func(en entry) bool { return en.job == jobNumber(j.id) })
+	})
+}
+
+// lastSuccess returns the latest run that a control message confirms while its binding has the job, or nil.
+func (w *World) lastSuccess(c *core.Control) *entry {
+	b := w.bindingOf(c.Binding)
+	if w.opt.Breaker.Jobs == 0 || b == nil {
+		return nil
+	}
+	for seq := min(c.Confirmed, b.last); seq > b.counted && (seq > 1 || b.adopted == nil); seq-- {
+		if en := b.entry(seq); en.outcome == finished && w.holds(b, seq) {
+			return en
+		}
+	}
+	return nil
+}
+
+func (w *World) holds(b *binding, seq uint64) bool {
+	s, _ := w.core.Explain(w.jobs[b.entry(seq).job].id)
+	return s.Binding == b.id && s.Sequence == seq
+}
+
+// noteSuccess forgets the failures if the producer has taken the confirmation of a later dispatch. The run may be nil.
+func (w *World) noteSuccess(en *entry) {
+	if en == nil || en.token <= w.outage.lastToken {
+		return
+	}
+	if s, held := w.core.Explain(w.jobs[en.job].id); !held || s.State == core.StateConfirming {
+		w.outage.failed = nil
+	}
+}
+
+// tokenOf returns the token under which this producer knows a run, or a later one.
+func (w *World) tokenOf(b *binding, seq uint64) uint64 {
+	if seq == 1 && b.adopted != nil {
+		return uint64(len(w.attempts))
+	}
+	return b.entry(seq).token
+}
