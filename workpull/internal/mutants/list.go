@@ -45,7 +45,7 @@ var mutants = append([]mutant{
 	{"41", "resending goes beyond demand", "min(b.dispatched, b.requested)", "b.dispatched"},
 
 	// Dispatch and requeue.
-	{"42", "the turn does not move on", "w.endTurn(b)", ""},
+	{"42", "the turn does not move on", "w.endTurn(b)\n", ""},
 	{"44", "a sequence is left out", "b.dispatched++", "if b.dispatched++; b.dispatched == 2 { b.dispatched++ }"},
 	{"45, S39", "a failed send stops nothing", "r.suspend()", ""},
 	{"45", "a worker that cannot be reached gets jobs", "now, r.sendFailed,", "now, false,"},
@@ -96,7 +96,7 @@ var mutants = append([]mutant{
 	{"B3", "a buffered job is charged", "(!alone || !ran):", "!(alone || ran):"},
 	{"B3", "a job that never started is charged", ":= j.sequence <= b.started", ":= true"},
 	{"B3", "a lost node is the job's fault", "(vanished ||", "(vanished || why == ReasonLease ||"},
-	{"B3", "a rejected job goes to the front of the backlog", "j.deadline() != 0 || !j.runs.snoozed && j.charged() == 1", "true"},
+	{"B3", "a rejected job goes to the front of the backlog", "j.deadline() != 0 || !t.snoozed && !t.spared && (j.charged() == 1 || t.canary.Pending())", "true"},
 	{"B3", "one attempt too many", "j.charged() >=", "j.charged() >"},
 	{"B3", "an isolated job shares its process", "b.runsIsolated = true", ""},
 	{"B3", "a process that was emptied for an isolated job stays empty", "w.isolation.emptying > waiting", "false"},
@@ -185,5 +185,5 @@ var mutants = append([]mutant{
 	{"packed", "a recalled job wakes an idle process", "p.cfg.Packed || ", ""},
 }, slices.Concat(
 	queueMutants, cancelMutants, retryMutants, jobMutants, timeoutMutants, progressMutants, resultMutants, optionMutants, throttleMutants,
-	overloadMutants, quotaMutants, outcomeMutants, linkMutants,
+	overloadMutants, quotaMutants, outcomeMutants, linkMutants, breakerMutants,
 )...)
