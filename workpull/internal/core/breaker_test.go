@@ -137,7 +137,7 @@ func TestAnOutageWithoutSharpEdgesMakesNoJobDead(t *testing.T) {
 		"quick flapping":         {5, 1, 0, func(_ int, at float64) float64 { return 1e6 * min(math.Mod(at, 15)-2, 100-at) }},
 		"flapping and bad jobs":  {5, 1, 5, func(_ int, at float64) float64 { return 1e6 * min(math.Mod(at, 150)-10, 400-at) }},
 	} {
-		for seed := range uint64(scaled(20)) {
+		for seed := uint64(4); seed < 4+uint64(scaled(20)); seed++ { // with seed 4, an onset makes every job look bad
 			t.Run(fmt.Sprint(name, " ", seed), func(t *testing.T) {
 				const jobs = 500
 				w, random := newRig(t, guarded(c.attempts), 2, 2), rand.New(rand.NewPCG(seed, 0))
@@ -179,12 +179,12 @@ func TestLongJobsFromBeforeAnOutageNeitherEndItNorSlowTheRecovery(t *testing.T) 
 	require.Equal(t, slots, w.want(8, 0).Running)
 }
 
-func TestQuickBadJobsBesideSlowGoodOnesAreNoOutage(t *testing.T) {
-	for _, takes := range []time.Duration{4 * time.Second, time.Minute} {
-		w := newRig(t, guarded(3), 4, 10)
+func TestBadJobsBesideSlowerGoodOnesAreNoOutage(t *testing.T) {
+	for takes, failsAfter := range map[time.Duration]time.Duration{4 * time.Second: 0, time.Minute: 0, 50 * time.Second: 15 * time.Second} {
+		w := newRig(t, guarded(3), 4, 15)
 		w.handler = func(_, n int) (time.Duration, bool) {
 			if n%2 == 0 {
-				return time.Millisecond, true
+				return failsAfter, true
 			}
 			return takes, false
 		}
@@ -192,7 +192,7 @@ func TestQuickBadJobsBesideSlowGoodOnesAreNoOutage(t *testing.T) {
 		w.play(2 * takes)
 		for end := w.now + 4*takes; w.now < end; w.play(time.Second) {
 			s := w.p.Snapshot(w.now)
-			require.False(t, s.BreakerTripped || s.FailingJobs > 0, "jobs of %v, at %v", takes, w.now)
+			require.False(t, s.BreakerOpen || s.FailingJobs > 0 || s.BreakerTripped && failsAfter == 0, "jobs of %v, at %v", takes, w.now)
 		}
 		w.finish(200, 200)
 	}
@@ -279,6 +279,15 @@ func TestBadJobsThatFillTheBacklogLeaveRoomForAGoodOne(t *testing.T) {
 	require.False(t, w.p.Full())
 	w.submit(time.Minute, 100)
 	w.finish(1, 100)
+}
+
+func TestAnOpenBreakerSparesAJobThatLooksBad(t *testing.T) {
+	w := newRig(t, guarded(7), 1, 1)
+	w.handler = func(_, n int) (time.Duration, bool) { return 0, n != 1 }
+	w.submitMany(15, 100*time.Millisecond)
+	w.play(10 * time.Minute)
+	require.True(t, w.p.Job("0").runs.outage.bad)
+	w.want(1, 0)
 }
 
 func TestASparedJobRunsAgainBeforeItsDeadline(t *testing.T) {

@@ -3,7 +3,7 @@ package main
 // breakerMutants are those of the circuit breaker and of the failures that are spared at canaries.
 var breakerMutants = []mutant{
 	{"breaker", "it opens at once", " && now-br.since >= OpensAfter", ""},
-	{"breaker", "one job is evidence again and again", "m.streak <= br.ended", "true"},
+	{"breaker", "one job is evidence repeatedly", "m.streak <= br.ended", "true"},
 	{"breaker", "probes are not paced", "return now >= pr.nextAt", "return true"},
 	{"breaker", "an open breaker charges bad jobs", "case br.open, br.tripped() && !m.bad:", "case br.tripped() && !m.bad:"},
 	{"breaker", "a last attempt is always spared", "m.reprieved = true", ""},
