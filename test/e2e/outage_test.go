@@ -36,7 +36,12 @@ func TestOutageKillsNoJobAndAddsNoWorker(t *testing.T) {
 	in.keepsJobsFor(45 * time.Second)
 	made, _ := w.history.workers(w, "workers", from)
 	require.Empty(t, made, "pods created during the outage")
-	require.Contains(t, w.plugin().run("top", "jobs"), brokenResult)
+	w.eventually("the reason in top", func() error {
+		if out, err := w.plugin().try("", "top", "jobs"); !strings.Contains(out, brokenResult) {
+			return errors.Join(err, errors.New(out))
+		}
+		return nil
+	})
 
 	end()
 	ended := time.Now()
