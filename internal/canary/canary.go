@@ -52,6 +52,20 @@ type Comparison struct {
 	Set
 	Tally
 	rescuedAt, rescuedStuckAt time.Duration // the first such rescue
+	justDied                  bool          // a job has died at a canary since the last good template last ended a run
+}
+
+// ForNewJob returns the pods at which a job's first run gives the most evidence, or nil. These are the canaries, until they
+// have confirmed a job. A dead job runs nowhere else, so the last good template gets the next one. A job with only one
+// attempt is not sent to failing canaries if other jobs can give the evidence.
+func (c *Comparison) ForNewJob(onlyAttempt bool) []string {
+	switch {
+	case c.Confirmed > 0:
+		return nil
+	case c.justDied, onlyAttempt && c.Failed > c.Died:
+		return c.LastGood
+	}
+	return c.Canaries
 }
 
 // Mark is what a job remembers of its failures at canaries.
@@ -94,6 +108,7 @@ func (c *Comparison) CanaryFailed(m *Mark, f Failure) {
 	switch {
 	case f.Died:
 		c.Died++
+		c.justDied = true
 	case m.failures == stuckAfter:
 	case f.Last, m.failures == stuckAfter-1:
 		m.failures = stuckAfter
@@ -119,6 +134,7 @@ func (c *Comparison) CanaryConfirmed(m Mark) {
 
 // LastGoodFailed counts a failed run at the last good template.
 func (c *Comparison) LastGoodFailed(m *Mark) {
+	c.justDied = false
 	if c.GoodStreak++; c.Failed > 0 {
 		c.GoodFailed++
 	}
@@ -130,6 +146,7 @@ func (c *Comparison) LastGoodFailed(m *Mark) {
 
 // LastGoodConfirmed counts a job that the last good template has confirmed.
 func (c *Comparison) LastGoodConfirmed(now time.Duration, m Mark) {
+	c.justDied = false
 	if c.GoodStreak = 0; c.Failed > 0 {
 		c.GoodConfirmed++
 	}

@@ -28,6 +28,7 @@ type rig struct {
 	handler handler
 	silent  bool                       // a job that fails gets no answer
 	snoozes bool                       // a job that fails is snoozed
+	dooms   bool                       // a job that fails is declared dead
 	frozen  func(pod int) bool         // such a pod gets no message; may be nil
 	options func(job int) job.Options  // may be nil
 	kind    func(job int) uint64       // may be nil
@@ -261,6 +262,8 @@ func (w *rig) work(i, n int, e Effect) {
 			x := Exception{Sequence: d.Sequence, Kind: Rejected, Unanswered: w.silent}
 			if w.snoozes {
 				x.Kind, x.After = Snoozed, time.Second
+			} else if w.dooms {
+				x.Kind = Dead
 			}
 			w.c[i].Declined(w.now, actor, e.Session, e.Binding, d.ID, x)
 		} else {

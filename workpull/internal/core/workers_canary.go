@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/workpull/operator/internal/canary"
@@ -66,17 +67,17 @@ func (r role) countFailed(j *Job, f canary.Failure) {
 	}
 }
 
-// forComparison returns an idle worker of the same pool at which a job gives more evidence than at b, or else b. New
-// jobs go to canaries until these have confirmed one, and a stuck job goes to the last good template.
+// forComparison returns an idle worker of the same pool at which a job gives more evidence than at b, or else b. A stuck
+// job goes to the last good template. The pod of b must have a role.
 func (w *workers) forComparison(j *Job, b *binding, lastAttempt bool) *binding {
 	var pods []string
-	if c := b.pod.lastGoodIn; c != nil && c.Confirmed == 0 && j.runs == nil && (c.Failed == 0 || !lastAttempt) {
-		pods = c.Canaries
-	} else if c := b.pod.canaryIn; c != nil && j.runs != nil && j.runs.canary.StuckIn() == c {
+	if j.runs == nil {
+		pods = cmp.Or(b.pod.canaryIn, b.pod.lastGoodIn).ForNewJob(lastAttempt)
+	} else if c := b.pod.canaryIn; c != nil && j.runs.canary.StuckIn() == c {
 		pods = c.LastGood
 	}
 	for _, name := range pods[:min(len(pods), podsSearched)] {
-		if o := w.pods[name]; o != nil && o.usable > 0 {
+		if o := w.pods[name]; o != nil && o.role != b.pod.role && o.usable > 0 {
 			if idle := o.bindings[0].process.idle.head; idle != nil && idle.pod == o {
 				return idle
 			}

@@ -94,6 +94,21 @@ func TestNewJobsGoToACanaryUntilItHasConfirmedOne(t *testing.T) {
 	}
 }
 
+func TestTemplatesTakeTurnsWhileJobsDieAtCanaries(t *testing.T) {
+	for name, n := range map[string]int{"declared dead": 5, "one attempt": 1} {
+		t.Run(name, func(t *testing.T) {
+			w := newRig(t, attempts(n), 2, 1)
+			w.compare()
+			w.handler, w.dooms = brokenBelow(1, time.Millisecond), n > 1
+			for i := range 10 {
+				w.submit(time.Duration(i)*time.Second, i)
+			}
+			w.play(time.Minute)
+			require.Equal(t, canary.Tally{Failed: 5, Died: 5, GoodConfirmed: 5}, w.compare())
+		})
+	}
+}
+
 func TestAJobWithOneAttemptRunsOnceAtACanary(t *testing.T) {
 	w := released(t, attempts(1), 1)
 	w.submit(0, 0)
