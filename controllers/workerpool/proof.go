@@ -79,6 +79,7 @@ func (p *proof) retries(now time.Time) bool { return p.retrials > 0 && !now.Befo
 // advance follows the producer's tally. The argument last is the template's state before this reconcile.
 func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
 	p.follow(s, last)
+	wasPending := p.pending
 	p.holds, p.pending, p.awaitsPod, p.wake = false, false, false, time.Time{}
 	if !p.compares() {
 		return proof{revision: p.revision, lastGood: p.lastGood, round: round{number: p.round.number}}
@@ -94,6 +95,7 @@ func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
 	}
 	if p.failure == "" && p.compares() && !s.pool.Spec.Paused && !p.within(s, p.wait.until, 0) {
 		p.hold(s, last.Revision != p.revision || last.State == v1alpha1.TemplateTrying)
+		p.pending = p.pending || wasPending && !p.round.suspectAt.IsZero() // a check is about to begin
 	}
 	if p.pending || p.needsWorker() { // these also depend on the ages of jobs, which cause no event
 		p.within(s, s.now, time.Second)

@@ -161,6 +161,24 @@ func TestReleaseThatFailsOneKindGoesBack(t *testing.T) {
 	})
 }
 
+func TestRolloutDoesNotEndJustBeforeACheck(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil)
+		w.setLoad(trickle)
+		w.run(10 * time.Second)
+		w.deploy(mail, failsKind)
+		odd := func() { w.submitLike(1, job{length: trickle.length, odd: true}) }
+		w.until(time.Minute, "a new worker has registered", func() bool { return len(w.workers(mail, func(p *pod) bool { return p.registered })) == 2 })
+		odd() // the old worker rescues it
+		w.until(time.Minute, "the old worker has left", func() bool { return len(w.workers(mail, func(p *pod) bool { return !p.retired })) == 1 })
+		w.after(8*time.Second, odd) // it is stuck shortly before the rollout would end
+		w.until(time.Minute, "the check has begun", func() bool {
+			require.False(w.t, w.isReady())
+			return len(w.created) == 3
+		})
+	})
+}
+
 func TestProvenTemplateIsTheNextWayBack(t *testing.T) {
 	for l, after := range map[load]time.Duration{trickle: 90 * time.Second, rare: 12 * time.Minute} {
 		play(t, 10, func(w *world) {
