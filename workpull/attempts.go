@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
 
+	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -102,7 +104,7 @@ func DeadLetters(ctx context.Context, producer *actor.PID, limit int) ([]DeadLet
 	return letters, nil
 }
 
-// DeadLetterHistories lists them as DeadLetters does, but reads nothing from the
+// DeadLetterHistories lists them as DeadLetters does, but reads no payload from the
 // queue: TypeURL and Payload are empty where they were left with it.
 func DeadLetterHistories(ctx context.Context, producer *actor.PID, limit int) ([]DeadLetter, error) {
 	letters, _, err := deadLetters(ctx, producer, limit)
@@ -120,24 +122,32 @@ func deadLetters(ctx context.Context, producer *actor.PID, limit int) ([]DeadLet
 	}
 	var letters []DeadLetter
 	var epoch uint64
+	var paged pagedJobs
 	err := order(ctx, producer, func(p *core.Producer, _ time.Duration) {
 		jobs := p.DeadLetters(max(0, min(limit, maxDeadLetters)))
 		list := make([]DeadLetter, len(jobs))
 		for i, j := range jobs {
 			list[i] = e.node.deadLetter(j)
+			paged.note(i, j)
 		}
 		letters, epoch = list, p.Epoch()
 	})
 	if err != nil { // the order may still be under way
 		return nil, 0, err
 	}
-	return letters, epoch, nil
+	gone, err := paged.read(ctx, producer, func(i int, failures []FailedAttempt) { letters[i].History = failures })
+	for _, j := range gone { // they are no longer dead
+		letters[j.index] = DeadLetter{}
+	}
+	return slices.DeleteFunc(letters, func(d DeadLetter) bool { return d.MessageID == "" }), epoch, err
 }
 
 // Redrive puts a dead, delayed or scheduled job at the end of the backlog. A dead letter gets all its
 // attempts again. Redrive returns ErrNoDeadLetter when there is no such job, or its deadline has passed. With a
 // durable queue it returns when the queue has stored the change, so that no restart
 // undoes it. When ctx ends first, the change may still be made.
+//
+// With WithReliablePagedFailures, more dead letters fit the memory than redriven jobs. Redrive waits while there is no room.
 func Redrive(ctx context.Context, producer *actor.PID, messageID string) error {
 	return orderDead(ctx, "redrive", producer, messageID, true, (*core.Producer).Redrive)
 }
@@ -159,10 +169,14 @@ func loading(producer *actor.PID, p *core.Producer) bool {
 func orderDead(ctx context.Context, what string, producer *actor.PID, id string, stays bool, do func(*core.Producer, time.Duration, string) bool) error {
 	found := false // not to be read after an error: the order may still be under way
 	begun := false
+	var noMemory atomic.Bool
 	var session uint64
 	err := orderUntil(ctx, producer, func(p *core.Producer, now time.Duration) (over bool) {
 		if !begun {
 			if loading(producer, p) {
+				return false
+			}
+			if noMemory.Store(stays && p.LacksMemoryToRedrive(id)); noMemory.Load() {
 				return false
 			}
 			begun, found, session = true, do(p, now, id), p.Session()
@@ -187,6 +201,8 @@ func orderDead(ctx context.Context, what string, producer *actor.PID, id string,
 	})
 	if err == nil && !found {
 		err = ErrNoDeadLetter
+	} else if noMemory.Load() {
+		err = fmt.Errorf("%w: %w", admission.ErrNoMemory, err)
 	}
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", what, id, err)

@@ -22,12 +22,11 @@ func (c clock) now() (time.Duration, time.Time) {
 func (c clock) passed(at time.Duration) time.Time { return c.origin.Round(0).Add(at) }
 
 // resume converts a job's stored attempts into the core's form.
-func (c clock) resume(kept *JobProgress, now time.Duration, wall time.Time) *core.Progress {
-	v := &kept.values
+func (c clock) resume(v *progressValues, now time.Duration, wall time.Time) *core.Progress {
 	k := &core.Progress{
 		Attempt: v.Attempt, Interruptions: v.Interruptions, Deaths: v.Deaths,
 		Dead: v.Fate == FateDead, Dropped: v.Fate == FateDropped, Canceled: v.Canceled, Done: v.Done,
-		RunAt: v.RunAt, Scheduled: v.Scheduled,
+		RunAt: v.RunAt, Scheduled: v.Scheduled, Paged: v.paged,
 	}
 	k.Failures = slices.Grow(k.Failures, len(v.Failures))
 	for _, f := range v.Failures {

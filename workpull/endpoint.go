@@ -26,11 +26,12 @@ import (
 // panic in such a behaviour is GoAkt's to handle, which by default stops the
 // endpoint; its jobs then go elsewhere.
 type endpoint struct {
-	node    *node
-	spec    *spec
-	mailbox *mailbox
-	pulses  pulses
-	scans   *rate.Limiter
+	node      *node
+	spec      *spec
+	mailbox   *mailbox
+	pulses    pulses
+	scans     *rate.Limiter
+	scanReads chan struct{} // has a value while a scan reads paged failures
 
 	// Of the actor's own turns.
 	start    *actor.Context
@@ -49,7 +50,7 @@ type endpoint struct {
 var _ actor.Actor = (*endpoint)(nil)
 
 func newEndpoint(n *node, s *spec) *endpoint {
-	return &endpoint{node: n, spec: s, mailbox: newMailbox(), scans: rate.NewLimiter(scanRate, scanBurst)}
+	return &endpoint{node: n, spec: s, mailbox: newMailbox(), scans: rate.NewLimiter(scanRate, scanBurst), scanReads: make(chan struct{}, 1)}
 }
 
 // PreStart implements actor.Actor.

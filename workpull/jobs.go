@@ -34,13 +34,12 @@ func query[T any](ctx context.Context, producer *actor.PID, read func(p *core.Pr
 // Lookup describes a job of a producer endpoint. It finds a finished job for as long as the endpoint's
 // History, its deduplication window or its DeduplicatingWorkQueue has it. Otherwise the error is ErrUnknownJob.
 func Lookup(ctx context.Context, producer *actor.PID, messageID string) (job.Info, error) {
-	info, err := query(ctx, producer, func(p *core.Producer, now time.Duration) (job.Info, error) {
-		if info, ok := p.Lookup(now, messageID); ok {
-			return info, nil
-		}
-		return job.Info{}, ErrUnknownJob
-	})
-	if errors.Is(err, ErrUnknownJob) { // a job leaves the controller only after the queue has it as finished
+	found, err := describe(ctx, producer, []string{messageID}, describeTries)
+	if err != nil {
+		return job.Info{}, fmt.Errorf("look up %s: %w", messageID, err)
+	}
+	info := found[0]
+	if info.State == "" { // a job leaves the controller only after the queue has it as finished
 		e, _ := endpointOf(producer)
 		info, err = completed(ctx, e.spec.queue, messageID)
 	}
@@ -77,17 +76,15 @@ func (m CompletedMessage) describe(id string) job.Info {
 // LookupAll is Lookup for up to a few thousand jobs, and leaves out the unknown ones. It calls a DigestWorkQueue at most
 // once. It also gets the digest of a job that was loaded from that queue and has finished since, which Lookup lacks.
 func LookupAll(ctx context.Context, producer *actor.PID, messageIDs []string) (map[string]job.Info, error) {
-	found, err := query(ctx, producer, func(p *core.Producer, now time.Duration) (map[string]job.Info, error) {
-		found := map[string]job.Info{}
-		for _, id := range messageIDs {
-			if info, ok := p.Lookup(now, id); ok {
-				found[id] = info
-			}
-		}
-		return found, nil
-	})
+	described, err := describe(ctx, producer, messageIDs, describeTries)
 	if err != nil {
 		return nil, fmt.Errorf("look up jobs: %w", err)
+	}
+	found := map[string]job.Info{}
+	for _, info := range described {
+		if info.State != "" {
+			found[info.ID] = info
+		}
 	}
 	e, _ := endpointOf(producer)
 	stored, err := allCompleted(ctx, e.spec.queue, slices.DeleteFunc(slices.Clone(messageIDs), func(id string) bool {
@@ -184,19 +181,36 @@ type JobState struct {
 // ErrUnknownJob if the controller does not hold the job: it was never
 // accepted, or is done. While the controller loads its queue, Explain waits.
 func Explain(ctx context.Context, producer *actor.PID, messageID string) (JobState, error) {
+	state, err := explain(ctx, producer, messageID)
+	for try := 1; try < describeTries && errors.Is(err, errFailuresGone); try++ {
+		state, err = explain(ctx, producer, messageID)
+	}
+	if err != nil {
+		return JobState{}, fmt.Errorf("explain %s: %w", messageID, err)
+	}
+	return state, nil
+}
+
+func explain(ctx context.Context, producer *actor.PID, messageID string) (JobState, error) {
+	var paged pagedJobs
 	state, err := query(ctx, producer, func(p *core.Producer, _ time.Duration) (JobState, error) {
 		j := p.Job(messageID)
 		if j == nil {
 			return JobState{}, ErrUnknownJob
 		}
 		info := p.Describe(j)
+		paged.note(0, j)
 		return JobState{
 			State: j.Phase(), Worker: j.Worker(), Attempt: int(j.Attempt), Interruptions: info.Interruptions,
 			History: core.DescribeFailures(p.Origin, j.Failures()), Due: info.Due, Alone: j.Alone(), Canceled: info.Canceling,
 		}, nil
 	})
 	if err != nil {
-		return JobState{}, fmt.Errorf("explain %s: %w", messageID, err)
+		return JobState{}, err
 	}
-	return state, nil
+	gone, err := paged.read(ctx, producer, func(_ int, failures []FailedAttempt) { state.History = failures })
+	if len(gone) > 0 {
+		return JobState{}, errFailuresGone
+	}
+	return state, err
 }

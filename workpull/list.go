@@ -26,6 +26,7 @@ const (
 	scanRate, scanBurst = 50_000, 100_000
 	turnCost            = 50
 	describeCost        = 2 // of a job
+	readCost            = 2 // of a job with paged failures; a read takes longer, but only one scan reads at a time
 	encodeCost          = 8 // of a job that the caller gets, and probably sends as JSON
 
 	// maxPatterns bounds the memory of CountReasons.
@@ -104,19 +105,23 @@ func scan(ctx context.Context, producer *actor.PID, filter job.Filter, limit, vi
 			}
 			return examine(p, filter, limit)
 		})
+		if err == nil && len(part.paged) > 0 {
+			err = e.completePart(ctx, producer, &part)
+		}
 		if err != nil {
 			return "", err
 		}
-		cost := describeCost * len(part.jobs)
+		cost := describeCost*len(part.jobs) + readCost*len(part.paged)
 		for i := range part.jobs { // reasons can be long, so they are compared after the turn
-			if !filter.Matches(&part.jobs[i]) {
+			j := &part.jobs[i]
+			if ended := j.State == "" || j.State.Finished() && filter.State == ""; ended || !filter.Matches(j) {
 				continue
 			}
 			if limit == 0 {
 				part.rest.After = part.sequences[i] - 1
 				break
 			}
-			visit(&part.jobs[i])
+			visit(j)
 			limit, cost = limit-1, cost+visitCost
 		}
 		e.scans.ReserveN(time.Now(), cost)
@@ -127,9 +132,20 @@ func scan(ctx context.Context, producer *actor.PID, filter job.Filter, limit, vi
 	return filter.After, nil
 }
 
+// completePart adds the paged failures to a part. Scans take turns at this, because a part can have megabytes of them.
+func (e *endpoint) completePart(ctx context.Context, producer *actor.PID, p *part) error {
+	select {
+	case e.scanReads <- struct{}{}:
+		defer func() { <-e.scanReads }()
+		return p.addFailures(ctx, producer, describeTries)
+	case <-ctx.Done():
+		return fmt.Errorf("wait for other lists: %w", ctx.Err())
+	}
+}
+
 // part is the jobs with a filter's state, prefix and group that one turn has found.
 type part struct {
-	jobs      []job.Info
+	descriptions
 	sequences []uint64 // only of unfinished jobs, whose number can exceed the limit
 	rest      cursor
 }
@@ -148,9 +164,10 @@ func examine(p *core.Producer, filter job.Filter, limit int) (part, error) {
 	}
 	var found []*core.Job
 	found, at.Span = p.List(at.Span, filter.State, filter.Prefix, filter.Group, limit)
-	result := part{jobs: make([]job.Info, len(found)), sequences: make([]uint64, len(found)), rest: at}
+	result := part{descriptions: descriptions{jobs: make([]job.Info, len(found))}, sequences: make([]uint64, len(found)), rest: at}
 	for i, j := range found {
 		result.jobs[i], result.sequences[i] = p.Describe(j), j.StoreSequence
+		result.paged.note(i, j)
 	}
 	return result, nil
 }

@@ -17,8 +17,8 @@ const minMemoryLimit = 1 << 20
 
 // WithReliableMemoryLimit tells a producer endpoint the memory of its process, in bytes. Below 1 GiB, the
 // controller's buffers shrink with it. When the jobs have used up their part, Full.Memory is set, and the program
-// should refuse new ones; see WithReliableBacklogLimit. From half of that part on, a job keeps only its latest failure.
-// A DeadLettered event may lack its payload, which Payload returns.
+// should refuse new ones; see WithReliableBacklogLimit. From half of that part on, a job keeps only its latest failure,
+// unless WithReliablePagedFailures is set. A DeadLettered event may lack its payload, which Payload returns.
 //
 // Without the option, only the buffers are bounded. It does not move with a relocated endpoint.
 func WithReliableMemoryLimit(bytes int) ProducerOption {

@@ -65,6 +65,7 @@ type spec struct {
 	retry         queueRetry
 	oneCommit     bool
 	storesDigests bool
+	pagedFailures bool
 	memoryLimit   int             // 0 is none
 	history       *core.History   // nil is none
 	backlogWatch  func(Full)      // nil without a limit

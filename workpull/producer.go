@@ -61,7 +61,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 		return nil, err
 	}
 	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, Budget: e.spec.budget(), History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil, OneCommit: e.spec.oneCommit}
-	machine.Gate = e.spec.gate
+	machine.Gate, machine.PagesFailures = e.spec.gate, e.spec.pagesFailures()
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, actorPeer: cfg.Actor, core: machine}
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here
 	return c, nil

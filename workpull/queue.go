@@ -184,7 +184,7 @@ type UnconfirmedMessage struct {
 
 type messageDetails struct {
 	payload  ReliablePayload
-	progress *JobProgress
+	progress *progressValues
 	options  string
 }
 

@@ -84,6 +84,7 @@ func (n *node) queueClient(s *spec) queueClient {
 // the first attempt from a load by another producer.
 func (q queueClient) load(ctx context.Context, own uint64) (state core.QueueState, epoch uint64, err error) {
 	err = q.retry.within(ctx, loadTimeout, func(ctx context.Context) error {
+		ctx = q.loadContext(ctx)
 		var loaded WorkQueueState
 		var e QueueEpoch
 		var err error
@@ -164,11 +165,7 @@ func (q queueClient) write(ctx context.Context, o *core.QueueOperation, accepts 
 		return nil, q.saveStarts(ctx, o.Starts)
 	}
 	if len(o.Saves) > 0 {
-		progress, err := q.progress(o.Saves)
-		if err != nil {
-			return nil, err
-		}
-		return nil, q.queue.(AttemptWorkQueue).SaveProgress(ctx, epoch, progress)
+		return nil, q.saveProgress(ctx, epoch, o.Saves)
 	}
 	stores := make([]StoreRequest, len(o.Stores))
 	for i := range o.Stores {

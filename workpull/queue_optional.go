@@ -126,7 +126,7 @@ func (m UnconfirmedMessage) WithProgress(progress JobProgress) (UnconfirmedMessa
 		return m, &MessageError{Message: "UnconfirmedMessage", Field: "progress", Reason: fmt.Sprintf("belongs to job %q, wanted job %q", progress.id, m.id)}
 	}
 	m.details = new(m.readDetails())
-	m.details.progress = &progress
+	m.details.progress = &progress.values
 	return m, nil
 }
 
@@ -138,7 +138,7 @@ func (m UnconfirmedMessage) Progress() (progress JobProgress, ok bool) {
 	if m.readDetails().progress == nil {
 		return JobProgress{}, false
 	}
-	return *m.details.progress, true
+	return JobProgress{m.id, *m.details.progress}, true
 }
 
 // AsDropped is the same result for a job that was given up before it was
@@ -189,6 +189,8 @@ type progressValues struct {
 	// is then also snoozed until that time, for releases that know neither field.
 	RunAt     time.Time `json:"runAt,omitzero"`
 	Scheduled bool      `json:"scheduled,omitempty"`
+
+	paged bool // a load has left failures out
 }
 
 // ProgressCounts are the numbers of a JobProgress.
@@ -245,6 +247,12 @@ func (p *JobProgress) check() error {
 // DecodeJobProgress returns the progress of a job from what MarshalJSON of it
 // returned.
 func DecodeJobProgress(messageID string, data []byte) (JobProgress, error) {
+	p, err := decodeProgress(messageID, data)
+	p.values.shareTexts()
+	return p, err
+}
+
+func decodeProgress(messageID string, data []byte) (JobProgress, error) {
 	p := JobProgress{id: messageID}
 	if err := json.Unmarshal(data, &p.values); err != nil {
 		return JobProgress{}, fmt.Errorf("progress of job %q: %w", messageID, err)
@@ -252,12 +260,16 @@ func DecodeJobProgress(messageID string, data []byte) (JobProgress, error) {
 	if err := p.check(); err != nil {
 		return JobProgress{}, err
 	}
-	p.values.Failures = slices.Clone(p.values.Failures) // without the decoder's spare room
-	for i := range p.values.Failures {                  // a load decodes the same texts for many jobs
-		f := &p.values.Failures[i]
+	return p, nil
+}
+
+// shareTexts saves memory during a load, which decodes the same texts for many jobs.
+func (v *progressValues) shareTexts() {
+	v.Failures = slices.Clone(v.Failures) // without the decoder's spare room
+	for i := range v.Failures {
+		f := &v.Failures[i]
 		f.Worker, f.Reason = unique.Make(f.Worker).Value(), unique.Make(f.Reason).Value()
 	}
-	return p, nil
 }
 
 // MarshalJSON returns all but the MessageID. It never fails.

@@ -84,6 +84,10 @@ func Of(limit int) Budget {
 	}
 }
 
+// Unpaged returns how much of Jobs may be in use before failures are left to the queue. Below that, failed jobs are
+// retried and described without a read.
+func (b Budget) Unpaged() int { return b.Jobs / 16 }
+
 // Lent returns how many bytes of the plain jobs, which have no options, do not count against Jobs. It is a fixed part
 // of each, so that the share fills evenly, and a backlog of other jobs gets no loan.
 func (b *Budget) Lent(plain int) int { return min(b.Loan, plain/5*3) }

@@ -12,7 +12,7 @@ import (
 var (
 	_ workpull.BatchWorkQueue         = (*Queue)(nil)
 	_ workpull.PagingWorkQueue        = (*Queue)(nil)
-	_ workpull.AttemptWorkQueue       = (*Queue)(nil)
+	_ workpull.FailureWorkQueue       = (*Queue)(nil)
 	_ workpull.DeduplicatingWorkQueue = (*Queue)(nil)
 	_ workpull.ConditionalWorkQueue   = (*Queue)(nil)
 	_ workpull.MetadataWorkQueue      = (*Queue)(nil)
@@ -95,6 +95,24 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 		}
 	}
 	return nil
+}
+
+// StoredProgress implements workpull.FailureWorkQueue.
+func (q *Queue) StoredProgress(ctx context.Context, messageIDs []string) (map[string][]byte, error) {
+	s, err := q.lock(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read progress from queue %q: %w", q.name, err)
+	}
+	defer s.Unlock()
+	all := map[string][]byte{}
+	for _, id := range messageIDs {
+		if j := s.known(id); j != nil && !j.compacted() && j.progress != nil {
+			if all[id], err = j.progress.MarshalJSON(); err != nil {
+				return nil, fmt.Errorf("progress of job %q: %w", id, err)
+			}
+		}
+	}
+	return all, nil
 }
 
 // KeepCompleted implements workpull.DeduplicatingWorkQueue. What is over the

@@ -50,7 +50,7 @@ func (s *store) load(ctx context.Context, owner *workpull.QueueEpoch) (loaded, e
 	if err != nil {
 		return loaded{}, err
 	}
-	if err := s.addProgress(messages); err != nil {
+	if err := s.addProgress(ctx, messages); err != nil {
 		return loaded{}, err
 	}
 	if err := s.addOptions(messages); err != nil {
@@ -175,13 +175,9 @@ func (s *store) messages(jobs []indexed) ([]workpull.UnconfirmedMessage, error) 
 }
 
 // addProgress adds what is kept of the jobs' attempts.
-func (s *store) addProgress(messages []workpull.UnconfirmedMessage) error {
+func (s *store) addProgress(ctx context.Context, messages []workpull.UnconfirmedMessage) error {
 	return s.attach(tagProgress, messages, func(m workpull.UnconfirmedMessage, value []byte) (workpull.UnconfirmedMessage, error) {
-		progress, err := workpull.DecodeJobProgress(m.MessageID(), value)
-		if err != nil {
-			return m, err
-		}
-		return m.WithProgress(progress)
+		return m.WithStoredProgress(ctx, value)
 	})
 }
 

@@ -75,7 +75,7 @@ type Queue struct {
 var _ interface {
 	workpull.BatchWorkQueue
 	workpull.PagingWorkQueue
-	workpull.AttemptWorkQueue
+	workpull.FailureWorkQueue
 	workpull.DeduplicatingWorkQueue
 	workpull.ConditionalWorkQueue
 	workpull.MetadataWorkQueue

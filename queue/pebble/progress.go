@@ -19,10 +19,14 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 		return err
 	}
 	c := change{store: s, cursor: s.cursor, byID: map[string]int{}}
+	scarce := s.look() == nil && s.free.left < s.free.reserve/4*3
 	rows := make([][]byte, len(progress))
 	for i, p := range progress {
 		if _, err := c.known(p.MessageID()); err != nil {
 			return err
+		}
+		if scarce {
+			p = p.Shortened()
 		}
 		var err error
 		if rows[i], err = p.MarshalJSON(); err != nil {
@@ -38,6 +42,7 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 			continue // it is over
 		}
 		w.set(numberKey(tagProgress, t.sequence), rows[i])
+		s.free.written += uint64(len(rows[i]))
 		if m := s.span(t.sequence); !m.progress.has(t.sequence) {
 			m.progress.set(t.sequence, true)
 			w.dirty[t.sequence/span] = m
@@ -48,6 +53,23 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 		return s.disk.freeze("build a batch", err)
 	}
 	return s.write(b)
+}
+
+// storedProgress returns the rows of the jobs that have progress.
+func (s *store) storedProgress(ids []string) (map[string][]byte, error) {
+	all := make(map[string][]byte, len(ids))
+	for _, id := range ids {
+		s.live.mu.RLock()
+		sequence := s.live.jobs.Get(id).sequence // no row has the 0 of an unknown job
+		s.live.mu.RUnlock()
+		if _, err := s.get(numberKey(tagProgress, sequence), func(row []byte) error {
+			all[id] = bytes.Clone(row)
+			return nil
+		}); err != nil {
+			return nil, fmt.Errorf("job %q: %w", id, err)
+		}
+	}
+	return all, nil
 }
 
 // payloads are those of stored jobs. They never change, so that this needs

@@ -48,6 +48,15 @@ func (q *Queue) use(ctx context.Context) (*store, error) {
 	return kept, nil
 }
 
+// useIndexed returns the queue's store, with its index in memory.
+func (q *Queue) useIndexed(ctx context.Context) (*store, error) {
+	s, err := q.use(ctx)
+	if err == nil && !s.live.known.Load() {
+		_, err = inTurn(ctx, s, func() (none, error) { return none{}, s.learn() })
+	}
+	return s, err
+}
+
 // do runs an operation of the queue in its turn. What says what it was doing.
 func do[T any](ctx context.Context, q *Queue, what string, operation func(s *store) (T, error)) (T, error) {
 	s, err := q.use(ctx)
@@ -112,11 +121,8 @@ func (q *Queue) commit(ctx context.Context, what string, epoch workpull.QueueEpo
 
 // Payloads implements workpull.PagingWorkQueue. It waits for no other operation.
 func (q *Queue) Payloads(ctx context.Context, epoch workpull.QueueEpoch, messageIDs []string) ([]workpull.ReliablePayload, error) {
-	s, err := q.use(ctx)
+	s, err := q.useIndexed(ctx)
 	var payloads []workpull.ReliablePayload
-	if err == nil && !s.live.known.Load() {
-		_, err = inTurn(ctx, s, func() (none, error) { return none{}, s.learn() })
-	}
 	if err == nil {
 		payloads, err = read(ctx, s, func() ([]workpull.ReliablePayload, error) {
 			return s.payloads(epoch, messageIDs, workpull.PayloadsLimit(ctx))
@@ -128,10 +134,24 @@ func (q *Queue) Payloads(ctx context.Context, epoch workpull.QueueEpoch, message
 	return payloads, nil
 }
 
-// SaveProgress implements workpull.AttemptWorkQueue.
+// SaveProgress implements workpull.AttemptWorkQueue. It stores the progress Shortened if less than three quarters of
+// the reserve are free, because a full disk would stop all jobs.
 func (q *Queue) SaveProgress(ctx context.Context, epoch workpull.QueueEpoch, progress []workpull.JobProgress) error {
 	_, err := do(ctx, q, "save progress in", func(s *store) (none, error) { return none{}, s.saveProgress(epoch, progress) })
 	return err
+}
+
+// StoredProgress implements workpull.FailureWorkQueue. It waits for no other operation.
+func (q *Queue) StoredProgress(ctx context.Context, messageIDs []string) (map[string][]byte, error) {
+	s, err := q.useIndexed(ctx)
+	var rows map[string][]byte
+	if err == nil {
+		rows, err = read(ctx, s, func() (map[string][]byte, error) { return s.storedProgress(messageIDs) })
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read progress from queue in %s: %w", q.dir, err)
+	}
+	return rows, nil
 }
 
 // KeepCompleted implements workpull.DeduplicatingWorkQueue. What the window is

@@ -1,12 +1,14 @@
 package pebble_test
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
@@ -233,4 +235,42 @@ func TestAnEphemeralStoreAboveItsShareEmptiesItself(t *testing.T) {
 	_, err = q.Commit(within(t), epoch, workpull.NewWorkBatch(nil, nil, ids))
 	require.NoError(t, err)
 	await.Until(t, "there is room again", func() error { return store("new") })
+}
+
+// Failures are not refused as new jobs are, so they could use up the reserve.
+func TestFailuresAreShortenedBeforeTheyFillTheVolume(t *testing.T) {
+	t.Parallel()
+	const size = 16 << 20
+	disk := newVolume(size)
+	q := pebble.New(storeDir, pebble.WithFS(disk))
+	defer closeQueue(t, q)
+	epoch := loadNew(t, q)
+	ids := make([]string, size/(32<<10))
+	for n := range ids {
+		ids[n] = fmt.Sprint("job ", n)
+		request, err := workpull.NewStoreRequest(ids[n], uint64(n+1), payloadFor(ids[n], 20))
+		require.NoError(t, err)
+		_, err = q.Store(within(t), epoch, request)
+		require.NoError(t, err)
+	}
+	kept := map[int]bool{}
+	for _, id := range ids {
+		failures := make([]workpull.FailedAttempt, 32)
+		for n := range failures {
+			for range 40 {
+				failures[n].Reason += rand.Text()
+			}
+		}
+		p, err := workpull.NewJobProgress(id, workpull.ProgressCounts{Attempt: 33}, failures, time.Time{}, workpull.FateDead)
+		require.NoError(t, err)
+		require.NoError(t, q.SaveProgress(within(t), epoch, []workpull.JobProgress{p}))
+		rows, err := q.StoredProgress(within(t), []string{id})
+		require.NoError(t, err)
+		p, err = workpull.DecodeJobProgress(id, rows[id])
+		require.NoError(t, err)
+		stored := p.Failures()
+		kept[len(stored)] = true
+		require.Contains(t, stored[len(stored)-1].Reason, failures[31].Reason[:60])
+	}
+	require.Equal(t, map[int]bool{32: true, 1: true}, kept)
 }

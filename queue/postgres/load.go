@@ -164,12 +164,8 @@ func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64, own position
 
 // indexed is a stored job without its payload.
 type indexed struct {
-	sequence int64
-	id       string
-	progress *workpull.JobProgress
-	options  []byte
-	size     int64 // of the payload, in bytes
-	accepted bool
+	workpull.UnconfirmedMessage
+	size int64 // of the payload, in bytes
 }
 
 // index reads what is not confirmed, in order. The server does not sort it,
@@ -186,27 +182,28 @@ func index(ctx context.Context, tx pgx.Tx, flow int32, withOptions bool) ([]inde
 		return nil, err
 	}
 	var jobs []indexed
-	var j indexed
+	var sequence, size int64
 	var state int16
-	var key, long, progress pgtype.DriverBytes // not copied
-	_, err = pgx.ForEachRow(rows, []any{&j.sequence, &state, &key, &long, &progress, &j.size, &j.options}, func() error {
-		j.id = string(long)
+	var key, long, progress, encodedOptions pgtype.DriverBytes // not copied
+	_, err = pgx.ForEachRow(rows, []any{&sequence, &state, &key, &long, &progress, &size, &encodedOptions}, func() error {
+		id := string(long)
 		if len(long) == 0 {
-			j.id = string(key)
+			id = string(key)
 		}
-		j.progress = nil
-		if len(progress) > 0 {
-			decoded, err := workpull.DecodeJobProgress(j.id, progress) // it is smaller than its JSON
-			if err != nil {
-				return fmt.Errorf("job %q: %w: %w", j.id, workpull.ErrQueueConflict, err)
-			}
-			j.progress = &decoded
+		m, err := workpull.NewPagedMessage(id, uint64(sequence), state&stateAccepted != 0)
+		if err == nil && len(progress) > 0 {
+			m, err = m.WithStoredProgress(ctx, progress)
 		}
-		j.accepted = state&stateAccepted != 0
-		jobs = append(jobs, j)
+		if err == nil && len(encodedOptions) > 0 {
+			m, err = m.WithOptions(encodedOptions)
+		}
+		if err != nil {
+			return fmt.Errorf("job %q: %w: %w", id, workpull.ErrQueueConflict, err)
+		}
+		jobs = append(jobs, indexed{m, size})
 		return nil
 	})
-	slices.SortFunc(jobs, func(a, b indexed) int { return cmp.Compare(a.sequence, b.sequence) })
+	slices.SortFunc(jobs, func(a, b indexed) int { return cmp.Compare(a.Sequence(), b.Sequence()) })
 	return jobs, err
 }
 
@@ -222,7 +219,7 @@ func (q *Queue) fill(ctx context.Context, tx pgx.Tx, flow int32, jobs []indexed)
 		page := jobs[from:min(from+pageJobs, whole)]
 		keys := make([][]byte, len(page))
 		for i, j := range page {
-			keys[i], _ = keyOf(j.id)
+			keys[i], _ = keyOf(j.MessageID())
 		}
 		rows, err := tx.Query(ctx, "SELECT place, type_url, payload FROM workpull.page_1($1, $2)", flow, keys)
 		if err != nil {
@@ -233,36 +230,29 @@ func (q *Queue) fill(ctx context.Context, tx pgx.Tx, flow int32, jobs []indexed)
 			return nil, fmt.Errorf("read payloads: %w", err)
 		}
 		for i, j := range page {
-			m, err := workpull.NewUnconfirmedMessage(j.id, uint64(j.sequence), payloads[i], j.accepted)
+			m, err := j.withPayload(payloads[i])
 			if err != nil {
-				return nil, fmt.Errorf("job %q: %w: %w", j.id, workpull.ErrQueueConflict, err)
+				return nil, fmt.Errorf("job %q: %w: %w", j.MessageID(), workpull.ErrQueueConflict, err)
 			}
 			messages = append(messages, m)
 		}
 	}
 	for _, j := range jobs[whole:] {
-		m, err := workpull.NewPagedMessage(j.id, uint64(j.sequence), j.accepted)
-		if err != nil {
-			return nil, fmt.Errorf("job %q: %w: %w", j.id, workpull.ErrQueueConflict, err)
-		}
-		messages = append(messages, m)
-	}
-	for i, j := range jobs {
-		var err error
-		if messages[i], err = j.describe(messages[i]); err != nil {
-			return nil, fmt.Errorf("job %q: %w: %w", j.id, workpull.ErrQueueConflict, err)
-		}
+		messages = append(messages, j.UnconfirmedMessage)
 	}
 	return messages, nil
 }
 
-// describe adds the job's options and progress to its message.
-func (j indexed) describe(m workpull.UnconfirmedMessage) (workpull.UnconfirmedMessage, error) {
-	m, err := m.WithOptions(j.options)
-	if err != nil || j.progress == nil {
-		return m, err
+// withPayload returns the job's message with its payload.
+func (j indexed) withPayload(payload workpull.ReliablePayload) (workpull.UnconfirmedMessage, error) {
+	m, err := workpull.NewUnconfirmedMessage(j.MessageID(), j.Sequence(), payload, j.Accepted())
+	if err == nil {
+		m, err = m.WithOptions(j.Options())
 	}
-	return m.WithProgress(*j.progress)
+	if progress, ok := j.Progress(); ok && err == nil {
+		return m.WithProgress(progress)
+	}
+	return m, err
 }
 
 // collect reads a page of n payloads. One that is missing is the zero value.

@@ -98,6 +98,43 @@ func (q *Queue) save(ctx context.Context, epoch workpull.QueueEpoch, progress []
 	return q.diagnose(ctx, epoch, err)
 }
 
+// StoredProgress implements workpull.FailureWorkQueue.
+func (q *Queue) StoredProgress(ctx context.Context, messageIDs []string) (map[string][]byte, error) {
+	keys := make(byteaArray, len(messageIDs))
+	for i, id := range messageIDs {
+		keys[i], _ = keyOf(id)
+	}
+	// With statistics from when the table was small, the server would scan it for each key.
+	const settings = "SELECT set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)"
+	const query = `
+		SELECT k.place, j.progress FROM workpull.flows f, unnest($2::bytea[]) WITH ORDINALITY AS k (key, place),
+			LATERAL (SELECT progress FROM workpull.jobs WHERE flow = f.number AND key = k.key AND state & 3 <> 3 OFFSET 0) j
+		WHERE f.flow = $1 AND octet_length(j.progress) > 0`
+	all := make(map[string][]byte, len(keys))
+	err := q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
+		return transact(ctx, conn, readCommitted, func(tx pgx.Tx) error {
+			if _, err := tx.Exec(ctx, settings); err != nil {
+				return err
+			}
+			rows, err := tx.Query(ctx, query, q.address.flow, keys)
+			if err != nil {
+				return err
+			}
+			var place int64
+			var progress []byte
+			_, err = pgx.ForEachRow(rows, []any{&place, &progress}, func() error {
+				all[messageIDs[place-1]] = progress
+				return nil
+			})
+			return err
+		})
+	})
+	if err != nil {
+		return nil, q.failed("read progress from", err)
+	}
+	return all, nil
+}
+
 // KeepCompleted implements workpull.DeduplicatingWorkQueue, to the microsecond.
 // A window below zero is zero. Time is the clock of the server.
 func (q *Queue) KeepCompleted(ctx context.Context, epoch workpull.QueueEpoch, window time.Duration) error {

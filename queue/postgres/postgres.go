@@ -76,7 +76,7 @@ type Queue struct {
 var (
 	_ workpull.BatchWorkQueue         = (*Queue)(nil)
 	_ workpull.PagingWorkQueue        = (*Queue)(nil)
-	_ workpull.AttemptWorkQueue       = (*Queue)(nil)
+	_ workpull.FailureWorkQueue       = (*Queue)(nil)
 	_ workpull.DeduplicatingWorkQueue = (*Queue)(nil)
 	_ workpull.ConditionalWorkQueue   = (*Queue)(nil)
 	_ workpull.MetadataWorkQueue      = (*Queue)(nil)

@@ -199,3 +199,27 @@ func droppedKnown(s *store) {
 	}
 	h.wantKnown(h.put("waits", 0, text("x")), 4, true)
 }
+
+// progressReturned checks that StoredProgress has the latest progress of unfinished jobs, and nothing of other jobs.
+func progressReturned(s *store) {
+	h := s.attempts()
+	queue, ok := h.queue.(workpull.FailureWorkQueue)
+	s.needs(ok, "to return progress")
+	id := strings.Repeat("long\x00", 20)
+	h.next(id, "none", "done")
+	h.want(done, h.save(attempt("done", 2)))
+	h.want(done, h.accept("done"))
+	h.want(done, h.confirm("done"))
+	ctx, cancel := bounded()
+	defer cancel()
+	for _, p := range hostileProgress(id) {
+		h.want(done, h.save(p))
+		rows, err := queue.StoredProgress(ctx, []string{"none", "unknown", id, "done"})
+		if err != nil || len(rows) != 1 {
+			s.Fatalf("got the progress of %d jobs and the error %v, wanted that of one job", len(rows), err)
+		}
+		if got, err := workpull.DecodeJobProgress(id, rows[id]); err != nil || canonical(got) != canonical(p) {
+			s.Fatalf("the progress is %s, %v, wanted %s", short(string(rows[id])), err, short(canonical(p)))
+		}
+	}
+}

@@ -68,6 +68,7 @@ func Run(t *testing.T, factory Factory) {
 		{"B3 progress is kept", progressKept},
 		{"B3 progress is saved of all or none", progressAtomic},
 		{"B3 progress of what is compacted changes nothing", progressOfCompacted},
+		{"stored progress is returned", progressReturned},
 		{"B3 progress is fenced", progressFenced},
 		{"B3 a job that was dropped is known as that", droppedKnown},
 		{"B9 a completed job is known over loads", completedKept},

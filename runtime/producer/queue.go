@@ -11,7 +11,7 @@ import (
 type durable interface {
 	workpull.MetadataWorkQueue
 	workpull.PagingWorkQueue
-	workpull.AttemptWorkQueue
+	workpull.FailureWorkQueue
 	workpull.ConditionalWorkQueue
 	workpull.RateLimitWorkQueue
 	workpull.DigestWorkQueue
@@ -71,6 +71,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableDurableWorkQueue(queue),
 		workpull.WithReliableOneCommit(),
 		workpull.WithReliableStoredDigests(),
+		workpull.WithReliablePagedFailures(),
 		workpull.WithReliableAdoption(adoptionTime),
 		workpull.WithReliableQueueRetry(s.QueueAttempts, s.QueueBackoff),
 		workpull.WithReliableQueueWatch(watch),

@@ -164,17 +164,6 @@ func (s *system) atOneMoment(size int, after time.Duration) (headers []string, r
 	}
 }
 
-func TestDeadJobsWithLongReasons(t *testing.T) {
-	onEachQueue(t, map[string]string{podenv.Backoff: "1ms", podenv.BackoffMax: "1ms"}, func(s *system) {
-		s.addWorkers(1, 8)
-		s.fillMemory(`{"text":"x","header":{"fails":"always"}}`, 5000)
-		dead := s.awaitRest().Dead
-		s.Logf("%d dead jobs", dead)
-		s.restartProducer()
-		require.Equal(s, dead, s.awaitRest().Dead)
-	})
-}
-
 func TestScheduledJobsThatAllFail(t *testing.T) {
 	onEachQueue(t, map[string]string{podenv.MaxAttempts: "1"}, func(s *system) {
 		s.fillMemory(`{"text":"x","runAt":"10s","header":{"fails":"always"}}`, 10_000)
@@ -238,10 +227,7 @@ func (s *system) waitWithManyHeaders(size int) {
 }
 
 func TestManyListsOfDeadJobs(t *testing.T) {
-	port := ports(t)[podenv.IntakePort]
-	s := start(t, podenv.QueueEmbedded, map[string]string{
-		"WORKPULL_LISTEN_IP": "127.0.0.1", podenv.IntakePort: port, podenv.AdminPort: port, podenv.Backoff: "1ms", podenv.BackoffMax: "1ms",
-	})
+	s := start(t, podenv.QueueEmbedded, withAdmin(t, map[string]string{podenv.Backoff: "1ms", podenv.BackoffMax: "1ms"}))
 	s.addWorkers(1, 8)
 	s.submit(8, 1000, 1, "Workpull-Header-Fails", "always")
 	require.Equal(t, 1000, s.awaitRest().Dead)

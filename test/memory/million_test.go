@@ -132,18 +132,18 @@ func TestAMillionJobsBesideHTTPSClientsWithManyHeaders(t *testing.T) {
 	s.waitWithManyHeaders(16_000)
 }
 
-// A million failures do not fit. The producer takes those that do, and can still load them.
+// A million retries do not fit. The producer takes those that do, and can still load them.
 func TestAMillionJobsThatAllFail(t *testing.T) {
-	onEachQueue(t, map[string]string{podenv.MaxPending: strconv.Itoa(million), podenv.MaxAttempts: "1"}, func(s *system) {
+	onEachQueue(t, map[string]string{podenv.MaxPending: strconv.Itoa(million), podenv.Backoff: "1h", podenv.BackoffMax: "1h"}, func(s *system) {
 		s.submitPlain(million, uuid, `"fails":"always"`)
 		s.addWorkers(1, 8)
-		dead := 0
+		failed := 0
 		for overdrawn := false; !overdrawn; {
-			s.awaitCount("jobs fail", dead+1, func(status producer.Status) int { dead = max(dead, status.Dead); return dead })
+			s.awaitCount("jobs fail", failed+1, func(status producer.Status) int { failed = max(failed, status.Delayed); return failed })
 			overdrawn = strings.Contains(s.newLog(), "failed jobs have used up the memory")
 		}
-		s.Logf("%d dead jobs", dead)
+		s.Logf("%d failed jobs", failed)
 		s.restartProducer()
-		s.awaitCount("all jobs are loaded", million, func(status producer.Status) int { return status.Waiting + status.InFlight + status.Dead })
+		s.awaitCount("all jobs are loaded", million, func(status producer.Status) int { return status.Waiting + status.InFlight + status.Delayed })
 	})
 }

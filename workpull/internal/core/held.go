@@ -87,10 +87,15 @@ func (held *heldJobs) setState(j *Job, to jobState) {
 		if t.countedBytes == 0 { // its first run without success
 			held.trials.fail()
 		}
+		if t.paged && ends&(1<<to) != 0 { // the queue is about to remove the failures
+			t.failures, t.paged = nil, false
+		}
 		t.awaitsResend = false
 		held.memory.recount(t, to)
 	}
+	held.withRunAt.count(j, !held.payloads.cached, -1)
 	j.state = to
+	held.withRunAt.count(j, !held.payloads.cached, 1)
 }
 
 // setOptions gives a new or loaded job its options, which may be nil.

@@ -18,6 +18,7 @@ func (held *heldJobs) check() error {
 		}
 		recount.count(j, 1)
 		recount.memory.bytes += j.readRuns().countedBytes
+		recount.memory.failures += int(j.readRuns().countedFailed)
 	}
 	switch {
 	case recount.memory != held.memory:

@@ -22,8 +22,9 @@ const (
 
 // memoryEstimate estimates the memory of the held jobs, in bytes.
 type memoryEstimate struct {
-	bytes int
-	plain int // the part that the jobs without options take, apart from their histories and payloads
+	bytes    int
+	failures int // the part that failures take
+	plain    int // the part that the jobs without options take, apart from their histories and payloads
 }
 
 // count adds a job without its history if n is 1, and removes it if n is -1.
@@ -42,14 +43,16 @@ func (m *memoryEstimate) count(j *Job, withPayload bool, n int) {
 // recount updates the estimate for a job's run history when the job changes to the state to.
 func (m *memoryEstimate) recount(t *runHistory, to jobState) {
 	m.bytes -= t.countedBytes
-	if t.countedBytes = 0; to != jobFinished {
-		t.countedBytes = t.bytes()
+	m.failures -= int(t.countedFailed)
+	if t.countedBytes, t.countedFailed = 0, 0; to != jobFinished {
+		t.countedFailed = int32(t.bytesOfFailures())
+		t.countedBytes = historyBytes + podFailureBytes*(len(t.podFailures)+len(t.openAttempts)) + int(t.countedFailed)
 	}
+	m.failures += int(t.countedFailed)
 	m.bytes += t.countedBytes
 }
 
-func (t *runHistory) bytes() int {
-	bytes := historyBytes + podFailureBytes*(len(t.podFailures)+len(t.openAttempts))
+func (t *runHistory) bytesOfFailures() (bytes int) {
 	for i, f := range t.failures {
 		if bytes += failureBytes; i == 0 || f.Reason != t.failures[i-1].Reason {
 			bytes += len(f.Reason)
@@ -60,33 +63,49 @@ func (t *runHistory) bytes() int {
 
 // addFailure records a failure of a job. The arguments used and limit are the memory of all held jobs and its budget,
 // in bytes. The histories of accepted jobs could outgrow that budget. So once half of the budget is used, a job keeps
-// only its latest failure. Once all of it is used, the reason is shortened too.
-func (t *runHistory) addFailure(f Failure, used, limit int) {
-	if used >= limit && len(f.Reason) > shortReason {
-		f.Reason = strings.ToValidUTF8(f.Reason[:shortReason], "") + "…"
+// only its latest failure. Once all of it is used, the reason is shortened too. Neither happens if whole is set.
+func (t *runHistory) addFailure(f Failure, used, limit int, whole bool) {
+	if used >= limit && !whole {
+		f.Reason = ShortReason(f.Reason)
 	}
 	if last := len(t.failures) - 1; last >= 0 && t.failures[last].Reason == f.Reason {
 		f.Reason = t.failures[last].Reason // they share its memory
 	}
 	if used >= limit/2 {
-		t.failures, t.podFailures = nil, slices.Clone(t.podFailures[max(0, len(t.podFailures)-2):])
+		if t.podFailures = slices.Clone(t.podFailures[max(0, len(t.podFailures)-2):]); !whole {
+			t.failures = nil
+		}
 	}
 	t.failures = keepLast(append(t.failures, f))
 }
 
-// replaceReason replaces the reason of the failure that was charged to an attempt at a time. It reports whether the job has that failure.
+// ShortReason returns what is kept of a failure's reason when there is no room for all of it.
+func ShortReason(reason string) string {
+	if len(reason) <= shortReason {
+		return reason
+	}
+	return strings.ToValidUTF8(reason[:shortReason], "") + "…"
+}
+
+// replaceReason replaces the reason of the failure that was charged to an attempt at a time. It reports whether the job may have that failure.
 func (held *heldJobs) replaceReason(j *Job, attempt uint32, at time.Duration, reason string) bool {
 	i := slices.IndexFunc(j.Failures(), func(f Failure) bool { return f.Attempt == attempt && f.At == at })
-	if i < 0 {
+	switch {
+	case i >= 0:
+		j.runs.failures[i].Reason = reason
+	case j.FailuresPaged() && attempt < j.Attempt:
+		t := j.editRuns()
+		t.failures = slices.Insert(t.failures, 0, Failure{Attempt: attempt, At: at, Reason: reason})
+	default:
 		return false
 	}
-	j.runs.failures[i].Reason = reason
 	held.memory.recount(j.runs, j.state)
 	return true
 }
 
 // Limits of the held jobs that have a run-at time. These jobs still count after they have become due. Otherwise a
-// client could bypass the limit of the backlog with a run-at time one second ahead.
+// client could bypass the limit of the backlog with a run-at time one second ahead. A dead job counts only while it
+// must keep its payload in memory.
 const (
 	MaxScheduled = 1_000_000
 	// MaxScheduledBytes bounds their payloads, unless the queue returns payloads.
@@ -98,7 +117,7 @@ type runAtUsage struct{ jobs, bytes int }
 
 // count adds a job if n is 1, and removes it if n is -1.
 func (u *runAtUsage) count(j *Job, withPayload bool, n int) {
-	if j.runAt() == 0 {
+	if j.runAt() == 0 || j.state == jobDead && !withPayload {
 		return
 	}
 	u.jobs += n

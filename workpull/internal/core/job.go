@@ -28,7 +28,7 @@ type Job struct {
 	sizeBits      uint8    // while it is dispatched, its payload counts as 1<<sizeBits bytes
 	cohort        uint16   // number of its cohort from 1, while it is waiting or buffered; else 0
 	binding       *binding // while dispatched
-	sequence      uint64   // while dispatched
+	sequence      uint64   // while dispatched; a dead job without runs has its interruptions and deaths here
 	token         uint64   // the token of its latest dispatch in this session, or 0
 	storedOrRunAt int64    // when it was stored; for a loaded job, which shares its receipt, the run-at time
 	receipt       *Receipt

@@ -19,11 +19,13 @@ type runHistory struct {
 	uncounted     bool // it is delayed, and does not count against the limit of the backlog
 	overflow      bool // it is a child job beyond the limit, and waits in the overflow
 	canceledDead  bool // it was dead when it was canceled
+	paged         bool // the queue has failures that are not in memory
 	heapIndex     int
 	podFailures   []podFailure  // the last maxHistory
 	waitsSince    time.Duration // when it began to wait for another pod, 0 before that
 	setAside      bool          // it is in a line of retries, if it is waiting
 	awaitsResend  bool          // it is dispatched, and waits to be sent again
+	countedFailed int32         // the part of countedBytes that its failures take
 	countedBytes  int           // its share of the memoryEstimate
 }
 
@@ -52,7 +54,7 @@ type podFailure struct {
 // Interruptions counts the runs that ended early and were not charged, for example because a node was lost.
 func (j *Job) Interruptions() uint32 { return j.readRuns().interruptions }
 
-// Failures are the charged attempts, the last maxHistory of them.
+// Failures are the charged attempts, the last maxHistory of them. Paged ones are missing.
 func (j *Job) Failures() []Failure { return j.readRuns().failures }
 
 // charged returns the number of charged attempts.
@@ -61,7 +63,7 @@ func (j *Job) charged() int { return int(j.Attempt - 1) }
 // readRuns returns a copy of the job's history, which is empty for most jobs.
 func (j *Job) readRuns() runHistory {
 	if j.runs == nil {
-		return runHistory{}
+		return j.impliedRuns()
 	}
 	return *j.runs
 }
@@ -69,7 +71,7 @@ func (j *Job) readRuns() runHistory {
 // editRuns returns the job's history, and creates it if there is none.
 func (j *Job) editRuns() *runHistory {
 	if j.runs == nil {
-		j.runs = &runHistory{}
+		j.runs = new(j.impliedRuns())
 	}
 	return j.runs
 }
@@ -111,6 +113,6 @@ func (j *Job) progress() *Progress {
 		Failures: append([]Failure(nil), t.failures...), Due: t.due, Revision: t.revision,
 		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
 		Snoozed: j.state == jobDelayed && t.snoozed, Canceled: j.canceled, Done: j.state == jobEnding && !j.dropped,
-		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled,
+		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled, Paged: t.paged,
 	}
 }

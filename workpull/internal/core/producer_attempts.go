@@ -107,7 +107,7 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 
 // charge counts the job's current attempt as failed.
 func (p *Producer) charge(now time.Duration, b *binding, j *Job, reason string) {
-	j.editRuns().addFailure(Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}, p.JobBytes(), p.Budget.Jobs)
+	p.addFailure(j, Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason})
 	b.countFailure()
 	j.Attempt++
 	p.storage.markUnsaved(j)

@@ -80,6 +80,8 @@ type Local struct {
 	Gate *admission.Gate
 	// OneCommit stores and accepts a job in one commit, if the queue takes batches.
 	OneCommit bool
+	// PagesFailures lets failures leave memory once the queue has stored them. It needs ProducerConfig.Keeps.
+	PagesFailures bool
 	// ReportsFinished asks for the effect Finished.
 	ReportsFinished bool
 	// Jitter varies backoffs.

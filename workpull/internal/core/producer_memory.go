@@ -13,6 +13,19 @@ func (p *Producer) JobBytes() int { return p.heldBytes() - p.Budget.Lent(p.held.
 // MemoryFull reports whether the held jobs have used up their budget.
 func (p *Producer) MemoryFull() bool { return p.JobBytes() >= p.Budget.Jobs }
 
+// addFailure records a failure of a job. Failures that will be paged stay whole, unless the queue is far behind.
+func (p *Producer) addFailure(j *Job, f Failure) {
+	whole := p.PagesFailures && p.held.memory.failures < p.Budget.Jobs/2/p.squeeze()
+	j.editRuns().addFailure(f, p.JobBytes(), p.Budget.Jobs, whole)
+}
+
+// LacksMemoryToRedrive reports whether the redrive of a job has to wait until others have ended. It doubles the memory
+// of a dead job whose failures are paged.
+func (p *Producer) LacksMemoryToRedrive(id string) bool {
+	j := p.held.get(id)
+	return j != nil && j.state == jobDead && j.runs == nil && p.Overdrawn()
+}
+
 // squeeze returns the number by which the budgets of the buffers are divided at the moment.
 func (p *Producer) squeeze() int { return p.Budget.Squeeze(p.heldBytes(), p.held.memory.plain) }
 

@@ -94,6 +94,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 		j.Attempt, j.isolated = 1, false
 		t := j.editRuns()
 		t.failures, t.podFailures, t.deaths = nil, nil, 0
+		t.paged = false
 		p.backlog.deadlines.watch(j) // the clock may have been set back since its entry was removed
 	}
 	p.enqueue(now, j)

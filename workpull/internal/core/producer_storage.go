@@ -57,6 +57,9 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 		} else if s.Progress == nil || !p.restoreProgress(now, j, s.Progress) {
 			p.enqueue(now, j)
 		}
+		if j.FailuresPaged() {
+			p.held.pageFailures(j)
+		}
 	}
 	p.backlog.scheduled.addAll(scheduled)
 }
@@ -67,6 +70,7 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 	j.Attempt = max(1, k.Attempt)
 	t := j.editRuns()
 	t.interruptions, t.deaths, t.failures = k.Interruptions, k.Deaths, keepLast(k.Failures)
+	t.paged = k.Paged
 	for _, f := range t.failures {
 		if !k.Dead {
 			t.podFailures = append(t.podFailures, podFailure{pod: podName(f.Worker), at: f.At})
@@ -174,6 +178,9 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	for _, j := range c.saves {
 		if j.state == jobEnding && !j.unsaved { // otherwise it has changed since the write began
 			p.complete(now, j)
+		}
+		if p.PagesFailures && !j.unsaved && (j.FailuresPaged() || p.JobBytes() >= p.Budget.Unpaged()) {
+			p.held.pageFailures(j)
 		}
 	}
 	p.pump(now)

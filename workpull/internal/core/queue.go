@@ -44,6 +44,9 @@ type Progress struct {
 	// the workers that died while they held it.
 	Attempt, Interruptions, Deaths uint32
 	Failures                       []Failure
+	// Paged is set if the queue has failures that Failures lacks. A save must keep them. After a load, Failures then
+	// only says where the job has failed last.
+	Paged bool
 	// Due is when its backoff is over, on the controller's clock.
 	Due time.Duration
 	// Revision is that of the job. For a delayed job it is Due as a wall time.

@@ -33,12 +33,19 @@ func (s *storage) beginSave() bool {
 	return true
 }
 
+// maxPagedFailures bounds the paged failures that one save reads and writes again. Each has up to 1 KiB.
+const maxPagedFailures = 4096
+
 // takeSaves removes up to maxBatch jobs from the pending saves. It skips those that are confirming or finished.
 func (s *storage) takeSaves() (jobs []*Job) {
-	for pending := &s.pending; len(pending.saves) > 0 && len(jobs) < maxBatch; pending.saves = pending.saves[1:] {
+	paged := 0
+	for pending := &s.pending; len(pending.saves) > 0 && len(jobs) < maxBatch && paged < maxPagedFailures; pending.saves = pending.saves[1:] {
 		j := pending.saves[0]
 		if j.unsaved = false; j.state != jobConfirming && j.state != jobFinished {
 			jobs = append(jobs, j)
+		}
+		if j.FailuresPaged() {
+			paged += min(j.charged(), maxHistory)
 		}
 	}
 	return jobs

@@ -18,6 +18,8 @@ type Abilities struct {
 	Link  int
 	// Tight gives the controller the memory for a few dozen jobs. They borrow from its buffers, and can overdraw it.
 	Tight bool
+	// PagesFailures lets a Tight controller leave failures to the queue.
+	PagesFailures bool
 	// Known is how long a MessageID that is done stays known, Settle how long
 	// what was loaded is held back.
 	Known, Settle time.Duration
@@ -67,6 +69,7 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead, jobs int) Abilities {
 	}
 	a.Pages, a.Keeps, a.Remembers, a.Reloads = d.below(2) == 0, d.below(2) == 0, d.below(2) == 0, d.below(2) == 0
 	a.Tight = a.Pages && sizes.below(4) == 0
+	a.PagesFailures = a.Tight && a.Keeps && sizes.below(4) > 0
 	a.OneCommit = mode == inBatches && local.below(2) == 0
 	a.Settle = []time.Duration{0, 2, 5}[d.below(3)] * time.Second
 	if a.Counts = limits.below(3) > 0; a.Counts && a.Rate.Jobs > 0 && limits.below(2) == 0 {

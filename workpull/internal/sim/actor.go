@@ -183,7 +183,7 @@ func (w *World) lookAtDead(n int32) {
 		}
 		return
 	}
-	if s, _ := w.core.Explain(j.id); s.State == core.StateDelayed {
+	if s, _ := w.explain(j.id); s.State == core.StateDelayed {
 		w.redriveDelayed(j, &s)
 		return
 	}
@@ -207,7 +207,7 @@ func (w *World) redriveDelayed(j *job, before *core.Explanation) {
 	w.noteRedriven(j)
 	j.notBefore = 0
 	found := w.core.Redrive(w.now, j.id)
-	s, _ := w.core.Explain(j.id)
+	s, _ := w.explain(j.id)
 	if !found || s.State != core.StateWaiting && s.State != core.StateBuffered || s.Attempt != before.Attempt || len(s.Failures) != len(before.Failures) {
 		w.fail("a redrive ends only the delay", "%s was %+v and is %+v", j.id, *before, s)
 	}

@@ -59,7 +59,7 @@ func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	if d.Attempt == 1 {
 		return
 	}
-	job, _ := w.core.Explain(d.ID)
+	job, _ := w.explain(d.ID)
 	if job.Attempt != d.Attempt || len(job.Failures) == 0 {
 		return
 	}

@@ -190,7 +190,7 @@ func (w *World) judgeCharges(b *binding, worker string) {
 		if j.binding != b || j.seq != seq || j.life != en.life || j.state != jobHeld && j.state != jobDead {
 			continue
 		}
-		s, held := w.core.Explain(j.id)
+		s, held := w.explain(j.id)
 		if !held || s.Attempt <= en.attempt || s.Failures[len(s.Failures)-1].At < w.now { // then a late outcome has charged it
 			continue
 		}
@@ -401,16 +401,16 @@ func (w *World) judgeBuried(c *core.Job) {
 	w.Seen[DeadLetters]++
 	j := &w.jobs[jobNumber(c.ID)]
 	if w.tracing {
-		w.say("dead letter %s after %d attempts", j.id, len(c.Failures()))
+		w.say("dead letter %s after %d attempts", j.id, len(w.failuresOf(c)))
 	}
 	want := cmp.Or(j.deadAfter, w.attemptsOf(j.id))
 	j.deadAfter = 0
-	charged, kept := int(c.Attempt)-1, len(c.Failures())
+	charged, kept := int(c.Attempt)-1, len(w.failuresOf(c))
 	shortened := w.opt.Tight && kept > 0 && kept < want // a producer that is short of memory keeps only the latest failure
 	if charged != want || charged > j.starts+j.announced || kept != min(want, maxFailures) && !j.skipped && !shortened {
 		w.fail("only a job that ran is charged", "%s is dead after %d charged attempts of %d, with %d failures, and it started %d times", j.id, charged, want, kept, j.starts)
 	}
-	for _, f := range c.Failures() {
+	for _, f := range w.failuresOf(c) {
 		if !slices.ContainsFunc(j.ran, func(i int32) bool { return w.identities[i].name == f.Worker }) {
 			w.fail("only a job that ran is charged", "%s is charged for %q at %s, where it never ran", j.id, f.Reason, f.Worker)
 		}

@@ -45,7 +45,7 @@ func (w *World) judgeResumed() {
 			k = &core.Progress{}
 		}
 		j := &w.jobs[jobNumber(l.ID)]
-		s, held := w.core.Explain(l.ID)
+		s, held := w.explain(l.ID)
 		if n := len(s.Failures) - 1; (n == len(k.Failures) || w.opt.Tight && n == 0) && s.Attempt == max(1, k.Attempt)+1 && s.Failures[n].Reason == string(core.ReasonReplaced)+" while it ran" {
 			continue // its worker and that worker's successor both registered during the load; judgeCharges checks the charge
 		}

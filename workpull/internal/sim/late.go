@@ -67,7 +67,7 @@ type lateDecline struct {
 func (w *World) expectDecline(j *job, dispatch int, x core.Exception, ended time.Duration, binds bool) lateDecline {
 	l := lateDecline{Exception: x, job: j, dispatch: dispatch, ended: ended, binds: binds}
 	if held := w.core.Job(j.id); held != nil {
-		l.before, _ = w.core.Explain(j.id)
+		l.before, _ = w.explain(j.id)
 		l.revision = held.Revision()
 	}
 	return l
@@ -112,7 +112,7 @@ func (w *World) lateDeclines(c *core.Control) (list []lateDecline) {
 // judgeLateDecline checks whether an outcome had to count, and what it has changed.
 func (w *World) judgeLateDecline(l *lateDecline) {
 	j, held := l.job, w.core.Job(l.job.id)
-	s, _ := w.core.Explain(j.id)
+	s, _ := w.explain(j.id)
 	if held == nil || s.State == core.StateConfirming || l.before.Attempt == 0 {
 		return
 	}

@@ -159,6 +159,7 @@ func (w *World) startProducer() error {
 	}
 	w.core, w.session, w.address = p, 1<<40, "controller0"
 	p.Jitter, p.OneCommit, p.Budget = true, w.opt.OneCommit, w.budget()
+	p.PagesFailures = w.opt.PagesFailures
 	p.SetClock(0, wall(0))
 	p.Start(0, w.session, w.openQueue())
 	w.settleProducer()

@@ -146,6 +146,9 @@ func (q *queue) save(epoch uint64, saves []core.SavedProgress) error {
 	}
 	for i := range saves {
 		if s := q.known[saves[i].ID]; !s.compacted {
+			if k := saves[i].Progress; k.Paged {
+				k.Failures = s.withPaged(k.Failures)
+			}
 			s.progress = saves[i].Progress
 		}
 	}

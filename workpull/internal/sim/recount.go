@@ -39,7 +39,7 @@ func (w *World) recount() {
 	held := 0
 	for i := range w.jobs {
 		j := &w.jobs[i]
-		s, ok := w.core.Explain(j.id)
+		s, ok := w.explain(j.id)
 		done := ok && s.State == core.StateConfirming
 		if done != j.completing {
 			w.fail("confirmations are kept until they are stored", "%s is %q, its confirmation waits: %v", j.id, s.State, j.completing)

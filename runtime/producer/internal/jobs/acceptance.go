@@ -195,7 +195,7 @@ func (a *acceptor) noteInboxResult(ctx context.Context, t *ticket, batch *batchS
 		// lookup when the backlog is full, because it would delay the batch's other jobs.
 		t.onlyIfNew = causeOf(t.refusal) == Full && (batch == nil || !batch.combined || !t.noRoom())
 	case s.original != nil:
-		t.original = a.withDropTime(ctx, s.original, batch)
+		t.original = a.withStoredDetails(ctx, s.original, batch)
 	case t.joined:
 		t.original = &job.Info{ID: s.id, State: s.state(), Digest: s.digest, Options: s.Options}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull"
 )
@@ -19,6 +20,7 @@ const (
 	changesAtOnce = 64
 
 	unansweredChange = "the queue or the worker that holds the job has not answered"
+	noRoomToRedrive  = "the producer's memory has no room for more redriven jobs until some have run"
 )
 
 // CheckChange refuses a change while the database cannot be verified. Every request that changes jobs must call it
@@ -80,6 +82,8 @@ func (s *Service) changeDead(ctx context.Context, id string, change func(context
 	switch err := change(ctx, id); {
 	case err == nil:
 		return nil
+	case errors.Is(err, admission.ErrNoMemory):
+		return unavailable(fmt.Sprintf("job %q may not be redriven yet: %s", id, noRoomToRedrive))
 	case !errors.Is(err, workpull.ErrNoDeadLetter): // the change may still be made
 		return stateUnavailable(id)
 	}
@@ -177,8 +181,12 @@ func (s *Service) changeAll(ctx context.Context, selected []job.Info, done strin
 	}
 	err := group.Wait()
 	if err != nil {
+		why := unansweredChange
+		if errors.Is(err, admission.ErrNoMemory) {
+			why = noRoomToRedrive
+		}
 		err = refuse(Unavailable, fmt.Sprintf("%d of %d jobs are %s, and the others may not be: %s",
-			changed.Load(), len(selected), done, s.Availability.ReasonOr(unansweredChange)), "the same request later")
+			changed.Load(), len(selected), done, s.Availability.ReasonOr(why)), "the same request later")
 	}
 	return int(changed.Load()), err
 }

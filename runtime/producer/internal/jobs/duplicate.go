@@ -53,10 +53,12 @@ func (a *acceptor) findOriginal(ctx context.Context, t *ticket, batch *batchStat
 	}
 }
 
-// withDropTime looks up when a job was dropped, because the refusal of its duplicate shows that time. The time is
-// missing if only the queue remembers the job.
-func (a *acceptor) withDropTime(ctx context.Context, original *job.Info, batch *batchState) *job.Info {
-	if original.State != job.Dropped || !original.Confirmed.IsZero() {
+// withStoredDetails looks up what the refusal of a duplicate shows, if only the queue has it. That is the time at which
+// a job was dropped, or the failures of a dead or canceled job.
+func (a *acceptor) withStoredDetails(ctx context.Context, original *job.Info, batch *batchState) *job.Info {
+	lacksTime := original.State == job.Dropped && original.Confirmed.IsZero()
+	lacksFailures := (original.State == job.Dead || original.Canceling && original.Attempt > 1) && len(original.Failures) < min(original.Attempt, job.MaxFailures)
+	if !lacksTime && !lacksFailures {
 		return original
 	}
 	ctx, done := batch.limitLookup(ctx)

@@ -1,0 +1,52 @@
+package workpull
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// Whatever the reasons are, a load leaves out nothing but failures.
+func FuzzPagedLoad(f *testing.F) {
+	for _, text := range []string{"", `]`, `"failures":[{"attempt":`, `\"}],"fate":"dropped"}`, `{"attempt":1,"failures":[{"attempt":1}]}`} {
+		for _, failures := range []uint8{0, 1, 5} {
+			f.Add(text, failures, true)
+			f.Add(text, failures, false)
+		}
+	}
+	f.Fuzz(func(t *testing.T, text string, failures uint8, dead bool) {
+		loader := &progressLoader{dead: map[string]*messageDetails{}}
+		_, _ = loader.decode("a", []byte(text)) // damaged data must cause no panic
+		stored := progressValues{Attempt: 9, Interruptions: 2, Deaths: 1, RunAt: time.Unix(5, 0).UTC()}
+		want := stored
+		for n := range int(failures) {
+			stored.Failures = append(stored.Failures, FailedAttempt{Attempt: n, Worker: "pod", Reason: text})
+			if want.paged = true; !dead && n >= int(failures)-loadedPodFailures {
+				want.Failures = append(want.Failures, FailedAttempt{Attempt: n, Worker: "pod"})
+			}
+		}
+		if dead {
+			stored.Fate, want.Fate = FateDead, FateDead
+		}
+		data, err := JobProgress{"a", stored}.MarshalJSON()
+		require.NoError(t, err)
+		got, err := loader.decode("a", data)
+		require.NoError(t, err)
+		require.Equal(t, want, *got.progress)
+	})
+}
+
+func TestARepeatedSaveAddsNoFailureTwice(t *testing.T) {
+	c := clock{time.Now()}
+	first, second := core.Failure{Attempt: 1, Worker: "a", At: 1, Reason: "gone"}, core.Failure{Attempt: 2, Worker: "b", At: 2, Reason: "no"}
+	held := []core.Failure{{Attempt: 1, At: 1, Reason: "out of memory"}, {Attempt: 1, At: 0, Reason: "a crash without a charge"}, second}
+	stored := c.joinFailures(nil, []core.Failure{first})
+	first.Reason = "out of memory"
+	for range 2 {
+		stored = c.joinFailures(stored, held)
+		require.Equal(t, core.DescribeFailures(c.origin, []core.Failure{first, second}), stored)
+	}
+}
