@@ -3,8 +3,10 @@ package producer
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"strconv"
@@ -15,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/worker"
@@ -81,4 +84,45 @@ func TestAResultWaitsForMemoryAndItsJobRunsOnce(t *testing.T) {
 	require.NoError(t, other.Close())
 	r.until(t, "both results arrive", func(s Status) bool { return s.Confirmed == 2 })
 	require.EqualValues(t, 2, runs.Load())
+}
+
+func TestDeadJobsLeaveTheirFailuresToTheQueue(t *testing.T) {
+	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
+		const jobs, attempts = 400, 3
+		maps.Copy(set, map[string]string{
+			podenv.RemotingPort: free(t), podenv.LinkPort: free(t), podenv.MemoryLimit: strconv.Itoa(leastMemoryLimit),
+			podenv.MaxAttempts: strconv.Itoa(attempts), podenv.Backoff: "1ms", podenv.BackoffMax: "1ms", podenv.RetryInterval: "50ms",
+		})
+		p, r := ready(t, set)
+		var file strings.Builder
+		for n := range jobs {
+			fmt.Fprintf(&file, `{"id":"%d","text":"x","group":"%d"}`+"\n", n, n%7)
+		}
+		r.batch(t, file.String())
+		reason := func(id string, attempt int) string { return fmt.Sprint(strings.Repeat("x", 1000), id, "/", attempt) }
+		stop := workerPod(t, set, "failing", func(_ context.Context, j *worker.Job) error { return errors.New(reason(j.ID, j.Attempt)) })
+		r.until(t, "all jobs are dead", func(s Status) bool { return s.Dead == jobs })
+		stop()
+		check := func() {
+			page, err := p.jobs.ListStored(t.Context(), job.Filter{State: job.Dead, Limit: jobs})
+			require.NoError(t, err)
+			require.Len(t, page.Jobs, jobs)
+			for _, j := range page.Jobs {
+				require.Len(t, j.Failures, attempts)
+				for n, f := range j.Failures {
+					require.Equal(t, reason(j.ID, n+1), f.Reason)
+				}
+			}
+			s, err := p.jobs.Inspect(t.Context())
+			require.NoError(t, err)
+			require.Less(t, s.JobMemory, 0.125, "with all failures, it would be above 0.2")
+			require.Contains(t, r.call(t, "POST", "/v1/jobs?id=399", "x").problem(t).Error, reason("399", attempts))
+		}
+		check()
+		require.NoError(t, r.stop())
+		p, r = ready(t, set)
+		check()
+		require.NoError(t, p.jobs.Redrive(t.Context(), "399"))
+		require.Empty(t, r.job(t, "399").Failures)
+	})
 }

@@ -74,8 +74,8 @@ func (s *system) backUp() {
 // Each job has a group, a payload of 2 kB, and five different reasons of 1 KiB.
 func TestDeadJobsWithLongReasons(t *testing.T) {
 	const jobs, lines = 200_000, 1000
-	onEachQueue(t, withAdmin(t, map[string]string{podenv.Backoff: "1ms", podenv.BackoffMax: "1ms"}), func(s *system) {
-		s.addWorkers(1, 8)
+	onEachQueue(t, withAdmin(t, map[string]string{podenv.MaxAttempts: "5", podenv.Backoff: "1ms", podenv.BackoffMax: "1ms"}), func(s *system) {
+		s.addWorkers(1, 64)
 		s.step("the failures", func() {
 			for first := 0; first < jobs; first += lines {
 				var batch []byte
@@ -129,7 +129,7 @@ func TestDeadJobsWithLongReasons(t *testing.T) {
 func TestAMillionDeadJobs(t *testing.T) {
 	onEachQueue(t, withAdmin(t, map[string]string{podenv.MaxPending: strconv.Itoa(million), podenv.MaxAttempts: "1"}), func(s *system) {
 		s.submitPlain(million, uuid, `"fails":"always"`)
-		s.addWorkers(1, 8)
+		s.addWorkers(1, 64)
 		s.step("the failures", func() { s.awaitCount("all jobs die", million, dead) })
 		s.submitPlain(5000, hashID, "")
 		s.awaitConfirmed(5000)

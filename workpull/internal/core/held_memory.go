@@ -63,7 +63,8 @@ func (t *runHistory) bytesOfFailures() (bytes int) {
 
 // addFailure records a failure of a job. The arguments used and limit are the memory of all held jobs and its budget,
 // in bytes. The histories of accepted jobs could outgrow that budget. So once half of the budget is used, a job keeps
-// only its latest failure. Once all of it is used, the reason is shortened too. Neither happens if whole is set.
+// only its latest failure. Once all of it is used, the reason is shortened too. If whole is set, all
+// failures are kept as they are.
 func (t *runHistory) addFailure(f Failure, used, limit int, whole bool) {
 	if used >= limit && !whole {
 		f.Reason = ShortReason(f.Reason)

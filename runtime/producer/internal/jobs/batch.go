@@ -18,6 +18,8 @@ const (
 	// batchLookupTime bounds the total time that a batch spends on lookups of ids and of stored bodies. A slow queue
 	// must not use up the time for the upload.
 	batchLookupTime = 5 * time.Second
+	// failuresLookupTime is added to that for each job whose failures were read, because a whole batch may repeat dead jobs.
+	failuresLookupTime = 3 * time.Millisecond
 )
 
 // Batch submits jobs without waiting for each to be stored. It returns their outcomes in the order in which the jobs

@@ -64,6 +64,9 @@ func (a *acceptor) withStoredDetails(ctx context.Context, original *job.Info, ba
 	ctx, done := batch.limitLookup(ctx)
 	defer done()
 	if found, err := a.config.Controller.Lookup(ctx, original.ID); err == nil {
+		if lacksFailures && batch != nil {
+			batch.lookupTime += failuresLookupTime
+		}
 		return &found
 	}
 	return original
