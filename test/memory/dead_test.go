@@ -10,15 +10,20 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/queue/pebble"
+	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer"
+	"github.com/workpull/operator/workpull"
 )
 
 func dead(s producer.Status) int { return s.Dead }
@@ -125,16 +130,40 @@ func TestDeadJobsWithLongReasons(t *testing.T) {
 	})
 }
 
+// markAllDead stores each job of a stopped producer as dead, which is much faster than running it.
+func (s *system) markAllDead() {
+	var queue interface {
+		workpull.AttemptWorkQueue
+		io.Closer
+	} = pebble.New(s.environment[podenv.QueueDir])
+	if url := s.environment[podenv.QueueURL]; url != "" {
+		queue = postgres.New(url, "default/jobs", postgres.WithLoadBudget(0))
+	}
+	defer queue.Close()
+	state, epoch, err := queue.Load(s.Context())
+	require.NoError(s, err)
+	require.NotZero(s, state.Len())
+	for page := range slices.Chunk(state.Messages(), workpull.MaxPage) {
+		progress := make([]workpull.JobProgress, len(page))
+		for i, m := range page {
+			failures := []job.Failure{{Attempt: 1, Worker: "pod/0", Time: time.Now(), Reason: strings.Repeat(m.MessageID(), 28)}}
+			progress[i], err = workpull.NewJobProgress(m.MessageID(), workpull.ProgressCounts{Attempt: 2}, failures, time.Time{}, workpull.FateDead)
+			require.NoError(s, err)
+		}
+		require.NoError(s, queue.SaveProgress(s.Context(), epoch, progress))
+	}
+}
+
 // More dead jobs fit than redriven ones, so a redrive without workers has to stop.
 func TestAMillionDeadJobs(t *testing.T) {
 	onEachQueue(t, withAdmin(t, map[string]string{podenv.MaxPending: strconv.Itoa(million), podenv.MaxAttempts: "1"}), func(s *system) {
 		s.submitPlain(million, uuid, `"fails":"always"`)
+		s.killProducer()
+		s.markAllDead()
+		s.step("a restart", func() { s.startProducer(os.Args[0]) })
 		s.addWorkers(1, 64)
-		s.step("the failures", func() { s.awaitCount("all jobs die", million, dead) })
-		s.submitPlain(5000, hashID, "")
-		s.awaitConfirmed(5000)
-		s.step("a restart", s.restartProducer)
 		s.submitPlain(5000, generatedID, "")
+		s.awaitConfirmed(5000)
 		s.fillMemory(`{"text":"x","header":{"fails":"always"}}`, 5000)
 		all := s.awaitRest().Dead
 		s.Logf("%d dead jobs have closed the intake", all)
