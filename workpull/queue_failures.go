@@ -159,14 +159,20 @@ func (q queueClient) readProgress(ctx context.Context, ids []string, with func(i
 	return nil
 }
 
-// joinFailures adds the failures that the controller holds to the stored ones. The queue may have some of them already.
+// joinFailures adds the failures that the controller holds to the stored ones. An attempt has one failure, so a stored one
+// is replaced: it was not charged, or an earlier try of the same save has written it.
 func (c clock) joinFailures(stored []FailedAttempt, held []core.Failure) []FailedAttempt {
 	for _, f := range held {
-		at := c.passed(f.At).UTC()
-		if i := slices.IndexFunc(stored, func(s FailedAttempt) bool { return s.Attempt == int(f.Attempt) && s.Time.Equal(at) }); i >= 0 {
-			stored[i].Reason = f.Reason
-		} else if !f.Amends() {
-			stored = append(stored, FailedAttempt{Attempt: int(f.Attempt), Worker: f.Worker, Time: at, Reason: f.Reason})
+		failure := FailedAttempt{Attempt: int(f.Attempt), Worker: f.Worker, Time: c.passed(f.At).UTC(), Reason: f.Reason}
+		switch i := slices.IndexFunc(stored, func(s FailedAttempt) bool { return s.Attempt == failure.Attempt }); {
+		case f.Amends():
+			if i >= 0 && stored[i].Time.Equal(failure.Time) {
+				stored[i].Reason = f.Reason
+			}
+		case i >= 0:
+			stored[i] = failure
+		default:
+			stored = append(stored, failure)
 		}
 	}
 	return core.LatestFailures(stored)

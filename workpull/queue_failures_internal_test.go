@@ -43,7 +43,7 @@ func TestARepeatedSaveAddsNoFailureTwice(t *testing.T) {
 	c := clock{time.Now()}
 	first, second := core.Failure{Attempt: 1, Worker: "a", At: 1, Reason: "gone"}, core.Failure{Attempt: 2, Worker: "b", At: 2, Reason: "no"}
 	held := []core.Failure{{Attempt: 1, At: 1, Reason: "out of memory"}, {Attempt: 1, At: 0, Reason: "a crash without a charge"}, second}
-	stored := c.joinFailures(nil, []core.Failure{first})
+	stored := c.joinFailures(nil, []core.Failure{first, {Attempt: 2, Worker: "a", Reason: "not charged"}})
 	first.Reason = "out of memory"
 	for range 2 {
 		stored = c.joinFailures(stored, held)

@@ -14,9 +14,7 @@ func (s *stored) withPaged(held []core.Failure) (all []core.Failure) {
 		all = slices.Clone(s.progress.Failures)
 	}
 	for _, f := range held {
-		if !slices.Contains(all, f) {
-			all = append(all, f)
-		}
+		all = append(slices.DeleteFunc(all, func(o core.Failure) bool { return o.Attempt == f.Attempt }), f)
 	}
 	return all[max(0, len(all)-maxFailures):]
 }
