@@ -105,6 +105,8 @@ func TestChangingTheWayOfInstallingKeepsProducers(t *testing.T) {
 
 	// This fails if kubectl still owns the Service's port.
 	term.run("helm upgrade workpull workpull-0.5.0-dev.tgz -n workpull-system --set metrics.port=9090")
+	// This fails if Helm does not own the settings of the rolling update.
+	term.run("helm upgrade workpull workpull-0.5.0-dev.tgz -n workpull-system --set leaderElection=false")
 
 	term.write("install.yaml", current)
 	term.run(term.manual("From Helm to")...)

@@ -20,6 +20,11 @@ spec:
   # still overlaps with its replacement while it ends.
   strategy:
     type: Recreate
+  {{- else }}
+  # These are the defaults. Helm can remove them for Recreate only if it has set them.
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: {maxSurge: 25%, maxUnavailable: 25%}
   {{- end }}
   selector:
     matchLabels:
