@@ -55,7 +55,7 @@ type Status struct {
 	RateLimit RateLimitStatus `json:"rateLimit,omitzero"`
 	// FailingJobs is the number of different jobs that have failed since the last success. It is 0 until several have
 	// failed and 30 s have passed, or the circuit breaker opens. FailingSeconds is the time since the first of these
-	// failures, and FailingReason the first 256 bytes of their commonest reason.
+	// failures, and FailingReason at most 256 bytes of their commonest reason.
 	FailingJobs    int     `json:"failingJobs,omitempty"`
 	FailingSeconds float64 `json:"failingSeconds,omitempty"`
 	FailingReason  string  `json:"failingReason,omitempty"`

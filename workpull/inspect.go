@@ -39,7 +39,7 @@ type Snapshot struct {
 	DeclinedInARow int
 	// FailingJobs counts the different jobs that have failed since a job was last confirmed. It is 0 until several have
 	// failed and 30 s have passed, or the circuit breaker opens. FailingFor is the time since the first of these
-	// failures, and FailingReason the first 256 bytes of their commonest reason.
+	// failures, and FailingReason at most 256 bytes of their commonest reason.
 	FailingJobs   int
 	FailingFor    time.Duration
 	FailingReason string

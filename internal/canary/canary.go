@@ -2,10 +2,7 @@
 // operator names the pods, the producer counts, and the operator judges (docs/decisions/042-bad-releases.md).
 package canary
 
-import (
-	"strings"
-	"time"
-)
+import "time"
 
 // Set names the pods of one comparison, by their UIDs.
 type Set struct {
@@ -16,9 +13,6 @@ type Set struct {
 
 // stuckAfter is the number of a job's failures at canaries from which chance is an unlikely cause.
 const stuckAfter = 3
-
-// maxReason is how many bytes of a reason a Tally keeps.
-const maxReason = 256
 
 // Tally has the outcomes of one comparison.
 type Tally struct {
@@ -36,7 +30,7 @@ type Tally struct {
 	// GoodConfirmed and GoodFailed count the runs at the last good template since a canary first failed. GoodStreak counts
 	// its failures since its last confirmation.
 	GoodConfirmed, GoodFailed, GoodStreak uint64
-	// LongestFailure is the longest failed run at a canary, and Reason the beginning of the latest reason.
+	// LongestFailure is the longest failed run at a canary, and Reason the latest reason.
 	LongestFailure time.Duration
 	Reason         string
 }
@@ -87,7 +81,7 @@ type Failure struct {
 // CanaryFailed counts a failed run at a canary.
 func (c *Comparison) CanaryFailed(m *Mark, f Failure) {
 	c.Failed++
-	c.LongestFailure, c.Reason = max(c.LongestFailure, f.Took), strings.ToValidUTF8(f.Reason[:min(len(f.Reason), maxReason)], "")
+	c.LongestFailure, c.Reason = max(c.LongestFailure, f.Took), f.Reason
 	if m.in != c {
 		m.in, m.failures = c, 0
 	}

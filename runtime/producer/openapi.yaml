@@ -680,7 +680,7 @@ components:
         rateLimit: {$ref: "#/components/schemas/RateLimit"}
         failingJobs: {type: integer, description: "Different jobs that have failed since the last success. It is absent until several have failed and 30 s have passed, or the circuit breaker opens."}
         failingSeconds: {type: number, format: double, description: The time since the first of these failures.}
-        failingReason: {type: string, description: The first 256 bytes of their commonest reason.}
+        failingReason: {type: string, description: At most 256 bytes of their commonest reason.}
         breakerTripped: {type: boolean, description: "The circuit breaker assumes an outage, so jobs keep their attempts and pools do not grow."}
         breakerOpen: {type: boolean, description: The circuit breaker lets only probes run.}
         shortOfMemory: {type: boolean, description: "Failed jobs have used up the producer's memory, so few new jobs start."}

@@ -250,7 +250,7 @@ type State struct {
 	// The different jobs that have failed since a job was last confirmed; 0 until several have failed
 	// and 30 s have passed, or the circuit breaker opens. Absent from an older producer, which has no breaker.
 	FailingJobs *uint64 `protobuf:"varint,37,opt,name=failing_jobs,json=failingJobs,proto3,oneof" json:"failing_jobs,omitempty"`
-	// The time since the first of these failures, and the first 256 bytes of their commonest reason.
+	// The time since the first of these failures, and at most 256 bytes of their commonest reason.
 	FailingForMs  *uint64 `protobuf:"varint,38,opt,name=failing_for_ms,json=failingForMs,proto3,oneof" json:"failing_for_ms,omitempty"`
 	FailingReason *string `protobuf:"bytes,39,opt,name=failing_reason,json=failingReason,proto3,oneof" json:"failing_reason,omitempty"`
 	// More workers would only fail more jobs.

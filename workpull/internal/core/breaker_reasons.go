@@ -8,6 +8,15 @@ import (
 // reportedReason is how many bytes of a reason are compared and reported.
 const reportedReason = 256
 
+// brief leaves out the middle of a long reason. A stack trace has its error at the beginning or, in Python, at the end.
+func brief(reason string) string {
+	const gap = " … "
+	if half := (reportedReason - len(gap)) / 2; len(reason) > reportedReason {
+		reason = reason[:half] + gap + reason[len(reason)-half:]
+	}
+	return strings.ToValidUTF8(reason, "")
+}
+
 // reasons finds the commonest reason of a streak in constant memory. A new reason takes the place of the rarest one.
 type reasons [8]struct {
 	key     uint64
@@ -17,7 +26,7 @@ type reasons [8]struct {
 }
 
 func (all *reasons) add(reason string) {
-	reason = reason[:min(len(reason), reportedReason)]
+	reason = brief(reason)
 	key, rarest := reasonKey(reason), &all[0]
 	for i := range all {
 		r := &all[i]
@@ -39,7 +48,7 @@ func (all *reasons) commonest() string {
 			best = &all[i]
 		}
 	}
-	return strings.ToValidUTF8(best.example, "")
+	return best.example
 }
 
 // reasonKey hashes a reason without its words that have a digit, such as ids, addresses and times.

@@ -39,7 +39,7 @@ func (p *Producer) dispatch(now time.Duration) {
 			p.backlog.restoreTurns(turns)
 			return
 		}
-		if b.pod.role != (role{}) {
+		if len(w.canaries.byName) > 0 {
 			b = w.forComparison(j, b, p.cfg.lastAttempt(j))
 		}
 		if b.dispatched == math.MaxUint64 {

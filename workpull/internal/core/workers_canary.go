@@ -60,19 +60,26 @@ func (r role) countConfirmed(now time.Duration, j *Job) {
 // that was in an outage, which may have ended.
 func (r role) countFailed(j *Job, f canary.Failure) {
 	if t := j.editRuns(); r.canaryIn != nil && (!t.canary.Cleared || t.spared) {
+		f.Reason = brief(f.Reason)
 		r.canaryIn.CanaryFailed(&t.canary, f)
 	} else if r.lastGoodIn != nil {
 		r.lastGoodIn.LastGoodFailed(&t.canary)
 	}
 }
 
-// forComparison returns an idle worker of the same pool at which a job gives more evidence than at b, or else b. New
-// jobs go to canaries until these have confirmed one, and a stuck job goes to the last good template.
+// forComparison returns an idle worker at which a job gives more evidence than at b, or else b. New jobs go to canaries
+// until these have confirmed one, or have let many die. A job that canaries have failed goes to the last good template
+// if it is stuck, or would leave the comparison.
 func (w *workers) forComparison(j *Job, b *binding, lastAttempt bool) *binding {
 	var pods []string
-	if c := b.pod.lastGoodIn; c != nil && c.Confirmed == 0 && j.runs == nil && (c.Failed == 0 || !lastAttempt) {
-		pods = c.Canaries
-	} else if c := b.pod.canaryIn; c != nil && j.runs != nil && j.runs.canary.StuckIn() == c {
+	switch good, c := b.pod.lastGoodIn, b.pod.canaryIn; {
+	case j.runs != nil:
+		if in := j.runs.canary.FailedIn(); in != nil && in != good && (in != c || j.runs.canary.StuckIn() == c) {
+			pods = in.LastGood
+		}
+	case good != nil && good.Confirmed == 0 && good.Died < longStreak && (good.Failed == 0 || !lastAttempt):
+		pods = good.Canaries
+	case c != nil && c.Confirmed == 0 && c.Died >= longStreak:
 		pods = c.LastGood
 	}
 	for _, name := range pods[:min(len(pods), podsSearched)] {

@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -99,4 +100,27 @@ func TestAJobWithOneAttemptRunsOnceAtACanary(t *testing.T) {
 	w.submit(0, 0)
 	w.finish(0, 1)
 	require.Equal(t, canary.Tally{Failed: 1, Died: 1}, w.compare())
+}
+
+func TestTheLastGoodTemplateGetsACanarysJobsBeforeAnotherPool(t *testing.T) {
+	w := newRig(t, stock, 3, 1)
+	w.p.Compare([]canary.Set{{Name: "release", Canaries: []string{"0"}, LastGood: []string{"2"}}})
+	w.handler = brokenBelow(1, time.Second)
+	w.submit(0, 0)
+	w.finish(1, 0)
+	require.EqualValues(t, 1, w.compare().Rescued)
+}
+
+func TestCanariesThatLetManyJobsDieLoseTheNextOnes(t *testing.T) {
+	w := released(t, attempts(1), 1)
+	w.submitMany(20, 2*time.Second)
+	w.play(9 * time.Second)
+	w.p.ReleasePods(w.now, []string{"1"})
+	w.finish(15, 5)
+}
+
+func TestALongReasonKeepsBothEnds(t *testing.T) {
+	short := brief("Traceback: " + strings.Repeat("é", 400) + " OperationalError")
+	require.Regexp(t, "^Traceback: é+ … é+ OperationalError$", short)
+	require.LessOrEqual(t, len(short), reportedReason)
 }
