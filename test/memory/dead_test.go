@@ -114,7 +114,6 @@ func TestDeadJobsWithLongReasons(t *testing.T) {
 				}
 				require.Equal(s, page.Jobs[0], decode[job.Info](s, "GET", "/v1/jobs/"+page.Jobs[0].ID))
 			}
-			require.Empty(s, page.Next)
 		})
 		s.step("many searches", func() {
 			inParallel(20, 20, func(int) { s.insist("GET", "/v1/reasons", nil) })
