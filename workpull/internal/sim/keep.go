@@ -52,7 +52,8 @@ func (w *World) judgeResumed() {
 		if j.binding != nil && j.skipped { // adopted with later charges; noteAdopted checks them
 			continue
 		}
-		if !held || s.Attempt != max(1, k.Attempt) || s.Interruptions != k.Interruptions || len(s.Failures) != len(k.Failures) {
+		removed := k.Paged && (k.Dropped || k.Done || s.Canceled) // the queue removes the failures with their job
+		if !held || s.Attempt != max(1, k.Attempt) || s.Interruptions != k.Interruptions || len(s.Failures) != len(k.Failures) && !removed {
 			w.fail("what was kept is not forgotten", "%s is loaded with %+v and is %+v", l.ID, *k, s)
 		}
 		if s.Canceled && j.pastDeadline(w.now) {
