@@ -11,10 +11,8 @@ import (
 const (
 	// jobsToProve is how many jobs a template must confirm. As many confirmations outweigh one failed run.
 	jobsToProve = 20
-	// manyFailures is the number of failures without a confirmation that make a template suspect.
-	manyFailures = 5
-	// jobsToCompare is the number of jobs from which their outcomes are taken for a pattern.
-	jobsToCompare = 3
+
+	manyFailures, jobsToCompare = canary.ManyFailures, canary.JobsToCompare
 )
 
 // evidence is what the outcomes of jobs say about a template, whenever they came.

@@ -2,10 +2,7 @@
 // operator names the pods, the producer counts, and the operator judges (docs/decisions/042-bad-releases.md).
 package canary
 
-import (
-	"strings"
-	"time"
-)
+import "time"
 
 // Set names the pods of one comparison, by their UIDs.
 type Set struct {
@@ -17,8 +14,12 @@ type Set struct {
 // stuckAfter is the number of a job's failures at canaries from which chance is an unlikely cause.
 const stuckAfter = 3
 
-// maxReason is how many bytes of a reason a Tally keeps.
-const maxReason = 256
+const (
+	// ManyFailures is the number of failures without a confirmation that make a template suspect.
+	ManyFailures = 5
+	// JobsToCompare is the number of jobs from which their outcomes are taken for a pattern.
+	JobsToCompare = 3
+)
 
 // Tally has the outcomes of one comparison.
 type Tally struct {
@@ -36,7 +37,7 @@ type Tally struct {
 	// GoodConfirmed and GoodFailed count the runs at the last good template since a canary first failed. GoodStreak counts
 	// its failures since its last confirmation.
 	GoodConfirmed, GoodFailed, GoodStreak uint64
-	// LongestFailure is the longest failed run at a canary, and Reason the beginning of the latest reason.
+	// LongestFailure is the longest failed run at a canary, and Reason the latest reason.
 	LongestFailure time.Duration
 	Reason         string
 }
@@ -56,13 +57,13 @@ type Comparison struct {
 }
 
 // ForNewJob returns the pods at which a job's first run gives the most evidence, or nil. These are the canaries, until they
-// have confirmed a job. A dead job runs nowhere else, so the last good template gets the next one. A job with only one
-// attempt is not sent to failing canaries if other jobs can give the evidence.
+// have confirmed a job. A dead job runs nowhere else, so the last good template gets the next one, and all once the
+// pattern is clear. A job with only one attempt is not sent to failing canaries if other jobs can give the evidence.
 func (c *Comparison) ForNewJob(onlyAttempt bool) []string {
 	switch {
 	case c.Confirmed > 0:
 		return nil
-	case c.justDied, onlyAttempt && c.Failed > c.Died:
+	case c.justDied, c.Died >= ManyFailures && c.GoodConfirmed >= JobsToCompare && c.GoodFailed == 0, onlyAttempt && c.Failed > c.Died:
 		return c.LastGood
 	}
 	return c.Canaries
@@ -101,7 +102,7 @@ type Failure struct {
 // CanaryFailed counts a failed run at a canary.
 func (c *Comparison) CanaryFailed(m *Mark, f Failure) {
 	c.Failed++
-	c.LongestFailure, c.Reason = max(c.LongestFailure, f.Took), strings.ToValidUTF8(f.Reason[:min(len(f.Reason), maxReason)], "")
+	c.LongestFailure, c.Reason = max(c.LongestFailure, f.Took), f.Reason
 	if m.in != c {
 		m.in, m.failures = c, 0
 	}

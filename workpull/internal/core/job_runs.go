@@ -15,6 +15,7 @@ type runHistory struct {
 	failures         []Failure
 	openAttempts     []openAttempt // the last maxHistory
 	deaths           uint32        // workers that died while they held the job
+	countedFailed    int32         // the part of countedBytes that its failures take
 	longestRun       time.Duration // the longest time for which it ran in a process that died
 	due              time.Duration // the end of its backoff or snooze
 	revision         Revision
@@ -23,6 +24,7 @@ type runHistory struct {
 	uncounted        bool // it is delayed or spared, and does not count against the limit of the backlog
 	overflow         bool // it is a child job beyond the limit, and waits in the overflow
 	canceledDead     bool // it was dead when it was canceled
+	paged            bool // the queue has failures that are not in memory
 	heapIndex        int
 	podFailures      []podFailure  // the last maxHistory
 	waitsSince       time.Duration // when it began to wait for another pod, 0 before that
@@ -60,7 +62,7 @@ type podFailure struct {
 // Interruptions counts the runs that ended early and were not charged, for example because a node was lost.
 func (j *Job) Interruptions() uint32 { return j.readRuns().interruptions }
 
-// Failures are the failed attempts, the last maxHistory of them.
+// Failures are the failed attempts, the last maxHistory of them. Paged ones are missing.
 func (j *Job) Failures() []Failure { return j.readRuns().failures }
 
 // charged returns the number of charged attempts.
@@ -69,7 +71,7 @@ func (j *Job) charged() int { return int(j.Attempt - 1) }
 // readRuns returns a copy of the job's history, which is empty for most jobs.
 func (j *Job) readRuns() runHistory {
 	if j.runs == nil {
-		return runHistory{}
+		return j.impliedRuns()
 	}
 	return *j.runs
 }
@@ -77,7 +79,7 @@ func (j *Job) readRuns() runHistory {
 // editRuns returns the job's history, and creates it if there is none.
 func (j *Job) editRuns() *runHistory {
 	if j.runs == nil {
-		j.runs = &runHistory{}
+		j.runs = new(j.impliedRuns())
 	}
 	return j.runs
 }
@@ -119,6 +121,6 @@ func (j *Job) progress() *Progress {
 		Failures: append([]Failure(nil), t.failures...), Due: t.due, Revision: t.revision,
 		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
 		Snoozed: j.state == jobDelayed && t.snoozed, Canceled: j.canceled, Done: j.state == jobEnding && !j.dropped,
-		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled,
+		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled, Paged: t.paged,
 	}
 }

@@ -129,7 +129,7 @@ func (p *Producer) recordFailure(now time.Duration, b *binding, j *Job, reason s
 	if last := len(t.failures) - 1; last >= 0 && t.failures[last].Attempt == j.Attempt {
 		t.failures = t.failures[:last]
 	}
-	t.addFailure(Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}, p.JobBytes(), p.Budget.Jobs)
+	p.addFailure(j, Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason})
 	b.countFailure()
 }
 

@@ -103,6 +103,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 		j.Attempt, j.isolated = 1, false
 		t := j.editRuns()
 		t.failures, t.podFailures, t.deaths = nil, nil, 0
+		t.paged = false
 		t.spared, t.sparedByCanaries, t.outage, t.canary = false, 0, outageMark{}, canary.Mark{}
 		p.backlog.deadlines.watch(j) // the clock may have been set back since its entry was removed
 	}

@@ -61,20 +61,24 @@ func (r role) countConfirmed(now time.Duration, j *Job) {
 // that was in an outage, which may have ended.
 func (r role) countFailed(j *Job, f canary.Failure) {
 	if t := j.editRuns(); r.canaryIn != nil && (!t.canary.Cleared || t.spared) {
+		f.Reason = brief(f.Reason)
 		r.canaryIn.CanaryFailed(&t.canary, f)
 	} else if r.lastGoodIn != nil {
 		r.lastGoodIn.LastGoodFailed(&t.canary)
 	}
 }
 
-// forComparison returns an idle worker of the same pool at which a job gives more evidence than at b, or else b. A stuck
-// job goes to the last good template. The pod of b must have a role.
+// forComparison returns an idle worker at which a job gives more evidence than at b, or else b. A job that canaries
+// have failed goes to the last good template if it is stuck, or would leave the comparison.
 func (w *workers) forComparison(j *Job, b *binding, lastAttempt bool) *binding {
 	var pods []string
-	if j.runs == nil {
-		pods = cmp.Or(b.pod.canaryIn, b.pod.lastGoodIn).ForNewJob(lastAttempt)
-	} else if c := b.pod.canaryIn; c != nil && j.runs.canary.StuckIn() == c {
-		pods = c.LastGood
+	switch good, c := b.pod.lastGoodIn, b.pod.canaryIn; {
+	case j.runs != nil:
+		if in := j.runs.canary.FailedIn(); in != nil && in != good && (in != c || j.runs.canary.StuckIn() == c) {
+			pods = in.LastGood
+		}
+	case good != nil || c != nil:
+		pods = cmp.Or(good, c).ForNewJob(lastAttempt)
 	}
 	for _, name := range pods[:min(len(pods), podsSearched)] {
 		if o := w.pods[name]; o != nil && o.role != b.pod.role && o.usable > 0 {

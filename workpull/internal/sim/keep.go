@@ -45,14 +45,15 @@ func (w *World) judgeResumed() {
 			k = &core.Progress{}
 		}
 		j := &w.jobs[jobNumber(l.ID)]
-		s, held := w.core.Explain(l.ID)
+		s, held := w.explain(l.ID)
 		if n := len(s.Failures) - 1; (n == len(k.Failures) || w.opt.Tight && n == 0) && s.Attempt == max(1, k.Attempt)+1 && s.Failures[n].Reason == string(core.ReasonReplaced)+" while it ran" {
 			continue // its worker and that worker's successor both registered during the load; judgeCharges checks the charge
 		}
 		if j.binding != nil && j.skipped { // adopted with later charges; noteAdopted checks them
 			continue
 		}
-		if !held || s.Attempt != max(1, k.Attempt) || s.Interruptions != k.Interruptions || len(s.Failures) != len(k.Failures) {
+		removed := k.Paged && (k.Dropped || k.Done || s.Canceled) // the queue removes the failures with their job
+		if !held || s.Attempt != max(1, k.Attempt) || s.Interruptions != k.Interruptions || len(s.Failures) != len(k.Failures) && !removed {
 			w.fail("what was kept is not forgotten", "%s is loaded with %+v and is %+v", l.ID, *k, s)
 		}
 		if s.Canceled && j.pastDeadline(w.now) {
