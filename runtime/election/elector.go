@@ -18,7 +18,7 @@ const (
 	longestRenewal = 2 * time.Second
 	// longestSilence bounds the time after which a standby reads a Lease of which its watch has said nothing.
 	longestSilence = longestRenewal + RetryPeriod
-	// blindness is how long the Lease may be unreadable before a standby begins to observe it anew.
+	// blindness is how long the Lease may be unreadable before a standby observes it from the start.
 	blindness = 2 * RetryPeriod
 )
 
