@@ -1,6 +1,7 @@
 package workerpool
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/workpull/operator/internal/canary"
@@ -18,6 +19,12 @@ const (
 // evidence is what the outcomes of jobs say about a template, whenever they came.
 type evidence canary.Tally
 
+// countRefusals takes the runs of an unavailable handler for failures whose jobs are not followed further.
+func (e *evidence) countRefusals() {
+	e.Failed = max(e.Failed, e.Refused)
+	e.Died, e.Reason = max(e.Died, manyFailures), cmp.Or(e.Reason, "the handler is unavailable")
+}
+
 // onlyFails reports whether the template has failed a job, and has confirmed none.
 func (e *evidence) onlyFails() bool { return e.Failed > 0 && e.Confirmed == 0 }
 
@@ -29,7 +36,7 @@ func (e *evidence) works() bool { return e.Confirmed > 0 && !e.failsOften() }
 // suspect reports whether the last good template should try the jobs.
 func (e *evidence) suspect() bool {
 	stuck := e.Stuck > e.Recovered+e.Cleared+e.RescuedStuck
-	return stuck && e.failsOften() || e.onlyFails() && (e.Failed >= manyFailures || e.RescuedStuck > 0)
+	return stuck && e.failsOften() || e.onlyFails() && (max(e.Failed, e.Died) >= manyFailures || e.RescuedStuck > 0)
 }
 
 // good reports whether the template has confirmed enough jobs, and its failures are rare or are those of the jobs.

@@ -130,6 +130,8 @@ func (s *state) pauseHoldsTemplate() bool {
 
 const whyYielding = "no worker is created until the producer's pod has room"
 
+const whyChecking = "updated workers fail jobs; checking whether the last good template finishes them"
+
 const whyPaused = "spec.paused is true; not all workers have the latest template"
 
 // rollingOut reports whether a pool waits for workers of a new template: older ones are still there, or no new one
@@ -151,7 +153,7 @@ func (s *state) rollingOut() bool {
 func (s *state) whyRollingOut() string {
 	switch {
 	case s.proof.checks():
-		return "updated workers fail jobs; checking whether the last good template finishes them"
+		return whyChecking
 	case s.fallsBack():
 		return "the template fails, so new workers get the template that was rolled out last"
 	case s.proof.pending:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -41,7 +42,9 @@ type proof struct {
 	confirmed          uint64 // in earlier rounds
 	// When a canary was first available, when one first confirmed a job, and when an older worker was last seen.
 	availableAt, confirmedAt, olderAt time.Time
-	wait                              backoff
+	// checkingAt is when a check was last under way. If a restart has lost its evidence, the next one follows soon.
+	checkingAt time.Time
+	wait       backoff
 
 	outage   bool   // jobs failed before the template came, or the last good template has failed them too
 	failure  string // why the template has failed, or ""
@@ -58,7 +61,7 @@ type proof struct {
 type round struct {
 	number int
 	evidence
-	failedAt, rescuedAt, suspectAt time.Time
+	failedAt, refusedAt, rescuedAt, suspectAt time.Time
 	// checkedAt is when the check began, or zero without one. preparedAt is when it last waited for its pod, or its pod's first job.
 	checkedAt, preparedAt time.Time
 	madeRoom              bool
@@ -96,6 +99,10 @@ func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
 	if p.failure == "" && p.compares() && !s.pool.Spec.Paused && !p.within(s, p.wait.until, 0) {
 		p.hold(s, last.Revision != p.revision || last.State == v1alpha1.TemplateTrying)
 		p.pending = p.pending || wasPending && !p.round.suspectAt.IsZero() // a check is about to begin
+		p.pending = p.pending || p.round.RescuedStuck+p.round.Cleared+p.round.Recovered == 0 && p.within(s, p.checkingAt, elastic.ArrivalsWithin)
+	}
+	if p.checks() {
+		p.checkingAt = s.now
 	}
 	if p.pending || p.needsWorker() { // these also depend on the ages of jobs, which cause no event
 		p.within(s, s.now, time.Second)
@@ -112,6 +119,9 @@ func (p *proof) follow(s *state, last v1alpha1.TemplateStatus) {
 		}
 		*p = proof{revision: s.specRevision, lastGood: p.lastGood, round: round{number: p.round.number + 1}}
 		p.outage = meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionJobsFailing)
+		if c := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionProgressing); c != nil && last.Revision == p.revision && strings.HasPrefix(c.Message, whyChecking) {
+			p.checkingAt = s.now
+		}
 		if last.Revision == p.revision && last.Reason == v1alpha1.ReasonJobsFail {
 			p.failure = last.Message
 		}
@@ -137,6 +147,11 @@ func (p *proof) read(s *state) {
 		}
 		r.evidence = evidence(tally)
 		r.Confirmed += p.confirmed
+	}
+	if r.Refused > 0 && r.Confirmed == 0 { // a handler may be unavailable for as long as a pod may take to start
+		if r.refusedAt = cmp.Or(r.refusedAt, s.now); !p.within(s, r.refusedAt, seconds(*s.pool.Spec.StartupDeadlineSeconds)) {
+			r.countRefusals()
+		}
 	}
 	if r.Confirmed > 0 {
 		p.confirmedAt = cmp.Or(p.confirmedAt, s.now)
@@ -172,7 +187,7 @@ func (p *proof) judge(s *state) {
 	case r.good() && !p.within(s, p.confirmedAt, provenAfter),
 		r.Confirmed > 0 && !r.suspect() && r.RescuedStuck <= r.Recovered && !p.within(s, p.confirmedAt, provenByFewAfter) && !p.olderAt.Equal(s.now):
 		p.lastGood, r.checkedAt = p.revision, time.Time{}
-	case !r.suspect() || r.good() || promising:
+	case !r.suspect() || r.good() || promising: // jobs can get stuck again only once the old pod has left
 		r.checkedAt, r.suspectAt, r.madeRoom = time.Time{}, time.Time{}, false
 	case p.checks():
 		p.limitCheck(s)

@@ -37,6 +37,8 @@ type Tally struct {
 	// GoodConfirmed and GoodFailed count the runs at the last good template since a canary first failed. GoodStreak counts
 	// its failures since its last confirmation.
 	GoodConfirmed, GoodFailed, GoodStreak uint64
+	// Refused counts the runs at canaries whose handler was unavailable. They count as a first failure for GoodConfirmed and GoodFailed.
+	Refused uint64
 	// LongestFailure is the longest failed run at a canary, and Reason the latest reason.
 	LongestFailure time.Duration
 	Reason         string
@@ -45,7 +47,7 @@ type Tally struct {
 // Counts returns all counts of the tally. The control service sends them in this order, so a new one must come last.
 func (t *Tally) Counts() []*uint64 {
 	return []*uint64{&t.Confirmed, &t.Failed, &t.Died, &t.Stuck, &t.Recovered, &t.Cleared, &t.Rescued, &t.RescuedStuck,
-		&t.Relapses, &t.GoodConfirmed, &t.GoodFailed, &t.GoodStreak}
+		&t.Relapses, &t.GoodConfirmed, &t.GoodFailed, &t.GoodStreak, &t.Refused}
 }
 
 // Comparison is a Set while the producer counts its outcomes.
@@ -136,7 +138,7 @@ func (c *Comparison) CanaryConfirmed(m Mark) {
 // LastGoodFailed counts a failed run at the last good template.
 func (c *Comparison) LastGoodFailed(m *Mark) {
 	c.justDied = false
-	if c.GoodStreak++; c.Failed > 0 {
+	if c.GoodStreak++; c.Failed+c.Refused > 0 {
 		c.GoodFailed++
 	}
 	if m.StuckIn() == c {
@@ -148,7 +150,7 @@ func (c *Comparison) LastGoodFailed(m *Mark) {
 // LastGoodConfirmed counts a job that the last good template has confirmed.
 func (c *Comparison) LastGoodConfirmed(now time.Duration, m Mark) {
 	c.justDied = false
-	if c.GoodStreak = 0; c.Failed > 0 {
+	if c.GoodStreak = 0; c.Failed+c.Refused > 0 {
 		c.GoodConfirmed++
 	}
 	if m.in != c {

@@ -16,6 +16,7 @@ import (
 type comparisons struct {
 	compared []*canary.Comparison
 	outage   bool // every pod fails every job
+	refuses  bool // a canary that fails a job says that its handler is unavailable
 	calls    int
 }
 
@@ -90,7 +91,9 @@ func (pr *producer) failJobs() {
 
 func (pr *producer) countFailed(p *pod, j *job) {
 	p.rejected++
-	if canaryIn, lastGoodIn := p.role(); canaryIn != nil {
+	if canaryIn, lastGoodIn := p.role(); canaryIn != nil && pr.refuses {
+		canaryIn.Refused++
+	} else if canaryIn != nil {
 		canaryIn.CanaryFailed(&j.mark, canary.Failure{At: time.Since(pr.w.began), Reason: "wrong password"})
 	} else if lastGoodIn != nil {
 		lastGoodIn.LastGoodFailed(&j.mark)

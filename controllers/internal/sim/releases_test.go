@@ -233,6 +233,40 @@ func TestTemplateThatGetsItsFirstJobsWhileItIsReplacedIsTheWayBack(t *testing.T)
 	})
 }
 
+func TestUnavailableReleaseGoesBackAfterTheStartupDeadline(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil, func(spec *v1alpha1.WorkerPoolSpec) { spec.StartupDeadlineSeconds = new(int32(120)) })
+		w.useTemplate()
+		w.refuses = true
+		w.deploy(mail, failsJobs)
+		w.endsRollout(20 * time.Second)
+		w.submit(5, time.Second)
+		w.run(110 * time.Second)
+		require.Len(w.t, w.created, 2, "it may be loading a model")
+		w.goesBack(time.Minute)
+	})
+}
+
+func TestRestartDuringACheckDoesNotMakeThePoolReady(t *testing.T) {
+	for _, restart := range []func(*world){(*world).restartOperator, (*world).restartProducer} {
+		play(t, 10, func(w *world) {
+			w.startTime = 30 * time.Second
+			w.addPool(mail, nil)
+			w.useTemplate()
+			w.deploy(mail, failsJobs)
+			w.endsRollout(time.Minute)
+			w.run(20 * time.Second)
+			w.setLoad(trickle)
+			w.run(15 * time.Second)
+			restart(w)
+			w.until(2*time.Minute, "the template has failed", func() bool {
+				require.False(w.t, w.isReady())
+				return w.templateState() == v1alpha1.TemplateFailed
+			})
+		})
+	}
+}
+
 func TestCheckEndsIfTheLastGoodTemplateCannotStart(t *testing.T) {
 	play(t, 10, func(w *world) {
 		w.addPool(mail, nil, noSurge)

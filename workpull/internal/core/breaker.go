@@ -61,7 +61,7 @@ type breaker struct {
 type streak struct {
 	failures                 int
 	jobs                     int // different jobs that are evidence of an outage
-	declaredDead             int // jobs that are reported with them
+	declared                 int // jobs that are reported with them
 	began, failed, trippedAt time.Duration
 	firstToken               uint64 // a job that was dispatched earlier may have used the service before the outage began
 	reasons                  reasons
@@ -142,7 +142,7 @@ func (br *breaker) tune(now time.Duration, cfg Breaker) {
 
 // extend adds a failure to the streak.
 func (br *breaker) extend(now time.Duration, f failedRun) {
-	if br.jobs+br.declaredDead == 0 { // bad jobs alone do not age a streak
+	if br.jobs+br.declared == 0 { // bad jobs alone do not age a streak
 		br.began, br.failing, br.firstToken, br.afterToken = now, false, f.job.token, f.job.token
 		br.lengths = failedRuns{afterToken: f.lastToken}
 	}
@@ -155,10 +155,11 @@ func (br *breaker) extend(now time.Duration, f failedRun) {
 	br.reasons.add(f.reason)
 }
 
-// countDeclaredDead notes a job that its handler has declared dead. That is worth a report, but is no sign of an outage.
-func (br *breaker) countDeclaredDead(now time.Duration, f failedRun) {
+// countDeclared notes a run whose handler has declared the job dead, or itself unavailable. That is worth a report, but
+// needs no breaker.
+func (br *breaker) countDeclared(now time.Duration, f failedRun) {
 	br.extend(now, f)
-	br.declaredDead++
+	br.declared++
 }
 
 // countFailure notes a failed run of a job in the group g. If the run is not to be charged, it returns how long the job
@@ -217,7 +218,7 @@ func (br *breaker) countSuccess(now time.Duration, j *Job) (witness *Job) {
 	if br.growsUntil, br.doubt = now+growsFor, max(0, br.doubt-1); misjudged {
 		br.doubt = doubtsFor
 	}
-	if br.jobs+br.declaredDead > 0 && j.token < br.firstToken {
+	if br.jobs+br.declared > 0 && j.token < br.firstToken {
 		if !br.open && now-br.began < br.lengths.promising() { // no run of the streak can be promising yet
 			br.failing = false
 		}
@@ -278,8 +279,8 @@ func (br *breaker) tick(now time.Duration, idle bool) {
 // describe fills in what a snapshot says of failing jobs.
 func (br *breaker) describe(now time.Duration, s *Snapshot) {
 	s.BreakerOpen, s.BreakerTripped = br.open, br.open || br.tripped() && !br.promised && now >= br.growsUntil
-	several := br.jobs >= 2 && br.failures >= 3 || br.jobs+br.declaredDead >= longStreak
+	several := br.jobs >= 2 && br.failures >= 3 || br.jobs+br.declared >= longStreak
 	if br.open || several && br.failing && now-br.since >= FailingAfter {
-		s.FailingJobs, s.FailingFor, s.FailingReason = br.jobs+br.declaredDead, now-br.began, br.reasons.commonest()
+		s.FailingJobs, s.FailingFor, s.FailingReason = br.jobs+br.declared, now-br.began, br.reasons.commonest()
 	}
 }

@@ -76,6 +76,9 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 			p.requeueRecalled(now, b, x.Sequence, j)
 		case x.Kind == Snoozed:
 			p.totals.countDeclined()
+			if m.Kind == Drain { // an unavailable handler also pauses its worker
+				p.countUnavailable(now, b, j)
+			}
 			b.process.demote()
 			p.snooze(now, j, x.After)
 		case x.Kind == Dead:

@@ -136,7 +136,7 @@ func (p *Producer) countSuccess(now time.Duration, b *binding, j *Job) {
 
 // tickBreaker does the breaker's periodic work.
 func (p *Producer) tickBreaker(now time.Duration) {
-	if p.breaker.jobs+p.breaker.declaredDead > 0 {
+	if p.breaker.jobs+p.breaker.declared > 0 {
 		for j, age := range p.workers.running(now) {
 			p.breaker.noteRunning(j, age)
 		}

@@ -16,6 +16,10 @@ const longestSpare = recoveryTime
 // up to a minute. They end after about half an hour, because that template may be unable to start.
 const canaryWait, maxSparedByCanaries = 5 * time.Second, 35
 
+// sparedUnnamed is how often a new producer spares a last attempt that the one before has spared, until the operator has
+// named the canaries again.
+const sparedUnnamed = 4
+
 // Compare names the pods of new templates and of the last good ones, in place of those named before. It returns a tally
 // for each set. The sets must not change afterwards.
 func (p *Producer) Compare(sets []canary.Set) []canary.Tally { return p.workers.compare(sets) }
@@ -27,7 +31,8 @@ func (p *Producer) spare(now, ended time.Duration, b *binding, j *Job, reason st
 	retried := last && j.Attempt > 1 // a job with one attempt may not be safe to repeat
 	run := failedRun{job: j, took: took, reason: reason, last: retried, lastToken: p.workers.lastToken}
 	wait := p.breaker.countFailure(now, run, &p.backlog.groups.of(j).streak)
-	if wait == 0 && retried && b.pod.canaryIn != nil && !t.canary.Cleared && t.sparedByCanaries < maxSparedByCanaries {
+	unnamed := j.loaded && t.spared && p.workers.canaries.byName == nil && t.sparedByCanaries < sparedUnnamed
+	if wait == 0 && retried && (b.pod.canaryIn != nil || unnamed) && !t.canary.Cleared && t.sparedByCanaries < maxSparedByCanaries {
 		t.sparedByCanaries++
 		wait = min(time.Duration(t.sparedByCanaries)*canaryWait, longestSpare)
 	}
@@ -51,6 +56,16 @@ func (p *Producer) spare(now, ended time.Duration, b *binding, j *Job, reason st
 
 // countDeclaredDead tells the breaker and the comparisons of a job that its handler has declared dead.
 func (p *Producer) countDeclaredDead(now time.Duration, b *binding, j *Job, reason string) {
-	p.breaker.countDeclaredDead(now, failedRun{job: j, took: b.ranFor(now, j), reason: reason, lastToken: p.workers.lastToken})
+	p.breaker.countDeclared(now, failedRun{job: j, took: b.ranFor(now, j), reason: reason, lastToken: p.workers.lastToken})
 	b.pod.countFailed(j, canary.Failure{At: now, Took: b.ranFor(now, j), Reason: reason, Died: true})
+}
+
+// countUnavailable tells the breaker and the comparisons of a job whose handler was unavailable.
+func (p *Producer) countUnavailable(now time.Duration, b *binding, j *Job) {
+	p.breaker.countDeclared(now, failedRun{job: j, reason: "the handler is unavailable", lastToken: p.workers.lastToken})
+	if c := b.pod.canaryIn; c != nil {
+		c.Refused++
+	} else if c := b.pod.lastGoodIn; c != nil {
+		c.LastGoodFailed(&canary.Mark{})
+	}
 }

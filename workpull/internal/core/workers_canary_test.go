@@ -149,3 +149,29 @@ func TestALongReasonKeepsBothEnds(t *testing.T) {
 	require.Regexp(t, "^Traceback: é+ … é+ OperationalError$", short)
 	require.LessOrEqual(t, len(short), reportedReason)
 }
+
+func TestAnUnavailableHandlerIsCountedAndReported(t *testing.T) {
+	w := released(t, stock, 5)
+	w.snoozes, w.handler = true, func(int, int) (time.Duration, bool) { return time.Second, true }
+	w.submitMany(5, 0)
+	w.play(time.Second / 2)
+	for i := range 5 {
+		w.c[i].Drain(w.now)
+		w.settleWorker(i)
+	}
+	w.play(time.Minute)
+	require.Equal(t, canary.Tally{Refused: 5}, w.compare())
+	require.Equal(t, "the handler is unavailable", w.p.Snapshot(w.now).FailingReason)
+}
+
+func TestANewProducerSparesALastAttemptUntilItKnowsTheCanaries(t *testing.T) {
+	w := released(t, attempts(2), 1)
+	w.submit(0, 0)
+	w.play(3 * time.Second)
+	w.p.Compare(nil)
+	w.p.workers.canaries, w.p.Job("0").loaded = canaries{}, true // as after a restart
+	w.play(20 * time.Second)
+	w.want(0, 0)
+	w.play(2 * time.Minute)
+	w.want(0, 1)
+}

@@ -65,7 +65,7 @@ type jobStart struct {
 }
 
 // sparedRuns counts the uncharged failures of a job's last attempt: all those at canaries, and those that have no other cause.
-type sparedRuns struct{ atCanaries, reprieves int }
+type sparedRuns struct{ atCanaries, reprieves, unnamed int }
 
 func (w *World) isCanary(v *process) bool {
 	first, _ := w.groupOf(v.slot)
@@ -178,6 +178,8 @@ func (w *World) judgeFailure(j *job, attempt uint32, s *core.Explanation, late b
 		w.Seen[SparedInOutage]++
 	case w.opt.Breaker.Jobs > 0 && last && runs.reprieves == 0:
 		runs.reprieves++
+	case last && w.opt.Keeps && w.epoch > 1 && o.canaries == nil && runs.unnamed < 4: // a new producer knows no canaries yet
+		runs.unnamed++
 	default:
 		w.fail("a spared failure has a cause", "%d jobs have failed, and %s is %+v", len(o.failed), j.id, *s)
 	}
