@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -52,8 +53,8 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 		"address to serve /metrics on; 0 disables it")
 	flags.StringVar(&s.healthAddress, "health-probe-bind-address", ":8081",
 		"address to serve /healthz and /readyz on; 0 disables them")
-	flags.BoolVar(&s.leaderElect, "leader-elect", false,
-		"enable leader election, so that only one of several replicas is active")
+	flags.BoolVar(&s.leaderElect, "leader-elect", os.Getenv("LEADER_ELECT") == "true",
+		"enable leader election, so that only one of several replicas is active; the variable LEADER_ELECT=true makes that the default")
 	flags.StringVar(&s.leaderNamespace, "leader-election-namespace", "",
 		"namespace of the leader election Lease; empty uses the operator's namespace")
 	flags.StringVar(&namespaces, "watch-namespaces", "",

@@ -48,3 +48,10 @@ func TestBadFlagsAreNamedWithWhatTheyWant(t *testing.T) {
 		})
 	}
 }
+
+func TestEnvironmentTurnsTheElectionOn(t *testing.T) {
+	t.Setenv("LEADER_ELECT", "true")
+	s, err := parseSettings([]string{"--producer-image=workpull"}, t.Output())
+	require.NoError(t, err)
+	require.True(t, s.leaderElect)
+}

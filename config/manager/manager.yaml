@@ -75,6 +75,9 @@ spec:
             # change it.
             - name: WORKPULL_IMAGE
               value: workpull/workpull
+            # The two replicas still elect a leader if a patch replaces the arguments.
+            - name: LEADER_ELECT
+              value: "true"
           ports:
             - name: metrics
               containerPort: 8080

@@ -21,10 +21,11 @@ spec:
   strategy:
     type: Recreate
   {{- else }}
-  # These are the defaults. Helm can remove them for Recreate only if it has set them.
+  # One of two pods may go first, so a quota needs no room for a third. Helm can remove these fields for Recreate only
+  # if it has set them.
   strategy:
     type: RollingUpdate
-    rollingUpdate: {maxSurge: 25%, maxUnavailable: 25%}
+    rollingUpdate: {maxSurge: 25%, maxUnavailable: 50%}
   {{- end }}
   selector:
     matchLabels:
