@@ -32,9 +32,9 @@ func TestKustomizeAndChartAgree(t *testing.T) {
 	require.Subset(t, deployment(t, kustomize).Spec.Template.Labels, admitted)
 	require.Subset(t, deployment(t, chart).Spec.Template.Labels, admitted)
 
-	// What only one of them has: how the image of the intake is written, and a default for patched arguments.
+	// What only one of them has: how the image of the intake is written, and the election that outlasts patched arguments.
 	inKustomize, inChart := deployment(t, kustomize).Spec.Template.Spec, deployment(t, chart).Spec.Template.Spec
-	require.Equal(t, []corev1.EnvVar{{Name: "WORKPULL_IMAGE", Value: "workpull/workpull:v0.4.0"}, {Name: "LEADER_ELECT", Value: "true"}}, inKustomize.Containers[0].Env)
+	require.Equal(t, []corev1.EnvVar{{Name: "WORKPULL_IMAGE", Value: "workpull/workpull:v0.4.0"}, {Name: "REQUIRE_LEADER_ELECTION", Value: "true"}}, inKustomize.Containers[0].Env)
 	require.Contains(t, inKustomize.Containers[0].Args, "--producer-image=$(WORKPULL_IMAGE)")
 	inKustomize.Containers[0].Env = nil
 	inKustomize.Containers[0].Args = replaced(inKustomize.Containers[0].Args, "$(WORKPULL_IMAGE)", "workpull/workpull:v0.4.0")

@@ -53,8 +53,8 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 		"address to serve /metrics on; 0 disables it")
 	flags.StringVar(&s.healthAddress, "health-probe-bind-address", ":8081",
 		"address to serve /healthz and /readyz on; 0 disables them")
-	flags.BoolVar(&s.leaderElect, "leader-elect", os.Getenv("LEADER_ELECT") == "true",
-		"enable leader election, so that only one of several replicas is active; the variable LEADER_ELECT=true makes that the default")
+	flags.BoolVar(&s.leaderElect, "leader-elect", false,
+		"enable leader election, so that only one of several replicas is active; with the variable REQUIRE_LEADER_ELECTION=true, it is always on")
 	flags.StringVar(&s.leaderNamespace, "leader-election-namespace", "",
 		"namespace of the leader election Lease; empty uses the operator's namespace")
 	flags.StringVar(&namespaces, "watch-namespaces", "",
@@ -66,6 +66,8 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 	if flags.NArg() > 0 {
 		return s, fmt.Errorf("unexpected argument %q: the operator takes flags only, such as --leader-elect=true or --watch-namespaces=blue,green", flags.Arg(0))
 	}
+	// A kustomization that was written for one replica may have removed the flag, or switched it off.
+	s.leaderElect = s.leaderElect || os.Getenv("REQUIRE_LEADER_ELECTION") == "true"
 	if s.image.Name == "" {
 		return s, fmt.Errorf("--producer-image is required: it is the image for Producers that do not set one in their template, and for agents")
 	}

@@ -49,9 +49,11 @@ func TestBadFlagsAreNamedWithWhatTheyWant(t *testing.T) {
 	}
 }
 
-func TestEnvironmentTurnsTheElectionOn(t *testing.T) {
-	t.Setenv("LEADER_ELECT", "true")
-	s, err := parseSettings([]string{"--producer-image=workpull"}, t.Output())
-	require.NoError(t, err)
-	require.True(t, s.leaderElect)
+func TestARequiredElectionOutlastsPatchedArguments(t *testing.T) {
+	t.Setenv("REQUIRE_LEADER_ELECTION", "true")
+	for _, patched := range [][]string{nil, {"--leader-elect=false"}} {
+		s, err := parseSettings(append(patched, "--producer-image=workpull"), t.Output())
+		require.NoError(t, err)
+		require.True(t, s.leaderElect, patched)
+	}
 }

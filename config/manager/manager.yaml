@@ -15,7 +15,6 @@ metadata:
     app.kubernetes.io/name: workpull
     app.kubernetes.io/component: operator
 spec:
-  # More than one replica requires --leader-elect=true.
   replicas: 2
   selector:
     matchLabels:
@@ -75,8 +74,9 @@ spec:
             # change it.
             - name: WORKPULL_IMAGE
               value: workpull/workpull
-            # The two replicas still elect a leader if a patch replaces the arguments.
-            - name: LEADER_ELECT
+            # The two replicas elect a leader, whatever a patch does to the arguments.
+            # Remove this variable only together with the second replica.
+            - name: REQUIRE_LEADER_ELECTION
               value: "true"
           ports:
             - name: metrics
