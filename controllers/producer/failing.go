@@ -34,6 +34,8 @@ func jobsFailing(s *state) metav1.Condition {
 		c.Message += "; the circuit breaker has tripped, so they keep their attempts and pools do not grow"
 	case s.producer.Spec.Delivery.CircuitBreaker == nil:
 		c.Message += "; they use up their attempts, because delivery.circuitBreaker is not set"
+	default:
+		c.Message += "; the circuit breaker has not tripped, so they can use up their attempts"
 	}
 	if f.Overdrawn {
 		c.Message += "; failed jobs have used up the producer's memory, so few new jobs start"

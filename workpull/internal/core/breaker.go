@@ -36,6 +36,8 @@ const (
 	steadyAfter = 10
 	// doubtsFor is the number of successes that end a doubt.
 	doubtsFor = 10
+	// manyBad is the number of bad jobs in a streak from which they are reported. They may have been misjudged.
+	manyBad = 10
 )
 
 // breaker follows the failures of all pods.
@@ -47,10 +49,8 @@ type breaker struct {
 	forgiven uint32
 	// doubt is above 0 if a job has lately succeeded after a failure that was not forgiven. Bad jobs are then evidence
 	// too, because a service that fails more and more often makes every job look bad.
-	doubt int
-	// badUpTo is the store sequence of the youngest probe that succeeded, or 0. The jobs that it passed count as bad if
-	// they fail, so that the rest of a run of bad jobs does not open the breaker again.
-	badUpTo     uint64
+	doubt       int
+	passed      passedJobs
 	successes   int           // since the last long streak, without probes
 	growsUntil  time.Duration // growsFor after the latest success
 	recoveredBy time.Duration // recoveryTime after the breaker was last tripped
@@ -62,11 +62,13 @@ type streak struct {
 	failures                 int
 	jobs                     int // different jobs that are evidence of an outage
 	declared                 int // jobs that are reported with them
+	bad                      int // different jobs that are no evidence
 	began, failed, trippedAt time.Duration
 	firstToken               uint64 // a job that was dispatched earlier may have used the service before the outage began
 	reasons                  reasons
 	witness                  *Job // the latest job that has returned to the backlog after a failure that was not charged
 	lengths                  failedRuns
+	sweep                    sweep
 
 	// A sign of life is a promising run, or a success that does not end the streak.
 	failing    bool          // a job has failed since the latest sign of life
@@ -76,6 +78,14 @@ type streak struct {
 
 	open    bool
 	expired bool // it has lasted for MaxDuration
+}
+
+// reported returns the number of jobs that the streak reports as failing.
+func (s *streak) reported() int {
+	if s.bad < manyBad {
+		return s.jobs + s.declared
+	}
+	return s.jobs + s.declared + s.bad
 }
 
 // failedRuns knows how long a run takes to fail in a streak. Runs that began before the streak may have worked for
@@ -127,7 +137,7 @@ func (br *breaker) enabled() bool { return br.cfg.Jobs > 0 }
 func (br *breaker) tripped() bool { return br.enabled() && !br.expired && br.jobs >= br.cfg.Jobs }
 
 // searches reports whether probes look for good jobs.
-func (br *breaker) searches() bool { return br.open || br.badUpTo > 0 }
+func (br *breaker) searches() bool { return br.open || br.passed.any() }
 
 func (br *breaker) tune(now time.Duration, cfg Breaker) {
 	if cfg == br.cfg {
@@ -136,13 +146,13 @@ func (br *breaker) tune(now time.Duration, cfg Breaker) {
 	if !br.tripped() {
 		br.trippedAt, br.expired = now, false
 	}
-	br.cfg, br.badUpTo = cfg, 0
+	br.cfg, br.passed = cfg, passedJobs{}
 	br.open = br.open && br.tripped()
 }
 
 // extend adds a failure to the streak.
 func (br *breaker) extend(now time.Duration, f failedRun) {
-	if br.jobs+br.declared == 0 { // bad jobs alone do not age a streak
+	if br.reported() == 0 { // a few bad jobs do not age a streak
 		br.began, br.failing, br.firstToken, br.afterToken = now, false, f.job.token, f.job.token
 		br.lengths = failedRuns{afterToken: f.lastToken}
 	}
@@ -155,8 +165,8 @@ func (br *breaker) extend(now time.Duration, f failedRun) {
 	br.reasons.add(f.reason)
 }
 
-// countDeclared notes a run whose handler has declared the job dead, or itself unavailable. That is worth a report, but
-// needs no breaker.
+// countDeclared notes a failed run that is worth a report, but is no evidence of an outage. An example is one whose handler
+// has declared the job dead.
 func (br *breaker) countDeclared(now time.Duration, f failedRun) {
 	br.extend(now, f)
 	br.declared++
@@ -197,9 +207,10 @@ func (br *breaker) countJob(now time.Duration, j *Job, g *groupStreak) {
 		}
 		g.latest, g.count = number, g.count+1
 	}
-	m.bad = m.bad || m.streak > br.forgiven || j.StoreSequence <= br.badUpTo || g.count >= badGroupAfter
-	m.streak = number
+	looksBad := br.passed.noteFailure(j) || m.streak > br.forgiven || g.count >= badGroupAfter
+	m.bad, m.streak = m.bad || looksBad && !br.passed.unsure, number
 	if m.bad && br.doubt == 0 {
+		br.bad++
 		return
 	}
 	if br.jobs++; br.jobs == br.cfg.Jobs {
@@ -208,8 +219,8 @@ func (br *breaker) countJob(now time.Duration, j *Job, g *groupStreak) {
 }
 
 // countSuccess notes a confirmed job. If that closes the breaker, it returns a job that should run next,
-// because its outcome tells an outage from bad jobs.
-func (br *breaker) countSuccess(now time.Duration, j *Job) (witness *Job) {
+// because its outcome tells an outage from bad jobs. The argument backlog is the number of waiting and delayed jobs.
+func (br *breaker) countSuccess(now time.Duration, j *Job, backlog int) (witness *Job) {
 	var m outageMark
 	if j.runs != nil {
 		m = j.runs.outage
@@ -218,7 +229,7 @@ func (br *breaker) countSuccess(now time.Duration, j *Job) (witness *Job) {
 	if br.growsUntil, br.doubt = now+growsFor, max(0, br.doubt-1); misjudged {
 		br.doubt = doubtsFor
 	}
-	if br.jobs+br.declared > 0 && j.token < br.firstToken {
+	if br.reported() > 0 && j.token < br.firstToken && !br.passed.awaits(j) {
 		if !br.open && now-br.began < br.lengths.promising() { // no run of the streak can be promising yet
 			br.failing = false
 		}
@@ -227,11 +238,11 @@ func (br *breaker) countSuccess(now time.Duration, j *Job) (witness *Job) {
 	if br.open {
 		witness = br.witness
 	}
-	if br.open || m.probe && br.badUpTo > 0 {
-		br.badUpTo = max(br.badUpTo, j.StoreSequence)
+	if br.passed.noteSuccess(j, br.open, backlog); br.open || m.probe && br.passed.any() {
+		br.passed.extend(j)
 		br.probes.succeed(j)
 	} else if br.successes++; br.successes >= steadyAfter {
-		br.badUpTo = 0
+		br.passed = passedJobs{}
 	}
 	if br.tripped() {
 		br.recoveredBy = now + recoveryTime
@@ -240,7 +251,7 @@ func (br *breaker) countSuccess(now time.Duration, j *Job) (witness *Job) {
 		br.endStreak()
 	}
 	if m.amongMany && misjudged {
-		br.forgiven, br.badUpTo = br.ended, 0
+		br.forgiven, br.passed = br.ended, passedJobs{}
 	}
 	return witness
 }
@@ -272,15 +283,15 @@ func (br *breaker) tick(now time.Duration, idle bool) {
 		br.open, br.expired = false, true
 	case br.failures > 0 && idle && now-br.failed > podMemory:
 		br.endStreak()
-		br.forgiven, br.badUpTo = br.ended, 0
+		br.forgiven, br.passed = br.ended, passedJobs{}
 	}
 }
 
 // describe fills in what a snapshot says of failing jobs.
 func (br *breaker) describe(now time.Duration, s *Snapshot) {
 	s.BreakerOpen, s.BreakerTripped = br.open, br.open || br.tripped() && !br.promised && now >= br.growsUntil
-	several := br.jobs >= 2 && br.failures >= 3 || br.jobs+br.declared >= longStreak
+	several := br.jobs >= 2 && br.failures >= 3 || br.reported() >= longStreak
 	if br.open || several && br.failing && now-br.since >= FailingAfter {
-		s.FailingJobs, s.FailingFor, s.FailingReason = br.jobs+br.declared, now-br.began, br.reasons.commonest()
+		s.FailingJobs, s.FailingFor, s.FailingReason = br.reported(), now-br.began, br.reasons.commonest()
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 	"unsafe"
@@ -61,7 +62,8 @@ func (w *rig) finish(confirmed, dead int) {
 }
 
 func TestAnOutageOfAnHourMakesNoJobDead(t *testing.T) {
-	jobs, length := scaled(10_000), scaled(time.Hour)
+	const settled = SweepsFor + time.Minute
+	jobs, rest := scaled(10_000), scaled(time.Hour-settled)
 	for name, c := range map[string]struct {
 		gap, takes, failsAfter time.Duration
 		silent                 bool
@@ -95,11 +97,15 @@ func TestAnOutageOfAnHourMakesNoJobDead(t *testing.T) {
 				w.play(time.Minute)
 				w.restart()
 			}
-			w.play(3 * time.Minute)
-			require.True(t, w.p.Snapshot(w.now).BreakerOpen)
+			w.play(2 * time.Minute)
 			s.calls = 0
-			w.play(length - 3*time.Minute)
-			require.InDelta(t, 0.55, float64(s.calls)/(length-3*time.Minute).Seconds(), 0.47, "probes in a second")
+			w.play(time.Minute)
+			require.True(t, w.p.Snapshot(w.now).BreakerOpen)
+			require.LessOrEqual(t, s.calls, 5*60, "probes in the third minute")
+			w.play(settled - 3*time.Minute)
+			s.calls = 0
+			w.play(rest)
+			require.InDelta(t, 0.55, float64(s.calls)/rest.Seconds(), 0.47, "probes in a second")
 			charged := 0
 			for j := range w.p.held.jobs.All() {
 				charged += j.charged()
@@ -143,14 +149,17 @@ func TestAnOutageWithoutSharpEdgesMakesNoJobDead(t *testing.T) {
 				w, random := newRig(t, guarded(c.attempts), 2, 2), rand.New(rand.NewPCG(seed, 0))
 				w.options = tenants(c.tenants)
 				w.handler = func(pod, n int) (time.Duration, bool) {
-					if random.Float64() < c.fails(pod, w.now.Seconds()) || c.poison > 0 && n%c.poison == 0 {
+					if random.Float64() < c.fails(pod, w.now.Seconds()) || c.poison > 0 && n%c.poison == 0 && n < jobs {
 						return []time.Duration{2, 200}[seed%2] * time.Millisecond, true
 					}
 					return time.Duration(200+random.IntN(400)) * time.Millisecond, false
 				}
 				w.submitMany(jobs, 0)
 				bad := jobs / cmp.Or(c.poison, jobs+1)
-				w.finish(jobs-bad, bad)
+				for n := range doubtsFor { // the bad jobs at the end of a batch may wait for later successes
+					w.submit(10*time.Minute+time.Duration(n)*time.Second, jobs+n)
+				}
+				w.finish(jobs-bad+doubtsFor, bad)
 			})
 		}
 	}
@@ -209,8 +218,11 @@ func TestBadJobsDieAndDelayGoodOnesByAtMostAMinute(t *testing.T) {
 		good     func(n int) bool
 	}{
 		{"a run at the head", "", 0, func(n int) bool { return n >= jobs-100 }},
+		{"a few good jobs behind a run", "", 0, func(n int) bool { return n >= jobs-3 }},
 		{"one good job behind a run", "", 0, every(jobs)},
 		{"good jobs between two runs", "", 0, func(n int) bool { return n*20/jobs == 13 || n == jobs-1 }},
+		{"a few good jobs between two runs", "", 0, func(n int) bool { return n/5 == jobs/20 }},
+		{"rare good jobs in a stream of bad ones", "", gap, every(jobs / 5)},
 		{"good jobs long after the run began", "", gap, func(n int) bool { return n >= jobs*5/6 }},
 		{"one in twenty is good", "", 0, every(20)},
 		{"a tenant with a backlog", "group", 0, func(n int) bool { return n < 50 }},
@@ -232,7 +244,7 @@ func TestBadJobsDieAndDelayGoodOnesByAtMostAMinute(t *testing.T) {
 					cfg.Breaker = breaker
 					w := newRig(t, cfg, 4, 2)
 					w.handler = func(_, n int) (time.Duration, bool) {
-						if c.good(n) || n == jobs {
+						if c.good(n) || n >= jobs {
 							started[i][n] = w.now
 							return 100 * time.Millisecond, false
 						}
@@ -249,18 +261,103 @@ func TestBadJobsDieAndDelayGoodOnesByAtMostAMinute(t *testing.T) {
 						w.kind = func(n int) uint64 { return uint64(len(fmt.Sprint(c.good(n)))) }
 					}
 					w.submitMany(jobs, c.gap)
-					if c.by == "priority" || c.name == "good jobs between two runs" { // the last run looks like an outage until a job succeeds
-						w.submit(10*time.Minute, jobs)
-						w.finish(good+1, jobs-good)
-					} else {
-						w.finish(good, jobs-good)
+					later := max(0, jobs/jobsPerSuccess-good)
+					if c.by == "priority" || strings.Contains(c.name, "between two runs") { // the last run looks like an outage until a job succeeds
+						later = 3
 					}
+					for n := range later {
+						w.submit(10*time.Minute, jobs+n)
+					}
+					w.finish(good+later, jobs-good)
 				}
 				for n, at := range started[0] {
 					require.LessOrEqual(t, started[1][n]-at, time.Minute, "job %d", n)
 				}
 			})
 		}
+	}
+}
+
+func TestAFewSuccessesInAnOutageDoNotCondemnALargeBacklog(t *testing.T) {
+	const jobs, strays = 4000, 3
+	w, down := newRig(t, guarded(2), 4, 2), true
+	w.handler = func(_, n int) (time.Duration, bool) { return 100 * time.Millisecond, down && n < jobs }
+	w.submitMany(jobs, 0)
+	for n := range strays {
+		w.submit(time.Duration(n+1)*time.Minute, jobs+n)
+	}
+	w.play(10 * time.Minute)
+	require.True(t, w.want(strays, 0).BreakerOpen)
+	down = false
+	w.finish(jobs+strays, 0)
+}
+
+func TestAnOutageThatBeginsBehindARunOfBadJobsKillsNoGoodOne(t *testing.T) {
+	const bad, good = 300, 1000
+	w, down := newRig(t, guarded(3), 4, 2), false
+	w.handler = func(_, n int) (time.Duration, bool) { return time.Second, down || n < bad }
+	w.submitMany(bad+good, 0)
+	for w.p.Totals().Confirmed < 30 {
+		w.play(time.Second)
+	}
+	down = true
+	w.play(10 * time.Minute)
+	require.True(t, w.p.Snapshot(w.now).BreakerOpen)
+	down = false
+	w.finish(good, bad)
+}
+
+func TestJobsThatAreTakenForBadOnesAreStillReported(t *testing.T) {
+	for _, cfg := range []ProducerConfig{stock, guarded(10)} {
+		w := newRig(t, cfg, 1, 2)
+		w.handler = func(_, n int) (time.Duration, bool) { return 100 * time.Millisecond, n < 50 }
+		w.submitMany(50, 0)
+		w.submit(20*time.Second, 50)
+		w.play(2 * time.Minute)
+		require.Equal(t, 50, w.want(1, 0).FailingJobs)
+	}
+}
+
+func TestCrashesWithManyJobsTripTheBreakerBeforeOneRunsAlone(t *testing.T) {
+	w := newRig(t, guarded(3), 1, 10)
+	w.handler, w.silent = func(_, _ int) (time.Duration, bool) { return 20 * time.Second, true }, true
+	w.submitMany(10, 0)
+	w.play(30 * time.Second)
+	require.False(t, w.p.Snapshot(w.now).BreakerTripped)
+	w.play(15 * time.Second)
+	require.True(t, w.p.Snapshot(w.now).BreakerTripped)
+	w.play(30 * time.Second)
+	require.Equal(t, 10, w.p.Snapshot(w.now).FailingJobs)
+}
+
+func TestProbesThatHangLeaveASlotForTheNextOne(t *testing.T) {
+	for upAt := 15 * time.Minute; upAt < 17*time.Minute; upAt += 10 * time.Second {
+		w, s := newRig(t, guarded(3), 1, 4), &service{down: true, takes: time.Second, failsAfter: 2 * time.Minute}
+		w.handler = s.handle
+		w.submitMany(100, 0)
+		w.play(upAt)
+		s.down = false
+		w.play(35 * time.Second)
+		require.False(t, w.want(w.p.Totals().Confirmed, 0).BreakerOpen, upAt)
+	}
+}
+
+func TestAHandlerThatBecomesUnavailableTripsTheBreaker(t *testing.T) {
+	for _, worked := range []bool{false, true} {
+		w := newRig(t, guarded(3), 1, 10)
+		w.snoozes, w.handler = true, func(_, n int) (time.Duration, bool) { return time.Second, n < 10 }
+		if worked {
+			w.submit(0, 10)
+			w.play(5 * time.Second)
+		}
+		w.submitMany(10, 0)
+		w.play(time.Second / 2)
+		for i := range w.c {
+			w.c[i].Drain(w.now)
+			w.settleWorker(i)
+		}
+		w.play(5 * time.Second)
+		require.Equal(t, worked, w.p.Snapshot(w.now).BreakerTripped, "a new pod may be loading a model")
 	}
 }
 

@@ -3,8 +3,6 @@ package core
 import (
 	"slices"
 	"time"
-
-	"github.com/workpull/operator/internal/canary"
 )
 
 // A job is charged an attempt when its worker rejects it, or dies while it is the only job of that process.
@@ -69,7 +67,7 @@ func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason
 func (p *Producer) suspect(now time.Duration, b *binding, j *Job) {
 	j.noteDeath(now, b)
 	if j.sequence <= max(b.started, b.confirmed+1) {
-		b.pod.countFailed(j, canary.Failure{At: now, Took: b.ranFor(now, j), Reason: "the handler or its process ended while it ran"})
+		p.countSuspect(now, b, j)
 	}
 	j.isolated = j.isolated || j.runs.deaths >= deathsBeforeIsolation
 	p.requeue(now, j)

@@ -20,7 +20,7 @@ func (p *Producer) dispatch(now time.Duration) {
 		p.dispatchProbe(now)
 	}
 	if p.breaker.open {
-		if at := p.breaker.probes.nextAt; at > now && p.backlog.length() > 0 {
+		if at := p.breaker.nextProbeAt(); at > now && p.backlog.length() > 0 {
 			p.setAlarm(now, p.clock.wall(at))
 		}
 		return

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math/bits"
 	"slices"
-	"sort"
 	"time"
 )
 
@@ -43,7 +42,7 @@ func (p *Producer) dispatchProbe(now time.Duration) {
 		return
 	}
 	if b == nil || p.lacksMemoryFor(now, j) {
-		br.endProbeTurn(now, nil)
+		br.endProbeTurn(now, nil, w.usable)
 		return
 	}
 	if w.endTurn(b); j.isolated {
@@ -52,7 +51,7 @@ func (p *Producer) dispatchProbe(now time.Duration) {
 	p.backlog.takeTurn(j, w.lastToken+1)
 	p.assign(now, b, j)
 	b.pod.noteProbe(j)
-	br.endProbeTurn(now, j)
+	br.endProbeTurn(now, j, w.usable)
 }
 
 // mayProbe reports whether a job waits for nothing but its turn. The job may be nil.
@@ -68,9 +67,14 @@ func (p *Producer) chooseProbe(now time.Duration) *Job {
 	pr, all := &p.breaker.probes, p.held.bySequence.jobs
 	switch open := p.breaker.open; {
 	case !open && now < pr.nextAt:
-		return p.lastUntried(all[:sort.Search(len(all), func(i int) bool { return all[i].StoreSequence >= pr.near })])
+		return p.lastUntried(before(all, pr.near))
 	case !open:
+		if j := p.lastUntried(before(all, p.breaker.passed.middle()+1)); j != nil && pr.turn%2 == 0 {
+			return j
+		}
 		return p.newestUntried()
+	case now < pr.nextAt:
+		return p.breaker.sweep.advance(all, p.untried)
 	case pr.turn%3 == 0:
 		return cmp.Or(p.newestUntried(), p.nextHead())
 	case pr.turn%3 == 1 && scramble(pr.turn)%4 == 0: // the untried jobs may all be bad
@@ -129,14 +133,14 @@ func (p *Producer) countSuccess(now time.Duration, b *binding, j *Job) {
 	if p.breaker.enabled() {
 		p.backlog.groups.of(j).streak.end()
 	}
-	if witness := p.breaker.countSuccess(now, j); p.mayProbe(witness) {
+	if witness := p.breaker.countSuccess(now, j, p.backlog.length()+len(p.backlog.delayed)); p.mayProbe(witness) {
 		p.breaker.probes.choose(witness)
 	}
 }
 
 // tickBreaker does the breaker's periodic work.
 func (p *Producer) tickBreaker(now time.Duration) {
-	if p.breaker.jobs+p.breaker.declared > 0 {
+	if p.breaker.reported() > 0 {
 		for j, age := range p.workers.running(now) {
 			p.breaker.noteRunning(j, age)
 		}

@@ -60,9 +60,25 @@ func (p *Producer) countDeclaredDead(now time.Duration, b *binding, j *Job, reas
 	b.pod.countFailed(j, canary.Failure{At: now, Took: b.ranFor(now, j), Reason: reason, Died: true})
 }
 
-// countUnavailable tells the breaker and the comparisons of a job whose handler was unavailable.
+// countSuspect tells the breaker and the comparisons of a job whose process has died with other jobs. One crash is no
+// evidence of an outage, because the pool may have to grow after it.
+func (p *Producer) countSuspect(now time.Duration, b *binding, j *Job) {
+	const reason = "the handler or its process ended while it ran"
+	took := b.ranFor(now, j)
+	if j.runs.deaths > 1 {
+		p.breaker.countFailure(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken}, &p.backlog.groups.of(j).streak)
+	}
+	b.pod.countFailed(j, canary.Failure{At: now, Took: took, Reason: reason})
+}
+
+// countUnavailable tells the breaker and the comparisons of a job whose handler was unavailable. That is evidence of an
+// outage only if the pod has confirmed a job before. Otherwise it may be loading a model.
 func (p *Producer) countUnavailable(now time.Duration, b *binding, j *Job) {
-	p.breaker.countDeclared(now, failedRun{job: j, reason: "the handler is unavailable", lastToken: p.workers.lastToken})
+	if run := (failedRun{job: j, reason: "the handler is unavailable", lastToken: p.workers.lastToken}); b.pod.worked {
+		p.breaker.countFailure(now, run, &p.backlog.groups.of(j).streak)
+	} else {
+		p.breaker.countDeclared(now, run)
+	}
 	if c := b.pod.canaryIn; c != nil {
 		c.Refused++
 	} else if c := b.pod.lastGoodIn; c != nil {

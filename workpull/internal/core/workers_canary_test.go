@@ -169,7 +169,8 @@ func TestANewProducerSparesALastAttemptUntilItKnowsTheCanaries(t *testing.T) {
 	w.submit(0, 0)
 	w.play(3 * time.Second)
 	w.p.Compare(nil)
-	w.p.workers.canaries, w.p.Job("0").loaded = canaries{}, true // as after a restart
+	j := w.p.Job("0")
+	w.p.workers.canaries, j.loaded, j.storedOrRunAt = canaries{}, true, 0 // as after a restart
 	w.play(20 * time.Second)
 	w.want(0, 0)
 	w.play(2 * time.Minute)

@@ -42,7 +42,7 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 		w.fail("a worker tells its handler's answer", "%s: %s, and binding %d tells %+v", j.id, en.outcome, b.id, x)
 	}
 	w.noteCounted(j, en.dispatch)
-	if x.Kind != core.Snoozed {
+	if x.Kind != core.Snoozed || b.drained { // an unavailable handler does both
 		w.noteFailure(j, w.tokenOf(b, x.Sequence))
 	}
 	s, held := w.core.Explain(j.id)

@@ -191,7 +191,7 @@ func (w *World) judgeCharges(b *binding, worker string) {
 			continue
 		}
 		s, held := w.explain(j.id)
-		if seq <= b.started || b.adopted != nil {
+		if seq <= b.started+1 || b.adopted != nil { // the next job may have started unreported
 			w.noteFailure(j, w.tokenOf(b, seq))
 		}
 		if !held || s.Attempt <= en.attempt && !w.spared(en.attempt, &s) || s.Failures[len(s.Failures)-1].At < w.now { // then a late outcome has charged it

@@ -15,6 +15,8 @@ const (
 	onlyProbes = "an open breaker dispatches only probes"
 	// longestSpare is the longest wait after a failure that is not charged.
 	longestSpare = time.Minute
+	// sweepPause is the shortest time between two probes of a sweep.
+	sweepPause = core.ProbeInterval / (core.SweepsFor / core.OpensAfter)
 	// canarySpares is how often canaries may fail a last attempt before it is charged.
 	canarySpares = 35
 )
@@ -52,7 +54,8 @@ type outageBooks struct {
 	lastToken    uint64            // the latest of these dispatches
 	open         bool              // the breaker, at the end of the last turn
 	opened       time.Duration
-	probed       time.Duration
+	probed       [2]time.Duration // the last two probes, the latest first
+	retried      time.Duration    // the latest probe of a job that had failed
 	canaries     []string
 	lastAttempts map[string]sparedRuns
 }
@@ -126,10 +129,14 @@ func (w *World) judgeProbe(j *job) bool {
 	}
 	s, _ := w.core.Explain(j.id)
 	if o := &w.outage; o.open && w.breakerOpen() {
-		if w.Seen[Probes]++; !s.Probe || w.now-o.probed < core.OpensAfter/60 {
-			w.fail(onlyProbes, "%s is dispatched %s after the last probe, and is %+v", j.id, w.now-o.probed, s)
+		// The sweep takes only untried jobs. It has a pace of its own, so one of its probes may meet another.
+		retry := len(s.Failures) > 0
+		if w.Seen[Probes]++; !s.Probe || w.now-o.probed[1] < sweepPause || retry && w.now-o.retried < core.OpensAfter/60 {
+			w.fail(onlyProbes, "%s is dispatched %s after the last probe, and is %+v", j.id, w.now-o.probed[0], s)
 		}
-		o.probed = w.now
+		if o.probed = [2]time.Duration{w.now, o.probed[0]}; retry {
+			o.retried = w.now
+		}
 	} else if s.Probe && o.opened == 0 && !w.breakerOpen() {
 		w.fail("only a breaker that has opened probes", "%s is %+v", j.id, s)
 	}
