@@ -109,6 +109,19 @@ func (q *punctual) SaveProgress(ctx context.Context, epoch workpull.QueueEpoch, 
 	return q.whole.SaveProgress(ctx, epoch, progress)
 }
 
+// exhaustive returns empty progress for the jobs that have none.
+type exhaustive struct{ whole }
+
+func (q *exhaustive) StoredProgress(ctx context.Context, ids []string) (map[string][]byte, error) {
+	rows, err := q.whole.StoredProgress(ctx, ids)
+	for _, id := range ids {
+		if err == nil && rows[id] == nil {
+			rows[id] = []byte("{}")
+		}
+	}
+	return rows, err
+}
+
 // resentful gives up a job whenever it is told so.
 type resentful struct {
 	whole

@@ -73,6 +73,7 @@ var flaws = map[string]struct {
 	"progress of unknown jobs":       {open: named[lenient], noticed: "B3 progress is saved"},
 	"late progress is a conflict":    {open: named[punctual], noticed: "B3 progress of what"},
 	"late progress gives up":         {open: named[resentful], noticed: "B3 progress of what"},
+	"every job has progress":         {open: named[exhaustive], noticed: "stored progress is returned"},
 	"progress is not fenced":         {open: named[unfenced], noticed: "B3 progress is fenced"},
 	"dropped is done":                {open: named[discreet], noticed: "B3 a job that was dropped"},
 	"dropped before it is confirmed": {open: named[resentful], noticed: "B3 a job that was dropped"},
