@@ -307,6 +307,17 @@ func TestAnOutageThatBeginsBehindARunOfBadJobsKillsNoGoodOne(t *testing.T) {
 	w.finish(good, bad)
 }
 
+func TestProbesFindTheEndOfAnOutageBehindBadJobsWhenAllHaveFailed(t *testing.T) {
+	const bad, good = 400, 400
+	for upAt := 3 * time.Minute; upAt < 15*time.Minute; upAt += 3 * time.Minute {
+		w := newRig(t, guarded(3), 1, 4)
+		w.handler = func(_, n int) (time.Duration, bool) { return 10 * time.Millisecond, w.now < upAt || n < bad }
+		w.submitMany(bad+good, 0)
+		w.play(upAt + time.Minute - w.now)
+		require.EqualValues(t, good, w.p.Totals().Confirmed, upAt)
+	}
+}
+
 func TestJobsThatAreTakenForBadOnesAreStillReported(t *testing.T) {
 	for _, cfg := range []ProducerConfig{stock, guarded(10)} {
 		w := newRig(t, cfg, 1, 2)

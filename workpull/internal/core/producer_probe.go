@@ -67,9 +67,9 @@ func (p *Producer) chooseProbe(now time.Duration) *Job {
 	pr, all := &p.breaker.probes, p.held.bySequence.jobs
 	switch open := p.breaker.open; {
 	case !open && now < pr.nextAt:
-		return p.lastUntried(before(all, pr.near))
+		return lastThat(before(all, pr.near), p.untried)
 	case !open:
-		if j := p.lastUntried(before(all, p.breaker.passed.middle()+1)); j != nil && pr.turn%2 == 0 {
+		if j := lastThat(before(all, p.breaker.passed.middle()+1), p.untried); j != nil && pr.turn%2 == 0 {
 			return j
 		}
 		return p.newestUntried()
@@ -83,7 +83,7 @@ func (p *Producer) chooseProbe(now time.Duration) *Job {
 		return p.firstUntried(p.nextHead())
 	}
 	place, _ := bits.Mul64(pr.turn/3*goldenRatio, uint64(len(all)))
-	return cmp.Or(p.lastUntried(all[:place+1]), p.nextHead())
+	return cmp.Or(lastThat(all[:place+1], p.untried), lastThat(all[:place+1], p.mayProbe), p.nextHead())
 }
 
 // goldenRatio is the fraction 0.618 of 2 to the power of 64. Its multiples are evenly spread, however many there are.
@@ -95,13 +95,13 @@ func (p *Producer) newestUntried() *Job {
 			return j
 		}
 	}
-	return p.lastUntried(p.held.bySequence.jobs)
+	return lastThat(p.held.bySequence.jobs, p.untried)
 }
 
-// lastUntried returns an untried job from the end of a list, or nil.
-func (p *Producer) lastUntried(jobs []*Job) *Job {
+// lastThat returns a wanted job from the end of a list, or nil.
+func lastThat(jobs []*Job, wanted func(*Job) bool) *Job {
 	for _, j := range slices.Backward(jobs[max(0, len(jobs)-MaxExamined):]) {
-		if p.untried(j) {
+		if wanted(j) {
 			return j
 		}
 	}

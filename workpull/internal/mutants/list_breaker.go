@@ -22,6 +22,7 @@ var breakerMutants = []mutant{
 	{"breaker", "bad jobs are never reported", "s.bad < manyBad", "true"},
 	{"breaker", "probes that hang fill all slots", "now + pr.took/time.Duration(max(1, slots))", "now + 0*time.Duration(slots)"},
 	{"breaker", "crashes with several jobs are no evidence", "if j.runs.deaths > 1 {", "if false {"},
+	{"breaker", "no job that has failed is a sample", " lastThat(all[:place+1], p.mayProbe),", ""},
 	{"breaker", "there is no sweep", "br.sweep.nextAt-br.began >= SweepsFor", "true"},
 	{"breaker", "the sweep never ends", "br.sweep.nextAt-br.began >= SweepsFor", "false"},
 	{"breaker", "an unavailable handler is no evidence", "}); b.pod.worked {", "}); false {"},
