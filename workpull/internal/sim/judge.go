@@ -194,6 +194,9 @@ func (w *World) judgeCharges(b *binding, worker string) {
 		if seq <= b.started+1 || b.adopted != nil { // the next job may have started unreported
 			w.noteFailure(j, w.tokenOf(b, seq))
 		}
+		if s.State == core.StateConfirming && len(s.Failures) == 0 { // a late outcome has ended it, and its paged failures are gone
+			continue
+		}
 		if !held || s.Attempt <= en.attempt && !w.spared(en.attempt, &s) || s.Failures[len(s.Failures)-1].At < w.now { // then a late outcome has charged it
 			continue
 		}
