@@ -30,7 +30,7 @@ var breakerMutants = []mutant{
 	{"breaker", "retries hide the next job from probes", "p.firstUntried(p.nextHead())", "p.nextHead()"},
 	{"breaker", "it has no time limit", "br.open, br.expired = false, true", ""},
 	{"breaker", "a restart shortens a spared job's wait", "now+longestSpare", "now"},
-	{"breaker, canaries", "a canary kills a job", "(b.pod.canaryIn != nil || unnamed) && !t.canary.Cleared", "false"},
+	{"breaker, canaries", "a canary kills a job", "(b.pod.canaryIn != nil || unnamed) && !t.canary.Cleared", "unnamed && false"},
 	{"breaker, canaries", "a canary spares a job for ever", " && t.sparedByCanaries < maxSparedByCanaries", ""},
 	{"breaker, canaries", "an outage clears a job", "t.canary.Cleared = false", ""},
 	{"breaker, canaries", "a job with one attempt runs again", "last && j.Attempt > 1", "last"},
