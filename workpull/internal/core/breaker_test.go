@@ -341,6 +341,16 @@ func TestCrashesWithManyJobsTripTheBreakerBeforeOneRunsAlone(t *testing.T) {
 	require.Equal(t, 10, w.p.Snapshot(w.now).FailingJobs)
 }
 
+func TestTheSweepEndsWhileJobsAreStillUntried(t *testing.T) {
+	w, s := newRig(t, guarded(3), 1, 2), &service{down: true, failsAfter: 900 * time.Millisecond}
+	w.handler = s.handle
+	w.submitMany(2000, 0)
+	w.play(SweepsFor + 10*time.Second)
+	s.calls = 0
+	w.play(time.Minute)
+	require.InDelta(t, 60, s.calls, 1)
+}
+
 func TestProbesThatHangLeaveASlotForTheNextOne(t *testing.T) {
 	for upAt := 15 * time.Minute; upAt < 17*time.Minute; upAt += 10 * time.Second {
 		w, s := newRig(t, guarded(3), 1, 4), &service{down: true, takes: time.Second, failsAfter: 2 * time.Minute}
