@@ -7,10 +7,12 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/podstate"
 )
 
 // A template is proven by its jobs (docs/decisions/042-bad-releases.md). Until then its pods are canaries, and the pool
@@ -27,6 +29,8 @@ const (
 	checksAfter = 5 * time.Second
 	// checkLasts is how long a pod of the last good template waits for the failed jobs. It covers the default backoff.
 	checkLasts = 90 * time.Second
+	// givesUpAfter is how long a pod of the last good template may be unable to start while the check costs the pool workers.
+	givesUpAfter = 30 * time.Second
 	// refutedWithin is how long a template without a confirmation has for its first one, once a job was rescued from it.
 	refutedWithin = 30 * time.Second
 	// retrials is how many more pods try a template that has confirmed nothing. The cause may be one node, or may pass.
@@ -49,6 +53,8 @@ type proof struct {
 	outage   bool   // jobs failed before the template came, or the last good template has failed them too
 	failure  string // why the template has failed, or ""
 	retrials int    // that are left
+	// noWayBack: the last good template could not start for a check. Its image or its ConfigMap may have been deleted.
+	noWayBack bool
 
 	// holds: available workers of older templates stay. pending: the rollout is not over, even if none is left.
 	holds, pending bool
@@ -64,7 +70,9 @@ type round struct {
 	failedAt, refusedAt, rescuedAt, suspectAt time.Time
 	// checkedAt is when the check began, or zero without one. preparedAt is when it last waited for its pod, or its pod's first job.
 	checkedAt, preparedAt time.Time
-	madeRoom              bool
+	// blockedAt is when the check's pod was first unable to start.
+	blockedAt time.Time
+	madeRoom  bool
 }
 
 func (p *proof) checks() bool { return !p.round.checkedAt.IsZero() }
@@ -184,7 +192,7 @@ func (p *proof) judge(s *state) {
 			p.retrials = retrials
 		}
 		p.nextRound(s)
-	case r.good() && !p.within(s, p.confirmedAt, provenAfter),
+	case r.good() && !p.within(s, p.confirmedAt, provenAfter), r.Confirmed > 0 && p.noWayBack,
 		r.Confirmed > 0 && !r.suspect() && r.RescuedStuck <= r.Recovered && !p.within(s, p.confirmedAt, provenByFewAfter) && !p.olderAt.Equal(s.now):
 		p.lastGood, r.checkedAt = p.revision, time.Time{}
 	case !r.suspect() || r.good() || promising: // jobs can get stuck again only once the old pod has left
@@ -194,7 +202,7 @@ func (p *proof) judge(s *state) {
 	default:
 		r.suspectAt = cmp.Or(r.suspectAt, s.now)
 		if !p.within(s, r.suspectAt, checksAfter) && !p.within(s, p.wait.until, 0) {
-			r.checkedAt, r.preparedAt = s.now, s.now
+			r.checkedAt, r.preparedAt, r.blockedAt = s.now, s.now, time.Time{}
 		}
 	}
 }
@@ -210,6 +218,16 @@ func (p *proof) outlastsFailures(s *state) bool {
 // limitCheck ends a check that brings no result.
 func (p *proof) limitCheck(s *state) {
 	r, pods := &p.round, s.withRevision(p.lastGood)
+	if slices.ContainsFunc(pods, worker.serving) {
+		p.noWayBack = false
+	} else if s.lastGoodForbidden() || slices.ContainsFunc(pods, cannotStart) {
+		r.blockedAt = cmp.Or(r.blockedAt, s.now)
+		if (r.madeRoom || r.Confirmed > 0) && !p.within(s, r.blockedAt, givesUpAfter) {
+			p.noWayBack = true
+			p.nextRound(s)
+			return
+		}
+	}
 	starts := !s.lastGoodForbidden() && p.within(s, r.checkedAt, seconds(*s.pool.Spec.StartupDeadlineSeconds)) &&
 		!slices.ContainsFunc(pods, func(w worker) bool { return w.serving() || w.blocked || w.broken() })
 	if starts || r.GoodConfirmed+r.GoodFailed == 0 && slices.ContainsFunc(pods, s.busy) {
@@ -218,6 +236,12 @@ func (p *proof) limitCheck(s *state) {
 	if !p.within(s, r.preparedAt, checkLasts) && !p.within(s, r.rescuedAt, refutedWithin) {
 		p.nextRound(s)
 	}
+}
+
+// cannotStart reports whether a pod has a fault that no other pod's end would cure.
+func cannotStart(w worker) bool {
+	return w.blocked || w.broken() ||
+		w.class == unscheduled && podstate.Unschedulable(w.pod) && !nodesUsedUp(podstate.Condition(w.pod, corev1.PodScheduled).Message)
 }
 
 // judgeRetrial decides about the pod that tries a failed template again.

@@ -89,7 +89,7 @@ func (p *pod) lost() bool { return p.node != nil && p.node.state == nodes.Unreac
 
 // fault is what keeps the pod from working, now or when it starts.
 func (p *pod) fault() fault {
-	switch template := faultOf(&p.Spec); {
+	switch template := cmp.Or(p.producer.w.spoiled[p.Spec.Containers[0].Image], faultOf(&p.Spec)); {
 	case template != healthy:
 		return template
 	case p.sickness != healthy:

@@ -267,19 +267,28 @@ func TestRestartDuringACheckDoesNotMakeThePoolReady(t *testing.T) {
 	}
 }
 
-func TestCheckEndsIfTheLastGoodTemplateCannotStart(t *testing.T) {
-	play(t, 10, func(w *world) {
-		w.addPool(mail, nil, noSurge)
-		w.useTemplate()
-		w.banned["healthy:0"] = true
-		w.deploy(mail, failsKind)
-		w.run(20 * time.Second)
-		w.submitLike(1, job{length: time.Second, odd: true})
-		w.run(20 * time.Second)
-		w.submit(1, time.Second)
-		w.run(2 * time.Minute)
-		require.EqualValues(w.t, 2, w.done)
-	})
+// The old image or ConfigMap was deleted after the rollout, and then one bad job arrives.
+func TestLastGoodTemplateThatCannotStartIsGivenUp(t *testing.T) {
+	for _, f := range []fault{forbidden, noImage, noNetwork, crashes, tooLarge} {
+		t.Run(string(f), func(t *testing.T) {
+			play(t, 10, func(w *world) {
+				w.addPool(mail, nil, noSurge)
+				w.useTemplate()
+				w.deploy(mail, failsKind)
+				w.endsRollout(20 * time.Second)
+				w.spoiled, w.banned["healthy:0"] = map[string]fault{"healthy:0": f}, f == forbidden
+				w.submitLike(1, job{length: time.Second, odd: true})
+				w.run(20 * time.Second)
+				w.setLoad(trickle)
+				w.until(45*time.Second, "the new template does jobs again", func() bool { return w.done > 1 })
+				created := len(w.created)
+				w.run(3 * time.Minute)
+				require.Len(w.t, w.created, created)
+				w.endsRollout(0)
+				require.Equal(w.t, w.pool(mail).Status.Template.Revision, w.pool(mail).Status.LastGoodRevision)
+			})
+		})
+	}
 }
 
 // TestSeedsOfReleases plays good and bad releases in a row, with outages and restarts between them.

@@ -42,13 +42,14 @@ type world struct {
 	log      []string
 
 	nodes        []*node
-	pods         []*pod          // the oldest first
-	quota        int             // in pods
-	startTime    time.Duration   // of a worker, from the start of its container until it registers
-	stopTime     time.Duration   // that a deleted pod needs beyond a second
-	banned       map[string]bool // images that a policy refuses, although they may have worked
-	bansAffinity bool            // a policy refuses pods that have one
-	images       int             // that were applied
+	pods         []*pod           // the oldest first
+	quota        int              // in pods
+	startTime    time.Duration    // of a worker, from the start of its container until it registers
+	stopTime     time.Duration    // that a deleted pod needs beyond a second
+	banned       map[string]bool  // images that a policy refuses, although they may have worked
+	spoiled      map[string]fault // images that have worked, and have this fault now
+	bansAffinity bool             // a policy refuses pods that have one
+	images       int              // that were applied
 }
 
 // play runs a test in a new world. It has three healthy nodes with room for the given number of pods each.
