@@ -16,7 +16,7 @@ import (
 // their own, so that they neither kill a job nor count against spec.template.
 func (s *state) canaries() (sets []canary.Set) {
 	p := &s.proof
-	current, others := canary.Set{Name: p.name(s)}, map[string][]string{}
+	current, others := canary.Set{Name: p.name(s), Returned: !p.checkingAt.IsZero() && p.failure == ""}, map[string][]string{}
 	for _, w := range s.workers {
 		switch uid, revision := string(w.pod.UID), w.pod.Labels[v1alpha1.LabelRevision]; {
 		case revision == p.lastGood:

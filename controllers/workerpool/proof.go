@@ -70,7 +70,7 @@ type round struct {
 	failedAt, refusedAt, rescuedAt, suspectAt time.Time
 	// checkedAt is when the check began, or zero without one. preparedAt is when it last waited for its pod, or its pod's first job.
 	checkedAt, preparedAt time.Time
-	// blockedAt is when the check's pod was first unable to start.
+	// blockedAt is when the check's pod first seemed unable to start.
 	blockedAt time.Time
 	madeRoom  bool
 }
@@ -150,7 +150,7 @@ func (p *proof) follow(s *state, last v1alpha1.TemplateStatus) {
 func (p *proof) read(s *state) {
 	r := &p.round
 	if tally, known := s.report.Tallies[p.name(s)]; known {
-		if tally.Failed > r.Failed {
+		if tally.Failed > r.Failed || tally.Refused > r.Refused {
 			r.failedAt = s.now
 		}
 		r.evidence = evidence(tally)
@@ -218,15 +218,9 @@ func (p *proof) outlastsFailures(s *state) bool {
 // limitCheck ends a check that brings no result.
 func (p *proof) limitCheck(s *state) {
 	r, pods := &p.round, s.withRevision(p.lastGood)
-	if slices.ContainsFunc(pods, worker.serving) {
-		p.noWayBack = false
-	} else if s.lastGoodForbidden() || slices.ContainsFunc(pods, cannotStart) {
-		r.blockedAt = cmp.Or(r.blockedAt, s.now)
-		if (r.madeRoom || r.Confirmed > 0) && !p.within(s, r.blockedAt, givesUpAfter) {
-			p.noWayBack = true
-			p.nextRound(s)
-			return
-		}
+	if p.noWayBack = p.givesUp(s, pods); p.noWayBack {
+		p.nextRound(s)
+		return
 	}
 	starts := !s.lastGoodForbidden() && p.within(s, r.checkedAt, seconds(*s.pool.Spec.StartupDeadlineSeconds)) &&
 		!slices.ContainsFunc(pods, func(w worker) bool { return w.serving() || w.blocked || w.broken() })
@@ -236,6 +230,24 @@ func (p *proof) limitCheck(s *state) {
 	if !p.within(s, r.preparedAt, checkLasts) && !p.within(s, r.rescuedAt, refutedWithin) {
 		p.nextRound(s)
 	}
+}
+
+// givesUp reports whether the pods of the last good template have been unable to start for too long. One that runs and is
+// not ready may be loading a model. It is given up only if it has taken a worker's place for a few jobs, and others arrive.
+func (p *proof) givesUp(s *state, pods []worker) bool {
+	r, limit := &p.round, givesUpAfter
+	runs := func(w worker) bool { return w.pod.Status.Phase == corev1.PodRunning }
+	switch {
+	case slices.ContainsFunc(pods, worker.serving), !r.madeRoom && r.Confirmed == 0:
+		return false
+	case s.lastGoodForbidden(), slices.ContainsFunc(pods, cannotStart):
+	case r.madeRoom && max(r.Stuck, r.Died) < jobsToCompare && s.report.JobsArrive && s.starts.mean > 0 && slices.ContainsFunc(pods, runs):
+		limit += 2 * s.starts.mean
+	default:
+		return false
+	}
+	r.blockedAt = cmp.Or(r.blockedAt, s.now)
+	return !p.within(s, r.blockedAt, limit)
 }
 
 // cannotStart reports whether a pod has a fault that no other pod's end would cure.
@@ -274,6 +286,10 @@ func (p *proof) hold(s *state, trying bool) {
 	case !trying && !p.within(s, p.olderAt, elastic.ArrivalsWithin):
 	case r.onlyFails():
 		p.holds = p.within(s, r.failedAt, holdsAfterFailure) && !p.outlastsFailures(s)
+	case r.Confirmed == 0 && r.Refused > 0: // such a pod is ready for a moment after each pause
+		p.holds = p.within(s, r.failedAt, holdsAfterFailure) || !slices.ContainsFunc(s.withRevision(p.revision), func(w worker) bool {
+			return w.class == ready && !p.within(s, readySince(w.pod), holdsAfterFailure)
+		})
 	case r.Confirmed == 0:
 		p.holds = trying && expected && p.within(s, p.availableAt, elastic.ArrivalsWithin+2*took)
 		p.awaitsPod = trying && expected && p.availableAt.IsZero() && !p.olderAt.IsZero()

@@ -9,6 +9,8 @@ type Set struct {
 	// Name identifies the comparison. A new name starts with an empty Tally.
 	Name               string
 	Canaries, LastGood []string
+	// Returned is set if the pods in LastGood were started again for the comparison. They may not know the newest kinds of job.
+	Returned bool
 }
 
 // stuckAfter is the number of a job's failures at canaries from which chance is an unlikely cause.
@@ -70,6 +72,9 @@ func (c *Comparison) ForNewJob(onlyAttempt bool) []string {
 	}
 	return c.Canaries
 }
+
+// AwaitsRelapse reports whether a stuck job was rescued, and the canaries have yet to show whether they still fail such jobs.
+func (c *Comparison) AwaitsRelapse() bool { return c.RescuedStuck > 0 && c.Relapses+c.Recovered == 0 }
 
 // Mark is what a job remembers of its failures at canaries.
 type Mark struct {

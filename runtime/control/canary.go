@@ -41,7 +41,7 @@ func (s canariesServer) Compare(ctx context.Context, r *controlpb.CompareRequest
 	}
 	sets := make([]canary.Set, len(r.GetSets()))
 	for i, set := range r.GetSets() {
-		sets[i] = canary.Set{Name: set.GetName(), Canaries: set.GetCanaries(), LastGood: set.GetLastGood()}
+		sets[i] = canary.Set{Name: set.GetName(), Canaries: set.GetCanaries(), LastGood: set.GetLastGood(), Returned: set.GetReturned()}
 		for _, uid := range slices.Concat(set.GetCanaries(), set.GetLastGood()) {
 			if err := checkUID("sets", uid); err != nil {
 				return nil, err
@@ -71,7 +71,7 @@ func (s canariesServer) Compare(ctx context.Context, r *controlpb.CompareRequest
 func (c *Client) Compare(ctx context.Context, sets []canary.Set) (Comparison, error) {
 	request := &controlpb.CompareRequest{}
 	for _, set := range sets {
-		request.Sets = append(request.Sets, &controlpb.CanarySet{Name: set.Name, Canaries: set.Canaries, LastGood: set.LastGood})
+		request.Sets = append(request.Sets, &controlpb.CanarySet{Name: set.Name, Canaries: set.Canaries, LastGood: set.LastGood, Returned: set.Returned})
 	}
 	answer, err := call(ctx, controlpb.NewCanariesClient(c.connection).Compare, request)
 	if err != nil {

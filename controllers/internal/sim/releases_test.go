@@ -247,6 +247,23 @@ func TestUnavailableReleaseGoesBackAfterTheStartupDeadline(t *testing.T) {
 	})
 }
 
+func TestUnavailableReleaseReplacesNoWorker(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil, func(spec *v1alpha1.WorkerPoolSpec) { spec.StartupDeadlineSeconds = new(int32(120)) })
+		w.setLoad(trickle)
+		w.run(20 * time.Second)
+		w.refuses = true
+		w.deploy(mail, failsJobs)
+		w.until(3*time.Minute, "the template has failed", func() bool {
+			w.run(time.Second / 2)
+			require.False(w.t, w.isReady())
+			require.Less(w.t, len(w.waiting), 3)
+			return w.templateState() == v1alpha1.TemplateFailed
+		})
+		w.goesBack(0)
+	})
+}
+
 func TestRestartDuringACheckDoesNotMakeThePoolReady(t *testing.T) {
 	for _, restart := range []func(*world){(*world).restartOperator, (*world).restartProducer} {
 		play(t, 10, func(w *world) {
@@ -269,7 +286,7 @@ func TestRestartDuringACheckDoesNotMakeThePoolReady(t *testing.T) {
 
 // The old image or ConfigMap was deleted after the rollout, and then one bad job arrives.
 func TestLastGoodTemplateThatCannotStartIsGivenUp(t *testing.T) {
-	for _, f := range []fault{forbidden, noImage, noNetwork, crashes, tooLarge} {
+	for _, f := range []fault{forbidden, noImage, noNetwork, crashes, tooLarge, hangs} {
 		t.Run(string(f), func(t *testing.T) {
 			play(t, 10, func(w *world) {
 				w.addPool(mail, nil, noSurge)
@@ -280,7 +297,7 @@ func TestLastGoodTemplateThatCannotStartIsGivenUp(t *testing.T) {
 				w.submitLike(1, job{length: time.Second, odd: true})
 				w.run(20 * time.Second)
 				w.setLoad(trickle)
-				w.until(45*time.Second, "the new template does jobs again", func() bool { return w.done > 1 })
+				w.until(time.Minute, "the new template does jobs again", func() bool { return w.done > 1 })
 				created := len(w.created)
 				w.run(3 * time.Minute)
 				require.Len(w.t, w.created, created)
@@ -289,6 +306,24 @@ func TestLastGoodTemplateThatCannotStartIsGivenUp(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The release starts sooner than the last good template, because it loads no model.
+func TestCheckWaitsForALastGoodTemplateThatStartsSlowly(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.startTime = 3 * time.Minute
+		w.addPool(mail, nil, noSurge)
+		w.run(w.startTime)
+		w.useTemplate()
+		w.startTime = time.Second
+		w.deploy(mail, failsKind)
+		w.endsRollout(20 * time.Second)
+		w.startTime = 3 * time.Minute
+		w.setLoad(trickle)
+		w.every(5*time.Second, func() bool { w.submitLike(1, job{length: trickle.length, odd: true}); return true })
+		w.until(time.Minute, "the producer knows that old code has returned", func() bool { return w.compared[0].Returned })
+		w.goesBack(10 * time.Minute)
+	})
 }
 
 // TestSeedsOfReleases plays good and bad releases in a row, with outages and restarts between them.

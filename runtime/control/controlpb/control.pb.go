@@ -2376,9 +2376,12 @@ func (x *CompareRequest) GetSets() []*CanarySet {
 type CanarySet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A new name starts with an empty tally.
-	Name          string   `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Canaries      []string `protobuf:"bytes,2,rep,name=canaries,proto3" json:"canaries,omitempty"`
-	LastGood      []string `protobuf:"bytes,3,rep,name=last_good,json=lastGood,proto3" json:"last_good,omitempty"`
+	Name     string   `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Canaries []string `protobuf:"bytes,2,rep,name=canaries,proto3" json:"canaries,omitempty"`
+	LastGood []string `protobuf:"bytes,3,rep,name=last_good,json=lastGood,proto3" json:"last_good,omitempty"`
+	// The pods in last_good were started again for the comparison. A job does not
+	// die there unless a canary has failed it too.
+	Returned      bool `protobuf:"varint,4,opt,name=returned,proto3" json:"returned,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2432,6 +2435,13 @@ func (x *CanarySet) GetLastGood() []string {
 		return x.LastGood
 	}
 	return nil
+}
+
+func (x *CanarySet) GetReturned() bool {
+	if x != nil {
+		return x.Returned
+	}
+	return false
 }
 
 type CompareResponse struct {
@@ -2842,11 +2852,12 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x14ExplainCrashResponse\x12\x17\n" +
 	"\ajob_ids\x18\x01 \x03(\tR\x06jobIds\"D\n" +
 	"\x0eCompareRequest\x122\n" +
-	"\x04sets\x18\x01 \x03(\v2\x1e.workpull.control.v1.CanarySetR\x04sets\"X\n" +
+	"\x04sets\x18\x01 \x03(\v2\x1e.workpull.control.v1.CanarySetR\x04sets\"t\n" +
 	"\tCanarySet\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\bcanaries\x18\x02 \x03(\tR\bcanaries\x12\x1b\n" +
-	"\tlast_good\x18\x03 \x03(\tR\blastGood\"g\n" +
+	"\tlast_good\x18\x03 \x03(\tR\blastGood\x12\x1a\n" +
+	"\breturned\x18\x04 \x01(\bR\breturned\"g\n" +
 	"\x0fCompareResponse\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12:\n" +
 	"\atallies\x18\x02 \x03(\v2 .workpull.control.v1.CanaryTallyR\atallies\"k\n" +

@@ -12,8 +12,9 @@ import (
 // longestSpare bounds that wait.
 const longestSpare = recoveryTime
 
-// A job's last attempt is spared at canaries until the last good template has tried it. The waits grow by canaryWait,
-// up to a minute. They end after about half an hour, because that template may be unable to start.
+// A job's last attempt is spared at canaries until the last good template has tried it, and the reverse if that template
+// has returned. The waits grow by canaryWait, up to a minute. They end after about half an hour, because the other template
+// may be unable to start.
 const canaryWait, maxSparedByCanaries = 5 * time.Second, 35
 
 // sparedUnnamed is how often a new producer spares a last attempt that the one before has spared, until the operator has
@@ -32,7 +33,7 @@ func (p *Producer) spare(now, ended time.Duration, b *binding, j *Job, reason st
 	run := failedRun{job: j, took: took, reason: reason, last: retried, lastToken: p.workers.lastToken}
 	wait := p.breaker.countFailure(now, run, &p.backlog.groups.of(j).streak)
 	unnamed := j.loaded && t.spared && p.workers.canaries.byName == nil && t.sparedByCanaries < sparedUnnamed
-	if wait == 0 && retried && (b.pod.canaryIn != nil || unnamed) && !t.canary.Cleared && t.sparedByCanaries < maxSparedByCanaries {
+	if wait == 0 && retried && (b.pod.failsAlone(&t.canary) || unnamed && !t.canary.Cleared) && t.sparedByCanaries < maxSparedByCanaries {
 		t.sparedByCanaries++
 		wait = min(time.Duration(t.sparedByCanaries)*canaryWait, longestSpare)
 	}

@@ -57,6 +57,11 @@ func (r role) countConfirmed(now time.Duration, j *Job) {
 	}
 }
 
+// failsAlone reports whether a pod's template is in doubt, and the other template has yet to fail the job.
+func (r role) failsAlone(m *canary.Mark) bool {
+	return r.canaryIn != nil && !m.Cleared || r.lastGoodIn != nil && r.lastGoodIn.Returned && m.FailedIn() == nil
+}
+
 // countFailed counts a failed run. A job that the last good template has failed too says nothing about a canary, unless
 // that was in an outage, which may have ended.
 func (r role) countFailed(j *Job, f canary.Failure) {
@@ -69,12 +74,15 @@ func (r role) countFailed(j *Job, f canary.Failure) {
 }
 
 // forComparison returns an idle worker at which a job gives more evidence than at b, or else b. A job that canaries
-// have failed goes to the last good template if it is stuck, or would leave the comparison.
+// have failed goes to the last good template if it is stuck, or would leave the comparison. After the first such rescue, the
+// canaries get one more try, which tells a bad template from an outage that has ended.
 func (w *workers) forComparison(j *Job, b *binding, lastAttempt bool) *binding {
 	var pods []string
 	switch good, c := b.pod.lastGoodIn, b.pod.canaryIn; {
 	case j.runs != nil:
-		if in := j.runs.canary.FailedIn(); in != nil && in != good && (in != c || j.runs.canary.StuckIn() == c) {
+		if in, stuck := j.runs.canary.FailedIn(), j.runs.canary.StuckIn(); stuck != nil && stuck.AwaitsRelapse() {
+			pods = stuck.Canaries
+		} else if in != nil && in != good && (in != c || stuck == c) {
 			pods = in.LastGood
 		}
 	case good != nil || c != nil:

@@ -72,6 +72,41 @@ func TestAJobThatCanariesFailStillDies(t *testing.T) {
 	}
 }
 
+// No job arrives after the batch, so only its stuck jobs can tell a bad template from an outage that has ended.
+func TestCanariesGetAnotherTryAfterARescue(t *testing.T) {
+	for _, bad := range []bool{true, false} {
+		w, ended := released(t, attempts(2), 4), false
+		w.handler = func(worker, n int) (time.Duration, bool) {
+			return 100 * time.Millisecond, worker == 0 && n%2 == 1 && (bad || !ended)
+		}
+		w.submitMany(12, 0)
+		w.play(time.Minute)
+		w.p.ReleasePods(w.now, []string{"1"})
+		ended = true
+		w.finish(12, 0)
+		got := w.compare()
+		require.Equal(t, []bool{bad, !bad}, []bool{got.Relapses > 0, got.Recovered > 0}, "%+v", got)
+	}
+}
+
+// Job 0 is bad. The others are of a kind that only the canary knows.
+func TestOldCodeThatHasReturnedKillsOnlyJobsThatCanariesFailToo(t *testing.T) {
+	w := released(t, attempts(2), 1)
+	w.handler = func(worker, n int) (time.Duration, bool) { return time.Second, n == 0 || worker == 1 }
+	w.submit(0, 0)
+	w.play(time.Minute)
+	w.p.Compare([]canary.Set{{Name: "release", Canaries: []string{"0"}, LastGood: []string{"1"}, Returned: true}})
+	w.p.RetirePods(w.now, []string{"0"})
+	w.p.ReleasePods(w.now, []string{"1"})
+	for n := 1; n <= 3; n++ {
+		w.submit(0, n)
+	}
+	w.play(3 * time.Minute)
+	w.want(0, 1)
+	w.p.ReleasePods(w.now, []string{"0"})
+	w.finish(3, 1)
+}
+
 func TestAFailureInAnOutageDoesNotLeaveAJobToTheCanaries(t *testing.T) {
 	w := newRig(t, guarded(2), 2, 1)
 	w.compare()

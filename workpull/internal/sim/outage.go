@@ -28,7 +28,8 @@ type Incidents struct {
 	FailsSlowly  bool
 	Breaker      core.Breaker
 	// Compares makes every second process a canary. With BadRelease, canaries fail each job until faults stop.
-	Compares, BadRelease bool
+	// With Returned, the other processes were started again for the comparison.
+	Compares, BadRelease, Returned bool
 }
 
 func incidentsFor(seed uint64) (in Incidents) {
@@ -39,7 +40,7 @@ func incidentsFor(seed uint64) (in Incidents) {
 		in.Breaker = core.Breaker{Jobs: []int{0, 1, 3, 3, 10, 10}[d.below(6)], MaxDuration: []time.Duration{0, 0, 20 * time.Second}[d.below(3)]}
 	}
 	if d.below(16) == 0 || in.UpAt > 0 && d.below(4) == 0 {
-		in.Compares, in.BadRelease = true, d.below(2) == 0
+		in.Compares, in.BadRelease, in.Returned = true, d.below(2) == 0, d.below(2) == 0
 	}
 	return in
 }
@@ -57,6 +58,7 @@ type outageBooks struct {
 	probed       [2]time.Duration // the last two probes, the latest first
 	retried      time.Duration    // the latest probe of a job that had failed
 	canaries     []string
+	lastGood     []string
 	lastAttempts map[string]sparedRuns
 }
 
@@ -67,7 +69,7 @@ type jobStart struct {
 	redrivenAt time.Duration
 }
 
-// sparedRuns counts the uncharged failures of a job's last attempt: all those at canaries, and those that have no other cause.
+// sparedRuns counts the uncharged failures of a job's last attempt: all those at canaries or returned pods, and those that have no other cause.
 type sparedRuns struct{ atCanaries, reprieves, unnamed int }
 
 func (w *World) isCanary(v *process) bool {
@@ -85,7 +87,7 @@ func (w *World) compare() {
 	if !w.opt.Compares {
 		return
 	}
-	set := canary.Set{Name: "release"}
+	set := canary.Set{Name: "release", Returned: w.opt.Returned}
 	for _, v := range slices.Backward(w.processes) {
 		pods := &set.LastGood
 		if w.isCanary(v) {
@@ -95,7 +97,7 @@ func (w *World) compare() {
 			*pods = append(*pods, name)
 		}
 	}
-	w.outage.canaries = set.Canaries
+	w.outage.canaries, w.outage.lastGood = set.Canaries, set.LastGood
 	t := w.core.Compare([]canary.Set{set})[0]
 	if t.Recovered+t.Cleared+t.RescuedStuck > t.Stuck || max(t.Stuck+t.Died, t.Rescued, t.Relapses) > t.Failed {
 		w.fail("a tally counts what has happened", "it is %+v", t)
@@ -168,17 +170,20 @@ func (w *World) judgeFailure(j *job, attempt uint32, s *core.Explanation, late b
 	}
 	o, runs := &w.outage, w.outage.lastAttempts[j.id]
 	last := attempt > 1 && int(attempt) == w.attemptsOf(j.id)
-	atCanary := last && slices.Contains(o.canaries, podName(s.Failures[len(s.Failures)-1].Worker))
+	pod := podName(s.Failures[len(s.Failures)-1].Worker)
+	atCanary, atReturned := last && slices.Contains(o.canaries, pod), last && w.opt.Returned && slices.Contains(o.lastGood, pod)
 	switch {
 	case s.Attempt > attempt && o.open:
 		w.fail("an open breaker charges nothing", "%s is %+v", j.id, *s)
-	case s.Attempt > attempt && atCanary && !late && !w.metLastGood(j) && runs.atCanaries < canarySpares:
+	case s.Attempt > attempt && atCanary && !late && !w.met(j, false) && runs.atCanaries < canarySpares:
 		w.fail("no job dies by canaries alone", "%s is %+v", j.id, *s)
+	case s.Attempt > attempt && atReturned && !late && !w.met(j, true) && runs.atCanaries < canarySpares:
+		w.fail("no job dies by returned code alone", "%s is %+v", j.id, *s)
 	case s.Attempt > attempt:
 		runs = sparedRuns{} // a job that begins again is charged before its next last attempt
 	case s.Due > w.now+longestSpare || s.State != core.StateDelayed && !late:
 		w.fail("a spared job waits a little", "%s is %+v", j.id, *s)
-	case atCanary:
+	case atCanary, atReturned:
 		w.Seen[SparedAtCanary]++
 		runs.atCanaries++
 	case w.opt.Breaker.Jobs > 0 && len(o.failed) >= w.opt.Breaker.Jobs:
@@ -196,10 +201,10 @@ func (w *World) judgeFailure(j *job, attempt uint32, s *core.Explanation, late b
 	o.lastAttempts[j.id] = runs
 }
 
-// metLastGood reports whether a worker of the last good template has had the job.
-func (w *World) metLastGood(j *job) bool {
+// met reports whether a canary has had the job, or else a worker of the last good template.
+func (w *World) met(j *job, canary bool) bool {
 	return slices.ContainsFunc(w.bindings, func(b *binding) bool {
-		return b != nil && b != refused && !w.isCanary(b.process) && slices.ContainsFunc(b.entries, func(en entry) bool { return en.job == jobNumber(j.id) })
+		return b != nil && b != refused && w.isCanary(b.process) == canary && slices.ContainsFunc(b.entries, func(en entry) bool { return en.job == jobNumber(j.id) })
 	})
 }
 
