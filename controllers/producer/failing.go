@@ -33,7 +33,7 @@ func jobsFailing(s *state) metav1.Condition {
 		c.Reason = v1alpha1.ReasonCircuitBreakerTripped
 		c.Message += "; the circuit breaker has tripped, so they keep their attempts and pools do not grow"
 	case s.producer.Spec.Delivery.CircuitBreaker == nil:
-		c.Message += "; they use up their attempts, because delivery.circuitBreaker is not set"
+		c.Message += "; they can use up their attempts, because delivery.circuitBreaker is not set"
 	default:
 		c.Message += "; the circuit breaker has not tripped, so they can use up their attempts"
 	}

@@ -83,7 +83,7 @@ func (r *Reconciler) announceWrites(pool *v1alpha1.WorkerPool, out outcome) {
 	if len(out.created) > 0 {
 		note := "created " + listed(out.created)
 		if out.lastGood {
-			note += " from the template that was rolled out last, because spec.template fails"
+			note += " from the template that was rolled out last, because spec.template fails or has failed jobs"
 		}
 		apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerCreated, "Create", "%s", note)
 	}

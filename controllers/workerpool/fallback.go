@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -74,24 +75,52 @@ func (s *state) fallBack(workers []worker, desired int) rollout {
 // leaves if that template has no other room.
 func (s *state) replaceCanaries() {
 	if !s.fallsBack() {
+		s.replaceFailingOlder()
 		return
 	}
 	p := &s.proof
 	canaries := podsThat(s.workers, func(w worker) bool { return w.present() && w.pod.Labels[v1alpha1.LabelRevision] != p.lastGood })
+	staying := podsThat(canaries, func(w worker) bool { return !s.report.Retired[w.pod.UID] })
 	switch {
 	case p.failure != "" && !p.retries(s.now):
 		for _, w := range canaries {
-			s.paused.replace(w)
+			s.paused.replace(w, becauseFailsJobs)
 		}
-	case !p.checks() || p.round.madeRoom || len(canaries) == 0 || !s.settled:
-	case slices.ContainsFunc(s.withRevision(p.lastGood), func(w worker) bool { return w.class != unscheduled }):
-	case s.lastGoodLacksRoom || slices.ContainsFunc(canaries, func(w worker) bool { return w.outdated }) || s.limits(len(canaries), false, false).surge == 0:
+	case !p.checks() || p.round.madeRoom || len(staying) == 0 || !s.settled:
+	case slices.ContainsFunc(s.takingJobs(p.lastGood), func(w worker) bool { return w.class != unscheduled }):
+	case s.lastGoodLacksRoom || slices.ContainsFunc(staying, func(w worker) bool { return w.outdated }) || s.finishing() >= s.limits(len(staying), false, false).surge:
 		p.round.madeRoom = true
-		s.paused.replace(slices.MinFunc(canaries, func(a, b worker) int {
+		s.paused.replace(slices.MinFunc(staying, func(a, b worker) int {
 			return cmp.Or(compare.TrueFirst(a.class != unscheduled, b.class != unscheduled), compare.TrueFirst(a.outdated, b.outdated),
 				s.idleFirst(a, b), leavesBefore(a, b))
-		}))
+		}), becauseCheck)
 	}
+}
+
+// replaceFailingOlder has one older worker leave if it fails its jobs, and others hold the whole surge until they have
+// finished theirs. Otherwise a fix would wait for the longest job.
+func (s *state) replaceFailingOlder() {
+	staying := podsThat(s.workers, func(w worker) bool { return w.present() && !s.report.Retired[w.pod.UID] })
+	underWay := func(w worker) bool {
+		return w.class == terminating || s.replacedForJobs(w) || w.present() && !w.outdated && !s.available(w)
+	}
+	if s.finishing() < max(s.limits(len(staying), false, false).surge, 1) || !s.settled || !s.canRetire() ||
+		s.pool.Spec.Paused || s.proof.holds || s.refusal != nil || slices.ContainsFunc(s.workers, underWay) {
+		return
+	}
+	allFail := s.jobsFailing != nil && s.jobsFailing.Status == metav1.ConditionTrue
+	failing := podsThat(staying, func(w worker) bool {
+		e := evidence(s.report.Tallies[s.setName(w.pod.Labels[v1alpha1.LabelRevision])])
+		return w.outdated && (allFail || e.onlyFails() && e.suspect())
+	})
+	if len(failing) > 0 {
+		s.paused.replace(slices.MinFunc(failing, s.idleFirst), becauseOutdated)
+	}
+}
+
+// finishing counts the older workers that get no more jobs, and have yet to finish one.
+func (s *state) finishing() int {
+	return len(podsThat(s.workers, func(w worker) bool { return w.present() && w.outdated && s.report.Retired[w.pod.UID] && s.busy(w) }))
 }
 
 // holdsOnlyPlace reports whether a failed pod has the room that the first older pod needs. A pod without a node holds room

@@ -21,6 +21,7 @@ type pausedPod struct {
 	announced bool      // an Event has named it
 	// replaced pods leave, also if they confirm a job or the producer restarts. Their replacement may exist already.
 	replaced bool
+	why      string // for the Event of its deletion, if the producer has not paused it
 }
 
 // advance follows the producer's report, and chooses the pods to replace.
@@ -47,7 +48,9 @@ func (p paused) advance(s *state) paused {
 }
 
 // replace has a pod leave like one that was paused too often. Its template is the cause, so no Event names the pod.
-func (p *paused) replace(w worker) { p.pods[w.pod.UID] = pausedPod{announced: true, replaced: true} }
+func (p *paused) replace(w worker, why string) {
+	p.pods[w.pod.UID] = pausedPod{announced: true, replaced: true, why: why}
+}
 
 // confirmBy returns by when a pod has to confirm a job. If other pods suffice, it may get no job and no further pause.
 func (s *state) confirmBy(pod pausedPod) time.Time {

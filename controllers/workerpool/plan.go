@@ -56,6 +56,7 @@ type departure struct {
 const (
 	becauseBroken      = "failed"
 	becauseFailsJobs   = "failed jobs that other pods finished"
+	becauseCheck       = "the last good template needs its place to try failed jobs"
 	becauseSurplus     = "no longer needed"
 	becauseOutdated    = "outdated template"
 	becauseSpent       = "reached a spec.recycle limit"

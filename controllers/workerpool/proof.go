@@ -181,7 +181,7 @@ func (p *proof) judge(s *state) {
 	promising := r.Confirmed == 0 && p.outlastsFailures(s)
 	unrefuted := r.onlyFails() && r.Rescued > 0 && !p.within(s, r.rescuedAt, refutedWithin) && !slices.ContainsFunc(canaries, s.busy)
 	switch {
-	case r.lastGoodFails(slices.ContainsFunc(s.withRevision(p.lastGood), s.busy)):
+	case r.lastGoodFails(slices.ContainsFunc(s.takingJobs(p.lastGood), s.busy)):
 		p.outage = true
 		p.nextRound(s)
 	case unrefuted && p.outage && r.Relapses == 0: // the outage may have ended just before the rescue
@@ -217,7 +217,7 @@ func (p *proof) outlastsFailures(s *state) bool {
 
 // limitCheck ends a check that brings no result.
 func (p *proof) limitCheck(s *state) {
-	r, pods := &p.round, s.withRevision(p.lastGood)
+	r, pods := &p.round, s.takingJobs(p.lastGood)
 	if p.noWayBack = p.givesUp(s, pods); p.noWayBack {
 		p.nextRound(s)
 		return
@@ -315,6 +315,11 @@ func (p *proof) name(s *state) string {
 // withRevision returns the present workers of a revision.
 func (s *state) withRevision(revision string) []worker {
 	return podsThat(s.workers, func(w worker) bool { return w.present() && w.pod.Labels[v1alpha1.LabelRevision] == revision })
+}
+
+// takingJobs returns those of them that the producer has not retired.
+func (s *state) takingJobs(revision string) []worker {
+	return podsThat(s.withRevision(revision), func(w worker) bool { return !s.report.Retired[w.pod.UID] })
 }
 
 func (s *state) busy(w worker) bool { return s.report.Pods[w.pod.UID] == elastic.Busy }

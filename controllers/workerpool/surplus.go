@@ -64,7 +64,7 @@ func (s *state) whyDeleted(w worker) string {
 	case s.overstays(w):
 		return becauseBroken
 	case s.failsJobs(w):
-		return becauseFailsJobs
+		return cmp.Or(s.paused.pods[w.pod.UID].why, becauseFailsJobs)
 	case w.outdated:
 		return becauseOutdated
 	case s.spent(w):

@@ -7,7 +7,10 @@ import (
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/runtime/control"
 )
@@ -38,6 +41,13 @@ func (c *connection) Compare(_ context.Context, sets []canary.Set) (control.Comp
 		c.compared, found.Tallies = append(c.compared, next), append(found.Tallies, next.Tally)
 	}
 	return found, nil
+}
+
+func (pr *producer) reportFailingJobs() {
+	object := pr.w.live[v1alpha1.ProducerKind][pr.name].(*v1alpha1.Producer).DeepCopy()
+	meta.SetStatusCondition(&object.Status.Conditions, metav1.Condition{
+		Type: v1alpha1.ConditionJobsFailing, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonNoJobSucceeds, LastTransitionTime: stamp()})
+	pr.w.write(object, true)
 }
 
 func (p *pod) role() (canaryIn, lastGoodIn *canary.Comparison) {

@@ -129,6 +129,37 @@ func TestRolloutDoesNotWaitForJobsOfHours(t *testing.T) {
 	})
 }
 
+// The first template's worker holds the surge for an hour.
+func TestLongJobBlocksNeitherTheWayBackNorAFix(t *testing.T) {
+	for name, then := range map[string]func(*world){
+		"the way back": func(w *world) { w.goesBack(time.Minute) },
+		"a fix in an outage": func(w *world) {
+			w.outage = true
+			w.producer.reportFailingJobs()
+			w.deploy(mail, healthy)
+			w.until(time.Second, "the fix has a pod", func() bool { return len(w.created) == 3 })
+			w.outage = false
+		},
+		"a fix": func(w *world) { w.deploy(mail, healthy); w.endsRollout(time.Minute) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			play(t, 10, func(w *world) {
+				w.addPool(mail, nil)
+				w.useTemplate()
+				w.submit(1, time.Hour)
+				w.run(time.Minute)
+				w.deploy(mail, failsJobs)
+				w.endsRollout(20 * time.Second)
+				w.submit(5, time.Second)
+				w.run(3 * time.Second)
+				then(w)
+				w.run(10 * time.Second)
+				require.EqualValues(w.t, 6, w.done)
+			})
+		})
+	}
+}
+
 func TestReleaseDuringAnOutageIsRolledOutAndJudgedAfterIt(t *testing.T) {
 	for _, f := range []fault{healthy, failsJobs} {
 		t.Run(string(f), func(t *testing.T) {
