@@ -228,12 +228,14 @@ func (f *explainFlags) explainBudgets(pools []site.Pool) {
 // describePool says how many workers a pool has, and why.
 func describePool(p site.Pool) string {
 	text := fmt.Sprintf("%s has %s and wants %d", p.Name, display.Counted(p.Ready, "ready worker"), p.Desired)
+	joint := ", with"
 	for _, part := range []struct {
 		pods  int
 		state string
 	}{{p.Starting, "starting"}, {p.Stopping, "stopping"}, {p.Failed, "failing"}} {
 		if part.pods > 0 {
-			text += fmt.Sprintf(", with %d %s", part.pods, part.state)
+			text += fmt.Sprintf("%s %d %s", joint, part.pods, part.state)
+			joint = " and"
 		}
 	}
 	switch {
