@@ -61,12 +61,14 @@ type Comparison struct {
 }
 
 // ForNewJob returns the pods at which a job's first run gives the most evidence, or nil. These are the canaries, until they
-// have confirmed a job. A dead job runs nowhere else, so the last good template gets the next one, and all once the
-// pattern is clear. A job with only one attempt is not sent to failing canaries if other jobs can give the evidence.
+// have confirmed a job, or for as long as old code has returned. A dead job runs nowhere else, so the last good template
+// gets the next one, and all once the pattern is clear. A job with only one attempt is not sent to failing canaries if
+// other jobs can give the evidence.
 func (c *Comparison) ForNewJob(onlyAttempt bool) []string {
 	switch {
-	case c.Confirmed > 0:
+	case c.Confirmed > 0 && !c.Returned:
 		return nil
+	case c.Confirmed > 0:
 	case c.justDied, c.Died >= ManyFailures && c.GoodConfirmed >= JobsToCompare && c.GoodFailed == 0, onlyAttempt && c.Failed > c.Died:
 		return c.LastGood
 	}

@@ -83,9 +83,10 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 			p.snooze(now, j, x.After)
 		case x.Kind == Dead:
 			p.totals.count(jobsRejected)
-			p.countDeclaredDead(now, b, j, x.Reason)
-			p.charge(now, b, j, x.Reason)
-			p.markDead(j)
+			if !p.spareDeclared(now, b, j, x.Reason) {
+				p.charge(now, b, j, x.Reason)
+				p.markDead(j)
+			}
 		default:
 			p.totals.countDeclined()
 			p.reject(now, b, j, x)

@@ -33,15 +33,29 @@ func (p *Producer) spare(now, ended time.Duration, b *binding, j *Job, reason st
 	run := failedRun{job: j, took: took, reason: reason, last: retried, lastToken: p.workers.lastToken}
 	wait := p.breaker.countFailure(now, run, &p.backlog.groups.of(j).streak)
 	unnamed := j.loaded && t.spared && p.workers.canaries.byName == nil && t.sparedByCanaries < sparedUnnamed
-	if wait == 0 && retried && (b.pod.failsAlone(&t.canary) || unnamed && !t.canary.Cleared) && t.sparedByCanaries < maxSparedByCanaries {
-		t.sparedByCanaries++
-		wait = min(time.Duration(t.sparedByCanaries)*canaryWait, longestSpare)
+	if wait == 0 && retried && (b.pod.failsAlone(&t.canary) || unnamed && !t.canary.Cleared) {
+		wait = t.awaitOtherTemplate()
 	}
 	t.spared = wait > 0
 	b.pod.countFailed(j, canary.Failure{At: ended, Took: took, Reason: reason, Last: last, Died: last && !t.spared})
-	if !t.spared {
-		return false
+	if t.spared {
+		p.delaySpared(ended, wait, b, j, reason)
 	}
+	return t.spared
+}
+
+// awaitOtherTemplate returns how long a job waits that only one template has failed, or 0 if it has waited long enough.
+func (t *runHistory) awaitOtherTemplate() time.Duration {
+	if t.sparedByCanaries >= maxSparedByCanaries {
+		return 0
+	}
+	t.sparedByCanaries++
+	return min(time.Duration(t.sparedByCanaries)*canaryWait, longestSpare)
+}
+
+// delaySpared records a failure that is not charged, and delays the job.
+func (p *Producer) delaySpared(ended, wait time.Duration, b *binding, j *Job, reason string) {
+	t := j.editRuns()
 	if p.breaker.tripped() { // in an outage, the last good template fails good jobs too
 		t.canary.Cleared = false
 	}
@@ -52,13 +66,23 @@ func (p *Producer) spare(now, ended time.Duration, b *binding, j *Job, reason st
 	t.due, t.snoozed = ended+wait, false
 	p.delay(ended, j)
 	p.storage.markUnsaved(j)
-	return true
 }
 
-// countDeclaredDead tells the breaker and the comparisons of a job that its handler has declared dead.
-func (p *Producer) countDeclaredDead(now time.Duration, b *binding, j *Job, reason string) {
-	p.breaker.countDeclared(now, failedRun{job: j, took: b.ranFor(now, j), reason: reason, lastToken: p.workers.lastToken})
-	b.pod.countFailed(j, canary.Failure{At: now, Took: b.ranFor(now, j), Reason: reason, Died: true})
+// spareDeclared is spare for a job that its handler has declared dead. Only old code that has returned is overruled,
+// because that is a usual answer to an unknown kind of job.
+func (p *Producer) spareDeclared(now time.Duration, b *binding, j *Job, reason string) bool {
+	t, took, wait := j.editRuns(), b.ranFor(now, j), time.Duration(0)
+	p.breaker.countDeclared(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
+	if onlyAttempt := j.Attempt == 1 && p.cfg.lastAttempt(j); !onlyAttempt && b.pod.canaryIn == nil && b.pod.failsAlone(&t.canary) {
+		wait = t.awaitOtherTemplate()
+	}
+	b.pod.countFailed(j, canary.Failure{At: now, Took: took, Reason: reason, Died: wait == 0})
+	if wait > 0 {
+		t.spared = true
+		t.notePodFailure(b.pod.name, now)
+		p.delaySpared(now, wait, b, j, reason)
+	}
+	return wait > 0
 }
 
 // countSuspect tells the breaker and the comparisons of a job whose process has died with other jobs. One crash is no

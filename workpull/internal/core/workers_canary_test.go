@@ -91,20 +91,23 @@ func TestCanariesGetAnotherTryAfterARescue(t *testing.T) {
 
 // Job 0 is bad. The others are of a kind that only the canary knows.
 func TestOldCodeThatHasReturnedKillsOnlyJobsThatCanariesFailToo(t *testing.T) {
-	w := released(t, attempts(2), 1)
-	w.handler = func(worker, n int) (time.Duration, bool) { return time.Second, n == 0 || worker == 1 }
-	w.submit(0, 0)
-	w.play(time.Minute)
-	w.p.Compare([]canary.Set{{Name: "release", Canaries: []string{"0"}, LastGood: []string{"1"}, Returned: true}})
-	w.p.RetirePods(w.now, []string{"0"})
-	w.p.ReleasePods(w.now, []string{"1"})
-	for n := 1; n <= 3; n++ {
-		w.submit(0, n)
+	for _, dooms := range []bool{false, true} {
+		w := released(t, attempts(2), 1)
+		w.handler = func(worker, n int) (time.Duration, bool) { return time.Second, n == 0 || worker == 1 }
+		w.submit(0, 0)
+		w.play(time.Minute)
+		w.p.Compare([]canary.Set{{Name: "release", Canaries: []string{"0"}, LastGood: []string{"1"}, Returned: true}})
+		w.p.RetirePods(w.now, []string{"0"})
+		w.p.ReleasePods(w.now, []string{"1"})
+		w.dooms = dooms
+		for n := 1; n <= 3; n++ {
+			w.submit(0, n)
+		}
+		w.play(3 * time.Minute)
+		w.want(0, 1)
+		w.p.ReleasePods(w.now, []string{"0"})
+		w.finish(3, 1)
 	}
-	w.play(3 * time.Minute)
-	w.want(0, 1)
-	w.p.ReleasePods(w.now, []string{"0"})
-	w.finish(3, 1)
 }
 
 func TestAFailureInAnOutageDoesNotLeaveAJobToTheCanaries(t *testing.T) {

@@ -74,6 +74,9 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 		}
 	case core.Dead:
 		w.Seen[DeclaredDead]++
+		if w.overruled(j, en.attempt, &s) {
+			return
+		}
 		if j.deadAfter = int(en.attempt); s.State != core.StateDead {
 			w.fail("dead letters", "%s is declared dead and is %+v", j.id, s)
 		}

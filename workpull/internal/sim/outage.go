@@ -12,7 +12,8 @@ import (
 // circuit breaker, and may be told which pods are canaries.
 
 const (
-	onlyProbes = "an open breaker dispatches only probes"
+	onlyProbes    = "an open breaker dispatches only probes"
+	notByReturned = "no job dies by returned code alone"
 	// longestSpare is the longest wait after a failure that is not charged.
 	longestSpare = time.Minute
 	// sweepPause is the shortest time between two probes of a sweep.
@@ -178,7 +179,7 @@ func (w *World) judgeFailure(j *job, attempt uint32, s *core.Explanation, late b
 	case s.Attempt > attempt && atCanary && !late && !w.met(j, false) && runs.atCanaries < canarySpares:
 		w.fail("no job dies by canaries alone", "%s is %+v", j.id, *s)
 	case s.Attempt > attempt && atReturned && !late && !w.met(j, true) && runs.atCanaries < canarySpares:
-		w.fail("no job dies by returned code alone", "%s is %+v", j.id, *s)
+		w.fail(notByReturned, "%s is %+v", j.id, *s)
 	case s.Attempt > attempt:
 		runs = sparedRuns{} // a job that begins again is charged before its next last attempt
 	case s.Due > w.now+longestSpare || s.State != core.StateDelayed && !late:
@@ -195,6 +196,25 @@ func (w *World) judgeFailure(j *job, attempt uint32, s *core.Explanation, late b
 	default:
 		w.fail("a spared failure has a cause", "%d jobs have failed, and %s is %+v", len(o.failed), j.id, *s)
 	}
+	o.note(j, runs)
+}
+
+// overruled reports whether a job that was declared dead waits for a canary, which it must if only returned code has had it.
+func (w *World) overruled(j *job, attempt uint32, s *core.Explanation) bool {
+	o := &w.outage
+	if !w.opt.Returned || w.attemptsOf(j.id) == 1 || !slices.Contains(o.lastGood, podName(s.Failures[len(s.Failures)-1].Worker)) {
+		return false
+	}
+	runs, spared := o.lastAttempts[j.id], w.spared(attempt, s)
+	if !spared && !w.met(j, true) && runs.atCanaries < canarySpares {
+		w.fail(notByReturned, "%s is %+v", j.id, *s)
+	}
+	runs.atCanaries++
+	o.note(j, runs)
+	return spared
+}
+
+func (o *outageBooks) note(j *job, runs sparedRuns) {
 	if o.lastAttempts == nil {
 		o.lastAttempts = map[string]sparedRuns{}
 	}
