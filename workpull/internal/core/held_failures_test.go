@@ -33,6 +33,16 @@ func TestACrashIsExplainedAfterItsFailureWasPaged(t *testing.T) {
 	require.Equal(t, jobBytes+len("a"), p.JobBytes())
 }
 
+func TestAFailureThatComesDuringAWriteIsNotPagedWithIt(t *testing.T) {
+	p := withPagedDeadJob(t, nil)
+	p.workers.crashes.runs = []crash{{id: "a", pod: "first", attempt: 1, noticed: 4}, {id: "a", pod: "second", attempt: 2, noticed: 5}}
+	p.ExplainCrash(6, "first", 4, "evicted")
+	o := p.storage.underWay.operation
+	p.ExplainCrash(6, "second", 5, "out of memory")
+	p.Committed(7, session1, o.Number, nil, nil, 0)
+	require.Contains(t, p.storage.underWay.operation.Saves[0].Progress.Failures, Failure{Attempt: 2, At: 5, Reason: "out of memory"})
+}
+
 func TestADeadJobTakesNoPlaceOfAScheduledOne(t *testing.T) {
 	p := withPagedDeadJob(t, &job.Options{RunAt: time.Unix(1, 0)})
 	require.Zero(t, p.held.withRunAt.jobs)
