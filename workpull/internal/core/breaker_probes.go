@@ -10,7 +10,7 @@ const (
 	ProbeInterval = time.Second
 	// slowProbeInterval bounds that time if probes take longer to fail.
 	slowProbeInterval = 5 * time.Second
-	// SweepsFor is the age of a streak at which its sweep has slowed to one probe a second, and ends.
+	// SweepsFor is the age of a streak at which its sweep ends, because it has become slower than the other probes.
 	SweepsFor = 10 * time.Minute
 )
 
@@ -22,12 +22,7 @@ type sweep struct {
 }
 
 // nextProbeAt returns when an open breaker lets the next job run.
-func (br *breaker) nextProbeAt() time.Duration {
-	if br.sweep.nextAt-br.began >= SweepsFor {
-		return br.probes.nextAt
-	}
-	return min(br.probes.nextAt, br.sweep.nextAt)
-}
+func (br *breaker) nextProbeAt() time.Duration { return min(br.probes.nextAt, br.sweep.nextAt) }
 
 // advance returns the next job that is wanted, or nil. It examines a bounded number of the jobs, which are in the order of their arrival.
 func (s *sweep) advance(jobs []*Job, wanted func(*Job) bool) *Job {

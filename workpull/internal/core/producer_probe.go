@@ -77,10 +77,8 @@ func (p *Producer) chooseProbe(now time.Duration) *Job {
 		return p.breaker.sweep.advance(all, p.untried)
 	case pr.turn%3 == 0:
 		return cmp.Or(p.newestUntried(), p.nextHead())
-	case pr.turn%3 == 1 && scramble(pr.turn)%4 == 0: // the untried jobs may all be bad
-		return p.nextHead()
 	case pr.turn%3 == 1:
-		return p.firstUntried(p.nextHead())
+		return p.nextHead()
 	}
 	place, _ := bits.Mul64(pr.turn/3*goldenRatio, uint64(len(all)))
 	return cmp.Or(lastThat(all[:place+1], p.untried), lastThat(all[:place+1], p.mayProbe), p.nextHead())
@@ -106,16 +104,6 @@ func lastThat(jobs []*Job, wanted func(*Job) bool) *Job {
 		}
 	}
 	return nil
-}
-
-// firstUntried returns an untried job from the front of a list, where retries may have passed it, or else the head.
-func (p *Producer) firstUntried(head *Job) *Job {
-	for j, n := head, 0; j != nil && n < MaxExamined; j, n = j.next, n+1 {
-		if p.untried(j) {
-			return j
-		}
-	}
-	return head
 }
 
 // nextHead returns the first job of a line, or nil. The lines take turns.
