@@ -135,7 +135,7 @@ func TestLongJobBlocksNeitherTheWayBackNorAFix(t *testing.T) {
 		"the way back": func(w *world) { w.goesBack(time.Minute) },
 		"a fix in an outage": func(w *world) {
 			w.outage = true
-			w.producer.reportFailingJobs()
+			w.reportFailingJobs()
 			w.deploy(mail, healthy)
 			w.until(time.Second, "the fix has a pod", func() bool { return len(w.created) == 3 })
 			w.outage = false

@@ -40,7 +40,7 @@ func TestAFailureThatComesDuringAWriteIsNotPagedWithIt(t *testing.T) {
 	o := p.storage.underWay.operation
 	p.ExplainCrash(6, "second", 5, "out of memory")
 	p.Committed(7, session1, o.Number, nil, nil, 0)
-	require.Contains(t, p.storage.underWay.operation.Saves[0].Progress.Failures, Failure{Attempt: 2, At: 5, Reason: "out of memory"})
+	require.Contains(t, p.storage.underWay.operation.Saves[0].Failures, Failure{Attempt: 2, At: 5, Reason: "out of memory"})
 }
 
 func TestADeadJobTakesNoPlaceOfAScheduledOne(t *testing.T) {
