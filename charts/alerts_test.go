@@ -231,7 +231,7 @@ func TestEachFaultFiresOneAlert(t *testing.T) {
 			"expr": `sum by (alertname) (max_over_time(ALERTS{alertstate="firing"}[1h]))`, "eval_time": "59m", "exp_samples": want,
 		}}})
 	}
-	for some := range slices.Chunk(tests, 25) { // on a busy machine, all cases take longer than one command may
+	for some := range slices.Chunk(tests, 3) { // each case takes a second, and many times that on a busy machine
 		promtool(t, "test", "rules", yamlFile(t, object{"rule_files": []string{ruleFile(t, group)}, "tests": some}))
 	}
 	for _, rule := range group.Rules {

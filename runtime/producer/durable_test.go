@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -179,6 +180,7 @@ func inProcess(t *testing.T, s *Settings) (*process, *running) {
 	if s.Lease == "" { // a pod with standbys also waits that long for its last answers
 		p.clock = noFarewell{}
 	}
+	testport.AwaitClosed(t, s.PodIP, s.RemotingPort, s.LinkPort) // a restart keeps them for its workers
 	require.NoError(t, p.listen())
 	return p, r
 }

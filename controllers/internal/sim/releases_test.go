@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"hash/crc32"
 	"math/rand/v2"
 	"testing"
 	"time"
@@ -37,9 +38,13 @@ var shapes = []shape{
 	{"a full quota", func(w *world) { w.quota = 2; w.addPool(mail, between(1, 4)) }},
 }
 
-// eachShape runs a scenario for pools whose first template has done a job.
+// eachShape runs a scenario for pools whose first template has done a job. With -short, each scenario gets a third of the shapes.
 func eachShape(t *testing.T, test func(*world)) {
-	for _, s := range shapes {
+	third := int(crc32.ChecksumIEEE([]byte(t.Name())) % 3)
+	for i, s := range shapes {
+		if testing.Short() && i%3 != third {
+			continue
+		}
 		t.Run(s.name, func(t *testing.T) {
 			play(t, 10, func(w *world) {
 				s.add(w)

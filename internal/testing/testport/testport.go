@@ -16,6 +16,8 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 // Blocks of ports below the range of local mode, which begins at 20000, and so below the kernel's.
@@ -59,11 +61,20 @@ func Free(t testing.TB, n int) []int {
 		}
 		port := base + next%(block-1)
 		next++
-		if (owners[port] == nil || owners[port] == t) && free(port) == nil {
+		if (owners[port] == nil || owners[port] == t) && free("127.0.0.1", port) == nil {
 			ports, owners[port] = append(ports, port), t
 		}
 	}
 	return ports
+}
+
+// AwaitClosed waits until nobody listens on these ports of a host. Call it between a server's stop and its restart. A
+// process that another test is starting has copies of all sockets until it executes its program, so a port can outlive its Close.
+func AwaitClosed(t testing.TB, host string, ports ...int) {
+	t.Helper()
+	for _, port := range ports {
+		await.Until(t, fmt.Sprintf("port %d is closed", port), func() error { return free(host, port) })
+	}
 }
 
 // takeBlock takes the first block from the start-th on whose first port is free,
@@ -88,10 +99,10 @@ func finishForks() {
 
 // free keeps the port in use for a moment. No process may be forked meanwhile: it would
 // have the sockets too, until it executes its program.
-func free(port int) error {
+func free(host string, port int) error {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
-	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
+	address := net.JoinHostPort(host, strconv.Itoa(port))
 	l, err := net.Listen("tcp", address)
 	if err != nil {
 		return fmt.Errorf("try %s: %w", address, err)
