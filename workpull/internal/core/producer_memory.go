@@ -20,10 +20,11 @@ func (p *Producer) addFailure(j *Job, f Failure) {
 }
 
 // LacksMemoryToRedrive reports whether the redrive of a job has to wait until others have ended. It doubles the memory
-// of a dead job whose failures are paged.
+// of a dead job whose failures are paged. Redrives stop a sixteenth of the limit before failures do, because they come
+// much faster, and with the garbage of a search.
 func (p *Producer) LacksMemoryToRedrive(id string) bool {
 	j := p.held.get(id)
-	return j != nil && j.state == jobDead && j.runs == nil && p.Overdrawn()
+	return j != nil && j.state == jobDead && j.runs == nil && p.Budget.Overdrawn(p.heldBytes()+p.Budget.Limit/16, p.held.memory.plain)
 }
 
 // squeeze returns the number by which the budgets of the buffers are divided at the moment.
