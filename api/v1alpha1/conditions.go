@@ -263,6 +263,13 @@ const (
 	// WorkerBudget: Ready=False
 	ReasonMinimumsExceedBudget = "MinimumsExceedBudget"
 
+	// ReasonStarved: A pool in a WorkerBudget has had jobs and no worker for ten minutes, beyond the turns of the other
+	// pools. The message says what it waits for.
+	//
+	// WorkerPool: Ready=False
+	// WorkerBudget: Ready=False
+	ReasonStarved = "Starved"
+
 	// ReasonStandbyNotReady: The producer accepts jobs, but for 20 s a standby has not been able to use the database or
 	// to read the Lease. The message has the cause. A rollout waits for that pod, and the older pods keep working.
 	//

@@ -13,9 +13,7 @@ import (
 
 // newAccounts returns the accounts of the budgets, which wake the scalers and the pools of this reconciler.
 func (r *Reconciler) newAccounts() *workerbudget.Accounts {
-	return workerbudget.NewAccounts(
-		func(producer types.NamespacedName) { r.producers.add(producer, 0) },
-		func(pool types.NamespacedName) { r.pools.add(pool, 0) })
+	return workerbudget.NewAccounts(func(producer types.NamespacedName) { r.producers.add(producer, 0) }, r.WakePool)
 }
 
 // budgeting keeps the pools of one Producer within their budgets.
@@ -81,7 +79,7 @@ func demandOf(state *scaling.ProducerState, pool *scaling.Pool, free *scaling.De
 	d := &workerbudget.Demand{
 		Min: free.Minimum, Need: free.Need, Want: free.Desired, Has: free.Numbers.Present, Broken: free.Broken,
 		Refused: pool.Refused, Silent: free.LimitedBy == scaling.ProducerUnknown, StartTime: cmp.Or(pool.StartOnNode, pool.StartTime),
-		Unscheduled: free.Numbers.Unscheduled, Starting: free.Numbers.Starting,
+		Unscheduled: free.Numbers.Unscheduled,
 	}
 	if free.Numbers.Measured {
 		d.JobTime = free.Numbers.JobTime
@@ -91,8 +89,6 @@ func demandOf(state *scaling.ProducerState, pool *scaling.Pool, free *scaling.De
 	}
 	for i := range pool.Workers {
 		switch w := &pool.Workers[i]; {
-		case w.Phase == scaling.Unscheduled:
-			d.NoRoom = d.NoRoom || w.NoRoom && !w.Leaving && !w.Extra
 		case w.Phase != scaling.Ready || w.Extra:
 		case !w.Leaving:
 			d.Ready = append(d.Ready, w.Since)

@@ -117,6 +117,9 @@ func (r *Reconciler) SetupWithoutManager(ctx context.Context, dial Dialer, produ
 	r.pools.begin(ctx, pools)
 }
 
+// WakePool has a WorkerPool reconciled. It does not block.
+func (r *Reconciler) WakePool(pool types.NamespacedName) { r.pools.add(pool, 0) }
+
 // Pools is a source of requests for the WorkerPools that a report has news for. SetupWithManager
 // comes first.
 func (r *Reconciler) Pools() source.Source { return source.Func(r.pools.start) }

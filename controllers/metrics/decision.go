@@ -33,7 +33,7 @@ func (s series) demand(n *scaling.Numbers) {
 	optional(s, "workpull_decision_completions_per_second", n.ServiceRate, "Confirmed jobs per second, as a moving average over 30 s.")
 	if n.JobTime > 0 { // targetJobsPerSlot assumes none
 		gauge(s, "workpull_decision_job_time_seconds", n.JobTime.Seconds(), "How long a waiting job is expected to take.")
-		gauge(s, "workpull_decision_residual_time_seconds", n.Residual.Seconds(), "How much longer a running job is expected to take.")
+		gauge(s, "workpull_decision_residual_time_seconds", n.Residual.Seconds(), "The mean job time. The operator expects a running job to take that much longer, however old it is.")
 	}
 	s.flag("workpull_decision_job_time_measured", n.Measured,
 		"1 once a job was measured, 0 while the job time and the residual time are assumed.")

@@ -88,6 +88,17 @@ func (w *Watch) Admits(node string, pod *corev1.Pod) bool {
 	return !known || admits(object.(*corev1.Node), pod)
 }
 
+// Allocatable returns what the nodes have for pods, by their names. It is read only.
+func (w *Watch) Allocatable() map[string]corev1.ResourceList {
+	all := map[string]corev1.ResourceList{}
+	for _, object := range w.informer.GetStore().List() {
+		if node := object.(*corev1.Node); len(node.Status.Allocatable) > 0 {
+			all[node.Name] = node.Status.Allocatable
+		}
+	}
+	return all
+}
+
 // String names the source in the log.
 func (w *Watch) String() string { return "nodes" }
 
@@ -171,7 +182,7 @@ func (w *Watch) set(ctx context.Context, pools queue, node string, signals []sig
 	}
 }
 
-// trim keeps only the fields that signalsOf and admits read. The status is large, with a list of all images.
+// trim keeps only the fields that signalsOf, admits and Allocatable read. The status is large, with a list of all images.
 func trim(object any) (any, error) {
 	node, ok := object.(*corev1.Node)
 	if !ok {
@@ -180,5 +191,6 @@ func trim(object any) (any, error) {
 	return &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: node.Name, Labels: node.Labels, ResourceVersion: node.ResourceVersion, DeletionTimestamp: node.DeletionTimestamp},
 		Spec:       corev1.NodeSpec{Unschedulable: node.Spec.Unschedulable, Taints: node.Spec.Taints},
+		Status:     corev1.NodeStatus{Allocatable: node.Status.Allocatable},
 	}, nil
 }

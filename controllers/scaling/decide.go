@@ -111,13 +111,14 @@ func (d *deciding) hand(most float64) {
 				v.whole += float64(v.Slots)
 			}
 		}
-		v.setCaps(d.now, false)
+		v.setCaps(false)
 	}
 	slots := min(most, jobs)
 	d.offer(slots)
-	share(d.views, slots)
+	leftOver := share(d.views, slots)
 	d.trim(slots)
 	for _, v := range d.views {
+		v.asksForNodes = leftOver && v.pending > 0
 		v.explainShare(most < jobs)
 		if d.dueSoon && v.Autoscaling != nil && v.share > 0 && (v.limit == Unlimited || v.limit == Jobs) {
 			v.limit = ScheduledJob

@@ -67,7 +67,7 @@ func (p Progress) advance(s *Snapshot, slots int, now time.Time) Progress {
 		p = p.measure(*s.ServiceRate, now)
 	}
 	if p.Bound > 0 && !now.Before(p.Retry) {
-		p.Bound += max(1, p.Bound/4)
+		p.Bound += (p.Bound + 3) / 4
 		p.Wait = min(2*p.Wait, lastRetry)
 		p.Retry = now.Add(p.Wait)
 	}
@@ -87,7 +87,8 @@ func (p Progress) measure(rate float64, now time.Time) Progress {
 		p.Settled, p.Rate = p.Slots, rate
 		p.Bound, p.Retry, p.Wait = 0, time.Time{}, 0
 	case p.Bound == 0:
-		p.Bound, p.Wait = p.Slots, firstRetry
+		// The jobs may have become longer, so a trial is compared with the present rate.
+		p.Settled, p.Rate, p.Bound, p.Wait = p.Slots, rate, p.Slots, firstRetry
 		p.Retry = now.Add(p.Wait)
 	}
 	return p

@@ -92,6 +92,9 @@ func because(v *view, d *Decision) string {
 	if v.paused == n.Stuck {
 		return fmt.Sprintf("%s %s paused for failing jobs.", counted(n.Stuck, "worker"), isOrAre(n.Stuck))
 	}
+	if v.pending == n.Stuck {
+		return fmt.Sprintf("%s %s waiting for a node.", counted(n.Stuck, "worker"), isOrAre(n.Stuck))
+	}
 	return fmt.Sprintf("%s cannot start or %s not ready.", counted(n.Stuck, "worker"), isOrAre(n.Stuck))
 }
 

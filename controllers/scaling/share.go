@@ -22,8 +22,8 @@ type allocation struct {
 // the highest weight first. Pools of equal weight share in proportion to their headroom, which is the
 // capacity above the floor. Jobs that a pool has no capacity for go to the next pool.
 //
-// Shares do not depend on earlier shares, so pools shrink in the reverse order.
-func share(views []*view, most float64) {
+// Shares do not depend on earlier shares, so pools shrink in the reverse order. It reports whether jobs are left over.
+func share(views []*view, most float64) (leftOver bool) {
 	a := allocation{views: slices.Clone(views), most: most}
 	fixed, strictest := 0, 0.0
 	for _, v := range views {
@@ -52,6 +52,7 @@ func share(views []*view, most float64) {
 		a.fill(rest[:end])
 		rest = rest[end:]
 	}
+	return float64(a.taken) < a.most && slices.ContainsFunc(a.views, func(v *view) bool { return !a.enough(v) })
 }
 
 func (a *allocation) take(v *view, slots int) {

@@ -201,8 +201,9 @@ type Worker struct {
 	Held *int
 	// IdleSince is when the worker last became idle. It orders the surplus workers.
 	IdleSince *time.Time
-	// NoRoom: the pod has no node, because other pods hold what it needs. Only its budget reads this.
-	NoRoom bool
+	// Node is the name of its node, or "". Neighbors weighs the operator's pods there that are not of this pool.
+	Node      string
+	Neighbors int
 	// Retiring: the worker gets no more jobs, because an earlier decision named it. Decide names
 	// it again for as long as it is surplus. If it is not named again, it is to be released.
 	Retiring bool

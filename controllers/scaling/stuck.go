@@ -34,12 +34,12 @@ func (v *view) stuck(w *Worker, now time.Time) bool {
 }
 
 // mostPods is the greatest number of pods that the pool may have now, stuck ones included, however many jobs there are.
-func (v *view) mostPods(now time.Time) int {
+func (v *view) mostPods() int {
 	most, present := min(v.bounds.max.pods, v.growth), v.counts.Present
 	switch {
-	case v.refused || v.unschedulable(now): // more pods would be stuck too
+	case v.refused: // more pods would be refused too
 		return min(most, present)
-	case v.broken > 0 && v.ready == 0:
+	case v.broken > v.pending && v.ready == 0:
 		return min(most, max(present, fewPods))
 	default:
 		return most
@@ -63,12 +63,12 @@ func (v *view) mostForJobs() int {
 func (d *deciding) offer(slots float64) {
 	offer := func(to ...*view) {
 		for _, v := range to {
-			v.setCaps(d.now, true)
+			v.setCaps(true)
 		}
 		share(d.views, slots)
 		for _, v := range to {
 			v.full = v.share
-			v.setCaps(d.now, false)
+			v.setCaps(false)
 		}
 		for _, v := range d.views {
 			v.limit = Unlimited
@@ -79,6 +79,9 @@ func (d *deciding) offer(slots float64) {
 		offer(troubled...)
 	}
 	for _, v := range troubled {
+		v.beside = v.full
+	}
+	for _, v := range troubled {
 		if v.full == 0 && len(troubled) > 1 && slots > 0 {
 			offer(v)
 		}
@@ -86,7 +89,8 @@ func (d *deciding) offer(slots float64) {
 }
 
 // kept is the number of stuck pods that stay in addition to the share. They stay while the pool would get jobs if they
-// worked. After a refusal it tries one more pod.
+// worked. After a refusal it tries one more pod. If no other pool can take its jobs, a pool that waits for nodes has all the
+// pods that it would have otherwise, because pending pods make a cluster add nodes.
 func (v *view) kept() int {
 	if v.full+v.spare == 0 {
 		return 0
@@ -95,18 +99,8 @@ func (v *view) kept() int {
 	if v.refused && v.share == v.cap && v.full > v.share+kept {
 		kept++
 	}
+	if v.asksForNodes {
+		kept = max(kept, min(v.beside+v.spare, v.most)-v.withSpare())
+	}
 	return kept
-}
-
-func (v *view) unschedulable(now time.Time) bool {
-	if v.counts.Unscheduled == 0 {
-		return false
-	}
-	for i := range v.Workers {
-		w := &v.Workers[i]
-		if w.Phase == Unscheduled && !w.Leaving && !w.Extra && v.stuck(w, now) {
-			return true
-		}
-	}
-	return false
 }

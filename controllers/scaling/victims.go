@@ -10,9 +10,10 @@ import (
 
 // candidates returns the workers without a job, in the order of removal: retiring ones, those that fail jobs, stuck ones,
 // unscheduled ones, failing ones, starting ones, then idle ones. Of the idle ones, those that are not ready come first,
-// then those on a node that is about to go down, then outdated ones, then those that have been idle for longest.
+// then those on a node that is about to go down, then outdated ones, then those whose node is nearest to being empty, then
+// those that have been idle for longest.
 func (v *view) candidates(now time.Time) []*Worker {
-	out := v.remaining(false)
+	out, nodes := v.remaining(false), v.nodes()
 	slices.SortFunc(out, func(a, b *Worker) int {
 		return cmp.Or(
 			compare.TrueFirst(a.Retiring, b.Retiring),
@@ -21,12 +22,42 @@ func (v *view) candidates(now time.Time) []*Worker {
 			cmp.Compare(a.rank(), b.rank()),
 			compare.TrueFirst(a.Disrupted, b.Disrupted),
 			compare.TrueFirst(a.Outdated, b.Outdated),
+			nodes[a.Node].emptiesBefore(nodes[b.Node]),
 			orZero(a.IdleSince).Compare(orZero(b.IdleSince)),
 			b.Since.Compare(a.Since), // of workers that are not ready, the newest first
 			-cmp.Compare(a.Name, b.Name),
 		)
 	})
 	return out
+}
+
+// node is what keeps a node from being removed.
+type node struct {
+	name       string
+	stay, idle int       // pods
+	idleSince  time.Time // the latest of the idle ones
+}
+
+// nodes returns the nodes of the pool's workers by their names.
+func (v *view) nodes() map[string]node {
+	nodes := map[string]node{}
+	for _, w := range v.there(true) {
+		n, known := nodes[w.Node]
+		if !known {
+			n = node{name: w.Node, stay: w.Neighbors}
+		}
+		if w.busy() || w.Extra {
+			n.stay++
+		} else if n.idle++; orZero(w.IdleSince).After(n.idleSince) {
+			n.idleSince = *w.IdleSince
+		}
+		nodes[w.Node] = n
+	}
+	return nodes
+}
+
+func (n node) emptiesBefore(other node) int {
+	return cmp.Or(cmp.Compare(n.stay, other.stay), cmp.Compare(n.idle, other.idle), n.idleSince.Compare(other.idleSince), cmp.Compare(n.name, other.name))
 }
 
 // excess returns n workers to remove: those without a job, and those that are to get no more. A worker without a job

@@ -21,6 +21,7 @@ type view struct {
 	counts     Numbers
 	ready      int // pods that are ready
 	broken     int // stuck pods that were never ready, or fail
+	pending    int // those of them that have no node
 	paused     int // stuck pods that the producer has paused
 	busy       int // pods that have a job, or may have one, also if they are stuck
 	replaced   int // pods that leave, and were capacity
@@ -45,6 +46,8 @@ type view struct {
 	share        int     // capacity for the pool's share of the jobs, in pods
 	spare        int     // workers to keep beside the share
 	full         int     // the share if no pod were stuck or refused; 0 if none is
+	beside       int     // the same if those of all pools worked
+	asksForNodes bool    // it has stuck pods without a node, and jobs are left over
 	limit        Limit
 	outage       outageSize
 }
@@ -154,6 +157,9 @@ func (v *view) count(w *Worker, now time.Time) {
 		if w.Phase != NotReady { // that one worked once, so others may
 			v.broken++
 		}
+		if w.Phase == Unscheduled {
+			v.pending++
+		}
 		if w.Paused {
 			v.paused++
 		}
@@ -221,14 +227,17 @@ func (v *view) overdue(w *Worker, now time.Time) bool {
 }
 
 // setCaps sets the least and the greatest capacity of the pool. With despite, stuck pods count as capacity.
-func (v *view) setCaps(now time.Time, despite bool) {
+func (v *view) setCaps(despite bool) {
 	working := v.counts.Present - v.counts.Stuck
 	v.cap = min(v.bounds.max.pods, v.growth)
 	v.ceiling = v.cap
-	most := v.mostPods(now)
+	most := v.mostPods()
 	if v.most = min(most, v.mostForJobs()); !despite {
+		if v.pending > 0 { // more pods would be stuck too, so other pools come first
+			most = min(most, v.counts.Present)
+		}
 		v.ceiling = max(most-v.counts.Stuck, min(working, v.cap))
-		v.cap = max(v.most-v.counts.Stuck, min(working, v.cap))
+		v.cap = max(min(most, v.most)-v.counts.Stuck, min(working, v.cap))
 	}
 	if v.Autoscaling == nil {
 		v.cap = min(v.cap, working) // Decide cannot add pods here

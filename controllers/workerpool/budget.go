@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -72,6 +73,9 @@ func (r *Reconciler) observeBudget(ctx context.Context, s *state, book *ledger) 
 	}
 	pool := workerbudget.Pool{Budget: ref.Name, Weight: ref.Share, Producer: s.pool.Spec.ProducerRef.Name, Used: used, Frozen: len(s.invalid) > 0}
 	template, revision := s.templateOfNewPods(s.fallsBack())
+	ready := meta.FindStatusCondition(s.pool.Status.Conditions, v1alpha1.ConditionReady)
+	pool.Revision, pool.Abandoned, pool.ExpectsRoom = s.specRevision, s.abandoned(), r.rooms.Order(key).Expects
+	pool.WasStarved = ready != nil && ready.Reason == v1alpha1.ReasonStarved
 	book.lostPods = book.lostPods.advance(s)
 	s.lostPods = book.lostPods
 	for _, w := range s.workers {

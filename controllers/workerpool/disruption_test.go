@@ -60,7 +60,7 @@ func TestWorkersLeaveTheirNodes(t *testing.T) {
 		"cordon: maxSurge 0":                        {pods: two("cordoned"), change: noSurge},
 		"cordon: last in a rollout with maxSurge 0": {pods: pods(podOn("cordoned", 0, isReady, isOutdated), older(1, isReady)), change: noSurge, retire: []int{1}},
 		"cordon: the replacement needs the volume": {pods: two("cordoned", mounting), retire: []int{0},
-			change: func(s *state) { s.setup.Pod, s.setup.Text = mounting, volumeInUse }},
+			change: func(s *state) { s.setup.Pod, s.setup.Text = mounting, "Volume is already used by pod(s) pool-0" }},
 		"cordon: the producer falls silent": {pods: two("cordoned", testPod(2, isReady)), change: silentFor(2 * time.Minute)},
 		"cordon: scale-down with a producer of the first release": {pods: two("cordoned", testPod(2, isReady)), delete: []string{"pool-1"},
 			change: func(s *state) { s.report = elastic.Report{Silent: true, Heard: t0.Add(-2 * time.Minute)} }},

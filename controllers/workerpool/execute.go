@@ -18,6 +18,7 @@ import (
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/grace"
+	"github.com/workpull/operator/internal/room"
 )
 
 // outcome is what came of a plan.
@@ -289,7 +290,7 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 func (r *Reconciler) createPod(ctx context.Context, pod *corev1.Pod, avoid []string) (*corev1.Pod, error) {
 	if len(avoid) > 0 {
 		other := avoiding(pod, avoid)
-		if err := r.Client.Create(ctx, other); !apply.Refused(err) || quotaUsedUp(err.Error()) {
+		if err := r.Client.Create(ctx, other); !apply.Refused(err) || room.Of(err.Error()) == room.InQuota {
 			return other, err
 		}
 	}

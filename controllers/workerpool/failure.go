@@ -36,7 +36,7 @@ func replicaFailure(s state, status v1alpha1.WorkerPoolStatus, out outcome) meta
 	}
 	// A full quota refuses the surge pod throughout a rollout, so the failure of another pod is reported first.
 	fails := c.Status == metav1.ConditionTrue && c.Reason != v1alpha1.ReasonSidecarFailed && c.Reason != v1alpha1.ReasonNodeLost
-	if !fails || !s.rollingOut() || !quotaUsedUp(out.refusal.message) {
+	if !fails || !s.rollingOut() || !out.refusal.quotaUsedUp() {
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, out.refusal.reason, out.refusal.message
 	}
 	return c

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/workpull/operator/controllers/internal/compare"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/room"
 )
 
 // onlyPlaceFor is how long pods of a failing template may hold the only place of a pool. It covers a passing fault, and a
@@ -132,7 +132,7 @@ func (s *state) holdsOnlyPlace(failed, older []worker) bool {
 
 // lastGoodForbidden reports whether the API server refuses the last good template, so that a free place is of no use to it.
 func (s *state) lastGoodForbidden() bool {
-	return s.refusal != nil && s.refusal.lastGood && !quotaUsedUp(s.refusal.message)
+	return s.refusal != nil && s.refusal.lastGood && !s.refusal.quotaUsedUp()
 }
 
 // deleteFailed deletes the pods of a failing template that are not kept to try it. It returns the other pods, and whether
@@ -156,7 +156,7 @@ func (s *state) useless(w worker) bool {
 // olderLacksRoom reports whether other pods hold the room that a pod of an older template needs, on nodes, in a quota or in a budget.
 func (s *state) olderLacksRoom() bool {
 	return s.budget.Full || s.waitsForQuota() && s.refusal.lastGood || slices.ContainsFunc(s.workers, func(w worker) bool {
-		return w.outdated && w.class == unscheduled && podstate.Unschedulable(w.pod) && nodesUsedUp(podstate.Condition(w.pod, corev1.PodScheduled).Message)
+		return w.outdated && w.class == unscheduled && w.lack == room.OnNodes
 	})
 }
 

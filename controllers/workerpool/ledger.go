@@ -59,6 +59,7 @@ type ledger struct {
 	kills    kills
 	podSize  podSize
 	lostPods lostPods
+	jobless  jobless
 	template v1alpha1.TemplateStatus
 
 	announced *int32 // the number of workers that the last event named

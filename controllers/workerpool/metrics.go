@@ -5,9 +5,9 @@ import (
 	"github.com/workpull/operator/controllers/metrics"
 )
 
-// countedAs has the label of each reason of a departure.
+// countedAs has the label of each reason of a departure. All others count as surplus.
 var countedAs = map[string]metrics.Reason{
-	becauseBroken: metrics.Failed, becauseSurplus: metrics.Surplus, becauseProducer: metrics.Surplus, becauseOutdated: metrics.Outdated,
+	becauseBroken: metrics.Failed, becauseSurplus: metrics.Surplus, becauseOutdated: metrics.Outdated,
 	becauseSpent: metrics.Recycled, becauseNode: metrics.Node, becauseAvoids: metrics.Node,
 	becauseUnconfirmed: metrics.Unconfirmed, becauseMute: metrics.Unconfirmed,
 }

@@ -95,9 +95,9 @@ func TestPoolAsDecisionsSeeIt(t *testing.T) {
 	view := viewOf(&s, 2)
 	require.Equal(t, []scaling.Worker{
 		{Name: "uid-0", Phase: scaling.Unscheduled, Since: t0.Add(-time.Minute), Slots: 1},
-		{Name: "uid-1", Phase: scaling.Ready, Since: t0.Add(-40 * time.Second), Slots: 4},
-		{Name: "uid-2", Phase: scaling.NotReady, Since: t0.Add(-10 * time.Second), Slots: 1},
-		{Name: "uid-3", Phase: scaling.Failing, Since: t0.Add(-time.Minute), Slots: 1},
+		{Name: "uid-1", Phase: scaling.Ready, Since: t0.Add(-40 * time.Second), Slots: 4, Node: "node"},
+		{Name: "uid-2", Phase: scaling.NotReady, Since: t0.Add(-10 * time.Second), Slots: 1, Node: "node"},
+		{Name: "uid-3", Phase: scaling.Failing, Since: t0.Add(-time.Minute), Slots: 1, Node: "node"},
 	}, view.Workers)
 	require.Equal(t, &scaling.Autoscaling{MaxReplicas: 9, TargetDrain: 30 * time.Second, IdleTimeout: time.Minute}, view.Autoscaling)
 	require.Nil(t, view.Replicas, "nobody decided this number")

@@ -63,7 +63,6 @@ const (
 	becauseNode        = "had to leave the node"
 	becauseUnconfirmed = "no longer needed; the producer is not responding"
 	becauseAvoids      = "found no node; its replacement avoids none"
-	becauseProducer    = "the producer needs its room"
 	becauseForeign     = "made for another namespace, pool or Producer"
 	becauseMute        = "replaced; the producer is not responding"
 )
@@ -81,11 +80,11 @@ func makePlan(s state) plan {
 		return p // decide nothing about pods until the cache shows our own last write of a pod
 	}
 	desired := int(s.desired())
-	workers := p.replaceBroken(s, p.yieldToProducer(s, p.deleteHung(s, p.deleteForeign(s.workers))))
+	workers := p.replaceBroken(s, p.yieldRoom(s, p.deleteHung(s, p.deleteForeign(s.workers))))
 	workers, gaveUp := p.deleteFailed(s, workers, desired)
 	workers = p.scaleDown(s, p.deleteReplaced(s, workers, desired), desired)
 	// The desired number of a suspended pool may be above 0 while the producer does not answer.
-	if s.producer && !s.yield.holds && !s.pool.Spec.Suspend && !s.transport.awaitsKeys {
+	if s.producer && !s.yield.holds() && !s.pool.Spec.Suspend && !s.transport.awaitsKeys {
 		if r := s.rollOut(workers, desired); !gaveUp || r.lastGood { // the room of a failed pod is for an older one
 			p.scaleUp(s, r)
 		}
@@ -128,6 +127,8 @@ func (p *plan) deleteReplaced(s state, workers []worker, desired int) (rest []wo
 	leave := s.rollOut(workers, desired).leave
 	for _, w := range workers {
 		switch uid := w.pod.UID; {
+		case s.keepsRoom(w):
+			rest = append(rest, w)
 		case leave[uid] && w.neverStarted():
 			p.delete = append(p.delete, departure{w, s.whyDeleted(w)})
 		case leave[uid] && s.outdatedOrSpent(w) && s.mute() && !s.report.Retired[uid]:
@@ -179,7 +180,11 @@ func (p *plan) planWake(s state, workers []worker) {
 		wakeAt(t)
 	}
 	wakeAt(s.proof.wake)
-	wakeAt(s.yield.again(s.now))
+	wakeAt(s.now.Add(s.yield.Again))
+	wakeAt(s.abandonedAt())
+	if s.asksWorkers() {
+		wakeAt(s.now.Add(askEvery))
+	}
 	wakeAt(s.setup.Again)
 	wakeAt(s.unready.Again)
 	wakeAt(s.hung.Again)
@@ -222,7 +227,7 @@ func (p *plan) planWake(s state, workers []worker) {
 		if w.class == starting {
 			wakeAt(w.due)
 		}
-		wakeAt(s.needsRoomAt(w.pod))
+		wakeAt(w.needsRoomAt())
 		if age := s.pool.Spec.Recycle.MaxAge; age != nil {
 			wakeAt(w.pod.CreationTimestamp.Add(age.Duration))
 		}

@@ -107,8 +107,8 @@ func (s *state) whyProgressing() string {
 	case s.forced:
 		return fmt.Sprintf("the producer has not responded for %gs; surplus workers will stop within spec.drain.timeout",
 			scaling.UnconfirmedAfter.Seconds())
-	case s.yield.holds:
-		return whyYielding
+	case s.yield.holds():
+		return s.whyYielding()
 	case s.awaitsPlace() && s.rollOut(s.workers, int(s.desired())).missing > 0:
 		return "the next worker starts when WorkerBudget " + s.pool.Spec.Budget.Name + " has a place for it"
 	case s.churn.allowed(int(s.desired())) == 0:
@@ -128,7 +128,9 @@ func (s *state) pauseHoldsTemplate() bool {
 		slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated && w.present() }))
 }
 
-const whyYielding = "no worker is created until the producer's pod has room"
+func (s *state) whyYielding() string {
+	return "no worker is created until " + s.yield.HeldFor + " has room"
+}
 
 const whyChecking = "updated workers fail jobs; checking whether the last good template finishes them"
 
@@ -194,7 +196,7 @@ func (p progress) advance(s *state) progress {
 			expected = true
 		}
 	}
-	if rollout.waitsForJobs || s.yield.holds || rollout.missing > 0 && s.awaitsPlace() || s.producerWaits != "" { // no worker is ready without its producer
+	if rollout.waitsForJobs || s.yield.holds() || rollout.missing > 0 && s.awaitsPlace() || s.producerWaits != "" { // no worker is ready without its producer
 		expected = false
 	}
 	switch {

@@ -13,6 +13,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/internal/room"
 )
 
 // A template is proven by its jobs (docs/decisions/042-bad-releases.md). Until then its pods are canaries, and the pool
@@ -253,7 +254,7 @@ func (p *proof) givesUp(s *state, pods []worker) bool {
 // cannotStart reports whether a pod has a fault that no other pod's end would cure.
 func cannotStart(w worker) bool {
 	return w.blocked || w.broken() ||
-		w.class == unscheduled && podstate.Unschedulable(w.pod) && !nodesUsedUp(podstate.Condition(w.pod, corev1.PodScheduled).Message)
+		w.class == unscheduled && podstate.Unschedulable(w.pod) && w.lack == room.None
 }
 
 // judgeRetrial decides about the pod that tries a failed template again.

@@ -36,6 +36,12 @@ func (c conditions) ready(s state) metav1.Condition {
 		return awaitProducer(s)
 	case s.templateFails():
 		return because(c.failure)
+	case s.budget.Starved != "":
+		r.Reason, r.Message = v1alpha1.ReasonStarved, s.budget.Starved
+		if c.room.Reason != "" {
+			r.Message += ": " + c.room.Message
+		}
+		return r
 	case s.needsTrialWorker() && s.desired() == 0 && s.order.Decision.LimitedBy == string(scaling.Budget):
 		r.Reason, r.Message = v1alpha1.ReasonScaling, "the template is tried when the pool's WorkerBudget has a place for it"
 		return r
@@ -51,7 +57,7 @@ func (c conditions) ready(s state) metav1.Condition {
 			r.Reason, r.Message = c.room.Reason, strings.TrimSuffix(c.room.Message, ".")+"; "+r.Message
 		}
 		return r
-	case s.yield.outage:
+	case s.yield.Outage:
 		return awaitProducer(s)
 	case c.failure.Status == metav1.ConditionTrue && c.failure.Reason != v1alpha1.ReasonSidecarFailed:
 		return because(c.failure)
@@ -76,11 +82,11 @@ func (c conditions) ready(s state) metav1.Condition {
 func (s *state) awaitedRoom(out outcome) (c metav1.Condition) {
 	gated := podsThat(s.workers, func(w worker) bool { return w.class == unscheduled && len(w.pod.Spec.SchedulingGates) > 0 })
 	switch {
-	case s.yield.holds:
-		c.Reason, c.Message = v1alpha1.ReasonScaling, whyYielding
+	case s.yield.holds():
+		c.Reason, c.Message = v1alpha1.ReasonScaling, s.whyYielding()
 	case out.refusal != nil && out.refusal.reason == v1alpha1.ReasonQuotaExceeded:
 		c.Reason, c.Message = out.refusal.reason, out.refusal.message
-	case strings.Contains(s.setup.Text, volumeInUse):
+	case s.awaitsVolume():
 		c.Reason, c.Message = notSetUp(*s)
 	case len(gated) > 0:
 		c.Reason, c.Message = v1alpha1.ReasonUnschedulable, naming(gated, "waits", "wait")+" for the scheduling gate "+gated[0].pod.Spec.SchedulingGates[0].Name
@@ -113,7 +119,7 @@ func awaitProducer(s state) metav1.Condition {
 		Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonProducerNotReady,
 		Message: fmt.Sprintf("Producer %s is not available: %s", s.pool.Spec.ProducerRef.Name, s.producerWaits),
 	}
-	if s.yield.outage && slices.ContainsFunc(s.workers, worker.serving) {
+	if s.yield.Outage && slices.ContainsFunc(s.workers, worker.serving) {
 		c.Message = strings.TrimSuffix(c.Message, ".") + "; after a minute, as many workers as it needs are deleted when they report no running job"
 	}
 	return c

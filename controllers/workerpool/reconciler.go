@@ -26,6 +26,7 @@ import (
 	"github.com/workpull/operator/controllers/podevents"
 	"github.com/workpull/operator/controllers/readiness"
 	"github.com/workpull/operator/controllers/untyped"
+	"github.com/workpull/operator/internal/room"
 )
 
 // conflictInterval is how often a name that somebody else has, or a refused child, is tried again.
@@ -34,7 +35,7 @@ const conflictInterval = 30 * time.Second
 // NodeStates knows the states of the nodes, as nodes.Watch does.
 type NodeStates interface {
 	StateOf(pod *corev1.Pod) nodes.State
-	Admits(node string, pod *corev1.Pod) bool
+	room.Nodes
 }
 
 // Reconciler keeps the pods of WorkerPools as they should be.
@@ -69,7 +70,7 @@ type Reconciler struct {
 	// indexed is the cache with the index byPool. It is nil without a manager.
 	indexed client.Reader
 	books   *ledgers
-	rooms   roomMakers
+	rooms   *room.Makers
 	notes   podevents.Notes
 	unready readiness.Asker
 	hung    readiness.Asker
@@ -82,6 +83,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	unreadable, err := untyped.Get(ctx, r.objects, req.NamespacedName, v1alpha1.WorkerPoolKind, &pool)
 	if apierrors.IsNotFound(err) {
 		r.books.close(req.NamespacedName)
+		r.rooms.Forget(req.NamespacedName)
 		r.notes.Forget(req.NamespacedName)
 		r.unready.Forget(req.NamespacedName)
 		r.hung.Forget(req.NamespacedName)
@@ -97,6 +99,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	if pool.DeletionTimestamp != nil {
+		r.rooms.Forget(req.NamespacedName)
 		r.Metrics.ForgetPool(req.NamespacedName)
 		if r.Producers != nil {
 			r.Producers.End(req.NamespacedName)

@@ -109,7 +109,7 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 			leave[uid] = true
 			c.updated++
 			c.starting++
-		case s.leavesEndingNode(w), s.replacedForJobs(w), uid == overstayer, s.overstays(w) && s.order.Leaving[uid]:
+		case s.leavesEndingNode(w), s.yield.leaves(uid), s.replacedForJobs(w), uid == overstayer, s.overstays(w) && s.order.Leaving[uid]:
 			leave[uid] = true
 			continue
 		case replaced && s.order.Leaving[uid]:

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -27,40 +26,6 @@ func needs(reason string) func(*corev1.Pod) {
 func quota(s *state) {
 	s.refusal = &refusal{reason: v1alpha1.ReasonQuotaExceeded, backoff: backoff{failures: 1},
 		message: "exceeded quota: few, requested: pods=1, used: pods=4, limited: pods=4"}
-}
-
-func TestRoomIsMadeWhenOtherPodsUseUpTheNodes(t *testing.T) {
-	const memory = "Insufficient memory. preemption: 0/3 nodes are available: "
-	for _, message := range []string{
-		"Insufficient nvidia.com/gpu.",
-		memory + "3 No preemption victims found for incoming pod.",
-		memory + "1 No preemption victims found for incoming pod, 2 Preemption is not helpful for scheduling.",
-		memory + "1 Preemption is not helpful for scheduling, 2 No preemption victims found for incoming pod.",
-		"Too many pods.",
-		"node(s) didn't match pod anti-affinity rules.",
-		"node(s) didn't satisfy existing pods anti-affinity rules.",
-		"node(s) didn't have free ports for the requested pod ports.",
-		"node(s) didn't match pod topology spread constraints.",
-		"node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod.",
-		"cannot allocate all claims.",
-	} {
-		assert.True(t, nodesUsedUp(message), message)
-	}
-	for _, message := range []string{
-		memory + "3 Preemption is not helpful for scheduling.",
-		"node(s) didn't match Pod's node affinity/selector.",
-		"node(s) didn't match pod affinity rules.",
-		"node(s) didn't match pod topology spread constraints (missing required label).",
-		`persistentvolumeclaim "models" not found.`,
-	} {
-		assert.False(t, nodesUsedUp(message), message)
-	}
-}
-
-func TestRoomIsMadeWhenOtherPodsUseUpAQuota(t *testing.T) {
-	assert.True(t, quotaUsedUp("exceeded quota: q, requested: cpu=1500m,pods=1, used: cpu=1,pods=1, limited: cpu=2,pods=1"))
-	assert.False(t, quotaUsedUp("exceeded quota: q, requested: cpu=1,memory=640Gi, used: cpu=2,memory=1Gi, limited: cpu=2,memory=8Gi"))
-	assert.False(t, quotaUsedUp("failed quota: q: must specify limits.cpu for: worker"))
 }
 
 // retires returns the slots whose workers a reconcile of an idle pool retires.
@@ -107,6 +72,7 @@ func TestRoomIsMadeForAPodWhoseVolumeIsInUse(t *testing.T) {
 	s.setup.Pod, s.setup.Text = waiting, `secret "key" not found`
 	require.Empty(t, retires(&m, s))
 	s.setup.Text = `Waiting for detach for volume "models" Volume is already used by pod(s) pool-0`
+	s.workers[1].lack = s.lackOf(waiting)
 	require.Equal(t, []int{0}, retires(&m, s))
 }
 

@@ -23,6 +23,7 @@ import (
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/readiness"
 	"github.com/workpull/operator/controllers/untyped"
+	"github.com/workpull/operator/internal/room"
 )
 
 // concurrentReconciles is how many pools are reconciled at once. A webhook that hangs holds a reconcile for up to 30 s, and
@@ -86,6 +87,13 @@ func (r *Reconciler) Init() {
 	}
 	if r.NodeStates == nil && r.Nodes != nil {
 		r.NodeStates = r.Nodes
+	}
+	if r.rooms == nil {
+		wake := func(types.NamespacedName) {} // the pools also look by themselves
+		if r.Producers != nil {
+			wake = r.Producers.WakePool
+		}
+		r.rooms = room.NewMakers(r.NodeStates, wake)
 	}
 	if r.objects == nil {
 		r.objects = r.Client

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -62,9 +61,8 @@ type state struct {
 
 	setup   podevents.Setup
 	unready readiness.Answer
-	hung    readiness.Answer                        // of a pod that holds a job
-	nodes   func(*corev1.Pod) nodes.State           // nil if nodes are not watched
-	admits  func(node string, pod *corev1.Pod) bool // nil then too
+	hung    readiness.Answer              // of a pod that holds a job
+	nodes   func(*corev1.Pod) nodes.State // nil if nodes are not watched
 
 	workers []worker // by slot
 	report  elastic.Report
@@ -162,7 +160,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	s.unplaced, s.lastGoodLacksRoom = unplacedRevisions(s.workers), s.fallsBack() && s.olderLacksRoom()
 	s.replaceCanaries()
 	book.proof = s.proof
-	if err := r.observeYielding(ctx, &s); err != nil {
+	if err := r.observeYielding(ctx, &s, book); err != nil {
 		return s, err
 	}
 	r.readOrder(&s, book)
@@ -198,7 +196,7 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) er
 		}
 	}
 	if r.NodeStates != nil {
-		s.nodes, s.admits = r.NodeStates.StateOf, r.NodeStates.Admits
+		s.nodes = r.NodeStates.StateOf
 	}
 	if r.Producers != nil {
 		s.report = r.Producers.Report(s.producerKey())
@@ -245,6 +243,7 @@ func workersOf(s *state, pods []*corev1.Pod) []worker {
 			foreign:  children.MadeForAnother(s.pool, pod),
 			node:     s.nodeOf(pod),
 			obstacle: obstacleOf(pod),
+			lack:     s.lackOf(pod),
 		}
 		if s.producerWaits == "" { // else nobody could be ready
 			w.due = startBegan(pod, s.producerSince).Add(deadline)
@@ -261,7 +260,7 @@ func workersOf(s *state, pods []*corev1.Pod) []worker {
 // its node. A volume that another pod holds is a lack of room.
 func (s *state) setupFails(pod *corev1.Pod) bool {
 	_, waits := podstate.SetupSince(pod)
-	return waits && s.setup.Text != "" && s.setup.Pod.Spec.NodeName == pod.Spec.NodeName && !strings.Contains(s.setup.Text, volumeInUse)
+	return waits && s.setup.Text != "" && s.setup.Pod.Spec.NodeName == pod.Spec.NodeName && !s.awaitsVolume()
 }
 
 func (r *Reconciler) observeRevisions(ctx context.Context, s *state) error {

@@ -47,7 +47,7 @@ func (s *state) timedOut(w worker) bool {
 // and those that are replaced. It returns the others.
 func (p *plan) deleteEmpty(s state, workers []worker) (rest []worker) {
 	for _, w := range workers {
-		if !s.order.Delete[w.pod.UID] || w.class == terminating {
+		if !s.order.Delete[w.pod.UID] || w.class == terminating || s.keepsRoom(w) {
 			rest = append(rest, w)
 			continue
 		}
@@ -59,8 +59,6 @@ func (p *plan) deleteEmpty(s state, workers []worker) (rest []worker) {
 // whyDeleted returns the reason for the deletion of a pod without jobs.
 func (s *state) whyDeleted(w worker) string {
 	switch {
-	case w.pod.UID == s.yield.leaver:
-		return becauseProducer
 	case s.overstays(w):
 		return becauseBroken
 	case s.failsJobs(w):
@@ -72,10 +70,14 @@ func (s *state) whyDeleted(w worker) string {
 	case w.node != nodes.Usable:
 		return becauseNode
 	case s.budgeted && s.order.Decision.LimitedBy == string(scaling.Budget):
-		return "WorkerBudget " + s.pool.Spec.Budget.Name + " allows fewer workers"
+		return s.becauseBudget()
 	default:
 		return becauseSurplus
 	}
+}
+
+func (s *state) becauseBudget() string {
+	return "WorkerBudget " + s.pool.Spec.Budget.Name + " allows fewer workers"
 }
 
 // deleteSurplus deletes the surplus of a producer that does not answer: pods without a node at once, and

@@ -2,13 +2,13 @@ package workerpool
 
 import (
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/grace"
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/internal/room"
 )
 
 // observeTemplate notes what is known of spec.template now. Pods come and go, so their evidence is kept in
@@ -62,9 +62,9 @@ func (s *state) templateFailure(before v1alpha1.TemplateState) (metav1.Condition
 		causes = append(causes, metav1.Condition{Reason: r.reason, Message: r.message})
 	}
 	for _, c := range causes {
-		switch {
+		switch lack := room.Of(c.Message); {
 		case c.Reason == v1alpha1.ReasonNoFailure, c.Reason == v1alpha1.ReasonSidecarFailed, c.Reason == v1alpha1.ReasonNodeLost:
-		case c.Reason == v1alpha1.ReasonUnschedulable && nodesUsedUp(c.Message), quotaUsedUp(c.Message), strings.Contains(c.Message, volumeInUse):
+		case lack == room.OnNodes && c.Reason == v1alpha1.ReasonUnschedulable, lack == room.InQuota, lack == room.OfVolume:
 			if s.reportedStuck() && before != v1alpha1.TemplateFailed {
 				return c, true
 			}

@@ -47,9 +47,9 @@ func viewOf(s *state, desired int) elastic.Pool {
 	for _, w := range s.workers {
 		pool.Workers = append(pool.Workers, scaling.Worker{
 			Name: string(w.pod.UID), Phase: s.expectedPhase(w), Since: s.phaseSince(w), Slots: slotsIn(w.pod),
-			Leaving: rollout.leave[w.pod.UID] || w.pod.UID == s.yield.leaver, Outdated: s.replaces(w), Disrupted: w.node != nodes.Usable,
-			NoRoom: s.budgeted && !s.needsRoomAt(w.pod).IsZero(),
-			Extra:  rollout.extra[w.pod.UID] && !s.budget.Owes, // a surge gives way to another pool
+			Leaving: rollout.leave[w.pod.UID] || s.yield.leaves(w.pod.UID), Outdated: s.replaces(w), Disrupted: w.node != nodes.Usable,
+			Node: w.pod.Spec.NodeName, Neighbors: s.yield.neighbors[w.pod.Spec.NodeName],
+			Extra: rollout.extra[w.pod.UID] && !s.budget.Owes, // a surge gives way to another pool
 		})
 		if from := failsOwnProbeFrom(w.pod); w.present() && !from.IsZero() && !s.now.Before(from) {
 			pool.Unready = append(pool.Unready, w.pod.UID)

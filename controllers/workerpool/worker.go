@@ -12,6 +12,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/internal/room"
 )
 
 // class is what a pod is worth to its pool. The order is that of scale-down:
@@ -54,6 +55,7 @@ type worker struct {
 	outdated bool               // made from another revision than the current one: in a paused rollout, the newer pods
 	foreign  bool               // made for another namespace, pool or Producer
 	obstacle *podstate.Obstacle // why a container of it does not run, or nil
+	lack     room.Lack          // what other pods keep from it
 	blocked  bool               // it is starting, and the kubelet cannot start its worker
 	due      time.Time          // when a pod that is starting is overdue; zero for never
 }

@@ -2,116 +2,138 @@ package workerpool
 
 import (
 	"context"
-	"sync"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/internal/room"
+	"github.com/workpull/operator/internal/workerbudget"
 )
 
-// yielding is what a pool does for a producer's pod that waits for room.
+// yielding is what a pool does for a pod that waits for room.
 type yielding struct {
-	holds   bool // it creates no pod
-	watches bool // it does nothing now, and time may change that
-	outage  bool // it holds for a producer that is not available
-	onNodes bool // it holds for room on a node
-
-	leaver  types.UID     // is retired, and deleted when it has no job
-	ask     *corev1.Pod   // has no producer, and is deleted if it says that it runs no job
-	jobless types.UID     // has just said so
-	retry   client.Object // the workload that is to try its pod again
+	room.Order
+	retry     client.Object // the producer's workload, if that is to try its pod again
+	jobless   jobless       // while the producer is away
+	seat      workerbudget.Seat
+	neighbors map[string]int // the operator's other pods on the nodes of the workers
 }
 
-// roomMakers has a roomMaker for each Producer whose pod waits for room. It is safe for concurrent use.
-type roomMakers struct {
-	mu  sync.Mutex
-	all map[types.NamespacedName]*roomMaker
+func (y *yielding) holds() bool { return y.HeldFor != "" }
+
+// leaves reports whether a worker is to give up its room.
+func (y *yielding) leaves(uid types.UID) bool {
+	_, judged := y.Verdicts[uid]
+	return judged
 }
 
 func (s *state) producerKey() types.NamespacedName {
 	return types.NamespacedName{Namespace: s.pool.Namespace, Name: s.pool.Spec.ProducerRef.Name}
 }
 
-func (ms *roomMakers) advance(s *state, c claim) (y yielding) {
-	ms.mu.Lock()
-	defer ms.mu.Unlock()
-	key := s.producerKey()
-	if ms.all[key] == nil && c.needs != nil {
-		if ms.all == nil {
-			ms.all = map[types.NamespacedName]*roomMaker{}
-		}
-		ms.all[key] = &roomMaker{}
-	}
-	if m := ms.all[key]; m != nil {
-		y = m.advance(s, c)
-	}
-	for other, m := range ms.all {
-		y.holds = y.holds || other.Namespace == key.Namespace && m.reserves(s.now)
-		if s.now.Sub(m.seen) > keptForRollout || other == key && c.needs == nil && !y.holds {
-			delete(ms.all, other)
-		}
-	}
-	return y
-}
-
-func (ms *roomMakers) decline(s *state, pod types.UID) {
-	ms.mu.Lock()
-	defer ms.mu.Unlock()
-	if m := ms.all[s.producerKey()]; m != nil {
-		m.decline(pod, s.now)
-	}
-}
-
-// observeYielding finds out what the pool does for its producer's pod.
-//
-// A worker without a producer cannot get a job, so its own answer is enough. It may have finished jobs that are not
-// confirmed and then run again. So workers are asked only when the producer has been unavailable for a minute.
-func (r *Reconciler) observeYielding(ctx context.Context, s *state) error {
+// observeYielding tells the room makers about the pool, and reads what it has to do.
+func (r *Reconciler) observeYielding(ctx context.Context, s *state, book *ledger) error {
+	key, y := client.ObjectKeyFromObject(s.pool), &s.yield
 	if len(s.invalid) > 0 {
+		r.rooms.Forget(key)
 		return nil
 	}
-	c, err := r.observeClaim(ctx, s)
+	if y.Order = r.rooms.Order(key); !s.settled {
+		return nil
+	}
+	producer, workload, err := r.observeProducer(ctx, s)
 	if err != nil {
 		return err
 	}
-	switch s.yield = r.rooms.advance(s, c); {
-	case s.yield.ask == nil:
-	case r.RunsNoJob(ctx, s.yield.ask):
-		s.yield.jobless = s.yield.ask.UID
-	default:
-		r.rooms.decline(s, s.yield.ask.UID)
+	book.jobless = r.askWorkers(ctx, s, book.jobless)
+	y.jobless = book.jobless
+	if r.Producers != nil {
+		s.order, _ = r.Producers.Order(key, s.pool.UID)
+	}
+	template, _ := s.templateOfNewPods(s.fallsBack())
+	pool := room.Pool{Producer: producer, Template: &corev1.Pod{Spec: template.Spec.Template.Spec}}
+	if s.budgeted {
+		y.seat = r.accounts().Seat(key)
+		pool.Budget, pool.Minimum, pool.Short, pool.Claim = s.pool.Spec.Budget.Name, y.seat.Minimum, y.seat.Short, s.ownClaim()
+	}
+	pool.Workers = s.tenants()
+	y.Order, y.neighbors = r.rooms.Observe(key, pool, s.now), r.rooms.Neighbors(key)
+	if y.RetryProducer {
+		y.retry = workload
+	}
+	if y.RetryWorker && s.refusal != nil {
+		again := *s.refusal
+		again.backoff.until = s.now
+		s.refusal = &again
 	}
 	return nil
 }
 
-// again returns when the pool has to look again, or the zero time.
-func (y *yielding) again(now time.Time) time.Time {
-	switch {
-	case y.holds:
-		return now.Add(roomPoll)
-	case y.watches:
-		return now.Add(roomSettles)
+// tenants returns the pods that take room, or wait for it.
+func (s *state) tenants() []room.Worker {
+	out := make([]room.Worker, 0, len(s.workers))
+	// The pool counts on one pending pod if it has no other.
+	served := slices.ContainsFunc(s.workers, func(w worker) bool { return w.class > unscheduled })
+	for _, w := range s.workers {
+		if w.class == finished {
+			continue
+		}
+		uid := w.pod.UID
+		t := room.Worker{Pod: w.pod, Ending: freesRoom(w.pod, s.now)}
+		t.Empty = t.Ending || w.present() && (s.order.Delete[uid] || s.cannotHoldJob(w) || s.yield.jobless.ever(uid))
+		t.CanLeave = t.Empty || w.present() && s.producerAnswers()
+		t.Dispensable = !w.present() || w.broken() || w.blocked || s.order.Leaving[uid] || s.order.Delete[uid] || w.class == unscheduled && served
+		served = served || w.class == unscheduled
+		if !t.Empty {
+			t.Remaining = s.remaining(w)
+		}
+		switch {
+		case w.class == starting:
+			t.TurnEnds = s.now.Add(s.yield.seat.Turn)
+		case w.class == ready && (t.Remaining > 0 || !s.yield.seat.Surplus):
+			t.TurnEnds = readySince(w.pod).Add(s.yield.seat.Turn)
+		}
+		out = append(out, t)
 	}
-	return time.Time{}
+	return out
 }
 
-// yieldToProducer deletes the pods that leave for the producer's pod and that no producer need be asked about. It returns the
-// others. A pod without a node would take the next room that is free. In an outage, no pod that cannot hold a job is of use.
-func (p *plan) yieldToProducer(s state, workers []worker) (rest []worker) {
-	y := &s.yield
-	if !y.holds {
-		return workers
+// remaining guesses how long a worker's jobs will still run. A job that has outlasted the usual ones may do so by as much again.
+func (s *state) remaining(w worker) time.Duration {
+	activity, registered := s.report.Pods[w.pod.UID]
+	if activity == elastic.Idle || !registered && !w.serving() {
+		return 0
 	}
+	return max((s.report.JobTime - s.report.Running[w.pod.UID].Age).Abs(), time.Second)
+}
+
+// yieldRoom deletes the pods that give up their room now, and returns the others. While the producer has no room, no pod
+// that cannot hold a job is of use.
+func (p *plan) yieldRoom(s state, workers []worker) (rest []worker) {
+	y, owed := &s.yield, s.owedPlaces()
 	for _, w := range workers {
-		if uid := w.pod.UID; uid == y.jobless || y.onNodes && w.class == unscheduled || (y.outage || uid == y.leaver) && s.cannotHoldJob(w) {
-			p.delete = append(p.delete, departure{w, becauseProducer})
-		} else {
+		uid := w.pod.UID
+		empty := w.present() && (s.cannotHoldJob(w) || y.jobless.at(uid, s.now))
+		switch v := y.Verdicts[uid]; {
+		case v.Delete && (empty || w.present() && s.order.Delete[uid]):
+			p.delete = append(p.delete, departure{w, v.Why})
+		case y.Outage && w.present() && s.cannotHoldJob(w):
+			p.delete = append(p.delete, departure{w, room.ForProducer})
+		case owed > 0 && empty:
+			p.delete, owed = append(p.delete, departure{w, s.becauseBudget()}), owed-1
+		default:
 			rest = append(rest, w)
 		}
 	}
 	return rest
 }
+
+// keepsRoom reports whether a retired worker stays, so that no other pod takes its room before all that is needed is free.
+func (s *state) keepsRoom(w worker) bool { return s.yield.leaves(w.pod.UID) && !s.pool.Spec.Suspend }
 
 // cannotHoldJob reports whether a worker does not run, or has never registered. A worker that was never ready may still have
 // registered, unless the producer's last report lacks it or it started after the producer had left.

@@ -28,8 +28,6 @@ type account struct {
 	// nil before that.
 	expected map[string]bool
 	members  []*member // by name
-
-	clearing *clearing // nil unless room is being made on the nodes
 }
 
 // Standing tells the owner of a pool's pods what the budget allows now.
@@ -42,6 +40,8 @@ type Standing struct {
 	Owes bool
 	// Reason and Message name a fault that keeps the pool from getting any pod. They are empty otherwise.
 	Reason, Message string
+	// Starved says what a pool waits for that has had jobs and no worker for too long. It is empty otherwise.
+	Starved string
 }
 
 func (a *account) find(pool string) (int, bool) {
@@ -99,7 +99,6 @@ func (a *account) divide() (changed []*member) {
 	}
 	shares := divide(limit, claims)
 	hurry(dividing, shares)
-	a.lower(dividing, shares)
 	for _, m := range a.members {
 		share := m.claim.has
 		if a.divides(m) {
@@ -148,5 +147,6 @@ func (a *account) standingOf(m *member, b balance) Standing {
 		s.Full = !s.Open && m.used+m.size > a.granted(m)
 		s.Owes = m.used > a.granted(m) && b.promised > b.free
 	}
+	s.Starved = a.whyStarved(m)
 	return s
 }

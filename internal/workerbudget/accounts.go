@@ -14,7 +14,7 @@ import (
 // Accounts has the state of all budgets. Only it grants places, and it is safe for concurrent use.
 //
 // Three parties call it. The reader of WorkerBudgets calls Define, Inherit, Expect and Undefine. The owner of a pool's pods
-// calls Observe, Take, Correct and Leave. The scaler calls Ask at least once a second for each pool.
+// calls Observe, Seat, Take, Correct and Leave. The scaler calls Ask at least once a second for each pool.
 //
 // Nothing in it has to survive a restart: a budget admits no pod until the pods of all its pools are counted again.
 type Accounts struct {
@@ -128,13 +128,16 @@ func (as *Accounts) observe(key types.NamespacedName, pool Pool) Standing {
 	a := as.open(budget)
 	i, known := a.find(key.Name)
 	if !known {
-		a.members = slices.Insert(a.members, i, &member{name: key.Name})
+		a.members = slices.Insert(a.members, i, &member{name: key.Name, hunger: hunger{starved: pool.WasStarved}})
 		delete(a.expected, key.Name)
 		as.wakeProducer(types.NamespacedName{Namespace: key.Namespace, Name: pool.Producer})
 	}
 	m := a.members[i]
 	size, used := a.unit.in(pool.Pod), a.unit.in(pool.Used)
 	changed := !known || size != m.size || used != m.used || pool.Weight != m.Weight || pool.Frozen != m.Frozen
+	if pool.Revision != m.Revision {
+		m.trust = trust{}
+	}
 	m.Pool, m.size, m.used = pool, size, used
 	if changed {
 		as.divide(budget, a)
@@ -202,16 +205,14 @@ func (as *Accounts) Ask(key types.NamespacedName, d *Demand, now time.Time) Gran
 	if m == nil {
 		return Grant{Pods: d.Want}
 	}
-	before, delay, decided := m.claim, m.delay, m.decided
+	before, delay, starved, decided := m.claim, m.delay, m.hunger.starved, m.decided
 	minTurn := a.minTurnFor(d.StartTime)
 	m.ask(d, minTurn, a.stretch(m), now)
-	if a.expectsRoom(m) {
-		m.claim.turn = inTurn // or it might lose its place just before it gets a node
-	}
+	a.noteHunger(m, d, now)
 	if !decided {
 		m.share = d.Has // so that after a restart, a tie goes to the pool that already has the pod
 	}
-	if a.makeRoom(m, now) || !decided || m.claim != before || m.delay != delay {
+	if !decided || m.claim != before || m.delay != delay || m.hunger.starved != starved {
 		as.divide(as.budgetOf[key], a)
 	}
 	return Grant{Pods: m.share, MinTurn: minTurn, Short: a.whyShort(m), Delay: a.whyDelayed(m), Overdue: m.delay.turns > 0 && m.waitsForPlace()}

@@ -12,7 +12,7 @@
 // A share only caps the scaling decision of a pool, which then retires its surplus workers as usual. The admission of pods
 // alone enforces the limit, so a wrong share cannot exceed it.
 //
-// The nodes may have less than the limit. If that leaves a pool without a worker, a clearing lowers other shares for a while.
+// The nodes may have less than the limit. The package room then makes room, and goes by each pool's Seat.
 //
 // The package has no client and no clock, so the operator and the local mode both use it.
 package workerbudget

@@ -21,7 +21,8 @@ func (a *account) fault(m *member) (reason, message string) {
 		return "", ""
 	case m.size == 0:
 		return v1alpha1.ReasonResourceNotRequested, fmt.Sprintf(
-			"the pods of pool %s request no %s, which WorkerBudget %s counts: add it to the resources of the container worker", m.name, a.unit.resource, a.name)
+			"the pods of pool %s request no %s, which WorkerBudget %s counts: add it to the resources of the container worker. "+
+				"If the pods get it from a ResourceClaim or a LimitRange, set the budget's resource to pods", m.name, a.unit.resource, a.name)
 	default:
 		return v1alpha1.ReasonPodExceedsBudget, fmt.Sprintf("one pod of pool %s requests %s %s, but the limit of WorkerBudget %s is %s",
 			m.name, a.unit.quantity(m.size), a.unit.resource, a.name, a.unit.quantity(a.limit))
@@ -56,6 +57,12 @@ func (a *account) ready() metav1.Condition {
 			c.Message += ", which leaves no place for " + excluded
 		}
 		return c
+	}
+	for _, m := range a.members {
+		if c.Message = a.whyStarved(m); c.Message != "" {
+			c.Reason = v1alpha1.ReasonStarved
+			return c
+		}
 	}
 	c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonReady, "the operator divides the limit among the pools"
 	if len(a.members) == 0 {
@@ -96,11 +103,9 @@ func (a *account) whyShort(m *member) string {
 	allows := fmt.Sprintf("WorkerBudget %s allows %s", a.name, workers(m.share))
 	others := a.pools(func(other *member) bool { return other != m && a.granted(other) > 0 })
 	switch {
-	case a.clearing.holds(m, m.share):
-		return fmt.Sprintf("%s for now, because the nodes have no room for the first worker of pool %s.", allows, a.clearing.pool.name)
 	case others == "":
 		return fmt.Sprintf("%s within its limit of %s %s.", allows, a.unit.quantity(a.limit), a.unit.resource)
-	case m.trusted > 0 && m.share >= m.trusted:
+	case m.share >= m.trust.most:
 		return fmt.Sprintf("%s, because pods of this pool have failed to start or to work, and gives the rest to %s.", allows, others)
 	case m.share > 0 || m.claim.need == 0:
 		return fmt.Sprintf("%s, and gives the rest to %s.", allows, others)
@@ -109,6 +114,19 @@ func (a *account) whyShort(m *member) string {
 	default:
 		return fmt.Sprintf("The pool waits for its turn in WorkerBudget %s, after %s.", a.name, others)
 	}
+}
+
+// whyStarved says what a starved pool waits for, or "".
+func (a *account) whyStarved(m *member) string {
+	if !m.hunger.starved || m.Frozen {
+		return ""
+	}
+	waits := fmt.Sprintf("pool %s has had jobs and no worker for over ten minutes", m.name)
+	holders := a.pools(func(other *member) bool { return other != m && other.used > 0 })
+	if holders == "" || m.used > 0 || m.share > 0 && a.admits(m, m.size, a.balance()) {
+		return fmt.Sprintf("%s, although it has a place in WorkerBudget %s", waits, a.name)
+	}
+	return fmt.Sprintf("%s, because WorkerBudget %s is taken by %s", waits, a.name, holders)
 }
 
 // whyDelayed says whose pods have to end before a pool can use its share, or "".

@@ -1,8 +1,6 @@
 package workerbudget
 
 import (
-	"cmp"
-	"math"
 	"slices"
 	"time"
 
@@ -23,6 +21,14 @@ type Pool struct {
 	Pod, Used corev1.ResourceList
 	// Frozen: no decisions are made for the pool, because it is invalid or deleted. Its pods still count.
 	Frozen bool
+	// Revision names its template. With another one, the failures of its pods are forgotten.
+	Revision string
+	// Abandoned is true if its producer has been down for so long that workers without a job give way.
+	Abandoned bool
+	// ExpectsRoom is true while room is made for its first pod, on the nodes or in a quota.
+	ExpectsRoom bool
+	// WasStarved is true if its status says so, which may be from before a restart.
+	WasStarved bool
 }
 
 // Demand is what a pool would do without its budget. All counts are pods.
@@ -39,9 +45,8 @@ type Demand struct {
 	// Broken counts the pods of Has that cannot start or do not work. Refused is true if the API server refuses more.
 	Broken  int
 	Refused bool
-	// Unscheduled and Starting are parts of Has. NoRoom is true if a pod has no node because other pods hold what it needs.
-	Unscheduled, Starting int
-	NoRoom                bool
+	// Unscheduled counts the pods of Has without a node.
+	Unscheduled int
 	// Silent: the producer does not say which workers have jobs.
 	Silent bool
 	// StartTime is how long a pod takes to become ready. JobTime is how long a job takes on average. LastArrival is
@@ -61,13 +66,16 @@ type member struct {
 	share    int
 	standing Standing
 
-	jobTime time.Duration
-	delay   delay
-	seating seating
+	jobTime, startTime, minTurn time.Duration
 
-	flow    flow
-	tenure  tenure
-	trusted int // while pods fail, the most pods that the pool may claim; otherwise 0
+	placed      int  // the pods of the claim that have a node
+	awaitedNode bool // it has had only pending pods for long
+	delay       delay
+	hunger      hunger
+
+	flow   flow
+	tenure tenure
+	trust  trust
 }
 
 // tenure is the history of a pool's first place.
@@ -81,7 +89,7 @@ type tenure struct {
 // ask sets the claim from a demand. A ready worker keeps its place for minTurn. The turn of the pool is longer by the
 // factor stretch.
 func (m *member) ask(d *Demand, minTurn time.Duration, stretch float64, now time.Time) {
-	most := m.trust(d)
+	most := m.trust.advance(d, m.ExpectsRoom, now)
 	if d.Silent { // the pool must not grow, because only its producer could retire the new workers
 		most = min(most, max(d.Has, d.Min, m.share))
 	}
@@ -95,32 +103,25 @@ func (m *member) ask(d *Demand, minTurn time.Duration, stretch float64, now time
 			c.young++
 		}
 	}
-	if !m.seating.since.IsZero() && d.Has > d.Unscheduled { // the wait for a node was no part of its turn
+	if d.Silent && m.Abandoned {
+		c = claim{has: d.Has, want: c.want}
+	}
+	if m.placed = d.Has - d.Unscheduled; m.awaitedNode && m.placed > 0 { // the wait for a node was no part of its turn
 		m.tenure = tenure{}
 	}
-	m.seating.advance(d, now)
+	m.awaitedNode = m.placed == 0 && d.Need > 0 && (m.awaitedNode || d.Broken > 0)
 	m.tenure.advance(d, m.share > 0 && m.standing.Open, now)
 	c.turn, c.since = m.tenure.turn(d, time.Duration(stretch*float64(minTurn)), now)
-	m.claim, m.decided, m.jobTime = c, true, d.JobTime
+	if m.ExpectsRoom && m.placed == 0 && m.share > 0 {
+		c.turn = inTurn // or it might lose its place just before it gets a node
+	}
+	m.claim, m.decided, m.jobTime, m.startTime, m.minTurn = c, true, d.JobTime, d.StartTime, minTurn
 	m.delay.advance(m.waitsForPlace(), minTurn, now)
 }
 
 // waitsForPlace reports whether pods of other pools keep the pool from using its share.
 func (m *member) waitsForPlace() bool {
 	return m.share > m.claim.has && !m.standing.Open && !m.standing.Full
-}
-
-// trust returns the most pods that the pool may claim against other pools. After a failure, that is the working pods
-// plus one, until that many are ready. The bound stays when the failed pods are gone, because their replacements look
-// healthy at first.
-func (m *member) trust(d *Demand) int {
-	if len(d.Ready) >= m.trusted {
-		m.trusted = 0
-	}
-	if d.Broken > 0 || d.Refused {
-		m.trusted = min(cmp.Or(m.trusted, math.MaxInt), d.Has-d.Broken+1)
-	}
-	return cmp.Or(m.trusted, math.MaxInt)
 }
 
 func (t *tenure) advance(d *Demand, offered bool, now time.Time) {

@@ -14,9 +14,8 @@ import (
 // closedPortTimeout is how long the port of a handler that was available may stay closed before the agent exits.
 const closedPortTimeout = time.Minute
 
-// watchdog ends an agent whose handler has closed its port and does not open it again. The operator
-// never replaces a pod that was ready, because it may be running jobs. After a restart of the agent,
-// the pod's startup deadline applies again.
+// watchdog ends an agent whose handler has closed its port and does not open it again. A restart may cure that within a
+// minute. The operator replaces an unready pod only after its startup deadline, and one at a time.
 type watchdog struct {
 	clock   clock.PassiveClock
 	exit    func(cause error)

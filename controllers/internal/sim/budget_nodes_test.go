@@ -124,7 +124,7 @@ func TestPoolThatLosesItsNodeGetsRoomForALargePod(t *testing.T) {
 		w.run(40 * time.Second)
 		w.restartOperator()
 		w.reach(2*time.Minute, 1, 1)
-		require.Contains(w.t, strings.Join(w.log, "\n"), "(WorkerBudget gpus allows fewer workers)")
+		require.Contains(w.t, strings.Join(w.log, "\n"), "(pool image needs its room)")
 	})
 }
 
@@ -152,26 +152,28 @@ func TestPoolsTakeTurnsOnFewerGPUsThanPools(t *testing.T) {
 
 func TestRoomThatIsOfNoUseCostsOneWorkerNowAndThen(t *testing.T) {
 	crowd(t, 3, func(w *world) {
+		w.blind = true
 		w.change(chat, atMost(3))
 		w.setGPUs(3, 1, 0)
 		w.addModel(video, inNoBudget, on("b"), atLeast(1))
 		w.addModel(image, on("b"), atMost(1)).backlog(20 * time.Second)
 		w.run(30 * time.Second)
 		short := 0
-		for range 15 * 60 {
+		for range 9 * 60 {
 			w.run(time.Second)
 			ready := len(w.workers(chat, (*pod).ready))
 			require.GreaterOrEqual(w.t, ready, 2)
 			require.NotEmpty(w.t, w.workers(image, (*pod).pending))
 			short += 3 - ready
 		}
-		require.InDelta(w.t, 2*60, short, 30, "seconds without the third worker, in two attempts")
+		require.InDelta(w.t, 2*22, short, 10, "seconds without the third worker, in two attempts")
 	})
 }
 
 func TestNoRoomIsMadeInVain(t *testing.T) {
 	for name, c := range map[string]struct{ chat, image poolEdit }{
 		"the selector matches no node": {atLeast(0), on("none")},
+		"the pod needs another node":   {on("a"), on("b")},
 		"the workers are a minimum":    {atLeast(2), atLeast(0)},
 	} {
 		t.Run(name, func(t *testing.T) {

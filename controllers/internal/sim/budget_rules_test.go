@@ -20,8 +20,8 @@ type books struct {
 	limits   map[string][]limitChange // by budget
 	members  map[string]membership    // by pool, also of deleted ones
 	heldBack map[string]time.Time     // by budget: since when a place has been of use to a pool that does not get it
-	starved  map[string]time.Time     // by pool: since when it has had jobs and no pod
-	// patience is the longest that a pool may have jobs and no pod. Zero turns that rule off.
+	starved  map[string]time.Time     // by pool: since when it has had jobs and has finished none
+	// patience is the longest that a pool may have jobs and finish none. Zero turns that rule off.
 	patience time.Duration
 }
 
@@ -126,7 +126,7 @@ func (w *world) checkHeldBack(budget string) {
 			hungry = pool
 		}
 	}
-	if hungry == nil || w.limit(budget)-w.taken(budget)+idle < largest || w.disturbed(budget) || w.awaitsGPUs(budget) {
+	if hungry == nil || w.limit(budget)-w.taken(budget)+idle < largest || w.disturbed(budget) || w.awaitsGPUs(budget) || w.counted() >= w.quota {
 		delete(w.heldBack, budget)
 		return
 	}
@@ -160,7 +160,7 @@ func (w *world) disturbed(budget string) bool {
 	})
 }
 
-// checkStarved requires that each pool with jobs gets its turn, unless the minimums of the others leave no room.
+// checkStarved requires that each pool with jobs finishes one, unless the minimums of the others leave no room.
 func (w *world) checkStarved(budget string) {
 	room, pools := w.limit(budget), w.poolsIn(budget)
 	for _, pool := range pools {
@@ -171,12 +171,12 @@ func (w *world) checkStarved(budget string) {
 	}
 	for _, pool := range pools {
 		switch since, waits := w.starved[pool.Name]; {
-		case w.patience == 0 || gpusOf(&pool.Spec.Template.Spec) > room || len(w.workers(pool.Name, anyPod)) > 0 || !w.asks(pool):
+		case w.patience == 0 || gpusOf(&pool.Spec.Template.Spec) > room || !w.asks(pool):
 			delete(w.starved, pool.Name)
 		case !waits:
 			w.starved[pool.Name] = time.Now()
 		case time.Since(since) > w.patience:
-			w.violated("each pool gets its turn", "pool %s has had jobs and no pod for %s", pool.Name, w.patience)
+			w.violated("each pool finishes jobs", "pool %s has finished none for %s", pool.Name, w.patience)
 		}
 	}
 }

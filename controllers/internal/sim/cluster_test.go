@@ -45,12 +45,14 @@ func faultOf(spec *corev1.PodSpec) fault {
 }
 
 type node struct {
-	name   string
-	room   int // in workers
-	gpus   int
-	fault  fault
-	state  nodes.State
-	lostAt time.Time // when it became unreachable
+	name    string
+	room    int       // in workers, beside foreign
+	foreign int       // the room of pods that the operator does not see
+	usedAt  time.Time // when a node of the cloud last had a pod; zero for other nodes
+	gpus    int
+	fault   fault
+	state   nodes.State
+	lostAt  time.Time // when it became unreachable
 }
 
 // pod is a pod, and what only its kubelet and its program know.
@@ -122,7 +124,7 @@ func (w *world) createPod(object *corev1.Pod) error {
 	p := &pod{Pod: object.DeepCopy(), sickness: healthy, producer: w.producerNamed(object.Labels[v1alpha1.LabelProducer])}
 	w.pods = append(w.pods, p)
 	w.checkCreate(p)
-	w.after(50*time.Millisecond, w.schedule)
+	w.after(50*time.Millisecond, func() { w.place(func(other *pod) bool { return other == p || w.backoff == 0 }) })
 	w.after(100*time.Millisecond, w.collectGarbage) // the cache may still show a deleted pool
 	return nil
 }
@@ -166,10 +168,19 @@ func (w *world) used(n *node) (pods int) {
 	return pods
 }
 
-// schedule places the pods without a node, the oldest first. So a producer's new pod loses against pending workers.
+// schedule tries all pods without a node, after the scheduler's backoff. A new pod is tried at once, and so can overtake them.
 func (w *world) schedule() {
+	if w.backoff == 0 {
+		w.place(anyPod)
+	} else {
+		w.after(w.backoff, func() { w.place(anyPod) })
+	}
+}
+
+// place gives nodes to pods, the oldest first. So a producer's new pod loses against pending workers.
+func (w *world) place(tries func(*pod) bool) {
 	for _, p := range w.pods {
-		if p.node != nil {
+		if p.node != nil || !tries(p) {
 			continue
 		}
 		if p.node = w.nodeFor(p); p.node != nil {
@@ -223,6 +234,7 @@ func (w *world) nodeFor(p *pod) (best *node) {
 
 func (w *world) bind(p *pod) {
 	w.logf("pod %s gets node %s", p.Name, p.node.name)
+	w.placedAt = time.Now()
 	w.update(p, func(o *corev1.Pod) {
 		o.Spec.NodeName = p.node.name
 		setCondition(o, corev1.PodScheduled, true, "", "")
@@ -384,22 +396,6 @@ func (w *world) setNode(n *node, state nodes.State) {
 		w.operator.pooling.AddAfter(request(p.Labels[v1alpha1.LabelPool]), 0)
 	}
 }
-
-// nodeWatch is the operator's view of the nodes.
-type nodeWatch struct {
-	w *world
-}
-
-func (nw nodeWatch) StateOf(o *corev1.Pod) nodes.State {
-	for _, n := range nw.w.nodes {
-		if n.name == o.Spec.NodeName {
-			return n.state
-		}
-	}
-	return nodes.Usable
-}
-
-func (nodeWatch) Admits(string, *corev1.Pod) bool { return true }
 
 // sicken gives a ready worker a fault of its own.
 func (w *world) sicken(p *pod, f fault) {

@@ -166,9 +166,14 @@ func (pr *producer) startProducer(p *pod) {
 
 // restartProducer deletes the producer's pod. Workers go on with their jobs, and are not ready until it is back.
 func (pr *producer) restartProducer() {
-	if pr.active == nil {
-		return
+	if pr.active != nil {
+		pr.takeDown()
+		pr.w.after(2*time.Second, pr.createProducer)
 	}
+}
+
+// takeDown ends the producer's pod, and no other one works, as with a wrong image.
+func (pr *producer) takeDown() {
 	pr.w.deletePod(pr.active)
 	pr.active = nil
 	pr.reportProducer(v1alpha1.ReasonPodNotReady, "the producer has no ready pod")
@@ -178,7 +183,6 @@ func (pr *producer) restartProducer() {
 			pr.w.kubelet(p, 2*time.Second, func(p *pod) { pr.w.setReady(p, false) })
 		}
 	}
-	pr.w.after(2*time.Second, pr.createProducer)
 }
 
 func (pr *producer) register(p *pod) {
@@ -275,6 +279,7 @@ func (pr *producer) finish(p *pod, j *job) {
 	pr.done++
 	pr.countConfirmed(p, j)
 	pr.busyAt = time.Now()
+	delete(pr.w.starved, p.Labels[v1alpha1.LabelPool])
 	p.finished++
 	pr.worked += j.length
 	pr.dispatch()

@@ -18,11 +18,12 @@ const noticeTime = 20 * time.Second
 
 // record is what the rules remember.
 type record struct {
-	created, deleted []podEvent
-	proven           map[string]bool      // revisions and images of which a pod was ready
-	broken           map[string]bool      // rules
-	served           map[string]bool      // pools that had a ready pod
-	troubled         map[string]time.Time // when each pool last had a reason not to be Ready
+	created, deleted    []podEvent
+	proven              map[string]bool      // revisions and images of which a pod was ready
+	broken              map[string]bool      // rules
+	served              map[string]bool      // pools that had a ready pod
+	placedAt, yieldedAt time.Time            // when a pod last got a node, and when one was last deleted for another's room
+	troubled            map[string]time.Time // when each pool last had a reason not to be Ready
 }
 
 type podEvent struct {
@@ -115,6 +116,25 @@ func (w *world) checkDelete(p *pod) {
 	}
 }
 
+// checkRoomIsUsed requires that a pod gets a node soon after another was deleted for it, if the operator could know what
+// that takes. In an outage, it also deletes the workers that are of no use.
+func (w *world) checkRoomIsUsed() {
+	at := time.Now()
+	w.yieldedAt = at
+	misled := func() bool {
+		return w.blind || w.lag > time.Second || w.operator.started.After(at) ||
+			slices.ContainsFunc(w.nodes, func(n *node) bool { return n.foreign > 0 }) ||
+			slices.ContainsFunc(w.producers, func(pr *producer) bool { return pr.pinned || pr.active == nil || pr.silent })
+	}
+	if !misled() {
+		w.after(30*time.Second+w.stopTime, func() {
+			if w.placedAt.Before(at) && !misled() {
+				w.violated("a pod is deleted for another only if that one then starts", "none has got a node")
+			}
+		})
+	}
+}
+
 func (w *world) checkStatus(before, pool *v1alpha1.WorkerPool) {
 	if revision := pool.Status.CurrentRevision; revision != "" && !w.proven[revision] {
 		w.violated("a template is rolled out only when a pod of it was ready", "pool %s has the revision %s", pool.Name, revision)
@@ -125,7 +145,11 @@ func (w *world) checkStatus(before, pool *v1alpha1.WorkerPool) {
 	}
 	w.noteTrouble()
 	turnsFalse := was.Status == metav1.ConditionTrue && is.Status != was.Status
-	if turnsFalse && pool.Spec.Autoscaling != nil && time.Since(w.troubled[pool.Name]) > noticeTime {
+	if is.Reason == v1alpha1.ReasonStarved {
+		if len(w.workers(pool.Name, (*pod).ready)) > 0 && turnsFalse {
+			w.violated("a pool with a worker is not starved", "pool %s: %s", pool.Name, is.Message)
+		}
+	} else if turnsFalse && pool.Spec.Autoscaling != nil && time.Since(w.troubled[pool.Name]) > noticeTime {
 		w.violated("Ready does not follow the load", "pool %s: %s: %s", pool.Name, is.Reason, is.Message)
 	}
 }
@@ -139,6 +163,7 @@ func readyCondition(pool *v1alpha1.WorkerPool) metav1.Condition {
 
 // noteTrouble notes the pools that have a reason not to be Ready. A lack of room for their load is none.
 func (w *world) noteTrouble() {
+	takesJobs := func(p *pod) bool { return p.ready() && !p.retired }
 	for _, pool := range w.pools() {
 		image := imageOf(pool)
 		odd := w.workers(pool.Name, func(p *pod) bool {
@@ -146,7 +171,7 @@ func (w *world) noteTrouble() {
 		})
 		works := w.proven[pool.Name+" "+image]
 		waits := w.workers(pool.Name, func(p *pod) bool { return !works && time.Since(p.CreationTimestamp.Time) > time.Minute })
-		if pr := w.producerOf(pool); pr.active == nil || pr.silent || pr.outage || w.faultyBudget(pool) || len(odd)+len(waits) > 0 || len(w.workers(pool.Name, (*pod).ready)) < least(pool) ||
+		if pr := w.producerOf(pool); pr.active == nil || pr.silent || pr.outage || w.faultyBudget(pool) || len(odd)+len(waits) > 0 || len(w.workers(pool.Name, takesJobs)) < least(pool) ||
 			!works && (faultOf(&pool.Spec.Template.Spec) != healthy || len(w.pods) >= w.quota) {
 			w.troubled[pool.Name] = time.Now()
 		}

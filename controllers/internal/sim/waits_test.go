@@ -17,6 +17,9 @@ import (
 // reaction is the time from a job's wait to a new container: the next snapshot, the decision, the scheduler and the kubelet.
 const reaction = 3 * time.Second
 
+// keepsRoomFor is how long pools may create no pods after one was deleted for a producer's rollout.
+const keepsRoomFor = 90 * time.Second
+
 // waits is what the rule for a producer's waiting jobs remembers.
 type waits struct {
 	hindered time.Time // when more pods last could not have helped
@@ -44,7 +47,7 @@ func (pr *producer) describeWaits(s *control.State) {
 }
 
 // checkWaits requires that no job waits for longer than the target and a pod's start, while the pools can grow and their
-// pods work. Half of a job's lifetime is its target, if that is shorter.
+// pods work. In a cloud, one node's arrival is part of that start. Half of a job's lifetime is its target, if that is shorter.
 func (pr *producer) checkWaits() {
 	if len(pr.waiting) == 0 {
 		return
@@ -54,12 +57,16 @@ func (pr *producer) checkWaits() {
 		pr.hindered = time.Now()
 		return
 	}
+	start := pr.w.startTime + reaction
+	if len(pr.w.sizes) > 0 {
+		start += pr.w.arrival + cloudPoll + pr.w.backoff
+	}
 	for _, j := range pr.waiting {
 		bound := target
 		if j.lifetime > 0 {
 			bound = min(bound, j.lifetime/2)
 		}
-		if waited := min(time.Since(j.queued), time.Since(pr.hindered)); waited > bound+pr.w.startTime+reaction {
+		if waited := min(time.Since(j.queued), time.Since(pr.hindered)); waited > bound+start {
 			pr.w.violated("no job waits for longer than the target and a pod's start", "a job of %s has waited for %s", j.length, waited)
 		}
 	}
@@ -69,10 +76,10 @@ func (pr *producer) checkWaits() {
 func (pr *producer) target() (longest time.Duration, grows bool) {
 	w := pr.w
 	odd := func(p *pod) bool {
-		return !p.isProducer() && (p.failed || p.node == nil || p.node.fault != healthy || p.wasReady && !p.registered)
+		return !p.isProducer() && (p.failed || p.node == nil && len(w.sizes) == 0 || p.node != nil && p.node.fault != healthy || p.wasReady && !p.registered)
 	}
 	if pr.active == nil || pr.silent || w.lag > time.Second || w.counted() >= w.quota || len(w.banned) > 0 ||
-		time.Since(w.operator.started) < reaction || slices.ContainsFunc(pr.pods(), odd) {
+		time.Since(w.operator.started) < reaction || time.Since(w.yieldedAt) < keepsRoomFor || slices.ContainsFunc(pr.pods(), odd) {
 		return 0, false
 	}
 	for _, pool := range w.pools() {

@@ -33,6 +33,7 @@ type world struct {
 	store
 	record
 	books
+	cloud
 	*producer // the first one, which is all that most tests need
 	producers []*producer
 
@@ -46,6 +47,8 @@ type world struct {
 	quota        int              // in pods
 	startTime    time.Duration    // of a worker, from the start of its container until it registers
 	stopTime     time.Duration    // that a deleted pod needs beyond a second
+	backoff      time.Duration    // of the scheduler, for a pod that has found no node
+	blind        bool             // the operator does not know the sizes and labels of the nodes
 	banned       map[string]bool  // images that a policy refuses, although they may have worked
 	spoiled      map[string]fault // images that have worked, and have this fault now
 	bansAffinity bool             // a policy refuses pods that have one
@@ -293,4 +296,7 @@ type recorder struct{ w *world }
 
 func (r recorder) Eventf(regarding, _ runtime.Object, _, reason, _, note string, args ...any) {
 	r.w.logf("event of %s: %s: %s", regarding.(client.Object).GetName(), reason, fmt.Sprintf(note, args...))
+	if strings.Contains(fmt.Sprintf(note, args...), "needs its room") {
+		r.w.checkRoomIsUsed()
+	}
 }

@@ -51,7 +51,7 @@ type ProducerConfig struct {
 	// MaxAttempts is the number of charged attempts after which a job becomes a dead letter. With 0 there is no limit.
 	MaxAttempts int
 	// FirstBackoff is how long a job waits after its first charged attempt. The backoff doubles with each further
-	// attempt, at most 16 times, and never exceeds LastBackoff. The defaults are one second and one minute.
+	// attempt, and never exceeds LastBackoff. The defaults are one second and one minute.
 	FirstBackoff, LastBackoff time.Duration
 	// JobTimeout bounds each attempt of a job that has no time-out of its own. Zero means no time-out, and is omitted
 	// from the JSON for the same reason as Announces.
