@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/internal/room"
 	"github.com/workpull/operator/internal/workerbudget"
 )
@@ -86,7 +87,8 @@ func (s *state) tenants() []room.Worker {
 		t := room.Worker{Pod: w.pod, Ending: freesRoom(w.pod, s.now)}
 		t.Empty = t.Ending || w.present() && (s.order.Delete[uid] || s.cannotHoldJob(w) || s.yield.jobless.ever(uid))
 		t.CanLeave = t.Empty || w.present() && s.producerAnswers()
-		t.Dispensable = !w.present() || w.broken() || w.blocked || s.order.Leaving[uid] || s.order.Delete[uid] || w.class == unscheduled && served
+		t.Dispensable = !w.present() || s.expectedPhase(w) == scaling.Failing || s.abandoned() || s.order.Leaving[uid] || s.order.Delete[uid] ||
+			w.class == unscheduled && served
 		served = served || w.class == unscheduled
 		if !t.Empty {
 			t.Remaining = s.remaining(w)

@@ -44,6 +44,7 @@ type clearing struct {
 	had   int     // the workers of a claiming pool
 
 	began, due time.Time // no worker is chosen before due
+	lapses     time.Time // while a pool has no waiting pod, none is chosen after this time
 	pause      time.Duration
 	expects    bool
 
@@ -144,7 +145,8 @@ func (c *clearing) noteDepartures(s *survey) {
 // choose chooses workers and retires them. When they have no jobs, it holds the pools.
 func (c *clearing) choose(s *survey) {
 	early := s.now.Before(c.due) || !c.outage() && !c.claim.inQuota() && s.now.Sub(c.waitsSince()) < NodeAwaitedFor
-	if early {
+	// The chosen workers might keep the pool's next pod out of its budget.
+	if lapsed := c.pool != "" && c.owner.Claim == nil && s.now.After(c.lapses); early || lapsed {
 		c.choice, c.retired, c.expects = nil, nil, c.forFirstPod() && c.pause == 0
 		return
 	}

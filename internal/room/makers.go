@@ -188,6 +188,9 @@ func (n *namespace) noteClaims(r *report, now time.Time) {
 	case !r.Short, r.Claim == nil && (c == nil || r.working() > c.had):
 		delete(n.clearings, who)
 	case r.Claim == nil:
+		if c.owner.Claim != nil || c.owner.told.HeldFor != "" {
+			c.lapses = now.Add(slowPoll)
+		}
 		c.owner = r
 	case c == nil || c.claim.inQuota() != r.Claim.inQuota() || r.working() > c.had:
 		n.clearings[who] = newClearing(who, r.Claim, r, now)

@@ -179,3 +179,8 @@ func playSizes(t *testing.T, seed uint64) (log []string) {
 	})
 	return log
 }
+
+func TestSeedsThatFoundStarvedPools(t *testing.T) {
+	t.Run("a retired worker keeps the waiting pod out of the budget", func(t *testing.T) { playFewGPUs(t, 174) })
+	t.Run("a pod that waits for its producer is always in its turn", func(t *testing.T) { playSizes(t, 186) })
+}

@@ -126,7 +126,7 @@ func (w *world) checkHeldBack(budget string) {
 			hungry = pool
 		}
 	}
-	if hungry == nil || w.limit(budget)-w.taken(budget)+idle < largest || w.disturbed(budget) || w.awaitsGPUs(budget) || w.counted() >= w.quota {
+	if hungry == nil || w.limit(budget)-w.taken(budget)+idle < largest || w.disturbed(budget) || w.awaitsGPUs(budget) || w.quota < noQuota || w.freesRoom(hungry) {
 		delete(w.heldBack, budget)
 		return
 	}
@@ -136,6 +136,11 @@ func (w *world) checkHeldBack(budget string) {
 	} else if time.Since(since) >= time.Second+4*w.lag {
 		w.violated("a free or idle place is used within a second", "pool %s waits, and %d of %d GPUs are taken", hungry.Name, w.taken(budget), w.limit(budget))
 	}
+}
+
+// freesRoom reports whether a pool leaves room to another pod. Its status says so only if it has pods to create.
+func (w *world) freesRoom(pool *v1alpha1.WorkerPool) bool {
+	return isHeld(pool) || time.Since(w.yieldedAt) < 20*time.Second+w.stopTime
 }
 
 // idleGPUs is what the workers above the minimum request in a pool that has had no job for longer than a turn.

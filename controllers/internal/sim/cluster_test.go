@@ -123,7 +123,9 @@ func (w *world) createPod(object *corev1.Pod) error {
 	w.write(object, true)
 	p := &pod{Pod: object.DeepCopy(), sickness: healthy, producer: w.producerNamed(object.Labels[v1alpha1.LabelProducer])}
 	w.pods = append(w.pods, p)
-	w.checkCreate(p)
+	if w.checkCreate(p); w.quota < noQuota {
+		w.placedAt = time.Now()
+	}
 	w.after(50*time.Millisecond, func() { w.place(func(other *pod) bool { return other == p || w.backoff == 0 }) })
 	w.after(100*time.Millisecond, w.collectGarbage) // the cache may still show a deleted pool
 	return nil

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -22,7 +23,8 @@ type record struct {
 	proven              map[string]bool      // revisions and images of which a pod was ready
 	broken              map[string]bool      // rules
 	served              map[string]bool      // pools that had a ready pod
-	placedAt, yieldedAt time.Time            // when a pod last got a node, and when one was last deleted for another's room
+	placedAt, yieldedAt time.Time            // when a pod last got a node or a part of a quota, and when one was last deleted for another's room
+	held                map[string]time.Time // since when each pool has said that it creates no pod for another's sake
 	troubled            map[string]time.Time // when each pool last had a reason not to be Ready
 }
 
@@ -32,7 +34,8 @@ type podEvent struct {
 }
 
 func newRecord() record {
-	return record{broken: map[string]bool{}, proven: map[string]bool{}, served: map[string]bool{}, troubled: map[string]time.Time{}}
+	return record{broken: map[string]bool{}, proven: map[string]bool{}, served: map[string]bool{}, troubled: map[string]time.Time{},
+		held: map[string]time.Time{}}
 }
 
 func since(all []podEvent, start time.Time, pool string) []podEvent {
@@ -116,7 +119,7 @@ func (w *world) checkDelete(p *pod) {
 	}
 }
 
-// checkRoomIsUsed requires that a pod gets a node soon after another was deleted for it, if the operator could know what
+// checkRoomIsUsed requires that a pod gets its room soon after another was deleted for it, if the operator could know what
 // that takes. In an outage, it also deletes the workers that are of no use.
 func (w *world) checkRoomIsUsed() {
 	at := time.Now()
@@ -132,6 +135,24 @@ func (w *world) checkRoomIsUsed() {
 				w.violated("a pod is deleted for another only if that one then starts", "none has got a node")
 			}
 		})
+	}
+}
+
+func isHeld(pool *v1alpha1.WorkerPool) bool {
+	return slices.ContainsFunc(pool.Status.Conditions, func(c metav1.Condition) bool { return strings.Contains(c.Message, "no worker is created until") })
+}
+
+// checkHolds requires that a pool waits for another pod's room only briefly, unless a producer is down.
+func (w *world) checkHolds() {
+	down := slices.ContainsFunc(w.producers, func(pr *producer) bool { return pr.active == nil })
+	for _, pool := range w.pools() {
+		if since, was := w.held[pool.Name]; down || !isHeld(pool) {
+			delete(w.held, pool.Name)
+		} else if !was {
+			w.held[pool.Name] = time.Now()
+		} else if time.Since(since) > 2*time.Minute+10*w.lag {
+			w.violated("a pool is held back only while room is being freed", "pool %s", pool.Name)
+		}
 	}
 }
 

@@ -127,7 +127,7 @@ var disturbances = []func(*world, dice){
 		w.schedule()
 	},
 	func(w *world, d dice) {
-		w.quota = pick(d, 2, 3, 5, 1000)
+		w.quota = pick(d, 2, 3, 5, noQuota)
 		w.logf("quota: %d pods", w.quota)
 	},
 	func(w *world, d dice) {

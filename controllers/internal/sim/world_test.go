@@ -27,6 +27,9 @@ import (
 
 const namespace, producerName = "shop", "jobs"
 
+// noQuota is a number of pods that no run reaches.
+const noQuota = 1000
+
 // world is a cluster with Producers, their pools and the operator.
 type world struct {
 	loop
@@ -59,7 +62,7 @@ type world struct {
 func play(t *testing.T, room int, test func(w *world)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, began: time.Now(), quota: 1000, startTime: 2 * time.Second, record: newRecord(), books: newBooks(), banned: map[string]bool{}}
+		w := &world{t: t, began: time.Now(), quota: noQuota, startTime: 2 * time.Second, record: newRecord(), books: newBooks(), banned: map[string]bool{}}
 		w.live, w.cached, w.lag = objects{}, objects{}, 10*time.Millisecond
 		for _, name := range []string{"a", "b", "c"} {
 			w.nodes = append(w.nodes, &node{name: name, room: room, gpus: 1000, fault: healthy})
@@ -67,7 +70,7 @@ func play(t *testing.T, room int, test func(w *world)) {
 		w.restartOperator()
 		w.producer = w.addProducer(producerName)
 		w.every(time.Second, func() bool { w.checkPlaces(); return true })
-		w.every(5*time.Second, func() bool { w.noteTrouble(); return true })
+		w.every(5*time.Second, func() bool { w.noteTrouble(); w.checkHolds(); return true })
 		defer func() {
 			w.operator.stop()
 			if t.Failed() || *verbose {
