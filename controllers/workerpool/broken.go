@@ -6,30 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podstate"
 )
-
-// replaceBroken deletes pods that do no work, so that scaleUp makes others in their place. Those on an ending or
-// unreachable node go at once, and so do those of an older template that is not created again. The others go when the
-// backoff is over. Until then they count, so that a template that crashes does not multiply pods.
-func (p *plan) replaceBroken(s state, workers []worker) (rest []worker) {
-	for _, w := range workers {
-		atOnce := w.outdated && !s.fallsBack() || w.node >= nodes.Ending
-		if !s.needsReplacement(w) || !s.producer || !atOnce && s.now.Before(s.backoffOf(w).until) {
-			rest = append(rest, w)
-			continue
-		}
-		why := becauseBroken
-		if w.class == unscheduled {
-			why = becauseAvoids
-		}
-		p.delete = append(p.delete, departure{w, why})
-		p.replaced = p.replaced || !atOnce && !w.outdated
-		p.replacedOlder = p.replacedOlder || !atOnce && w.outdated
-	}
-	return rest
-}
 
 // backoffOf returns the backoff of a pod's template. A template that fails must not delay the last good one.
 func (s *state) backoffOf(w worker) backoff {
@@ -44,8 +22,7 @@ func (s *state) needsReplacement(w worker) bool {
 	if s.lastGoodLacksRoom && !w.outdated && w.class != finished {
 		return false // an older pod would get its room
 	}
-	at := s.movesAt(w)
-	return w.broken() && !s.busyThoughOverdue(w) || !at.IsZero() && !s.now.Before(at)
+	return w.broken() && !s.busyThoughOverdue(w) || s.reached(s.movesAt(w))
 }
 
 // busyThoughOverdue reports whether a worker has a job although a probe of the user fails.
@@ -54,10 +31,7 @@ func (s *state) busyThoughOverdue(w worker) bool {
 }
 
 // overstays reports whether a worker has not been ready for too long.
-func (s *state) overstays(w worker) bool {
-	at := s.recoverBy(w)
-	return !at.IsZero() && !s.now.Before(at)
-}
+func (s *state) overstays(w worker) bool { return s.reached(s.recoverBy(w)) }
 
 // nextOverstayer returns the pod to retire because it has not been ready for too long, or "". It has no job. All workers
 // may share the cause, such as a database that is down. So one is replaced, and the next only when no new pod is unready.

@@ -54,7 +54,7 @@ func (r *Reconciler) accounts() *workerbudget.Accounts {
 
 // observeBudget tells the pool's budget what its pods request, and reads what the budget allows. While the cache lags
 // behind our own writes, the budget keeps its earlier count, which includes the pods that it has admitted since.
-func (r *Reconciler) observeBudget(ctx context.Context, s *state, book *ledger) error {
+func (r *Reconciler) observeBudget(ctx context.Context, s *state) error {
 	accounts, key, ref := r.accounts(), client.ObjectKeyFromObject(s.pool), s.pool.Spec.Budget
 	switch {
 	case accounts == nil:
@@ -76,18 +76,17 @@ func (r *Reconciler) observeBudget(ctx context.Context, s *state, book *ledger) 
 	ready := meta.FindStatusCondition(s.pool.Status.Conditions, v1alpha1.ConditionReady)
 	pool.Revision, pool.Abandoned, pool.ExpectsRoom = s.specRevision, s.abandoned(), r.rooms.Order(key).Expects
 	pool.WasStarved = ready != nil && ready.Reason == v1alpha1.ReasonStarved
-	book.lostPods = book.lostPods.advance(s)
-	s.lostPods = book.lostPods
+	s.lostPods = s.lostPods.advance(s)
 	for _, w := range s.workers {
-		if holdsPlace(w.pod, s.lostPods[w.pod.UID], s.now) {
+		if !podstate.Ended(w.pod) && !s.reached(placeKeptUntil(w.pod, s.lostPods[w.pod.UID])) {
 			workerbudget.Add(pool.Used, workerbudget.Requests(w.pod))
 		}
-		if book.podSize.revision != revision && w.pod.Labels[v1alpha1.LabelRevision] == revision {
-			book.podSize = sizeOf(w.pod)
+		if s.podSize.revision != revision && w.pod.Labels[v1alpha1.LabelRevision] == revision {
+			s.podSize = sizeOf(w.pod)
 		}
 	}
 	if !pool.Frozen {
-		pool.Pod = book.podSize.of(children.WorkerPod(template, 0, revision))
+		pool.Pod = s.podSize.of(children.WorkerPod(template, 0, revision))
 	}
 	s.budgeted, s.budget = true, accounts.Observe(key, pool)
 	return nil
@@ -109,7 +108,7 @@ func (r *Reconciler) usedByDeleted(ctx context.Context, key client.ObjectKey, pr
 	used := corev1.ResourceList{}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
-		if owner := metav1.GetControllerOfNoCopy(pod); owner != nil && owner.UID != present && holdsPlace(pod, time.Time{}, r.Clock.Now()) { // orphans belong to no pool
+		if owner := metav1.GetControllerOfNoCopy(pod); owner != nil && owner.UID != present && holdsPlace(pod, r.Clock.Now()) { // orphans belong to no pool
 			workerbudget.Add(used, workerbudget.Requests(pod))
 		}
 	}
@@ -130,13 +129,14 @@ func (last lostPods) advance(s *state) lostPods {
 	return next
 }
 
-// holdsPlace reports whether a pod counts in its budget. lostAt is zero unless its node is lost.
-func holdsPlace(pod *corev1.Pod, lostAt, now time.Time) bool {
-	until := placeKeptUntil(pod, lostAt)
+// holdsPlace reports whether the pod of a deleted pool counts in its budget.
+func holdsPlace(pod *corev1.Pod, now time.Time) bool {
+	until := placeKeptUntil(pod, time.Time{})
 	return !podstate.Ended(pod) && (until.IsZero() || now.Before(until))
 }
 
 // placeKeptUntil returns when a pod that Kubernetes may never report as ended stops counting. It is zero for other pods.
+// lostAt is zero unless its node is lost.
 func placeKeptUntil(pod *corev1.Pod, lostAt time.Time) time.Time {
 	switch end := pod.DeletionTimestamp; { // that is the end of its grace period
 	case end != nil && (lostAt.IsZero() || end.Time.Before(lostAt)):
@@ -172,11 +172,11 @@ func (r *Reconciler) leaveBudget(ctx context.Context, key client.ObjectKey) (tim
 }
 
 // createInBudget creates a pod if the pool's budget has a place for it. Otherwise it returns errNoPlace.
-func (r *Reconciler) createInBudget(ctx context.Context, s *state, book *ledger, pod *corev1.Pod, avoid []string) (*corev1.Pod, error) {
+func (r *Reconciler) createInBudget(ctx context.Context, s *state, pod *corev1.Pod, avoid []string) (*corev1.Pod, error) {
 	if !s.budgeted {
 		return r.createPod(ctx, pod, avoid)
 	}
-	key, taken := client.ObjectKeyFromObject(s.pool), book.podSize.of(pod)
+	key, taken := client.ObjectKeyFromObject(s.pool), s.podSize.of(pod)
 	if !r.accounts().Take(key, taken) {
 		return nil, errNoPlace
 	}
@@ -184,8 +184,8 @@ func (r *Reconciler) createInBudget(ctx context.Context, s *state, book *ledger,
 	created, err := r.createPod(ctx, pod, avoid)
 	switch {
 	case err == nil:
-		book.podSize = sizeOf(created)
-		r.accounts().Correct(key, taken, book.podSize.requests)
+		s.podSize = sizeOf(created)
+		r.accounts().Correct(key, taken, s.podSize.requests)
 	case apply.Refused(err): // after any other error the pod may exist, and the next observation tells
 		r.accounts().Correct(key, taken, nil)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/nodes"
 )
 
@@ -121,6 +122,7 @@ func isOutdated(pod *corev1.Pod) { pod.Labels[v1alpha1.LabelRevision] = "before"
 // testState is a settled state with a producer and these pods.
 func testState(pool *v1alpha1.WorkerPool, pods ...*corev1.Pod) state {
 	s := state{
+		history: &history{}, wake: new(time.Time),
 		now: t0, pool: pool, producer: true, producerSince: t0.Add(-24 * time.Hour), settled: true,
 		current: testRevision("now", 2), specRevision: "now",
 		stored: []*appsv1.ControllerRevision{testRevision("before", 1), testRevision("now", 2)},
@@ -130,6 +132,39 @@ func testState(pool *v1alpha1.WorkerPool, pods ...*corev1.Pod) state {
 	s.workers = workersOf(&s, pods)
 	s.template = s.templateAfter(v1alpha1.TemplateStatus{})
 	return s
+}
+
+// wakeOf returns when time alone has a pool reconciled again, or the zero time.
+func wakeOf(s state) time.Time {
+	s.wake = new(time.Time)
+	for _, w := range s.workers {
+		s.classify(&w)
+	}
+	viewFor(&s, int(s.desired()))
+	makePlan(s)
+	makeStatus(s, outcome{})
+	return *s.wake
+}
+
+func viewFor(s *state, desired int) elastic.Pool { return viewOf(s, s.rollOut(s.workers, desired)) }
+
+// remembering returns the next view of a state with a memory, which it updates.
+func remembering(s *state, m *memory, desired int) elastic.Pool {
+	s.memory = *m
+	defer func() { *m = s.memory }()
+	return s.nextView(desired)
+}
+
+func leavers(r rollout) map[types.UID]bool {
+	out := map[types.UID]bool{}
+	for uid := range r.leave {
+		out[uid] = true
+	}
+	return out
+}
+
+func toldToLeave(slot int) map[types.UID]reason {
+	return map[types.UID]reason{testPod(slot).UID: becauseOutdated}
 }
 
 func testRevision(hash string, number int64) *appsv1.ControllerRevision {

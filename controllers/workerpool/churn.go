@@ -28,7 +28,7 @@ func (c churn) advance(s *state) churn {
 	for _, w := range s.workers {
 		served[w.pod.UID] = w.serving()
 	}
-	return slices.DeleteFunc(slices.Clone(c), func(made creation) bool { return served[made.uid] || s.now.Sub(made.at) >= churnWindow })
+	return slices.DeleteFunc(slices.Clone(c), func(made creation) bool { return served[made.uid] || !s.within(made.at, churnWindow) })
 }
 
 // allowed returns how many pods the pool may create now. In each window it can fill twice, with a few pods to spare.

@@ -88,7 +88,7 @@ func TestWorkersLeaveTheirNodes(t *testing.T) {
 			}
 			s.workers = workersOf(&s, test.pods)
 			p := makePlan(s)
-			assert.Equal(t, uids(test.retire...), s.rollOut(s.workers, 2).leave)
+			assert.Equal(t, uids(test.retire...), leavers(s.rollOut(s.workers, 2)))
 			assert.Equal(t, test.create, p.create)
 			assert.ElementsMatch(t, test.delete, namesOf(p.delete))
 			assert.False(t, p.replaced, "no backoff begins")
@@ -120,7 +120,7 @@ func TestUncordonWithASilentProducerDeletesNoWorker(t *testing.T) {
 	s.asks, s.producerWaits = true, "it cannot be scheduled"
 	s.report = elastic.Report{Pods: map[types.UID]elastic.Activity{"uid-0": elastic.Busy}, Silent: true, Heard: t0.Add(-2 * time.Minute)}
 	for _, s.order = range []elastic.Order{{Leaving: uids(0)}, {Surplus: uids(0)}} {
-		s.nextView(&m, 1)
+		remembering(&s, &m, 1)
 		assert.Empty(t, namesOf(makePlan(s).delete))
 	}
 	*s.pool.Spec.Replicas = 0

@@ -89,7 +89,7 @@ func (r *Reconciler) announceWrites(pool *v1alpha1.WorkerPool, out outcome) {
 	}
 	byReason := map[string][]string{}
 	for _, d := range out.deleted {
-		byReason[d.why] = append(byReason[d.why], d.pod.Name)
+		byReason[d.why.text] = append(byReason[d.why.text], d.pod.Name)
 	}
 	for _, why := range slices.Sorted(maps.Keys(byReason)) {
 		apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerDeleted, "Delete", "deleted %s (%s)", listed(byReason[why]), why)

@@ -71,13 +71,13 @@ func (s *state) evictable(w worker) bool {
 		return true
 	default:
 		since, idle := s.marking.idleSince[w.pod.UID]
-		return idle && s.now.Sub(since) >= evictableAfter
+		return idle && !s.within(since, evictableAfter)
 	}
 }
 
 // planMarks finds the pods whose annotations are out of date. After a full batch, the next reconcile annotates the rest.
 func (p *plan) planMarks(s state, workers []worker) {
-	if s.now.Before(s.marking.retryAt) {
+	if s.before(s.marking.retryAt) {
 		return
 	}
 	for _, w := range workers {

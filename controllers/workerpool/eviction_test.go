@@ -44,12 +44,13 @@ func TestOnUpgradeFollowsTheJobs(t *testing.T) {
 			pod.Annotations = children.EvictionAnnotations(s.pool, pod.Annotations, m.evictable)
 		}
 		require.True(t, children.MarkedEvictable(pod, step.evictable), step.name)
-		require.Equal(t, step.wake, max(p.wake.Sub(s.now), 0), step.name)
+		require.Equal(t, step.wake, max(wakeOf(s).Sub(s.now), 0), step.name)
 	}
 }
 
 func TestFailedAnnotationIsTriedAgainWithoutAnEvent(t *testing.T) {
-	book := &ledger{verified: true, marking: marking{retryAt: t0.Add(markAgainAfter)}}
+	book := &ledger{verified: true}
+	book.marking.retryAt = t0.Add(markAgainAfter)
 	require.Equal(t, markAgainAfter, next(testState(testPool(0)), plan{}, outcome{}, book, 0))
 }
 

@@ -255,7 +255,7 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 			}
 		}
 		pod.Spec.ImagePullSecrets = slices.Clone(secrets)
-		created, err := r.createInBudget(ctx, &s, book, pod, avoid)
+		created, err := r.createInBudget(ctx, &s, pod, avoid)
 		if errors.Is(err, errNoPlace) {
 			return nil // the budget has the pool reconciled when there is one
 		}

@@ -27,13 +27,13 @@ func TestFailingReplacementKeepsTheTimeOfTheFirstFailure(t *testing.T) {
 		"the pool was empty":       {nil, t0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var s state
+			s := ordered(2)
 			for _, pods := range [][]*corev1.Pod{{testPod(0, isCrashing)}, c.between, {testPod(1, isCrashing, isNew)}} {
 				last := s.failing
 				s = ordered(2, pods...)
 				s.failing = last.advance(&s)
 			}
-			require.Equal(t, c.want, viewOf(&s, 2).Workers[0].Since)
+			require.Equal(t, c.want, viewFor(&s, 2).Workers[0].Since)
 		})
 	}
 }

@@ -124,7 +124,7 @@ func sidecars(s state) (reason, message string) {
 	if len(pods) == 0 {
 		last := meta.FindStatusCondition(s.pool.Status.Conditions, v1alpha1.ConditionReplicaFailure)
 		if last != nil && last.Reason == v1alpha1.ReasonSidecarFailed &&
-			slices.ContainsFunc(s.workers, func(w worker) bool { return w.steadyAt().After(s.now) }) {
+			slices.ContainsFunc(s.workers, func(w worker) bool { return s.before(w.steadyAt()) }) {
 			return last.Reason, last.Message
 		}
 		return "", ""

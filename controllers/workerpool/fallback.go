@@ -3,7 +3,6 @@ package workerpool
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -33,7 +32,7 @@ func (s *state) templateOfNewPods(lastGood bool) (*v1alpha1.WorkerPool, string) 
 // fallBack takes the place of rollOut while the template fails. Older workers do the jobs, and none is retired. One pod
 // keeps trying the template. It is the surge, or with maxSurge: 0 one of the desired workers.
 func (s *state) fallBack(workers []worker, desired int) rollout {
-	out := rollout{leave: map[types.UID]bool{}, extra: map[types.UID]bool{}}
+	out := rollout{leave: map[types.UID]reason{}, extra: map[types.UID]bool{}}
 	c := s.census(workers, desired, out.leave)
 	surges := s.limits(desired, false, false).surge > c.finishing || desired == 0 && s.triesTemplate()
 	places := desired
@@ -41,20 +40,22 @@ func (s *state) fallBack(workers []worker, desired int) rollout {
 		places++
 	}
 	// Pods that may yet get ready stay. Of those that fail, at most one does.
-	trials := podsThat(workers, func(w worker) bool { return w.present() && !w.outdated && !s.retired(w) && !out.leave[w.pod.UID] })
+	trials := podsThat(workers, func(w worker) bool {
+		return w.present() && !w.outdated && !s.retired(w) && out.leave[w.pod.UID] == stays
+	})
 	slices.SortFunc(trials, func(a, b worker) int { return leavesBefore(b, a) })
-	out.failed = podsThat(trials, s.useless)
-	trials = without(trials, out.failed)
+	failed := podsThat(trials, s.useless)
+	trials = without(trials, failed)
 
-	onlyPlace := desired > 0 && (places == 1 || s.holdsOnlyPlace(out.failed, c.older)) && !s.lastGoodForbidden()
-	tries := places > 0 && (!onlyPlace || s.now.Before(s.failing.since.Add(onlyPlaceFor)))
+	onlyPlace := desired > 0 && (places == 1 || s.holdsOnlyPlace(failed, c.older)) && !s.lastGoodForbidden()
+	tries := places > 0 && (!onlyPlace || s.within(s.failing.since, onlyPlaceFor))
 	if s.proof.failure != "" || s.proof.checks() {
-		tries = places > 0 && !onlyPlace && s.proof.retries(s.now)
+		tries = places > 0 && !onlyPlace && s.proof.retries(s)
 	}
-	if tries && len(trials) == 0 && len(out.failed) > 0 {
-		trials, out.failed = out.failed[:1], out.failed[1:]
+	if tries && len(trials) == 0 && len(failed) > 0 {
+		trials, failed = failed[:1], failed[1:]
 	}
-	if len(trials) > 0 && places > desired && (!s.proof.checks() || c.staying > desired) {
+	if out.failed = uidsOf(failed); len(trials) > 0 && places > desired && (!s.proof.checks() || c.staying > desired) {
 		out.extra[trials[0].pod.UID] = true
 	}
 	reserved := len(trials) + len(podsThat(workers, func(w worker) bool { return s.replacedForJobs(w) && !s.retired(w) }))
@@ -65,7 +66,7 @@ func (s *state) fallBack(workers []worker, desired int) rollout {
 
 	// Older pods come first. After one was refused, it is the turn of the template.
 	itsTurn := out.missing == 0 || out.missing > 0 && s.refusal != nil && s.refusal.lastGood
-	if tries && len(trials) == 0 && itsTurn && !s.now.Before(s.replace.until) {
+	if tries && len(trials) == 0 && itsTurn && !s.before(s.replace.until) {
 		out.missing, out.lastGood = 1, false
 	}
 	return out
@@ -82,7 +83,7 @@ func (s *state) replaceCanaries() {
 	canaries := podsThat(s.workers, func(w worker) bool { return w.present() && w.pod.Labels[v1alpha1.LabelRevision] != p.lastGood })
 	staying := podsThat(canaries, func(w worker) bool { return !s.report.Retired[w.pod.UID] })
 	switch {
-	case p.failure != "" && !p.retries(s.now):
+	case p.failure != "" && !p.retries(s):
 		for _, w := range canaries {
 			s.paused.replace(w, becauseFailsJobs)
 		}
@@ -135,19 +136,6 @@ func (s *state) lastGoodForbidden() bool {
 	return s.refusal != nil && s.refusal.lastGood && !s.refusal.quotaUsedUp()
 }
 
-// deleteFailed deletes the pods of a failing template that are not kept to try it. It returns the other pods, and whether
-// it has deleted any.
-func (p *plan) deleteFailed(s state, workers []worker, desired int) (rest []worker, deleted bool) {
-	if !s.fallsBack() {
-		return workers, false
-	}
-	failed := s.fallBack(workers, desired).failed
-	for _, w := range failed {
-		p.delete, p.replaced = append(p.delete, departure{w, becauseBroken}), true
-	}
-	return without(workers, failed), len(failed) > 0
-}
-
 // useless reports whether a pod finds no node, cannot start or is broken, and has no job.
 func (s *state) useless(w worker) bool {
 	return w.class == unscheduled && podstate.Unschedulable(w.pod) || w.blocked || w.broken() && !s.busyThoughOverdue(w)
@@ -158,12 +146,4 @@ func (s *state) olderLacksRoom() bool {
 	return s.budget.Full || s.waitsForQuota() && s.refusal.lastGood || slices.ContainsFunc(s.workers, func(w worker) bool {
 		return w.outdated && w.class == unscheduled && w.lack == room.OnNodes
 	})
-}
-
-// fallBackWakes returns the times at which fallBack changes its result.
-func (s *state) fallBackWakes() []time.Time {
-	if !s.fallsBack() {
-		return nil
-	}
-	return []time.Time{s.failing.since.Add(onlyPlaceFor), s.replace.until}
 }

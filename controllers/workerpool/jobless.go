@@ -39,17 +39,9 @@ func (j jobless) at(uid types.UID, now time.Time) bool {
 	return j.ever(uid) && j.answers[uid].at.Equal(now)
 }
 
-// abandonedAt returns from when the workers count as abandoned by their producer, or the zero time while it is there.
-func (s *state) abandonedAt() time.Time {
-	if !s.producer || s.producerWaits == "" || s.producerAnswers() {
-		return time.Time{}
-	}
-	return s.producerLeft.Add(abandonedAfter)
-}
-
+// abandoned reports whether the producer has been down for so long that its workers give up room without it.
 func (s *state) abandoned() bool {
-	at := s.abandonedAt()
-	return !at.IsZero() && !s.now.Before(at)
+	return s.producer && s.producerWaits != "" && !s.producerAnswers() && !s.within(s.producerLeft, abandonedAfter)
 }
 
 // asksWorkers reports whether the workers have to say for themselves that they can leave.
@@ -64,11 +56,12 @@ func (s *state) owedPlaces() int {
 }
 
 // askWorkers asks those that are about to be deleted, and then those whose answers are oldest.
-func (r *Reconciler) askWorkers(ctx context.Context, s *state, last jobless) jobless {
+func (r *Reconciler) askWorkers(ctx context.Context, s *state) jobless {
 	if !s.asksWorkers() {
 		return jobless{}
 	}
-	if s.now.Sub(last.askedAt) < askEvery {
+	last := s.jobless
+	if s.lookAgain(askEvery); s.within(last.askedAt, askEvery) {
 		return last
 	}
 	next := jobless{answers: map[types.UID]answer{}, askedAt: s.now}

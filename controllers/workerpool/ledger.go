@@ -36,37 +36,15 @@ type ledger struct {
 	deleted map[types.UID]pending
 
 	unconfirmed map[types.UID]bool // pods that were deleted while their producer did not answer
-	memory      memory             // of the rollout
 
 	blocked map[int]time.Time // slots whose name somebody else has, and until when to believe it
 
-	revision     string // of the template that failing, replace and refusal are about
-	failing      failing
-	replace      backoff
-	replaceOlder backoff                 // of the last good template, while the current one fails
-	settings     v1alpha1.WorkerPoolSpec // that refusal is about too, without template and replicas
-	refusal      *refusal
-	refused      refusedWrites
-
-	progress progress
-	marking  marking
-	vacated  vacated
-	suspects suspects
-	paused   paused
-	proof    proof
-	churn    churn
-	starts   starts
-	kills    kills
-	podSize  podSize
-	lostPods lostPods
-	jobless  jobless
-	template v1alpha1.TemplateStatus
+	history
+	revision string                  // of the template that failing, replace and refusal are about
+	settings v1alpha1.WorkerPoolSpec // that refusal is about too, without template and replicas
+	refused  refusedWrites
 
 	announced *int32 // the number of workers that the last event named
-
-	// closing: the namespace refused an object because it terminates. That is
-	// final, so nothing is made any more.
-	closing bool
 }
 
 // pending is a write that the cache has not shown yet.
@@ -207,9 +185,10 @@ func (ls *ledgers) open(pool *v1alpha1.WorkerPool) *ledger {
 	if l == nil || l.uid != pool.UID {
 		l = &ledger{
 			uid:     pool.UID,
-			created: map[types.UID]pending{}, deleted: map[types.UID]pending{}, unconfirmed: map[types.UID]bool{}, memory: newMemory(),
+			created: map[types.UID]pending{}, deleted: map[types.UID]pending{}, unconfirmed: map[types.UID]bool{},
 			blocked: map[int]time.Time{}, refused: refusedWrites{},
 		}
+		l.memory = newMemory()
 		ls.pools[key] = l
 	}
 	for _, uid := range ls.gone[key] {
@@ -217,9 +196,7 @@ func (ls *ledgers) open(pool *v1alpha1.WorkerPool) *ledger {
 		delete(l.deleted, uid)
 	}
 	if len(ls.gone[key]) > 0 && l.refusal != nil { // there may be room in a quota now
-		again := *l.refusal
-		again.backoff = backoff{}
-		l.refusal = &again
+		l.refusal.backoff = backoff{}
 	}
 	delete(ls.gone, key)
 	return l

@@ -13,7 +13,7 @@ import (
 // readOrder reads which workers leave, and how many a pool with autoscaling is to have. The decision is
 // made from what this reconciler saw last. What a cache shows that lags behind our own pod writes is
 // left out.
-func (r *Reconciler) readOrder(s *state, book *ledger) {
+func (r *Reconciler) readOrder(s *state) {
 	if r.Producers == nil || len(s.invalid) > 0 {
 		return
 	}
@@ -23,9 +23,9 @@ func (r *Reconciler) readOrder(s *state, book *ledger) {
 	if !decided {
 		order.Leaving = s.report.Retired // by the operator before this one
 	}
-	s.order, s.memory = order, book.memory
+	s.order = order
 	if s.settled {
-		s.order, decided = r.Producers.Observe(key, s.nextView(&book.memory, s.lastDesired(decided)))
+		s.order, decided = r.Producers.Observe(key, s.nextView(s.lastDesired(decided)))
 	}
 	if s.pool.Spec.Autoscaling != nil {
 		s.decided, s.undecided = decided, !decided

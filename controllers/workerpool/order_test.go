@@ -92,7 +92,7 @@ func TestPoolAsDecisionsSeeIt(t *testing.T) {
 		p.Spec.Containers = []corev1.Container{{Name: "shipper"}, {Name: "worker", Env: []corev1.EnvVar{{Name: "WORKPULL_CONCURRENCY", Value: "4"}}}}
 	})
 	s := ordered(2, testPod(0, isUnscheduled), four, testPod(2, isUnready), testPod(3, isCrashing))
-	view := viewOf(&s, 2)
+	view := viewFor(&s, 2)
 	require.Equal(t, []scaling.Worker{
 		{Name: "uid-0", Phase: scaling.Unscheduled, Since: t0.Add(-time.Minute), Slots: 1},
 		{Name: "uid-1", Phase: scaling.Ready, Since: t0.Add(-40 * time.Second), Slots: 4, Node: "node"},
@@ -102,7 +102,7 @@ func TestPoolAsDecisionsSeeIt(t *testing.T) {
 	require.Equal(t, &scaling.Autoscaling{MaxReplicas: 9, TargetDrain: 30 * time.Second, IdleTimeout: time.Minute}, view.Autoscaling)
 	require.Nil(t, view.Replicas, "nobody decided this number")
 	s.pool.Status.LastDecision = &v1alpha1.ScalingDecision{Desired: 5}
-	require.Equal(t, int32(5), *viewOf(&s, 2).Replicas)
+	require.Equal(t, int32(5), *viewFor(&s, 2).Replicas)
 }
 
 // A readiness probe of the user may fail for ever while the worker has jobs.

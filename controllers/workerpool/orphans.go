@@ -39,19 +39,6 @@ func (s *state) orphans() (orphans []client.Object) {
 	return orphans
 }
 
-// deleteForeign deletes the pods that would run the jobs of another Producer, and returns the others. The pool's own producer
-// does not know them, so it is not asked. They drain as any deleted worker does.
-func (p *plan) deleteForeign(workers []worker) (rest []worker) {
-	for _, w := range workers {
-		if w.foreign && w.class != terminating {
-			p.delete = append(p.delete, departure{w, becauseForeign})
-		} else {
-			rest = append(rest, w)
-		}
-	}
-	return rest
-}
-
 // adopt makes the pool the owner of its orphans. After a full batch, the next reconcile adopts the rest.
 func (r *Reconciler) adopt(ctx context.Context, pool *v1alpha1.WorkerPool, orphans []client.Object, book *ledger) error {
 	owner := metav1.NewControllerRef(pool, v1alpha1.GroupVersion.WithKind(v1alpha1.WorkerPoolKind))

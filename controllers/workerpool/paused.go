@@ -21,14 +21,13 @@ type pausedPod struct {
 	announced bool      // an Event has named it
 	// replaced pods leave, also if they confirm a job or the producer restarts. Their replacement may exist already.
 	replaced bool
-	why      string // for the Event of its deletion, if the producer has not paused it
+	why      reason // for the Event of its deletion, if the producer has not paused it
 }
 
 // advance follows the producer's report, and chooses the pods to replace.
 func (p paused) advance(s *state) paused {
 	next := p
 	next.pods = map[types.UID]pausedPod{}
-	mayReplace := s.producerAnswers() && !s.now.Before(p.backoff.until)
 	for _, w := range s.workers {
 		uid := w.pod.UID
 		pod, known := p.pods[uid]
@@ -39,7 +38,7 @@ func (p paused) advance(s *state) paused {
 		if !known {
 			pod.since = s.now
 		}
-		if !pod.replaced && mayReplace && (pauses >= pausesToReplace || !s.now.Before(s.confirmBy(pod))) {
+		if !pod.replaced && s.producerAnswers() && !s.before(p.backoff.until) && (pauses >= pausesToReplace || !s.before(s.confirmBy(pod))) {
 			pod.replaced, next.backoff = true, p.backoff.fail(s.now, replaceBackoffFirst, replaceBackoffCap)
 		}
 		next.pods[uid] = pod
@@ -48,7 +47,7 @@ func (p paused) advance(s *state) paused {
 }
 
 // replace has a pod leave like one that was paused too often. Its template is the cause, so no Event names the pod.
-func (p *paused) replace(w worker, why string) {
+func (p *paused) replace(w worker, why reason) {
 	p.pods[w.pod.UID] = pausedPod{announced: true, replaced: true, why: why}
 }
 
@@ -65,14 +64,6 @@ func (s *state) failsJobs(w worker) bool {
 
 // replacedForJobs reports whether a worker leaves because it fails jobs.
 func (s *state) replacedForJobs(w worker) bool { return s.paused.pods[w.pod.UID].replaced }
-
-// pausedWakes returns the times at which paused pods change the plan.
-func (s *state) pausedWakes() (wakes []time.Time) {
-	for _, pod := range s.paused.pods {
-		wakes = append(wakes, s.confirmBy(pod), s.paused.backoff.until)
-	}
-	return wakes
-}
 
 // announce returns the pods that no Event has named yet, with their nodes.
 func (p *paused) announce(workers []worker) (names []string) {

@@ -2,24 +2,19 @@ package workerpool
 
 import (
 	"slices"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
-	"github.com/workpull/operator/controllers/scaling"
 )
 
 // createBatch bounds the pods made in one go, so that one large pool does not
 // hold up the others.
 const createBatch = 100
-
-// countJobsAfter is how often jobs are counted for recycle.maxJobs. Short ones cause no event.
-const countJobsAfter = 10 * time.Second
 
 // plan is what to write, in this order.
 type plan struct {
@@ -41,33 +36,9 @@ type plan struct {
 	// the next ones wait.
 	replaced      bool
 	replacedOlder bool // the same for the last good template
-
-	// wake is when time alone changes what to do; zero for never.
-	wake time.Time
 }
 
-// departure is a pod to delete and the reason, for the event.
-type departure struct {
-	worker
-	why string
-}
-
-// Reasons of a departure.
-const (
-	becauseBroken      = "failed"
-	becauseFailsJobs   = "failed jobs that other pods finished"
-	becauseCheck       = "the last good template needs its place to try failed jobs"
-	becauseSurplus     = "no longer needed"
-	becauseOutdated    = "outdated template"
-	becauseSpent       = "reached a spec.recycle limit"
-	becauseNode        = "had to leave the node"
-	becauseUnconfirmed = "no longer needed; the producer is not responding"
-	becauseAvoids      = "found no node; its replacement avoids none"
-	becauseForeign     = "made for another namespace, pool or Producer"
-	becauseMute        = "replaced; the producer is not responding"
-)
-
-// makePlan is pure: state → plan.
+// makePlan writes nothing: it only reads the state, and notes when to wake up.
 func makePlan(s state) plan {
 	var p plan
 	if len(s.invalid) > 0 || s.closing {
@@ -79,18 +50,12 @@ func makePlan(s state) plan {
 	if !s.settled {
 		return p // decide nothing about pods until the cache shows our own last write of a pod
 	}
-	desired := int(s.desired())
-	workers := p.replaceBroken(s, p.yieldRoom(s, p.deleteHung(s, p.deleteForeign(s.workers))))
-	workers, gaveUp := p.deleteFailed(s, workers, desired)
-	workers = p.scaleDown(s, p.deleteReplaced(s, workers, desired), desired)
-	// The desired number of a suspended pool may be above 0 while the producer does not answer.
-	if s.producer && !s.yield.holds() && !s.pool.Spec.Suspend && !s.transport.awaitsKeys {
-		if r := s.rollOut(workers, desired); !gaveUp || r.lastGood { // the room of a failed pod is for an older one
-			p.scaleUp(s, r)
-		}
+	j := judging{state: &s, plan: &p, desired: int(s.desired()), owed: s.owedPlaces()}
+	workers := j.judge()
+	if r := s.rollOut(workers, j.desired); !j.gaveUp || r.lastGood { // the room of a failed pod is for an older one
+		p.scaleUp(s, r)
 	}
 	p.planMarks(s, workers)
-	p.planWake(s, workers)
 	return p
 }
 
@@ -121,34 +86,40 @@ func (p *plan) planChildren(s state) {
 	}
 }
 
-// deleteReplaced deletes the pods that leave for a new template or node and that no producer need be asked about. It returns
-// the others. The producer has to retire those, and they are deleted by its order.
-func (p *plan) deleteReplaced(s state, workers []worker, desired int) (rest []worker) {
-	leave := s.rollOut(workers, desired).leave
-	for _, w := range workers {
-		switch uid := w.pod.UID; {
-		case s.keepsRoom(w):
-			rest = append(rest, w)
-		case leave[uid] && w.neverStarted():
-			p.delete = append(p.delete, departure{w, s.whyDeleted(w)})
-		case leave[uid] && s.outdatedOrSpent(w) && s.mute() && !s.report.Retired[uid]:
-			p.delete = append(p.delete, departure{w, becauseMute})
-		default:
-			rest = append(rest, w)
-		}
-	}
-	return rest
+// bar is what keeps a pool from creating pods.
+type bar struct {
+	// message is for the status. It is "" if a condition has the cause already.
+	message string
+	// needless is true if no pod counts as missing meanwhile, so that a refusal is not reported.
+	needless bool
 }
 
-// scaleUp fills the lowest free slots. A terminating pod keeps its slot, and
-// so does one that is deleted now.
-func (p *plan) scaleUp(s state, r rollout) {
-	p.missing, p.lastGood = max(0, r.missing), r.lastGood
-	if s.budgeted && !s.budget.Open {
-		return
+// barToPods returns why no pod is created now, or nil.
+func (s *state) barToPods(r rollout) *bar {
+	switch {
+	case s.yield.holds():
+		return &bar{s.whyYielding(), true}
+	case !s.producer, s.pool.Spec.Suspend, s.transport.awaitsKeys: // a suspended pool may desire workers while the producer does not answer
+		return &bar{needless: true}
+	case s.awaitsPlace() && r.missing > 0:
+		return &bar{message: "the next worker starts when WorkerBudget " + s.pool.Spec.Budget.Name + " has a place for it"}
+	case s.churn.allowed(int(s.desired())) == 0:
+		return &bar{message: "many new pods were deleted before they were ready; the next ones are created within a minute"}
+	case s.budgeted && !s.budget.Open:
+		return &bar{}
+	case s.refusal != nil && (s.refusal.lastGood || !r.lastGood) && s.before(s.refusal.backoff.until): // a failing template does not delay the last good one
+		return &bar{}
 	}
-	// The refusal of a failing template does not delay the last good one.
-	if p.missing == 0 || s.refusal != nil && (s.refusal.lastGood || !p.lastGood) && s.now.Before(s.refusal.backoff.until) {
+	return nil
+}
+
+// scaleUp fills the lowest free slots. A terminating pod keeps its slot, and so does one that is deleted now.
+func (p *plan) scaleUp(s state, r rollout) {
+	barred := s.barToPods(r)
+	if barred == nil || !barred.needless {
+		p.missing, p.lastGood = max(0, r.missing), r.lastGood
+	}
+	if p.missing == 0 || barred != nil {
 		return
 	}
 	taken := map[int]bool{}
@@ -163,84 +134,15 @@ func (p *plan) scaleUp(s state, r rollout) {
 	}
 }
 
-// planWake finds the earliest moment at which time alone changes the plan.
-func (p *plan) planWake(s state, workers []worker) {
-	wakeAt := func(t time.Time) {
-		if t.After(s.now) && (p.wake.IsZero() || t.Before(p.wake)) {
-			p.wake = t
-		}
-	}
-	if s.refusal != nil {
-		wakeAt(s.refusal.backoff.until)
-	}
-	if len(s.churn) > 0 && p.missing > len(p.create) {
-		wakeAt(s.churn[0].at.Add(churnWindow))
-	}
-	for _, t := range slices.Concat(s.fallBackWakes(), s.pausedWakes()) {
-		wakeAt(t)
-	}
-	wakeAt(s.proof.wake)
-	wakeAt(s.now.Add(s.yield.Again))
-	wakeAt(s.abandonedAt())
-	if s.asksWorkers() {
-		wakeAt(s.now.Add(askEvery))
-	}
-	wakeAt(s.setup.Again)
-	wakeAt(s.unready.Again)
-	wakeAt(s.hung.Again)
-	wakeAt(s.unreachableAt())
-	if since := s.silentSince(); !since.IsZero() && (s.transport.switching || s.surplus()+len(s.order.Leaving)+len(s.order.Surplus) > 0) {
-		wakeAt(since.Add(scaling.UnconfirmedAfter))
-		wakeAt(since.Add(scaling.KeptWhileSilent))
-	}
-	if s.rollingOut() {
-		wakeAt(s.progress.at.Add(s.progressDeadline()))
-	}
-	if !s.producer {
-		wakeAt(s.pool.CreationTimestamp.Add(applyGrace))
-	}
-	if s.pool.Spec.Recycle.MaxJobs != nil && len(workers) > 0 {
-		wakeAt(s.now.Add(countJobsAfter))
-	}
-	if slices.ContainsFunc(workers, s.replaces) { // the producer may turn out to be mute
-		wakeAt(s.producerSince.Add(scaling.UnconfirmedAfter))
-		wakeAt(s.silentSince().Add(scaling.UnconfirmedAfter))
-	}
-	if _, job := s.longestJob(); slices.ContainsFunc(workers, s.retiring) && !s.report.Silent { // the status has its age
-		wakeAt(s.now.Add(ageStep + time.Second - job.Age%ageStep))
-	}
-	if s.budget.Reason != "" {
-		wakeAt(s.pool.CreationTimestamp.Add(applyGrace))
-	}
+func uidsOf(workers []worker) map[types.UID]bool {
+	uids := make(map[types.UID]bool, len(workers))
 	for _, w := range workers {
-		if s.budgeted {
-			wakeAt(placeKeptUntil(w.pod, s.lostPods[w.pod.UID]))
-		}
-		wakeAt(w.steadyAt())
-		wakeAt(s.marking.idleSince[w.pod.UID].Add(evictableAfter))
-		wakeAt(s.movesAt(w))
-		wakeAt(s.recoverBy(w))
-		wakeAt(failsOwnProbeFrom(w.pod))
-		if s.needsReplacement(w) {
-			wakeAt(s.backoffOf(w).until)
-		}
-		if w.class == starting {
-			wakeAt(w.due)
-		}
-		wakeAt(w.needsRoomAt())
-		if age := s.pool.Spec.Recycle.MaxAge; age != nil {
-			wakeAt(w.pod.CreationTimestamp.Add(age.Duration))
-		}
-		if w.class == ready {
-			wakeAt(s.availableAt(w))
-		}
+		uids[w.pod.UID] = true
 	}
+	return uids
 }
 
 func without(workers, gone []worker) []worker {
-	isGone := make(map[*corev1.Pod]bool, len(gone))
-	for _, w := range gone {
-		isGone[w.pod] = true
-	}
-	return podsThat(workers, func(w worker) bool { return !isGone[w.pod] })
+	isGone := uidsOf(gone)
+	return podsThat(workers, func(w worker) bool { return !isGone[w.pod.UID] })
 }

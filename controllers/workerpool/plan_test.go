@@ -104,7 +104,7 @@ func TestStartupDeadline(t *testing.T) {
 				require.Equal(t, tt.due, s.workers[0].due.Sub(t0))
 			}
 			if tt.want == starting {
-				require.Equal(t, s.workers[0].due, makePlan(s).wake)
+				require.Equal(t, s.workers[0].due, wakeOf(s))
 			}
 		})
 	}
@@ -202,17 +202,20 @@ func TestPlan(t *testing.T) {
 			deleted: []string{"0 no longer needed"}},
 		"S11: scale-down takes unscheduled, then starting, then ready ones, newest first": {replicas: 1,
 			pods:    []*corev1.Pod{testPod(0, readySinceTime(-10*time.Second)), testPod(1, isStarting), testPod(2, isUnscheduled), testPod(3, readySinceTime(-30*time.Second))},
-			deleted: []string{"2 no longer needed", "1 no longer needed", "0 no longer needed"}},
+			deleted: []string{"0 no longer needed", "1 no longer needed", "2 no longer needed"}, wake: 9 * time.Minute},
+		"S11: an unscheduled pod goes before a starting one": {replicas: 1,
+			pods:    []*corev1.Pod{testPod(0, isUnscheduled), testPod(1, isStarting)},
+			deleted: []string{"0 no longer needed"}, wake: 9 * time.Minute},
 		"scale-down prefers pods that were never ready to unready ones, which may be busy": {replicas: 1,
 			pods:    []*corev1.Pod{testPod(0, isUnready), testPod(1, isStarting)},
-			deleted: []string{"1 no longer needed"}, wake: 590 * time.Second},
+			deleted: []string{"1 no longer needed"}, wake: 9 * time.Minute},
 		"to zero": {replicas: 0,
 			pods: []*corev1.Pod{testPod(0, isReady), testPod(1, isTerminating)}, deleted: []string{"0 no longer needed"}},
 		"without a producer none is made and those that are there stay": {replicas: 3,
 			pods: []*corev1.Pod{testPod(0, isReady), testPod(1, isCrashing)}, change: func(s *state) { s.producer = false }},
 		"without a producer the surplus still goes": {replicas: 1,
 			pods: []*corev1.Pod{testPod(0, isReady), testPod(1, isStarting)}, change: func(s *state) { s.producer = false },
-			deleted: []string{"1 no longer needed"}},
+			deleted: []string{"1 no longer needed"}, wake: 9 * time.Minute},
 		"an invalid spec changes nothing": {replicas: 3,
 			change: func(s *state) { s.invalid = field.ErrorList{field.Required(field.NewPath("spec"), "x")} }},
 		"S22: nothing is made in a namespace that terminates": {replicas: 3,
@@ -236,7 +239,7 @@ func TestPlan(t *testing.T) {
 		"S16: outdated pods that run nothing are replaced at once": {replicas: 3,
 			pods:    []*corev1.Pod{testPod(0, isCrashing, isOutdated), testPod(1, isStarting, isOutdated), testPod(2, isUnscheduled, isOutdated)},
 			change:  backoffUntil(time.Minute),
-			deleted: []string{"0 failed", "1 replaced; the producer is not responding", "2 outdated template"}, created: []int{3, 4, 5}},
+			deleted: []string{"0 failed", "1 replaced; the producer is not responding", "2 outdated template"}, created: []int{3, 4, 5}, wake: 9 * time.Minute},
 		"an update while the producer is away keeps the workers": {replicas: 2,
 			pods: []*corev1.Pod{testPod(0, isUnready, isOutdated), testPod(1, isUnready, isOutdated), testPod(2, isStarting)},
 			wake: 9 * time.Minute},
@@ -258,9 +261,9 @@ func TestPlan(t *testing.T) {
 			require.Equal(t, tt.deleted, deleted)
 			require.Equal(t, tt.created, created)
 			if tt.wake == 0 {
-				require.Zero(t, p.wake)
+				require.Zero(t, wakeOf(s))
 			} else {
-				require.Equal(t, t0.Add(tt.wake), p.wake)
+				require.Equal(t, t0.Add(tt.wake), wakeOf(s))
 			}
 		})
 	}

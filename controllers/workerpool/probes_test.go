@@ -40,11 +40,11 @@ func TestPodsThatFailAProbeOfTheUserAreUnready(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := testState(testPool(1), test.pod)
-			require.Equal(t, test.want, len(viewOf(&s, 1).Unready) == 1)
+			require.Equal(t, test.want, len(viewFor(&s, 1).Unready) == 1)
 		})
 	}
 }
 
 func TestPoolWakesWhenAProbeHasHadTheTimeToFail(t *testing.T) {
-	require.Equal(t, t0.Add(10*time.Second), makePlan(testState(testPool(1), testPod(0, isStarting, probed(60)))).wake)
+	require.Equal(t, t0.Add(10*time.Second), wakeOf(testState(testPool(1), testPod(0, isStarting, probed(60)))))
 }

@@ -103,16 +103,12 @@ func (s *state) retired(w worker) bool {
 
 // whyProgressing says why workers start or leave.
 func (s *state) whyProgressing() string {
-	switch moving := s.whyMoving(); {
+	switch moving, barred := s.whyMoving(), s.barToPods(s.rollOut(s.workers, int(s.desired()))); {
 	case s.forced:
 		return fmt.Sprintf("the producer has not responded for %gs; surplus workers will stop within spec.drain.timeout",
 			scaling.UnconfirmedAfter.Seconds())
-	case s.yield.holds():
-		return s.whyYielding()
-	case s.awaitsPlace() && s.rollOut(s.workers, int(s.desired())).missing > 0:
-		return "the next worker starts when WorkerBudget " + s.pool.Spec.Budget.Name + " has a place for it"
-	case s.churn.allowed(int(s.desired())) == 0:
-		return "many new pods were deleted before they were ready; the next ones are created within a minute"
+	case barred != nil && barred.message != "":
+		return barred.message
 	case moving != "":
 		return moving
 	case s.surplus() > 0 && s.order.Decision.Message != "" && (!s.producer || s.pool.Spec.Suspend || s.pool.Spec.Autoscaling == nil && s.order.Decision.Desired == s.desired()):
@@ -210,7 +206,7 @@ func (p progress) advance(s *state) progress {
 
 // stuck reports whether no new worker has become available for progressDeadlineSeconds.
 func (s *state) stuck() bool {
-	return !s.progress.at.IsZero() && !s.now.Before(s.progress.at.Add(s.progressDeadline()))
+	return !s.progress.at.IsZero() && !s.within(s.progress.at, s.progressDeadline())
 }
 
 // reportedStuck reports whether the stored status says that the rollout of this spec is past its deadline.

@@ -61,7 +61,6 @@ type proof struct {
 	holds, pending bool
 	// awaitsPod: jobs are about to reach the template, but none of its pods has been available yet.
 	awaitsPod bool
-	wake      time.Time
 }
 
 // round is one comparison with the last good template. A new one begins when the evidence is void or has been acted on.
@@ -86,13 +85,13 @@ func (p *proof) needsWorker() bool { return p.awaitsPod || p.holds || p.checks()
 func (p *proof) compares() bool { return p.lastGood != "" && p.lastGood != p.revision }
 
 // retries reports whether a pod may try a template that has failed jobs.
-func (p *proof) retries(now time.Time) bool { return p.retrials > 0 && !now.Before(p.wait.until) }
+func (p *proof) retries(s *state) bool { return p.retrials > 0 && !s.before(p.wait.until) }
 
 // advance follows the producer's tally. The argument last is the template's state before this reconcile.
 func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
 	p.follow(s, last)
 	wasPending := p.pending
-	p.holds, p.pending, p.awaitsPod, p.wake = false, false, false, time.Time{}
+	p.holds, p.pending, p.awaitsPod = false, false, false
 	if !p.compares() {
 		return proof{revision: p.revision, lastGood: p.lastGood, round: round{number: p.round.number}}
 	}
@@ -105,16 +104,16 @@ func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
 	case s.producerAnswers():
 		p.judge(s)
 	}
-	if p.failure == "" && p.compares() && !s.pool.Spec.Paused && !p.within(s, p.wait.until, 0) {
+	if p.failure == "" && p.compares() && !s.pool.Spec.Paused && !s.before(p.wait.until) {
 		p.hold(s, last.Revision != p.revision || last.State == v1alpha1.TemplateTrying)
 		p.pending = p.pending || wasPending && !p.round.suspectAt.IsZero() // a check is about to begin
-		p.pending = p.pending || p.round.RescuedStuck+p.round.Cleared+p.round.Recovered == 0 && p.within(s, p.checkingAt, elastic.ArrivalsWithin)
+		p.pending = p.pending || p.round.RescuedStuck+p.round.Cleared+p.round.Recovered == 0 && s.within(p.checkingAt, elastic.ArrivalsWithin)
 	}
 	if p.checks() {
 		p.checkingAt = s.now
 	}
 	if p.pending || p.needsWorker() { // these also depend on the ages of jobs, which cause no event
-		p.within(s, s.now, time.Second)
+		s.lookAgain(time.Second)
 	}
 	return p
 }
@@ -158,7 +157,7 @@ func (p *proof) read(s *state) {
 		r.Confirmed += p.confirmed
 	}
 	if r.Refused > 0 && r.Confirmed == 0 { // a handler may be unavailable for as long as a pod may take to start
-		if r.refusedAt = cmp.Or(r.refusedAt, s.now); !p.within(s, r.refusedAt, seconds(*s.pool.Spec.StartupDeadlineSeconds)) {
+		if r.refusedAt = cmp.Or(r.refusedAt, s.now); !s.within(r.refusedAt, seconds(*s.pool.Spec.StartupDeadlineSeconds)) {
 			r.countRefusals()
 		}
 	}
@@ -180,7 +179,7 @@ func (p *proof) read(s *state) {
 func (p *proof) judge(s *state) {
 	r, canaries := &p.round, s.withRevision(p.revision)
 	promising := r.Confirmed == 0 && p.outlastsFailures(s)
-	unrefuted := r.onlyFails() && r.Rescued > 0 && !p.within(s, r.rescuedAt, refutedWithin) && !slices.ContainsFunc(canaries, s.busy)
+	unrefuted := r.onlyFails() && r.Rescued > 0 && !s.within(r.rescuedAt, refutedWithin) && !slices.ContainsFunc(canaries, s.busy)
 	switch {
 	case r.lastGoodFails(slices.ContainsFunc(s.takingJobs(p.lastGood), s.busy)):
 		p.outage = true
@@ -193,8 +192,8 @@ func (p *proof) judge(s *state) {
 			p.retrials = retrials
 		}
 		p.nextRound(s)
-	case r.good() && !p.within(s, p.confirmedAt, provenAfter), r.Confirmed > 0 && p.noWayBack,
-		r.Confirmed > 0 && !r.suspect() && r.RescuedStuck <= r.Recovered && !p.within(s, p.confirmedAt, provenByFewAfter) && !p.olderAt.Equal(s.now):
+	case r.good() && !s.within(p.confirmedAt, provenAfter), r.Confirmed > 0 && p.noWayBack,
+		r.Confirmed > 0 && !r.suspect() && r.RescuedStuck <= r.Recovered && !s.within(p.confirmedAt, provenByFewAfter) && !p.olderAt.Equal(s.now):
 		p.lastGood, r.checkedAt = p.revision, time.Time{}
 	case !r.suspect() || r.good() || promising: // jobs can get stuck again only once the old pod has left
 		r.checkedAt, r.suspectAt, r.madeRoom = time.Time{}, time.Time{}, false
@@ -202,7 +201,7 @@ func (p *proof) judge(s *state) {
 		p.limitCheck(s)
 	default:
 		r.suspectAt = cmp.Or(r.suspectAt, s.now)
-		if !p.within(s, r.suspectAt, checksAfter) && !p.within(s, p.wait.until, 0) {
+		if !s.within(r.suspectAt, checksAfter) && !s.before(p.wait.until) {
 			r.checkedAt, r.preparedAt, r.blockedAt = s.now, s.now, time.Time{}
 		}
 	}
@@ -223,12 +222,12 @@ func (p *proof) limitCheck(s *state) {
 		p.nextRound(s)
 		return
 	}
-	starts := !s.lastGoodForbidden() && p.within(s, r.checkedAt, seconds(*s.pool.Spec.StartupDeadlineSeconds)) &&
+	starts := !s.lastGoodForbidden() && s.within(r.checkedAt, seconds(*s.pool.Spec.StartupDeadlineSeconds)) &&
 		!slices.ContainsFunc(pods, func(w worker) bool { return w.serving() || w.blocked || w.broken() })
 	if starts || r.GoodConfirmed+r.GoodFailed == 0 && slices.ContainsFunc(pods, s.busy) {
 		r.preparedAt = s.now
 	}
-	if !p.within(s, r.preparedAt, checkLasts) && !p.within(s, r.rescuedAt, refutedWithin) {
+	if !s.within(r.preparedAt, checkLasts) && !s.within(r.rescuedAt, refutedWithin) {
 		p.nextRound(s)
 	}
 }
@@ -248,7 +247,7 @@ func (p *proof) givesUp(s *state, pods []worker) bool {
 		return false
 	}
 	r.blockedAt = cmp.Or(r.blockedAt, s.now)
-	return !p.within(s, r.blockedAt, limit)
+	return !s.within(r.blockedAt, limit)
 }
 
 // cannotStart reports whether a pod has a fault that no other pod's end would cure.
@@ -260,7 +259,7 @@ func cannotStart(w worker) bool {
 // judgeRetrial decides about the pod that tries a failed template again.
 func (p *proof) judgeRetrial(s *state) {
 	switch {
-	case p.retrials == 0 || p.within(s, p.wait.until, 0):
+	case p.retrials == 0 || s.before(p.wait.until):
 	case p.round.Confirmed > 0:
 		p.failure, p.retrials = "", 0
 	case p.round.Failed > 0:
@@ -276,7 +275,7 @@ func (p *proof) nextRound(s *state) {
 	if !s.now.Before(p.wait.until) {
 		p.wait = p.wait.fail(s.now, firstWait, lastWait)
 	}
-	p.within(s, p.wait.until, 0)
+	s.before(p.wait.until)
 }
 
 // hold decides whether the rollout waits for the outcomes of jobs. It waits only for those that will come soon.
@@ -284,29 +283,20 @@ func (p *proof) hold(s *state, trying bool) {
 	r, took := &p.round, s.report.JobTime
 	expected := took > 0 && took < shortJob && (s.report.JobsArrive || slices.ContainsFunc(s.withRevision(p.revision), s.busy))
 	switch {
-	case !trying && !p.within(s, p.olderAt, elastic.ArrivalsWithin):
+	case !trying && !s.within(p.olderAt, elastic.ArrivalsWithin):
 	case r.onlyFails():
-		p.holds = p.within(s, r.failedAt, holdsAfterFailure) && !p.outlastsFailures(s)
+		p.holds = s.within(r.failedAt, holdsAfterFailure) && !p.outlastsFailures(s)
 	case r.Confirmed == 0 && r.Refused > 0: // such a pod is ready for a moment after each pause
-		p.holds = p.within(s, r.failedAt, holdsAfterFailure) || !slices.ContainsFunc(s.withRevision(p.revision), func(w worker) bool {
-			return w.class == ready && !p.within(s, readySince(w.pod), holdsAfterFailure)
+		p.holds = s.within(r.failedAt, holdsAfterFailure) || !slices.ContainsFunc(s.withRevision(p.revision), func(w worker) bool {
+			return w.class == ready && !s.within(readySince(w.pod), holdsAfterFailure)
 		})
 	case r.Confirmed == 0:
-		p.holds = trying && expected && p.within(s, p.availableAt, elastic.ArrivalsWithin+2*took)
+		p.holds = trying && expected && s.within(p.availableAt, elastic.ArrivalsWithin+2*took)
 		p.awaitsPod = trying && expected && p.availableAt.IsZero() && !p.olderAt.IsZero()
 	default: // retries go to the old workers, so jobs can get stuck only once those are gone
-		p.pending = r.failsOften() && r.GoodFailed == 0 && !r.good() && p.within(s, p.olderAt, elastic.ArrivalsWithin)
+		p.pending = r.failsOften() && r.GoodFailed == 0 && !r.good() && s.within(p.olderAt, elastic.ArrivalsWithin)
 	}
 	p.pending = p.pending || p.holds
-}
-
-// within reports whether less than d has passed since a time. If so, the pool is reconciled again when it has.
-func (p *proof) within(s *state, since time.Time, d time.Duration) bool {
-	end := since.Add(d)
-	if s.now.Before(end) && (p.wake.IsZero() || end.Before(p.wake)) {
-		p.wake = end
-	}
-	return s.now.Before(end)
 }
 
 func (p *proof) name(s *state) string {

@@ -129,10 +129,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 			return ctrl.Result{}, err
 		}
 	}
-	s.progress = book.progress.advance(&s)
-	book.progress = s.progress
-	s.marking = book.marking.advance(&s)
-	book.marking = s.marking
+	s.progress, s.marking = s.progress.advance(&s), s.marking.advance(&s)
 	p := makePlan(s)
 	out, executeErr := r.execute(ctx, s, p, book)
 	r.nameCreated(s, p, book)
@@ -175,9 +172,7 @@ func next(s state, p plan, out outcome, book *ledger, wait time.Duration) time.D
 			after = d
 		}
 	}
-	if !p.wake.IsZero() {
-		sooner(p.wake.Sub(s.now))
-	}
+	sooner(s.wake.Sub(s.now))
 	if out.refusal != nil {
 		sooner(out.refusal.backoff.until.Sub(s.now))
 	}

@@ -1,12 +1,22 @@
 package workerpool
 
-import "github.com/workpull/operator/controllers/internal/compare"
+import (
+	"time"
+
+	"github.com/workpull/operator/controllers/internal/compare"
+)
+
+// countJobsAfter is how often jobs are counted for recycle.maxJobs. Short ones cause no event.
+const countJobsAfter = 10 * time.Second
 
 // spent reports whether a worker is to be replaced because it has reached a limit of spec.recycle.
 func (s *state) spent(w worker) bool {
 	limits, uid := &s.pool.Spec.Recycle, w.pod.UID
-	old := limits.MaxAge != nil && !s.now.Before(w.pod.CreationTimestamp.Add(limits.MaxAge.Duration))
+	old := limits.MaxAge != nil && !s.within(w.pod.CreationTimestamp.Time, limits.MaxAge.Duration)
 	worn := limits.MaxJobs != nil && max(s.report.Done[uid], s.memory.done[uid]) >= uint64(*limits.MaxJobs)
+	if limits.MaxJobs != nil {
+		s.lookAgain(countJobsAfter)
+	}
 	return (old || worn) && w.serving() && (s.order.Leaving[uid] || !s.newcomer(w))
 }
 

@@ -46,7 +46,7 @@ func TestPoolWakesWhenAWorkerReachesMaxAge(t *testing.T) {
 	s := testState(testPool(1), testPod(0, isReady)) // a minute old
 	s.pool.Spec.Recycle.MaxAge = &metav1.Duration{Duration: time.Hour}
 	due := t0.Add(59 * time.Minute)
-	require.Equal(t, due, makePlan(s).wake)
+	require.Equal(t, due, wakeOf(s))
 	s.now = due.Add(-time.Nanosecond)
 	require.Empty(t, makePlan(s).create)
 	s.now = due

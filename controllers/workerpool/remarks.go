@@ -42,6 +42,9 @@ func (s *state) longestJob() (pod string, job elastic.RunningJob) {
 // awaitedJob names the longestJob, as the end of a message. It returns "" without one.
 func (s *state) awaitedJob() string {
 	pod, job := s.longestJob()
+	if slices.ContainsFunc(s.workers, s.retiring) && !s.report.Silent {
+		s.lookAgain(ageStep + time.Second - job.Age%ageStep)
+	}
 	if pod == "" || s.report.Silent {
 		return ""
 	}

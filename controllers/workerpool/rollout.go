@@ -3,7 +3,6 @@ package workerpool
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -18,7 +17,7 @@ import (
 // and those that are to leave their node.
 type rollout struct {
 	// leave has the pods that get no more jobs and are deleted when they have none.
-	leave map[types.UID]bool
+	leave map[types.UID]reason
 	// extra has the pods that start in place of others that still get jobs. They are not among the desired
 	// number yet.
 	extra map[types.UID]bool
@@ -29,7 +28,7 @@ type rollout struct {
 	// lastGood: the missing pods get the last good template.
 	lastGood bool
 	// failed are the pods of a failing template that are deleted and not replaced.
-	failed []worker
+	failed map[types.UID]bool
 }
 
 // rollOut returns which workers to retire and how many pods to create for the desired size.
@@ -37,7 +36,7 @@ func (s *state) rollOut(workers []worker, desired int) rollout {
 	if s.fallsBack() {
 		return s.fallBack(workers, desired)
 	}
-	out := rollout{leave: map[types.UID]bool{}, extra: map[types.UID]bool{}}
+	out := rollout{leave: map[types.UID]reason{}, extra: map[types.UID]bool{}}
 	c := s.census(workers, desired, out.leave)
 	onlyCordons := s.onlyCordons(workers)
 	full := s.full(&c) && (len(c.older) == 0 || slices.ContainsFunc(c.older, s.makesRoom))
@@ -67,7 +66,7 @@ func (s *state) rollOut(workers []worker, desired int) rollout {
 		}
 		leave := s.chooseOlder(&c, least, mayFinish, l.makeRoom || l.surge == 0)
 		for _, w := range leave {
-			out.leave[w.pod.UID] = true
+			out.leave[w.pod.UID] = s.whyReplaced(w)
 		}
 		staying -= len(leave)
 		c.older = c.older[len(leave):]
@@ -96,29 +95,29 @@ type census struct {
 }
 
 // census counts the workers. It adds to leave those that leave already.
-func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) census {
+func (s *state) census(workers []worker, desired int, leave map[types.UID]reason) census {
 	var c census
 	var surplus []worker
 	overstayer := s.nextOverstayer()
 	for _, w := range workers {
-		uid, replaced := w.pod.UID, s.replaces(w)
+		uid, replaced, atOnce := w.pod.UID, s.replaces(w), s.whyRetiredAtOnce(w, overstayer)
 		switch {
 		case !w.present() || s.order.Delete[uid]:
 			continue
 		case s.replacedForJobs(w) && !s.retired(w): // it keeps its place until the producer has retired it
-			leave[uid] = true
+			leave[uid] = atOnce
 			c.updated++
 			c.starting++
-		case s.leavesEndingNode(w), s.yield.leaves(uid), s.replacedForJobs(w), uid == overstayer, s.overstays(w) && s.order.Leaving[uid]:
-			leave[uid] = true
+		case atOnce != stays:
+			leave[uid] = atOnce
 			continue
 		case replaced && s.order.Leaving[uid]:
-			leave[uid] = true
+			leave[uid] = s.whyReplaced(w)
 			if s.outdatedOrSpent(w) { // for a cordon, the other workers on the node must not wait for its job
 				c.finishing++
 			}
 			continue
-		case s.order.Leaving[uid] && !s.memory.toldToLeave[uid]: // a person retired it
+		case s.order.Leaving[uid] && !s.memory.told(w): // a person retired it
 			continue
 		case s.order.Surplus[uid]:
 			surplus = append(surplus, w)
@@ -164,7 +163,7 @@ func (s *state) chooseOlder(c *census, least, mayFinish int, makeRoom bool) []wo
 			byNode = compare.TrueFirst(s.makesRoom(a), s.makesRoom(b))
 		}
 		// The producer may be retiring the last choice at this moment. Another choice would make both pods leave.
-		chosen := compare.TrueFirst(s.memory.toldToLeave[a.pod.UID], s.memory.toldToLeave[b.pod.UID])
+		chosen := compare.TrueFirst(s.memory.told(a), s.memory.told(b))
 		return cmp.Or(compare.TrueFirst(a.neverStarted(), b.neverStarted()), chosen, cmp.Compare(a.class, b.class),
 			compare.TrueFirst(s.failsJobs(a), s.failsJobs(b)), byNode, s.recycledBefore(a, b), s.idleFirst(a, b), leavesBefore(a, b))
 	})
@@ -196,8 +195,25 @@ func (s *state) canRetire() bool {
 // producerAnswers reports whether the producer says which workers have jobs.
 func (s *state) producerAnswers() bool { return s.report.Pods != nil && !s.report.Silent }
 
-// replaces reports whether another worker is to take the place of this one.
-func (s *state) replaces(w worker) bool { return s.outdatedOrSpent(w) || s.leavesCordonedNode(w) }
+// whyRetiredAtOnce returns the reason for which a worker is retired whatever spec.strategy says, if it has one.
+func (s *state) whyRetiredAtOnce(w worker, overstayer types.UID) reason {
+	switch uid := w.pod.UID; {
+	case s.yield.leaves(uid):
+		return s.yield.why(uid)
+	case uid == overstayer, s.overstays(w) && s.order.Leaving[uid]:
+		return becauseBroken
+	case s.replacedForJobs(w):
+		return cmp.Or(s.paused.pods[uid].why, becauseFailsJobs)
+	}
+	return when(s.leavesEndingNode(w), becauseNode)
+}
+
+// whyReplaced returns the reason for which a rollout gives a worker's place to another one, if it has one.
+func (s *state) whyReplaced(w worker) reason {
+	return cmp.Or(when(w.outdated && !s.pool.Spec.Paused, becauseOutdated), when(s.spent(w), becauseSpent), when(s.leavesCordonedNode(w), becauseNode))
+}
+
+func (s *state) replaces(w worker) bool { return s.whyReplaced(w) != stays }
 
 // outdatedOrSpent reports whether a worker is replaced for its template or by spec.recycle.
 func (s *state) outdatedOrSpent(w worker) bool {
@@ -208,8 +224,8 @@ func (s *state) outdatedOrSpent(w worker) bool {
 // or its control service is turned off. A pool without autoscaling then deletes workers without its confirmation, and
 // they have drain.timeout to finish.
 func (s *state) mute() bool {
-	return s.producer && s.producerWaits == "" && s.now.Sub(s.producerSince) >= scaling.UnconfirmedAfter &&
-		s.pool.Spec.Autoscaling == nil && s.unconfirmed()
+	return s.producer && s.producerWaits == "" && s.pool.Spec.Autoscaling == nil &&
+		s.unconfirmed() && !s.within(s.producerSince, scaling.UnconfirmedAfter)
 }
 
 // limits are those of spec.strategy.rollingUpdate, in workers.
@@ -242,9 +258,5 @@ func share(v intstr.IntOrString, of int, up bool) int {
 
 // available reports whether a worker has been ready for minReadySeconds, and does not fail jobs.
 func (s *state) available(w worker) bool {
-	return w.class == ready && !s.failsJobs(w) && (s.pool.Spec.MinReadySeconds == 0 || !s.now.Before(s.availableAt(w)))
-}
-
-func (s *state) availableAt(w worker) time.Time {
-	return readySince(w.pod).Add(seconds(s.pool.Spec.MinReadySeconds))
+	return w.class == ready && !s.failsJobs(w) && (s.pool.Spec.MinReadySeconds == 0 || !s.within(readySince(w.pod), seconds(s.pool.Spec.MinReadySeconds)))
 }

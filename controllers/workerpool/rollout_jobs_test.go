@@ -92,7 +92,7 @@ func (p *jobPlay) pass(seconds int) {
 
 func (p *jobPlay) decide(running int64) {
 	s := p.state()
-	view := s.nextView(&p.memory, p.desired)
+	view := remembering(&s, &p.memory, p.desired)
 	for i, w := range p.workers {
 		v := &view.Workers[i]
 		if v.Held = new(int); w.busy(p.now) {

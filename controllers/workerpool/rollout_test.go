@@ -62,7 +62,7 @@ func TestRollOut(t *testing.T) {
 		"idle workers leave first": {desired: 3, pods: pods(older(0, isReady), older(1, isReady), older(2, isReady)), leave: uids(1),
 			change: bounds(0, 1)},
 		"the choice stands until its order arrives": {desired: 3, pods: pods(older(0, isReady), older(1, isReady), testPod(2, isReady), testPod(3, isReady)),
-			leave: uids(0), change: func(s *state) { s.memory.toldToLeave = uids(0) }},
+			leave: uids(0), change: func(s *state) { s.memory.toldToLeave = toldToLeave(0) }},
 		"one that finishes its job counts as a pod": {desired: 1, pods: pods(older(0, isReady), testPod(2, isReady)), leave: uids(0),
 			change: func(s *state) { s.order.Leaving = uids(0) }},
 		"the next template waits for it": {desired: 1, pods: pods(older(0, isReady), older(2, isReady)), leave: uids(0),
@@ -99,7 +99,7 @@ func TestRollOut(t *testing.T) {
 			pods: pods(testPod(0, isReady), testPod(1, isReady), older(2, isReady)),
 			change: func(s *state) {
 				paused(s)
-				s.order.Leaving, s.memory.toldToLeave = uids(0), uids(0)
+				s.order.Leaving, s.memory.toldToLeave = uids(0), toldToLeave(0)
 			}},
 		"a person retired one": {desired: 2, pods: pods(testPod(0, isReady), testPod(1, isReady)), missing: 1,
 			change: func(s *state) { s.order.Leaving = uids(0) }},
@@ -149,7 +149,7 @@ func TestRollOut(t *testing.T) {
 			}
 			got := s.rollOut(s.workers, tt.desired)
 			keys := func(m map[types.UID]bool) []types.UID { return slices.Sorted(maps.Keys(m)) }
-			require.Equal(t, keys(tt.leave), keys(got.leave), "leave")
+			require.Equal(t, keys(tt.leave), keys(leavers(got)), "leave")
 			require.Equal(t, keys(tt.extra), keys(got.extra), "extra")
 			require.Equal(t, tt.missing, got.missing, "missing")
 		})
@@ -205,7 +205,7 @@ func (p *play) state() state {
 // step has the scaler and then the reconciler do what they would do. Workers without a job leave at once.
 func (p *play) step(t require.TestingT) {
 	s := p.state()
-	view := s.nextView(&p.memory, p.desired)
+	view := remembering(&s, &p.memory, p.desired)
 	none, since := int64(0), t0.Add(-time.Hour)
 	for i := range view.Workers {
 		w, held := &view.Workers[i], 0
@@ -246,7 +246,7 @@ func (p *play) step(t require.TestingT) {
 // ask has the reconciler send a view whose order arrives only after the next view was sent.
 func (p *play) ask() {
 	s := p.state()
-	for i, w := range s.nextView(&p.memory, p.desired).Workers {
+	for i, w := range remembering(&s, &p.memory, p.desired).Workers {
 		p.members[i].asked = w.Leaving
 	}
 }

@@ -22,7 +22,7 @@ func (s *state) full(c *census) bool {
 		if s.available(w) {
 			continue
 		}
-		if at := w.needsRoomAt(); at.IsZero() || s.now.Before(at) {
+		if !s.reached(w.needsRoomAt()) {
 			return false
 		}
 		waits = true

@@ -31,7 +31,7 @@ func quota(s *state) {
 // retires returns the slots whose workers a reconcile of an idle pool retires.
 func retires(m *memory, s state) (slots []int) {
 	s.asks, s.report.Pods = true, map[types.UID]elastic.Activity{}
-	for i, w := range s.nextView(m, int(s.desired())).Workers {
+	for i, w := range remembering(&s, m, int(s.desired())).Workers {
 		if w.Leaving {
 			slots = append(slots, s.workers[i].slot)
 		}

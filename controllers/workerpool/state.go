@@ -36,7 +36,9 @@ const expectationTimeout = 5 * time.Second
 
 // state is everything that the plan and the status depend on.
 type state struct {
+	*history
 	now     time.Time
+	wake    *time.Time           // when time alone changes the plan or the status; zero for never
 	pool    *v1alpha1.WorkerPool // with defaults, with the template of current, and suspended during a switch of the transport
 	invalid field.ErrorList
 	// autoscaling is spec.autoscaling, or nil. It leaves out the schedules that leftOut is about.
@@ -57,7 +59,6 @@ type state struct {
 
 	budgeted bool // the pool has a WorkerBudget
 	budget   workerbudget.Standing
-	lostPods lostPods
 
 	setup   podevents.Setup
 	unready readiness.Answer
@@ -73,7 +74,6 @@ type state struct {
 	order              elastic.Order
 	decided, undecided bool
 	asks               bool // the producer is asked who has a job
-	memory             memory
 	forced             bool // surplus pods end that may have had one, because it did not answer
 
 	stored      []*appsv1.ControllerRevision
@@ -81,7 +81,6 @@ type state struct {
 	newRevision bool // current is not stored yet
 	// specRevision is that of spec.template. It is another one than current while the pool is paused.
 	specRevision string
-	template     v1alpha1.TemplateStatus
 	// lastGood is the pool with the template to fall back on: that of status.currentRevision, or of status.lastGoodRevision
 	// if jobs fail. It is nil unless that differs from spec.template.
 	lastGood          *v1alpha1.WorkerPool
@@ -91,27 +90,14 @@ type state struct {
 	children  []apply.Observed // ServiceAccount, Role and RoleBinding of members, and PodDisruptionBudget
 	leftovers []client.Object  // of these, what the pool has and does not need
 
-	progress progress // of the rollout
-	marking  marking
-
-	closing               bool // the namespace terminates
-	blocked               map[int]bool
-	vacated               vacated
-	suspects              suspects
-	paused                paused
-	proof                 proof
-	unplaced              map[string]bool // revisions with an unschedulable pod
-	churn                 churn
-	starts                starts
-	failing               failing
-	replace, replaceOlder backoff
-	refusal               *refusal
+	blocked  map[int]bool    // slots
+	unplaced map[string]bool // revisions with an unschedulable pod
 }
 
 // observe reads the state. Reads come from the cache; the API server is asked
 // only where the cache cannot know.
 func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unreadable field.ErrorList, book *ledger) (state, error) {
-	s := state{now: r.Clock.Now(), pool: pool, invalid: unreadable}
+	s := state{history: &book.history, wake: new(time.Time), now: r.Clock.Now(), pool: pool, invalid: unreadable}
 	pool.SetDefaults()
 	if len(unreadable) == 0 {
 		s.invalid = pool.Validate()
@@ -139,33 +125,27 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 		pool.Spec.Suspend = true
 	}
 	book.adopt(pool, s.current.Labels[v1alpha1.LabelRevision])
-	s.closing, s.replace, s.replaceOlder, s.refusal = book.closing, book.replace, book.replaceOlder, book.refusal
 	s.blocked = book.blockedSlots(s.now)
 	if err := r.observePods(ctx, &s, book); err != nil {
 		return s, err
 	}
-	s.vacated = book.vacated.advance(&s)
-	book.vacated = s.vacated
-	s.paused = book.paused.advance(&s)
-	book.paused = s.paused
-	s.failing = book.failing.advance(&s)
-	book.failing = s.failing
-	s.churn, s.starts = book.churn.advance(&s), book.starts.advance(&s)
-	if s.template, s.proof = book.template, book.proof; len(s.invalid) == 0 {
-		s.observeTemplate(book)
+	s.vacated = s.vacated.advance(&s)
+	s.paused = s.paused.advance(&s)
+	s.failing = s.failing.advance(&s)
+	s.churn, s.starts = s.churn.advance(&s), s.starts.advance(&s)
+	if len(s.invalid) == 0 {
+		s.observeTemplate()
 	}
-	if err := r.observeBudget(ctx, &s, book); err != nil {
+	if err := r.observeBudget(ctx, &s); err != nil {
 		return s, err
 	}
 	s.unplaced, s.lastGoodLacksRoom = unplacedRevisions(s.workers), s.fallsBack() && s.olderLacksRoom()
 	s.replaceCanaries()
-	book.proof = s.proof
-	if err := r.observeYielding(ctx, &s, book); err != nil {
+	if err := r.observeYielding(ctx, &s); err != nil {
 		return s, err
 	}
-	r.readOrder(&s, book)
-	s.suspects, s.template = book.suspects.advance(&s), s.noteUntried()
-	book.suspects, book.churn, book.starts, book.template = s.suspects, s.churn, s.starts, s.template
+	r.readOrder(&s)
+	s.suspects, s.template = s.suspects.advance(&s), s.noteUntried()
 	return s, r.observeChildren(ctx, &s)
 }
 
@@ -208,6 +188,9 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) er
 	}
 	s.unready = r.unready.Why(client.ObjectKeyFromObject(s.pool), pods, s.producerSince, s.now)
 	s.hung = r.hung.Why(client.ObjectKeyFromObject(s.pool), s.mayBeHung(), s.producerSince, s.now)
+	for _, again := range []time.Time{s.setup.Again, s.unready.Again, s.hung.Again} {
+		s.before(again)
+	}
 	return nil
 }
 
@@ -248,7 +231,7 @@ func workersOf(s *state, pods []*corev1.Pod) []worker {
 		if s.producerWaits == "" { // else nobody could be ready
 			w.due = startBegan(pod, s.producerSince).Add(deadline)
 		}
-		w.class = classify(&w, s.now)
+		w.class = s.classify(&w)
 		w.blocked = w.class == starting && (w.obstacle != nil && w.obstacle.Blocks || s.setupFails(pod))
 		workers = append(workers, w)
 	}

@@ -168,10 +168,10 @@ func degraded(s state, out outcome, failure, progressing metav1.Condition) metav
 	case len(out.conflicts) > 0:
 		c.Reason = v1alpha1.ReasonNameConflict
 		c.Message = apply.ConflictMessage(v1alpha1.WorkerPoolKind, out.conflicts)
-	case !s.producer && !s.now.Before(s.pool.CreationTimestamp.Add(applyGrace)):
+	case !s.producer && !s.within(s.pool.CreationTimestamp.Time, applyGrace):
 		c.Reason = v1alpha1.ReasonProducerNotFound
 		c.Message = fmt.Sprintf("Producer %s does not exist or is being deleted", s.pool.Spec.ProducerRef.Name)
-	case s.budget.Reason != "" && !s.now.Before(s.pool.CreationTimestamp.Add(applyGrace)):
+	case s.budget.Reason != "" && !s.within(s.pool.CreationTimestamp.Time, applyGrace):
 		c.Reason, c.Message = s.budget.Reason, s.budget.Message
 	case len(out.refused) > 0:
 		c.Reason, c.Message = v1alpha1.ReasonChildFailed, apply.RefusalMessage(out.refused)
@@ -182,7 +182,7 @@ func degraded(s state, out outcome, failure, progressing metav1.Condition) metav
 		if failure.Status == metav1.ConditionTrue {
 			c.Message += ": " + failure.Message
 		}
-	case !s.unreachableAt().IsZero() && !s.now.Before(s.unreachableAt()):
+	case s.reached(s.unreachableAt()):
 		c.Reason = v1alpha1.ReasonProducerUnreachable
 		c.Message = fmt.Sprintf("the pool cannot scale, because Producer %s does not report its jobs to the operator: %s",
 			s.pool.Spec.ProducerRef.Name, s.report.Cause)

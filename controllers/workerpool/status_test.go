@@ -229,7 +229,7 @@ func TestStatusNamesASidecarUntilItIsSteady(t *testing.T) {
 
 	again := testState(s.pool, beside(since(59*time.Second)))
 	require.Equal(t, s.pool.Status, makeStatus(again, outcome{}))
-	require.Equal(t, t0.Add(time.Second), makePlan(again).wake)
+	require.Equal(t, t0.Add(time.Second), wakeOf(again))
 	steady := testState(s.pool, beside(since(time.Minute)))
 	require.Equal(t, "NoFailure", meta.FindStatusCondition(makeStatus(steady, outcome{}).Conditions, "ReplicaFailure").Reason)
 	require.Equal(t, plan{}, makePlan(steady))

@@ -42,7 +42,7 @@ func TestSurplusOfASilentProducer(t *testing.T) {
 			require.Equal(t, tt.want, namesOf(p.delete))
 			require.Empty(t, p.create)
 			if tt.wake > 0 {
-				require.Equal(t, t0.Add(tt.wake), p.wake)
+				require.Equal(t, t0.Add(tt.wake), wakeOf(s))
 			}
 		})
 	}
@@ -78,7 +78,7 @@ func TestRetiredPodsOfASilentProducerAreDeleted(t *testing.T) {
 	s.order.Leaving, s.order.Surplus = uids(2), uids(1)
 	p := makePlan(s)
 	require.Equal(t, []string{"pool-1"}, namesOf(p.delete))
-	require.Equal(t, s.report.Heard.Add(scaling.KeptWhileSilent), p.wake)
+	require.Equal(t, s.report.Heard.Add(scaling.KeptWhileSilent), wakeOf(s))
 	s.report.Heard = t0.Add(-scaling.KeptWhileSilent)
 	require.Equal(t, []string{"pool-1", "pool-2"}, namesOf(makePlan(s).delete))
 }

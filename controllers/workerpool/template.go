@@ -13,12 +13,12 @@ import (
 
 // observeTemplate notes what is known of spec.template now. Pods come and go, so their evidence is kept in
 // status.template. The ledger comes first: the cache shows the status later, and an older CRD lacks the field.
-func (s *state) observeTemplate(book *ledger) {
-	last := book.template
+func (s *state) observeTemplate() {
+	last := s.template
 	if stored := s.pool.Status.Template; last.Revision == "" && stored != nil {
 		last = *stored
 	}
-	s.proof = book.proof.advance(s, last)
+	s.proof = s.proof.advance(s, last)
 	if (s.proof.failure != "" || s.proof.checks()) && !s.pool.Spec.Paused {
 		s.chooseLastGood(s.proof.lastGood)
 	}

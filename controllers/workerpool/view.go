@@ -16,16 +16,15 @@ import (
 )
 
 // nextView returns the view for the next decision, and updates the memory of the rollout.
-func (s *state) nextView(m *memory, desired int) elastic.Pool {
-	s.memory = *m
-	view := viewOf(s, desired)
-	m.remember(s, view.Workers, desired)
+func (s *state) nextView(desired int) elastic.Pool {
+	r := s.rollOut(s.workers, desired)
+	view := viewOf(s, r)
+	s.memory.remember(s, view.Workers, r.leave, desired)
 	return view
 }
 
-// viewOf returns the pool as decisions are made from it. The state has the last order, and the pool was to have so
-// many workers by then.
-func viewOf(s *state, desired int) elastic.Pool {
+// viewOf returns the pool as decisions are made from it. The state has the last order.
+func viewOf(s *state, rollout rollout) elastic.Pool {
 	spec := &s.pool.Spec
 	pool := elastic.Pool{
 		UID: s.pool.UID, Producer: spec.ProducerRef.Name, ProducerGone: !s.producer, Canaries: s.canaries(),
@@ -42,16 +41,15 @@ func viewOf(s *state, desired int) elastic.Pool {
 			pool.Replicas = &last.Desired
 		}
 	}
-	rollout := s.rollOut(s.workers, desired)
 	pool.Workers = slices.Grow(pool.Workers, len(s.workers))
 	for _, w := range s.workers {
 		pool.Workers = append(pool.Workers, scaling.Worker{
 			Name: string(w.pod.UID), Phase: s.expectedPhase(w), Since: s.phaseSince(w), Slots: slotsIn(w.pod),
-			Leaving: rollout.leave[w.pod.UID] || s.yield.leaves(w.pod.UID), Outdated: s.replaces(w), Disrupted: w.node != nodes.Usable,
+			Leaving: rollout.leave[w.pod.UID] != stays || s.yield.leaves(w.pod.UID), Outdated: s.replaces(w), Disrupted: w.node != nodes.Usable,
 			Node: w.pod.Spec.NodeName, Neighbors: s.yield.neighbors[w.pod.Spec.NodeName],
 			Extra: rollout.extra[w.pod.UID] && !s.budget.Owes, // a surge gives way to another pool
 		})
-		if from := failsOwnProbeFrom(w.pod); w.present() && !from.IsZero() && !s.now.Before(from) {
+		if w.present() && s.reached(failsOwnProbeFrom(w.pod)) {
 			pool.Unready = append(pool.Unready, w.pod.UID)
 		}
 	}

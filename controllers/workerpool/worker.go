@@ -100,7 +100,7 @@ func (w worker) steadyAt() time.Time {
 
 // classify returns the class of a pod. Only the main containers decide: when a sidecar
 // crashes, the worker goes on with its jobs.
-func classify(w *worker, now time.Time) class {
+func (s *state) classify(w *worker) class {
 	pod := w.pod
 	switch {
 	case pod.DeletionTimestamp != nil:
@@ -117,7 +117,7 @@ func classify(w *worker, now time.Time) class {
 		return unscheduled
 	case wasReady(pod):
 		return unready
-	case !w.due.IsZero() && !now.Before(w.due):
+	case s.reached(w.due):
 		return overdue
 	default:
 		return starting

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/internal/room"
 	"github.com/workpull/operator/internal/workerbudget"
@@ -19,7 +20,6 @@ import (
 type yielding struct {
 	room.Order
 	retry     client.Object // the producer's workload, if that is to try its pod again
-	jobless   jobless       // while the producer is away
 	seat      workerbudget.Seat
 	neighbors map[string]int // the operator's other pods on the nodes of the workers
 }
@@ -32,12 +32,15 @@ func (y *yielding) leaves(uid types.UID) bool {
 	return judged
 }
 
+// why returns the reason for which a worker gives up its room.
+func (y *yielding) why(uid types.UID) reason { return reason{y.Verdicts[uid].Why, metrics.Surplus} }
+
 func (s *state) producerKey() types.NamespacedName {
 	return types.NamespacedName{Namespace: s.pool.Namespace, Name: s.pool.Spec.ProducerRef.Name}
 }
 
 // observeYielding tells the room makers about the pool, and reads what it has to do.
-func (r *Reconciler) observeYielding(ctx context.Context, s *state, book *ledger) error {
+func (r *Reconciler) observeYielding(ctx context.Context, s *state) error {
 	key, y := client.ObjectKeyFromObject(s.pool), &s.yield
 	if len(s.invalid) > 0 {
 		r.rooms.Forget(key)
@@ -50,8 +53,7 @@ func (r *Reconciler) observeYielding(ctx context.Context, s *state, book *ledger
 	if err != nil {
 		return err
 	}
-	book.jobless = r.askWorkers(ctx, s, book.jobless)
-	y.jobless = book.jobless
+	s.jobless = r.askWorkers(ctx, s)
 	if r.Producers != nil {
 		s.order, _ = r.Producers.Order(key, s.pool.UID)
 	}
@@ -63,13 +65,11 @@ func (r *Reconciler) observeYielding(ctx context.Context, s *state, book *ledger
 	}
 	pool.Workers = s.tenants()
 	y.Order, y.neighbors = r.rooms.Observe(key, pool, s.now), r.rooms.Neighbors(key)
-	if y.RetryProducer {
+	if s.lookAgain(y.Again); y.RetryProducer {
 		y.retry = workload
 	}
 	if y.RetryWorker && s.refusal != nil {
-		again := *s.refusal
-		again.backoff.until = s.now
-		s.refusal = &again
+		s.refusal.backoff.until = s.now
 	}
 	return nil
 }
@@ -85,7 +85,7 @@ func (s *state) tenants() []room.Worker {
 		}
 		uid := w.pod.UID
 		t := room.Worker{Pod: w.pod, Ending: freesRoom(w.pod, s.now)}
-		t.Empty = t.Ending || w.present() && (s.order.Delete[uid] || s.cannotHoldJob(w) || s.yield.jobless.ever(uid))
+		t.Empty = t.Ending || w.present() && (s.order.Delete[uid] || s.cannotHoldJob(w) || s.jobless.ever(uid))
 		t.CanLeave = t.Empty || w.present() && s.producerAnswers()
 		t.Dispensable = !w.present() || s.expectedPhase(w) == scaling.Failing || s.abandoned() || s.order.Leaving[uid] || s.order.Delete[uid] ||
 			w.class == unscheduled && served
@@ -111,27 +111,6 @@ func (s *state) remaining(w worker) time.Duration {
 		return 0
 	}
 	return max((s.report.JobTime - s.report.Running[w.pod.UID].Age).Abs(), time.Second)
-}
-
-// yieldRoom deletes the pods that give up their room now, and returns the others. While the producer has no room, no pod
-// that cannot hold a job is of use.
-func (p *plan) yieldRoom(s state, workers []worker) (rest []worker) {
-	y, owed := &s.yield, s.owedPlaces()
-	for _, w := range workers {
-		uid := w.pod.UID
-		empty := w.present() && (s.cannotHoldJob(w) || y.jobless.at(uid, s.now))
-		switch v := y.Verdicts[uid]; {
-		case v.Delete && (empty || w.present() && s.order.Delete[uid]):
-			p.delete = append(p.delete, departure{w, v.Why})
-		case y.Outage && w.present() && s.cannotHoldJob(w):
-			p.delete = append(p.delete, departure{w, room.ForProducer})
-		case owed > 0 && empty:
-			p.delete, owed = append(p.delete, departure{w, s.becauseBudget()}), owed-1
-		default:
-			rest = append(rest, w)
-		}
-	}
-	return rest
 }
 
 // keepsRoom reports whether a retired worker stays, so that no other pod takes its room before all that is needed is free.
