@@ -191,7 +191,7 @@ func (p *picker) lackAt(place string) (all, least amounts) {
 		if free, known := p.survey.freeOnNodes()[place]; known {
 			least = p.requests.minus(free)
 		}
-	} else if all = p.claim.missing; len(p.tries) == 0 && !p.outage() {
+	} else if all = p.claim.missing.minus(p.heldThen.minus(p.survey.heldAt(p.claim, place))); len(p.tries) == 0 && !p.outage() {
 		least = all
 	}
 	if last, tried := p.tries[place]; tried {

@@ -58,6 +58,9 @@ type clearing struct {
 	tries map[string]try // in vain, by place
 	vain  int            // the thorough ones since the last pause
 
+	// refused is claim.missing as it was first seen, and heldThen what the workers held in the quota at that time.
+	refused, heldThen amounts
+
 	workers          int // in the namespace
 	freedAt, retryAt time.Time
 }
@@ -139,7 +142,9 @@ func (c *clearing) noteDepartures(s *survey) {
 	if workers < c.workers {
 		c.freedAt, c.retryAt = s.now, time.Time{}
 	}
-	c.workers = workers
+	if c.workers = workers; !maps.Equal(c.refused, c.claim.missing) {
+		c.refused, c.heldThen = c.claim.missing, s.heldAt(c.claim, "")
+	}
 }
 
 // choose chooses workers and retires them. When they have no jobs, it holds the pools.

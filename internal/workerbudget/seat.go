@@ -13,8 +13,8 @@ const starvedAfter = 10 * time.Minute
 type Seat struct {
 	// Share is that of the pool. It gives up no worker of its Minimum for another pool.
 	Share, Minimum int
-	// Short is true if fewer of its pods have a node than its share allows and its jobs need. Surplus is true if more have
-	// one than the jobs need.
+	// Short is true if fewer of its pods have a node than its share allows and its jobs need. Retired ones count while
+	// they have jobs. Surplus is true if more have one than the jobs need.
 	Short, Surplus bool
 	// Turn is how long a ready worker keeps its room.
 	Turn time.Duration
@@ -30,7 +30,7 @@ func (as *Accounts) Seat(key types.NamespacedName) Seat {
 	}
 	s := Seat{
 		Share: m.share, Minimum: max(m.claim.kept, m.claim.min), Turn: m.minTurn,
-		Short: m.placed < min(m.share, m.claim.need), Surplus: m.placed > m.claim.need,
+		Short: m.placed+m.claim.finishing < min(m.share, m.claim.need), Surplus: m.placed > m.claim.need,
 	}
 	if m.placed == 1 {
 		s.Turn = a.turnOf(m)

@@ -161,3 +161,17 @@ func TestPoolThatWaitsForRoomSaysSo(t *testing.T) {
 		})
 	}
 }
+
+// The producer's workload keeps the numbers of its first refusal.
+func TestWorkersThatHaveLeftSinceARefusalCount(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil, workers(6))
+		w.run(time.Minute)
+		w.quota = 4
+		w.restartProducer()
+		w.run(10 * time.Second)
+		w.change(mail, workers(5))
+		w.until(2*time.Minute, "the producer", func() bool { return w.active != nil })
+		require.Len(t, w.departed(), 3)
+	})
+}
