@@ -101,6 +101,10 @@ var alertCases = []alertCase{
 		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "1x60", "decision_max_workers{BASE}": "1x60",
 		"budget_pool_need{BASE}": "1x60", "budget_pool_used{BASE}": "0x60",
 	}, ""},
+	{"a pool is starved in its budget", hour{
+		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "1x60", "decision_max_workers{BASE}": "1x60",
+		"budget_pool_need{BASE}": "1x60", "budget_pool_used{BASE}": "0x60", `pool_condition{BASE,condition="Ready",reason="Starved"}`: "0x60",
+	}, "PoolStarved JobsWithoutWorkers"},
 	{"a pod has its place in a budget and does not start", hour{
 		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "1x60", "decision_max_workers{BASE}": "1x60",
 		"budget_pool_need{BASE}": "1x60", "budget_pool_used{BASE}": "1x60",

@@ -131,7 +131,7 @@ func (w *world) openInBudget(name string, share int32, change ...func(*v1alpha1.
 		p.Spec.Budget = &v1alpha1.BudgetReference{Name: budgetName, Share: share}
 		p.Spec.Template.Spec.Containers[0].Resources.Limits = corev1.ResourceList{gpu: resource.MustParse("1")}
 	}
-	w.create(w.producer(name), w.pool(name, name, 0, append(change, autoscaled(8, 2), inBudget)...))
+	w.create(w.producer(name), w.pool(name, name, 0, append([]func(*v1alpha1.WorkerPool){autoscaled(8, 2), inBudget}, change...)...))
 	w.awaitProducer(name)
 	return w.intake(name)
 }

@@ -152,6 +152,18 @@ groups:
           summary: The pools of a WorkerBudget need more than its limit.
           description: "To see which pools wait, run: kubectl -n {{ $labels.namespace }} describe workerbudget {{ $labels.budget }}"
 
+      # The operator has already waited for ten minutes.
+      - alert: WorkpullPoolStarved
+        expr: |
+          max by (namespace, producer, pool) (workpull_pool_condition{condition="Ready", reason="Starved"}) == 0
+          or max by (namespace, producer, pool) (ALERTS{alertname="WorkpullPoolStarved"})
+            and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: A pool in a WorkerBudget has jobs, and gets no worker.
+          description: "To see what it waits for, run: kubectl -n {{ $labels.namespace }} describe workerpool {{ $labels.pool }}"
+
       # Jobs wait on purpose if all pools are suspended, are closed by a schedule, or wait for a place in a budget that
       # can give them one. Only the operator knows that.
       - alert: WorkpullJobsWithoutWorkers
@@ -164,7 +176,7 @@ groups:
               workpull_decision_max_workers == 0
               or on (namespace, pool) (workpull_budget_pool_need > 0 and workpull_budget_pool_used == 0)
             )
-            unless on (namespace, pool) workpull_pool_condition{condition="Degraded", reason=~"BudgetUnavailable|ResourceNotRequested|PodExceedsBudget"}
+            unless on (namespace, pool) workpull_pool_condition{condition=~"Degraded|Ready", reason=~"BudgetUnavailable|ResourceNotRequested|PodExceedsBudget|Starved"}
             or on (namespace, pool) workpull_pool_condition{condition="Available", reason="Suspended"}
           )
           or max by (namespace, producer) (ALERTS{alertname="WorkpullJobsWithoutWorkers"})
