@@ -68,7 +68,7 @@ func (r *Reconciler) observeProducer(ctx context.Context, s *state) (p room.Prod
 	return p, workload, nil
 }
 
-// ownClaim returns the pool's oldest pod that waits for room on the nodes. Without a pending pod, it is one that a quota refuses.
+// ownClaim returns the claim of the pool's oldest pod that lacks room on the nodes. If no pod is pending, it returns that of a refused pod.
 func (s *state) ownClaim() *room.Claim {
 	var waits *corev1.Pod
 	pending := false

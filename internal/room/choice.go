@@ -66,7 +66,7 @@ func (a *choice) before(b *choice) int {
 		cmp.Compare(len(a.workers), len(b.workers)), trueFirst(b.crowded, a.crowded), a.first.before(b.first))
 }
 
-// outruns reports whether a choice, which may be nil, is worth giving up another one that has been awaited for a time.
+// outruns reports whether a, which may be nil, will be free so much sooner that it replaces b. The time since b was chosen is awaited.
 func (a *choice) outruns(b *choice, awaited time.Duration) bool {
 	if a == nil || a.partial && !b.partial || b.wait == 0 {
 		return false

@@ -145,7 +145,7 @@ func TestStarvedPoolSaysSo(t *testing.T) {
 	}
 }
 
-// TestSeedsWithPodsOfSeveralSizes plays pools with backlogs on several nodes, or in a quota. It has the flags of TestSeeds.
+// TestSeedsWithPodsOfSeveralSizes plays pools with backlogs on several nodes, in a cloud or in a quota. It has the flags of TestSeeds.
 func TestSeedsWithPodsOfSeveralSizes(t *testing.T) { eachSeed(t, 1, playSizes) }
 
 func playSizes(t *testing.T, seed uint64) (log []string) {
@@ -156,6 +156,10 @@ func playSizes(t *testing.T, seed uint64) (log []string) {
 		w.backoff, w.blind = pick(d, 0, 5*time.Second), d.IntN(4) == 0
 		w.logf("start time %s, stop time %s, backoff %s, blind %t", w.startTime, w.stopTime, w.backoff, w.blind)
 		w.setGPUs(counts...)
+		if seed%5 == 0 {
+			w.setGPUs(counts[0], 0, 0)
+			w.addCloud(3*time.Minute, nodeSize{30, 2}, nodeSize{30, 4})
+		}
 		w.patience = 8 * time.Minute
 		models := []*producer{w.addModel(chat), w.addModel(image, needs(2)), w.addModel(speech, needs(4))}
 		if d.IntN(4) == 0 {
@@ -175,6 +179,7 @@ func playSizes(t *testing.T, seed uint64) (log []string) {
 			w.deploy(pick(d, w.pools()...).Name, pick(d, healthy, noImage))
 		}
 		w.run(w.patience + time.Minute)
+		w.logf("%d of %d GPUs are used, after %d starts", w.usedGPUs(), w.limit(gpus), w.starts())
 		log = w.log
 	})
 	return log
