@@ -29,7 +29,7 @@ func ForPod(pod *corev1.Pod, hosts []string) *Claim {
 	for _, match := range insufficient.FindAllStringSubmatch(message, -1) {
 		c.needs[match[1]] = requests[match[1]]
 	}
-	if strings.Contains(message, "Too many pods") || len(hosts) == 0 && heldByOtherPod.MatchString(message) {
+	if strings.Contains(message, "Too many pods") || len(hosts) == 0 && heldByOtherPod(message) {
 		c.needs[string(corev1.ResourcePods)] = onePod
 	}
 	if len(c.needs) == 0 {

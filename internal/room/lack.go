@@ -2,6 +2,7 @@ package room
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,9 +28,6 @@ const (
 
 var (
 	insufficient = regexp.MustCompile(`Insufficient ([\w./-]*\w)`)
-	// heldByOtherPod matches the scheduler's reasons, other than resources, that the end of another pod can remove.
-	heldByOtherPod = regexp.MustCompile(`anti-affinity rules|free ports|topology spread constraints([,.]|$)|Too many pods|` +
-		`ReadWriteOncePod|no available disk|max volume count|enough free storage|cannot allocate all claims`)
 	// keptApart matches the scheduler's reasons that can rule out the nodes of a pod's siblings.
 	keptApart = regexp.MustCompile(`anti-affinity rules|topology spread constraints`)
 	// fitsNoNode matches if no node would take the pod even without its other pods.
@@ -49,10 +47,19 @@ func Of(message string) Lack {
 	switch {
 	case strings.Contains(message, "Volume is already used by pod(s)"):
 		return OfVolume
-	case heldByOtherPod.MatchString(message), strings.Contains(message, "Insufficient ") && !fitsNoNode.MatchString(message):
+	case strings.Contains(message, "Insufficient ") && !fitsNoNode.MatchString(message), heldByOtherPod(message):
 		return OnNodes
 	}
 	return None
+}
+
+// heldByOtherPod looks for the scheduler's reasons, other than resources, that the end of another pod can remove. A regular
+// expression would take too long for each of a thousand pending pods.
+func heldByOtherPod(message string) bool {
+	const spread = "topology spread constraints"
+	reasons := []string{"anti-affinity rules", "free ports", "Too many pods", "ReadWriteOncePod", "no available disk", "max volume count",
+		"enough free storage", "cannot allocate all claims", spread + ",", spread + "."}
+	return strings.HasSuffix(message, spread) || slices.ContainsFunc(reasons, func(reason string) bool { return strings.Contains(message, reason) })
 }
 
 // OfPod returns OnNodes if the scheduler says that other pods hold what a pod needs.
