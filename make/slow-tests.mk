@@ -36,6 +36,17 @@ test-servers: servers-setup ## Run the manual's table of servers with the real o
 test-released: languages-setup ## Mix the programs of RELEASED with those of the working tree, or of the commit CURRENT, and compare what they do (RUN selects cases)
 	CURRENT=$(call quoted,$(CURRENT)) WORKPULL_REQUIRE_PROGRAMS=1 go test -tags e2e -count 1 -vet=off -timeout 1h -parallel 4 -v -run '$(RUN)' ./test/released
 
+# The scenarios mostly wait, so all run at once. With OPERATOR_COMMIT, the operator and its CRDs are those of that commit.
+.PHONY: test-karpenter
+test-karpenter: $(KARPENTER) $(KWOK) cluster-build ## Run the operator, or that of OPERATOR_COMMIT, beside Karpenter, and print node-seconds and the waits of jobs (RUN selects scenarios)
+	scratch="$$(mktemp -d)"; trap 'rm -rf "$$scratch"' EXIT; sources=$(ROOT); commit=$(call quoted,$(OPERATOR_COMMIT)); \
+	if [ -n "$$commit" ]; then sources="$$scratch"; git archive "$$commit" | tar -x -C "$$sources"; fi; \
+	go -C "$$sources" build -ldflags "-s -w" -o "$$scratch/operator" ./cmd/operator; \
+	assets="$$($(CLUSTER_TOOL) assets)"; kubernetes="$$(dirname "$$(readlink "$$assets/kube-apiserver")")"; \
+	KUBEBUILDER_ASSETS="$$assets" SCHEDULER="$$kubernetes/kube-scheduler" CONTROLLER_MANAGER="$$kubernetes/kube-controller-manager" \
+	  OPERATOR="$$scratch/operator" OPERATOR_SOURCES="$$sources" OPERATOR_COMMIT="$$commit" \
+	  go test -tags e2e -count 1 -vet=off -timeout 40m -parallel 16 -v -run 'TestKarpenter/$(RUN)' ./test/load
+
 SERVE_TESTS := TestServe TestServeOutlastsItsAgentAndEndsAfterSIGTERM TestExamplesGreetAndFinishTheirJobAfterCtrlC TestGuidesLeadToAResultOnALaptop
 CLIENT_GO_TEST := go test -count 1 -vet=off -v
 

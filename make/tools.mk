@@ -22,6 +22,7 @@ override KUSTOMIZE := $(or $(call given,KUSTOMIZE,$(CACHED_KUSTOMIZE)),$(call in
 export HELM KUSTOMIZE
 GOLANGCI_LINT := $(call cached,golangci-lint,golangci-lint)
 export KWOK := $(call cached,kwok,kwok)
+export KARPENTER := $(call cached,karpenter,karpenter)
 CONTROLLER_GEN := $(call cached,.,controller-gen)
 JS_TOOLS := $(BIN)/tools-js-$(firstword $(shell cksum tools/js/package-lock.json))/node_modules
 
@@ -75,6 +76,8 @@ $(GOLANGCI_LINT):
 	$(call tool,golangci-lint,github.com/golangci/golangci-lint/v2/cmd/golangci-lint,$@,-X main.version=$(GOLANGCI_LINT_VERSION:v%=%))
 $(KWOK):
 	$(call tool,kwok,sigs.k8s.io/kwok/cmd/kwok,$@)
+$(KARPENTER):
+	$(call tool,karpenter,sigs.k8s.io/karpenter/kwok,$@)
 $(CONTROLLER_GEN):
 	$(call tool,.,sigs.k8s.io/controller-tools/cmd/controller-gen,$@)
 $(JS_TOOLS):

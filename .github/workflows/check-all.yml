@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [race, soaks, crash, relay, released, clients, memory, fuzz, mutants, servers, long, evidence]
+        part: [race, soaks, crash, relay, released, clients, memory, fuzz, mutants, servers, long, evidence, karpenter]
     steps:
       - uses: actions/checkout@v5
         with:

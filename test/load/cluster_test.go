@@ -3,6 +3,7 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -31,55 +32,65 @@ import (
 // namespace has all objects, which is the worst case for lists.
 const namespace = metav1.NamespaceDefault
 
-// logs is the folder for the output of kwok and the operator.
+// logs is the folder for the output of the programs.
 const logs = "../../build/load"
 
-// cluster is an API server with kwok and the operator. It has no scheduler: each pool names its node.
+// cluster is an API server with kwok and the operator. Unless a test adds a scheduler, each pool names its node.
 type cluster struct {
-	*testing.B
+	testing.TB
 	config     *rest.Config
+	kubeconfig string // the path
 	api        client.Client
 	metricsURL string // of the operator
 	pid        int    // of the operator
 }
 
-func startCluster(b *testing.B) *cluster {
-	b.Helper()
-	environment := &envtest.Environment{CRDDirectoryPaths: []string{"../../config/crd/bases"}, ErrorIfCRDPathMissing: true}
+// startCluster installs the operator's CRDs, and those in further folders.
+func startCluster(t testing.TB, crds ...string) *cluster {
+	t.Helper()
+	crds = append(crds, filepath.Join(cmp.Or(os.Getenv("OPERATOR_SOURCES"), "../.."), "config/crd/bases"))
+	environment := &envtest.Environment{CRDDirectoryPaths: crds, ErrorIfCRDPathMissing: true}
 	stop, err := apitest.Launch(environment)
-	require.NoError(b, err)
-	b.Cleanup(func() { require.NoError(b, stop()) })
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, stop()) })
 	scheme, err := controllers.NewScheme()
-	require.NoError(b, err)
-	address := fmt.Sprint("127.0.0.1:", testport.Free(b, 1)[0])
-	c := &cluster{B: b, config: environment.Config, metricsURL: "http://" + address + "/metrics"}
+	require.NoError(t, err)
+	address := fmt.Sprint("127.0.0.1:", testport.Free(t, 1)[0])
+	c := &cluster{TB: t, config: environment.Config, kubeconfig: filepath.Join(t.TempDir(), "kubeconfig"), metricsURL: "http://" + address + "/metrics"}
 	c.api, err = client.New(c.config, client.Options{Scheme: scheme})
-	require.NoError(b, err)
+	require.NoError(t, err)
 
-	kubeconfig := filepath.Join(b.TempDir(), "kubeconfig")
-	require.NoError(b, os.WriteFile(kubeconfig, environment.KubeConfig, 0o600))
-	source, err := exec.CommandContext(b.Context(), "go", "-C", "../../tools/kwok", "list", "-f", "{{.Module.Dir}}", "sigs.k8s.io/kwok/cmd/kwok").Output()
-	require.NoError(b, err)
-	stages := "--config=" + strings.TrimSpace(string(source)) + "/kustomize/stage/"
-	c.start("KWOK", kubeconfig, "--kubeconfig="+kubeconfig, "--manage-all-nodes", "--cidr=10.0.0.0/16", "--v=ERROR",
+	require.NoError(t, os.WriteFile(c.kubeconfig, environment.KubeConfig, 0o600))
+	stages := "--config=" + sourcesOf(t, "kwok", "sigs.k8s.io/kwok/cmd/kwok") + "/kustomize/stage/"
+	// The operator connects to the addresses of pods, so they are on loopback.
+	c.start("KWOK", "--kubeconfig="+c.kubeconfig, "--manage-all-nodes", "--cidr=127.77.0.0/16", "--v=ERROR",
 		stages+"node/fast/node-initialize.yaml", stages+"pod/fast/pod-ready.yaml", stages+"pod/fast/pod-delete.yaml")
-	c.pid = c.start("OPERATOR", kubeconfig, "--producer-image=workpull", "--metrics-bind-address="+address, "--health-probe-bind-address=0", "--zap-log-level=error")
+	c.pid = c.start("OPERATOR", "--producer-image=workpull", "--metrics-bind-address="+address, "--health-probe-bind-address=0", "--zap-log-level=error")
 	return c
 }
 
-// start runs the program that an environment variable names, until the benchmark ends.
-func (c *cluster) start(variable, kubeconfig string, args ...string) (pid int) {
+// sourcesOf returns the folder of the module that has the program of a folder in tools.
+func sourcesOf(t testing.TB, tool, program string) string {
+	t.Helper()
+	folder, err := exec.CommandContext(t.Context(), "go", "-C", "../../tools/"+tool, "list", "-f", "{{.Module.Dir}}", program).Output()
+	require.NoError(t, err)
+	return strings.TrimSpace(string(folder))
+}
+
+// start runs the program that an environment variable names, until the test ends.
+func (c *cluster) start(variable string, args ...string) (pid int) {
 	c.Helper()
-	require.NotEmpty(c, os.Getenv(variable), "%s is not set: run `make bench-elastic`", variable)
-	require.NoError(c, os.MkdirAll(logs, 0o755))
-	log, err := os.Create(filepath.Join(logs, strings.ToLower(variable)+".log"))
+	require.NotEmpty(c, os.Getenv(variable), "%s is not set: run `make bench-elastic` or `make test-karpenter`", variable)
+	folder := filepath.Join(logs, os.Getenv("OPERATOR_COMMIT"))
+	require.NoError(c, os.MkdirAll(folder, 0o755))
+	log, err := os.Create(filepath.Join(folder, strings.ToLower(variable)+".log"))
 	require.NoError(c, err)
 	defer log.Close()
 	command := exec.CommandContext(c.Context(), os.Getenv(variable), args...)
-	command.Env, command.Stderr = append(os.Environ(), "KUBECONFIG="+kubeconfig), log
+	command.Env, command.Stdout, command.Stderr = append(os.Environ(), "KUBECONFIG="+c.kubeconfig), log, log
 	testchild.EndWithParent(command)
 	require.NoError(c, command.Start())
-	c.Cleanup(func() { _ = command.Wait() }) // the end of the benchmark has killed it
+	c.Cleanup(func() { _ = command.Wait() }) // the end of the test has killed it
 	return command.Process.Pid
 }
 

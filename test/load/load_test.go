@@ -34,11 +34,11 @@ var poolSize = flag.Int("pool-size", 100, "workers in each of the 100 pools")
 // All pools rise from zero at once, rest while every worker is busy, work on a backlog, and return to zero.
 func BenchmarkLoad(b *testing.B) {
 	for _, producers := range []int{1, pools} {
-		b.Run(fmt.Sprint("producers=", producers), func(b *testing.B) { startCluster(b).riseAndReturn(producers) })
+		b.Run(fmt.Sprint("producers=", producers), func(b *testing.B) { startCluster(b).riseAndReturn(b, producers) })
 	}
 }
 
-func (c *cluster) riseAndReturn(producers int) {
+func (c *cluster) riseAndReturn(b *testing.B, producers int) {
 	total := pools * *poolSize
 	f := &fleet{producers: map[string]*controltest.Producer{}}
 	for n := range pools {
@@ -55,25 +55,25 @@ func (c *cluster) riseAndReturn(producers int) {
 	begun := time.Now()
 	f.wait(total)
 	c.awaitCount("created pods", &f.created, total)
-	c.ReportMetric(float64(total)/time.Since(begun).Seconds(), "creates/s")
+	b.ReportMetric(float64(total)/time.Since(begun).Seconds(), "creates/s")
 	c.awaitSum("^workpull_pool_busy_workers", total)
-	c.ReportMetric(c.metrics().Sum("^process_cpu_seconds_total"), "rise-cpu-s")
+	b.ReportMetric(c.metrics().Sum("^process_cpu_seconds_total"), "rise-cpu-s")
 	time.Sleep(settling)
-	c.measure("rest", func() { time.Sleep(measuring) })
+	c.measure(b, "rest", func() { time.Sleep(measuring) })
 	f.wait(total) // the backlog keeps the workers that are idle for a moment
-	c.measure("churn", f.churn)
+	c.measure(b, "churn", f.churn)
 
 	begun = time.Now()
 	f.wait(0)
 	f.hold(func() int { return 0 })
 	c.awaitCount("deleted pods", &f.deleted, total)
-	c.ReportMetric(float64(total)/time.Since(begun).Seconds(), "deletes/s")
-	c.ReportMetric(float64(f.created.Load())-float64(total), "extra-pods")
-	c.ReportMetric(c.peakMemory(), "peak-MiB")
+	b.ReportMetric(float64(total)/time.Since(begun).Seconds(), "deletes/s")
+	b.ReportMetric(float64(f.created.Load())-float64(total), "extra-pods")
+	b.ReportMetric(c.peakMemory(), "peak-MiB")
 }
 
 // measure reports what the operator does during a phase.
-func (c *cluster) measure(name string, phase func()) {
+func (c *cluster) measure(b *testing.B, name string, phase func()) {
 	before, begun := c.metrics(), time.Now()
 	phase()
 	after := c.metrics()
@@ -81,10 +81,10 @@ func (c *cluster) measure(name string, phase func()) {
 		require.Positive(c, before.Sum(series), "the operator has no %s", series)
 		return after.Sum(series) - before.Sum(series)
 	}
-	c.ReportMetric(growth(`^rest_client_requests_total.*method="(POST|PUT|PATCH|DELETE)"`), name+"-writes")
-	c.ReportMetric(1000*growth("^process_cpu_seconds_total")/time.Since(begun).Seconds(), name+"-millicores")
+	b.ReportMetric(growth(`^rest_client_requests_total.*method="(POST|PUT|PATCH|DELETE)"`), name+"-writes")
+	b.ReportMetric(1000*growth("^process_cpu_seconds_total")/time.Since(begun).Seconds(), name+"-millicores")
 	const reconciles = `^controller_runtime_reconcile_time_seconds_%s{controller="elastic"}`
-	c.ReportMetric(1000*growth(fmt.Sprintf(reconciles, "sum"))/growth(fmt.Sprintf(reconciles, "count")), name+"-decision-ms")
+	b.ReportMetric(1000*growth(fmt.Sprintf(reconciles, "sum"))/growth(fmt.Sprintf(reconciles, "count")), name+"-decision-ms")
 }
 
 // awaitCount waits for a counter as long as it keeps rising.

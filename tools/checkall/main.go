@@ -42,6 +42,7 @@ var checks = []check{
 	{part: "servers", target: "test-servers"},
 	{part: "long", target: "test-long"},
 	{part: "evidence", target: "verify-scaling"},
+	{part: "karpenter", target: "test-karpenter"},
 	{part: "e2e", target: "e2e", needsRoot: true},
 	{part: "chaos", target: "chaos", needsRoot: true},
 	{part: "chaos", target: "chaos-production", needsRoot: true},
