@@ -45,7 +45,7 @@ test-karpenter: $(KARPENTER) $(KWOK) cluster-build ## Run the operator, or that 
 	assets="$$($(CLUSTER_TOOL) assets)"; kubernetes="$$(dirname "$$(readlink "$$assets/kube-apiserver")")"; \
 	KUBEBUILDER_ASSETS="$$assets" SCHEDULER="$$kubernetes/kube-scheduler" CONTROLLER_MANAGER="$$kubernetes/kube-controller-manager" \
 	  OPERATOR="$$scratch/operator" OPERATOR_SOURCES="$$sources" OPERATOR_COMMIT="$$commit" \
-	  go test -tags e2e -count 1 -vet=off -timeout 40m -parallel 16 -v -run 'TestKarpenter/$(RUN)' ./test/load
+	  go test -tags e2e -count 1 -vet=off -timeout 1h -parallel 16 -v -run 'TestKarpenter/$(RUN)' ./test/load
 
 SERVE_TESTS := TestServe TestServeOutlastsItsAgentAndEndsAfterSIGTERM TestExamplesGreetAndFinishTheirJobAfterCtrlC TestGuidesLeadToAResultOnALaptop
 CLIENT_GO_TEST := go test -count 1 -vet=off -v

@@ -219,8 +219,10 @@ func (s *scenario) end() {
 }
 
 // fill fills nodes with the producer's two pods and six long jobs. These nodes arrive at once, to save time.
+// Consolidation is off, because it could take a node that is not full yet.
 func (s *scenario) fill(producerSize int) {
 	s.Helper()
+	s.patch("karpenter.sh/v1", "NodePool", s.name, `{"spec":{"disruption":{"consolidateAfter":"Never"}}}`)
 	s.delayNodes(0)
 	s.install(producerSize, protected)
 	s.start(6)

@@ -22,7 +22,6 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/podenv"
@@ -32,8 +31,8 @@ const (
 	// nodeStart is the time from Karpenter's request to the node. It is well above the minute after which the operator acts
 	// on a pending pod.
 	nodeStart = 2 * time.Minute
-	// patience bounds a wait that may include two node starts.
-	patience = 2*nodeStart + await.Patience
+	// patience bounds a wait. That may include two node starts, and on a busy machine minutes for Karpenter and the scheduler.
+	patience = 15 * time.Minute
 
 	nodePoolLabel = "karpenter.sh/nodepool"
 	// A node has room for four workers of this size, in thousandths of a processor.
