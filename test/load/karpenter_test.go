@@ -166,10 +166,12 @@ func (s *scenario) deletedNode() {
 
 // rollout replaces the producer's pods while two nodes are full, six long jobs run, and four workers are overdue.
 func (s *scenario) rollout() {
-	s.fill(1)
+	s.fill(2, 1)
+	s.patch("karpenter.sh/v1", "NodePool", s.name, `{"spec":{"limits":{"nodes":null}}}`)
 	s.submit(4)
 	s.until("the workers are pending", func() bool { return len(s.pods) == 10 })
 	s.pass(overdue)
+	require.Len(s, serving(s.pods), 6, "workers with a node before the rollout")
 	before, ended := s.pods, s.roll()
 	s.until("the rollout ends, and all jobs run", func() bool { return ended() && len(s.waiting()) == 0 })
 	assert.Zero(s, s.secondStarts(), "jobs that waited for two node starts")
@@ -182,12 +184,12 @@ func (s *scenario) rollout() {
 // rolloutAtLimit replaces the producer's pods in a NodePool that may not grow. The new pod needs the room of three workers,
 // and only two places are free. Jobs must get these places meanwhile, and the rollout must end although jobs keep waiting.
 func (s *scenario) rolloutAtLimit() {
-	s.patch("karpenter.sh/v1", "NodePool", s.name, `{"spec":{"limits":{"nodes":3}}}`)
-	s.fill(3)
+	s.fill(3, 3)
 	s.pass(30 * time.Second)
 	s.finish(slices.MaxFunc(s.jobsByNode(), func(a, b []*job) int { return len(a) - len(b) })[:2]...)
 	s.until("the idle workers leave", func() bool { return len(s.pods) == 4 })
 	ended := s.roll()
+	s.until("the producer's new pod exists", func() bool { return len(s.producers) == 3 })
 	s.pass(overdue)
 	s.submit(4)
 	assert.True(s, s.within(await.Patience, func() bool { return len(s.running()) == 6 }), "two jobs start beside the long ones")
@@ -218,11 +220,11 @@ func (s *scenario) end() {
 	s.until("the nodes return to zero", func() bool { return s.claims == 0 })
 }
 
-// fill fills nodes with the producer's two pods and six long jobs. These nodes arrive at once, to save time.
-// Consolidation is off, because it could take a node that is not full yet.
-func (s *scenario) fill(producerSize int) {
+// fill limits the NodePool to some nodes, and fills them with the producer's two pods and six long jobs. These nodes arrive
+// at once, to save time. Consolidation is off, because it could take a node that is not full yet.
+func (s *scenario) fill(nodes, producerSize int) {
 	s.Helper()
-	s.patch("karpenter.sh/v1", "NodePool", s.name, `{"spec":{"disruption":{"consolidateAfter":"Never"}}}`)
+	s.patch("karpenter.sh/v1", "NodePool", s.name, `{"spec":{"limits":{"nodes":%d},"disruption":{"consolidateAfter":"Never"}}}`, nodes)
 	s.delayNodes(0)
 	s.install(producerSize, protected)
 	s.start(6)
