@@ -268,7 +268,7 @@ func (c *clearing) retries(now time.Time) bool {
 	switch {
 	case now.Sub(c.freedAt) < settleFor:
 		c.retryAt = now.Add(fastPoll)
-	case c.choice != nil || c.outage(): // somebody may raise the quota
+	case c.choice != nil || c.outage(): // an administrator may raise the quota
 		c.retryAt = now.Add(reportLasts)
 	default:
 		return false

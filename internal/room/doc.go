@@ -2,7 +2,7 @@
 //
 // Kubernetes says only in its messages why a pod has no room. Of reads them, and nothing else in the operator does.
 //
-// Whoever makes room for a pod keeps two rules:
+// Each part of the operator that makes room for a pod keeps two rules:
 //
 //   - The cluster has NodeAwaitedFor to add a node first, unless a producer is down.
 //   - A pod is held back or deleted only while it could take room that is being freed.

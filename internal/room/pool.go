@@ -16,7 +16,7 @@ type Nodes interface {
 	Allocatable() map[string]corev1.ResourceList
 }
 
-// Pool is a WorkerPool as its reconciler sees it. Nobody changes it or its pods afterwards.
+// Pool is a WorkerPool as its reconciler sees it. It and its pods are read only from then on.
 type Pool struct {
 	Producer Producer
 	// Template has the spec of its next pod.

@@ -34,7 +34,7 @@ var (
 	held   net.Listener           // on the first port of this process's block, which keeps other processes away
 )
 
-// Free returns n ports of 127.0.0.1 on which nobody listens, neither TCP nor
+// Free returns n ports of 127.0.0.1 that no process uses, neither for TCP nor for
 // UDP. A process gets each of its ports again only after all others. No other test
 // gets them before t ends, because t may listen much later.
 func Free(t testing.TB, n int) []int {
@@ -68,7 +68,7 @@ func Free(t testing.TB, n int) []int {
 	return ports
 }
 
-// AwaitClosed waits until nobody listens on these ports of a host. Call it between a server's stop and its restart. A
+// AwaitClosed waits until these ports of a host are free. Call it between a server's stop and its restart. A
 // process that another test is starting has copies of all sockets until it executes its program, so a port can outlive its Close.
 func AwaitClosed(t testing.TB, host string, ports ...int) {
 	t.Helper()
