@@ -84,7 +84,7 @@ func (s *state) tenants() []room.Worker {
 			continue
 		}
 		uid := w.pod.UID
-		t := room.Worker{Pod: w.pod, Ending: freesRoom(w.pod, s.now)}
+		t := room.Worker{Pod: w.pod, Starting: w.class == starting, Ending: freesRoom(w.pod, s.now)}
 		t.Empty = t.Ending || w.present() && (s.order.Delete[uid] || s.cannotHoldJob(w) || s.jobless.ever(uid))
 		t.CanLeave = t.Empty || w.present() && s.producerAnswers()
 		t.Dispensable = !w.present() || s.expectedPhase(w) == scaling.Failing || s.abandoned() || s.order.Leaving[uid] || s.order.Delete[uid] ||

@@ -163,9 +163,14 @@ func (p *picker) candidate(r *report, w *Worker, working int) *candidate {
 	next := &candidate{Worker: w, pool: r, wait: w.Remaining, last: working == 1 && !w.Dispensable}
 	// A worker that has come since the choice would prolong the wait by a whole turn.
 	newcomer := p.choice != nil && p.choice.place == p.claim.placeOf(w.Pod) && w.Pod.CreationTimestamp.After(p.chosenAt) && working > 1
-	if p.pool != "" && !w.Dispensable && !newcomer && !p.retired[w.uid()] {
-		next.turnEnds, next.wait = w.TurnEnds, max(w.Remaining, w.TurnEnds.Sub(now))
+	switch {
+	case w.Dispensable, newcomer, p.retired[w.uid()]:
+	case p.pool != "":
+		next.turnEnds = w.TurnEnds
+	case w.Starting && !p.outage(): // it has no job yet, but one may have waited minutes for its node
+		next.turnEnds = now.Add(2 * longJob)
 	}
+	next.wait = max(w.Remaining, next.turnEnds.Sub(now))
 	return next
 }
 

@@ -58,6 +58,8 @@ type Worker struct {
 	CanLeave bool
 	// Empty is true if it has no job and can get none.
 	Empty bool
+	// Starting is true if it has a node, and has not been ready yet.
+	Starting bool
 	// Ending is true if it has been deleted, and is about to free its room.
 	Ending bool
 	// Dispensable is true if its pool does not count on it, because it leaves anyway or does not work.

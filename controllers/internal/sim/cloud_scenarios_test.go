@@ -82,10 +82,10 @@ func TestProducersRolloutLeavesPendingWorkersTheirNodes(t *testing.T) {
 		w.until(time.Minute, "four pending pods", func() bool { return len(w.workers(mail, (*pod).pending)) == 4 })
 		w.run(time.Minute)
 		w.rollOutProducer()
-		w.run(2 * time.Minute)
-		require.Empty(t, w.deleted)
-		w.untilNoJobWaits(30 * time.Second)
+		w.untilNoJobWaits(2*time.Minute + 20*time.Second)
 		w.until(2*time.Minute, "the rollout", func() bool { return w.surges == 0 })
+		require.Empty(t, w.departed())
+		require.Empty(t, w.logged("needs its room"))
 	})
 }
 
