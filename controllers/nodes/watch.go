@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/room"
 )
 
 // +kubebuilder:rbac:groups="",resources=nodes,verbs=list;watch
@@ -33,7 +34,10 @@ const keptAfterDeletion = 5 * time.Minute
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-var _ source.SyncingSource = (*Watch)(nil)
+var (
+	_ source.SyncingSource = (*Watch)(nil)
+	_ room.Sizes           = (*Watch)(nil)
+)
 
 // Watch knows the states of the nodes. As a source, it has a WorkerPool reconciled when the node of one of its pods
 // changes its state.

@@ -201,6 +201,10 @@ type Worker struct {
 	Held *int
 	// IdleSince is when the worker last became idle. It orders the surplus workers.
 	IdleSince *time.Time
+	// NoRoom has no effect.
+	//
+	// Deprecated: The operator makes room for pods outside of Decide.
+	NoRoom bool
 	// Node is the name of its node, or "". Neighbors weighs the operator's pods there that are not of this pool.
 	Node      string
 	Neighbors int

@@ -32,10 +32,11 @@ import (
 // conflictInterval is how often a name that somebody else has, or a refused child, is tried again.
 const conflictInterval = 30 * time.Second
 
-// NodeStates knows the states of the nodes, as nodes.Watch does.
+// NodeStates knows the states of the nodes, as nodes.Watch does. If it also has that type's method Allocatable, room is
+// made with fewer tries.
 type NodeStates interface {
 	StateOf(pod *corev1.Pod) nodes.State
-	room.Nodes
+	Admits(node string, pod *corev1.Pod) bool
 }
 
 // Reconciler keeps the pods of WorkerPools as they should be.

@@ -37,8 +37,7 @@ func NewMakers(nodes Nodes, wake func(pool types.NamespacedName)) *Makers {
 
 type unknownNodes struct{}
 
-func (unknownNodes) Admits(string, *corev1.Pod) bool             { return true }
-func (unknownNodes) Allocatable() map[string]corev1.ResourceList { return nil }
+func (unknownNodes) Admits(string, *corev1.Pod) bool { return true }
 
 // Observe takes the state of a pool, which must show all pods that the pool has created and deleted. It returns the pool's Order.
 func (m *Makers) Observe(key types.NamespacedName, pool Pool, now time.Time) Order {
@@ -142,7 +141,11 @@ func (m *Makers) count(r *report, sign int) {
 // free returns the most that each known node can have free. The operator sees only its own pods.
 func (m *Makers) free() map[string]amounts {
 	free := map[string]amounts{}
-	for node, list := range m.nodes.Allocatable() {
+	sizes, known := m.nodes.(Sizes)
+	if !known {
+		return free
+	}
+	for node, list := range sizes.Allocatable() {
 		free[node] = amountsIn(list, "")
 	}
 	take := func(node string, size amounts) {

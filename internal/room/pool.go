@@ -12,6 +12,10 @@ import (
 type Nodes interface {
 	// Admits reports whether a node's labels and taints allow a pod. Unknown nodes do.
 	Admits(node string, pod *corev1.Pod) bool
+}
+
+// Sizes is what Nodes may know too.
+type Sizes interface {
 	// Allocatable returns what the known nodes have for pods, by their names.
 	Allocatable() map[string]corev1.ResourceList
 }
