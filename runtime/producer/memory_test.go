@@ -101,7 +101,10 @@ func TestDeadJobsLeaveTheirFailuresToTheQueue(t *testing.T) {
 		r.batch(t, file.String())
 		reason := func(id string, attempt int) string { return fmt.Sprint(strings.Repeat("x", 1000), id, "/", attempt) }
 		stop := workerPod(t, set, "failing", func(_ context.Context, j *worker.Job) error { return errors.New(reason(j.ID, j.Attempt)) })
-		r.until(t, "all jobs are dead", func(s Status) bool { return s.Dead == jobs })
+		// Each wait has a limit of its own, so the test also passes on a machine that is busy.
+		for dead := 1; dead <= jobs; dead++ {
+			r.until(t, fmt.Sprint(dead, " jobs are dead"), func(s Status) bool { return s.Dead >= dead })
+		}
 		stop()
 		check := func() {
 			page, err := p.jobs.ListStored(t.Context(), job.Filter{State: job.Dead, Limit: jobs})

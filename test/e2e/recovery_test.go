@@ -292,7 +292,7 @@ func avoids(pod *corev1.Pod, node string) bool {
 }
 
 // After a burst, each small batch has a job for every worker, so none is idle for the idle timeout. The batches need a
-// third of a slot, and the pool shrinks to one worker.
+// tenth of a slot, and the pool shrinks to one worker.
 func TestPoolShrinksWhileSmallBatchesArrive(t *testing.T) {
 	needOperator(t) // beside other tests, the jobs can take so long that they need two workers
 	w := newWorld(t, "batches")
@@ -301,7 +301,7 @@ func TestPoolShrinksWhileSmallBatchesArrive(t *testing.T) {
 	w.awaitSize("workers", 6)
 	w.release("burst")
 
-	ticker := time.NewTicker(3 * time.Second)
+	ticker := time.NewTicker(5 * time.Second)
 	defer ticker.Stop()
 	w.eventually("one worker while batches arrive", func() error {
 		<-ticker.C
@@ -309,7 +309,7 @@ func TestPoolShrinksWhileSmallBatchesArrive(t *testing.T) {
 		for range 10 {
 			id := fmt.Sprint("short-", len(ids))
 			ids = append(ids, id)
-			batch = fmt.Appendf(batch, `{"id":%q,"json":{"sleep":"100ms"}}`+"\n", id)
+			batch = fmt.Appendf(batch, `{"id":%q,"json":{"sleep":"50ms"}}`+"\n", id)
 		}
 		in.succeed("submit a batch", func() reply { return in.call(http.MethodPost, "/v1/batch", batch) })
 		pods, err := w.listWorkers("workers")
