@@ -385,7 +385,7 @@ func (c *consumerController) deliver(now time.Duration, e *core.Effect) {
 	_ = c.self.Tell(context.Background(), c.actor, &Delivery{
 		parties:      parties{endpoint: c.actor, controller: c.self},
 		confirmation: confirmation{outcome: c.told, resultLimit: d.ResultLimit},
-		attempt:      d.Attempt, token: d.Token, epoch: d.Epoch, payload: payload, deadline: c.deadline(), progress: &c.progress,
+		attempt:      d.Attempt, last: d.Last, token: d.Token, epoch: d.Epoch, payload: payload, deadline: c.deadline(), progress: &c.progress,
 	})
 }
 

@@ -221,6 +221,7 @@ type Delivery struct {
 	parties
 	confirmation
 	attempt      uint32
+	last         bool
 	token, epoch uint64
 	payload      proto.Message
 	deadline     *time.Time // nil is none
@@ -240,6 +241,10 @@ func (m *Delivery) Payload() proto.Message { return m.payload }
 // Attempt is the number of this attempt, from 1: one more than the attempts
 // that were charged to the job.
 func (m *Delivery) Attempt() int { return int(m.attempt) }
+
+// LastAttempt reports whether the job had no attempt left after this one when it was dispatched.
+// It is always false with a producer of v0.4.0 or earlier.
+func (m *Delivery) LastAttempt() bool { return m.last }
 
 // AttemptToken numbers every dispatch of a session: of two deliveries of one
 // job in a session the later one has the higher token, so that a side effect

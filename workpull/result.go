@@ -2,6 +2,7 @@ package workpull
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,6 +29,14 @@ type ResultTooLargeError struct {
 func (e *ResultTooLargeError) Error() string {
 	return fmt.Sprintf("the result had more than %d bytes, so it was not kept", e.Limit)
 }
+
+// ResultEncodingError means that a job was confirmed, but its handler could not encode the result.
+type ResultEncodingError struct {
+	// Reason is the handler's text.
+	Reason string
+}
+
+func (e *ResultEncodingError) Error() string { return "its result could not be encoded: " + e.Reason }
 
 // WithReliableResults keeps the result of each confirmed job for the retention, if its body has at most
 // maxBytes. The job's MessageID stays known for as long, as with WithReliableDeduplicationWindow.
@@ -66,9 +75,17 @@ func (m *Confirmed) WithResult(result job.Result) *Confirmed {
 	return &with
 }
 
+// WithResultError returns the same confirmation with the reason why the result could not be encoded.
+// The job is confirmed, and Result returns the first KiB of the reason in a *ResultEncodingError.
+func (m *Confirmed) WithResultError(reason string) *Confirmed {
+	with := *m
+	with.result = (&core.Result{Error: cmp.Or(codec.Cut(reason), "the handler gave no reason")}).Within(m.resultLimit)
+	return &with
+}
+
 // Result returns the result of a confirmed job. Its Body is empty if the job has none, and must not be changed.
-// If the job had a result that is not there, the error wraps ErrResultGone or a *ResultTooLargeError. If Lookup
-// does not report the job as confirmed, the error wraps ErrUnknownJob.
+// If the job had a result that is not there, the error wraps ErrResultGone, a *ResultTooLargeError or
+// a *ResultEncodingError. If Lookup does not report the job as confirmed, the error wraps ErrUnknownJob.
 func Result(ctx context.Context, producer *actor.PID, messageID string) (job.Result, error) {
 	r, err := findResult(ctx, producer, messageID)
 	switch {
@@ -77,6 +94,8 @@ func Result(ctx context.Context, producer *actor.PID, messageID string) (job.Res
 		return job.Result{}, nil
 	case r.Exceeded > 0:
 		err = &ResultTooLargeError{Limit: r.Exceeded}
+	case r.Error != "":
+		err = &ResultEncodingError{Reason: r.Error}
 	default:
 		return r.Result, nil
 	}

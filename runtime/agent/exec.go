@@ -91,7 +91,7 @@ func (r *runner) run(ctx context.Context, job *worker.Job) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	env, err := jobEnv(r.inherited, job, worker.DeliveryOf(ctx))
+	env, err := jobEnv(r.inherited, job, worker.DeliveryOf(ctx), worker.LastAttempt(ctx))
 	if err != nil {
 		return worker.Dead(err)
 	}

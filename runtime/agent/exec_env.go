@@ -25,10 +25,11 @@ func inheritedEnv(environment map[string]string) (env []string) {
 }
 
 // jobEnv returns the environment of a job's process. It fails if no environment can represent the job.
-func jobEnv(inherited []string, job *worker.Job, d worker.Delivery) ([]string, error) {
+func jobEnv(inherited []string, job *worker.Job, d worker.Delivery, last bool) ([]string, error) {
 	own := []string{
 		podenv.JobPrefix + "ID=" + job.ID,
 		podenv.JobPrefix + "ATTEMPT=" + strconv.Itoa(job.Attempt),
+		podenv.JobPrefix + "LAST_ATTEMPT=" + strconv.FormatBool(last),
 		podenv.JobPrefix + "TOKEN=" + d.Token,
 		podenv.JobPrefix + "CONTENT_TYPE=" + job.ContentType,
 	}

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"context"
 	"net/http"
 	"strconv"
 
@@ -8,11 +9,14 @@ import (
 )
 
 // headerOf returns the header with which an HTTP or pull handler gets a job.
-func headerOf(job *worker.Job, d worker.Delivery) http.Header {
+func headerOf(ctx context.Context, job *worker.Job, d worker.Delivery) http.Header {
 	header := http.Header{
 		"Workpull-Id":      {job.ID},
 		"Workpull-Attempt": {strconv.Itoa(job.Attempt)},
 		"Workpull-Token":   {d.Token},
+	}
+	if worker.LastAttempt(ctx) {
+		header["Workpull-Last-Attempt"] = []string{"true"}
 	}
 	optional := func(name, value string) {
 		if value != "" {

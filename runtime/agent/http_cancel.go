@@ -16,14 +16,17 @@ var errHungUp = errors.New("the server closed the connection without an answer, 
 // send is like exchange, and decides what the end of ctx means for the job.
 //
 // By default the server is told, and the job has stopped when the server answers or closes its side. That
-// answer does not count, because many servers send 200 when a route returns early. A server that ignores
-// cancellation is not told. Its answer then marks the end of the route, and counts.
+// answer does not count, because many servers send 200 when a route returns early. It counts if the server states
+// that the route was not interrupted. A server that ignores cancellation is not told. Its answer then marks
+// the end of the route, and counts.
 func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answered bool, err error) {
 	if p.settings.IgnoresCancellation {
-		return p.exchange(context.WithoutCancel(ctx), c, job)
+		answer, err := p.exchange(context.WithoutCancel(ctx), c, job)
+		return answer != nil, err
 	}
-	answered, err = p.exchange(ctx, c, job)
-	if ctx.Err() == nil {
+	answer, err := p.exchange(ctx, c, job)
+	answered = answer != nil
+	if ctx.Err() == nil || answer.Get("Workpull-Uninterrupted") == "true" {
 		return answered, err
 	}
 	if !answered && err != nil || errors.Is(err, errBrokeOff) {

@@ -151,9 +151,9 @@ func (p *poster) postAgain(ctx context.Context, job *worker.Job) error {
 	return err
 }
 
-// exchange runs a job on c, and then keeps or closes c. It returns the outcome, or why there was no answer.
-// The end of ctx closes only the agent's side of the connection.
-func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (answered bool, err error) {
+// exchange runs a job on c, and then keeps or closes c. It returns the header of the answer and the outcome, or nil and
+// why there was no answer. The end of ctx closes only the agent's side of the connection.
+func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (answer http.Header, err error) {
 	p.writeHeader(ctx, &c.request, job)
 	if p.progress != nil {
 		defer p.progress.end(p.progress.begin(ctx, &c.request))
@@ -172,11 +172,11 @@ func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (
 	report := func(report string) { p.reports.take(ctx, job.ID, report) }
 	response, err := c.responses.next(report) //nolint:bodyclose // closing the body would read all of it; the connection is closed instead
 	if err != nil {
-		return false, err
+		return nil, err
 	}
 	p.server.failedToStart.Store(false) // a later start has worked
 	if c.wasKept() && refusesConnection(response) {
-		return false, nil
+		return nil, nil
 	}
 	if !succeeded(response) {
 		response.Body = c.awaitReason(response.Body)
@@ -195,14 +195,17 @@ func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (
 	}
 	// Only a body that confirms is read to its end.
 	reusable = p.settings.KeepAlive && err == nil && !response.Close && !c.writing.Load()
-	return true, err
+	return response.Header, err
 }
 
 // writeHeader begins a request. It leaves out the empty line that ends the header.
 func (p *poster) writeHeader(ctx context.Context, to *bytes.Buffer, job *worker.Job) {
 	to.Reset()
 	to.WriteString(p.start)
-	header := headerOf(job, worker.DeliveryOf(ctx))
+	header := headerOf(ctx, job, worker.DeliveryOf(ctx))
+	if at, ok := ctx.Deadline(); ok {
+		header["Workpull-Timeout-At"] = []string{strconv.FormatInt(at.UnixMilli(), 10)}
+	}
 	for name := range p.settings.Headers {
 		delete(header, name)
 	}

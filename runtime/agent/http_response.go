@@ -70,6 +70,10 @@ func (p *poster) outcomeOfSuccess(ctx context.Context, job *worker.Job, response
 	if end != nil {
 		p.warnOfPHPError(job, end.String())
 	}
+	if response.Header.Get("Workpull-Result-Error") != "" {
+		worker.SetResultError(ctx, errors.New(oneLine(response.Header.Get("Workpull-Result-Error"))))
+		return nil
+	}
 	worker.SetResult(ctx, result.Body, result.ContentType)
 	return nil
 }

@@ -97,7 +97,7 @@ func (api pullAPI) serveNext(w http.ResponseWriter, r *http.Request) *problem {
 		return nil
 	}
 	w.Header()["Content-Type"] = nil // or the server would guess one for a job that has none
-	maps.Copy(w.Header(), headerOf(a.job, a.delivery))
+	maps.Copy(w.Header(), headerOf(a.ctx, a.job, a.delivery))
 	w.Header().Set("Content-Length", strconv.Itoa(len(a.job.Body)))
 	_, _ = w.Write(a.job.Body) // the handler need not read it, so only its answer or its silence decides
 	return nil

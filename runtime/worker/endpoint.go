@@ -160,7 +160,7 @@ func (e *endpoint) call(ctx context.Context, r *task, d delivery) (err error) {
 	r.progress = progressReporter{e.process, d.Delivery}
 	c := &attempt.Context{
 		Context: ctx, Epoch: d.QueueEpoch(), Token: d.AttemptToken(), Draining: e.draining, ResultLimit: d.ResultLimit(),
-		TraceParent: payload.GetTraceParent(), TraceState: payload.GetTraceState(), Progress: &r.progress,
+		TraceParent: payload.GetTraceParent(), TraceState: payload.GetTraceState(), Progress: &r.progress, LastAttempt: d.LastAttempt(),
 	}
 	job := &Job{
 		ID: d.MessageID(), Attempt: d.Attempt(),

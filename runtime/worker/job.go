@@ -51,6 +51,14 @@ type Delivery struct {
 	TraceParent, TraceState string
 }
 
+// LastAttempt reports whether the job of a handler's context has no attempt left after this one. An error then
+// makes the job dead, unless the producer blames an outage or a new template and repeats the attempt.
+// It returns false for other contexts, and with a producer of v0.4.0 or earlier.
+func LastAttempt(ctx context.Context) bool {
+	c, ok := attempt.Of(ctx)
+	return ok && c.LastAttempt
+}
+
 // DeliveryOf returns the Delivery of a handler's context, and the zero value for other contexts.
 func DeliveryOf(ctx context.Context) Delivery {
 	c, ok := attempt.Of(ctx)

@@ -65,7 +65,7 @@ func JSON[T any](handle func(ctx context.Context, job *Job, body T) error) Handl
 }
 
 // JSONWithResult is like [JSON]. The value that handle returns is the job's result, as application/json:
-// see [SetResult]. A value that [json.Marshal] refuses fails the attempt.
+// see [SetResult]. If [json.Marshal] refuses the value, the job is confirmed without it: see [SetResultError].
 func JSONWithResult[T, R any](handle func(ctx context.Context, job *Job, body T) (R, error)) Handler {
 	return JSON(func(ctx context.Context, job *Job, body T) error {
 		value, err := handle(ctx, job, body)
@@ -73,10 +73,8 @@ func JSONWithResult[T, R any](handle func(ctx context.Context, job *Job, body T)
 			return err
 		}
 		result, err := json.Marshal(&value) // the pointer finds a MarshalJSON of *R
-		if err != nil {
-			return fmt.Errorf("encode the result as JSON: %w", err)
-		}
 		SetResult(ctx, result, "application/json")
+		SetResultError(ctx, err)
 		return nil
 	})
 }

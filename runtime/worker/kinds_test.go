@@ -63,7 +63,6 @@ func TestKindAndBodyDecideTheOutcome(t *testing.T) {
 		{"mail", `{"to": "Zoë", "new": 1}`, workertest.Confirmed, `"Zoë"`},
 		{"raw", "\xff", workertest.Confirmed, ""},
 		{"later", "{}", workertest.Snoozed, "snoozed for 1h"},
-		{"nan", "{}", workertest.Failed, "encode the result as JSON: json: unsupported value: NaN"},
 		{"Mail", "{}", workertest.Failed, `unknown kind "Mail"` + wanted},
 		{"unset", "{}", workertest.Failed, `unknown kind "unset"` + wanted},
 		{"", "{}", workertest.Failed, `unknown kind ""` + wanted},
@@ -82,7 +81,10 @@ func TestKindAndBodyDecideTheOutcome(t *testing.T) {
 			require.True(t, strings.HasPrefix(got.Err.Error(), c.text), "the reason is %q, want %q", got.Err, c.text)
 		}
 	}
-	got := workertest.Run(t.Context(), kinds.Handle, worker.Job{})
+	got := workertest.Run(t.Context(), kinds.Handle, worker.Job{Header: map[string]string{worker.KindHeader: "nan"}, Body: []byte("{}")})
+	require.Equal(t, workertest.Confirmed, got.Outcome)
+	require.EqualError(t, got.ResultErr, "json: unsupported value: NaN")
+	got = workertest.Run(t.Context(), kinds.Handle, worker.Job{})
 	require.Equal(t, workertest.Failed, got.Outcome)
 	require.EqualError(t, got.Err, `the job has no header "kind"`+wanted)
 }

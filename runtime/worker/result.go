@@ -21,6 +21,15 @@ func SetResult(ctx context.Context, body []byte, contentType string) {
 	}
 }
 
+// SetResultError replaces the result of the job of a handler's context with the reason why it could not be encoded.
+// The job is confirmed if the handler returns nil, and a client that asks for the result gets the first KiB of the
+// reason. A nil error has no effect. Otherwise the rules of [SetResult] apply.
+func SetResultError(ctx context.Context, err error) {
+	if c, ok := attempt.Of(ctx); ok {
+		c.SetResultError(err)
+	}
+}
+
 // ResultLimit returns how many bytes the result of the job of a handler's context may have.
 // It returns 0 if the producer keeps no results, and for other contexts.
 func ResultLimit(ctx context.Context) int {
@@ -39,6 +48,11 @@ func (p *process) confirm(d *workpull.Delivery, r *attempt.Result) (*workpull.Co
 	}
 	limit := d.ResultLimit()
 	switch {
+	case r.Err != nil:
+		if limit > 0 && p.encodingWarned.due(p.clock.Now()) {
+			p.logger.Warn("the job is confirmed, but its result could not be encoded", "id", d.MessageID(), "error", r.Err)
+		}
+		return reply.WithResultError(r.Err.Error()), nil
 	case limit == 0:
 		p.unkeptWarned.Do(func() {
 			p.logger.Warn("the handler set a result, but the producer keeps none; set spec.delivery.results in the Producer, or "+

@@ -149,8 +149,8 @@ type process struct {
 	kill         func(context.Context) // may be nil
 	awaitingKill sync.Map              // the error of each hung *task for which kill was called
 
-	cutWarned, largeWarned, progressWarned lastWarning
-	unkeptWarned                           sync.Once
+	cutWarned, largeWarned, encodingWarned, progressWarned lastWarning
+	unkeptWarned                                           sync.Once
 
 	mu        sync.Mutex
 	endpoints []*actor.PID

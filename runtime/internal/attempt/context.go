@@ -20,6 +20,7 @@ type Context struct {
 	TraceParent, TraceState string
 	Draining                <-chan struct{}
 	ResultLimit             int // in bytes
+	LastAttempt             bool
 	Progress                Reporter
 
 	mu     sync.Mutex
@@ -29,8 +30,9 @@ type Context struct {
 
 // Result is what a handler has set.
 type Result struct {
-	job.Result     // zero if the body was above the limit
-	Exceeded   int // that limit, or 0
+	job.Result       // zero if the body was above the limit
+	Exceeded   int   // that limit, or 0
+	Err        error // why the result could not be encoded, or nil
 }
 
 // Reporter takes the progress that a handler reports, whether it is valid or not. Its calls do not overlap.
@@ -80,6 +82,15 @@ func (c *Context) SetResult(body []byte, contentType string) {
 		c.last = &Result{Exceeded: c.ResultLimit}
 	default:
 		c.last = &Result{Result: job.Result{Body: bytes.Clone(body), ContentType: contentType}}
+	}
+}
+
+// SetResultError replaces the result with the reason for its absence, unless the handler has returned.
+func (c *Context) SetResultError(err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.closed && err != nil {
+		c.last = &Result{Err: err}
 	}
 }
 

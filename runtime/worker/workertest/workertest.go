@@ -50,6 +50,8 @@ type Report struct {
 	After time.Duration
 	// Result is what the handler has set. It is zero unless the job is confirmed and the body is within the limit.
 	Result job.Result
+	// ResultErr is why the result of a confirmed job could not be encoded: see [worker.SetResultError].
+	ResultErr error
 	// Progress is the last valid report of [worker.SetProgress], as clients would see it, or zero.
 	Progress job.Progress
 }
@@ -81,6 +83,11 @@ type options struct{ call attempt.Context }
 // With 0 or less, no result is kept, as in a Producer without spec.delivery.results.
 func WithResultLimit(limit int) Option {
 	return func(o *options) { o.call.ResultLimit = max(0, limit) }
+}
+
+// WithLastAttempt makes [worker.LastAttempt] true.
+func WithLastAttempt() Option {
+	return func(o *options) { o.call.LastAttempt = true }
 }
 
 // WithTrace sets the trace context of [worker.DeliveryOf].
@@ -118,7 +125,7 @@ func Run(ctx context.Context, handler worker.Handler, j worker.Job, opts ...Opti
 	})
 	report := Report{Outcome: Outcome(outcome.Name), Err: err, After: outcome.After, Progress: progress.value.Clean()}
 	if err == nil && result != nil {
-		report.Result = result.Result
+		report.Result, report.ResultErr = result.Result, result.Err
 	}
 	return report
 }

@@ -32,6 +32,8 @@ func TestTheWireKeepsEverything(t *testing.T) {
 	released, _ := DecodeRegister(carry(t, &wire.Register{Producer: "p", Endpoint: "e", Identity: "i", Incarnation: "n", Nonce: 7}))
 	require.True(t, released.IgnoresTimeouts, "a worker of v0.2.0 does not send the field")
 
+	require.Positive(t, EncodeResult(&core.Result{Error: "NaN"}).GetExceeded(), "a producer of v0.4.0 drops a message whose result has no other field")
+
 	result := &core.Result{Result: job.Result{Body: []byte{0xff}, ContentType: "a/b"}}
 	for _, c := range []*core.Control{
 		{Session: math.MaxUint64, Binding: 2, Nonce: 3, Number: 4, Kind: core.Request, Confirmed: 5, RequestedUpTo: 6, ViaTimeout: true,
@@ -43,6 +45,7 @@ func TestTheWireKeepsEverything(t *testing.T) {
 		{Session: 1, Binding: 2, Nonce: 3, Number: 4, Kind: core.Stop, Confirmed: 5},
 		{Session: 1, Binding: 2, Nonce: 3, Number: 4, Kind: core.Ack, Confirmed: 5, Started: 6, Announce: true, Occupied: true},
 		{Session: 1, Binding: 2, Nonce: 3, Number: 4, Kind: core.Ack, Confirmed: 5, Results: []core.SequenceResult{{Sequence: 2, Result: result}, {Sequence: 5, Result: &core.Result{Exceeded: 9}}}},
+		{Session: 1, Binding: 2, Nonce: 3, Number: 4, Kind: core.Ack, Confirmed: 5, Results: []core.SequenceResult{{Sequence: 2, Result: &core.Result{Error: "NaN"}}}},
 	} {
 		decoded, ok := DecodeControl(carry(t, EncodeControl(c)))
 		require.True(t, ok)

@@ -18,8 +18,11 @@ func ContentType(s string) string {
 
 // EncodeResult is the wire form of a result, nil for none.
 func EncodeResult(r *core.Result) *wire.Result {
-	if r == nil {
+	switch {
+	case r == nil:
 		return nil
+	case r.Error != "":
+		return &wire.Result{Error: r.Error, Exceeded: job.MaxResultBytes}
 	}
 	return &wire.Result{Body: r.Body, ContentType: r.ContentType, Exceeded: uint32(r.Exceeded)}
 }
@@ -29,6 +32,8 @@ func DecodeResult(m *wire.Result) *core.Result {
 	switch {
 	case len(m.GetBody()) > 0:
 		return &core.Result{Result: job.Result{Body: m.GetBody(), ContentType: ContentType(m.GetContentType())}}
+	case Cut(m.GetError()) != "":
+		return &core.Result{Error: Cut(m.GetError())}
 	case m.GetExceeded() > 0:
 		return &core.Result{Exceeded: int(min(m.GetExceeded(), job.MaxResultBytes))}
 	}

@@ -183,6 +183,8 @@ type Delivery struct {
 	// Announce is set if the start must be announced and acknowledged before the worker actor gets the
 	// job. The producer then knows for certain whether it ran.
 	Announce bool
+	// Last is set if the job has no attempt left after this one.
+	Last bool
 }
 
 // HeldAttempt identifies an attempt at a worker by the epoch and the token of its dispatch.

@@ -28,6 +28,8 @@ type Result struct {
 	job.Result
 	// Exceeded is the limit in bytes that the body was above, or 0.
 	Exceeded int
+	// Error is why the handler could not encode its result, or empty.
+	Error string
 }
 
 // Within returns what is kept of a result under a limit. That is nil for a limit of 0.
@@ -45,7 +47,7 @@ func (r *Result) size() int {
 	if r == nil {
 		return 0
 	}
-	return len(r.Body) + len(r.ContentType) + resultOverhead
+	return len(r.Body) + len(r.ContentType) + len(r.Error) + resultOverhead
 }
 
 // SequenceResult is the result of a sequence that a Control confirms.

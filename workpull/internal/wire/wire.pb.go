@@ -674,7 +674,10 @@ type Result struct {
 	Body        []byte `protobuf:"bytes,2,opt,name=body,proto3" json:"body,omitempty"`
 	ContentType string `protobuf:"bytes,3,opt,name=content_type,json=contentType,proto3" json:"content_type,omitempty"`
 	// The limit in bytes that the body was above.
-	Exceeded      uint32 `protobuf:"varint,4,opt,name=exceeded,proto3" json:"exceeded,omitempty"`
+	Exceeded uint32 `protobuf:"varint,4,opt,name=exceeded,proto3" json:"exceeded,omitempty"`
+	// Why the handler could not encode its result. exceeded is then set too, because an older producer
+	// needs it or a body.
+	Error         string `protobuf:"bytes,5,opt,name=error,proto3" json:"error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -735,6 +738,13 @@ func (x *Result) GetExceeded() uint32 {
 		return x.Exceeded
 	}
 	return 0
+}
+
+func (x *Result) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
 }
 
 // Request replaces the granted demand; Ack only confirms. Both are Control
@@ -1054,7 +1064,9 @@ type Job struct {
 	// Bounds the body of the result, in bytes. With 0, the producer keeps no result.
 	ResultLimit uint32 `protobuf:"varint,12,opt,name=result_limit,json=resultLimit,proto3" json:"result_limit,omitempty"`
 	// Rises with each backoff, snooze and redrive of the job. The worker returns it in a Held.
-	Revision      int64 `protobuf:"varint,13,opt,name=revision,proto3" json:"revision,omitempty"`
+	Revision int64 `protobuf:"varint,13,opt,name=revision,proto3" json:"revision,omitempty"`
+	// The job has no attempt left after this one.
+	Last          bool `protobuf:"varint,14,opt,name=last,proto3" json:"last,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1178,6 +1190,13 @@ func (x *Job) GetRevision() int64 {
 		return x.Revision
 	}
 	return 0
+}
+
+func (x *Job) GetLast() bool {
+	if x != nil {
+		return x.Last
+	}
+	return false
 }
 
 // Batch carries jobs of one binding in sequence order.
@@ -1711,12 +1730,13 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\rKIND_REJECTED\x10\x01\x12\x11\n" +
 	"\rKIND_RECALLED\x10\x02\x12\x10\n" +
 	"\fKIND_SNOOZED\x10\x03\x12\r\n" +
-	"\tKIND_DEAD\x10\x04\"w\n" +
+	"\tKIND_DEAD\x10\x04\"\x8d\x01\n" +
 	"\x06Result\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\fR\x04body\x12!\n" +
 	"\fcontent_type\x18\x03 \x01(\tR\vcontentType\x12\x1a\n" +
-	"\bexceeded\x18\x04 \x01(\rR\bexceeded\"\xb3\x05\n" +
+	"\bexceeded\x18\x04 \x01(\rR\bexceeded\x12\x14\n" +
+	"\x05error\x18\x05 \x01(\tR\x05error\"\xb3\x05\n" +
 	"\aControl\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x14\n" +
@@ -1753,7 +1773,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"ControlAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x18\n" +
-	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\xf6\x02\n" +
+	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\x8a\x03\n" +
 	"\x03Job\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x1d\n" +
 	"\n" +
@@ -1769,7 +1789,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	" \x01(\x04R\rstoreSequence\x12#\n" +
 	"\rtimeout_nanos\x18\v \x01(\x03R\ftimeoutNanos\x12!\n" +
 	"\fresult_limit\x18\f \x01(\rR\vresultLimit\x12\x1a\n" +
-	"\brevision\x18\r \x01(\x03R\brevision\"f\n" +
+	"\brevision\x18\r \x01(\x03R\brevision\x12\x12\n" +
+	"\x04last\x18\x0e \x01(\bR\x04last\"f\n" +
 	"\x05Batch\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12)\n" +

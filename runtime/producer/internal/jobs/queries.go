@@ -110,9 +110,12 @@ func (s *Service) AwaitResult(ctx context.Context, id string, wait time.Duration
 func (s *Service) Result(ctx context.Context, j job.Info) (job.Result, error) {
 	result, err := s.config.Controller.Result(ctx, j.ID)
 	large, tooLarge := errors.AsType[*workpull.ResultTooLargeError](err)
+	encoding, notEncoded := errors.AsType[*workpull.ResultEncodingError](err)
 	switch {
 	case err == nil:
 		return result, nil
+	case notEncoded:
+		err = refuseFor(j, Gone, fmt.Sprintf("job %q is confirmed, but %v", j.ID, encoding), "a handler that returns text, bytes, or a value that JSON can represent")
 	case tooLarge:
 		err = refuseFor(j, Gone, fmt.Sprintf("job %q is confirmed, but %v", j.ID, large), "a smaller result, or a higher spec.delivery.results.maxBytes")
 	case errors.Is(err, workpull.ErrResultGone), errors.Is(err, workpull.ErrUnknownJob):
