@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import importlib
 import logging
 import sys
@@ -13,9 +12,7 @@ from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import TypedDict
 
-from workpull import Dead, RunningJob, by_kind
-from workpull._handler import Answer
-from workpull._handler_run import Run
+from workpull import Dead, RunningJob, by_kind, testing
 from workpull._interruption import may_interrupt
 
 verdicts: dict[str, tuple[bool, bool]] = {}
@@ -91,9 +88,8 @@ class RunTest(unittest.TestCase):
 
         logging.getLogger("workpull").addFilter(exhausted)
         self.addCleanup(logging.getLogger("workpull").removeFilter, exhausted)
-        with closing(asyncio.new_event_loop()) as loop:
-            answer = Run(RunningJob(), loop, print).call(exhausted)
-        self.assertEqual(answer, Answer(500, b"the handler raised an exception that cannot be logged"))
+        outcome = testing.run(exhausted, RunningJob())
+        self.assertEqual((outcome.state, outcome.reason), ("failed", "the handler raised an exception that cannot be logged"))
 
 
 class Mail(TypedDict):

@@ -4,19 +4,21 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 from ._client import Client
-from ._handler import Canceled, Dead, RunningJob, Snooze
+from ._handler import Canceled, Dead, RunningJob, Snooze, Unavailable, current_job
 from ._types import BatchError, Job, JobInfo, Progress, Receipt, RefusedError, Result, UnavailableError, WorkpullError
 
 __all__ = ["AsyncClient", "BatchError", "Canceled", "Client", "Dead", "Job", "JobInfo", "Progress", "Receipt", "RefusedError",
-           "Result", "RunningJob", "Snooze", "UnavailableError", "WorkpullError", "by_kind", "serve", "serve_async"]
+           "Result", "RunningJob", "Snooze", "Unavailable", "UnavailableError", "WorkpullError", "by_kind", "current_job", "outside_job",
+           "serve", "serve_async"]
 
 # These modules need asyncio, which takes longer to import than all the rest.
-_LAZY = {"AsyncClient": "_async_client", "by_kind": "_kinds", "serve": "_serve", "serve_async": "_serve"}
+_LAZY = {"AsyncClient": "_async_client", "by_kind": "_kinds", "outside_job": "_spawning", "serve": "_serve", "serve_async": "_serve"}
 
 if TYPE_CHECKING:
     from ._async_client import AsyncClient
     from ._kinds import by_kind
     from ._serve import serve, serve_async
+    from ._spawning import outside_job
 else:
     def __getattr__(name: str) -> object:
         if name not in _LAZY:

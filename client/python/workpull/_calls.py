@@ -19,6 +19,7 @@ from ._answer import TEMPORARY, Answer, Temporary, parse, refusal
 from ._arguments import format_duration, job_path, to_seconds
 from ._request import SLOW_TRANSFER, Needless, Request
 from ._submission import Submission, batches
+from ._tracing import current_trace
 from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, UnavailableError, WorkpullError
 
 _RESULT_WAIT = 20  # seconds
@@ -52,13 +53,13 @@ class Calls:
         self.has_options = False
 
     def submit(self, job: Job) -> Steps[Receipt]:
-        new = Submission(job)
+        new, trace = Submission(job), current_trace()
 
         def attempt() -> Steps[Receipt]:
             # A frozen process, or a proxy before a lost pod, keeps its connection alive.
             early = not new.in_doubt and len(new.body) < SLOW_TRANSFER and self.retry_for > _FIRST_TIMEOUT
             path, timeout = "/v1/jobs?id=" + quote(new.id, safe=""), _FIRST_TIMEOUT if early else math.inf
-            answer = yield from _send(Request("POST", path, new.body, new.headers(), timeout), [new])
+            answer = yield from _send(Request("POST", path, new.body, new.headers() | trace, timeout), [new])
             new.in_doubt |= answer.status >= 500
             return new.receipt(answer.job(new.id))
 
@@ -71,7 +72,7 @@ class Calls:
 
     def submit_many(self, jobs: Iterable[Job]) -> Steps[list[Receipt]]:
         submissions: list[Submission] = []
-        turn, cause = _Turn(), None
+        turn, cause, trace = _Turn(), None, current_trace()
         for job in jobs:
             try:
                 submissions.append(Submission(job))
@@ -83,7 +84,7 @@ class Calls:
             yield from self._check_options(submissions)
             for lines in batches(submissions):
                 retry = _Retry(self.retry_for)
-                yield from retry.run(lambda: _send_batch(lines, retry))
+                yield from retry.run(lambda: _send_batch(lines, trace, retry))
         except WorkpullError as error:
             cause = error
         outcomes: list[Any] = []
@@ -212,11 +213,11 @@ def _send(request: Request, carries: Iterable[Submission] = ()) -> Steps[Answer]
             request = replace(request, fresh=True, reused=False)  # the server closed the idle connection while the request was on its way
 
 
-def _send_batch(lines: dict[Submission, bytes], retry: _Retry) -> Steps[None]:
+def _send_batch(lines: dict[Submission, bytes], trace: dict[str, str], retry: _Retry) -> Steps[None]:
     """Send the undecided lines once, and note their outcomes. Raise unless all are then decided."""
     jobs = [new for new in lines if not new.outcome]
     body = b"".join(lines[new] for new in jobs)
-    answer = yield from _send(Request("POST", "/v1/batch", body, {"content-type": "application/x-ndjson"}), jobs)
+    answer = yield from _send(Request("POST", "/v1/batch", body, {"content-type": "application/x-ndjson"} | trace), jobs)
     if answer.status == 413:
         error = answer.error()
         for new in jobs:

@@ -9,15 +9,15 @@ import math
 import os
 import threading
 import traceback
-from collections.abc import Callable, Mapping, Set
-from datetime import date, time, timedelta
-from decimal import Decimal
-from enum import Enum
-from pathlib import PurePath
+from collections.abc import Callable
+from contextlib import suppress
+from contextvars import ContextVar
+from datetime import timedelta
 from time import monotonic
+from types import AsyncGeneratorType, GeneratorType
 from typing import Any, NamedTuple, SupportsFloat
-from uuid import UUID
 
+from . import _json
 from ._types import Result
 
 _log = logging.getLogger("workpull")
@@ -38,9 +38,16 @@ class Snooze(Exception):
         if isinstance(seconds, timedelta):
             seconds = seconds.total_seconds()
         if not isinstance(seconds, (int, float)) or math.isnan(seconds):
-            raise TypeError(f"Snooze got {seconds!r}; wanted seconds or a timedelta")
+            raise TypeError(f"{type(self).__name__} got {seconds!r}; wanted seconds or a timedelta")
         super().__init__(seconds)
         self.seconds = seconds
+
+
+class Unavailable(Snooze):
+    """Like Snooze, for a cause that affects all jobs, such as a database that is down. The worker also takes no jobs for that time."""
+
+    def __init__(self, seconds: float | timedelta = 5) -> None:
+        super().__init__(seconds)
 
 
 class Canceled(BaseException):
@@ -66,10 +73,13 @@ class RunningJob:
     headers: dict[str, str] = dataclasses.field(default_factory=dict)  # as submitted, with names in lower case
     trace: dict[str, str] = dataclasses.field(default_factory=dict)  # traceparent and tracestate, if the client sent them
     body: bytes = dataclasses.field(default=b"", repr=False)
+    last_attempt: bool = False  # a failure leaves the job no attempt
 
     def __post_init__(self) -> None:
         self._cancellation = threading.Event()
         self._stops_itself = False
+        self._on_notice: Callable[[], None] | None = None  # is called when the handler learns of the cancellation
+        self._timeout_at = math.inf  # a Unix time
         self._send_progress: Callable[[float, str], None] | None = None
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -96,12 +106,17 @@ class RunningJob:
     def canceled(self) -> bool:
         """Whether the job is canceled or has timed out. A plain handler that has read this is not interrupted."""
         self._stops_itself = True
-        return self._cancellation.is_set()
+        return self._notice(self._cancellation.is_set())
+
+    def _notice(self, canceled: bool) -> bool:
+        if canceled and self._on_notice:
+            self._on_notice()
+        return canceled
 
     def sleep(self, seconds: float) -> None:
         """Sleep in a plain handler. Unlike time.sleep in a thread, it raises Canceled at once."""
         before, self._stops_itself = self._stops_itself, True
-        if self._cancellation.wait(seconds):
+        if self._notice(self._cancellation.wait(seconds)):
             raise Canceled
         self._stops_itself = before
 
@@ -116,24 +131,32 @@ class RunningJob:
         except Exception:  # the libraries of arrays have their own errors
             number = math.nan
         if not (0 <= number <= 1 and isinstance(text, str)):
-            _progress_warning.log(self.id, fraction, text)
+            if _progress_warnings.due():
+                _log.warning("job %r: the report of progress (%.40r, %.40r) is ignored; wanted a number from 0 to 1, "
+                             "such as 0.5 for 50%%, and a string", self.id, fraction, text)
         elif self._send_progress:
             self._send_progress(number, text)
 
 
-class _ProgressWarning:
-    """Logs an invalid report of progress, at most once a minute."""
+class _OnceAMinute:
+    """Limits a message about a fault that every job can have."""
 
-    _due = -math.inf
+    _next = -math.inf
 
-    def log(self, id: str, fraction: object, text: object) -> None:
-        if monotonic() >= self._due:
-            self._due = monotonic() + 60
-            _log.warning("job %r: the report of progress (%.40r, %.40r) is ignored; wanted a number from 0 to 1, "
-                         "such as 0.5 for 50%%, and a string", id, fraction, text)
+    def due(self) -> bool:
+        if due := monotonic() >= self._next:
+            self._next = monotonic() + 60
+        return due
 
 
-_progress_warning = _ProgressWarning()
+_progress_warnings, _result_errors = _OnceAMinute(), _OnceAMinute()
+
+running: ContextVar[RunningJob | None] = ContextVar("workpull_job", default=None)
+
+
+def current_job() -> RunningJob | None:
+    """Return the job whose handler or hook has led to this call, or None. A filter for logging can use it."""
+    return running.get()
 
 
 Handler = Callable[[RunningJob], object]
@@ -146,51 +169,39 @@ class Answer(NamedTuple):
     body: bytes = b""
     content_type: str = "text/plain; charset=utf-8"
     retry_after: int = 0  # seconds
+    result_error: str = ""  # why a job that is done has no result
 
 
 CANCELED = Answer(500, b"the job is canceled")
+_NO_RESULT = Answer(200, content_type="")
+
+
+def check_has_run(value: object) -> None:
+    """Refuse what a function with `yield` returns. None of its code has run, so its job must not count as done."""
+    if isinstance(value, AsyncGeneratorType) or isinstance(value, GeneratorType) and value.gi_code.co_name != "<genexpr>":
+        raise Failure("the handler returned a generator, whose code has not run; wanted a function without `yield`")
 
 
 def answer_to_result(job: RunningJob, value: object) -> Answer:
+    """Return the answer for a handler that has returned. A value that cannot be encoded costs only the result."""
     try:
         if value is None:
-            return Answer(200, content_type="")
+            return _NO_RESULT
         if isinstance(value, str):
-            return Answer(200, value.encode(errors="replace"))
+            return Answer(200, value.encode(errors="backslashreplace"))
         if isinstance(value, (bytes, bytearray, memoryview)):
             return Answer(200, bytes(value), "application/octet-stream")
         if isinstance(value, Result):
             if not isinstance(value.body, bytes) or not value.content_type.isprintable():
                 raise TypeError("a Result needs bytes, and a content type of one line")
             return Answer(200, value.body, value.content_type)
-        return Answer(200, _encode(value).encode(errors="backslashreplace"), "application/json")
+        return Answer(200, _json.encode(value, "backslashreplace"), "application/json")
     except Exception as error:
-        return answer_to_error(job, Failure(f"the handler's result cannot be sent: {error}"))
-
-
-def _plain(value: Any) -> object:
-    """Convert a value that the module json does not know."""
-    if not isinstance(value, type):
-        if hasattr(value, "model_dump"):  # pydantic
-            return value.model_dump(mode="json")
-        if dataclasses.is_dataclass(value):
-            return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
-        if hasattr(value, "tolist"):  # NumPy, PyTorch
-            return value.tolist()
-    if isinstance(value, (date, time)):
-        return value.isoformat()
-    if isinstance(value, (Decimal, PurePath, UUID)):
-        return str(value)
-    if isinstance(value, Enum):
-        return value.value
-    if isinstance(value, Mapping):
-        return dict(value)
-    if isinstance(value, Set):
-        return list(value)
-    raise TypeError(f"JSON has no value of the type {type(value).__name__}")
-
-
-_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_plain).encode
+        reason = "".join(each if each.isprintable() else " " for each in _text(error)).strip() or type(error).__name__
+        with suppress(Exception):  # from the user's logging
+            if _result_errors.due():
+                _log.error("job %r is done, but its result cannot be encoded: %s", job.id, reason)
+        return _NO_RESULT._replace(result_error=reason)
 
 
 def answer_to_error(job: RunningJob, error: BaseException) -> Answer:
@@ -198,7 +209,10 @@ def answer_to_error(job: RunningJob, error: BaseException) -> Answer:
     while len(members := _members(error)) == 1:
         error = members[0]
     if isinstance(error, Snooze):
-        return Answer(429, retry_after=math.ceil(min(max(error.seconds, 1), _MAX_SNOOZE)))
+        seconds = math.ceil(min(max(error.seconds, 1), _MAX_SNOOZE))
+        if isinstance(error, Unavailable):
+            return Answer(503, _describe(error.__cause__ or error.__context__ or error).encode(errors="replace"), retry_after=seconds)
+        return Answer(429, retry_after=seconds)
     if isinstance(error, Dead):
         status, reason = 422, _text(error).strip() or "the handler declared the job dead"
     elif isinstance(error, Failure):

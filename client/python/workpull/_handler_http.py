@@ -81,7 +81,7 @@ class Connection(asyncio.Protocol):
             self.transport.write(b"HTTP/1.1 102 Processing\r\nWorkpull-Progress: " + report + b"\r\n\r\n")
         return True
 
-    def answer(self, answer: Answer) -> None:
+    def answer(self, answer: Answer, uninterrupted: bool = False) -> None:
         self._busy = False
         self._answers += 1
         if self.transport.is_closing():
@@ -91,6 +91,10 @@ class Connection(asyncio.Protocol):
             head += f"Content-Type: {answer.content_type}\r\n"
         if answer.retry_after:
             head += f"Retry-After: {answer.retry_after}\r\n"
+        if answer.result_error:
+            head += f"Workpull-Result-Error: {answer.result_error}\r\n"
+        if uninterrupted:
+            head += "Workpull-Uninterrupted: true\r\n"
         if self._last:
             head += "Connection: close\r\n"
         self.transport.write(head.encode() + b"\r\n" + answer.body)
@@ -135,8 +139,11 @@ class _Head:
 
     def job(self, body: bytes) -> RunningJob:
         fields = self.fields
-        return RunningJob(
+        job = RunningJob(
             id=fields.get("workpull-id", ""), attempt=self.attempt, token=fields.get("workpull-token", ""),
-            content_type=fields.get("content-type", ""), body=body,
+            content_type=fields.get("content-type", ""), body=body, last_attempt=fields.get("workpull-last-attempt") == "true",
             headers={name[len(_PREFIX):]: value for name, value in fields.items() if name.startswith(_PREFIX)},
             trace={name: fields[name] for name in ("traceparent", "tracestate") if name in fields})
+        if (timeout_at := fields.get("workpull-timeout-at", "")).isdecimal():
+            job._timeout_at = float(timeout_at) / 1000
+        return job

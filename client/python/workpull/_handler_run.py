@@ -5,9 +5,11 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import inspect
+import logging
 import signal
 import sys
 import threading
+import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
@@ -15,34 +17,43 @@ from queue import SimpleQueue
 from types import FrameType
 from typing import Any, TypeVar
 
-from ._handler import CANCELED, Answer, Canceled, Handler, RunningJob, answer_to_error, answer_to_result
+from . import _databases, _spawning, _stacks
+from ._call import Call, Hook, in_context
+from ._handler import CANCELED, Answer, Canceled, Handler, RunningJob
 from ._interruption import may_interrupt
+from ._kinds import async_kinds, is_async
+
+_log = logging.getLogger("workpull")
 
 _T = TypeVar("_T")
 _INTERRUPT_AGAIN = 0.02  # seconds
 _TRIES_UNTIL_BLOCKED = 25  # after these, the main thread is taken to wait for something that it does not have yet
-_UNDESCRIBED = Answer(500, b"the handler raised an exception that cannot be logged")
+_OWN_CLEANUP, _OWN_STOP = 1, 10  # seconds in which a canceled function can end its processes; the second if it reads job.canceled
+_LOOK_AGAIN = 0.1  # seconds between two looks for processes
+_CLOCK_SLACK = 0.1  # seconds
+_NOTHING = object()
 _offloaded: contextvars.ContextVar[set[Future[Any]]] = contextvars.ContextVar("workpull_offloaded")
 
 
 class Runner:
     """Runs the jobs of one handler. Only work is called outside the event loop."""
 
-    def __init__(self, handler: Handler, loop: asyncio.AbstractEventLoop, concurrency: int) -> None:
-        self.handler, self.loop = handler, loop
+    def __init__(self, handler: Handler, around: Hook | None, loop: asyncio.AbstractEventLoop, concurrency: int) -> None:
+        self.handler, self.loop, self._around = handler, loop, around
         # Another callable can still return an awaitable, which then moves from its thread to the loop.
-        self.is_async = inspect.iscoroutinefunction(handler) or inspect.iscoroutinefunction(type(handler).__call__)
+        self.is_async, self._async_kinds = is_async(handler), async_kinds(handler)
         self._context = contextvars.copy_context()
         self._queue: SimpleQueue[Run | None] = SimpleQueue()
         self._threads = self._calls = 0
         self._on_main: Run | None = None
         loop.set_default_executor(_Executor(concurrency + 32))
+        _spawning.install()
 
-    def start(self, job: RunningJob, ended: Callable[[Answer], None]) -> Run:
-        """Start a job. ended is called later, when the handler has stopped."""
-        run = Run(job, self.loop, ended)
-        if self.is_async:
-            run.start_task(lambda: self.handler(job))
+    def start(self, job: RunningJob, ended: Callable[[Answer, bool], None]) -> Run:
+        """Start a job. When its handler has stopped, ended gets the answer, and whether no cancellation has affected that."""
+        run = Run(job, self._around, self._context.copy(), self.loop, ended)
+        if self.is_async or job.headers.get("kind") in self._async_kinds:
+            run.start_task(self.handler)
             return run
         # Threads are kept, and so are their database connections.
         if self._calls == self._threads:
@@ -63,9 +74,11 @@ class Runner:
         while run := self._queue.get():
             if is_main:
                 self._on_main = run
+            _databases.close_connections()
             outcome: Answer | Awaitable[object] = CANCELED
-            with suppress(Canceled):  # it can arrive just after the handler has returned
-                outcome = self._context.copy().run(run.call, self.handler)
+            with suppress(Canceled):  # it can arrive just after the handler has raised another exception
+                outcome = run.context.run(run.call, self.handler)
+            _databases.close_connections(every=run.canceled)
             with suppress(RuntimeError):  # the loop is closed
                 self.loop.call_soon_threadsafe(self._returned, run, outcome)
             del run, outcome  # an idle thread keeps no body
@@ -74,9 +87,9 @@ class Runner:
         self._calls -= 1
         run.thread = self._on_main = None
         if isinstance(outcome, Answer):
-            run.ended(outcome)
+            run.finish(outcome)
         else:
-            run.start_task(lambda: outcome)
+            run.start_task(outcome)
 
     def close(self) -> None:
         for _ in range(self._threads):
@@ -86,98 +99,184 @@ class Runner:
 class Run:
     """One call of a handler."""
 
-    def __init__(self, job: RunningJob, loop: asyncio.AbstractEventLoop, ended: Callable[[Answer], None]) -> None:
-        self.job, self.ended, self._loop = job, ended, loop
-        self.thread: int | None = None  # while a plain handler runs
+    thread: int | None = None  # while a plain handler runs
+    _greenlet: Any = None  # which gevent has made of that thread
+    _awaited: Awaitable[object] | None = None  # while an async handler runs
+    _task: asyncio.Task[None] | None = None
+    _interrupted, _tries = False, 0
+    _thrown_at: FrameType | None = None  # where the thread was when it was sent Canceled
+    _answer: asyncio.Future[tuple[Answer, bool]] | None = None  # of a canceled job, which waits for its processes
+
+    def __init__(self, job: RunningJob, around: Hook | None, context: contextvars.Context, loop: asyncio.AbstractEventLoop,
+                 ended: Callable[[Answer, bool], None]) -> None:
+        self.job, self.context, self._loop, self._ended = job, context, loop, ended
+        self._call, self._children = Call(job, around), _spawning.Children()
         self._lock = threading.Lock()  # keeps the thread in this job while it is interrupted
-        self._interrupted, self._tries = False, 0
-        self._task: asyncio.Task[None] | None = None
-        self._awaiting = False
+        job._on_notice = self._children.begin_cleaning
 
     @property
     def canceled(self) -> bool:
         return self.job._cancellation.is_set()
 
+    def finish(self, answer: Answer) -> None:
+        """Take the answer of a handler that has stopped."""
+        self._call.error = self._thrown_at = None  # their frames refer to this run
+        uninterrupted = not self._children.cleaning and not self._call.lost_children
+        if self._answer:
+            self._answer.set_result((answer, uninterrupted))
+        else:
+            self._children.ended = True
+            self._ended(answer, uninterrupted)
+
     def cancel(self) -> None:
         if self.canceled:
             return
+        self._answer = self._loop.create_future()
+        if time.time() >= self.job._timeout_at - _CLOCK_SLACK:
+            with suppress(Exception):  # from the user's logging
+                self._log_timeout()
+        if family := self._children.families.get(False):
+            family.find()  # before the function ends a child, and so hides its descendants
         self.job._cancellation.set()
-        if self._task and self._awaiting:
+        if self._task and self._awaited:
+            self._note_interruption()
             self._task.cancel()
-        self._interrupt()
+        self._keep_interrupting()
+        self._ending = self._loop.create_task(self._end_processes(self._answer))
+
+    def _log_timeout(self) -> None:
+        """Log where the handler is. That happens in its context, because it may never stop."""
+        if frames := _stacks.of_awaitable(self._awaited) or _stacks.below(self._frame(), Run.call.__code__):
+            error = TimeoutError("the job has timed out here").with_traceback(_stacks.as_traceback(frames))
+            self.context.copy().run(_log.error, "job %r timed out in attempt %d", self.job.id, self.job.attempt, exc_info=error)
+
+    async def _end_processes(self, answer: asyncio.Future[tuple[Answer, bool]]) -> None:
+        """End the job's processes, first those that keep the function from stopping. The answer waits for all of them."""
+        families = self._children.families
+        await asyncio.wait([answer], timeout=_OWN_STOP if self.job._stops_itself else _OWN_CLEANUP)
+        while not answer.done():
+            if False in families and families[False].find():
+                self._call.lost_children = True
+                self._interrupt(spare_taking=False)  # it must not go on with what a killed child has left
+                families[False].end()
+            if self._call.lost_children and self._interrupted and self._thrown_at:
+                _stacks.wake(self._thrown_at, self._frame())  # a pool of multiprocessing would wait for its results forever
+                self._thrown_at = None
+            await asyncio.wait([answer], timeout=_LOOK_AGAIN)
+        while any([family.end() for family in list(families.values())]):
+            await asyncio.sleep(_LOOK_AGAIN)
+        self._children.ended = True
+        self._ended(*answer.result())
 
     def call(self, handler: Handler) -> Answer | Awaitable[object]:
+        value = _NOTHING
         try:
+            _spawning.owner.set(self._children)
+            self._call.enter()
             try:
-                self.thread = threading.get_ident()
+                self._greenlet, self.thread = _stacks.current_greenlet(), threading.get_ident()
                 self.raise_if_due(None)
                 value = handler(self.job)
             finally:
                 with self._lock:
                     self.thread = None
-            return value if inspect.isawaitable(value) else answer_to_result(self.job, value)
+            inspect.isawaitable(value)  # a Canceled that is on its way arrives in this call at the latest
         except BaseException as error:
-            return self._answer_to(error)
+            if value is _NOTHING or not isinstance(error, Canceled):
+                return self._call.raised(error)
+            self.thread, self._interrupted, self._children.cleaning = None, False, False  # the handler had already returned
+        return value if inspect.isawaitable(value) else self._call.returned(value)
 
     def raise_if_due(self, frame: FrameType | None) -> None:
         """Raise Canceled in the handler's own thread, at most once."""
         if self.canceled and self._interruptible() and may_interrupt(frame, Run.call.__code__, self._tries < _TRIES_UNTIL_BLOCKED):
-            self._interrupted = True
+            self._note_interruption()
             raise Canceled
 
     def _interruptible(self) -> bool:
         return self.thread is not None and not self._interrupted and not self.job._stops_itself
 
-    def _interrupt(self) -> None:
+    def _note_interruption(self) -> None:
+        self._interrupted = self._children.cleaning = True
+
+    def _frame(self) -> FrameType | None:
+        if (thread := self.thread) is None:
+            return None
+        frame: FrameType | None = self._greenlet.gr_frame if self._greenlet else sys._current_frames().get(thread)
+        return frame
+
+    def _keep_interrupting(self) -> None:
+        if self._interruptible():
+            self._interrupt(spare_taking=True)
+            self._loop.call_later(_INTERRUPT_AGAIN, self._keep_interrupting)
+
+    def _interrupt(self, spare_taking: bool) -> None:
         import ctypes  # a program that only submits jobs does not need it
 
         with self._lock:
             if (thread := self.thread) is None or not self._interruptible():
                 return
-            if thread == threading.main_thread().ident:
+            if self._greenlet:
+                sys.modules["gevent"].get_hub().loop.run_callback(self._interrupt_greenlet, spare_taking)
+            elif thread == threading.main_thread().ident:
                 self._tries += 1
                 signal.pthread_kill(thread, signal.SIGURG)  # repeated, because one just before a blocking call does not end it
             else:
                 throw, arguments = ctypes.pythonapi.PyThreadState_SetAsyncExc, (ctypes.c_ulong(thread), ctypes.py_object(Canceled))
                 place = _place_of(thread)
                 # The thread can move while its place is judged.
-                if may_interrupt(place[0], Run.call.__code__, spare_taking=True) and _place_of(thread) == place and self._interruptible():
+                if may_interrupt(place[0], Run.call.__code__, spare_taking) and _place_of(thread) == place and self._interruptible():
+                    self._note_interruption()
                     throw(*arguments)
-                    self._interrupted = True
-        self._loop.call_later(_INTERRUPT_AGAIN, self._interrupt)
+                    self._thrown_at = place[0]
 
-    def start_task(self, begin: Callable[[], Any]) -> None:
-        self._task = self._loop.create_task(self._await(begin))
+    def _interrupt_greenlet(self, spare_taking: bool) -> None:
+        """Run in gevent's hub, while the handler waits."""
+        if self._interruptible() and may_interrupt(self._frame(), Run.call.__code__, spare_taking):
+            self._note_interruption()
+            self._greenlet.throw(Canceled)
 
-    async def _await(self, begin: Callable[[], Any]) -> None:
+    def start_task(self, work: Handler | Awaitable[object]) -> None:
+        """Run an async handler, or what a plain one has returned."""
+        if sys.version_info >= (3, 11):
+            self._task = self._loop.create_task(self._await(work), context=self.context)
+        else:
+            self._task = self._loop.create_task(in_context(self.context, self._await(work)))
+
+    async def _await(self, work: Handler | Awaitable[object]) -> None:
         offloaded: set[Future[Any]] = set()
         _offloaded.set(offloaded)
-        self._awaiting = True
-        if self.canceled and self._task:
-            self._task.cancel()
+        _spawning.owner.set(self._children)
+        if _databases.uses_django():
+            async with _databases.thread_for_queries():
+                answer = await self._answer_of(work)
+        else:
+            answer = await self._answer_of(work)
+        if self.canceled:
+            # Canceling a task does not stop what it has passed to asyncio.to_thread.
+            await asyncio.gather(*map(asyncio.wrap_future, offloaded.copy()), return_exceptions=True)
+        self.finish(answer)
+
+    async def _answer_of(self, work: Any) -> Answer:
         try:
-            answer = answer_to_result(self.job, await begin())
+            if not inspect.isawaitable(work):
+                self._call.enter()
+                work = work(self.job)
+            self._awaited = work
+            if self.canceled and self._task:
+                self._note_interruption()
+                self._task.cancel()
+            value = await work
         except BaseException as error:
-            answer = self._answer_to(error)
-        self._awaiting = False
+            if isinstance(error, GeneratorExit) and self._loop.is_closed():
+                raise
+            self._awaited, answer = None, self._call.raised(error)
+        else:
+            self._awaited, answer = None, self._call.returned(value)
         if self.canceled:
             with suppress(asyncio.CancelledError):  # still pending if the handler never waited
                 await asyncio.sleep(0)
-            # Canceling a task does not stop what it has passed to asyncio.to_thread.
-            await asyncio.gather(*map(asyncio.wrap_future, offloaded.copy()), return_exceptions=True)
-        self.ended(answer)
-
-    def _answer_to(self, error: BaseException) -> Answer:
-        if isinstance(error, GeneratorExit) and self._loop.is_closed():
-            raise error
-        if isinstance(error, KeyboardInterrupt) and threading.current_thread() is threading.main_thread():
-            raise error
-        if self.canceled and isinstance(error, (Canceled, asyncio.CancelledError)):
-            return CANCELED
-        try:
-            return answer_to_error(self.job, error)
-        except Exception:  # for want of memory, or from the user's logging; without an answer, the job would never end
-            return _UNDESCRIBED
+        return answer
 
 
 def _place_of(thread: int) -> tuple[FrameType, int]:
@@ -189,8 +288,16 @@ class _Executor(ThreadPoolExecutor):
     """The executor of asyncio.to_thread. It notes each call in the job that makes it."""
 
     def submit(self, fn: Callable[..., _T], /, *args: Any, **kwargs: Any) -> Future[_T]:
-        future = super().submit(fn, *args, **kwargs)
+        future = super().submit(_between_cleanups, fn, *args, **kwargs)
         if (offloaded := _offloaded.get(None)) is not None:
             offloaded.add(future)
             future.add_done_callback(offloaded.discard)
         return future
+
+
+def _between_cleanups(function: Callable[..., _T], /, *args: Any, **kwargs: Any) -> _T:
+    _databases.close_connections()
+    try:
+        return function(*args, **kwargs)
+    finally:
+        _databases.close_connections()

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from types import CodeType, FrameType
 from typing import NamedTuple
 
-_CLEANING = ("__del__", "__exit__", "release")
+_CLEANING = ("__del__", "__exit__", "release", "_start_process")
 _TAKING = ("__enter__", "acquire")
 _LOCKING_MODULES = ("concurrent", "logging", "queue", "threading")
 

@@ -10,12 +10,14 @@ import re
 import types
 import typing
 from collections.abc import Callable, Mapping, Sequence
-from datetime import date, datetime
+from contextlib import suppress
+from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from pathlib import Path
 from typing import Any
 from uuid import UUID
+from weakref import WeakKeyDictionary
 
 from . import _hints
 from ._handler import Failure, Handler, RunningJob, Undecodable
@@ -23,6 +25,7 @@ from ._handler import Failure, Handler, RunningJob, Undecodable
 _Decoder = Callable[[Any, str], Any]  # takes parsed JSON, and its place in the body
 
 _TIME = re.compile(r"(\d{4}-\d\d-\d\d[Tt ]\d\d:\d\d:\d\d)(?:[.,](\d+))?(?:([+-]\d\d)(?::?(\d\d(?::\d\d)?))?)?", re.ASCII)
+_DURATION = re.compile(r"(-)?P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?", re.ASCII)
 
 
 def _time(text: str) -> datetime:
@@ -34,6 +37,14 @@ def _time(text: str) -> datetime:
     return datetime.fromisoformat(text)
 
 
+def _duration(text: str) -> timedelta:
+    if not (match := _DURATION.fullmatch(text)) or text[-1] in "PT":
+        raise ValueError(text)
+    sign, days, hours, minutes, seconds = match.groups("0")
+    duration = timedelta(days=int(days), hours=int(hours), minutes=int(minutes), microseconds=int(Decimal(seconds) * 10**6))
+    return -duration if sign == "-" else duration
+
+
 _SCALARS: dict[object, tuple[str, tuple[type, ...], Callable[[Any], object]]] = {
     str: ("a string", (str,), str),
     int: ("an integer", (int,), int),
@@ -42,6 +53,8 @@ _SCALARS: dict[object, tuple[str, tuple[type, ...], Callable[[Any], object]]] = 
     type(None): ("null", (type(None),), lambda _: None),
     datetime: ("a time in ISO 8601", (str,), _time),
     date: ("a date in ISO 8601", (str,), date.fromisoformat),
+    time: ("a time of day in ISO 8601", (str,), time.fromisoformat),
+    timedelta: ("a duration in ISO 8601, such as PT90S", (str,), _duration),
     Decimal: ("a decimal number", (str, int, float), lambda value: Decimal(str(value))),
     UUID: ("a UUID", (str,), UUID),
     Path: ("a path", (str,), Path),
@@ -56,7 +69,7 @@ def by_kind(handlers: Mapping[str, Callable[..., object]]) -> Handler:
     """
     if not handlers or not all(isinstance(kind, str) and kind for kind in handlers):
         raise TypeError("by_kind needs at least one kind, and each must be a str that is not empty")
-    known = {kind: _with_body(kind, function) for kind, function in handlers.items()}
+    known = {kind: _with_body(f"the handler of the kind {_show(kind)} is invalid", function) for kind, function in handlers.items()}
     wanted = "wanted one of " + ", ".join(map(_show, sorted(known)))
 
     def dispatch(job: RunningJob) -> object:
@@ -66,11 +79,38 @@ def by_kind(handlers: Mapping[str, Callable[..., object]]) -> Handler:
             raise Failure(f"unknown kind {_show(kind)}; {wanted}")
         return known[kind](job)
 
+    _async_kinds[dispatch] = frozenset(kind for kind, function in handlers.items() if is_async(function))
     return dispatch
 
 
-def _with_body(kind: str, function: Callable[..., object]) -> Handler:
-    invalid = f"the handler of the kind {_show(kind)} is invalid"
+_async_kinds: WeakKeyDictionary[Handler, frozenset[str]] = WeakKeyDictionary()  # functools.wraps would copy an attribute
+
+
+def async_kinds(handler: Handler) -> frozenset[str]:
+    """Return the kinds whose functions are async, if by_kind has made the handler."""
+    return _async_kinds.get(handler, frozenset()) if inspect.isfunction(handler) else frozenset()
+
+
+def is_async(function: Callable[..., object]) -> bool:
+    return inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)
+
+
+def as_handler(function: Callable[..., object]) -> Handler:
+    """Return a function of the job alone. If the function needs a second argument, that is the decoded body."""
+    try:
+        with suppress(ValueError):  # some functions in C have no signature
+            _hints.signature(function, follow_wrapped=False).bind(None)
+        return function
+    except TypeError:
+        handle = _with_body("the handler cannot be called with a job", function)
+
+    async def handle_async(job: RunningJob) -> object:
+        return await typing.cast(typing.Awaitable[object], handle(job))
+
+    return handle_async if is_async(function) else handle
+
+
+def _with_body(invalid: str, function: Callable[..., object]) -> Handler:
     try:
         if not (parameter := _body_parameter(_hints.signature(function))):
             return function
@@ -129,7 +169,9 @@ class _Decoders:
         if hint in (Any, object):
             return lambda value, _: value
         if hasattr(hint, "model_validate_json"):  # pydantic; its strict mode takes times only from JSON
-            return lambda value, at: _construct(lambda: hint.model_validate_json(json.dumps(value)), hint, at)
+            # The encoder writes a field's name, and not its alias.
+            options = {"by_name": True} if "by_name" in _hints.signature(hint.model_validate_json).parameters else {}
+            return lambda value, at: _construct(lambda: hint.model_validate_json(json.dumps(value), **options), hint, at)
         if isinstance(hint, type) and (dataclasses.is_dataclass(hint) or hasattr(hint, "__required_keys__")):
             return self._records.get(hint) or self._record(hint)
         if _qualifier(hint):  # before Python 3.11, get_type_hints keeps those of typing_extensions

@@ -9,27 +9,33 @@ import signal
 import socket
 import sys
 import threading
+from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
+from typing import Any
 
-from ._handler import Answer, Handler, RunningJob, answer_to_error
+from ._call import Hook
+from ._handler import Answer, RunningJob, answer_to_error
 from ._handler_http import Connection
 from ._handler_run import Run, Runner
-from ._hints import signature
+from ._kinds import as_handler
 
 _EXIT_GRACE = 3  # seconds that canceled handlers have after SIGTERM
 _ANY_CONCURRENCY = 10_000  # without the agent's variable
 
 
-def serve(handler: Handler) -> None:
+def serve(handler: Callable[..., object], *, around: Hook | None = None) -> None:
     """Call a plain or async function with each job, and return after SIGTERM. Jobs arrive only from this call on.
 
     The returned value is the job's result: str is text, bytes are kept, None is no result, and the rest is JSON.
-    An exception fails the attempt, except Snooze and Dead.
+    An exception fails the attempt, except Snooze, Unavailable and Dead. A second parameter gets the body, as with by_kind.
+
+    around takes a job and returns a context manager. That surrounds the function, the encoding of its result and the log of its error.
     """
     if asyncio._get_running_loop():
         raise RuntimeError("serve cannot run inside an event loop; wanted `await workpull.serve_async(handler)`")
     loop = asyncio.new_event_loop()
-    server = _Server(handler, loop)
+    server = _Server(handler, around, loop)
     if server.concurrency == 1 and not server.runner.is_async and _on_main_thread():
         server.runner.use_main_thread()
         thread = threading.Thread(target=_run_loop, args=(loop, server), name="workpull", daemon=True)
@@ -39,11 +45,14 @@ def serve(handler: Handler) -> None:
     else:
         _run_loop(loop, server)
     loop.close()
+    server.pass_on_sigterm()
 
 
-async def serve_async(handler: Handler) -> None:
+async def serve_async(handler: Callable[..., object], *, around: Hook | None = None) -> None:
     """Like serve, in the running event loop. It replaces the loop's default executor with one that has a thread for each job."""
-    await _Server(handler, asyncio.get_running_loop()).run()
+    server = _Server(handler, around, asyncio.get_running_loop())
+    await server.run()
+    server.pass_on_sigterm()
 
 
 def _run_loop(loop: asyncio.AbstractEventLoop, server: _Server) -> None:
@@ -62,12 +71,14 @@ def _on_main_thread() -> bool:
 class _Server:
     """Admits jobs, and ends after SIGTERM."""
 
-    def __init__(self, handler: Handler, loop: asyncio.AbstractEventLoop) -> None:
-        _check(handler)
+    def __init__(self, function: Callable[..., object], around: Hook | None, loop: asyncio.AbstractEventLoop) -> None:
+        handler = as_handler(function)
+        if around is not None and not callable(around):
+            raise TypeError(f"around is {type(around).__name__}; wanted a function that takes a job and returns a context manager")
         concurrency = os.environ.get("WORKPULL_CONCURRENCY", "")
         self.concurrency = concurrency.isdecimal() and int(concurrency) or _ANY_CONCURRENCY
         self._listener, self._loop = _listen(), loop
-        self.runner = Runner(handler, loop, self.concurrency)
+        self.runner = Runner(handler, around, loop, self.concurrency)
         self._connections: set[Connection] = set()
         self._runs: dict[Connection, Run] = {}
         self._ids: set[str] = set()
@@ -75,6 +86,8 @@ class _Server:
         if isinstance(sys.stdout, io.TextIOWrapper):  # each print appears at once, and in one piece
             sys.stdout.reconfigure(line_buffering=True, write_through=False)
         self._has_signal = _on_main_thread()
+        # asyncio has no public way to ask for a loop's handler.
+        self._earlier: tuple[Any, Any] = getattr(loop, "_signal_handlers", {}).get(signal.SIGTERM), signal.getsignal(signal.SIGTERM)
         if self._has_signal:
             loop.add_signal_handler(signal.SIGTERM, self._stopping.set)
         # A child that is terminated before _leave_to_parent would otherwise stop this server.
@@ -97,6 +110,16 @@ class _Server:
             self.runner.close()
             if self._has_signal and _on_main_thread():
                 self._loop.remove_signal_handler(signal.SIGTERM)
+
+    def pass_on_sigterm(self) -> None:
+        """Call the handler that SIGTERM had before. That happens after the last job, because it may close what jobs use."""
+        of_loop, of_process = self._earlier
+        if not self._has_signal or not self._stopping.is_set():
+            return
+        if of_loop and not self._loop.is_closed():
+            of_loop._run()
+        elif callable(of_process):
+            of_process(signal.SIGTERM, sys._getframe())
 
     async def _drain(self) -> None:
         """Wait for the jobs. In a pod they are already canceled, because the agent exits before the SIGTERM."""
@@ -127,14 +150,14 @@ class _Server:
         if job.id and job.id in self._ids:
             return connection.answer(Answer(429, b"an earlier run of the job has not stopped", retry_after=1))
         try:
-            self._runs[connection] = self.runner.start(job, lambda answer: self._ended(connection, answer))
+            self._runs[connection] = self.runner.start(job, partial(self._ended, connection))
         except RuntimeError as error:  # the system allows no more threads
             return connection.answer(answer_to_error(job, error))
         self._ids.add(job.id)
 
-    def _ended(self, connection: Connection, answer: Answer) -> None:
+    def _ended(self, connection: Connection, answer: Answer, uninterrupted: bool) -> None:
         self._ids.discard(self._runs.pop(connection).job.id)
-        connection.answer(answer)
+        connection.answer(answer, uninterrupted)
         self._changed.set()
 
     def canceled(self, connection: Connection) -> None:
@@ -161,14 +184,6 @@ class _Server:
 
 def _unblock_sigterm() -> None:
     signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGTERM])
-
-
-def _check(handler: Handler) -> None:
-    try:
-        with suppress(ValueError):  # some functions in C have no signature
-            signature(handler, follow_wrapped=False).bind(None)
-    except TypeError as error:
-        raise TypeError(f"the handler cannot be called with a job: {error}; wanted a function with one argument") from None
 
 
 def _listen() -> socket.socket:

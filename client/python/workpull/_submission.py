@@ -2,7 +2,6 @@
 
 import base64
 import copy
-import json
 import re
 import time
 import uuid
@@ -10,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ._arguments import check_headers, check_id, check_value, format_duration, format_time, to_seconds
+from ._json import encode
 from ._types import Comparison, Job, Receipt, RefusedError, WorkpullError
 
 _BATCH_JOBS, _BATCH_BYTES = 1000, 512 << 10
@@ -24,7 +24,7 @@ class Submission:
         if (job.json is ...) == (job.body is None):
             raise ValueError("a job needs exactly one of json and body")
         if job.body is None:
-            self.kind, self.body, content_type = "json", _dump(job.json), "application/json"
+            self.kind, self.body, content_type = "json", encode(job.json), "application/json"
         elif isinstance(job.body, str):
             self.kind, self.body, content_type = "text", job.body.encode(), "text/plain; charset=utf-8"
         elif isinstance(job.body, (bytes, bytearray, memoryview)):
@@ -33,7 +33,7 @@ class Submission:
             raise TypeError("body must be str or bytes; use json for other values")
         if job.max_attempts is not None and type(job.max_attempts) is not int:
             raise TypeError("max_attempts must be an int")
-        self.id = _new_id() if job.id is None else check_id(job.id)
+        self.id = new_job_id() if job.id is None else check_id(job.id)
         self.generated = job.id is None  # so no other job has the id
         self.content_type = check_value("content_type", job.content_type or content_type)
         self.header = check_headers(job.headers)
@@ -56,8 +56,8 @@ class Submission:
 
     def line(self) -> bytes:
         body = base64.b64encode(self.body) if self.kind == "base64" else self.body
-        fields = _dump({"id": self.id, "contentType": self.content_type, "header": self.header, **self.options})
-        return b'%s,"%s":%s}\n' % (fields[:-1], self.kind.encode(), body if self.kind == "json" else _dump(body.decode()))
+        fields = encode({"id": self.id, "contentType": self.content_type, "header": self.header, **self.options})
+        return b'%s,"%s":%s}\n' % (fields[:-1], self.kind.encode(), body if self.kind == "json" else encode(body.decode()))
 
     def receipt(self, reply: Mapping[str, Any]) -> Receipt:
         comparison = self._compare(reply)
@@ -101,11 +101,7 @@ def batches(jobs: list[Submission]) -> Iterator[dict[Submission, bytes]]:
         yield lines
 
 
-def _dump(value: object) -> bytes:
-    return json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode()
-
-
-def _new_id() -> str:
+def new_job_id() -> str:
     """Returns a UUID of version 7. It begins with the time, which keeps the queue's index fast."""
     now = f"{time.time_ns() // 1_000_000:012x}"
     return f"{now[:8]}-{now[8:]}-7{str(uuid.uuid4())[15:]}"

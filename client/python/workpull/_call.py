@@ -1,0 +1,91 @@
+"""Surrounds one call of a handler with its hooks, and turns the call's end into an answer."""
+
+from __future__ import annotations
+
+import asyncio
+import contextvars
+import threading
+import types
+from collections.abc import Callable, Generator
+from contextlib import AbstractContextManager, suppress
+from typing import Any
+
+from . import _tracing
+from ._handler import CANCELED, Answer, Canceled, Failure, RunningJob, answer_to_error, answer_to_result, check_has_run, running
+
+Hook = Callable[[RunningJob], AbstractContextManager[object]]
+
+_UNDESCRIBED = Answer(500, b"the handler raised an exception that cannot be logged")
+
+
+class Call:
+    """Call enter, then the handler, then returned or raised, all in one context. Call raised also if enter raises."""
+
+    error: BaseException | None = None  # the one that has decided the answer
+    lost_children = False  # they were ended, so an exception is no news
+
+    def __init__(self, job: RunningJob, around: Hook | None) -> None:
+        self._job, self._around = job, around
+        self._entered: list[AbstractContextManager[object]] = []
+
+    def enter(self) -> None:
+        running.set(self._job)
+        if _tracing.is_loaded():
+            self._enter(_tracing.span(self._job))
+        if self._around:
+            self._enter(self._around(self._job))
+
+    def _enter(self, manager: AbstractContextManager[object]) -> None:
+        if not hasattr(manager, "__enter__"):
+            raise Failure(f"the hook around has returned {type(manager).__name__}; wanted a context manager that is not async, "
+                          "as @contextlib.contextmanager makes one")
+        manager.__enter__()
+        self._entered.append(manager)
+
+    def returned(self, value: object) -> Answer:
+        try:
+            check_has_run(value)
+        except Failure as failure:
+            return self.raised(failure)
+        return self._leave(answer_to_result(self._job, value))
+
+    def raised(self, error: BaseException) -> Answer:
+        return self._leave(self._answer_to(error))
+
+    def _leave(self, answer: Answer) -> Answer:
+        """A hook can replace the outcome with an exception. It cannot hide one, because that would confirm a job that has failed."""
+        while self._entered:
+            error = self.error
+            try:
+                self._entered.pop().__exit__(None if error is None else type(error), error, None if error is None else error.__traceback__)
+            except BaseException as own:
+                if own is not error:
+                    answer = self._answer_to(own)
+        return answer
+
+    def _answer_to(self, error: BaseException) -> Answer:
+        if isinstance(error, KeyboardInterrupt) and threading.current_thread() is threading.main_thread():
+            raise error
+        self.error = error
+        if self._job._cancellation.is_set() and (self.lost_children or isinstance(error, (Canceled, asyncio.CancelledError))):
+            return CANCELED
+        try:
+            return answer_to_error(self._job, error)
+        except Exception:  # for want of memory, or from the user's logging; without an answer, the job would never end
+            return _UNDESCRIBED
+
+
+async def in_context(context: contextvars.Context, coroutine: Any) -> None:
+    """Run each step of a coroutine in a context. In Python 3.10, a task can only have a copy of one."""
+    @types.coroutine
+    def steps() -> Generator[Any, Any, None]:
+        step, value = coroutine.send, None
+        with suppress(StopIteration):
+            while True:
+                waited = context.run(step, value)
+                try:
+                    step, value = coroutine.send, (yield waited)
+                except BaseException as error:
+                    step, value = coroutine.throw, error
+
+    await steps()

@@ -1,0 +1,149 @@
+# mypy: disable-error-code="import, misc"
+"""Translates between Django's TaskResult and what a producer knows of a job."""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+import re
+import traceback
+from datetime import datetime, timezone
+from typing import Any
+
+from django.conf import settings
+from django.tasks import TaskResult, TaskResultStatus
+from django.tasks.base import TaskError
+
+from .. import _json
+from .._client import Client
+from .._submission import new_job_id
+from .._types import JobInfo, RefusedError
+from . import _declared
+
+_ID = re.compile(r"([0-9a-f]{8})-([0-9a-f]{4})-[0-9a-f-]{22}-([0-9a-f]{16})")
+_REASON = re.compile(r"\d{3}: (\w+(?:\.[\w<>]+)+):[^\n]*\n(.*)", re.DOTALL)  # as reason_of writes it, after the agent's status
+_MAX_ARGUMENTS = 16 << 10  # bytes; larger ones are left out of a result, so that they leave room for the return value
+_STATUSES = {"running": TaskResultStatus.RUNNING, "confirmed": TaskResultStatus.SUCCESSFUL, "dead": TaskResultStatus.FAILED,
+             "dropped": TaskResultStatus.FAILED}
+
+
+@dataclasses.dataclass(frozen=True)
+class _Missing:
+    """Takes the place of a return value that the producer does not have."""
+
+    reason: str
+
+
+class Result(TaskResult):
+    """Does not pass a missing return value off as None."""
+
+    __slots__ = ()
+
+    @property
+    def return_value(self) -> Any:
+        if isinstance(value := super().return_value, _Missing):
+            raise ValueError(f"Task succeeded, but its return value is not kept: {value.reason}")
+        return value
+
+
+def new_id(task: Any) -> str:
+    """An id begins with its time, and ends with a hash of the task's path, because a producer does not show a job's kind."""
+    return f"{new_job_id()}-{_hash(task.module_path)}"
+
+
+def task_of(id: object) -> Any:
+    if not isinstance(id, str) or not (match := _ID.fullmatch(id)):
+        return None
+    _declared.discover()
+    return next((task for path, task in list(_declared.known.items()) if _hash(path) == match[3]), None)
+
+
+def _hash(path: str) -> str:
+    return hashlib.sha256(path.encode()).hexdigest()[:16]
+
+
+def new(task: Any, id: str, args: Any, kwargs: Any) -> Any:
+    match = _ID.fullmatch(id)
+    enqueued_at = match and _as_in_django(datetime.fromtimestamp(int(match[1] + match[2], 16) / 1000, timezone.utc))
+    return Result(task=task, id=id, status=TaskResultStatus.READY, enqueued_at=enqueued_at, started_at=None, finished_at=None,
+                  last_attempted_at=None, args=args, kwargs=kwargs, backend=task.backend, errors=[], worker_ids=[])
+
+
+def update(result: Any, **fields: object) -> None:
+    for name, value in fields.items():
+        object.__setattr__(result, name, value)
+
+
+def settings_of(task: Any) -> dict[str, Any]:
+    return {"priority": task.priority, "queue_name": task.queue_name, "run_after": task.run_after and task.run_after.astimezone()}
+
+
+def with_settings(task: Any, sent: dict[str, Any], backend: str) -> Any:
+    """Undo settings_of."""
+    run_after = _time(sent.get("run_after"))
+    return task.using(backend=backend, priority=sent.get("priority"), queue_name=sent.get("queue_name"), run_after=run_after)
+
+
+def error_of(error: BaseException) -> Any:
+    path = f"{type(error).__module__}.{type(error).__qualname__}"
+    return TaskError(exception_class_path=path, traceback="".join(traceback.format_exception(error)))
+
+
+def reason_of(error: BaseException) -> str:
+    """Describe a failure so that people can read it in a list of jobs, and of_job can restore it."""
+    described = error_of(error)
+    summary = traceback.format_exception_only(type(error), error)[0].partition(": ")[2].partition("\n")[0]
+    return f"{described.exception_class_path}: {summary[:200]}\n{described.traceback}"
+
+
+def stored(result: Any) -> dict[str, Any]:
+    """Return the job's result for a task that has returned."""
+    arguments = {"args": result.args, "kwargs": result.kwargs}
+    return {"return_value": result._return_value, "errors": result.errors, "worker_ids": result.worker_ids,
+            "started_at": result.started_at.astimezone(), "finished_at": result.finished_at.astimezone(), **settings_of(result.task),
+            **(arguments if len(_json.encode(arguments)) <= _MAX_ARGUMENTS else {})}
+
+
+def of_job(task: Any, info: JobInfo, client: Client) -> Any:
+    result, state, failures = new(task, info["id"], [], {}), info["state"], info.get("failures", [])
+    pods = {each["attempt"]: each.get("pod") for each in failures} | {info.get("attempt", 1): info.get("pod")}
+    attempts = info.get("attempt", 1) - (state not in ("running", "confirmed", "dead"))
+    last_failed = failures[-1]["time"] if failures else None  # a producer does not keep the start of a failed attempt
+    update(result, status=_STATUSES.get(state, TaskResultStatus.READY), errors=[_error(each.get("reason", "")) for each in failures],
+           worker_ids=[pods.get(n) or "unknown" for n in range(1, attempts + 1)],
+           started_at=_time(failures[0]["time"] if failures else info.get("started")),
+           last_attempted_at=_time(info.get("started") or last_failed),
+           finished_at=_time(last_failed if state == "dead" else info.get("confirmed")))
+    if state == "dropped":
+        result.errors.append(_error("the job was canceled or dropped"))
+    if state == "confirmed":
+        try:
+            _restore(result, client.result(result.id).json())
+        except RefusedError as error:
+            if error.status not in (410, 501):
+                raise
+            update(result, _return_value=_Missing(str(error)))
+        except ValueError:  # the body is empty
+            update(result, _return_value=_Missing("the Producer kept no results when the task ended"))
+    return result
+
+
+def _restore(result: Any, kept: dict[str, Any]) -> None:
+    update(result, task=with_settings(result.task, kept, result.backend), args=kept.get("args", []), kwargs=kept.get("kwargs", {}),
+           status=TaskResultStatus.FAILED if kept["errors"] else TaskResultStatus.SUCCESSFUL, _return_value=kept["return_value"],
+           errors=[TaskError(**each) for each in kept["errors"]], worker_ids=kept["worker_ids"], started_at=_time(kept["started_at"]),
+           last_attempted_at=_time(kept["started_at"]), finished_at=_time(kept["finished_at"]))
+
+
+def _error(reason: str) -> Any:
+    """A failure without an exception, such as a crash or a time-out, becomes a WorkpullError."""
+    match = _REASON.fullmatch(reason)
+    return TaskError(exception_class_path=match[1] if match else "workpull.WorkpullError", traceback=match[2] if match else reason)
+
+
+def _time(text: str | None) -> datetime | None:
+    return _as_in_django(datetime.fromisoformat(text)) if text else None
+
+
+def _as_in_django(time: datetime) -> datetime:
+    return time if settings.USE_TZ else time.astimezone().replace(tzinfo=None)
