@@ -53,12 +53,14 @@ export class Connection {
     socket.on("data", (chunk) => this.#read(chunk)).on("end", ended).on("error", ended);
   }
 
-  answer({ status, body = "", contentType, retryAfter }: Answer): void {
+  answer({ status, body = "", contentType, retryAfter, resultError, uninterrupted }: Answer): void {
     this.#job = undefined;
     if (!this.#socket.writable) return;
     let head = `HTTP/1.1 ${status} ${phrases[status]}\r\nContent-Length: ${Buffer.byteLength(body)}\r\n`;
     if (contentType) head += `Content-Type: ${contentType}\r\n`;
     if (retryAfter) head += `Retry-After: ${retryAfter}\r\n`;
+    if (resultError) head += `Workpull-Result-Error: ${resultError}\r\n`;
+    if (uninterrupted) head += "Workpull-Uninterrupted: true\r\n";
     head += this.#last ? "Connection: close\r\n\r\n" : "\r\n";
     for (const part of typeof body === "string" ? [head + body] : [head, body]) this.#socket.write(part);
     if (this.#last) this.#socket.destroySoon();
@@ -140,16 +142,22 @@ let utf8: TextDecoder | undefined; // some runtimes that only submit jobs lack t
 export class ReceivedJob implements RunningJob {
   readonly id: string;
   readonly attempt: number;
+  readonly lastAttempt: boolean;
   readonly token: string;
   readonly contentType: string;
   readonly headers = Object.create(null) as Record<string, string>; // a header can have the name "constructor"
   readonly trace: RunningJob["trace"] = {};
   [progressKey]?: ProgressBuffer;
-  readonly #cancellation = new AbortController();
+  readonly #timeoutAt: number;
+  #cancellation?: AbortController; // once the handler has taken the signal
+  #canceled = false;
+  #onCancel?: () => void;
 
   constructor(fields: Map<string, string>, readonly body: Uint8Array) {
     this.id = fields.get("workpull-id") ?? "";
     this.attempt = Number(fields.get("workpull-attempt") ?? 1);
+    this.lastAttempt = fields.get("workpull-last-attempt") === "true";
+    this.#timeoutAt = Number(fields.get("workpull-timeout-at")) || Infinity;
     this.token = fields.get("workpull-token") ?? "";
     this.contentType = fields.get("content-type") ?? "";
     for (const [name, value] of fields) {
@@ -159,7 +167,28 @@ export class ReceivedJob implements RunningJob {
   }
 
   get signal(): AbortSignal {
+    this.#cancellation ??= new AbortController();
+    if (this.#canceled) this.#abort();
     return this.#cancellation.signal;
+  }
+
+  /** In milliseconds since 1970, or Infinity. */
+  get timeoutAt(): number {
+    return this.#timeoutAt;
+  }
+
+  get canceled(): boolean {
+    return this.#canceled;
+  }
+
+  /** Whether the handler may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
+  get mayHaveStopped(): boolean {
+    return this.#canceled && this.#cancellation !== undefined;
+  }
+
+  /** Sets the function that is called just before the signal is aborted. */
+  set onCancel(listener: (() => void) | undefined) {
+    this.#onCancel = listener;
   }
 
   // These two are properties, so that a handler can destructure its job.
@@ -181,6 +210,13 @@ export class ReceivedJob implements RunningJob {
   };
 
   cancel(): void {
-    this.#cancellation.abort(new DOMException("the job is canceled or has timed out", "AbortError"));
+    if (this.#canceled) return;
+    this.#canceled = true;
+    this.#onCancel?.();
+    this.#abort();
+  }
+
+  #abort(): void {
+    if (this.#cancellation?.signal.aborted === false) this.#cancellation.abort(new DOMException("the job is canceled or has timed out", "AbortError"));
   }
 }

@@ -1,10 +1,16 @@
 // What a handler gets, and what its return value or exception means.
 
+import type { ReceivedJob } from "./connection";
+import { toJson, typeOf } from "./json";
+import { inSpan } from "./tracing";
+
 /** One run of a job. */
 export interface RunningJob {
   /** The same in every run. */
   readonly id: string;
   readonly attempt: number;
+  /** A failure leaves the job no attempt. serve always sets it. */
+  readonly lastAttempt?: boolean;
   /** A later run has the greater token. */
   readonly token: string;
   readonly contentType: string;
@@ -24,9 +30,15 @@ export interface RunningJob {
 
 /**
  * Runs one job. The returned value is its result: a string is text, bytes and a Blob are kept, undefined and null are
- * no result, and the rest is JSON. An exception fails the attempt, except Snooze and Dead.
+ * no result, and the rest is JSON. An exception fails the attempt, except Snooze, Unavailable and Dead.
  */
 export type Handler = (job: RunningJob) => unknown;
+
+/**
+ * Surrounds each job. It must call `run`, which runs the handler, encodes the result and logs an error.
+ * `run` resolves to what the handler has returned, or rejects with what it has thrown.
+ */
+export type Hook = (job: RunningJob, run: () => Promise<unknown>) => unknown;
 
 /** Throw it if the job can never succeed. The job is dead at once, with this message as its reason. */
 export class Dead extends Error {
@@ -39,6 +51,16 @@ export class Snooze extends Error {
   constructor(readonly seconds: number) {
     super(`snoozed for ${seconds} s`);
     if (typeof seconds !== "number" || Number.isNaN(seconds)) throw new TypeError(`Snooze got ${show(seconds)}; wanted seconds`);
+  }
+}
+
+/** Like Snooze, for a cause that affects all jobs, such as a database that is down. The worker also takes no jobs for that time. */
+export class Unavailable extends Snooze {
+  override name = "Unavailable";
+  constructor(seconds = 5, options?: { cause?: unknown }) {
+    super(seconds);
+    this.message = `unavailable for ${seconds} s`;
+    if (options?.cause !== undefined) this.cause = options.cause;
   }
 }
 
@@ -82,54 +104,97 @@ export function withBody<T>(
   };
 }
 
-/** An answer to the agent. retryAfter is in seconds. */
-export type Answer = { status: number; body?: string | Uint8Array; contentType?: string; retryAfter?: number };
+/** An answer to the agent. */
+export interface Answer {
+  status: number;
+  body?: string | Uint8Array;
+  contentType?: string;
+  /** In seconds. */
+  retryAfter?: number;
+  /** Why a job that is done has no result. */
+  resultError?: string;
+  /** No cancellation has affected the answer. */
+  uninterrupted?: boolean;
+}
 
 const maxReason = 4000; // characters; the agent keeps 1 KiB
 const maxCauses = 4;
 const maxSnooze = 1e9; // seconds; the agent warns of more than a day
+const resultErrorIntervalMs = 60_000; // between two messages, because every job can have the fault
 
 export const textAnswer = (status: number, body: string): Answer => ({ status, body, contentType: "text/plain; charset=utf-8" });
 
-/** Resolves when the handler has stopped. It never rejects. */
-export async function run(handler: Handler, job: RunningJob): Promise<Answer> {
-  try {
-    return await answerToResult(await handler(job));
-  } catch (error) {
+/** The end of a call: its answer, and the exception that has decided that. */
+export type Ending = { answer: Answer; error?: unknown };
+
+/**
+ * Calls a handler inside its hook, and resolves when both have ended. It never rejects. A hook can replace the outcome
+ * with an exception. It cannot hide one, because that would confirm a job that has failed.
+ */
+export async function call(handler: Handler, job: ReceivedJob, around: Hook | undefined, lostChildren: () => boolean): Promise<Ending> {
+  let ending: Ending | undefined;
+  let called: Promise<unknown> | undefined;
+  const fail = (error: unknown): Ending => (ending = { answer: answerToError(job, error, lostChildren()), error });
+  const callHandler = async () => {
     try {
-      return answerToError(job, error);
-    } catch {
-      return textAnswer(500, "the handler threw a value that cannot be shown");
+      const value = await handler(job);
+      const answer = answerToResult(job, value);
+      ending = { answer: answer instanceof Promise ? await answer : answer };
+      return value;
+    } catch (error) {
+      fail(error);
+      throw error;
     }
+  };
+  const callHook = async (hook: Hook) => {
+    await hook(job, () => {
+      (called ??= callHandler()).catch(() => {}); // the hook may not await it
+      return called;
+    });
+    await (called ?? Promise.reject(new Failure("the hook around has not called run; wanted (job, run) => run()")));
+  };
+  try {
+    await inSpan(job, around ? () => callHook(around) : callHandler);
+  } catch (error) {
+    await called?.catch(() => {});
+    if (!ending || !("error" in ending) || !Object.is(ending.error, error)) return fail(error);
+  }
+  return ending as Ending;
+}
+
+const bytesAnswer = (body: Uint8Array, type = ""): Answer => ({ status: 200, body, contentType: type || "application/octet-stream" });
+
+/** A value that cannot be encoded costs only the result. */
+function answerToResult(job: RunningJob, value: unknown): Answer | Promise<Answer> {
+  if (value === undefined || value === null) return { status: 200 };
+  if (typeof value === "string") return textAnswer(200, value);
+  const type = typeOf(value);
+  if (type.endsWith("Generator")) throw new Failure("the handler returned a generator, whose code has not run; wanted a function without `*`");
+  try {
+    if (isResult(value)) return bytesAnswer(value.body, value.contentType);
+    if (type === "Uint8Array") return bytesAnswer(value as Uint8Array);
+    if (type === "ArrayBuffer") return bytesAnswer(new Uint8Array(value as ArrayBuffer));
+    if (type !== "Blob" && type !== "File") return { status: 200, body: toJson(value, "result"), contentType: "application/json" };
+    return (value as Blob).arrayBuffer().then((bytes) => bytesAnswer(new Uint8Array(bytes), (value as Blob).type), (error) => withoutResult(job, error));
+  } catch (error) {
+    return withoutResult(job, error);
   }
 }
 
-/** Unlike instanceof, it also knows the values of another realm. */
-const typeOf = (value: unknown) => Object.prototype.toString.call(value).slice(8, -1);
+let resultErrorLoggedAt = -Infinity;
 
-async function answerToResult(value: unknown): Promise<Answer> {
-  if (value === undefined || value === null) return { status: 200 };
-  if (typeof value === "string") return textAnswer(200, value);
-  const bytes = (body: Uint8Array, type = "") => ({ status: 200, body, contentType: type || "application/octet-stream" });
+function withoutResult(job: RunningJob, error: unknown): Answer {
+  let resultError = "its encoding threw a value that cannot be shown";
   try {
-    if (isResult(value)) return bytes(value.body, value.contentType);
-    switch (typeOf(value)) {
-      case "Uint8Array":
-        return bytes(value as Uint8Array);
-      case "ArrayBuffer":
-        return bytes(new Uint8Array(value as ArrayBuffer));
-      case "Blob":
-      case "File":
-        return bytes(new Uint8Array(await (value as Blob).arrayBuffer()), (value as Blob).type);
-      case "Function":
-      case "AsyncFunction":
-      case "Symbol":
-        throw new TypeError(`JSON has no value of the type ${typeOf(value)}`);
+    resultError = messageOf(error).replace(/[\p{Cc}\s]+/gu, " ").trim() || resultError;
+    if (performance.now() - resultErrorLoggedAt >= resultErrorIntervalMs) {
+      resultErrorLoggedAt = performance.now();
+      console.error(`job ${quote(job.id)} is done, but its result cannot be encoded: ${resultError}`);
     }
-    return { status: 200, body: JSON.stringify(value, plain), contentType: "application/json" };
-  } catch (error) {
-    throw new Failure(`the handler's result cannot be sent: ${messageOf(error)}`);
+  } catch {
+    // The job is done even if the user's logging fails.
   }
+  return { status: 200, resultError };
 }
 
 /** Knows what Client.result returns, so that a job can pass on the result of another. */
@@ -137,25 +202,21 @@ function isResult(value: Partial<RunningJob>): value is RunningJob {
   return typeof value.json === "function" && typeof value.contentType === "string" && typeOf(value.body) === "Uint8Array";
 }
 
-/** Converts or refuses the values that JSON.stringify would silently turn into null or {}. */
-function plain(_: string, value: unknown): unknown {
-  if (typeof value === "number" && !Number.isFinite(value)) throw new TypeError(`JSON has no number ${value}`);
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
-  const type = typeOf(value);
-  if (type === "Object") return value;
-  if (type === "Map") return Object.fromEntries(value as Map<string, unknown>);
-  if (type === "Set" || type.endsWith("Array")) return [...(value as Iterable<unknown>)];
-  if (type === "Error" || type === "Promise" || Object.keys(value).length === 0) throw new TypeError(`JSON has no value of the type ${type}`);
-  return value;
-}
-
-function answerToError(job: RunningJob, error: unknown): Answer {
-  if (error instanceof Snooze) return { status: 429, retryAfter: Math.ceil(Math.min(Math.max(error.seconds, 1), maxSnooze)) };
-  if (error instanceof Dead) return textAnswer(422, messageOf(error).trim() || "the handler declared the job dead");
-  if (error instanceof Failure) return textAnswer(500, messageOf(error));
-  const stopped = job.signal.aborted && isError(error) && error.name === "AbortError";
-  if (!stopped) console.error("job %s failed in attempt %d:", quote(job.id), job.attempt, error);
-  return textAnswer(500, describe(error));
+/** Returns the answer for an exception, and logs a failure. After the job's processes were ended, an exception is no news. */
+function answerToError(job: ReceivedJob, error: unknown, lostChildren: boolean): Answer {
+  try {
+    if (error instanceof Snooze) {
+      const retryAfter = Math.ceil(Math.min(Math.max(error.seconds, 1), maxSnooze));
+      return error instanceof Unavailable ? { ...textAnswer(503, describe(error.cause ?? error)), retryAfter } : { status: 429, retryAfter };
+    }
+    if (error instanceof Dead) return textAnswer(422, messageOf(error).trim() || "the handler declared the job dead");
+    if (error instanceof Failure) return textAnswer(500, messageOf(error));
+    const stopped = lostChildren || (job.canceled && isError(error) && error.name === "AbortError");
+    if (!stopped) console.error("job %s failed in attempt %d:", quote(job.id), job.attempt, error);
+    return textAnswer(500, describe(error));
+  } catch {
+    return textAnswer(500, "the handler threw a value that cannot be shown");
+  }
 }
 
 const isError = (value: unknown): value is Error => value instanceof Error || typeOf(value) === "Error";
@@ -175,7 +236,7 @@ function describe(error: unknown): string {
 
 const messageOf = (error: unknown) => (isError(error) ? shorten(String(error.message), maxReason) : show(error));
 
-const quote = (text: string) => shorten(JSON.stringify(text), 100);
+export const quote = (text: string) => shorten(JSON.stringify(text), 100);
 
 function show(value: unknown): string {
   if (typeof value === "number" || typeof value === "bigint") return String(value);

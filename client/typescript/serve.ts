@@ -1,8 +1,10 @@
 // Serves a function as the HTTP handler of a pool. docs/guides/typescript.md has the rules.
 
+import { type Cleanup, newCleanup } from "./awaits";
 import { Connection, type ReceivedJob, type Socket } from "./connection";
 import { builtin } from "./exchange";
-import { type Handler, run, textAnswer } from "./handler";
+import { type Ending, type Handler, type Hook, textAnswer } from "./handler";
+import { runner } from "./run";
 
 interface Listener {
   listen(options: { port: number; host: string; backlog: number }, listening: () => void): void;
@@ -14,34 +16,59 @@ type Net = { createServer(options: { allowHalfOpen: boolean; noDelay: boolean },
 
 declare const process: {
   env: Record<string, string | undefined>;
-  on(event: "SIGTERM" | "exit", listener: () => void): void;
+  prependListener(event: "SIGTERM" | "exit", listener: () => void): void;
   exit(code?: number): never;
 };
 
+export interface ServeOptions {
+  /** Surrounds each job. */
+  around?: Hook;
+}
+
+type Timer = { unref(): void };
+
 const exitGraceMs = 3000; // for canceled handlers and the program's own end, after SIGTERM
+const lookAgainMs = 250;
 const backlog = 4096; // connections that arrive together
 
 /**
  * Calls a function with each job. Jobs arrive only from this call on. It resolves after SIGTERM and the last job.
- * The process then has 3 s to end by itself.
+ * It then ends the process after 3 s, or later if the program still awaits something that it has begun since SIGTERM.
  */
-export async function serve(handler: Handler): Promise<void> {
+export async function serve(handler: Handler, options: ServeOptions = {}): Promise<void> {
   if (typeof handler !== "function") throw new TypeError(`the handler cannot be called with a job; wanted a function, not ${typeof handler}`);
+  const { around } = options;
+  if (typeof options === "function" || (around !== undefined && typeof around !== "function")) {
+    throw new TypeError("the hook is invalid; wanted serve(handler, { around: (job, run) => run() })");
+  }
   const { PORT = "", WORKPULL_CONCURRENCY } = process.env;
   if (!/^\d+$/.test(PORT) || Number(PORT) < 1 || Number(PORT) > 65535) {
     throw new Error(`the variable PORT is "${PORT}"; wanted a port, which a pool with \`worker: {handler: {http: {}}}\` sets, ` +
       "also in `kubectl workpull dev`");
   }
-  const server = new Server(handler, Number(WORKPULL_CONCURRENCY) || Infinity);
+  const server = new Server(await runner(handler, around), Number(WORKPULL_CONCURRENCY) || Infinity);
+  const cleanup = await newCleanup();
   const listener = ((await builtin("node:net")) as Net).createServer({ allowHalfOpen: true, noDelay: true }, (socket) => server.accept(socket));
   await new Promise<void>((resolve, reject) => {
     listener.on("error", (cause) => reject(new Error(`cannot listen on port ${PORT}: ${cause.message}; wanted a free port in handler.http.port`)));
     listener.listen({ port: Number(PORT), host: "127.0.0.1", backlog }, resolve);
   });
-  process.on("exit", () => server.reportExit());
-  await new Promise<void>((resolve) => process.on("SIGTERM", resolve));
+  process.prependListener("exit", () => server.reportExit());
+  await new Promise<void>((resolve) => process.prependListener("SIGTERM", () => {
+    cleanup.followThisTurn(); // that of the program's own listeners
+    resolve();
+  }));
   listener.close();
   await server.drain();
+  cleanup.followThisTurn();
+  (setTimeout(() => exitAfter(cleanup), exitGraceMs) as unknown as Timer).unref();
+}
+
+/** Ends the process, which an open database connection would keep. */
+function exitAfter(cleanup: Cleanup): void {
+  if (!cleanup.waits) process.exit();
+  console.error("serve has ended, and waits for what the program has begun since SIGTERM; process.exit() ends it at once");
+  (setInterval(() => cleanup.waits || process.exit(), lookAgainMs) as unknown as Timer).unref();
 }
 
 /** Admits jobs, and waits for them at the end. */
@@ -51,7 +78,7 @@ class Server {
   readonly #ids = new Set<string>();
   #changed = () => {};
 
-  constructor(readonly handler: Handler, readonly concurrency: number) {}
+  constructor(readonly run: (job: ReceivedJob) => Promise<Ending>, readonly concurrency: number) {}
 
   accept(socket: Socket): void {
     const connection: Connection = new Connection(socket, (job) => void this.#received(connection, job), () => this.#changed());
@@ -70,7 +97,7 @@ class Server {
     if (id && this.#ids.has(id)) return later(429, "an earlier run of the job has not stopped");
     this.#jobs.add(job);
     this.#ids.add(id);
-    const answer = await run(this.handler, job);
+    const { answer } = await this.run(job);
     this.#jobs.delete(job);
     this.#ids.delete(id);
     connection.answer(answer);
@@ -81,11 +108,10 @@ class Server {
   async drain(): Promise<void> {
     for (const connection of this.#connections) connection.closeWhenIdle();
     const ended = () => this.#jobs.size + this.#connections.size === 0;
-    await this.#until(() => ended() || (this.#jobs.size > 0 && [...this.#jobs].every((job) => job.signal.aborted)));
-    // The jobs now run elsewhere, and an open database connection would keep the process.
-    const limit = setTimeout(() => (this.#jobs.size > 0 ? process.exit(1) : process.exit()), exitGraceMs) as unknown as { unref(): void };
+    await this.#until(() => ended() || (this.#jobs.size > 0 && [...this.#jobs].every((job) => job.canceled)));
+    const limit = setTimeout(() => (this.#jobs.size > 0 ? process.exit(1) : process.exit()), exitGraceMs); // the jobs now run elsewhere
     await this.#until(ended);
-    limit.unref();
+    clearTimeout(limit);
   }
 
   async #until(reached: () => boolean): Promise<void> {

@@ -1,10 +1,13 @@
 // Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
 
 import { builtin, Exchange } from "./exchange";
+import { toJson } from "./json";
+import { currentTrace } from "./tracing";
 
-export { byKind, Dead, type Handler, type RunningJob, Snooze, withBody } from "./handler";
+export { byKind, Dead, type Handler, type Hook, type RunningJob, Snooze, Unavailable, withBody } from "./handler";
 export { setProgress } from "./progress";
-export { serve } from "./serve";
+export { currentJob, outsideJob } from "./run";
+export { serve, type ServeOptions } from "./serve";
 
 /** A job to submit, with either `json` or `body`. */
 export type Job = ({ json: unknown; body?: undefined } | { body: string | Uint8Array; json?: undefined }) & {
@@ -125,6 +128,7 @@ export class BatchError extends WorkpullError {
 
 const batchJobs = 1000;
 const batchBytes = 512 << 10;
+const maxHeaders = 64;
 const maxAnswer = 64 << 20;
 const maxToken = 8 << 10;
 const maxTokenFile = 64 << 10;
@@ -377,8 +381,7 @@ class Submission {
     checkFields("a job", job, ["json", "body", "id", "contentType", "headers", ...optionNames]);
     job = Object.fromEntries(Object.entries(job).filter(([name, value]) => value !== null || name === "json")) as Job; // null is absent
     need((job.json === undefined) !== (job.body === undefined), "a job needs exactly one of json and body");
-    const body = job.body === undefined ? JSON.stringify(job.json) : job.body;
-    need(body !== undefined, "json must be a value that JSON can represent");
+    const body = job.body === undefined ? toJson(job.json, "body") : job.body;
     need(typeof body === "string" || is(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
     this.id = job.id === undefined ? newId() : checkId(job.id);
     this.generated = job.id === undefined;
@@ -387,6 +390,8 @@ class Submission {
     const usual = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" }[this.kind];
     this.contentType = checkValue("contentType", job.contentType || usual);
     this.header = checkHeaders(job.headers);
+    // As a header of the request, it would be doubled by the instrumentation of fetch, and a producer would ignore both.
+    if (!this.header.traceparent && Object.keys(this.header).length <= maxHeaders - 2) Object.assign(this.header, currentTrace());
     for (const name of optionNames) {
       if (job[name] !== undefined) this.options[name] = checkOption(name, job[name]);
     }

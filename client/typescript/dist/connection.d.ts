@@ -17,7 +17,7 @@ export interface Socket {
 export declare class Connection {
     #private;
     constructor(socket: Socket, received: (job: ReceivedJob) => void, canceled: () => void);
-    answer({ status, body, contentType, retryAfter }: Answer): void;
+    answer({ status, body, contentType, retryAfter, resultError, uninterrupted }: Answer): void;
     closeWhenIdle(): void;
 }
 export declare class ReceivedJob implements RunningJob {
@@ -25,6 +25,7 @@ export declare class ReceivedJob implements RunningJob {
     readonly body: Uint8Array;
     readonly id: string;
     readonly attempt: number;
+    readonly lastAttempt: boolean;
     readonly token: string;
     readonly contentType: string;
     readonly headers: Record<string, string>;
@@ -32,6 +33,13 @@ export declare class ReceivedJob implements RunningJob {
     [progressKey]?: ProgressBuffer;
     constructor(fields: Map<string, string>, body: Uint8Array);
     get signal(): AbortSignal;
+    /** In milliseconds since 1970, or Infinity. */
+    get timeoutAt(): number;
+    get canceled(): boolean;
+    /** Whether the handler may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
+    get mayHaveStopped(): boolean;
+    /** Sets the function that is called just before the signal is aborted. */
+    set onCancel(listener: (() => void) | undefined);
     readonly text: () => string;
     readonly json: <T>() => T;
     cancel(): void;

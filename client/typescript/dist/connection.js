@@ -33,7 +33,7 @@ class Connection {
         };
         socket.on("data", (chunk) => this.#read(chunk)).on("end", ended).on("error", ended);
     }
-    answer({ status, body = "", contentType, retryAfter }) {
+    answer({ status, body = "", contentType, retryAfter, resultError, uninterrupted }) {
         this.#job = undefined;
         if (!this.#socket.writable)
             return;
@@ -42,6 +42,10 @@ class Connection {
             head += `Content-Type: ${contentType}\r\n`;
         if (retryAfter)
             head += `Retry-After: ${retryAfter}\r\n`;
+        if (resultError)
+            head += `Workpull-Result-Error: ${resultError}\r\n`;
+        if (uninterrupted)
+            head += "Workpull-Uninterrupted: true\r\n";
         head += this.#last ? "Connection: close\r\n\r\n" : "\r\n";
         for (const part of typeof body === "string" ? [head + body] : [head, body])
             this.#socket.write(part);
@@ -131,16 +135,22 @@ class ReceivedJob {
     body;
     id;
     attempt;
+    lastAttempt;
     token;
     contentType;
     headers = Object.create(null); // a header can have the name "constructor"
     trace = {};
     [progress_1.progressKey];
-    #cancellation = new AbortController();
+    #timeoutAt;
+    #cancellation; // once the handler has taken the signal
+    #canceled = false;
+    #onCancel;
     constructor(fields, body) {
         this.body = body;
         this.id = fields.get("workpull-id") ?? "";
         this.attempt = Number(fields.get("workpull-attempt") ?? 1);
+        this.lastAttempt = fields.get("workpull-last-attempt") === "true";
+        this.#timeoutAt = Number(fields.get("workpull-timeout-at")) || Infinity;
         this.token = fields.get("workpull-token") ?? "";
         this.contentType = fields.get("content-type") ?? "";
         for (const [name, value] of fields) {
@@ -151,7 +161,25 @@ class ReceivedJob {
         }
     }
     get signal() {
+        this.#cancellation ??= new AbortController();
+        if (this.#canceled)
+            this.#abort();
         return this.#cancellation.signal;
+    }
+    /** In milliseconds since 1970, or Infinity. */
+    get timeoutAt() {
+        return this.#timeoutAt;
+    }
+    get canceled() {
+        return this.#canceled;
+    }
+    /** Whether the handler may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
+    get mayHaveStopped() {
+        return this.#canceled && this.#cancellation !== undefined;
+    }
+    /** Sets the function that is called just before the signal is aborted. */
+    set onCancel(listener) {
+        this.#onCancel = listener;
     }
     // These two are properties, so that a handler can destructure its job.
     text = () => {
@@ -172,7 +200,15 @@ class ReceivedJob {
         }
     };
     cancel() {
-        this.#cancellation.abort(new DOMException("the job is canceled or has timed out", "AbortError"));
+        if (this.#canceled)
+            return;
+        this.#canceled = true;
+        this.#onCancel?.();
+        this.#abort();
+    }
+    #abort() {
+        if (this.#cancellation?.signal.aborted === false)
+            this.#cancellation.abort(new DOMException("the job is canceled or has timed out", "AbortError"));
     }
 }
 exports.ReceivedJob = ReceivedJob;

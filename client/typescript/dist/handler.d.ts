@@ -1,8 +1,11 @@
+import type { ReceivedJob } from "./connection";
 /** One run of a job. */
 export interface RunningJob {
     /** The same in every run. */
     readonly id: string;
     readonly attempt: number;
+    /** A failure leaves the job no attempt. serve always sets it. */
+    readonly lastAttempt?: boolean;
     /** A later run has the greater token. */
     readonly token: string;
     readonly contentType: string;
@@ -23,9 +26,14 @@ export interface RunningJob {
 }
 /**
  * Runs one job. The returned value is its result: a string is text, bytes and a Blob are kept, undefined and null are
- * no result, and the rest is JSON. An exception fails the attempt, except Snooze and Dead.
+ * no result, and the rest is JSON. An exception fails the attempt, except Snooze, Unavailable and Dead.
  */
 export type Handler = (job: RunningJob) => unknown;
+/**
+ * Surrounds each job. It must call `run`, which runs the handler, encodes the result and logs an error.
+ * `run` resolves to what the handler has returned, or rejects with what it has thrown.
+ */
+export type Hook = (job: RunningJob, run: () => Promise<unknown>) => unknown;
 /** Throw it if the job can never succeed. The job is dead at once, with this message as its reason. */
 export declare class Dead extends Error {
     name: string;
@@ -36,19 +44,40 @@ export declare class Snooze extends Error {
     name: string;
     constructor(seconds: number);
 }
+/** Like Snooze, for a cause that affects all jobs, such as a database that is down. The worker also takes no jobs for that time. */
+export declare class Unavailable extends Snooze {
+    name: string;
+    constructor(seconds?: number, options?: {
+        cause?: unknown;
+    });
+}
 /** Returns a handler that calls the one for the job's header "kind". Another kind fails the attempt. */
 export declare function byKind(handlers: Record<string, Handler>): Handler;
 /** Returns a handler that also gets the JSON body, as a function or a schema such as Zod's returns it. If that throws, the job is dead. */
 export declare function withBody<T>(schema: {
     parse(json: unknown): T | Promise<T>;
 } | ((json: unknown) => T | Promise<T>), handler: (job: RunningJob, body: T) => unknown): Handler;
-/** An answer to the agent. retryAfter is in seconds. */
-export type Answer = {
+/** An answer to the agent. */
+export interface Answer {
     status: number;
     body?: string | Uint8Array;
     contentType?: string;
+    /** In seconds. */
     retryAfter?: number;
-};
+    /** Why a job that is done has no result. */
+    resultError?: string;
+    /** No cancellation has affected the answer. */
+    uninterrupted?: boolean;
+}
 export declare const textAnswer: (status: number, body: string) => Answer;
-/** Resolves when the handler has stopped. It never rejects. */
-export declare function run(handler: Handler, job: RunningJob): Promise<Answer>;
+/** The end of a call: its answer, and the exception that has decided that. */
+export type Ending = {
+    answer: Answer;
+    error?: unknown;
+};
+/**
+ * Calls a handler inside its hook, and resolves when both have ended. It never rejects. A hook can replace the outcome
+ * with an exception. It cannot hide one, because that would confirm a job that has failed.
+ */
+export declare function call(handler: Handler, job: ReceivedJob, around: Hook | undefined, lostChildren: () => boolean): Promise<Ending>;
+export declare const quote: (text: string) => string;

@@ -1,10 +1,12 @@
 "use strict";
 // What a handler gets, and what its return value or exception means.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.textAnswer = exports.Snooze = exports.Dead = void 0;
+exports.quote = exports.textAnswer = exports.Unavailable = exports.Snooze = exports.Dead = void 0;
 exports.byKind = byKind;
 exports.withBody = withBody;
-exports.run = run;
+exports.call = call;
+const json_1 = require("./json");
+const tracing_1 = require("./tracing");
 /** Throw it if the job can never succeed. The job is dead at once, with this message as its reason. */
 class Dead extends Error {
     name = "Dead";
@@ -22,6 +24,17 @@ class Snooze extends Error {
     }
 }
 exports.Snooze = Snooze;
+/** Like Snooze, for a cause that affects all jobs, such as a database that is down. The worker also takes no jobs for that time. */
+class Unavailable extends Snooze {
+    name = "Unavailable";
+    constructor(seconds = 5, options) {
+        super(seconds);
+        this.message = `unavailable for ${seconds} s`;
+        if (options?.cause !== undefined)
+            this.cause = options.cause;
+    }
+}
+exports.Unavailable = Unavailable;
 /** Fails the attempt with exactly this message, and without a stack. */
 class Failure extends Error {
 }
@@ -31,14 +44,14 @@ function byKind(handlers) {
     if (known.size === 0 || [...known].some(([kind, handler]) => !kind || typeof handler !== "function")) {
         throw new TypeError("byKind needs at least one kind, and each needs a name and a function");
     }
-    const wanted = `wanted one of ${[...known.keys()].sort().map(quote).join(", ")}`;
+    const wanted = `wanted one of ${[...known.keys()].sort().map(exports.quote).join(", ")}`;
     return (job) => {
         const { kind } = job.headers;
         if (!kind)
             throw new Failure(`the job has no header "kind"; ${wanted}`);
         const handler = known.get(kind);
         if (!handler)
-            throw new Failure(`unknown kind ${quote(kind)}; ${wanted}`);
+            throw new Failure(`unknown kind ${(0, exports.quote)(kind)}; ${wanted}`);
         return handler(job);
     };
 }
@@ -63,86 +76,111 @@ function withBody(schema, handler) {
 const maxReason = 4000; // characters; the agent keeps 1 KiB
 const maxCauses = 4;
 const maxSnooze = 1e9; // seconds; the agent warns of more than a day
+const resultErrorIntervalMs = 60_000; // between two messages, because every job can have the fault
 const textAnswer = (status, body) => ({ status, body, contentType: "text/plain; charset=utf-8" });
 exports.textAnswer = textAnswer;
-/** Resolves when the handler has stopped. It never rejects. */
-async function run(handler, job) {
+/**
+ * Calls a handler inside its hook, and resolves when both have ended. It never rejects. A hook can replace the outcome
+ * with an exception. It cannot hide one, because that would confirm a job that has failed.
+ */
+async function call(handler, job, around, lostChildren) {
+    let ending;
+    let called;
+    const fail = (error) => (ending = { answer: answerToError(job, error, lostChildren()), error });
+    const callHandler = async () => {
+        try {
+            const value = await handler(job);
+            const answer = answerToResult(job, value);
+            ending = { answer: answer instanceof Promise ? await answer : answer };
+            return value;
+        }
+        catch (error) {
+            fail(error);
+            throw error;
+        }
+    };
+    const callHook = async (hook) => {
+        await hook(job, () => {
+            (called ??= callHandler()).catch(() => { }); // the hook may not await it
+            return called;
+        });
+        await (called ?? Promise.reject(new Failure("the hook around has not called run; wanted (job, run) => run()")));
+    };
     try {
-        return await answerToResult(await handler(job));
+        await (0, tracing_1.inSpan)(job, around ? () => callHook(around) : callHandler);
     }
     catch (error) {
-        try {
-            return answerToError(job, error);
-        }
-        catch {
-            return (0, exports.textAnswer)(500, "the handler threw a value that cannot be shown");
-        }
+        await called?.catch(() => { });
+        if (!ending || !("error" in ending) || !Object.is(ending.error, error))
+            return fail(error);
     }
+    return ending;
 }
-/** Unlike instanceof, it also knows the values of another realm. */
-const typeOf = (value) => Object.prototype.toString.call(value).slice(8, -1);
-async function answerToResult(value) {
+const bytesAnswer = (body, type = "") => ({ status: 200, body, contentType: type || "application/octet-stream" });
+/** A value that cannot be encoded costs only the result. */
+function answerToResult(job, value) {
     if (value === undefined || value === null)
         return { status: 200 };
     if (typeof value === "string")
         return (0, exports.textAnswer)(200, value);
-    const bytes = (body, type = "") => ({ status: 200, body, contentType: type || "application/octet-stream" });
+    const type = (0, json_1.typeOf)(value);
+    if (type.endsWith("Generator"))
+        throw new Failure("the handler returned a generator, whose code has not run; wanted a function without `*`");
     try {
         if (isResult(value))
-            return bytes(value.body, value.contentType);
-        switch (typeOf(value)) {
-            case "Uint8Array":
-                return bytes(value);
-            case "ArrayBuffer":
-                return bytes(new Uint8Array(value));
-            case "Blob":
-            case "File":
-                return bytes(new Uint8Array(await value.arrayBuffer()), value.type);
-            case "Function":
-            case "AsyncFunction":
-            case "Symbol":
-                throw new TypeError(`JSON has no value of the type ${typeOf(value)}`);
-        }
-        return { status: 200, body: JSON.stringify(value, plain), contentType: "application/json" };
+            return bytesAnswer(value.body, value.contentType);
+        if (type === "Uint8Array")
+            return bytesAnswer(value);
+        if (type === "ArrayBuffer")
+            return bytesAnswer(new Uint8Array(value));
+        if (type !== "Blob" && type !== "File")
+            return { status: 200, body: (0, json_1.toJson)(value, "result"), contentType: "application/json" };
+        return value.arrayBuffer().then((bytes) => bytesAnswer(new Uint8Array(bytes), value.type), (error) => withoutResult(job, error));
     }
     catch (error) {
-        throw new Failure(`the handler's result cannot be sent: ${messageOf(error)}`);
+        return withoutResult(job, error);
     }
+}
+let resultErrorLoggedAt = -Infinity;
+function withoutResult(job, error) {
+    let resultError = "its encoding threw a value that cannot be shown";
+    try {
+        resultError = messageOf(error).replace(/[\p{Cc}\s]+/gu, " ").trim() || resultError;
+        if (performance.now() - resultErrorLoggedAt >= resultErrorIntervalMs) {
+            resultErrorLoggedAt = performance.now();
+            console.error(`job ${(0, exports.quote)(job.id)} is done, but its result cannot be encoded: ${resultError}`);
+        }
+    }
+    catch {
+        // The job is done even if the user's logging fails.
+    }
+    return { status: 200, resultError };
 }
 /** Knows what Client.result returns, so that a job can pass on the result of another. */
 function isResult(value) {
-    return typeof value.json === "function" && typeof value.contentType === "string" && typeOf(value.body) === "Uint8Array";
+    return typeof value.json === "function" && typeof value.contentType === "string" && (0, json_1.typeOf)(value.body) === "Uint8Array";
 }
-/** Converts or refuses the values that JSON.stringify would silently turn into null or {}. */
-function plain(_, value) {
-    if (typeof value === "number" && !Number.isFinite(value))
-        throw new TypeError(`JSON has no number ${value}`);
-    if (typeof value !== "object" || value === null || Array.isArray(value))
-        return value;
-    const type = typeOf(value);
-    if (type === "Object")
-        return value;
-    if (type === "Map")
-        return Object.fromEntries(value);
-    if (type === "Set" || type.endsWith("Array"))
-        return [...value];
-    if (type === "Error" || type === "Promise" || Object.keys(value).length === 0)
-        throw new TypeError(`JSON has no value of the type ${type}`);
-    return value;
+/** Returns the answer for an exception, and logs a failure. After the job's processes were ended, an exception is no news. */
+function answerToError(job, error, lostChildren) {
+    try {
+        if (error instanceof Snooze) {
+            const retryAfter = Math.ceil(Math.min(Math.max(error.seconds, 1), maxSnooze));
+            return error instanceof Unavailable ? { ...(0, exports.textAnswer)(503, describe(error.cause ?? error)), retryAfter } : { status: 429, retryAfter };
+        }
+        if (error instanceof Dead)
+            return (0, exports.textAnswer)(422, messageOf(error).trim() || "the handler declared the job dead");
+        if (error instanceof Failure)
+            return (0, exports.textAnswer)(500, messageOf(error));
+        const stopped = lostChildren || (job.canceled && isError(error) && error.name === "AbortError");
+        if (!stopped)
+            console.error("job %s failed in attempt %d:", (0, exports.quote)(job.id), job.attempt, error);
+        return (0, exports.textAnswer)(500, describe(error));
+    }
+    catch {
+        return (0, exports.textAnswer)(500, "the handler threw a value that cannot be shown");
+    }
 }
-function answerToError(job, error) {
-    if (error instanceof Snooze)
-        return { status: 429, retryAfter: Math.ceil(Math.min(Math.max(error.seconds, 1), maxSnooze)) };
-    if (error instanceof Dead)
-        return (0, exports.textAnswer)(422, messageOf(error).trim() || "the handler declared the job dead");
-    if (error instanceof Failure)
-        return (0, exports.textAnswer)(500, messageOf(error));
-    const stopped = job.signal.aborted && isError(error) && error.name === "AbortError";
-    if (!stopped)
-        console.error("job %s failed in attempt %d:", quote(job.id), job.attempt, error);
-    return (0, exports.textAnswer)(500, describe(error));
-}
-const isError = (value) => value instanceof Error || typeOf(value) === "Error";
+const isError = (value) => value instanceof Error || (0, json_1.typeOf)(value) === "Error";
 /** Names an exception, the line that threw it, and its causes. */
 function describe(error) {
     if (!isError(error))
@@ -159,6 +197,7 @@ function describe(error) {
 }
 const messageOf = (error) => (isError(error) ? shorten(String(error.message), maxReason) : show(error));
 const quote = (text) => shorten(JSON.stringify(text), 100);
+exports.quote = quote;
 function show(value) {
     if (typeof value === "number" || typeof value === "bigint")
         return String(value);

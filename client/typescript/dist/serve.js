@@ -2,44 +2,64 @@
 // Serves a function as the HTTP handler of a pool. docs/guides/typescript.md has the rules.
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.serve = serve;
+const awaits_1 = require("./awaits");
 const connection_1 = require("./connection");
 const exchange_1 = require("./exchange");
 const handler_1 = require("./handler");
+const run_1 = require("./run");
 const exitGraceMs = 3000; // for canceled handlers and the program's own end, after SIGTERM
+const lookAgainMs = 250;
 const backlog = 4096; // connections that arrive together
 /**
  * Calls a function with each job. Jobs arrive only from this call on. It resolves after SIGTERM and the last job.
- * The process then has 3 s to end by itself.
+ * It then ends the process after 3 s, or later if the program still awaits something that it has begun since SIGTERM.
  */
-async function serve(handler) {
+async function serve(handler, options = {}) {
     if (typeof handler !== "function")
         throw new TypeError(`the handler cannot be called with a job; wanted a function, not ${typeof handler}`);
+    const { around } = options;
+    if (typeof options === "function" || (around !== undefined && typeof around !== "function")) {
+        throw new TypeError("the hook is invalid; wanted serve(handler, { around: (job, run) => run() })");
+    }
     const { PORT = "", WORKPULL_CONCURRENCY } = process.env;
     if (!/^\d+$/.test(PORT) || Number(PORT) < 1 || Number(PORT) > 65535) {
         throw new Error(`the variable PORT is "${PORT}"; wanted a port, which a pool with \`worker: {handler: {http: {}}}\` sets, ` +
             "also in `kubectl workpull dev`");
     }
-    const server = new Server(handler, Number(WORKPULL_CONCURRENCY) || Infinity);
+    const server = new Server(await (0, run_1.runner)(handler, around), Number(WORKPULL_CONCURRENCY) || Infinity);
+    const cleanup = await (0, awaits_1.newCleanup)();
     const listener = (await (0, exchange_1.builtin)("node:net")).createServer({ allowHalfOpen: true, noDelay: true }, (socket) => server.accept(socket));
     await new Promise((resolve, reject) => {
         listener.on("error", (cause) => reject(new Error(`cannot listen on port ${PORT}: ${cause.message}; wanted a free port in handler.http.port`)));
         listener.listen({ port: Number(PORT), host: "127.0.0.1", backlog }, resolve);
     });
-    process.on("exit", () => server.reportExit());
-    await new Promise((resolve) => process.on("SIGTERM", resolve));
+    process.prependListener("exit", () => server.reportExit());
+    await new Promise((resolve) => process.prependListener("SIGTERM", () => {
+        cleanup.followThisTurn(); // that of the program's own listeners
+        resolve();
+    }));
     listener.close();
     await server.drain();
+    cleanup.followThisTurn();
+    setTimeout(() => exitAfter(cleanup), exitGraceMs).unref();
+}
+/** Ends the process, which an open database connection would keep. */
+function exitAfter(cleanup) {
+    if (!cleanup.waits)
+        process.exit();
+    console.error("serve has ended, and waits for what the program has begun since SIGTERM; process.exit() ends it at once");
+    setInterval(() => cleanup.waits || process.exit(), lookAgainMs).unref();
 }
 /** Admits jobs, and waits for them at the end. */
 class Server {
-    handler;
+    run;
     concurrency;
     #connections = new Set();
     #jobs = new Set();
     #ids = new Set();
     #changed = () => { };
-    constructor(handler, concurrency) {
-        this.handler = handler;
+    constructor(run, concurrency) {
+        this.run = run;
         this.concurrency = concurrency;
     }
     accept(socket) {
@@ -60,7 +80,7 @@ class Server {
             return later(429, "an earlier run of the job has not stopped");
         this.#jobs.add(job);
         this.#ids.add(id);
-        const answer = await (0, handler_1.run)(this.handler, job);
+        const { answer } = await this.run(job);
         this.#jobs.delete(job);
         this.#ids.delete(id);
         connection.answer(answer);
@@ -71,11 +91,10 @@ class Server {
         for (const connection of this.#connections)
             connection.closeWhenIdle();
         const ended = () => this.#jobs.size + this.#connections.size === 0;
-        await this.#until(() => ended() || (this.#jobs.size > 0 && [...this.#jobs].every((job) => job.signal.aborted)));
-        // The jobs now run elsewhere, and an open database connection would keep the process.
-        const limit = setTimeout(() => (this.#jobs.size > 0 ? process.exit(1) : process.exit()), exitGraceMs);
+        await this.#until(() => ended() || (this.#jobs.size > 0 && [...this.#jobs].every((job) => job.canceled)));
+        const limit = setTimeout(() => (this.#jobs.size > 0 ? process.exit(1) : process.exit()), exitGraceMs); // the jobs now run elsewhere
         await this.#until(ended);
-        limit.unref();
+        clearTimeout(limit);
     }
     async #until(reached) {
         while (!reached())

@@ -1,6 +1,7 @@
-export { byKind, Dead, type Handler, type RunningJob, Snooze, withBody } from "./handler";
+export { byKind, Dead, type Handler, type Hook, type RunningJob, Snooze, Unavailable, withBody } from "./handler";
 export { setProgress } from "./progress";
-export { serve } from "./serve";
+export { currentJob, outsideJob } from "./run";
+export { serve, type ServeOptions } from "./serve";
 /** A job to submit, with either `json` or `body`. */
 export type Job = ({
     json: unknown;

@@ -1,15 +1,21 @@
 "use strict";
 // Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.Client = exports.BatchError = exports.UnavailableError = exports.RefusedError = exports.WorkpullError = exports.serve = exports.setProgress = exports.withBody = exports.Snooze = exports.Dead = exports.byKind = void 0;
+exports.Client = exports.BatchError = exports.UnavailableError = exports.RefusedError = exports.WorkpullError = exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.withBody = exports.Unavailable = exports.Snooze = exports.Dead = exports.byKind = void 0;
 const exchange_1 = require("./exchange");
+const json_1 = require("./json");
+const tracing_1 = require("./tracing");
 var handler_1 = require("./handler");
 Object.defineProperty(exports, "byKind", { enumerable: true, get: function () { return handler_1.byKind; } });
 Object.defineProperty(exports, "Dead", { enumerable: true, get: function () { return handler_1.Dead; } });
 Object.defineProperty(exports, "Snooze", { enumerable: true, get: function () { return handler_1.Snooze; } });
+Object.defineProperty(exports, "Unavailable", { enumerable: true, get: function () { return handler_1.Unavailable; } });
 Object.defineProperty(exports, "withBody", { enumerable: true, get: function () { return handler_1.withBody; } });
 var progress_1 = require("./progress");
 Object.defineProperty(exports, "setProgress", { enumerable: true, get: function () { return progress_1.setProgress; } });
+var run_1 = require("./run");
+Object.defineProperty(exports, "currentJob", { enumerable: true, get: function () { return run_1.currentJob; } });
+Object.defineProperty(exports, "outsideJob", { enumerable: true, get: function () { return run_1.outsideJob; } });
 var serve_1 = require("./serve");
 Object.defineProperty(exports, "serve", { enumerable: true, get: function () { return serve_1.serve; } });
 /** A failed call. */
@@ -50,6 +56,7 @@ class BatchError extends WorkpullError {
 exports.BatchError = BatchError;
 const batchJobs = 1000;
 const batchBytes = 512 << 10;
+const maxHeaders = 64;
 const maxAnswer = 64 << 20;
 const maxToken = 8 << 10;
 const maxTokenFile = 64 << 10;
@@ -303,8 +310,7 @@ class Submission {
         checkFields("a job", job, ["json", "body", "id", "contentType", "headers", ...optionNames]);
         job = Object.fromEntries(Object.entries(job).filter(([name, value]) => value !== null || name === "json")); // null is absent
         need((job.json === undefined) !== (job.body === undefined), "a job needs exactly one of json and body");
-        const body = job.body === undefined ? JSON.stringify(job.json) : job.body;
-        need(body !== undefined, "json must be a value that JSON can represent");
+        const body = job.body === undefined ? (0, json_1.toJson)(job.json, "body") : job.body;
         need(typeof body === "string" || is(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
         this.id = job.id === undefined ? newId() : checkId(job.id);
         this.generated = job.id === undefined;
@@ -313,6 +319,9 @@ class Submission {
         const usual = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" }[this.kind];
         this.contentType = checkValue("contentType", job.contentType || usual);
         this.header = checkHeaders(job.headers);
+        // As a header of the request, it would be doubled by the instrumentation of fetch, and a producer would ignore both.
+        if (!this.header.traceparent && Object.keys(this.header).length <= maxHeaders - 2)
+            Object.assign(this.header, (0, tracing_1.currentTrace)());
         for (const name of optionNames) {
             if (job[name] !== undefined)
                 this.options[name] = checkOption(name, job[name]);

@@ -1,0 +1,35 @@
+type Hooks = {
+    init?(promise: object, parent?: object): void;
+    before?(promise: object): void;
+    after?(): void;
+    settled?(promise: object): void;
+};
+type V8 = {
+    promiseHooks?: {
+        createHook(hooks: Hooks): () => void;
+    };
+};
+/** depth is greater if the awaited promise is younger, as that of an inner function is. */
+type Place = {
+    depth: number;
+    stack?: string;
+};
+/** The places at which one job waits. */
+export declare class Awaits {
+    readonly places: Map<object, Place>;
+    /** Returns them as the lines of a stack, the innermost first, without those of Node.js and of this package. */
+    lines(): string[];
+}
+/** Returns a function that begins to note each await in the Awaits that `current` returns. Until its first call, nothing is slower. */
+export declare function followAwaits(current: () => Awaits | undefined): Promise<() => void>;
+/** The work that a program begins when it shuts down, such as a flush. A connection that is merely open does not count. */
+export declare class Cleanup {
+    #private;
+    readonly v8: V8;
+    constructor(v8: V8);
+    /** Counts what is awaited in this turn of the event loop, and whatever that leads to. */
+    followThisTurn(): void;
+    get waits(): boolean;
+}
+export declare const newCleanup: () => Promise<Cleanup>;
+export {};

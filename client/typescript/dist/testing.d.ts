@@ -1,0 +1,35 @@
+import type { Handler, Hook, RunningJob } from "./handler";
+import { Client, type Job, type Result } from "./workpull";
+/** How one attempt has ended. */
+export interface Outcome {
+    state: "confirmed" | "failed" | "dead" | "snoozed" | "unavailable" | "canceled";
+    /** As a client gets it. It is absent unless the job is confirmed and its result could be encoded. */
+    result?: Result;
+    /** Why the attempt has failed, or why the result could not be encoded. */
+    reason?: string;
+    /** What the handler or the hook has thrown. */
+    error?: unknown;
+    /** The time of a job that is snoozed or unavailable. */
+    seconds?: number;
+}
+export interface RunOptions {
+    around?: Hook;
+    attempt?: number;
+    lastAttempt?: boolean;
+    /** Cancels the job. */
+    signal?: AbortSignal;
+}
+/** Runs one attempt as serve does. */
+export declare function runJob(handler: Handler, job: Job, options?: RunOptions): Promise<Outcome>;
+/**
+ * Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
+ * A job runs when its result is asked for, or in runAll. Both need the handler.
+ */
+export declare class FakeClient extends Client {
+    #private;
+    constructor(handler?: Handler, options?: Pick<RunOptions, "around">);
+    /** Each new job, as a handler gets it. */
+    get jobs(): RunningJob[];
+    /** Runs the jobs that have not run, also those that they submit, and returns their outcomes. */
+    runAll(): Promise<Outcome[]>;
+}

@@ -1,0 +1,106 @@
+// Runs a job in a context of its own, and ends its processes after a cancellation.
+
+import { Awaits, followAwaits } from "./awaits";
+import type { ReceivedJob } from "./connection";
+import { builtin } from "./exchange";
+import { call, type Ending, type Handler, type Hook, quote, type RunningJob } from "./handler";
+import { type Child, Family } from "./processes";
+
+type Storage = { getStore(): Run | undefined; run<T>(store: Run | undefined, call: () => T): T };
+type AsyncHooks = { AsyncLocalStorage: new () => Storage; AsyncResource: new (type: string) => { runInAsyncScope(call: () => void): void } };
+type Channels = { subscribe(name: "child_process", listener: (message: { process: Child }) => void): void };
+
+const ownCleanupMs = 1000; // in which a canceled function can end its processes
+const ownStopMs = 10_000; // the same, for a function that has taken job.signal
+const cleanupMs = 20_000; // after which even the processes that a function has started to clean up are ended
+const lookAgainMs = 100;
+const clockSlackMs = 100;
+
+let storage: Storage | undefined;
+let prepared: Promise<{ hooks: AsyncHooks; noteAwaits: () => void }> | undefined;
+
+/** Returns the job whose handler or hook has led to this call, or undefined. A logger can use it. */
+export const currentJob = (): RunningJob | undefined => storage?.getStore()?.job;
+
+/** Calls a function whose processes stay when the current job is canceled, such as a browser that all jobs share. */
+export const outsideJob = <T>(start: () => T): T => (storage ? storage.run(undefined, start) : start());
+
+/** Returns a function that runs one job, and resolves when its handler and its canceled processes have ended. That never rejects. */
+export async function runner(handler: Handler, around?: Hook): Promise<(job: ReceivedJob) => Promise<Ending>> {
+  const { hooks, noteAwaits } = await (prepared ??= prepare());
+  return (job) => {
+    if (job.timeoutAt === Infinity) return new Run(job).start(handler, around);
+    noteAwaits();
+    const run = new Run(job, new Awaits());
+    const watched: Handler = (same) => {
+      run.scope = new hooks.AsyncResource("workpull"); // inside the hook
+      return handler(same);
+    };
+    return run.start(watched, around);
+  };
+}
+
+async function prepare(): NonNullable<typeof prepared> {
+  const hooks = (await builtin("node:async_hooks")) as AsyncHooks;
+  const runs = (storage = new hooks.AsyncLocalStorage());
+  ((await builtin("node:diagnostics_channel")) as Channels).subscribe("child_process", (message) => runs.getStore()?.adopt(message.process));
+  return { hooks, noteAwaits: await followAwaits(() => runs.getStore()?.awaits) };
+}
+
+const sleep = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
+
+/** One call of a handler. A connection that the job has opened keeps this object, so it lets go of the job at the end. */
+class Run {
+  scope?: { runInAsyncScope(call: () => void): void };
+  #work?: Family;
+  #cleanup?: Family; // the processes that the function starts after it has learned of its cancellation
+  #lostChildren = false;
+  #returned = false;
+  #stopping?: Promise<void>;
+
+  constructor(public job: ReceivedJob | undefined, public awaits?: Awaits) {}
+
+  adopt(child: Child): void {
+    if (!this.job) return;
+    (this.job.mayHaveStopped || this.#lostChildren ? (this.#cleanup ??= new Family()) : (this.#work ??= new Family())).add(child);
+  }
+
+  async start(handler: Handler, around?: Hook): Promise<Ending> {
+    const job = this.job as ReceivedJob;
+    job.onCancel = () => {
+      if (Date.now() >= job.timeoutAt - clockSlackMs) this.#logTimeout(job);
+      this.#stopping = this.#endProcesses(job).catch((error) => console.error("the processes of job %s cannot be ended:", quote(job.id), error));
+    };
+    const ending = await (storage as Storage).run(this, () => call(handler, job, around, () => this.#lostChildren));
+    this.#returned = true;
+    ending.answer.uninterrupted = !job.mayHaveStopped && !this.#lostChildren;
+    if (this.#stopping) await this.#stopping;
+    this.job = this.awaits = this.scope = job.onCancel = undefined;
+    return ending;
+  }
+
+  /** Logs where the handler waits. That happens in its context, because it may never stop. */
+  #logTimeout(job: ReceivedJob): void {
+    const error = Object.assign(new Error("the job has timed out here"), { name: "TimeoutError" });
+    const lines = this.awaits?.lines() ?? [];
+    error.stack = [String(error), ...(lines.length > 0 ? lines : ["    (the place was not noted)"])].join("\n");
+    try {
+      this.scope?.runInAsyncScope(() => console.error("job %s timed out in attempt %d:", quote(job.id), job.attempt, error));
+    } catch {
+      // The user's logging has failed.
+    }
+  }
+
+  /** Ends the job's processes, first those that keep the function from stopping. */
+  async #endProcesses(job: ReceivedJob): Promise<void> {
+    const began = performance.now();
+    await this.#work?.find(); // before the function ends a child, and so hides its descendants
+    for (; !this.#returned; await sleep(lookAgainMs)) {
+      const waited = performance.now() - began;
+      if (waited < (job.mayHaveStopped ? ownStopMs : ownCleanupMs)) continue;
+      if (await this.#work?.end()) this.#lostChildren = true;
+      if (waited >= cleanupMs) await this.#cleanup?.end();
+    }
+    while ((await Promise.all([this.#work?.end(), this.#cleanup?.end()])).includes(true)) await sleep(lookAgainMs);
+  }
+}

@@ -1,0 +1,53 @@
+// Carries a trace from a submission to the handler, if the program has set OpenTelemetry up. Its API keeps what is
+// registered in a global that all its copies share, so this package need not depend on it.
+
+import type { RunningJob } from "./handler";
+
+type Context = { setValue(key: symbol, value: unknown): Context };
+type Span = { end(): void; recordException(error: unknown): void; setStatus(status: { code: number }): void };
+type Carrier = Record<string, string | undefined>;
+type Registered = {
+  context?: { active(): Context; with<T>(context: Context, call: () => T): T };
+  trace?: { getTracer(name: string): { startSpan(name: string, options: object, parent: Context): Span } };
+  propagation?: { inject(context: Context, to: Carrier, setter: object): void; extract(context: Context, from: Carrier, getter: object): Context };
+};
+
+const apiKey = Symbol.for("opentelemetry.js.api.1");
+const spanKey = Symbol.for("OpenTelemetry Context Key SPAN");
+const consumerKind = 4;
+const errorStatus = 2;
+const registered = () => (globalThis as { [apiKey]?: Registered })[apiKey];
+
+/** Returns traceparent and tracestate of the active span, or nothing. */
+export function currentTrace(): Record<string, string> {
+  const { context, propagation } = registered() ?? {};
+  const trace: Record<string, string> = {};
+  if (!context || !propagation) return trace;
+  propagation.inject(context.active(), trace, {
+    set: (_: unknown, name: string, value: string) => /^trace(parent|state)$/.test(name) && (trace[name] = value),
+  });
+  return trace;
+}
+
+/** Runs a job in a span of its own. */
+export function inSpan(job: RunningJob, run: () => Promise<unknown>): Promise<unknown> {
+  const api = registered();
+  if (!api?.context || !api.trace) return run();
+  const getter = { get: (from: Carrier, name: string) => from[name], keys: Object.keys };
+  const parent = api.propagation?.extract(api.context.active(), job.trace, getter) ?? api.context.active();
+  const attributes = { "messaging.system": "workpull", "messaging.operation.type": "process", "messaging.message.id": job.id, "workpull.attempt": job.attempt };
+  const span = api.trace.getTracer("workpull").startSpan(`process ${job.headers.kind || "job"}`, { kind: consumerKind, attributes }, parent);
+  return api.context.with(parent.setValue(spanKey, span), async () => {
+    try {
+      await run();
+    } catch (error) {
+      if (!/^(Snooze|Unavailable)$/.test((error as Error | undefined)?.name ?? "")) {
+        span.recordException(error);
+        span.setStatus({ code: errorStatus });
+      }
+      throw error;
+    } finally {
+      span.end();
+    }
+  });
+}
