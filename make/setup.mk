@@ -93,6 +93,22 @@ servers-setup: languages-setup
 	  npm install --prefix $(SERVERS) --ignore-scripts --no-audit --no-fund express@5; \
 	fi
 
+.PHONY: frameworks-setup
+frameworks-setup: languages-setup postgres-setup ## Install Django, PostgreSQL, ffmpeg and the other programs of test-frameworks (needs micromamba or conda)
+	@if ! command -v ffmpeg > /dev/null; then \
+	  echo "the tests run ffmpeg: installing Debian's"; \
+	  [ "$$(id -u)" = 0 ] || { echo "not root: install ffmpeg yourself" >&2; exit 1; }; \
+	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends ffmpeg; \
+	fi
+	@if [ ! -e $(FRAMEWORKS)/complete ]; then \
+	  [ -n "$(CONDA)" ] || { echo "Django and the other Python packages come from conda-forge: install micromamba or conda" >&2; exit 1; }; \
+	  rm -rf $(FRAMEWORKS); \
+	  $(CONDA) create --yes --quiet --prefix $(FRAMEWORKS) --override-channels --channel conda-forge $(FRAMEWORK_PACKAGES); \
+	  cp $(FRAMEWORK_TESTDATA)/package*.json $(FRAMEWORKS); \
+	  npm ci --prefix $(FRAMEWORKS) --ignore-scripts --no-audit --no-fund; \
+	  touch $(FRAMEWORKS)/complete; \
+	fi
+
 # The brokers of the relay's tests. Debian 12 has RabbitMQ 3.10, and moto imitates SQS. pika is the client in the manual's consumer.
 RABBITMQ_3 := $(BIN)/rabbitmq-3
 RABBITMQ_4 := $(BIN)/rabbitmq-4.2.5

@@ -32,6 +32,15 @@ SERVERS := $(BIN)/servers-$(firstword $(shell echo $(SERVER_PACKAGES) | cksum))
 test-servers: servers-setup ## Run the manual's table of servers with the real ones (needs micromamba or conda, and 1.3 GB)
 	PATH="$(SERVERS)/bin:$$PATH" go test -count 1 -vet=off -v -run '^TestServers' ./cmd/kubectl-workpull -args -servers $(SERVERS)
 
+# What users run with serve. Node.js gets its packages from the lock file in testdata.
+FRAMEWORK_PACKAGES := python=3.13 django=6 psycopg=3 psycopg-pool sentry-sdk=2 opentelemetry-sdk pandas pydantic gevent
+FRAMEWORK_TESTDATA := cmd/kubectl-workpull/testdata/frameworks
+FRAMEWORKS := $(BIN)/frameworks-$(firstword $(shell echo $(FRAMEWORK_PACKAGES) | cat - $(FRAMEWORK_TESTDATA)/package-lock.json | cksum))
+
+.PHONY: test-frameworks
+test-frameworks: frameworks-setup ## Run serve with real Django, PostgreSQL, ffmpeg, Sentry and OpenTelemetry (needs micromamba or conda; RUN selects tests)
+	PATH="$(FRAMEWORKS)/bin:$$PATH" go test -count 1 -vet=off -v -timeout 30m -run '^TestFrameworks.*$(RUN)' ./cmd/kubectl-workpull -args -frameworks $(FRAMEWORKS)
+
 .PHONY: test-released
 test-released: languages-setup ## Mix the programs of RELEASED with those of the working tree, or of the commit CURRENT, and compare what they do (RUN selects cases)
 	CURRENT=$(call quoted,$(CURRENT)) WORKPULL_REQUIRE_PROGRAMS=1 go test -tags e2e -count 1 -vet=off -timeout 1h -parallel 4 -v -run '$(RUN)' ./test/released
@@ -47,7 +56,7 @@ test-karpenter: $(KARPENTER) $(KWOK) cluster-build ## Run the operator, or that 
 	  OPERATOR="$$scratch/operator" OPERATOR_SOURCES="$$sources" OPERATOR_COMMIT="$$commit" \
 	  go test -tags e2e -count 1 -vet=off -timeout 1h -parallel 16 -v -run 'TestKarpenter/$(RUN)' ./test/load
 
-SERVE_TESTS := TestServe TestServeOutlastsItsAgentAndEndsAfterSIGTERM TestExamplesGreetAndFinishTheirJobAfterCtrlC TestGuidesLeadToAResultOnALaptop
+SERVE_TESTS := TestServe TestServeOutlastsItsAgentAndEndsAfterSIGTERM TestServeLetsANodeProgramFlush TestExamplesGreetAndFinishTheirJobAfterCtrlC TestGuidesLeadToAResultOnALaptop
 CLIENT_GO_TEST := go test -count 1 -vet=off -v
 
 # With TEST_CLIENT_VERSIONS, the tests check the versions that their scripts report.

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [race, soaks, crash, relay, released, clients, memory, fuzz, mutants, servers, long, evidence, karpenter]
+        part: [race, soaks, crash, relay, released, clients, memory, fuzz, mutants, servers, frameworks, long, evidence, karpenter]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -28,11 +28,14 @@ jobs:
           go-version: "1.26"
           cache: false
       - name: Install the programs that the tests start
-        if: matrix.part == 'race' || matrix.part == 'crash' || matrix.part == 'relay' || matrix.part == 'released' || matrix.part == 'clients' || matrix.part == 'memory' || matrix.part == 'servers' || matrix.part == 'long'
+        if: matrix.part == 'race' || matrix.part == 'crash' || matrix.part == 'relay' || matrix.part == 'released' || matrix.part == 'clients' || matrix.part == 'memory' || matrix.part == 'servers' || matrix.part == 'frameworks' || matrix.part == 'long'
         run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends postgresql pgbouncer python3-pip python3-setuptools python3-wheel python3-aiohttp
       - name: Install PHP and Rails
         if: matrix.part == 'servers'
         run: sudo apt-get install -y -q --no-install-recommends php-cli ruby-railties puma
+      - name: Install ffmpeg
+        if: matrix.part == 'frameworks'
+        run: sudo apt-get install -y -q --no-install-recommends ffmpeg
       # FIRST gives the simulations other seeds in each run.
       - run: make check-all ONLY=${{ matrix.part }} FIRST=${{ github.run_number }}000000
       - name: Keep the logs, the table of mutants and the fuzzer's findings

@@ -32,6 +32,8 @@ func TestServeOutlastsItsAgentAndEndsAfterSIGTERM(t *testing.T) {
 				require.Contains(t, s.answer(s.send("POST / HTTP/1.1\r\n"+header+"\r\n\r\n")), "400 the body's length is invalid")
 			}
 
+			require.Regexp(t, "^503 .*the database is down", s.answer(s.send("POST / HTTP/1.1\r\nWorkpull-Header-Kind: unavailable\r\n\r\n")))
+
 			canceled := s.begin("canceled")
 			require.NoError(t, canceled.CloseWrite())
 			s.awaitLog("canceled noticed\n")
@@ -55,6 +57,19 @@ func TestServeOutlastsItsAgentAndEndsAfterSIGTERM(t *testing.T) {
 			require.Regexp(t, `the handlers of these jobs have not stopped: \[.orphan.\]`, s.log())
 		})
 	}
+}
+
+// The program has an open connection, so serve has to end it. Its flush continues until a file exists.
+func TestServeLetsANodeProgramFlush(t *testing.T) {
+	t.Parallel()
+	s := startServing(t, "handlers.mjs flush")
+	require.NoError(t, s.process.Process.Signal(syscall.SIGTERM))
+	s.awaitLog("serve has ended, and waits for what the program has begun")
+	s.finish("flush")
+	ended := make(chan error, 1)
+	go func() { ended <- s.process.Wait() }()
+	require.NoError(t, await.Value(t, "the exit", ended))
+	require.Contains(t, s.log(), "flushed\n")
 }
 
 // serving is a program of testdata/serve with two slots, and without an agent.

@@ -2,13 +2,16 @@ package main
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"net/http"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -39,6 +42,7 @@ type servedCase struct {
 
 	result, contentType string
 	failed, dead        string // a pattern of the reason, after two attempts or after one
+	unkept              string // a pattern of the reason why a confirmed job has no result
 }
 
 func servedCases() []servedCase {
@@ -62,15 +66,21 @@ func servedCases() []servedCase {
 		{name: "own content type", kind: "image", body: "\x89PNG", result: "\x89PNG", contentType: "image/png"},
 		{name: "another job's result", only: "node", kind: "forward", body: "hi", result: "hi", contentType: "a/b"},
 		{name: "collections", kind: "common", result: `{"set":[1],"map":{"a":1},"floats":[0.5]}`, contentType: jsonType},
-		{name: "no JSON value", kind: "function", failed: `^500: the handler's result cannot be sent: JSON has no value of the type [Ff]unction$`},
-		{name: "NaN", kind: "nan", failed: `^500: the handler's result cannot be sent: .*(NaN|float)`},
+		{name: "no JSON value", always: true, kind: "function", unkept: `JSON has no value of the type [Ff]unction"`},
+		{name: "NaN", kind: "nan", unkept: `.*(NaN|float)`},
+		{name: "generator", kind: "generator", failed: `^500: the handler returned a generator, whose code has not run`},
+		{name: "last attempt", kind: "last", result: `{"attempt":2}`, contentType: jsonType},
+		{name: "hook", always: true, kind: "hooked", result: `["hook","hook"]`, contentType: jsonType},
+		{name: "hook of an async kind", always: true, only: "python", kind: "hooked-async", result: `["hook of an async kind","hook of an async kind"]`, contentType: jsonType},
+		{name: "hook hides an error", kind: "fail", header: map[string]string{"Workpull-Header-Hook": "hide"}, failed: `^500: TypeError: no café`},
+		{name: "hook replaces an error", kind: "fail", header: map[string]string{"Workpull-Header-Hook": "replace"}, dead: `^422: by the hook$`},
 		{name: "exception", kind: "fail", failed: `^500: TypeError: no café \(handlers\.\w+:\d+\); caused by \w*Error: no water`},
 		{name: "exit or no Error", always: true, kind: "odd", failed: `^500: (SystemExit: 3 |the handler threw \{"code":3\}$)`},
 		{name: "dead", always: true, kind: "dead", dead: `^422: no such user$`},
 		{name: "dead without a reason", kind: "silent", dead: `^422: the handler declared the job dead$`},
 		{name: "not JSON", kind: "json", body: "Ann", dead: `^422: the body is not JSON: .`},
 		{name: "not UTF-8", kind: "text", body: "\xff", dead: `^422: the body is not UTF-8: .`},
-		{name: "unknown kind", kind: "constructor", failed: `^500: unknown kind "constructor"; wanted one of "bytes", "common", .*"text"$`},
+		{name: "unknown kind", kind: "constructor", failed: `^500: unknown kind "constructor"; wanted one of "bytes", "common", .*"unavailable"$`},
 		{name: "no kind", failed: `^500: the job has no header "kind"; wanted one of "bytes", `},
 		{name: "typed body", kind: "mail", body: `{"to":"ann","new":1}`, result: `{"to":"ann"}`, contentType: jsonType},
 		{name: "wrong type", kind: "mail", body: `{"to":7}`, dead: `^422: the body.*"to".* is 7; wanted a string$`},
@@ -111,6 +121,10 @@ func TestServe(t *testing.T) {
 				s.stopsACanceledJob(p, "lock", "released")
 			}
 			s.keepsTheSlotOfAJobThatIgnoresItsTimeout(p)
+			if s.name != "python async" {
+				s.countsALateSuccess(p)
+			}
+			s.endsTheProcessesOfACanceledJob(p)
 			if strings.HasPrefix(s.name, "python") {
 				p.submitKind("fork", "fork", "7", nil)
 				p.requireResult("fork", "[-15,7]", jsonType)
@@ -125,7 +139,7 @@ func TestServe(t *testing.T) {
 			}
 			p.ctrlC()
 			require.Zero(t, p.exitCode())
-			require.Contains(t, p.log(), "| serve has returned\n")
+			require.Regexp(t, `(?s)\| the earlier handler of SIGTERM has run\n.*\| serve has returned\n`, p.log())
 		})
 	}
 }
@@ -140,6 +154,13 @@ func (s served) endsEachJobAsTheTableSays(p *plugin) {
 	}
 	p.submitKind("snoozed", "snooze", "", nil)
 	for _, c := range cases {
+		if c.unkept != "" {
+			require.Equal(p.t, 1, p.awaitJob(c.name, "confirmed").Attempt)
+			status, _, body := fetch(p.t, http.MethodGet, p.status.Load().Producers[0].URL+"/v1/jobs/"+url.PathEscape(c.name)+"/result")
+			require.Equal(p.t, http.StatusGone, status)
+			require.Regexp(p.t, "is confirmed, but its result could not be encoded: "+c.unkept, body)
+			continue
+		}
 		if c.failed+c.dead == "" {
 			p.requireResult(c.name, c.result, c.contentType)
 			continue
@@ -149,6 +170,7 @@ func (s served) endsEachJobAsTheTableSays(p *plugin) {
 		require.Equal(p.t, c.dead != "", job.Attempt == 1, "%s is dead after %d attempts", c.name, job.Attempt)
 	}
 	p.awaitLog("failed in attempt 2")
+	p.awaitLog("is done, but its result cannot be encoded")
 	require.Equal(p.t, 1, p.awaitJob("snoozed", "delayed").Attempt)
 }
 
@@ -171,16 +193,51 @@ func (served) stopsACanceledJob(p *plugin, kind, lastWord string) {
 	require.NotRegexp(p.t, kind+". failed", p.log())
 }
 
-func (s served) keepsTheSlotOfAJobThatIgnoresItsTimeout(p *plugin) {
-	// On a stalled machine, a job can time out before its handler begins. Then one with more time follows.
-	id := ""
+// startWithTimeout returns the id of a job that has started with a short time-out and one attempt.
+// On a stalled machine, a job can time out before its handler begins. Then one with more time follows.
+func (p *plugin) startWithTimeout(kind string) (id string) {
 	for seconds := 1; !strings.Contains(p.log(), "| "+id+" started\n"); seconds *= 2 {
-		id = fmt.Sprint("late-", seconds)
-		p.submitKind(id, "ignore", "", map[string]string{"Workpull-Timeout": fmt.Sprint(seconds, "s"), "Workpull-Max-Attempts": "1"})
+		id = fmt.Sprint(kind, "-", seconds)
+		p.submitKind(id, kind, "", map[string]string{"Workpull-Timeout": fmt.Sprint(seconds, "s"), "Workpull-Max-Attempts": "1"})
 		await.True(p.t, "the job's start or end", func() bool {
 			return strings.Contains(p.log(), "| "+id+" started\n") || strings.Contains(p.log(), id+" is a dead letter")
 		})
 	}
+	return id
+}
+
+func (served) countsALateSuccess(p *plugin) {
+	id := p.startWithTimeout("late")
+	p.awaitLog("the job has timed out here")
+	p.await("the stack of "+id, func() error {
+		if !regexp.MustCompile(id + `. timed out in attempt 1(.*\n){1,8}?.*wait_?[fF]or_?[fF]ile`).MatchString(p.log()) {
+			return errors.New("the log lacks it")
+		}
+		return nil
+	})
+	p.finish(id)
+	p.requireResult(id, "finished", textType)
+}
+
+// The job starts processes in several ways, and prints their ids. Those with "stays" belong to no job.
+func (served) endsTheProcessesOfACanceledJob(p *plugin) {
+	p.submitKind("spawn", "spawn", "", nil)
+	p.awaitLog("| spawn started\n")
+	p.do("cancel jobs spawn")
+	p.awaitJob("spawn", "dropped")
+	processes := regexp.MustCompile(`\| process (\d+) (ends|stays): (.*)`).FindAllStringSubmatch(p.log(), -1)
+	require.GreaterOrEqual(p.t, len(processes), 6)
+	for _, process := range processes {
+		state, _ := exec.Command("ps", "-o", "stat=", "-p", process[1]).Output() // it fails for a process that is gone
+		runs := len(state) > 0 && !strings.HasPrefix(strings.TrimSpace(string(state)), "Z")
+		require.Equal(p.t, process[2] == "stays", runs, process[0])
+	}
+	require.Contains(p.t, p.log(), "| spawn has cleaned up\n")
+	require.NotRegexp(p.t, "spawn. failed", p.log())
+}
+
+func (s served) keepsTheSlotOfAJobThatIgnoresItsTimeout(p *plugin) {
+	id := p.startWithTimeout("ignore")
 	p.awaitLog("| " + id + " noticed\n")
 	p.submitKind("next", "text", "", nil)
 	p.awaitJob("next", map[bool]string{true: "waiting", false: "confirmed"}[s.concurrency == 1])

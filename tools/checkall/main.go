@@ -40,6 +40,7 @@ var checks = []check{
 	{part: "fuzz", target: "fuzz"},
 	{part: "mutants", target: "mutants"},
 	{part: "servers", target: "test-servers"},
+	{part: "frameworks", target: "test-frameworks"},
 	{part: "long", target: "test-long"},
 	{part: "evidence", target: "verify-scaling"},
 	{part: "karpenter", target: "test-karpenter"},

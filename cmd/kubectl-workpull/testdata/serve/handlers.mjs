@@ -1,8 +1,12 @@
 // The handlers of serve_test.go. handlers.py has the same kinds.
+import { AsyncLocalStorage } from "node:async_hooks";
+import { execFile, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
+import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { byKind, Dead, serve, setProgress, Snooze, withBody } from "workpull";
+import { promisify } from "node:util";
+import { byKind, currentJob, Dead, outsideJob, serve, setProgress, Snooze, Unavailable, withBody } from "workpull";
 
 /** @type {((value: undefined) => void)[]} */
 const met = [];
@@ -20,6 +24,27 @@ const Mail = {
   },
 };
 
+const hookOf = new AsyncLocalStorage();
+
+/** @type {import("workpull").Hook} */
+const around = (job, run) => hookOf.run(job.id, run).catch((error) => {
+  if (job.headers.hook !== "hide") throw job.headers.hook === "replace" ? new Dead("by the hook") : error;
+});
+
+/** @param {string} name */
+async function waitForFile(name) {
+  while (!existsSync(name)) await sleep(10);
+}
+
+/** @param {string} fate @param {string} how */
+async function start(fate, how, script = "echo $$; exec sleep 600", detached = false) {
+  const child = spawn("sh", ["-c", script], { detached });
+  const exited = once(child, "exit");
+  console.log(`process ${Number((await once(child.stdout, "data"))[0])} ${fate}: ${how}`);
+  return { exited };
+}
+
+process.on("SIGTERM", () => console.log("the earlier handler of SIGTERM has run"));
 setInterval(() => {}, 3_600_000); // keeps the process, as a database connection does
 
 console.log("running on node", process.versions.node);
@@ -62,5 +87,27 @@ await serve(byKind({
     if (met.push(resolve) === Number(process.env.WORKPULL_CONCURRENCY)) for (const each of met) each(undefined);
   }),
   crash: (job) => (job.attempt === 1 ? process.exit(1) : "survived"),
-}));
+  async late({ id }) {
+    console.log(id, "started");
+    await waitForFile(id);
+    return "finished";
+  },
+  async spawn({ id }) {
+    await start("ends", "a grandchild without variables", "env -i sleep 600 & echo $!; wait");
+    await start("ends", "in a session of its own", undefined, true);
+    if (process.platform === "linux") await (await start("ends", "an orphan", "sleep 600 & echo $!")).exited;
+    await start("ends", "it ignores SIGTERM", process.env.WORKPULL_CONCURRENCY === "1" ? "trap '' TERM; echo $$; exec sleep 600" : undefined);
+    await outsideJob(() => start("stays", "outsideJob", "echo $$; exec cat"));
+    await start("ends", "a child");
+    const { exited } = await start("ends", "the job waits for it");
+    console.log(id, "started");
+    await exited;
+    console.log((await promisify(execFile)("sh", ["-c", `sleep 0.3; echo ${id} has cleaned up`])).stdout.trim());
+  },
+  last: ({ attempt, lastAttempt }) => (lastAttempt ? { attempt } : Promise.reject(new Error())),
+  *generator() {},
+  hooked: () => sleep(1).then(() => [hookOf.getStore(), currentJob()?.id]),
+  unavailable: throwing(new Unavailable(7, { cause: new Error("the database is down") })),
+}), { around });
 console.log("serve has returned");
+if (process.argv[2] === "flush") await waitForFile("flush").then(() => console.log("flushed"));

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextvars
 import enum
 import functools
 import hashlib
@@ -10,10 +11,14 @@ import inspect
 import multiprocessing
 import os
 import signal
+import subprocess
 import sys
 import threading
 import time
 from array import array
+from collections.abc import Iterator
+from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from types import MappingProxyType
@@ -24,6 +29,8 @@ from workpull import RunningJob
 
 ASYNC = sys.argv[1:] == ["async"]
 everyone = threading.Barrier(int(os.environ.get("WORKPULL_CONCURRENCY", 1)))
+hook_of = contextvars.ContextVar("hook_of", default="")
+shared_pool = ProcessPoolExecutor(1, multiprocessing.get_context("fork"))  # starts its process in the first job that uses it
 
 
 class Color(enum.Enum):
@@ -121,6 +128,83 @@ def ignore(job: RunningJob) -> str:
     return "finished"
 
 
+def wait_for_file(job: RunningJob) -> None:
+    print(job.id, "started")
+    while not os.path.exists(job.id):
+        time.sleep(0.01)
+
+
+def late(job: RunningJob) -> str:
+    """Outlasts its time-out where it is not interrupted."""
+    try:
+        return "finished"
+    finally:
+        wait_for_file(job)
+
+
+def spawn(job: RunningJob) -> None:
+    def start(fate: str, how: str, script: str = "echo $$; exec sleep 600", **options: Any) -> subprocess.Popen[str]:
+        process = subprocess.Popen(["sh", "-c", script], stdout=subprocess.PIPE, text=True, **options)
+        assert process.stdout
+        print(f"process {int(process.stdout.readline())} {fate}: {how}")
+        return process
+
+    start("ends", "a grandchild without variables", "env -i sleep 600 & echo $!; wait")
+    start("ends", "in a session of its own", start_new_session=True)
+    if sys.platform == "linux":
+        start("ends", "an orphan", "sleep 600 & echo $!").wait()
+    with ThreadPoolExecutor() as threads:
+        threads.submit(start, "ends", "from a thread").result()
+    forked = multiprocessing.get_context("fork").Process(target=signal.pause)
+    forked.start()
+    print(f"process {forked.pid} ends: multiprocessing")
+    print(f"process {shared_pool.submit(os.getpid).result()} stays: a shared pool")
+    workpull.outside_job(start, "stays", "outside_job", "echo $$; exec cat", stdin=os.pipe()[0])
+    try:
+        waited = start("ends", "the job waits for it", "trap '' TERM; echo $$; exec sleep 600" if ASYNC else "echo $$; exec sleep 600")
+        print(job.id, "started")
+        waited.wait()
+    finally:
+        subprocess.run(["sh", "-c", f"sleep 0.3; echo {job.id} has cleaned up"])
+
+
+def last(job: RunningJob) -> object:
+    if not job.last_attempt:
+        raise OSError
+    return {"attempt": job.attempt}
+
+
+def generator(_: RunningJob) -> Iterator[None]:
+    yield
+
+
+def hooked(_: RunningJob) -> object:
+    return [hook_of.get(), (job := workpull.current_job()) and job.id]
+
+
+async def hooked_async(job: RunningJob) -> object:
+    await asyncio.sleep(0)
+    return hooked(job)
+
+
+@contextmanager
+def hook(job: RunningJob) -> Iterator[None]:
+    before = hook_of.set(job.id)
+    try:
+        yield
+    except TypeError:
+        if job.headers.get("hook") == "replace":
+            raise workpull.Dead("by the hook")
+        if job.headers.get("hook") != "hide":
+            raise
+    finally:
+        hook_of.reset(before)  # fails in another context
+
+
+def unavailable(_: RunningJob) -> None:
+    raise workpull.Unavailable(7) from OSError("the database is down")
+
+
 def progress(job: RunningJob) -> None:
     text = job.text.replace("\ufffd", "\udcff")
     for i in range(10_000):
@@ -177,6 +261,13 @@ dispatch = workpull.by_kind({
     "meet": offloaded(meet),
     "crash": lambda job: os._exit(1) if job.attempt == 1 else "survived",
     "fork": fork,
+    "late": late,
+    "spawn": offloaded(spawn),
+    "last": last,
+    "generator": generator,
+    "hooked": hooked,
+    "hooked-async": hooked_async,
+    "unavailable": unavailable,
     "exit-in-task": exit_in_task,
     "main": lambda _: threading.current_thread() is threading.main_thread(),
 })
@@ -188,5 +279,6 @@ async def dispatch_async(job: RunningJob) -> object:
 
 
 print("running on python3", sys.version)
-workpull.serve(dispatch_async if ASYNC else dispatch)
+signal.signal(signal.SIGTERM, lambda *_: print("the earlier handler of SIGTERM has run"))
+workpull.serve(dispatch_async if ASYNC else dispatch, around=hook)
 print("serve has returned")

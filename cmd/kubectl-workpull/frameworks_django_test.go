@@ -1,0 +1,97 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/pgtest"
+)
+
+// withDatabase gives the application a PostgreSQL server. settings are further members of Django's DATABASES, in JSON.
+func (a application) withDatabase(settings string) *pgtest.Server {
+	server := pgtest.New(a.t)
+	c, err := pgx.ParseConfig(server.Database(a.t))
+	require.NoError(a.t, err)
+	server.Exec(a.t, c.Database, fmt.Sprintf("CREATE TABLE orders (id bigserial PRIMARY KEY, name text); ALTER TABLE orders OWNER TO %q", c.User))
+	a.write("database", fmt.Sprintf(`{"NAME": %q, "HOST": %q, "PORT": %d, "USER": %q, "PASSWORD": %q %s}`,
+		c.Database, c.Host, c.Port, c.User, c.Password, settings))
+	return server
+}
+
+func TestFrameworksRunDjangosTasksAsTheGuideSays(t *testing.T) {
+	t.Parallel()
+	for class, options := range map[string]string{"Default": "", "Retry": `TASKS["default"]["OPTIONS"]["RETRY"] = True`} {
+		t.Run(class, func(t *testing.T) {
+			a := newApplication(t, 1)
+			a.withDatabase("")
+			const page, heading = "django.md", "Set up the backend"
+			settings, err := os.ReadFile(filepath.Join(a.dir, "shop/settings.py"))
+			require.NoError(t, err)
+			a.write("shop/settings.py", string(settings)+printed(t, page, heading, "python")+options)
+			oneSlot := strings.NewReplacer("concurrency: 8", "concurrency: 1", "maxReplicas: 5", "maxReplicas: 1", "{results: {}}", "{results: {}, maxAttempts: 2}")
+			a.write("all.yaml", oneSlot.Replace(printed(t, page, heading, "yaml")))
+			p := start(t, a.dir, "--run=workers="+firstMatch(t, printed(t, page, heading, "sh"), "workers='(.*)'"))
+			a.run("TASKS_URL=" + p.url() + " python3 check_tasks.py " + class)
+		})
+	}
+}
+
+func TestFrameworksKeepDjangosConnectionsUsable(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		concurrency int
+		settings    string
+	}{
+		"defaults":    {8, ""},
+		"kept":        {8, `, "CONN_MAX_AGE": null, "CONN_HEALTH_CHECKS": true`},
+		"main thread": {1, `, "CONN_MAX_AGE": null, "CONN_HEALTH_CHECKS": true`},
+		"pool":        {8, `, "CONN_HEALTH_CHECKS": true, "OPTIONS": {"pool": true}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newApplication(t, c.concurrency)
+			server := a.withDatabase(c.settings)
+			p := a.serve("python3 orm.py")
+			// These jobs have one attempt, so none may meet a broken connection.
+			requireOrders := func(round, name, want string) {
+				var ids []string
+				for n := range 3 * 2 * c.concurrency {
+					ids = append(ids, fmt.Sprint(round, "-", n))
+					p.submitKind(ids[n], []string{"plain", "async", "thread"}[n%3], name, oneAttempt)
+				}
+				for _, id := range ids {
+					p.requireResult(id, want, jsonType)
+				}
+			}
+			p.submitKind("created", "create", "", nil)
+			p.awaitJob("created", "confirmed")
+			requireOrders("first", "created", "1")
+
+			require.NoError(t, server.Stop())
+			require.NoError(t, server.Start())
+			requireOrders("restarted", "created", "1")
+
+			for n := range max(c.concurrency/2, 1) {
+				p.submitKind(fmt.Sprint("forever-", n), "forever", "", timesOut)
+			}
+			for n := range max(c.concurrency/2, 1) {
+				p.awaitJob(fmt.Sprint("forever-", n), "dead")
+			}
+			requireOrders("interrupted", "created", "1")
+
+			// The transaction is either interrupted and rolled back, or commits and counts.
+			p.submitKind("slow", "slow", "", timesOut)
+			_, _, slow := fetch(t, http.MethodGet, p.url()+"/v1/jobs/slow?wait=1m")
+			state := firstMatch(t, slow, `"state":\s*"(\w+)"`)
+			requireOrders("late", "slow", map[string]string{"confirmed": "1", "dead": "0"}[state])
+			t.Log("the slow job is", state)
+			require.NotContains(t, p.log(), "has not stopped")
+		})
+	}
+}

@@ -1,0 +1,131 @@
+"""Uses django.tasks as an application does, beside a pool with one slot. Its argument names the class to run."""
+
+import asyncio
+import os
+import time
+import unittest
+from datetime import timedelta
+from pathlib import Path
+
+import django
+from django.core.exceptions import ImproperlyConfigured
+from django.tasks import TaskResultStatus, default_task_backend, signals
+from django.tasks.exceptions import TaskResultDoesNotExist, TaskResultMismatch
+from django.utils import timezone
+
+import workpull
+
+os.environ["DJANGO_SETTINGS_MODULE"] = "shop.settings"
+django.setup()
+
+from shop import elsewhere, tasks  # noqa: E402
+from shop.models import Order  # noqa: E402
+from workpull.django import Backend  # noqa: E402
+
+client = workpull.Client(os.environ["TASKS_URL"])
+
+
+def until(result, reached=lambda result: result.is_finished):
+    while not reached(result):
+        time.sleep(0.05)
+        result.refresh()
+    return result
+
+
+def signals_of(result):
+    return [line.split(" ", 1)[1] for line in Path("signals").read_text().splitlines() if line.startswith(result.id)]
+
+
+class Default(unittest.TestCase):
+    def test_a_result(self):
+        enqueued = []
+        signals.task_enqueued.connect(receive := lambda task_result, **_: enqueued.append(task_result))
+        result = tasks.add.enqueue(1, b=2)
+        signals.task_enqueued.disconnect(receive)
+        self.assertEqual((enqueued, result.status, result.attempts), ([result], TaskResultStatus.READY, 0))
+        self.assertLess(len(result.id), 64)
+        self.assertRaisesRegex(ValueError, "not finished", lambda: result.return_value)
+        self.assertEqual((until(result).return_value, result.attempts, result.errors), (3, 1, []))
+        self.assertTrue(result.enqueued_at <= result.started_at <= result.finished_at <= timezone.now())
+        self.assertEqual(signals_of(result), ["started RUNNING", "finished SUCCESSFUL"])
+        self.assertEqual(tasks.add.get_result(result.id), result)
+        self.assertEqual(default_task_backend.get_result(result.id), result)
+        self.assertRaises(TaskResultMismatch, tasks.large.get_result, result.id)
+        for unknown in "nothing", "", 7, "0" + "f" * 7 + result.id[8:]:
+            self.assertRaises(TaskResultDoesNotExist, default_task_backend.get_result, unknown)
+
+    def test_the_context_and_the_arguments(self):
+        result = until(tasks.describe.using(priority=9).enqueue((1, b"a"), name={2: "Zoë"}))
+        self.assertEqual(result.return_value, [1, result.id, "RUNNING", 9, [[1, "a"]], {"name": {"2": "Zoë"}}])
+        self.assertRaises(TypeError, tasks.add.enqueue, timezone.now())
+
+    def test_async(self):
+        async def use():
+            result = await tasks.order_async.aenqueue("async")
+            while not result.is_finished:
+                await result.arefresh()
+            return result.return_value
+
+        self.assertEqual(asyncio.run(use()), "async")
+        result = until(tasks.fail_async.enqueue())
+        self.assertIs(result.errors[0].exception_class, OSError)
+        self.assertEqual(signals_of(result), ["started RUNNING", "finished FAILED"])
+
+    def test_an_exception_is_final(self):
+        result = until(tasks.order_and_fail.enqueue("failed"))
+        self.assertEqual((result.status, result.attempts, len(result.errors)), (TaskResultStatus.FAILED, 1, 1))
+        self.assertIs(result.errors[0].exception_class, KeyError)
+        self.assertRegex(result.errors[0].traceback, "(?s)^Traceback.*in order_and_fail.*KeyError: 'no café'$")
+        self.assertTrue(result.started_at and result.last_attempted_at and result.finished_at)
+        self.assertEqual(Order.objects.filter(name="failed").count(), 1)
+
+    def test_a_return_value_that_is_not_kept(self):
+        result = until(tasks.order_and_return_it.enqueue("returned"))
+        self.assertEqual((result.status, result.errors[0].exception_class), (TaskResultStatus.FAILED, TypeError))
+        self.assertEqual((client.get(result.id)["state"], Order.objects.filter(name="returned").count()), ("confirmed", 1))
+        result = until(tasks.large.enqueue())
+        self.assertEqual(result.status, TaskResultStatus.SUCCESSFUL)
+        self.assertRaisesRegex(ValueError, "more than 262144 bytes", lambda: result.return_value)
+
+    def test_a_crash_is_repeated(self):
+        self.assertEqual(until(tasks.crash_once.enqueue()).return_value, 2)
+
+    def test_priorities_and_run_after(self):
+        blocking = until(tasks.wait_for.enqueue("go"), lambda result: result.status == TaskResultStatus.RUNNING)
+        self.assertEqual(blocking.attempts, 1)
+        later = tasks.add.using(run_after=timezone.now() + timedelta(seconds=2), priority=100).enqueue(1)
+        low, normal, high = (tasks.add.using(priority=priority).enqueue(1) for priority in (-5, 0, 5))
+        Path("go").touch()
+        self.assertLess(until(high).started_at, until(normal).started_at)
+        self.assertLess(normal.started_at, until(low).started_at)
+        self.assertGreaterEqual(until(later).started_at, later.task.run_after)
+
+    def test_a_canceled_task(self):
+        result = tasks.add.using(run_after=timezone.now() + timedelta(days=1)).enqueue(1)
+        client.cancel(result.id)
+        self.assertEqual((until(result).status, result.errors[0].exception_class), (TaskResultStatus.FAILED, workpull.WorkpullError))
+
+    def test_only_tasks_run(self):
+        self.assertEqual(until(elsewhere.greet.enqueue()).return_value, "hello")
+        for path in "shop.tasks.undeclared", "shop.script.main", "os.abort", "shop.tasks.add.func", "shop.tasks.os", "..x", "":
+            job = workpull.Job(json={"args": [], "kwargs": {}}, headers={"kind": path}, max_attempts=1)
+            self.assertRaisesRegex(workpull.RefusedError, "is not declared as a task", client.result, client.submit(job).id)
+        self.assertFalse(os.path.exists("trapped"))
+        job = workpull.Job(json=[1], headers={"kind": "shop.tasks.add"})
+        self.assertRaisesRegex(workpull.RefusedError, "422: the body is invalid", client.result, client.submit(job).id)
+
+    def test_invalid_options(self):
+        for options in {}, {"URL": "tasks"}, {"URL": {"other": "http://a"}}, {"URL": "http://a", "RETRIES": 3}:
+            self.assertRaisesRegex(ImproperlyConfigured, "OPTIONS", Backend, "default", {"OPTIONS": options})
+
+
+class Retry(unittest.TestCase):
+    def test_an_exception_is_retried(self):
+        result = until(tasks.order_and_fail.enqueue("retried"))
+        self.assertEqual(([each.exception_class for each in result.errors], result.attempts), ([KeyError] * 2, 2))
+        self.assertEqual(signals_of(result), ["started RUNNING", "started RUNNING", "finished FAILED"])
+        self.assertEqual(until(tasks.order_and_return_it.enqueue("once")).status, TaskResultStatus.FAILED)
+        self.assertEqual(Order.objects.filter(name="once").count(), 1)
+
+
+unittest.main()

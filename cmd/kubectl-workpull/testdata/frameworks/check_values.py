@@ -1,0 +1,58 @@
+"""Encodes the values of pandas, NumPy and pydantic, as a body and as a result."""
+
+import unittest
+from datetime import date
+from functools import partial
+
+import numpy as np
+import pandas as pd
+import pydantic
+
+from workpull import Job, testing
+
+SALES = pd.DataFrame({"country": ["de", "fr", "de"], "year": [1, 1, 2], "value": [1, 2, 3]})
+TIME = "2027-03-01T09:00:00.000000001"
+
+
+class User(pydantic.BaseModel):
+    first_name: str = pydantic.Field("", alias="firstName")
+
+
+class ValuesTest(unittest.TestCase):
+    def test_nothing_is_dropped(self):
+        for value, want in [
+            (SALES.value, [1, 2, 3]),
+            (SALES.groupby("country").value.sum(), {"de": 4, "fr": 2}),
+            (SALES[SALES.year == 2].value, {"2": 3}),
+            (SALES.set_index("country").year[::2], [{"country": "de", "year": 1}, {"country": "de", "year": 2}]),
+            (SALES[:1].groupby(["country", "year"]).value.sum(), [{"country": "de", "year": 1, "value": 1}]),
+            (SALES[:1], [{"country": "de", "year": 1, "value": 1}]),
+            (pd.Series([1], index=pd.to_datetime(["2027-03-01"])), {"2027-03-01T00:00:00": 1}),
+            (pd.Series(pd.to_datetime([TIME, None])), [TIME, None]),
+            (pd.Series([1, None], dtype="Int64"), [1, None]),
+            (pd.Timedelta("1.000000001s"), "PT1.000000001S"),
+            (np.array([TIME, "NaT"], "datetime64[ns]"), [TIME, None]),
+            (np.array([["2027-03-01"]], "datetime64[D]"), [["2027-03-01"]]),
+            (np.array([-90_500_000_000], "timedelta64[ns]"), ["-PT90.5S"]),
+            (np.array([(1, 0.5)], [("id", int), ("score", float)]), [{"id": 1, "score": 0.5}]),
+            ({np.int64(1): np.float32(0.5), date(2027, 3, 1): np.bool_(True)}, {"1": 0.5, "2027-03-01": True}),
+        ]:
+            with self.subTest(want):
+                self.assertEqual(testing.run(partial(lambda value, _: value, value), Job(body="")).result.json(), want)
+                self.assertEqual(testing.run(lambda job: job.body, Job(json=value)).result.json(), want)
+
+    def test_the_rest_is_refused(self):
+        for value in SALES[:1].value.describe(), SALES[["year", "year"]], np.array([1j]), np.longdouble(1), {np.int64(1): 0, "1": 0}:
+            with self.subTest(value):
+                outcome = testing.run(partial(lambda value, _: value, value), Job(body=""))
+                self.assertEqual((outcome.state, outcome.result, bool(outcome.reason)), ("confirmed", None, True))
+                self.assertRaises((TypeError, ValueError), testing.FakeClient().submit, Job(json=value))
+
+    def test_a_model_with_an_alias_arrives(self):
+        def greet(job, user: User):
+            return user.first_name
+
+        self.assertEqual(testing.run(greet, Job(json=User(firstName="Ann"))).result.text, "Ann")
+
+
+unittest.main()

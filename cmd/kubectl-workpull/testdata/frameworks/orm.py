@@ -1,0 +1,44 @@
+"""A worker of serve that uses Django's ORM."""
+
+import asyncio
+import os
+
+import django
+from django.db import connection, transaction
+
+import workpull
+
+os.environ["DJANGO_SETTINGS_MODULE"] = "shop.settings"
+django.setup()
+
+from shop.models import Order  # noqa: E402
+
+
+def count(job):
+    return Order.objects.filter(name=job.text).count()
+
+
+async def count_async(job):
+    return await Order.objects.filter(name=job.text).acount()
+
+
+async def count_in_thread(job):
+    return await asyncio.to_thread(count, job)
+
+
+def query_forever(job):
+    with connection.cursor() as cursor:
+        while True:
+            cursor.execute("SELECT pg_sleep(0.05)")
+
+
+def order_slowly(job):
+    with transaction.atomic(), connection.cursor() as cursor:
+        Order.objects.create(name=job.id)
+        cursor.execute("SELECT pg_sleep(2)")
+
+
+workpull.serve(workpull.by_kind({
+    "plain": count, "async": count_async, "thread": count_in_thread, "forever": query_forever, "slow": order_slowly,
+    "create": lambda job: Order.objects.create(name=job.id),
+}))

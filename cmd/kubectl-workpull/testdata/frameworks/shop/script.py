@@ -1,0 +1,8 @@
+"""A job must not be able to import this module."""
+
+
+def main():
+    open("trapped", "w").close()
+
+
+main()

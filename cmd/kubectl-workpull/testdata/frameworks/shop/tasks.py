@@ -1,0 +1,67 @@
+import asyncio
+import os
+import time
+
+from django.dispatch import receiver
+from django.tasks import signals, task
+
+from .models import Order
+
+
+@task
+def add(a, b=0):
+    return a + b
+
+
+@task(takes_context=True, priority=7)
+def describe(context, *args, **kwargs):
+    result = context.task_result
+    return [context.attempt, result.id, result.status, result.task.priority, args, kwargs]
+
+
+@task
+async def order_async(name):
+    await asyncio.sleep(0)
+    return (await Order.objects.acreate(name=name)).name
+
+
+@task
+def order_and_return_it(name):
+    return Order.objects.create(name=name)
+
+
+@task
+def order_and_fail(name):
+    Order.objects.create(name=name)
+    raise KeyError("no café")
+
+
+@task
+async def fail_async():
+    raise OSError("no water")
+
+
+@task(takes_context=True)
+def crash_once(context):
+    return context.attempt if context.attempt > 1 else os._exit(1)
+
+
+@task
+def wait_for(path):
+    while not os.path.exists(path):
+        time.sleep(0.01)
+
+
+@task
+def large():
+    return "x" * 300_000
+
+
+def undeclared():
+    open("trapped", "w").close()
+
+
+@receiver([signals.task_started, signals.task_finished])
+def note(signal, task_result, **kwargs):
+    with open("signals", "a") as file:
+        print(task_result.id, "started" if signal is signals.task_started else "finished", task_result.status, file=file)
