@@ -41,6 +41,7 @@ func TestPythonPackage(t *testing.T) {
 	runToEnd(t, pythonScript(t, "python/test_workpull.py"))
 	runToEnd(t, pythonScript(t, "python/test_handler.py"))
 	runToEnd(t, pythonScript(t, "python/test_kinds.py"))
+	runToEnd(t, pythonScript(t, "python/test_testing.py"))
 }
 
 func TestPythonPackageWithAiohttp(t *testing.T) {
@@ -51,6 +52,7 @@ func TestPythonPackageWithAiohttp(t *testing.T) {
 func TestTypeScriptPackage(t *testing.T) {
 	t.Parallel()
 	runToEnd(t, nodeScript(t, "typescript/workpull.test.mjs"))
+	runToEnd(t, nodeScript(t, "typescript/testing.test.mjs"))
 }
 
 func TestScriptsRunOnTheChosenVersions(t *testing.T) {

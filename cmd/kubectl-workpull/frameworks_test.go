@@ -178,6 +178,7 @@ func TestFrameworksEndFFmpegBeforeTheRetry(t *testing.T) {
 func TestFrameworksReportToSentry(t *testing.T) {
 	eachLanguage(t, 1, func(t *testing.T, a application, l language) {
 		sentry := newCollector(t)
+		a.write("brotli.py", "raise ImportError") // the SDK then compresses with gzip
 		a.write("worker"+l.extension, printed(t, "hooks.md", "Report errors to Sentry", l.fence))
 		p := a.serve(fmt.Sprintf("SENTRY_DSN=http://key@%s/1 %s worker%s", sentry.Listener.Addr(), l.program, l.extension))
 		event := func(id string) string {
@@ -188,7 +189,7 @@ func TestFrameworksReportToSentry(t *testing.T) {
 		for _, kind := range []string{"fail", "fail-async"} {
 			p.submitKind(kind+"-of-ann", kind, "ann", oneAttempt)
 			require.Regexp(t, `"user":\{"id":"ann"`, event(kind+"-of-ann"))
-			p.submitKind("done-"+kind, "done", "", nil) // Sentry for Node.js drops an error that equals the one before
+			// Sentry for Node.js drops an error that equals the one before, so the kinds alternate.
 			p.submitKind("hang-"+kind, "hang", "", map[string]string{"Workpull-Timeout": "1s", "Workpull-Max-Attempts": "1"})
 			require.Regexp(t, `"function":"hang_here"`, event("hang-"+kind))
 			require.NotContains(t, event("hang-"+kind), `"id":"ann"`)

@@ -1,0 +1,151 @@
+"""Tests workpull.testing, and with it the encoder and the hook. cmd/kubectl-workpull/serve_test.go runs those behind an agent."""
+
+import asyncio
+import contextvars
+import logging
+import unittest
+from collections.abc import AsyncIterator, Iterator
+from contextlib import asynccontextmanager, contextmanager
+from dataclasses import dataclass
+from datetime import date, datetime, time, timedelta, timezone
+from decimal import Decimal
+from typing import Any
+from uuid import UUID
+
+from workpull import BatchError, Dead, Job, RefusedError, RunningJob, Snooze, Unavailable, current_job, testing
+
+EMPTY = Job(body="")
+inside = contextvars.ContextVar("inside", default=False)
+logging.getLogger("workpull").addHandler(logging.NullHandler())
+
+
+@dataclass
+class Order:
+    id: UUID
+    price: Decimal
+    at: datetime
+    opens: time
+    wait: timedelta
+    tags: set[str]
+
+
+def returning(value: object) -> testing.Outcome:
+    return testing.run(lambda _: value, EMPTY)
+
+
+def raising(error: BaseException, **options: Any) -> testing.Outcome:
+    def handle(_: RunningJob) -> None:
+        raise error
+
+    return testing.run(handle, EMPTY, **options)
+
+
+class EncoderTest(unittest.TestCase):
+    def test_a_body_arrives_as_it_was_sent(self) -> None:
+        order = Order(UUID(int=7), Decimal("0.10"), datetime.now(timezone.utc), time(9, 30), -timedelta(days=2, microseconds=1), {"a"})
+
+        def compare(_: RunningJob, body: Order) -> bool:
+            return body == order
+
+        outcome = testing.run(compare, Job(json=order))
+        self.assertEqual(outcome.result and outcome.result.text, "true", outcome)
+
+    def test_keys_and_undecodable_text_are_kept(self) -> None:
+        for value, want in [({date(2030, 1, 2): [{UUID(int=0): 1, None: 2}]}, '{"2030-01-02":[{"%s":1,"null":2}]}' % UUID(int=0)),
+                            ("a\udcff", "a\\udcff"), (timedelta(minutes=10), '"PT600S"')]:
+            result = returning(value).result
+            self.assertEqual(result and result.text, want)
+
+    def test_what_json_lacks_costs_only_the_result(self) -> None:
+        loop: list[object] = []
+        loop.append({date.min: loop})
+        for value, reason in [(object(), "type object"), ([b""], "type bytes"), (float("nan"), "float"), (loop, "contains itself"),
+                              ({(1, 2): 3}, "key of the type tuple"), ({date.min: 1, "0001-01-01": 2}, "two keys"),
+                              ((n for n in [1]), "generator")]:
+            outcome = returning(value)
+            self.assertEqual((outcome.state, outcome.result), ("confirmed", None))
+            self.assertIn(reason, outcome.reason)
+            self.assertRaisesRegex((TypeError, ValueError), reason, testing.FakeClient().submit, Job(json=value))
+
+
+class RunTest(unittest.TestCase):
+    def test_outcomes(self) -> None:
+        for error, want in [(OSError(), ("failed", 0)), (Dead(), ("dead", 0)), (Snooze(60), ("snoozed", 60)),
+                            (Unavailable(), ("unavailable", 5))]:
+            outcome = raising(error)
+            self.assertEqual((outcome.state, outcome.seconds, outcome.error), (*want, error))
+
+    def test_a_canceled_job(self) -> None:
+        job = RunningJob()
+        testing.cancel(job)
+        self.assertEqual(testing.run(lambda job: job.canceled, job).state, "canceled")
+        self.assertEqual(testing.run(lambda job: job.sleep(3600), job).state, "canceled")
+        self.assertEqual(testing.run(lambda _: None, job).state, "confirmed")
+
+    def test_the_hook_surrounds_an_async_function_and_its_log(self) -> None:
+        seen = []
+
+        @contextmanager
+        def around(_: RunningJob) -> Iterator[None]:
+            before = inside.set(True)
+            try:
+                yield
+            finally:
+                inside.reset(before)
+
+        def note(_: object = None) -> bool:
+            seen.append((inside.get(), (job := current_job()) and job.id))
+            return True
+
+        async def fail(_: RunningJob) -> None:
+            await asyncio.sleep(0)
+            raise OSError(note())
+
+        logging.getLogger("workpull").addFilter(note)
+        self.addCleanup(logging.getLogger("workpull").removeFilter, note)
+        self.assertEqual(testing.run(fail, RunningJob(id="a"), around=around).state, "failed")
+        self.assertEqual(asyncio.run(testing.run_async(fail, RunningJob(id="a"), around=around)).state, "failed")
+        self.assertEqual((seen, current_job()), ([(True, "a")] * 4, None))
+
+    def test_a_hook_that_fails_after_the_function_fails_the_attempt(self) -> None:
+        @contextmanager
+        def commit(_: RunningJob) -> Iterator[None]:
+            yield
+            raise OSError("no commit")
+
+        self.assertIn("no commit", testing.run(lambda _: 1, EMPTY, around=commit).reason)
+
+    def test_an_async_hook_is_refused(self) -> None:
+        @asynccontextmanager
+        async def around(_: RunningJob) -> AsyncIterator[None]:
+            yield
+
+        self.assertIn("wanted a context manager that is not async", raising(OSError(), around=around).reason)
+
+
+class FakeClientTest(unittest.TestCase):
+    def test_without_a_handler(self) -> None:
+        client, job = testing.FakeClient(), Job(id="a", json={"at": date.min}, priority="low")
+        self.assertFalse(client.submit(job).known)
+        self.assertEqual([each.comparison for each in client.submit_many([job, Job(id="a", json=1)])], ["same", "different"])
+        self.assertEqual((client.submitted, client.jobs[0].json()), ([job], {"at": "0001-01-01"}))
+        self.assertRaisesRegex(TimeoutError, "with a handler", client.result, "a")
+        self.assertEqual(client.cancel("a"), "dropped")
+        self.assertRaises(BatchError, client.submit_many, [job])
+        self.assertRaisesRegex(RefusedError, "unknown", client.get, "b")
+
+    def test_with_a_handler(self) -> None:
+        async def count_down(job: RunningJob) -> float:
+            if job.json():
+                client.submit(Job(json=job.json() - 1))
+            return float(2 / job.json())
+
+        client = testing.FakeClient(count_down)
+        fake = testing.FakeAsyncClient(client)
+        self.assertEqual(asyncio.run(fake.result(asyncio.run(fake.submit(Job(json=2))).id)).json(), 1)
+        self.assertEqual([each.state for each in client.run_all()], ["confirmed", "failed"])
+        self.assertRaisesRegex(RefusedError, "is dead.*ZeroDivisionError", client.result, client.jobs[-1].id)
+
+
+if __name__ == "__main__":
+    unittest.main()

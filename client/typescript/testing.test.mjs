@@ -1,0 +1,90 @@
+// Tests workpull/testing, and with it the encoder and the hook. cmd/kubectl-workpull/serve_test.go runs those behind an agent.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { currentJob, Dead, Snooze, Unavailable } from "workpull";
+import { FakeClient, runJob } from "workpull/testing";
+
+const empty = { body: "" };
+console.error = () => {};
+
+class Account {
+  #balance = 1;
+  pay() {
+    return this.#balance--;
+  }
+}
+
+test("bodies and results have the same JSON", async () => {
+  const value = { ids: new Set([1]), byDay: new Map([[new Date(0), new Map([[1, "a"]])]]), none: undefined, options: new (class {})(), n: Object(1) };
+  const want = { ids: [1], byDay: { "1970-01-01T00:00:00.000Z": { 1: "a" } }, options: {}, n: 1 };
+  assert.deepEqual((await runJob(() => value, empty)).result?.json(), want);
+  assert.deepEqual((await runJob((job) => job.body, { json: value })).result?.json(), want);
+});
+
+test("a typed array keeps the form that v0.4.0 gave it", async () => {
+  const outcome = await runJob((job) => [job.json(), Uint8Array.of(7)], { json: [Uint8Array.of(7)] });
+  assert.equal(outcome.result?.text(), '[[{"0":7}],[7]]');
+});
+
+test("what JSON lacks is refused in a body, and costs only the result", async () => {
+  const loop = { self: {} };
+  loop.self = loop;
+  /** @type {[unknown, RegExp][]} */
+  const values = [
+    [NaN, /number NaN/], [1n, /BigInt/], [new Date(NaN), /Invalid Date/], [Promise.resolve(), /await may be missing/], [new Error(), /type Error/],
+    [new Account(), /type Account/], [new Response(), /type Response/], [/a/, /type RegExp/], [() => {}, /type Function/], [loop, /circular/],
+    [new Map([[{}, 1]]), /key of the type Object/], [new Map().set(1, 0).set("1", 0), /two keys/],
+  ];
+  for (const [value, reason] of values) {
+    const outcome = await runJob(() => [value], empty);
+    assert.deepEqual([outcome.state, outcome.result], ["confirmed", undefined]);
+    assert.match(String(outcome.reason), reason);
+    await assert.rejects(new FakeClient().submit({ json: [value] }), (error) => error instanceof TypeError && reason.test(error.message));
+  }
+});
+
+test("an exception decides the outcome", async () => {
+  for (const [error, ...want] of [[undefined, "failed", undefined], [new Dead(), "dead", undefined], [new Snooze(60), "snoozed", 60], [new Unavailable(), "unavailable", 5]]) {
+    const outcome = await runJob(() => Promise.reject(error), empty, { around: (_, run) => run() });
+    assert.deepEqual([outcome.state, outcome.seconds, outcome.error], [...want, error]);
+  }
+});
+
+test("a canceled job counts unless its function has taken the signal", async () => {
+  const signal = AbortSignal.abort();
+  assert.equal((await runJob((job) => job.signal.aborted, empty, { signal })).state, "canceled");
+  assert.equal((await runJob(() => {}, empty, { signal })).state, "confirmed");
+});
+
+test("no mistake in a hook confirms a job that is not done", async () => {
+  const fail = () => sleep(1).then(() => Promise.reject(new Error(`in ${currentJob()?.id}`)));
+  assert.match(String((await runJob(fail, { id: "a", body: "" }, { around: (_, run) => void run() })).reason), /in a/);
+  assert.match(String((await runJob(fail, empty, { around() {} })).reason), /has not called run/);
+  assert.match(String((await runJob(() => 1, empty, { around: (_, run) => run().then(() => Promise.reject(new Error("no commit"))) })).reason), /no commit/);
+  assert.equal(currentJob(), undefined);
+});
+
+test("a FakeClient without a handler keeps the jobs", async () => {
+  const [client, job] = [new FakeClient(), { id: "é/1", json: 1, headers: { kind: "é" }, maxAttempts: 3 }];
+  assert.equal((await client.submit(job)).known, false);
+  const receipts = await client.submitMany([job, { ...job, json: 2 }, { body: Uint8Array.of(255) }]);
+  assert.deepEqual(receipts.map((each) => each.comparison), ["same", "different", undefined]);
+  assert.deepEqual(client.jobs.map((each) => [each.headers.kind, ...each.body]), [["é", 49], [undefined, 255]]);
+  await assert.rejects(client.result(job.id), /wanted a FakeClient with a handler/);
+  assert.equal(await client.cancel(job.id), "dropped");
+  await assert.rejects(client.submit(job), { status: 409 });
+  await assert.rejects(client.get("b"), { status: 404 });
+});
+
+test("a FakeClient runs its handler", async () => {
+  /** @type {FakeClient} */
+  const client = new FakeClient(async (job) => {
+    if (job.json() === 0) throw new Error("the end");
+    await client.submit({ json: job.json() - 1 });
+    return job.lastAttempt;
+  });
+  assert.equal((await client.result((await client.submit({ json: 2 })).id)).json(), true);
+  assert.deepEqual((await client.runAll()).map((each) => each.state), ["confirmed", "failed"]);
+  await assert.rejects(client.result(client.jobs[2].id), { status: 410, message: /is dead: Error: the end/ });
+});
