@@ -11,13 +11,16 @@ declare const performance: { now(): number };
 declare function setImmediate(callback: () => void): void;
 const errors = Error as unknown as { stackTraceLimit: number; captureStackTrace(holder: Place, above: unknown): void };
 
-const placesPerMs = 1; // noting one takes some microseconds, so this bounds the cost to about 1%
+const placesPerMs = 0.5; // noting one takes about 20 µs, so this bounds the cost to 1%
 const maxPlaces = 2000; // at once, and of one job
 const maxLines = 30;
 
 /** The places at which one job waits. */
 export class Awaits {
   readonly places = new Map<object, Place>();
+
+  /** The job must call `close` once, at its end. */
+  constructor(readonly close: () => void) {}
 
   /** Returns them as the lines of a stack, the innermost first, without those of Node.js and of this package. */
   lines(): string[] {
@@ -27,18 +30,25 @@ export class Awaits {
   }
 }
 
-/** Returns a function that begins to note each await in the Awaits that `current` returns. Until its first call, nothing is slower. */
-export async function followAwaits(current: () => Awaits | undefined): Promise<() => void> {
+/**
+ * Returns a function that makes the Awaits of a new job, unless there is no credit. Each await is noted in the Awaits
+ * that `current` returns. While no job has any, promises are not followed, and cost nothing more.
+ */
+export async function followAwaits(current: () => Awaits | undefined): Promise<() => Awaits | undefined> {
   const { promiseHooks } = (await builtin("node:v8")) as V8;
   const owners = new WeakMap<object, Awaits>();
   const numbers = new WeakMap<object, number>();
-  let [credit, creditedAt, count, following] = [maxPlaces, 0, 0, false];
+  let [credit, creditedAt, count, followed] = [maxPlaces, 0, 0, 0];
+  let stop: (() => void) | undefined;
+  function hasCredit(least: number): boolean {
+    const now = performance.now();
+    credit = Math.min(maxPlaces, credit + (now - creditedAt) * placesPerMs);
+    creditedAt = now;
+    return credit >= least;
+  }
   function init(promise: object, parent?: object): void {
     const awaits = current();
-    if (!awaits || awaits.places.size >= maxPlaces) return;
-    const now = performance.now();
-    [credit, creditedAt] = [Math.min(maxPlaces, credit + (now - creditedAt) * placesPerMs), now];
-    if (credit < 1) return;
+    if (!awaits || awaits.places.size >= maxPlaces || !hasCredit(1)) return;
     numbers.set(promise, ++count);
     if (!parent) return;
     credit--;
@@ -50,8 +60,9 @@ export async function followAwaits(current: () => Awaits | undefined): Promise<(
     owners.set(promise, awaits);
   }
   return () => {
-    if (!following) promiseHooks?.createHook({ init, settled: (promise) => owners.get(promise)?.places.delete(promise) });
-    following = true;
+    if (!hasCredit(maxPlaces / 2)) return undefined; // the rest is for the jobs that have begun
+    if (followed++ === 0) stop = promiseHooks?.createHook({ init, settled: (promise) => owners.get(promise)?.places.delete(promise) });
+    return new Awaits(() => --followed === 0 && stop?.());
   };
 }
 

@@ -21,7 +21,7 @@ const killAfterMs = 5000; // from SIGTERM to SIGKILL
 
 /** Some processes and their descendants. */
 export class Family {
-  readonly #mark = `${markName}=${crypto.randomUUID()}`;
+  readonly #mark = `${markName}=${Date.now()}${Math.random()}.`;
   readonly #children = new Set<Child>();
   readonly #known = new Map<number, string>(); // the start of each process that was found
   readonly #terminated = new Set<number>();

@@ -1,6 +1,6 @@
 // Runs a job in a context of its own, and ends its processes after a cancellation.
 
-import { Awaits, followAwaits } from "./awaits";
+import { type Awaits, followAwaits } from "./awaits";
 import type { ReceivedJob } from "./connection";
 import { builtin } from "./exchange";
 import { call, type Ending, type Handler, type Hook, quote, type RunningJob } from "./handler";
@@ -17,7 +17,7 @@ const lookAgainMs = 100;
 const clockSlackMs = 100;
 
 let storage: Storage | undefined;
-let prepared: Promise<{ hooks: AsyncHooks; noteAwaits: () => void }> | undefined;
+let prepared: Promise<{ hooks: AsyncHooks; newAwaits: () => Awaits | undefined }> | undefined;
 
 /** Returns the job whose handler or hook has led to this call, or undefined. A logger can use it. */
 export const currentJob = (): RunningJob | undefined => storage?.getStore()?.job;
@@ -27,11 +27,10 @@ export const outsideJob = <T>(start: () => T): T => (storage ? storage.run(undef
 
 /** Returns a function that runs one job, and resolves when its handler and its canceled processes have ended. That never rejects. */
 export async function runner(handler: Handler, around?: Hook): Promise<(job: ReceivedJob) => Promise<Ending>> {
-  const { hooks, noteAwaits } = await (prepared ??= prepare());
+  const { hooks, newAwaits } = await (prepared ??= prepare());
   return (job) => {
     if (job.timeoutAt === Infinity) return new Run(job).start(handler, around);
-    noteAwaits();
-    const run = new Run(job, new Awaits());
+    const run = new Run(job, newAwaits());
     const watched: Handler = (same) => {
       run.scope = new hooks.AsyncResource("workpull"); // inside the hook
       return handler(same);
@@ -44,7 +43,7 @@ async function prepare(): NonNullable<typeof prepared> {
   const hooks = (await builtin("node:async_hooks")) as AsyncHooks;
   const runs = (storage = new hooks.AsyncLocalStorage());
   ((await builtin("node:diagnostics_channel")) as Channels).subscribe("child_process", (message) => runs.getStore()?.adopt(message.process));
-  return { hooks, noteAwaits: await followAwaits(() => runs.getStore()?.awaits) };
+  return { hooks, newAwaits: await followAwaits(() => runs.getStore()?.awaits) };
 }
 
 const sleep = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
@@ -75,6 +74,7 @@ class Run {
     this.#returned = true;
     ending.answer.uninterrupted = !job.mayHaveStopped && !this.#lostChildren;
     if (this.#stopping) await this.#stopping;
+    this.awaits?.close();
     this.job = this.awaits = this.scope = job.onCancel = undefined;
     return ending;
   }

@@ -62,6 +62,26 @@ class Failure(Exception):
     """Fails the attempt with exactly this text, and without a traceback."""
 
 
+class _Cancellation:
+    """Like threading.Event, which takes longer to make than a short job takes to run."""
+
+    _is_set = False
+
+    def is_set(self) -> bool:
+        return self._is_set
+
+    def set(self) -> None:
+        self._is_set = True
+        self._event().set()
+
+    def wait(self, seconds: float) -> bool:
+        return self._event().wait(seconds)
+
+    def _event(self) -> threading.Event:
+        event: threading.Event = vars(self).get("event") or vars(self).setdefault("event", threading.Event())
+        return event
+
+
 @dataclasses.dataclass(kw_only=True, eq=False)
 class RunningJob:
     """One run of a job. A test of a handler can make one, as in RunningJob(body=b"{}")."""
@@ -76,7 +96,7 @@ class RunningJob:
     last_attempt: bool = False  # a failure leaves the job no attempt
 
     def __post_init__(self) -> None:
-        self._cancellation = threading.Event()
+        self._cancellation = _Cancellation()
         self._stops_itself = False
         self._on_notice: Callable[[], None] | None = None  # is called when the handler learns of the cancellation
         self._timeout_at = math.inf  # a Unix time
@@ -90,7 +110,7 @@ class RunningJob:
     def text(self) -> str:
         """The body, decoded as UTF-8. Another body raises a ValueError, which makes the job dead."""
         try:
-            return self.body.decode("utf-8-sig")
+            return str(self.body, "utf-8").removeprefix("\ufeff")
         except ValueError as error:
             raise Undecodable(f"the body is not UTF-8: {error}") from None
 

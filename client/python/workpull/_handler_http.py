@@ -38,6 +38,7 @@ class Connection(asyncio.Protocol):
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self.transport = cast(asyncio.Transport, transport)
+        self._loop = asyncio.get_running_loop()
         self._owner.opened(self)
 
     def data_received(self, data: bytes) -> None:
@@ -59,7 +60,7 @@ class Connection(asyncio.Protocol):
         if head.method == "POST":
             job = head.job(body[:head.length])
             if "workpull-progress-url" in head.fields:  # an earlier agent would fail the job after 1 MiB of reports
-                job._send_progress = ProgressBuffer(asyncio.get_running_loop(), partial(self._send_progress, self._answers)).put
+                job._send_progress = ProgressBuffer(self._loop, partial(self._send_progress, self._answers)).put
             self._owner.received(self, job)
         else:  # a readyPath, or a probe
             self.answer(Answer(200 if head.method in ("GET", "HEAD") else 405))

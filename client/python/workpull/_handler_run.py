@@ -15,7 +15,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from queue import SimpleQueue
 from types import FrameType
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 from . import _databases, _spawning, _stacks
 from ._call import Call, Hook, in_context
@@ -180,12 +180,13 @@ class Run:
             finally:
                 with self._lock:
                     self.thread = None
-            inspect.isawaitable(value)  # a Canceled that is on its way arrives in this call at the latest
+            awaitable = inspect.isawaitable(value)  # a Canceled that is on its way arrives in this call at the latest
         except BaseException as error:
             if value is _NOTHING or not isinstance(error, Canceled):
                 return self._call.raised(error)
             self.thread, self._interrupted, self._children.cleaning = None, False, False  # the handler had already returned
-        return value if inspect.isawaitable(value) else self._call.returned(value)
+            awaitable = inspect.isawaitable(value)
+        return cast("Awaitable[object]", value) if awaitable else self._call.returned(value)
 
     def raise_if_due(self, frame: FrameType | None) -> None:
         """Raise Canceled in the handler's own thread, at most once."""

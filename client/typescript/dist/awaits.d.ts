@@ -16,12 +16,18 @@ type Place = {
 };
 /** The places at which one job waits. */
 export declare class Awaits {
+    readonly close: () => void;
     readonly places: Map<object, Place>;
+    /** The job must call `close` once, at its end. */
+    constructor(close: () => void);
     /** Returns them as the lines of a stack, the innermost first, without those of Node.js and of this package. */
     lines(): string[];
 }
-/** Returns a function that begins to note each await in the Awaits that `current` returns. Until its first call, nothing is slower. */
-export declare function followAwaits(current: () => Awaits | undefined): Promise<() => void>;
+/**
+ * Returns a function that makes the Awaits of a new job, unless there is no credit. Each await is noted in the Awaits
+ * that `current` returns. While no job has any, promises are not followed, and cost nothing more.
+ */
+export declare function followAwaits(current: () => Awaits | undefined): Promise<() => Awaits | undefined>;
 /** The work that a program begins when it shuts down, such as a flush. A connection that is merely open does not count. */
 export declare class Cleanup {
     #private;

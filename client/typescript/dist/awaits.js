@@ -5,12 +5,17 @@ exports.newCleanup = exports.Cleanup = exports.Awaits = void 0;
 exports.followAwaits = followAwaits;
 const exchange_1 = require("./exchange");
 const errors = Error;
-const placesPerMs = 1; // noting one takes some microseconds, so this bounds the cost to about 1%
+const placesPerMs = 0.5; // noting one takes about 20 µs, so this bounds the cost to 1%
 const maxPlaces = 2000; // at once, and of one job
 const maxLines = 30;
 /** The places at which one job waits. */
 class Awaits {
+    close;
     places = new Map();
+    /** The job must call `close` once, at its end. */
+    constructor(close) {
+        this.close = close;
+    }
     /** Returns them as the lines of a stack, the innermost first, without those of Node.js and of this package. */
     lines() {
         const places = [...this.places.values()].sort((a, b) => b.depth - a.depth);
@@ -19,19 +24,25 @@ class Awaits {
     }
 }
 exports.Awaits = Awaits;
-/** Returns a function that begins to note each await in the Awaits that `current` returns. Until its first call, nothing is slower. */
+/**
+ * Returns a function that makes the Awaits of a new job, unless there is no credit. Each await is noted in the Awaits
+ * that `current` returns. While no job has any, promises are not followed, and cost nothing more.
+ */
 async function followAwaits(current) {
     const { promiseHooks } = (await (0, exchange_1.builtin)("node:v8"));
     const owners = new WeakMap();
     const numbers = new WeakMap();
-    let [credit, creditedAt, count, following] = [maxPlaces, 0, 0, false];
+    let [credit, creditedAt, count, followed] = [maxPlaces, 0, 0, 0];
+    let stop;
+    function hasCredit(least) {
+        const now = performance.now();
+        credit = Math.min(maxPlaces, credit + (now - creditedAt) * placesPerMs);
+        creditedAt = now;
+        return credit >= least;
+    }
     function init(promise, parent) {
         const awaits = current();
-        if (!awaits || awaits.places.size >= maxPlaces)
-            return;
-        const now = performance.now();
-        [credit, creditedAt] = [Math.min(maxPlaces, credit + (now - creditedAt) * placesPerMs), now];
-        if (credit < 1)
+        if (!awaits || awaits.places.size >= maxPlaces || !hasCredit(1))
             return;
         numbers.set(promise, ++count);
         if (!parent)
@@ -45,9 +56,11 @@ async function followAwaits(current) {
         owners.set(promise, awaits);
     }
     return () => {
-        if (!following)
-            promiseHooks?.createHook({ init, settled: (promise) => owners.get(promise)?.places.delete(promise) });
-        following = true;
+        if (!hasCredit(maxPlaces / 2))
+            return undefined; // the rest is for the jobs that have begun
+        if (followed++ === 0)
+            stop = promiseHooks?.createHook({ init, settled: (promise) => owners.get(promise)?.places.delete(promise) });
+        return new Awaits(() => --followed === 0 && stop?.());
     };
 }
 /** The work that a program begins when it shuts down, such as a flush. A connection that is merely open does not count. */

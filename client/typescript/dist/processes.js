@@ -7,7 +7,7 @@ const markName = "STARTED_BY_WORKPULL_JOB"; // a variable, by which a process is
 const killAfterMs = 5000; // from SIGTERM to SIGKILL
 /** Some processes and their descendants. */
 class Family {
-    #mark = `${markName}=${crypto.randomUUID()}`;
+    #mark = `${markName}=${Date.now()}${Math.random()}.`;
     #children = new Set();
     #known = new Map(); // the start of each process that was found
     #terminated = new Set();

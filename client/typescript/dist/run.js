@@ -22,12 +22,11 @@ const outsideJob = (start) => (storage ? storage.run(undefined, start) : start()
 exports.outsideJob = outsideJob;
 /** Returns a function that runs one job, and resolves when its handler and its canceled processes have ended. That never rejects. */
 async function runner(handler, around) {
-    const { hooks, noteAwaits } = await (prepared ??= prepare());
+    const { hooks, newAwaits } = await (prepared ??= prepare());
     return (job) => {
         if (job.timeoutAt === Infinity)
             return new Run(job).start(handler, around);
-        noteAwaits();
-        const run = new Run(job, new awaits_1.Awaits());
+        const run = new Run(job, newAwaits());
         const watched = (same) => {
             run.scope = new hooks.AsyncResource("workpull"); // inside the hook
             return handler(same);
@@ -39,7 +38,7 @@ async function prepare() {
     const hooks = (await (0, exchange_1.builtin)("node:async_hooks"));
     const runs = (storage = new hooks.AsyncLocalStorage());
     (await (0, exchange_1.builtin)("node:diagnostics_channel")).subscribe("child_process", (message) => runs.getStore()?.adopt(message.process));
-    return { hooks, noteAwaits: await (0, awaits_1.followAwaits)(() => runs.getStore()?.awaits) };
+    return { hooks, newAwaits: await (0, awaits_1.followAwaits)(() => runs.getStore()?.awaits) };
 }
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 /** One call of a handler. A connection that the job has opened keeps this object, so it lets go of the job at the end. */
@@ -73,6 +72,7 @@ class Run {
         ending.answer.uninterrupted = !job.mayHaveStopped && !this.#lostChildren;
         if (this.#stopping)
             await this.#stopping;
+        this.awaits?.close();
         this.job = this.awaits = this.scope = job.onCancel = undefined;
         return ending;
     }
