@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer"
 	"github.com/workpull/operator/runtime/worker"
@@ -29,8 +30,8 @@ func TestEachKindOfHandlerKnowsItsLastAttempt(t *testing.T) {
 		"pull": {func(f *farm) {
 			loop := f.pull("1")
 			for range 2 {
-				job, _ := loop.next()
-				loop.answer(job, "reject", "header:"+job.Get("Workpull-Last-Attempt"))
+				header, _ := loop.next()
+				loop.answer(header, "reject", "header:"+header.Get("Workpull-Last-Attempt"))
 			}
 		}, []string{"header:", "header:true"}},
 	} {
@@ -38,8 +39,11 @@ func TestEachKindOfHandlerKnowsItsLastAttempt(t *testing.T) {
 			f := newFarm(t, map[string]string{podenv.MaxAttempts: "2", podenv.Backoff: "1ms", podenv.BackoffMax: "1ms"})
 			f.post("a", "echo $WORKPULL_JOB_LAST_ATTEMPT >&2; false")
 			c.run(f)
+			f.becomes("a", producer.Dead)
+			var info job.Info
+			require.NoError(t, f.get("/v1/jobs/a", &info))
 			var reasons []string
-			for _, failure := range f.becomes("a", producer.Dead).Failures {
+			for _, failure := range info.Failures {
 				reasons = append(reasons, failure.Reason)
 			}
 			require.Equal(t, c.want, reasons)

@@ -1,7 +1,7 @@
 import { type Answer, type RunningJob } from "./handler";
 import { ProgressBuffer, progressKey } from "./progress";
 interface Bytes extends Uint8Array {
-    indexOf(value: number | string, from?: number): number;
+    indexOf(value: number | Uint8Array, from?: number): number;
     subarray(start?: number, end?: number): Bytes;
     toString(encoding?: "utf8", start?: number, end?: number): string;
 }

@@ -7,6 +7,7 @@ const handler_1 = require("./handler");
 const progress_1 = require("./progress");
 const maxHead = 1 << 20; // bytes; both are above what a producer accepts
 const maxBody = 64 << 20;
+const endOfHead = Uint8Array.of(13, 10, 13, 10);
 const prefix = "workpull-header-";
 const phrases = {
     200: "OK", 400: "Bad Request", 405: "Method Not Allowed", 422: "Unprocessable Content", 429: "Too Many Requests",
@@ -103,23 +104,27 @@ class Connection {
     }
     #takeHead() {
         const bytes = this.#joined();
-        const end = bytes.indexOf("\r\n\r\n");
+        const end = bytes.indexOf(endOfHead);
         if ((end < 0 ? bytes.length : end) >= maxHead)
             throw new Error("the headers are too large; wanted at most 1 MiB");
         if (end < 0)
             return undefined;
         this.#chunks = [bytes.subarray(end + 4)];
         this.#size -= end + 4;
-        return parseHead(bytes.toString("utf8", 0, end));
+        return parseHead(bytes.toString("utf8", 0, end + 2));
     }
 }
 exports.Connection = Connection;
+/** Each line of the text ends with CRLF. Splitting it would take a twentieth of a short job's time. */
 function parseHead(text) {
-    const [first, ...lines] = text.split("\r\n");
+    let end = text.indexOf("\r\n");
+    const first = text.slice(0, end);
     const fields = new Map();
-    for (const line of lines) {
-        const colon = line.indexOf(":");
-        fields.set(line.slice(0, colon).toLowerCase(), line.slice(colon + (line[colon + 1] === " " ? 2 : 1)));
+    for (let start = end + 2; (end = text.indexOf("\r\n", start)) >= 0; start = end + 2) {
+        const colon = text.indexOf(":", start);
+        if (colon < 0 || colon > end)
+            throw new Error("a header is invalid; wanted a name and a colon");
+        fields.set(text.slice(start, colon).toLowerCase(), text.slice(colon + (text[colon + 1] === " " ? 2 : 1), end));
     }
     const length = Number(fields.get("content-length") ?? 0);
     if (fields.has("transfer-encoding") || !Number.isInteger(length) || length < 0 || length > maxBody) {
@@ -128,7 +133,7 @@ function parseHead(text) {
     if (!/^\d+$/.test(fields.get("workpull-attempt") ?? "1"))
         throw new Error("Workpull-Attempt is invalid; wanted a number");
     const last = !first.endsWith(" HTTP/1.1") || fields.get("connection")?.toLowerCase() === "close";
-    return { method: first.split(" ", 1)[0], fields, length, last };
+    return { method: first.slice(0, first.indexOf(" ")), fields, length, last };
 }
 let utf8; // some runtimes that only submit jobs lack the class
 class ReceivedJob {
