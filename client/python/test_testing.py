@@ -61,7 +61,7 @@ class EncoderTest(unittest.TestCase):
         loop.append({date.min: loop})
         for value, reason in [(object(), "type object"), ([b""], "type bytes"), (float("nan"), "float"), (loop, "contains itself"),
                               ({(1, 2): 3}, "key of the type tuple"), ({date.min: 1, "0001-01-01": 2}, "two keys"),
-                              ((n for n in [1]), "generator")]:
+                              ({1: 1, "1": 2}, "two keys"), ([(n for n in [1])], "generator")]:
             outcome = returning(value)
             self.assertEqual((outcome.state, outcome.result), ("confirmed", None))
             self.assertIn(reason, outcome.reason)
@@ -74,6 +74,37 @@ class RunTest(unittest.TestCase):
                             (Unavailable(), ("unavailable", 5))]:
             outcome = raising(error)
             self.assertEqual((outcome.state, outcome.seconds, outcome.error), (*want, error))
+
+    def test_work_that_a_function_returns_is_done(self) -> None:
+        async def one() -> int:
+            return 1
+
+        async def forget(_: RunningJob) -> object:
+            return asyncio.gather(one())
+
+        async def count(_: RunningJob) -> AsyncIterator[int]:
+            yield 1
+
+        for outcome in returning(n for n in [1]), returning(map(int, "1")), testing.run(forget, EMPTY), testing.run(count, EMPTY):
+            self.assertEqual(outcome.result and outcome.result.json(), [1], outcome)
+        self.assertEqual(returning(map(int, "x")).state, "failed")
+        self.addCleanup((forgotten := one()).close)
+        self.assertRegex((outcome := returning([forgotten])).state + outcome.reason, "^dead.*wanted an await")
+
+    def test_a_hook_does_not_commit_an_attempt_that_does_not_count(self) -> None:
+        committed = []
+
+        @contextmanager
+        def commit(_: RunningJob) -> Iterator[None]:
+            yield
+            committed.append(True)
+
+        testing.cancel(job := RunningJob())
+        self.assertEqual((testing.run(lambda job: job.canceled, job, around=commit).state, committed), ("canceled", []))
+
+    def test_a_test_can_be_canceled(self) -> None:
+        with self.assertRaises(asyncio.TimeoutError):
+            asyncio.run(asyncio.wait_for(testing.run_async(lambda _: asyncio.sleep(3600), EMPTY), 0.01))
 
     def test_a_canceled_job(self) -> None:
         job = RunningJob()

@@ -27,7 +27,11 @@ func (a application) withDatabase(settings string) *pgtest.Server {
 
 func TestFrameworksRunDjangosTasksAsTheGuideSays(t *testing.T) {
 	t.Parallel()
-	for class, options := range map[string]string{"Default": "", "Retry": `TASKS["default"]["OPTIONS"]["RETRY"] = True`} {
+	for class, options := range map[string]string{
+		"Default": "",
+		"Retry":   `TASKS["default"]["OPTIONS"]["RETRY"] = True`,
+		"Hook":    `TASKS["default"]["OPTIONS"]["AROUND"] = "shop.tasks.hook"`,
+	} {
 		t.Run(class, func(t *testing.T) {
 			a := newApplication(t, 1)
 			a.withDatabase("")
@@ -84,6 +88,14 @@ func TestFrameworksKeepDjangosConnectionsUsable(t *testing.T) {
 				p.awaitJob(fmt.Sprint("forever-", n), "dead")
 			}
 			requireOrders("interrupted", "created", "1")
+
+			// Each of these queries would insert a row after ten minutes.
+			for _, kind := range []string{"long", "long-atomic", "long-async", "long-thread"} {
+				p.submitKind(kind, kind, "", map[string]string{"Workpull-Timeout": "1s", "Workpull-Max-Attempts": "1"})
+				require.Contains(t, p.awaitJob(kind, "dead").Reason, "timed out")
+			}
+			p.submitKind("active", "active", "", nil)
+			p.requireResult("active", "0", jsonType)
 
 			// The transaction is either interrupted and rolled back, or commits and counts.
 			p.submitKind("slow", "slow", "", timesOut)

@@ -68,7 +68,7 @@ func servedCases() []servedCase {
 		{name: "collections", kind: "common", result: `{"set":[1],"map":{"a":1},"floats":[0.5]}`, contentType: jsonType},
 		{name: "no JSON value", always: true, kind: "function", unkept: `JSON has no value of the type [Ff]unction"`},
 		{name: "NaN", kind: "nan", unkept: `.*(NaN|float)`},
-		{name: "generator", kind: "generator", failed: `^500: the handler returned a generator, whose code has not run`},
+		{name: "generator", kind: "generator", result: "[1]", contentType: jsonType},
 		{name: "last attempt", kind: "last", result: `{"attempt":2}`, contentType: jsonType},
 		{name: "hook", always: true, kind: "hooked", result: `["hook","hook"]`, contentType: jsonType},
 		{name: "hook of an async kind", always: true, only: "python", kind: "hooked-async", result: `["hook of an async kind","hook of an async kind"]`, contentType: jsonType},

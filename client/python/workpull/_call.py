@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
+import inspect
 import threading
 import types
-from collections.abc import Callable, Generator
+from collections.abc import AsyncIterator, Awaitable, Callable, Generator
 from contextlib import AbstractContextManager, suppress
 from typing import Any
 
 from . import _tracing
-from ._handler import CANCELED, Answer, Canceled, Failure, RunningJob, answer_to_error, answer_to_result, check_has_run, running
+from ._handler import CANCELED, Answer, Canceled, Failure, RunningJob, answer_to_error, answer_to_result, running
 
 Hook = Callable[[RunningJob], AbstractContextManager[object]]
 
@@ -22,15 +23,14 @@ class Call:
     """Call enter, then the handler, then returned or raised, all in one context. Call raised also if enter raises."""
 
     error: BaseException | None = None  # the one that has decided the answer
-    lost_children = False  # they were ended, so an exception is no news
 
-    def __init__(self, job: RunningJob, around: Hook | None) -> None:
-        self._job, self._around = job, around
+    def __init__(self, job: RunningJob, around: Hook | None, traced: bool = True) -> None:
+        self._job, self._around, self._traced = job, around, traced
         self._entered: list[AbstractContextManager[object]] = []
 
     def enter(self) -> None:
         running.set(self._job)
-        if _tracing.is_loaded():
+        if self._traced and _tracing.is_loaded():
             self._enter(_tracing.span(self._job))
         if self._around:
             self._enter(self._around(self._job))
@@ -43,13 +43,17 @@ class Call:
         self._entered.append(manager)
 
     def returned(self, value: object) -> Answer:
+        self._job._returned = True
         try:
-            check_has_run(value)
-        except Failure as failure:
-            return self.raised(failure)
-        return self._leave(answer_to_result(self._job, value))
+            if self._job._disturbed:  # the attempt does not count, so a hook must not commit it
+                raise Canceled
+            answer = answer_to_result(self._job, value)
+        except BaseException as error:
+            return self.raised(error)
+        return self._leave(answer)
 
     def raised(self, error: BaseException) -> Answer:
+        self._job._returned = True
         return self._leave(self._answer_to(error))
 
     def _leave(self, answer: Answer) -> Answer:
@@ -67,12 +71,31 @@ class Call:
         if isinstance(error, KeyboardInterrupt) and threading.current_thread() is threading.main_thread():
             raise error
         self.error = error
-        if self._job._cancellation.is_set() and (self.lost_children or isinstance(error, (Canceled, asyncio.CancelledError))):
+        if self._job._cancellation.is_set() and (self._job._lost or isinstance(error, (Canceled, asyncio.CancelledError))):
             return CANCELED
         try:
             return answer_to_error(self._job, error)
         except Exception:  # for want of memory, or from the user's logging; without an answer, the job would never end
             return _UNDESCRIBED
+
+
+def run_out(value: object) -> object:
+    """Do the work that a function has left in the generator, map or filter that it returns. An async generator becomes a coroutine."""
+    if isinstance(value, (types.GeneratorType, map, filter)) and not inspect.isawaitable(value):
+        return list(value)
+    return _items(value) if isinstance(value, types.AsyncGeneratorType) else value
+
+
+async def _items(generator: AsyncIterator[object]) -> list[object]:
+    return [item async for item in generator]
+
+
+async def await_out(work: Awaitable[object]) -> object:
+    """Await a function, and also the coroutine or task that it returns without an await."""
+    value = run_out(await work)
+    while isinstance(value, (types.CoroutineType, asyncio.Future)):
+        value = run_out(await value)
+    return value
 
 
 async def in_context(context: contextvars.Context, coroutine: Any) -> None:

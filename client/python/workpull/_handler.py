@@ -14,7 +14,6 @@ from contextlib import suppress
 from contextvars import ContextVar
 from datetime import timedelta
 from time import monotonic
-from types import AsyncGeneratorType, GeneratorType
 from typing import Any, NamedTuple, SupportsFloat
 
 from . import _json
@@ -98,7 +97,9 @@ class RunningJob:
     def __post_init__(self) -> None:
         self._cancellation = _Cancellation()
         self._stops_itself = False
-        self._on_notice: Callable[[], None] | None = None  # is called when the handler learns of the cancellation
+        self._learned = False  # the function has seen the cancellation, or was interrupted
+        self._lost = False  # one of its processes or queries was ended
+        self._returned = False  # it has returned or raised, so nothing may interrupt what follows
         self._timeout_at = math.inf  # a Unix time
         self._send_progress: Callable[[float, str], None] | None = None
 
@@ -129,9 +130,13 @@ class RunningJob:
         return self._notice(self._cancellation.is_set())
 
     def _notice(self, canceled: bool) -> bool:
-        if canceled and self._on_notice:
-            self._on_notice()
+        self._learned |= canceled
         return canceled
+
+    @property
+    def _disturbed(self) -> bool:
+        """Whether the function may have stopped early, so that its answer does not count."""
+        return self._learned or self._lost
 
     def sleep(self, seconds: float) -> None:
         """Sleep in a plain handler. Unlike time.sleep in a thread, it raises Canceled at once."""
@@ -196,14 +201,11 @@ CANCELED = Answer(500, b"the job is canceled")
 _NO_RESULT = Answer(200, content_type="")
 
 
-def check_has_run(value: object) -> None:
-    """Refuse what a function with `yield` returns. None of its code has run, so its job must not count as done."""
-    if isinstance(value, AsyncGeneratorType) or isinstance(value, GeneratorType) and value.gi_code.co_name != "<genexpr>":
-        raise Failure("the handler returned a generator, whose code has not run; wanted a function without `yield`")
-
-
 def answer_to_result(job: RunningJob, value: object) -> Answer:
-    """Return the answer for a handler that has returned. A value that cannot be encoded costs only the result."""
+    """Return the answer for a handler that has returned. A value that cannot be encoded costs only the result.
+
+    It raises Dead if the value has work that was never started. A retry would repeat the rest, and a success would hide the loss.
+    """
     try:
         if value is None:
             return _NO_RESULT
@@ -215,13 +217,20 @@ def answer_to_result(job: RunningJob, value: object) -> Answer:
             if not isinstance(value.body, bytes) or not value.content_type.isprintable():
                 raise TypeError("a Result needs bytes, and a content type of one line")
             return Answer(200, value.body, value.content_type)
-        return Answer(200, _json.encode(value, "backslashreplace"), "application/json")
+        return Answer(200, _json.encode_result(value), "application/json")
+    except _json.NotAwaited:
+        raise Dead("the handler has returned a coroutine inside another value, and that work has not run; wanted an await") from None
     except Exception as error:
-        reason = "".join(each if each.isprintable() else " " for each in _text(error)).strip() or type(error).__name__
-        with suppress(Exception):  # from the user's logging
-            if _result_errors.due():
-                _log.error("job %r is done, but its result cannot be encoded: %s", job.id, reason)
-        return _NO_RESULT._replace(result_error=reason)
+        return _NO_RESULT._replace(result_error=report_lost_result(job, error))
+
+
+def report_lost_result(job: RunningJob, error: Exception) -> str:
+    """Log that a result cannot be encoded, and return the reason in one line."""
+    reason = "".join(each if each.isprintable() else " " for each in _text(error)).strip() or type(error).__name__
+    with suppress(Exception):  # from the user's logging
+        if _result_errors.due():
+            _log.error("job %r is done, but its result cannot be encoded: %s", job.id, reason)
+    return reason
 
 
 def answer_to_error(job: RunningJob, error: BaseException) -> Answer:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import inspect
-import logging
 import signal
 import sys
 import threading
@@ -17,20 +16,22 @@ from queue import SimpleQueue
 from types import FrameType
 from typing import Any, TypeVar, cast
 
-from . import _databases, _spawning, _stacks
-from ._call import Call, Hook, in_context
+from . import _databases, _log_thread, _spawning, _stacks
+from ._call import Call, Hook, await_out, in_context, run_out
+from ._children import Children, owner
 from ._handler import CANCELED, Answer, Canceled, Handler, RunningJob
 from ._interruption import may_interrupt
 from ._kinds import async_kinds, is_async
-
-_log = logging.getLogger("workpull")
 
 _T = TypeVar("_T")
 _INTERRUPT_AGAIN = 0.02  # seconds
 _TRIES_UNTIL_BLOCKED = 25  # after these, the main thread is taken to wait for something that it does not have yet
 _OWN_CLEANUP, _OWN_STOP = 1, 10  # seconds in which a canceled function can end its processes; the second if it reads job.canceled
+_LAST_CLEANUP = 20  # seconds after which even the processes that a function has started to clean up are ended
+_POOL_STOP = 1  # seconds; a pool of multiprocessing hangs if its idle processes are killed while it stops
 _LOOK_AGAIN = 0.1  # seconds between two looks for processes
 _CLOCK_SLACK = 0.1  # seconds
+_MAX_LISTED = 20  # processes in a line of the log
 _NOTHING = object()
 _offloaded: contextvars.ContextVar[set[Future[Any]]] = contextvars.ContextVar("workpull_offloaded")
 
@@ -104,15 +105,15 @@ class Run:
     _awaited: Awaitable[object] | None = None  # while an async handler runs
     _task: asyncio.Task[None] | None = None
     _interrupted, _tries = False, 0
+    _told_of_processes = False
     _thrown_at: FrameType | None = None  # where the thread was when it was sent Canceled
-    _answer: asyncio.Future[tuple[Answer, bool]] | None = None  # of a canceled job, which waits for its processes
+    _answer: asyncio.Future[Answer] | None = None  # of a canceled job, which waits for its processes
 
     def __init__(self, job: RunningJob, around: Hook | None, context: contextvars.Context, loop: asyncio.AbstractEventLoop,
                  ended: Callable[[Answer, bool], None]) -> None:
         self.job, self.context, self._loop, self._ended = job, context, loop, ended
-        self._call, self._children = Call(job, around), _spawning.Children()
+        self._call, self._children = Call(job, around), Children(job)
         self._lock = threading.Lock()  # keeps the thread in this job while it is interrupted
-        job._on_notice = self._children.begin_cleaning
 
     @property
     def canceled(self) -> bool:
@@ -121,62 +122,85 @@ class Run:
     def finish(self, answer: Answer) -> None:
         """Take the answer of a handler that has stopped."""
         self._call.error = self._thrown_at = None  # their frames refer to this run
-        uninterrupted = not self._children.cleaning and not self._call.lost_children
         if self._answer:
-            self._answer.set_result((answer, uninterrupted))
+            self._answer.set_result(answer)
         else:
-            self._children.ended = True
-            self._ended(answer, uninterrupted)
+            self._end(answer)
+
+    def _end(self, answer: Answer) -> None:
+        self._children.release()
+        self._ended(answer, not self.job._disturbed)
 
     def cancel(self) -> None:
         if self.canceled:
             return
         self._answer = self._loop.create_future()
-        if time.time() >= self.job._timeout_at - _CLOCK_SLACK:
-            with suppress(Exception):  # from the user's logging
-                self._log_timeout()
-        if family := self._children.families.get(False):
+        frames = _stacks.of_awaitable(self._awaited) or _stacks.below(self._frame(), Run.call.__code__)
+        if frames and time.time() >= self.job._timeout_at - _CLOCK_SLACK:  # it is logged now, because the function may never stop
+            error = TimeoutError("the job has timed out here").with_traceback(_stacks.as_traceback(frames))
+            _log_thread.error(self.context, "job %r timed out in attempt %d", self.job.id, self.job.attempt, exc_info=error)
+        if self._children.pools:
+            frames += _stacks.of_process()
+        for pool in self._children.pools:
+            pool.look_for_creator(frames)
+        for family in self._children.families(with_cleanup=False):
             family.find()  # before the function ends a child, and so hides its descendants
         self.job._cancellation.set()
-        if self._task and self._awaited:
+        if self._task and self._awaited and not self.job._returned:
             self._note_interruption()
             self._task.cancel()
         self._keep_interrupting()
-        self._ending = self._loop.create_task(self._end_processes(self._answer))
+        self._ending = self._loop.create_task(self._end_children(self._answer))
 
-    def _log_timeout(self) -> None:
-        """Log where the handler is. That happens in its context, because it may never stop."""
-        if frames := _stacks.of_awaitable(self._awaited) or _stacks.below(self._frame(), Run.call.__code__):
-            error = TimeoutError("the job has timed out here").with_traceback(_stacks.as_traceback(frames))
-            self.context.copy().run(_log.error, "job %r timed out in attempt %d", self.job.id, self.job.attempt, exc_info=error)
-
-    async def _end_processes(self, answer: asyncio.Future[tuple[Answer, bool]]) -> None:
-        """End the job's processes, first those that keep the function from stopping. The answer waits for all of them."""
-        families = self._children.families
-        await asyncio.wait([answer], timeout=_OWN_STOP if self.job._stops_itself else _OWN_CLEANUP)
+    async def _end_children(self, answer: asyncio.Future[Answer]) -> None:
+        """End the job's queries and processes, first those that keep the function from stopping. The answer waits for all of them."""
+        began, grace = time.monotonic(), _OWN_STOP if self.job._stops_itself else _OWN_CLEANUP
         while not answer.done():
-            if False in families and families[False].find():
-                self._call.lost_children = True
-                self._interrupt(spare_taking=False)  # it must not go on with what a killed child has left
-                families[False].end()
-            if self._call.lost_children and self._interrupted and self._thrown_at:
+            waited = time.monotonic() - began
+            while self._children.queries and (self._interrupted or waited >= grace):
+                with suppress(KeyError, RuntimeError):  # the query has just ended, or the system allows no more threads
+                    cancel = self._children.queries.pop()
+                    self._note_loss()
+                    threading.Thread(target=cancel, daemon=True).start()
+            if waited >= grace and any(family.find() for family in self._children.families(waited >= _LAST_CLEANUP)):
+                self._note_loss()
+                await self._end_processes(waited >= _LAST_CLEANUP)
+            if (self.job._lost or self._children.pools) and self._interrupted and self._thrown_at:
                 _stacks.wake(self._thrown_at, self._frame())  # a pool of multiprocessing would wait for its results forever
                 self._thrown_at = None
             await asyncio.wait([answer], timeout=_LOOK_AGAIN)
-        while any([family.end() for family in list(families.values())]):
+        counts = answer.result().status == 200 and not self.job._disturbed  # its processes stay, as after any success
+        while not counts and await self._end_processes(with_cleanup=True):
             await asyncio.sleep(_LOOK_AGAIN)
-        self._children.ended = True
-        self._ended(*answer.result())
+        self._end(answer.result())
+
+    def _note_loss(self) -> None:
+        if not self.job._returned:
+            self.job._lost = True
+            self._interrupt(spare_taking=False)  # it must not go on with what a killed child has left
+
+    async def _end_processes(self, with_cleanup: bool) -> bool:
+        """Signal the processes, and return whether one was still running."""
+        for pool in self._children.pools:
+            with suppress(RuntimeError):  # the system allows no more threads
+                if thread := pool.terminate():
+                    await asyncio.to_thread(thread.join, _POOL_STOP)
+        found = [name for family in self._children.families(with_cleanup) for name in family.end()]
+        if found and not self._told_of_processes:
+            self._told_of_processes = True
+            _log_thread.warning(self.context, "job %r is canceled or has timed out, so its processes are ended: %s; start a process that "
+                                "other jobs need with workpull.outside_job", self.job.id, ", ".join(found[:_MAX_LISTED]))
+        return bool(found)
 
     def call(self, handler: Handler) -> Answer | Awaitable[object]:
         value = _NOTHING
         try:
-            _spawning.owner.set(self._children)
+            owner.set(self._children)
             self._call.enter()
             try:
                 self._greenlet, self.thread = _stacks.current_greenlet(), threading.get_ident()
                 self.raise_if_due(None)
-                value = handler(self.job)
+                value = run_out(handler(self.job))
             finally:
                 with self._lock:
                     self.thread = None
@@ -184,7 +208,7 @@ class Run:
         except BaseException as error:
             if value is _NOTHING or not isinstance(error, Canceled):
                 return self._call.raised(error)
-            self.thread, self._interrupted, self._children.cleaning = None, False, False  # the handler had already returned
+            self.thread, self._interrupted, self.job._learned = None, False, False  # the handler had already returned
             awaitable = inspect.isawaitable(value)
         return cast("Awaitable[object]", value) if awaitable else self._call.returned(value)
 
@@ -195,10 +219,10 @@ class Run:
             raise Canceled
 
     def _interruptible(self) -> bool:
-        return self.thread is not None and not self._interrupted and not self.job._stops_itself
+        return self.thread is not None and not (self._interrupted or self.job._stops_itself or self.job._returned)
 
     def _note_interruption(self) -> None:
-        self._interrupted = self._children.cleaning = True
+        self._interrupted = self.job._learned = True
 
     def _frame(self) -> FrameType | None:
         if (thread := self.thread) is None:
@@ -247,7 +271,7 @@ class Run:
     async def _await(self, work: Handler | Awaitable[object]) -> None:
         offloaded: set[Future[Any]] = set()
         _offloaded.set(offloaded)
-        _spawning.owner.set(self._children)
+        owner.set(self._children)
         if _databases.uses_django():
             async with _databases.thread_for_queries():
                 answer = await self._answer_of(work)
@@ -263,7 +287,7 @@ class Run:
             if not inspect.isawaitable(work):
                 self._call.enter()
                 work = work(self.job)
-            self._awaited = work
+            self._awaited = work = await_out(work)
             if self.canceled and self._task:
                 self._note_interruption()
                 self._task.cancel()

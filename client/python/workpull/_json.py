@@ -4,37 +4,106 @@ from __future__ import annotations
 
 import dataclasses
 import json
-from collections.abc import Mapping, Set
+import re
+from collections import Counter
+from collections.abc import Callable, Mapping, Set
 from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from pathlib import PurePath
+from types import CoroutineType
 from typing import Any
 from uuid import UUID
 
+_KEY_OF_ANOTHER_TYPE = re.compile(r'"(?:-?\d[\d.e+-]*|true|false|null)":')
+_MASK = '"**********"'  # what pydantic writes for a secret
 
-def encode(value: object, errors: str = "strict") -> bytes:
-    """Return the value as JSON in UTF-8, or raise TypeError or ValueError. errors is the rule for lone surrogates."""
-    try:
+
+class NotAwaited(TypeError):
+    """The value has a coroutine that has not started."""
+
+
+def encode(value: object) -> bytes:
+    """Return a body as JSON in UTF-8, or raise TypeError or ValueError. A model is written so that its class can read it."""
+    return _BODIES.text(value).encode()
+
+
+def encode_result(value: object) -> bytes:
+    """Like encode. A model is written as for an API, with its computed fields and with its secrets masked."""
+    return _RESULTS.text(value).encode(errors="backslashreplace")
+
+
+class _Encoder:
+    def __init__(self, dump_model: Callable[[Any], object]) -> None:
+        self._dump_model = dump_model
+        self._encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=self._plain).encode
+
+    def text(self, value: object) -> str:
         try:
-            text = _encode(value)
-        except TypeError:  # the module json has no hook for keys
-            text = _encode(_with_plain_keys(value))
-    except RecursionError:
-        raise ValueError("the value is nested too deeply, or contains itself") from None
-    return text.encode(errors=errors)
+            try:
+                text = self._encode(value)
+            except TypeError:  # the module json has no hook for keys
+                text = self._encode(self._with_plain_keys(value))
+            if _KEY_OF_ANOTHER_TYPE.search(text):
+                _check_keys(text)
+        except RecursionError:
+            raise ValueError("the value is nested too deeply, or contains itself") from None
+        return text
+
+    def _plain(self, value: Any) -> object:
+        return self._dump_model(value) if hasattr(value, "model_dump") and not isinstance(value, type) else _plain(value)
+
+    def _with_plain_keys(self, value: Any) -> object:
+        if value is None or isinstance(value, (str, int, float)):
+            return value
+        if isinstance(value, (list, tuple)):
+            return [self._with_plain_keys(each) for each in value]
+        if not isinstance(value, dict):
+            return self._with_plain_keys(self._plain(value))
+        pairs = []
+        for key, each in value.items():
+            if isinstance(plain := self._with_plain_keys(key), (dict, list)):
+                raise TypeError(f"JSON has no key of the type {type(key).__name__}")
+            pairs.append((plain if isinstance(plain, str) else self._encode(plain), self._with_plain_keys(each)))
+        return _as_dict(pairs)
+
+
+def _as_dict(pairs: list[tuple[str, object]]) -> dict[str, object]:
+    if len(members := dict(pairs)) < len(pairs):
+        (name, _), = Counter(name for name, _ in pairs).most_common(1)
+        raise ValueError(f"two keys of a dict are both {name!r:.100} in JSON")
+    return members
+
+
+_check_keys = json.JSONDecoder(object_pairs_hook=_as_dict, parse_int=len, parse_float=len).decode
+
+
+def _dump_for_handler(model: Any) -> object:
+    dumped = model.model_dump(mode="json", round_trip=True)
+    if _MASK in json.dumps(dumped) and _has_secret(model.model_dump(round_trip=True)):
+        raise ValueError(f"a secret in {type(model).__name__} would arrive as {_MASK}; wanted a serializer that reveals it, or no secret")
+    return dumped
+
+
+def _has_secret(value: object) -> bool:
+    if isinstance(value, (dict, list, tuple, Set)):
+        return any(map(_has_secret, value.values() if isinstance(value, dict) else value))
+    return hasattr(value, "get_secret_value")
+
+
+_BODIES, _RESULTS = _Encoder(_dump_for_handler), _Encoder(lambda model: model.model_dump(mode="json"))
 
 
 def _plain(value: Any) -> object:
     """Convert a value that the module json does not know."""
     if not isinstance(value, type):
-        if hasattr(value, "model_dump"):  # pydantic
-            return value.model_dump(mode="json")
         if dataclasses.is_dataclass(value):
             return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
         names = {each.__name__ for each in type(value).__mro__ if each.__module__.partition(".")[0] == "pandas"}
         if names & {"NaTType", "NAType"}:
             return None
+        if names & {"Interval", "Period"}:
+            return str(value)
         if names & {"Series", "DataFrame"}:
             return _of_pandas(value)
         if hasattr(value, "tolist"):  # NumPy, PyTorch
@@ -51,10 +120,9 @@ def _plain(value: Any) -> object:
         return dict(value)
     if isinstance(value, Set):
         return list(value)
+    if isinstance(value, CoroutineType) and value.cr_frame and not value.cr_await and not value.cr_running:
+        raise NotAwaited("JSON has no value of the type coroutine; an await may be missing")
     raise TypeError(f"JSON has no value of the type {type(value).__name__}")
-
-
-_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_plain).encode
 
 
 def _duration(nanoseconds: int) -> str:
@@ -85,32 +153,18 @@ def _of_array(array: Any) -> object:
 
 
 def _of_pandas(table: Any) -> object:
-    """Convert a Series or a DataFrame. Its labels are kept, unless they only number the rows from 0."""
+    """Convert a Series or a DataFrame. Its labels are kept, unless they only number the rows."""
     index = table.index
-    numbered = index.names == [None] and index.dtype.kind in "iu" and index.tolist() == list(range(len(index)))
+    is_column = table.ndim == 1 and table.name not in (None, "count", "proportion")  # filtered or sorted, it has the old rows' numbers
+    numbered = index.names == [None] and index.dtype.kind in "iu" and (is_column or index.tolist() == list(range(len(index))))
     if table.ndim == 1 and numbered:
         return table.tolist()
     if table.ndim == 1 and index.nlevels == 1 and index.is_unique:
         return dict(zip(index, table.tolist()))
+    if table.ndim == 1 and table.name in (None, *index.names):
+        table = table.rename("value")
     if not numbered:
         table = table.reset_index()
     if not table.columns.is_unique:
         raise ValueError("a DataFrame has two columns of one name")
     return table.to_dict(orient="records")
-
-
-def _with_plain_keys(value: Any) -> object:
-    if value is None or isinstance(value, (str, int, float)):
-        return value
-    if isinstance(value, (list, tuple)):
-        return [_with_plain_keys(each) for each in value]
-    if not isinstance(value, dict):
-        return _with_plain_keys(_plain(value))
-    converted: dict[str, object] = {}
-    for key, each in value.items():
-        if isinstance(plain := _with_plain_keys(key), (dict, list)):
-            raise TypeError(f"JSON has no key of the type {type(key).__name__}")
-        if (name := plain if isinstance(plain, str) else _encode(plain)) in converted:
-            raise ValueError(f"two keys of a dict are both {name!r:.100} in JSON")
-        converted[name] = _with_plain_keys(each)
-    return converted

@@ -51,9 +51,10 @@ class Family:
             found.extend(child for child in children.get(pid, ()) if child not in members)
         return sorted(found, key=lambda pid: (len(table[pid].start), table[pid].start, pid))
 
-    def end(self) -> bool:
-        """Send SIGTERM, and SIGKILL in a later call. Return whether a member was still running."""
+    def end(self) -> list[str]:
+        """Send SIGTERM, and SIGKILL in a later call. Return the ids and names of the members that were still running."""
         found = self.find()
+        names = [f"{pid} {os.fsdecode(_file(pid, 'comm'))}".strip() for pid in found]
         if found and not self._kill_at:
             self._kill_at = time.monotonic() + _KILL_AFTER
         for pid in found:
@@ -63,7 +64,7 @@ class Family:
                 elif pid not in self._terminated:
                     self._terminated.add(pid)
                     os.kill(pid, signal.SIGTERM)
-        return bool(found)
+        return names
 
 
 def _file(pid: int, name: str) -> bytes:

@@ -116,10 +116,11 @@ class _Server:
         of_loop, of_process = self._earlier
         if not self._has_signal or not self._stopping.is_set():
             return
-        if of_loop and not self._loop.is_closed():
-            of_loop._run()
-        elif callable(of_process):
-            of_process(signal.SIGTERM, sys._getframe())
+        with suppress(KeyboardInterrupt, SystemExit):  # the code after serve must still run
+            if of_loop and not self._loop.is_closed():
+                of_loop._run()
+            elif callable(of_process):
+                of_process(signal.SIGTERM, sys._getframe())
 
     async def _drain(self) -> None:
         """Wait for the jobs. In a pod they are already canceled, because the agent exits before the SIGTERM."""

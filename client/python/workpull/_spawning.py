@@ -3,44 +3,39 @@
 from __future__ import annotations
 
 import functools
+import inspect
+import multiprocessing.pool
 import os
 import subprocess
+import sys
 import threading
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
-from contextvars import ContextVar
 from multiprocessing.process import BaseProcess
-from typing import Any, ParamSpec, TypeVar
+from typing import Any, ParamSpec, TypeVar, cast
 
+from . import _stacks
+from ._children import Children, Pool, current, owner
 from ._processes import HAS_PROC, MARK, Family
 
 _P = ParamSpec("_P")
 _T = TypeVar("_T")
 _ENV_POSITION = 10  # among the arguments of Popen
-
-
-class Children:
-    """The processes of one job. Those that it starts to clean up after its cancellation are a family of their own."""
-
-    cleaning = False  # the job has learned of its cancellation
-    ended = False
-
-    def __init__(self) -> None:
-        self.families: dict[bool, Family] = {}  # by the value of cleaning
-
-    def begin_cleaning(self) -> None:
-        self.cleaning = True
-
-    def family(self) -> Family:
-        return self.families.get(self.cleaning) or self.families.setdefault(self.cleaning, Family())
-
-
-owner: ContextVar[Children | None] = ContextVar("workpull_children")
+_SHARING_MODULES = ("anyio.to_process", "joblib.externals.loky", "loky")  # they keep processes for all, and end those of an interrupted call
 
 
 def outside_job(function: Callable[_P, _T], /, *args: _P.args, **kwargs: _P.kwargs) -> _T:
-    """Call a plain function whose processes stay when the current job is canceled, such as a browser that all jobs share."""
-    return _call_for(None, function, *args, **kwargs)
+    """Call a plain or async function whose processes stay when the current job is canceled, such as a browser that all jobs share."""
+    value = _call_for(None, function, *args, **kwargs)
+    return cast(_T, _await_outside(value)) if inspect.iscoroutine(value) else value
+
+
+async def _await_outside(work: Awaitable[_T]) -> _T:
+    before = owner.set(None)
+    try:
+        return await work
+    finally:
+        owner.reset(before)
 
 
 def _call_for(children: Children | None, function: Callable[..., _T], /, *args: Any, **kwargs: Any) -> _T:
@@ -51,10 +46,12 @@ def _call_for(children: Children | None, function: Callable[..., _T], /, *args: 
         owner.reset(before)
 
 
-def _current() -> Children | None:
-    """A thread does not inherit context variables, so it belongs to the job that has started it."""
-    children: Children | None = owner.get(getattr(threading.current_thread(), "_workpull_children", None))
-    return None if children is None or children.ended else children
+def _family() -> Family | None:
+    """Return the family of a process that the caller starts."""
+    if not (children := current()):
+        return None
+    callers = (str(frame.f_globals.get("__name__")) for frame in _stacks.below(sys._getframe(), None))
+    return None if any(name.startswith(_SHARING_MODULES) for name in callers) else children.family()
 
 
 @functools.cache
@@ -64,29 +61,36 @@ def install() -> None:
     for name in "fork", "forkpty", "posix_spawn", "posix_spawnp":
         _wrap(os, name, _start_process)
     _wrap(BaseProcess, "start", _start_process)
-    _wrap(threading.Thread, "start", _note_owner)
+    _wrap(threading.Thread, "start", _start_thread)
     _wrap(ThreadPoolExecutor, "submit", _submit_to_thread)
-    _wrap(ProcessPoolExecutor, "__init__", _note_owner)
+    _wrap(multiprocessing.pool.Pool, "__init__", _create_pool)
+    _wrap(ProcessPoolExecutor, "__init__", _create_pool)
     _wrap(ProcessPoolExecutor, "submit", _submit_to_process)
 
 
 def _wrap(holder: object, name: str, wrapper: Callable[..., Any]) -> None:
     if original := getattr(holder, name, None):
-        setattr(holder, name, functools.wraps(original)(lambda *args, **kwargs: wrapper(original, *args, **kwargs)))
+        wrapped = functools.wraps(original)(lambda *args, **kwargs: wrapper(original, *args, **kwargs))
+        if holder is os:  # pickle looks for it there, and posix has the original
+            wrapped.__module__ = "os"
+        setattr(holder, name, wrapped)
 
 
 def _popen(original: Any, process: Any, /, *args: Any, **kwargs: Any) -> None:
-    if not (children := _current()):
+    if not (family := _family()):
         original(process, *args, **kwargs)
         return
-    family = children.family()
     if HAS_PROC and len(args) <= _ENV_POSITION:
-        kwargs["env"] = {**(_environment() if kwargs.get("env") is None else kwargs["env"]), MARK: family.mark}
+        kwargs["env"] = _marked(kwargs.get("env"), family)
     try:
         original(process, *args, **kwargs)
     finally:
         if getattr(process, "pid", None):
             family.add(process.pid)
+
+
+def _marked(variables: Any, family: Family) -> dict[Any, Any]:
+    return {**(_environment() if variables is None else variables), MARK: family.mark}
 
 
 def _environment() -> dict[str, str]:
@@ -108,7 +112,7 @@ def _environment() -> dict[str, str]:
 
 
 def _system(original: Any, /, command: Any) -> Any:
-    if not _current():
+    if not current():
         return original(command)
     code = subprocess.Popen(os.fspath(command), shell=True, close_fds=False, restore_signals=False).wait()
     return code << 8 if code >= 0 else -code
@@ -116,25 +120,54 @@ def _system(original: Any, /, command: Any) -> Any:
 
 def _start_process(original: Any, /, *args: Any, **kwargs: Any) -> Any:
     """_interruption.py knows this name, so that Canceled cannot come between the start and the note."""
+    if not (family := _family()):
+        return original(*args, **kwargs)
+    if len(args) == 3:  # posix_spawn
+        args = (*args[:2], _marked(args[2], family))
+    elif args:
+        args[0]._workpull_mark = _Mark(family.mark)
     started = original(*args, **kwargs)
-    pid = args[0].pid if started is None else started[0] if isinstance(started, tuple) else started
-    if pid and (children := _current()):
-        children.family().add(pid)
+    if pid := args[0].pid if started is None else started[0] if isinstance(started, tuple) else started:
+        family.add(pid)
+    else:
+        _set_mark(family.mark)
     return started
 
 
-def _note_owner(original: Any, created: Any, /, *args: Any, **kwargs: Any) -> Any:
-    created._workpull_children = _current()
-    return original(created, *args, **kwargs)
+def _set_mark(mark: str) -> None:
+    os.environ[MARK] = mark
+
+
+class _Mark:
+    """Marks the process of multiprocessing that unpickles it."""
+
+    def __init__(self, mark: str) -> None:
+        self._mark = mark
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _set_mark, (self._mark,)
+
+
+def _start_thread(original: Any, thread: Any, /, *args: Any, **kwargs: Any) -> Any:
+    thread._workpull_children = current()
+    return original(thread, *args, **kwargs)
+
+
+def _create_pool(original: Any, pool: Any, /, *args: Any, **kwargs: Any) -> Any:
+    pool._workpull_children = None
+    if (children := current()) and children.job:
+        children.pools.append(noted := Pool(pool, children.job))
+        pool._workpull_children = noted.children
+    return _call_for(pool._workpull_children, original, pool, *args, **kwargs)
 
 
 def _submit_to_thread(original: Any, executor: Any, function: Any, /, *args: Any, **kwargs: Any) -> Any:
     """Jobs may share these threads, so each call belongs to the job that submits it."""
     if type(executor).__name__ == "InterpreterPoolExecutor":  # it pickles the call
         return original(executor, function, *args, **kwargs)
-    return original(executor, functools.partial(_call_for, _current(), function), *args, **kwargs)
+    return original(executor, functools.partial(_call_for, current(), function), *args, **kwargs)
 
 
 def _submit_to_process(original: Any, executor: Any, /, *args: Any, **kwargs: Any) -> Any:
-    """This pool starts its processes at the first calls. They belong to the job that has created the pool, if any has."""
+    """This pool starts its processes at the first calls. They belong to the pool, and not to the job that calls."""
     return _call_for(getattr(executor, "_workpull_children", None), original, executor, *args, **kwargs)

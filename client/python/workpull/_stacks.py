@@ -16,8 +16,8 @@ def current_greenlet() -> Any:
     return sys.modules["gevent"].getcurrent() if monkey and monkey.is_module_patched("threading") else None
 
 
-def below(frame: FrameType | None, caller: CodeType) -> list[FrameType]:
-    """Return the frames from the one that caller has called to this one."""
+def below(frame: FrameType | None, caller: CodeType | None) -> list[FrameType]:
+    """Return the frames from the one that caller has called, or from the first, to this one."""
     frames = []
     while frame and frame.f_code is not caller:
         frames.append(frame)
@@ -35,6 +35,12 @@ def of_awaitable(awaited: Any) -> list[FrameType]:
             frames.append(frame)
         awaited = getattr(awaited, "cr_await", None) or getattr(awaited, "gi_yieldfrom", None)
     return frames
+
+
+def of_process() -> list[FrameType]:
+    """Return the frames of all threads, and of the running loop's tasks."""
+    stacks = [*(below(top, None) for top in sys._current_frames().values()), *map(of_awaitable, asyncio.all_tasks())]
+    return [frame for stack in stacks for frame in stack]
 
 
 def as_traceback(frames: list[FrameType]) -> TracebackType | None:

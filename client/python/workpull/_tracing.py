@@ -32,7 +32,7 @@ def current_trace() -> dict[str, str]:
 @contextmanager
 def span(job: RunningJob) -> Iterator[None]:
     """The hook that runs a job in a span of its own."""
-    from ._handler import Snooze
+    from ._handler import Dead, Failure, Snooze
 
     trace = sys.modules["opentelemetry.trace"]
     attributes = {"messaging.system": "workpull", "messaging.operation.type": "process", "messaging.message.id": job.id,
@@ -44,6 +44,7 @@ def span(job: RunningJob) -> Iterator[None]:
             yield
         except BaseException as error:
             if not isinstance(error, Snooze):
-                current.record_exception(error)
-                current.set_status(trace.Status(trace.StatusCode.ERROR, type(error).__name__))
+                cause = isinstance(error, (Dead, Failure)) and error.__cause__ or error
+                current.record_exception(cause)
+                current.set_status(trace.Status(trace.StatusCode.ERROR, type(cause).__name__))
             raise

@@ -12,7 +12,7 @@ from datetime import timedelta
 from typing import Literal
 
 from ._async_client import AsyncClient
-from ._call import Call, Hook, in_context
+from ._call import Call, Hook, await_out, in_context, run_out
 from ._client import Client
 from ._handler import CANCELED, Answer, RunningJob
 from ._kinds import as_handler
@@ -22,6 +22,7 @@ from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, Wor
 __all__ = ["FakeAsyncClient", "FakeClient", "Outcome", "cancel", "run", "run_async"]
 
 _State = Literal["confirmed", "failed", "dead", "snoozed", "unavailable", "canceled"]
+_PRIORITIES = ("high", "normal", "low")
 _STATES: dict[int, _State] = {200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable"}
 
 
@@ -67,14 +68,13 @@ def cancel(job: RunningJob) -> None:
 class _Attempt:
     def __init__(self, handler: Callable[..., object], job: Job | RunningJob, around: Hook | None) -> None:
         self._handler, self._job = as_handler(handler), job if isinstance(job, RunningJob) else _received(Submission(job))
-        self._call, self._noticed = Call(self._job, around), False
-        self._job._on_notice = lambda: setattr(self, "_noticed", True)
+        self._call, self._job._learned = Call(self._job, around), False
 
     def begin(self) -> bool:
         """Call the handler, and return whether the attempt has ended. Otherwise finish must follow."""
         try:
             self._call.enter()
-            value = self._handler(self._job)
+            value = run_out(self._handler(self._job))
         except BaseException as error:
             return self._end(self._call.raised(error))
         if inspect.isawaitable(value):
@@ -84,14 +84,16 @@ class _Attempt:
 
     async def finish(self) -> None:
         try:
-            value = await self._awaited
+            value = await await_out(self._awaited)
         except BaseException as error:
             self._end(self._call.raised(error))
+            if isinstance(error, asyncio.CancelledError) and not self._job._cancellation.is_set():  # the test itself is canceled
+                raise
         else:
             self._end(self._call.returned(value))
 
     def _end(self, answer: Answer) -> bool:
-        if self._noticed or answer is CANCELED:
+        if self._job._disturbed or answer is CANCELED:
             self.outcome = Outcome(state="canceled", error=self._call.error)
         elif answer.status != 200:
             self.outcome = Outcome(state=_STATES[answer.status], reason=answer.body.decode(), error=self._call.error,
@@ -169,6 +171,8 @@ class FakeClient(Client):
         pass
 
     def _add(self, job: Job, new: Submission) -> Receipt:
+        if new.options.get("priority", "normal").lower() not in _PRIORITIES:
+            raise _refusal(400, f"the priority is {job.priority!r}", "high, normal or low")
         if not (first := self._by_id.get(new.id)):
             self._by_id[new.id] = _received(new)
             self.submitted.append(job)
@@ -182,11 +186,15 @@ class FakeClient(Client):
         return new.receipt({**info, "known": True, "sameBody": same})
 
     def _attempt(self, job: RunningJob) -> Outcome:
+        self._outcomes[job.id] = outcome = run(self._begin(job), job, around=self._around)
+        return outcome
+
+    def _begin(self, job: RunningJob) -> Callable[..., object]:
+        """Note that a job runs, and return the handler."""
         if not self._handler:
             raise TypeError("this FakeClient has no handler; wanted FakeClient(handler)")
         self._outcomes[job.id], job.last_attempt = None, True
-        self._outcomes[job.id] = outcome = run(self._handler, job, around=self._around)
-        return outcome
+        return self._handler
 
 
 def _refusal(status: int, error: str, wanted: str, job: JobInfo | None = None) -> RefusedError:
@@ -209,7 +217,11 @@ class FakeAsyncClient(AsyncClient):
         return self._client.get(id)
 
     async def result(self, id: str, timeout: float | timedelta | None = None) -> Result:
-        return await asyncio.to_thread(self._client.result, id)
+        client = self._client
+        if client.get(id)["state"] == "waiting" and client._handler:
+            job = client._by_id[id]
+            client._outcomes[id] = await run_async(client._begin(job), job, around=client._around)
+        return client.result(id)
 
     async def cancel(self, id: str) -> str:
         return self._client.cancel(id)

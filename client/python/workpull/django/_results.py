@@ -20,9 +20,9 @@ from .._submission import new_job_id
 from .._types import JobInfo, RefusedError
 from . import _declared
 
-_ID = re.compile(r"([0-9a-f]{8})-([0-9a-f]{4})-[0-9a-f-]{22}-([0-9a-f]{16})")
+_ID = re.compile(r"([0-9a-f]{8})-([0-9a-f]{4})-[0-9a-f-]{22}-([0-9a-f]{16})([0-9a-f]{8})")
 _REASON = re.compile(r"\d{3}: (\w+(?:\.[\w<>]+)+):[^\n]*\n(.*)", re.DOTALL)  # as reason_of writes it, after the agent's status
-_MAX_ARGUMENTS = 16 << 10  # bytes; larger ones are left out of a result, so that they leave room for the return value
+_MAX_WITH_ARGUMENTS = 32 << 10  # bytes; a larger result lacks the arguments, so that they never displace the return value
 _STATUSES = {"running": TaskResultStatus.RUNNING, "confirmed": TaskResultStatus.SUCCESSFUL, "dead": TaskResultStatus.FAILED,
              "dropped": TaskResultStatus.FAILED}
 
@@ -47,15 +47,17 @@ class Result(TaskResult):
 
 
 def new_id(task: Any) -> str:
-    """An id begins with its time, and ends with a hash of the task's path, because a producer does not show a job's kind."""
-    return f"{new_job_id()}-{_hash(task.module_path)}"
+    """An id begins with its time, and ends with hashes of the task's path and queue, because a producer does not show a job's kind."""
+    return f"{new_job_id()}-{_hash(task.module_path)}{_hash(task.queue_name)[:8]}"
 
 
-def task_of(id: object) -> Any:
+def task_of(id: object, backend: Any) -> Any:
     if not isinstance(id, str) or not (match := _ID.fullmatch(id)):
         return None
     _declared.discover()
-    return next((task for path, task in list(_declared.known.items()) if _hash(path) == match[3]), None)
+    path = next((each for each in list(_declared.known) if _hash(each) == match[3]), None)
+    queue = next((each for each in backend.queues if _hash(each)[:8] == match[4]), None)
+    return _declared.find(path).using(backend=backend.alias, queue_name=queue) if path and (queue or not backend.queues) else None
 
 
 def _hash(path: str) -> str:
@@ -98,10 +100,10 @@ def reason_of(error: BaseException) -> str:
 
 def stored(result: Any) -> dict[str, Any]:
     """Return the job's result for a task that has returned."""
-    arguments = {"args": result.args, "kwargs": result.kwargs}
-    return {"return_value": result._return_value, "errors": result.errors, "worker_ids": result.worker_ids,
-            "started_at": result.started_at.astimezone(), "finished_at": result.finished_at.astimezone(), **settings_of(result.task),
-            **(arguments if len(_json.encode(arguments)) <= _MAX_ARGUMENTS else {})}
+    kept = {"return_value": result._return_value, "errors": result.errors, "worker_ids": result.worker_ids,
+            "started_at": result.started_at.astimezone(), "finished_at": result.finished_at.astimezone(), **settings_of(result.task)}
+    whole = kept | {"args": result.args, "kwargs": result.kwargs}
+    return whole if len(_json.encode_result(whole)) <= _MAX_WITH_ARGUMENTS else kept
 
 
 def of_job(task: Any, info: JobInfo, client: Client) -> Any:

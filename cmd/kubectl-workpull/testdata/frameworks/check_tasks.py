@@ -10,7 +10,8 @@ from pathlib import Path
 import django
 from django.core.exceptions import ImproperlyConfigured
 from django.tasks import TaskResultStatus, default_task_backend, signals
-from django.tasks.exceptions import TaskResultDoesNotExist, TaskResultMismatch
+from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist, TaskResultMismatch
+from django.test import override_settings
 from django.utils import timezone
 
 import workpull
@@ -47,7 +48,7 @@ class Default(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "not finished", lambda: result.return_value)
         self.assertEqual((until(result).return_value, result.attempts, result.errors), (3, 1, []))
         self.assertTrue(result.enqueued_at <= result.started_at <= result.finished_at <= timezone.now())
-        self.assertEqual(signals_of(result), ["started RUNNING", "finished SUCCESSFUL"])
+        self.assertEqual(signals_of(result), ["started RUNNING None", "finished SUCCESSFUL None"])
         self.assertEqual(tasks.add.get_result(result.id), result)
         self.assertEqual(default_task_backend.get_result(result.id), result)
         self.assertRaises(TaskResultMismatch, tasks.large.get_result, result.id)
@@ -69,7 +70,26 @@ class Default(unittest.TestCase):
         self.assertEqual(asyncio.run(use()), "async")
         result = until(tasks.fail_async.enqueue())
         self.assertIs(result.errors[0].exception_class, OSError)
-        self.assertEqual(signals_of(result), ["started RUNNING", "finished FAILED"])
+        self.assertEqual(signals_of(result), ["started RUNNING None", "finished FAILED <class 'OSError'>"])
+        self.assertEqual(until(tasks.loop_id.enqueue()).return_value, until(tasks.loop_id.enqueue()).return_value)
+
+    def test_a_canceled_async_task_stops(self):
+        result = tasks.hang_async.enqueue("stopped")
+        while not Path("signals").exists() or not signals_of(result):
+            time.sleep(0.05)
+        client.cancel(result.id)
+        self.assertEqual((until(result).status, signals_of(result)), (TaskResultStatus.FAILED, ["started RUNNING None"]))
+
+    def test_two_functions_of_one_path_are_refused(self):
+        for each in tasks.purge_now, tasks.purge_dry:
+            self.assertRaisesRegex(InvalidTask, "a name of its own", each.enqueue)
+
+    def test_a_result_comes_from_the_producer_of_its_queue(self):
+        urls = {"default": "http://127.0.0.1:1", "bulk": os.environ["TASKS_URL"]}
+        entry = {"BACKEND": "workpull.django.Backend", "QUEUES": list(urls), "OPTIONS": {"URL": urls, "RETRY_FOR": 0}}
+        with override_settings(TASKS={"default": entry}):
+            result = tasks.add.using(queue_name="bulk", run_after=timezone.now() + timedelta(days=1)).enqueue(1)
+            self.assertEqual(tasks.add.get_result(result.id).task.queue_name, "bulk")
 
     def test_an_exception_is_final(self):
         result = until(tasks.order_and_fail.enqueue("failed"))
@@ -123,9 +143,21 @@ class Retry(unittest.TestCase):
     def test_an_exception_is_retried(self):
         result = until(tasks.order_and_fail.enqueue("retried"))
         self.assertEqual(([each.exception_class for each in result.errors], result.attempts), ([KeyError] * 2, 2))
-        self.assertEqual(signals_of(result), ["started RUNNING", "started RUNNING", "finished FAILED"])
+        self.assertEqual(signals_of(result), ["started RUNNING None"] * 2 + ["finished FAILED <class 'KeyError'>"])
         self.assertEqual(until(tasks.order_and_return_it.enqueue("once")).status, TaskResultStatus.FAILED)
         self.assertEqual(Order.objects.filter(name="once").count(), 1)
+
+
+class Hook(unittest.TestCase):
+    def test_a_transaction_surrounds_plain_and_async_tasks(self):
+        self.assertEqual(until(tasks.order_async.enqueue("kept")).return_value, "kept")
+        for each in tasks.order_and_fail_async, tasks.order_and_fail:
+            result = until(each.enqueue("undone"))
+            self.assertEqual((result.status, result.attempts), (TaskResultStatus.FAILED, 1))
+        self.assertEqual(list(Order.objects.values_list("name", flat=True)), ["kept"])
+
+    def test_the_hook_sees_the_exception(self):
+        self.assertEqual(until(tasks.connect.enqueue("tried")).status, TaskResultStatus.SUCCESSFUL)
 
 
 unittest.main()

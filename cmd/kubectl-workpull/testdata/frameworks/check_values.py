@@ -18,12 +18,25 @@ class User(pydantic.BaseModel):
     first_name: str = pydantic.Field("", alias="firstName")
 
 
+class Login(pydantic.BaseModel, extra="forbid"):
+    password: pydantic.SecretStr | None = None
+    options: pydantic.Json[dict]
+
+    @pydantic.computed_field
+    def size(self) -> int:
+        return len(self.options)
+
+
 class ValuesTest(unittest.TestCase):
     def test_nothing_is_dropped(self):
         for value, want in [
             (SALES.value, [1, 2, 3]),
             (SALES.groupby("country").value.sum(), {"de": 4, "fr": 2}),
-            (SALES[SALES.year == 2].value, {"2": 3}),
+            (SALES[SALES.year == 2].value, [3]),
+            (pd.Series([7, 7, 5]).value_counts(), {"7": 2, "5": 1}),
+            (pd.Series({2027: 1}), {"2027": 1}),
+            (pd.Series([1], index=pd.PeriodIndex(["2027-03"], freq="M")), {"2027-03": 1}),
+            (SALES[:1].groupby(["country", "year"]).year.count(), [{"country": "de", "year": 1, "value": 1}]),
             (SALES.set_index("country").year[::2], [{"country": "de", "year": 1}, {"country": "de", "year": 2}]),
             (SALES[:1].groupby(["country", "year"]).value.sum(), [{"country": "de", "year": 1, "value": 1}]),
             (SALES[:1], [{"country": "de", "year": 1, "value": 1}]),
@@ -53,6 +66,13 @@ class ValuesTest(unittest.TestCase):
             return user.first_name
 
         self.assertEqual(testing.run(greet, Job(json=User(firstName="Ann"))).result.text, "Ann")
+
+    def test_a_body_is_written_for_its_class_and_a_result_for_an_api(self):
+        def echo(job, login: Login):
+            return login
+
+        self.assertEqual(testing.run(echo, Job(json=Login(options="{}"))).result.json(), {"password": None, "options": {}, "size": 0})
+        self.assertRaisesRegex(ValueError, "a secret in Login", testing.run, echo, Job(json=[Login(password="a", options="{}")]))
 
 
 unittest.main()

@@ -32,6 +32,20 @@ def in_pool(job):
         pool.map(subprocess.run, [ffmpeg(job)])
 
 
+def in_pool_without_with(job):
+    pool = multiprocessing.get_context("fork").Pool(2)
+    try:
+        pool.map(os.system, [" ".join(ffmpeg(job))])
+    finally:
+        pool.close()
+        pool.join()
+
+
+def as_orphan(job):
+    multiprocessing.get_context("spawn").Process(target=os.system, args=[" ".join(ffmpeg(job)) + " &"]).start()
+    hang_here(job)
+
+
 async def in_asyncio(job):
     await (await asyncio.create_subprocess_exec(*ffmpeg(job))).wait()
 
@@ -59,6 +73,8 @@ kinds = {
     "system": lambda job: os.system(" ".join(ffmpeg(job))),
     "before-try": before_try,
     "pool": in_pool,
+    "open-pool": in_pool_without_with,
+    "orphan": as_orphan,
     "async": in_asyncio,
     "fail": fail,
     "fail-async": fail_async,

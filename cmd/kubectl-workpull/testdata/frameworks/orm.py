@@ -4,6 +4,7 @@ import asyncio
 import os
 
 import django
+from asgiref.sync import sync_to_async
 from django.db import connection, transaction
 
 import workpull
@@ -38,7 +39,19 @@ def order_slowly(job):
         cursor.execute("SELECT pg_sleep(2)")
 
 
+def long(job):
+    with connection.cursor() as cursor:
+        cursor.execute("INSERT INTO orders (name) SELECT 'long' FROM pg_sleep(600)")
+
+
+def count_active(job):
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND query LIKE 'INSERT%'")
+        return cursor.fetchone()[0]
+
+
 workpull.serve(workpull.by_kind({
     "plain": count, "async": count_async, "thread": count_in_thread, "forever": query_forever, "slow": order_slowly,
-    "create": lambda job: Order.objects.create(name=job.id),
+    "create": lambda job: Order.objects.create(name=job.id), "active": count_active, "long": long,
+    "long-atomic": transaction.atomic(long), "long-async": sync_to_async(long), "long-thread": lambda job: asyncio.to_thread(long, job),
 }))

@@ -142,6 +142,12 @@ def late(job: RunningJob) -> str:
         wait_for_file(job)
 
 
+@functools.cache
+def first_jobs_pool() -> ProcessPoolExecutor:
+    pool = ProcessPoolExecutor(1, multiprocessing.get_context("fork"))
+    return pool
+
+
 def spawn(job: RunningJob) -> None:
     def start(fate: str, how: str, script: str = "echo $$; exec sleep 600", **options: Any) -> subprocess.Popen[str]:
         process = subprocess.Popen(["sh", "-c", script], stdout=subprocess.PIPE, text=True, **options)
@@ -159,6 +165,12 @@ def spawn(job: RunningJob) -> None:
     forked.start()
     print(f"process {forked.pid} ends: multiprocessing")
     print(f"process {shared_pool.submit(os.getpid).result()} stays: a shared pool")
+    print(f"process {first_jobs_pool().submit(os.getpid).result()} stays: a pool that a job has created for all")
+    own_pool = ProcessPoolExecutor(1, multiprocessing.get_context("fork"))
+    print(f"process {own_pool.submit(os.getpid).result()} ends: the job's own pool")
+    if sys.platform == "linux":
+        orphan = own_pool.submit(subprocess.getoutput, "sleep 600 >/dev/null 2>&1 & echo $!").result()
+        print(f"process {orphan} ends: an orphan of that pool")
     workpull.outside_job(start, "stays", "outside_job", "echo $$; exec cat", stdin=os.pipe()[0])
     try:
         waited = start("ends", "the job waits for it", "trap '' TERM; echo $$; exec sleep 600" if ASYNC else "echo $$; exec sleep 600")
@@ -174,8 +186,8 @@ def last(job: RunningJob) -> object:
     return {"attempt": job.attempt}
 
 
-def generator(_: RunningJob) -> Iterator[None]:
-    yield
+def generator(_: RunningJob) -> Iterator[int]:
+    yield 1
 
 
 def hooked(_: RunningJob) -> object:

@@ -1,8 +1,10 @@
 """The worker does not import this module at its start."""
 
-from django.tasks import task
+from django import tasks as background
+
+urgent = background.task(priority=10)
 
 
-@task
+@urgent
 def greet():
     return "hello"

@@ -1,6 +1,9 @@
 """A job must not be able to import this module."""
 
+from functools import cache as task
 
+
+@task
 def main():
     open("trapped", "w").close()
 

@@ -1,9 +1,15 @@
 import asyncio
+import contextlib
+import functools
 import os
+import sys
 import time
 
+from django.db import transaction
 from django.dispatch import receiver
 from django.tasks import signals, task
+
+import workpull
 
 from .models import Order
 
@@ -57,6 +63,48 @@ def large():
     return "x" * 300_000
 
 
+@task
+async def order_and_fail_async(name):
+    await Order.objects.acreate(name=name)
+    raise asyncio.CancelledError
+
+
+@task
+async def loop_id():
+    return id(asyncio.get_running_loop())
+
+
+@task
+async def hang_async(path):
+    try:
+        await asyncio.sleep(3600)
+    finally:
+        open(path, "w").close()
+
+
+@task
+def connect(path):
+    if not os.path.exists(path):
+        open(path, "w").close()
+        raise ConnectionError
+
+
+def purge(commit=True):
+    return commit
+
+
+purge_now, purge_dry = task(purge), task(functools.wraps(purge)(lambda: purge(False)))
+
+
+@contextlib.contextmanager
+def hook(job):
+    try:
+        with transaction.atomic():
+            yield
+    except ConnectionError as error:
+        raise workpull.Unavailable(1) from error
+
+
 def undeclared():
     open("trapped", "w").close()
 
@@ -64,4 +112,4 @@ def undeclared():
 @receiver([signals.task_started, signals.task_finished])
 def note(signal, task_result, **kwargs):
     with open("signals", "a") as file:
-        print(task_result.id, "started" if signal is signals.task_started else "finished", task_result.status, file=file)
+        print(task_result.id, "started" if signal is signals.task_started else "finished", task_result.status, *sys.exc_info()[:1], file=file)

@@ -29,4 +29,4 @@ class Command(BaseCommand):
         around = backend.options.get("AROUND")
         _declared.discover()
         connections.close_all()
-        serve(partial(_worker.handle, backend), around=around and import_string(around))
+        serve(partial(_worker.handle, backend, around and import_string(around)))
