@@ -12,7 +12,9 @@ declare function setImmediate(callback: () => void): void;
 const errors = Error as unknown as { stackTraceLimit: number; captureStackTrace(holder: Place, above: unknown): void };
 
 const placesPerMs = 0.5; // noting one takes about 20 µs, so this bounds the cost to 1%
-const maxPlaces = 2000; // at once, and of one job
+const maxCredit = 10_000; // places at once
+const maxPlaces = 2000; // of one job
+const maxStallMs = 30_000; // after which a clean-up is taken to wait for a promise that never settles
 const maxLines = 30;
 
 /** The places at which one job waits. */
@@ -38,11 +40,11 @@ export async function followAwaits(current: () => Awaits | undefined): Promise<(
   const { promiseHooks } = (await builtin("node:v8")) as V8;
   const owners = new WeakMap<object, Awaits>();
   const numbers = new WeakMap<object, number>();
-  let [credit, creditedAt, count, followed] = [maxPlaces, 0, 0, 0];
+  let [credit, creditedAt, count, followed] = [maxCredit, 0, 0, 0];
   let stop: (() => void) | undefined;
   function hasCredit(least: number): boolean {
     const now = performance.now();
-    credit = Math.min(maxPlaces, credit + (now - creditedAt) * placesPerMs);
+    credit = Math.min(maxCredit, credit + (now - creditedAt) * placesPerMs);
     creditedAt = now;
     return credit >= least;
   }
@@ -60,7 +62,7 @@ export async function followAwaits(current: () => Awaits | undefined): Promise<(
     owners.set(promise, awaits);
   }
   return () => {
-    if (!hasCredit(maxPlaces / 2)) return undefined; // the rest is for the jobs that have begun
+    if (!hasCredit(maxCredit - maxPlaces)) return undefined; // the rest is for the jobs that have begun
     if (followed++ === 0) stop = promiseHooks?.createHook({ init, settled: (promise) => owners.get(promise)?.places.delete(promise) });
     return new Awaits(() => --followed === 0 && stop?.());
   };
@@ -72,18 +74,23 @@ export class Cleanup {
   #turns = 0;
   #inside = false;
   #following = false;
+  #movedAt = 0;
 
   constructor(readonly v8: V8) {}
 
   /** Counts what is awaited in this turn of the event loop, and whatever that leads to. */
   followThisTurn(): void {
     this.#turns++;
+    this.#movedAt = performance.now();
     setImmediate(() => this.#turns--);
     if (this.#following) return;
     this.#following = true;
     this.v8.promiseHooks?.createHook({
       init: (promise, parent) => parent && (this.#turns > 0 || this.#inside) && this.#pending.add(promise),
-      before: (promise) => (this.#inside = this.#pending.delete(promise)),
+      before: (promise) => {
+        this.#inside = this.#pending.delete(promise);
+        if (this.#inside) this.#movedAt = performance.now();
+      },
       after: () => (this.#inside = false),
       settled: (promise) => this.#pending.delete(promise),
     });
@@ -91,6 +98,10 @@ export class Cleanup {
 
   get waits(): boolean {
     return this.#pending.size > 0;
+  }
+
+  get stalled(): boolean {
+    return performance.now() - this.#movedAt >= maxStallMs;
   }
 }
 

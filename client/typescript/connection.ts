@@ -1,7 +1,7 @@
 // The part of HTTP that the agent speaks. node:http closes a connection as soon as the agent cancels its job, which
 // frees the job's slot while the handler still runs.
 
-import { type Answer, Dead, type RunningJob, textAnswer } from "./handler";
+import { abortError, type Answer, Dead, type RunningJob, textAnswer } from "./handler";
 import { ProgressBuffer, progressKey } from "./progress";
 
 interface Bytes extends Uint8Array {
@@ -153,6 +153,8 @@ export class ReceivedJob implements RunningJob {
   readonly trace: RunningJob["trace"] = {};
   [progressKey]?: ProgressBuffer;
   readonly #timeoutAt: number;
+  #lost = false;
+  #disturbedAtEnd?: boolean; // once the function has ended
   #cancellation?: AbortController; // once the handler has taken the signal
   #canceled = false;
   #onCancel?: () => void;
@@ -185,9 +187,23 @@ export class ReceivedJob implements RunningJob {
     return this.#canceled;
   }
 
-  /** Whether the handler may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
-  get mayHaveStopped(): boolean {
-    return this.#canceled && this.#cancellation !== undefined;
+  /** Whether the function may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
+  get disturbed(): boolean {
+    return this.#disturbedAtEnd ?? (this.#lost || (this.#canceled && this.#cancellation !== undefined));
+  }
+
+  /** Whether one of the function's processes was ended while it ran. */
+  get lost(): boolean {
+    return this.#lost;
+  }
+
+  noteLoss(): void {
+    this.#lost ||= this.#disturbedAtEnd === undefined;
+  }
+
+  /** Notes that the function has ended. A cancellation while its hook runs does not change the outcome. */
+  noteEnd(): void {
+    this.#disturbedAtEnd = this.disturbed;
   }
 
   /** Sets the function that is called just before the signal is aborted. */
@@ -221,6 +237,6 @@ export class ReceivedJob implements RunningJob {
   }
 
   #abort(): void {
-    if (this.#cancellation?.signal.aborted === false) this.#cancellation.abort(new DOMException("the job is canceled or has timed out", "AbortError"));
+    if (this.#cancellation?.signal.aborted === false) this.#cancellation.abort(abortError());
   }
 }

@@ -131,17 +131,21 @@ export type Ending = { answer: Answer; error?: unknown };
  * Calls a handler inside its hook, and resolves when both have ended. It never rejects. A hook can replace the outcome
  * with an exception. It cannot hide one, because that would confirm a job that has failed.
  */
-export async function call(handler: Handler, job: ReceivedJob, around: Hook | undefined, lostChildren: () => boolean): Promise<Ending> {
+export async function call(handler: Handler, job: ReceivedJob, around: Hook | undefined): Promise<Ending> {
   let ending: Ending | undefined;
   let called: Promise<unknown> | undefined;
-  const fail = (error: unknown): Ending => (ending = { answer: answerToError(job, error, lostChildren()), error });
+  const fail = (error: unknown): Ending => (ending = { answer: answerToError(job, error), error });
   const callHandler = async () => {
     try {
-      const value = await handler(job);
+      let value = await handler(job);
+      if (typeof value === "object" && typeOf(value).endsWith("Generator")) value = await itemsOf(value as AsyncIterable<unknown>);
+      job.noteEnd();
+      if (job.disturbed) throw abortError(); // the attempt does not count, so a hook must not commit it
       const answer = answerToResult(job, value);
       ending = { answer: answer instanceof Promise ? await answer : answer };
       return value;
     } catch (error) {
+      job.noteEnd();
       fail(error);
       throw error;
     }
@@ -162,6 +166,15 @@ export async function call(handler: Handler, job: ReceivedJob, around: Hook | un
   return ending as Ending;
 }
 
+export const abortError = () => new DOMException("the job is canceled or has timed out", "AbortError");
+
+/** Does the work that a function has left in a generator. */
+async function itemsOf(generator: AsyncIterable<unknown>): Promise<unknown[]> {
+  const items = [];
+  for await (const item of generator) items.push(item);
+  return items;
+}
+
 const bytesAnswer = (body: Uint8Array, type = ""): Answer => ({ status: 200, body, contentType: type || "application/octet-stream" });
 
 /** A value that cannot be encoded costs only the result. */
@@ -169,7 +182,6 @@ function answerToResult(job: RunningJob, value: unknown): Answer | Promise<Answe
   if (value === undefined || value === null) return { status: 200 };
   if (typeof value === "string") return textAnswer(200, value);
   const type = typeOf(value);
-  if (type.endsWith("Generator")) throw new Failure("the handler returned a generator, whose code has not run; wanted a function without `*`");
   try {
     if (isResult(value)) return bytesAnswer(value.body, value.contentType);
     if (type === "Uint8Array") return bytesAnswer(value as Uint8Array);
@@ -203,7 +215,7 @@ function isResult(value: Partial<RunningJob>): value is RunningJob {
 }
 
 /** Returns the answer for an exception, and logs a failure. After the job's processes were ended, an exception is no news. */
-function answerToError(job: ReceivedJob, error: unknown, lostChildren: boolean): Answer {
+function answerToError(job: ReceivedJob, error: unknown): Answer {
   try {
     if (error instanceof Snooze) {
       const retryAfter = Math.ceil(Math.min(Math.max(error.seconds, 1), maxSnooze));
@@ -211,7 +223,7 @@ function answerToError(job: ReceivedJob, error: unknown, lostChildren: boolean):
     }
     if (error instanceof Dead) return textAnswer(422, messageOf(error).trim() || "the handler declared the job dead");
     if (error instanceof Failure) return textAnswer(500, messageOf(error));
-    const stopped = lostChildren || (job.canceled && isError(error) && error.name === "AbortError");
+    const stopped = job.lost || (job.canceled && isError(error) && error.name === "AbortError");
     if (!stopped) console.error("job %s failed in attempt %d:", quote(job.id), job.attempt, error);
     return textAnswer(500, describe(error));
   } catch {

@@ -3,23 +3,37 @@
 /** Unlike instanceof, it also knows the values of another realm. */
 export const typeOf = (value: unknown) => Object.prototype.toString.call(value).slice(8, -1);
 
+class Refusal extends TypeError {}
+
 const refuse = (what: string): never => {
-  throw new TypeError(`JSON has no ${what}`);
+  throw new Refusal(`JSON has no ${what}`);
 };
 
 /** Returns the value as JSON, or throws a TypeError. In a body, a typed array is an object by its indexes, as handlers expect it. */
 export function toJson(value: unknown, use: "body" | "result"): string {
+  let lastKey = "";
   function replace(this: Record<string, unknown>, key: string, part: unknown): unknown {
+    lastKey = key;
     if (typeof part === "number" && !Number.isFinite(part)) refuse(`number ${part}`);
-    if (part === null && this[key] !== null && typeOf(this[key]) === "Date") refuse("Invalid Date");
-    if ((typeof part === "function" || typeof part === "symbol") && Array.isArray(this)) refuse(`value of the type ${typeOf(part)}`);
+    if (part === null && this[key] !== null && isInvalidDate(this[key])) refuse("Invalid Date");
     if (typeof part !== "object" || part === null || Array.isArray(part)) return part;
     return use === "body" && ArrayBuffer.isView(part) && typeOf(part) !== "DataView" ? part : convert(part);
   }
-  return (JSON.stringify(value, replace) as string | undefined) ?? refuse(`value of the type ${typeOf(value)}`);
+  try {
+    return (JSON.stringify(value, replace) as string | undefined) ?? refuse(`value of the type ${typeOf(value)}`);
+  } catch (error) {
+    if (error instanceof Refusal && lastKey) error.message += ` (at the key ${JSON.stringify(lastKey.slice(0, 100))})`;
+    throw error;
+  }
 }
 
-/** Converts or refuses the objects that JSON.stringify would silently turn into {}. */
+/** The value's toJSON has returned null. Luxon has the property isValid, and Moment and Day.js have the method. */
+function isInvalidDate(value: unknown): boolean {
+  const date = value as { isValid?: boolean | (() => boolean) };
+  return typeOf(date) === "Date" || (typeof date.isValid === "function" ? date.isValid() : date.isValid) === false;
+}
+
+/** Converts or refuses the objects whose data JSON.stringify would silently leave out. */
 function convert(value: object): unknown {
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype === Object.prototype || prototype === null) return value;
@@ -30,16 +44,29 @@ function convert(value: object): unknown {
   if (type === "Number" || type === "String" || type === "Boolean") return value;
   if (type === "Promise") refuse("value of the type Promise; an await may be missing");
   if (type === "Error") refuse("value of the type Error");
-  if (Object.keys(value).length === 0 && (type !== "Object" || hasPrivateFields(prototype))) {
-    refuse(`value of the type ${type === "Object" ? value.constructor.name : type}`);
-  }
+  const { has, shows } = privateFieldsOf(prototype);
+  const hidesAll = Object.keys(value).length === 0 && (type !== "Object" || has || Reflect.ownKeys(value).length > 0);
+  if (hidesAll || shows || "_readableState" in value) refuse(`value of the type ${type === "Object" ? value.constructor.name : type}`);
   return value;
 }
 
-function hasPrivateFields(prototype: object | null): boolean {
-  if (prototype === null || Object.getPrototypeOf(prototype) === null) return false;
-  const hasGetter = Object.values(Object.getOwnPropertyDescriptors(prototype)).some((property) => property.get);
-  return hasGetter || String(prototype.constructor).includes("this.#") || hasPrivateFields(Object.getPrototypeOf(prototype) as object | null);
+/** Whether a class has private fields, and whether a getter shows one of them, which makes it part of the object's data. */
+type PrivateFields = { has: boolean; shows: boolean };
+
+const privateFields = new WeakMap<object, PrivateFields>();
+const privateField = /this\.#|__classPrivateField|__private(Get|Add)/; // also as tsc and esbuild compile it for older engines
+const plainGetter = /^[^{]*\{\s*return (this\.#[\w$]+|(__classPrivateFieldGet|__privateGet)\([^()]*\));?\s*\}$/;
+
+function privateFieldsOf(prototype: object | null): PrivateFields {
+  if (prototype === null || Object.getPrototypeOf(prototype) === null) return { has: false, shows: false };
+  let fields = privateFields.get(prototype);
+  if (!fields) {
+    const inherited = privateFieldsOf(Object.getPrototypeOf(prototype) as object | null);
+    const properties: { get?: unknown }[] = Object.values(Object.getOwnPropertyDescriptors(prototype));
+    const shows = properties.some(({ get }) => plainGetter.test(String(get)));
+    privateFields.set(prototype, (fields = { has: inherited.has || privateField.test(String(prototype.constructor)), shows: inherited.shows || shows }));
+  }
+  return fields;
 }
 
 function ofMap(map: Map<unknown, unknown>): object {

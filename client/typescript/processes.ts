@@ -12,6 +12,7 @@ type Table = Map<number, { parent: number; start: string }>;
 /** A ChildProcess. Its method spawn gets the options of each function of node:child_process that does not block. */
 export interface Child {
   pid?: number;
+  stdin?: { unref?(): unknown } | null;
   spawn(options: { envPairs?: string[] }): unknown;
   once(event: "exit", listener: () => void): void;
 }
@@ -21,22 +22,37 @@ const killAfterMs = 5000; // from SIGTERM to SIGKILL
 
 /** Some processes and their descendants. */
 export class Family {
-  readonly #mark = `${markName}=${Date.now()}${Math.random()}.`;
+  readonly #mark = `${markName}=${Date.now()}${Math.random()}.`; // a child's number follows
+  readonly #services = new Set<string>(); // the marks of children that serve all jobs
   readonly #children = new Set<Child>();
   readonly #known = new Map<number, string>(); // the start of each process that was found
   readonly #terminated = new Set<number>();
   #killAt = Infinity;
+  #count = 0;
 
   /** Takes a child before it starts. */
   add(child: Child): void {
-    const spawn = child.spawn.bind(child);
+    const [spawn, mark] = [child.spawn.bind(child), this.#mark + ++this.#count];
     child.spawn = (options) => {
-      options.envPairs?.push(this.#mark);
+      options.envPairs?.push(mark);
       const failure = spawn(options);
       if (child.pid) this.#children.add(child);
+      this.#spareIfService(child, mark);
       return failure;
     };
     child.once("exit", () => this.#children.delete(child));
+  }
+
+  /** A library such as esbuild starts a service at its first call. It unrefs the service's input, so that the program can still end. */
+  #spareIfService(child: Child, mark: string): void {
+    const { stdin } = child;
+    const unref = stdin?.unref?.bind(stdin);
+    if (!stdin || !unref) return;
+    stdin.unref = () => {
+      this.#children.delete(child);
+      this.#services.add(mark);
+      return unref();
+    };
   }
 
   /** Returns the running members, parents first. They are remembered, because their parents may end before them. */
@@ -44,7 +60,8 @@ export class Family {
     const files = (await builtin("node:fs")) as Files;
     const table = process.platform === "linux" ? readProc(files) : readPs((await builtin("node:child_process")) as Programs);
     const own = new Set([...this.#children].map((child) => child.pid));
-    const isMember = (pid: number, start: string) => own.has(pid) || this.#known.get(pid) === start || read(files, pid, "environ").includes(this.#mark);
+    const isMarked = (pid: number) => read(files, pid, "environ").split("\0").some((each) => each.startsWith(this.#mark) && !this.#services.has(each));
+    const isMember = (pid: number, start: string) => own.has(pid) || this.#known.get(pid) === start || isMarked(pid);
     const found = new Set([...table].filter(([pid, { start }]) => isMember(pid, start)).map(([pid]) => pid));
     for (let before = 0; before < found.size; ) {
       before = found.size;
@@ -54,9 +71,11 @@ export class Family {
     return [...found];
   }
 
-  /** Sends SIGTERM, and SIGKILL in a later call. It returns whether a member was still running. */
-  async end(): Promise<boolean> {
+  /** Sends SIGTERM, and SIGKILL in a later call. It returns the ids and names of the members that were still running. */
+  async end(): Promise<string[]> {
+    const files = (await builtin("node:fs")) as Files;
     const found = await this.find();
+    const names = found.map((pid) => `${pid} ${read(files, pid, "comm")}`.trim());
     if (found.length > 0) this.#killAt = Math.min(this.#killAt, performance.now() + killAfterMs);
     for (const pid of found) {
       try {
@@ -67,7 +86,7 @@ export class Family {
       }
       this.#terminated.add(pid);
     }
-    return found.length > 0;
+    return names;
   }
 }
 

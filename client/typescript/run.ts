@@ -15,6 +15,7 @@ const ownStopMs = 10_000; // the same, for a function that has taken job.signal
 const cleanupMs = 20_000; // after which even the processes that a function has started to clean up are ended
 const lookAgainMs = 100;
 const clockSlackMs = 100;
+const maxListed = 20; // processes in a line of the log
 
 let storage: Storage | undefined;
 let prepared: Promise<{ hooks: AsyncHooks; newAwaits: () => Awaits | undefined }> | undefined;
@@ -53,15 +54,15 @@ class Run {
   scope?: { runInAsyncScope(call: () => void): void };
   #work?: Family;
   #cleanup?: Family; // the processes that the function starts after it has learned of its cancellation
-  #lostChildren = false;
-  #returned = false;
+  #toldOfProcesses = false;
+  #ending?: Ending;
   #stopping?: Promise<void>;
 
   constructor(public job: ReceivedJob | undefined, public awaits?: Awaits) {}
 
   adopt(child: Child): void {
     if (!this.job) return;
-    (this.job.mayHaveStopped || this.#lostChildren ? (this.#cleanup ??= new Family()) : (this.#work ??= new Family())).add(child);
+    (this.job.disturbed ? (this.#cleanup ??= new Family()) : (this.#work ??= new Family())).add(child);
   }
 
   async start(handler: Handler, around?: Hook): Promise<Ending> {
@@ -70,12 +71,11 @@ class Run {
       if (Date.now() >= job.timeoutAt - clockSlackMs) this.#logTimeout(job);
       this.#stopping = this.#endProcesses(job).catch((error) => console.error("the processes of job %s cannot be ended:", quote(job.id), error));
     };
-    const ending = await (storage as Storage).run(this, () => call(handler, job, around, () => this.#lostChildren));
-    this.#returned = true;
-    ending.answer.uninterrupted = !job.mayHaveStopped && !this.#lostChildren;
+    const ending = (this.#ending = await (storage as Storage).run(this, () => call(handler, job, around)));
+    ending.answer.uninterrupted = !job.disturbed;
     if (this.#stopping) await this.#stopping;
     this.awaits?.close();
-    this.job = this.awaits = this.scope = job.onCancel = undefined;
+    this.job = this.awaits = this.scope = this.#ending = job.onCancel = undefined;
     return ending;
   }
 
@@ -95,12 +95,27 @@ class Run {
   async #endProcesses(job: ReceivedJob): Promise<void> {
     const began = performance.now();
     await this.#work?.find(); // before the function ends a child, and so hides its descendants
-    for (; !this.#returned; await sleep(lookAgainMs)) {
+    for (; !this.#ending; await sleep(lookAgainMs)) {
       const waited = performance.now() - began;
-      if (waited < (job.mayHaveStopped ? ownStopMs : ownCleanupMs)) continue;
-      if (await this.#work?.end()) this.#lostChildren = true;
-      if (waited >= cleanupMs) await this.#cleanup?.end();
+      if (waited >= (job.disturbed && !job.lost ? ownStopMs : ownCleanupMs) && (await this.#end(job, this.#work))) job.noteLoss();
+      if (waited >= cleanupMs) await this.#end(job, this.#cleanup);
     }
-    while ((await Promise.all([this.#work?.end(), this.#cleanup?.end()])).includes(true)) await sleep(lookAgainMs);
+    if (this.#ending.answer.status === 200 && !job.disturbed) return; // its processes stay, as after any success
+    while ((await Promise.all([this.#end(job, this.#work), this.#end(job, this.#cleanup)])).includes(true)) await sleep(lookAgainMs);
+  }
+
+  /** Signals the processes of a family, and returns whether one was still running. */
+  async #end(job: ReceivedJob, family?: Family): Promise<boolean> {
+    const found = (await family?.end()) ?? [];
+    if (found.length > 0 && !this.#toldOfProcesses) {
+      this.#toldOfProcesses = true;
+      const message = "job %s is canceled or has timed out, so its processes are ended: %s; start a process that other jobs need with outsideJob";
+      try {
+        console.warn(message, quote(job.id), found.slice(0, maxListed).join(", "));
+      } catch {
+        // The user's logging has failed.
+      }
+    }
+    return found.length > 0;
   }
 }

@@ -68,7 +68,11 @@ export async function serve(handler: Handler, options: ServeOptions = {}): Promi
 function exitAfter(cleanup: Cleanup): void {
   if (!cleanup.waits) process.exit();
   console.error("serve has ended, and waits for what the program has begun since SIGTERM; process.exit() ends it at once");
-  (setInterval(() => cleanup.waits || process.exit(), lookAgainMs) as unknown as Timer).unref();
+  const look = () => {
+    if (cleanup.waits && cleanup.stalled) console.error("exiting, because none of that has made progress for 30 s");
+    if (!cleanup.waits || cleanup.stalled) process.exit();
+  };
+  (setInterval(look, lookAgainMs) as unknown as Timer).unref();
 }
 
 /** Admits jobs, and waits for them at the end. */

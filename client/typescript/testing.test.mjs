@@ -1,5 +1,6 @@
 // Tests workpull/testing, and with it the encoder and the hook. cmd/kubectl-workpull/serve_test.go runs those behind an agent.
 import assert from "node:assert/strict";
+import { Readable } from "node:stream";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { currentJob, Dead, Snooze, Unavailable } from "workpull";
@@ -15,9 +16,23 @@ class Account {
   }
 }
 
+class Money {
+  #cents = 1;
+  currency = "EUR";
+  get cents() {
+    return this.#cents;
+  }
+}
+
+class Filter {
+  get isEmpty() {
+    return true;
+  }
+}
+
 test("bodies and results have the same JSON", async () => {
-  const value = { ids: new Set([1]), byDay: new Map([[new Date(0), new Map([[1, "a"]])]]), none: undefined, options: new (class {})(), n: Object(1) };
-  const want = { ids: [1], byDay: { "1970-01-01T00:00:00.000Z": { 1: "a" } }, options: {}, n: 1 };
+  const value = { ids: new Set([1]), byDay: new Map([[new Date(0), new Map([[1, "a"]])]]), none: undefined, options: new Filter(), n: Object(1), parsers: [Number] };
+  const want = { ids: [1], byDay: { "1970-01-01T00:00:00.000Z": { 1: "a" } }, options: {}, n: 1, parsers: [null] };
   assert.deepEqual((await runJob(() => value, empty)).result?.json(), want);
   assert.deepEqual((await runJob((job) => job.body, { json: value })).result?.json(), want);
 });
@@ -33,7 +48,8 @@ test("what JSON lacks is refused in a body, and costs only the result", async ()
   /** @type {[unknown, RegExp][]} */
   const values = [
     [NaN, /number NaN/], [1n, /BigInt/], [new Date(NaN), /Invalid Date/], [Promise.resolve(), /await may be missing/], [new Error(), /type Error/],
-    [new Account(), /type Account/], [new Response(), /type Response/], [/a/, /type RegExp/], [() => {}, /type Function/], [loop, /circular/],
+    [new Account(), /type Account/], [new Response(), /type Response/], [/a/, /type RegExp/], [loop, /circular/],
+    [{ price: new Money() }, /type Money \(at the key "price"/], [Readable.from([]), /type Readable/], [{ isValid: false, toJSON: () => null }, /Invalid Date/],
     [new Map([[{}, 1]]), /key of the type Object/], [new Map().set(1, 0).set("1", 0), /two keys/],
   ];
   for (const [value, reason] of values) {
@@ -55,6 +71,15 @@ test("a canceled job counts unless its function has taken the signal", async () 
   const signal = AbortSignal.abort();
   assert.equal((await runJob((job) => job.signal.aborted, empty, { signal })).state, "canceled");
   assert.equal((await runJob(() => {}, empty, { signal })).state, "confirmed");
+});
+
+test("a hook commits exactly the attempts that count", async () => {
+  const [late, committed] = [new AbortController(), /** @type {string[]} */ ([])];
+  /** @type {import("workpull").Hook} */
+  const around = (job, run) => run().then(() => (committed.push(job.id), late.abort()));
+  assert.equal((await runJob((job) => job.signal.aborted, { id: "a", body: "" }, { around, signal: AbortSignal.abort() })).state, "canceled");
+  assert.equal((await runJob((job) => job.signal.aborted, { id: "b", body: "" }, { around, signal: late.signal })).state, "confirmed");
+  assert.deepEqual(committed, ["b"]);
 });
 
 test("no mistake in a hook confirms a job that is not done", async () => {

@@ -41,7 +41,7 @@ func TestServeOutlastsItsAgentAndEndsAfterSIGTERM(t *testing.T) {
 			require.NoError(t, s.begin("orphan").Close())
 			require.Equal(t, "503 the handlers of earlier jobs have not stopped", s.answer(s.post("third")))
 			s.finish("canceled")
-			require.Equal(t, "200 finished", s.answer(canceled), "the connection is open until the handler has stopped")
+			require.Regexp(t, "^500 .*the job is canceled", s.answer(canceled), "the connection is open until the handler has stopped")
 
 			running := s.begin("running")
 			idle := s.send("GET / HTTP/1.1\r\n\r\n")

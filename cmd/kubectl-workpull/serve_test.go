@@ -233,6 +233,7 @@ func (served) endsTheProcessesOfACanceledJob(p *plugin) {
 		require.Equal(p.t, process[2] == "stays", runs, process[0])
 	}
 	require.Contains(p.t, p.log(), "| spawn has cleaned up\n")
+	p.awaitLog("is canceled or has timed out, so its processes are ended: ")
 	require.NotRegexp(p.t, "spawn. failed", p.log())
 }
 

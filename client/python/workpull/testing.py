@@ -106,6 +106,7 @@ class _Attempt:
 
 def _received(new: Submission) -> RunningJob:
     return RunningJob(id=new.id, body=new.body, content_type=new.content_type, headers=dict(new.header),
+                      trace={name: new.header[name] for name in ("traceparent", "tracestate") if name in new.header},
                       last_attempt=new.options.get("maxAttempts") == 1)
 
 

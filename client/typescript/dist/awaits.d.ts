@@ -36,6 +36,7 @@ export declare class Cleanup {
     /** Counts what is awaited in this turn of the event loop, and whatever that leads to. */
     followThisTurn(): void;
     get waits(): boolean;
+    get stalled(): boolean;
 }
 export declare const newCleanup: () => Promise<Cleanup>;
 export {};

@@ -6,7 +6,9 @@ exports.followAwaits = followAwaits;
 const exchange_1 = require("./exchange");
 const errors = Error;
 const placesPerMs = 0.5; // noting one takes about 20 µs, so this bounds the cost to 1%
-const maxPlaces = 2000; // at once, and of one job
+const maxCredit = 10_000; // places at once
+const maxPlaces = 2000; // of one job
+const maxStallMs = 30_000; // after which a clean-up is taken to wait for a promise that never settles
 const maxLines = 30;
 /** The places at which one job waits. */
 class Awaits {
@@ -32,11 +34,11 @@ async function followAwaits(current) {
     const { promiseHooks } = (await (0, exchange_1.builtin)("node:v8"));
     const owners = new WeakMap();
     const numbers = new WeakMap();
-    let [credit, creditedAt, count, followed] = [maxPlaces, 0, 0, 0];
+    let [credit, creditedAt, count, followed] = [maxCredit, 0, 0, 0];
     let stop;
     function hasCredit(least) {
         const now = performance.now();
-        credit = Math.min(maxPlaces, credit + (now - creditedAt) * placesPerMs);
+        credit = Math.min(maxCredit, credit + (now - creditedAt) * placesPerMs);
         creditedAt = now;
         return credit >= least;
     }
@@ -56,7 +58,7 @@ async function followAwaits(current) {
         owners.set(promise, awaits);
     }
     return () => {
-        if (!hasCredit(maxPlaces / 2))
+        if (!hasCredit(maxCredit - maxPlaces))
             return undefined; // the rest is for the jobs that have begun
         if (followed++ === 0)
             stop = promiseHooks?.createHook({ init, settled: (promise) => owners.get(promise)?.places.delete(promise) });
@@ -70,25 +72,34 @@ class Cleanup {
     #turns = 0;
     #inside = false;
     #following = false;
+    #movedAt = 0;
     constructor(v8) {
         this.v8 = v8;
     }
     /** Counts what is awaited in this turn of the event loop, and whatever that leads to. */
     followThisTurn() {
         this.#turns++;
+        this.#movedAt = performance.now();
         setImmediate(() => this.#turns--);
         if (this.#following)
             return;
         this.#following = true;
         this.v8.promiseHooks?.createHook({
             init: (promise, parent) => parent && (this.#turns > 0 || this.#inside) && this.#pending.add(promise),
-            before: (promise) => (this.#inside = this.#pending.delete(promise)),
+            before: (promise) => {
+                this.#inside = this.#pending.delete(promise);
+                if (this.#inside)
+                    this.#movedAt = performance.now();
+            },
             after: () => (this.#inside = false),
             settled: (promise) => this.#pending.delete(promise),
         });
     }
     get waits() {
         return this.#pending.size > 0;
+    }
+    get stalled() {
+        return performance.now() - this.#movedAt >= maxStallMs;
     }
 }
 exports.Cleanup = Cleanup;

@@ -36,8 +36,13 @@ export declare class ReceivedJob implements RunningJob {
     /** In milliseconds since 1970, or Infinity. */
     get timeoutAt(): number;
     get canceled(): boolean;
-    /** Whether the handler may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
-    get mayHaveStopped(): boolean;
+    /** Whether the function may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
+    get disturbed(): boolean;
+    /** Whether one of the function's processes was ended while it ran. */
+    get lost(): boolean;
+    noteLoss(): void;
+    /** Notes that the function has ended. A cancellation while its hook runs does not change the outcome. */
+    noteEnd(): void;
     /** Sets the function that is called just before the signal is aborted. */
     set onCancel(listener: (() => void) | undefined);
     readonly text: () => string;

@@ -147,6 +147,8 @@ class ReceivedJob {
     trace = {};
     [progress_1.progressKey];
     #timeoutAt;
+    #lost = false;
+    #disturbedAtEnd; // once the function has ended
     #cancellation; // once the handler has taken the signal
     #canceled = false;
     #onCancel;
@@ -178,9 +180,20 @@ class ReceivedJob {
     get canceled() {
         return this.#canceled;
     }
-    /** Whether the handler may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
-    get mayHaveStopped() {
-        return this.#canceled && this.#cancellation !== undefined;
+    /** Whether the function may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
+    get disturbed() {
+        return this.#disturbedAtEnd ?? (this.#lost || (this.#canceled && this.#cancellation !== undefined));
+    }
+    /** Whether one of the function's processes was ended while it ran. */
+    get lost() {
+        return this.#lost;
+    }
+    noteLoss() {
+        this.#lost ||= this.#disturbedAtEnd === undefined;
+    }
+    /** Notes that the function has ended. A cancellation while its hook runs does not change the outcome. */
+    noteEnd() {
+        this.#disturbedAtEnd = this.disturbed;
     }
     /** Sets the function that is called just before the signal is aborted. */
     set onCancel(listener) {
@@ -213,7 +226,7 @@ class ReceivedJob {
     }
     #abort() {
         if (this.#cancellation?.signal.aborted === false)
-            this.#cancellation.abort(new DOMException("the job is canceled or has timed out", "AbortError"));
+            this.#cancellation.abort((0, handler_1.abortError)());
     }
 }
 exports.ReceivedJob = ReceivedJob;

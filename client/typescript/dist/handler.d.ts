@@ -79,5 +79,6 @@ export type Ending = {
  * Calls a handler inside its hook, and resolves when both have ended. It never rejects. A hook can replace the outcome
  * with an exception. It cannot hide one, because that would confirm a job that has failed.
  */
-export declare function call(handler: Handler, job: ReceivedJob, around: Hook | undefined, lostChildren: () => boolean): Promise<Ending>;
+export declare function call(handler: Handler, job: ReceivedJob, around: Hook | undefined): Promise<Ending>;
+export declare const abortError: () => DOMException;
 export declare const quote: (text: string) => string;

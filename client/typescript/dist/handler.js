@@ -1,7 +1,7 @@
 "use strict";
 // What a handler gets, and what its return value or exception means.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.quote = exports.textAnswer = exports.Unavailable = exports.Snooze = exports.Dead = void 0;
+exports.quote = exports.abortError = exports.textAnswer = exports.Unavailable = exports.Snooze = exports.Dead = void 0;
 exports.byKind = byKind;
 exports.withBody = withBody;
 exports.call = call;
@@ -83,18 +83,24 @@ exports.textAnswer = textAnswer;
  * Calls a handler inside its hook, and resolves when both have ended. It never rejects. A hook can replace the outcome
  * with an exception. It cannot hide one, because that would confirm a job that has failed.
  */
-async function call(handler, job, around, lostChildren) {
+async function call(handler, job, around) {
     let ending;
     let called;
-    const fail = (error) => (ending = { answer: answerToError(job, error, lostChildren()), error });
+    const fail = (error) => (ending = { answer: answerToError(job, error), error });
     const callHandler = async () => {
         try {
-            const value = await handler(job);
+            let value = await handler(job);
+            if (typeof value === "object" && (0, json_1.typeOf)(value).endsWith("Generator"))
+                value = await itemsOf(value);
+            job.noteEnd();
+            if (job.disturbed)
+                throw (0, exports.abortError)(); // the attempt does not count, so a hook must not commit it
             const answer = answerToResult(job, value);
             ending = { answer: answer instanceof Promise ? await answer : answer };
             return value;
         }
         catch (error) {
+            job.noteEnd();
             fail(error);
             throw error;
         }
@@ -116,6 +122,15 @@ async function call(handler, job, around, lostChildren) {
     }
     return ending;
 }
+const abortError = () => new DOMException("the job is canceled or has timed out", "AbortError");
+exports.abortError = abortError;
+/** Does the work that a function has left in a generator. */
+async function itemsOf(generator) {
+    const items = [];
+    for await (const item of generator)
+        items.push(item);
+    return items;
+}
 const bytesAnswer = (body, type = "") => ({ status: 200, body, contentType: type || "application/octet-stream" });
 /** A value that cannot be encoded costs only the result. */
 function answerToResult(job, value) {
@@ -124,8 +139,6 @@ function answerToResult(job, value) {
     if (typeof value === "string")
         return (0, exports.textAnswer)(200, value);
     const type = (0, json_1.typeOf)(value);
-    if (type.endsWith("Generator"))
-        throw new Failure("the handler returned a generator, whose code has not run; wanted a function without `*`");
     try {
         if (isResult(value))
             return bytesAnswer(value.body, value.contentType);
@@ -161,7 +174,7 @@ function isResult(value) {
     return typeof value.json === "function" && typeof value.contentType === "string" && (0, json_1.typeOf)(value.body) === "Uint8Array";
 }
 /** Returns the answer for an exception, and logs a failure. After the job's processes were ended, an exception is no news. */
-function answerToError(job, error, lostChildren) {
+function answerToError(job, error) {
     try {
         if (error instanceof Snooze) {
             const retryAfter = Math.ceil(Math.min(Math.max(error.seconds, 1), maxSnooze));
@@ -171,7 +184,7 @@ function answerToError(job, error, lostChildren) {
             return (0, exports.textAnswer)(422, messageOf(error).trim() || "the handler declared the job dead");
         if (error instanceof Failure)
             return (0, exports.textAnswer)(500, messageOf(error));
-        const stopped = lostChildren || (job.canceled && isError(error) && error.name === "AbortError");
+        const stopped = job.lost || (job.canceled && isError(error) && error.name === "AbortError");
         if (!stopped)
             console.error("job %s failed in attempt %d:", (0, exports.quote)(job.id), job.attempt, error);
         return (0, exports.textAnswer)(500, describe(error));

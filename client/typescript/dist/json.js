@@ -6,25 +6,39 @@ exports.toJson = toJson;
 /** Unlike instanceof, it also knows the values of another realm. */
 const typeOf = (value) => Object.prototype.toString.call(value).slice(8, -1);
 exports.typeOf = typeOf;
+class Refusal extends TypeError {
+}
 const refuse = (what) => {
-    throw new TypeError(`JSON has no ${what}`);
+    throw new Refusal(`JSON has no ${what}`);
 };
 /** Returns the value as JSON, or throws a TypeError. In a body, a typed array is an object by its indexes, as handlers expect it. */
 function toJson(value, use) {
+    let lastKey = "";
     function replace(key, part) {
+        lastKey = key;
         if (typeof part === "number" && !Number.isFinite(part))
             refuse(`number ${part}`);
-        if (part === null && this[key] !== null && (0, exports.typeOf)(this[key]) === "Date")
+        if (part === null && this[key] !== null && isInvalidDate(this[key]))
             refuse("Invalid Date");
-        if ((typeof part === "function" || typeof part === "symbol") && Array.isArray(this))
-            refuse(`value of the type ${(0, exports.typeOf)(part)}`);
         if (typeof part !== "object" || part === null || Array.isArray(part))
             return part;
         return use === "body" && ArrayBuffer.isView(part) && (0, exports.typeOf)(part) !== "DataView" ? part : convert(part);
     }
-    return JSON.stringify(value, replace) ?? refuse(`value of the type ${(0, exports.typeOf)(value)}`);
+    try {
+        return JSON.stringify(value, replace) ?? refuse(`value of the type ${(0, exports.typeOf)(value)}`);
+    }
+    catch (error) {
+        if (error instanceof Refusal && lastKey)
+            error.message += ` (at the key ${JSON.stringify(lastKey.slice(0, 100))})`;
+        throw error;
+    }
 }
-/** Converts or refuses the objects that JSON.stringify would silently turn into {}. */
+/** The value's toJSON has returned null. Luxon has the property isValid, and Moment and Day.js have the method. */
+function isInvalidDate(value) {
+    const date = value;
+    return (0, exports.typeOf)(date) === "Date" || (typeof date.isValid === "function" ? date.isValid() : date.isValid) === false;
+}
+/** Converts or refuses the objects whose data JSON.stringify would silently leave out. */
 function convert(value) {
     const prototype = Object.getPrototypeOf(value);
     if (prototype === Object.prototype || prototype === null)
@@ -42,16 +56,26 @@ function convert(value) {
         refuse("value of the type Promise; an await may be missing");
     if (type === "Error")
         refuse("value of the type Error");
-    if (Object.keys(value).length === 0 && (type !== "Object" || hasPrivateFields(prototype))) {
+    const { has, shows } = privateFieldsOf(prototype);
+    const hidesAll = Object.keys(value).length === 0 && (type !== "Object" || has || Reflect.ownKeys(value).length > 0);
+    if (hidesAll || shows || "_readableState" in value)
         refuse(`value of the type ${type === "Object" ? value.constructor.name : type}`);
-    }
     return value;
 }
-function hasPrivateFields(prototype) {
+const privateFields = new WeakMap();
+const privateField = /this\.#|__classPrivateField|__private(Get|Add)/; // also as tsc and esbuild compile it for older engines
+const plainGetter = /^[^{]*\{\s*return (this\.#[\w$]+|(__classPrivateFieldGet|__privateGet)\([^()]*\));?\s*\}$/;
+function privateFieldsOf(prototype) {
     if (prototype === null || Object.getPrototypeOf(prototype) === null)
-        return false;
-    const hasGetter = Object.values(Object.getOwnPropertyDescriptors(prototype)).some((property) => property.get);
-    return hasGetter || String(prototype.constructor).includes("this.#") || hasPrivateFields(Object.getPrototypeOf(prototype));
+        return { has: false, shows: false };
+    let fields = privateFields.get(prototype);
+    if (!fields) {
+        const inherited = privateFieldsOf(Object.getPrototypeOf(prototype));
+        const properties = Object.values(Object.getOwnPropertyDescriptors(prototype));
+        const shows = properties.some(({ get }) => plainGetter.test(String(get)));
+        privateFields.set(prototype, (fields = { has: inherited.has || privateField.test(String(prototype.constructor)), shows: inherited.shows || shows }));
+    }
+    return fields;
 }
 function ofMap(map) {
     const entries = [...map].map(([key, value]) => {

@@ -1,6 +1,9 @@
 /** A ChildProcess. Its method spawn gets the options of each function of node:child_process that does not block. */
 export interface Child {
     pid?: number;
+    stdin?: {
+        unref?(): unknown;
+    } | null;
     spawn(options: {
         envPairs?: string[];
     }): unknown;
@@ -13,6 +16,6 @@ export declare class Family {
     add(child: Child): void;
     /** Returns the running members, parents first. They are remembered, because their parents may end before them. */
     find(): Promise<number[]>;
-    /** Sends SIGTERM, and SIGKILL in a later call. It returns whether a member was still running. */
-    end(): Promise<boolean>;
+    /** Sends SIGTERM, and SIGKILL in a later call. It returns the ids and names of the members that were still running. */
+    end(): Promise<string[]>;
 }

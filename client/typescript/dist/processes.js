@@ -7,29 +7,45 @@ const markName = "STARTED_BY_WORKPULL_JOB"; // a variable, by which a process is
 const killAfterMs = 5000; // from SIGTERM to SIGKILL
 /** Some processes and their descendants. */
 class Family {
-    #mark = `${markName}=${Date.now()}${Math.random()}.`;
+    #mark = `${markName}=${Date.now()}${Math.random()}.`; // a child's number follows
+    #services = new Set(); // the marks of children that serve all jobs
     #children = new Set();
     #known = new Map(); // the start of each process that was found
     #terminated = new Set();
     #killAt = Infinity;
+    #count = 0;
     /** Takes a child before it starts. */
     add(child) {
-        const spawn = child.spawn.bind(child);
+        const [spawn, mark] = [child.spawn.bind(child), this.#mark + ++this.#count];
         child.spawn = (options) => {
-            options.envPairs?.push(this.#mark);
+            options.envPairs?.push(mark);
             const failure = spawn(options);
             if (child.pid)
                 this.#children.add(child);
+            this.#spareIfService(child, mark);
             return failure;
         };
         child.once("exit", () => this.#children.delete(child));
+    }
+    /** A library such as esbuild starts a service at its first call. It unrefs the service's input, so that the program can still end. */
+    #spareIfService(child, mark) {
+        const { stdin } = child;
+        const unref = stdin?.unref?.bind(stdin);
+        if (!stdin || !unref)
+            return;
+        stdin.unref = () => {
+            this.#children.delete(child);
+            this.#services.add(mark);
+            return unref();
+        };
     }
     /** Returns the running members, parents first. They are remembered, because their parents may end before them. */
     async find() {
         const files = (await (0, exchange_1.builtin)("node:fs"));
         const table = process.platform === "linux" ? readProc(files) : readPs((await (0, exchange_1.builtin)("node:child_process")));
         const own = new Set([...this.#children].map((child) => child.pid));
-        const isMember = (pid, start) => own.has(pid) || this.#known.get(pid) === start || read(files, pid, "environ").includes(this.#mark);
+        const isMarked = (pid) => read(files, pid, "environ").split("\0").some((each) => each.startsWith(this.#mark) && !this.#services.has(each));
+        const isMember = (pid, start) => own.has(pid) || this.#known.get(pid) === start || isMarked(pid);
         const found = new Set([...table].filter(([pid, { start }]) => isMember(pid, start)).map(([pid]) => pid));
         for (let before = 0; before < found.size;) {
             before = found.size;
@@ -42,9 +58,11 @@ class Family {
                 this.#known.set(pid, start);
         return [...found];
     }
-    /** Sends SIGTERM, and SIGKILL in a later call. It returns whether a member was still running. */
+    /** Sends SIGTERM, and SIGKILL in a later call. It returns the ids and names of the members that were still running. */
     async end() {
+        const files = (await (0, exchange_1.builtin)("node:fs"));
         const found = await this.find();
+        const names = found.map((pid) => `${pid} ${read(files, pid, "comm")}`.trim());
         if (found.length > 0)
             this.#killAt = Math.min(this.#killAt, performance.now() + killAfterMs);
         for (const pid of found) {
@@ -59,7 +77,7 @@ class Family {
             }
             this.#terminated.add(pid);
         }
-        return found.length > 0;
+        return names;
     }
 }
 exports.Family = Family;

@@ -12,6 +12,7 @@ const ownStopMs = 10_000; // the same, for a function that has taken job.signal
 const cleanupMs = 20_000; // after which even the processes that a function has started to clean up are ended
 const lookAgainMs = 100;
 const clockSlackMs = 100;
+const maxListed = 20; // processes in a line of the log
 let storage;
 let prepared;
 /** Returns the job whose handler or hook has led to this call, or undefined. A logger can use it. */
@@ -48,8 +49,8 @@ class Run {
     scope;
     #work;
     #cleanup; // the processes that the function starts after it has learned of its cancellation
-    #lostChildren = false;
-    #returned = false;
+    #toldOfProcesses = false;
+    #ending;
     #stopping;
     constructor(job, awaits) {
         this.job = job;
@@ -58,7 +59,7 @@ class Run {
     adopt(child) {
         if (!this.job)
             return;
-        (this.job.mayHaveStopped || this.#lostChildren ? (this.#cleanup ??= new processes_1.Family()) : (this.#work ??= new processes_1.Family())).add(child);
+        (this.job.disturbed ? (this.#cleanup ??= new processes_1.Family()) : (this.#work ??= new processes_1.Family())).add(child);
     }
     async start(handler, around) {
         const job = this.job;
@@ -67,13 +68,12 @@ class Run {
                 this.#logTimeout(job);
             this.#stopping = this.#endProcesses(job).catch((error) => console.error("the processes of job %s cannot be ended:", (0, handler_1.quote)(job.id), error));
         };
-        const ending = await storage.run(this, () => (0, handler_1.call)(handler, job, around, () => this.#lostChildren));
-        this.#returned = true;
-        ending.answer.uninterrupted = !job.mayHaveStopped && !this.#lostChildren;
+        const ending = (this.#ending = await storage.run(this, () => (0, handler_1.call)(handler, job, around)));
+        ending.answer.uninterrupted = !job.disturbed;
         if (this.#stopping)
             await this.#stopping;
         this.awaits?.close();
-        this.job = this.awaits = this.scope = job.onCancel = undefined;
+        this.job = this.awaits = this.scope = this.#ending = job.onCancel = undefined;
         return ending;
     }
     /** Logs where the handler waits. That happens in its context, because it may never stop. */
@@ -92,16 +92,31 @@ class Run {
     async #endProcesses(job) {
         const began = performance.now();
         await this.#work?.find(); // before the function ends a child, and so hides its descendants
-        for (; !this.#returned; await sleep(lookAgainMs)) {
+        for (; !this.#ending; await sleep(lookAgainMs)) {
             const waited = performance.now() - began;
-            if (waited < (job.mayHaveStopped ? ownStopMs : ownCleanupMs))
-                continue;
-            if (await this.#work?.end())
-                this.#lostChildren = true;
+            if (waited >= (job.disturbed && !job.lost ? ownStopMs : ownCleanupMs) && (await this.#end(job, this.#work)))
+                job.noteLoss();
             if (waited >= cleanupMs)
-                await this.#cleanup?.end();
+                await this.#end(job, this.#cleanup);
         }
-        while ((await Promise.all([this.#work?.end(), this.#cleanup?.end()])).includes(true))
+        if (this.#ending.answer.status === 200 && !job.disturbed)
+            return; // its processes stay, as after any success
+        while ((await Promise.all([this.#end(job, this.#work), this.#end(job, this.#cleanup)])).includes(true))
             await sleep(lookAgainMs);
+    }
+    /** Signals the processes of a family, and returns whether one was still running. */
+    async #end(job, family) {
+        const found = (await family?.end()) ?? [];
+        if (found.length > 0 && !this.#toldOfProcesses) {
+            this.#toldOfProcesses = true;
+            const message = "job %s is canceled or has timed out, so its processes are ended: %s; start a process that other jobs need with outsideJob";
+            try {
+                console.warn(message, (0, handler_1.quote)(job.id), found.slice(0, maxListed).join(", "));
+            }
+            catch {
+                // The user's logging has failed.
+            }
+        }
+        return found.length > 0;
     }
 }

@@ -48,7 +48,13 @@ function exitAfter(cleanup) {
     if (!cleanup.waits)
         process.exit();
     console.error("serve has ended, and waits for what the program has begun since SIGTERM; process.exit() ends it at once");
-    setInterval(() => cleanup.waits || process.exit(), lookAgainMs).unref();
+    const look = () => {
+        if (cleanup.waits && cleanup.stalled)
+            console.error("exiting, because none of that has made progress for 30 s");
+        if (!cleanup.waits || cleanup.stalled)
+            process.exit();
+    };
+    setInterval(look, lookAgainMs).unref();
 }
 /** Admits jobs, and waits for them at the end. */
 class Server {

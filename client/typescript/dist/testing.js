@@ -100,6 +100,9 @@ class FakeProducer {
     #add(id, headers, body) {
         const [first, fields] = [this.entries.get(id), new Map([...headers, ["workpull-id", id]])];
         if (!first) {
+            for (const [name, value] of headers)
+                if (/^workpull-header-trace(parent|state)$/.test(name))
+                    fields.set(name.replace(/.*-/, ""), value);
             this.entries.set(id, { fields, body });
             return { status: 202, id, state: "waiting" };
         }

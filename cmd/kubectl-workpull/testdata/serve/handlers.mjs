@@ -41,7 +41,7 @@ async function start(fate, how, script = "echo $$; exec sleep 600", detached = f
   const child = spawn("sh", ["-c", script], { detached });
   const exited = once(child, "exit");
   console.log(`process ${Number((await once(child.stdout, "data"))[0])} ${fate}: ${how}`);
-  return { exited };
+  return { child, exited };
 }
 
 process.on("SIGTERM", () => console.log("the earlier handler of SIGTERM has run"));
@@ -98,6 +98,7 @@ await serve(byKind({
     if (process.platform === "linux") await (await start("ends", "an orphan", "sleep 600 & echo $!")).exited;
     await start("ends", "it ignores SIGTERM", process.env.WORKPULL_CONCURRENCY === "1" ? "trap '' TERM; echo $$; exec sleep 600" : undefined);
     await outsideJob(() => start("stays", "outsideJob", "echo $$; exec cat"));
+    /** @type {any} */ ((await start("stays", "a service, whose input is unrefed", "echo $$; exec cat")).child.stdin).unref();
     await start("ends", "a child");
     const { exited } = await start("ends", "the job waits for it");
     console.log(id, "started");
@@ -105,7 +106,9 @@ await serve(byKind({
     console.log((await promisify(execFile)("sh", ["-c", `sleep 0.3; echo ${id} has cleaned up`])).stdout.trim());
   },
   last: ({ attempt, lastAttempt }) => (lastAttempt ? { attempt } : Promise.reject(new Error())),
-  *generator() {},
+  *generator() {
+    yield 1;
+  },
   hooked: () => sleep(1).then(() => [hookOf.getStore(), currentJob()?.id]),
   unavailable: throwing(new Unavailable(7, { cause: new Error("the database is down") })),
 }), { around });
