@@ -20,7 +20,7 @@ export function toJson(value: unknown, use: "body" | "result"): string {
     return use === "body" && ArrayBuffer.isView(part) && typeOf(part) !== "DataView" ? part : convert(part);
   }
   try {
-    return (JSON.stringify(value, replace) as string | undefined) ?? refuse(`value of the type ${typeOf(value)}`);
+    return JSON.stringify(value, replace) ?? refuse(`value of the type ${typeOf(value)}`);
   } catch (error) {
     if (error instanceof Refusal && lastKey) error.message += ` (at the key ${JSON.stringify(lastKey.slice(0, 100))})`;
     throw error;

@@ -25,12 +25,12 @@ error, warning = functools.partial(_put, _log.error), functools.partial(_put, _l
 
 
 @functools.cache
-def _records() -> queue.Queue[Callable[[], None]]:
+def _records() -> queue.Queue[Callable[[], object]]:
     def write() -> None:
         while True:
             with suppress(Exception):  # from the user's logging
                 records.get()()
 
-    records: queue.Queue[Callable[[], None]] = queue.Queue(_MAX_WAITING)
+    records: queue.Queue[Callable[[], object]] = queue.Queue(_MAX_WAITING)
     threading.Thread(target=write, name="workpull-log", daemon=True).start()
     return records

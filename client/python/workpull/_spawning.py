@@ -21,7 +21,7 @@ from ._processes import HAS_PROC, MARK, Family
 _P = ParamSpec("_P")
 _T = TypeVar("_T")
 _ENV_POSITION = 10  # among the arguments of Popen
-_SHARING_MODULES = ("anyio.to_process", "joblib.externals.loky", "loky")  # they keep processes for all, and end those of an interrupted call
+_SHARING_MODULES = ("anyio.to_process", "joblib.externals.loky", "loky")  # they share processes, and stop an interrupted call
 
 
 def outside_job(function: Callable[_P, _T], /, *args: _P.args, **kwargs: _P.kwargs) -> _T:

@@ -112,4 +112,5 @@ def undeclared():
 @receiver([signals.task_started, signals.task_finished])
 def note(signal, task_result, **kwargs):
     with open("signals", "a") as file:
-        print(task_result.id, "started" if signal is signals.task_started else "finished", task_result.status, *sys.exc_info()[:1], file=file)
+        name = "started" if signal is signals.task_started else "finished"
+        print(task_result.id, name, task_result.status, *sys.exc_info()[:1], file=file)
