@@ -192,6 +192,10 @@ export class ReceivedJob implements RunningJob {
     return this.#disturbedAtEnd ?? (this.#lost || (this.#canceled && this.#cancellation !== undefined));
   }
 
+  get endedUndisturbed(): boolean {
+    return this.#disturbedAtEnd === false;
+  }
+
   /** Whether one of the function's processes was ended while it ran. */
   get lost(): boolean {
     return this.#lost;

@@ -36,16 +36,16 @@ function isInvalidDate(value: unknown): boolean {
 /** Converts or refuses the objects whose data JSON.stringify would silently leave out. */
 function convert(value: object): unknown {
   const prototype = Object.getPrototypeOf(value) as object | null;
+  if (typeof (value as Partial<PromiseLike<unknown>>).then === "function") refuse("value of the type Promise; an await may be missing");
   if (prototype === Object.prototype || prototype === null) return value;
   const type = typeOf(value);
   if (type === "Map") return ofMap(value as Map<unknown, unknown>);
   if (type === "Set" || type.endsWith("Array")) return [...(value as Iterable<unknown>)];
   if (type === "Number" && !Number.isFinite(Number(value))) refuse(`number ${Number(value)}`);
   if (type === "Number" || type === "String" || type === "Boolean") return value;
-  if (type === "Promise") refuse("value of the type Promise; an await may be missing");
-  if (type === "Error") refuse("value of the type Error");
+  if (type === "Error" || type.endsWith("Generator")) refuse(`value of the type ${type}`);
   const { has, shows } = privateFieldsOf(prototype);
-  const hidesAll = Object.keys(value).length === 0 && (type !== "Object" || has || Reflect.ownKeys(value).length > 0);
+  const hidesAll = Object.keys(value).length === 0 && (type !== "Object" || has || Reflect.ownKeys(value).length > 0 || Symbol.iterator in value || Symbol.asyncIterator in value);
   if (hidesAll || shows || "_readableState" in value) refuse(`value of the type ${type === "Object" ? value.constructor.name : type}`);
   return value;
 }

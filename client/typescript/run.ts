@@ -97,7 +97,8 @@ class Run {
     await this.#work?.find(); // before the function ends a child, and so hides its descendants
     for (; !this.#ending; await sleep(lookAgainMs)) {
       const waited = performance.now() - began;
-      if (waited >= (job.disturbed && !job.lost ? ownStopMs : ownCleanupMs) && (await this.#end(job, this.#work))) job.noteLoss();
+      const graceMs = job.endedUndisturbed ? cleanupMs : job.disturbed && !job.lost ? ownStopMs : ownCleanupMs; // a hook may finish an attempt that counts
+      if (waited >= graceMs && (await this.#end(job, this.#work))) job.noteLoss();
       if (waited >= cleanupMs) await this.#end(job, this.#cleanup);
     }
     if (this.#ending.answer.status === 200 && !job.disturbed) return; // its processes stay, as after any success

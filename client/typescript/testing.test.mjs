@@ -49,7 +49,8 @@ test("what JSON lacks is refused in a body, and costs only the result", async ()
   const values = [
     [NaN, /number NaN/], [1n, /BigInt/], [new Date(NaN), /Invalid Date/], [Promise.resolve(), /await may be missing/], [new Error(), /type Error/],
     [new Account(), /type Account/], [new Response(), /type Response/], [/a/, /type RegExp/], [loop, /circular/],
-    [{ price: new Money() }, /type Money \(at the key "price"/], [Readable.from([]), /type Readable/], [{ isValid: false, toJSON: () => null }, /Invalid Date/],
+    [{ price: new Money() }, /type Money \(at the key "price"/], [Readable.from([]), /type Readable/], [{ then() {} }, /await may be missing/],
+    [(function* () {})(), /type Generator/], [{ isValid: false, toJSON: () => null }, /Invalid Date/],
     [new Map([[{}, 1]]), /key of the type Object/], [new Map().set(1, 0).set("1", 0), /two keys/],
   ];
   for (const [value, reason] of values) {

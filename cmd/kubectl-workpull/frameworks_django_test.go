@@ -89,8 +89,11 @@ func TestFrameworksKeepDjangosConnectionsUsable(t *testing.T) {
 			}
 			requireOrders("interrupted", "created", "1")
 
-			// Each of these queries would insert a row after ten minutes.
-			for _, kind := range []string{"long", "long-atomic", "long-async", "long-thread"} {
+			p.submitKind("pipeline", "pipeline", "", oneAttempt)
+			p.awaitJob("pipeline", "confirmed")
+
+			// The long queries would take ten minutes.
+			for _, kind := range []string{"long", "long-atomic", "long-async", "long-thread", "long-fetch", "nested"} {
 				p.submitKind(kind, kind, "", map[string]string{"Workpull-Timeout": "1s", "Workpull-Max-Attempts": "1"})
 				require.Contains(t, p.awaitJob(kind, "dead").Reason, "timed out")
 			}

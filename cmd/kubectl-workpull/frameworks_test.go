@@ -147,7 +147,7 @@ func TestFrameworksEncodeTheirValues(t *testing.T) {
 func TestFrameworksEndFFmpegBeforeTheRetry(t *testing.T) {
 	t.Parallel()
 	const python = `python3 -c '%s import jobs, workpull; workpull.serve(jobs.handler)'`
-	all := []string{"run", "shell", "system", "before-try", "pool", "open-pool", "orphan", "async"}
+	all := []string{"run", "shell", "system", "before-try", "pool", "open-pool", "offloaded-pool", "executor", "orphan", "async"}
 	for name, c := range map[string]struct {
 		command     string
 		concurrency int

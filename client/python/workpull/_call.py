@@ -8,8 +8,9 @@ import inspect
 import threading
 import types
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator
+from concurrent.futures import Future
 from contextlib import AbstractContextManager, suppress
-from typing import Any
+from typing import Any, cast
 
 from . import _tracing
 from ._handler import CANCELED, Answer, Canceled, Failure, RunningJob, answer_to_error, answer_to_result, running
@@ -80,10 +81,16 @@ class Call:
 
 
 def run_out(value: object) -> object:
-    """Do the work that a function has left in the generator, map or filter that it returns. An async generator becomes a coroutine."""
+    """Do the work that a function has left in the generator, map or filter that it returns. Work that needs a wait becomes a coroutine."""
     if isinstance(value, (types.GeneratorType, map, filter)) and not inspect.isawaitable(value):
         return list(value)
+    if isinstance(value, Future):
+        return _result_of(value)
     return _items(value) if isinstance(value, types.AsyncGeneratorType) else value
+
+
+async def _result_of(future: Future[object]) -> object:
+    return await asyncio.wrap_future(future)
 
 
 async def _items(generator: AsyncIterator[object]) -> list[object]:
@@ -91,10 +98,9 @@ async def _items(generator: AsyncIterator[object]) -> list[object]:
 
 
 async def await_out(work: Awaitable[object]) -> object:
-    """Await a function, and also the coroutine or task that it returns without an await."""
-    value = run_out(await work)
-    while isinstance(value, (types.CoroutineType, asyncio.Future)):
-        value = run_out(await value)
+    """Await a function, and also what it returns without an await. The model of an ORM can be an awaitable that returns itself."""
+    while (value := run_out(await work)) is not work and hasattr(type(value), "__await__"):
+        work = cast("Awaitable[object]", value)
     return value
 
 

@@ -5,13 +5,19 @@ from __future__ import annotations
 import sys
 import threading
 import weakref
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
+from concurrent.futures import Executor
+from contextlib import suppress
 from contextvars import ContextVar
+from functools import partial
 from types import FrameType
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from ._handler import RunningJob
+from ._handler import Canceled, RunningJob
 from ._processes import Family
+
+if TYPE_CHECKING:
+    from ._databases import Watch
 
 _POOL_MODULES = ("concurrent", "multiprocessing", "workpull")
 
@@ -22,17 +28,32 @@ class Children:
     def __init__(self, job: RunningJob) -> None:
         self.job: RunningJob | None = job  # until it has ended
         self.pools: list[Pool] = []
-        self.queries: set[Callable[[], None]] = set()  # each cancels a query that is running
+        self.connections: set[Watch] = set()  # of Django
         self._families: dict[bool, Family] = {}  # by whether they clean up
+
+    @property
+    def cleans_up(self) -> bool:
+        """Whether what starts now is taken for a part of the job's clean-up."""
+        return bool(self.job and self.job._learned)
 
     def family(self) -> Family:
         """Return the family of a process that starts now."""
-        cleans_up = bool(self.job and self.job._learned)
-        return self._families.get(cleans_up) or self._families.setdefault(cleans_up, Family())
+        return self._families.get(self.cleans_up) or self._families.setdefault(self.cleans_up, Family())
+
+    def all_pools(self) -> list[Pool]:
+        return [each for pool in self.pools for each in (pool, *pool.children.all_pools())]
+
+    def _with_own_pools(self) -> list[Children]:
+        return [self, *(each for pool in self.pools if pool.is_own() for each in pool.children._with_own_pools())]
 
     def families(self, with_cleanup: bool) -> list[Family]:
-        owners = [self, *(pool.children for pool in self.pools if pool.is_own())]
-        return [family for each in owners for cleans_up, family in list(each._families.items()) if with_cleanup or not cleans_up]
+        return [family for each in self._with_own_pools() for cleans_up, family in each._families.copy().items()
+                if with_cleanup or not cleans_up]
+
+    def queries(self, with_cleanup: bool) -> list[Callable[[], None]]:
+        """Return a function for each running query, which cancels it."""
+        return [partial(watch.cancel_for, each) for each in self._with_own_pools() for watch in each.connections.copy()
+                if watch.is_busy_for(each, with_cleanup)]
 
     def release(self) -> None:
         """Let whatever still runs belong to no job."""
@@ -53,6 +74,7 @@ def current() -> Children | None:
 class Pool:
     """A pool of processes that a job has created. Programs often keep the first job's pool for all jobs, so it may not be the job's own."""
 
+    is_ready = False  # its constructor has returned
     _is_local = False
     _terminating: threading.Thread | None = None
 
@@ -64,19 +86,36 @@ class Pool:
         self._creator, self._line = (id(creator), creator.f_code), creator.f_lineno  # the frame itself would keep its variables
 
     def look_for_creator(self, running: Iterable[FrameType]) -> None:
-        """Note whether the function that has created the pool still runs, and has it in a local variable or in an expression."""
+        """Note whether the function that has created the pool still runs, and has it only in a local variable or in an expression."""
         for frame in running:
-            if (id(frame), frame.f_code) == self._creator:
-                self._is_local = frame.f_lineno == self._line or any(each is self._pool() for each in list(frame.f_locals.values()))
+            if self.is_ready and (id(frame), frame.f_code) == self._creator:
+                kept = self._is_in(frame.f_globals) or self._is_in(getattr(frame.f_locals.get("self"), "__dict__", {}))
+                self._is_local = not kept and (frame.f_lineno == self._line or self._is_in(frame.f_locals))
+
+    def _is_in(self, variables: Mapping[str, object]) -> bool:
+        return any(each is self._pool() for each in list(variables.values()))
 
     def is_own(self) -> bool:
         pool = self._pool()
-        return self._is_local or pool is None or getattr(pool, "_shutdown_thread", False) or getattr(pool, "_state", "RUN") != "RUN"
+        is_closed = getattr(pool, "_shutdown_thread", False) or getattr(pool, "_state", "") in ("CLOSE", "TERMINATE")
+        return self._is_local or pool is None or is_closed
+
+    def is_executor(self) -> bool:
+        return isinstance(self._pool(), Executor)
 
     def terminate(self) -> threading.Thread | None:
         """Keep the job's own multiprocessing.Pool from replacing its processes. Return the thread for that, if this call has started it."""
-        if self._terminating or not self.is_own() or not (terminate := getattr(self._pool(), "terminate", None)):
+        if self._terminating or not self.is_own() or self.is_executor() or not (pool := self._pool()):
             return None
-        self._terminating = threading.Thread(target=terminate, daemon=True)
+        self._terminating = threading.Thread(target=_terminate, args=[pool], daemon=True)
         self._terminating.start()
         return self._terminating
+
+
+def _terminate(pool: Any) -> None:
+    """Terminate a multiprocessing.Pool, and fail its calls. They would otherwise wait forever."""
+    pool.terminate()
+    for result in list(pool._cache.values()):
+        with suppress(Exception):  # it has just ended, or its callback has failed
+            result._number_left = 1
+            result._set(getattr(result, "_index", 0), (False, Canceled()))

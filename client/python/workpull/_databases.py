@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import asyncio
 import functools
 import logging
 import sys
 import threading
+import weakref
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from importlib import import_module
 from typing import Any
 
 from . import _children
+from ._handler import Canceled
 
 _log = logging.getLogger("workpull")
 
@@ -29,6 +32,8 @@ def close_connections(every: bool = False) -> None:
         _watch_queries()
         for connection in db.connections.all():
             connection.queries_log.clear()  # it grows with DEBUG
+            if watch := _watch_of(connection):
+                watch.pass_to(None)
             if connection.connection is not None and (every or connection.in_atomic_block):
                 _discard(db.connections, connection)
         db.close_old_connections()
@@ -47,39 +52,66 @@ def _discard(connections: Any, connection: Any) -> None:
 def _cancel(connection: Any) -> None:
     """Cancel a running query. PostgreSQL would finish it even on a closed connection, and keep its locks until then."""
     with suppress(Exception):
-        if connection.info.transaction_status == 1:  # active, in psycopg 2 and 3
+        if _is_active(connection):
             connection.cancel()
+
+
+def _is_active(connection: Any) -> bool:
+    with suppress(Exception):
+        return bool(connection.info.transaction_status == 1)  # in psycopg 2 and 3
+    return False
 
 
 @functools.cache
 def _watch_queries() -> None:
     def watch(connection: Any, **_: object) -> None:
-        if _run_query not in connection.execute_wrappers:
-            connection.execute_wrappers.insert(0, _run_query)  # Django removes the user's wrappers from the end
+        if connection.vendor == "postgresql" and not _watch_of(connection):
+            connection.execute_wrappers.insert(0, Watch(connection))  # Django removes the user's wrappers from the end
 
     import_module("django.db.backends.signals").connection_created.connect(watch, weak=False)
     for connection in sys.modules["django.db"].connections.all():
         watch(connection)
 
 
-def _run_query(execute: Any, sql: str, params: Any, many: bool, context: dict[str, Any]) -> Any:
-    """Let a cancellation end this query, unless it cleans up after one. psycopg may wait where no exception can interrupt it."""
-    children, wrapper = _children.current(), context["connection"]
-    if wrapper.vendor != "postgresql" or not children or children.job and children.job._learned:
-        return execute(sql, params, many, context)
-    running, lock = [wrapper.connection], threading.Lock()  # the lock keeps a late request from canceling another query
+def _watch_of(connection: Any) -> Watch | None:
+    return next((each for each in connection.execute_wrappers if isinstance(each, Watch)), None)
 
-    def cancel() -> None:
-        with lock:
-            if running:
-                _cancel(running.pop())
 
-    try:
-        children.queries.add(cancel)
-        return execute(sql, params, many, context)
-    finally:
-        children.queries.discard(cancel)
-        cancel()  # it still runs if an exception has interrupted the wait
+class Watch:
+    """Knows which job has used a connection last, so that its query can be canceled. psycopg may wait where no exception interrupts it."""
+
+    _user: _children.Children | None = None
+    _cleans_up = False
+
+    def __init__(self, connection: Any) -> None:
+        self._connection = weakref.ref(connection)
+        self._lock = threading.Lock()  # keeps a late request from canceling a later query
+
+    def __call__(self, execute: Any, sql: str, params: Any, many: bool, context: dict[str, Any]) -> Any:
+        self.pass_to(_children.current())
+        try:
+            return execute(sql, params, many, context)
+        except Canceled:
+            _cancel(context["connection"].connection)
+            raise
+
+    def pass_to(self, user: _children.Children | None) -> None:
+        with self._lock:
+            self._user, self._cleans_up = user, bool(user and user.cleans_up)
+        if user:
+            user.connections.add(self)
+
+    def is_busy_for(self, user: _children.Children, with_cleanup: bool) -> bool:
+        return self._user is user and (with_cleanup or not self._cleans_up) and _is_active(getattr(self._connection(), "connection", None))
+
+    def cancel_for(self, user: _children.Children) -> None:
+        def cancel() -> None:
+            with self._lock:
+                if self._user is user:
+                    _cancel(getattr(self._connection(), "connection", None))
+
+        if not self._lock.locked():
+            threading.Thread(target=cancel, daemon=True).start()
 
 
 @asynccontextmanager
@@ -91,5 +123,7 @@ async def thread_for_queries() -> AsyncIterator[None]:
         try:
             yield
         finally:
-            if context in asgiref.SyncToAsync.context_to_thread_executor:  # the call also waits for a query that is still running
-                await asgiref.sync_to_async(close_connections)(every=True)
+            # This also waits for a call that still runs there. sync_to_async would run inside that call, if it is in async_to_sync.
+            if thread := asgiref.SyncToAsync.context_to_thread_executor.get(context):
+                with suppress(RuntimeError):  # the system allows no more threads, and the job still needs its answer
+                    await asyncio.get_running_loop().run_in_executor(thread, close_connections, True)

@@ -100,6 +100,7 @@ class RunningJob:
         self._learned = False  # the function has seen the cancellation, or was interrupted
         self._lost = False  # one of its processes or queries was ended
         self._returned = False  # it has returned or raised, so nothing may interrupt what follows
+        self._awaited: object = None  # the function's coroutine, if it runs in a task of its own
         self._timeout_at = math.inf  # a Unix time
         self._send_progress: Callable[[float, str], None] | None = None
 

@@ -135,18 +135,21 @@ class Run:
         if self.canceled:
             return
         self._answer = self._loop.create_future()
-        frames = _stacks.of_awaitable(self._awaited) or _stacks.below(self._frame(), Run.call.__code__)
+        frames = _stacks.of_awaitable(self.job._awaited or self._awaited) or _stacks.below(self._frame(), Run.call.__code__)
         if frames and time.time() >= self.job._timeout_at - _CLOCK_SLACK:  # it is logged now, because the function may never stop
             error = TimeoutError("the job has timed out here").with_traceback(_stacks.as_traceback(frames))
             _log_thread.error(self.context, "job %r timed out in attempt %d", self.job.id, self.job.attempt, exc_info=error)
-        if self._children.pools:
+        if pools := self._children.all_pools():
             frames += _stacks.of_process()
-        for pool in self._children.pools:
+        for pool in pools:
             pool.look_for_creator(frames)
         for family in self._children.families(with_cleanup=False):
             family.find()  # before the function ends a child, and so hides its descendants
         self.job._cancellation.set()
         if self._task and self._awaited and not self.job._returned:
+            for pool in pools:
+                if pool.is_executor() and pool.is_own():  # the end of its `with` would wait for the processes, and block the loop
+                    pool.children.family().end()
             self._note_interruption()
             self._task.cancel()
         self._keep_interrupting()
@@ -157,19 +160,23 @@ class Run:
         began, grace = time.monotonic(), _OWN_STOP if self.job._stops_itself else _OWN_CLEANUP
         while not answer.done():
             waited = time.monotonic() - began
-            while self._children.queries and (self._interrupted or waited >= grace):
-                with suppress(KeyError, RuntimeError):  # the query has just ended, or the system allows no more threads
-                    cancel = self._children.queries.pop()
-                    self._note_loss()
-                    threading.Thread(target=cancel, daemon=True).start()
-            if waited >= grace and any(family.find() for family in self._children.families(waited >= _LAST_CLEANUP)):
+            last = waited >= _LAST_CLEANUP
+            due = last or waited >= grace and (self.job._disturbed or not self.job._returned)  # a hook may finish an attempt that counts
+            for cancel in self._children.queries(last) if due or self._interrupted else ():
                 self._note_loss()
-                await self._end_processes(waited >= _LAST_CLEANUP)
+                with suppress(RuntimeError):  # the system allows no more threads
+                    cancel()
+            if due and any(family.find() for family in self._children.families(last)):
+                self._note_loss()
+                await self._end_processes(last)
             if (self.job._lost or self._children.pools) and self._interrupted and self._thrown_at:
                 _stacks.wake(self._thrown_at, self._frame())  # a pool of multiprocessing would wait for its results forever
                 self._thrown_at = None
             await asyncio.wait([answer], timeout=_LOOK_AGAIN)
         counts = answer.result().status == 200 and not self.job._disturbed  # its processes stay, as after any success
+        for cancel in () if counts else self._children.queries(with_cleanup=True):  # in a thread that the job has left behind
+            with suppress(RuntimeError):
+                cancel()
         while not counts and await self._end_processes(with_cleanup=True):
             await asyncio.sleep(_LOOK_AGAIN)
         self._end(answer.result())
@@ -181,7 +188,7 @@ class Run:
 
     async def _end_processes(self, with_cleanup: bool) -> bool:
         """Signal the processes, and return whether one was still running."""
-        for pool in self._children.pools:
+        for pool in self._children.all_pools():
             with suppress(RuntimeError):  # the system allows no more threads
                 if thread := pool.terminate():
                     await asyncio.to_thread(thread.join, _POOL_STOP)

@@ -153,12 +153,14 @@ def _start_thread(original: Any, thread: Any, /, *args: Any, **kwargs: Any) -> A
     return original(thread, *args, **kwargs)
 
 
-def _create_pool(original: Any, pool: Any, /, *args: Any, **kwargs: Any) -> Any:
-    pool._workpull_children = None
-    if (children := current()) and children.job:
-        children.pools.append(noted := Pool(pool, children.job))
-        pool._workpull_children = noted.children
-    return _call_for(pool._workpull_children, original, pool, *args, **kwargs)
+def _create_pool(original: Any, pool: Any, /, *args: Any, **kwargs: Any) -> None:
+    if not (children := current()) or not (job := children.job):
+        original(pool, *args, **kwargs)
+        return
+    children.pools.append(noted := Pool(pool, job))
+    pool._workpull_children = noted.children
+    _call_for(noted.children, original, pool, *args, **kwargs)
+    noted.is_ready = True
 
 
 def _submit_to_thread(original: Any, executor: Any, function: Any, /, *args: Any, **kwargs: Any) -> Any:

@@ -38,6 +38,7 @@ export declare class ReceivedJob implements RunningJob {
     get canceled(): boolean;
     /** Whether the function may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
     get disturbed(): boolean;
+    get endedUndisturbed(): boolean;
     /** Whether one of the function's processes was ended while it ran. */
     get lost(): boolean;
     noteLoss(): void;

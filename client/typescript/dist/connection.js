@@ -184,6 +184,9 @@ class ReceivedJob {
     get disturbed() {
         return this.#disturbedAtEnd ?? (this.#lost || (this.#canceled && this.#cancellation !== undefined));
     }
+    get endedUndisturbed() {
+        return this.#disturbedAtEnd === false;
+    }
     /** Whether one of the function's processes was ended while it ran. */
     get lost() {
         return this.#lost;

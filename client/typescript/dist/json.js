@@ -41,6 +41,8 @@ function isInvalidDate(value) {
 /** Converts or refuses the objects whose data JSON.stringify would silently leave out. */
 function convert(value) {
     const prototype = Object.getPrototypeOf(value);
+    if (typeof value.then === "function")
+        refuse("value of the type Promise; an await may be missing");
     if (prototype === Object.prototype || prototype === null)
         return value;
     const type = (0, exports.typeOf)(value);
@@ -52,12 +54,10 @@ function convert(value) {
         refuse(`number ${Number(value)}`);
     if (type === "Number" || type === "String" || type === "Boolean")
         return value;
-    if (type === "Promise")
-        refuse("value of the type Promise; an await may be missing");
-    if (type === "Error")
-        refuse("value of the type Error");
+    if (type === "Error" || type.endsWith("Generator"))
+        refuse(`value of the type ${type}`);
     const { has, shows } = privateFieldsOf(prototype);
-    const hidesAll = Object.keys(value).length === 0 && (type !== "Object" || has || Reflect.ownKeys(value).length > 0);
+    const hidesAll = Object.keys(value).length === 0 && (type !== "Object" || has || Reflect.ownKeys(value).length > 0 || Symbol.iterator in value || Symbol.asyncIterator in value);
     if (hidesAll || shows || "_readableState" in value)
         refuse(`value of the type ${type === "Object" ? value.constructor.name : type}`);
     return value;

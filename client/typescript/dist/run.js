@@ -94,7 +94,8 @@ class Run {
         await this.#work?.find(); // before the function ends a child, and so hides its descendants
         for (; !this.#ending; await sleep(lookAgainMs)) {
             const waited = performance.now() - began;
-            if (waited >= (job.disturbed && !job.lost ? ownStopMs : ownCleanupMs) && (await this.#end(job, this.#work)))
+            const graceMs = job.endedUndisturbed ? cleanupMs : job.disturbed && !job.lost ? ownStopMs : ownCleanupMs; // a hook may finish an attempt that counts
+            if (waited >= graceMs && (await this.#end(job, this.#work)))
                 job.noteLoss();
             if (waited >= cleanupMs)
                 await this.#end(job, this.#cleanup);

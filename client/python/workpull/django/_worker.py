@@ -76,7 +76,14 @@ class _Attempt:
         result = self._result
         context = [TaskContext(task_result=result)] if result.task.takes_context else []
         value = run_out(result.task.func(*context, *normalize_json(result.args), **normalize_json(result.kwargs)))  # with copies
-        return async_to_sync(await_out)(value) if inspect.iscoroutine(value) else value
+        return async_to_sync(self._await)(value) if inspect.iscoroutine(value) else value
+
+    async def _await(self, work: Any) -> object:
+        if self._job._disturbed:  # a cancellation reaches this task only from here on
+            work.close()
+            raise Canceled
+        self._job._awaited = work
+        return await await_out(work)
 
     def _keep(self, value: object) -> None:
         """For Django, a task has failed if its return value cannot be encoded. Its job is done, so that no redrive repeats the work."""

@@ -6,6 +6,7 @@ import multiprocessing
 import os
 import subprocess
 import time
+from concurrent.futures import ProcessPoolExecutor
 
 import sentry_sdk
 
@@ -46,6 +47,11 @@ def as_orphan(job):
     hang_here(job)
 
 
+async def in_executor(job):
+    with ProcessPoolExecutor(1, multiprocessing.get_context("fork")) as pool:
+        await asyncio.get_running_loop().run_in_executor(pool, subprocess.run, ffmpeg(job))
+
+
 async def in_asyncio(job):
     await (await asyncio.create_subprocess_exec(*ffmpeg(job))).wait()
 
@@ -74,6 +80,8 @@ kinds = {
     "before-try": before_try,
     "pool": in_pool,
     "open-pool": in_pool_without_with,
+    "offloaded-pool": lambda job: asyncio.to_thread(in_pool, job),
+    "executor": in_executor,
     "orphan": as_orphan,
     "async": in_asyncio,
     "fail": fail,

@@ -2,9 +2,10 @@
 
 import asyncio
 import os
+import time
 
 import django
-from asgiref.sync import sync_to_async
+from asgiref.sync import async_to_sync, sync_to_async
 from django.db import connection, transaction
 
 import workpull
@@ -44,9 +45,26 @@ def long(job):
         cursor.execute("INSERT INTO orders (name) SELECT 'long' FROM pg_sleep(600)")
 
 
+def long_fetch(job):
+    with transaction.atomic():
+        list(Order.objects.extra(select={"slept": "pg_sleep(600)"}).iterator())
+
+
+def nested(job):
+    time.sleep(1.5)  # the cancellation comes before async_to_sync has a task
+    async_to_sync(asyncio.sleep)(1)
+
+
+def pipeline(job):
+    connection.ensure_connection()
+    with connection.connection.pipeline(), connection.cursor() as cursor:
+        for _ in range(3):
+            cursor.execute("SELECT pg_sleep(0.1)")
+
+
 def count_active(job):
     with connection.cursor() as cursor:
-        cursor.execute("SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND query LIKE 'INSERT%'")
+        cursor.execute("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
         return cursor.fetchone()[0]
 
 
@@ -54,4 +72,5 @@ workpull.serve(workpull.by_kind({
     "plain": count, "async": count_async, "thread": count_in_thread, "forever": query_forever, "slow": order_slowly,
     "create": lambda job: Order.objects.create(name=job.id), "active": count_active, "long": long,
     "long-atomic": transaction.atomic(long), "long-async": sync_to_async(long), "long-thread": lambda job: asyncio.to_thread(long, job),
+    "long-fetch": long_fetch, "nested": sync_to_async(nested), "pipeline": pipeline,
 }))
