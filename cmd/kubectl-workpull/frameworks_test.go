@@ -302,7 +302,7 @@ def model(texts):
 	for n := 2; n < 32; n++ {
 		p.requireResult(fmt.Sprint(n), fmt.Sprint(2*n), jsonType)
 	}
-	require.Contains(t, p.log(), "a batch of 16\n")
+	require.Regexp(t, `a batch of 1[56]\n`, p.log(), "one of the 16 may be the canceled job")
 	p.submitKind("bad", "", "x", nil)
 	require.Contains(t, p.awaitJob("bad", "dead").Reason, "ValueError")
 }
