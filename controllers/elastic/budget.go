@@ -9,6 +9,7 @@ import (
 
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/internal/workerbudget"
+	"github.com/workpull/operator/runtime/control"
 )
 
 // newAccounts returns the accounts of the budgets, which wake the scalers and the pools of this reconciler.
@@ -26,8 +27,12 @@ type budgeting struct {
 
 // decide is scaling.Decide within the budgets. Each pool with a budget first asks it for what the pool would have
 // without one. The other pools keep their allowances meanwhile, so that it asks for the jobs that they cannot take.
-func (b *budgeting) decide(state scaling.ProducerState, pools []scaling.Pool, now time.Time) ([]scaling.Decision, scaling.History) {
+func (b *budgeting) decide(state scaling.ProducerState, pools []scaling.Pool, said *control.Snapshot, now time.Time) ([]scaling.Decision, scaling.History) {
 	members := b.members(pools)
+	var running map[types.UID]RunningJob
+	if len(members) > 0 && said != nil {
+		running = runningJobs(said)
+	}
 	for _, i := range members {
 		pools[i].Allowance = b.allowances[pools[i].Name]
 	}
@@ -37,7 +42,7 @@ func (b *budgeting) decide(state scaling.ProducerState, pools []scaling.Pool, no
 		pool := &pools[i]
 		pool.Allowance = nil
 		free, _ := scaling.Decide(state, pools, now)
-		grant := b.accounts.Ask(b.key(pool), demandOf(&state, pool, &free[i]), now)
+		grant := b.accounts.Ask(b.key(pool), demandOf(&state, pool, &free[i], running), now)
 		if grant.Overdue && grant.Delay != "" && len(pools) > 1 { // the other pools do its jobs meanwhile
 			grant.Pods, grant.Short = free[i].Numbers.Present, grant.Delay
 		}
@@ -75,7 +80,7 @@ func (b *budgeting) key(pool *scaling.Pool) types.NamespacedName {
 }
 
 // demandOf returns what a pool asks of its budget, from a decision that was made without the budget.
-func demandOf(state *scaling.ProducerState, pool *scaling.Pool, free *scaling.Decision) *workerbudget.Demand {
+func demandOf(state *scaling.ProducerState, pool *scaling.Pool, free *scaling.Decision, running map[types.UID]RunningJob) *workerbudget.Demand {
 	d := &workerbudget.Demand{
 		Min: free.Minimum, Need: free.Need, Want: free.Desired, Has: free.Numbers.Present, Broken: free.Broken,
 		Refused: pool.Refused, Silent: free.LimitedBy == scaling.ProducerUnknown, StartTime: cmp.Or(pool.StartOnNode, pool.StartTime),
@@ -87,7 +92,13 @@ func demandOf(state *scaling.ProducerState, pool *scaling.Pool, free *scaling.De
 	if s := state.Snapshot; s != nil && s.LastArrival != nil {
 		d.LastArrival = *s.LastArrival
 	}
+	if s := state.Snapshot; s != nil && s.JobTime != nil {
+		d.UsualJob = *s.JobTime
+	}
 	for i := range pool.Workers {
+		if job, runs := running[types.UID(pool.Workers[i].Name)]; runs {
+			d.JobStarts = append(d.JobStarts, state.Snapshot.At.Add(-job.Age))
+		}
 		switch w := &pool.Workers[i]; {
 		case w.Phase != scaling.Ready || w.Extra:
 		case !w.Leaving:

@@ -167,7 +167,7 @@ func (s *scaler) decide(ctx context.Context, pools map[string]seen, gone bool, n
 		}
 	}
 	var decisions []scaling.Decision
-	decisions, s.history = s.budgeting.decide(state, surveyed, now)
+	decisions, s.history = s.budgeting.decide(state, surveyed, n.snapshot, now)
 	for i, name := range names {
 		if order, lasts := orders[name]; lasts {
 			order.Decision, order.Numbers, order.Stale = shown(&decisions[i]), decisions[i].Numbers, state.Stale

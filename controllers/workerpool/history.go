@@ -23,6 +23,7 @@ type health struct {
 	churn        churn
 	starts       starts
 	kills        kills
+	producerGone time.Time // since when the Producer has been missing
 }
 
 // release is how far the template has come.

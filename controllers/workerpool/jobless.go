@@ -39,9 +39,12 @@ func (j jobless) at(uid types.UID, now time.Time) bool {
 	return j.ever(uid) && j.answers[uid].at.Equal(now)
 }
 
-// abandoned reports whether the producer has been down for so long that its workers give up room without it.
+// abandoned reports whether the producer has been down or deleted for so long that its workers give up room without it.
 func (s *state) abandoned() bool {
-	return s.producer && s.producerWaits != "" && !s.producerAnswers() && !s.within(s.producerLeft, abandonedAfter)
+	if !s.producer {
+		return !s.producerAnswers() && !s.within(s.producerGone, abandonedAfter)
+	}
+	return s.producerWaits != "" && !s.producerAnswers() && !s.within(s.producerLeft, abandonedAfter)
 }
 
 // asksWorkers reports whether the workers have to say for themselves that they can leave.

@@ -109,6 +109,11 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 		return s, fmt.Errorf("get Producer %s: %w", pool.Spec.ProducerRef.Name, err)
 	}
 	s.producer = err == nil && producer.GetDeletionTimestamp() == nil
+	if s.producer {
+		s.producerGone = time.Time{}
+	} else if s.producerGone.IsZero() {
+		s.producerGone = s.now
+	}
 	s.readAvailability(producer)
 	s.jobsFailing = jobsFailingOf(producer)
 	if err != nil {

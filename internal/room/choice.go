@@ -12,6 +12,9 @@ import (
 // longJob is the time from which a wait for a worker is long.
 const longJob = time.Minute
 
+// maxDetours bounds the work of a choice, which would otherwise grow with the square of the number of nodes.
+const maxDetours = 200
+
 // candidate is a worker that can leave for a claim.
 type candidate struct {
 	*Worker
@@ -90,9 +93,10 @@ func (a *choice) toRetire(before map[types.UID]bool, now time.Time) map[types.UI
 // pick returns the workers that leave, or nil if that would not help. They are those of the last choice, unless that
 // means a long wait and another choice does not.
 func (c *clearing) pick(s *survey) (best *choice) {
-	p := picker{clearing: c, survey: s, spare: map[*report]int{}}
+	p := picker{clearing: c, survey: s, spare: map[*report]int{}, detours: maxDetours}
 	places := p.candidates()
-	for _, place := range slices.Sorted(maps.Keys(places)) {
+	p.places, p.nodes = places, slices.Sorted(maps.Keys(places))
+	for _, place := range p.nodes {
 		slices.SortFunc(places[place], (*candidate).before)
 		if next := p.pickAt(place, places[place]); next != nil && (best == nil || next.before(best) < 0) {
 			best = next
@@ -102,6 +106,7 @@ func (c *clearing) pick(s *survey) (best *choice) {
 		return best
 	}
 	same := places[c.choice.place]
+	p.detours = maxDetours
 	slices.SortStableFunc(same, func(a, b *candidate) int {
 		return trueFirst(c.choice.workers[a.uid()] != nil, c.choice.workers[b.uid()] != nil)
 	})
@@ -118,8 +123,13 @@ type picker struct {
 	spare  map[*report]int // how many of its working pods each pool can give up
 	placed int             // the workers on nodes, in all pools that are asked
 
-	requests amounts  // of the waiting pod
-	open     []string // the nodes that seem to have some of the short resources free
+	places map[string][]*candidate
+	nodes  []string // the keys of places, sorted
+
+	requests  amounts            // of the waiting pod
+	open      map[string]amounts // the nodes that may have some of the short resources free
+	openNodes []string           // its keys, sorted
+	detours   int                // how many more nodes movesAfterOthers may look at
 }
 
 // candidates returns the workers that can leave, by their places.
@@ -174,19 +184,15 @@ func (p *picker) candidate(r *report, w *Worker, working int) *candidate {
 	return next
 }
 
-// findOpenNodes finds the nodes on which a worker could start again. It finds none if the waiting pod seems to fit a node:
-// the scheduler knows better, so pods that the operator does not see take much room.
+// findOpenNodes finds the nodes on which a worker could start again.
 func (p *picker) findOpenNodes() {
-	for node, free := range p.survey.freeOnNodes() {
-		if free.covers(p.requests) && p.survey.admits(node, p.claim.pod) {
-			p.open = nil
-			return
-		}
-		if free.overlaps(p.claim.needs) {
-			p.open = append(p.open, node)
+	p.open = map[string]amounts{}
+	for node := range p.survey.freeOnNodes() {
+		if free := p.survey.openOn(node); free.overlaps(p.claim.needs) {
+			p.open[node] = free
 		}
 	}
-	slices.Sort(p.open)
+	p.openNodes = slices.Sorted(maps.Keys(p.open))
 }
 
 // lackAt returns what has to be freed in a place, and the part of it without which no worker leaves. The first try trusts
@@ -257,13 +263,44 @@ func (p *picker) pickAt(place string, candidates []*candidate) *choice {
 
 // moves reports whether a worker could start again on another node, and adds it to what has moved there.
 func (p *picker) moves(w *candidate, moved map[string]amounts) bool {
+	return p.movesToFreeRoom(w, moved, "") || p.movesAfterOthers(w, moved)
+}
+
+func (p *picker) movesToFreeRoom(w *candidate, moved map[string]amounts, except string) bool {
 	if len(p.open) == 0 {
 		return false
 	}
 	requests := requestsOf(w.Pod)
-	for _, node := range p.open {
-		if all := moved[node].plus(requests); node != w.Pod.Spec.NodeName && p.survey.freeOnNodes()[node].covers(all) && p.survey.admits(node, w.Pod) {
+	for _, node := range p.openNodes {
+		all := moved[node].plus(requests)
+		if node != w.Pod.Spec.NodeName && node != except && p.open[node].covers(all) && p.survey.admits(node, w.Pod) {
 			moved[node] = all
+			return true
+		}
+	}
+	return false
+}
+
+// movesAfterOthers reports whether smaller workers could make room for a worker on another node. Its pool then claims that room.
+func (p *picker) movesAfterOthers(w *candidate, moved map[string]amounts) bool {
+	requests := requestsOf(w.Pod)
+	for _, node := range p.nodes {
+		if p.detours == 0 || len(p.open) == 0 {
+			return false
+		}
+		if node == w.Pod.Spec.NodeName || moved[node] != nil || !p.survey.admits(node, w.Pod) {
+			continue
+		}
+		p.detours--
+		trial, lack := maps.Clone(moved), requests.minus(p.survey.openOn(node))
+		for _, other := range p.places[node] {
+			if size := requestsOf(other.Pod); other.pool != w.pool && size.overlaps(lack) && p.movesToFreeRoom(other, trial, w.Pod.Spec.NodeName) {
+				lack = lack.minus(size)
+			}
+		}
+		if len(lack) == 0 {
+			maps.Copy(moved, trial)
+			moved[node] = requests
 			return true
 		}
 	}

@@ -155,6 +155,9 @@ func (c *clearing) choose(s *survey) {
 		c.choice, c.retired, c.expects = nil, nil, c.forFirstPod() && c.pause == 0
 		return
 	}
+	if !c.claim.inQuota() && s.now.Sub(c.freedAt) >= settleFor && (c.producer != "" || c.owner.Claim != nil) {
+		s.noteUnseen(c.claim)
+	}
 	chosen := c.pick(s)
 	queued := slices.ContainsFunc(s.clearings, func(other *clearing) bool { return other.choice != nil && other.asks(c.owner) })
 	if c.expects = c.forFirstPod() && (chosen != nil || queued); chosen == nil {

@@ -18,7 +18,8 @@ type Makers struct {
 
 	mu         sync.Mutex
 	namespaces map[string]*namespace
-	tenants    map[string]int // the number of workers on each node
+	tenants    map[string]int    // the number of workers on each node
+	unseen     map[string]unseen // by node
 }
 
 // namespace has the pools that may make room for each other.
@@ -32,7 +33,7 @@ func NewMakers(nodes Nodes, wake func(pool types.NamespacedName)) *Makers {
 	if nodes == nil {
 		nodes = unknownNodes{}
 	}
-	return &Makers{nodes: nodes, wake: wake, namespaces: map[string]*namespace{}, tenants: map[string]int{}}
+	return &Makers{nodes: nodes, wake: wake, namespaces: map[string]*namespace{}, tenants: map[string]int{}, unseen: map[string]unseen{}}
 }
 
 type unknownNodes struct{}

@@ -28,6 +28,7 @@ type account struct {
 	// nil before that.
 	expected map[string]bool
 	members  []*member // by name
+	loan     loan
 }
 
 // Standing tells the owner of a pool's pods what the budget allows now.
@@ -38,6 +39,8 @@ type Standing struct {
 	Full bool
 	// Owes: the pool uses more than its share, and another pool waits for that room.
 	Owes bool
+	// Short is that of the pool's Seat. It is here so that a change wakes the pool.
+	Short bool
 	// Reason and Message name a fault that keeps the pool from getting any pod. They are empty otherwise.
 	Reason, Message string
 	// Starved says what a pool waits for that has had jobs and no worker for too long. It is empty otherwise.
@@ -98,6 +101,7 @@ func (a *account) divide() (changed []*member) {
 		claims, dividing = append(claims, c), append(dividing, m)
 	}
 	shares := divide(limit, claims)
+	a.loan.advance(limit, dividing, claims, shares)
 	hurry(dividing, shares)
 	for _, m := range a.members {
 		share := m.claim.has
@@ -144,6 +148,7 @@ func (a *account) standingOf(m *member, b balance) Standing {
 	s := Standing{Open: a.admits(m, m.size, b)}
 	s.Reason, s.Message = a.fault(m)
 	if a.divides(m) {
+		s.Short = m.short()
 		s.Full = !s.Open && m.used+m.size > a.granted(m)
 		s.Owes = m.used > a.granted(m) && b.promised > b.free
 	}

@@ -208,6 +208,7 @@ func (as *Accounts) Ask(key types.NamespacedName, d *Demand, now time.Time) Gran
 	before, delay, starved, decided := m.claim, m.delay, m.hunger.starved, m.decided
 	minTurn := a.minTurnFor(d.StartTime)
 	m.ask(d, minTurn, a.stretch(m), now)
+	m.claim.long = a.loan.longJobs(d.JobStarts, now)
 	a.noteHunger(m, d, now)
 	if !decided {
 		m.share = d.Has // so that after a restart, a tie goes to the pool that already has the pod

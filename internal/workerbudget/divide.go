@@ -50,6 +50,7 @@ type claim struct {
 	had   int // the last share, which breaks ties
 
 	finishing int // are sure to leave, but have a job
+	long      int // have a long job, as a loan counts them
 
 	turn  turn
 	since time.Time // when the pool began to wait, or when its turn began

@@ -106,9 +106,12 @@ func (a *account) whyShort(m *member) string {
 	case others == "":
 		return fmt.Sprintf("%s within its limit of %s %s.", allows, a.unit.quantity(a.limit), a.unit.resource)
 	case m.share >= m.trust.most:
-		return fmt.Sprintf("%s, because pods of this pool have failed to start or to work, and gives the rest to %s.", allows, others)
+		return fmt.Sprintf("%s, because pods of this pool have failed to start or to work, or have found no room, and gives the rest to %s.", allows, others)
 	case m.share > 0 || m.claim.need == 0:
 		return fmt.Sprintf("%s, and gives the rest to %s.", allows, others)
+	case a.loan.lender == m:
+		return fmt.Sprintf("The pool waits for long jobs of %s, which hold a part of WorkerBudget %s. Shorter jobs use the rest meanwhile.",
+			a.pools(func(other *member) bool { return other.claim.long > 0 }), a.name)
 	case a.minimums()+m.size > a.limit:
 		return fmt.Sprintf("%s, because of the minReplicas of %s.", allows, a.pools(func(other *member) bool { return other.claim.min > 0 }))
 	default:
@@ -123,6 +126,9 @@ func (a *account) whyStarved(m *member) string {
 	}
 	waits := fmt.Sprintf("pool %s has had jobs and no worker for over ten minutes", m.name)
 	holders := a.pools(func(other *member) bool { return other != m && other.used > 0 })
+	if m.trust.pods > 0 && m.used == 0 {
+		return fmt.Sprintf("%s, because its pods have failed to start or have found no room, and WorkerBudget %s tries them only now and then", waits, a.name)
+	}
 	if holders == "" || m.used > 0 || m.share > 0 && a.admits(m, m.size, a.balance()) {
 		return fmt.Sprintf("%s, although it has a place in WorkerBudget %s", waits, a.name)
 	}

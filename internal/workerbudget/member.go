@@ -49,10 +49,13 @@ type Demand struct {
 	Unscheduled int
 	// Silent: the producer does not say which workers have jobs.
 	Silent bool
-	// StartTime is how long a pod takes to become ready. JobTime is how long a job takes on average. LastArrival is
-	// when the producer accepted its last job. Each is zero if it is not known.
-	StartTime, JobTime time.Duration
-	LastArrival        time.Time
+	// StartTime is how long a pod takes to become ready. JobTime is how long a waiting job is expected to take, which grows
+	// while no job ends. UsualJob is the mean of finished ones. LastArrival is when the producer accepted its last job.
+	// Each is zero if it is not known.
+	StartTime, JobTime, UsualJob time.Duration
+	LastArrival                  time.Time
+	// JobStarts has, for each worker that runs jobs, when the oldest began.
+	JobStarts []time.Time
 }
 
 // member is a pool in the account of its budget.
@@ -66,7 +69,8 @@ type member struct {
 	share    int
 	standing Standing
 
-	jobTime, startTime, minTurn time.Duration
+	askedAt                               time.Time
+	jobTime, usualJob, startTime, minTurn time.Duration
 
 	placed      int  // the pods of the claim that have a node
 	awaitedNode bool // it has had only pending pods for long
@@ -83,13 +87,13 @@ type tenure struct {
 	waits   time.Time // since when the pool has needed a worker and has had none
 	offered time.Time // since when it could have created the pod
 	ready   time.Time // when its first worker became ready
-	failed  bool      // a pod has failed since the pool last had no pod
+	failed  time.Time // when a pod first failed since the pool last had no pod
 }
 
 // ask sets the claim from a demand. A ready worker keeps its place for minTurn. The turn of the pool is longer by the
 // factor stretch.
 func (m *member) ask(d *Demand, minTurn time.Duration, stretch float64, now time.Time) {
-	most := m.trust.advance(d, m.ExpectsRoom, now)
+	most := m.trust.advance(d, m.ExpectsRoom, m.share > 0, now)
 	if d.Silent { // the pool must not grow, because only its producer could retire the new workers
 		most = min(most, max(d.Has, d.Min, m.share))
 	}
@@ -116,6 +120,7 @@ func (m *member) ask(d *Demand, minTurn time.Duration, stretch float64, now time
 		c.turn = inTurn // or it might lose its place just before it gets a node
 	}
 	m.claim, m.decided, m.jobTime, m.startTime, m.minTurn = c, true, d.JobTime, d.StartTime, minTurn
+	m.askedAt, m.usualJob = now, d.UsualJob
 	m.delay.advance(m.waitsForPlace(), minTurn, now)
 }
 
@@ -127,7 +132,10 @@ func (m *member) waitsForPlace() bool {
 func (t *tenure) advance(d *Demand, offered bool, now time.Time) {
 	switch {
 	case d.Has > 0:
-		*t = tenure{ready: t.ready, failed: t.failed || d.Broken > 0}
+		*t = tenure{ready: t.ready, failed: t.failed}
+		if t.failed.IsZero() && d.Broken > 0 {
+			t.failed = now
+		}
 		if t.ready.IsZero() && len(d.Ready) > 0 {
 			t.ready = slices.MinFunc(d.Ready, time.Time.Compare)
 		}
@@ -148,7 +156,9 @@ func (t *tenure) turn(d *Demand, length time.Duration, now time.Time) (turn, tim
 	switch {
 	case d.Has == 0:
 		return waiting, t.waits
-	case t.ready.IsZero() && !t.failed, !t.ready.IsZero() && now.Sub(t.ready) < length:
+	case t.ready.IsZero() && t.failed.IsZero(), !t.ready.IsZero() && now.Sub(t.ready) < length:
+		return inTurn, t.ready
+	case t.ready.IsZero() && d.Unscheduled == 0 && now.Sub(t.failed) < failingTry: // the fault may pass, or else the status gets its cause
 		return inTurn, t.ready
 	default:
 		return turnOver, t.ready

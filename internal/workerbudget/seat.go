@@ -30,13 +30,15 @@ func (as *Accounts) Seat(key types.NamespacedName) Seat {
 	}
 	s := Seat{
 		Share: m.share, Minimum: max(m.claim.kept, m.claim.min), Turn: m.minTurn,
-		Short: m.placed+m.claim.finishing < min(m.share, m.claim.need), Surplus: m.placed > m.claim.need,
+		Short: m.short(), Surplus: m.placed > m.claim.need,
 	}
 	if m.placed == 1 {
 		s.Turn = a.turnOf(m)
 	}
 	return s
 }
+
+func (m *member) short() bool { return m.placed+m.claim.finishing < min(m.share, m.claim.need) }
 
 const everything = 1 << 30
 
@@ -49,13 +51,16 @@ func (a *account) turnOf(m *member) time.Duration {
 type hunger struct {
 	since   time.Time // zero if it has a worker, or needs none
 	starved bool
+	fails   bool // a pod has failed on its node meanwhile, so only a ready one counts as a worker
 }
 
 // noteHunger updates the hunger of a pool after its demand. A limit of zero stops the pools on purpose.
 func (a *account) noteHunger(m *member, d *Demand, now time.Time) {
-	switch h := &m.hunger; {
+	h := &m.hunger
+	h.fails = len(d.Ready) == 0 && (h.fails || d.Broken > d.Unscheduled)
+	switch {
 	case d.Silent && h.starved && !m.Abandoned: // the operator may have just started
-	case d.Need == 0 || d.Silent || m.placed+d.Finishing > 0 || a.defined && a.limit == 0:
+	case d.Need == 0 || d.Silent || m.placed > 0 && !h.fails || d.Finishing > 0 || a.defined && a.limit == 0:
 		*h = hunger{}
 	case h.since.IsZero():
 		h.since = now
@@ -68,7 +73,7 @@ func (a *account) noteHunger(m *member, d *Demand, now time.Time) {
 func (a *account) turnsBefore(m *member) (wait time.Duration) {
 	for _, other := range a.members {
 		if other != m && a.divides(other) && other.claim.need > other.claim.kept {
-			wait += other.startTime + a.turnOf(other) + other.jobTime
+			wait += other.startTime + a.turnOf(other) + other.usualJob
 		}
 	}
 	return wait

@@ -25,8 +25,9 @@ type trust struct {
 	most   int       // the result of the last advance
 }
 
-// advance returns the most pods that the pool may claim. No try ends while room is being made for it.
-func (t *trust) advance(d *Demand, expectsRoom bool, now time.Time) int {
+// advance returns the most pods that the pool may claim. No try ends while room is being made for it. A try ends early
+// when the pool has lost its place, because another turn would cost the others a worker again.
+func (t *trust) advance(d *Demand, expectsRoom, hasPlace bool, now time.Time) int {
 	if len(d.Ready) >= t.pods {
 		*t = trust{}
 	}
@@ -37,14 +38,21 @@ func (t *trust) advance(d *Demand, expectsRoom bool, now time.Time) int {
 		case t.failed.IsZero() || expectsRoom:
 			t.failed = now
 		case now.Sub(t.failed) >= tryFor(d):
-			t.pause = min(max(2*t.pause, firstPause), longestPause)
-			t.failed, t.retry = time.Time{}, now.Add(t.pause)
+			t.rest(now)
 		}
+	}
+	if !t.failed.IsZero() && d.Has == 0 && d.Need > 0 && !hasPlace && !expectsRoom {
+		t.rest(now)
 	}
 	if t.most = cmp.Or(t.pods, math.MaxInt); now.Before(t.retry) {
 		t.most--
 	}
 	return t.most
+}
+
+func (t *trust) rest(now time.Time) {
+	t.pause = min(max(2*t.pause, firstPause), longestPause)
+	t.failed, t.retry = time.Time{}, now.Add(t.pause)
 }
 
 func tryFor(d *Demand) time.Duration {

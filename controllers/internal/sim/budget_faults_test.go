@@ -60,8 +60,8 @@ func TestPoolWhosePodsCannotStartLeavesTheOnlyPlaceMostOfTheTime(t *testing.T) {
 			share(t, 1, func(w *world) {
 				w.busyModel(chat, has(f))
 				b := w.busyModel(image)
-				w.run(5 * time.Minute)
-				require.Greater(w.t, b.worked, 3*time.Minute)
+				w.run(9 * time.Minute)
+				require.Greater(w.t, b.worked, 6*time.Minute)
 			})
 		})
 	}

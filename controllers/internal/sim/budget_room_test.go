@@ -59,6 +59,125 @@ func TestWorkerMovesSoThatScatteredGPUsAreUsed(t *testing.T) {
 	})
 }
 
+func TestWorkerMovesAlthoughForeignPodsHoldGPUs(t *testing.T) {
+	for name, c := range map[string]struct{ before, after, foreign []int }{
+		"they hold a whole node":         {[]int{2, 2, 0}, []int{2, 2, 0}, []int{0, 0, 2}},
+		"they hold a part of the target": {[]int{0, 2, 0}, []int{2, 2, 0}, []int{1, 0, 0}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			share(t, 4, func(w *world) {
+				w.setGPUs(c.before...)
+				w.addModel(chat, atLeast(2), atMost(2))
+				w.reach(10*time.Second, 2)
+				size := 2
+				if c.before[0] == 0 { // both workers have to move, for a pod that seems to fit the other node
+					w.setBudget(gpus, 5)
+					w.nodes[1].gpus, size = 3, 3
+				}
+				for i, n := range w.nodes {
+					n.gpus, n.foreignGPUs = max(n.gpus, c.after[i]), c.foreign[i]
+				}
+				large := w.addModel(image, needs(size), atMost(1))
+				large.backlog(20 * time.Second)
+				w.untilFinishes(2*time.Minute, large)
+				w.reach(10*time.Second, 2, 1)
+				w.rest(2 * time.Minute)
+			})
+		})
+	}
+}
+
+func TestMinimumMovesOnlyOnceIntoRoomThatDoesNotExist(t *testing.T) {
+	share(t, 3, func(w *world) {
+		w.setGPUs(2, 0, 0)
+		w.nodes[1].foreignGPUs = 1
+		w.addModel(chat, atLeast(1), atMost(1)).backlog(5 * time.Second)
+		w.addModel(image, needs(2), atMost(1)).backlog(40 * time.Second)
+		w.run(12 * time.Minute)
+		w.reach(0, 1, 0)
+		require.Equal(t, 3, w.starts())
+	})
+}
+
+func TestWorkersOfTwoSizesMoveForAThird(t *testing.T) {
+	share(t, 8, func(w *world) {
+		w.setGPUs(4, 0, 0)
+		w.addModel(image, needs(2), atLeast(1), atMost(1))
+		w.reach(10*time.Second, 1)
+		w.setGPUs(2, 1, 1)
+		w.addModel(chat, atMost(2)).backlog(5 * time.Second)
+		w.reach(10*time.Second, 2, 1)
+		w.setGPUs(4, 2, 2)
+		w.addModel(speech, needs(4), atMost(1)).backlog(5 * time.Second)
+		w.reach(4*time.Minute, 2, 1, 1)
+		w.rest(2 * time.Minute)
+	})
+}
+
+func TestRoomIsMadeAgainAfterAPause(t *testing.T) {
+	share(t, 6, func(w *world) {
+		w.setGPUs(4, 0, 0)
+		w.addModel(chat, needs(2), atLeast(1), atMost(1))
+		w.reach(10*time.Second, 1)
+		large := w.addModel(image, needs(4), atMost(1))
+		large.backlog(5 * time.Second)
+		w.run(11 * time.Minute)
+		w.setGPUs(4, 2, 0)
+		w.untilFinishes(2*time.Minute, large)
+	})
+}
+
+func TestShortJobsRunWhileALargePodWaitsForALongOne(t *testing.T) {
+	for name, samePool := range map[string]bool{"of their pool": true, "of another pool": false} {
+		t.Run(name, func(t *testing.T) {
+			share(t, 4, func(w *world) {
+				short := w.addModel(chat, atMost(3))
+				long := short
+				if !samePool {
+					long = w.addModel(speech)
+				}
+				long.submit(1, 15*time.Minute)
+				short.submit(600, 10*time.Second)
+				w.run(time.Minute)
+				large := w.addModel(image, needs(4))
+				large.submit(5, time.Second)
+				w.run(12 * time.Minute)
+				require.Greater(t, short.worked, 2*10*time.Minute)
+				w.requireReason(image, v1alpha1.ReasonStarved)
+				require.Contains(t, w.pool(image).Status.LastDecision.Message, "waits for long jobs of pool")
+				w.untilFinishes(2*time.Minute+30*time.Second, large)
+			})
+		})
+	}
+}
+
+func TestEachTryOfAPoolThatCannotStartCostsOneStart(t *testing.T) {
+	for _, f := range []fault{tooLarge, noImage} {
+		t.Run(string(f), func(t *testing.T) {
+			share(t, 2, func(w *world) {
+				good := w.addModel(chat, needs(2))
+				good.backlog(10 * time.Second)
+				w.addModel(image, needs(2), has(f)).submit(5, time.Second)
+				w.run(15 * time.Minute)
+				require.LessOrEqual(t, w.starts(), 4)
+				require.Greater(t, good.worked, 11*time.Minute)
+				require.Equal(t, metav1.ConditionFalse, readyCondition(w.pool(image)).Status)
+				w.requireBudgetReason(v1alpha1.ReasonStarved)
+			})
+		})
+	}
+}
+
+func TestIdleWorkerOfADeletedProducerGivesWay(t *testing.T) {
+	share(t, 1, func(w *world) {
+		a := w.addModel(chat)
+		a.submit(1, 20*time.Second)
+		w.reach(10*time.Second, 1)
+		a.remove()
+		w.untilFinishes(90*time.Second, w.busyModel(image))
+	})
+}
+
 func TestPoolsShareAQuotaBelowTheirBudget(t *testing.T) {
 	share(t, 4, func(w *world) {
 		a, b := w.addModel(chat), w.addModel(image)
@@ -160,6 +279,9 @@ func playSizes(t *testing.T, seed uint64) (log []string) {
 			w.setGPUs(counts[0], 0, 0)
 			w.addCloud(3*time.Minute, nodeSize{30, 2}, nodeSize{30, 4})
 		}
+		if seed%4 == 3 {
+			w.nodes[seed/4%3].foreignGPUs = 1 << (seed / 12 % 3)
+		}
 		w.patience = 8 * time.Minute
 		models := []*producer{w.addModel(chat), w.addModel(image, needs(2)), w.addModel(speech, needs(4))}
 		if d.IntN(4) == 0 {
@@ -167,6 +289,10 @@ func playSizes(t *testing.T, seed uint64) (log []string) {
 			w.logf("quota: %d pods", w.quota)
 		}
 		for _, i := range d.Perm(len(models)) {
+			if seed%7 == 2 && i == 0 { // a large pod may have to wait for it
+				models[i].submit(1, 4*time.Minute)
+				w.patience += 4 * time.Minute
+			}
 			models[i].backlog(pick(d, 20*time.Second, time.Minute))
 			w.run(time.Duration(d.IntN(60)) * time.Second)
 		}

@@ -130,7 +130,7 @@ func (nw nodeWatch) Allocatable() map[string]corev1.ResourceList {
 	all := map[string]corev1.ResourceList{}
 	for _, n := range nw.w.nodes {
 		all[n.name] = requests(n.room + n.foreign).Requests
-		all[n.name][gpu] = *resource.NewQuantity(int64(n.gpus), resource.DecimalSI)
+		all[n.name][gpu] = *resource.NewQuantity(int64(n.gpus+n.foreignGPUs), resource.DecimalSI)
 		all[n.name][corev1.ResourcePods] = *resource.NewQuantity(110, resource.DecimalSI)
 	}
 	return all

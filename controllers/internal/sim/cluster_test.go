@@ -45,14 +45,15 @@ func faultOf(spec *corev1.PodSpec) fault {
 }
 
 type node struct {
-	name    string
-	room    int       // in workers, beside foreign
-	foreign int       // the room of pods that the operator does not see
-	usedAt  time.Time // when a node of the cloud last had a pod; zero for other nodes
-	gpus    int
-	fault   fault
-	state   nodes.State
-	lostAt  time.Time // when it became unreachable
+	name        string
+	room        int       // in workers, beside foreign
+	foreign     int       // the room of pods that the operator does not see
+	usedAt      time.Time // when a node of the cloud last had a pod; zero for other nodes
+	gpus        int       // beside foreignGPUs
+	foreignGPUs int
+	fault       fault
+	state       nodes.State
+	lostAt      time.Time // when it became unreachable
 }
 
 // pod is a pod, and what only its kubelet and its program know.

@@ -108,6 +108,8 @@ type producer struct {
 	comparisons
 	watcher *connection
 	pushes  bool // a snapshot is about to be sent
+
+	deletedAt time.Time
 }
 
 // addProducer creates a Producer and its first pod.
@@ -183,6 +185,13 @@ func (pr *producer) takeDown() {
 			pr.w.kubelet(p, 2*time.Second, func(p *pod) { pr.w.setReady(p, false) })
 		}
 	}
+}
+
+// remove deletes the Producer.
+func (pr *producer) remove() {
+	pr.takeDown()
+	pr.deletedAt = time.Now()
+	pr.w.write(pr.w.live[v1alpha1.ProducerKind][pr.name].(*v1alpha1.Producer).DeepCopy(), false)
 }
 
 func (pr *producer) register(p *pod) {

@@ -254,8 +254,11 @@ func (w *world) checkProducer() {
 	}
 }
 
-// lostAt is when the producer became unavailable.
+// lostAt is when the producer became unavailable, or was deleted.
 func (pr *producer) lostAt() time.Time {
+	if !pr.deletedAt.IsZero() {
+		return pr.deletedAt
+	}
 	return pr.w.live[v1alpha1.ProducerKind][pr.name].(*v1alpha1.Producer).Status.Conditions[0].LastTransitionTime.Time
 }
 
