@@ -129,7 +129,7 @@ func (w *world) checkRoomIsUsed() {
 			slices.ContainsFunc(w.nodes, func(n *node) bool { return n.foreign > 0 }) ||
 			slices.ContainsFunc(w.producers, func(pr *producer) bool { return pr.pinned || pr.active == nil || pr.silent })
 	}
-	if !misled() {
+	if !misled() && w.known(w.placedAt) { // otherwise a rival may just have taken the room
 		w.after(30*time.Second+w.stopTime, func() {
 			if w.placedAt.Before(at) && !misled() {
 				w.violated("a pod is deleted for another only if that one then starts", "none has got a node")
