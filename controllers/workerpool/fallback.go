@@ -58,7 +58,7 @@ func (s *state) fallBack(workers []worker, desired int) rollout {
 	if out.failed = uidsOf(failed); len(trials) > 0 && places > desired && (!s.proof.checks() || c.staying > desired) {
 		out.extra[trials[0].pod.UID] = true
 	}
-	reserved := len(trials) + len(podsThat(workers, func(w worker) bool { return s.replacedForJobs(w) && !s.retired(w) }))
+	reserved := len(trials) + len(podsThat(workers, s.keepsPlace))
 	if tries {
 		reserved = max(reserved, 1)
 	}

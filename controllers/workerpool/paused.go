@@ -65,6 +65,13 @@ func (s *state) failsJobs(w worker) bool {
 // replacedForJobs reports whether a worker leaves because it fails jobs.
 func (s *state) replacedForJobs(w worker) bool { return s.paused.pods[w.pod.UID].replaced }
 
+// keepsPlace reports whether such a worker still counts, because the producer has yet to retire it. An order that precedes
+// the producer's first answer has not been carried out. A silent producer is not waited for.
+func (s *state) keepsPlace(w worker) bool {
+	unheard := s.asks && s.report.Pods == nil && !s.report.Silent
+	return s.replacedForJobs(w) && (!s.retired(w) || unheard)
+}
+
 // announce returns the pods that no Event has named yet, with their nodes.
 func (p *paused) announce(workers []worker) (names []string) {
 	for _, w := range workers {

@@ -104,7 +104,7 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]reason
 		switch {
 		case !w.present() || s.order.Delete[uid]:
 			continue
-		case s.replacedForJobs(w) && !s.retired(w): // it keeps its place until the producer has retired it
+		case s.keepsPlace(w):
 			leave[uid] = atOnce
 			c.updated++
 			c.starting++

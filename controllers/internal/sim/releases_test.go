@@ -320,6 +320,23 @@ func TestRestartDuringACheckDoesNotMakeThePoolReady(t *testing.T) {
 	}
 }
 
+// The new operator has the trial pod leave before it has reached the producer, and then sees the next template.
+func TestTrialPodKeepsItsPlaceUntilANewOperatorHasRetiredIt(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.startTime = 0
+		w.addPool(mail, nil)
+		w.useTemplate()
+		w.setLoad(batches)
+		w.deploy(mail, failsJobs)
+		w.run(92 * time.Second)
+		require.Equal(w.t, v1alpha1.TemplateFailed, w.templateState())
+		require.Len(w.t, w.readyWorkers(), 2, "one has the last good template, and one is the trial")
+		w.restartOperator()
+		w.deploy(mail, healthy)
+		w.endsRollout(30 * time.Second)
+	})
+}
+
 // The old image or ConfigMap was deleted after the rollout, and then one bad job arrives.
 func TestLastGoodTemplateThatCannotStartIsGivenUp(t *testing.T) {
 	for _, f := range []fault{forbidden, noImage, noNetwork, crashes, tooLarge, hangs} {
