@@ -73,10 +73,15 @@ func (pr *producer) checkWaits() {
 }
 
 // target returns the longest target of the producer's pools, and whether all of them can get more pods that work.
+// In an outage, a job that a worker has failed stays among the waiting ones, and a further pod would fail it too. So only
+// the wait for the first worker counts then.
 func (pr *producer) target() (longest time.Duration, grows bool) {
 	w := pr.w
 	odd := func(p *pod) bool {
 		return !p.isProducer() && (p.failed || p.node == nil && len(w.sizes) == 0 || p.node != nil && p.node.fault != healthy || p.wasReady && !p.registered)
+	}
+	if pr.outage && slices.ContainsFunc(pr.pods(), func(p *pod) bool { return p.registered && !p.retired }) {
+		return 0, false
 	}
 	if pr.active == nil || pr.silent || w.lag > time.Second || w.counted() >= w.quota || len(w.banned) > 0 ||
 		time.Since(w.operator.started) < reaction || time.Since(w.yieldedAt) < keepsRoomFor || slices.ContainsFunc(pr.pods(), odd) {
@@ -179,6 +184,30 @@ func TestNearDeadlineShortensTheTarget(t *testing.T) {
 		w.submitLike(6, job{length: 20 * time.Second, lifetime: 40 * time.Second})
 		w.run(40 * time.Second)
 	})
+}
+
+// The job gets a worker in time, and fails there until the outage ends.
+func TestJobOutlastsAnOutageThatBeginsWhileItsPodStarts(t *testing.T) {
+	for name, outage := range map[string]time.Duration{
+		"it ends while the last good template starts": 66 * time.Second,
+		"the last good template fails the job too":    92 * time.Second,
+	} {
+		t.Run(name, func(t *testing.T) {
+			play(t, 10, func(w *world) {
+				w.startTime = 30 * time.Second
+				w.addPool(mail, between(0, 4))
+				w.useTemplate()
+				w.submit(1, time.Second)
+				w.deploy(mail, healthy)
+				w.run(7 * time.Second)
+				w.outage = true
+				w.deploy(mail, healthy)
+				w.run(outage)
+				w.outage = false
+				w.untilNoJobWaits(3 * time.Second)
+			})
+		})
+	}
 }
 
 // Three jobs run all the time. For five seconds, there are six.
