@@ -98,11 +98,16 @@ func (p *Pods) Deleted(ctx context.Context, name, uid string) bool {
 	}
 }
 
-// ProducersDeleted reports whether all of a Producer's own pods are being deleted. It asks once, and returns false without
-// an answer.
-func (p *Pods) ProducersDeleted(ctx context.Context, producer string) bool {
+// ProducersDeleted reports whether all of a Producer's own pods are being deleted. It asks once, and waits for at most
+// podTimeout.
+func (p *Pods) ProducersDeleted(ctx context.Context, producer string) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, podTimeout)
+	defer cancel()
 	list, err := p.pods.List(ctx, metav1.ListOptions{LabelSelector: podenv.ProducerSelector(producer), FieldSelector: "status.phase!=Failed,status.phase!=Succeeded"})
-	return err == nil && len(list.Items) > 0 && !slices.ContainsFunc(list.Items, func(pod corev1.Pod) bool { return pod.DeletionTimestamp == nil })
+	if err != nil {
+		return false, fmt.Errorf("list the pods of Producer %s: %w", producer, err)
+	}
+	return len(list.Items) > 0 && !slices.ContainsFunc(list.Items, func(pod corev1.Pod) bool { return pod.DeletionTimestamp == nil }), nil
 }
 
 func (p *Pods) failed(name string, err error) {

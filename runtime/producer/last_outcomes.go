@@ -2,7 +2,9 @@ package producer
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/workpull/operator/runtime/podenv"
@@ -12,19 +14,27 @@ import (
 const (
 	// lastOutcomesTime bounds awaitLastOutcomes. It is half of the pod's default grace period.
 	lastOutcomesTime = 15 * time.Second
-	// lastOutcomesPoll is the pause between two of its checks, and bounds each. A takeover waits for the first.
+	// lastOutcomesPoll is the pause between two of its checks. A takeover waits for the first check.
 	lastOutcomesPoll = 500 * time.Millisecond
 )
 
-// awaitLastOutcomes keeps the dispatcher while jobs run, all workers drain, and no pod could take over. So it is when a
+// awaitLastOutcomes keeps the dispatcher while jobs run, all workers leave, and no pod could take over. So it is when a
 // namespace is deleted. Only a queue in PostgreSQL outlives that, and would run those jobs again.
 func (p *process) awaitLastOutcomes() {
 	if p.pods == nil || p.settings.Queue != podenv.QueuePostgres {
 		return
 	}
-	for begun, logged := p.clock.Now(), false; p.clock.Since(begun) < lastOutcomesTime; p.clock.Sleep(lastOutcomesPoll) {
-		early := p.clock.Since(begun) < shutdownDelay // workers may get their SIGTERM a moment later
-		if !p.hasLastJobs(early) {
+	ctx, cancel := context.WithTimeout(context.Background(), lastOutcomesTime)
+	defer cancel()
+	var waits, logged bool
+	for begun := p.clock.Now(); p.clock.Since(begun) < lastOutcomesTime; p.clock.Sleep(lastOutcomesPoll) {
+		early := p.clock.Since(begun) < shutdownDelay // the workers' pods may be deleted a moment later
+
+		// Without an answer from the API server, the previous one holds.
+		if last, err := p.hasLastJobs(ctx, early); err == nil {
+			waits = last
+		}
+		if !waits {
 			return
 		}
 		if !early && !logged {
@@ -34,14 +44,26 @@ func (p *process) awaitLastOutcomes() {
 	}
 }
 
-// hasLastJobs reports whether jobs run whose outcomes no other pod would store. It returns false if it cannot tell.
-func (p *process) hasLastJobs(early bool) bool {
-	ctx, cancel := context.WithTimeout(context.Background(), lastOutcomesPoll)
-	defer cancel()
-	s, err := p.endpoint.Inspect(ctx)
-	stays := func(w workpull.WorkerSnapshot) bool { return !w.Draining && !w.Suspended }
-	if err != nil || s.InFlight == 0 || !early && slices.ContainsFunc(s.Workers, stays) {
-		return false
+// hasLastJobs reports whether jobs may run whose outcomes no other pod would store. A dispatcher that is too slow to
+// answer may have such jobs. The error is that of the API server.
+func (p *process) hasLastJobs(ctx context.Context, early bool) (bool, error) {
+	s, err := p.controller.Inspect(ctx)
+	if slow := errors.Is(err, context.DeadlineExceeded); !slow && (err != nil || s.InFlight == 0) {
+		return false, nil
 	}
-	return p.pods.ProducersDeleted(ctx, p.settings.Producer)
+	if deleted, err := p.pods.ProducersDeleted(ctx, p.settings.Producer); !deleted {
+		return false, err
+	}
+	return early || p.mayAllLeave(ctx, s.Workers), nil
+}
+
+// mayAllLeave reports whether no worker is known to stay. On a busy node, a worker begins to drain seconds after its
+// pod's deletion. A pool can be large, so each call asks for only one pod.
+func (p *process) mayAllLeave(ctx context.Context, workers []workpull.WorkerSnapshot) bool {
+	i := slices.IndexFunc(workers, func(w workpull.WorkerSnapshot) bool { return !w.Draining && !w.Suspended })
+	if i < 0 {
+		return true
+	}
+	uid, _, _ := strings.Cut(workers[i].Identity, "/")
+	return p.pods.Deleted(ctx, p.workerPods.PodOf(workers[i].Identity), uid)
 }

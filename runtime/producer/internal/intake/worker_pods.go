@@ -88,6 +88,9 @@ func (p *WorkerPods) podLookup() func(identity string) string {
 	}
 }
 
+// PodOf returns the name of a worker's pod, or "" for an unknown worker.
+func (p *WorkerPods) PodOf(identity string) string { return p.podLookup()(identity) }
+
 // addPodNames adds the names of pods to one job.
 func (p *WorkerPods) addPodNames(j *job.Info) { namePods(j, p.podLookup()) }
 
