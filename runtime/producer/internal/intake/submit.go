@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"mime"
 	"net/http"
+	"os"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -131,6 +132,9 @@ func (h *submitHandler) read(w http.ResponseWriter, r *http.Request, reserved *r
 	switch {
 	case errors.As(err, &beyond):
 		return nil, tooLarge(maxBytes)
+	case errors.Is(err, os.ErrDeadlineExceeded) && h.server.Context().Err() == nil:
+		// The time includes the producer's own waits for memory and for a processor, so the job may be valid.
+		return nil, unavailable(fmt.Sprintf("the request was not read within %s, because the client, the network or the producer is slow", httpserver.ReadTimeout))
 	case err != nil:
 		if errors.Is(err, errBusy) {
 			h.pacing.setRetryAfter(w, r, time.Now())

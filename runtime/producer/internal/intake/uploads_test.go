@@ -17,6 +17,7 @@ import (
 	"github.com/workpull/operator/internal/brake"
 	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/producer/internal/httpserver"
 	"github.com/workpull/operator/runtime/producer/internal/httpserver/pipetest"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
@@ -145,6 +146,21 @@ func TestAStalledBodyKeepsItsMemoryOnlyUntilOthersWait(t *testing.T) {
 			require.Contains(t, a.body, errStalled.Error())
 		}
 	})
+}
+
+// The producer may be the slow one, and clients do not send a job again after a 400.
+func TestABodyThatIsNotReadInTimeMayBeSentAgain(t *testing.T) {
+	for _, length := range []int{100, large} {
+		uploading(t, 100, func(t *testing.T, l *pipetest.Listener, _ chan<- struct{}) {
+			began := time.Now()
+			late := <-send(l.Dial(), length, length/2).answers
+			require.Equal(t, http.StatusServiceUnavailable, late.code)
+			require.Equal(t, httpserver.ReadTimeout, time.Since(began))
+			require.Contains(t, late.body, "within 30s")
+			require.NotEmpty(t, late.header.Get("Retry-After"))
+			require.True(t, late.last)
+		})
+	}
 }
 
 func TestALongLineWaitsForItsTurn(t *testing.T) {
