@@ -44,11 +44,11 @@ type Autoscaling struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 100000",message="autoscaling.targetJobsPerSlot must be between 1 and 100000 jobs"
 	TargetJobsPerSlot *int32 `json:"targetJobsPerSlot,omitempty"`
 
-	// How long surplus workers are kept before they are removed.
+	// How long surplus workers are kept before they are removed. Without it, they are kept for 60 seconds, and the
+	// operator keeps those of the usual load for up to 20 minutes if pods take longer to start than jobs take to run.
 	//
 	// If this is shorter than the time between two jobs, a pod is created and deleted for each job.
 	// +optional
-	// +kubebuilder:default=60
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 86400",message="autoscaling.idleTimeoutSeconds must be between 0 and 86400 seconds"
 	IdleTimeoutSeconds *int32 `json:"idleTimeoutSeconds,omitempty"`
 
@@ -210,8 +210,8 @@ type ScalingDecision struct {
 	//   - CircuitBreaker: The pool keeps its size, because all jobs fail and the Producer's delivery.circuitBreaker has tripped.
 	//   - SpareReplicas: The pool keeps additional idle workers, because of autoscaling.spareReplicas.
 	//   - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
-	//   - IdleTime: More workers were needed within the last idleTimeoutSeconds.
-	//   - RecentArrival: A free slot and the spare workers are kept, because a job arrived within idleTimeoutSeconds.
+	//   - IdleTime: More workers were needed within the idle timeout.
+	//   - RecentArrival: A free slot and the spare workers are kept, because a job arrived within the idle timeout.
 	//   - ScheduledJob: Workers were started ahead of time, because a scheduled job is due soon.
 	//   - UntriedTemplate: One worker runs although none is needed, because of strategy.tryTemplate.
 	//   - ScaleUpPolicy: behavior.scaleUp does not allow the pool to grow further yet.
@@ -228,6 +228,10 @@ type ScalingDecision struct {
 	// Human-readable explanation of the decision.
 	// +optional
 	Message string `json:"message,omitempty"`
+
+	// The idle timeout that the operator chose from the start time of pods. Absent if autoscaling.idleTimeoutSeconds is set.
+	// +optional
+	IdleTimeoutSeconds int32 `json:"idleTimeoutSeconds,omitempty"`
 
 	// Number of jobs that are not dispatched to a worker. Absent if the producer did not report it.
 	// +optional

@@ -16,7 +16,9 @@ func (a *Autoscaling) validate(path *field.Path) field.ErrorList {
 	if a.TargetJobsPerSlot != nil {
 		errs = append(errs, between(path.Child("targetJobsPerSlot"), *a.TargetJobsPerSlot, 1, 100_000)...)
 	}
-	errs = append(errs, between(path.Child("idleTimeoutSeconds"), *a.IdleTimeoutSeconds, 0, 86_400)...)
+	if a.IdleTimeoutSeconds != nil {
+		errs = append(errs, between(path.Child("idleTimeoutSeconds"), *a.IdleTimeoutSeconds, 0, 86_400)...)
+	}
 	if *a.MinReplicas > a.MaxReplicas {
 		errs = append(errs, field.Invalid(path.Child("minReplicas"), *a.MinReplicas, "must not be greater than maxReplicas"))
 	}

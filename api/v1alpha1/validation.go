@@ -90,7 +90,8 @@ func (p *Producer) SetDefaults() {
 	}
 }
 
-// SetDefaults sets absent fields to their defaults, in memory only.
+// SetDefaults sets absent fields to their defaults, in memory only. An absent idle timeout becomes the least one that the
+// operator would choose.
 func (w *WorkerPool) SetDefaults() {
 	spec := &w.Spec
 	fillPointer(&spec.Replicas, DefaultReplicas)

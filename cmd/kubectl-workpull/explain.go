@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -245,6 +246,10 @@ func describePool(p site.Pool) string {
 		text += ". " + p.Decision + display.Optional(" The limit is %s.", p.LimitedBy)
 	default:
 		text += "."
+	}
+	if p.IdleTimeoutSeconds > 0 {
+		text += "\n  The operator chose an idle timeout of " + display.Span(time.Duration(p.IdleTimeoutSeconds)*time.Second) +
+			", from the times that pods take to start and jobs take to run."
 	}
 	for _, problem := range p.Problems {
 		text += "\n  " + display.Cell(problem, 1000)

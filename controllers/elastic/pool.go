@@ -252,6 +252,7 @@ func shown(d *scaling.Decision) v1alpha1.ScalingDecision {
 	out := v1alpha1.ScalingDecision{Desired: int32(min(d.Desired, math.MaxInt32)), LimitedBy: string(d.LimitedBy), Message: d.Reason}
 	if d.Owned {
 		out.Waiting, out.Buffered, out.Running = d.Numbers.Waiting, d.Numbers.Buffered, d.Numbers.Running
+		out.IdleTimeoutSeconds = int32(d.Numbers.IdleTimeout / time.Second)
 	}
 	return out
 }

@@ -21,56 +21,38 @@ func (v *view) growthNow(now time.Time) int {
 	return max(limit, v.bounds.min.pods)
 }
 
-// upLimit is the greatest number of pods that the policies allow now. It is calculated as by the
-// HorizontalPodAutoscaler: each policy allows a change from the number at the start of its period.
+// upLimit is the greatest number of pods that the policies allow now.
 func upLimit(rules *autoscalingv2.HPAScalingRules, current int, events []Event, now time.Time) int {
-	if rules == nil {
-		return math.MaxInt
-	}
-	if selects(rules, autoscalingv2.DisabledPolicySelect) {
-		return current
-	}
-	least := selects(rules, autoscalingv2.MinChangePolicySelect)
-	limit, found := 0, false
-	for _, policy := range rules.Policies {
-		before := float64(atPeriodStart(policy, current, events, now))
-		allowed := before + float64(policy.Value)
-		if policy.Type == autoscalingv2.PercentScalingPolicy {
-			// The result is rounded up, so that a small number can grow. Zero counts as one,
-			// which a HorizontalPodAutoscaler does not need: it never scales from zero.
-			allowed = math.Ceil(max(before, 1) * (1 + float64(policy.Value)/100))
-		}
-		if n := int(allowed); !found || least == (n < limit) {
-			limit, found = n, true
-		}
-	}
-	if !found {
-		return math.MaxInt
-	}
-	return max(limit, current)
+	return max(policyLimit(rules, 1, current, events, now), current)
 }
 
 // downLimit is the least number of pods that the policies allow now.
 func downLimit(rules *autoscalingv2.HPAScalingRules, current int, events []Event, now time.Time) int {
-	if rules == nil {
-		return 0
-	}
-	if selects(rules, autoscalingv2.DisabledPolicySelect) {
+	return min(max(policyLimit(rules, -1, current, events, now), 0), current)
+}
+
+// policyLimit is how far the policies let a pool go up (sign 1) or down (sign -1). It is calculated as by the
+// HorizontalPodAutoscaler: each policy allows a change from the number at the start of its period.
+func policyLimit(rules *autoscalingv2.HPAScalingRules, sign, current int, events []Event, now time.Time) int {
+	if rules != nil && selects(rules, autoscalingv2.DisabledPolicySelect) {
 		return current
 	}
-	least := selects(rules, autoscalingv2.MinChangePolicySelect)
-	limit, found := 0, false
-	for _, policy := range rules.Policies {
-		before := float64(atPeriodStart(policy, current, events, now))
-		allowed := before - float64(policy.Value)
-		if policy.Type == autoscalingv2.PercentScalingPolicy {
-			allowed = math.Trunc(before * (1 - float64(policy.Value)/100))
+	limit := sign * math.MaxInt
+	for i, policy := range orZero(rules).Policies {
+		before, change := float64(atPeriodStart(policy, current, events, now)), float64(sign)*float64(policy.Value)
+		allowed := before + change
+		if percent := policy.Type == autoscalingv2.PercentScalingPolicy; percent && sign < 0 {
+			allowed = before * (1 + change/100)
+		} else if percent {
+			// The result is rounded up, so that a small number can grow. Zero counts as one,
+			// which a HorizontalPodAutoscaler does not need: it never scales from zero.
+			allowed = math.Ceil(max(before, 1) * (1 + change/100))
 		}
-		if n := int(allowed); !found || least == (n > limit) {
-			limit, found = n, true
+		if n := int(allowed); i == 0 || selects(rules, autoscalingv2.MinChangePolicySelect) == (sign*n < sign*limit) {
+			limit = n
 		}
 	}
-	return min(max(limit, 0), current)
+	return limit
 }
 
 func selects(rules *autoscalingv2.HPAScalingRules, policy autoscalingv2.ScalingPolicySelect) bool {
@@ -92,10 +74,7 @@ func atPeriodStart(policy autoscalingv2.HPAScalingPolicy, current int, events []
 func longestPeriod(all ...*autoscalingv2.HPAScalingRules) time.Duration {
 	var longest time.Duration
 	for _, rules := range all {
-		if rules == nil {
-			continue
-		}
-		for _, policy := range rules.Policies {
+		for _, policy := range orZero(rules).Policies {
 			longest = max(longest, seconds(policy.PeriodSeconds))
 		}
 	}
@@ -103,10 +82,7 @@ func longestPeriod(all ...*autoscalingv2.HPAScalingRules) time.Duration {
 }
 
 func window(rules *autoscalingv2.HPAScalingRules) time.Duration {
-	if rules == nil {
-		return 0
-	}
-	return seconds(orZero(rules.StabilizationWindowSeconds))
+	return seconds(orZero(orZero(rules).StabilizationWindowSeconds))
 }
 
 func seconds(n int32) time.Duration { return time.Duration(n) * time.Second }

@@ -51,7 +51,7 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 			}
 			h.Events = changed(h.Events, h.Desired-v.base, now, longestPeriod(v.Autoscaling.ScaleUp, v.Autoscaling.ScaleDown))
 			history.Pools[v.Name] = h
-			decisions[i].Due = d.due(v, h.Peaks)
+			decisions[i].Due = d.due(v, &h)
 		}
 	}
 	return decisions, history
@@ -102,6 +102,7 @@ func (d *deciding) hand(most float64) {
 	jobs := d.demand.jobs
 	for _, v := range d.views {
 		if a := v.Autoscaling; a != nil {
+			v.chooseIdleTimeout(d.demand.jobTime)
 			p := d.planOf(v)
 			if v.whole, v.cappedBy = d.allowedSlots(p); d.demand.jobs > 0 {
 				v.spare = a.SpareReplicas
@@ -219,7 +220,7 @@ func (d *deciding) keepsLast() *view {
 		if v.Autoscaling == nil || v.bounds.max.pods == 0 || v.counts.Present+v.counts.Leaving == 0 {
 			continue
 		}
-		if d.arrivedWithin(v.Autoscaling.IdleTimeout) && (best == nil || v.Weight > best.Weight) {
+		if d.arrivedWithin(v.idle) && (best == nil || v.Weight > best.Weight) {
 			best = v
 		}
 	}
@@ -259,6 +260,7 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 	if !v.known {
 		// The pods that exist may have been needed until a moment ago.
 		h.Peaks = []Wanted{{max(present, wanted), d.now}}
+		h.Warm = []Wanted{{present, d.now}}
 		h.Lows = []Wanted{{min(present, wanted), d.now}}
 	}
 	needed := v.needed()
@@ -269,6 +271,7 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 	}
 	down := window(a.ScaleDown)
 	h.Peaks = remember(h.Peaks, v.withFinishing(needed), d.now, d.now.Add(-max(a.IdleTimeout, down)), more)
+	h.Warm = remember(h.Warm, min(v.withFinishing(needed), d.warmPods(v)), d.now, d.now.Add(-v.idle), more)
 	h.Lows = remember(h.Lows, needed, d.now, d.now.Add(-window(a.ScaleUp)), less)
 	// Short jobs come and go between two snapshots. This is after remember, or the idle time would start again.
 	if keepsLast {
@@ -297,8 +300,8 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 			limited(max(wanted, min(base, peak(h.Peaks, d.now.Add(-down)))), Stabilized)
 		}
 		// The idle timeout creates pods only to replace workers that leave.
-		there := present + v.Creating + v.replaced
-		limited(max(wanted, min(base, there, peak(h.Peaks, d.now.Add(-a.IdleTimeout)))), IdleTime)
+		there, lately := present+v.Creating+v.replaced, max(peak(h.Peaks, d.now.Add(-a.IdleTimeout)), h.Warm[0].Count)
+		limited(max(wanted, min(base, there, lately)), IdleTime)
 	}
 	if wanted < v.bounds.min.pods {
 		limited(v.bounds.min.pods, v.bounds.min.by)

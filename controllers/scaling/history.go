@@ -34,6 +34,8 @@ type PoolHistory struct {
 	// Peaks and Lows are the wanted numbers that still count for the idle timeout and the
 	// stabilization windows. Peaks is a falling sequence, Lows a rising one.
 	Peaks, Lows []Wanted
+	// Warm is like Peaks, for the workers that stay for a chosen idle timeout.
+	Warm []Wanted
 	// Trouble is zero unless the pool's pods fail.
 	Trouble Trouble
 	// Events are the changes of Desired within the longest period of the policies.

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/workpull/operator/internal/display"
 )
 
 // reason explains a decision to a user, in one or two sentences. The text is stored in the
@@ -20,7 +22,7 @@ func reason(v *view, d *Decision, shared bool, idle string) string {
 			return fmt.Sprintf("The producer is not responding. Surplus workers will be removed after %s without a response.", inSeconds(UnconfirmedAfter))
 		}
 		if n.Waiting == nil && n.Present <= n.Min && n.Min > 0 { // as in a new pool
-			return sentences("The producer has not reported its jobs yet.", fmt.Sprintf("The minimum is %s.", counted(n.Min, "worker")))
+			return sentences("The producer has not reported its jobs yet.", fmt.Sprintf("The minimum is %s.", display.Counted(n.Min, "worker")))
 		}
 		return "The producer is not responding. No workers will be removed until it responds."
 	case ProducerNotFound:
@@ -48,7 +50,7 @@ func reason(v *view, d *Decision, shared bool, idle string) string {
 	case UntriedTemplate:
 		return sentences(idle, "1 worker tries the template.")
 	case CircuitBreaker:
-		return sentences(fmt.Sprintf("No job succeeds, so the producer's circuit breaker holds the pool at %s.", counted(d.Desired, "worker")), removal(d, "surplus worker"))
+		return sentences(fmt.Sprintf("No job succeeds, so the producer's circuit breaker holds the pool at %s.", display.Counted(d.Desired, "worker")), removal(d, "surplus worker"))
 	case NoProgress:
 		return sentences(v.demandInWords(n, idle, "more workers"), "The last scale-up did not increase throughput.")
 	default:
@@ -62,23 +64,28 @@ func because(v *view, d *Decision) string {
 	n := &d.Numbers
 	switch d.LimitedBy {
 	case ScaleUpPolicy:
-		return fmt.Sprintf("behavior.scaleUp limits the pool to %s.", counted(d.Desired, "worker"))
+		return fmt.Sprintf("behavior.scaleUp limits the pool to %s.", display.Counted(d.Desired, "worker"))
 	case ScaleDownPolicy:
-		return fmt.Sprintf("behavior.scaleDown keeps the pool at %s.", counted(d.Desired, "worker"))
+		return fmt.Sprintf("behavior.scaleDown keeps the pool at %s.", display.Counted(d.Desired, "worker"))
 	case Stabilized:
-		return fmt.Sprintf("A stabilization window in behavior keeps the pool at %s.", counted(d.Desired, "worker"))
+		return fmt.Sprintf("A stabilization window in behavior keeps the pool at %s.", display.Counted(d.Desired, "worker"))
 	case IdleTime:
-		kept, timeout := d.Desired-n.Wanted, inSeconds(v.Autoscaling.IdleTimeout)
-		if removed := n.Present - d.Desired; removed > 0 {
-			return fmt.Sprintf("Removing %s now, and %d more if the need stays low for %s.", counted(removed, "surplus worker"), kept, timeout)
+		kept, timeout := d.Desired-n.Wanted, inSeconds(v.idle)
+		if v.idle > v.Autoscaling.IdleTimeout {
+			timeout = "up to " + timeout
+		} else if v.idle < n.IdleTimeout {
+			timeout += ", because another pod waits for room"
 		}
-		return fmt.Sprintf("%s will be removed if the need stays low for %s.", counted(kept, "surplus worker"), timeout)
+		if removed := n.Present - d.Desired; removed > 0 {
+			return fmt.Sprintf("Removing %s now, and %d more if the need stays low for %s.", display.Counted(removed, "surplus worker"), kept, timeout)
+		}
+		return fmt.Sprintf("%s will be removed if the need stays low for %s.", display.Counted(kept, "surplus worker"), timeout)
 	case SpareReplicas:
 		return sentences(fmt.Sprintf("spareReplicas is %d.", v.spare), removal(d, "surplus worker"))
 	case ScheduledJob:
-		return sentences(fmt.Sprintf("Running %s ahead of it.", counted(d.Desired, "worker")), removal(d, "surplus worker"))
+		return sentences(fmt.Sprintf("Running %s ahead of it.", display.Counted(d.Desired, "worker")), removal(d, "surplus worker"))
 	case RecentArrival:
-		return fmt.Sprintf("Keeping %s for %s after the last job.", counted(d.Desired, "worker"), inSeconds(v.Autoscaling.IdleTimeout))
+		return fmt.Sprintf("Keeping %s for %s after the last job.", display.Counted(d.Desired, "worker"), inSeconds(v.idle))
 	}
 	if v.fails() && d.LimitedBy == StuckPods {
 		return "Its pods fail, so other pools get the jobs and the room."
@@ -90,12 +97,12 @@ func because(v *view, d *Decision) string {
 		return text
 	}
 	if v.paused == n.Stuck {
-		return fmt.Sprintf("%s %s paused for failing jobs.", counted(n.Stuck, "worker"), isOrAre(n.Stuck))
+		return fmt.Sprintf("%s %s paused for failing jobs.", display.Counted(n.Stuck, "worker"), isOrAre(n.Stuck))
 	}
 	if v.pending == n.Stuck {
-		return fmt.Sprintf("%s %s waiting for a node.", counted(n.Stuck, "worker"), isOrAre(n.Stuck))
+		return fmt.Sprintf("%s %s waiting for a node.", display.Counted(n.Stuck, "worker"), isOrAre(n.Stuck))
 	}
-	return fmt.Sprintf("%s cannot start or %s not ready.", counted(n.Stuck, "worker"), isOrAre(n.Stuck))
+	return fmt.Sprintf("%s cannot start or %s not ready.", display.Counted(n.Stuck, "worker"), isOrAre(n.Stuck))
 }
 
 // boundInWords names the bound that is in force.
@@ -119,13 +126,13 @@ func removal(d *Decision, what string) string {
 	case busy == 0 && idle == 0:
 		return ""
 	case busy == 0:
-		return "Removing " + counted(idle, what) + "."
+		return "Removing " + display.Counted(idle, what) + "."
 	case idle == 0 && busy == 1:
-		return counted(busy, what) + " will be removed when it finishes its jobs."
+		return display.Counted(busy, what) + " will be removed when it finishes its jobs."
 	case idle == 0:
-		return counted(busy, what) + " will be removed when they finish their jobs."
+		return display.Counted(busy, what) + " will be removed when they finish their jobs."
 	default:
-		return "Removing " + counted(idle+busy, what) + "; busy workers finish their jobs first."
+		return "Removing " + display.Counted(idle+busy, what) + "; busy workers finish their jobs first."
 	}
 }
 
@@ -135,7 +142,7 @@ func (v *view) need(shared bool) string {
 	if v.limit == ScaleUpPolicy && pods >= v.growth { // the share ends at the limit
 		return "more workers"
 	}
-	text := counted(pods, "worker")
+	text := display.Counted(pods, "worker")
 	if pods == 0 {
 		text = "no workers"
 	}
@@ -159,7 +166,7 @@ func (v *view) demandInWords(n *Numbers, idle, need string) string {
 		verb = "needs"
 	}
 	if n.InSources > 0 {
-		verb = fmt.Sprintf("and %s in sources need", counted(int(n.InSources), "message"))
+		verb = fmt.Sprintf("and %s in sources need", display.Counted(int(n.InSources), "message"))
 	}
 	switch v.cappedBy {
 	case RateLimit:
@@ -174,7 +181,7 @@ func (v *view) demandInWords(n *Numbers, idle, need string) string {
 	if n.OnLeaving > 0 {
 		finishing = fmt.Sprintf(", including %d on retiring workers", n.OnLeaving)
 	}
-	return fmt.Sprintf("%s (%d waiting, %d buffered, %d running%s) %s %s.", counted(jobs, "job"),
+	return fmt.Sprintf("%s (%d waiting, %d buffered, %d running%s) %s %s.", display.Counted(jobs, "job"),
 		orZero(n.Waiting), orZero(n.Buffered), orZero(n.Running), finishing, verb, need)
 }
 
@@ -206,11 +213,4 @@ func isOrAre(n int) string {
 		return "is"
 	}
 	return "are"
-}
-
-func counted(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
 }

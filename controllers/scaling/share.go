@@ -2,7 +2,6 @@ package scaling
 
 import (
 	"cmp"
-	"container/heap"
 	"slices"
 )
 
@@ -66,23 +65,18 @@ func (a *allocation) take(v *view, slots int) {
 // headroom (Webster's method). So more jobs never lead to fewer pods in any pool, which could happen if
 // the part of each pool were rounded on its own.
 func (a *allocation) fill(group []*view) {
-	queue := make(claims, 0, len(group))
-	for i, v := range group {
-		if v.share < v.cap {
-			queue = append(queue, claim{part: v.part(), pool: i})
-		}
-	}
-	heap.Init(&queue)
-	for len(queue) > 0 && float64(a.taken) < a.most {
-		next := group[queue[0].pool]
-		if next.share == next.cap || a.enough(next) {
-			heap.Pop(&queue)
+	next := func(l, r *view) int { return cmp.Or(cmp.Compare(l.part(), r.part()), cmp.Compare(l.Name, r.Name)) }
+	line := slices.DeleteFunc(slices.Clone(group), func(v *view) bool { return v.share >= v.cap })
+	slices.SortFunc(line, next)
+	for len(line) > 0 && float64(a.taken) < a.most {
+		v := line[0]
+		if line = slices.Delete(line, 0, 1); v.share == v.cap || a.enough(v) {
 			continue
 		}
-		next.share++
-		a.take(next, next.slotsOf(next.share)-next.slotsOf(next.share-1))
-		queue[0].part = next.part()
-		heap.Fix(&queue, 0)
+		v.share++
+		a.take(v, v.slotsOf(v.share)-v.slotsOf(v.share-1))
+		at, _ := slices.BinarySearchFunc(line, v, next)
+		line = slices.Insert(line, at, v)
 	}
 	for _, v := range group {
 		if v.share < v.cap && !a.enough(v) && v.limit == Unlimited {
@@ -103,25 +97,4 @@ func (v *view) part() float64 {
 func (a *allocation) enough(v *view) bool {
 	const tolerance = 1e-9
 	return v.whole == 0 || a.covered >= 1-tolerance
-}
-
-// claims is a heap with the pool on top that gets the next pod.
-type claims []claim
-
-type claim struct {
-	part float64
-	pool int // index in the group, which breaks ties
-}
-
-func (c claims) Len() int      { return len(c) }
-func (c claims) Swap(i, j int) { c[i], c[j] = c[j], c[i] }
-func (c claims) Less(i, j int) bool {
-	return c[i].part < c[j].part || c[i].part == c[j].part && c[i].pool < c[j].pool
-}
-
-func (c *claims) Push(x any) { *c = append(*c, x.(claim)) }
-func (c *claims) Pop() any {
-	last := (*c)[len(*c)-1]
-	*c = (*c)[:len(*c)-1]
-	return last
 }

@@ -12,6 +12,9 @@ const (
 	// leastTimeLeft is the least time that new pods are given to finish the queued jobs. Without it, a job that has
 	// almost waited for the target would start many pods.
 	leastTimeLeft = 5 * time.Second
+	// margin is the number of standard deviations of the load that get free slots. The deviation of random arrivals is
+	// the square root of the load. A greater one comes from bursts, which no margin would hold.
+	margin = 1.3
 )
 
 // supply counts the slots of all pools of a producer. It leaves out pods that are being replaced, and extra ones.
@@ -39,7 +42,7 @@ func (s *supply) add(v *view, w *Worker, now time.Time) {
 type plan struct {
 	target, jobsPerSlot float64 // targetDrainSeconds and targetJobsPerSlot; one of them is zero
 	start               float64 // how long a pod takes to become ready
-	podSlots            float64
+	podSlots, existing  float64 // the slots of a new pod, and those of the ready and starting pods of all pools
 	// headStart is the work, in slot-seconds, that the existing pods of all pools do before a pod created now is ready.
 	headStart float64
 	// ahead is the number of jobs to plan for beyond those that exist.
@@ -49,6 +52,7 @@ type plan struct {
 func (d *deciding) planOf(v *view) plan {
 	a, m := v.Autoscaling, &d.demand
 	p := plan{target: a.TargetDrain.Seconds(), jobsPerSlot: a.TargetJobsPerSlot, start: v.StartTime.Seconds(), podSlots: float64(v.Slots)}
+	p.existing = d.supply.ready + d.supply.starting
 	// Usually the idle timeout keeps the pods of the last peak for the next one. If it is too short for that, the pool
 	// plans for the jobs that may arrive while a pod starts. A single batch adds none, because its flow is zero.
 	if m.jobs > 0 && a.IdleTimeout < 2*v.StartTime {
@@ -82,48 +86,36 @@ func (d demand) slots(p plan) (slots float64, capped bool) {
 	switch {
 	case d.jobs == 0:
 		return 0, false
-	case d.stalled(p): // nothing shows how long the queued jobs take
+	case p.jobsPerSlot > 0 && p.target == 0:
+		slots = d.jobs / p.jobsPerSlot
+	case p.target == 0, d.jobTime == 0, d.stalled(p): // nothing shows how long the queued jobs take
 		slots = d.jobs
-	case p.target > 0:
-		if d.jobTime == 0 {
-			d.jobTime, d.queuedTime, d.residual = p.target, p.target, p.target
-		}
+	default:
 		arriving := d.arrivals * d.jobTime
 		usual := min(d.pace.Busy, arriving+d.overdue) // slots that work off a backlog are no load
-		load := max(arriving, usual, d.overdue+(d.running-d.overdue)*min(1, d.residual/p.target))
+		load := max(arriving, d.overdue+(d.running-d.overdue)*min(1, d.residual/p.target))
 		queue := d.slotsForQueue(p, d.queuedTime)
 		if !d.late(p) {
 			queue = min(queue, d.slotsForQueue(p, d.jobTime)+slotsPerOverdue*d.overdue)
 		}
-		slots = max(load+queue, usual+d.margin(usual))
-	case p.jobsPerSlot > 0:
-		slots = d.jobs / p.jobsPerSlot
-	default:
-		slots = d.jobs
+		counted := min(p.existing, d.queued*d.queuedTime/p.target) // the slots for the queue rely on these pods
+		slots = max(load+queue, counted, usual+margin*math.Sqrt(min(usual, d.pace.Variance)))
 	}
 	return min(slots, d.jobs+p.ahead), slots > d.jobs+p.ahead && d.queued > 0
 }
 
-// margin returns the number of slots to keep above a load, for jobs that arrive together by chance. It is the standard
-// deviation of the number of jobs, but at most that of random arrivals, which is the square root of the load. Up to 0.65
-// slots are added, because in a small pool a job waits longer for the next free slot. The simulation gave that number.
-func (d *demand) margin(load float64) float64 {
-	deviation := math.Sqrt(min(load, d.pace.Variance))
-	return deviation + min(0.65, deviation)
-}
-
-// slotsForQueue returns the number of slots that finish the queued jobs within the target, if each takes jobTime seconds.
+// slotsForQueue returns the number of slots that finish the queued jobs within the target and a pod's start, if each takes
+// jobTime seconds. Pods that are created now work only for the target, so they get what the existing ones cannot do before.
 //
 // The target counts from when the oldest job began to wait. So if the existing pods have fallen behind, new pods have only
 // the rest of it. Once that job has waited for the target plus a pod's start, as after a pause, the target is missed
 // anyway, and counts from now.
 func (d *demand) slotsForQueue(p plan, jobTime float64) float64 {
-	work := d.queued * jobTime
-	slots := work / p.target
-	if d.waited < p.target+max(p.start, leastTimeLeft.Seconds()) {
-		slots = max(slots, (work-p.headStart)/max(p.target-d.waited, min(p.target, leastTimeLeft.Seconds())))
+	work, left, least := d.queued*jobTime, p.target, leastTimeLeft.Seconds()
+	if d.waited < p.target+max(p.start, least) {
+		left = max(p.target-d.waited, min(p.target, least))
 	}
-	return slots
+	return max(work/(p.target+p.start), (work-p.headStart)/left)
 }
 
 // slotsForDeadlines is the number of slots that the waiting jobs need to meet their deadlines, or 0.

@@ -134,7 +134,11 @@ type Pool struct {
 	// StartOnNode is StartTime without the wait for a node, or zero. A budget's turns go by it: if they included that wait,
 	// each turn would make the next one longer.
 	StartOnNode time.Duration
-	Workers     []Worker
+	// LastIdleTimeout is the idle timeout that was chosen last, or zero. It applies until a StartTime is measured.
+	LastIdleTimeout time.Duration
+	// RoomWanted is true while another pod waits for room that its workers hold. A chosen idle timeout does not apply then.
+	RoomWanted bool
+	Workers    []Worker
 	// Creating is the number of pods that are being created and are not among Workers yet.
 	Creating int
 	// Refused: the API server refuses more pods, for example because of a quota. Other pools get jobs then.
@@ -158,6 +162,8 @@ type Autoscaling struct {
 
 	// IdleTimeout is how long fewer workers must have been needed before the surplus is removed.
 	IdleTimeout time.Duration
+	// ChoosesIdleTimeout lets the workers of the usual load stay for longer, in proportion to Pool.StartTime.
+	ChoosesIdleTimeout bool
 
 	// ScaleUp and ScaleDown mean the same as in a HorizontalPodAutoscaler. Their defaults differ:
 	// without policies there is no limit, and without a window there is no stabilization.

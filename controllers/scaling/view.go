@@ -15,7 +15,8 @@ type view struct {
 	silent bool
 	// heardSince is ProducerState.HeardSince.
 	heardSince time.Time
-	base       int // the desired number before this decision
+	base       int           // the desired number before this decision
+	idle       time.Duration // the longest time for which it keeps surplus workers now
 	trouble    Trouble
 	bounds     bounds
 	counts     Numbers

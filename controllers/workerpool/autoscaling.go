@@ -3,19 +3,21 @@ package workerpool
 import (
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/utils/ptr"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
 // AutoscalingOf returns spec.autoscaling as decisions are made from it, or nil. Invalid schedules
-// are left out, and the errors name them.
+// are left out, and the errors name them. All fields but IdleTimeoutSeconds must have their defaults.
 func AutoscalingOf(a *v1alpha1.Autoscaling) (*scaling.Autoscaling, field.ErrorList) {
 	if a == nil {
 		return nil, nil
 	}
 	out := &scaling.Autoscaling{MinReplicas: int(*a.MinReplicas), MaxReplicas: int(a.MaxReplicas),
-		SpareReplicas: int(a.SpareReplicas), IdleTimeout: seconds(*a.IdleTimeoutSeconds)}
+		SpareReplicas: int(a.SpareReplicas),
+		IdleTimeout:   seconds(ptr.Deref(a.IdleTimeoutSeconds, v1alpha1.DefaultIdleTimeoutSeconds)), ChoosesIdleTimeout: a.IdleTimeoutSeconds == nil}
 	if a.TargetJobsPerSlot != nil {
 		out.TargetJobsPerSlot = float64(*a.TargetJobsPerSlot)
 	} else {
@@ -59,4 +61,12 @@ func number(n *int32) *int {
 	}
 	out := int(*n)
 	return &out
+}
+
+// setDefaults is like the pool's SetDefaults, but it leaves an absent idle timeout for the operator to choose.
+func setDefaults(pool *v1alpha1.WorkerPool) {
+	if a := pool.Spec.Autoscaling; a != nil && a.IdleTimeoutSeconds == nil {
+		defer func() { a.IdleTimeoutSeconds = nil }()
+	}
+	pool.SetDefaults()
 }

@@ -98,7 +98,7 @@ type state struct {
 // only where the cache cannot know.
 func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unreadable field.ErrorList, book *ledger) (state, error) {
 	s := state{history: &book.history, wake: new(time.Time), now: r.Clock.Now(), pool: pool, invalid: unreadable}
-	pool.SetDefaults()
+	setDefaults(pool)
 	if len(unreadable) == 0 {
 		s.invalid = pool.Validate()
 		s.autoscaling, s.leftOut = AutoscalingOf(pool.Spec.Autoscaling)

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/scaling"
@@ -21,6 +22,7 @@ type yielding struct {
 	room.Order
 	retry     client.Object // the producer's workload, if that is to try its pod again
 	seat      workerbudget.Seat
+	wanted    bool           // another pod waits for the room of the workers
 	neighbors map[string]int // the operator's other pods on the nodes of the workers
 }
 
@@ -59,12 +61,19 @@ func (r *Reconciler) observeYielding(ctx context.Context, s *state) error {
 	}
 	template, _ := s.templateOfNewPods(s.fallsBack())
 	pool := room.Pool{Producer: producer, Template: &corev1.Pod{Spec: template.Spec.Template.Spec}}
+	own := s.ownClaim()
+	for _, claim := range []*room.Claim{own, producer.Claim} {
+		if claim != nil && !s.before(claim.Due()) {
+			pool.Overdue = append(pool.Overdue, claim)
+		}
+	}
+	pool.KeepsIdle = s.order.Decision.IdleTimeoutSeconds > v1alpha1.DefaultIdleTimeoutSeconds
 	if s.budgeted {
 		y.seat = r.accounts().Seat(key)
-		pool.Budget, pool.Minimum, pool.Short, pool.Claim = s.pool.Spec.Budget.Name, y.seat.Minimum, y.seat.Short, s.ownClaim()
+		pool.Budget, pool.Minimum, pool.Short, pool.Claim = s.pool.Spec.Budget.Name, y.seat.Minimum, y.seat.Short, own
 	}
 	pool.Workers = s.tenants()
-	y.Order, y.neighbors = r.rooms.Observe(key, pool, s.now), r.rooms.Neighbors(key)
+	y.Order, y.neighbors, y.wanted = r.rooms.Observe(key, pool, s.now), r.rooms.Neighbors(key), r.rooms.Wanted(key)
 	if s.lookAgain(y.Again); y.RetryProducer {
 		y.retry = workload
 	}

@@ -16,5 +16,7 @@
 //  3. The pools that could take the room create no pods, and delete their pending ones.
 //  4. The chosen workers are deleted. The pools go on when the pod has its room, or after a few seconds.
 //
+// Makers also tells a pool with a long idle timeout that any other pod of the operator wants its room.
+//
 // The package has no client and no clock.
 package room

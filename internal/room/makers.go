@@ -18,8 +18,9 @@ type Makers struct {
 
 	mu         sync.Mutex
 	namespaces map[string]*namespace
-	tenants    map[string]int    // the number of workers on each node
-	unseen     map[string]unseen // by node
+	tenants    map[string]int                    // the number of workers on each node
+	unseen     map[string]unseen                 // by node
+	overdue    map[types.NamespacedName][]*Claim // by the pool that reports them
 }
 
 // namespace has the pools that may make room for each other.
@@ -33,7 +34,8 @@ func NewMakers(nodes Nodes, wake func(pool types.NamespacedName)) *Makers {
 	if nodes == nil {
 		nodes = unknownNodes{}
 	}
-	return &Makers{nodes: nodes, wake: wake, namespaces: map[string]*namespace{}, tenants: map[string]int{}, unseen: map[string]unseen{}}
+	return &Makers{nodes: nodes, wake: wake, namespaces: map[string]*namespace{}, tenants: map[string]int{}, unseen: map[string]unseen{},
+		overdue: map[types.NamespacedName][]*Claim{}}
 }
 
 type unknownNodes struct{}
@@ -53,6 +55,7 @@ func (m *Makers) Observe(key types.NamespacedName, pool Pool, now time.Time) Ord
 	m.count(n.pools[key.Name], -1)
 	m.count(r, 1)
 	n.pools[key.Name] = r
+	m.noteOverdue(key, pool.Overdue)
 	before := len(n.clearings)
 	if n.noteClaims(r, now); before+len(n.clearings) == 0 {
 		return Order{}
@@ -109,6 +112,7 @@ func (m *Makers) Forget(key types.NamespacedName) {
 	gone := n.pools[key.Name]
 	m.count(gone, -1)
 	delete(n.pools, key.Name)
+	m.noteOverdue(key, nil)
 	delete(n.clearings, claimant{pool: key.Name})
 	if !slices.ContainsFunc(n.sortedPools(), func(r *report) bool { return r.Producer.Name == gone.Producer.Name }) {
 		delete(n.clearings, claimant{producer: gone.Producer.Name})

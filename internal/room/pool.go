@@ -27,6 +27,10 @@ type Pool struct {
 	Template *corev1.Pod
 	// Workers has its pods that take room, or wait for it.
 	Workers []Worker
+	// Overdue has the claims of the pool and of its Producer that have waited beyond Claim.Due.
+	Overdue []*Claim
+	// KeepsIdle is true if the operator has chosen to keep its idle workers for longer than usual.
+	KeepsIdle bool
 
 	// Budget is the name of its WorkerBudget, or "". Only then do the other fields count.
 	Budget string

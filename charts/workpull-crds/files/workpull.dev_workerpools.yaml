@@ -352,12 +352,12 @@ spec:
                       not:
                         maximum: 0
                         minimum: 1
-                    default: 60
                     description: |-
-                      How long surplus workers are kept before they are removed.
+                      How long surplus workers are kept before they are removed. Without it, they are kept for 60 seconds, and the operator keeps those of the usual load for up to 20 minutes if pods take longer to start than jobs take to run.
 
                       If this is shorter than the time between two jobs, a pod is created and deleted for each job.
                     format: int32
+                    nullable: true
                     type: integer
                     x-kubernetes-validations:
                     - message: autoscaling.idleTimeoutSeconds must be between 0 and
@@ -7340,6 +7340,12 @@ spec:
                     description: Number of workers that the operator chose.
                     format: int32
                     type: integer
+                  idleTimeoutSeconds:
+                    description: The idle timeout that the operator chose from the
+                      start time of pods. Absent if autoscaling.idleTimeoutSeconds
+                      is set.
+                    format: int32
+                    type: integer
                   limitedBy:
                     description: |-
                       The limit that set the number of workers. It is empty if the pool has the workers that its jobs need.
@@ -7356,8 +7362,8 @@ spec:
                         - CircuitBreaker: The pool keeps its size, because all jobs fail and the Producer's delivery.circuitBreaker has tripped.
                         - SpareReplicas: The pool keeps additional idle workers, because of autoscaling.spareReplicas.
                         - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
-                        - IdleTime: More workers were needed within the last idleTimeoutSeconds.
-                        - RecentArrival: A free slot and the spare workers are kept, because a job arrived within idleTimeoutSeconds.
+                        - IdleTime: More workers were needed within the idle timeout.
+                        - RecentArrival: A free slot and the spare workers are kept, because a job arrived within the idle timeout.
                         - ScheduledJob: Workers were started ahead of time, because a scheduled job is due soon.
                         - UntriedTemplate: One worker runs although none is needed, because of strategy.tryTemplate.
                         - ScaleUpPolicy: behavior.scaleUp does not allow the pool to grow further yet.

@@ -88,7 +88,7 @@ func playSeed(t *testing.T, seed uint64) (log []string) {
 func (d dice) addPool(w *world, name string) {
 	size := pick[int32](d, 1, 2, 6, 6, 10)
 	autoscaling := &v1alpha1.Autoscaling{MaxReplicas: size, MinReplicas: new(min(pick[int32](d, 0, 0, 1, 2), size)),
-		SpareReplicas: pick[int32](d, 0, 0, 0, 2), IdleTimeoutSeconds: new(pick[int32](d, 30, 60))}
+		SpareReplicas: pick[int32](d, 0, 0, 0, 2), IdleTimeoutSeconds: pick(d, new(int32(30)), nil)}
 	if d.IntN(6) == 0 {
 		autoscaling = nil
 	}

@@ -100,7 +100,10 @@ func (w *world) addPool(name string, autoscaling *v1alpha1.Autoscaling, edits ..
 	for _, edit := range edits {
 		edit(&pool.Spec)
 	}
-	pool.SetDefaults()
+	chooses := pool.Spec.Autoscaling != nil && pool.Spec.Autoscaling.IdleTimeoutSeconds == nil
+	if pool.SetDefaults(); chooses {
+		pool.Spec.Autoscaling.IdleTimeoutSeconds = nil // the schema has no default for it
+	}
 	w.must(pool.Validate().ToAggregate())
 	shown := pool.Spec
 	shown.Template = corev1.PodTemplateSpec{}

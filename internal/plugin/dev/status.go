@@ -84,6 +84,8 @@ type PoolStatus struct {
 	Workers   []WorkerStatus `json:"workers"`
 	// Budget is the name of the pool's WorkerBudget, if it has one.
 	Budget string `json:"budget,omitempty"`
+	// IdleTimeoutSeconds is the idle timeout that the scaler chose, if the manifest has none.
+	IdleTimeoutSeconds int `json:"idleTimeoutSeconds,omitempty"`
 }
 
 // WorkerStatus is the state of a worker.
@@ -143,6 +145,7 @@ func (p *pool) status() PoolStatus {
 	switch {
 	case p.autoscaling != nil:
 		status.LimitedBy, status.Message = p.order.Decision.LimitedBy, p.order.Decision.Message
+		status.IdleTimeoutSeconds = int(p.order.Decision.IdleTimeoutSeconds)
 	case p.object.Spec.Suspend:
 		status.Message = "The pool is suspended by spec.suspend."
 	}

@@ -216,7 +216,7 @@ func poolOf(object *v1alpha1.WorkerPool) Pool {
 	}
 	p.Busy, p.Idle = int(ptr.Deref(s.BusyReplicas, 0)), int(ptr.Deref(s.IdleReplicas, 0))
 	if d := s.LastDecision; d != nil {
-		p.LimitedBy, p.Decision = d.LimitedBy, d.Message
+		p.LimitedBy, p.Decision, p.IdleTimeoutSeconds = d.LimitedBy, d.Message, int(d.IdleTimeoutSeconds)
 	}
 	if s.ObservedGeneration < object.Generation {
 		p.Problems = append(p.Problems, "The operator has not seen the latest spec yet.")

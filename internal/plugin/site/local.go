@@ -65,7 +65,7 @@ func (l *local) Pools(ctx context.Context) ([]Pool, error) {
 			count[w.State]++
 		}
 		pool := Pool{
-			Name: p.Name, Producer: p.Producer, Suspended: p.Suspended, Desired: p.Desired, LimitedBy: p.LimitedBy,
+			Name: p.Name, Producer: p.Producer, Suspended: p.Suspended, Desired: p.Desired, LimitedBy: p.LimitedBy, IdleTimeoutSeconds: p.IdleTimeoutSeconds,
 			Ready: count[dev.Ready] + count[dev.Busy] + count[dev.Idle], Starting: count[dev.Starting], Stopping: count[dev.Stopping], Failed: count[dev.Failing],
 		}
 		if p.LimitedBy != "" || !p.Suspended {

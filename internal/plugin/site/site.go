@@ -126,6 +126,8 @@ type Pool struct {
 	// LimitedBy and Decision explain Desired. They are empty without autoscaling.
 	LimitedBy string `json:"limitedBy,omitempty"`
 	Decision  string `json:"decision,omitempty"`
+	// IdleTimeoutSeconds is the idle timeout that the operator chose, or zero if the pool sets its own.
+	IdleTimeoutSeconds int `json:"idleTimeoutSeconds,omitempty"`
 	// Problems are the messages of the conditions that are not as they should be.
 	Problems []string `json:"problems,omitempty"`
 	// Pending says why the value of Suspended is not in effect yet. It is empty if it is.

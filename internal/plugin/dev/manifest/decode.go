@@ -107,6 +107,9 @@ func decodePool(object map[string]any, pool *v1alpha1.WorkerPool) error {
 	if _, found, _ := unstructured.NestedFieldNoCopy(object, "spec", "autoscaling", "maxReplicas"); !found {
 		return field.Required(field.NewPath("spec", "autoscaling", "maxReplicas"), "set the maximum number of workers, such as maxReplicas: 10")
 	}
+	if _, found, _ := unstructured.NestedFieldNoCopy(object, "spec", "autoscaling", "idleTimeoutSeconds"); !found {
+		pool.Spec.Autoscaling.IdleTimeoutSeconds = nil // the scaler chooses it
+	}
 	_, errs := workerpool.AutoscalingOf(pool.Spec.Autoscaling)
 	return errs.ToAggregate()
 }
