@@ -63,3 +63,9 @@ bench-idle: BENCH = IdleProducers
 bench-idle: ## Measure what idle Producers cost the API server, the database and the nodes (needs root)
 	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
 	E2E_CLUSTER=$(CLUSTER_PROGRAM) WORKPULL_CLUSTER=e2e $(ELASTIC) -benchtime 1x ./test/e2e -args -idle $(or $(PRODUCERS),15)
+
+.PHONY: bench-replay
+bench-replay: ## Play TRACE, by default 30 minutes of public traffic, to real pools whose workers load for START (needs root)
+	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
+	E2E_CLUSTER=$(CLUSTER_PROGRAM) WORKPULL_CLUSTER=e2e go test -tags e2e -run '^$$' -bench Replay -benchtime 1x -timeout 0 -v ./test/e2e \
+	  -args -replay $(call quoted,$(or $(if $(wildcard $(TRACE)),$(abspath $(TRACE))),$(TRACE),llm-code)) -replay-start $(or $(START),2m)

@@ -11,7 +11,7 @@ test-long: test-setup ## The slow tests of the demo, the charts, the simulations
 
 # These packages are tested without the race detector, which makes them up to ten times as slow. The charts have
 # no Go code, and the state machines and the simulations use one goroutine. The exception is
-# TestReportAndPlot, which has a command of its own.
+# TestOwnTraceIsPlayedAndDrawn, which has a command of its own.
 NO_RACE := ./charts ./controllers/internal/sim ./workpull/internal/sim ./workpull/internal/core ./controllers/scaling/sim
 
 # The race detector needs a C compiler. Go looks for only one name, which is gcc on Linux.
@@ -21,7 +21,7 @@ RACE_CC = $(if $(shell command -v $(firstword $(GO_CC))),$(GO_CC),$(firstword $(
 .PHONY: race
 race: compiler-setup test-setup brokers-setup ## The tests of all concurrent code with the race detector, including slow ones
 	CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 60m $$(go list ./... | grep -vxF "$$(go list $(NO_RACE))")
-	CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -short -run '^TestReportAndPlot$$' ./controllers/scaling/sim
+	CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -short -run '^TestOwnTraceIsPlayedAndDrawn$$' ./controllers/scaling/sim
 	cd relay && CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 60m ./...
 
 # The servers of docs/guides/servers.md. Debian's gunicorn is too old, and Debian 12 has no llama.cpp.
@@ -142,8 +142,21 @@ soak: ## Simulate the work-pulling protocol with new seeds, for DURATION=1h or S
 
 # The same seeds give the same figures, so the results are committed.
 .PHONY: sim-scaling
-sim-scaling: ## Simulate scaling, and compare it with HPA, KEDA and a scaler that knows the future: a table, .bench/scaling.jsonl and evidence/scaling.*
-	go run ./controllers/scaling/sim -out .bench/scaling.jsonl -plot evidence/scaling.svg -page evidence/scaling.md
+sim-scaling: ## Simulate scalers on public traces into evidence/scaling.*, or on the CSV file TRACE with START, MAX, CONCURRENCY and PLOT
+ifdef TRACE
+	@go run ./controllers/scaling/sim -trace $(call quoted,$(TRACE)) -start $(or $(START),30s) -max $(or $(MAX),0) -concurrency $(or $(CONCURRENCY),1) -plot $(call quoted,$(PLOT))
+else
+	go run ./controllers/scaling/sim -plot evidence/scaling.svg -page evidence/scaling.md
+endif
+
+# That release has no ChoosesIdleTimeout.
+.PHONY: sim-scaling-baseline
+sim-scaling-baseline: ## Simulate the scaler of v0.4.0 on the public traces, into controllers/scaling/sim/baseline.json
+	old="$$(mktemp -d)"; trap 'rm -rf "$$old"' EXIT; \
+	git archive 0744a24 -- . ':!controllers/scaling/sim' | tar -x -C "$$old"; \
+	tar -c --exclude ours.go controllers/scaling/sim internal/testing/traces | tar -x -C "$$old"; \
+	grep -v ChoosesIdleTimeout controllers/scaling/sim/ours.go > "$$old/controllers/scaling/sim/ours.go"; \
+	go run -C "$$old" ./controllers/scaling/sim -baseline $(ROOT)/controllers/scaling/sim/baseline.json
 
 .PHONY: verify-scaling
 verify-scaling: ## Fail if evidence/scaling.* is out of date

@@ -36,6 +36,7 @@ func reportTimes(b *testing.B, name string, times []time.Duration) {
 // life has the times of a worker's pod. Those that have not come are zero.
 type life struct {
 	pod                                  string
+	uid                                  types.UID
 	created, ready, deleted, ended, gone time.Time
 }
 
@@ -46,7 +47,7 @@ func (w *world) lives(from int) []*life {
 	byUID := map[types.UID]*life{}
 	for _, e := range w.history.after(w, from) {
 		if e.kind == watch.Added && e.pod.Labels[v1alpha1.LabelPool] != "" {
-			byUID[e.pod.UID] = &life{pod: e.pod.Name, created: e.at}
+			byUID[e.pod.UID] = &life{pod: e.pod.Name, uid: e.pod.UID, created: e.at}
 			lives = append(lives, byUID[e.pod.UID])
 		}
 		l := byUID[e.pod.UID]

@@ -10,7 +10,7 @@ import (
 
 // grace is the terminationGracePeriodSeconds of KEDA's pods. It is longer than any job, and a worker finishes its
 // job after SIGTERM.
-const grace = time.Hour
+const grace = maxDays * 24 * time.Hour
 
 // keda is a Deployment under KEDA and the HorizontalPodAutoscaler that KEDA
 // makes, as both document themselves and as kube-controller-manager 1.37 does it.
@@ -24,7 +24,7 @@ type keda struct {
 	poll, cooldown time.Duration
 	sync           time.Duration // --horizontal-pod-autoscaler-sync-period
 	stabilization  time.Duration // behavior.scaleDown.stabilizationWindowSeconds
-	target         float64       // AverageValue: jobs for each pod
+	target         float64       // AverageValue: jobs for each slot
 	unlimited      bool          // behavior.scaleUp without a limit
 
 	world    *world
@@ -33,6 +33,15 @@ type keda struct {
 	active   time.Duration // when the metric was last above zero
 	wanted   []count       // recommendations of the HPA
 	changes  []count       // of spec.replicas, by the HPA
+}
+
+func defaultKEDA() *keda {
+	return &keda{poll: 30 * time.Second, sync: 15 * time.Second, stabilization: 5 * time.Minute, cooldown: 5 * time.Minute, target: 1}
+}
+
+// tunedKEDA looks every second, and may grow without a limit. The HPA keeps its default period, which is a flag of the whole cluster.
+func tunedKEDA(target float64, idle time.Duration) *keda {
+	return &keda{poll: time.Second, sync: 15 * time.Second, stabilization: idle, cooldown: idle, target: target, unlimited: true}
 }
 
 func (k *keda) begin(w *world) {
@@ -62,9 +71,9 @@ func (k *keda) autoscale() {
 		return // the HPA is off
 	}
 	now, current := k.world.now, k.replicas
-	wanted := current
-	if ratio := float64(k.metric()) / (k.target * float64(current)); math.Abs(ratio-1) > 0.1 {
-		wanted = int(math.Ceil(float64(k.metric()) / k.target))
+	wanted, target := current, k.target*float64(k.world.slots)
+	if ratio := float64(k.metric()) / (target * float64(current)); math.Abs(ratio-1) > 0.1 {
+		wanted = int(math.Ceil(float64(k.metric()) / target))
 	}
 	// Stabilization looks at what was recommended, before any limit.
 	highest := wanted
@@ -118,7 +127,7 @@ func (k *keda) rank(p *pod) int {
 	return int(math.Log2(float64(k.world.now-p.started) + 1))
 }
 
-// scaledJob is a ScaledJob of KEDA with the default strategy. At each poll, it adds Kubernetes Jobs until there is one
+// scaledJob is a ScaledJob of KEDA with the default strategy. At each poll, it adds Kubernetes Jobs until there is a slot
 // for each job that waits or runs. A pod takes jobs until it has been idle for a time, and then ends by itself.
 type scaledJob struct{ poll, idle time.Duration }
 
@@ -132,6 +141,6 @@ func (s *scaledJob) begin(w *world) {
 	}
 	phase := rand.New(rand.NewPCG(w.seed, 99)).Float64()
 	w.every(time.Duration(phase*float64(s.poll)), s.poll, func() {
-		w.create(min(len(w.queue)+w.busy, w.most) - len(w.pods))
+		w.create(min((len(w.queue)+w.busy+w.slots-1)/w.slots, w.most) - len(w.pods))
 	})
 }

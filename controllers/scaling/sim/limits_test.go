@@ -11,7 +11,7 @@ import (
 // A backlog lasts for 20 minutes at the limit. The second ten minutes are measured.
 func TestAPoolReachesItsLimitAndGrowsNoFurther(t *testing.T) {
 	const s, half = time.Second, 10 * time.Minute
-	r := rand.New(rand.NewPCG(seed, 0))
+	r := rand.New(rand.NewPCG(20260302, 0))
 	fixed := func(length time.Duration) func(int) time.Duration { return func(int) time.Duration { return length } }
 	first := func(n int, length, others time.Duration) func(int) time.Duration {
 		return func(i int) time.Duration {
@@ -45,12 +45,12 @@ func TestAPoolReachesItsLimitAndGrowsNoFurther(t *testing.T) {
 		{"a full group", limits{group: 5}, fixed(s), 0, 5},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			backlog := &trace{most: 1000}
+			var backlog []job
 			for i := range 6500 {
-				backlog.jobs = append(backlog.jobs, job{s, c.length(i)})
+				backlog = append(backlog, job{Arrival: s, Duration: c.length(i)})
 			}
-			w, o := newWorld(backlog, 10*s), defaults()
-			w.limits = c.limits
+			w, o := newWorld(invented(10*s, backlog)), defaults()
+			w.limits, w.most = c.limits, 1000
 			o.begin(w)
 			confirm := w.done
 			w.done = func(length time.Duration) {
@@ -76,11 +76,11 @@ func TestAPoolReachesItsLimitAndGrowsNoFurther(t *testing.T) {
 }
 
 func TestAPoolSleepsWhileTheRateLimitIsSpent(t *testing.T) {
-	w := newWorld(at(time.Second, 1, 1, 1, 900, 1800, 2700), 20*time.Second)
+	w := newWorld(invented(20*time.Second, at(time.Second, 1, 1, 1, 900, 1800, 2700)))
 	w.limits = limits{jobs: 3, interval: time.Hour}
 	defaults().begin(w)
 	w.run(time.Hour)
 	require.Equal(t, w.begun[0]+time.Hour, w.begun[3], "a worker is ready in time")
 	require.Equal(t, 2, w.created)
-	require.Less(t, w.podTime, 10*time.Minute)
+	require.Less(t, w.podTime(), 10*time.Minute)
 }

@@ -1,55 +1,82 @@
-// Command sim plays traces of jobs in virtual time under three scalers: this
-// operator's Decide, KEDA with a HorizontalPodAutoscaler or a ScaledJob, and an
-// oracle that knows the future. It prints what each made of them.
+// Command sim plays traces of jobs in virtual time under this operator's Decide, under KEDA, and with fixed pools. It
+// prints what each costs, and how long jobs wait.
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"runtime/debug"
 	"time"
+
+	"github.com/workpull/operator/internal/testing/traces"
 )
 
+// maxReplicas and maxSlots are the limits of a WorkerPool.
+const maxReplicas, maxSlots = 1000, 100
+
+type options struct {
+	trace, plot, page, baseline string
+	start                       time.Duration
+	most, slots                 int
+}
+
 func main() {
-	rows := flag.String("out", "", "write the rows of the table to this `file`, one JSON object a line")
-	plot := flag.String("plot", "", "draw the figures into this SVG `file`")
-	page := flag.String("page", "", "update the figures in this Markdown `file`")
+	var o options
+	flag.StringVar(&o.trace, "trace", "", "play this CSV `file` with the columns arrival_seconds and duration_seconds, or a public window such as llm-code")
+	flag.DurationVar(&o.start, "start", 30*time.Second, "how long a pod takes from its creation until it takes jobs")
+	flag.IntVar(&o.most, "max", 0, "maxReplicas; by default, enough for all jobs that could run at once")
+	flag.IntVar(&o.slots, "concurrency", 1, "how many jobs a pod runs at once")
+	flag.StringVar(&o.plot, "plot", "", "draw cost against wait into this SVG `file`")
+	flag.StringVar(&o.page, "page", "", "play all public windows, and update the figures in this Markdown `file`")
+	flag.StringVar(&o.baseline, "baseline", "", "play all public windows with default settings, and write the figures to this JSON `file`")
 	flag.Parse()
-	debug.SetGCPercent(800) // the heap is small, and each decision leaves garbage
-	if err := run(*rows, *plot, *page); err != nil {
+	debug.SetGCPercent(400) // the heap is small, and each decision leaves garbage
+	if err := o.run(os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, "sim-scaling:", err)
 		os.Exit(1)
 	}
 }
 
-// duelSeeds is the number of seeds of each small trace.
-const duelSeeds = 200
+func (o *options) run(out io.Writer) error {
+	switch {
+	case o.trace != "":
+		return o.playTrace(out)
+	case o.baseline != "":
+		return writeBaseline(o.baseline)
+	case o.page != "" && o.plot != "":
+		return writeEvidence(o.page, o.plot)
+	}
+	return errors.New("nothing to play: want -trace, -baseline, or -page with -plot")
+}
 
-func run(rowsFile, plotFile, pageFile string) error {
-	fought := duels(duelSeeds)
-	fmt.Println(duelTable(fought))
-	var all []comparison
-	for _, t := range traces(seed) {
-		for _, start := range []time.Duration{time.Second, 10 * time.Second, time.Minute} {
-			all = append(all, compare(&t, start))
-		}
+func (o *options) playTrace(out io.Writer) error {
+	switch {
+	case o.start < 0 || o.start > time.Hour:
+		return fmt.Errorf("the start time is %s; want at most an hour", o.start)
+	case o.most < 0 || o.most > maxReplicas:
+		return fmt.Errorf("the maximum is %d; want 1 to %d pods", o.most, maxReplicas)
+	case o.slots < 1 || o.slots > maxSlots:
+		return fmt.Errorf("the concurrency is %d; want 1 to %d jobs", o.slots, maxSlots)
 	}
-	c := churnOf(100_000)
-	rows := rowsOf(all, c)
-	report(os.Stdout, all, c, rows)
-	if rowsFile != "" {
-		if err := write(rowsFile, rows); err != nil {
-			return err
-		}
+	t, err := traces.Open(o.trace)
+	if err != nil {
+		return err
 	}
-	if pageFile != "" {
-		if err := updatePage(pageFile, figures(fought, all, c)); err != nil {
-			return err
-		}
+	s := newSetup(t, o.start, o.slots)
+	if o.most > 0 {
+		s.most = o.most
 	}
-	if plotFile != "" {
-		return draw(plotFile, all)
+	if days := s.work().Hours() / 24 / float64(s.most*s.slots); days > maxDays {
+		return fmt.Errorf("the jobs would keep %d pods busy for %.0f days; want at most %d, and durations in seconds", s.most, days, maxDays)
 	}
-	return nil
+	fmt.Fprintf(out, "%s has %d jobs. A pod runs %d at once, and starts in %s. A pool has at most %d pods.\n\n", t.Name, len(t.Jobs), s.slots, short(s.start), s.most)
+	c := hold(s)
+	c.print(out)
+	if o.plot == "" {
+		return nil
+	}
+	return draw(o.plot, []contest{c}, 1)
 }

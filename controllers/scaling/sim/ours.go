@@ -2,7 +2,6 @@ package main
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/workpull/operator/controllers/scaling"
@@ -14,6 +13,7 @@ import (
 type ours struct {
 	drain, idle time.Duration // targetDrainSeconds and idleTimeoutSeconds
 	spare       int           // spareReplicas
+	chooses     bool          // idleTimeoutSeconds is not set
 
 	// delay is how old a snapshot is when it is decided on, and hop how long
 	// each further message takes: retire, its confirmation, the delete.
@@ -25,8 +25,13 @@ type ours struct {
 	world   *world
 	meter   meters
 	history scaling.History
-	victims int // workers that were retired and deleted
-	refused int // workers that had a job by then, and were released
+	workers []scaling.Worker // of the last decision, for reuse
+	victims int              // workers that were retired and deleted
+	refused int              // workers that had a job by then, and were released
+}
+
+func defaults() *ours {
+	return &ours{drain: 30 * time.Second, idle: time.Minute, chooses: true, delay: 50 * time.Millisecond, hop: 10 * time.Millisecond}
 }
 
 // begin has the producer push a snapshot every second, and at once when there
@@ -48,63 +53,65 @@ func (o *ours) begin(w *world) {
 
 // seen is what a snapshot says about one worker.
 type seen struct {
-	held int
-	free time.Duration
+	id, held int
+	free     time.Time
 }
 
 var epoch = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 
-func (o *ours) snapshot() (scaling.Snapshot, map[int]seen) {
+func (o *ours) snapshot() (scaling.Snapshot, []seen) {
 	w := o.world
 	running, waiting, none := int64(w.busy), int64(len(w.queue)), int64(0)
-	workers := make(map[int]seen, len(w.pods))
+	workers := make([]seen, 0, len(w.pods))
 	ages := make([]time.Duration, 0, w.busy)
 	for _, p := range w.pods {
 		for _, job := range p.running {
 			ages = append(ages, w.now-w.begun[job])
 		}
 		if p.ready {
-			workers[p.id] = seen{len(p.running), p.free}
+			workers = append(workers, seen{p.id, len(p.running), epoch.Add(p.free)})
 		}
 	}
 	s := o.meter.snapshot(w.now, w.came)
 	s.Waiting, s.Running, s.Buffered, s.RunningFor = &waiting, &running, &none, ages
 	if waiting > 0 {
-		s.Waited = w.now - w.jobs[w.queue[0]].arrival
+		s.Waited = w.now - w.Jobs[w.queue[0]].Arrival
 	}
 	w.reportLimits(&s)
 	if w.came > 0 {
-		s.LastArrival = new(epoch.Add(w.jobs[w.came-1].arrival))
+		s.LastArrival = new(epoch.Add(w.Jobs[w.came-1].Arrival))
 	}
 	return s, workers
 }
 
-func (o *ours) decide(s scaling.Snapshot, workers map[int]seen) {
+func (o *ours) decide(s scaling.Snapshot, workers []seen) {
 	w := o.world
 	now := epoch.Add(w.now)
 	s.At = now
 	pool := scaling.Pool{Name: "pool", Slots: w.slots, StartTime: w.measured, Autoscaling: &scaling.Autoscaling{
 		MaxReplicas: w.most, TargetDrain: o.drain, IdleTimeout: o.idle, SpareReplicas: o.spare}}
-	pool.Workers = make([]scaling.Worker, 0, len(w.pods))
+	pool.Autoscaling.ChoosesIdleTimeout = o.chooses
+	pool.Workers = o.workers[:0]
 	for _, p := range w.pods {
-		worker := scaling.Worker{Name: strconv.Itoa(p.id), Phase: scaling.Starting, Since: epoch.Add(p.created), Retiring: p.retired || p.drains}
+		worker := scaling.Worker{Name: p.name, Phase: scaling.Starting, Since: epoch.Add(p.created), Retiring: p.retired || p.drains}
 		switch {
 		case p.stopped:
 			worker.Phase = scaling.Terminating
 		case p.ready:
 			worker.Phase = scaling.Ready
 		}
-		if at, ok := workers[p.id]; ok {
-			worker.Held = &at.held
-			if at.held == 0 {
-				since := epoch.Add(at.free)
-				worker.IdleSince = &since
+		for len(workers) > 0 && workers[0].id < p.id { // both are in the order of their creation
+			workers = workers[1:]
+		}
+		if len(workers) > 0 && workers[0].id == p.id {
+			if worker.Held = &workers[0].held; workers[0].held == 0 {
+				worker.IdleSince = &workers[0].free
 			}
 		}
 		pool.Workers = append(pool.Workers, worker)
 	}
 	decisions, history := scaling.Decide(scaling.ProducerState{Snapshot: &s, History: o.history}, []scaling.Pool{pool}, now)
-	o.history = history
+	o.history, o.workers = history, pool.Workers
 	d := decisions[0]
 	for _, name := range d.Victims {
 		at := slices.IndexFunc(pool.Workers, func(worker scaling.Worker) bool { return worker.Name == name })

@@ -2,53 +2,101 @@ package main
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"strings"
+
+	"github.com/workpull/operator/internal/testing/traces"
 )
 
 // generatedBelow separates the written part of the page from its figures.
 const generatedBelow = "<!-- `make sim-scaling` writes the rest of this page. -->\n"
 
-// updatePage replaces the figures at the end of a Markdown page.
-func updatePage(path, figures string) error {
-	page, err := os.ReadFile(path)
+// writeEvidence plays the public windows. It draws the plot, and replaces the figures at the end of a Markdown page.
+func writeEvidence(page, plot string) error {
+	text, err := os.ReadFile(page)
 	if err != nil {
 		return fmt.Errorf("read the page: %w", err)
 	}
-	written, _, found := strings.Cut(string(page), generatedBelow)
+	written, _, found := strings.Cut(string(text), generatedBelow)
 	if !found {
-		return fmt.Errorf("%s lacks the line %q", path, generatedBelow)
+		return fmt.Errorf("%s lacks the line %q", page, generatedBelow)
 	}
-	return os.WriteFile(path, []byte(written+generatedBelow+figures), 0o644)
+	setups, err := publicSetups()
+	if err != nil {
+		return err
+	}
+	baseline, err := readBaseline()
+	if err != nil {
+		return err
+	}
+	var all []contest
+	for _, s := range setups {
+		all = append(all, hold(s))
+	}
+	figures := defaultsTable(all) + settingsTable(all) + baselineTable(playDefaults(setups), baseline)
+	if err := os.WriteFile(page, []byte(written+generatedBelow+figures), 0o644); err != nil {
+		return err
+	}
+	return draw(plot, all, len(starts))
 }
 
-// figures returns the tables, and a summary.
-func figures(fought []duel, all []comparison, removals churn) string {
-	var b strings.Builder
-	b.WriteString("\n### With the same idle time\n\n" + duelTable(fought) + "\n### With the best settings\n")
-	b.WriteString("\n| trace | pod start | Workpull, default | HPA+KEDA, default | Workpull, tuned | KEDA, tuned |\n|---|---|---|---|---|---|\n")
-	var byDefault, tuned, oursInterrupted, kedaInterrupted int
-	for i := range all {
-		c := &all[i]
-		fmt.Fprintf(&b, "| %s | %s |", c.trace.name, short(c.start))
-		for _, o := range []outcome{c.ours[0], c.keda[0], c.within, c.best} {
-			fmt.Fprintf(&b, " %s, %.1f |", hundredth(c.excess(o)), o.podTime.Hours())
+func cell(f traces.Figures) string { return fmt.Sprintf("%.2f, %s", f.Cost, wait(f.Mean)) }
+
+// bestWithin describes the setting of a kind with the shortest mean wait at no more than a cost.
+func (c *contest) bestWithin(kind string, cost float64) string {
+	best := traces.Figures{Mean: math.Inf(1)}
+	for _, r := range c.results {
+		if r.kind == kind && r.Cost <= cost && r.Mean < best.Mean {
+			best = r.Figures
 		}
-		b.WriteString("\n")
-		noWorse := func(ours, keda outcome) bool { return c.excess(ours) <= c.excess(keda) && ours.podTime <= keda.podTime }
-		if noWorse(c.ours[0], c.keda[0]) {
-			byDefault++
-		}
-		if noWorse(c.within, c.best) {
-			tuned++
-		}
-		oursInterrupted += c.ours[0].interrupted + c.within.interrupted
-		kedaInterrupted += c.keda[0].interrupted + c.best.interrupted
 	}
-	fmt.Fprintf(&b, "\n- With default settings, Workpull is at least as good in both wait and pod-hours in %d of %d rows. With both tuned, that holds in %d.\n",
-		byDefault, len(all), tuned)
-	fmt.Fprintf(&b, "- Workpull interrupted %d jobs, and KEDA %d.\n", oursInterrupted, kedaInterrupted)
-	fmt.Fprintf(&b, "- In another run, the state of the producer was always %s old. Workpull removed %d workers during %d jobs, and interrupted %d jobs.\n",
-		short(removals.age), removals.victims, removals.jobs, removals.interrupted)
-	return b.String()
+	switch {
+	case best.Cost == 0:
+		return "none"
+	case best.Mean+1 < 0.95*(c.results[0].Mean+1):
+		return "**" + cell(best) + "**"
+	}
+	return cell(best)
+}
+
+func defaultsTable(all []contest) string {
+	text := "\n### The default and its rivals\n\n" +
+		"Each cell has the cost and the mean wait. The last three columns have the setting with the shortest wait that costs no more than Workpull's default.\n" +
+		"It is chosen for each row afterwards, and is bold if its wait is more than 5% shorter.\n\n" +
+		"| Window | Pod start | Workpull, default | HPA+KEDA, default | HPA+KEDA, tuned | ScaledJob, tuned | Fixed pool |\n|---|---|---|---|---|---|---|\n"
+	for _, c := range all {
+		own := c.results[0]
+		text += fmt.Sprintf("| %s | %s | %s | %s | %s | %s | %s |\n", c.Name, short(c.start), cell(own.Figures), cell(c.result(byHPA, byDefault).Figures),
+			c.bestWithin(byHPA, own.Cost), c.bestWithin(byScaledJob, own.Cost), c.bestWithin(byHand, own.Cost))
+	}
+	return text
+}
+
+func settingsTable(all []contest) string {
+	text := "\n### What each setting does\n\nEach cell has the cost and the mean wait as multiples of the default's, over the three start times.\n\n" +
+		"| Setting | " + strings.Join(traces.Windows, " | ") + " |\n|---|" + strings.Repeat("---|", len(traces.Windows)) + "\n"
+	for i, r := range all[0].results {
+		if r.kind != byWorkpull || r.setting == byDefault {
+			continue
+		}
+		text += "| `" + r.setting + "` |"
+		for first := 0; first < len(all); first += len(starts) {
+			window := all[first:]
+			times := compare(len(starts), func(j int) (_, _ traces.Figures) { return window[j].results[i].Figures, window[j].results[0].Figures })
+			text += fmt.Sprintf(" %.2f, %.2f |", times.cost, times.mean)
+		}
+		text += "\n"
+	}
+	return text
+}
+
+func baselineTable(have, base []defaultFigures) string {
+	text := "\n### The default against that of v0.4.0\n\nThe figures are multiples of those of v0.4.0, over all 15 cases. The worst case is that of the mean or the p95 wait.\n\n" +
+		"| Jobs | Cost | Mean wait | p95 wait | Worst case | Pods created | Pods without a job |\n|---|---|---|---|---|---|---|\n"
+	row := func(name string, r ratios) string {
+		return fmt.Sprintf("| %s | %.2f | %.2f | %.2f | %.2f | %.2f | %.2f |\n", name, r.cost, r.mean, r.p95, r.worst, r.created, r.unused)
+	}
+	whole, laterHalf := againstBaseline(have, base)
+	return text + row("All", whole) + row("The later half of each window", laterHalf)
 }

@@ -4,26 +4,26 @@ import (
 	"container/heap"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"time"
+
+	"github.com/workpull/operator/internal/testing/traces"
 )
 
 // world is pods, workers and jobs in virtual time. Time is since the begin.
 type world struct {
+	*setup
 	now    time.Duration
 	events events
 	made   int // events so far, which orders those of one instant
 
-	seed     uint64
-	most     int                  // pods, without those that terminate
-	start    func() time.Duration // from the next pod's creation until its worker takes jobs
-	measured time.Duration        // the mean start, as the operator measures it
-	slots    int                  // jobs at once for each pod
+	nextStart func() time.Duration // from the next pod's creation until its worker takes jobs
+	measured  time.Duration        // the mean start, as the operator measures it
 	// packed dispatch takes the most recently used worker with a free slot
 	// first, spread dispatch the one that has been free for longest.
 	packed bool
 	limits limits
 
-	jobs  []job
 	begun []time.Duration // of the run that finished, or of the last one
 	queue []int           // waiting jobs, in order
 	came  int             // jobs that have arrived
@@ -37,10 +37,9 @@ type world struct {
 	done    func(length time.Duration)
 	idle    func(*pod)
 
-	podTime     time.Duration
+	ended       []traces.Pod
 	interrupted int
 	created     int
-	unused      int // pods that never got a job
 	peak        int // the greatest number of pods
 }
 
@@ -52,6 +51,7 @@ type count struct {
 // pod runs a worker.
 type pod struct {
 	id      int
+	name    string
 	created time.Duration
 	ready   bool
 	started time.Duration // when it became ready
@@ -68,12 +68,13 @@ type pod struct {
 // termination is how long a deleted pod lasts after its last job.
 const termination = time.Second
 
-// newWorld returns a world whose pods take start to become ready, and the trace's random time more.
-func newWorld(t *trace, start time.Duration) *world {
-	random := rand.New(rand.NewPCG(t.seed, 98))
-	w := &world{seed: t.seed, most: t.most, slots: 1, jobs: t.jobs, begun: make([]time.Duration, len(t.jobs)), left: len(t.jobs)}
-	w.start = func() time.Duration { return start + exponential(t.slowness)(random) }
-	w.at(t.jobs[0].arrival, w.arrive)
+func newWorld(s *setup) *world {
+	random := rand.New(rand.NewPCG(s.seed, 98))
+	w := &world{setup: s, begun: make([]time.Duration, len(s.Jobs)), left: len(s.Jobs)}
+	w.nextStart = func() time.Duration {
+		return s.start - s.slowness + time.Duration(random.ExpFloat64()*float64(s.slowness))
+	}
+	w.at(s.Jobs[0].Arrival, w.arrive)
 	return w
 }
 
@@ -96,11 +97,11 @@ func (w *world) run(end time.Duration) {
 // arrive queues the jobs of this instant.
 func (w *world) arrive() {
 	first := len(w.queue)+w.busy == 0
-	for ; w.came < len(w.jobs) && w.jobs[w.came].arrival <= w.now; w.came++ {
+	for ; w.came < len(w.Jobs) && w.Jobs[w.came].Arrival <= w.now; w.came++ {
 		w.queue = append(w.queue, w.came)
 	}
-	if w.came < len(w.jobs) {
-		w.at(w.jobs[w.came].arrival, w.arrive)
+	if w.came < len(w.Jobs) {
+		w.at(w.Jobs[w.came].Arrival, w.arrive)
 	}
 	w.dispatch()
 	if first && w.changed != nil {
@@ -128,9 +129,11 @@ func (w *world) dispatch() {
 		best.running = append(best.running, i)
 		best.used, best.worked = w.now, true
 		w.begun[i] = w.now
-		w.limits.starts = append(w.limits.starts, w.now)
+		if w.limits.jobs > 0 || w.limits.group > 0 {
+			w.limits.starts = append(w.limits.starts, w.now)
+		}
 		w.busy++
-		w.at(w.now+w.jobs[i].length, func() { w.complete(best, i) })
+		w.at(w.now+w.Jobs[i].Duration, func() { w.complete(best, i) })
 	}
 }
 
@@ -145,7 +148,7 @@ func (w *world) complete(p *pod, i int) {
 		w.rest(p)
 	}
 	if w.done != nil {
-		w.done(w.jobs[i].length)
+		w.done(w.Jobs[i].Duration)
 	}
 	w.dispatch()
 	if w.busy+len(w.queue) == 0 && w.changed != nil {
@@ -176,10 +179,10 @@ func (p *pod) drop(job int) bool {
 
 func (w *world) create(n int) {
 	for range n {
-		p := &pod{id: w.created, created: w.now}
+		p := &pod{id: w.created, name: strconv.Itoa(w.created), created: w.now}
 		w.created++
 		w.pods = append(w.pods, p)
-		w.at(w.now+w.start(), func() {
+		w.at(w.now+w.nextStart(), func() {
 			if p.stopped {
 				return
 			}
@@ -226,25 +229,13 @@ func (w *world) stop(p *pod, grace time.Duration) {
 }
 
 func (w *world) finish(p *pod) {
-	if !p.worked {
-		w.unused++
-	}
-	w.podTime += w.now - p.created
+	w.ended = append(w.ended, traces.Pod{Created: p.created, Ended: w.now, Worked: p.worked})
 	for k, q := range w.pods {
 		if q == p {
 			w.pods = append(w.pods[:k], w.pods[k+1:]...)
 			break
 		}
 	}
-}
-
-// waits are how long each job waited until the run began that finished it.
-func (w *world) waits() []time.Duration {
-	out := make([]time.Duration, len(w.jobs))
-	for i := range w.jobs {
-		out[i] = w.begun[i] - w.jobs[i].arrival
-	}
-	return out
 }
 
 // at has something done at a time that is not past.
