@@ -278,6 +278,20 @@ func TestReplicasOfAnotherWriterAreLeftAlone(t *testing.T) {
 	waitForPods(t, ns, "pool", "pool-0", "pool-1")
 }
 
+func TestRemovingTheIdleTimeoutLetsTheOperatorChoose(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	o, _ := operator(t, ns)
+	pool, _, _ := staffed(t, o, ns, 1)
+	require.Zero(t, pool.Status.LastDecision.IdleTimeoutSeconds)
+	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Autoscaling.IdleTimeoutSeconds = nil })
+	eventually(t, "a chosen idle timeout", func(c *complaints) {
+		waitForDecision(t, o, pool, 1, "")
+		assert.GreaterOrEqual(c, pool.Status.LastDecision.IdleTimeoutSeconds, v1alpha1.DefaultIdleTimeoutSeconds)
+	})
+	require.Nil(t, pool.Spec.Autoscaling.IdleTimeoutSeconds, "neither the schema nor the operator fills it in")
+}
+
 // Answers of the producer that change nothing cause no write, also while a worker's idle time runs (S23).
 func TestS23AutoscaledPoolAtRestWritesNothing(t *testing.T) {
 	t.Parallel()

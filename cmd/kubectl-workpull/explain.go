@@ -58,6 +58,9 @@ func (f *explainFlags) run(ctx context.Context, arguments []string) error {
 		for _, pool := range pools {
 			f.object(pool)
 			f.text("%s", describePool(pool))
+			if chosen := time.Duration(pool.IdleTimeoutSeconds) * time.Second; chosen > 0 {
+				f.text("  The operator chose an idle timeout of %s, from the times that pods take to start and jobs take to run.", display.Span(chosen))
+			}
 		}
 		if err == nil && len(pools) == 0 {
 			f.note("%s", noPools(p))
@@ -246,10 +249,6 @@ func describePool(p site.Pool) string {
 		text += ". " + p.Decision + display.Optional(" The limit is %s.", p.LimitedBy)
 	default:
 		text += "."
-	}
-	if p.IdleTimeoutSeconds > 0 {
-		text += "\n  The operator chose an idle timeout of " + display.Span(time.Duration(p.IdleTimeoutSeconds)*time.Second) +
-			", from the times that pods take to start and jobs take to run."
 	}
 	for _, problem := range p.Problems {
 		text += "\n  " + display.Cell(problem, 1000)

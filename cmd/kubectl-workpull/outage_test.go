@@ -27,6 +27,7 @@ func TestAnOutageIsShownAndOutlastedInLocalMode(t *testing.T) {
 	p.awaitPart("overview?", "circuit breaker holds the pool at 1 worker")
 	require.Contains(t, p.do("top"), reason)
 	require.Contains(t, p.do("explain jobs"), reason)
+	require.Regexp(t, `The operator chose an idle timeout of \d+[sm], `, p.do("explain pool/mailers"))
 	require.Contains(t, p.do("explain jobs m29"), "Its last failure used no attempt")
 
 	p.write("repaired", "")

@@ -30,7 +30,7 @@ const (
 	// overdue is a time after which the operator has given up on a node for a pending pod.
 	overdue = room.NodeAwaitedFor + 10*time.Second
 
-	autoscaled = "autoscaling: {maxReplicas: 20}"
+	autoscaled = "autoscaling: {maxReplicas: 20, idleTimeoutSeconds: 60}"
 	protected  = autoscaled + ", eviction: {safe: Never}"
 )
 
@@ -105,7 +105,7 @@ func (s *scenario) burst(earlier int) {
 
 // fallingLoad ends eleven of twelve jobs, on each of three nodes in turn. The last job and three spare workers need one node.
 func (s *scenario) fallingLoad() {
-	s.install(0, "autoscaling: {maxReplicas: 12, spareReplicas: 3}, eviction: {safe: Never}")
+	s.install(0, "autoscaling: {maxReplicas: 12, spareReplicas: 3, idleTimeoutSeconds: 60}, eviction: {safe: Never}")
 	s.start(12)
 	ends := time.Now().Add(4 * time.Minute)
 	s.pass(30 * time.Second)
