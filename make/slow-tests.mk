@@ -143,7 +143,7 @@ soak: ## Simulate the work-pulling protocol with new seeds, for DURATION=1h or S
 # The same seeds give the same figures, so the results are committed.
 .PHONY: sim-scaling
 sim-scaling: ## Simulate scalers on public traces into evidence/scaling.*, or on the CSV file TRACE with START, MAX, CONCURRENCY and PLOT
-ifdef TRACE
+ifneq ($(origin TRACE),undefined)
 	@go run ./controllers/scaling/sim -trace $(call quoted,$(TRACE)) -start $(or $(START),30s) -max $(or $(MAX),0) -concurrency $(or $(CONCURRENCY),1) -plot $(call quoted,$(PLOT))
 else
 	go run ./controllers/scaling/sim -plot evidence/scaling.svg -page evidence/scaling.md

@@ -233,6 +233,10 @@ type ScalingDecision struct {
 	// +optional
 	IdleTimeoutSeconds int32 `json:"idleTimeoutSeconds,omitempty"`
 
+	// Number of workers that stay for that timeout, because the recent load has used them. Other surplus workers stay for 60 seconds.
+	// +optional
+	WarmReplicas int32 `json:"warmReplicas,omitempty"`
+
 	// Number of jobs that are not dispatched to a worker. Absent if the producer did not report it.
 	// +optional
 	Waiting *int64 `json:"waiting,omitempty"`

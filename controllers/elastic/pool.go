@@ -252,7 +252,9 @@ func shown(d *scaling.Decision) v1alpha1.ScalingDecision {
 	out := v1alpha1.ScalingDecision{Desired: int32(min(d.Desired, math.MaxInt32)), LimitedBy: string(d.LimitedBy), Message: d.Reason}
 	if d.Owned {
 		out.Waiting, out.Buffered, out.Running = d.Numbers.Waiting, d.Numbers.Buffered, d.Numbers.Running
-		out.IdleTimeoutSeconds = int32(d.Numbers.IdleTimeout / time.Second)
+		if c := d.Numbers.Choice; c.IdleTimeout > 0 {
+			out.IdleTimeoutSeconds, out.WarmReplicas = int32(c.IdleTimeout/time.Second), int32(c.Workers)
+		}
 	}
 	return out
 }

@@ -110,8 +110,10 @@ type Numbers struct {
 	Measured bool
 	// Residual is how long a running job is expected to go on.
 	Residual time.Duration
-	// StartTime is that of the Pool. IdleTimeout is the one that was chosen, or zero if the pool sets its own.
-	StartTime, IdleTimeout time.Duration
+	// StartTime is that of the Pool.
+	StartTime time.Duration
+	// Choice has no IdleTimeout if the pool sets its own.
+	Choice IdleChoice
 	// Slots is the number of slots that all jobs of the producer need.
 	Slots float64
 	// Wanted is the number of workers that the jobs need, before idle time, stabilization and

@@ -63,8 +63,8 @@ func demandOf(s *Snapshot, leaving int, h History) demand {
 		// The parts of a snapshot may differ in age, so that fewer jobs run than are overdue.
 		d.overdue = min(s.runLongerThan(unusual*d.jobTime), d.running)
 	}
-	if d.overdue > 0 && d.pace.jobTime(s) > unusual*d.jobTime { // a smaller change of pace is chance
-		d.queuedTime = d.pace.jobTime(s)
+	if d.overdue > 0 {
+		d.queuedTime = max(d.jobTime, d.pace.jobTime(s))
 	}
 	// A waiting job cannot use the slots that the producer avoids, so they count as if overdue jobs held them.
 	if avoided := float64(s.AvoidedSlots); d.queued > 0 {

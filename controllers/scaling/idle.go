@@ -11,8 +11,15 @@ const (
 	// longestIdle bounds that choice. A start may have included a long wait for a node.
 	longestIdle = 20 * time.Minute
 	// warmDeviations is the margin above the usual load, in square roots of it, for which workers stay that long.
-	warmDeviations = 5
+	warmDeviations = 3
 )
+
+// IdleChoice is what is chosen for a pool without an idle timeout of its own.
+type IdleChoice struct {
+	// IdleTimeout is how long up to Workers surplus workers stay.
+	IdleTimeout time.Duration
+	Workers     int
+}
 
 // chooseIdleTimeout sets the longest time for which a pool keeps surplus workers. Long jobs get no extra time, because a
 // start adds little to their cost or to their time to a result. Whole minutes change the pool's status less often.
@@ -21,12 +28,12 @@ func (v *view) chooseIdleTimeout(jobTime float64) {
 	if v.idle = a.IdleTimeout; !a.ChoosesIdleTimeout {
 		return
 	}
-	chosen := v.LastIdleTimeout
+	chosen := v.LastChoice.IdleTimeout
 	if v.StartTime > 0 {
 		chosen = secondsOf(idleStarts * max(0, v.StartTime.Seconds()-jobTime)).Round(time.Minute)
 	}
-	if v.counts.IdleTimeout = max(a.IdleTimeout, min(chosen, longestIdle)); !v.RoomWanted {
-		v.idle = v.counts.IdleTimeout
+	if v.counts.Choice.IdleTimeout = max(a.IdleTimeout, min(chosen, longestIdle)); v.RoomWantedBy == "" {
+		v.idle = v.counts.Choice.IdleTimeout
 	}
 }
 

@@ -54,7 +54,11 @@ func reason(v *view, d *Decision, shared bool, idle string) string {
 	case NoProgress:
 		return sentences(v.demandInWords(n, idle, "more workers"), "The last scale-up did not increase throughput.")
 	default:
-		return sentences(v.demandInWords(n, idle, v.need(shared)), because(v, d))
+		text := sentences(v.demandInWords(n, idle, v.need(shared)), because(v, d))
+		if v.idle < n.Choice.IdleTimeout && n.Idle > 0 {
+			text += " Idle workers leave early, because a pod of " + v.RoomWantedBy + " waits for room."
+		}
+		return text
 	}
 }
 
@@ -70,12 +74,7 @@ func because(v *view, d *Decision) string {
 	case Stabilized:
 		return fmt.Sprintf("A stabilization window in behavior keeps the pool at %s.", display.Counted(d.Desired, "worker"))
 	case IdleTime:
-		kept, timeout := d.Desired-n.Wanted, inSeconds(v.idle)
-		if v.idle > v.Autoscaling.IdleTimeout {
-			timeout = "up to " + timeout
-		} else if v.idle < n.IdleTimeout {
-			timeout += ", because another pod waits for room"
-		}
+		kept, timeout := d.Desired-n.Wanted, v.idleInWords(d.Desired)
 		if removed := n.Present - d.Desired; removed > 0 {
 			return fmt.Sprintf("Removing %s now, and %d more if the need stays low for %s.", display.Counted(removed, "surplus worker"), kept, timeout)
 		}
@@ -85,7 +84,7 @@ func because(v *view, d *Decision) string {
 	case ScheduledJob:
 		return sentences(fmt.Sprintf("Running %s ahead of it.", display.Counted(d.Desired, "worker")), removal(d, "surplus worker"))
 	case RecentArrival:
-		return fmt.Sprintf("Keeping %s for %s after the last job.", display.Counted(d.Desired, "worker"), inSeconds(v.idle))
+		return fmt.Sprintf("Keeping %s for %s after the last job.", display.Counted(d.Desired, "worker"), v.idleInWords(0))
 	}
 	if v.fails() && d.LimitedBy == StuckPods {
 		return "Its pods fail, so other pools get the jobs and the room."
@@ -103,6 +102,17 @@ func because(v *view, d *Decision) string {
 		return fmt.Sprintf("%s %s waiting for a node.", display.Counted(n.Stuck, "worker"), isOrAre(n.Stuck))
 	}
 	return fmt.Sprintf("%s cannot start or %s not ready.", display.Counted(n.Stuck, "worker"), isOrAre(n.Stuck))
+}
+
+// idleInWords says how long so many workers stay. A chosen idle timeout applies only to some of them.
+func (v *view) idleInWords(workers int) string {
+	switch least := v.Autoscaling.IdleTimeout; {
+	case v.idle == least:
+		return inSeconds(least)
+	case workers > v.counts.Choice.Workers:
+		return fmt.Sprintf("%g to %g minutes", least.Minutes(), v.idle.Minutes())
+	}
+	return fmt.Sprintf("%g minutes", v.idle.Minutes())
 }
 
 // boundInWords names the bound that is in force.

@@ -42,7 +42,7 @@ func (s *supply) add(v *view, w *Worker, now time.Time) {
 type plan struct {
 	target, jobsPerSlot float64 // targetDrainSeconds and targetJobsPerSlot; one of them is zero
 	start               float64 // how long a pod takes to become ready
-	podSlots, existing  float64 // the slots of a new pod, and those of the ready and starting pods of all pools
+	podSlots            float64
 	// headStart is the work, in slot-seconds, that the existing pods of all pools do before a pod created now is ready.
 	headStart float64
 	// ahead is the number of jobs to plan for beyond those that exist.
@@ -52,7 +52,6 @@ type plan struct {
 func (d *deciding) planOf(v *view) plan {
 	a, m := v.Autoscaling, &d.demand
 	p := plan{target: a.TargetDrain.Seconds(), jobsPerSlot: a.TargetJobsPerSlot, start: v.StartTime.Seconds(), podSlots: float64(v.Slots)}
-	p.existing = d.supply.ready + d.supply.starting
 	// Usually the idle timeout keeps the pods of the last peak for the next one. If it is too short for that, the pool
 	// plans for the jobs that may arrive while a pod starts. A single batch adds none, because its flow is zero.
 	if m.jobs > 0 && a.IdleTimeout < 2*v.StartTime {
@@ -98,24 +97,23 @@ func (d demand) slots(p plan) (slots float64, capped bool) {
 		if !d.late(p) {
 			queue = min(queue, d.slotsForQueue(p, d.jobTime)+slotsPerOverdue*d.overdue)
 		}
-		counted := min(p.existing, d.queued*d.queuedTime/p.target) // the slots for the queue rely on these pods
-		slots = max(load+queue, counted, usual+margin*math.Sqrt(min(usual, d.pace.Variance)))
+		slots = max(load+queue, usual+margin*math.Sqrt(min(usual, d.pace.Variance)))
 	}
 	return min(slots, d.jobs+p.ahead), slots > d.jobs+p.ahead && d.queued > 0
 }
 
-// slotsForQueue returns the number of slots that finish the queued jobs within the target and a pod's start, if each takes
-// jobTime seconds. Pods that are created now work only for the target, so they get what the existing ones cannot do before.
+// slotsForQueue returns the number of slots that finish the queued jobs within the target, if each takes jobTime seconds.
 //
 // The target counts from when the oldest job began to wait. So if the existing pods have fallen behind, new pods have only
 // the rest of it. Once that job has waited for the target plus a pod's start, as after a pause, the target is missed
 // anyway, and counts from now.
 func (d *demand) slotsForQueue(p plan, jobTime float64) float64 {
-	work, left, least := d.queued*jobTime, p.target, leastTimeLeft.Seconds()
-	if d.waited < p.target+max(p.start, least) {
-		left = max(p.target-d.waited, min(p.target, least))
+	work := d.queued * jobTime
+	slots := work / p.target
+	if d.waited < p.target+max(p.start, leastTimeLeft.Seconds()) {
+		slots = max(slots, (work-p.headStart)/max(p.target-d.waited, min(p.target, leastTimeLeft.Seconds())))
 	}
-	return max(work/(p.target+p.start), (work-p.headStart)/left)
+	return slots
 }
 
 // slotsForDeadlines is the number of slots that the waiting jobs need to meet their deadlines, or 0.

@@ -8,6 +8,7 @@
 package scaling
 
 import (
+	"cmp"
 	"time"
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
@@ -134,11 +135,11 @@ type Pool struct {
 	// StartOnNode is StartTime without the wait for a node, or zero. A budget's turns go by it: if they included that wait,
 	// each turn would make the next one longer.
 	StartOnNode time.Duration
-	// LastIdleTimeout is the idle timeout that was chosen last, or zero. It applies until a StartTime is measured.
-	LastIdleTimeout time.Duration
-	// RoomWanted is true while another pod waits for room that its workers hold. A chosen idle timeout does not apply then.
-	RoomWanted bool
-	Workers    []Worker
+	// LastChoice is that of an earlier decision, or zero. It stands in for the History, and for a StartTime.
+	LastChoice IdleChoice
+	// RoomWantedBy is "", or names a pool or Producer whose pod waits for the workers' room. No chosen idle timeout applies then.
+	RoomWantedBy string
+	Workers      []Worker
 	// Creating is the number of pods that are being created and are not among Workers yet.
 	Creating int
 	// Refused: the API server refuses more pods, for example because of a quota. Other pools get jobs then.
@@ -258,14 +259,10 @@ func (p *ProducerState) silentFor(d time.Duration, now time.Time) bool {
 
 // goneSince is when the producer was first seen to be gone.
 func (p *ProducerState) goneSince(now time.Time) time.Time {
-	switch {
-	case !p.Gone:
+	if !p.Gone {
 		return time.Time{}
-	case p.History.GoneSince.IsZero():
-		return now
-	default:
-		return p.History.GoneSince
 	}
+	return cmp.Or(p.History.GoneSince, now)
 }
 
 func orZero[T any](v *T) (zero T) {

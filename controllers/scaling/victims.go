@@ -82,18 +82,7 @@ func (v *view) excess(n int, outdatedFirst bool, now time.Time) (leaving, draine
 }
 
 func (w *Worker) rank() int {
-	switch w.Phase {
-	case Unscheduled:
-		return 0
-	case Failing:
-		return 1
-	case Starting:
-		return 2
-	case NotReady:
-		return 3
-	default:
-		return 4
-	}
+	return slices.Index([]Phase{Unscheduled, Failing, Starting, NotReady, Ready}, w.Phase)
 }
 
 // drained returns n busy workers that are to get no more jobs: retiring ones first, then those that fail jobs, then those

@@ -1,6 +1,7 @@
 package scaling
 
 import (
+	"cmp"
 	"time"
 )
 
@@ -173,12 +174,7 @@ func (v *view) count(w *Worker, now time.Time) {
 func (v *view) running(w *Worker) int { return min(orZero(w.Held), v.slotsOfOne(w)) }
 
 // slotsOfOne is the number of jobs that a worker works on at once.
-func (v *view) slotsOfOne(w *Worker) int {
-	if w.Slots > 0 {
-		return w.Slots
-	}
-	return v.Slots
-}
+func (v *view) slotsOfOne(w *Worker) int { return cmp.Or(w.Slots, v.Slots) }
 
 // sum sets sums.
 func (v *view) sum(now time.Time) {

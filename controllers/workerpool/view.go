@@ -30,7 +30,7 @@ func viewOf(s *state, rollout rollout) elastic.Pool {
 		UID: s.pool.UID, Producer: spec.ProducerRef.Name, ProducerGone: !s.producer, Canaries: s.canaries(),
 		Pool: scaling.Pool{Name: s.pool.Name, Slots: int(spec.Worker.Concurrency), Replicas: spec.Replicas,
 			Weight: spec.Weight, Autoscaling: s.autoscaling, Suspend: spec.Suspend, TriesTemplate: s.needsTrialWorker(),
-			StartTime: s.starts.mean, StartOnNode: s.starts.onNode, RoomWanted: s.yield.wanted, Refused: s.refusal != nil && s.refusal.lastGood == s.fallsBack()},
+			StartTime: s.starts.mean, StartOnNode: s.starts.onNode, RoomWantedBy: s.yield.wantedBy, Refused: s.refusal != nil && s.refusal.lastGood == s.fallsBack()},
 	}
 	if pool.TriesTemplate {
 		pool.Replicas = new(s.replicas())
@@ -38,7 +38,8 @@ func viewOf(s *state, rollout rollout) elastic.Pool {
 	if spec.Autoscaling != nil {
 		pool.Replicas = nil // the default of the schema, or written by somebody else
 		if last := s.pool.Status.LastDecision; last != nil {
-			pool.Replicas, pool.LastIdleTimeout = &last.Desired, seconds(last.IdleTimeoutSeconds)
+			pool.Replicas = &last.Desired
+			pool.LastChoice = scaling.IdleChoice{IdleTimeout: seconds(last.IdleTimeoutSeconds), Workers: int(last.WarmReplicas)}
 		}
 	}
 	pool.Workers = slices.Grow(pool.Workers, len(s.workers))

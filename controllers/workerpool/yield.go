@@ -22,7 +22,7 @@ type yielding struct {
 	room.Order
 	retry     client.Object // the producer's workload, if that is to try its pod again
 	seat      workerbudget.Seat
-	wanted    bool           // another pod waits for the room of the workers
+	wantedBy  string         // names the owner of a pod that waits for the room of idle workers
 	neighbors map[string]int // the operator's other pods on the nodes of the workers
 }
 
@@ -60,20 +60,14 @@ func (r *Reconciler) observeYielding(ctx context.Context, s *state) error {
 		s.order, _ = r.Producers.Order(key, s.pool.UID)
 	}
 	template, _ := s.templateOfNewPods(s.fallsBack())
-	pool := room.Pool{Producer: producer, Template: &corev1.Pod{Spec: template.Spec.Template.Spec}}
-	own := s.ownClaim()
-	for _, claim := range []*room.Claim{own, producer.Claim} {
-		if claim != nil && !s.before(claim.Due()) {
-			pool.Overdue = append(pool.Overdue, claim)
-		}
-	}
+	pool := room.Pool{Producer: producer, Claim: s.ownClaim(), Template: &corev1.Pod{Spec: template.Spec.Template.Spec}}
 	pool.KeepsIdle = s.order.Decision.IdleTimeoutSeconds > v1alpha1.DefaultIdleTimeoutSeconds
 	if s.budgeted {
 		y.seat = r.accounts().Seat(key)
-		pool.Budget, pool.Minimum, pool.Short, pool.Claim = s.pool.Spec.Budget.Name, y.seat.Minimum, y.seat.Short, own
+		pool.Budget, pool.Minimum, pool.Short = s.pool.Spec.Budget.Name, y.seat.Minimum, y.seat.Short
 	}
 	pool.Workers = s.tenants()
-	y.Order, y.neighbors, y.wanted = r.rooms.Observe(key, pool, s.now), r.rooms.Neighbors(key), r.rooms.Wanted(key)
+	y.Order, y.neighbors, y.wantedBy = r.rooms.Observe(key, pool, s.now), r.rooms.Neighbors(key), r.rooms.WantedBy(key)
 	if s.lookAgain(y.Again); y.RetryProducer {
 		y.retry = workload
 	}

@@ -18,9 +18,9 @@ type Makers struct {
 
 	mu         sync.Mutex
 	namespaces map[string]*namespace
-	tenants    map[string]int                    // the number of workers on each node
-	unseen     map[string]unseen                 // by node
-	overdue    map[types.NamespacedName][]*Claim // by the pool that reports them
+	tenants    map[string]int                   // the number of workers on each node
+	unseen     map[string]unseen                // by node
+	waiting    map[types.NamespacedName]*report // the pools that have a claim, or whose Producer has one
 }
 
 // namespace has the pools that may make room for each other.
@@ -35,7 +35,7 @@ func NewMakers(nodes Nodes, wake func(pool types.NamespacedName)) *Makers {
 		nodes = unknownNodes{}
 	}
 	return &Makers{nodes: nodes, wake: wake, namespaces: map[string]*namespace{}, tenants: map[string]int{}, unseen: map[string]unseen{},
-		overdue: map[types.NamespacedName][]*Claim{}}
+		waiting: map[types.NamespacedName]*report{}}
 }
 
 type unknownNodes struct{}
@@ -55,7 +55,7 @@ func (m *Makers) Observe(key types.NamespacedName, pool Pool, now time.Time) Ord
 	m.count(n.pools[key.Name], -1)
 	m.count(r, 1)
 	n.pools[key.Name] = r
-	m.noteOverdue(key, pool.Overdue)
+	m.noteWaiting(key, r)
 	before := len(n.clearings)
 	if n.noteClaims(r, now); before+len(n.clearings) == 0 {
 		return Order{}
@@ -112,7 +112,7 @@ func (m *Makers) Forget(key types.NamespacedName) {
 	gone := n.pools[key.Name]
 	m.count(gone, -1)
 	delete(n.pools, key.Name)
-	m.noteOverdue(key, nil)
+	m.noteWaiting(key, &report{})
 	delete(n.clearings, claimant{pool: key.Name})
 	if !slices.ContainsFunc(n.sortedPools(), func(r *report) bool { return r.Producer.Name == gone.Producer.Name }) {
 		delete(n.clearings, claimant{producer: gone.Producer.Name})
@@ -143,15 +143,22 @@ func (m *Makers) count(r *report, sign int) {
 	}
 }
 
+// sizes returns what the known nodes have for pods.
+func (m *Makers) sizes() map[string]corev1.ResourceList {
+	if sizes, known := m.nodes.(Sizes); known {
+		return sizes.Allocatable()
+	}
+	return nil
+}
+
 // free returns the most that each known node can have free. The operator sees only its own pods.
 func (m *Makers) free() map[string]amounts {
 	free := map[string]amounts{}
-	sizes, known := m.nodes.(Sizes)
-	if !known {
-		return free
-	}
-	for node, list := range sizes.Allocatable() {
+	for node, list := range m.sizes() {
 		free[node] = amountsIn(list, "")
+	}
+	if len(free) == 0 {
+		return free
 	}
 	take := func(node string, size amounts) {
 		if left, known := free[node]; known {

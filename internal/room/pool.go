@@ -27,8 +27,8 @@ type Pool struct {
 	Template *corev1.Pod
 	// Workers has its pods that take room, or wait for it.
 	Workers []Worker
-	// Overdue has the claims of the pool and of its Producer that have waited beyond Claim.Due.
-	Overdue []*Claim
+	// Claim is its next pod, if that waits for room.
+	Claim *Claim
 	// KeepsIdle is true if the operator has chosen to keep its idle workers for longer than usual.
 	KeepsIdle bool
 
@@ -38,8 +38,6 @@ type Pool struct {
 	Minimum int
 	// Short is true if fewer of its pods have a node than its share allows and its jobs need.
 	Short bool
-	// Claim is its next pod, if that waits for room.
-	Claim *Claim
 }
 
 // Producer is the Producer of a pool.

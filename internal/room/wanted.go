@@ -2,66 +2,71 @@ package room
 
 import (
 	"maps"
-	"slices"
-	"time"
+	"sync"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Due returns when the cluster has had its time to add a node for the pod. It is zero for a quota.
-func (c *Claim) Due() time.Time {
-	if c.inQuota() {
-		return time.Time{}
-	}
-	return c.pod.CreationTimestamp.Add(NodeAwaitedFor)
-}
-
-// Wanted reports whether a pod of another pool or Producer is overdue, and could use the room of a pool's workers.
-// It is false unless the pool has Pool.KeepsIdle.
-func (m *Makers) Wanted(key types.NamespacedName) bool {
+// WantedBy names a pool or Producer whose waiting pod could use the room of a pool's workers, as in "pool mail". It returns ""
+// if there is none, and for a pool without Pool.KeepsIdle. It does not wait for a new node, because no worker that is needed leaves.
+func (m *Makers) WantedBy(key types.NamespacedName) (first string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	n := m.namespaces[key.Namespace]
-	return n != nil && n.pools[key.Name] != nil && m.wanted(key, n.pools[key.Name])
-}
-
-func (m *Makers) wanted(key types.NamespacedName, r *report) bool {
-	if !r.KeepsIdle {
-		return false
+	if n == nil || n.pools[key.Name] == nil || !n.pools[key.Name].KeepsIdle {
+		return ""
 	}
-	for other, claims := range m.overdue {
-		for _, c := range claims {
-			if other != key && (!c.inQuota() || other.Namespace == key.Namespace) && m.couldUse(c, r) {
-				return true
+	sizes := sync.OnceValue(m.sizes)
+	consider := func(c *Claim, namespace, name string) {
+		if namespace != key.Namespace {
+			name = "another namespace" // the pool's users may not see that one
+		}
+		if c == nil || c.inQuota() && namespace != key.Namespace || first != "" && first <= name {
+			return
+		}
+		for node, held := range n.pools[key.Name].usageOfNodes() {
+			if held.overlaps(c.needs) && (c.inQuota() || m.couldRunOn(node, c.pod, sizes())) {
+				first = name
+				return
 			}
 		}
 	}
-	return false
-}
-
-func (m *Makers) couldUse(c *Claim, r *report) bool {
-	for node, held := range r.usageOfNodes() {
-		if held.overlaps(c.needs) && (c.inQuota() || m.nodes.Admits(node, c.pod)) {
-			return true
+	for other, r := range m.waiting {
+		if consider(r.Producer.Claim, other.Namespace, "Producer "+r.Producer.Name); other != key {
+			consider(r.Claim, other.Namespace, "pool "+other.Name)
 		}
 	}
-	return false
+	return first
 }
 
-// noteOverdue stores the overdue claims of a pool. If they have changed, it wakes the pools that keep idle workers.
-func (m *Makers) noteOverdue(key types.NamespacedName, claims []*Claim) {
-	same := slices.EqualFunc(m.overdue[key], claims, func(a, b *Claim) bool { return a.inQuota() == b.inQuota() && maps.Equal(a.needs, b.needs) })
-	if m.overdue[key] = claims; len(claims) == 0 {
-		delete(m.overdue, key)
+// couldRunOn reports whether a node would take a pod if it had no others.
+func (m *Makers) couldRunOn(node string, pod *corev1.Pod, sizes map[string]corev1.ResourceList) bool {
+	size, known := sizes[node]
+	return m.nodes.Admits(node, pod) && (!known || amountsIn(size, "").covers(requestsOf(pod)))
+}
+
+// noteWaiting stores the report of a pool if it has claims. If these have changed, it wakes the pools that keep idle workers.
+func (m *Makers) noteWaiting(key types.NamespacedName, r *report) {
+	before := m.waiting[key]
+	if before == nil {
+		before = &report{}
 	}
-	if same {
+	if m.waiting[key] = r; r.Claim == nil && r.Producer.Claim == nil {
+		delete(m.waiting, key)
+	}
+	if sameNeeds(before.Claim, r.Claim) && sameNeeds(before.Producer.Claim, r.Producer.Claim) {
 		return
 	}
 	for namespace, n := range m.namespaces {
-		for name, r := range n.pools {
-			if other := (types.NamespacedName{Namespace: namespace, Name: name}); other != key && r.KeepsIdle && len(r.tenants) > 0 {
-				m.wake(other)
+		for name, keeper := range n.pools {
+			if keeper != r && keeper.KeepsIdle && len(keeper.tenants) > 0 {
+				m.wake(types.NamespacedName{Namespace: namespace, Name: name})
 			}
 		}
 	}
+}
+
+func sameNeeds(a, b *Claim) bool {
+	return a == b || a != nil && b != nil && a.inQuota() == b.inQuota() && maps.Equal(a.needs, b.needs)
 }

@@ -60,6 +60,11 @@ func BenchmarkReplay(b *testing.B) {
 			require.Less(b, time.Since(last), *replayStart+5*time.Minute, "jobs wait, and none runs")
 		}
 		r.ranOnce(ids...)
+	}
+	if trace.Until == 0 {
+		time.Sleep(traces.AfterLastJob)
+	}
+	for _, r := range both {
 		f := r.measure(trace, zero, ids)
 		for unit, value := range map[string]float64{"cost": f.Cost, "mean-s": f.Mean, "p95-s": f.P95, "pods": float64(f.Created), "unused": float64(f.Unused)} {
 			b.ReportMetric(value, r.name+"-"+unit)

@@ -7391,6 +7391,12 @@ spec:
                       Absent if the producer did not report it.
                     format: int64
                     type: integer
+                  warmReplicas:
+                    description: Number of workers that stay for that timeout, because
+                      the recent load has used them. Other surplus workers stay for
+                      60 seconds.
+                    format: int32
+                    type: integer
                 type: object
               lastGoodRevision:
                 description: Revision of the latest template that has proven itself

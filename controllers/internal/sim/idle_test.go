@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -63,29 +64,30 @@ func TestChosenIdleTimeoutSurvivesARestartOfTheOperator(t *testing.T) {
 	})
 }
 
-// The rule for waits fails if the pods that the batch needs are removed while they load.
-func TestPodsForABatchLoadToTheEndAndFewStayAfterIt(t *testing.T) {
-	playWithAModel(t, func(w *world) {
-		w.submit(400, 3*time.Second)
-		w.untilNoJobWaits(155 * time.Second)
-		peak := len(w.created)
-		require.InDelta(w.t, 42, peak, 8)
-		w.run(2 * time.Minute)
-		require.InDelta(w.t, 16, len(w.readyWorkers()), 4)
-		require.Len(w.t, w.created, peak)
-	})
+func TestFewWorkersOfABatchStayForLong(t *testing.T) {
+	for name, meanwhile := range map[string]func(*world){"one operator": func(*world) {}, "a restart": (*world).restartOperator} {
+		t.Run(name, func(t *testing.T) {
+			playWithAModel(t, func(w *world) {
+				w.submit(400, 3*time.Second)
+				w.untilNoJobWaits(155 * time.Second)
+				require.Greater(w.t, len(w.readyWorkers()), 35)
+				w.run(20 * time.Second)
+				meanwhile(w)
+				w.run(10 * time.Minute)
+				require.InDelta(w.t, 14, len(w.readyWorkers()), 3)
+				require.Len(w.t, w.readyWorkers(), int(w.pool(mail).Status.LastDecision.WarmReplicas))
+				require.Contains(w.t, w.pool(mail).Status.LastDecision.Message, "will be removed if the need stays low for 20 minutes.")
+			})
+		})
+	}
 }
 
-func TestQueueThatIsGoneBeforeAPodCouldStartGetsFewPods(t *testing.T) {
+func TestPodThatFitsNoNodeTakesNoIdleWorker(t *testing.T) {
 	playWithAModel(t, func(w *world) {
-		w.setLoad(load{"trickle", 1, 3 * time.Second, 10 * time.Second})
-		w.run(time.Minute)
-		w.submit(20, 3*time.Second)
-		w.run(3 * time.Minute)
-		require.LessOrEqual(w.t, len(w.created), 4)
-		w.load = &nothing
-		w.run(10 * time.Second)
-	})
+		w.addModel("other", inNoBudget, needs(2000)).submit(1, time.Second)
+		w.run(5 * time.Minute)
+		require.Len(w.t, w.readyWorkers(), 1)
+	}, needs(1))
 }
 
 func TestIdleWorkerLeavesWhenAnotherPoolWaitsForItsRoom(t *testing.T) {
@@ -104,8 +106,9 @@ func TestIdleWorkerLeavesWhenAnotherPoolWaitsForItsRoom(t *testing.T) {
 				require.Len(w.t, w.readyWorkers(), 1)
 
 				other.submit(1, time.Second)
-				w.until(100*time.Second, "the other pool's job", func() bool { return other.done == 1 })
+				w.until(45*time.Second, "the other pool's job", func() bool { return other.done == 1 })
 				require.Equal(w.t, 5*time.Minute, w.chosenIdleTimeout())
+				require.Contains(w.t, strings.Join(w.log, "\n"), "Idle workers leave early, because a pod of pool other waits for room.")
 			})
 		})
 	}

@@ -58,13 +58,14 @@ func TestDefaultBeatsTheBaselineOnPublicTraces(t *testing.T) {
 
 func TestOwnTraceIsPlayedAndDrawn(t *testing.T) {
 	dir := t.TempDir()
-	o := options{trace: filepath.Join(dir, "a<b.csv"), plot: filepath.Join(dir, "plot.svg"), start: 30 * time.Second, slots: 2}
+	o := options{trace: filepath.Join(dir, "a<b.csv"), plot: filepath.Join(dir, "plot.svg"), start: "30s", slots: 2}
 	require.NoError(t, os.WriteFile(o.trace, []byte("arrival_seconds,duration_seconds\n100,10\n100,10\n100,10\n100,10\n"), 0o600))
 	var out strings.Builder
 	require.NoError(t, o.run(&out))
 	require.Contains(t, out.String(), "has 4 jobs. A pod runs 2 at once, and starts in 30 s. A pool has at most 2 pods.")
-	require.Regexp(t, `\nWorkpull +default +[34]\.\d\d +[23]\d s +[23]\d s +2 +0\n`, out.String())
-	require.Regexp(t, `\nFixed pool +2 pods +1\.00 +0\.0 s`, out.String())
+	require.Regexp(t, `\nWorkpull +default +[12]\d\.\d\d +[23]\d s +[23]\d s +2 +0\n`, out.String())
+	require.Regexp(t, `\nWorkpull +idleTimeoutSeconds: 10 +[4-6]\.\d\d `, out.String())
+	require.Regexp(t, `\nFixed pool +2 pods +121\.00 +0\.0 s`, out.String())
 
 	text, err := os.ReadFile(o.plot)
 	require.NoError(t, err)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"container/heap"
 	"math/rand/v2"
 	"slices"
@@ -78,17 +79,21 @@ func newWorld(s *setup) *world {
 	return w
 }
 
-// run lets time pass until the given end and all work is done.
+// run lets time pass until all work is done, and until the given end. Without one, it runs on for traces.AfterLastJob.
 func (w *world) run(end time.Duration) {
-	for len(w.events) > 0 {
+	next := func() {
 		e := heap.Pop(&w.events).(event)
-		if e.at > end && w.left == 0 {
-			break
-		}
 		w.now = e.at
 		e.do()
 	}
-	w.now = max(w.now, end)
+	for w.left > 0 {
+		next()
+	}
+	end = max(w.now, cmp.Or(end, w.now+traces.AfterLastJob))
+	for len(w.events) > 0 && w.events[0].at <= end {
+		next()
+	}
+	w.now = end
 	for len(w.pods) > 0 {
 		w.finish(w.pods[0])
 	}

@@ -28,7 +28,7 @@ type Figures struct {
 func (t *Trace) Measure(starts []time.Duration, pods []Pod, slots int) Figures {
 	until := t.Until
 	for i := 0; t.Until == 0 && i < len(starts); i++ {
-		until = max(until, starts[i]+t.Jobs[i].Duration)
+		until = max(until, starts[i]+t.Jobs[i].Duration+AfterLastJob)
 	}
 	within := func(from, to time.Duration) float64 { return max(0, min(to, until)-max(from, t.From)).Seconds() }
 	var f Figures

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/runes"
 	"golang.org/x/text/transform"
 )
 
@@ -65,6 +66,9 @@ func readRows(file io.Reader) ([]row, error) {
 	text, err := decode(file)
 	if err != nil {
 		return nil, err
+	}
+	if start, _ := text.Peek(len("sep=")); string(start) == "sep=" { // a hint for Excel
+		_, _ = text.ReadSlice('\n')
 	}
 	limit := &io.LimitedReader{R: text, N: maxRowBytes}
 	table := csv.NewReader(limit)
@@ -120,7 +124,16 @@ func decode(file io.Reader) (*bufio.Reader, error) {
 			return nil, err
 		}
 	}
-	return bufio.NewReader(transform.NewReader(file, unicode.BOMOverride(unicode.UTF8.NewDecoder()))), nil
+	text := bufio.NewReader(transform.NewReader(file, unicode.BOMOverride(unicode.UTF8.NewDecoder())))
+	if start, _ := text.Peek(text.Size()); bytes.IndexByte(start, '\n') >= 0 {
+		return text, nil
+	}
+	return bufio.NewReader(transform.NewReader(text, runes.Map(func(r rune) rune { // lines end as on an old Mac
+		if r == '\r' {
+			return '\n'
+		}
+		return r
+	}))), nil
 }
 
 // separator returns the first character of the first line that can separate cells.

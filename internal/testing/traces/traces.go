@@ -20,6 +20,9 @@ var Windows = []string{"llm-code", "llm-chat", "ci-build", "ci-mobile", "ci-spar
 // warmUp is the part of a window that is not measured. The real pool had workers when the window began.
 const warmUp = 10 * time.Minute
 
+// AfterLastJob is how long pods still count after the last job of a whole trace. It is the longest idle timeout that the operator chooses.
+const AfterLastJob = 20 * time.Minute
+
 // Job is one row of a trace.
 type Job struct{ Arrival, Duration time.Duration }
 
@@ -27,7 +30,7 @@ type Job struct{ Arrival, Duration time.Duration }
 type Trace struct {
 	Name string
 	Jobs []Job
-	// From and Until bound the time that is measured. With a zero Until, that time lasts until the last job has ended.
+	// From and Until bound the time that is measured. With a zero Until, that time ends AfterLastJob.
 	From, Until time.Duration
 }
 

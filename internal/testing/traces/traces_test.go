@@ -27,6 +27,8 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		"plain":            header + "5,1.5\n7.25,3",
 		"in another order": "id, Duration_Seconds, arrival_seconds\nb, 3, 7.25\n\"a,1\", 1.5, 5\n",
 		"from Excel":       "\ufeffarrival_seconds;duration_seconds\r\n5;1,5\r\n7,25;3\r\n;\r\n",
+		"for Excel":        "sep=,\r\n" + header + "5,1.5\n7.25,3",
+		"from an old Mac":  "arrival_seconds,duration_seconds\r5,1.5\r7.25,3\r",
 		"UTF-16":           wide,
 		"Unix time":        header + "1772438405,1.5\n1772438407.25,3\n",
 		"RFC 3339":         header + "2026-03-02T08:00:05Z,1.5\n2026-03-02T09:00:07.25+01:00,3\n",
@@ -73,6 +75,6 @@ func TestWindowsAreWhole(t *testing.T) {
 func TestOnlyTheMeasuredTimeCounts(t *testing.T) {
 	const s = time.Second
 	trace := Trace{Jobs: []Job{{0, 5 * s}, {10 * s, 10 * s}, {12 * s, 10 * s}}, From: 10 * s}
-	pods := []Pod{{0, 60 * s, true}, {12 * s, 22 * s, false}}
+	pods := []Pod{{0, 30 * s, true}, {12 * s, 22 * s, false}}
 	require.Equal(t, Figures{Cost: 1.5, Mean: 4, Created: 1, Unused: 1}, trace.Measure([]time.Duration{3 * s, 10 * s, 20 * s}, pods, 1))
 }
