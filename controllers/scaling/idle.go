@@ -11,7 +11,7 @@ const (
 	// longestIdle bounds that choice. A start may have included a long wait for a node.
 	longestIdle = 20 * time.Minute
 	// warmDeviations is the margin above the usual load, in square roots of it, for which workers stay that long.
-	warmDeviations = 3
+	warmDeviations = 4
 )
 
 // IdleChoice is what is chosen for a pool without an idle timeout of its own.

@@ -73,5 +73,5 @@ func TestOwnTraceIsPlayedAndDrawn(t *testing.T) {
 		Points []string `xml:"g>circle>title"`
 	}
 	require.NoError(t, xml.Unmarshal(text, &svg))
-	require.Subset(t, svg.Points, []string{"Workpull: default", "HPA+KEDA: default", "Fixed pool: 2 pods"})
+	require.Subset(t, svg.Points, []string{"Workpull: default", "HPA+KEDA: default", "ScaledJob: idle 10 s"})
 }

@@ -47,7 +47,7 @@ func draw(path string, all []contest, columns int) error {
 }
 
 func legend(b *strings.Builder) {
-	fmt.Fprintf(b, `<text x="%d" y="20" font-size="13">Mean wait against cost, with a point for each setting. Lower and further left is better.</text>`+"\n", marginLeft)
+	fmt.Fprintf(b, `<text x="%d" y="20" font-size="13">Mean wait against cost, for the settings near the defaults. Lower and further left is better.</text>`+"\n", marginLeft)
 	for i, kind := range kinds {
 		x := marginLeft + i*110
 		fmt.Fprintf(b, `<circle cx="%d" cy="38" r="4" fill="%s"/><text x="%d" y="42">%s</text>`+"\n", x+4, colours[kind], x+14, kind)
