@@ -49,7 +49,9 @@ func BenchmarkReplay(b *testing.B) {
 		for _, r := range both {
 			r.submit(ids[i], work{Sleep: j.Duration.String()})
 		}
-		late = max(late, time.Since(zero)-j.Arrival)
+		if j.Arrival >= trace.From {
+			late = max(late, time.Since(zero)-j.Arrival)
+		}
 	}
 	b.ReportMetric(late.Seconds(), "latest-submission-s") // a part of the waits
 	for _, r := range both {
