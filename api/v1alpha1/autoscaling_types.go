@@ -233,7 +233,7 @@ type ScalingDecision struct {
 	// +optional
 	IdleTimeoutSeconds int32 `json:"idleTimeoutSeconds,omitempty"`
 
-	// Number of workers that stay for that timeout, because the recent load has used them. Other surplus workers stay for 60 seconds.
+	// Greatest number of surplus workers that stay for that timeout. It follows the recent load. Others stay for 60 seconds.
 	// +optional
 	WarmReplicas int32 `json:"warmReplicas,omitempty"`
 

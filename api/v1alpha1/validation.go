@@ -90,8 +90,8 @@ func (p *Producer) SetDefaults() {
 	}
 }
 
-// SetDefaults sets absent fields to their defaults, in memory only. An absent idle timeout becomes the least one that the
-// operator would choose.
+// SetDefaults sets absent fields to their defaults, in memory only. That includes the idle timeout, which the operator
+// would choose by itself.
 func (w *WorkerPool) SetDefaults() {
 	spec := &w.Spec
 	fillPointer(&spec.Replicas, DefaultReplicas)

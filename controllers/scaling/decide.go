@@ -271,8 +271,8 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 	}
 	down := window(a.ScaleDown)
 	h.Peaks = remember(h.Peaks, v.withFinishing(needed), d.now, d.now.Add(-max(a.IdleTimeout, down)), more)
-	h.Warm = remember(h.Warm, min(v.withFinishing(needed), d.warmPods(v)), d.now, d.now.Add(-v.idle), more)
-	v.counts.Choice.Workers = h.Warm[0].Count
+	h.Warm = d.warm(v, h.Warm, v.withFinishing(needed))
+	v.counts.Choice.Workers = min(h.Warm[0].Count, v.bounds.max.pods)
 	h.Lows = remember(h.Lows, needed, d.now, d.now.Add(-window(a.ScaleUp)), less)
 	// Short jobs come and go between two snapshots. This is after remember, or the idle time would start again.
 	if keepsLast {

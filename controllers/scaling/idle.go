@@ -32,17 +32,24 @@ func (v *view) chooseIdleTimeout(jobTime float64) {
 	if v.StartTime > 0 {
 		chosen = secondsOf(idleStarts * max(0, v.StartTime.Seconds()-jobTime)).Round(time.Minute)
 	}
-	if v.counts.Choice.IdleTimeout = max(a.IdleTimeout, min(chosen, longestIdle)); v.RoomWantedBy == "" {
+	if v.counts.Choice.IdleTimeout = max(a.IdleTimeout, min(chosen, longestIdle)); v.RoomWantedBy == "" || v.WarmAtMost > 0 {
 		v.idle = v.counts.Choice.IdleTimeout
 	}
 }
 
-// warmPods is the greatest number of pods that stay for a chosen idle timeout. A queue can ask for many times the pods that
-// the load keeps busy. It would cost too much to keep them all, so the others stay only for Autoscaling.IdleTimeout.
-func (d *deciding) warmPods(v *view) int {
+// warm returns PoolHistory.Warm with the pods that are needed now. A queue can ask for many times the pods that the load keeps
+// busy. It would cost too much to keep them all, so those beyond a margin stay only for Autoscaling.IdleTimeout.
+func (d *deciding) warm(v *view, last []Wanted, needed int) []Wanted {
 	busy := d.demand.pace.Busy
-	slots := math.Round(busy + warmDeviations*math.Sqrt(busy))
-	return max(1, int(math.Ceil(slots/float64(v.Slots)))) + v.Autoscaling.SpareReplicas
+	pods := math.Ceil(math.Round(busy+warmDeviations*math.Sqrt(busy)) / float64(v.Slots))
+	if needed = min(needed, max(1, int(pods))+v.Autoscaling.SpareReplicas); d.unknown {
+		needed = 0 // or each restart of the producer would start the timeout again
+	}
+	warm := remember(last, needed, d.now, d.now.Add(-v.idle), more)
+	for i := 0; v.RoomWantedBy != "" && i < len(warm); i++ {
+		warm[i].Count = min(warm[i].Count, v.WarmAtMost)
+	}
+	return warm
 }
 
 // due returns when the next idle timeout of a pool ends: that of an earlier need for more workers, or of the last

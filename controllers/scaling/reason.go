@@ -55,7 +55,7 @@ func reason(v *view, d *Decision, shared bool, idle string) string {
 		return sentences(v.demandInWords(n, idle, "more workers"), "The last scale-up did not increase throughput.")
 	default:
 		text := sentences(v.demandInWords(n, idle, v.need(shared)), because(v, d))
-		if v.idle < n.Choice.IdleTimeout && n.Idle > 0 {
+		if v.RoomWantedBy != "" && n.Idle > 0 {
 			text += " Idle workers leave early, because a pod of " + v.RoomWantedBy + " waits for room."
 		}
 		return text

@@ -137,8 +137,9 @@ type Pool struct {
 	StartOnNode time.Duration
 	// LastChoice is that of an earlier decision, or zero. It stands in for the History, and for a StartTime.
 	LastChoice IdleChoice
-	// RoomWantedBy is "", or names a pool or Producer whose pod waits for the workers' room. No chosen idle timeout applies then.
+	// RoomWantedBy is "", or names the owner of a pod that waits for room. Only WarmAtMost workers then stay for a chosen timeout.
 	RoomWantedBy string
+	WarmAtMost   int
 	Workers      []Worker
 	// Creating is the number of pods that are being created and are not among Workers yet.
 	Creating int

@@ -43,6 +43,7 @@ type placement struct {
 	lostPods lostPods
 	vacated  vacated
 	jobless  jobless
+	ceding   ceding
 	marking  marking
 }
 

@@ -30,7 +30,8 @@ func viewOf(s *state, rollout rollout) elastic.Pool {
 		UID: s.pool.UID, Producer: spec.ProducerRef.Name, ProducerGone: !s.producer, Canaries: s.canaries(),
 		Pool: scaling.Pool{Name: s.pool.Name, Slots: int(spec.Worker.Concurrency), Replicas: spec.Replicas,
 			Weight: spec.Weight, Autoscaling: s.autoscaling, Suspend: spec.Suspend, TriesTemplate: s.needsTrialWorker(),
-			StartTime: s.starts.mean, StartOnNode: s.starts.onNode, RoomWantedBy: s.yield.wantedBy, Refused: s.refusal != nil && s.refusal.lastGood == s.fallsBack()},
+			StartTime: s.starts.mean, StartOnNode: s.starts.onNode, RoomWantedBy: s.ceding.to, WarmAtMost: s.ceding.keeps,
+			Refused: s.refusal != nil && s.refusal.lastGood == s.fallsBack()},
 	}
 	if pool.TriesTemplate {
 		pool.Replicas = new(s.replicas())

@@ -22,7 +22,6 @@ type yielding struct {
 	room.Order
 	retry     client.Object // the producer's workload, if that is to try its pod again
 	seat      workerbudget.Seat
-	wantedBy  string         // names the owner of a pod that waits for the room of idle workers
 	neighbors map[string]int // the operator's other pods on the nodes of the workers
 }
 
@@ -60,14 +59,16 @@ func (r *Reconciler) observeYielding(ctx context.Context, s *state) error {
 		s.order, _ = r.Producers.Order(key, s.pool.UID)
 	}
 	template, _ := s.templateOfNewPods(s.fallsBack())
-	pool := room.Pool{Producer: producer, Claim: s.ownClaim(), Template: &corev1.Pod{Spec: template.Spec.Template.Spec}}
+	pool := room.Pool{Producer: producer, Desired: int(s.pool.Status.DesiredReplicas), Claim: s.ownClaim(), Template: &corev1.Pod{Spec: template.Spec.Template.Spec}}
 	pool.KeepsIdle = s.order.Decision.IdleTimeoutSeconds > v1alpha1.DefaultIdleTimeoutSeconds
 	if s.budgeted {
 		y.seat = r.accounts().Seat(key)
 		pool.Budget, pool.Minimum, pool.Short = s.pool.Spec.Budget.Name, y.seat.Minimum, y.seat.Short
 	}
 	pool.Workers = s.tenants()
-	y.Order, y.neighbors, y.wantedBy = r.rooms.Observe(key, pool, s.now), r.rooms.Neighbors(key), r.rooms.WantedBy(key)
+	y.Order, y.neighbors = r.rooms.Observe(key, pool, s.now), r.rooms.Neighbors(key)
+	wanted, by := r.rooms.Wanted(key)
+	s.ceding = s.ceding.advance(s, wanted, by)
 	if s.lookAgain(y.Again); y.RetryProducer {
 		y.retry = workload
 	}

@@ -88,3 +88,13 @@ func (a amounts) overlaps(b amounts) bool {
 	}
 	return false
 }
+
+// times returns how many of b have as much as a, of each resource that both have.
+func (a amounts) times(b amounts) (n int) {
+	for name, amount := range a {
+		if b[name] > 0 {
+			n = max(n, int((amount+b[name]-1)/b[name]))
+		}
+	}
+	return n
+}

@@ -27,6 +27,8 @@ type Pool struct {
 	Template *corev1.Pod
 	// Workers has its pods that take room, or wait for it.
 	Workers []Worker
+	// Desired is the number of workers that it is to have.
+	Desired int
 	// Claim is its next pod, if that waits for room.
 	Claim *Claim
 	// KeepsIdle is true if the operator has chosen to keep its idle workers for longer than usual.

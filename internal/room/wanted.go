@@ -8,36 +8,36 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// WantedBy names a pool or Producer whose waiting pod could use the room of a pool's workers, as in "pool mail". It returns ""
-// if there is none, and for a pool without Pool.KeepsIdle. It does not wait for a new node, because no worker that is needed leaves.
-func (m *Makers) WantedBy(key types.NamespacedName) (first string) {
+// Wanted returns how many workers of a pool hold the room that other pods of the operator wait for. It also names the owner of
+// one of these pods, as in "pool mail". It returns no workers for a pool without Pool.KeepsIdle.
+func (m *Makers) Wanted(key types.NamespacedName) (workers int, by string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	n := m.namespaces[key.Namespace]
 	if n == nil || n.pools[key.Name] == nil || !n.pools[key.Name].KeepsIdle {
-		return ""
+		return 0, ""
 	}
-	sizes := sync.OnceValue(m.sizes)
-	consider := func(c *Claim, namespace, name string) {
+	keeper, sizes := n.pools[key.Name], sync.OnceValue(m.sizes)
+	add := func(c *Claim, pods int, namespace, name string) {
+		if c == nil || c.inQuota() && namespace != key.Namespace {
+			return
+		}
 		if namespace != key.Namespace {
 			name = "another namespace" // the pool's users may not see that one
 		}
-		if c == nil || c.inQuota() && namespace != key.Namespace || first != "" && first <= name {
-			return
-		}
-		for node, held := range n.pools[key.Name].usageOfNodes() {
-			if held.overlaps(c.needs) && (c.inQuota() || m.couldRunOn(node, c.pod, sizes())) {
-				first = name
+		for i := range keeper.Workers {
+			if w := &keeper.Workers[i]; w.placed() && w.holds().overlaps(c.needs) && (c.inQuota() || m.couldRunOn(w.Pod.Spec.NodeName, c.pod, sizes())) {
+				workers, by = workers+pods*c.needs.times(w.holds()), max(by, name)
 				return
 			}
 		}
 	}
 	for other, r := range m.waiting {
-		if consider(r.Producer.Claim, other.Namespace, "Producer "+r.Producer.Name); other != key {
-			consider(r.Claim, other.Namespace, "pool "+other.Name)
+		if add(r.Producer.Claim, 1, other.Namespace, "Producer "+r.Producer.Name); other != key {
+			add(r.Claim, max(1, r.Desired-r.working()), other.Namespace, "pool "+other.Name)
 		}
 	}
-	return first
+	return workers, by
 }
 
 // couldRunOn reports whether a node would take a pod if it had no others.

@@ -7392,9 +7392,9 @@ spec:
                     format: int64
                     type: integer
                   warmReplicas:
-                    description: Number of workers that stay for that timeout, because
-                      the recent load has used them. Other surplus workers stay for
-                      60 seconds.
+                    description: Greatest number of surplus workers that stay for
+                      that timeout. It follows the recent load. Others stay for 60
+                      seconds.
                     format: int32
                     type: integer
                 type: object

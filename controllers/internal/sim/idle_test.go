@@ -82,6 +82,30 @@ func TestFewWorkersOfABatchStayForLong(t *testing.T) {
 	}
 }
 
+func TestRestartOfTheProducerDoesNotProlongTheIdleTimeout(t *testing.T) {
+	playWithAModel(t, func(w *world) {
+		w.run(15 * time.Minute)
+		w.restartProducer()
+		w.untilNoWorker(6 * time.Minute)
+	})
+}
+
+func TestOnlyTheWantedRoomIsGivenUp(t *testing.T) {
+	play(t, 20, func(w *world) {
+		w.setRoom(14, 0, 0)
+		w.startTime = time.Minute
+		w.addPool(mail, between(0, 12))
+		other := w.addModel("other", inNoBudget)
+		w.submit(400, 3*time.Second)
+		w.run(5 * time.Minute)
+		require.Len(w.t, w.readyWorkers(), 12)
+
+		other.submit(2, time.Second)
+		w.until(75*time.Second, "the other pool's jobs", func() bool { return other.done == 2 })
+		require.Len(w.t, w.workers(mail, anyPod), 10)
+	})
+}
+
 func TestPodThatFitsNoNodeTakesNoIdleWorker(t *testing.T) {
 	playWithAModel(t, func(w *world) {
 		w.addModel("other", inNoBudget, needs(2000)).submit(1, time.Second)

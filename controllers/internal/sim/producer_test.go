@@ -99,7 +99,8 @@ type producer struct {
 	inSources int // messages that have found no room yet
 
 	accepted, done     uint64
-	repeats            int // jobs that were interrupted
+	acceptedBefore     uint64 // in earlier sessions
+	repeats            int    // jobs that were interrupted
 	worked             time.Duration
 	arrivals, services meter.Rate
 	jobTime            meter.JobTime
@@ -158,6 +159,7 @@ func (pr *producer) reportProducer(reason, message string) {
 func (pr *producer) startProducer(p *pod) {
 	pr.active = p
 	pr.session++
+	pr.acceptedBefore = pr.accepted
 	pr.compared = nil
 	pr.w.setReady(p, true)
 	pr.reportProducer(v1alpha1.ReasonReady, "the producer is accepting jobs")
@@ -322,7 +324,7 @@ func (pr *producer) push() {
 		}
 	}
 	s.State = control.State{
-		At: control.Some(now), Session: control.Some(pr.session), Accepted: control.Some(pr.accepted), InSources: control.Some(pr.inSources),
+		At: control.Some(now), Session: control.Some(pr.session), Accepted: control.Some(pr.accepted - pr.acceptedBefore), InSources: control.Some(pr.inSources),
 		Waiting: control.Some(len(pr.waiting)), Buffered: control.Some(0), Running: control.Some(running), Delayed: control.Some(0),
 		ArrivalRate: known(pr.arrivals.PerSecond()), ServiceRate: known(pr.services.PerSecond()), JobTime: known(pr.jobTime.Mean()),
 	}

@@ -148,6 +148,19 @@ func TestJobsBecomeAHundredTimesLonger(t *testing.T) {
 	}
 }
 
+// The running jobs are not overdue yet when the queued ones have waited for the target.
+func TestJobsBehindAQueueThatStandsStillGetPods(t *testing.T) {
+	play(t, 20, func(w *world) {
+		w.startTime = time.Minute
+		w.addPool(mail, between(0, 50))
+		w.submit(4, 15*time.Second)
+		w.run(80 * time.Second)
+		w.submit(8, time.Hour)
+		w.run(100 * time.Second)
+		require.Empty(w.t, w.waiting)
+	})
+}
+
 func TestOneLongJobStartsFewPods(t *testing.T) {
 	playSlowly(t, 1, 30, func(w *world) {
 		w.setLoad(load{"fast", 20, 10 * time.Millisecond, time.Second})

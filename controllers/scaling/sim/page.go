@@ -63,7 +63,7 @@ func (c *contest) bestWithin(kind string, cost float64) string {
 func defaultsTable(all []contest) string {
 	text := "\n### The default and its rivals\n\n" +
 		"Each cell has the cost and the mean wait. The last three columns have the setting with the shortest wait that costs no more than Workpull's default.\n" +
-		"It is chosen for each row afterwards, and is bold if its wait is more than 5% shorter.\n\n" +
+		"It is chosen for each row afterwards, and is bold if its wait is more than 5% shorter. \"none\" means that all settings cost more.\n\n" +
 		"| Window | Pod start | Workpull, default | HPA+KEDA, default | HPA+KEDA, tuned | ScaledJob, tuned | Fixed pool |\n|---|---|---|---|---|---|---|\n"
 	for _, c := range all {
 		own := c.results[0]

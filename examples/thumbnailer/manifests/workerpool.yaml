@@ -9,7 +9,7 @@ spec:
     minReplicas: 0 # the first job starts the first worker
     maxReplicas: 6 # fits a machine with two cores
     targetDrainSeconds: 5
-    idleTimeoutSeconds: 5 # short enough to watch; the default is 60
+    idleTimeoutSeconds: 5 # short enough to watch; the default is at least 60
   worker:
     concurrency: 1
     flowControlWindow: 2 # these jobs are slow, so a worker needs only a small buffer
