@@ -55,8 +55,8 @@ func BenchmarkReplay(b *testing.B) {
 	}
 	b.ReportMetric(late.Seconds(), "latest-submission-s") // a part of the waits
 	for _, r := range both {
-		for last := zero; len(r.of("end")) < len(ids); time.Sleep(time.Second) {
-			if r.now().InFlight > 0 || last == zero {
+		for last := time.Now(); len(r.of("end")) < len(ids); time.Sleep(time.Second) {
+			if r.now().InFlight > 0 {
 				last = time.Now()
 			}
 			require.Less(b, time.Since(last), *replayStart+5*time.Minute, "jobs wait, and none runs")
