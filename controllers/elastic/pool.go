@@ -252,8 +252,8 @@ func shown(d *scaling.Decision) v1alpha1.ScalingDecision {
 	out := v1alpha1.ScalingDecision{Desired: int32(min(d.Desired, math.MaxInt32)), LimitedBy: string(d.LimitedBy), Message: d.Reason}
 	if d.Owned {
 		out.Waiting, out.Buffered, out.Running = d.Numbers.Waiting, d.Numbers.Buffered, d.Numbers.Running
-		if c := d.Numbers.Choice; c.IdleTimeout > 0 {
-			out.IdleTimeoutSeconds, out.WarmReplicas = int32(c.IdleTimeout/time.Second), int32(c.Workers)
+		if n := &d.Numbers; n.IdleTimeout > 0 {
+			out.IdleTimeoutSeconds, out.WarmReplicas = int32(n.IdleTimeout/time.Second), int32(n.Warm)
 		}
 	}
 	return out

@@ -57,5 +57,9 @@ func (s series) capacity(n *scaling.Numbers) {
 		gauge(s, "workpull_decision_start_time_seconds", n.StartTime.Seconds(),
 			"How long the pool's last pods took from their creation to readiness. Absent until this operator process has seen one start.")
 	}
+	if n.IdleTimeout > 0 {
+		gauge(s, "workpull_decision_idle_timeout_seconds", n.IdleTimeout.Seconds(), "The idle timeout that the operator chose. Absent if the pool sets its own.")
+		gauge(s, "workpull_decision_warm_workers", n.Warm, "The greatest number of surplus workers that stay for the chosen idle timeout.")
+	}
 	gauge(s, "workpull_decision_stuck_workers", n.Stuck, "Pods that have been unusable for too long to count as capacity.")
 }

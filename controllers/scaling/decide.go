@@ -260,7 +260,7 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 	if !v.known {
 		// The pods that exist may have been needed until a moment ago.
 		h.Peaks = []Wanted{{max(present, wanted), d.now}}
-		h.Warm = []Wanted{{v.LastChoice.Workers, d.now}}
+		h.Warm = []Wanted{{v.LastWarm, d.now}}
 		h.Lows = []Wanted{{min(present, wanted), d.now}}
 	}
 	needed := v.needed()
@@ -272,7 +272,7 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 	down := window(a.ScaleDown)
 	h.Peaks = remember(h.Peaks, v.withFinishing(needed), d.now, d.now.Add(-max(a.IdleTimeout, down)), more)
 	h.Warm = d.warm(v, h.Warm, v.withFinishing(needed))
-	v.counts.Choice.Workers = min(h.Warm[0].Count, v.bounds.max.pods)
+	v.counts.Warm = min(h.Warm[0].Count, v.bounds.max.pods)
 	h.Lows = remember(h.Lows, needed, d.now, d.now.Add(-window(a.ScaleUp)), less)
 	// Short jobs come and go between two snapshots. This is after remember, or the idle time would start again.
 	if keepsLast {

@@ -112,8 +112,9 @@ type Numbers struct {
 	Residual time.Duration
 	// StartTime is that of the Pool.
 	StartTime time.Duration
-	// Choice has no IdleTimeout if the pool sets its own.
-	Choice IdleChoice
+	// IdleTimeout is the one that was chosen, or zero if the pool sets its own. Up to Warm surplus workers stay that long.
+	IdleTimeout time.Duration
+	Warm        int
 	// Slots is the number of slots that all jobs of the producer need.
 	Slots float64
 	// Wanted is the number of workers that the jobs need, before idle time, stabilization and

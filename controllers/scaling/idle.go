@@ -14,13 +14,6 @@ const (
 	warmDeviations = 4
 )
 
-// IdleChoice is what is chosen for a pool without an idle timeout of its own.
-type IdleChoice struct {
-	// IdleTimeout is how long up to Workers surplus workers stay.
-	IdleTimeout time.Duration
-	Workers     int
-}
-
 // chooseIdleTimeout sets the longest time for which a pool keeps surplus workers. Long jobs get no extra time, because a
 // start adds little to their cost or to their time to a result. Whole minutes change the pool's status less often.
 func (v *view) chooseIdleTimeout(jobTime float64) {
@@ -28,12 +21,12 @@ func (v *view) chooseIdleTimeout(jobTime float64) {
 	if v.idle = a.IdleTimeout; !a.ChoosesIdleTimeout {
 		return
 	}
-	chosen := v.LastChoice.IdleTimeout
+	chosen := v.LastIdleTimeout
 	if v.StartTime > 0 {
 		chosen = secondsOf(idleStarts * max(0, v.StartTime.Seconds()-jobTime)).Round(time.Minute)
 	}
-	if v.counts.Choice.IdleTimeout = max(a.IdleTimeout, min(chosen, longestIdle)); v.RoomWantedBy == "" || v.WarmAtMost > 0 {
-		v.idle = v.counts.Choice.IdleTimeout
+	if v.counts.IdleTimeout = max(a.IdleTimeout, min(chosen, longestIdle)); v.RoomWantedBy == "" || v.WarmAtMost > 0 {
+		v.idle = v.counts.IdleTimeout
 	}
 }
 

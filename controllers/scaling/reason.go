@@ -109,7 +109,7 @@ func (v *view) idleInWords(workers int) string {
 	switch least := v.Autoscaling.IdleTimeout; {
 	case v.idle == least:
 		return inSeconds(least)
-	case workers > v.counts.Choice.Workers:
+	case workers > v.counts.Warm:
 		return fmt.Sprintf("%g to %g minutes", least.Minutes(), v.idle.Minutes())
 	}
 	return fmt.Sprintf("%g minutes", v.idle.Minutes())

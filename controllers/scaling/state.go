@@ -135,8 +135,9 @@ type Pool struct {
 	// StartOnNode is StartTime without the wait for a node, or zero. A budget's turns go by it: if they included that wait,
 	// each turn would make the next one longer.
 	StartOnNode time.Duration
-	// LastChoice is that of an earlier decision, or zero. It stands in for the History, and for a StartTime.
-	LastChoice IdleChoice
+	// LastIdleTimeout and LastWarm are Numbers of an earlier decision, or zero. They stand in for a StartTime and the History.
+	LastIdleTimeout time.Duration
+	LastWarm        int
 	// RoomWantedBy is "", or names the owner of a pod that waits for room. Only WarmAtMost workers then stay for a chosen timeout.
 	RoomWantedBy string
 	WarmAtMost   int

@@ -40,7 +40,7 @@ func viewOf(s *state, rollout rollout) elastic.Pool {
 		pool.Replicas = nil // the default of the schema, or written by somebody else
 		if last := s.pool.Status.LastDecision; last != nil {
 			pool.Replicas = &last.Desired
-			pool.LastChoice = scaling.IdleChoice{IdleTimeout: seconds(last.IdleTimeoutSeconds), Workers: int(last.WarmReplicas)}
+			pool.LastIdleTimeout, pool.LastWarm = seconds(last.IdleTimeoutSeconds), int(last.WarmReplicas)
 		}
 	}
 	pool.Workers = slices.Grow(pool.Workers, len(s.workers))
