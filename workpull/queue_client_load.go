@@ -23,24 +23,26 @@ func (q queueClient) stateOf(loaded WorkQueueState) (core.QueueState, error) {
 	}
 	// The queue may still use its own slice. The copy has parts, because one slice could be freed only after its last job.
 	const partLength = 4096
-	var messageParts [][]UnconfirmedMessage
-	var optionParts [][]*job.Options
+	type part struct {
+		messages []UnconfirmedMessage
+		options  []*job.Options
+	}
+	var parts []part
 	for first := 0; first < loaded.Len(); first += partLength {
 		end := min(first+partLength, loaded.Len())
-		messageParts = append(messageParts, slices.Clone(loaded.messages[first:end]))
-		optionParts = append(optionParts, slices.Clone(options[first:end]))
+		parts = append(parts, part{slices.Clone(loaded.messages[first:end]), slices.Clone(options[first:end])})
 	}
 	return core.QueueState{
 		Cursor: loaded.cursor, Len: loaded.Len(), Valid: true, // NewWorkQueueState has checked it
 		Job: func(i int) core.StoredJob {
-			part, at := i/partLength, i%partLength
-			m := &messageParts[part][at]
-			j := core.StoredJob{ID: m.id, Sequence: m.sequence, Payload: m.Payload().payload, Accepted: m.accepted, Paged: m.paged, Options: optionParts[part][at]}
+			p, at := &parts[i/partLength], i%partLength
+			m := &p.messages[at]
+			j := core.StoredJob{ID: m.id, Sequence: m.sequence, Payload: m.Payload().payload, Accepted: m.accepted, Paged: m.paged, Options: p.options[at]}
 			if kept := m.readDetails().progress; kept != nil && q.producer.Keeps {
 				j.Progress = q.resume(kept, now, wall)
 			}
 			if at == partLength-1 {
-				messageParts[part], optionParts[part] = nil, nil
+				*p = part{}
 			}
 			return j
 		},
