@@ -43,7 +43,7 @@ func (s *state) earlierSettings() string {
 		strings.Join(changes, "; "), s.pool.Name, s.pool.Namespace)
 }
 
-// otherValues returns the values other than the wanted one that workers have in a variable, in order.
+// otherValues returns the sorted values that the workers have in a variable, without the wanted value.
 func otherValues(workers []worker, variable, wanted string) []string {
 	others := map[string]bool{}
 	for _, w := range workers {

@@ -14,8 +14,8 @@ const complaintWidth = 300
 // errorLine matches a line such as "ModuleNotFoundError: ...", "Error [ERR_X]: ..." or "panic: ...".
 var errorLine = regexp.MustCompile(`^([\w.$]*(Error|Exception)( \[\w+\])?|panic|fatal error):`)
 
-// complaint finds the line of a program's output that most probably says why it has ended: the last one that
-// names an error, or else the last one. It is safe for concurrent use.
+// complaint finds the line of a program's output that most probably says why it has ended: the last line that
+// names an error, or else the very last line. It is safe for concurrent use.
 type complaint struct {
 	mu         sync.Mutex
 	line       string

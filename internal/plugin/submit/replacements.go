@@ -27,7 +27,7 @@ func (r *replacements) add(row int, line []byte, rows int) (err error) {
 	return err
 }
 
-// mergeInto replaces a file of results with one that has its other lines, and then the new ones. It closes the file.
+// mergeInto rewrites a file of results: first the lines that are not replaced, and then the new lines. It closes the file.
 func (r *replacements) mergeInto(results *os.File) error {
 	merged, err := writeDraft(results.Name(), func(to io.Writer) error {
 		lines := scanLines(results)

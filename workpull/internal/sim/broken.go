@@ -88,7 +88,7 @@ func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 }
 
 // mayMissDeadline reports whether a job that waits for another tick may have too little time for its run. The controller
-// adds a quarter to the longest run, and counts twice one that a deadline has cut off.
+// adds a quarter to the longest run, and doubles the time of a run that a deadline has cut off.
 func (w *World) mayMissDeadline(j *job) bool {
 	return j.pastDeadline(w.now + retryInterval + w.longestRun*5/2)
 }

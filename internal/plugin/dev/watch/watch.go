@@ -115,7 +115,7 @@ func (w *Watcher) Next(ctx context.Context) ([]string, error) {
 	}
 }
 
-// followFolder watches a folder that has appeared, and forgets one that has gone.
+// followFolder starts to watch a new folder, and stops watching a folder that was removed or renamed.
 func (w *Watcher) followFolder(event fsnotify.Event) error {
 	if event.Has(fsnotify.Remove) || event.Has(fsnotify.Rename) {
 		delete(w.folders, event.Name)
