@@ -4,15 +4,19 @@ from __future__ import annotations
 
 import importlib
 import logging
+import multiprocessing
+import subprocess
 import sys
 import tempfile
+import threading
 import unittest
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import TypedDict
 
-from workpull import Dead, RunningJob, by_kind, testing
+from workpull import Dead, RunningJob, _spawning, by_kind, testing
 from workpull._interruption import may_interrupt
 
 verdicts: dict[str, tuple[bool, bool]] = {}
@@ -90,6 +94,32 @@ class RunTest(unittest.TestCase):
         self.addCleanup(logging.getLogger("workpull").removeFilter, exhausted)
         outcome = testing.run(exhausted, RunningJob())
         self.assertEqual((outcome.state, outcome.reason), ("failed", "the handler raised an exception that cannot be logged"))
+
+
+class SlowPath:
+    """The path of a program. Popen reads it when its pipes are open, and is then held up for a moment or until a fork."""
+
+    def __init__(self) -> None:
+        self.is_read, self.has_forked = threading.Event(), threading.Event()
+
+    def __fspath__(self) -> str:
+        if not self.is_read.is_set():
+            self.is_read.set()
+            self.has_forked.wait(0.2)
+        return "echo"
+
+
+class ForkTest(unittest.TestCase):
+    def test_a_program_does_not_wait_for_the_pool_that_another_thread_forks(self) -> None:
+        _spawning.install()
+        path = SlowPath()
+        with ThreadPoolExecutor() as threads:
+            output = threads.submit(lambda: subprocess.check_output([path, "of the thread"]))
+            path.is_read.wait()
+            with multiprocessing.get_context("fork").Pool(1) as pool:
+                path.has_forked.set()
+                self.assertEqual(output.result(timeout=30), b"of the thread\n")
+                self.assertEqual(pool.apply_async(subprocess.check_output, [["echo", "of the pool"]]).get(30), b"of the pool\n")
 
 
 class Mail(TypedDict):

@@ -14,7 +14,7 @@ from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
 from multiprocessing.process import BaseProcess
 from typing import Any, ParamSpec, TypeVar, cast
 
-from . import _stacks
+from . import _forking, _stacks
 from ._children import Children, Pool, current, owner
 from ._processes import HAS_PROC, MARK, Family
 
@@ -56,6 +56,9 @@ def _family() -> Family | None:
 
 @functools.cache
 def install() -> None:
+    _wrap(subprocess.Popen, "__init__", _forking.start_program)
+    for name in "fork", "forkpty":
+        _wrap(os, name, _forking.fork)
     _wrap(subprocess.Popen, "__init__", _popen)
     _wrap(os, "system", _system)
     for name in "fork", "forkpty", "posix_spawn", "posix_spawnp":
