@@ -83,9 +83,10 @@ func (l *survey) unheard(w *scaling.Worker) time.Duration {
 }
 
 // workersIn returns how many workers in a pod register. A ready pod has some, and those that are
-// missing may have jobs: from before the producer started, or while they connect again.
+// missing may have jobs: from before the producer started, or while they connect again. A starting pod may have
+// registered with the previous producer just before its first probe.
 func (l *survey) workersIn(w *scaling.Worker, h *holding) int {
-	runs := w.Phase == scaling.Ready || w.Phase == scaling.NotReady && l.complete.IsZero()
+	runs := w.Phase == scaling.Ready || (w.Phase == scaling.NotReady || w.Phase == scaling.Starting) && l.complete.IsZero()
 	switch {
 	case h != nil && (!runs || !l.complete.IsZero()):
 		return h.workers

@@ -382,6 +382,9 @@ func TestCheckWaitsForALastGoodTemplateThatStartsSlowly(t *testing.T) {
 // TestSeedsOfReleases plays good and bad releases in a row, with outages and restarts between them.
 func TestSeedsOfReleases(t *testing.T) { eachSeed(t, 4, playReleases) }
 
+// In this seed, a worker takes a job before its first probe, and then its producer and its template are replaced.
+func TestAStartingPodKeepsTheJobOfAnEarlierProducer(t *testing.T) { playReleases(t, 100308) }
+
 func playReleases(t *testing.T, seed uint64) (log []string) {
 	d := dice{rand.New(rand.NewPCG(seed, 8))}
 	play(t, pick(d, 2, 10), func(w *world) {
