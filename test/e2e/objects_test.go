@@ -161,7 +161,7 @@ func (w *world) awaitPool(name string) *v1alpha1.WorkerPool {
 		if want, s := *p.Spec.Replicas, p.Status; s.ReadyReplicas != want || s.UpdatedReplicas != want || s.TerminatingReplicas != 0 || s.Replicas != want {
 			return fmt.Errorf("want %d ready and updated, got %+v", want, s)
 		}
-		// status.replicas leaves out the extra pods of a rollout, such as an old one that never became ready.
+		// status.replicas is capped at the desired number, so only the list shows whether an old, unready pod remains.
 		pods, err := w.listWorkers(name)
 		if want := int(*p.Spec.Replicas); err == nil && len(pods) != want {
 			return fmt.Errorf("want %d pods, got %d", want, len(pods))
