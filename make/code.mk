@@ -10,10 +10,10 @@ generate-js: $(JS_TOOLS)
 	$(JS_TOOLS)/.bin/tsc --project client/typescript
 
 # The newest release. No program or manifest that was written against it may break.
-export RELEASED := 0744a24
+export RELEASED := 63c6cda
 
 .PHONY: verify-api
-verify-api: ## Fail if a change breaks the Go API or the CRDs of the newest release
+verify-api: ## Fail if a change breaks the documented Go packages or the CRDs of the newest release
 	cd tools && go run ./apicheck -root .. -accepted $(ROOT)/tools/apicheck/accepted.txt $(RELEASED)
 
 # verify-generated compares these files before and after `make generate`. It does not compare them

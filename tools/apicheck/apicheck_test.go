@@ -24,6 +24,7 @@ type Queue interface{ Store() }
 
 func Run(name string) {}
 `
+	jobsRow     = "| [`jobs`](../../jobs) | run jobs |\n"
 	releasedCRD = `spec:
   group: example.dev
   scope: Namespaced
@@ -57,7 +58,8 @@ func release(t *testing.T) string {
 		"go.mod":                  "module example.dev/m\n\ngo 1.26.0\n",
 		"jobs/jobs.go":            releasedGo,
 		"other/other.go":          "package other\n\nfunc Other() {}\n",
-		"jobs/internal/x/x.go":    "package x\n\nfunc Own() {}\n",
+		"own/own.go":              "package own\n\nfunc Own() {}\n",
+		packagesPage:              jobsRow + "| [`other`](../../other) | do more |\n",
 		crdFolder + "/pools.yaml": releasedCRD,
 		"accepted.txt":            "# none\n",
 	})
@@ -91,22 +93,23 @@ func TestChangesSinceARelease(t *testing.T) {
 		files map[string]string
 		want  string // in the error
 	}{
-		"a list behind a pointer":       {inGo("Attempts int", "Attempts int; Tags *[]string"), ""},
-		"a change of an internal name":  {map[string]string{"jobs/internal/x/x.go": "package x\n"}, ""},
-		"an accepted finding":           {accepted, ""},
-		"a list in a comparable struct": {inGo("Attempts int", "Attempts int; Tags []string"), "Options: old is comparable, new is not"},
-		"a new field behind an alias":   {moved("Attempts int", "Attempts, Slots int"), ""},
-		"a lost field behind an alias":  {moved("Attempts", "Tries"), "./jobs.Options.Attempts: removed"},
-		"a lost method behind an alias": {moved("Check", "check"), "./jobs.(*Options).Check: removed"},
-		"a variadic function":           {inGo("name string", "name string, more ...int"), "Run: changed"},
-		"a new method of an interface":  {inGo("Store()", "Store(); Load()"), "Queue.Load: added"},
-		"a package that is a command":   {map[string]string{"other/other.go": "package main\n\nfunc main() {}\n"}, "example.dev/m/other: removed"},
-		"code that does not compile":    {inGo("Attempts int", "Attempts nothing"), "undefined: nothing"},
-		"a renamed field":               {inCRD("replicas: {", "workers: {"), "Pool.replicas: removed"},
-		"a renamed short name":          {inCRD("[po]", "[pl]"), "Pool: name po is gone"},
-		"a version that is not served":  {inCRD("served: true", "served: false"), "Pool: version v1 is gone"},
-		"another path of scale":         {inCRD(".spec.replicas", ".spec.size"), "Pool: subresource v1/scale"},
-		"a stale accepted line":         {map[string]string{"accepted.txt": "Pool.replicas: removed\n"}, "match no change"},
+		"a list behind a pointer":         {inGo("Attempts int", "Attempts int; Tags *[]string"), ""},
+		"a change of an unlisted package": {map[string]string{"own/own.go": "package own\n"}, ""},
+		"an accepted finding":             {accepted, ""},
+		"a list in a comparable struct":   {inGo("Attempts int", "Attempts int; Tags []string"), "Options: old is comparable, new is not"},
+		"a new field behind an alias":     {moved("Attempts int", "Attempts, Slots int"), ""},
+		"a lost field behind an alias":    {moved("Attempts", "Tries"), "./jobs.Options.Attempts: removed"},
+		"a lost method behind an alias":   {moved("Check", "check"), "./jobs.(*Options).Check: removed"},
+		"a variadic function":             {inGo("name string", "name string, more ...int"), "Run: changed"},
+		"a new method of an interface":    {inGo("Store()", "Store(); Load()"), "Queue.Load: added"},
+		"a package that left the list":    {map[string]string{packagesPage: jobsRow}, "example.dev/m/other: removed"},
+		"a page without the table":        {map[string]string{packagesPage: "# Go packages\n"}, "lists no package"},
+		"code that does not compile":      {inGo("Attempts int", "Attempts nothing"), "undefined: nothing"},
+		"a renamed field":                 {inCRD("replicas: {", "workers: {"), "Pool.replicas: removed"},
+		"a renamed short name":            {inCRD("[po]", "[pl]"), "Pool: name po is gone"},
+		"a version that is not served":    {inCRD("served: true", "served: false"), "Pool: version v1 is gone"},
+		"another path of scale":           {inCRD(".spec.replicas", ".spec.size"), "Pool: subresource v1/scale"},
+		"a stale accepted line":           {map[string]string{"accepted.txt": "Pool.replicas: removed\n"}, "match no change"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -1,5 +1,5 @@
 // Command apicheck fails if the working tree breaks a program or a manifest that was written against a release.
-// It compares every importable Go package with apidiff, and the CRDs field by field.
+// It compares the Go packages that the release's manual lists with apidiff, and the CRDs field by field.
 //
 // Usage: apicheck -root FOLDER -accepted FILE COMMIT
 package main

@@ -3,6 +3,8 @@ package main
 import (
 	"fmt"
 	"go/types"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,13 +13,19 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// compareModules returns the incompatible changes of the importable packages in two folders.
+// packagesPage lists the packages that are meant for other programs.
+const packagesPage = "docs/library/packages.md"
+
+// packageRow matches the folder of a package in the table of packagesPage.
+var packageRow = regexp.MustCompile("(?m)^\\| \\[`([^`]+)`\\]")
+
+// compareModules returns the incompatible changes of the documented packages in two folders.
 func compareModules(released, current string) ([]string, error) {
-	before, err := importable(released)
+	before, err := documented(released)
 	if err != nil {
 		return nil, fmt.Errorf("load the released packages: %w", err)
 	}
-	after, err := importable(current)
+	after, err := documented(current)
 	if err != nil {
 		return nil, fmt.Errorf("load the packages: %w", err)
 	}
@@ -66,32 +74,29 @@ func definition(p *types.Package, name string) *types.TypeName {
 	return nil
 }
 
-// importable returns the packages of a module that another module can import.
-func importable(folder string) (*apidiff.Module, error) {
-	all, err := packages.Load(&packages.Config{Dir: folder, Mode: packages.NeedName | packages.NeedFiles | packages.NeedModule}, "./...")
+// documented returns the packages that packagesPage lists in a folder.
+func documented(folder string) (*apidiff.Module, error) {
+	page, err := os.ReadFile(filepath.Join(folder, packagesPage))
+	if err != nil {
+		return nil, err
+	}
+	var paths []string
+	for _, row := range packageRow.FindAllStringSubmatch(string(page), -1) {
+		paths = append(paths, "./"+row[1])
+	}
+	if len(paths) == 0 {
+		return nil, fmt.Errorf("%s lists no package", packagesPage)
+	}
+	typed, err := packages.Load(&packages.Config{Dir: folder, Mode: packages.NeedName | packages.NeedModule | packages.NeedTypes}, paths...)
 	if err != nil {
 		return nil, err
 	}
 	module := &apidiff.Module{}
-	var paths []string
-	for _, p := range all {
-		if p.Name != "main" && len(p.GoFiles) > 0 && !slices.Contains(strings.Split(p.PkgPath, "/"), "internal") {
-			module.Path, paths = p.Module.Path, append(paths, p.PkgPath)
-		}
-	}
-	if len(paths) == 0 {
-		return nil, fmt.Errorf("%s has no importable package", folder)
-	}
-	// Only these are compiled, and not the commands.
-	typed, err := packages.Load(&packages.Config{Dir: folder, Mode: packages.NeedName | packages.NeedTypes}, paths...)
-	if err != nil {
-		return nil, err
-	}
 	for _, p := range typed {
 		if len(p.Errors) > 0 {
 			return nil, fmt.Errorf("%s: %w", p.PkgPath, p.Errors[0])
 		}
-		module.Packages = append(module.Packages, p.Types)
+		module.Path, module.Packages = p.Module.Path, append(module.Packages, p.Types)
 	}
 	return module, nil
 }
