@@ -132,7 +132,7 @@ func TestSettingsReachARunningProducer(t *testing.T) {
 	var deployment appsv1.Deployment
 	read(t, ns, "jobs-producer", &deployment)
 	program := startProgram(t, `{"settings":{"WORKPULL_MAX_ATTEMPTS":"10","WORKPULL_BACKOFF":"1s","WORKPULL_JOB_TIMEOUT":"0s",
-		"WORKPULL_RATE_LIMIT_JOBS":"0","WORKPULL_GROUP_CONCURRENCY":"0","WORKPULL_BREAKER_FAILED_JOBS":"0"}}`, func(context.Context) {})
+		"WORKPULL_RATE_LIMIT_JOBS":"0","WORKPULL_GROUP_CONCURRENCY":"0","WORKPULL_BREAKER_FAILED_JOBS":"10"}}`, func(context.Context) {})
 	first := program.runs(t, ns, "jobs-producer-x", deployment.Spec.Template)
 	waitForCondition(t, p, "Available", "True Ready")
 	require.Empty(t, program.asked, "it began with the settings")
@@ -179,10 +179,10 @@ func TestSettingsReachARunningProducer(t *testing.T) {
 	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Delivery.RateLimit, p.Spec.Delivery.GroupConcurrency = nil, nil })
 	goesOnWith(first, podenv.RateLimitJobs, "0")
 	goesOnWith(second, podenv.GroupConcurrency, "0")
-	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Delivery.CircuitBreaker = &v1alpha1.CircuitBreaker{} })
-	goesOnWith(first, podenv.BreakerFailedJobs, "10")
+	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Delivery.CircuitBreaker = &v1alpha1.CircuitBreaker{FailedJobs: 50} })
+	goesOnWith(first, podenv.BreakerFailedJobs, "50")
 	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Delivery.CircuitBreaker = nil })
-	goesOnWith(first, podenv.BreakerFailedJobs, "0")
+	goesOnWith(first, podenv.BreakerFailedJobs, "10")
 	generation := deployment.Generation
 	read(t, ns, "jobs-producer", &deployment)
 	require.Equal(t, generation, deployment.Generation, "the template is as it was")

@@ -94,7 +94,6 @@ func TestInvalidManifestsAreRefusedWithFieldAndWish(t *testing.T) {
 		"producer: rate in days":     {producer("{queue: {memory: {}}, delivery: {rateLimit: {jobs: 1, interval: 1d}}}"), []string{"rateLimit.interval", "between 10ms and 24h"}},
 		"producer: group of zero":    {producer("{queue: {memory: {}}, delivery: {groupConcurrency: 0}}"), []string{"groupConcurrency", "leave it out"}},
 		"producer: breaker of one":   {producer("{queue: {memory: {}}, delivery: {circuitBreaker: {failedJobs: 1}}}"), []string{"failedJobs", "leave out circuitBreaker"}},
-		"producer: breaker in days":  {producer("{queue: {memory: {}}, delivery: {circuitBreaker: {maxDuration: 1d}}}"), []string{"maxDuration", "between 1m and 720h"}},
 		"producer: window":           {producer("{queue: {memory: {}}, delivery: {deduplicationWindow: 169h}}"), []string{"deduplicationWindow", "between 0s and 168h"}},
 		"producer: queue attempts":   {producer("{queue: {memory: {}}, delivery: {queueRetry: {attempts: 0}}}"), []string{"queueRetry.attempts", "between 1 and 100"}},
 		"producer: queue backoff":    {producer("{queue: {memory: {}}, delivery: {queueRetry: {backoff: 2m}}}"), []string{"queueRetry.backoff", "between 1ms and 1m"}},

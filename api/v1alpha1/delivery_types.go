@@ -9,9 +9,8 @@ import (
 type Delivery struct {
 	// Maximum number of attempts of a job. An attempt counts if the handler fails, or the worker dies while it runs the
 	// job. After the last attempt the job is dead: it is kept, and not retried. A job that crashes its worker can run
-	// up to two more times. A client can set another maximum for a job.
+	// up to two more times. A client can set another maximum for a job. Defaults to 25.
 	// +optional
-	// +kubebuilder:default=10
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000",message="maxAttempts must be between 1 and 1000"
 	MaxAttempts int32 `json:"maxAttempts,omitempty"`
 
@@ -45,15 +44,14 @@ type Delivery struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="groupConcurrency must be between 1 and 1000000; leave it out for no limit"
 	GroupConcurrency *int32 `json:"groupConcurrency,omitempty"`
 
-	// Keeps jobs alive through an outage. While many different jobs fail and none succeeds, failures use up no
-	// attempts, only a few jobs run as probes, and pools do not grow. Write `circuitBreaker: {}` for the defaults.
-	// Without this field, an outage uses up attempts like any other failure.
+	// When failures count as an outage. While many different jobs fail and none succeeds, the producer dispatches
+	// fewer jobs, and pools do not grow. Every run still counts as an attempt. The breaker also works without this field.
 	// +optional
 	CircuitBreaker *CircuitBreaker `json:"circuitBreaker,omitempty"`
 
-	// Keeps the result of each successful job, so that clients can fetch it. Write `results: {}` for the defaults.
-	// Without this field, no results are kept. A change replaces the producer's pods, so a memory or ephemeral queue
-	// loses its jobs and results.
+	// How long the result of a successful job is kept for clients to fetch, and how large it may be. Results are also
+	// kept without this field. A change replaces the producer's pods, so a memory or ephemeral queue loses its jobs and
+	// results.
 	// +optional
 	Results *Results `json:"results,omitempty"`
 
@@ -87,17 +85,8 @@ type CircuitBreaker struct {
 	// Number of different jobs that must fail, with no success in between, until the breaker trips.
 	// +optional
 	// +kubebuilder:default=10
-	// +kubebuilder:validation:XValidation:rule="self >= 2 && self <= 1000000",message="circuitBreaker.failedJobs must be between 2 and 1000000; leave out circuitBreaker to turn it off"
+	// +kubebuilder:validation:XValidation:rule="self >= 2 && self <= 1000000",message="circuitBreaker.failedJobs must be between 2 and 1000000"
 	FailedJobs int32 `json:"failedJobs,omitempty"`
-
-	// Longest outage that jobs outlast, such as `1h`. If no job has succeeded by then, the jobs that were accepted so
-	// far use up their attempts.
-	// +optional
-	// +kubebuilder:default="24h"
-	// +kubebuilder:validation:Type=string
-	// +kubebuilder:validation:MaxLength=20
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1m') && duration(self) <= duration('720h')",message="circuitBreaker.maxDuration must be a duration between 1m and 720h, such as 1h or 24h"
-	MaxDuration metav1.Duration `json:"maxDuration,omitzero"`
 }
 
 // RateLimit limits how many jobs start in any interval.
@@ -118,19 +107,18 @@ type RateLimit struct {
 
 // Results configures how long the results of jobs are kept, and how large they may be.
 type Results struct {
-	// How long a result is kept after its job has succeeded, such as `1h`. Until then, a new job with the same id does
-	// not run. queue.memory keeps only the latest 64 MiB of results.
+	// How long a result is kept after its job has succeeded, such as `1h`. Until then, the job's id cannot be used
+	// again. With `0s`, no results are kept. queue.memory keeps only the latest 64 MiB of results.
 	// +optional
 	// +kubebuilder:default="1h"
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="results.retention must be a duration between 1s and 168h, such as 1h or 24h"
-	Retention metav1.Duration `json:"retention,omitzero"`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && (duration(self) >= duration('1s') || duration(self) == duration('0s')) && duration(self) <= duration('168h')",message="results.retention must be a duration between 1s and 168h, such as 1h or 24h, or 0s to keep no results"
+	Retention *metav1.Duration `json:"retention,omitempty"`
 
-	// Maximum size of a result, such as `256Ki` or `1Mi`. A larger result is discarded, but its job still counts as
-	// done.
+	// Maximum size of a result, such as `256Ki` or `1Mi`. A job with a larger result is still done, and a client that
+	// asks for the result gets an error. Defaults to 8Mi.
 	// +optional
-	// +kubebuilder:default="256Ki"
 	// +kubebuilder:validation:XValidation:rule="string(self).matches('^[0-9]+$|[0-9][kKM]i?$') && quantity(string(self)).compareTo(quantity('1')) >= 0 && quantity(string(self)).compareTo(quantity('8Mi')) <= 0",message="results.maxBytes must be between 1 and 8Mi, in bytes or with the unit Ki or Mi, such as 256Ki"
 	MaxBytes *resource.Quantity `json:"maxBytes,omitempty"`
 }
@@ -147,9 +135,9 @@ type Backoff struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1ms') && duration(self) <= duration('24h')",message="backoff.initial must be a duration between 1ms and 24h, such as 1s"
 	Initial metav1.Duration `json:"initial,omitzero"`
 
-	// Maximum delay, such as `1m`. It must be at least backoff.initial.
+	// Maximum delay, such as `10m`. It must be at least backoff.initial. Defaults to 1h, or to backoff.initial if that is
+	// longer.
 	// +optional
-	// +kubebuilder:default="1m"
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1ms') && duration(self) <= duration('24h')",message="backoff.max must be a duration between 1ms and 24h, such as 1m"

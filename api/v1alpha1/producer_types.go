@@ -65,9 +65,8 @@ type Intake struct {
 	//
 	// Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake
 	// allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit.
-	// At 10000, which is the default, the messages of sources may fill the backlog up to 100,000 jobs.
+	// It also answers 429 when the jobs have used up their share of the producer's memory. Defaults to 1000000.
 	// +optional
-	// +kubebuilder:default=10000
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="maxPending must be between 1 and 1000000 jobs"
 	MaxPending int32 `json:"maxPending,omitempty"`
 

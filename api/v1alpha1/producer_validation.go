@@ -121,13 +121,8 @@ func (d *Delivery) validate(path *field.Path) field.ErrorList {
 	if d.GroupConcurrency != nil {
 		errs = append(errs, between(path.Child("groupConcurrency"), *d.GroupConcurrency, 1, 1_000_000)...)
 	}
-	if b := d.CircuitBreaker; b != nil {
-		errs = append(errs, between(path.Child("circuitBreaker", "failedJobs"), b.FailedJobs, 2, 1_000_000)...)
-		errs = append(errs, within(path.Child("circuitBreaker", "maxDuration"), b.MaxDuration.Duration, time.Minute, 720*time.Hour, "1m and 720h")...)
-	}
-	if d.Results != nil {
-		errs = append(errs, d.Results.validate(path.Child("results"))...)
-	}
+	errs = append(errs, between(path.Child("circuitBreaker", "failedJobs"), d.CircuitBreaker.FailedJobs, 2, 1_000_000)...)
+	errs = append(errs, d.Results.validate(path.Child("results"))...)
 	errs = append(errs, within(path.Child("deduplicationWindow"), d.DeduplicationWindow.Duration, 0, 168*time.Hour, "0s and 168h")...)
 	errs = append(errs, within(path.Child("retryInterval"), d.RetryInterval.Duration, 10*time.Millisecond, time.Minute, "10ms and 1m")...)
 	retry := path.Child("queueRetry")
@@ -136,7 +131,10 @@ func (d *Delivery) validate(path *field.Path) field.ErrorList {
 }
 
 func (r *Results) validate(path *field.Path) field.ErrorList {
-	errs := within(path.Child("retention"), r.Retention.Duration, time.Second, 168*time.Hour, "1s and 168h")
+	var errs field.ErrorList
+	if r.Retention.Duration != 0 {
+		errs = within(path.Child("retention"), r.Retention.Duration, time.Second, 168*time.Hour, "1s and 168h, or 0s to keep no results")
+	}
 	size := r.MaxBytes
 	// 4096m is 4.096 bytes, and was meant as another unit. 0.1Mi is rounded up.
 	fraction := size.Format != resource.BinarySI && size.CmpInt64(size.Value()) != 0

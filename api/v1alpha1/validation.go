@@ -20,24 +20,23 @@ const (
 	WorkerContainer   = "worker"
 )
 
-// Defaults of fields that an object may lack when it was stored before the
-// field existed. An absent field gets its default, not zero. They equal the schema's defaults.
+// Defaults of absent fields. Where the schema has a default, it is the same. The schema has none for the values that
+// decide whether work is lost: the API server would store them in each object, where no better default could reach them.
 const (
 	DefaultReplicas                int32 = 1
-	DefaultMaxPending              int32 = 10_000
+	DefaultMaxPending              int32 = 1_000_000
 	DefaultMaxJobBytes             int32 = 1 << 20
 	DefaultServicePort             int32 = 80
 	DefaultRetryInterval                 = 500 * time.Millisecond
 	DefaultProducerReplicas        int32 = 1
-	DefaultMaxAttempts             int32 = 10
+	DefaultMaxAttempts             int32 = 25
 	DefaultBackoffInitial                = time.Second
-	DefaultBackoffMax                    = time.Minute
+	DefaultBackoffMax                    = time.Hour
 	DefaultDeduplicationWindow           = 5 * time.Minute
 	DefaultResultRetention               = time.Hour
 	DefaultRateInterval                  = time.Second
 	DefaultBreakerFailedJobs             = 10
-	DefaultBreakerMaxDuration            = 24 * time.Hour
-	DefaultMaxResultBytes                = 256 << 10
+	DefaultMaxResultBytes                = 8 << 20
 	DefaultQueueAttempts           int32 = 3
 	DefaultQueueBackoff                  = 100 * time.Millisecond
 	DefaultConcurrency             int32 = 1
@@ -69,7 +68,7 @@ func (p *Producer) SetDefaults() {
 	delivery := &spec.Delivery
 	fill(&delivery.MaxAttempts, DefaultMaxAttempts)
 	fill(&delivery.Backoff.Initial.Duration, DefaultBackoffInitial)
-	fill(&delivery.Backoff.Max.Duration, DefaultBackoffMax)
+	fill(&delivery.Backoff.Max.Duration, max(DefaultBackoffMax, delivery.Backoff.Initial.Duration))
 	fillPointer(&delivery.DeduplicationWindow, metav1.Duration{Duration: DefaultDeduplicationWindow})
 	fill(&delivery.RetryInterval.Duration, DefaultRetryInterval)
 	fill(&delivery.QueueRetry.Attempts, DefaultQueueAttempts)
@@ -77,14 +76,11 @@ func (p *Producer) SetDefaults() {
 	if limit := delivery.RateLimit; limit != nil {
 		fill(&limit.Interval.Duration, DefaultRateInterval)
 	}
-	if breaker := delivery.CircuitBreaker; breaker != nil {
-		fill(&breaker.FailedJobs, DefaultBreakerFailedJobs)
-		fill(&breaker.MaxDuration.Duration, DefaultBreakerMaxDuration)
-	}
-	if results := delivery.Results; results != nil {
-		fill(&results.Retention.Duration, DefaultResultRetention)
-		fillPointer(&results.MaxBytes, *resource.NewQuantity(DefaultMaxResultBytes, resource.BinarySI))
-	}
+	fillPointer(&delivery.CircuitBreaker, CircuitBreaker{})
+	fill(&delivery.CircuitBreaker.FailedJobs, DefaultBreakerFailedJobs)
+	fillPointer(&delivery.Results, Results{})
+	fillPointer(&delivery.Results.Retention, metav1.Duration{Duration: DefaultResultRetention})
+	fillPointer(&delivery.Results.MaxBytes, *resource.NewQuantity(DefaultMaxResultBytes, resource.BinarySI))
 	if embedded := spec.Queue.Embedded; embedded != nil && embedded.PersistentVolumeClaimRetentionPolicy != nil {
 		fill(&embedded.PersistentVolumeClaimRetentionPolicy.WhenDeleted, appsv1.RetainPersistentVolumeClaimRetentionPolicyType)
 	}

@@ -128,12 +128,10 @@ func TestInvalidProducersAreNamedWithFieldAndAllowedValues(t *testing.T) {
 		"no rate": {func(p *Producer) {
 			p.Spec.Delivery.RateLimit = &RateLimit{0, metav1.Duration{Duration: DefaultRateInterval}}
 		}, []string{"spec.delivery.rateLimit.jobs", "between 1 and 1000000"}},
-		"rate interval": {func(p *Producer) { p.Spec.Delivery.RateLimit = &RateLimit{1, metav1.Duration{Duration: 1}} }, []string{"rateLimit.interval", "between 10ms and 24h"}},
-		"group limit":   {func(p *Producer) { p.Spec.Delivery.GroupConcurrency = new(int32) }, []string{"spec.delivery.groupConcurrency", "between 1 and 1000000"}},
-		"breaker's jobs": {func(p *Producer) {
-			p.Spec.Delivery.CircuitBreaker = &CircuitBreaker{1, metav1.Duration{Duration: DefaultBreakerMaxDuration}}
-		}, []string{"circuitBreaker.failedJobs", "between 2 and 1000000"}},
-		"breaker's time":   {func(p *Producer) { p.Spec.Delivery.CircuitBreaker = &CircuitBreaker{2, metav1.Duration{Duration: 1}} }, []string{"circuitBreaker.maxDuration", "between 1m and 720h"}},
+		"rate interval":    {func(p *Producer) { p.Spec.Delivery.RateLimit = &RateLimit{1, metav1.Duration{Duration: 1}} }, []string{"rateLimit.interval", "between 10ms and 24h"}},
+		"group limit":      {func(p *Producer) { p.Spec.Delivery.GroupConcurrency = new(int32) }, []string{"spec.delivery.groupConcurrency", "between 1 and 1000000"}},
+		"breaker's jobs":   {func(p *Producer) { p.Spec.Delivery.CircuitBreaker.FailedJobs = 1 }, []string{"circuitBreaker.failedJobs", "between 2 and 1000000"}},
+		"retention":        {func(p *Producer) { p.Spec.Delivery.Results.Retention.Duration = 1 }, []string{"results.retention", "between 1s and 168h, or 0s"}},
 		"window":           {func(p *Producer) { p.Spec.Delivery.DeduplicationWindow.Duration = -1 }, []string{"spec.delivery.deduplicationWindow", "between 0s and 168h"}},
 		"queue attempts":   {func(p *Producer) { p.Spec.Delivery.QueueRetry.Attempts = 101 }, []string{"spec.delivery.queueRetry.attempts", "between 1 and 100"}},
 		"queue backoff":    {func(p *Producer) { p.Spec.Delivery.QueueRetry.Backoff.Duration = time.Hour }, []string{"spec.delivery.queueRetry.backoff", "between 1ms and 1m"}},

@@ -162,7 +162,6 @@ var envFields = map[string]string{
 	podenv.RateLimitInterval:   "spec.delivery.rateLimit.interval",
 	podenv.GroupConcurrency:    "spec.delivery.groupConcurrency",
 	podenv.BreakerFailedJobs:   "spec.delivery.circuitBreaker.failedJobs",
-	podenv.BreakerMaxDuration:  "spec.delivery.circuitBreaker.maxDuration",
 	podenv.ResultRetention:     "spec.delivery.results.retention",
 	podenv.MaxResultBytes:      "spec.delivery.results.maxBytes",
 	podenv.DeduplicationWindow: "spec.delivery.deduplicationWindow",

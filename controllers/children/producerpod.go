@@ -29,6 +29,12 @@ func withDefaults(p *v1alpha1.Producer, template corev1.PodTemplateSpec) corev1.
 	if !ownImage(p) {
 		selectLinux(&template.Spec)
 	}
+	// A pod without requests is the first that a node evicts. There is no limit, which could keep a stored backlog from loading.
+	if c := container(&template.Spec, podenv.ProducerContainer); len(c.Resources.Requests)+len(c.Resources.Limits) == 0 && template.Spec.Resources == nil {
+		c.Resources.Requests = corev1.ResourceList{
+			corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi"),
+		}
+	}
 	if Standbys(p) {
 		spread(p, &template.Spec)
 		restartFrozen(p, &template.Spec)
@@ -191,16 +197,11 @@ func deliveryEnv(d *v1alpha1.Delivery) []corev1.EnvVar {
 	if d.GroupConcurrency != nil {
 		env = append(env, intEnv(podenv.GroupConcurrency, *d.GroupConcurrency))
 	}
-	if b := d.CircuitBreaker; b != nil {
-		env = append(env, intEnv(podenv.BreakerFailedJobs, b.FailedJobs), durationEnv(podenv.BreakerMaxDuration, b.MaxDuration.Duration))
-	}
-	if r := d.Results; r != nil {
-		env = append(env,
-			durationEnv(podenv.ResultRetention, r.Retention.Duration),
-			corev1.EnvVar{Name: podenv.MaxResultBytes, Value: strconv.FormatInt(r.MaxBytes.Value(), 10)},
-		)
-	}
-	return env
+	return append(env,
+		intEnv(podenv.BreakerFailedJobs, d.CircuitBreaker.FailedJobs),
+		durationEnv(podenv.ResultRetention, d.Results.Retention.Duration),
+		corev1.EnvVar{Name: podenv.MaxResultBytes, Value: strconv.FormatInt(d.Results.MaxBytes.Value(), 10)},
+	)
 }
 
 // queueEnv tells the program its queue. The database's URL holds a password, so

@@ -18,13 +18,13 @@ type Settings map[string]string
 
 // settingsOf returns those that a Producer should have.
 func settingsOf(p *v1alpha1.Producer) Settings {
-	names := []string{podenv.MaxPending, podenv.MaxJobBytes, podenv.RetryInterval, podenv.MaxAttempts, podenv.Backoff, podenv.BackoffMax}
+	names := []string{podenv.MaxPending, podenv.MaxJobBytes, podenv.RetryInterval, podenv.MaxAttempts, podenv.Backoff, podenv.BackoffMax,
+		podenv.BreakerFailedJobs}
 	if p.Spec.Queue.Memory != nil { // which goes by none of these
 		names = append(names, podenv.DeduplicationWindow, podenv.QueueAttempts, podenv.QueueBackoff)
 	}
 	// Without these fields there is no variable, but a running program must learn of their removal.
-	s := Settings{podenv.JobTimeout: "0s", podenv.RateLimitJobs: "0", podenv.RateLimitInterval: "1s", podenv.GroupConcurrency: "0",
-		podenv.BreakerFailedJobs: "0", podenv.BreakerMaxDuration: v1alpha1.DefaultBreakerMaxDuration.String()}
+	s := Settings{podenv.JobTimeout: "0s", podenv.RateLimitJobs: "0", podenv.RateLimitInterval: "1s", podenv.GroupConcurrency: "0"}
 	names = slices.AppendSeq(names, maps.Keys(s))
 	for _, e := range producerEnv(p) {
 		if slices.Contains(names, e.Name) {

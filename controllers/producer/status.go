@@ -68,7 +68,7 @@ func available(s state) metav1.Condition {
 	if s.activePod() != "" {
 		return metav1.Condition{
 			Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue,
-			Reason: v1alpha1.ReasonReady, Message: "the producer is accepting jobs" + claimRemark(&s) + limitsRemark(&s) + breakerRemark(&s) + nodeRemark(&s),
+			Reason: v1alpha1.ReasonReady, Message: "the producer is accepting jobs" + claimRemark(&s) + limitsRemark(&s) + nodeRemark(&s),
 		}
 	}
 	c := metav1.Condition{

@@ -5,11 +5,6 @@ spec:
   queue: {embedded: {ephemeral: true}}
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}} # only kubectl workpull may submit, until you add callers
-  delivery:
-    circuitBreaker: {} # an outage does not use up attempts
-    results: {} # keeps each result of up to 256 KiB for an hour
-    maxAttempts: 25 # with this backoff, retries for about 12 hours
-    backoff: {max: 1h}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool

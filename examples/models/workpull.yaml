@@ -14,7 +14,6 @@ spec:
   queue: {embedded: {ephemeral: true}}
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}} # only kubectl workpull may submit, until you add callers
-  delivery: {results: {}, circuitBreaker: {}}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
@@ -40,7 +39,6 @@ spec:
   queue: {embedded: {ephemeral: true}}
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}}
-  delivery: {results: {}, circuitBreaker: {}}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
@@ -66,7 +64,6 @@ spec:
   queue: {embedded: {ephemeral: true}}
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}}
-  delivery: {results: {}, circuitBreaker: {}}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool

@@ -9,11 +9,7 @@ spec:
       postgres: {urlSecretKeyRef: {name: shop-database, key: url}}
   queue: {postgres: {urlSecretKeyRef: {name: shop-database, key: url}}} # or another database, or a volume
   delivery:
-    circuitBreaker: {} # an outage does not use up attempts
     deduplicationWindow: 24h # longer than any absence of the relay
-    results: {}
-    maxAttempts: 25 # with this backoff, retries for about 12 hours
-    backoff: {max: 1h}
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}} # only the relay and kubectl workpull may submit, until you add callers
 ---

@@ -10,12 +10,8 @@ spec:
   intake:
     auth: {callers: [{serviceAccount: {name: web}, roles: [Submit, Read]}]}
   delivery:
-    circuitBreaker: {} # an outage does not use up attempts
-    results: {}
     jobTimeout: 5m
     groupConcurrency: 4 # no customer takes all workers
-    maxAttempts: 25 # retries for about 12 hours
-    backoff: {max: 1h}
   template:
     spec:
       priorityClassName: workpull-producer
@@ -33,7 +29,6 @@ spec:
   producerRef: {name: jobs}
   autoscaling: {minReplicas: 3, maxReplicas: 6}
   worker: {concurrency: 3}
-  drain: {timeout: 5m} # as long as the longest job
   template:
     spec:
       containers:

@@ -5,7 +5,6 @@ spec:
   queue: {embedded: {ephemeral: true}}
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}} # only kubectl workpull may submit, until you add callers
-  delivery: {results: {}, circuitBreaker: {}, maxAttempts: 25, backoff: {max: 1h}} # retries for about 12 hours
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool

@@ -17,8 +17,5 @@ spec:
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}} # only kubectl workpull may submit, until you add callers
   delivery:
-    circuitBreaker: {} # an outage does not use up attempts
-    maxAttempts: 25 # retries for about 12 hours
     jobTimeout: 1h
-    backoff: {initial: 1s, max: 1h}
     deduplicationWindow: 1h

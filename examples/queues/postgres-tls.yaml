@@ -19,10 +19,6 @@ spec:
         key: url
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}} # only kubectl workpull may submit, until you add callers
-  delivery:
-    circuitBreaker: {} # an outage does not use up attempts
-    maxAttempts: 25 # retries for about 12 hours
-    backoff: {initial: 1s, max: 1h}
   template:
     spec:
       containers:

@@ -5,7 +5,6 @@ spec:
   queue: {embedded: {ephemeral: true}}
   security: {transport: MutualTLS, networkPolicy: {}}
   intake: {auth: {}} # only kubectl workpull may submit, until you add callers
-  delivery: {results: {}, circuitBreaker: {}, maxAttempts: 300} # retries for about 4 hours
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool

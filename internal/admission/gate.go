@@ -4,6 +4,9 @@
 // limit. Beyond that, a small group still has room for a tenth of the limit, until such tenths fill the limit too. So
 // the jobs of each priority stay below twice the limit. Each source has such a tenth too, whatever its groups are.
 //
+// Memory can run out before the limit is reached. Its last eighth is therefore kept from the groups and sources that
+// have a tenth of all jobs.
+//
 // A child, which a handler submits, has further room. Without it, all slots could wait for room that only they can make.
 package admission
 
@@ -74,7 +77,7 @@ const (
 	MemoryAmple Memory = iota
 	// MemoryHalf ends the room for children.
 	MemoryHalf
-	// MemoryTight ends the overflow, so that other jobs keep some room.
+	// MemoryTight ends the overflow and the room for large groups, so that other jobs keep some room.
 	MemoryTight
 	// MemoryFull leaves room only for high jobs.
 	MemoryFull
@@ -202,6 +205,8 @@ func (g *Gate) room(k Kind, child bool) (overflow bool, err error) {
 	switch r := k.rank(); {
 	case g.state.Memory == MemoryExceeded, g.state.Memory == MemoryFull && r != high:
 		return false, ErrNoMemory
+	case g.state.Memory == MemoryTight && r != high && !child && g.dominates(k.Group):
+		return false, ErrNoMemory
 	case g.total[r] < g.limit:
 		return false, nil
 	case g.withinShares[r] < g.limit && (g.of(k.Group) == nil || g.of(k.Group)[r] < g.share):
@@ -216,6 +221,13 @@ func (g *Gate) room(k Kind, child bool) (overflow bool, err error) {
 		return true, nil
 	}
 	return false, ErrNoRoom
+}
+
+// dominates reports whether a group has more than a tenth of all jobs. The jobs without a group never do, because the
+// longest backlog of those just fits into the usual memory limit.
+func (g *Gate) dominates(group string) bool {
+	c := g.groups[group]
+	return c != nil && c[low] > 1+g.total[low]/shares
 }
 
 // Release gives up the place of a job, if it has one.

@@ -26,6 +26,20 @@ func TestLowerPrioritiesTakeNoRoomFromAJob(t *testing.T) {
 	}
 }
 
+func TestAFloodLeavesTheLastMemoryToOthers(t *testing.T) {
+	g := New(1_000_000)
+	flood := Kind{Group: "flood"}
+	g.Count(flood, 1000)
+	g.SetState(State{Memory: MemoryTight})
+	require.ErrorIs(t, g.Reserve("more", flood, false), ErrNoMemory)
+	require.NoError(t, g.Reserve("child", flood, true))
+	require.NoError(t, g.Reserve("urgent", Kind{Group: "flood", Priority: job.High}, false))
+	require.NoError(t, g.Reserve("plain", Kind{}, false))
+	require.Greater(t, fill(g, Kind{Group: "other"}, false), 100)
+	g.SetState(State{Memory: MemoryHalf})
+	require.NoError(t, g.Reserve("more", flood, false))
+}
+
 func TestHigherPrioritiesDo(t *testing.T) {
 	g := New(100)
 	fill(g, Kind{Priority: job.High}, false)

@@ -130,10 +130,8 @@ const (
 	RateLimitInterval = "WORKPULL_RATE_LIMIT_INTERVAL"
 	// GroupConcurrency is how many jobs of one group may run at once. 0 is no limit.
 	GroupConcurrency = "WORKPULL_GROUP_CONCURRENCY"
-	// BreakerFailedJobs is how many different jobs must fail in a row until the circuit breaker trips. 0 turns it off.
-	// BreakerMaxDuration is how long it may stay tripped, as a Go duration.
-	BreakerFailedJobs  = "WORKPULL_BREAKER_FAILED_JOBS"
-	BreakerMaxDuration = "WORKPULL_BREAKER_MAX_DURATION"
+	// BreakerFailedJobs is how many different jobs must fail in a row until the circuit breaker trips.
+	BreakerFailedJobs = "WORKPULL_BREAKER_FAILED_JOBS"
 	// ResultRetention is how long a job's result is kept, as a Go duration. 0s keeps none.
 	// MaxResultBytes bounds a result.
 	ResultRetention = "WORKPULL_RESULT_RETENTION"

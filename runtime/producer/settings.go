@@ -17,12 +17,12 @@ type Settings struct {
 	IntakePort    int           `env:"WORKPULL_INTAKE_PORT" envDefault:"8080" min:"0" max:"65535" from:"operator" usage:"port of the HTTP intake; 0 picks a free port"`
 	ControlPort   int           `env:"WORKPULL_CONTROL_PORT" envDefault:"9004" min:"0" max:"65535" usage:"port of the control service, used by the operator and by 'workpull top'; 0 turns it off"`
 	AdminPort     int           `env:"WORKPULL_ADMIN_PORT" envDefault:"8082" min:"0" max:"65535" usage:"port on 127.0.0.1 that also lists and repairs jobs; 0 turns it off; it can be the intake's port if that listens on loopback"`
-	MaxPending    int           `env:"WORKPULL_MAX_PENDING" envDefault:"10000" min:"1" max:"10000000" from:"spec.intake.maxPending" usage:"maximum number of waiting jobs; beyond it the intake answers 429"`
+	MaxPending    int           `env:"WORKPULL_MAX_PENDING" envDefault:"1000000" min:"1" max:"10000000" from:"spec.intake.maxPending" usage:"maximum number of waiting jobs; beyond it the intake answers 429"`
 	MaxJobBytes   int64         `env:"WORKPULL_MAX_JOB_BYTES" envDefault:"1048576" min:"1" max:"15728640" from:"spec.intake.maxJobBytes" usage:"maximum size of a job in bytes; beyond it the intake answers 413"`
 	RetryInterval time.Duration `env:"WORKPULL_RETRY_INTERVAL" envDefault:"500ms" min:"10ms" max:"1m" from:"spec.delivery.retryInterval" usage:"interval at which the producer resends unanswered messages"`
-	MaxAttempts   int           `env:"WORKPULL_MAX_ATTEMPTS" envDefault:"10" min:"1" max:"1000" from:"spec.delivery.maxAttempts" usage:"attempts of a job before it is a dead letter"`
+	MaxAttempts   int           `env:"WORKPULL_MAX_ATTEMPTS" envDefault:"25" min:"1" max:"1000" from:"spec.delivery.maxAttempts" usage:"attempts of a job before it is a dead letter"`
 	Backoff       time.Duration `env:"WORKPULL_BACKOFF" envDefault:"1s" min:"1ms" max:"24h" from:"spec.delivery.backoff.initial" usage:"delay before the first retry of a job; it doubles with each attempt"`
-	BackoffMax    time.Duration `env:"WORKPULL_BACKOFF_MAX" envDefault:"1m" min:"1ms" max:"24h" from:"spec.delivery.backoff.max" usage:"maximum delay before a job is retried"`
+	BackoffMax    time.Duration `env:"WORKPULL_BACKOFF_MAX" envDefault:"1h" min:"1ms" max:"24h" from:"spec.delivery.backoff.max" usage:"maximum delay before a job is retried"`
 	JobTimeout    time.Duration `env:"WORKPULL_JOB_TIMEOUT" envDefault:"0s" min:"0s" max:"168h" from:"spec.delivery.jobTimeout" usage:"time limit of one attempt of a job without its own; at least 1s, or 0s for none"`
 
 	MemoryLimit int `env:"WORKPULL_MEMORY_LIMIT" envDefault:"0" min:"0" max:"1099511627776" usage:"memory in bytes that the producer stays within; 0 is the limit of its container, or else the memory of the machine"`
@@ -35,11 +35,10 @@ type Settings struct {
 	RateLimitInterval time.Duration `env:"WORKPULL_RATE_LIMIT_INTERVAL" envDefault:"1s" min:"10ms" max:"24h" from:"spec.delivery.rateLimit.interval" usage:"interval of the rate limit"`
 	GroupConcurrency  int           `env:"WORKPULL_GROUP_CONCURRENCY" envDefault:"0" min:"0" max:"1000000" from:"spec.delivery.groupConcurrency" usage:"maximum number of jobs of one group that run at once; 0 for no limit"`
 
-	BreakerFailedJobs  int           `env:"WORKPULL_BREAKER_FAILED_JOBS" envDefault:"0" min:"0" max:"1000000" from:"spec.delivery.circuitBreaker.failedJobs" usage:"number of different jobs, at least 2, that must fail in a row until the circuit breaker trips; 0 turns it off"`
-	BreakerMaxDuration time.Duration `env:"WORKPULL_BREAKER_MAX_DURATION" envDefault:"24h" min:"1m" max:"720h" from:"spec.delivery.circuitBreaker.maxDuration" usage:"longest outage that the circuit breaker lets jobs outlast"`
+	BreakerFailedJobs int `env:"WORKPULL_BREAKER_FAILED_JOBS" envDefault:"10" min:"2" max:"1000000" from:"spec.delivery.circuitBreaker.failedJobs" usage:"number of different jobs that must fail in a row until the circuit breaker trips"`
 
-	ResultRetention time.Duration `env:"WORKPULL_RESULT_RETENTION" envDefault:"0s" min:"0s" max:"168h" from:"spec.delivery.results.retention" usage:"how long the result of a job is kept; 0s keeps none"`
-	MaxResultBytes  int           `env:"WORKPULL_MAX_RESULT_BYTES" envDefault:"262144" min:"1" max:"8388608" from:"spec.delivery.results.maxBytes" usage:"maximum size of a result in bytes; a larger one is not kept, and its job is still confirmed"`
+	ResultRetention time.Duration `env:"WORKPULL_RESULT_RETENTION" envDefault:"1h" min:"0s" max:"168h" from:"spec.delivery.results.retention" usage:"how long the result of a job is kept; 0s keeps none"`
+	MaxResultBytes  int           `env:"WORKPULL_MAX_RESULT_BYTES" envDefault:"8388608" min:"1" max:"8388608" from:"spec.delivery.results.maxBytes" usage:"maximum size of a result in bytes; a larger one is not kept, and its job is still confirmed"`
 
 	Queue               string        `env:"WORKPULL_QUEUE" envDefault:"memory" oneof:"memory,embedded,postgres" from:"spec.queue" usage:"kind of queue that stores accepted jobs"`
 	QueueDir            string        `env:"WORKPULL_QUEUE_DIR" folder:"true" want:"a folder on a disk that outlives this process" from:"operator" usage:"folder of the embedded queue; required with that queue"`
@@ -82,8 +81,6 @@ func (s *Settings) Complete() error {
 		return &node.SettingError{Setting: podenv.CallersFile, Want: "a file that gives roles to the keys in " + podenv.APIKeysDir}
 	case s.JobTimeout > 0 && s.JobTimeout < job.MinTimeout:
 		return &node.SettingError{Setting: podenv.JobTimeout, Value: s.JobTimeout.String(), Want: "at least 1s, or 0s for no time-out"}
-	case s.BreakerFailedJobs == 1:
-		return &node.SettingError{Setting: podenv.BreakerFailedJobs, Value: "1", Want: "at least 2, or 0 for no circuit breaker"}
 	case s.BackoffMax < s.Backoff:
 		return &node.SettingError{Setting: podenv.BackoffMax, Value: s.BackoffMax.String(), Want: "no less than " + s.Backoff.String() + ", the value of " + podenv.Backoff}
 	}
@@ -98,12 +95,8 @@ func (s *Settings) rateLimit() workpull.RateLimit {
 	return workpull.RateLimit{Jobs: s.RateLimitJobs, Interval: s.RateLimitInterval}
 }
 
-// circuitBreaker returns the zero value if the breaker is off.
 func (s *Settings) circuitBreaker() workpull.CircuitBreaker {
-	if s.BreakerFailedJobs == 0 {
-		return workpull.CircuitBreaker{}
-	}
-	return workpull.CircuitBreaker{FailedJobs: s.BreakerFailedJobs, MaxDuration: s.BreakerMaxDuration}
+	return workpull.CircuitBreaker{FailedJobs: s.BreakerFailedJobs, MaxDuration: 24 * time.Hour}
 }
 
 // flow identifies this producer's jobs in a database that several producers share.

@@ -26,9 +26,7 @@ func (s *Settings) changeable() map[string]string {
 		podenv.RateLimitJobs:     strconv.Itoa(s.RateLimitJobs),
 		podenv.RateLimitInterval: s.RateLimitInterval.String(),
 		podenv.GroupConcurrency:  strconv.Itoa(s.GroupConcurrency),
-
-		podenv.BreakerFailedJobs:  strconv.Itoa(s.BreakerFailedJobs),
-		podenv.BreakerMaxDuration: s.BreakerMaxDuration.String(),
+		podenv.BreakerFailedJobs: strconv.Itoa(s.BreakerFailedJobs),
 	}
 	if s.Queue == podenv.QueueMemory { // only a durable queue uses these, so changing them needs no restart
 		set[podenv.DeduplicationWindow] = s.DeduplicationWindow.String()
@@ -57,7 +55,7 @@ func (s *Settings) changed(values map[string]string) (*Settings, error) {
 	next.MaxAttempts, next.Backoff, next.BackoffMax = parsed.MaxAttempts, parsed.Backoff, parsed.BackoffMax
 	next.JobTimeout = parsed.JobTimeout
 	next.RateLimitJobs, next.RateLimitInterval, next.GroupConcurrency = parsed.RateLimitJobs, parsed.RateLimitInterval, parsed.GroupConcurrency
-	next.BreakerFailedJobs, next.BreakerMaxDuration = parsed.BreakerFailedJobs, parsed.BreakerMaxDuration
+	next.BreakerFailedJobs = parsed.BreakerFailedJobs
 	if s.Queue == podenv.QueueMemory {
 		next.DeduplicationWindow, next.QueueAttempts, next.QueueBackoff = parsed.DeduplicationWindow, parsed.QueueAttempts, parsed.QueueBackoff
 	}

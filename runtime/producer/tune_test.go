@@ -61,7 +61,7 @@ func TestSettingsChangeWhileItRuns(t *testing.T) {
 		podenv.MaxPending: "3", podenv.MaxJobBytes: "10", podenv.MaxAttempts: "1", podenv.RetryInterval: "20ms",
 		podenv.Backoff: "1h0m0s", podenv.BackoffMax: "1h0m0s", podenv.JobTimeout: "2h0m0s",
 		podenv.RateLimitJobs: "0", podenv.RateLimitInterval: "1s", podenv.GroupConcurrency: "0",
-		podenv.BreakerFailedJobs: "0", podenv.BreakerMaxDuration: "24h0m0s",
+		podenv.BreakerFailedJobs:   "10",
 		podenv.DeduplicationWindow: "1m0s", podenv.QueueAttempts: "3", podenv.QueueBackoff: "100ms",
 	}, s.Settings, "what the annotation does not name is as at the start")
 	r.answers(t, 413, "POST", "/v1/jobs?id=c", strings.Repeat("x", 11))
@@ -111,13 +111,11 @@ func TestSettingsChangeWhileItRuns(t *testing.T) {
 	r.becomes(t, "g", Dead)
 	shows("workpull_rate_limit_wait_seconds 0")
 
-	// The circuit breaker is turned on amid failures, and off again.
+	// The circuit breaker gets a lower threshold amid failures.
 	annotate(map[string]string{podenv.BreakerFailedJobs: "1"})
-	r.logged(t, "want at least 2, or 0 for no circuit breaker")
+	r.logged(t, `setting WORKPULL_BREAKER_FAILED_JOBS (--breaker-failed-jobs) is \"1\"`)
 	annotate(map[string]string{podenv.BreakerFailedJobs: "2"})
 	shows("workpull_circuit_breaker_tripped 1")
-	annotate(map[string]string{podenv.BreakerFailedJobs: "0"})
-	shows("workpull_circuit_breaker_tripped 0")
 }
 
 // FuzzSettings checks that the settings which a producer shows are read back unchanged.

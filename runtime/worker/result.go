@@ -10,7 +10,7 @@ import (
 )
 
 // SetResult sets the result of the job of a handler's context. The result is kept if the handler returns
-// nil and the Producer has spec.delivery.results. A body above [ResultLimit] is not kept, and the job is
+// nil, unless the Producer has turned results off. A body above [ResultLimit] is not kept, and the job is
 // confirmed anyway. An empty body is no result. contentType may be empty.
 //
 // SetResult copies the body, and is safe for concurrent use. The last call counts. A call has no effect
@@ -70,7 +70,7 @@ func (p *process) confirm(d *workpull.Delivery, r *attempt.Result) (*workpull.Co
 
 func (p *process) warnTooLarge(id string, limit int) {
 	if p.largeWarned.due(p.clock.Now()) {
-		p.logger.Warn("the job is confirmed, but its result is too large to keep; return less, or raise spec.delivery.results.maxBytes in the Producer, or "+
+		p.logger.Warn("the job is confirmed, but its result is too large to keep; return less, because the limit is spec.delivery.results.maxBytes in the Producer, or "+
 			podenv.MaxResultBytes+" outside Kubernetes", "id", id, "maxBytes", limit)
 	}
 }

@@ -113,7 +113,7 @@ func (w *world) adapt(object client.Object) {
 	}
 	switch o := object.(type) {
 	case *v1alpha1.Producer:
-		o.Spec.Delivery.Results.Retention.Duration = 168 * time.Hour
+		o.Spec.Delivery.Results = &v1alpha1.Results{Retention: &metav1.Duration{Duration: 168 * time.Hour}}
 		o.Spec.Delivery.Backoff.Max.Duration = chaosBackoff
 	case *v1alpha1.WorkerPool:
 		recording(&o.Spec.Template.Spec, "e2e-worker")

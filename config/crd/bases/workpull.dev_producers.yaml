@@ -128,10 +128,11 @@ spec:
                         - not:
                             maxLength: 0
                             minLength: 1
-                        default: 1m
-                        description: Maximum delay, such as `1m`. It must be at least
-                          backoff.initial.
+                        description: Maximum delay, such as `10m`. It must be at least
+                          backoff.initial. Defaults to 1h, or to backoff.initial if
+                          that is longer.
                         maxLength: 20
+                        nullable: true
                         type: string
                         x-kubernetes-validations:
                         - message: backoff.max must be a duration between 1ms and
@@ -148,16 +149,14 @@ spec:
                   circuitBreaker:
                     anyOf:
                     - enum:
-                      - 'a map, such as circuitBreaker: {} or {failedJobs: 10, maxDuration:
-                        24h}'
+                      - 'a map, such as circuitBreaker: {failedJobs: 10}'
                     - not:
                         maxProperties: 0
                         minProperties: 1
-                    description: 'Keeps jobs alive through an outage. While many different
-                      jobs fail and none succeeds, failures use up no attempts, only
-                      a few jobs run as probes, and pools do not grow. Write `circuitBreaker:
-                      {}` for the defaults. Without this field, an outage uses up
-                      attempts like any other failure.'
+                    description: When failures count as an outage. While many different
+                      jobs fail and none succeeds, the producer dispatches fewer jobs,
+                      and pools do not grow. Every run still counts as an attempt.
+                      The breaker also works without this field.
                     nullable: true
                     properties:
                       failedJobs:
@@ -175,27 +174,8 @@ spec:
                         type: integer
                         x-kubernetes-validations:
                         - message: circuitBreaker.failedJobs must be between 2 and
-                            1000000; leave out circuitBreaker to turn it off
+                            1000000
                           rule: self >= 2 && self <= 1000000
-                      maxDuration:
-                        anyOf:
-                        - enum:
-                          - a duration with the unit ms, s, m or h, such as 24h
-                        - not:
-                            maxLength: 0
-                            minLength: 1
-                        default: 24h
-                        description: Longest outage that jobs outlast, such as `1h`.
-                          If no job has succeeded by then, the jobs that were accepted
-                          so far use up their attempts.
-                        maxLength: 20
-                        type: string
-                        x-kubernetes-validations:
-                        - message: circuitBreaker.maxDuration must be a duration between
-                            1m and 720h, such as 1h or 24h
-                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
-                            && duration(self) >= duration('1m') && duration(self)
-                            <= duration('720h')
                     type: object
                   deduplicationWindow:
                     anyOf:
@@ -263,13 +243,14 @@ spec:
                       not:
                         maximum: 0
                         minimum: 1
-                    default: 10
                     description: 'Maximum number of attempts of a job. An attempt
                       counts if the handler fails, or the worker dies while it runs
                       the job. After the last attempt the job is dead: it is kept,
                       and not retried. A job that crashes its worker can run up to
-                      two more times. A client can set another maximum for a job.'
+                      two more times. A client can set another maximum for a job.
+                      Defaults to 25.'
                     format: int32
+                    nullable: true
                     type: integer
                     x-kubernetes-validations:
                     - message: maxAttempts must be between 1 and 1000
@@ -375,21 +356,20 @@ spec:
                     - not:
                         maxProperties: 0
                         minProperties: 1
-                    description: 'Keeps the result of each successful job, so that
-                      clients can fetch it. Write `results: {}` for the defaults.
-                      Without this field, no results are kept. A change replaces the
-                      producer''s pods, so a memory or ephemeral queue loses its jobs
-                      and results.'
+                    description: How long the result of a successful job is kept for
+                      clients to fetch, and how large it may be. Results are also
+                      kept without this field. A change replaces the producer's pods,
+                      so a memory or ephemeral queue loses its jobs and results.
                     nullable: true
                     properties:
                       maxBytes:
                         anyOf:
                         - type: integer
                         - type: string
-                        default: 256Ki
                         description: Maximum size of a result, such as `256Ki` or
-                          `1Mi`. A larger result is discarded, but its job still counts
-                          as done.
+                          `1Mi`. A job with a larger result is still done, and a client
+                          that asks for the result gets an error. Defaults to 8Mi.
+                        nullable: true
                         oneOf:
                         - enum:
                           - a quantity such as 256Ki
@@ -419,16 +399,17 @@ spec:
                             minLength: 1
                         default: 1h
                         description: How long a result is kept after its job has succeeded,
-                          such as `1h`. Until then, a new job with the same id does
-                          not run. queue.memory keeps only the latest 64 MiB of results.
+                          such as `1h`. Until then, the job's id cannot be used again.
+                          With `0s`, no results are kept. queue.memory keeps only
+                          the latest 64 MiB of results.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
                         - message: results.retention must be a duration between 1s
-                            and 168h, such as 1h or 24h
+                            and 168h, such as 1h or 24h, or 0s to keep no results
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
-                            && duration(self) >= duration('1s') && duration(self)
-                            <= duration('168h')
+                            && (duration(self) >= duration('1s') || duration(self)
+                            == duration('0s')) && duration(self) <= duration('168h')
                     type: object
                   retryInterval:
                     anyOf:
@@ -657,12 +638,12 @@ spec:
                       not:
                         maximum: 0
                         minimum: 1
-                    default: 10000
                     description: |-
                       Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429.
 
-                      Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit. At 10000, which is the default, the messages of sources may fill the backlog up to 100,000 jobs.
+                      Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit. It also answers 429 when the jobs have used up their share of the producer's memory. Defaults to 1000000.
                     format: int32
+                    nullable: true
                     type: integer
                     x-kubernetes-validations:
                     - message: maxPending must be between 1 and 1000000 jobs

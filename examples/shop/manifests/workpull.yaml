@@ -14,11 +14,8 @@ spec:
   intake:
     auth: {callers: [{serviceAccount: {name: web}, roles: [Submit, Read]}]}
   delivery:
-    circuitBreaker: {} # an outage does not use up attempts
-    results: {retention: 24h, maxBytes: 1Mi} # the largest order's invoice fits
+    results: {retention: 24h} # customers can fetch an invoice for a day
     jobTimeout: 1m
-    maxAttempts: 25 # with this backoff, retries for about 12 hours
-    backoff: {max: 1h}
   template:
     spec:
       containers:
@@ -32,7 +29,6 @@ spec:
   producerRef: {name: invoices}
   autoscaling: {maxReplicas: 5}
   worker: {concurrency: 4}
-  drain: {timeout: 1m} # as long as the longest job
   template:
     spec:
       containers:

@@ -13,8 +13,6 @@ spec:
   worker:
     concurrency: 1
     flowControlWindow: 2 # these jobs are slow, so a worker needs only a small buffer
-  drain:
-    timeout: 20s
   template:
     spec:
       containers:

@@ -169,7 +169,7 @@ func TestTagsMatchPodenv(t *testing.T) {
 		podenv.Weight, podenv.DrainTimeout, podenv.MaxPending, podenv.MaxJobBytes, podenv.RetryInterval, podenv.Queue,
 		podenv.QueueDir, podenv.QueueURL, podenv.QueueURLFile, podenv.QueueAttempts, podenv.QueueBackoff, podenv.MaxAttempts, podenv.Backoff,
 		podenv.BackoffMax, podenv.JobTimeout, podenv.DeduplicationWindow, podenv.Lease, podenv.PodIPs, podenv.ResultRetention, podenv.MaxResultBytes,
-		podenv.RateLimitJobs, podenv.RateLimitInterval, podenv.GroupConcurrency, podenv.BreakerFailedJobs, podenv.BreakerMaxDuration, podenv.TLSDir,
+		podenv.RateLimitJobs, podenv.RateLimitInterval, podenv.GroupConcurrency, podenv.BreakerFailedJobs, podenv.TLSDir,
 		podenv.IntakeTLSDir, podenv.CallersFile, podenv.APIKeysDir, podenv.EphemeralStorage,
 	}
 	own := []string{node.Seeds, node.LogLevel, node.ProducerPort, node.ListenIP, podenv.LocalMode, podenv.MemoryLimit}

@@ -15,9 +15,6 @@ import (
 	"github.com/workpull/operator/runtime/worker"
 )
 
-// defaultResultLimit is the default of spec.delivery.results.maxBytes.
-const defaultResultLimit = 256 << 10
-
 // Outcome is how a run of a job ended.
 type Outcome string
 
@@ -79,7 +76,7 @@ type Option func(*options)
 
 type options struct{ call attempt.Context }
 
-// WithResultLimit sets [worker.ResultLimit], in bytes. The default is 256 KiB.
+// WithResultLimit sets [worker.ResultLimit], in bytes. The default is 8 MiB, as in a Producer.
 // With 0 or less, no result is kept, as in a Producer without spec.delivery.results.
 func WithResultLimit(limit int) Option {
 	return func(o *options) { o.call.ResultLimit = max(0, limit) }
@@ -109,7 +106,7 @@ func WithDraining(draining <-chan struct{}) Option {
 func Run(ctx context.Context, handler worker.Handler, j worker.Job, opts ...Option) Report {
 	j.ID, j.Attempt = cmp.Or(j.ID, "test"), max(1, j.Attempt)
 	j.Body, j.Header = bytes.Clone(j.Body), maps.Clone(j.Header)
-	o := options{attempt.Context{Context: ctx, Token: uint64(j.Attempt), Draining: make(chan struct{}), ResultLimit: defaultResultLimit}}
+	o := options{attempt.Context{Context: ctx, Token: uint64(j.Attempt), Draining: make(chan struct{}), ResultLimit: job.MaxResultBytes}}
 	for _, option := range opts {
 		option(&o)
 	}

@@ -5,12 +5,15 @@ import (
 	"net/http"
 	"sync/atomic"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
 
 const (
+	// maxResultDownloads bounds the number of results that are read at a time, and of those that are sent.
 	maxResultDownloads = 64
 	// smallResult is the size in bytes up to which a result is sent without waiting for other downloads. Such a result
 	// fits into the connection's buffers.
@@ -22,15 +25,21 @@ const (
 type resultHandler struct {
 	jobs             *jobs.Service
 	views            jobViews
-	reading, sending jobs.Downloads
+	reading, sending *semaphore.Weighted // each has room bytes
+	room, maxBytes   int64
 	largest          atomic.Int64 // estimates the next result's size, which is known only after the read
 }
 
 func newResultHandler(service *jobs.Service, views jobViews, memory budget.Budget, maxBytes int) *resultHandler {
-	most := min(maxResultDownloads, max(1, memory.Downloads/max(1, maxBytes)))
-	h := &resultHandler{jobs: service, views: views, reading: make(jobs.Downloads, most), sending: make(jobs.Downloads, most)}
-	h.largest.Store(int64(maxBytes))
+	room := int64(max(1, memory.Downloads))
+	h := &resultHandler{jobs: service, views: views, reading: semaphore.NewWeighted(room), sending: semaphore.NewWeighted(room), room: room, maxBytes: int64(maxBytes)}
+	h.largest.Store(h.maxBytes)
 	return h
+}
+
+// weight returns how much of the room a result of a size takes. The largest result fits when it is alone.
+func (h *resultHandler) weight(bytes int64) int64 {
+	return min(max(bytes, h.room/maxResultDownloads), h.room)
 }
 
 // result answers with a job's result. With the parameter wait, it first waits for the job's end.
@@ -64,16 +73,17 @@ func (h *resultHandler) send(w http.ResponseWriter, r *http.Request, j job.Info)
 	defer release()
 	result, err := h.read(ctx, j)
 	if len(result.Body) > smallResult {
-		if !h.sending.TryBegin() {
+		weight := h.weight(int64(len(result.Body)))
+		if !h.sending.TryAcquire(weight) {
 			// The number of requests that wait here has no bound. So each frees its result before it waits, and reads
 			// the result again afterwards.
 			result.Body = nil
-			if err := h.sending.Begin(ctx); err != nil {
-				return err
+			if h.sending.Acquire(ctx, weight) != nil {
+				return jobs.ErrDownloadsFull
 			}
 			result, err = h.read(ctx, j)
 		}
-		defer h.sending.End()
+		defer h.sending.Release(weight)
 	}
 	switch {
 	case err != nil:
@@ -87,10 +97,12 @@ func (h *resultHandler) send(w http.ResponseWriter, r *http.Request, j job.Info)
 }
 
 func (h *resultHandler) read(ctx context.Context, j job.Info) (job.Result, error) {
-	if err := h.reading.Begin(ctx); err != nil {
-		return job.Result{}, err
+	// If large results suddenly follow small ones, the reads take at most four times their room.
+	weight := h.weight(max(h.largest.Load(), h.maxBytes/4))
+	if h.reading.Acquire(ctx, weight) != nil {
+		return job.Result{}, jobs.ErrDownloadsFull
 	}
-	defer h.reading.End()
+	defer h.reading.Release(weight)
 	if err := h.jobs.AwaitMemory(ctx, int(h.largest.Load())); err != nil {
 		return job.Result{}, err
 	}

@@ -25,15 +25,14 @@ func TestStalledDownloadsDelayOnlyLargeResults(t *testing.T) {
 			h.result(w, r)
 			return w
 		}
-		for range cap(h.sending) {
-			require.True(t, h.sending.TryBegin())
-		}
+		require.True(t, h.sending.TryAcquire(h.room))
 		require.Equal(t, "small", get("small").Body.String())
 
 		large := strings.Repeat("x", smallResult+1)
 		require.Equal(t, 503, get(large).Code)
-		time.AfterFunc(time.Second, h.sending.End)
-		for range 2 { // the first returns its token
+		// The result needs room for its own size, and not for the largest one that is allowed.
+		time.AfterFunc(time.Second, func() { h.sending.Release(h.room / maxResultDownloads) })
+		for range 2 { // the first returns its room
 			require.Equal(t, large, get(large).Body.String())
 		}
 	})

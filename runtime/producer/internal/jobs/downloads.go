@@ -22,23 +22,16 @@ func (d Downloads) Begin(ctx context.Context) error {
 	}
 }
 
-// TryBegin takes a token if one is free.
-func (d Downloads) TryBegin() bool {
-	select {
-	case d <- struct{}{}:
-		return true
-	default:
-		return false
-	}
-}
-
-// End releases the token that Begin or TryBegin has taken.
+// End releases the token that Begin has taken.
 func (d Downloads) End() { <-d }
+
+// ErrDownloadsFull refuses a download that has waited for memory in vain.
+var ErrDownloadsFull = unavailable("the producer has no memory for more downloads at a time")
 
 // AwaitMemory waits for the brake, and refuses a download if ctx ends first.
 func (s *Service) AwaitMemory(ctx context.Context, bytes int) error {
 	if s.Brake.Await(ctx, bytes) != nil {
-		return unavailable("the producer has no memory for more downloads at a time")
+		return ErrDownloadsFull
 	}
 	return nil
 }

@@ -8,8 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
@@ -128,9 +126,6 @@ func (b *inbox) admit(s *submission, refused refusedKinds) error {
 		return refused[s.kind()]
 	}
 	err := b.gate.Reserve(s.id, s.kind(), s.Child)
-	if s.Options.Source != "" && errors.Is(err, admission.ErrNoRoom) && !errors.Is(err, admission.ErrNoMemory) {
-		err = b.gate.ReserveAhead(s.id, s.kind(), proto.Size(s.Payload))
-	}
 	if err != nil && refused != nil {
 		refused[s.kind()] = err
 	}

@@ -92,7 +92,7 @@ func (s *Service) Payload(ctx context.Context, id string) (*jobpb.Job, error) {
 func (s *Service) AwaitResult(ctx context.Context, id string, wait time.Duration) (job.Info, error) {
 	if s.config.ResultRetention == 0 {
 		return job.Info{}, refuse(Gone, "this producer keeps no results",
-			fmt.Sprintf("spec.delivery.results: {} in the Producer, or %s outside Kubernetes", podenv.ResultRetention))
+			fmt.Sprintf("a spec.delivery.results.retention above 0s in the Producer, or such a %s outside Kubernetes", podenv.ResultRetention))
 	}
 	j, err := s.Await(ctx, id, wait)
 	switch {
@@ -118,7 +118,8 @@ func (s *Service) Result(ctx context.Context, j job.Info) (job.Result, error) {
 	case notEncoded:
 		err = refuseFor(j, Gone, fmt.Sprintf("job %q is confirmed, but %v", j.ID, encoding), "a handler that returns text, bytes, or a value that JSON can represent")
 	case tooLarge:
-		err = refuseFor(j, Gone, fmt.Sprintf("job %q is confirmed, but %v", j.ID, large), "a smaller result, or a higher spec.delivery.results.maxBytes")
+		err = refuseFor(j, Gone, fmt.Sprintf("job %q is confirmed, but %v", j.ID, large),
+			"a result within spec.delivery.results.maxBytes, which is at most 8Mi; store larger data elsewhere, and return its address")
 	case errors.Is(err, workpull.ErrResultGone), errors.Is(err, workpull.ErrUnknownJob):
 		room := "the queue had no room for it"
 		if s.config.inMemory() {
