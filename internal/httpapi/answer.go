@@ -20,6 +20,8 @@ type Refusal struct {
 	Status  int    `json:"status"`
 	Problem string `json:"error"`
 	Wanted  string `json:"wanted,omitempty"`
+	// IDTaken is set if a submission is refused because its id belongs to other work.
+	IDTaken bool `json:"idTaken,omitempty"`
 	// Job is set if the answer describes one.
 	Job *job.Info `json:"-"`
 	// Foreign is set if the answer is not from a producer.
@@ -46,6 +48,12 @@ func (r *Refusal) Temporary() bool {
 func Refused(err error, status int) bool {
 	refusal, ok := errors.AsType[*Refusal](err)
 	return ok && refusal.Status == status && !refusal.Foreign
+}
+
+// IDTaken reports whether a submission was refused because its id belongs to other work.
+func IDTaken(err error) bool {
+	refusal, ok := errors.AsType[*Refusal](err)
+	return ok && refusal.IDTaken
 }
 
 // Answer is a response with its whole body.

@@ -77,7 +77,7 @@ func TestBatchSendsOnlyUndecidedLinesAgain(t *testing.T) {
 			exchange{"POST /v1/batch a b c d e", 0, ""},
 			exchange{"POST /v1/batch a b c d e", 502, "<html>"},
 			exchange{"POST /v1/batch a b c d e", 200, `{"line":1,"status":202,"id":"a","state":"waiting"}` + "\n"}, // cut before its totals
-			exchange{"POST /v1/batch a b c d e", 429, `{"line":1,"status":202,"known":true,"id":"a","state":"waiting"}
+			exchange{"POST /v1/batch a b c d e", 429, `{"line":1,"status":202,"known":true,"sameBody":true,"id":"a","state":"waiting"}
 				{"line":2,"status":429,"error":"full"}
 				{"line":3,"status":413,"error":"large"}
 				{"line":4,"status":400,"error":"slow upload"}

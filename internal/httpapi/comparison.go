@@ -3,6 +3,8 @@ package httpapi
 import (
 	"bytes"
 	"context"
+	"fmt"
+	"net/http"
 
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
@@ -23,6 +25,20 @@ const (
 func (c *Client) ComparesKinds(ctx context.Context) bool {
 	answer, err := c.get(ctx, "/v1/openapi.json", 0)
 	return err == nil && bytes.Contains(answer.Body, []byte(joboption.SourceHeader))
+}
+
+// otherWork returns a refusal in place of a receipt for a job that is not shown to have the same body, and otherwise
+// nil. A producer gives such receipts until it is upgraded.
+func (r *Receipt) otherWork() *Refusal {
+	if !r.Known || r.SameBody != nil && *r.SameBody {
+		return nil
+	}
+	owner := "a job with another body or kind"
+	if r.SameBody == nil {
+		owner = "a job that was not compared"
+	}
+	r.State, r.Warnings = "", nil
+	return &Refusal{Status: http.StatusConflict, IDTaken: true, Problem: fmt.Sprintf("the id %q belongs to %s", r.ID, owner), Wanted: "a new id for new work"}
 }
 
 // compare sets the Comparison of a receipt that was just decoded. InDoubt is true if an earlier request of the call may

@@ -68,6 +68,9 @@ func (c *Client) submitAlone(ctx context.Context, s Submission) (r Receipt, err 
 	if err == nil && (r.ID != s.ID || r.State == "") {
 		err = answer.notOfProducer()
 	}
+	if refusal := r.otherWork(); refusal != nil && !IDTaken(err) {
+		err = refusal
+	}
 	if err == nil {
 		c.Combiner.noteOffer(answer.Header)
 	}

@@ -56,11 +56,11 @@ func TestAKnownIDNeedsNoRoomAfterARestart(t *testing.T) {
 	_, first := ready(t, set)
 	require.Equal(t, 202, first.call(t, "POST", "/v1/jobs?id=dropped", "x").code)
 	require.Equal(t, 200, first.call(t, "POST", "/v1/jobs/dropped/cancel", "").code)
-	require.Equal(t, 202, first.call(t, "POST", "/v1/jobs?id=job-2", "x").code)
+	require.Equal(t, 202, first.call(t, "POST", "/v1/jobs?id=job-2", `{"n":2}`).code)
 	require.NoError(t, first.stop())
 
 	_, second := ready(t, set)
-	second.resubmits(t, "job-2", "x", "202 known same")
+	second.resubmits(t, "job-2", `{"n":2}`, "202 known same")
 	second.resubmits(t, "dropped", "x", "409 known same")
 	require.Equal(t, []int{429, 202, 429}, second.batch(t, jobLines(1, 3)).statuses())
 	require.Equal(t, 200, second.call(t, "POST", "/v1/jobs/job-2/cancel", "").code)

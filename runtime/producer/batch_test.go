@@ -240,14 +240,15 @@ func TestALineGetsTheAnswerOfASinglePost(t *testing.T) {
 func TestABatchNamesRepeatedIDsAndCountsItsLines(t *testing.T) {
 	t.Parallel()
 	_, r := ready(t, nil)
-	b := r.batch(t, `{"id":"a","text":"1"}`+"\n\n"+`{"id":"a","text":"2"}`+"\n"+`{"id":"b"}`)
+	b := r.batch(t, `{"id":"a","text":"1"}`+"\n\n"+`{"id":"a","text":"1"}`+"\n"+`{"id":"b"}`+"\n"+`{"id":"a","text":"2"}`)
 	require.Equal(t, 422, b.code)
 	require.Equal(t, `{"line":1,"status":202,"id":"a","state":"waiting"}
-{"line":3,"status":202,"id":"a","duplicateOf":1,"state":"waiting","known":true,"sameBody":false,"warnings":["the body differs from that of the first job with this id, and was ignored; wanted a new id for a new job, also if only its kind differs"]}
+{"line":3,"status":202,"id":"a","duplicateOf":1,"state":"waiting","known":true,"sameBody":true}
 {"line":4,"status":400,"id":"b","error":"the line has no payload","wanted":`+fmt.Sprintf("%q", wantedBody)+`}
-{"accepted":2,"refused":1,"duplicates":1}
+{"line":5,"status":409,"id":"a","error":"the id \"a\" belongs to a job with another body or kind","wanted":"a new id for new work, or exactly the first body and kind to repeat a submission","known":true,"idTaken":true,"sameBody":false}
+{"accepted":2,"refused":2,"duplicates":1}
 `, b.body)
-	await.True(t, "one request, three lines and one job are counted", func() bool {
+	await.True(t, "one request, its lines and one job are counted", func() bool {
 		_, metrics := r.get(t, podenv.MetricsPath)
 		return !slices.ContainsFunc([]string{
 			`workpull_intake_requests_total{code="422",method="POST"} 1`, `workpull_jobs_accepted_total 1`,

@@ -162,7 +162,7 @@ func TestAcceptedJobsOutliveTheProcess(t *testing.T) {
 
 	set[podenv.MaxPending] = "10"
 	third := start(t, set)
-	third.resubmits(t, "a", "another body", "202 known different")
+	third.resubmits(t, "a", "another body", taken)
 	require.Equal(t, 3, third.status(t).Waiting, "and runs nothing twice")
 	require.NoError(t, third.stop())
 }

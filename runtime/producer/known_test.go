@@ -96,7 +96,7 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 				require.Equal(t, 200, a.code, a.body)
 				require.Subset(t, a.fields(t), map[string]any{"id": "done", "state": "confirmed", "known": true})
 
-				r.resubmits(t, "dead", "y", "409 known different")
+				r.resubmits(t, "dead", "y", taken)
 				r.resubmits(t, "dead", "x", "409 known same")
 			}
 
@@ -132,8 +132,8 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 
 			require.NoError(t, r.stop())
 			r = start(t, set)
-			r.resubmits(t, "dead", "y", "409 known different")
-			r.resubmits(t, "done", "y", "200 known different") // its body is gone
+			r.resubmits(t, "dead", "y", taken)
+			r.resubmits(t, "done", "y", taken) // its body is gone
 			judge(t, r)
 			s, again := r.status(t), r.job(t, "done")
 			require.Equal(t, Done, again.State)

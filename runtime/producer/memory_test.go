@@ -119,7 +119,7 @@ func TestDeadJobsLeaveTheirFailuresToTheQueue(t *testing.T) {
 			s, err := p.jobs.Inspect(t.Context())
 			require.NoError(t, err)
 			require.Less(t, s.JobMemory, 0.125, "with all failures, it would be above 0.2")
-			require.Contains(t, r.call(t, "POST", "/v1/jobs?id=399", "x").problem(t).Error, reason("399", attempts))
+			require.Contains(t, r.call(t, "POST", "/v1/jobs?id=399", "x", groupHeader, "0").problem(t).Error, reason("399", attempts))
 		}
 		check()
 		require.NoError(t, r.stop())

@@ -23,7 +23,8 @@ paths:
       operationId: submitJob
       summary: Submit a job
       description: >-
-        A known id creates no job, so a request with an id is safe to repeat. After a 503, the job may still be accepted.
+        A known id creates no job, so a request with an id is safe to repeat. Other work under that id gets 409.
+        After a 503, the job may still be accepted.
         The handler also gets each header `Workpull-Header-<Name>`, up to 64 names and 16 KiB.
       parameters:
         - {name: id, in: query, schema: {$ref: "#/components/schemas/JobId"}, description: "The job's id. Without any id, the producer generates one."}
@@ -54,7 +55,7 @@ paths:
           headers: {Workpull-Combine: {$ref: "#/components/headers/Combine"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/Submission"}}}
         "409":
-          description: The job with this id is dead, canceled or dropped.
+          description: The id belongs to other work, or the job is dead, canceled or dropped. Only the latter have the job's fields.
           content: {application/json: {schema: {$ref: "#/components/schemas/SubmissionConflict"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -574,6 +575,7 @@ components:
       type: object
       properties:
         known: {type: boolean, description: The id already has a job. It is absent if the request created the job.}
+        idTaken: {type: boolean, description: "The request is refused, because that job has another body, kind or group, or cannot be compared."}
         sameBody: {type: boolean, description: Whether that job has the same body and kind. It is absent if they were not compared.}
     Submission:
       allOf:
@@ -593,8 +595,13 @@ components:
         - $ref: "#/components/schemas/Job"
     SubmissionConflict:
       allOf:
-        - $ref: "#/components/schemas/Conflict"
+        - $ref: "#/components/schemas/Problem"
         - $ref: "#/components/schemas/Resubmission"
+        - $ref: "#/components/schemas/JobFields"
+        - type: object
+          properties:
+            id: {type: string}
+            state: {$ref: "#/components/schemas/State"}
     NoResult:
       description: It has the job's fields, unless the producer keeps no results.
       allOf:

@@ -132,7 +132,7 @@ func TestOpenAPIAndTheProducerAgreeOnRequests(t *testing.T) {
 	}
 	const selection = "?state=dead&prefix=x&group=g&reason=r&pattern=p&until=2026-01-31T09:00:00Z&limit=1000"
 	const lines = `{"id":7,"json":{"a":1},"header":{"s":"x","n":1,"b":true},"contentType":"a/b"}
-{"id":"7","base64":"eA","runAt":"24h","deadline":"48h","priority":"low","group":"g","maxAttempts":1,"timeout":"1s"}`
+{"id":"8","base64":"eA","runAt":"24h","deadline":"48h","priority":"low","group":"g","maxAttempts":1,"timeout":"1s"}`
 	for _, test := range []struct {
 		request, body string
 		header        []string

@@ -4,24 +4,28 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
+const taken = "409 known different taken"
+
 // verdict puts what an answer says about a resubmission into words.
 func verdict(t *testing.T, code int, answer string) string {
 	t.Helper()
 	var told struct {
-		Known    bool
-		SameBody *bool
-		Warnings []string
+		Known, IDTaken bool
+		SameBody       *bool
+		State          string
 	}
 	require.NoError(t, json.Unmarshal([]byte(answer), &told))
 	words := fmt.Sprint(code)
@@ -31,22 +35,31 @@ func verdict(t *testing.T, code int, answer string) string {
 	if told.SameBody != nil {
 		words += map[bool]string{true: " same", false: " different"}[*told.SameBody]
 	}
-	require.Equal(t, strings.HasSuffix(words, "different"), strings.Contains(strings.Join(told.Warnings, ""), "body differs"), answer)
-	require.Equal(t, strings.HasSuffix(words, "known"), strings.Contains(strings.Join(told.Warnings, ""), "not compared"), answer)
+	if told.IDTaken {
+		words += " taken"
+		require.Empty(t, told.State, "the answer shows the other job")
+	}
 	return words
 }
 
-// resubmits requires the same verdict of both routes.
+// resubmits requires the same verdict of both routes. Other work is also sent as a combined submission.
 func (r *running) resubmits(t *testing.T, id, body, want string) {
 	t.Helper()
 	a := r.call(t, "POST", "/v1/jobs?id="+id, body)
 	require.Equal(t, want, verdict(t, a.code, a.body), id)
-	b := r.batch(t, fmt.Sprintf(`{"id":%q,"text":%q}`, id, body))
-	line, _, _ := strings.Cut(b.body, "\n")
-	require.Equal(t, want, verdict(t, b.lines[0].Status, line), id)
+	headers := [][]string{nil}
+	if want == taken {
+		headers = append(headers, []string{joboption.CombineHeader, "true"})
+	}
+	for _, header := range headers {
+		line, _, _ := strings.Cut(r.call(t, "POST", "/v1/batch", fmt.Sprintf(`{"id":%q,"text":%q}`, id, body), header...).body, "\n")
+		var told struct{ Status int }
+		require.NoError(t, json.Unmarshal([]byte(line), &told))
+		require.Equal(t, want, verdict(t, told.Status, line), id)
+	}
 }
 
-func TestAResubmissionIsToldWhetherItsBodyDiffers(t *testing.T) {
+func TestOtherWorkUnderAKnownIDIsRefused(t *testing.T) {
 	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxJobBytes: "10"})
 	for id, body := range map[string]string{"a": "one", "dropped": "one", "empty": ""} {
@@ -54,17 +67,37 @@ func TestAResubmissionIsToldWhetherItsBodyDiffers(t *testing.T) {
 		require.Equal(t, "202", verdict(t, a.code, a.body))
 	}
 	require.Equal(t, 200, r.call(t, "POST", "/v1/jobs/dropped/cancel", "").code)
-	r.resubmits(t, "a", "two", "202 known different")
+	r.resubmits(t, "a", "two", taken)
 	r.resubmits(t, "a", "one", "202 known same")
 	r.resubmits(t, "empty", "", "202 known same")
-	r.resubmits(t, "empty", "x", "202 known different")
-	r.resubmits(t, "dropped", "two", "409 known different")
+	r.resubmits(t, "empty", "x", taken)
+	r.resubmits(t, "dropped", "two", taken)
+	r.resubmits(t, "dropped", "one", "409 known same")
 
 	spawnRecorder(t, p, r)
 	r.answers(t, 200, "POST", "/v1/jobs?id=a", "one")
-	r.resubmits(t, "a", "two", "200 known different")
+	r.resubmits(t, "a", "two", taken)
 	r.resubmits(t, "a", "one", "200 known same")
-	r.resubmits(t, "a", "too large to be read", "200 known")
+	r.resubmits(t, "a", "too large to be read", "413")
+	a := r.call(t, "POST", "/v1/jobs?id=a&wait=5m", "two")
+	require.Equal(t, taken, verdict(t, a.code, a.body))
+}
+
+func TestOneOfManyBodiesGetsAnID(t *testing.T) {
+	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
+		_, r := ready(t, set)
+		answers := make([]answered, 16)
+		var senders sync.WaitGroup
+		for n := range answers {
+			senders.Go(func() { answers[n] = r.call(t, "POST", "/v1/jobs?id=a", fmt.Sprint(n%4)) })
+		}
+		senders.Wait()
+		verdicts := map[string]int{}
+		for _, a := range answers {
+			verdicts[verdict(t, a.code, a.body)]++
+		}
+		require.Equal(t, map[string]int{"202": 1, "202 known same": 3, taken: 12}, verdicts)
+	})
 }
 
 func TestAResubmissionIsWarnedOfOtherOptions(t *testing.T) {
@@ -77,8 +110,8 @@ func TestAResubmissionIsWarnedOfOtherOptions(t *testing.T) {
 	sameInstant := at.In(time.FixedZone("", 3600)).Format(time.RFC3339)
 	require.NotContains(t, r.call(t, "POST", "/v1/jobs?id=a", "x", runAt, sameInstant, "Workpull-Group", "acme", "Workpull-Priority", "normal").body, "warnings")
 	warns(t, r.call(t, "POST", "/v1/jobs?id=a", "x", runAt, "2h", "Workpull-Group", "acme").body, "/reschedule to move the job")
-	line, _, _ := strings.Cut(r.batch(t, fmt.Sprintf(`{"id":"a","text":"x","runAt":%q}`, sameInstant)).body, "\n")
-	warns(t, line, "the option group differs")
+	line, _, _ := strings.Cut(r.batch(t, fmt.Sprintf(`{"id":"a","text":"x","group":"acme","priority":"low","runAt":%q}`, sameInstant)).body, "\n")
+	warns(t, line, "the option priority differs")
 	require.Equal(t, kept, r.job(t, "a"))
 }
 
@@ -107,14 +140,16 @@ func TestARestartChangesNoAnswerToAResubmission(t *testing.T) {
 				body, want string
 				header     []string
 			}{
-				{"monday", "same", []string{kind, "mail", group, "acme"}},
-				{"monday", "same", []string{kind, "mail", "Workpull-Header-Request-Id", "retry", "Content-Type", "text/csv"}},
-				{"tuesday", "different", []string{kind, "mail", group, "acme"}},
-				{"monday", "different", []string{kind, "invoice"}},
-				{"mailmonday", "different", nil},
+				{"monday", fmt.Sprint(code, " known same"), []string{kind, "mail", group, "acme"}},
+				{"monday", fmt.Sprint(code, " known same"), []string{kind, "mail", group, "acme", "Workpull-Header-Request-Id", "retry", "Content-Type", "text/csv"}},
+				{"monday", "409 known same taken", []string{kind, "mail", group, "globex"}},
+				{"monday", "409 known same taken", []string{kind, "mail"}},
+				{"tuesday", taken, []string{kind, "mail", group, "acme"}},
+				{"monday", taken, []string{kind, "invoice", group, "acme"}},
+				{"mailmonday", taken, nil},
 			} {
 				a := r.call(t, "POST", "/v1/jobs?id="+id, c.body, c.header...)
-				require.Equal(t, fmt.Sprint(code, " known ", c.want), verdict(t, a.code, a.body), "%s %v", id, c)
+				require.Equal(t, c.want, verdict(t, a.code, a.body), "%s %v", id, c)
 				texts = append(texts, a.body)
 			}
 			return texts
@@ -150,7 +185,7 @@ func execute(t *testing.T, set map[string]string, statement string) {
 	require.NoError(t, err)
 }
 
-func TestAnIDWithoutADigestIsReportedAsNotCompared(t *testing.T) {
+func TestTheIDOfAFinishedJobWithoutADigestIsRefused(t *testing.T) {
 	t.Parallel()
 	set := inPostgres(t)
 	_, r := ready(t, set)
@@ -160,6 +195,6 @@ func TestAnIDWithoutADigestIsReportedAsNotCompared(t *testing.T) {
 	execute(t, set, "UPDATE workpull.jobs SET digest = NULL")
 
 	_, r = ready(t, set)
-	r.resubmits(t, "job-1", `{"n":1}`, "409 known")
+	r.resubmits(t, "job-1", `{"n":1}`, "409 known taken")
 	r.resubmits(t, "job-2", `{"n":2}`, "202 known same")
 }

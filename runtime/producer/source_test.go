@@ -35,17 +35,15 @@ func TestTheSameIDFromAnotherSourceIsAnotherJob(t *testing.T) {
 		const event, direct = `{"id":7,"text":"a"}`, `{"id":8,"text":"a"}`
 		_, r := ready(t, set)
 		require.Equal(t, 200, r.batch(t, direct).code)
-		require.Equal(t, "7 202, 8 202 known same", r.relays(t, "mails", event, direct))
-		require.Equal(t, "7@bills 202, 9 400, 7@bills 202 known same, 8@bills 202", r.relays(t, "bills", event, `{"id":9}`, event, `{"id":8,"text":"b"}`))
-		require.Equal(t, "7 202 known different, 8 202 known same",
-			r.relays(t, "mails", `{"id":7,"text":"a","header":{"outbox-kind":"paid"}}`, `{"id":8,"text":"a","header":{"outbox-kind":"paid"}}`))
-		const copied = `{"id":6,"text":"a","header":{"amqp-routing-key":"paid"}}`
-		require.Equal(t, 200, r.batch(t, copied).code) // as a relay of v0.4.0 does
-		require.Equal(t, "6 409, 7 409, 7 202 known different",
-			r.relays(t, "mails", copied, `{"id":7,"text":"a","runAt":"24h"}`, `{"id":7,"text":"a","header":{"task":"bill"}}`))
+		const shipped, invoiced = `{"id":8,"text":"a","header":{"outbox-kind":"ship"}}`, `{"id":8,"text":"a","header":{"outbox-kind":"invoice"}}`
+		require.Equal(t, "7 202, 8@mails 202, 8@mails 202 known same", r.relays(t, "mails", event, direct, direct))
+		require.Equal(t, "7@bills 202, 9 400, 7@bills 202 known same, 8@bills 202, 8 "+taken, r.relays(t, "bills", event, `{"id":9}`, event, shipped, invoiced))
+		require.Equal(t, "7 409 known taken, 7 "+taken, r.relays(t, "mails", `{"id":7,"text":"a","runAt":"24h"}`, `{"id":7,"text":"a","header":{"task":"bill"}}`))
+		require.Equal(t, 200, r.batch(t, `{"id":"6@mails","text":"a"}`).code)
+		require.Equal(t, "6 202", r.relays(t, "mails", `{"id":6,"text":"a"}`))
 		repeats := func(r *running, code int) {
 			for source, id := range map[string]string{"mails": "7", "bills": "7@bills"} {
-				require.Equal(t, fmt.Sprintf("%s %d known same, %[1]s %[2]d known different, 7 409", id, code),
+				require.Equal(t, fmt.Sprintf("%s %d known same, 7 %s, 7 409 known same taken", id, code, taken),
 					r.relays(t, source, event, `{"id":7,"text":"b"}`, `{"id":7,"text":"a","group":"acme"}`))
 			}
 		}
@@ -62,7 +60,7 @@ func TestTheSameIDFromAnotherSourceIsAnotherJob(t *testing.T) {
 
 		_, r = ready(t, set)
 		repeats(r, 200)
-		require.Equal(t, "7@audit 202", r.relays(t, "audit", event))
+		require.Equal(t, "7@audit 202, 8@audit 202", r.relays(t, "audit", event, direct))
 	})
 }
 
@@ -116,7 +114,7 @@ func TestSourcesWorkWithASchemaThatIsNotMigrated(t *testing.T) {
 		require.Equal(t, "7 202 known same", r.relays(t, "mails", event), dump)
 		require.Equal(t, "7@bills 202", r.relays(t, "bills", event), dump)
 		r.dropsByCancel(t, "7")
-		require.Equal(t, "7 409 known", r.relays(t, "mails", event), dump)
+		require.Equal(t, "7 409 known taken", r.relays(t, "mails", event), dump)
 		require.NoError(t, r.stop())
 	}
 }

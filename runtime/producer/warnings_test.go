@@ -117,7 +117,7 @@ func (r *running) warnsWithinBounds(t *testing.T) {
 		path += fmt.Sprint("&", n, strings.Repeat("%00", 300))
 		header = append(header, fmt.Sprint("Workpull-", n, strings.Repeat("x", 1000)), "1")
 	}
-	a := r.call(t, "POST", path, "two", header...)
-	warns(t, a.body, "body differs", "", "", "", "", "", "", "", "", "left out")
+	a := r.call(t, "POST", path, "one", append(header, "Workpull-Priority", "low")...)
+	warns(t, a.body, "priority differs", "", "", "", "", "", "", "", "", "left out")
 	require.Less(t, len(a.body), 5000)
 }

@@ -30,10 +30,12 @@ type reply struct {
 	Remarks
 }
 
-// Remarks are the fields of an answer that say what the producer ignored.
+// Remarks are the fields of an answer about a known id, and about what the producer ignored.
 type Remarks struct {
 	// Known is true if the submission created no job, because a job with its id already exists.
 	Known bool `json:"known,omitempty"`
+	// IDTaken is true if the submission is refused, because that job is not shown to be the same work.
+	IDTaken bool `json:"idTaken,omitempty"`
 	// SameBody reports whether that job has the same body and kind. It is nil if they were not compared.
 	SameBody *bool `json:"sameBody,omitempty"`
 	// Warnings name what was ignored.
@@ -91,6 +93,12 @@ func (v jobViews) refusalOf(err error) *reply {
 		}
 	case jobs.Conflict:
 		r.code = http.StatusConflict
+	case jobs.IDTaken:
+		r.code, r.Known, r.IDTaken = http.StatusConflict, true, true
+		if e.Duplicate != nil {
+			r.SameBody = e.Duplicate.SameBody
+		}
+		return r
 	case jobs.Dead:
 		r.code = http.StatusConflict
 		r.problem.Wanted = fmt.Sprintf("POST /v1/jobs/%s/redrive to retry the job, POST /v1/jobs/%[1]s/drop to discard it, or a new id to submit a new job", url.PathEscape(e.Job.ID))
@@ -136,15 +144,6 @@ func remarksOf(d *jobs.Duplicate) (r Remarks) {
 			wanted = "POST /v1/jobs/{id}/reschedule to move the job"
 		}
 		r.Warnings.add("the option %s differs from that of the first job with this id, and was ignored; wanted %s", option.Field, wanted)
-	}
-	if d.SameBody != nil && !*d.SameBody {
-		r.Warnings.add("the body differs from that of the first job with this id, and was ignored; wanted a new id for a new job, also if only its kind differs")
-	}
-	if d.NoSource {
-		r.Warnings.add("the first job with this id has no source, so it stands for an equal message of any source; wanted ids that differ between sources, if each message must run")
-	}
-	if d.NotCompared != nil {
-		r.Warnings.add("the body was not compared with that of the first job with this id, because %s; wanted a new id for a new job", d.NotCompared)
 	}
 	return r
 }

@@ -42,8 +42,7 @@ type Receipt struct {
 // Submit returns when a job is accepted or refused. It does not wait for room in the backlog.
 //
 // Submit calls read to get the job, unless the producer would refuse the job whatever it contains. An error of read is
-// returned unchanged. If the id belongs to a job in the history, Submit returns that job's outcome instead of the
-// error, because the outcome matters more to the client.
+// returned unchanged.
 func (s *Service) Submit(ctx context.Context, r Request, read func() (Job, error)) (Receipt, error) {
 	t := ticket{Request: r}
 	if s.acceptor.begin(ctx, &t, read, nil); t.entry != nil {
@@ -95,19 +94,18 @@ func (t *ticket) noRoom() bool {
 // begin checks a job, and gives it to the inbox if it passes. The result is true if the producer accepts jobs, the job
 // could be read, and its id is not in the history.
 func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error), batch *batchState) (isNew bool) {
-	if finished, ok := a.history.Lookup(t.ID); ok {
-		t.original = new(finished)
-	} else if t.refusal = a.availability.Check(); t.refusal != nil {
-		return false
+	finished, known := a.history.Lookup(t.ID)
+	if !known {
+		if t.refusal = a.availability.Check(); t.refusal != nil {
+			return false
+		}
 	}
 	j, err := read()
-	if err == nil {
-		t.submitted = a.newSubmission(t.ID, j)
-	}
-	if t.original != nil {
+	if t.refusal = err; err != nil {
 		return false
 	}
-	if t.refusal = err; err != nil {
+	if t.submitted = a.newSubmission(t.ID, j); known {
+		t.original = new(finished)
 		return false
 	}
 	switch late := joboption.CheckDeadline(j.Options, t.submitted.received); {

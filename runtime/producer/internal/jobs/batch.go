@@ -18,8 +18,9 @@ const (
 	// batchLookupTime bounds the total time that a batch spends on lookups of ids and of stored bodies. A slow queue
 	// must not use up the time for the upload.
 	batchLookupTime = 5 * time.Second
-	// failuresLookupTime is added to that for each job whose failures were read, because a whole batch may repeat dead jobs.
-	failuresLookupTime = 3 * time.Millisecond
+	// answeredLookupTime is added to that for each job whose digest or failures were read, because a whole batch may
+	// repeat jobs from before a restart, or dead jobs.
+	answeredLookupTime = 3 * time.Millisecond
 )
 
 // Batch submits jobs without waiting for each to be stored. It returns their outcomes in the order in which the jobs
@@ -66,6 +67,13 @@ func (s *batchState) limitLookup(ctx context.Context) (_ context.Context, done f
 	return ctx, func() {
 		cancel()
 		s.lookupTime -= time.Since(began)
+	}
+}
+
+// creditLookup gives the batch more time for lookups, after the queue has answered one.
+func (s *batchState) creditLookup() {
+	if s != nil {
+		s.lookupTime += answeredLookupTime
 	}
 }
 

@@ -17,24 +17,14 @@ import (
 type Duplicate struct {
 	// State is the state of the earlier job.
 	State job.State
-	// SameBody reports whether the submission and the earlier job have the same body and kind. It is nil if they
-	// could not be compared, and NotCompared then says why.
-	SameBody    *bool
-	NotCompared error
+	// SameBody reports whether the submission and the earlier job have the same body and kind. It is nil if the earlier
+	// job has finished, and the queue has no digest of it.
+	SameBody *bool
 	// OtherOptions are the options in which the submission differs from the earlier job. The earlier job keeps its own.
 	OtherOptions []joboption.Option
-	// NoSource is true if the submission has a source, and the earlier job has none.
-	NoSource bool
 
 	options job.Options // of the earlier job
 }
-
-// The reasons for which a submission is not compared.
-var (
-	errUnreadable = errors.New("this submission is invalid")
-	errNoDigest   = errors.New("the queue has no digest of that job, as for one that an older release or PostgreSQL schema has stored")
-	errSlowQueue  = errors.New("the queue did not return that job in time")
-)
 
 // findOriginal withdraws a refusal if the controller already has a job with the same id.
 //
@@ -65,8 +55,8 @@ func (a *acceptor) withStoredDetails(ctx context.Context, original *job.Info, ba
 	ctx, done := batch.limitLookup(ctx)
 	defer done()
 	if found, err := a.config.Controller.Lookup(ctx, original.ID); err == nil {
-		if lacksFailures && batch != nil {
-			batch.lookupTime += failuresLookupTime
+		if lacksFailures {
+			batch.creditLookup()
 		}
 		return &found
 	}
@@ -77,15 +67,36 @@ func (a *acceptor) withStoredDetails(ctx context.Context, original *job.Info, ba
 // its memory, and the database may have lost that job. So the outcome is Undecided unless the database passes a
 // verification.
 func (a *acceptor) answerDuplicate(ctx context.Context, t *ticket, batch *batchState) (Receipt, error) {
-	id, duplicate := t.original.ID, a.compare(ctx, t, batch)
+	id := t.original.ID
+	duplicate, compared := a.compare(ctx, t, batch)
+	if !compared {
+		return Receipt{}, undecided(id, fmt.Sprintf("the id %q belongs to an earlier job, which the queue did not return in time for a comparison", id))
+	}
 	if !a.verifier.verified(ctx, t.Arrived) {
 		return Receipt{}, undecided(id, fmt.Sprintf("job %q may not be stored: %s", id, a.availability.ReasonOr(unverified)))
 	}
-	if refusal := checkRunnable(t.original); refusal != nil {
+	if refusal := cmp.Or(checkSameWork(id, duplicate, t.submitted.Options), checkRunnable(t.original)); refusal != nil {
 		refusal.Duplicate = duplicate
 		return Receipt{}, refusal
 	}
 	return Receipt{ID: id, State: t.original.State, Duplicate: duplicate}, nil
+}
+
+// checkSameWork refuses a submission unless it is shown to repeat the earlier job with its id. The refusal does not
+// show that job, whose outcome the client could take for its own.
+func checkSameWork(id string, d *Duplicate, submitted job.Options) *Error {
+	owner, wanted := "", "a new id for new work"
+	switch {
+	case d.SameBody == nil:
+		owner, wanted = "a finished job that cannot be compared, because the queue has no digest of it", "a new id, unless this work has run already"
+	case !*d.SameBody:
+		owner, wanted = "a job with another body or kind", wanted+", or exactly the first body and kind to repeat a submission"
+	case d.options.Group != submitted.Group:
+		owner = "a job of another group"
+	default:
+		return nil
+	}
+	return &Error{Cause: IDTaken, Problem: fmt.Sprintf("the id %q belongs to %s", id, owner), Wanted: wanted}
 }
 
 // checkRunnable refuses the submission of a job that is dead, canceled or dropped, because nothing will run it.
@@ -108,56 +119,43 @@ func checkRunnable(j *job.Info) *Error {
 	return nil
 }
 
-// compare returns the differences between a submission and the earlier job with its id. It leaves out what it cannot
-// compare.
-func (a *acceptor) compare(ctx context.Context, t *ticket, batch *batchState) *Duplicate {
+// compare returns the differences between a submission and the earlier job with its id. It reports false if the queue
+// has not answered in time.
+func (a *acceptor) compare(ctx context.Context, t *ticket, batch *batchState) (*Duplicate, bool) {
 	original := *t.original
-	d := &Duplicate{State: original.State}
-	if t.submitted.Payload == nil {
-		d.NotCompared = errUnreadable
-		return d
-	}
 	if original.Digest == 0 { // an earlier process has accepted the job
-		d.NotCompared = a.readDigest(ctx, &original, t.submitted.Options.Source, batch)
+		if !a.readDigest(ctx, &original, t.submitted.Options.Source, batch) {
+			return nil, false
+		}
+		batch.creditLookup()
 	}
-	if d.options = original.Options; d.NotCompared == nil {
-		// A row's job that has come over HTTP, or through a relay of v0.4.0, lacks the header for the row's columns.
-		sourceless := original.Source == "" && t.submitted.Options.Source != ""
-		d.SameBody = new(original.Digest == t.submitted.digest ||
-			sourceless && original.Digest == digestWithout(joboption.RowKindHeader, t.submitted.Payload))
+	d := &Duplicate{State: original.State, OtherOptions: differingOptions(original.Options, t.submitted.Options), options: original.Options}
+	if original.Digest != 0 {
+		d.SameBody = new(original.Digest == t.submitted.digest)
 	}
-	if d.NotCompared == nil || !original.State.Finished() { // otherwise the options may be lost too
-		d.OtherOptions = differingOptions(original.Options, t.submitted.Options)
-	}
-	return d
+	return d, true
 }
 
 // readDigest sets a job's digest from its stored payload, or from what the queue has kept once the job has finished.
-// The source is that of the submission with which the job is compared.
-func (a *acceptor) readDigest(ctx context.Context, j *job.Info, source string, batch *batchState) error {
+// It reports whether the queue has answered. The source is that of the submission with which the job is compared.
+func (a *acceptor) readDigest(ctx context.Context, j *job.Info, source string, batch *batchState) bool {
 	ctx, done := batch.limitLookup(ctx)
 	defer done()
 	ctx, cancel := context.WithTimeout(ctx, a.timeouts.Compare)
 	defer cancel()
 	if !j.State.Finished() {
 		if stored := a.storedPayload(ctx, j.ID); stored != nil {
-			// An old PostgreSQL schema stores no options, so only the header shows that the job has another source.
-			if name := stored.GetHeader()[sourceHeader]; j.Source == "" && name != joboption.SourceName(source) {
-				j.Source = name
+			// A job from an old PostgreSQL schema has no options, so only the header shows its source.
+			if j.Source == "" && stored.GetHeader()[sourceHeader] == joboption.SourceName(source) {
+				j.Source = source
 			}
 			j.Digest = digestOf(stored)
-			return nil
+			return true
 		}
 	}
 	all, err := a.config.Controller.LookupAll(ctx, []string{j.ID}) // the job may have finished meanwhile
-	switch found := all[j.ID]; {
-	case found.Digest != 0:
-		j.Digest = found.Digest
-		return nil
-	case err == nil && found.State.Finished():
-		return errNoDigest
-	}
-	return errSlowQueue
+	j.Digest = all[j.ID].Digest
+	return err == nil && all[j.ID].State.Finished() || j.Digest != 0
 }
 
 // storedPayload returns the payload of a stored job, or nil if it cannot be read in time.

@@ -22,6 +22,8 @@ const (
 	NotFound
 	// Conflict means that the job's state does not allow the request.
 	Conflict
+	// IDTaken means that a submitted id belongs to a job that is not shown to be the same work.
+	IDTaken
 	// Dead means that a submitted id belongs to a dead job, which has to be redriven or dropped.
 	Dead
 	// Gone means that the body or the result is not kept.

@@ -100,7 +100,8 @@ func TestASingleJobAndABatchPassTheSameChecks(t *testing.T) {
 		{name: "too late", id: "new", read: late, cause: Invalid, problem: "has passed"},
 		{name: "a duplicate is never too late", id: "a", read: late},
 		{name: "unreadable", id: "new", read: broken, problem: unread.Error()},
-		{name: "finished and unreadable", id: "dropped", read: broken, cause: Conflict, problem: "was dropped"},
+		{name: "finished and unreadable", id: "dropped", read: broken, problem: unread.Error()},
+		{name: "other work", id: "a", read: jobWith("other", job.Options{}), cause: IDTaken, problem: "another body"},
 		{name: "an unverified duplicate", id: "a", read: plain, cause: Undecided, problem: unverified, before: func() { verified = false }},
 		{name: "closed", id: "new", cause: Unavailable, problem: "is stopping", before: func() { verified = true; s.Availability.Close(ErrStopping) }},
 		{name: "closed and finished", id: "dropped", read: plain, cause: Conflict, problem: "was dropped"},
@@ -171,11 +172,12 @@ func (unreadable) LookupAll(context.Context, []string) (map[string]job.Info, err
 	return nil, context.DeadlineExceeded
 }
 
-func TestABodyIsNotCalledTheSameWithoutTheFirst(t *testing.T) {
+func TestASubmissionThatCannotBeComparedInTimeMustBeRepeated(t *testing.T) {
 	a := openService(t, unreadable{}, nil).acceptor
 	for _, state := range []job.State{job.Waiting, job.Confirmed} {
 		duplicate := &ticket{submitted: a.newSubmission("a", Job{Payload: &jobpb.Job{}}), original: &job.Info{ID: "a", State: state}}
-		require.Equal(t, &Duplicate{State: state, NotCompared: errSlowQueue}, a.compare(t.Context(), duplicate, nil))
+		_, err := a.finish(t.Context(), duplicate, nil)
+		require.Equal(t, Undecided, causeOf(err))
 	}
 }
 

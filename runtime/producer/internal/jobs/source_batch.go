@@ -23,7 +23,7 @@ const (
 )
 
 // SourceBatch submits the messages of a source to a Batch, whose methods it shares. A message's job has the message's
-// id, unless that belongs to other work from elsewhere. The job then has a scoped id, which includes the source.
+// id, unless that belongs to a job from elsewhere. The job then has a scoped id, which includes the source.
 //
 // The producer may have forgotten the other job when the message comes again, so the scoped id of every message must
 // be looked up first. The batch collects messages, to look up many with one query.
@@ -139,7 +139,7 @@ func (s *SourceBatch) chooseIDs(ctx context.Context, messages []*message) error 
 		return unavailable("the job's id could not be looked up: " + a.availability.ReasonOr("the queue did not answer"))
 	}
 	for _, m := range messages {
-		if earlier, ok := known[m.scoped]; ok && !s.isOther(earlier.Source) || s.isOther(known[m.request.ID].Source) {
+		if known[m.scoped].Source == s.source || s.isOther(known[m.request.ID].Source) {
 			m.request.ID = m.scoped
 		}
 	}
@@ -162,8 +162,8 @@ func (s *SourceBatch) submit(ctx context.Context, messages []*message) {
 
 // settle corrects the outcome of a message whose id is known. It returns false if the message must be submitted again.
 //
-// The same work without a source counts as this message, because relays and producers up to v0.4.0 recorded no source.
-// That does not hold for a message from an exchange, whose job may as well be that of another queue's copy.
+// A message repeats only a job of its own source. A job without a digest may have lost its source too, so the message
+// stays refused.
 func (s *SourceBatch) settle(m *message) bool {
 	d := m.outcome.Receipt.Duplicate
 	if refusal, ok := errors.AsType[*Error](m.outcome.Err); ok {
@@ -172,27 +172,16 @@ func (s *SourceBatch) settle(m *message) bool {
 	if d == nil {
 		return true
 	}
-	otherBody := d.SameBody != nil && !*d.SameBody
-	otherGroup := d.SameBody != nil && d.options.Group != m.job.Options.Group
-	otherTime := d.SameBody != nil && d.options.RunAt.IsZero() != m.job.Options.RunAt.IsZero() && cmp.Or(d.options.RunAt, m.job.Options.RunAt).After(time.Now())
-	d.NoSource = d.options.Source == ""
-	foreign := s.isOther(d.options.Source) || d.NoSource && (otherBody || otherGroup)
-	const wanted = "an id that no other message of this source has"
+	foreign := s.isOther(d.options.Source) || d.options.Source == "" && d.SameBody != nil
+	otherTime := d.options.RunAt.IsZero() != m.job.Options.RunAt.IsZero() && cmp.Or(d.options.RunAt, m.job.Options.RunAt).After(time.Now())
 	switch {
 	case foreign && m.request.ID != m.scoped:
 		m.request.ID = m.scoped
 		return false
 	case foreign:
-		m.outcome = Outcome{Err: refuse(Conflict, fmt.Sprintf("the id and %q both belong to jobs from elsewhere", m.scoped), "another id")}
-	case errors.Is(d.NotCompared, errSlowQueue):
-		m.outcome = Outcome{Err: unavailable("the id belongs to an earlier job, and " + errSlowQueue.Error())}
-	case otherBody: // the answer says that
-	case d.NoSource && m.job.Payload.GetHeader()[routingKeyHeader] != "":
-		m.outcome = Outcome{Err: refuse(Conflict, "the id belongs to a job that an older release has taken from this queue or from another", "a new id, unless this message has run already")}
-	case otherTime:
-		m.outcome = Outcome{Err: refuse(Conflict, "the id belongs to a job with the same body, but only one of the two is for later", wanted)}
-	case otherGroup:
-		m.outcome = Outcome{Err: refuse(Conflict, "the id belongs to a job of another group", wanted)}
+		m.outcome = Outcome{Err: refuse(IDTaken, fmt.Sprintf("the id and %q both belong to jobs from elsewhere", m.scoped), "another id")}
+	case otherTime && causeOf(m.outcome.Err) != IDTaken:
+		m.outcome = Outcome{Err: refuse(IDTaken, "the id belongs to a job with the same body, but only one of the two is for later", "an id that no other message of this source has")}
 	}
 	return true
 }
