@@ -70,40 +70,42 @@ var cases = []clientCase{
 	}},
 	{"a known id creates no job", func(t *testing.T, u *user) {
 		require.False(t, u.submit(newJob{ID: "known", Text: "first"}).ok(t).Known)
-		for _, receipt := range u.bothWays(newJob{ID: "known", Text: "second"}) {
+		for _, receipt := range u.bothWays(newJob{ID: "known", Text: "first", Priority: "high"}) {
 			require.True(t, receipt.ok(t).Known)
+			require.Equal(t, client.Same, receipt.Comparison)
 			require.Len(t, receipt.Warnings, 1)
 		}
-		require.Equal(t, "first", string(u.result("known").Base64))
 	}},
-	{"receipts and refusals have the comparison", func(t *testing.T, u *user) {
+	{"other work under a known id is refused", func(t *testing.T, u *user) {
 		for _, first := range u.submitMany(named("monday", "die")...).ok(t).Jobs {
 			require.Empty(t, first.Comparison)
 			u.result(first.ID)
 		}
+		tuesday := newJob{ID: "monday", Text: "tuesday"}
 		for _, c := range []struct {
-			id, text string
-			faults   []fault
-			known    bool
-			want     client.Comparison
+			job    newJob
+			faults []fault
 		}{
-			{"monday", "monday", nil, true, client.Same},
-			{"monday", "tuesday", nil, true, client.Different},
-			{"monday", "tuesday", []fault{hideComparison}, true, client.NotCompared},
-			{"monday", "monday", []fault{loseAnswer, pass}, false, ""},
-			{"monday", "tuesday", []fault{loseAnswer, pass}, true, client.Different},
-			{"monday", "tuesday", []fault{loseAnswer, hideComparison}, false, client.NotCompared},
-			{"", "tuesday", []fault{loseAnswer, hideComparison}, false, ""},
-			{"die", "die", nil, false, client.Same},
-			{"die", "tuesday", nil, false, client.Different},
-			{"die", "tuesday", []fault{hideComparison}, false, client.NotCompared},
+			{newJob{ID: "monday", Text: "monday", Group: "acme"}, nil},
+			{newJob{ID: "die", Text: "tuesday"}, nil},
+			{tuesday, nil},
+			{tuesday, []fault{loseAnswer, pass}},
+			{tuesday, []fault{acceptOtherWork(`,"sameBody":false`)}},
+			{tuesday, []fault{acceptOtherWork("")}},
 		} {
 			u.spoil(slices.Repeat(c.faults, 2)...)
-			for _, o := range u.bothWays(newJob{ID: c.id, Text: c.text}) {
-				require.Equal(t, []any{c.known, c.want, c.id == "die"}, []any{o.Known, o.Comparison, o.Status == 409}, "%+v", c)
+			for _, o := range u.bothWays(c.job) {
+				o.refused(t, 409, "")
+				require.Equal(t, []any{true, client.Different, c.job.ID}, []any{o.IDTaken, o.Comparison, o.ID}, "%+v", c)
 			}
 		}
-		require.Empty(t, u.cancel("monday").refused(t, 409, "confirmed").Comparison)
+		u.spoil()
+		for _, o := range u.bothWays(newJob{ID: "die", Text: "die"}) {
+			require.Equal(t, []any{false, client.Same}, []any{o.refused(t, 409, "dead").IDTaken, o.Comparison})
+		}
+		jobs := u.submitMany(newJob{ID: "twice", Text: "ann"}, newJob{ID: "twice", Text: "bob"}, newJob{Text: "eve"}).fails(t, "batch", "1 of 3").Jobs
+		require.Equal(t, []any{"waiting", true, "waiting"}, []any{jobs[0].State, jobs[1].IDTaken, jobs[2].State})
+		require.Equal(t, "ann", string(u.result("twice").Base64))
 	}},
 	{"every option arrives", func(t *testing.T, u *user) {
 		at := tomorrow()

@@ -82,7 +82,8 @@ func TestCombinedSubmissions(t *testing.T) {
 			"empty":         {client.Job{}, combinedOnly},
 			"scheduled":     {client.Job{Options: job.Options{RunAt: time.Now().Add(time.Hour)}}, combinedOnly},
 			"with warnings": {client.Job{ContentType: "application/x-ndjson", Header: map[string]string{"a_b": "c"}}, combinedOnly},
-			"known":         {client.Job{ID: "done", Body: []byte("y")}, combinedOnly},
+			"known":         {client.Job{ID: "done", Body: []byte("x")}, combinedOnly},
+			"other work":    {client.Job{ID: "done", Body: []byte("y")}, combinedFirst},
 			"dead":          {client.Job{ID: "dead", Body: []byte("die")}, combinedFirst},
 			"too late":      {client.Job{Options: job.Options{Deadline: time.Unix(1e9, 0)}}, combinedFirst},
 			"invalid":       {client.Job{ContentType: "a b"}, combinedFirst},
@@ -101,14 +102,6 @@ func TestCombinedSubmissions(t *testing.T) {
 			}
 			got.ID = want.ID
 			require.Equal(t, want, got, name)
-		}
-		for want, f := range map[client.Comparison]fault{client.Different: pass, client.NotCompared: hideComparison} {
-			c, g := busyClient(t, r, client.Config{}, pass)
-			g.spoil(f)
-			receipt, err := c.Submit(t.Context(), client.Job{ID: "done", Body: []byte("y")})
-			require.NoError(t, err)
-			require.Equal(t, combinedOnly, g.submissions())
-			require.Equal(t, want, receipt.Comparison())
 		}
 	})
 	t.Run("many callers get their own receipts", func(t *testing.T) {

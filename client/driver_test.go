@@ -70,6 +70,8 @@ type outcome struct {
 	// Status and Wanted are those of a refusal.
 	Status int    `json:"status"`
 	Wanted string `json:"wanted"`
+	// IDTaken is set if the refusal is the client's error for other work under a known id.
+	IDTaken bool `json:"idTaken"`
 
 	// ID is that of a receipt, of the job of get, or of the job that submit or submitMany has failed for.
 	ID string `json:"id"`
@@ -190,8 +192,9 @@ func (o outcome) with(err error) outcome {
 	case isBatch:
 		o.Error = "batch"
 	case isRefused:
+		o.IDTaken, o.Comparison = errors.Is(err, client.ErrIDTaken), refused.Comparison()
 		if o.Error, o.Status, o.Wanted = "refused", refused.Status, refused.Wanted; refused.Job != nil {
-			o.State, o.Reason, o.Comparison = string(refused.Job.State), refused.Job.Reason, refused.Comparison()
+			o.State, o.Reason = string(refused.Job.State), refused.Job.Reason
 		}
 	case errors.Is(err, client.ErrUnavailable):
 		o.Error = "unavailable"

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/job"
@@ -12,6 +13,10 @@ import (
 // ErrUnavailable is in the error of a call whose retries are used up. A submitted job may or may not
 // be accepted, so submit it again with the id of its Receipt.
 var ErrUnavailable = httpapi.ErrUnavailable
+
+// ErrIDTaken matches the [*RefusedError] of a submission whose id belongs to other work: a job with another body, kind
+// or group. The submitted job does not run, so give it a new id.
+var ErrIDTaken = errors.New("the id belongs to other work")
 
 // RefusedError is a producer's answer that the same request would get again.
 type RefusedError struct {
@@ -24,6 +29,11 @@ type RefusedError struct {
 }
 
 func (e *RefusedError) Error() string { return e.Problem + "; wanted " + e.Wanted }
+
+// Is matches ErrIDTaken, which is the only conflict that shows no job.
+func (e *RefusedError) Is(target error) bool {
+	return target == ErrIDTaken && e.Status == http.StatusConflict && e.Job == nil
+}
 
 // BatchError says for which jobs SubmitMany has failed. Such a job may still be accepted, so keep
 // the id of its Receipt when you submit it again.

@@ -15,17 +15,16 @@ import (
 type Receipt struct {
 	ID    string
 	State job.State
-	// Known is set if the id had a job before the call, so that the call created none. It is not set
-	// if an unanswered request of the same call may have created the job. See also [Receipt.Comparison].
+	// Known is set if the id had the same job before the call, so that the call created none. It is not set
+	// if an unanswered request of the same call may have created the job.
 	Known bool
 	// Warnings name what the producer has ignored or doubts.
 	Warnings []string
 }
 
 // Submit returns when a job is accepted. A durable queue has stored it by then.
-// Concurrent calls with small jobs can share a request.
+// Other work under a known id fails with [ErrIDTaken]. Concurrent calls with small jobs can share a request.
 func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
-	given := j
 	j, err := j.complete()
 	if err == nil {
 		err = c.checkOptions(ctx, j)
@@ -34,7 +33,7 @@ func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
 		return Receipt{ID: j.ID}, withDoubt(ctx, err, j.ID)
 	}
 	receipt, err := c.api.Submit(ctx, httpapi.Submission{ID: j.ID, Header: j.requestHeader(), Body: j.Body, Line: j.line})
-	return publicAnswer(&given, receipt, withDoubt(ctx, err, j.ID))
+	return publicAnswer(receipt, withDoubt(ctx, err, j.ID))
 }
 
 // SubmitMany submits any number of jobs in batches, and returns a receipt for each. If that fails for
@@ -54,7 +53,7 @@ func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) 
 	err := c.checkOptions(ctx, jobs...)
 	for first := 0; first < len(lines) && err == nil; {
 		end := first + nextBatch(lines[first:])
-		err = c.submitBatch(ctx, jobs[first:end], lines[first:end], receipts[first:end], errs[first:end])
+		err = c.submitBatch(ctx, lines[first:end], receipts[first:end], errs[first:end])
 		first = end
 	}
 	failUndecided(ctx, receipts, errs, err)
@@ -62,6 +61,14 @@ func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) 
 		return receipts, &BatchError{Errors: errs}
 	}
 	return receipts, nil
+}
+
+// publicAnswer converts the answer to a submission.
+func publicAnswer(answer httpapi.Receipt, err error) (Receipt, error) {
+	if err != nil {
+		return Receipt{ID: answer.ID}, publicError(err)
+	}
+	return Receipt{ID: answer.ID, State: answer.State, Known: answer.Known, Warnings: answer.Warnings}, nil
 }
 
 // nextBatch returns how many of the first lines make one batch.
@@ -76,14 +83,14 @@ func nextBatch(lines []httpapi.Line) int {
 }
 
 // submitBatch sets the receipt or the error of each decided line. It returns an error if later batches would fail too.
-func (c *Client) submitBatch(ctx context.Context, jobs []Job, lines []httpapi.Line, receipts []Receipt, errs []error) error {
+func (c *Client) submitBatch(ctx context.Context, lines []httpapi.Line, receipts []Receipt, errs []error) error {
 	err := c.api.SubmitBatch(ctx, httpapi.Batch{Lines: lines, Decided: func(outcomes []httpapi.Outcome) error {
 		for _, o := range outcomes {
 			var refusal error
 			if o.Problem != "" {
 				o.ID, refusal = lines[o.Index].ID, &o.Refusal
 			}
-			receipts[o.Index], errs[o.Index] = publicAnswer(&jobs[o.Index], o.Receipt, refusal)
+			receipts[o.Index], errs[o.Index] = publicAnswer(o.Receipt, refusal)
 		}
 		return nil
 	}})

@@ -12,7 +12,7 @@ from decimal import Decimal
 from typing import Any
 from uuid import UUID
 
-from workpull import BatchError, Dead, Job, RefusedError, RunningJob, Snooze, Unavailable, current_job, testing
+from workpull import BatchError, Dead, IdTakenError, Job, RefusedError, RunningJob, Snooze, Unavailable, current_job, testing
 
 EMPTY = Job(body="")
 inside = contextvars.ContextVar("inside", default=False)
@@ -158,7 +158,9 @@ class FakeClientTest(unittest.TestCase):
     def test_without_a_handler(self) -> None:
         client, job = testing.FakeClient(), Job(id="a", json={"at": date.min}, priority="low")
         self.assertFalse(client.submit(job).known)
-        self.assertEqual([each.comparison for each in client.submit_many([job, Job(id="a", json=1)])], ["same", "different"])
+        self.assertTrue(client.submit_many([job])[0].known)
+        for other in Job(id="a", json=1), Job(id="a", json=job.json, headers={"kind": "b"}), Job(id="a", json=job.json, group="b"):
+            self.assertRaises(IdTakenError, client.submit, other)
         self.assertEqual((client.submitted, client.jobs[0].json()), ([job], {"at": "0001-01-01"}))
         self.assertRaisesRegex(TimeoutError, "with a handler", client.result, "a")
         self.assertEqual(client.cancel("a"), "dropped")

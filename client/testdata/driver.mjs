@@ -1,7 +1,7 @@
 // Makes calls with the TypeScript client. driver_test.go describes the protocol.
 import { deepStrictEqual } from "node:assert";
 import { createInterface } from "node:readline";
-import { BatchError, Client, RefusedError, UnavailableError } from "workpull";
+import { BatchError, Client, IdTakenError, RefusedError, UnavailableError } from "workpull";
 
 /** @type {Map<string, Client>} */
 const clients = new Map();
@@ -54,8 +54,8 @@ async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, m
 function failure(error) {
   const outcome = { message: error.message, id: error.id };
   if (error instanceof RefusedError) {
-    const { status, wanted, comparison } = error;
-    return { ...outcome, error: "refused", status, wanted, comparison, state: error.job?.state, reason: error.job?.reason };
+    const { status, wanted, comparison, job } = error;
+    return { ...outcome, error: "refused", status, wanted, comparison, idTaken: error instanceof IdTakenError, state: job?.state, reason: job?.reason };
   }
   if (error instanceof BatchError) {
     return { ...outcome, error: "batch", jobs: error.outcomes.map((each) => (each instanceof Error ? failure(each) : receipt(each))) };

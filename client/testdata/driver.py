@@ -67,7 +67,7 @@ def failure(error: Exception) -> Object:
     if isinstance(error, workpull.RefusedError):
         fields: Object = dict(error.job or {})
         outcome.update(error="refused", status=error.status, wanted=error.wanted, state=fields.get("state"), reason=fields.get("reason"))
-        outcome.update(comparison=error.comparison)
+        outcome.update(comparison=error.comparison, idTaken=isinstance(error, workpull.IdTakenError))
     elif isinstance(error, workpull.BatchError):
         outcome.update(error="batch", jobs=[failure(each) if isinstance(each, Exception) else asdict(each) for each in error.outcomes])
     elif isinstance(error, workpull.UnavailableError):

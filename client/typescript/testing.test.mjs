@@ -94,8 +94,12 @@ test("no mistake in a hook confirms a job that is not done", async () => {
 test("a FakeClient without a handler keeps the jobs", async () => {
   const [client, job] = [new FakeClient(), { id: "é/1", json: 1, headers: { kind: "é" }, maxAttempts: 3 }];
   assert.equal((await client.submit(job)).known, false);
-  const receipts = await client.submitMany([job, { ...job, json: 2 }, { body: Uint8Array.of(255) }]);
-  assert.deepEqual(receipts.map((each) => each.comparison), ["same", "different", undefined]);
+  const receipts = await client.submitMany([job, { body: Uint8Array.of(255) }]);
+  assert.deepEqual(receipts.map((each) => each.known), [true, false]);
+  for (const other of [{ ...job, json: 2 }, { ...job, headers: { kind: "b" } }, { ...job, group: "b" }]) {
+    await assert.rejects(client.submit(other), { name: "IdTakenError", id: job.id });
+    await assert.rejects(client.submitMany([other]), /belongs to a job with another body/);
+  }
   assert.deepEqual(client.jobs.map((each) => [each.headers.kind, ...each.body]), [["é", 49], [undefined, 255]]);
   await assert.rejects(client.result(job.id), /wanted a FakeClient with a handler/);
   assert.equal(await client.cancel(job.id), "dropped");

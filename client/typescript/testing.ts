@@ -27,7 +27,7 @@ export interface RunOptions {
 }
 
 type Entry = { fields: Map<string, string>; body: Uint8Array; running?: AbortController; outcome?: Outcome };
-type Line = { id: string; contentType: string; header: Record<string, string>; json?: unknown; text?: string; base64?: string };
+type Line = { id: string; contentType: string; header: Record<string, string>; group?: string; json?: unknown; text?: string; base64?: string };
 
 const states: Record<number, Outcome["state"]> = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
 const jobStates = { confirmed: "confirmed", failed: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" } as const;
@@ -108,9 +108,10 @@ class FakeProducer {
   };
 
   #addLines(lines: Line[]): Response {
-    const replies = lines.map(({ id, contentType, header, json, text, base64 }, i) => {
+    const replies = lines.map(({ id, contentType, header, group, json, text, base64 }, i) => {
       const body = base64 === undefined ? encode(text ?? JSON.stringify(json)) : Uint8Array.from(atob(base64), (each) => each.charCodeAt(0));
       const fields = Object.entries(header).map(([name, value]): [string, string] => [`workpull-header-${name}`, value]);
+      if (group !== undefined) fields.push(["workpull-group", group]);
       return { line: i + 1, ...this.#add(id, [...fields, ["content-type", contentType]], body) };
     });
     return new Response([...replies, {}].map((reply) => JSON.stringify(reply)).join("\n"), { headers: { "content-type": "application/x-ndjson" } });
@@ -123,8 +124,11 @@ class FakeProducer {
       this.entries.set(id, { fields, body });
       return { status: 202, id, state: "waiting" };
     }
-    const [state, kind] = [stateOf(first), "workpull-header-kind"];
-    const known = { id, state, known: true, sameBody: String(first.body) === String(body) && first.fields.get(kind) === fields.get(kind) };
+    if (String(first.body) !== String(body) || ["workpull-header-kind", "workpull-group"].some((name) => first.fields.get(name) !== fields.get(name))) {
+      return { status: 409, error: `the id "${id}" belongs to a job with another body, kind or group`, wanted: "a new id for new work" };
+    }
+    const state = stateOf(first);
+    const known = { id, state, known: true, sameBody: true };
     return state === "dead" || state === "dropped" ? { ...known, status: 409, error: `job "${id}" is ${state}`, wanted: "a new id" } : { ...known, status: 202 };
   }
 

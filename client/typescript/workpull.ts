@@ -37,10 +37,10 @@ export type Comparison = "same" | "different" | "notCompared";
 export interface Receipt {
   id: string;
   state: State;
-  /** The id had a job before the call. */
+  /** The id had the same job before the call. */
   known: boolean;
   warnings: string[];
-  /** It is absent if the call created the job. If you choose ids, check it before you use the result. It is not enumerable. */
+  /** It is "same" if the id was known. It is not enumerable. */
   readonly comparison?: Comparison;
 }
 
@@ -104,14 +104,22 @@ export class WorkpullError extends Error {
   declare id?: string;
 }
 
-/** The producer would refuse the same request again. `job` is set for the statuses 409 and 410. */
+/** The producer would refuse the same request again. `job` is set if the job's state is the cause. */
 export class RefusedError extends WorkpullError {
   override name = "RefusedError";
-  /** As in Receipt, for a submission with the status 409. */
-  declare readonly comparison?: Comparison;
   constructor(readonly status: number, readonly error: string, readonly wanted: string, readonly job?: JobInfo) {
     super(`${error}; wanted ${wanted}`);
   }
+
+  /** It is "different" for an IdTakenError, and "same" for another refusal with the status 409. */
+  get comparison(): Comparison | undefined {
+    return this.status !== 409 ? undefined : this.job ? "same" : "different";
+  }
+}
+
+/** The id belongs to other work: a job with another body, kind or group. The submitted job does not run, so give it a new id. */
+export class IdTakenError extends RefusedError {
+  override name = "IdTakenError";
 }
 
 /** The retries are used up. A submitted job may be accepted, so submit it again with the same id. */
@@ -193,10 +201,12 @@ export class Client {
         const early = !sent.inDoubt && sent.body.length < slowTransfer && this.#retryForMs > firstTimeoutMs;
         const path = `/v1/jobs?id=${encodeURIComponent(sent.id)}`;
         const answer = await this.#send("POST", path, signal, sent.body, sent.headers(), early ? firstTimeoutMs : Infinity);
-        return sent.receipt(answer.job(sent.id));
+        const outcome = sent.outcomeOf(answer.job(sent.id));
+        if (outcome instanceof RefusedError) throw outcome;
+        return outcome;
       });
     } catch (error) {
-      if (error instanceof WorkpullError && error !== signal?.reason) sent.describe(error);
+      if (error instanceof WorkpullError && error !== signal?.reason) error.id = sent.id;
       throw error;
     }
   }
@@ -305,7 +315,7 @@ export class Client {
         cause ??= refusal(reply.status, reply);
         continue;
       }
-      job.outcome = reply.status < 300 ? job.receipt(reply) : job.describe(refusal(reply.status, reply));
+      job.outcome = reply.status < 300 ? job.outcomeOf(reply) : Object.assign(refusal(reply.status, reply), { id: job.id });
       retry.since = performance.now();
       retry.failures = 0;
     }
@@ -381,7 +391,6 @@ type Reply = JobInfo & Partial<Receipt> & {
 /** A checked and encoded job, and what a call has learned about it. */
 class Submission {
   readonly id: string;
-  readonly generated: boolean; // so no other job has the id
   readonly kind: "json" | "text" | "base64";
   readonly body: Bytes;
   readonly contentType: string;
@@ -397,7 +406,6 @@ class Submission {
     const body = job.body === undefined ? toJson(job.json, "body") : job.body;
     need(typeof body === "string" || is(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
     this.id = job.id === undefined ? newId() : checkId(job.id);
-    this.generated = job.id === undefined;
     this.kind = job.body === undefined ? "json" : typeof body === "string" ? "text" : "base64";
     this.body = typeof body === "string" ? encode(body) : new Uint8Array(body);
     const usual = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" }[this.kind];
@@ -423,23 +431,16 @@ class Submission {
     return encode(`${fields.slice(0, -1)},"${this.kind}":${this.kind === "json" ? body : JSON.stringify(body)}}\n`);
   }
 
-  receipt(reply: Reply): Receipt {
-    const known = reply.known === true && (!this.inDoubt || reply.sameBody === false);
-    return this.withComparison({ id: this.id, state: reply.state, known, warnings: reply.warnings ?? [] }, reply);
-  }
-
-  /** Adds to an error what concerns this job. */
-  describe(error: WorkpullError): WorkpullError {
-    error.id = this.id;
-    return error instanceof RefusedError ? this.withComparison(error, error.job ?? {}) : error;
-  }
-
-  // The property is not enumerable, because programs compare receipts with objects that they build.
-  withComparison<T>(outcome: T, { known, state, sameBody }: Partial<Reply>): T {
-    const earlier = known || state === "confirmed"; // before v0.3.0, only this state shows an earlier job
-    if (this.generated || !earlier || (sameBody && this.inDoubt)) return outcome;
-    const value: Comparison = sameBody ? "same" : sameBody === false ? "different" : "notCompared";
-    return Object.defineProperty(outcome, "comparison", { value });
+  /** Reads an answer that accepts the job. A producer also accepts other work under a known id, until it is upgraded. */
+  outcomeOf({ state, known, sameBody, warnings }: Reply): Receipt | RefusedError {
+    const { id } = this;
+    if (known && !sameBody) {
+      const error = `the id ${JSON.stringify(id)} belongs to a job that is not shown to be the same work`;
+      return Object.assign(new IdTakenError(409, error, "a new id for new work"), { id });
+    }
+    const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
+    // The property is not enumerable, because programs compare receipts with objects that they build.
+    return receipt.known ? Object.defineProperty(receipt, "comparison", { value: "same" }) : receipt;
   }
 }
 
@@ -530,7 +531,8 @@ function refusal(status: number, { error, wanted, ...rest }: Reply): RefusedErro
   const job: JobInfo & Partial<Reply> = rest;
   delete job.line;
   delete job.status;
-  return new RefusedError(status, error, wanted, job.state ? job : undefined);
+  if (job.state) return new RefusedError(status, error, wanted, job);
+  return new (status === 409 ? IdTakenError : RefusedError)(status, error, wanted); // a taken id is the only conflict that shows no job
 }
 
 /** A failure after which the request is repeated. */

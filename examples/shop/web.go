@@ -47,10 +47,6 @@ func (s web) submit(w http.ResponseWriter, r *http.Request) {
 		fail(w, err)
 		return
 	}
-	if c := receipt.Comparison(); c == client.Different || c == client.NotCompared { // its invoice may be another order's
-		refuse(w, http.StatusConflict, "an earlier order has this number")
-		return
-	}
 	for _, warning := range receipt.Warnings {
 		log.Printf("%s: %s", receipt.ID, warning)
 	}
@@ -89,6 +85,8 @@ func (s web) fetch(w http.ResponseWriter, r *http.Request) {
 func fail(w http.ResponseWriter, err error) {
 	refusal, refused := errors.AsType[*client.RefusedError](err)
 	switch {
+	case errors.Is(err, client.ErrIDTaken):
+		refuse(w, http.StatusConflict, "an earlier order has this number")
 	case refused && refusal.Status == http.StatusNotFound:
 		refuse(w, http.StatusNotFound, "there is no such invoice")
 	case refused && refusal.Job != nil && refusal.Job.State != job.Confirmed: // dead or canceled

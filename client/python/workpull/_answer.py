@@ -6,7 +6,7 @@ from contextlib import suppress
 from typing import Any, cast
 
 from ._submission import Submission
-from ._types import JobInfo, RefusedError, WorkpullError
+from ._types import JobInfo, RefusedError, WorkpullError, refusal
 
 TEMPORARY = (429, 502, 503, 504)
 
@@ -61,7 +61,7 @@ class Answer:
         if self.too_old():
             return WorkpullError("the producer runs an earlier release, which cannot do this: upgrade it, or check the URL's path")
         if self.status >= 400 and _refuses(reply := parse(self.body)):
-            return refusal(self.status, reply)
+            return refusal_in(self.status, reply)
         text = self.headers.get("location", "").partition("?")[0] or self.body.decode(errors="replace")
         for secret in self.secrets:  # an error page can repeat the request's path and headers
             text = text.replace(secret, "***")
@@ -92,7 +92,6 @@ def _refuses(reply: dict[str, Any]) -> bool:
     return all(isinstance(reply.get(name), str) and reply[name] for name in ("error", "wanted"))
 
 
-def refusal(status: int, reply: dict[str, Any]) -> RefusedError:
+def refusal_in(status: int, reply: dict[str, Any]) -> RefusedError:
     job = cast(JobInfo, {name: value for name, value in reply.items() if name not in ("error", "wanted", "line", "status")})
-    error, wanted = reply["error"], reply["wanted"]
-    return RefusedError(f"{error}; wanted {wanted}", status=status, error=error, wanted=wanted, job=job if job.get("state") else None)
+    return refusal(status, reply["error"], reply["wanted"], job if job.get("state") else None)

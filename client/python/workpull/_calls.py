@@ -15,7 +15,7 @@ from datetime import timedelta
 from typing import Any, TypeVar
 from urllib.parse import quote
 
-from ._answer import TEMPORARY, Answer, Temporary, parse, refusal
+from ._answer import TEMPORARY, Answer, Temporary, parse, refusal_in
 from ._arguments import format_duration, job_path, to_seconds
 from ._pending import describe
 from ._request import SLOW_TRANSFER, Needless, Request
@@ -71,7 +71,7 @@ class Calls:
         except WorkpullError as error:
             if isinstance(error, UnavailableError):
                 _add_text(error, f"job {new.id!r} may or may not be accepted")
-            new.describe(error)
+            error.id = new.id
             raise
 
     def submit_many(self, jobs: Iterable[Job]) -> Steps[list[Receipt]]:
@@ -254,12 +254,14 @@ def _send_batch(lines: dict[Submission, bytes], trace: dict[str, str], retry: _R
     for new, reply in zip(jobs, replies):
         if reply["status"] in TEMPORARY:
             new.in_doubt |= reply["status"] != 429
-            failure = failure or Temporary(refusal(reply["status"], reply), answer.retry_after())
+            failure = failure or Temporary(refusal_in(reply["status"], reply), answer.retry_after())
             continue
         retry.restart()
-        if reply["status"] < 300:
+        try:
+            if reply["status"] >= 300:
+                raise refusal_in(reply["status"], reply)
             new.outcome = new.receipt(reply)
-        else:
-            new.fail(refusal(reply["status"], reply))
+        except RefusedError as refused:
+            new.fail(refused)
     if failure:
         raise failure

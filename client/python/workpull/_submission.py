@@ -10,7 +10,7 @@ from typing import Any
 
 from ._arguments import check_headers, check_id, check_value, format_duration, format_time, to_seconds
 from ._json import encode
-from ._types import Comparison, Job, Receipt, RefusedError, WorkpullError
+from ._types import Job, Receipt, WorkpullError, refusal
 
 _BATCH_JOBS, _BATCH_BYTES = 1000, 512 << 10
 
@@ -34,7 +34,6 @@ class Submission:
         if job.max_attempts is not None and type(job.max_attempts) is not int:
             raise TypeError("max_attempts must be an int")
         self.id = new_job_id() if job.id is None else check_id(job.id)
-        self.generated = job.id is None  # so no other job has the id
         self.content_type = check_value("content_type", job.content_type or content_type)
         self.header = check_headers(job.headers)
         options = {
@@ -60,32 +59,16 @@ class Submission:
         return b'%s,"%s":%s}\n' % (fields[:-1], self.kind.encode(), body if self.kind == "json" else encode(body.decode()))
 
     def receipt(self, reply: Mapping[str, Any]) -> Receipt:
-        comparison = self._compare(reply)
-        known = bool(reply.get("known")) and (not self.in_doubt or comparison == "different")
-        return Receipt(id=self.id, state=reply["state"], known=known, warnings=tuple(reply.get("warnings") or ()), comparison=comparison)
-
-    def _compare(self, reply: Mapping[str, Any]) -> Comparison | None:
-        earlier = reply.get("known") or reply.get("state") == "confirmed"  # before v0.3.0, only this state shows an earlier job
-        if self.generated or not earlier:
-            return None
-        if reply.get("sameBody") is None:
-            return "notCompared"
-        if not reply["sameBody"]:
-            return "different"
-        return None if self.in_doubt else "same"
-
-    def describe(self, error: WorkpullError) -> None:
-        """Add to an error what concerns this job."""
-        error.id = self.id
-        if isinstance(error, RefusedError) and error.job:
-            error.comparison = self._compare(error.job)
+        if reply.get("known") and not reply.get("sameBody"):  # a producer accepts other work until it is upgraded
+            raise refusal(409, f"the id {self.id!r} belongs to a job that is not shown to be the same work", "a new id for new work")
+        known, warnings = bool(reply.get("known")) and not self.in_doubt, tuple(reply.get("warnings") or ())
+        return Receipt(id=self.id, state=reply["state"], known=known, warnings=warnings, comparison="same" if known else None)
 
     def fail(self, error: WorkpullError) -> None:
         """Give the job a copy of the error, with its own id, unless it is decided."""
         if not self.outcome:
             self.outcome = own = copy.copy(error)
-            own.__cause__ = error.__cause__
-            self.describe(own)
+            own.__cause__, own.id = error.__cause__, self.id
 
 
 def batches(jobs: list[Submission]) -> Iterator[dict[Submission, bytes]]:

@@ -28,17 +28,13 @@ class Job:
 
 @dataclass(frozen=True, kw_only=True)
 class Receipt:
-    """An accepted job. known means that the id had a job before the call.
-
-    comparison says whether that job is the same work, and is None if the call created the job. If you choose ids, check it
-    before you use the result.
-    """
+    """An accepted job. known means that the id had the same job before the call."""
 
     id: str
     state: str
     known: bool = False
     warnings: tuple[str, ...] = ()
-    comparison: Comparison | None = field(default=None, compare=False)  # programs compare receipts with ones that they build
+    comparison: Comparison | None = field(default=None, compare=False)  # "same" if known; programs compare receipts with ones that they build
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -106,14 +102,17 @@ class WorkpullError(Exception):
 
 
 class RefusedError(WorkpullError):
-    """The producer would refuse the same request again. job is set for the statuses 409 and 410."""
-
-    comparison: Comparison | None = None  # as in Receipt, for a submission with the status 409
+    """The producer would refuse the same request again. job is set if the job's state is the cause."""
 
     # Pickle passes only the message, and then restores the attributes.
     def __init__(self, message: str, *, status: int = 0, error: str = "", wanted: str = "", job: JobInfo | None = None) -> None:
         super().__init__(message)
         self.status, self.error, self.wanted, self.job = status, error, wanted, job
+        self.comparison: Comparison | None = None if status != 409 else "same" if job else "different"
+
+
+class IdTakenError(RefusedError):
+    """The id belongs to other work: a job with another body, kind or group. The submitted job does not run, so give it a new id."""
 
 
 class UnavailableError(WorkpullError):
@@ -128,6 +127,12 @@ class BatchError(WorkpullError):
         self.outcomes = list(outcomes)
 
 
+def refusal(status: int, error: str, wanted: str, job: JobInfo | None = None) -> RefusedError:
+    """Return the error for a refusal. A taken id is the only conflict that shows no job."""
+    kind = IdTakenError if status == 409 and not job else RefusedError
+    return kind(f"{error}; wanted {wanted}", status=status, error=error, wanted=wanted, job=job)
+
+
 # Pickles and tracebacks have the public names, which every release knows.
-for _class in Job, Receipt, Result, JobInfo, Progress, WorkpullError, RefusedError, UnavailableError, BatchError:
+for _class in Job, Receipt, Result, JobInfo, Progress, WorkpullError, RefusedError, IdTakenError, UnavailableError, BatchError:
     _class.__module__ = __package__ or __name__

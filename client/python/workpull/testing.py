@@ -17,7 +17,7 @@ from ._client import Client
 from ._handler import CANCELED, Answer, RunningJob
 from ._kinds import as_handler
 from ._submission import Submission
-from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, WorkpullError
+from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, WorkpullError, refusal
 
 __all__ = ["FakeAsyncClient", "FakeClient", "Outcome", "cancel", "run", "run_async"]
 
@@ -121,6 +121,7 @@ class FakeClient(Client):
         self.jobs: list[RunningJob] = []  # the same jobs, as a handler gets them
         self._handler, self._around = handler, around
         self._by_id: dict[str, RunningJob] = {}
+        self._groups: dict[str, str | None] = {}
         self._outcomes: dict[str, Outcome | None] = {}  # None while the job runs
 
     def run_all(self) -> list[Outcome]:
@@ -143,7 +144,7 @@ class FakeClient(Client):
 
     def get(self, id: str) -> JobInfo:
         if id not in self._by_id:
-            raise _refusal(404, f"job {id!r} is unknown", "the id of a submitted job")
+            raise refusal(404, f"job {id!r} is unknown", "the id of a submitted job")
         if not (outcome := self._outcomes.get(id)):
             return {"id": id, "state": "running" if id in self._outcomes else "waiting"}
         if outcome.state in ("failed", "dead"):
@@ -157,12 +158,12 @@ class FakeClient(Client):
         if not outcome or info["state"] == "delayed":
             raise TimeoutError(f"job {id!r} is {info['state']}" + ("" if self._handler else "; wanted a FakeClient with a handler"))
         if not outcome.result:
-            raise _refusal(410, f"job {id!r} is {info['state']}, and has no result: {outcome.reason}", "a job with a result", info)
+            raise refusal(410, f"job {id!r} is {info['state']}, and has no result: {outcome.reason}", "a job with a result", info)
         return outcome.result
 
     def cancel(self, id: str) -> str:
         if (state := self.get(id)["state"]) == "confirmed":
-            raise _refusal(409, f"job {id!r} is confirmed", "a job that has not ended", self.get(id))
+            raise refusal(409, f"job {id!r} is confirmed", "a job that has not ended", self.get(id))
         cancel(self._by_id[id])
         if state != "running":
             self._outcomes[id] = Outcome(state="canceled")
@@ -173,18 +174,22 @@ class FakeClient(Client):
 
     def _add(self, job: Job, new: Submission) -> Receipt:
         if new.options.get("priority", "normal").lower() not in _PRIORITIES:
-            raise _refusal(400, f"the priority is {job.priority!r}", "high, normal or low")
+            raise refusal(400, f"the priority is {job.priority!r}", "high, normal or low")
         if not (first := self._by_id.get(new.id)):
             self._by_id[new.id] = _received(new)
+            self._groups[new.id] = new.options.get("group")
             self.submitted.append(job)
             self.jobs.append(self._by_id[new.id])
             return Receipt(id=new.id, state="waiting")
-        info, same = self.get(new.id), (first.body, first.headers.get("kind")) == (new.body, new.header.get("kind"))
-        if info["state"] in ("dead", "dropped"):
-            error = _refusal(409, f"job {new.id!r} is {info['state']}", "a new id", info)
-            error.id, error.comparison = new.id, "same" if same else "different"
-            raise error
-        return new.receipt({**info, "known": True, "sameBody": same})
+        info = self.get(new.id)
+        if (first.body, first.headers.get("kind"), self._groups[new.id]) != (new.body, new.header.get("kind"), new.options.get("group")):
+            error = refusal(409, f"the id {new.id!r} belongs to a job with another body, kind or group", "a new id for new work")
+        elif info["state"] in ("dead", "dropped"):
+            error = refusal(409, f"job {new.id!r} is {info['state']}", "a new id", info)
+        else:
+            return new.receipt({**info, "known": True, "sameBody": True})
+        error.id = new.id
+        raise error
 
     def _attempt(self, job: RunningJob) -> Outcome:
         self._outcomes[job.id] = outcome = run(self._begin(job), job, around=self._around)
@@ -196,10 +201,6 @@ class FakeClient(Client):
             raise TypeError("this FakeClient has no handler; wanted FakeClient(handler)")
         self._outcomes[job.id], job.last_attempt = None, True
         return self._handler
-
-
-def _refusal(status: int, error: str, wanted: str, job: JobInfo | None = None) -> RefusedError:
-    return RefusedError(f"{error}; wanted {wanted}", status=status, error=error, wanted=wanted, job=job)
 
 
 class FakeAsyncClient(AsyncClient):

@@ -32,10 +32,10 @@ export type Comparison = "same" | "different" | "notCompared";
 export interface Receipt {
     id: string;
     state: State;
-    /** The id had a job before the call. */
+    /** The id had the same job before the call. */
     known: boolean;
     warnings: string[];
-    /** It is absent if the call created the job. If you choose ids, check it before you use the result. It is not enumerable. */
+    /** It is "same" if the id was known. It is not enumerable. */
     readonly comparison?: Comparison;
 }
 /** A job's fields, as the producer sends them. Times are in RFC 3339. */
@@ -102,16 +102,20 @@ export declare class WorkpullError extends Error {
     /** The job of a failed submission. */
     id?: string;
 }
-/** The producer would refuse the same request again. `job` is set for the statuses 409 and 410. */
+/** The producer would refuse the same request again. `job` is set if the job's state is the cause. */
 export declare class RefusedError extends WorkpullError {
     readonly status: number;
     readonly error: string;
     readonly wanted: string;
     readonly job?: JobInfo | undefined;
     name: string;
-    /** As in Receipt, for a submission with the status 409. */
-    readonly comparison?: Comparison;
     constructor(status: number, error: string, wanted: string, job?: JobInfo | undefined);
+    /** It is "different" for an IdTakenError, and "same" for another refusal with the status 409. */
+    get comparison(): Comparison | undefined;
+}
+/** The id belongs to other work: a job with another body, kind or group. The submitted job does not run, so give it a new id. */
+export declare class IdTakenError extends RefusedError {
+    name: string;
 }
 /** The retries are used up. A submitted job may be accepted, so submit it again with the same id. */
 export declare class UnavailableError extends WorkpullError {

@@ -1,7 +1,7 @@
 "use strict";
 // Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.Client = exports.BatchError = exports.UnavailableError = exports.RefusedError = exports.WorkpullError = exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.withBody = exports.Unavailable = exports.Snooze = exports.Dead = exports.byKind = void 0;
+exports.Client = exports.BatchError = exports.UnavailableError = exports.IdTakenError = exports.RefusedError = exports.WorkpullError = exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.withBody = exports.Unavailable = exports.Snooze = exports.Dead = exports.byKind = void 0;
 const exchange_1 = require("./exchange");
 const json_1 = require("./json");
 const pending_1 = require("./pending");
@@ -24,7 +24,7 @@ class WorkpullError extends Error {
     name = "WorkpullError";
 }
 exports.WorkpullError = WorkpullError;
-/** The producer would refuse the same request again. `job` is set for the statuses 409 and 410. */
+/** The producer would refuse the same request again. `job` is set if the job's state is the cause. */
 class RefusedError extends WorkpullError {
     status;
     error;
@@ -38,8 +38,17 @@ class RefusedError extends WorkpullError {
         this.wanted = wanted;
         this.job = job;
     }
+    /** It is "different" for an IdTakenError, and "same" for another refusal with the status 409. */
+    get comparison() {
+        return this.status !== 409 ? undefined : this.job ? "same" : "different";
+    }
 }
 exports.RefusedError = RefusedError;
+/** The id belongs to other work: a job with another body, kind or group. The submitted job does not run, so give it a new id. */
+class IdTakenError extends RefusedError {
+    name = "IdTakenError";
+}
+exports.IdTakenError = IdTakenError;
 /** The retries are used up. A submitted job may be accepted, so submit it again with the same id. */
 class UnavailableError extends WorkpullError {
     name = "UnavailableError";
@@ -116,12 +125,15 @@ class Client {
                 const early = !sent.inDoubt && sent.body.length < slowTransfer && this.#retryForMs > firstTimeoutMs;
                 const path = `/v1/jobs?id=${encodeURIComponent(sent.id)}`;
                 const answer = await this.#send("POST", path, signal, sent.body, sent.headers(), early ? firstTimeoutMs : Infinity);
-                return sent.receipt(answer.job(sent.id));
+                const outcome = sent.outcomeOf(answer.job(sent.id));
+                if (outcome instanceof RefusedError)
+                    throw outcome;
+                return outcome;
             });
         }
         catch (error) {
             if (error instanceof WorkpullError && error !== signal?.reason)
-                sent.describe(error);
+                error.id = sent.id;
             throw error;
         }
     }
@@ -235,7 +247,7 @@ class Client {
                 cause ??= refusal(reply.status, reply);
                 continue;
             }
-            job.outcome = reply.status < 300 ? job.receipt(reply) : job.describe(refusal(reply.status, reply));
+            job.outcome = reply.status < 300 ? job.outcomeOf(reply) : Object.assign(refusal(reply.status, reply), { id: job.id });
             retry.since = performance.now();
             retry.failures = 0;
         }
@@ -311,7 +323,6 @@ exports.Client = Client;
 /** A checked and encoded job, and what a call has learned about it. */
 class Submission {
     id;
-    generated; // so no other job has the id
     kind;
     body;
     contentType;
@@ -326,7 +337,6 @@ class Submission {
         const body = job.body === undefined ? (0, json_1.toJson)(job.json, "body") : job.body;
         need(typeof body === "string" || is(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
         this.id = job.id === undefined ? newId() : checkId(job.id);
-        this.generated = job.id === undefined;
         this.kind = job.body === undefined ? "json" : typeof body === "string" ? "text" : "base64";
         this.body = typeof body === "string" ? encode(body) : new Uint8Array(body);
         const usual = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" }[this.kind];
@@ -353,22 +363,16 @@ class Submission {
         const fields = JSON.stringify({ id: this.id, contentType: this.contentType, header: this.header, ...this.options });
         return encode(`${fields.slice(0, -1)},"${this.kind}":${this.kind === "json" ? body : JSON.stringify(body)}}\n`);
     }
-    receipt(reply) {
-        const known = reply.known === true && (!this.inDoubt || reply.sameBody === false);
-        return this.withComparison({ id: this.id, state: reply.state, known, warnings: reply.warnings ?? [] }, reply);
-    }
-    /** Adds to an error what concerns this job. */
-    describe(error) {
-        error.id = this.id;
-        return error instanceof RefusedError ? this.withComparison(error, error.job ?? {}) : error;
-    }
-    // The property is not enumerable, because programs compare receipts with objects that they build.
-    withComparison(outcome, { known, state, sameBody }) {
-        const earlier = known || state === "confirmed"; // before v0.3.0, only this state shows an earlier job
-        if (this.generated || !earlier || (sameBody && this.inDoubt))
-            return outcome;
-        const value = sameBody ? "same" : sameBody === false ? "different" : "notCompared";
-        return Object.defineProperty(outcome, "comparison", { value });
+    /** Reads an answer that accepts the job. A producer also accepts other work under a known id, until it is upgraded. */
+    outcomeOf({ state, known, sameBody, warnings }) {
+        const { id } = this;
+        if (known && !sameBody) {
+            const error = `the id ${JSON.stringify(id)} belongs to a job that is not shown to be the same work`;
+            return Object.assign(new IdTakenError(409, error, "a new id for new work"), { id });
+        }
+        const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
+        // The property is not enumerable, because programs compare receipts with objects that they build.
+        return receipt.known ? Object.defineProperty(receipt, "comparison", { value: "same" }) : receipt;
     }
 }
 function* batches(jobs) {
@@ -458,7 +462,9 @@ function refusal(status, { error, wanted, ...rest }) {
     const job = rest;
     delete job.line;
     delete job.status;
-    return new RefusedError(status, error, wanted, job.state ? job : undefined);
+    if (job.state)
+        return new RefusedError(status, error, wanted, job);
+    return new (status === 409 ? IdTakenError : RefusedError)(status, error, wanted); // a taken id is the only conflict that shows no job
 }
 /** A failure after which the request is repeated. */
 class Temporary extends Error {
