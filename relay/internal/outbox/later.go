@@ -19,7 +19,7 @@ const sampleRows = 1000
 // estimateLater adds the query that sets counts.Later, if the table can have rows for later. An earlier query of the batch
 // must set counts.Waiting. Only the relay can interpret the times, so it reads a sample, which stays the same while the rows do.
 func (t *table) estimateLater(b *pgx.Batch, counts *relay.Counts) {
-	columns := slices.DeleteFunc(slices.Clone(t.times), func(c timeColumn) bool { return c.meaning == meansUnknown })
+	columns := slices.Clone(t.times)
 	if t.has(runAtColumn) {
 		columns = append(columns, timeColumn{t.columns[runAtColumn], meansRunAt})
 	}

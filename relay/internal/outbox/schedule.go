@@ -23,8 +23,14 @@ var (
 	delayName = regexp.MustCompile(`^(delay|countdown|runin)(ms|millis|s|sec|secs|seconds|minutes|hours|days)?$`)
 	// hasYear matches a value that is probably a date.
 	hasYear = regexp.MustCompile(`20\d\d|\d[/.]\d+[/.]\d\d`)
-	// otherName matches the times that are plainly not a start.
-	otherName = regexp.MustCompile(`creat|updat|modif|delet|expir|(valid|lock|locked)until|deadline`)
+	// otherName matches the times that are plainly not a start. delete_at and create_invoice_at may be one.
+	otherName = regexp.MustCompile(`(creat|updat|modifi|delet|insert)ed|creation|modification|^(gmt|last)?(create|update|modify|insert)(time|date|datetime|timestamp|ts)?$` +
+		`|expir|(valid|lock|locked)(until|to)|deadline`)
+	// recordName matches the times that usually say when something has happened.
+	recordName = regexp.MustCompile(`^(event|order|message)?(timestamp|ts|time|date|datetime)$|occur|happened|recorded|logged|emitted|raised|received|queued` +
+		`|added|saved|stored|submitted|placed|ordered|registered|generated|issued|captured|changed|(sent|paid|seen)(at|on)$`)
+	// timeSuffix matches the unfolded name of a text or a number that may be a time.
+	timeSuffix = regexp.MustCompile(`(_(at|on|after|until|date)|[a-z](At|On|After|Until|Date))"?$`)
 )
 
 const (
@@ -32,6 +38,8 @@ const (
 	clockSlack = time.Minute
 	// westmostOffset is how far a local time can be behind UTC.
 	westmostOffset = 12 * time.Hour
+	// eastmostOffset is how far a local time can be ahead of UTC.
+	eastmostOffset = 14 * time.Hour
 )
 
 // timeColumn is a column other than run_at that may say that a row is meant for later.
@@ -46,6 +54,7 @@ const (
 	meansRunAt   timeMeaning = iota // another spelling of run_at
 	meansStart                      // see startName
 	meansDelay                      // see delayName
+	meansRecord                     // see recordName
 	meansUnknown                    // any other time
 )
 
@@ -60,9 +69,16 @@ func timeColumnOf(a attribute) (_ timeColumn, ok bool) {
 	case delayName.MatchString(name), startName.MatchString(name) && strings.HasSuffix(name, "after"):
 		return timeColumn{a, meansDelay}, readable
 	default:
-		return timeColumn{a, meansUnknown}, isTime && !otherName.MatchString(name)
+		meaning := meansUnknown
+		if recordName.MatchString(name) {
+			meaning = meansRecord
+		}
+		return timeColumn{a, meaning}, (isTime || readable && a.Type != "interval" && timeSuffix.MatchString(a.Name)) && !otherName.MatchString(name)
 	}
 }
+
+// unexplained reports whether the column's name leaves open what a later time in it means.
+func (c timeColumn) unexplained() bool { return c.meaning == meansRecord || c.meaning == meansUnknown }
 
 func (a attribute) isLocal() bool { return a.Type == localTime || a.Type == "date" }
 
@@ -95,11 +111,11 @@ func schedule(m *relay.Message, columns []timeColumn, values [][]byte, localNow 
 		if value == "" || stated && c.meaning != meansRunAt {
 			continue
 		}
-		switch at, err := c.start(value, localNow, now); {
-		case c.meaning == meansUnknown:
-			if err != nil || at.Sub(now) > clockSlack {
-				m.Warn("the column %s has a future time, for which the job does not wait; to make it wait, put the time into %s", c.Name, runAtColumn)
-			}
+		start := c.start
+		if c.unexplained() {
+			start = c.unexplainedStart
+		}
+		switch at, err := start(value, localNow, now); {
 		case err != nil:
 			m.Flaw = cmp.Or(m.Flaw, err)
 		case at.After(now):
@@ -142,6 +158,20 @@ func (c timeColumn) start(value, localNow string, now time.Time) (time.Time, err
 		if at.Sub(now) > clockSlack { // the writer's zone is east of UTC
 			return time.Time{}, nil
 		}
+	}
+	return at, nil
+}
+
+// unexplainedStart is start for a column that may or may not be meant to delay the job. A time that is only slightly
+// ahead may come from a fast clock, so the job waits for it. A record's time may also be a local one from any zone.
+func (c timeColumn) unexplainedStart(value, localNow string, now time.Time) (time.Time, error) {
+	if at, _ := parseTime(value); at.IsZero() || c.meaning == meansRecord && at.Sub(now) <= eastmostOffset+clockSlack {
+		return time.Time{}, nil
+	}
+	at, err := c.start(value, localNow, now)
+	if err != nil || at.Sub(now) > clockSlack {
+		return at, fmt.Errorf("the column %s has the later time %s, so the job could run early; wanted a column %s of type timestamptz, "+
+			"with that time to wait for it, or with NULL to run at once", c.Name, value, runAtColumn)
 	}
 	return at, nil
 }

@@ -88,16 +88,18 @@ func (t *table) assign(attributes []attribute) error {
 			t.remark("The relay has no %s, because %s.", c.name, err)
 		}
 	}
+	hasRunAt := t.has(runAtColumn) || slices.ContainsFunc(attributes, func(a attribute) bool { return fold(a.Name) == fold(runAtColumn) })
 	for _, a := range attributes {
-		t.assignOther(a)
+		t.assignOther(a, hasRunAt)
 	}
 	return nil
 }
 
-// assignOther finds the meaning of an attribute that is none of allColumns.
-func (t *table) assignOther(a attribute) {
+// assignOther finds the meaning of an attribute that is none of allColumns. A table with run_at says in that column
+// which rows wait, so its unexplained times have no effect.
+func (t *table) assignOther(a attribute, hasRunAt bool) {
 	c, isTime := timeColumnOf(a)
-	if isTime {
+	if isTime = isTime && (!hasRunAt || !c.unexplained()); isTime {
 		t.times = append(t.times, c)
 	}
 	switch name := fold(a.Name); {
@@ -107,8 +109,10 @@ func (t *table) assignOther(a attribute) {
 		t.kinds = append(t.kinds, a.Name)
 		t.remark("The column %s goes into the header %s, and chooses no handler: put a kind into %s for that.", a.Name, joboption.RowKindHeader, headersColumn)
 	case name == "updatedat": // ORMs add it unasked
-	case !isTime || c.meaning == meansUnknown:
+	case !isTime:
 		t.ignored = append(t.ignored, a.Name)
+	case c.unexplained():
+		t.remark("A row with a later time in the column %s is set aside, unless the table has a column %s.", a.Name, runAtColumn)
 	case a.isLocal():
 		t.remark("The column %s has no time zone, so a row with a later time in it is set aside: give it the type timestamptz.", a.Name)
 	case c.meaning == meansDelay:

@@ -143,15 +143,12 @@ func (p *Producer) outcomeOf(answer *httpapi.Outcome) Outcome {
 	switch {
 	case strings.HasPrefix(answer.Problem, "the line is longer"): // the producer's advice is about files and curl
 		return p.Refused("the message is too large; wanted a body of at most the Producer's maxJobBytes")
-	case answer.Changed():
+	case answer.IDTaken && answer.SameBody != nil && !*answer.SameBody:
 		return p.Refused("the id belongs to a job with another body, kind or routing key; wanted an id that no other message of this source has")
 	case answer.Problem != "":
 		return p.Refused(answer.Error())
-	case answer.Comparison == httpapi.NotCompared:
-		return p.Refused("the id belongs to an earlier job that could not be compared, as one that an older release or PostgreSQL schema has stored; " +
-			"wanted a new id, unless this message has run already")
 	}
-	if p.monitor.warned(answer); answer.Comparison == httpapi.Same {
+	if p.monitor.warned(answer); answer.Known {
 		return p.Repeated(answer.ID)
 	}
 	p.monitor.created()
