@@ -186,7 +186,7 @@ func TestCombinedSubmissions(t *testing.T) {
 		}{
 			"for a producer that does not offer it": {client.Config{}, released},
 			"with a transport of the caller":        {client.Config{Transport: http.DefaultTransport}, pass},
-			"if each request has a warning":         {client.Config{Header: http.Header{"Workpull-Typo": {"x"}}}, pass},
+			"if each request has a warning":         {client.Config{Header: http.Header{"X-Workpull-Token": {"x"}}}, pass},
 			"if each id has a warning":              {client.Config{Header: http.Header{"Idempotency-Key": {"x"}}}, pass},
 		} {
 			c, g := busyClient(t, r, test.config, test.first)

@@ -32,7 +32,9 @@ const wantedTime = "an RFC 3339 time with seconds and zone, such as 2027-03-01T0
 // RunAt describes job.Options.RunAt.
 func RunAt() Option {
 	return Option{
-		Field: "runAt", Header: "Workpull-Run-At", Wanted: wantedTime, Near: []string{"delay", "schedul", "notbefore"},
+		Field: "runAt", Header: "Workpull-Run-At", Wanted: wantedTime, Near: []string{
+			"delay", "schedul", "notbefore", "countdown", "eta", "runin", "runafter", "startat", "startafter", "executeat", "processat", "performat", "performin",
+		},
 		set: func(o job.Options, text string, now time.Time) (_ job.Options, ok bool) {
 			o.RunAt, ok = parseTime(text, now)
 			return o, ok

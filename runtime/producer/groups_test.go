@@ -41,7 +41,6 @@ func TestGroupNames(t *testing.T) {
 	for _, bad := range []string{`""`, `" "`, `"a\u001bb"`, `"\ud800"`, "\"m\xfcller\"", `true`, `{"a":1}`, `["a"]`, `"a","group":"a"`} {
 		require.Equal(t, []int{400}, r.batch(t, `{"text":"x","group":`+bad+"}").statuses(), bad)
 	}
-	warns(t, r.call(t, "POST", "/v1/jobs", "x", "Workpull-Tenant-Id", "7").body, "wanted "+groupHeader)
 
 	longest := strings.Repeat("<", 128) // JSON has six bytes for each
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=longest", "x", groupHeader, longest, "Workpull-Timeout", "167h59m59.999999999s",

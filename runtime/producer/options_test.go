@@ -37,8 +37,6 @@ func TestBadOptionsAreRefused(t *testing.T) {
 	r.until(t, "two jobs wait", func(s Status) bool { return s.Waiting == 2 })
 
 	warns(t, r.call(t, "POST", "/v1/jobs", "x", "Workpull-Timeout", "1s").body)
-	warns(t, r.call(t, "POST", "/v1/jobs?timeout=1s", "x", "X-Workpull-Time-Out", "1s").body, "wanted Workpull-Timeout", "wanted the header Workpull-Timeout")
-	warns(t, r.call(t, "POST", "/v1/jobs", "x", "Workpull-Timout", "1s").body, "wanted Workpull-Timeout")
 	warns(t, r.call(t, "POST", "/v1/jobs", "x", FieldPrefix+"Timeout", "for the handler").body)
 }
 

@@ -84,14 +84,7 @@ func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 
 // checkBatch refuses a batch before its body is read.
 func (h *submitHandler) checkBatch(r *http.Request) *reply {
-	for name := range r.Header {
-		if name == IDHeader || strings.HasPrefix(name, FieldPrefix) {
-			return badInput(fmt.Sprintf("a batch cannot have the header %s", name), `the fields "id" and "header" in each line`)
-		}
-	}
 	switch durable := r.Header.Get(joboption.DurableHeader) == "true"; {
-	case r.URL.Query().Has("id"):
-		return badInput("a batch cannot have the query parameter id", `the field "id" in each line`)
 	case strings.HasPrefix(strings.ToLower(r.Header.Get("Content-Type")), "multipart/"):
 		return refusal(http.StatusUnsupportedMediaType, "the batch is a multipart form, as curl -F sends it", "the file itself as the body: curl --data-binary @FILE")
 	case r.ContentLength > maxBatchBytes:
@@ -251,7 +244,7 @@ func (b *batchRequest) payloadOf(line *parsedLine) (*jobpb.Job, *reply) {
 		header = line.header
 		maps.Copy(header, b.trace)
 	}
-	payload, refused := payloadFromHeaders(line.contentType, header)
+	payload, refused := payloadFromHeaders(line.contentType, header, line.options)
 	if refused != nil {
 		return nil, refused
 	}

@@ -75,7 +75,8 @@ func FuzzRequest(f *testing.F) {
 			return
 		}
 		require.LessOrEqual(t, len(AppendSegments(nil, r.URL.EscapedPath())), strings.Count(r.URL.Path, "/")+1)
-		require.LessOrEqual(t, len(jobInput.ignored(r)), maxWarnings+1)
+		notes, _ := jobInput.ignored(r)
+		require.LessOrEqual(t, len(notes), maxWarnings+1)
 		wait, _ := waitOf(r.URL)
 		require.True(t, wait >= 0 && wait <= maxWait, wait)
 		if filter, refused := parseFilter(r); refused == nil {
@@ -100,7 +101,7 @@ func requireStorable(t *testing.T, id, kind string, header http.Header, options 
 	loaded, err := joboption.Decode(stored)
 	require.NoError(t, err)
 	require.Equal(t, options, loaded)
-	if payload, refused := payloadFromHeaders(kind, header); refused == nil {
+	if payload, refused := payloadFromHeaders(kind, header, options); refused == nil {
 		_, err := proto.Marshal(payload)
 		require.NoError(t, err)
 	}

@@ -74,7 +74,8 @@ func inputsOf(to route) (names []string) {
 	}
 	for _, name := range headers {
 		request := httptest.NewRequest(to.method, "/", nil)
-		if request.Header.Set(name, "1"); to.reads.ignored(request) == nil {
+		request.Header.Set(name, "1")
+		if notes, refused := to.reads.ignored(request); notes == nil && refused == nil {
 			names = append(names, "header "+name)
 		}
 	}

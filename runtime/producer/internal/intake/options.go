@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/joboption"
-	"github.com/workpull/operator/internal/wanted"
 	"github.com/workpull/operator/job"
 )
 
@@ -63,17 +62,4 @@ func optionFields() (list string) {
 
 func isOptionHeader(name string) bool {
 	return slices.ContainsFunc(joboption.All(), func(o joboption.Option) bool { return o.Header == name })
-}
-
-// nearestOption returns the option that an unknown header or parameter probably means.
-func nearestOption(name string) (joboption.Option, bool) {
-	letters := strings.Join(strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return r == '-' || r == '_' || r == '.' }), "")
-	_, tail, _ := strings.Cut(letters, "workpull")
-	for _, option := range joboption.All() {
-		near := slices.ContainsFunc(option.Near, func(part string) bool { return strings.Contains(letters, part) })
-		if field := strings.ToLower(option.Field); near || strings.Contains(letters, field) || wanted.Similar(field, tail) {
-			return option, true
-		}
-	}
-	return joboption.Option{}, false
 }

@@ -64,7 +64,12 @@ func (i *Intake) router(policy Access) http.Handler {
 		if len(path) > 2 {
 			r.SetPathValue("id", path[2])
 		}
-		if notes := to.reads.ignored(r); len(notes) > 0 {
+		notes, refused := to.reads.ignored(r)
+		if refused != nil {
+			refused.write(w)
+			return
+		}
+		if len(notes) > 0 {
 			w = &warningWriter{w, notes}
 		}
 		to.serve(w, r)

@@ -81,7 +81,7 @@ func (h *submitHandler) submit(w http.ResponseWriter, r *http.Request, id string
 		if refused != nil {
 			return jobs.Job{}, refused.asError()
 		}
-		payload, refused := h.read(w, r, &reserved)
+		payload, refused := h.read(w, r, options, &reserved)
 		return jobs.Job{Payload: payload, Options: options, Child: h.views.pods.isFromWorker(r)}, refused.asError()
 	})
 }
@@ -106,11 +106,11 @@ func (h *submitHandler) awaitEnd(w http.ResponseWriter, r *http.Request, receipt
 
 // read reads the job of a request, or refuses it. Unless the body is small, read reserves memory for it. The caller
 // must release reserved, even after a refusal.
-func (h *submitHandler) read(w http.ResponseWriter, r *http.Request, reserved *reservation) (*jobpb.Job, *reply) {
+func (h *submitHandler) read(w http.ResponseWriter, r *http.Request, options job.Options, reserved *reservation) (*jobpb.Job, *reply) {
 	if refused := checkEncoding(r.Header); refused != nil {
 		return nil, refused
 	}
-	payload, refused := payloadFromHeaders(r.Header.Get("Content-Type"), r.Header)
+	payload, refused := payloadFromHeaders(r.Header.Get("Content-Type"), r.Header, options)
 	if refused != nil {
 		return nil, refused
 	}
@@ -153,7 +153,7 @@ func checkEncoding(header http.Header) *reply {
 
 // payloadFromHeaders returns a payload with the content type, the worker's headers and the trace context, or refuses
 // them. The caller adds the body.
-func payloadFromHeaders(contentType string, header http.Header) (*jobpb.Job, *reply) {
+func payloadFromHeaders(contentType string, header http.Header, options job.Options) (*jobpb.Job, *reply) {
 	if err := checkMediaType(contentType); err != nil {
 		return nil, badInput(fmt.Sprintf("the Content-Type header is invalid: %.100q %s", contentType, err),
 			fmt.Sprintf(`a media type of at most %d bytes in UTF-8, such as text/plain or multipart/mixed; boundary="--=_1", or none`, maxTypeBytes))
@@ -161,6 +161,9 @@ func payloadFromHeaders(contentType string, header http.Header) (*jobpb.Job, *re
 	fields, err := fieldsOf(header)
 	if err != nil {
 		return nil, refusal(http.StatusBadRequest, err.Error(), fmt.Sprintf("at most %d %s* headers, each with a unique name and a UTF-8 value, and at most %d bytes in total", maxFields, FieldPrefix, maxFieldBytes))
+	}
+	if refused := checkFields(fields, options); refused != nil {
+		return nil, refused
 	}
 	parent, state := traceOf(header)
 	return &jobpb.Job{ContentType: contentType, Header: fields, TraceParent: parent, TraceState: state}, nil

@@ -58,7 +58,7 @@ func uploading(t *testing.T, connections int, test func(t *testing.T, l *pipetes
 		defer serve(server, l, i.shedder.protect(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			var reserved reservation
 			defer reserved.release()
-			payload, refused := i.submissions.read(w, r, &reserved)
+			payload, refused := i.submissions.read(w, r, job.Options{}, &reserved)
 			if refused != nil {
 				refused.write(w)
 				return

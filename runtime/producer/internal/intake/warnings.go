@@ -3,7 +3,6 @@ package intake
 import (
 	"fmt"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -14,8 +13,7 @@ import (
 // maxWarnings bounds the warnings of one answer. Each quotes at most 64 characters of a name or value.
 const maxWarnings = 10
 
-// warnings name the parts of a request that are meant for Workpull, but are ignored. Earlier releases
-// have accepted such requests, so they cannot be refused.
+// warnings name the parts of a request that are ignored or doubtful, but are no reason to refuse it.
 type warnings []string
 
 func (w *warnings) add(format string, values ...any) {
@@ -85,15 +83,20 @@ func (in input) readsParameter(name string) bool {
 	return in == jobInput && name == "id" || (in == jobInput || in == waitInput) && name == waitParameter
 }
 
-// ignored returns a warning for each part of a request that its route does not read.
-func (in input) ignored(r *http.Request) (notes warnings) {
+// ignored returns a warning for each part of a request that its route does not read. It refuses a submission with a
+// misspelled name instead.
+func (in input) ignored(r *http.Request) (notes warnings, refused *reply) {
 	if in == selectionInput {
-		return nil
+		return nil, nil
 	}
 	for name := range parameters(r.URL) {
-		if !in.readsParameter(name) {
-			notes.add("the query parameter %.64q was ignored; wanted %s", name, in.wantedParameter(name))
+		if in.readsParameter(name) {
+			continue
 		}
+		if meant := in.meantParameter(name); meant != "" && in.submits() {
+			return nil, badInput(fmt.Sprintf("this route has no query parameter %.64q", name), meant)
+		}
+		notes.add("the query parameter %.64q was ignored; wanted %s", name, in.wantedParameter())
 	}
 	for name, values := range r.Header {
 		switch {
@@ -106,8 +109,10 @@ func (in input) ignored(r *http.Request) (notes warnings) {
 			if _, valid := backlogOf(r.Header); !valid {
 				notes.add("the header %q was ignored; wanted a number of messages", name)
 			}
+		case in.submits() && in.meantHeader(name) != "":
+			return nil, badInput(fmt.Sprintf("this route has no header %.64q", name), in.meantHeader(name))
 		case meantForWorkpull(name):
-			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader(name))
+			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader())
 		case in == jobInput && name == "Content-Type":
 			notes.checkType(values)
 		case in.submits() && (name == "Traceparent" || name == "Tracestate") && values[0] != "":
@@ -120,7 +125,7 @@ func (in input) ignored(r *http.Request) (notes warnings) {
 		notes.add("the body was ignored; wanted none on this route")
 	}
 	slices.Sort(notes) // headers have no order
-	return notes
+	return notes, nil
 }
 
 func (w *warnings) checkType(values []string) {
@@ -133,17 +138,7 @@ func (w *warnings) checkType(values []string) {
 	}
 }
 
-// meantForWorkpull reports whether an unknown header is probably a misspelling of one of Workpull's. Other unknown
-// headers come from proxies and libraries. The patterns omit the first letter, because that is the only one whose case
-// can vary in a canonical name.
-func meantForWorkpull(name string) bool {
-	return strings.Contains(name, "orkpull") || strings.Contains(name, "ork-Pull") || strings.Contains(name, "dempotency")
-}
-
-func (in input) wantedParameter(name string) string {
-	if option, ok := nearestOption(name); ok && in.submits() {
-		return "the header " + option.Header
-	}
+func (in input) wantedParameter() string {
 	switch in {
 	case jobInput:
 		return "only id and wait, with %26 for an & in the id"
@@ -155,29 +150,12 @@ func (in input) wantedParameter(name string) string {
 	return "none on this route, and %3F for a ? in an id"
 }
 
-var (
-	// headerTail captures what follows Workpull- or Workpull-Header-, however these are spelled.
-	headerTail = regexp.MustCompile(`(?i)work-?pull[-_.]*(?:headers?[-_.]*)?(.{0,64})`)
-	idTail     = regexp.MustCompile(`(?i)^(job|task|message)?[-_.]*id$`)
-)
-
-// wantedHeader returns the known name that is nearest to that of an ignored header.
-func (in input) wantedHeader(name string) string {
-	option, isOption := nearestOption(name)
-	switch tail := headerTail.FindStringSubmatch(name); {
-	case isOption && in.submits():
-		return option.Header
-	case in == batchInput:
-		return `the fields "id" and "header" in each line`
-	case in == runAtInput:
+func (in input) wantedHeader() string {
+	switch in {
+	case batchInput:
+		return wantedInLines
+	case runAtInput:
 		return "only " + runAtHeader
-	case !in.submits():
-		return "no such header on this route"
-	case tail == nil, strings.Contains(name, "dempotency"):
-		return keyHeader + " or " + IDHeader
-	case tail[1] == "", idTail.MatchString(tail[1]):
-		return IDHeader
-	default:
-		return FieldPrefix + tail[1] + " if the value is for the handler"
 	}
+	return "no such header on this route"
 }
