@@ -1,12 +1,15 @@
 package outbox
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/relay/internal/relay"
 )
@@ -41,6 +44,7 @@ func (c *claimed) read(rows pgx.Rows, t *table, largest int64) error {
 		for i, column := range columns {
 			column.set(&m, t.columns[column.name].Name, values[i])
 		}
+		setHeaderOptions(&m)
 		schedule(&m, t.times, values[len(columns):], localNow, time.Now())
 		if size > relay.MaxMessageBytes {
 			m.Flaw = fmt.Errorf("the row has %d bytes; wanted at most the Producer's maxJobBytes, which cannot exceed 15 MiB", size)
@@ -72,6 +76,25 @@ func (c column) set(m *relay.Message, name string, value []byte) {
 		m.SetOption(c.option.Field, string(value))
 	default:
 		m.Warn("the column %s has %.64q, which is left out; wanted %s", name, value, c.option.Wanted)
+	}
+}
+
+// setHeaderOptions takes the options that no column has set from a row's headers, where a broker's message would have them.
+func setHeaderOptions(m *relay.Message) {
+	if !strings.Contains(strings.ToLower(m.Header), "workpull-") {
+		return
+	}
+	var headers map[string]any
+	decoder := json.NewDecoder(strings.NewReader(m.Header))
+	if decoder.UseNumber(); decoder.Decode(&headers) != nil {
+		return
+	}
+	for name, value := range headers {
+		for _, option := range joboption.All() {
+			if value != nil && value != "" && m.Options[option.Field] == "" && strings.EqualFold(name, option.Header) {
+				m.SetOption(option.Field, fmt.Sprint(value))
+			}
+		}
 	}
 }
 

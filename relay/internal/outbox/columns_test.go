@@ -78,6 +78,8 @@ func TestColumns(t *testing.T) {
 		"seconds since 1970":            {"available_at bigint", "EPOCH", outcome{options: later}},
 		"a time in an unknown form":     {`"runAt" text`, "'Sun, 03 Jan 2027 19:00:00 GMT'", outcome{reason: "may be a later time"}},
 		"a time among the headers":      {"headers json", "json_build_object('Workpull-Run-At', (TOMORROW)::timestamptz)", outcome{options: later}},
+		"options among the headers":     {"headers json", `'{"workpull-priority": "high", "Workpull-Group": "acme", "Workpull-Max-Attempts": 3, "Workpull-Run-At": ""}'`, outcome{options: atOnce}},
+		"a misspelled option":           {"headers json", `'{"Workpull-Delay": "24h"}'`, outcome{reason: "wanted the option runAt"}},
 		"postponed":                     {"postponed_until timestamptz", "TOMORROW", outcome{options: later}},
 		"milliseconds since 1970":       {`"runAt" bigint`, "EPOCH000", outcome{options: later}},
 		"a time that never comes":       {"next_attempt_at timestamptz", "'infinity'", outcome{reason: "366 days"}},

@@ -2,7 +2,6 @@ package outbox
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
@@ -99,9 +98,6 @@ func (t *table) localNow() string {
 // time is uncertain, the message gets a flaw. A row with a value in any spelling of run_at needs no column of another name.
 func schedule(m *relay.Message, columns []timeColumn, values [][]byte, localNow string, now time.Time) {
 	field := joboption.RunAt().Field
-	if text := runAtHeader(m.Header); text != "" && m.Options[field] == "" {
-		m.SetOption(field, text)
-	}
 	stated := m.Options[field] != ""
 	for i, c := range columns {
 		stated = stated || c.meaning == meansRunAt && len(values[i]) > 0
@@ -124,20 +120,6 @@ func schedule(m *relay.Message, columns []timeColumn, values [][]byte, localNow 
 			}
 		}
 	}
-}
-
-// runAtHeader returns the value of the run-at option among a row's headers, where a broker's message would have it.
-func runAtHeader(object string) string {
-	var headers map[string]any
-	if !strings.Contains(strings.ToLower(object), "run-at") || json.Unmarshal([]byte(object), &headers) != nil {
-		return ""
-	}
-	for name, value := range headers {
-		if value != nil && strings.EqualFold(name, joboption.RunAt().Header) {
-			return fmt.Sprint(value)
-		}
-	}
-	return ""
 }
 
 // start returns the time that a value stands for, or the zero time. An error means that the row is for some later time.

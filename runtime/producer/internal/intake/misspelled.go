@@ -86,8 +86,8 @@ func meantForWorkpull(name string) bool {
 // checkFields refuses a header for the handler, such as workpull-delay, that seems meant as an option which the job
 // lacks. A relay passes on a message's misspelled option in that way.
 func checkFields(fields map[string]string, options job.Options) *reply {
-	for name := range fields {
-		if !strings.Contains(name, "workpull") {
+	for name, value := range fields {
+		if value == "" || !strings.Contains(name, "workpull") {
 			continue
 		}
 		if option, ok := nearestOption(name); ok && option.Text(options) == "" {
