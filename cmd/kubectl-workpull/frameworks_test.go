@@ -263,7 +263,7 @@ func TestFrameworksSubmitFollowUpJobs(t *testing.T) {
 	p.awaitLog("Sending a mail to bob\n")
 	p.submitKind("other-0", "mail", `"eve"`, nil)
 	p.submitKind("other", "newsletter", `["ann"]`, nil)
-	require.Contains(t, p.awaitJob("other", "dead").Reason, "the id other-0 may belong to other work")
+	require.Contains(t, p.awaitJob("other", "dead").Reason, `IdTakenError: the id "other-0" belongs to a job with another body`)
 }
 
 func TestFrameworksCallAWebhookAtEachEnd(t *testing.T) {
