@@ -108,11 +108,14 @@ func Parse(text string) (*Config, error) {
 		return nil, err
 	}
 	c.BeforeConnect = func(_ context.Context, next *pgx.ConnConfig) error {
-		// Certificates are renewed while a process runs. If the files cannot be read now, the
-		// first ones are used.
-		if len(tlsConfigs(next)) > 0 {
+		// Certificates are renewed while a process runs. pgx reads the client's again, but finds them by the address of the
+		// tls.Config, which therefore stays. If the authority's file cannot be read now, the first one is used.
+		if own := tlsConfigs(next); len(own) > 0 {
 			if fresh, err := Parse(whole); err == nil {
-				next.TLSConfig, next.Fallbacks = fresh.Pool.ConnConfig.TLSConfig, fresh.Pool.ConnConfig.Fallbacks
+				renewed := tlsConfigs(fresh.Pool.ConnConfig)
+				for i := range min(len(own), len(renewed)) {
+					own[i].RootCAs, own[i].VerifyPeerCertificate = renewed[i].RootCAs, renewed[i].VerifyPeerCertificate
+				}
 			}
 		}
 		return nil

@@ -68,7 +68,7 @@ func translate(whole string) (translated, reason string) {
 			last = name
 		}
 	}
-	if reason := p.translateTLS(last == "ssl"); reason != "" {
+	if reason := cmp.Or(p.translateTLS(last == "ssl"), p.implyTLS()); reason != "" {
 		return "", reason
 	}
 	switch p["targetservertype"] { // JDBC
@@ -130,6 +130,24 @@ func (p parameters) translateTLS(sslIsLast bool) (reason string) {
 	}
 	if mode != "" {
 		p["sslmode"] = mode
+	}
+	return ""
+}
+
+// implyTLS lets certificates choose the sslmode that uses them. With its default, pgx would check
+// no certificate, and would send the password in plain text to a server that offers no TLS.
+func (p parameters) implyTLS() (reason string) {
+	mode, from := p["sslmode"], "sslmode"
+	if mode == "" {
+		mode, from = os.Getenv("PGSSLMODE"), "PGSSLMODE"
+	}
+	switch authority := p["sslrootcert"]; {
+	case mode == "" && cmp.Or(authority, os.Getenv("PGSSLROOTCERT")) != "":
+		p["sslmode"] = "verify-full"
+	case mode == "" && p["sslcert"] != "":
+		p["sslmode"] = "require"
+	case (mode == "prefer" || mode == "allow") && authority != "" && authority != "system": // pgx always verifies for system
+		return fmt.Sprintf("%s=%s ignores the URL parameter sslrootcert, and can connect unencrypted: set sslmode=verify-full, or remove sslrootcert", from, mode)
 	}
 	return ""
 }

@@ -146,9 +146,9 @@ func whyNoHandshake(err error, c *pgx.ConnConfig) string {
 			names = append(names, ip.String())
 		}
 		if len(names) == 0 {
-			return "the server's certificate has no subject alternative name: issue one that has the host's name, or set sslmode=verify-ca"
+			return "the server's certificate has no subject alternative name: issue one that has the host's name" + orVerifyCA(c)
 		}
-		return fmt.Sprintf("the server's certificate is for %s, not for %q: use its name in the URL, or set sslmode=verify-ca", strings.Join(names[:min(len(names), 2)], " and "), name.Host)
+		return fmt.Sprintf("the server's certificate is for %s, not for %q: use its name in the URL%s", strings.Join(names[:min(len(names), 2)], " and "), name.Host, orVerifyCA(c))
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return "the server's certificate has expired or is not valid yet: renew it, or correct the clock"
 	case strings.Contains(text, "channel binding") || strings.Contains(text, "channel_binding"):
@@ -162,6 +162,16 @@ func whyNoHandshake(err error, c *pgx.ConnConfig) string {
 		return "the TLS handshake failed: check sslcert, sslnegotiation and ssl_min_protocol_version in the URL against the server's settings"
 	}
 	return ""
+}
+
+// orVerifyCA offers to skip the check of the server's name, unless the public authorities are trusted.
+// Anybody can get a certificate from those.
+func orVerifyCA(c *pgx.ConnConfig) string {
+	public, _ := x509.SystemCertPool()
+	if !slices.ContainsFunc(tlsConfigs(c), func(t *tls.Config) bool { return t.RootCAs != nil && !t.RootCAs.Equal(public) }) {
+		return ""
+	}
+	return ", or set sslmode=verify-ca if the authority in sslrootcert signs only your own servers"
 }
 
 // whyNoRule explains a refusal by pg_hba.conf.

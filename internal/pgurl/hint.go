@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"net/url"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -80,16 +81,20 @@ func whyUnreadable(pairs []string, file *fs.PathError) string {
 	if errors.Is(file, fs.ErrPermission) {
 		remedy = "let the user of this process read it"
 	}
+	isFile := func(path string) bool {
+		absolute, _ := filepath.Abs(path) // as pgx names the client's files
+		return path == file.Path || absolute == file.Path
+	}
 	for _, name := range []string{"sslrootcert", "sslcert", "sslkey"} {
 		variable := "PG" + strings.ToUpper(name)
 		from := variable + " in the environment"
 		if i := slices.IndexFunc(pairs, func(pair string) bool { return parameter(pair) == name }); i >= 0 {
 			from = "the URL parameter " + name
 			_, value, _ := strings.Cut(pairs[i], "=")
-			if value, err := url.PathUnescape(value); err != nil || strings.Trim(value, " ") != file.Path {
+			if value, err := url.PathUnescape(value); err != nil || !isFile(strings.Trim(value, " ")) {
 				continue
 			}
-		} else if os.Getenv(variable) != file.Path {
+		} else if !isFile(os.Getenv(variable)) {
 			continue
 		}
 		if name == "sslkey" {

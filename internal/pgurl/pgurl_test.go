@@ -1,6 +1,7 @@
 package pgurl
 
 import (
+	"net/url"
 	"strings"
 	"testing"
 
@@ -16,6 +17,32 @@ func TestParseSeparatesSettingsFromTheStartupPacket(t *testing.T) {
 	require.Equal(t, map[string]string{"search_path": "a", "lock_timeout": "1h"}, c.Settings)
 	require.Equal(t, map[string]string{"application_name": "workpull", "options": "-e"}, c.Pool.ConnConfig.RuntimeParams)
 	require.Nil(t, c.Pool.ConnConfig.AfterConnect)
+}
+
+func TestCertificatesImplyTLS(t *testing.T) {
+	for _, c := range []struct{ query, mode, authority, want string }{
+		{"", "", "", ""},
+		{"sslrootcert=ca", "", "", "verify-full"},
+		{"sslRootCert=ca&sslmode=", "", "", "verify-full"},
+		{"", "", "ca", "verify-full"},
+		{"sslcert=c&sslkey=k", "", "", "require"},
+		{"sslcert=c&sslkey=k&sslrootcert=ca", "", "", "verify-full"},
+		{"sslrootcert=ca&sslmode=verify-ca", "", "", "verify-ca"},
+		{"sslrootcert=ca&sslmode=disable", "", "", "disable"},
+		{"sslrootcert=ca&ssl=false", "", "", "disable"},
+		{"sslrootcert=ca", "verify-ca", "", ""},
+		{"sslmode=prefer", "", "ca", "prefer"},
+		{"sslrootcert=ca&sslmode=prefer", "", "", "sslmode=prefer ignores the URL parameter sslrootcert"},
+		{"sslrootcert=ca", "allow", "", "PGSSLMODE=allow ignores the URL parameter sslrootcert"},
+	} {
+		t.Setenv("PGSSLMODE", c.mode)
+		t.Setenv("PGSSLROOTCERT", c.authority)
+		translated, reason := translate("postgres://db/shop?" + c.query)
+		parsed, err := url.Parse(translated)
+		require.NoError(t, err)
+		reason, _, _ = strings.Cut(reason, ",")
+		require.Equal(t, c.want, parsed.Query().Get("sslmode")+reason, "%+v", c)
+	}
 }
 
 // FuzzURL checks that no reason and no public URL has the password. It stops before pgx, which opens the files that a URL names.
