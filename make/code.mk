@@ -16,6 +16,12 @@ export RELEASED := 63c6cda
 verify-api: ## Fail if a change breaks the documented Go packages or the CRDs of the newest release
 	cd tools && go run ./apicheck -root .. -accepted $(ROOT)/tools/apicheck/accepted.txt $(RELEASED)
 
+GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.11.0
+
+.PHONY: vulnerabilities
+vulnerabilities: ## Fail if the product calls code with a known vulnerability, in a library or in this Go (needs vuln.go.dev)
+	for m in . relay; do go -C "$$m" run $(GOVULNCHECK) ./...; done
+
 # verify-generated compares these files before and after `make generate`. It does not compare them
 # with a commit, so it also works on uncommitted changes.
 GENERATED = git ls-files --cached --others --exclude-standard -- \

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [race, soaks, crash, relay, released, clients, memory, fuzz, mutants, servers, frameworks, long, evidence, docs, karpenter]
+        part: [race, soaks, crash, relay, released, clients, memory, fuzz, mutants, servers, frameworks, long, evidence, docs, vulnerabilities, karpenter]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -26,6 +26,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
+          check-latest: true # as for a release
           cache: false
       - name: Install the programs that the tests start
         if: matrix.part == 'race' || matrix.part == 'crash' || matrix.part == 'relay' || matrix.part == 'released' || matrix.part == 'clients' || matrix.part == 'memory' || matrix.part == 'servers' || matrix.part == 'frameworks' || matrix.part == 'long'
@@ -40,7 +41,7 @@ jobs:
       - run: make check-all ONLY=${{ matrix.part }} FIRST=${{ github.run_number }}000000
       - name: Keep the logs, the table of mutants and the fuzzer's findings
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.part }}
           path: |

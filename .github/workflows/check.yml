@@ -33,7 +33,7 @@ jobs:
         with:
           go-version: "1.26"
           cache: false
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             ~/go/pkg/mod

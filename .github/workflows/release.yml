@@ -28,6 +28,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
+          check-latest: true # the runner's own patch of Go may have known vulnerabilities
           cache: false
       - name: Choose the registry
         env:

@@ -44,6 +44,7 @@ var checks = []check{
 	{part: "long", target: "test-long"},
 	{part: "evidence", target: "verify-scaling"},
 	{part: "docs", target: "docs"},
+	{part: "vulnerabilities", target: "vulnerabilities"},
 	{part: "karpenter", target: "test-karpenter"},
 	{part: "e2e", target: "e2e", needsRoot: true},
 	{part: "chaos", target: "chaos", needsRoot: true},
