@@ -26,7 +26,8 @@ func TestUpgradeReplacesNoProducerThatListsTheAdminPort(t *testing.T) {
 	p.Spec.Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{sidecar}}}
 	create(t, p)
 	workload := &unstructured.Unstructured{}
-	readFirstRelease(t, "memory", ns, p.UID, &workload.Object)
+	readReleased(t, "memory", ns, p.UID, &workload.Object)
+	workload.SetAnnotations(nil)
 	pod := workload.Object["spec"].(map[string]any)["template"].(map[string]any)["spec"].(map[string]any)
 	pod["containers"] = append(pod["containers"].([]any), sidecar)
 	data, err := json.Marshal(workload)

@@ -17,7 +17,7 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-// A restore leaves objects without owners. It changes their namespace and maybe their labels, but not their variables.
+// A restore leaves objects without owners. It changes their namespace and maybe their labels, from which a worker takes its names.
 func TestRestoredWorkerIsReplacedIfItWasMadeForAnother(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ namespace, pool, producer, label string }{
@@ -32,8 +32,8 @@ func TestRestoredWorkerIsReplacedIfItWasMadeForAnother(t *testing.T) {
 			c.namespace = ns
 		}
 		pool, pod := &v1alpha1.WorkerPool{}, &corev1.Pod{}
-		readFirstRelease(t, "pool", ns, "", pool)
-		readFirstRelease(t, "worker", c.namespace, "", pod)
+		readReleased(t, "pool", ns, "", pool)
+		readReleased(t, "worker", c.namespace, "", pod)
 		pool.Name, pool.Spec.ProducerRef.Name = c.pool, c.producer
 		pod.Namespace, pod.Name, pod.OwnerReferences = ns, c.pool+"-0", nil
 		pod.Labels[v1alpha1.LabelPool], pod.Labels[v1alpha1.LabelProducer] = c.pool, c.label
@@ -41,7 +41,7 @@ func TestRestoredWorkerIsReplacedIfItWasMadeForAnother(t *testing.T) {
 		report(t, pod, runs(true))
 		reconcile(t, poolReconciler(api, stopped()), pool)
 		after := podsOf(t.Context(), t, ns, c.pool)[pod.Name]
-		assert.Equal(t, name == "the same", after != nil && after.DeletionTimestamp == nil, name)
+		assert.Equal(t, c.producer == c.label, after != nil && after.DeletionTimestamp == nil, name)
 	}
 }
 
@@ -49,7 +49,7 @@ func TestRestoredProducerGetsPodsThatItsWorkersCanJoin(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	var restored appsv1.Deployment
-	readFirstRelease(t, "memory", "original", "", &restored)
+	readReleased(t, "memory", "original", "", &restored)
 	p := newProducer(ns, "jobs")
 	create(t, p)
 	restored.Namespace, restored.OwnerReferences = ns, nil

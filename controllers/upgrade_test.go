@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -100,20 +101,14 @@ func TestUpgradeOfTheOperatorReplacesNoProducer(t *testing.T) {
 	}
 }
 
-// Workloads of the first release have no note of what they were made from. Their
-// template stays as well, also where the present operator would render other probes and
-// variables.
-func TestUpgradeFromTheFirstReleaseReplacesNoProducer(t *testing.T) {
+// The template of the newest release stays as well, also where the present operator would render another.
+func TestUpgradeFromTheReleaseReplacesNoProducer(t *testing.T) {
 	t.Parallel()
 	for name, kind := range kinds {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ns := namespace(t)
-			p := kind.producer(ns)
-			create(t, p)
-			applyFirstRelease(t, p, name)
-			p.Status.ObservedGeneration = p.Generation
-			require.NoError(t, api.Status().Update(t.Context(), p))
+			p := createReleased(t, ns, name)
 			before, image := templateOf(t, ns, kind.workload)
 			require.Equal(t, "example.com/workpull:1", image)
 
@@ -137,16 +132,12 @@ func TestUpgradeFromTheFirstReleaseReplacesNoProducer(t *testing.T) {
 	}
 }
 
-// A change of the spec that the operator of the first release did not get to is carried
+// A change of the spec that the operator of the newest release did not get to is carried
 // out by the next one.
-func TestUpgradeFromTheFirstReleaseCarriesOutAChange(t *testing.T) {
+func TestUpgradeFromTheReleaseCarriesOutAChange(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
-	p := newProducer(ns, "jobs")
-	create(t, p)
-	applyFirstRelease(t, p, "memory")
-	p.Status.ObservedGeneration = p.Generation
-	require.NoError(t, api.Status().Update(t.Context(), p))
+	p := createReleased(t, ns, "memory")
 	change(t, p, func(p *v1alpha1.Producer) {
 		p.Spec.Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			NodeSelector: map[string]string{"disk": "fast"}, Containers: []corev1.Container{{Name: "producer"}},
@@ -161,18 +152,18 @@ func TestUpgradeFromTheFirstReleaseCarriesOutAChange(t *testing.T) {
 }
 
 // An upgrade of the operator replaces no worker, although new pods have other probes, variables and annotations.
-// The pool, its revision and its pod are as the operator of the first release left them.
-func TestUpgradeFromTheFirstReleaseReplacesNoWorker(t *testing.T) {
+// The pool, its revision and its pod are as the operator of the newest release left them.
+func TestUpgradeFromTheReleaseReplacesNoWorker(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	pool, revision, pod := &v1alpha1.WorkerPool{}, &appsv1.ControllerRevision{}, &corev1.Pod{}
-	readFirstRelease(t, "pool", ns, "", pool)
+	readReleased(t, "pool", ns, "", pool)
 	status := *pool.Status.DeepCopy()
 	create(t, newProducer(ns, "jobs"), pool)
 	pool.Status = status
 	require.NoError(t, api.Status().Update(t.Context(), pool))
-	readFirstRelease(t, "revision", ns, pool.UID, revision)
-	readFirstRelease(t, "worker", ns, pool.UID, pod)
+	readReleased(t, "revision", ns, pool.UID, revision)
+	readReleased(t, "worker", ns, pool.UID, pod)
 	create(t, revision, pod)
 	report(t, pod, runs(true))
 	producer := working(t, ns)
@@ -188,35 +179,23 @@ func TestUpgradeFromTheFirstReleaseReplacesNoWorker(t *testing.T) {
 	require.Equal(t, pod.Spec, waitForPods(t, ns, "pool", "pool-0")["pool-0"].Spec)
 }
 
-// readFirstRelease reads an object of the first release, and fills in its namespace and owner.
-func readFirstRelease(t *testing.T, name, ns string, owner types.UID, object any) {
+// readReleased reads an object of the newest release, and fills in its namespace and owner.
+func readReleased(t *testing.T, name, ns string, owner types.UID, object any) {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join("testdata", "first-release", name+".json"))
+	data, err := os.ReadFile(filepath.Join("testdata", "released", name+".json"))
 	require.NoError(t, err)
 	// The first pair keeps the names of variables.
-	text := strings.NewReplacer(`_NAMESPACE"`, `_NAMESPACE"`, "NAMESPACE", ns, "OWNER", string(owner)).Replace(string(data))
+	text := strings.NewReplacer("_NAMESPACE", "_NAMESPACE", "NAMESPACE", ns, "OWNER", string(owner)).Replace(string(data))
 	require.NoError(t, json.Unmarshal([]byte(text), object))
 }
 
-// applyFirstRelease makes the workload of a Producer as the operator of the first release
-// did, but for a probe and a variable, as if they had come later.
-func applyFirstRelease(t *testing.T, p *v1alpha1.Producer, name string) {
+// createReleased makes a Producer and its workload as the newest release stored them.
+func createReleased(t *testing.T, ns, name string) *v1alpha1.Producer {
 	t.Helper()
-	var object map[string]any
-	readFirstRelease(t, name, p.Namespace, p.UID, &object)
-	template := object["spec"].(map[string]any)["template"].(map[string]any)
-	main := template["spec"].(map[string]any)["containers"].([]any)[0].(map[string]any)
-	delete(main, "livenessProbe")
-	env := main["env"].([]any)
-	for i, e := range env {
-		if e.(map[string]any)["name"] == "WORKPULL_BACKOFF" {
-			main["env"] = append(env[:i:i], env[i+1:]...)
-		}
-	}
-	data, err := json.Marshal(object)
-	require.NoError(t, err)
-	live := kinds[name].workload.DeepCopyObject().(client.Object)
-	live.SetNamespace(p.Namespace)
-	live.SetName("jobs-producer")
-	require.NoError(t, api.Patch(t.Context(), live, client.RawPatch(types.ApplyPatchType, data), client.FieldOwner(children.FieldOwner)))
+	p, workload := &v1alpha1.Producer{}, &unstructured.Unstructured{}
+	readReleased(t, name+"-producer", ns, "", p)
+	create(t, p)
+	readReleased(t, name, ns, p.UID, &workload.Object)
+	require.NoError(t, api.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(workload), client.FieldOwner(children.FieldOwner)))
+	return p
 }

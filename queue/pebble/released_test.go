@@ -28,6 +28,8 @@ type sample struct {
 	done, dropped map[string]uint64
 	// results are encoded, by MessageID.
 	results map[string][]byte
+	// digests are those of the done jobs, by MessageID.
+	digests map[string]string
 }
 
 var doneInSamples = map[string]uint64{"done-1": 1, "done-2": 2, "done-3": 3, "done-4": 4, "done-5": 5}
@@ -99,6 +101,16 @@ func fourthSample() *sample {
 	return s
 }
 
+// fifthSample has the jobs of the third, with digests.
+func fifthSample() *sample {
+	s := thirdSample()
+	s.file, s.day, s.format = "pebble-63c6cda.tar.gz", time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC), 3
+	s.digests = map[string]string{
+		"done-1": "980bf6b65bb75675", "done-2": "c6c5b378d761d9f1", "done-3": "27bd32bf9ff150b1", "done-4": "7f5be25b68626cd1", "done-5": "5949a8f8f5285c2b",
+	}
+	return s
+}
+
 // add adds an accepted job without options. Rest is the encoded job after its body.
 func (s *sample) add(sequence int, id, body, rest, progress string) {
 	s.addWithOptions(sequence, id, body, rest, "", progress)
@@ -159,6 +171,7 @@ func (s *sample) load(t *testing.T, q *pebble.Queue, wantEpoch int) workpull.Que
 			require.True(t, known, id)
 			require.Equal(t, sequence, m.Sequence(), id)
 			require.Equal(t, dropped, m.Dropped(), id)
+			require.Equal(t, s.digests[id], fmt.Sprintf("%x", m.Digest()), id)
 			requireResult(t, q, id, s.results[id])
 		}
 	}
@@ -166,8 +179,8 @@ func (s *sample) load(t *testing.T, q *pebble.Queue, wantEpoch int) workpull.Que
 }
 
 func TestStoresOfReleases(t *testing.T) {
-	for release, s := range map[string]*sample{"v0.1.0": firstSample(), "v0.2.0": secondSample(), "v0.3.0": thirdSample(), "v0.4.0": fourthSample()} {
-		t.Run(release, func(t *testing.T) {
+	for _, s := range []*sample{firstSample(), secondSample(), thirdSample(), fourthSample(), fifthSample()} {
+		t.Run(s.file, func(t *testing.T) {
 			dir := s.unpack(t)
 			q := pebble.New(dir, s.clock())
 			defer func() { closeQueue(t, q) }()
@@ -186,7 +199,7 @@ func TestStoresOfReleases(t *testing.T) {
 			s.jobs = append(s.jobs, fmt.Sprintf(`%d waits true type.test/waits %q "options" `, s.cursor, payloadFor("waits", 10).Value()))
 			s.load(t, q, 3)
 			requireResult(t, q, "ends", []byte("result"))
-			requireFormat(t, q, 2)
+			requireFormat(t, q, max(2, s.format))
 		})
 	}
 }

@@ -36,9 +36,10 @@ type sample struct {
 	cursor  uint64
 	jobs    []sampleJob
 	ended   map[string]endedJob
+	digests map[string]string // of the ended jobs
 }
 
-// samples returns what the dumps hold, by file. v0.1.0 wrote schema 2, v0.2.0 schema 3, v0.3.0 schema 4, and v0.4.0 schema 5.
+// samples returns what the dumps hold, by file.
 func samples() map[string]*sample {
 	const (
 		text   = "\x12\ntext/plain\x1a\x0c\n\x06tenant\x12\x02é"
@@ -76,7 +77,12 @@ func samples() map[string]*sample {
 		sampleJob{id: "scheduled-1", payload: encode("later", text), sequence: 19, options: job.Options{RunAt: time.Date(2027, 12, 1, 0, 0, 0, 0, time.UTC)}})
 	five := *four
 	five.written = time.Date(2027, 1, 3, 0, 0, 0, 0, time.UTC)
-	return map[string]*sample{"schema-2.sql": two, "schema-3.sql": three, "schema-4.sql": four, "schema-5.sql": &five}
+	seven := *four
+	seven.written = time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC)
+	seven.digests = map[string]string{
+		"done-1": "980bf6b65bb75675", "done-2": "c6c5b378d761d9f1", "done-3": "27bd32bf9ff150b1", "done-4": "7f5be25b68626cd1", "done-5": "5949a8f8f5285c2b",
+	}
+	return map[string]*sample{"schema-2.sql": two, "schema-3.sql": three, "schema-4.sql": four, "schema-5.sql": &five, "schema-7.sql": &seven}
 }
 
 func TestStoresOfReleasesOpenWhole(t *testing.T) {
@@ -98,7 +104,7 @@ func TestStoresOfReleasesOpenWhole(t *testing.T) {
 				m, known, err := w.Completed(t.Context(), id)
 				require.NoError(t, err)
 				require.True(t, known, id)
-				require.Empty(t, m.Digest(), id)
+				require.Equal(t, want.digests[id], fmt.Sprintf("%x", m.Digest()), id)
 				require.Equal(t, ended, endedJob{m.Sequence(), m.Dropped(), w.result(id)}, id)
 				require.WithinRange(t, m.Time(), now.Add(-24*time.Hour), now, id)
 			}

@@ -1,7 +1,7 @@
 // Package released checks that what worked with a release still works, also when its programs are mixed with today's.
 //
 //	make test-released                                   # the newest release and the working tree
-//	make test-released RELEASED=ea4bb45 CURRENT=0744a24  # any two commits from v0.3.0 on
+//	make test-released CURRENT=main  # the newest release and a commit
 //	make test-released RUN=/files                        # one scenario
 //
 // It builds both sides, and runs them as processes on 127.0.0.1. It needs the git history, bash, curl, Python and Node.js.
@@ -10,9 +10,7 @@
 // A scenario first runs with the release alone. It then runs with each combination of its parts replaced by today's,
 // and each step must give the same exit status and stdout. JSON may gain fields. Of times, measurements and
 // messages for people, only the type is compared.
-// The table accepted has the differences that can no longer be undone.
-//
-// Another test reuses ids that v0.4.0 has stored, after a restart and after an upgrade.
+// The table accepted has the differences that are intended. The changelog names each.
 //
 // To add a case, add a line to a file testdata/*.steps. Each line is a command of bash, with the functions
 // of testdata/functions.sh. Its first character says what the release must do, so that a mistyped step cannot pass:

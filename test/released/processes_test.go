@@ -22,7 +22,7 @@ import (
 )
 
 // side is a version of Workpull. Its folder has the programs, and the repository's files in "sources".
-type side struct{ commit, folder string }
+type side struct{ folder string }
 
 // build builds a revision, or the working tree for "".
 func build(t *testing.T, revision string) side {
@@ -36,7 +36,6 @@ func build(t *testing.T, revision string) side {
 	if revision == "" {
 		require.NoError(t, os.Symlink(root, sources))
 	} else {
-		s.commit = succeed("git", "rev-parse", "--verify", revision+"^{commit}")[:7]
 		succeed("git", "-C", root, "archive", "--prefix", "sources/", "-o", sources+".tar", revision)
 		succeed("tar", "-xf", sources+".tar", "-C", s.folder)
 	}

@@ -22,8 +22,6 @@ type scenario struct {
 	parts string
 	// servers are the commands that run during the steps. The first serves the API.
 	servers []string
-	// needs is a file without which the release is too old for the scenario.
-	needs string
 }
 
 const (
@@ -34,39 +32,29 @@ const (
 )
 
 var scenarios = []scenario{
-	{"plug-in", "plugin", "plugin producer", []string{producer, goWorker}, ""},
-	{"files", "files", "plugin producer", []string{producer, goWorker}, ""},
-	{"flags", "flags", "plugin", nil, ""},
-	{"routes", "routes", "producer", []string{producer, goWorker}, ""},
+	{"plug-in", "plugin", "plugin producer", []string{producer, goWorker}},
+	{"files", "files", "plugin producer", []string{producer, goWorker}},
+	{"flags", "flags", "plugin", nil},
+	{"routes", "routes", "producer", []string{producer, goWorker}},
 
-	{"go-client", "client", "library producer", []string{producer, goWorker}, ""},
-	{"python-client", "client", "library producer", []string{producer, goWorker}, ""},
-	{"typescript-client", "client", "library producer", []string{producer, goWorker}, ""},
+	{"go-client", "client", "library producer", []string{producer, goWorker}},
+	{"python-client", "client", "library producer", []string{producer, goWorker}},
+	{"typescript-client", "client", "library producer", []string{producer, goWorker}},
 
-	{"go-worker", "worker", "worker producer", []string{producer, goWorker}, ""},
+	{"go-worker", "worker", "worker producer", []string{producer, goWorker}},
 	{"go-member", "worker", "worker producer", []string{producer, "WORKPULL_MEMBERSHIP=Member WORKPULL_SEEDS=127.0.0.1:$WORKPULL_GOSSIP_PORT " +
-		"WORKPULL_GOSSIP_PORT=$member_gossip WORKPULL_PEERS_PORT=$member_peers " + goWorker}, ""},
-	{"local-mode", "worker", "worker producer", []string{localMode}, ""},
-	{"exec-handler", "worker", "worker producer", []string{producer, agent + ` -- sh "$testdata/handler.sh"`}, ""},
-	{"http-handler", "worker", "worker producer", []string{producer, agent, `exec python3 "$testdata/handler.py" http`}, ""},
-	{"pull-handler", "worker", "worker producer", []string{producer, "WORKPULL_HANDLER=pull " + agent, `exec python3 "$testdata/handler.py" pull`}, ""},
-	{"python-serve", "worker", "library worker producer", []string{producer, agent, `exec python3 "$testdata/serve.py"`}, "client/python/workpull/_serve.py"},
-	{"typescript-serve", "worker", "library worker producer", []string{producer, agent, `typescript "$testdata/serve.mjs"`}, "client/typescript/serve.ts"},
+		"WORKPULL_GOSSIP_PORT=$member_gossip WORKPULL_PEERS_PORT=$member_peers " + goWorker}},
+	{"local-mode", "worker", "worker producer", []string{localMode}},
+	{"exec-handler", "worker", "worker producer", []string{producer, agent + ` -- sh "$testdata/handler.sh"`}},
+	{"http-handler", "worker", "worker producer", []string{producer, agent, `exec python3 "$testdata/handler.py" http`}},
+	{"pull-handler", "worker", "worker producer", []string{producer, "WORKPULL_HANDLER=pull " + agent, `exec python3 "$testdata/handler.py" pull`}},
+	{"python-serve", "worker", "library worker producer", []string{producer, agent, `exec python3 "$testdata/serve.py"`}},
+	{"typescript-serve", "worker", "library worker producer", []string{producer, agent, `typescript "$testdata/serve.mjs"`}},
 }
 
-// accepted has patterns of differences from a release, which a later release has made its own promise.
+// accepted has patterns of the intended differences from the release, each with its reason.
 // They are matched against "test: step: difference".
-var accepted = map[string][]string{
-	"ea4bb45": {
-		// Since v0.4.0, this first line is the header of pandas.
-		`/new-plugin.*: rows ',Customers\\nname,city\\nann,Rome\\nbob,Oslo\\n': stdout`,
-		// Since v0.4.0, agents keep the line breaks of a reason. An earlier producer compares them exactly.
-		`-handler/new-worker.*\.reason was .*, and is ".*upstream failed:\\n  connection refused"$`,
-		`-handler/new-worker: wp jobs --(reason|pattern) '.*failed: `,
-		// Since v0.4.0, advice can follow the reason of a time-out.
-		`/http-handler/new-worker.*\.reason was "timed out after 1s", and is "timed out after 1s; `,
-	},
-}
+var accepted = []string{}
 
 func TestReleased(t *testing.T) {
 	programs.Need(t, programs.Git, programs.Curl, programs.Python, programs.Node)
@@ -75,13 +63,10 @@ func TestReleased(t *testing.T) {
 	for _, s := range scenarios {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
-			if _, err := os.Stat(filepath.Join(released.folder, "sources", s.needs)); err != nil {
-				t.Skipf("the release has no %s", s.needs)
-			}
 			steps := record(t, s, released)
 			for _, replaced := range combinations(strings.Fields(s.parts)) {
 				t.Run("new-"+strings.Join(replaced, "-"), func(t *testing.T) {
-					replay(t, start(t, s, released, current, replaced), steps, accepted[released.commit])
+					replay(t, start(t, s, released, current, replaced), steps)
 				})
 			}
 		})
@@ -117,7 +102,7 @@ func record(t *testing.T, s scenario, released side) (steps []step) {
 	return steps
 }
 
-func replay(t *testing.T, system *system, steps []step, accepted []string) {
+func replay(t *testing.T, system *system, steps []step) {
 	for _, step := range steps {
 		for _, difference := range step.want.differences(system.run(step.command)) {
 			text := step.command + ": " + difference

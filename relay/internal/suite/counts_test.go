@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
 	"testing"
 
@@ -17,9 +16,6 @@ import (
 )
 
 const sourceHeader = "Workpull-Header-Relay-Source"
-
-// producerIsReleased reports whether the suite runs against the producer of v0.4.0, which has neither digests nor sources.
-func producerIsReleased() bool { return os.Getenv("TEST_WORKPULL_PROGRAM") != "" }
 
 // books checks the rule that each message which leaves a source is counted as a new job, as a repetition of the same
 // work, or as set aside, and that the counts are true.
@@ -52,9 +48,6 @@ type account struct {
 }
 
 func openBooks(t *testing.T, flags ...string) *books {
-	if producerIsReleased() {
-		t.Skip("the producer has neither digests nor sources")
-	}
 	b := &books{T: t, producer: relaytest.NewProducer(t, append(flags, "--deduplication-window=24h")...), wanted: map[work]int{}}
 	b.worker = startWorker(t, b.producer)
 	return b

@@ -8,7 +8,6 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -173,9 +172,7 @@ func (s *system) restartServer() {
 
 func (s *system) check() {
 	awaitEmpty(s.T, s.source)
-	for id, reason := range s.source.setAside() {
-		require.True(s, producerIsReleased() && strings.Contains(reason, "could not be compared"), "%s is set aside: %s", id, reason)
-	}
+	require.Empty(s, s.source.setAside())
 	reruns, repeated := 0, 0
 	for id, runs := range awaitRuns(s.T, s.producer, s.worker, s.published) {
 		first := runs[0].header.Get(markHeader)
