@@ -176,18 +176,6 @@ func TestRolloutNamesTheJobThatItWaitsFor(t *testing.T) {
 	require.Regexp(t, want, requireCondition(t, pool, "Ready", "True Ready"))
 }
 
-func TestReadyNamesSettingsThatRunningWorkersLack(t *testing.T) {
-	t.Parallel()
-	ns := namespace(t)
-	o, _ := operator(t, ns)
-	pool := poolWithPods(t, ns, 2)
-	waitForMessage(t, o, pool, "Ready: all workers are ready")
-	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Drain.Timeout = &metav1.Duration{Duration: 10 * time.Minute} })
-	waitForMessage(t, o, pool, "Ready: all workers are ready; spec.drain.timeout is 10m0s, but running workers still have 30s; "+
-		"to replace them after their jobs, run: kubectl workpull restart pool/pool -n "+ns)
-	requireCondition(t, pool, "RestartNeeded", "True EarlierSettings")
-}
-
 func TestNewPoolScalesToItsMinimumWithoutBlamingTheProducer(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)

@@ -53,13 +53,6 @@ const (
 	// WorkerPool: yes
 	ConditionJobsFailing = "JobsFailing"
 
-	// ConditionRestartNeeded: Workers of the pool lack a change that applies only to new pods, such as one of
-	// worker.concurrency. `kubectl workpull restart` replaces them. It affects neither Ready nor Degraded, and is absent
-	// unless it is True.
-	//
-	// WorkerPool: yes
-	ConditionRestartNeeded = "RestartNeeded"
-
 	// ConditionSecured: The pods have mutual TLS, and the intake authenticates its clients. It does not affect Ready.
 	//
 	// Producer: yes
@@ -169,12 +162,6 @@ const (
 	//
 	// WorkerPool: Progressing=False, Ready=True
 	ReasonPaused = "Paused"
-
-	// ReasonEarlierSettings: Workers have another worker.concurrency, worker.flowControlWindow, drain.timeout or weight
-	// than the spec. The message has both values, and the command that replaces the workers.
-	//
-	// WorkerPool: RestartNeeded=True
-	ReasonEarlierSettings = "EarlierSettings"
 
 	// ReasonAsExpected: There is no known fault to fix.
 	//

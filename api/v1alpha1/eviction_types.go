@@ -24,7 +24,7 @@ type Eviction struct {
 	// Always lets node autoscalers and node drains evict any worker. OnUpgrade lets node drains evict any worker,
 	// and node autoscalers only idle workers. Never refuses evictions with a PodDisruptionBudget: workers on a
 	// cordoned node are deleted when they have finished their jobs. A change applies to existing pods and restarts
-	// none. Defaults to Always if drain.timeout is at most 10m, and to OnUpgrade otherwise.
+	// none. Defaults to OnUpgrade, or to Always if drain.timeout is at most 10m.
 	// +optional
 	Safe EvictionSafe `json:"safe,omitempty"`
 }
@@ -34,7 +34,7 @@ func (s *WorkerPoolSpec) EvictionSafe() EvictionSafe {
 	switch {
 	case s.Eviction.Safe != "":
 		return s.Eviction.Safe
-	case s.Drain.Timeout != nil && s.Drain.Timeout.Duration > autoscalerGrace:
+	case s.Drain.Timeout == nil || s.Drain.Timeout.Duration > autoscalerGrace:
 		return EvictionSafeOnUpgrade
 	default:
 		return EvictionSafeAlways

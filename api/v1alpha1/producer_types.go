@@ -61,11 +61,11 @@ type ProducerSpec struct {
 
 // Intake is the HTTP endpoint to which clients submit jobs.
 type Intake struct {
-	// Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429.
+	// Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429. Defaults to 1000000.
 	//
 	// Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake
 	// allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit.
-	// It also answers 429 when the jobs have used up their share of the producer's memory. Defaults to 1000000.
+	// It also answers 429 when the jobs have used up their share of the producer's memory.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="maxPending must be between 1 and 1000000 jobs"
 	MaxPending int32 `json:"maxPending,omitempty"`

@@ -41,7 +41,7 @@ const (
 	DefaultQueueBackoff                  = 100 * time.Millisecond
 	DefaultConcurrency             int32 = 1
 	DefaultFlowControlWindow       int32 = 50
-	DefaultDrainTimeout                  = 30 * time.Second
+	DefaultDrainTimeout                  = time.Hour
 	DefaultRevisionHistoryLimit    int32 = 10
 	DefaultStartupDeadlineSeconds  int32 = 600
 	DefaultProgressDeadlineSeconds int32 = 600
@@ -51,6 +51,8 @@ const (
 
 // GraceBeyondDrain is the time that a worker's pod gets, after its drain timeout, to shut down.
 const GraceBeyondDrain = 5 * time.Second
+
+const maxDrainTimeout = 24 * time.Hour
 
 var (
 	producerName = regexp.MustCompile(`^[a-z]([-a-z0-9]*[a-z0-9])?$`)
@@ -98,9 +100,7 @@ func (w *WorkerPool) SetDefaults() {
 	fill(&spec.Worker.FlowControlWindow, DefaultFlowControlWindow)
 	fill(&spec.Worker.Membership, MembershipAttached)
 	spec.Worker.Handler.setDefaults()
-	if spec.Drain.Timeout == nil {
-		spec.Drain.Timeout = &metav1.Duration{Duration: DefaultDrainTimeout}
-	}
+	w.SetDefaultDrainTimeout(0)
 	if a := spec.Autoscaling; a != nil {
 		fillPointer(&a.MinReplicas, 0)
 		if a.TargetJobsPerSlot == nil {
@@ -111,6 +111,14 @@ func (w *WorkerPool) SetDefaults() {
 	if spec.Budget != nil {
 		fill(&spec.Budget.Share, 1)
 	}
+}
+
+// SetDefaultDrainTimeout sets an absent drain.timeout, in memory only. It is long enough for the given time-out of the
+// Producer's jobs, and for the template's grace period. SetDefaults does the same for a Producer without a time-out.
+func (w *WorkerPool) SetDefaultDrainTimeout(jobTimeout time.Duration) {
+	grace := min(orZero(w.Spec.Template.Spec.TerminationGracePeriodSeconds), int64(maxDrainTimeout/time.Second))
+	longest := max(DefaultDrainTimeout, min(jobTimeout, maxDrainTimeout), time.Duration(grace)*time.Second)
+	fillPointer(&w.Spec.Drain.Timeout, metav1.Duration{Duration: longest})
 }
 
 func fill[T comparable](v *T, value T) {
@@ -149,7 +157,7 @@ func (w *WorkerPool) Validate() field.ErrorList {
 		errs = append(errs, field.NotSupported(spec.Child("worker", "membership"), m,
 			[]Membership{MembershipAttached, MembershipMember}))
 	}
-	if d := w.Spec.Drain.Timeout.Duration; d < 0 || d > 24*time.Hour {
+	if d := w.Spec.Drain.Timeout.Duration; d < 0 || d > maxDrainTimeout {
 		errs = append(errs, field.Invalid(spec.Child("drain", "timeout"), d.String(), "must be between 0s and 24h"))
 	}
 	if all := []EvictionSafe{EvictionSafeAlways, EvictionSafeOnUpgrade, EvictionSafeNever}; w.Spec.Eviction.Safe != "" && !slices.Contains(all, w.Spec.Eviction.Safe) {

@@ -8,7 +8,7 @@ import (
 // WorkerPoolSpec describes the desired workers.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.minReadySeconds) || !has(self.progressDeadlineSeconds) || self.minReadySeconds < self.progressDeadlineSeconds",message="progressDeadlineSeconds (600 by default) must be greater than minReadySeconds"
-// +kubebuilder:validation:XValidation:rule="!has(self.template.spec) || !has(self.template.spec.terminationGracePeriodSeconds) || self.template.spec.terminationGracePeriodSeconds <= 30 || !self.drain.timeout.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || self.template.spec.terminationGracePeriodSeconds <= duration(self.drain.timeout).getSeconds() + 5",message="template.spec.terminationGracePeriodSeconds is longer than drain.timeout, after which running jobs are interrupted: set drain.timeout",messageExpression="'template.spec.terminationGracePeriodSeconds is %s, but running jobs are interrupted after drain.timeout (%s): set drain.timeout: %ss'.format([string(self.template.spec.terminationGracePeriodSeconds), self.drain.timeout, string(self.template.spec.terminationGracePeriodSeconds)])"
+// +kubebuilder:validation:XValidation:rule="!has(self.template.spec) || !has(self.template.spec.terminationGracePeriodSeconds) || self.template.spec.terminationGracePeriodSeconds <= 30 || !has(self.drain) || !has(self.drain.timeout) || !self.drain.timeout.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || self.template.spec.terminationGracePeriodSeconds <= duration(self.drain.timeout).getSeconds() + 5",message="template.spec.terminationGracePeriodSeconds is longer than drain.timeout, after which running jobs are interrupted: set drain.timeout",messageExpression="'template.spec.terminationGracePeriodSeconds is %s, but running jobs are interrupted after drain.timeout (%s): set drain.timeout: %ss'.format([string(self.template.spec.terminationGracePeriodSeconds), self.drain.timeout, string(self.template.spec.terminationGracePeriodSeconds)])"
 // +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.template.spec) || self.template.spec.containers.all(c, !has(c.lifecycle) || !has(c.lifecycle.preStop) || c.name != 'worker' && c.name != 'workpull-agent')",message="template.spec.containers: worker and workpull-agent must have no lifecycle.preStop in a pool with a handler, because the hook would run before the jobs have finished: remove it (an http or pull handler can clean up on SIGTERM)"
 // +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec) || !has(self.template.spec) || self.template.spec.containers.all(c, c.name != 'worker' || (!has(c.command) || c.command.size() == 0) && (!has(c.args) || c.args.size() == 0))",message="template.spec.containers: worker must have no command or args with handler.exec, because they would not run: move them to worker.handler.exec.command"
 // +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec) || !has(self.template.spec) || self.template.spec.containers.all(c, c.name != 'workpull-agent')",message="template.spec.containers must have no workpull-agent with handler.exec, because the agent runs in the container worker: move its settings there"
@@ -38,7 +38,7 @@ type WorkerPoolSpec struct {
 	Budget *BudgetReference `json:"budget,omitempty"`
 
 	// Priority among the pools of one Producer. A pool with a greater weight gets jobs first and grows first.
-	// Existing pods keep the weight that they were created with. Defaults to 0.
+	// A change replaces the pods. Defaults to 0.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="weight must be between 0 and 1000"
 	Weight int32 `json:"weight,omitempty"`
@@ -62,7 +62,7 @@ type WorkerPoolSpec struct {
 	// +optional
 	Eviction Eviction `json:"eviction,omitzero"`
 
-	// How workers are replaced when spec.template, worker.handler or worker.membership changes.
+	// How workers are replaced when spec.template, spec.worker, spec.drain or spec.weight changes.
 	//
 	// Old workers get no more jobs, and are deleted when the producer confirms that they have finished.
 	// +optional
@@ -147,15 +147,14 @@ const (
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.handler) || !has(self.membership) || self.membership != 'Member'",message="membership must be Attached in a pool with a handler"
 type Worker struct {
-	// Number of jobs that a pod runs at once, also called its slots. A change restarts no pod, and applies to pods
-	// that are created later. The pool reports RestartNeeded until `kubectl workpull restart` has replaced the others.
+	// Number of jobs that a pod runs at once, also called its slots. A change replaces the pods.
 	// +optional
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 100",message="concurrency must be between 1 and 100 jobs per pod"
 	Concurrency int32 `json:"concurrency,omitempty"`
 
 	// Maximum number of jobs that are dispatched to one slot, including the running job. The others are buffered
-	// in the worker. A change restarts no pod, and applies to pods that are created later.
+	// in the worker. A change replaces the pods.
 	// +optional
 	// +kubebuilder:default=50
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 10000",message="flowControlWindow must be between 1 and 10000 jobs"
@@ -181,9 +180,9 @@ type Worker struct {
 type Drain struct {
 	// How long running jobs may continue after the pod is deleted or evicted, such as `30s` or `10m`. The pod's grace
 	// period is this plus 5 s, or that of the template if it is longer. A longer one in the template is refused if it
-	// exceeds 30 s. A change restarts no pod, and applies to pods that are created later.
+	// exceeds 30 s. A worker exits as soon as its jobs have ended. A change replaces the pods. Defaults to 1h, or to the
+	// Producer's delivery.jobTimeout or the template's grace period if one of those is longer.
 	// +optional
-	// +kubebuilder:default="30s"
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) <= duration('24h')",message="drain.timeout must be a duration between 0s and 24h, such as 30s or 10m"
@@ -271,7 +270,7 @@ type WorkerPoolStatus struct {
 	// +optional
 	LastDecision *ScalingDecision `json:"lastDecision,omitempty"`
 
-	// The conditions Ready, Available, Progressing, ReplicaFailure, JobsFailing, RestartNeeded and Degraded.
+	// The conditions Ready, Available, Progressing, ReplicaFailure, JobsFailing and Degraded.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -182,10 +182,6 @@ func TestCommandsForTheObjectsOfACluster(t *testing.T) {
 	require.Contains(t, c.do(0, "rollout status pool/mailers --watch=false"), "the jobs of 1 old worker")
 	require.NoError(t, c.api.Delete(t.Context(), old))
 	require.Equal(t, "pool/mailers successfully rolled out\n", c.do(0, "rollout status pool/mailers"))
-	c.put(ours, "WorkerPool", "mailers", "status: {"+conditions(2, "Ready True Ready", "RestartNeeded True EarlierSettings")+"}")
-	require.Contains(t, c.do(0, "rollout status pool/mailers"), "successfully rolled out\nWarning: the cause\n")
-	require.Contains(t, c.do(0, "explain pool/mailers"), "\n  the cause\n")
-	c.put(ours, "WorkerPool", "mailers", "status: {"+conditions(2, "Ready True Ready")+"}")
 
 	c.put(ours, "Producer", "jobs", "status: {observedGeneration: 2, activePod: null}")
 	c.put(ours, "Producer", "durable", `spec: {queue: {postgres: {urlSecretKeyRef: {name: db, key: url}}}}, status: {observedGeneration: 2}`)

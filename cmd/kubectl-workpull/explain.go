@@ -62,9 +62,6 @@ func (f *explainFlags) run(ctx context.Context, arguments []string) error {
 			if chosen := time.Duration(pool.IdleTimeoutSeconds) * time.Second; chosen > 0 {
 				f.text("  The operator chose an idle timeout of %s, from the times that pods take to start and jobs take to run.", display.Span(chosen))
 			}
-			if pool.RestartNeeded != "" {
-				f.text("  %s", display.Cell(pool.RestartNeeded, 1000))
-			}
 		}
 		if err == nil && len(pools) == 0 {
 			f.note("%s", noPools(p))

@@ -196,9 +196,6 @@ func (f *rolloutFlags) await(ctx context.Context, name string, look func(context
 		switch {
 		case r.Done:
 			f.text("%s successfully rolled out", name)
-			if r.RestartNeeded != "" {
-				f.note("Warning: %s", display.Cell(r.RestartNeeded, 1000))
-			}
 			return nil
 		case r.Faulty && time.Since(since) >= r.Patience:
 			return fmt.Errorf("the rollout of %s is stuck: %s: %s", name, r.Reason, r.Message)

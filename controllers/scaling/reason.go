@@ -18,10 +18,7 @@ func reason(v *view, d *Decision, shared bool, idle string) string {
 	n := &d.Numbers
 	switch d.LimitedBy {
 	case ProducerUnknown:
-		if v.Autoscaling == nil {
-			return fmt.Sprintf("The producer is not responding. Surplus workers will be removed after %s without a response.", inSeconds(UnconfirmedAfter))
-		}
-		if n.Waiting == nil && n.Present <= n.Min && n.Min > 0 { // as in a new pool
+		if v.Autoscaling != nil && n.Waiting == nil && n.Present <= n.Min && n.Min > 0 { // as in a new pool
 			return sentences("The producer has not reported its jobs yet.", fmt.Sprintf("The minimum is %s.", display.Counted(n.Min, "worker")))
 		}
 		return "The producer is not responding. No workers will be removed until it responds."

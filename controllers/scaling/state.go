@@ -29,8 +29,8 @@ const (
 	// KeptWhileSilent is how long a worker that may have a job is kept while nobody can say whether it
 	// has. It can confirm the job to another Producer of the same name, with the same queue.
 	KeptWhileSilent = time.Hour
-	// UnconfirmedAfter is how long a producer may say nothing until the surplus workers of a pool without
-	// autoscaling are removed without its confirmation. The producer may be down for good.
+	// UnconfirmedAfter is how long a producer may say nothing during a switch of its transport, until its
+	// workers are removed without its confirmation.
 	UnconfirmedAfter = time.Minute
 )
 

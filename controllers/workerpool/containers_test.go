@@ -99,18 +99,3 @@ func TestStartingExecHandlerMayHaveAJob(t *testing.T) {
 	exec := withHandler(v1alpha1.Handler{Exec: &v1alpha1.ExecHandler{Command: []string{"job"}}})
 	require.False(t, testState(testPool(1), testPod(0, isStarting, exec)).workers[0].neverStarted())
 }
-
-// The hash is in the labels of running pods, so new kinds of handlers must not change it.
-func TestRevisionHasOnlyTheHandlersOwnKind(t *testing.T) {
-	for want, handler := range map[string]v1alpha1.Handler{
-		`"handler":{"http":{"port":8080,"path":"/"}}}`: {HTTP: &v1alpha1.HTTPHandler{Port: 8080, Path: "/"}},
-		`"handler":{"exec":{"command":["job"]}}}`:      {Exec: &v1alpha1.ExecHandler{Command: []string{"job"}}},
-		`"handler":{"pull":{}}}`:                       {Pull: &v1alpha1.PullHandler{}},
-	} {
-		revision, _, err := currentRevision(testPool(1, func(w *v1alpha1.WorkerPool) { w.Spec.Worker.Handler = &handler }), nil)
-		require.NoError(t, err)
-		hashed := `{"membership":"Attached","template":{"metadata":{},"spec":{"containers":[{"name":"worker","image":"example","resources":{}}]}},` + want
-		require.Equal(t, revisionHash([]byte(hashed)), revision.Labels[v1alpha1.LabelRevision])
-		require.JSONEq(t, hashed, string(revision.Data.Raw))
-	}
-}

@@ -36,7 +36,6 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 	}
 	apply.Warn(r.Recorder, pool, pool.Status.Conditions, after.Conditions,
 		v1alpha1.ConditionReplicaFailure, v1alpha1.ConditionDegraded, v1alpha1.ConditionJobsFailing)
-	r.warnOfEarlierSettings(pool, after)
 	if after.ObservedGeneration != pool.Status.ObservedGeneration {
 		apply.WarnOfValues(r.Recorder, pool, pool.Warnings())
 		if s.replicasWarning != "" {

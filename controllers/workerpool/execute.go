@@ -12,6 +12,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -72,7 +73,7 @@ func (r *Reconciler) carryOut(ctx context.Context, s state, p plan, book *ledger
 	if err := r.writeChildren(ctx, s.pool, p, book, &out); err != nil {
 		return out, err
 	}
-	if err := r.deletePods(ctx, p, book, &out); err != nil {
+	if err := r.deletePods(ctx, s, p, book, &out); err != nil {
 		return out, err
 	}
 	if s.yield.retry != nil {
@@ -199,15 +200,19 @@ func kindOf(object client.Object) string { return reflect.TypeOf(object).Elem().
 
 // deletePods deletes by UID: a namesake that was made meanwhile is not ours to delete. A pod that goes because it does not
 // run must be as the cache shows it, because it may have a job by now.
-func (r *Reconciler) deletePods(ctx context.Context, p plan, book *ledger, out *outcome) error {
+func (r *Reconciler) deletePods(ctx context.Context, s state, p plan, book *ledger, out *outcome) error {
 	for _, d := range p.delete {
 		uid := d.pod.UID
 		required := client.Preconditions{UID: &uid}
 		if !d.serving() && !d.foreign {
 			required.ResourceVersion = &d.pod.ResourceVersion
 		}
+		options := &client.DeleteOptions{Preconditions: (*metav1.Preconditions)(&required)}
+		if s.order.Delete[uid] || s.cannotHoldJob(d.worker) || d.class == overdue && s.hasNoJob(d.worker) {
+			options.GracePeriodSeconds = s.emptyGrace
+		}
 		w := write{"delete", "pod", d.pod.Name}
-		err := r.try(book, w, func() error { return w.wrap(r.Client.Delete(ctx, d.pod, required)) })
+		err := r.try(book, w, func() error { return w.wrap(r.Client.Delete(ctx, d.pod, options)) })
 		switch {
 		case apply.Refused(err):
 			out.undeleted++

@@ -275,42 +275,6 @@ func TestCreatesComeInBatches(t *testing.T) {
 	require.Equal(t, 1000, p.missing)
 }
 
-func TestRevisionsAreComparedAsValues(t *testing.T) {
-	pool := testPool(1)
-	_, isNew, err := currentRevision(pool, nil)
-	require.NoError(t, err)
-	require.True(t, isNew)
-
-	// The same template as another library version may have written it.
-	older := testRevision("older", 1)
-	older.Data.Raw = []byte(`{"template":{"spec":{"containers":[{"image":"example","name":"worker","resources":{"limits":{"cpu":"1000m"}}}]},"metadata":{"creationTimestamp":null}},"membership":"Attached"}`)
-	pool.Spec.Template.Spec.Containers[0].Resources.Limits = corev1.ResourceList{corev1.ResourceCPU: quantity("1")}
-	current, isNew, err := currentRevision(pool, stored(older))
-	require.NoError(t, err)
-	require.False(t, isNew)
-	require.Equal(t, older, current)
-
-	// Tuning that is outside the template rolls nothing.
-	pool.Spec.Worker.Concurrency, pool.Spec.Worker.FlowControlWindow = 7, 8
-	pool.Spec.Drain.Timeout = &metav1.Duration{Duration: time.Hour}
-	_, isNew, err = currentRevision(pool, stored(older))
-	require.NoError(t, err)
-	require.False(t, isNew)
-
-	// The template and the membership do.
-	changed := pool.DeepCopy()
-	changed.Spec.Template.Spec.Containers[0].Image = "other"
-	next, isNew, err := currentRevision(changed, stored(older))
-	require.NoError(t, err)
-	require.True(t, isNew)
-	require.Equal(t, int64(2), next.Revision)
-	changed = pool.DeepCopy()
-	changed.Spec.Worker.Membership = v1alpha1.MembershipMember
-	_, isNew, err = currentRevision(changed, stored(older))
-	require.NoError(t, err)
-	require.True(t, isNew)
-}
-
 func TestRevisionHistory(t *testing.T) {
 	pool := testPool(1, func(w *v1alpha1.WorkerPool) { w.Spec.RevisionHistoryLimit = ptr.To[int32](1) })
 	s := testState(pool, testPod(0, isReady, isOutdated))

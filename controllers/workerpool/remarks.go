@@ -17,9 +17,6 @@ const ageStep = time.Minute
 // remarks returns what the message of a Ready pool has to add. None of it is a fault of the pool.
 func (s *state) remarks(out outcome) string {
 	text := s.awaitedJob()
-	if earlier := s.earlierSettings(); earlier != "" {
-		text += "; " + earlier // kubectl get shows only this message
-	}
 	if out.unmarked != "" {
 		text += "; failed to update the eviction annotations of a worker pod: " + out.unmarked
 	}

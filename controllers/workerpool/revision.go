@@ -10,7 +10,6 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -22,33 +21,19 @@ import (
 	"github.com/workpull/operator/controllers/children"
 )
 
-// blueprint is what a revision stores: the part of the spec that replaces pods
-// when it changes. What the operator injects, the drain timeout, concurrency,
-// flow-control window and weight are not part of it, so that neither an upgrade
-// of the operator nor tuning rolls a pod.
-type blueprint struct {
-	Membership v1alpha1.Membership    `json:"membership"`
-	Template   corev1.PodTemplateSpec `json:"template"`
-	Handler    *v1alpha1.Handler      `json:"handler,omitempty"`
-}
-
-func blueprintOf(pool *v1alpha1.WorkerPool) blueprint {
-	return blueprint{Membership: pool.Spec.Worker.Membership, Template: pool.Spec.Template, Handler: pool.Spec.Worker.Handler}
-}
-
-// currentRevision finds the stored revision that means the same as the pool's
+// currentRevision finds the newest stored revision that means the same as the pool's
 // spec, or makes the next one. They are compared as values, not as bytes: a
 // newer library may write the same template differently.
-func currentRevision(pool *v1alpha1.WorkerPool, stored []*appsv1.ControllerRevision) (current *appsv1.ControllerRevision, isNew bool, err error) {
+func currentRevision(pool *v1alpha1.WorkerPool, stored []*appsv1.ControllerRevision, blueprints map[string]blueprint) (current *appsv1.ControllerRevision, isNew bool, err error) {
 	want := blueprintOf(pool)
 	for _, revision := range stored {
-		var have blueprint
-		if err := json.Unmarshal(revision.Data.Raw, &have); err != nil {
-			continue // not readable, so not the same
+		have, readable := blueprints[revision.Labels[v1alpha1.LabelRevision]]
+		if readable && apiequality.Semantic.DeepEqual(have, want) && (current == nil || revision.Revision > current.Revision) {
+			current = revision
 		}
-		if apiequality.Semantic.DeepEqual(have, want) {
-			return revision, false, nil
-		}
+	}
+	if current != nil {
+		return current, false, nil
 	}
 	data, err := json.Marshal(want)
 	if err != nil {
@@ -100,13 +85,8 @@ func (r *Reconciler) revisionsOf(ctx context.Context, pool *v1alpha1.WorkerPool)
 
 // chooseLastGood makes a revision the one to fall back on, unless it is that of spec.template or is not stored.
 func (s *state) chooseLastGood(name string) {
-	for _, revision := range s.stored {
-		var b blueprint
-		if name != s.specRevision && revision.Labels[v1alpha1.LabelRevision] == name && json.Unmarshal(revision.Data.Raw, &b) == nil {
-			pool := *s.pool
-			pool.Spec.Template, pool.Spec.Worker.Membership, pool.Spec.Worker.Handler = b.Template, b.Membership, b.Handler
-			s.lastGood, s.lastGoodRevision = &pool, name
-		}
+	if b, readable := s.blueprints[name]; readable && name != s.specRevision {
+		s.lastGood, s.lastGoodRevision = b.applyTo(s.pool), name
 	}
 }
 

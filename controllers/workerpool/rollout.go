@@ -220,12 +220,11 @@ func (s *state) outdatedOrSpent(w worker) bool {
 	return w.outdated && !s.pool.Spec.Paused || s.spent(w)
 }
 
-// mute reports whether an available producer does not say which workers have a job, because it is of the first release
-// or its control service is turned off. A pool without autoscaling then deletes workers without its confirmation, and
-// they have drain.timeout to finish.
+// mute reports whether the reconciler has no scaler that asks the available producer which workers have a job. A pool
+// without autoscaling then deletes workers without its confirmation, and they have drain.timeout to finish.
 func (s *state) mute() bool {
 	return s.producer && s.producerWaits == "" && s.pool.Spec.Autoscaling == nil &&
-		s.unconfirmed() && !s.within(s.producerSince, scaling.UnconfirmedAfter)
+		!s.asks && !s.within(s.producerSince, scaling.UnconfirmedAfter)
 }
 
 // limits are those of spec.strategy.rollingUpdate, in workers.

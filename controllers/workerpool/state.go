@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -34,6 +35,10 @@ import (
 // before the API server is asked whether it still exists.
 const expectationTimeout = 5 * time.Second
 
+// emptyGrace is the least time, in seconds, for the shutdown of a pod without a job. With the default drain.timeout, a
+// container that ignores SIGTERM would otherwise hold its resources for an hour.
+const emptyGrace = 35
+
 // state is everything that the plan and the status depend on.
 type state struct {
 	*history
@@ -41,6 +46,8 @@ type state struct {
 	wake    *time.Time           // when time alone changes the plan or the status; zero for never
 	pool    *v1alpha1.WorkerPool // with defaults, with the template of current, and suspended during a switch of the transport
 	invalid field.ErrorList
+	// emptyGrace is the grace period, in seconds, of a pod that is deleted without a job. If it is nil, the pod has its own.
+	emptyGrace *int64
 	// autoscaling is spec.autoscaling, or nil. It leaves out the schedules that leftOut is about.
 	autoscaling     *scaling.Autoscaling
 	leftOut         field.ErrorList
@@ -77,6 +84,7 @@ type state struct {
 	forced             bool // surplus pods end that may have had one, because it did not answer
 
 	stored      []*appsv1.ControllerRevision
+	blueprints  map[string]blueprint // of the readable ones, by their hashes
 	current     *appsv1.ControllerRevision
 	newRevision bool // current is not stored yet
 	// specRevision is that of spec.template. It is another one than current while the pool is paused.
@@ -98,15 +106,19 @@ type state struct {
 // only where the cache cannot know.
 func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unreadable field.ErrorList, book *ledger) (state, error) {
 	s := state{history: &book.history, wake: new(time.Time), now: r.Clock.Now(), pool: pool, invalid: unreadable}
-	setDefaults(pool)
-	if len(unreadable) == 0 {
-		s.invalid = pool.Validate()
-		s.autoscaling, s.leftOut = AutoscalingOf(pool.Spec.Autoscaling)
-	}
 	producer := untyped.Object(v1alpha1.ProducerKind)
 	err := r.objects.Get(ctx, client.ObjectKey{Namespace: pool.Namespace, Name: pool.Spec.ProducerRef.Name}, producer)
 	if client.IgnoreNotFound(err) != nil {
 		return s, fmt.Errorf("get Producer %s: %w", pool.Spec.ProducerRef.Name, err)
+	}
+	if pool.Spec.Drain.Timeout == nil {
+		s.emptyGrace = new(max(emptyGrace, ptr.Deref(pool.Spec.Template.Spec.TerminationGracePeriodSeconds, 0)))
+		pool.SetDefaultDrainTimeout(jobTimeoutOf(producer))
+	}
+	setDefaults(pool)
+	if len(unreadable) == 0 {
+		s.invalid = pool.Validate()
+		s.autoscaling, s.leftOut = AutoscalingOf(pool.Spec.Autoscaling)
 	}
 	s.producer = err == nil && producer.GetDeletionTimestamp() == nil
 	if s.producer {
@@ -123,7 +135,11 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	if s.replicasWarning, err = r.ignoredReplicas(ctx, pool, book); err != nil {
 		return s, err
 	}
-	if err := r.observeRevisions(ctx, &s); err != nil {
+	pods, err := r.cachedPods(ctx, pool)
+	if err != nil {
+		return s, err
+	}
+	if err := r.observeRevisions(ctx, &s, pods); err != nil {
 		return s, err
 	}
 	if s.transport = transportOf(producer, s.producerWaits == ""); s.transport.switching {
@@ -131,7 +147,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	}
 	book.adopt(pool, s.current.Labels[v1alpha1.LabelRevision])
 	s.blocked = book.blockedSlots(s.now)
-	if err := r.observePods(ctx, &s, book); err != nil {
+	if err := r.observePods(ctx, &s, book, pods); err != nil {
 		return s, err
 	}
 	s.vacated = s.vacated.advance(&s)
@@ -154,17 +170,13 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	return s, r.observeChildren(ctx, &s)
 }
 
-func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) error {
+func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger, pods []*corev1.Pod) error {
 	if !book.verified {
 		live, err := ownPods(ctx, r.Live, s.pool)
 		if err != nil {
 			return err
 		}
 		book.compare(live, s.now)
-	}
-	pods, err := r.cachedPods(ctx, s.pool)
-	if err != nil {
-		return err
 	}
 	s.settled = book.settle(pods)
 	s.forced = len(book.unconfirmed) > 0
@@ -197,6 +209,13 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) er
 		s.before(again)
 	}
 	return nil
+}
+
+// jobTimeoutOf returns a Producer's delivery.jobTimeout, or 0 if it has no valid one.
+func jobTimeoutOf(producer *unstructured.Unstructured) time.Duration {
+	text, _, _ := unstructured.NestedString(producer.Object, "spec", "delivery", "jobTimeout")
+	timeout, _ := time.ParseDuration(text)
+	return timeout
 }
 
 // readAvailability notes why a Producer is not available, or since when it is.
@@ -251,19 +270,20 @@ func (s *state) setupFails(pod *corev1.Pod) bool {
 	return waits && s.setup.Text != "" && s.setup.Pod.Spec.NodeName == pod.Spec.NodeName && !s.awaitsVolume()
 }
 
-func (r *Reconciler) observeRevisions(ctx context.Context, s *state) error {
+func (r *Reconciler) observeRevisions(ctx context.Context, s *state, pods []*corev1.Pod) error {
 	var err error
 	if s.stored, err = r.revisionsOf(ctx, s.pool); err != nil {
 		return err
 	}
-	if s.current, s.newRevision, err = currentRevision(s.pool, s.stored); err != nil {
+	s.blueprints = blueprintsOf(s.pool, s.stored, pods)
+	if s.current, s.newRevision, err = currentRevision(s.pool, s.stored, s.blueprints); err != nil {
 		return err
 	}
 	s.specRevision = s.current.Labels[v1alpha1.LabelRevision]
 	s.chooseLastGood(s.pool.Status.CurrentRevision)
 	if s.pool.Spec.Paused && s.lastGood != nil {
 		s.pool.Spec = s.lastGood.Spec
-		s.current, s.newRevision, err = currentRevision(s.pool, s.stored)
+		s.current, s.newRevision, err = currentRevision(s.pool, s.stored, s.blueprints)
 	}
 	return err
 }

@@ -35,7 +35,6 @@ var (
 	becauseNode        = reason{"had to leave the node", metrics.Node}
 	becauseAvoids      = reason{"found no node; its replacement avoids none", metrics.Node}
 	becauseUnconfirmed = reason{"no longer needed; the producer is not responding", metrics.Unconfirmed}
-	becauseMute        = reason{"replaced; the producer is not responding", metrics.Unconfirmed}
 )
 
 func (s *state) becauseBudget() reason {
@@ -150,7 +149,7 @@ func (j *judging) isReplaced(w worker) reason {
 	case w.neverStarted():
 		return why
 	}
-	return when(j.outdatedOrSpent(w) && j.mute() && !j.report.Retired[w.pod.UID], becauseMute)
+	return when(j.outdatedOrSpent(w) && j.mute(), why)
 }
 
 // isEmpty deletes a retired pod when it has no job. It has the reason for which it was retired.
@@ -167,7 +166,5 @@ func (j *judging) isEmpty(w worker) reason {
 
 func (j *judging) isTimedOut(w worker) reason { return when(j.timedOut(w), becauseUnconfirmed) }
 
-// isSurplus deletes the surplus of a producer that does not answer. It finishes what it runs within drain.timeout.
-func (j *judging) isSurplus(w worker) reason {
-	return when(j.surplus[w.pod.UID], cmp.Or(when(!j.asks || w.class == unscheduled, becauseSurplus), becauseUnconfirmed))
-}
+// isSurplus deletes the surplus that needs no word of the producer.
+func (j *judging) isSurplus(w worker) reason { return when(j.surplus[w.pod.UID], becauseSurplus) }

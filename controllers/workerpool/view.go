@@ -26,9 +26,10 @@ func (s *state) nextView(desired int) elastic.Pool {
 // viewOf returns the pool as decisions are made from it. The state has the last order.
 func viewOf(s *state, rollout rollout) elastic.Pool {
 	spec := &s.pool.Spec
+	next, _ := s.templateOfNewPods(s.fallsBack())
 	pool := elastic.Pool{
 		UID: s.pool.UID, Producer: spec.ProducerRef.Name, ProducerGone: !s.producer, Canaries: s.canaries(),
-		Pool: scaling.Pool{Name: s.pool.Name, Slots: int(spec.Worker.Concurrency), Replicas: spec.Replicas,
+		Pool: scaling.Pool{Name: s.pool.Name, Slots: int(next.Spec.Worker.Concurrency), Replicas: spec.Replicas,
 			Weight: spec.Weight, Autoscaling: s.autoscaling, Suspend: spec.Suspend, TriesTemplate: s.needsTrialWorker(),
 			StartTime: s.starts.mean, StartOnNode: s.starts.onNode, RoomWantedBy: s.ceding.to, WarmAtMost: s.ceding.keeps,
 			Refused: s.refusal != nil && s.refusal.lastGood == s.fallsBack()},
@@ -101,7 +102,7 @@ func (w worker) since(producerSince time.Time) time.Time {
 	}
 }
 
-// slotsIn returns how many jobs a pod does at once. A change of the pool applies to later pods.
+// slotsIn returns how many jobs a pod does at once.
 func slotsIn(pod *corev1.Pod) int {
 	if n, err := strconv.Atoi(envOf(pod, v1alpha1.WorkerContainer, podenv.Concurrency)); err == nil {
 		return n

@@ -675,14 +675,15 @@ spec:
                     - not:
                         maxLength: 0
                         minLength: 1
-                    default: 30s
                     description: How long running jobs may continue after the pod
                       is deleted or evicted, such as `30s` or `10m`. The pod's grace
                       period is this plus 5 s, or that of the template if it is longer.
                       A longer one in the template is refused if it exceeds 30 s.
-                      A change restarts no pod, and applies to pods that are created
-                      later.
+                      A worker exits as soon as its jobs have ended. A change replaces
+                      the pods. Defaults to 1h, or to the Producer's delivery.jobTimeout
+                      or the template's grace period if one of those is longer.
                     maxLength: 20
+                    nullable: true
                     type: string
                     x-kubernetes-validations:
                     - message: drain.timeout must be a duration between 0s and 24h,
@@ -706,8 +707,8 @@ spec:
                       node autoscalers only idle workers. Never refuses evictions
                       with a PodDisruptionBudget: workers on a cordoned node are deleted
                       when they have finished their jobs. A change applies to existing
-                      pods and restarts none. Defaults to Always if drain.timeout
-                      is at most 10m, and to OnUpgrade otherwise.'
+                      pods and restarts none. Defaults to OnUpgrade, or to Always
+                      if drain.timeout is at most 10m.'
                     enum:
                     - Always
                     - OnUpgrade
@@ -906,7 +907,7 @@ spec:
                     maxProperties: 0
                     minProperties: 1
                 description: |-
-                  How workers are replaced when spec.template, worker.handler or worker.membership changes.
+                  How workers are replaced when spec.template, spec.worker, spec.drain or spec.weight changes.
 
                   Old workers get no more jobs, and are deleted when the producer confirms that they have finished.
                 nullable: true
@@ -6803,8 +6804,8 @@ spec:
                     maximum: 0
                     minimum: 1
                 description: Priority among the pools of one Producer. A pool with
-                  a greater weight gets jobs first and grows first. Existing pods
-                  keep the weight that they were created with. Defaults to 0.
+                  a greater weight gets jobs first and grows first. A change replaces
+                  the pods. Defaults to 0.
                 format: int32
                 nullable: true
                 type: integer
@@ -6831,9 +6832,7 @@ spec:
                         minimum: 1
                     default: 1
                     description: Number of jobs that a pod runs at once, also called
-                      its slots. A change restarts no pod, and applies to pods that
-                      are created later. The pool reports RestartNeeded until `kubectl
-                      workpull restart` has replaced the others.
+                      its slots. A change replaces the pods.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -6850,8 +6849,7 @@ spec:
                     default: 50
                     description: Maximum number of jobs that are dispatched to one
                       slot, including the running job. The others are buffered in
-                      the worker. A change restarts no pod, and applies to pods that
-                      are created later.
+                      the worker. A change replaces the pods.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -7206,7 +7204,8 @@ spec:
                 drain.timeout: %ss''.format([string(self.template.spec.terminationGracePeriodSeconds),
                 self.drain.timeout, string(self.template.spec.terminationGracePeriodSeconds)])'
               rule: '!has(self.template.spec) || !has(self.template.spec.terminationGracePeriodSeconds)
-                || self.template.spec.terminationGracePeriodSeconds <= 30 || !self.drain.timeout.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
+                || self.template.spec.terminationGracePeriodSeconds <= 30 || !has(self.drain)
+                || !has(self.drain.timeout) || !self.drain.timeout.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
                 || self.template.spec.terminationGracePeriodSeconds <= duration(self.drain.timeout).getSeconds()
                 + 5'
             - message: 'template.spec.containers: worker and workpull-agent must have
@@ -7245,7 +7244,7 @@ spec:
                 type: integer
               conditions:
                 description: The conditions Ready, Available, Progressing, ReplicaFailure,
-                  JobsFailing, RestartNeeded and Degraded.
+                  JobsFailing and Degraded.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

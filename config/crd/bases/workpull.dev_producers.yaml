@@ -639,9 +639,9 @@ spec:
                         maximum: 0
                         minimum: 1
                     description: |-
-                      Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429.
+                      Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429. Defaults to 1000000.
 
-                      Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit. It also answers 429 when the jobs have used up their share of the producer's memory. Defaults to 1000000.
+                      Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit. It also answers 429 when the jobs have used up their share of the producer's memory.
                     format: int32
                     nullable: true
                     type: integer

@@ -234,18 +234,7 @@ func poolOf(object *v1alpha1.WorkerPool) Pool {
 			p.Problems = append(p.Problems, condition.Message)
 		}
 	}
-	p.RestartNeeded = restartNeeded(object)
 	return p
-}
-
-// restartNeeded returns the message of the condition RestartNeeded, or "". An earlier operator leaves that condition
-// as it finds it, so one about an earlier spec does not count.
-func restartNeeded(pool *v1alpha1.WorkerPool) string {
-	c := meta.FindStatusCondition(pool.Status.Conditions, v1alpha1.ConditionRestartNeeded)
-	if c == nil || c.Status != metav1.ConditionTrue || c.ObservedGeneration < pool.Status.ObservedGeneration {
-		return ""
-	}
-	return c.Message
 }
 
 // pending says why the value of spec.suspend is not in effect, or returns "".

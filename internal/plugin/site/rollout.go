@@ -26,8 +26,6 @@ type Rollout struct {
 	Done    bool   `json:"done"`
 	Reason  string `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
-	// RestartNeeded is as in Pool.
-	RestartNeeded string `json:"restartNeeded,omitempty"`
 	// Faulty rollouts are stuck if they stay so for Patience.
 	Faulty   bool          `json:"-"`
 	Patience time.Duration `json:"-"`
@@ -78,7 +76,6 @@ func rolloutOf(conditions []metav1.Condition, generation int64) Rollout {
 
 func poolRollout(pool *v1alpha1.WorkerPool) Rollout {
 	r := rolloutOf(pool.Status.Conditions, pool.Generation)
-	r.RestartNeeded = restartNeeded(pool)
 	progressing := meta.FindStatusCondition(pool.Status.Conditions, v1alpha1.ConditionProgressing)
 	switch {
 	case r.Reason == v1alpha1.ReasonPaused:

@@ -130,8 +130,6 @@ type Pool struct {
 	IdleTimeoutSeconds int `json:"idleTimeoutSeconds,omitempty"`
 	// Problems are the messages of the conditions that are not as they should be.
 	Problems []string `json:"problems,omitempty"`
-	// RestartNeeded names the settings that running workers lack, and how to apply them. It is empty if there are none.
-	RestartNeeded string `json:"restartNeeded,omitempty"`
 	// Pending says why the value of Suspended is not in effect yet. It is empty if it is.
 	Pending string `json:"-"`
 	// SuspendApplier is the tool, such as helm, whose manifest is known to state that value.

@@ -60,7 +60,7 @@ func TestFieldsShowTypeBoundsAndDefault(t *testing.T) {
 	require.NoError(t, err)
 	for _, row := range []string{
 		"| `spec.replicas`<br>integer: 1 to 10 | `1` |",
-		"| `spec.drain.timeout`<br>duration: 0s to 24h | `30s` |",
+		"| `spec.drain.timeout`<br>duration: 0s to 24h | see description |",
 		"| `spec.suspend`<br>boolean | `false` |",
 		"| `spec.worker.membership`<br>string: `Attached`, `Member` | `Attached` |",
 		"| `spec.producerRef.name`<br>string: 1 to 40 characters | required |",
@@ -70,7 +70,7 @@ func TestFieldsShowTypeBoundsAndDefault(t *testing.T) {
 		"| `status.pools[].share`<br>quantity |",
 		"| `status.lastDecision.time`<br>timestamp |",
 		"| `spec.delivery.groupConcurrency`<br>integer: 1 to 1000000 | no limit |",
-		"| `spec.delivery.backoff.max`<br>duration: 1ms to 24h | `1m` | Maximum delay. ",
+		"| `spec.delivery.backoff.initial`<br>duration: 1ms to 24h | `1s` | Delay after the first failed attempt. ",
 		"[`spec.queue`](#producer-specqueue)",
 	} {
 		require.True(t, strings.Contains(pages["api.md"], row), "api.md lacks %s", row)

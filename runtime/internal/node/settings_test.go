@@ -53,7 +53,7 @@ func TestRefusedSettingSaysWhichAndWhatItWanted(t *testing.T) {
 		{"a size with a unit", producers, map[string]string{podenv.MaxJobBytes: "1Mi"},
 			`setting WORKPULL_MAX_JOB_BYTES (--max-job-bytes) is "1Mi": want a whole number from 1 to 15728640, in digits only, such as 1048576`},
 		{"a number with a comma", producers, map[string]string{podenv.MaxPending: "10,000"},
-			`setting WORKPULL_MAX_PENDING (--max-pending) is "10,000": want a whole number from 1 to 10000000, in digits only, such as 10000`},
+			`setting WORKPULL_MAX_PENDING (--max-pending) is "10,000": want a whole number from 1 to 10000000, in digits only, such as 1000000`},
 		{"a short duration without a unit", producers, map[string]string{podenv.RetryInterval: "500"},
 			`setting WORKPULL_RETRY_INTERVAL (--retry-interval) is "500": want a duration such as 500ms or 2s from 10ms to 1m`},
 		{"days", workers, map[string]string{podenv.DrainTimeout: "1d"},
@@ -127,7 +127,7 @@ func TestSettingsWithALineBreak(t *testing.T) {
 			require.Equal(t, "10.1.2.3", s.PodIP)
 			require.Equal(t, 9100, s.LinkPort)
 			require.Equal(t, 90*time.Millisecond, s.RetryInterval)
-			require.Equal(t, 10000, s.MaxPending, "nothing but a line break is no value")
+			require.Equal(t, 1_000_000, s.MaxPending, "nothing but a line break is no value")
 			require.Equal(t, "embedded", s.Queue)
 			require.Equal(t, "/missing/queue", s.QueueDir)
 			require.Equal(t, []string{"10.0.0.1:9001", "10.0.0.2:9001"}, s.Seeds)

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"math"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -113,9 +114,18 @@ func decodeBudget(object map[string]any, budget *v1alpha1.WorkerBudget) error {
 	return nil
 }
 
+// localDrainTimeout is the default of drain.timeout in local mode, where a person waits for each restart.
+const localDrainTimeout = 30 * time.Second
+
 func decodePool(object map[string]any, pool *v1alpha1.WorkerPool) error {
-	if err := decodeValid(object, pool); err != nil || pool.Spec.Autoscaling == nil {
+	if err := decodeValid(object, pool); err != nil {
 		return err
+	}
+	if _, found, _ := unstructured.NestedFieldNoCopy(object, "spec", "drain", "timeout"); !found {
+		pool.Spec.Drain.Timeout.Duration = localDrainTimeout
+	}
+	if pool.Spec.Autoscaling == nil {
+		return nil
 	}
 	if _, found, _ := unstructured.NestedFieldNoCopy(object, "spec", "autoscaling", "maxReplicas"); !found {
 		return field.Required(field.NewPath("spec", "autoscaling", "maxReplicas"), "set the maximum number of workers, such as maxReplicas: 10")
