@@ -10,7 +10,7 @@ type IntakeTLS struct {
 }
 
 // IntakeAuth is atomic, because server-side apply turns other objects into null when it removes their last field.
-// Applying `auth: {}` would then open the intake.
+// Applying `auth: {}` would then open the intake to the namespace.
 
 // IntakeAuth lists the clients that may use the intake.
 //
@@ -23,7 +23,8 @@ type IntakeAuth struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')",message="apiKeysSecretName must be the lower-case name of a Secret in the same namespace, such as jobs-keys"
 	APIKeysSecretName string `json:"apiKeysSecretName,omitempty"`
 
-	// The clients and their roles. Each has either serviceAccount or apiKey, and at least one role. A change usually
+	// The clients and their roles. Each has one of ownNamespace, serviceAccount, apiKey and anyone, and at least one
+	// role. A client has the roles of all callers that it matches. A change usually
 	// takes a few seconds and at most two minutes, and replaces no pod.
 	// +optional
 	// +listType=atomic
@@ -33,7 +34,7 @@ type IntakeAuth struct {
 
 // Caller is a client of the intake.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.serviceAccount) != has(self.apiKey)",message="a caller must have either serviceAccount or apiKey, such as {serviceAccount: {name: web}, roles: [Submit]}"
+// +kubebuilder:validation:XValidation:rule="[has(self.serviceAccount), has(self.apiKey), self.?ownNamespace.orValue(false), self.?anyone.orValue(false)].exists_one(set, set)",message="a caller must have exactly one of ownNamespace: true, serviceAccount, apiKey and anyone: true, such as {serviceAccount: {name: web}, roles: [Submit]}"
 type Caller struct {
 	// Admits clients that send a token of this ServiceAccount. The token must have the audience
 	// `workpull.dev/NAMESPACE/PRODUCER`.
@@ -46,6 +47,15 @@ type Caller struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')",message="apiKey must be the name of an entry in the Secret, such as partner, and not the key itself"
 	APIKey string `json:"apiKey,omitempty"`
+
+	// Admits the pods of the Producer's namespace by their addresses, without credentials. That leaves out pods with
+	// hostNetwork, and requests through a proxy or a mesh's sidecar.
+	// +optional
+	OwnNamespace bool `json:"ownNamespace,omitempty"`
+
+	// Admits every client that can reach the intake, without credentials.
+	// +optional
+	Anyone bool `json:"anyone,omitempty"`
 
 	// What the caller may do. `Submit` allows it to submit jobs and batches. `Read` allows it to read jobs, results and
 	// the status. `Operate` allows everything.

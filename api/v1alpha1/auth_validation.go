@@ -1,6 +1,8 @@
 package v1alpha1
 
 import (
+	"slices"
+
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
@@ -36,9 +38,12 @@ func (s *ProducerSpec) validateAccess(intake *field.Path) (errs field.ErrorList)
 }
 
 func (c Caller) validate(path *field.Path) (errs field.ErrorList) {
+	kinds := slices.DeleteFunc([]bool{c.ServiceAccount != nil, c.APIKey != "", c.OwnNamespace, c.Anyone}, func(set bool) bool { return !set })
 	switch account := c.ServiceAccount; {
-	case (account != nil) == (c.APIKey != ""):
-		errs = append(errs, field.Invalid(path, field.OmitValueType{}, "must have either serviceAccount or apiKey, such as {serviceAccount: {name: web}, roles: [Submit]}"))
+	case len(kinds) != 1:
+		errs = append(errs, field.Invalid(path, field.OmitValueType{},
+			"must have exactly one of ownNamespace: true, serviceAccount, apiKey and anyone: true, such as {serviceAccount: {name: web}, roles: [Submit]}"))
+	case !c.hasCredentials():
 	case account != nil && account.Namespace != "" && len(validation.IsDNS1123Label(account.Namespace)) > 0:
 		errs = append(errs, field.Invalid(path.Child("serviceAccount", "namespace"), account.Namespace, "must be the lower-case name of one namespace, such as shop"))
 	case account != nil:
@@ -55,6 +60,8 @@ func (c Caller) validate(path *field.Path) (errs field.ErrorList) {
 	return errs
 }
 
+func (c Caller) hasCredentials() bool { return !c.OwnNamespace && !c.Anyone }
+
 func objectName(path *field.Path, name, of string) field.ErrorList {
 	if len(validation.IsDNS1123Subdomain(name)) == 0 {
 		return nil
@@ -65,7 +72,7 @@ func objectName(path *field.Path, name, of string) field.ErrorList {
 func (s *ProducerSpec) accessWarnings() []string {
 	switch auth := s.Intake.Auth; {
 	case auth == nil || s.Intake.TLS != nil:
-	case len(auth.Callers) > 0:
+	case slices.ContainsFunc(auth.Callers, Caller.hasCredentials):
 		return []string{"spec.intake.auth has callers, and their credentials travel in clear text: set spec.intake.tls, unless the network is encrypted"}
 	case len(s.SourceList()) > 0:
 		return []string{"the relays of spec.sources send their tokens in clear text: set spec.intake.tls, unless the network is encrypted"}

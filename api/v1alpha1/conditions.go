@@ -119,7 +119,8 @@ const (
 	// WorkerPool: Available=False, Ready=False
 	ReasonSwitchingTransport = "SwitchingTransport"
 
-	// ReasonNotConfigured: spec.security.transport is unset, so traffic between the pods has no TLS.
+	// ReasonNotConfigured: spec.security.transport is unset, and the pods were created without mutual TLS. They get it
+	// with `kubectl workpull restart`.
 	//
 	// Producer: Secured=False
 	ReasonNotConfigured = "NotConfigured"
@@ -135,14 +136,14 @@ const (
 	// Producer: Secured=False
 	ReasonNotVerified = "NotVerified"
 
-	// ReasonIntakeOpen: The pods have mutual TLS, but the intake requires no authentication: spec.intake.auth is unset,
-	// or has not reached all pods yet.
+	// ReasonIntakeOpen: The pods have mutual TLS, but the intake admits strangers: spec.intake.auth has the caller
+	// `anyone`, or a pod was created without a list of callers.
 	//
 	// Producer: Secured=False
 	ReasonIntakeOpen = "IntakeOpen"
 
-	// ReasonVerified: The operator has reached the active pod over mutual TLS, and that pod's intake requires
-	// authentication.
+	// ReasonVerified: The operator has reached the active pod over mutual TLS, and that pod's intake admits only
+	// its callers.
 	//
 	// Producer: Secured=True
 	ReasonVerified = "Verified"
@@ -354,6 +355,13 @@ const (
 	//
 	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
 	ReasonJobsFail = "JobsFail"
+
+	// ReasonHandlerExposed: Other pods can connect to the HTTP handler of a new template, because it listens on the pod's
+	// address and the cluster does not enforce the NetworkPolicy. The pool runs no pod of that template. Let the server
+	// listen on 127.0.0.1, or set worker.handler.http.exposed.
+	//
+	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
+	ReasonHandlerExposed = "HandlerExposed"
 
 	// ReasonSidecarFailed: A container other than "worker" and the agent is not running. The worker still runs, so
 	// the pod is kept and keeps its jobs.

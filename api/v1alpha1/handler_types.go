@@ -94,6 +94,11 @@ type HTTPHandler struct {
 	// job.
 	// +optional
 	IgnoresCancellation bool `json:"ignoresCancellation,omitempty"`
+
+	// Lets other pods connect to the server, and so make it run jobs of their own. Without this field, a NetworkPolicy
+	// closes all ports of the pod but Workpull's. If the operator can still connect to the server, a new template fails.
+	// +optional
+	Exposed bool `json:"exposed,omitempty"`
 }
 
 // HeaderValue is the value of an HTTP header.

@@ -25,6 +25,9 @@ const (
 	// With standbys, pods are created as RoleStandby, and the operator
 	// labels the pod that holds the Lease.
 	LabelRole = "workpull.dev/role"
+	// LabelHandlerPort is HandlerPortClosed on the worker pods whose HTTP handler
+	// a NetworkPolicy of the operator protects.
+	LabelHandlerPort = "workpull.dev/handler-port"
 	// LabelMembership is MembershipMember on pods that are members of the
 	// producer's GoAkt cluster; its discovery selects them by it.
 	LabelMembership = "workpull.dev/membership"
@@ -43,4 +46,5 @@ const (
 	ManagedByOperator = "workpull-operator"
 	RoleActive        = "active"
 	RoleStandby       = "standby"
+	HandlerPortClosed = "closed"
 )

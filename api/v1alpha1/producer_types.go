@@ -8,10 +8,8 @@ import (
 // ProducerSpec configures how jobs are accepted, stored and dispatched.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.replicas) || self.replicas <= 1 || has(self.queue.postgres)",message="replicas above 1 need queue.postgres, because a standby must be able to read the jobs that the active producer stored"
-// +kubebuilder:validation:XValidation:rule="self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue() || (self.?security.?transport.orValue('Plain') == 'MutualTLS') == (oldSelf.?security.?transport.orValue('Plain') == 'MutualTLS')",message="security.transport cannot be changed with a memory or ephemeral queue, whose jobs would be lost with the producer's pod; create a second Producer, and delete this one when its jobs are done"
-// +kubebuilder:validation:XValidation:rule="self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue() || self.?intake.?auth.hasValue() == oldSelf.?intake.?auth.hasValue() && (self.?intake.?auth.?apiKeysSecretName.hasValue() ? oldSelf.?intake.?auth.?apiKeysSecretName.hasValue() && self.intake.auth.apiKeysSecretName == oldSelf.intake.auth.apiKeysSecretName : !oldSelf.?intake.?auth.?apiKeysSecretName.hasValue()) && (self.?intake.?tls.?secretName.hasValue() ? oldSelf.?intake.?tls.?secretName.hasValue() && self.intake.tls.secretName == oldSelf.intake.tls.secretName : !oldSelf.?intake.?tls.?secretName.hasValue())",message="of intake.auth and intake.tls, only the callers can be changed with a memory or ephemeral queue, whose jobs would be lost with the producer's pod; create a second Producer, and delete this one when its jobs are done"
+// +kubebuilder:validation:XValidation:rule="self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue() || (self.?intake.?auth.?apiKeysSecretName.hasValue() ? oldSelf.?intake.?auth.?apiKeysSecretName.hasValue() && self.intake.auth.apiKeysSecretName == oldSelf.intake.auth.apiKeysSecretName : !oldSelf.?intake.?auth.?apiKeysSecretName.hasValue()) && (self.?intake.?tls.?secretName.hasValue() ? oldSelf.?intake.?tls.?secretName.hasValue() && self.intake.tls.secretName == oldSelf.intake.tls.secretName : !oldSelf.?intake.?tls.?secretName.hasValue())",message="intake.tls and intake.auth.apiKeysSecretName cannot be changed with a memory or ephemeral queue, whose jobs would be lost with the producer's pod; create a second Producer, and delete this one when its jobs are done"
 // +kubebuilder:validation:XValidation:rule="!self.?intake.?auth.hasValue() || !self.?template.?spec.?hostNetwork.orValue(false)",message="intake.auth cannot be used with hostNetwork, which opens the admin port to the node; remove one of the fields"
-// +kubebuilder:validation:XValidation:rule="self.?intake.?auth.hasValue() || oldSelf.?intake.?auth.?callers.orValue([]).size() == 0",message="removing intake.auth would open the intake to all clients; write auth: {} to admit none, and remove it in a second change if you want it open"
 // +kubebuilder:validation:XValidation:rule="!has(self.sources) || self.sources.size() == 0 || self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue()",message="sources need queue.postgres or queue.embedded.volumeClaimTemplate, because a source deletes each message that has become a job, and a memory or ephemeral queue loses its jobs with the pod"
 // +kubebuilder:validation:XValidation:rule="!has(self.sources) || self.sources.size() == 0 || !has(self.delivery) || !has(self.delivery.deduplicationWindow) || !self.delivery.deduplicationWindow.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || duration(self.delivery.deduplicationWindow) >= duration('5m')",message="delivery.deduplicationWindow must be at least 5m with sources, because a relay submits its last messages again after a crash"
 type ProducerSpec struct {
@@ -39,8 +37,7 @@ type ProducerSpec struct {
 	// +kubebuilder:default={}
 	Delivery Delivery `json:"delivery,omitzero"`
 
-	// Restricts and encrypts connections to the pods of the Producer and of its pools. If unset, any client may
-	// connect.
+	// Restricts and encrypts connections to the pods of the Producer and of its pools. If unset, they use mutual TLS.
 	// +optional
 	Security Security `json:"security,omitzero"`
 
@@ -88,10 +85,11 @@ type Intake struct {
 	// +optional
 	TLS *IntakeTLS `json:"tls,omitempty"`
 
-	// If set, the intake requires authentication and admits only the listed callers. `auth: {}` admits none, but
-	// `kubectl workpull` still works, because it uses the producer's admin port. You can change the callers at any
-	// time. Any other change replaces the producer's pods, so it is allowed only with a queue on a volume or in
-	// PostgreSQL. To remove this field, first change it to `auth: {}`. Authentication cannot be used with hostNetwork.
+	// The clients that may use the intake. If unset, these are the pods of this namespace, which need no credentials and
+	// may use all routes but the admin routes. If set, they are only the listed callers. `auth: {}` admits none, but
+	// `kubectl workpull` still works, because it uses the producer's admin port. Only a change of apiKeysSecretName
+	// replaces the producer's pods, so it needs a queue on a volume or in PostgreSQL. This field cannot be used with
+	// hostNetwork.
 	// +optional
 	Auth *IntakeAuth `json:"auth,omitempty"`
 }
@@ -117,8 +115,7 @@ type ProducerStatus struct {
 	// +optional
 	ActivePod string `json:"activePod,omitempty"`
 
-	// The value of spec.security.transport with which new pods are created. Absent if that field is unset and the pods
-	// use no TLS.
+	// The transport with which new pods are created.
 	// +optional
 	Transport Transport `json:"transport,omitempty"`
 
@@ -185,6 +182,7 @@ type JobCounts struct {
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must be at most 40 lower-case letters, digits or dashes and begin with a letter, such as mail-jobs, because Services get their names from it"
+// +kubebuilder:validation:XValidation:rule="self.?spec.?queue.?postgres.hasValue() || self.?spec.?queue.?embedded.?volumeClaimTemplate.hasValue() || self.?spec.?security.?transport.orValue('MutualTLS') == oldSelf.?spec.?security.?transport.orValue('MutualTLS') || self.?spec.?security.?transport.orValue('MutualTLS') == oldSelf.?status.?transport.orValue(”)",message="spec.security.transport cannot be changed with a memory or ephemeral queue, whose jobs would be lost with the producer's pod; create a second Producer, and delete this one when its jobs are done"
 type Producer struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

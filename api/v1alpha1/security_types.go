@@ -7,7 +7,7 @@ type Security struct {
 	// How the producer, its workers and the operator connect to each other. With MutualTLS, they encrypt their traffic
 	// and refuse all other clients, and the operator creates and rotates the keys. The intake is not affected. A change
 	// pauses dispatch and replaces all pods, so it is allowed only with a queue on a volume or in PostgreSQL. Defaults
-	// to Plain.
+	// to MutualTLS.
 	// +optional
 	// +kubebuilder:validation:Enum=Plain;MutualTLS
 	Transport Transport `json:"transport,omitempty"`

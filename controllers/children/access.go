@@ -26,32 +26,33 @@ func HasCallers(pod *corev1.PodSpec) bool { return secretOf(pod, callersVolume) 
 // HasHTTPS reports whether the operator gave a producer's pod a certificate for the intake.
 func HasHTTPS(pod *corev1.PodSpec) bool { return secretOf(pod, httpsVolume) != "" }
 
-// mountAccess gives the producer's container what intake.tls and intake.auth need.
+// mountAccess gives the producer's container its callers, and what intake.tls and intake.auth need.
 func mountAccess(p *v1alpha1.Producer, pod *corev1.PodSpec, main *corev1.Container) {
 	if tls := p.Spec.Intake.TLS; tls != nil {
 		folder := mountSecret(pod, main, httpsVolume, tls.SecretName,
 			corev1.KeyToPath{Key: corev1.TLSCertKey, Path: corev1.TLSCertKey}, corev1.KeyToPath{Key: corev1.TLSPrivateKeyKey, Path: corev1.TLSPrivateKeyKey})
 		requireSetting(main, podenv.IntakeTLSDir, httpsFlag, folder)
 	}
-	auth := p.Spec.Intake.Auth
-	if auth == nil {
-		return
-	}
 	folder := mountSecret(pod, main, callersVolume, KeysSecret, corev1.KeyToPath{Key: p.Name + CallersEntry, Path: callersFile})
 	requireSetting(main, podenv.CallersFile, callersFlag, folder+"/"+callersFile)
-	if auth.APIKeysSecretName != "" { // with all entries, so that a new caller replaces no pod
-		setEnv(main, []corev1.EnvVar{{Name: podenv.APIKeysDir, Value: mountSecret(pod, main, apiKeysVolume, auth.APIKeysSecretName)}})
+	if secret := apiKeysSecret(&p.Spec.Intake); secret != "" { // with all entries, so that a new caller replaces no pod
+		setEnv(main, []corev1.EnvVar{{Name: podenv.APIKeysDir, Value: mountSecret(pod, main, apiKeysVolume, secret)}})
 	}
 }
 
-// accessChanges names the fields whose difference shows in mountAccess.
-func accessChanges(before, after *v1alpha1.Intake) (fields []string) {
-	switch a, b := before.Auth, after.Auth; {
-	case a != nil && b == nil:
-		fields = append(fields, "spec.intake.auth (its removal opens the intake to all clients)")
-	case a == nil && b != nil:
+func apiKeysSecret(intake *v1alpha1.Intake) string {
+	if intake.Auth == nil {
+		return ""
+	}
+	return intake.Auth.APIKeysSecretName
+}
+
+// accessChanges names the fields whose difference shows in mountAccess. open is true for pods that have no callers' file.
+func accessChanges(before, after *v1alpha1.Intake, open bool) (fields []string) {
+	switch {
+	case open && after.Auth != nil:
 		fields = append(fields, "spec.intake.auth")
-	case a != nil && a.APIKeysSecretName != b.APIKeysSecretName:
+	case apiKeysSecret(before) != apiKeysSecret(after):
 		fields = append(fields, "spec.intake.auth.apiKeysSecretName")
 	}
 	if a, b := before.TLS, after.TLS; (a == nil) != (b == nil) || a != nil && *a != *b {

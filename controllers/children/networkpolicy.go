@@ -25,7 +25,11 @@ func NetworkPolicyNames(producer string) (producers, workers string) {
 	return ProducerName(producer), producer + "-workers"
 }
 
-// NetworkPolicies returns the policies that a Producer asks for (docs/decisions/030-network-policies.md). pods are its present
+// HandlersPolicyName is the name of the NetworkPolicy for the workers with an HTTP handler. A Producer has it unless it asks
+// for the other policies.
+func HandlersPolicyName(producer string) string { return producer + "-handlers" }
+
+// NetworkPolicies returns the policies of a Producer (docs/decisions/030-network-policies.md). pods are its present
 // producer pods. operatorNamespace is "" if the operator runs in no pod, and no rule admits it then.
 func NetworkPolicies(p *v1alpha1.Producer, pods []corev1.Pod, operatorNamespace string) []Child {
 	return NetworkPoliciesOn(NetworkOf(pods), p, pods, operatorNamespace)
@@ -35,7 +39,7 @@ func NetworkPolicies(p *v1alpha1.Producer, pods []corev1.Pod, operatorNamespace 
 func NetworkPoliciesOn(network PodNetwork, p *v1alpha1.Producer, pods []corev1.Pod, operatorNamespace string) []Child {
 	spec := p.Spec.Security.NetworkPolicy
 	if spec == nil {
-		return nil
+		return []Child{handlersPolicy(p, network, operatorNamespace)}
 	}
 	metrics := admit(orNamespace(spec.MetricsFrom), podenv.DefaultHealthPort)
 	clients := orNamespace(spec.IntakeFrom)
@@ -60,17 +64,28 @@ func NetworkPoliciesOn(network PodNetwork, p *v1alpha1.Producer, pods []corev1.P
 	producers = append(producers, admit(trusted, ambientTunnel), admitAmbientProbes(network))
 	producersName, workersName := NetworkPolicyNames(p.Name)
 	policies := []Child{
-		networkPolicy(p, producersName, v1alpha1.ComponentProducer, network.reachable(producers)),
-		networkPolicy(p, workersName, v1alpha1.ComponentWorker, network.reachable(workers)),
+		networkPolicy(p, producersName, v1alpha1.LabelComponent, v1alpha1.ComponentProducer, network.reachable(producers)),
+		networkPolicy(p, workersName, v1alpha1.LabelComponent, v1alpha1.ComponentWorker, network.reachable(workers)),
 	}
 	if len(p.Spec.SourceList()) > 0 {
-		policies = append(policies, networkPolicy(p, RelayAccountName(p.Name), v1alpha1.ComponentRelay, relays))
+		policies = append(policies, networkPolicy(p, RelayAccountName(p.Name), v1alpha1.LabelComponent, v1alpha1.ComponentRelay, relays))
 	}
 	return policies
 }
 
-func networkPolicy(p *v1alpha1.Producer, name, component string, rules []*ingressRule) Child {
-	pods := map[string]string{v1alpha1.LabelProducer: p.Name, v1alpha1.LabelComponent: component}
+// handlersPolicy leaves only Workpull's ports open. Policies add up, so a rule for all other ports would undo the user's own.
+func handlersPolicy(p *v1alpha1.Producer, network PodNetwork, operatorNamespace string) Child {
+	trusted := ownPods(p)
+	if operatorNamespace != "" {
+		trusted = append(trusted, operatorPods(operatorNamespace)...)
+	}
+	rules := []*ingressRule{admit(nil, podenv.DefaultHealthPort), admit(ownPods(p), podenv.DefaultRemotingPort), admit(trusted, ambientTunnel), admitAmbientProbes(network)}
+	return networkPolicy(p, HandlersPolicyName(p.Name), v1alpha1.LabelHandlerPort, v1alpha1.HandlerPortClosed, rules)
+}
+
+// networkPolicy returns a policy for those of the Producer's pods that have a label.
+func networkPolicy(p *v1alpha1.Producer, name, label, value string, rules []*ingressRule) Child {
+	pods := map[string]string{v1alpha1.LabelProducer: p.Name, label: value}
 	config := networkingv1ac.NetworkPolicy(name, p.Namespace).
 		WithLabels(ProducerLabels(p.Name)).
 		WithOwnerReferences(ownerReference(p, v1alpha1.ProducerKind)).

@@ -57,18 +57,27 @@ func AdoptRendering(p *v1alpha1.Producer, workload Child, live client.Object) (*
 
 // dropIgnoredSecurity removes the fields that the template's operator did not know. Otherwise the pods would stay open.
 func (r *Rendering) dropIgnoredSecurity() {
-	lacks := func(name string) bool {
-		return r.Template.Spec == nil || !slices.ContainsFunc(r.Template.Spec.Volumes, func(v corev1ac.VolumeApplyConfiguration) bool { return *v.Name == name })
-	}
-	if lacks(keysVolume) {
+	if r.lacks(keysVolume) {
 		r.Spec.Security.Transport = ""
 	}
-	if lacks(httpsVolume) {
+	if r.lacks(httpsVolume) {
 		r.Spec.Intake.TLS = nil
 	}
-	if lacks(callersVolume) {
-		r.Spec.Intake.Auth = nil
+}
+
+// lacks reports whether the template has no volume of a name.
+func (r *Rendering) lacks(volume string) bool {
+	return r.Template.Spec == nil || !slices.ContainsFunc(r.Template.Spec.Volumes, func(v corev1ac.VolumeApplyConfiguration) bool { return *v.Name == volume })
+}
+
+// StaysPlain reports whether the pods were made without a transport in their spec, and no change of the Producer replaces
+// them. Such pods have no mutual TLS, and get that default only with their next replacement.
+func (r *Rendering) StaysPlain(p *v1alpha1.Producer) (bool, error) {
+	if r.Spec.Security.Transport != "" || p.Spec.Security.Transport != "" {
+		return false, nil
 	}
+	others, _, err := r.Changes(p)
+	return len(others) == 0, err
 }
 
 // Same reports whether both were read from the same annotation.
@@ -137,7 +146,7 @@ func (r *Rendering) Changes(p *v1alpha1.Producer) (others, settings []string, er
 	}
 	before := r.producer(p)
 	// Report these fields by name, and not the volume, mount, variable and flag that each adds.
-	others = accessChanges(&before.Spec.Intake, &p.Spec.Intake)
+	others = accessChanges(&before.Spec.Intake, &p.Spec.Intake, r.lacks(callersVolume))
 	if r.madeForAnother(p) {
 		others = append(others, "metadata.namespace or metadata.name")
 	}

@@ -32,6 +32,9 @@ func WorkerPod(w *v1alpha1.WorkerPool, slot int, revision string) *corev1.Pod {
 		},
 		Spec: template.Spec,
 	}
+	if ClosedHandlerPort(w) != 0 {
+		pod.Labels[v1alpha1.LabelHandlerPort] = v1alpha1.HandlerPortClosed
+	}
 	spec := &pod.Spec
 	spec.RestartPolicy = corev1.RestartPolicyAlways
 	grace := int64(math.Ceil((w.Spec.Drain.Timeout.Duration + v1alpha1.GraceBeyondDrain).Seconds()))
@@ -55,6 +58,14 @@ func WorkerPod(w *v1alpha1.WorkerPool, slot int, revision string) *corev1.Pod {
 	}
 	secure(spec)
 	return pod
+}
+
+// ClosedHandlerPort returns the port of a pool's HTTP handler if no other pod may connect to it, and otherwise 0.
+func ClosedHandlerPort(w *v1alpha1.WorkerPool) int32 {
+	if h := w.Spec.Worker.Handler; h != nil && h.HTTP != nil && !h.HTTP.Exposed {
+		return h.HTTP.Port
+	}
+	return 0
 }
 
 func workerPorts(w *v1alpha1.WorkerPool) []corev1.ContainerPort {

@@ -56,21 +56,13 @@ func (r *Reconciler) announceCallers(ctx context.Context, pods []corev1.Pod, now
 	}
 }
 
-// removeKeys removes the keys and callers of a Producer that needs none, unless one of its pods still has them.
-func (r *Reconciler) removeKeys(ctx context.Context, producer client.ObjectKey, pods []corev1.Pod) error {
-	if r.Keys == nil || slices.ContainsFunc(pods, hasKeys) || slices.ContainsFunc(pods, hasCallers) {
-		return nil
-	}
-	return r.Keys.Remove(ctx, producer)
-}
-
-// removeKeysOfDeleted is removeKeys for a Producer that is gone.
+// removeKeysOfDeleted removes the keys and callers of a Producer that is gone, unless one of its pods still has them.
 func (r *Reconciler) removeKeysOfDeleted(ctx context.Context, producer client.ObjectKey) error {
 	pods, err := r.allPods(ctx, producer)
-	if err != nil {
+	if err != nil || r.Keys == nil || slices.ContainsFunc(pods, hasKeys) || slices.ContainsFunc(pods, hasCallers) {
 		return err
 	}
-	return r.removeKeys(ctx, producer, pods)
+	return r.Keys.Remove(ctx, producer)
 }
 
 func hasKeys(pod corev1.Pod) bool {
@@ -80,9 +72,7 @@ func hasKeys(pod corev1.Pod) bool {
 func hasCallers(pod corev1.Pod) bool { return children.HasCallers(&pod.Spec) }
 
 // awaitsSecret reports whether the workload must stay as it is, because new pods would lack their keys or their current callers.
-func (t *transport) awaitsSecret() bool {
-	return t.asked == v1alpha1.TransportMutualTLS && t.rendered == "" || t.needsCallers && t.keysErr != nil
-}
+func (t *transport) awaitsSecret() bool { return t.keysErr != nil }
 
 // keysReason returns the reason of Degraded for an error about the keys, and "" if the user has nothing to fix.
 func keysReason(err error) string {

@@ -38,22 +38,14 @@ func (r *Reconciler) watchPolicies(mgr ctrl.Manager) (source.Source, error) {
 	return r.policies.Source(owner), nil
 }
 
-// observePolicies reads the Producer's NetworkPolicies. A missing permission matters only if the Producer asks for them.
+// observePolicies reads the Producer's NetworkPolicies.
 func (r *Reconciler) observePolicies(ctx context.Context, s *state) error {
-	from, forbidden := r.Live, false
+	from := r.Live
 	if r.policies != nil {
-		from, forbidden = cmp.Or(r.policies.Cache(), r.Live), r.policies.Forbidden()
+		from = cmp.Or(r.policies.Cache(), r.Live)
 	}
-	p := s.producer
-	producers, workers := children.NetworkPolicyNames(p.Name)
-	relays := children.RelayAccountName(p.Name)
-	if p.Spec.Security.NetworkPolicy == nil {
-		specApplied := p.Status.ObservedGeneration == p.Generation && !reported(p.Status.Conditions, v1alpha1.ReasonChildFailed)
-		if forbidden && specApplied {
-			return nil // a forbidden request in each reconcile would fill the audit log
-		}
-		return observeUnwantedPolicies(ctx, from, s, producers, workers, relays)
-	}
+	producers, workers := children.NetworkPolicyNames(s.producer.Name)
+	unwanted := []string{producers, workers, children.RelayAccountName(s.producer.Name), children.HandlersPolicyName(s.producer.Name)}
 	network, err := r.podNetwork(ctx, s)
 	if err != nil {
 		return err
@@ -61,7 +53,7 @@ func (r *Reconciler) observePolicies(ctx context.Context, s *state) error {
 	for i, child := range children.NetworkPoliciesOn(network, s.producer, s.pods, r.OperatorNamespace) {
 		o, err := r.answers.Observe(ctx, from, r.Live, s.producer, child)
 		if apierrors.IsForbidden(err) {
-			s.forbidden = fmt.Errorf("spec.security.networkPolicy is not applied; "+
+			s.forbidden = fmt.Errorf("the NetworkPolicies are not applied; "+
 				"let the operator get, list, watch, create, patch and delete networkpolicies: %w", err)
 			return nil
 		}
@@ -69,11 +61,9 @@ func (r *Reconciler) observePolicies(ctx context.Context, s *state) error {
 			return err
 		}
 		s.children = slices.Insert(s.children, i, o) // applied before the workload
+		unwanted = slices.DeleteFunc(unwanted, func(name string) bool { return name == child.Name })
 	}
-	if len(p.Spec.SourceList()) == 0 {
-		return observeUnwantedPolicies(ctx, from, s, relays)
-	}
-	return nil
+	return observeUnwantedPolicies(ctx, from, s, unwanted...)
 }
 
 // podNetwork returns the network of the producer's pods. While they are being replaced, it returns that of the workers

@@ -23,22 +23,26 @@ func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
 	case slices.ContainsFunc(s.pods, refusedSecurityFlag), s.jobs.LacksTLS && slices.ContainsFunc(s.pods, hasKeys), answered(hasCallers) && !s.jobs.Authenticates:
 		c.Reason, c.Message = v1alpha1.ReasonProgramTooOld, "the producer's program does not support TLS or authentication; use a newer image in spec.template"
 	case t.asked == "":
-		c.Reason, c.Message = v1alpha1.ReasonNotConfigured, "traffic between the pods has no TLS; set spec.security.transport to MutualTLS"
+		c.Reason, c.Message = v1alpha1.ReasonNotConfigured,
+			fmt.Sprintf("traffic between the pods has no TLS; to replace them, run: kubectl workpull restart %s -n %s", s.producer.Name, s.producer.Namespace)
 	case t.asked != v1alpha1.TransportMutualTLS:
 		c.Reason, c.Message = v1alpha1.ReasonPlain, "spec.security.transport is Plain"
 	case t.switching || rendered != v1alpha1.TransportMutualTLS:
 		c.Reason, c.Message = v1alpha1.ReasonPlain, "not all pods have mutual TLS yet; see the Ready condition"
 	case !answered(hasKeys):
 		c.Reason, c.Message = v1alpha1.ReasonNotVerified, "no producer pod has answered the operator over TLS yet; if a pod is ready, check its control port"
-	case intake.Auth == nil:
-		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "the pods have mutual TLS, but the intake has no authentication; set spec.intake.auth"
+	case intake.Auth != nil && slices.ContainsFunc(intake.Auth.Callers, func(c v1alpha1.Caller) bool { return c.Anyone }):
+		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "the pods have mutual TLS, but spec.intake.auth admits anyone"
 	case !answered(hasCallers) || slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return runs(pod) && !hasCallers(pod) }):
-		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "not all producer pods have authentication yet; see the Ready condition"
+		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "not all producer pods check their callers yet; if no rollout is under way, run kubectl workpull restart"
 	case len(s.invalid) > 0 || keysReason(t.keysErr) != "":
 		c.Reason, c.Message = v1alpha1.ReasonNotVerified, "the operator cannot update the callers, so removed ones may still be admitted; see the Degraded condition"
+	case intake.Auth == nil:
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonVerified, "the pods have mutual TLS, and the intake admits only the pods of this namespace"
 	default:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonVerified, "the pods have mutual TLS, and the intake authenticates its clients"
-		if intake.TLS == nil && len(intake.Auth.Callers)+len(s.producer.Spec.SourceList()) > 0 {
+		sendsCredentials := slices.ContainsFunc(intake.Auth.Callers, func(c v1alpha1.Caller) bool { return !c.OwnNamespace })
+		if intake.TLS == nil && (sendsCredentials || len(s.producer.Spec.SourceList()) > 0) {
 			c.Message += "; their credentials travel in clear text, because spec.intake.tls is unset"
 		}
 	}

@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -59,7 +60,7 @@ func (r *Reconciler) observe(ctx context.Context, producer *v1alpha1.Producer, u
 	if len(unreadable) == 0 {
 		s.invalid = producer.Validate()
 	}
-	s.transport.asked = producer.Spec.Security.Transport
+	s.transport.asked = cmp.Or(producer.Spec.Security.Transport, v1alpha1.TransportMutualTLS)
 	if len(s.invalid) == 0 {
 		if err := r.prepareTransport(ctx, &s); err != nil {
 			return s, err

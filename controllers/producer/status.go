@@ -27,7 +27,7 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 	status.Jobs = countedJobs(&s)
 	status.Endpoint = children.IntakeURL(s.producer)
 	if len(s.invalid) == 0 {
-		status.Transport = s.transport.status()
+		status.Transport = s.transport.rendered
 	}
 	first := troubleOf(s)
 	a, p, d := available(s), progressing(s, out), degraded(s, out, first)

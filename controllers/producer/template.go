@@ -140,17 +140,22 @@ func (r *Reconciler) forget(producer client.ObjectKey) {
 // and the template is rendered again.
 func renderingOf(p *v1alpha1.Producer, workload apply.Observed, pods []corev1.Pod) (*children.Rendering, error) {
 	if workload.Live == nil { // a StatefulSet that is made again beside its pod
-		for i := range pods {
-			if rendered := children.RenderingOf(&pods[i]); rendered != nil {
-				return rendered, nil
-			}
-		}
-		return nil, nil
+		return renderingOfPods(pods), nil
 	}
 	if rendered := children.RenderingOf(workload.Live); rendered != nil || !carriedOut(p) {
 		return rendered, nil
 	}
 	return children.AdoptRendering(p, workload.Child, workload.Live)
+}
+
+// renderingOfPods returns the Rendering that one of the pods is annotated with, or nil.
+func renderingOfPods(pods []corev1.Pod) *children.Rendering {
+	for i := range pods {
+		if rendered := children.RenderingOf(&pods[i]); rendered != nil {
+			return rendered
+		}
+	}
+	return nil
 }
 
 // carriedOut reports whether the operator of the first release, which left no Rendering,

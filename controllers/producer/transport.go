@@ -28,16 +28,16 @@ const namedPods = 3
 // the other. So the pools are suspended first, then the producer is replaced, and then the pools resume. Each step follows from
 // the pods that exist, so the operator may restart and the user may revert at any time.
 type transport struct {
-	asked    v1alpha1.Transport // as in the spec, so it may be ""
+	asked    v1alpha1.Transport // by the spec or its default; "" while pods stay plain that were made without either
 	rendered v1alpha1.Transport // of the workload that is applied now; "" while it cannot be created for lack of keys
 	// switching suspends the pools. oldWorkers and oldProducers are the names of the pods that it waits for.
 	switching                bool
 	oldWorkers, oldProducers []string
 	deadline                 time.Time // when the first of them stops counting; zero for never
 
-	needsCallers bool          // the Producer has intake.auth, so its pods mount the Secret with either transport
-	rotation     keys.Rotation // zero without keys
-	keysErr      error         // why the keys cannot be read or written, or nil
+	volatile bool          // the queue loses its jobs with the pod, so a switch does not wait for the workers
+	rotation keys.Rotation // zero without keys
+	keysErr  error         // why the keys cannot be read or written, or nil
 }
 
 // prepareTransport decides on the transport of the workload, and sets it in the spec that is rendered. It writes the keys first,
@@ -48,21 +48,25 @@ func (r *Reconciler) prepareTransport(ctx context.Context, s *state) error {
 	if err != nil {
 		return err
 	}
-	current, err := r.currentTransport(ctx, s.producer)
+	current, rendered, err := r.currentTransport(ctx, s.producer, pods)
 	if err != nil {
 		return err
 	}
-	t.needsCallers = s.producer.Spec.Intake.Auth != nil
-	if t.asked == v1alpha1.TransportMutualTLS || current == v1alpha1.TransportMutualTLS || t.needsCallers {
-		r.ensureKeys(ctx, s, pods)
-	} else {
-		t.keysErr = r.removeKeys(ctx, key, pods)
-	}
 	suspended := slices.ContainsFunc(s.producer.Status.Conditions, func(c metav1.Condition) bool { return c.Reason == v1alpha1.ReasonSwitchingTransport })
-	t.decide(current, suspended, pods, s.now)
-	if t.rendered != "" && t.rendered != t.wanted() {
-		s.producer.Spec.Security.Transport = t.rendered
+	// Without a Rendering, every change of the Producer counts as one of its pods.
+	staysPlain := s.producer.Spec.Security.Transport == "" && !suspended && s.producer.Status.ObservedGeneration == s.producer.Generation
+	if rendered != nil {
+		if staysPlain, err = rendered.StaysPlain(s.producer); err != nil {
+			return fmt.Errorf("compare the template of Producer %s: %w", key.Name, err)
+		}
 	}
+	if staysPlain && current == v1alpha1.TransportPlain {
+		t.asked = ""
+	}
+	t.volatile = s.producer.Spec.Queue.Postgres == nil && children.Claim(s.producer) == nil
+	r.ensureKeys(ctx, s, pods)
+	t.decide(current, suspended, pods, s.now)
+	s.producer.Spec.Security.Transport = cmp.Or(t.rendered, t.wanted())
 	return nil
 }
 
@@ -74,7 +78,7 @@ func (t *transport) wanted() v1alpha1.Transport {
 // the stored status has already suspended the pools.
 func (t *transport) decide(current v1alpha1.Transport, suspended bool, pods []corev1.Pod, now time.Time) {
 	target := t.wanted()
-	lacksKeys := (target == v1alpha1.TransportMutualTLS || t.needsCallers) && t.keysErr != nil
+	lacksKeys := t.keysErr != nil                                 // the pods of either transport mount the callers
 	if lacksKeys && (!suspended || keysReason(t.keysErr) != "") { // a temporary error delays a switch, and does not revert it
 		target = current
 	}
@@ -84,7 +88,7 @@ func (t *transport) decide(current v1alpha1.Transport, suspended bool, pods []co
 	t.findOldPods(target, pods, now)
 	t.rendered = cmp.Or(current, target)
 	t.switching = t.rendered != target || len(t.oldWorkers)+len(t.oldProducers) > 0
-	if suspended && len(t.oldWorkers) == 0 && !lacksKeys {
+	if (t.volatile || suspended && len(t.oldWorkers) == 0) && !lacksKeys {
 		t.rendered = target
 	}
 }
@@ -128,25 +132,17 @@ func (t *transport) progress() string {
 	return strings.TrimSuffix(text+": "+strings.Join(names, ", "), ": ")
 }
 
-// status returns status.transport. It stays absent for a Producer without the field, whose CRD may lack both.
-func (t *transport) status() v1alpha1.Transport {
-	if t.asked == "" && t.rendered == v1alpha1.TransportPlain {
-		return ""
-	}
-	return t.rendered
-}
-
-// currentTransport returns the transport of the workload, or "" if there is none.
-func (r *Reconciler) currentTransport(ctx context.Context, p *v1alpha1.Producer) (v1alpha1.Transport, error) {
+// currentTransport returns the transport of the workload, or "" if there is none. It also returns what that was made from, or nil.
+func (r *Reconciler) currentTransport(ctx context.Context, p *v1alpha1.Producer, pods []corev1.Pod) (v1alpha1.Transport, *children.Rendering, error) {
 	workload := client.Object(&appsv1.Deployment{})
 	if children.Claim(p) != nil {
 		workload = &appsv1.StatefulSet{}
 	}
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: p.Namespace, Name: children.ProducerName(p.Name)}, workload)
 	if err != nil { // a StatefulSet may be missing for a moment while its pod runs
-		return p.Status.Transport, client.IgnoreNotFound(err)
+		return p.Status.Transport, renderingOfPods(pods), client.IgnoreNotFound(err)
 	}
-	return children.TransportOf(&podTemplateOf(workload).Spec), nil
+	return children.TransportOf(&podTemplateOf(workload).Spec), children.RenderingOf(workload), nil
 }
 
 // allPods returns the pods of a Producer and of its pools. They are the cache's own, and must not be changed.
@@ -163,7 +159,9 @@ func (r *Reconciler) allPods(ctx context.Context, producer client.ObjectKey) ([]
 // hasOtherTransport reports whether a worker's pod holds up a switch, or the removal of a deleted Producer's keys.
 func (r *Reconciler) hasOtherTransport(ctx context.Context, producer client.ObjectKey, pod *corev1.Pod) bool {
 	object := untyped.Object(v1alpha1.ProducerKind)
-	_ = r.objects.Get(ctx, producer, object, client.UnsafeDisableDeepCopy) // a missing Producer asks for nothing
+	if r.objects.Get(ctx, producer, object, client.UnsafeDisableDeepCopy) != nil {
+		return hasKeys(*pod)
+	}
 	asked, _, _ := unstructured.NestedString(object.Object, "spec", "security", "transport")
-	return children.TransportOf(&pod.Spec) != cmp.Or(v1alpha1.Transport(asked), v1alpha1.TransportPlain)
+	return children.TransportOf(&pod.Spec) != cmp.Or(v1alpha1.Transport(asked), v1alpha1.TransportMutualTLS)
 }

@@ -52,14 +52,15 @@ func TestStepsOfASwitchToTLS(t *testing.T) {
 	}
 }
 
-func TestSwitchToPlainNeedsNoKeys(t *testing.T) {
-	got := transport{keysErr: keys.ErrForeign}
-	got.decide(v1alpha1.TransportMutualTLS, true, nil, time.Now())
-	require.Equal(t, v1alpha1.TransportPlain, got.rendered)
+// Jobs that arrived during the wait would be lost with the pod.
+func TestSwitchOfAMemoryQueueDoesNotWaitForTheWorkers(t *testing.T) {
+	got := transport{asked: v1alpha1.TransportMutualTLS, volatile: true}
+	got.decide(v1alpha1.TransportPlain, false, nil, time.Now())
+	require.Equal(t, v1alpha1.TransportMutualTLS, got.rendered)
 }
 
 func TestNoSwitchBeginsWhileTheCallersCannotBeWritten(t *testing.T) {
-	got := transport{keysErr: keys.ErrForeign, needsCallers: true}
+	got := transport{keysErr: keys.ErrForeign}
 	got.decide(v1alpha1.TransportMutualTLS, false, nil, time.Now())
 	require.False(t, got.switching)
 }

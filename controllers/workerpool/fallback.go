@@ -52,7 +52,7 @@ func (s *state) fallBack(workers []worker, desired int) rollout {
 	if s.proof.failure != "" || s.proof.checks() {
 		tries = places > 0 && !onlyPlace && s.proof.retries(s)
 	}
-	if tries && len(trials) == 0 && len(failed) > 0 {
+	if tries = tries && !s.exposure.failed; tries && len(trials) == 0 && len(failed) > 0 {
 		trials, failed = failed[:1], failed[1:]
 	}
 	if out.failed = uidsOf(failed); len(trials) > 0 && places > desired && (!s.proof.checks() || c.staying > desired) {

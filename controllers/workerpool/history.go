@@ -30,6 +30,7 @@ type health struct {
 type release struct {
 	template v1alpha1.TemplateStatus
 	proof    proof
+	exposure exposure
 	progress progress
 	memory   memory
 }

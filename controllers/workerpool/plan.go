@@ -101,6 +101,8 @@ func (s *state) barToPods(r rollout) *bar {
 		return &bar{s.whyYielding(), true}
 	case !s.producer, s.pool.Spec.Suspend, s.transport.awaitsKeys: // a suspended pool may desire workers while the producer does not answer
 		return &bar{needless: true}
+	case s.exposure.failed && !r.lastGood && s.current.Labels[v1alpha1.LabelRevision] == s.specRevision:
+		return &bar{needless: true}
 	case s.awaitsPlace() && r.missing > 0:
 		return &bar{message: "the next worker starts when WorkerBudget " + s.pool.Spec.Budget.Name + " has a place for it"}
 	case s.churn.allowed(int(s.desired())) == 0:

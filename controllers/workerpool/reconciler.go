@@ -65,6 +65,8 @@ type Reconciler struct {
 	Metrics *metrics.Collector
 	// RunsNoJob asks a worker without a producer whether it is idle. The default is readiness.RunsNoJob.
 	RunsNoJob func(context.Context, *corev1.Pod) bool
+	// PortIsOpen tries to connect to a port of a pod. The default is readiness.PortIsOpen.
+	PortIsOpen func(context.Context, *corev1.Pod, int32) bool
 
 	// objects reads Producers and WorkerPools without a type.
 	objects client.Reader

@@ -202,6 +202,8 @@ func (s *state) whyRetiredAtOnce(w worker, overstayer types.UID) reason {
 		return s.yield.why(uid)
 	case uid == overstayer, s.overstays(w) && s.order.Leaving[uid]:
 		return becauseBroken
+	case s.exposure.failed && s.exposure.doubts(w):
+		return becauseExposed
 	case s.replacedForJobs(w):
 		return cmp.Or(s.paused.pods[uid].why, becauseFailsJobs)
 	}
@@ -257,5 +259,5 @@ func share(v intstr.IntOrString, of int, up bool) int {
 
 // available reports whether a worker has been ready for minReadySeconds, and does not fail jobs.
 func (s *state) available(w worker) bool {
-	return w.class == ready && !s.failsJobs(w) && (s.pool.Spec.MinReadySeconds == 0 || !s.within(readySince(w.pod), seconds(s.pool.Spec.MinReadySeconds)))
+	return w.class == ready && !s.failsJobs(w) && !s.exposure.doubts(w) && (s.pool.Spec.MinReadySeconds == 0 || !s.within(readySince(w.pod), seconds(s.pool.Spec.MinReadySeconds)))
 }

@@ -85,6 +85,9 @@ func (r *Reconciler) Init() {
 	if r.RunsNoJob == nil {
 		r.RunsNoJob = readiness.RunsNoJob
 	}
+	if r.PortIsOpen == nil {
+		r.PortIsOpen = readiness.PortIsOpen
+	}
 	if r.NodeStates == nil && r.Nodes != nil {
 		r.NodeStates = r.Nodes
 	}

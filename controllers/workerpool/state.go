@@ -89,6 +89,7 @@ type state struct {
 	newRevision bool // current is not stored yet
 	// specRevision is that of spec.template. It is another one than current while the pool is paused.
 	specRevision string
+	closedPort   int32 // of that revision's HTTP handler, or 0
 	// lastGood is the pool with the template to fall back on: that of status.currentRevision, or of status.lastGoodRevision
 	// if jobs fail. It is nil unless that differs from spec.template.
 	lastGood          *v1alpha1.WorkerPool
@@ -155,6 +156,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	s.failing = s.failing.advance(&s)
 	s.churn, s.starts = s.churn.advance(&s), s.starts.advance(&s)
 	if len(s.invalid) == 0 {
+		s.exposure = s.exposure.advance(ctx, &s, r.PortIsOpen)
 		s.observeTemplate()
 	}
 	if err := r.observeBudget(ctx, &s); err != nil {
@@ -279,7 +281,7 @@ func (r *Reconciler) observeRevisions(ctx context.Context, s *state, pods []*cor
 	if s.current, s.newRevision, err = currentRevision(s.pool, s.stored, s.blueprints); err != nil {
 		return err
 	}
-	s.specRevision = s.current.Labels[v1alpha1.LabelRevision]
+	s.specRevision, s.closedPort = s.current.Labels[v1alpha1.LabelRevision], children.ClosedHandlerPort(s.pool)
 	s.chooseLastGood(s.pool.Status.CurrentRevision)
 	if s.pool.Spec.Paused && s.lastGood != nil {
 		s.pool.Spec = s.lastGood.Spec

@@ -132,6 +132,7 @@ func countBusy(status *v1alpha1.WorkerPoolStatus, workers []worker, report elast
 var lasting = []string{
 	v1alpha1.ReasonInvalidTemplate, v1alpha1.ReasonPodForbidden, v1alpha1.ReasonImagePullFailed,
 	v1alpha1.ReasonContainerConfigError, v1alpha1.ReasonContainerStartFailed, v1alpha1.ReasonPodStartFailed, v1alpha1.ReasonJobsFail,
+	v1alpha1.ReasonHandlerExposed,
 }
 
 // mayBeTheNode reports whether a failure to start may be that of one node, because another worker is ready. A pool with

@@ -23,10 +23,10 @@ func TestFixedPoolWaitsForASilentProducer(t *testing.T) {
 		order  elastic.Order
 		want   []string
 	}{
-		"it is silent":            {report: silence},
-		"it has never answered":   {report: elastic.Report{Silent: true, Heard: long}},
-		"it refuses orders":       {report: elastic.Report{Pods: pods}, order: elastic.Order{Refused: long}},
-		"two are retired":         {report: silence, order: elastic.Order{Surplus: uids(1), Leaving: uids(2)}},
+		"it is silent":             {report: silence},
+		"it has never answered":    {report: elastic.Report{Silent: true, Heard: long}},
+		"it refuses orders":        {report: elastic.Report{Pods: pods}, order: elastic.Order{Refused: long}},
+		"two are retired":          {report: silence, order: elastic.Order{Surplus: uids(1), Leaving: uids(2)}},
 		"one is known to be empty": {report: silence, order: elastic.Order{Delete: uids(2)}, want: []string{"pool-2"}},
 	}
 	for name, tt := range tests {

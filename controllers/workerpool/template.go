@@ -14,10 +14,7 @@ import (
 // observeTemplate notes what is known of spec.template now. Pods come and go, so their evidence is kept in
 // status.template. The ledger comes first: the cache shows the status later, and an older CRD lacks the field.
 func (s *state) observeTemplate() {
-	last := s.template
-	if stored := s.pool.Status.Template; last.Revision == "" && stored != nil {
-		last = *stored
-	}
+	last := s.lastTemplate()
 	s.proof = s.proof.advance(s, last)
 	if (s.proof.failure != "" || s.proof.checks()) && !s.pool.Spec.Paused {
 		s.chooseLastGood(s.proof.lastGood)
@@ -25,10 +22,21 @@ func (s *state) observeTemplate() {
 	s.template = s.templateAfter(last)
 }
 
+// lastTemplate returns the state of spec.template before this reconcile.
+func (s *state) lastTemplate() v1alpha1.TemplateStatus {
+	if stored := s.pool.Status.Template; s.template.Revision == "" && stored != nil {
+		return *stored
+	}
+	return s.template
+}
+
 // templateAfter returns the state of spec.template that follows the last one.
 func (s *state) templateAfter(last v1alpha1.TemplateStatus) v1alpha1.TemplateStatus {
 	t := v1alpha1.TemplateStatus{Revision: s.specRevision, State: v1alpha1.TemplateTrying}
 	switch {
+	case s.exposure.failed:
+		t.State, t.Reason, t.Message = v1alpha1.TemplateFailed, v1alpha1.ReasonHandlerExposed, exposedMessage
+		return t
 	case s.proof.failure != "":
 		t.State, t.Reason, t.Message = v1alpha1.TemplateFailed, v1alpha1.ReasonJobsFail, s.proof.failure
 		return t
@@ -105,7 +113,7 @@ func (s *state) rolledOut() string {
 // triesTemplate reports whether the pool needs a worker for spec.strategy.tryTemplate.
 func (s *state) triesTemplate() bool {
 	spec := &s.pool.Spec
-	return spec.Strategy.TryTemplate && !spec.Paused && !spec.Suspend && s.template.State != v1alpha1.TemplateProven && s.proof.failure == ""
+	return spec.Strategy.TryTemplate && !spec.Paused && !spec.Suspend && s.template.State != v1alpha1.TemplateProven && s.proof.failure == "" && !s.exposure.failed
 }
 
 // needsTrialWorker reports whether the worker that tries the template counts among the desired ones. While the pool falls
@@ -124,7 +132,7 @@ func (s *state) templateFails() bool {
 func (s *state) withTemplateFailure(c metav1.Condition) metav1.Condition {
 	milder := []string{v1alpha1.ReasonNoFailure, v1alpha1.ReasonQuotaExceeded, v1alpha1.ReasonUnschedulable,
 		v1alpha1.ReasonSidecarFailed, v1alpha1.ReasonNodeLost}
-	if s.templateFails() && s.proof.failure != "" {
+	if s.templateFails() && (s.proof.failure != "" || s.exposure.failed) {
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, s.template.Reason, s.template.Message
 	} else if s.templateFails() && slices.Contains(milder, c.Reason) {
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, s.template.Reason, "the template failed earlier: "+s.template.Message

@@ -21,7 +21,7 @@ func transportOf(producer *unstructured.Unstructured, available bool) transport 
 	has, _, _ := unstructured.NestedString(producer.Object, "status", "transport")
 	conditions, _, _ := unstructured.NestedSlice(producer.Object, "status", "conditions")
 	return transport{
-		tls: has == mutualTLS, awaitsKeys: has == "" && asked == mutualTLS && !available,
+		tls: has == mutualTLS, awaitsKeys: has == "" && asked != string(v1alpha1.TransportPlain) && !available,
 		switching: slices.ContainsFunc(conditions, func(item any) bool {
 			c, _ := item.(map[string]any)
 			return c["type"] == v1alpha1.ConditionProgressing && c["reason"] == v1alpha1.ReasonSwitchingTransport

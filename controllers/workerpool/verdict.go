@@ -27,6 +27,7 @@ var (
 	stays              = reason{}
 	becauseBroken      = reason{"failed", metrics.Failed}
 	becauseFailsJobs   = reason{"failed jobs that other pods finished", metrics.Failed}
+	becauseExposed     = reason{"other pods can connect to its HTTP handler", metrics.Failed}
 	becauseCheck       = reason{"the last good template needs its place to try failed jobs", metrics.Failed}
 	becauseForeign     = reason{"made for another namespace, pool or Producer", metrics.Failed}
 	becauseSurplus     = reason{"no longer needed", metrics.Surplus}

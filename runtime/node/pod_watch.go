@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"maps"
+	"net/netip"
 	"strconv"
 	"sync"
 	"time"
@@ -20,10 +21,11 @@ import (
 // podPage bounds the pods in one answer of the API server.
 const podPage = 500
 
-// podWatcher gets all selected pods, and then their changes. That repeats after each end of a watch.
+// podWatcher gets all selected pods, and then their changes. That repeats after a watch has failed.
 type podWatcher struct {
 	begin, listed func() // before and after all pods
 	see           func(pod *corev1.Pod, gone bool)
+	lost          func() // after a failure; may be nil
 }
 
 // Annotations tells the annotations of a pod, at first and after each change of the
@@ -33,6 +35,33 @@ func (p *Pods) Annotations(ctx context.Context, name string, tell func(map[strin
 	p.follow(ctx, name, selector, podWatcher{
 		begin: func() {}, listed: func() {},
 		see: func(pod *corev1.Pod, _ bool) { tell(pod.Annotations) },
+	})
+}
+
+// AddressBook gets the addresses of pods.
+type AddressBook interface {
+	// Begin and Listed are called before and after a list of all pods, and Lost when their watch has failed.
+	Begin()
+	Listed()
+	Lost()
+	// See gets a pod's addresses. A live pod has none until its kubelet reports them.
+	See(uid string, addresses []netip.Addr, live bool)
+}
+
+// Addresses follows the addresses of all pods of the namespace until ctx ends. A pod is live while it has a node and
+// has not finished. One with hostNetwork never is, because it shares its address with its node.
+func (p *Pods) Addresses(ctx context.Context, book AddressBook) {
+	p.follow(ctx, "all of the namespace", metav1.ListOptions{FieldSelector: "status.phase!=Failed,status.phase!=Succeeded"}, podWatcher{
+		begin: book.Begin, listed: book.Listed, lost: book.Lost,
+		see: func(pod *corev1.Pod, gone bool) {
+			var addresses []netip.Addr
+			for _, ip := range pod.Status.PodIPs {
+				if address, err := netip.ParseAddr(ip.IP); err == nil {
+					addresses = append(addresses, address)
+				}
+			}
+			book.See(string(pod.UID), addresses, !gone && pod.Spec.NodeName != "" && !pod.Spec.HostNetwork)
+		},
 	})
 }
 
@@ -111,7 +140,9 @@ func (p *Pods) follow(ctx context.Context, what string, selector metav1.ListOpti
 			return
 		}
 		if err != nil {
-			p.failed(what, err)
+			if p.failed(what, err); w.lost != nil {
+				w.lost()
+			}
 		} else if time.Since(begun) > podPauseMax {
 			pause = podPause
 		}
@@ -121,7 +152,8 @@ func (p *Pods) follow(ctx context.Context, what string, selector metav1.ListOpti
 	}
 }
 
-// listAndWatch returns when the API server ends the watch, which it does after a while. The watch
+// listAndWatch returns when a watch fails or ends at once. One that the API server ends after a while is resumed, because
+// a list of a large namespace is costly. The watch
 // begins at the version of the list. That of a pod is its last change, which the server soon refuses as too old.
 func (p *Pods) listAndWatch(ctx context.Context, selector metav1.ListOptions, w podWatcher) error {
 	w.begin()
@@ -142,7 +174,18 @@ func (p *Pods) listAndWatch(ctx context.Context, selector metav1.ListOptions, w 
 		}
 	}
 	w.listed()
-	changes, err := p.pods.Watch(ctx, selector)
+	selector.AllowWatchBookmarks = true
+	for {
+		begun := time.Now()
+		if err := p.watch(ctx, &selector, w); err != nil || ctx.Err() != nil || time.Since(begun) < podPauseMax {
+			return err
+		}
+	}
+}
+
+// watch passes on the changes after the selector's version, which it advances.
+func (p *Pods) watch(ctx context.Context, selector *metav1.ListOptions, w podWatcher) error {
+	changes, err := p.pods.Watch(ctx, *selector)
 	if err != nil {
 		return err
 	}
@@ -152,7 +195,9 @@ func (p *Pods) listAndWatch(ctx context.Context, selector metav1.ListOptions, w 
 		if !ok {
 			return apierrors.FromObject(change.Object)
 		}
-		w.see(pod, change.Type == watch.Deleted)
+		if selector.ResourceVersion = pod.ResourceVersion; change.Type != watch.Bookmark {
+			w.see(pod, change.Type == watch.Deleted)
+		}
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"os"
@@ -16,8 +17,8 @@ import (
 	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
 
-// intakeAccess returns the access policy of the intake's port. The policy never trusts a client's address, because a
-// service mesh connects from loopback.
+// intakeAccess returns the access policy of the intake's port. The policy never trusts loopback, because a service mesh
+// connects from there.
 func (p *process) intakeAccess() (intake.Access, error) {
 	s := p.settings
 	if s.CallersFile == "" {
@@ -27,14 +28,28 @@ func (p *process) intakeAccess() (intake.Access, error) {
 	if p.cluster, err = findCluster(p.logger); err != nil {
 		return nil, err
 	}
+	if p.cluster != nil {
+		p.neighbors = auth.NewNeighbors(clock.RealClock{})
+	}
 	guard, err := auth.New(auth.Options{
 		Namespace: s.PodNamespace, Producer: s.Producer, CallersFile: s.CallersFile, APIKeysDir: s.APIKeysDir,
-		Cluster: p.cluster, Logger: p.logger, Clock: clock.RealClock{},
+		Cluster: p.cluster, Neighbors: p.neighbors, Logger: p.logger, Clock: clock.RealClock{},
 	})
 	if err != nil {
 		return nil, &node.SettingError{Setting: podenv.CallersFile, Cause: err.Error()}
 	}
-	return intake.Guarded(guard, p.logger), nil
+	return intake.Guarded(guard, p.admin.directions, p.logger), nil
+}
+
+// followNeighbors watches the pods of the namespace until ctx ends. It begins when the callers first include them.
+func (p *process) followNeighbors(ctx context.Context) {
+	select {
+	case <-ctx.Done():
+	case <-p.neighbors.Needed():
+		p.neighbors.Restore(p.notes)
+		go p.neighbors.Keep(ctx, p.notes)
+		p.pods.Addresses(ctx, p.neighbors)
+	}
 }
 
 // findCluster returns the client with which the intake checks the tokens of service accounts. It returns nil outside

@@ -159,7 +159,7 @@ func TestEveryRouteWithEveryTokenOfAnAPIServer(t *testing.T) {
 			Cluster: auth.NewCluster(client, config.Host, config.BearerTokenFile, p.logger, clock.RealClock{}),
 		})
 		require.NoError(t, err)
-		server := httptest.NewServer(p.intake.Handler(intake.Guarded(guard, p.logger)))
+		server := httptest.NewServer(p.intake.Handler(intake.Guarded(guard, func() string { return "the admin port" }, p.logger)))
 		t.Cleanup(server.Close)
 		return &running{base: server.URL, logs: producer.logs}
 	}

@@ -39,6 +39,7 @@ func (p *process) run(ctx context.Context) error {
 	p.admin.openAfterSidecars(p.pods, p.clock)
 	if p.cluster != nil {
 		go p.cluster.Run(ctx)
+		go p.followNeighbors(ctx)
 	}
 	go p.jobs.WatchDatabase(ctx, p.settings.Lease == "") // an election keeps the database awake anyway
 	serve := p.serveActive

@@ -84,7 +84,8 @@ type process struct {
 	notes      *podnotes.Notes // nil outside of Kubernetes
 	podStarted time.Time       // when the pod's first process started
 	tls        *node.TLS
-	cluster    *auth.Cluster // nil unless the intake checks tokens
+	cluster    *auth.Cluster   // nil unless the intake checks tokens
+	neighbors  *auth.Neighbors // likewise
 
 	// Tests may replace these.
 	clock         clock.Clock                 // times the wait for sidecars and the shutdown

@@ -6936,6 +6936,20 @@ spec:
                               a response also counts as a success.
                             nullable: true
                             type: boolean
+                          exposed:
+                            anyOf:
+                            - enum:
+                              - true or false, without quotes
+                            - enum:
+                              - true
+                              - false
+                            description: Lets other pods connect to the server, and
+                              so make it run jobs of their own. Without this field,
+                              a NetworkPolicy closes all ports of the pod but Workpull's.
+                              If the operator can still connect to the server, a new
+                              template fails.
+                            nullable: true
+                            type: boolean
                           failOn:
                             anyOf:
                             - enum:

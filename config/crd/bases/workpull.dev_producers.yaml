@@ -450,14 +450,14 @@ spec:
                     - not:
                         maxProperties: 0
                         minProperties: 1
-                    description: 'If set, the intake requires authentication and admits
-                      only the listed callers. `auth: {}` admits none, but `kubectl
-                      workpull` still works, because it uses the producer''s admin
-                      port. You can change the callers at any time. Any other change
-                      replaces the producer''s pods, so it is allowed only with a
-                      queue on a volume or in PostgreSQL. To remove this field, first
-                      change it to `auth: {}`. Authentication cannot be used with
-                      hostNetwork.'
+                    description: 'The clients that may use the intake. If unset, these
+                      are the pods of this namespace, which need no credentials and
+                      may use all routes but the admin routes. If set, they are only
+                      the listed callers. `auth: {}` admits none, but `kubectl workpull`
+                      still works, because it uses the producer''s admin port. Only
+                      a change of apiKeysSecretName replaces the producer''s pods,
+                      so it needs a queue on a volume or in PostgreSQL. This field
+                      cannot be used with hostNetwork.'
                     nullable: true
                     properties:
                       apiKeysSecretName:
@@ -485,10 +485,11 @@ spec:
                         - not:
                             maxItems: 0
                             minItems: 1
-                        description: The clients and their roles. Each has either
-                          serviceAccount or apiKey, and at least one role. A change
-                          usually takes a few seconds and at most two minutes, and
-                          replaces no pod.
+                        description: The clients and their roles. Each has one of
+                          ownNamespace, serviceAccount, apiKey and anyone, and at
+                          least one role. A client has the roles of all callers that
+                          it matches. A change usually takes a few seconds and at
+                          most two minutes, and replaces no pod.
                         items:
                           anyOf:
                           - enum:
@@ -499,6 +500,17 @@ spec:
                               minProperties: 1
                           description: Caller is a client of the intake.
                           properties:
+                            anyone:
+                              anyOf:
+                              - enum:
+                                - true or false, without quotes
+                              - enum:
+                                - true
+                                - false
+                              description: Admits every client that can reach the
+                                intake, without credentials.
+                              nullable: true
+                              type: boolean
                             apiKey:
                               anyOf:
                               - enum:
@@ -518,6 +530,19 @@ spec:
                               - message: apiKey must be the name of an entry in the
                                   Secret, such as partner, and not the key itself
                                 rule: self.matches('^[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                            ownNamespace:
+                              anyOf:
+                              - enum:
+                                - true or false, without quotes
+                              - enum:
+                                - true
+                                - false
+                              description: Admits the pods of the Producer's namespace
+                                by their addresses, without credentials. That leaves
+                                out pods with hostNetwork, and requests through a
+                                proxy or a mesh's sidecar.
+                              nullable: true
+                              type: boolean
                             roles:
                               anyOf:
                               - enum:
@@ -595,10 +620,11 @@ spec:
                           - roles
                           type: object
                           x-kubernetes-validations:
-                          - message: 'a caller must have either serviceAccount or
-                              apiKey, such as {serviceAccount: {name: web}, roles:
-                              [Submit]}'
-                            rule: has(self.serviceAccount) != has(self.apiKey)
+                          - message: 'a caller must have exactly one of ownNamespace:
+                              true, serviceAccount, apiKey and anyone: true, such
+                              as {serviceAccount: {name: web}, roles: [Submit]}'
+                            rule: '[has(self.serviceAccount), has(self.apiKey), self.?ownNamespace.orValue(false),
+                              self.?anyone.orValue(false)].exists_one(set, set)'
                         maxItems: 32
                         nullable: true
                         type: array
@@ -1333,7 +1359,7 @@ spec:
                     maxProperties: 0
                     minProperties: 1
                 description: Restricts and encrypts connections to the pods of the
-                  Producer and of its pools. If unset, any client may connect.
+                  Producer and of its pools. If unset, they use mutual TLS.
                 nullable: true
                 properties:
                   networkPolicy:
@@ -2055,7 +2081,7 @@ spec:
                       refuse all other clients, and the operator creates and rotates
                       the keys. The intake is not affected. A change pauses dispatch
                       and replaces all pods, so it is allowed only with a queue on
-                      a volume or in PostgreSQL. Defaults to Plain.
+                      a volume or in PostgreSQL. Defaults to MutualTLS.
                     enum:
                     - Plain
                     - MutualTLS
@@ -12169,19 +12195,12 @@ spec:
             - message: replicas above 1 need queue.postgres, because a standby must
                 be able to read the jobs that the active producer stored
               rule: '!has(self.replicas) || self.replicas <= 1 || has(self.queue.postgres)'
-            - message: security.transport cannot be changed with a memory or ephemeral
-                queue, whose jobs would be lost with the producer's pod; create a
-                second Producer, and delete this one when its jobs are done
-              rule: self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue()
-                || (self.?security.?transport.orValue('Plain') == 'MutualTLS') ==
-                (oldSelf.?security.?transport.orValue('Plain') == 'MutualTLS')
-            - message: of intake.auth and intake.tls, only the callers can be changed
+            - message: intake.tls and intake.auth.apiKeysSecretName cannot be changed
                 with a memory or ephemeral queue, whose jobs would be lost with the
                 producer's pod; create a second Producer, and delete this one when
                 its jobs are done
               rule: 'self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue()
-                || self.?intake.?auth.hasValue() == oldSelf.?intake.?auth.hasValue()
-                && (self.?intake.?auth.?apiKeysSecretName.hasValue() ? oldSelf.?intake.?auth.?apiKeysSecretName.hasValue()
+                || (self.?intake.?auth.?apiKeysSecretName.hasValue() ? oldSelf.?intake.?auth.?apiKeysSecretName.hasValue()
                 && self.intake.auth.apiKeysSecretName == oldSelf.intake.auth.apiKeysSecretName
                 : !oldSelf.?intake.?auth.?apiKeysSecretName.hasValue()) && (self.?intake.?tls.?secretName.hasValue()
                 ? oldSelf.?intake.?tls.?secretName.hasValue() && self.intake.tls.secretName
@@ -12189,11 +12208,6 @@ spec:
             - message: intake.auth cannot be used with hostNetwork, which opens the
                 admin port to the node; remove one of the fields
               rule: '!self.?intake.?auth.hasValue() || !self.?template.?spec.?hostNetwork.orValue(false)'
-            - message: 'removing intake.auth would open the intake to all clients;
-                write auth: {} to admit none, and remove it in a second change if
-                you want it open'
-              rule: self.?intake.?auth.hasValue() || oldSelf.?intake.?auth.?callers.orValue([]).size()
-                == 0
             - message: sources need queue.postgres or queue.embedded.volumeClaimTemplate,
                 because a source deletes each message that has become a job, and a
                 memory or ephemeral queue loses its jobs with the pod
@@ -12367,8 +12381,7 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               transport:
-                description: The value of spec.security.transport with which new pods
-                  are created. Absent if that field is unset and the pods use no TLS.
+                description: The transport with which new pods are created.
                 type: string
             type: object
         required:
@@ -12379,6 +12392,12 @@ spec:
             dashes and begin with a letter, such as mail-jobs, because Services get
             their names from it
           rule: self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+        - message: spec.security.transport cannot be changed with a memory or ephemeral
+            queue, whose jobs would be lost with the producer's pod; create a second
+            Producer, and delete this one when its jobs are done
+          rule: self.?spec.?queue.?postgres.hasValue() || self.?spec.?queue.?embedded.?volumeClaimTemplate.hasValue()
+            || self.?spec.?security.?transport.orValue('MutualTLS') == oldSelf.?spec.?security.?transport.orValue('MutualTLS')
+            || self.?spec.?security.?transport.orValue('MutualTLS') == oldSelf.?status.?transport.orValue('')
     served: true
     storage: true
     subresources:

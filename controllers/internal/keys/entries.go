@@ -100,23 +100,26 @@ func (e entries) advance(p *v1alpha1.Producer, now time.Time) (next entries, eve
 	return e, "", nil
 }
 
-// nextCallers returns the entry with a Producer's callers.
+// defaultRole allows all routes but the admin routes. Only the producer knows it, and users cannot write it.
+const defaultRole = "Change"
+
+// nextCallers returns the entry with a Producer's callers, or ErrFull if the Secret has no room for that and the Producer's keys.
 func nextCallers(secret *corev1.Secret, p *v1alpha1.Producer) ([]byte, error) {
-	before, callers := secret.Data[p.Name+callersEntry], []v1alpha1.Caller{}
+	before, callers := secret.Data[p.Name+callersEntry], []v1alpha1.Caller{{OwnNamespace: true, Roles: []v1alpha1.CallerRole{defaultRole}}}
 	if auth := p.Spec.Intake.Auth; auth != nil {
-		callers = append(append(callers, auth.Callers...), relayCallers(p)...)
+		callers = append(append([]v1alpha1.Caller{}, auth.Callers...), relayCallers(p)...)
 	}
 	after, err := json.Marshal(callers)
-	if err != nil || len(callers) == 0 || len(after) <= len(before) {
+	if err != nil || len(after) <= len(before) {
 		return after, err
 	}
-	total := len(after) - len(before)
-	for entry, value := range secret.Data {
-		if strings.HasSuffix(entry, callersEntry) {
-			total += len(value)
-		}
+	names := producersIn(secret)
+	names[p.Name] = true
+	total := len(names)*keysBytes + len(after) - len(before)
+	for name := range names {
+		total += len(secret.Data[name+callersEntry])
 	}
-	if total > maxCallersBytes {
+	if total > corev1.MaxSecretSize {
 		return nil, ErrFull
 	}
 	return after, nil

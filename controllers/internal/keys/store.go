@@ -31,9 +31,8 @@ const (
 	secretName = children.KeysSecret
 	// secretType marks the Secret as the operator's. Backup tools remove owners, and policies change labels.
 	secretType corev1.SecretType = "workpull.dev/security"
-	// maxProducers and maxCallersBytes keep the Secret below 1 MiB, so that a rotation always fits.
-	maxProducers    = 100
-	maxCallersBytes = 400 << 10
+	// keysBytes is the room in the Secret for the keys of one Producer, so that a rotation always fits.
+	keysBytes = 5000
 	// readTimeout bounds a read for a handshake.
 	readTimeout = 2 * time.Second
 )
@@ -41,8 +40,7 @@ const (
 // Errors of Ensure that the user has to fix.
 var (
 	ErrForeign = errors.New("the Secret " + secretName + " exists and does not have the type " + string(secretType) + "; move its data to another Secret, and delete it")
-	ErrFull    = fmt.Errorf("the Secret %s is full: the limits are %d Producers and %d KiB of callers; create this Producer in another namespace",
-		secretName, maxProducers, maxCallersBytes>>10)
+	ErrFull    = errors.New("the Secret " + secretName + " is full: it holds 200 Producers, or fewer if they have long lists of callers; create this Producer in another namespace")
 )
 
 // Store reads and writes the Secrets.
@@ -93,9 +91,6 @@ func (s *Store) Ensure(ctx context.Context, p *v1alpha1.Producer, now time.Time)
 // plan returns the Secret to write, or nil. It removes no owner: the garbage collector does, and deletes the Secret with the last one.
 func plan(secret *corev1.Secret, p *v1alpha1.Producer, now time.Time) (*corev1.Secret, Result, error) {
 	before := entriesOf(secret, p.Name)
-	if names := producersIn(secret); !names[p.Name] && len(names) >= maxProducers {
-		return nil, Result{}, ErrFull
-	}
 	after, event, err := before.advance(p, now)
 	if err != nil {
 		return nil, Result{}, fmt.Errorf("make the keys of Producer %s: %w", p.Name, err)

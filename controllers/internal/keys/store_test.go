@@ -60,6 +60,7 @@ func TestRotationMakesOneStepAtATime(t *testing.T) {
 }
 
 func TestFullSecretStillRotates(t *testing.T) {
+	const maxProducers = 207
 	secret := &corev1.Secret{}
 	producer := func(i int) *v1alpha1.Producer {
 		return &v1alpha1.Producer{ObjectMeta: metav1.ObjectMeta{Namespace: strings.Repeat("n", 63), Name: fmt.Sprintf("p%039d", i)}}
@@ -73,7 +74,11 @@ func TestFullSecretStillRotates(t *testing.T) {
 		_, _, err = plan(secret, producer(maxProducers), now)
 		require.ErrorIs(t, err, ErrFull)
 	}
-	require.Less(t, secret.Size()+maxCallersBytes, corev1.MaxSecretSize)
+	size := 0
+	for _, value := range secret.Data {
+		size += len(value)
+	}
+	require.Less(t, size, corev1.MaxSecretSize)
 }
 
 func TestFullSecretStillRemovesCallers(t *testing.T) {
@@ -81,7 +86,7 @@ func TestFullSecretStillRemovesCallers(t *testing.T) {
 	p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{Callers: make([]v1alpha1.Caller, 2)}
 	secret, _, err := plan(&corev1.Secret{}, p, time.Now())
 	require.NoError(t, err)
-	secret.Data["mail.callers"] = make([]byte, maxCallersBytes)
+	secret.Data["mail.callers"] = make([]byte, corev1.MaxSecretSize)
 	for callers, want := range map[int]error{1: nil, 3: ErrFull} {
 		p.Spec.Intake.Auth.Callers = make([]v1alpha1.Caller, callers)
 		next, _, err := plan(secret, p, time.Now())

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -75,6 +76,11 @@ func producerPod(object *v1alpha1.Producer) *corev1.Pod {
 	object.Spec.Queue = v1alpha1.Queue{Embedded: &v1alpha1.EmbeddedQueue{Ephemeral: true}}
 	object.Spec.Security, object.Spec.Intake.TLS, object.Spec.Intake.Auth = v1alpha1.Security{}, nil, nil
 	template := children.ProducerTemplate(object, children.StockImage{})
+	for i := range template.Spec.Containers { // the intake listens only on loopback, and has no callers
+		c := &template.Spec.Containers[i]
+		c.Env = slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == podenv.CallersFile })
+		c.Args = slices.DeleteFunc(c.Args, func(arg string) bool { return strings.HasPrefix(arg, "--callers-file=") })
+	}
 	template.Namespace, template.Name = object.Namespace, children.ProducerName(object.Name)
 	return place(&corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec})
 }

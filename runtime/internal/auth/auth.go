@@ -1,4 +1,4 @@
-// Package auth finds the caller of a request to the intake, by an API key or a ServiceAccount token
+// Package auth finds the caller of a request to the intake, by its address, an API key or a ServiceAccount token
 // (docs/operate/security.md).
 package auth
 
@@ -27,8 +27,10 @@ type Options struct {
 	APIKeysDir string
 	// Cluster signs the tokens. It is nil outside Kubernetes.
 	Cluster *Cluster
-	Logger  *slog.Logger
-	Clock   clock.PassiveClock
+	// Neighbors are the pods of the namespace. They are nil outside Kubernetes.
+	Neighbors *Neighbors
+	Logger    *slog.Logger
+	Clock     clock.PassiveClock
 }
 
 // Guard checks credentials. It is safe for concurrent use.

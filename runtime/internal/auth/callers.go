@@ -20,9 +20,13 @@ import (
 type Role string
 
 // Roles. Operate includes the others. AnyRole is for a route that serves each listed caller.
+//
+// Change is for the routes that change one job, and includes Submit and Read. Users cannot write it: the operator gives it
+// to the namespace of a Producer that lists no callers.
 const (
 	Submit  Role = "Submit"
 	Read    Role = "Read"
+	Change  Role = "Change"
 	Operate Role = "Operate"
 	AnyRole Role = "Submit, Read or Operate"
 )
@@ -41,8 +45,21 @@ type Caller struct {
 
 // Require returns nil if the caller has a role.
 func (c Caller) Require(role Role) *Refusal {
-	if slices.ContainsFunc(c.Roles, func(has Role) bool { return has == role || has == Operate || role == AnyRole }) {
+	if allows(c.Roles, role) {
 		return nil
+	}
+	return c.lacks(role)
+}
+
+func allows(roles []Role, role Role) bool {
+	return slices.ContainsFunc(roles, func(has Role) bool {
+		return has == role || has == Operate || role == AnyRole || has == Change && role != Operate
+	})
+}
+
+func (c Caller) lacks(role Role) *Refusal {
+	if role == Change {
+		role = Operate
 	}
 	problem := fmt.Sprintf("%s does not have the role %s", c.Name, role)
 	if len(c.Roles) == 0 {
@@ -58,12 +75,16 @@ type digest = [sha256.Size]byte
 type callers struct {
 	byAccount map[string][]Role // by Caller.Name
 	byKey     map[digest]Caller
+	// These need no credentials.
+	ownNamespace, anyone []Role
 }
 
 // entry is an item of the callers' file.
 type entry struct {
 	ServiceAccount *struct{ Namespace, Name string }
 	APIKey         string
+	OwnNamespace   bool
+	Anyone         bool
 	Roles          []Role
 }
 
@@ -81,11 +102,15 @@ func (o Options) loadCallers(read reread.ReadFile) (*callers, error) {
 	}
 	all := &callers{byAccount: map[string][]Role{}, byKey: map[digest]Caller{}}
 	for i, e := range entries {
-		roles := slices.DeleteFunc(slices.Clone(e.Roles), func(r Role) bool { return r != Submit && r != Read && r != Operate })
+		roles := slices.DeleteFunc(slices.Clone(e.Roles), func(r Role) bool { return r != Submit && r != Read && r != Change && r != Operate })
 		if len(roles) < max(len(e.Roles), 1) {
 			o.Logger.Warn("a caller has an unknown role or none; wanted "+string(AnyRole), "index", i)
 		}
 		switch account := e.ServiceAccount; {
+		case e.Anyone && account == nil && e.APIKey == "" && !e.OwnNamespace:
+			all.anyone = append(all.anyone, roles...)
+		case e.OwnNamespace && account == nil && e.APIKey == "":
+			all.ownNamespace = append(all.ownNamespace, roles...)
 		case account != nil && e.APIKey == "":
 			name := accountName(cmp.Or(account.Namespace, o.Namespace), account.Name)
 			all.byAccount[name] = append(all.byAccount[name], roles...)
@@ -98,10 +123,14 @@ func (o Options) loadCallers(read reread.ReadFile) (*callers, error) {
 				all.byKey[key] = Caller{"API key " + e.APIKey, append(all.byKey[key].Roles, roles...)}
 			}
 		default:
-			o.Logger.Warn("ignored a caller; wanted either serviceAccount, or apiKey with a folder of API keys", "index", i)
+			o.Logger.Warn("ignored a caller; wanted one of ownNamespace, anyone, serviceAccount, or apiKey with a folder of API keys", "index", i)
 		}
 	}
-	o.Logger.Info("loaded the intake's callers", "serviceAccounts", len(all.byAccount), "apiKeys", len(all.byKey))
+	if len(all.ownNamespace) > 0 && o.Neighbors != nil {
+		o.Neighbors.need()
+	}
+	o.Logger.Info("loaded the intake's callers", "serviceAccounts", len(all.byAccount), "apiKeys", len(all.byKey),
+		"ownNamespace", len(all.ownNamespace) > 0, "anyone", len(all.anyone) > 0)
 	return all, nil
 }
 

@@ -112,7 +112,7 @@ func TestTheHandlerGetsDefaultsOrOptions(t *testing.T) {
 	var first worker.Delivery
 	require.NoError(t, workertest.Run(t.Context(), func(ctx context.Context, job *worker.Job) error {
 		require.Equal(t, &worker.Job{ID: "test", Attempt: 1}, job)
-		require.Equal(t, 8 << 20, worker.ResultLimit(ctx))
+		require.Equal(t, 8<<20, worker.ResultLimit(ctx))
 		require.NotNil(t, worker.Draining(ctx))
 		first = worker.DeliveryOf(ctx)
 		return nil

@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"strings"
 	"text/template"
-
-	"github.com/workpull/operator/api/v1alpha1"
 )
 
 // Handlers are the values of Starter.Handler. All but "go", which is the Go SDK, are fields of spec.worker.handler.
@@ -48,9 +46,6 @@ func (s *Starter) Render() (string, *Set, error) {
 	if err := set.read("the manifest for these flags", strings.NewReader(text.String())); err != nil {
 		return "", nil, err
 	}
-	// Local mode would list these as ignored, although the user has not written them.
-	producer := &set.Producers[0].Spec
-	set.Ignored, producer.Template, producer.Security, producer.Intake.Auth = nil, nil, v1alpha1.Security{}, nil
 	// A program that cannot start shows that at once, and not only with the first job.
 	set.Pools[0].Spec.Autoscaling.MinReplicas = new(int32(1))
 	return text.String(), set, set.setNamespace()

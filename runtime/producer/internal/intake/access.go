@@ -28,9 +28,10 @@ func Open() Access { return openAccess{} }
 // client where to find them.
 func OpenWithoutAdmin(elsewhere func() string) Access { return openAccess{elsewhere} }
 
-// Guarded returns a policy that serves each route only to the callers that have the route's role.
-func Guarded(guard *auth.Guard, logger *slog.Logger) Access {
-	return guardedAccess{guard, logger, pace.New(clock.RealClock{})}
+// Guarded returns a policy that serves each route only to the callers that have the route's role. The function
+// elsewhere is as in OpenWithoutAdmin.
+func Guarded(guard *auth.Guard, elsewhere func() string, logger *slog.Logger) Access {
+	return guardedAccess{guard, elsewhere, logger, pace.New(clock.RealClock{})}
 }
 
 // openAccess checks no credentials. It serves the admin routes only if adminElsewhere is nil.
@@ -52,22 +53,27 @@ func (a openAccess) admit(w http.ResponseWriter, r *http.Request, to *route) boo
 	return refused == nil
 }
 
-// guardedAccess admits only authenticated callers. It limits how often it logs each reason for a refusal.
+// guardedAccess admits only the listed callers. It limits how often it logs each reason for a refusal.
 type guardedAccess struct {
-	guard    *auth.Guard
-	logger   *slog.Logger
-	refusals *pace.Log
+	guard          *auth.Guard
+	adminElsewhere func() string
+	logger         *slog.Logger
+	refusals       *pace.Log
 }
 
 func (guardedAccess) servesAdmin() bool { return true }
 
 func (a guardedAccess) admit(w http.ResponseWriter, r *http.Request, to *route) bool {
-	caller, refused := a.guard.Authenticate(r.Context(), r.Header)
-	if refused == nil && to != nil {
-		refused = caller.Require(to.role)
+	role := auth.AnyRole
+	if to != nil {
+		role = to.role
 	}
+	refused := a.guard.Admit(r, role)
 	if refused == nil {
 		return true
+	}
+	if to != nil && to.admin && refused.Status == http.StatusForbidden {
+		refused.Wanted += "; or " + a.adminElsewhere()
 	}
 	if unlogged, ok := a.refusals.Pass(refused.Problem); ok {
 		a.logger.Warn("refused a request: "+refused.Problem, "port", "intake", "from", r.RemoteAddr, "unlogged", unlogged)
