@@ -32,7 +32,7 @@ const (
 	// secretType marks the Secret as the operator's. Backup tools remove owners, and policies change labels.
 	secretType corev1.SecretType = "workpull.dev/security"
 	// keysBytes is the room in the Secret for the keys of one Producer, so that a rotation always fits.
-	keysBytes = 5000
+	keysBytes = 5700
 	// readTimeout bounds a read for a handshake.
 	readTimeout = 2 * time.Second
 )
@@ -40,7 +40,7 @@ const (
 // Errors of Ensure that the user has to fix.
 var (
 	ErrForeign = errors.New("the Secret " + secretName + " exists and does not have the type " + string(secretType) + "; move its data to another Secret, and delete it")
-	ErrFull    = errors.New("the Secret " + secretName + " is full: it holds 200 Producers, or fewer if they have long lists of callers; create this Producer in another namespace")
+	ErrFull    = errors.New("the Secret " + secretName + " is full: it holds 180 Producers, or fewer if they have long lists of callers; create this Producer in another namespace")
 )
 
 // Store reads and writes the Secrets.

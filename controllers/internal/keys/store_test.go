@@ -60,7 +60,7 @@ func TestRotationMakesOneStepAtATime(t *testing.T) {
 }
 
 func TestFullSecretStillRotates(t *testing.T) {
-	const maxProducers = 207
+	const maxProducers = 182
 	secret := &corev1.Secret{}
 	producer := func(i int) *v1alpha1.Producer {
 		return &v1alpha1.Producer{ObjectMeta: metav1.ObjectMeta{Namespace: strings.Repeat("n", 63), Name: fmt.Sprintf("p%039d", i)}}
