@@ -57,7 +57,7 @@ const (
 	ShortOfTime Detail = "shortOfTime"
 	// ShortOfMemory is the detail of a waiting job while the producer has no memory for more failures, and starts few jobs.
 	ShortOfMemory Detail = "shortOfMemory"
-	// CircuitOpen is the detail of a waiting job while the circuit breaker lets only probes run.
+	// CircuitOpen is the detail of a delayed job whose retry the circuit breaker holds back. It runs at Due at the latest.
 	CircuitOpen Detail = "circuitOpen"
 	// Confirming is the detail of a job that has ended, until the queue has stored that.
 	Confirming Detail = "confirming"

@@ -152,6 +152,22 @@ func Redrive(ctx context.Context, producer *actor.PID, messageID string) error {
 	return orderDead(ctx, "redrive", producer, messageID, true, (*core.Producer).Redrive)
 }
 
+// RetryFailed ends the wait of every job that has failed and has an attempt left. Call it when new code has replaced the
+// workers. Snoozed, scheduled and dead jobs do not change. It does not wait for a durable queue to store the change.
+func RetryFailed(ctx context.Context, producer *actor.PID) error {
+	err := orderUntil(ctx, producer, func(p *core.Producer, now time.Duration) (over bool) {
+		if loading(producer, p) {
+			return false
+		}
+		p.RetryFailed(now)
+		return true
+	})
+	if err != nil {
+		return fmt.Errorf("retry failed jobs: %w", err)
+	}
+	return nil
+}
+
 // Drop forgets a dead letter. It returns ErrNoDeadLetter when there is none
 // under that id. Like Redrive it returns when the queue has stored the change.
 func Drop(ctx context.Context, producer *actor.PID, messageID string) error {

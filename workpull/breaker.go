@@ -2,7 +2,6 @@ package workpull
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -11,26 +10,17 @@ import (
 type CircuitBreaker struct {
 	// FailedJobs is the number of different jobs that must fail with no success in between. It is at least 2.
 	FailedJobs int
-	// MaxDuration is the longest outage that jobs outlast. After it, they use up their attempts. Zero is no limit.
-	MaxDuration time.Duration
 }
 
-// WithReliableCircuitBreaker keeps jobs alive through an outage. Once the breaker has tripped, failures use up no
-// attempts. If they go on for 10 s, it opens, and only a few jobs are dispatched as probes. A confirmed job closes it.
+// WithReliableCircuitBreaker slows the retries of an outage. Once the breaker has tripped, a job that keeps failing waits
+// beyond its backoff, so it uses up fewer attempts. A few such jobs run as probes, and a confirmed job releases them all.
+// The breaker adds no run, and never holds back a job's first three attempts.
 func WithReliableCircuitBreaker(b CircuitBreaker) ProducerOption {
 	return func(s *spec) error {
-		if b != (CircuitBreaker{}) && (b.FailedJobs < 2 || b.MaxDuration < 0) {
-			return &OptionError{Option: "WithReliableCircuitBreaker", Got: fmt.Sprintf("%d jobs and %v", b.FailedJobs, b.MaxDuration), Want: "at least 2 jobs, and a duration of zero or more"}
+		if b.FailedJobs != 0 && b.FailedJobs < 2 {
+			return &OptionError{Option: "WithReliableCircuitBreaker", Got: fmt.Sprintf("%d jobs", b.FailedJobs), Want: "at least 2 jobs"}
 		}
-		s.producer.Breaker = core.Breaker{Jobs: b.FailedJobs, MaxDuration: b.MaxDuration}
+		s.producer.Breaker = core.Breaker{Jobs: b.FailedJobs}
 		return nil
 	}
-}
-
-// WithKind returns the same answer with a hash of the kind of work that the job is. The circuit breaker probes each
-// kind, so that a failing kind does not hold up the others. The hash is not stored.
-func (m *Produced) WithKind(hash uint64) *Produced {
-	with := *m
-	with.kind = hash
-	return &with
 }

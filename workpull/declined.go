@@ -33,7 +33,7 @@ func NewSnoozed(delivery *Delivery, after time.Duration) (*Snoozed, error) {
 }
 
 // NewSnoozedForMaxBackoff is like NewSnoozed. The time is the longest backoff of the
-// producer, which a worker does not know.
+// producer, which a worker does not know, but at most a minute.
 func NewSnoozedForMaxBackoff(delivery *Delivery) (*Snoozed, error) {
 	o, err := outcomeOf("Snoozed", delivery)
 	if err != nil {

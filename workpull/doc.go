@@ -55,7 +55,7 @@
 //     remembers finished jobs.
 //   - [Delivery.SetProgress] lets a worker report how far its job has come.
 //   - [List] pages through unfinished jobs, and [CountReasons] groups their failures.
-//   - [Redrive] runs a dead, delayed or scheduled job now.
+//   - [Redrive] runs a dead, delayed or scheduled job now, and [RetryFailed] every job that waits for a retry.
 //   - [Cancel] drops a job, or tells its worker to stop it.
 //   - [Drain] lets a worker finish its running job and leave.
 //   - [Pause] stops a worker from taking jobs until [Resume].

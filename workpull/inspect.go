@@ -38,12 +38,12 @@ type Snapshot struct {
 	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
 	DeclinedInARow int
 	// FailingJobs counts the different jobs that have failed since a job was last confirmed. It is 0 until several have
-	// failed and 30 s have passed, or the circuit breaker opens. FailingFor is the time since the first of these
+	// failed and 30 s have passed, or 10 s with a tripped breaker. FailingFor is the time since the first of these
 	// failures, and FailingReason at most 256 bytes of their commonest reason.
 	FailingJobs   int
 	FailingFor    time.Duration
 	FailingReason string
-	// BreakerTripped is true while more workers would only fail more jobs. BreakerOpen is true too while only probes are dispatched.
+	// BreakerTripped is true while the circuit breaker assumes an outage. BreakerOpen is true while it holds back retries.
 	BreakerTripped, BreakerOpen bool
 	// Overdrawn is true while failures have used up the memory, so that few new jobs start.
 	Overdrawn bool

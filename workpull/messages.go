@@ -58,7 +58,6 @@ type Produced struct {
 	payload        core.Payload
 	note           *note
 	options        *job.Options
-	kind           uint64
 	spec           *spec // of the endpoint that asked
 }
 

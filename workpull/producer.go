@@ -177,7 +177,6 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 			c.arm()
 		}
 	case *Produced:
-		c.core.NoteKind(m.id, m.kind)
 		c.core.Produced(now, c.local(ctx), m.session, m.token, m.id, m.payload, m.receipt(c.node.origin))
 	case *StoredAck:
 		c.core.StoredAck(now, c.local(ctx), m.session, m.token)

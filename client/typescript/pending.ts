@@ -14,7 +14,7 @@ const whyWaiting = new Map([
   ["childrenFirst", "behind the jobs that handlers have submitted into the full backlog"],
   ["shortOfTime", "behind later jobs, because it would probably miss its deadline"],
   ["shortOfMemory", "because failed jobs have used up the producer's memory"],
-  ["circuitOpen", "because no job succeeds and the circuit breaker lets only probes run"],
+  ["circuitOpen", "because no job succeeds and the circuit breaker holds back its retry"],
 ]);
 
 const withText = (start: string, text?: string): string => (text ? `${start}: ${text}` : start);
@@ -32,7 +32,7 @@ export function describe(id: string, job?: Pending): string {
 function circumstances({ state, detail, progress, due }: Pending): string {
   if (progress) return withText(`, at ${Math.floor(progress.fraction * 100 + 1e-9)}%`, progress.text); // 0.29 * 100 is below 29
   const why = whyWaiting.get(detail ?? "");
-  if (why) return ` to run ${why}`;
+  if (why) return state === "delayed" ? ` ${why}` : ` to run ${why}`;
   if (state === "waiting") return " for a worker";
   if (!due) return "";
   const time = due.replace(/\.\d+/, "");

@@ -12,23 +12,22 @@ import (
 
 func TestAnOutageIsShownAndOutlastedInLocalMode(t *testing.T) {
 	if testing.Short() {
-		t.Skip("the circuit breaker opens only after 10 s")
+		t.Skip("failing jobs are reported only after 10 s")
 	}
 	t.Parallel()
 	const reason = "The commonest reason is: no mail server"
-	p := startMailers(t, "delivery: {circuitBreaker: {}, maxAttempts: 3}", "autoscaling: {maxReplicas: 1}")
+	p := startMailers(t, "delivery: {}", "autoscaling: {maxReplicas: 1}")
 	var file strings.Builder
 	for n := range 30 {
 		fmt.Fprintf(&file, `{"n":%d,"retry":"no mail server"}`+"\n", n)
 	}
 	p.write("mails.jsonl", file.String())
 	p.do("submit jobs -f mails.jsonl --id n --id-prefix m")
-	require.Contains(t, p.awaitPart("overview?", "The circuit breaker is open"), reason)
-	p.awaitPart("overview?", "circuit breaker holds the pool at 1 worker")
+	require.Contains(t, p.awaitPart("overview?", reason), "The circuit breaker is open")
 	require.Contains(t, p.do("top"), reason)
 	require.Contains(t, p.do("explain jobs"), reason)
 	require.Regexp(t, `The operator chose an idle timeout of \d+[sm], `, p.do("explain pool/mailers"))
-	require.Contains(t, p.do("explain jobs m29"), "Its last failure used no attempt")
+	require.Contains(t, p.do("jobs jobs --state delayed"), "no mail server")
 
 	p.write("repaired", "")
 	p.awaitJobs(dev.Jobs{Done: 30})

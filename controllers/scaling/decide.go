@@ -21,7 +21,7 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 		d.leaving += v.leaving
 	}
 	d.takeTurns()
-	d.outage = producer.History.Outage.advance(producer.Snapshot, now)
+	d.outage = producer.History.Outage.advance(producer.Snapshot)
 	d.demand = demandOf(producer.Snapshot, d.leaving, producer.History)
 	if producer.silent(now) {
 		d.demand = demand{arrivals: d.demand.arrivals, jobTime: d.demand.jobTime, residual: d.demand.residual, queuedTime: d.demand.jobTime}

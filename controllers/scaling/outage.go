@@ -6,36 +6,31 @@ import (
 )
 
 const (
-	// secondPodAfter is how long jobs must fail until a producer's only pod gets a second beside it. That pod may be the cause.
-	secondPodAfter = 5 * time.Minute
+	// longestHold is how long a job may wait for a worker until pools grow in spite of the breaker. Only running it shows
+	// whether it is a good job behind bad ones.
+	longestHold = 50 * time.Second
+	// A producer's only pod gets a second beside it while jobs have failed for a time between these. That pod may be the cause.
+	secondPodAfter, secondPodUntil = 5 * time.Minute, 15 * time.Minute
 	// TripsAgainWithin is how long a restarted producer may take to notice an outage that it has forgotten.
 	TripsAgainWithin = time.Minute
 )
 
-// Outage is what is remembered of a tripped circuit breaker. It is zero while jobs succeed.
+// Outage is what a tripped circuit breaker means for the pools. It is zero while jobs succeed.
 type Outage struct {
 	// Tripped is true while the pools must not grow. Lasting is true too once the producer reports failing jobs.
 	// Before that, a few quick bad jobs between two good ones may be the cause.
 	Tripped, Lasting bool
-	// Session is the session whose breaker has tripped. Restarted is when a later one first answered, or zero.
-	Session   uint64
-	Restarted time.Time
 }
 
 // advance returns the outage after a snapshot, which may be nil.
-func (o Outage) advance(s *Snapshot, now time.Time) Outage {
+func (o Outage) advance(s *Snapshot) Outage {
 	switch {
 	case s == nil:
-	case s.BreakerTripped:
-		return Outage{Tripped: true, Lasting: s.FailingFor > 0 || o.Lasting && s.Confirmed == 0, Session: s.Session}
-	case !o.Tripped || s.Session == o.Session || s.Confirmed > 0:
-		return Outage{}
-	case o.Restarted.IsZero():
-		o.Restarted = now
-	case now.Sub(o.Restarted) >= TripsAgainWithin:
-		return Outage{}
+		return o
+	case s.BreakerTripped && s.Waited < longestHold:
+		return Outage{Tripped: true, Lasting: s.FailingFor > 0}
 	}
-	return o
+	return Outage{}
 }
 
 // outageSize bounds the pods of a pool during an outage. It is zero at other times, and for a pool that may have no pod.
@@ -45,22 +40,19 @@ type outageSize struct {
 	forProbes int
 }
 
-// sizeForOutage keeps each pool at its size. A pool at zero may get one pod, and no pool keeps more than the jobs could occupy.
+// sizeForOutage keeps each pool from growing. A pool at zero may get one pod.
 func (d *deciding) sizeForOutage() {
 	s := d.producer.Snapshot
 	if !d.outage.Tripped || s == nil {
 		return
 	}
-	jobs := int(d.demand.jobs)
-	if !d.rateSpent {
-		jobs += int(orZero(s.Delayed)) // a job is delayed after each failure
-	}
 	for _, v := range d.views {
 		if v.Autoscaling != nil && v.bounds.max.pods > 0 {
-			v.outage = outageSize{least: min(v.size(), (jobs+v.Slots-1)/v.Slots), most: max(v.size(), v.bounds.min.pods, 1), forProbes: 1}
+			v.outage = outageSize{most: max(v.size(), v.bounds.min.pods, 1), forProbes: 1}
 		}
 	}
-	if jobs > 0 && s.FailingFor >= secondPodAfter {
+	hasJobs := d.demand.jobs > 0 || !d.rateSpent && orZero(s.Delayed) > 0
+	if hasJobs && s.FailingFor >= secondPodAfter && s.FailingFor < secondPodUntil {
 		d.keepSecondPod()
 	}
 }
@@ -84,7 +76,7 @@ func (d *deciding) keepSecondPod() {
 	}
 	only := used[0]
 	if o := &only.outage; o.most > 0 && only.bounds.max.pods > 1 {
-		o.least, o.most, o.forProbes = max(o.least, 2), max(o.most, 2), 2
+		o.least, o.most, o.forProbes = 2, max(o.most, 2), 2
 		return
 	}
 	var next *view

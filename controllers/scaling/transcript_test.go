@@ -226,7 +226,6 @@ func snapshotOf(a args, now time.Time) *Snapshot {
 	s.AvoidedSlots, s.InSources = orZero(a.int64("avoided-slots")), orZero(a.int64("in-sources"))
 	s.DeclinedInARow, s.DeadlineSlots = orZero(a.int64("declined")), orZero(a.int64("deadline-slots"))
 	s.BreakerTripped, s.FailingFor = a.has("tripped"), a.duration("failing", 0)
-	s.Session, s.Confirmed = uint64(a.num("session", 0)), uint64(a.num("confirmed", 0))
 	if a.has("rate-wait") {
 		s.NextStart = new(now.Add(a.duration("rate-wait", 0)))
 	}

@@ -33,6 +33,8 @@ type release struct {
 	exposure exposure
 	progress progress
 	memory   memory
+	// retriedFor is the revision for which the producer has last ended the backoffs, or the first that this operator saw.
+	retriedFor string
 }
 
 // placement is what keeps pods from their room, and what keeps them there.

@@ -133,6 +133,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		}
 	}
 	s.progress, s.marking = s.progress.advance(&s), s.marking.advance(&s)
+	r.retryFailed(ctx, &s)
 	p := makePlan(s)
 	out, executeErr := r.execute(ctx, s, p, book)
 	r.nameCreated(s, p, book)

@@ -56,6 +56,9 @@ func (t *Tally) Counts() []*uint64 {
 type Comparison struct {
 	Set
 	Tally
+	// Checking is set once a pod that was started again could take jobs.
+	Checking bool
+
 	rescuedAt, rescuedStuckAt time.Duration // the first such rescue
 	justDied                  bool          // a job has died at a canary since the last good template last ended a run
 }

@@ -74,7 +74,7 @@ func Job(j *job.Info, settings map[string]string) string {
 		text += " An attempt times out after " + timeout.String() + "."
 	}
 	if n := len(j.Failures); n > 0 && j.Failures[n-1].Attempt == j.Attempt && j.State != job.Dead && !j.State.Finished() && !j.Canceling {
-		text += " Its last failure used no attempt, because an outage or a new template may be the cause."
+		text += " Its last failure used no attempt, because a new template may be the cause."
 	}
 	if j.Interruptions > 0 {
 		text += " It had " + Counted(j.Interruptions, "interruption") + ", which used no attempt."

@@ -41,8 +41,8 @@ func TestJobNamesItsOptions(t *testing.T) {
 }
 
 func TestAFailureThatUsedNoAttemptIsExplained(t *testing.T) {
-	j := job.Info{State: job.Waiting, Detail: job.CircuitOpen, Attempt: 2, Failures: []job.Failure{{Attempt: 1}}}
-	require.Equal(t, "waits for attempt 2, because no job succeeds and the circuit breaker lets only probes run.", Job(&j, nil))
+	j := job.Info{State: job.Delayed, Detail: job.CircuitOpen, Attempt: 2, Failures: []job.Failure{{Attempt: 1}}}
+	require.Equal(t, "waits for attempt 2, because no job succeeds and the circuit breaker holds back its retry.", Job(&j, nil))
 	j.Failures = append(j.Failures, job.Failure{Attempt: 2})
 	require.Contains(t, Job(&j, nil), "Its last failure used no attempt")
 	j.State, j.Detail = job.Dead, ""

@@ -21,7 +21,7 @@ var whyWaiting = map[job.Detail]string{
 	job.ChildrenFirst: "behind the jobs that handlers have submitted into the full backlog",
 	job.ShortOfTime:   "behind later jobs, because it would probably miss its deadline",
 	job.ShortOfMemory: "because failed jobs have used up the producer's memory",
-	job.CircuitOpen:   "because no job succeeds and the circuit breaker lets only probes run",
+	job.CircuitOpen:   "because no job succeeds and the circuit breaker holds back its retry",
 }
 
 // WhyWaiting completes "The job waits to run ...". It is empty unless the detail holds a job back.
@@ -60,6 +60,8 @@ func circumstances(j *job.Info) string {
 	switch due := j.Due.UTC().Format(time.RFC3339); {
 	case j.Progress != nil:
 		return strings.TrimSuffix(fmt.Sprintf(", at %s: %s", Percent(j.Progress), j.Progress.Text), ": ")
+	case j.State == job.Delayed && whyWaiting[j.Detail] != "":
+		return " " + whyWaiting[j.Detail]
 	case whyWaiting[j.Detail] != "":
 		return " to run " + whyWaiting[j.Detail]
 	case j.State == job.Waiting:

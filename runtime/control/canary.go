@@ -15,11 +15,13 @@ import (
 )
 
 // CanarySource is a Source that compares the pods of new templates with those of the last good ones. Without it the
-// server answers Compare with UNIMPLEMENTED, as a producer of an earlier release does.
+// server answers these calls with UNIMPLEMENTED, as a producer of an earlier release does.
 type CanarySource interface {
 	Source
 	// Compare replaces the sets of pods, and returns a tally for each.
 	Compare(ctx context.Context, sets []canary.Set) (Comparison, error)
+	// RetryFailed ends the wait of every job that has failed and has an attempt left.
+	RetryFailed(ctx context.Context) error
 }
 
 // Comparison has the tallies that one session has counted, in the order of their sets.
@@ -91,4 +93,26 @@ func (c *Client) Compare(ctx context.Context, sets []canary.Set) (Comparison, er
 		found.Tallies = append(found.Tallies, t)
 	}
 	return found, nil
+}
+
+// RetryFailed implements controlpb.CanariesServer.
+func (s canariesServer) RetryFailed(ctx context.Context, _ *controlpb.RetryFailedRequest) (*controlpb.RetryFailedResponse, error) {
+	source, ok := s.source.(CanarySource)
+	if !ok {
+		return nil, status.Error(codes.Unimplemented, "this producer cannot retry failed jobs early")
+	}
+	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
+	defer cancel()
+	if err := source.RetryFailed(ctx); err != nil {
+		return nil, refusal(err)
+	}
+	return &controlpb.RetryFailedResponse{}, nil
+}
+
+// RetryFailed ends the wait of every job that has failed and has an attempt left. Snoozed, scheduled and dead jobs do not change.
+func (c *Client) RetryFailed(ctx context.Context) error {
+	if _, err := call(ctx, controlpb.NewCanariesClient(c.connection).RetryFailed, &controlpb.RetryFailedRequest{}); err != nil {
+		return c.failed("retry failed jobs", err)
+	}
+	return nil
 }

@@ -22,6 +22,8 @@ func (p *canaryPool) Compare(_ context.Context, sets []canary.Set) (Comparison, 
 	return p.answer, nil
 }
 
+func (p *canaryPool) RetryFailed(context.Context) error { return nil }
+
 func TestSetsAndTalliesArriveWhole(t *testing.T) {
 	inNetwork(t, func(t *testing.T, n *network) {
 		tally := canary.Tally{LongestFailure: time.Second, Reason: "wrong password"}

@@ -65,7 +65,7 @@ type State struct {
 	FailingJobs   Known[int]
 	FailingFor    Known[time.Duration]
 	FailingReason string
-	// BreakerTripped is true while more workers would only fail more jobs. BreakerOpen is true too while only probes are dispatched.
+	// BreakerTripped is true while the circuit breaker assumes an outage. BreakerOpen is true while it holds back retries.
 	BreakerTripped, BreakerOpen Known[bool]
 	// Overdrawn is true while failures have used up the memory, so that few new jobs start.
 	Overdrawn Known[bool]

@@ -86,10 +86,10 @@ func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics
 			"Time that confirmed jobs occupied their worker, without rejected attempts. It has a sum and a count, and no quantiles."),
 
 		failing: gauge("workpull_jobs_failing",
-			"Different jobs that have failed since the last success. 0 until several have failed and 30 s have passed, or the circuit breaker opens."),
+			"Different jobs that have failed since the last success. 0 until several have failed and 30 s have passed, or 10 s with a tripped circuit breaker."),
 		failingFor:    gauge("workpull_jobs_failing_seconds", "Time since the first failure that `workpull_jobs_failing` counts. 0 if it counts none."),
-		tripped:       gauge("workpull_circuit_breaker_tripped", "1 while the circuit breaker assumes an outage, so that jobs keep their attempts and pools do not grow."),
-		open:          gauge("workpull_circuit_breaker_open", "1 while the circuit breaker lets only probes run."),
+		tripped:       gauge("workpull_circuit_breaker_tripped", "1 while the circuit breaker assumes an outage."),
+		open:          gauge("workpull_circuit_breaker_open", "1 while the circuit breaker holds back retries."),
 		shortOfMemory: gauge("workpull_producer_short_of_memory", "1 while failed jobs have used up the producer's memory, so that few new jobs start."),
 	}
 }

@@ -685,11 +685,11 @@ components:
         blocked: {type: integer, description: Waiting jobs that `groupConcurrency` holds back.}
         fullGroups: {type: integer, description: The groups of the blocked jobs.}
         rateLimit: {$ref: "#/components/schemas/RateLimit"}
-        failingJobs: {type: integer, description: "Different jobs that have failed since the last success. It is absent until several have failed and 30 s have passed, or the circuit breaker opens."}
+        failingJobs: {type: integer, description: "Different jobs that have failed since the last success. It is absent until several have failed and 30 s have passed, or 10 s with a tripped circuit breaker."}
         failingSeconds: {type: number, format: double, description: The time since the first of these failures.}
         failingReason: {type: string, description: At most 256 bytes of their commonest reason.}
-        breakerTripped: {type: boolean, description: "The circuit breaker assumes an outage, so jobs keep their attempts and pools do not grow."}
-        breakerOpen: {type: boolean, description: The circuit breaker lets only probes run.}
+        breakerTripped: {type: boolean, description: "The circuit breaker assumes an outage."}
+        breakerOpen: {type: boolean, description: The circuit breaker holds back retries.}
         shortOfMemory: {type: boolean, description: "Failed jobs have used up the producer's memory, so few new jobs start."}
         resultRetention: {type: string, description: "How long a result is kept, such as `1h`. It is absent if none are kept."}
         maxResultBytes: {type: integer, description: The size of the largest result that is kept.}

@@ -96,7 +96,7 @@ func (s *Settings) rateLimit() workpull.RateLimit {
 }
 
 func (s *Settings) circuitBreaker() workpull.CircuitBreaker {
-	return workpull.CircuitBreaker{FailedJobs: s.BreakerFailedJobs, MaxDuration: 24 * time.Hour}
+	return workpull.CircuitBreaker{FailedJobs: s.BreakerFailedJobs}
 }
 
 // flow identifies this producer's jobs in a database that several producers share.

@@ -44,7 +44,7 @@ func (e *outcomeError) Outcome() attempt.Outcome {
 // The latter is logged as a warning. The error may be wrapped.
 func Snooze(d time.Duration) error { return snooze(attempt.Snoozed, d) }
 
-// SnoozeForMaxBackoff is like [Snooze]. The time is spec.delivery.backoff.max of the Producer.
+// SnoozeForMaxBackoff is like [Snooze]. The time is spec.delivery.backoff.max of the Producer, but at most a minute.
 func SnoozeForMaxBackoff() error {
 	return &outcomeError{error: errors.New("snoozed for the longest backoff"), outcome: attempt.Snoozed}
 }

@@ -83,7 +83,7 @@ func TestBadReleaseOfAnIdlePoolGoesBackWhenJobsCome(t *testing.T) {
 func TestFixReplacesABadReleaseDuringAnOutage(t *testing.T) {
 	shareOperator(t)
 	w := newWorld(t, "release-outage")
-	in := w.start(w.producer("jobs", withBreaker), w.pool("workers", "jobs", 2))
+	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 2))
 	stop := in.submitEvery(time.Second, "job", work{})
 	in.awaitDone("job-0")
 	w.awaitWayBack(w.deploy("bad", failsJobs))

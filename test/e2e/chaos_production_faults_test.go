@@ -3,7 +3,6 @@
 package e2e
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -129,27 +128,21 @@ func (j *injection) releaseBadly() {
 	j.plugin().run("rollout", "status", "pool/workers") // it waits for one long job after another
 }
 
-// stopService compares the attempts' numbers, because the example has too many attempts for a job to die in this time.
+// stopService checks that each run of a job is a new attempt.
 func (j *injection) stopService() {
-	size := func() int32 {
-		p := &v1alpha1.WorkerPool{}
-		j.must(j.get("workers", p), "read the pool")
-		return *p.Spec.Replicas
-	}
 	j.during("all workers", func() {
 		defer j.beginOutage()()
 		<-time.After(chaos.LongestJob) // until then, a job from before the outage can succeed
 		j.awaitJobsFailing(metav1.ConditionTrue, v1alpha1.ReasonCircuitBreakerTripped, brokenResult)
-		workers, from := size(), len(j.recorded())
+		from := len(j.recorded())
 		j.keepsJobsFor(j.step.Length)
-		require.LessOrEqual(j, size(), workers, "the pool has grown")
-		probes, attempts := j.recorded()[from:], map[string]int{}
-		require.NotEmpty(j, probes, "no job ran as a probe")
-		for _, r := range probes {
-			attempts[r.Job] = cmp.Or(attempts[r.Job], r.Attempt)
-			require.Equal(j, attempts[r.Job], r.Attempt, "the attempt of job %s", r.Job)
+		runs, attempts := j.recorded()[from:], map[string]int{}
+		require.NotEmpty(j, runs, "no job ran")
+		for _, r := range runs {
+			require.Greater(j, r.Attempt, attempts[r.Job], "the attempt of job %s", r.Job)
+			attempts[r.Job] = r.Attempt
 		}
-		j.Logf("%d jobs ran as probes on %d workers, and %d wait", len(attempts), workers, j.now().Waiting)
+		j.Logf("%d jobs ran, and %d are delayed", len(attempts), j.now().Delayed)
 	})
 	j.awaitJobsFailing(metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "")
 }

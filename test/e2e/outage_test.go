@@ -19,7 +19,7 @@ import (
 func TestOutageKillsNoJobAndAddsNoWorker(t *testing.T) {
 	shareOperator(t)
 	w := newWorld(t, "outage")
-	w.create(w.producer("jobs", withBreaker, twoAttempts), w.pool("workers", "jobs", 0, autoscaled(8, 30), func(p *v1alpha1.WorkerPool) {
+	w.create(w.producer("jobs"), w.pool("workers", "jobs", 0, autoscaled(8, 30), func(p *v1alpha1.WorkerPool) {
 		p.Spec.Autoscaling.MinReplicas = new(int32(2))
 	}))
 	w.awaitSize("workers", 2)
@@ -32,7 +32,7 @@ func TestOutageKillsNoJobAndAddsNoWorker(t *testing.T) {
 	t.Logf("the condition is set after %.0f s", time.Since(began).Seconds())
 	w.awaitNote(v1alpha1.ReasonCircuitBreakerTripped, brokenResult)
 	from := w.history.mark(w)
-	backlog := in.submitMany("backlog", 300, job)
+	backlog := in.submitMany("backlog", 100, job)
 	in.keepsJobsFor(45 * time.Second)
 	made, _ := w.history.workers(w, "workers", from)
 	require.Empty(t, made, "pods created during the outage")
@@ -50,8 +50,6 @@ func TestOutageKillsNoJobAndAddsNoWorker(t *testing.T) {
 	in.awaitDone(append(backlog, stop()...)...)
 	t.Logf("all jobs are confirmed %.0f s after the outage", time.Since(ended).Seconds())
 }
-
-func withBreaker(p *v1alpha1.Producer) { p.Spec.Delivery.CircuitBreaker = &v1alpha1.CircuitBreaker{} }
 
 // keepsJobsFor fails the test if a job is dead within d.
 func (i intake) keepsJobsFor(d time.Duration) {

@@ -14,7 +14,7 @@ _WHY_WAITING = {
     "childrenFirst": "behind the jobs that handlers have submitted into the full backlog",
     "shortOfTime": "behind later jobs, because it would probably miss its deadline",
     "shortOfMemory": "because failed jobs have used up the producer's memory",
-    "circuitOpen": "because no job succeeds and the circuit breaker lets only probes run",
+    "circuitOpen": "because no job succeeds and the circuit breaker holds back its retry",
 }
 
 
@@ -34,7 +34,7 @@ def _circumstances(job: Mapping[str, Any]) -> str:
         percent = math.floor(progress["fraction"] * 100 + 1e-9)  # 0.29 * 100 is below 29
         return f", at {percent}%: {progress.get('text', '')}".removesuffix(": ")
     if why := _WHY_WAITING.get(job.get("detail", "")):
-        return f" to run {why}"
+        return f" {why}" if job["state"] == "delayed" else f" to run {why}"
     if job["state"] == "waiting":
         return " for a worker"
     if not (due := re.sub(r"\.\d+", "", job.get("due", ""))):

@@ -12,7 +12,7 @@ const whyWaiting = new Map([
     ["childrenFirst", "behind the jobs that handlers have submitted into the full backlog"],
     ["shortOfTime", "behind later jobs, because it would probably miss its deadline"],
     ["shortOfMemory", "because failed jobs have used up the producer's memory"],
-    ["circuitOpen", "because no job succeeds and the circuit breaker lets only probes run"],
+    ["circuitOpen", "because no job succeeds and the circuit breaker holds back its retry"],
 ]);
 const withText = (start, text) => (text ? `${start}: ${text}` : start);
 /** Describes a job in one line that is safe to print. `job` is the producer's last answer, if there is one. */
@@ -31,7 +31,7 @@ function circumstances({ state, detail, progress, due }) {
         return withText(`, at ${Math.floor(progress.fraction * 100 + 1e-9)}%`, progress.text); // 0.29 * 100 is below 29
     const why = whyWaiting.get(detail ?? "");
     if (why)
-        return ` to run ${why}`;
+        return state === "delayed" ? ` ${why}` : ` to run ${why}`;
     if (state === "waiting")
         return " for a worker";
     if (!due)

@@ -21,6 +21,7 @@ type comparisons struct {
 	outage   bool // every pod fails every job
 	refuses  bool // a canary that fails a job says that its handler is unavailable
 	calls    int
+	retries  int // calls of RetryFailed
 }
 
 func (c *connection) Compare(_ context.Context, sets []canary.Set) (control.Comparison, error) {
@@ -41,6 +42,14 @@ func (c *connection) Compare(_ context.Context, sets []canary.Set) (control.Comp
 		c.compared, found.Tallies = append(c.compared, next), append(found.Tallies, next.Tally)
 	}
 	return found, nil
+}
+
+func (c *connection) RetryFailed(context.Context) error {
+	if c.active == nil || c.silent {
+		return errUnreachable
+	}
+	c.retries++
+	return nil
 }
 
 func (pr *producer) reportFailingJobs() {

@@ -165,6 +165,18 @@ func TestLongJobBlocksNeitherTheWayBackNorAFix(t *testing.T) {
 	}
 }
 
+func TestFailedJobsAreRetriedOnceForEachNewTemplate(t *testing.T) {
+	eachShape(t, func(w *world) {
+		w.run(10 * time.Minute)
+		require.Zero(w.t, w.retries, "the first template changes nothing")
+		for release := range 2 {
+			w.deploy(mail, healthy)
+			w.run(10 * time.Minute)
+			require.Equal(w.t, release+1, w.retries)
+		}
+	})
+}
+
 func TestReleaseDuringAnOutageIsRolledOutAndJudgedAfterIt(t *testing.T) {
 	for _, f := range []fault{healthy, failsJobs} {
 		t.Run(string(f), func(t *testing.T) {

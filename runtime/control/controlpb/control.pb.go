@@ -253,9 +253,9 @@ type State struct {
 	// The time since the first of these failures, and at most 256 bytes of their commonest reason.
 	FailingForMs  *uint64 `protobuf:"varint,38,opt,name=failing_for_ms,json=failingForMs,proto3,oneof" json:"failing_for_ms,omitempty"`
 	FailingReason *string `protobuf:"bytes,39,opt,name=failing_reason,json=failingReason,proto3,oneof" json:"failing_reason,omitempty"`
-	// More workers would only fail more jobs.
+	// The circuit breaker assumes an outage.
 	BreakerTripped *bool `protobuf:"varint,40,opt,name=breaker_tripped,json=breakerTripped,proto3,oneof" json:"breaker_tripped,omitempty"`
-	// Only probes are dispatched.
+	// It holds back retries.
 	BreakerOpen *bool `protobuf:"varint,41,opt,name=breaker_open,json=breakerOpen,proto3,oneof" json:"breaker_open,omitempty"`
 	// Failures have used up the memory, so that few new jobs start.
 	Overdrawn     *bool `protobuf:"varint,42,opt,name=overdrawn,proto3,oneof" json:"overdrawn,omitempty"`
@@ -2560,6 +2560,78 @@ func (x *CanaryTally) GetReason() string {
 	return ""
 }
 
+type RetryFailedRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RetryFailedRequest) Reset() {
+	*x = RetryFailedRequest{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RetryFailedRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RetryFailedRequest) ProtoMessage() {}
+
+func (x *RetryFailedRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RetryFailedRequest.ProtoReflect.Descriptor instead.
+func (*RetryFailedRequest) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{37}
+}
+
+type RetryFailedResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RetryFailedResponse) Reset() {
+	*x = RetryFailedResponse{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RetryFailedResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RetryFailedResponse) ProtoMessage() {}
+
+func (x *RetryFailedResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RetryFailedResponse.ProtoReflect.Descriptor instead.
+func (*RetryFailedResponse) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{38}
+}
+
 var File_runtime_control_controlpb_control_proto protoreflect.FileDescriptor
 
 const file_runtime_control_controlpb_control_proto_rawDesc = "" +
@@ -2864,7 +2936,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\vCanaryTally\x12\x16\n" +
 	"\x06counts\x18\x01 \x03(\x04R\x06counts\x12,\n" +
 	"\x12longest_failure_ms\x18\x02 \x01(\rR\x10longestFailureMs\x12\x16\n" +
-	"\x06reason\x18\x03 \x01(\tR\x06reason2\x84\a\n" +
+	"\x06reason\x18\x03 \x01(\tR\x06reason\"\x14\n" +
+	"\x12RetryFailedRequest\"\x15\n" +
+	"\x13RetryFailedResponse2\x84\a\n" +
 	"\aControl\x12I\n" +
 	"\x05Watch\x12!.workpull.control.v1.WatchRequest\x1a\x1b.workpull.control.v1.Update0\x01\x12Q\n" +
 	"\x06Retire\x12\".workpull.control.v1.RetireRequest\x1a#.workpull.control.v1.RetireResponse\x12T\n" +
@@ -2885,9 +2959,10 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\n" +
 	"SetUnready\x12&.workpull.control.v1.SetUnreadyRequest\x1a'.workpull.control.v1.SetUnreadyResponse2n\n" +
 	"\aCrashes\x12c\n" +
-	"\fExplainCrash\x12(.workpull.control.v1.ExplainCrashRequest\x1a).workpull.control.v1.ExplainCrashResponse2`\n" +
+	"\fExplainCrash\x12(.workpull.control.v1.ExplainCrashRequest\x1a).workpull.control.v1.ExplainCrashResponse2\xc2\x01\n" +
 	"\bCanaries\x12T\n" +
-	"\aCompare\x12#.workpull.control.v1.CompareRequest\x1a$.workpull.control.v1.CompareResponseB8Z6github.com/workpull/operator/runtime/control/controlpbb\x06proto3"
+	"\aCompare\x12#.workpull.control.v1.CompareRequest\x1a$.workpull.control.v1.CompareResponse\x12`\n" +
+	"\vRetryFailed\x12'.workpull.control.v1.RetryFailedRequest\x1a(.workpull.control.v1.RetryFailedResponseB8Z6github.com/workpull/operator/runtime/control/controlpbb\x06proto3"
 
 var (
 	file_runtime_control_controlpb_control_proto_rawDescOnce sync.Once
@@ -2901,7 +2976,7 @@ func file_runtime_control_controlpb_control_proto_rawDescGZIP() []byte {
 	return file_runtime_control_controlpb_control_proto_rawDescData
 }
 
-var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
+var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 39)
 var file_runtime_control_controlpb_control_proto_goTypes = []any{
 	(*WatchRequest)(nil),            // 0: workpull.control.v1.WatchRequest
 	(*Update)(nil),                  // 1: workpull.control.v1.Update
@@ -2940,6 +3015,8 @@ var file_runtime_control_controlpb_control_proto_goTypes = []any{
 	(*CanarySet)(nil),               // 34: workpull.control.v1.CanarySet
 	(*CompareResponse)(nil),         // 35: workpull.control.v1.CompareResponse
 	(*CanaryTally)(nil),             // 36: workpull.control.v1.CanaryTally
+	(*RetryFailedRequest)(nil),      // 37: workpull.control.v1.RetryFailedRequest
+	(*RetryFailedResponse)(nil),     // 38: workpull.control.v1.RetryFailedResponse
 }
 var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	2,  // 0: workpull.control.v1.Update.state:type_name -> workpull.control.v1.State
@@ -2966,22 +3043,24 @@ var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	29, // 21: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
 	31, // 22: workpull.control.v1.Crashes.ExplainCrash:input_type -> workpull.control.v1.ExplainCrashRequest
 	33, // 23: workpull.control.v1.Canaries.Compare:input_type -> workpull.control.v1.CompareRequest
-	1,  // 24: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
-	6,  // 25: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
-	9,  // 26: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
-	11, // 27: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
-	14, // 28: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
-	16, // 29: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
-	18, // 30: workpull.control.v1.Control.Explain:output_type -> workpull.control.v1.ExplainResponse
-	21, // 31: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
-	24, // 32: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
-	26, // 33: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
-	28, // 34: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
-	30, // 35: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
-	32, // 36: workpull.control.v1.Crashes.ExplainCrash:output_type -> workpull.control.v1.ExplainCrashResponse
-	35, // 37: workpull.control.v1.Canaries.Compare:output_type -> workpull.control.v1.CompareResponse
-	24, // [24:38] is the sub-list for method output_type
-	10, // [10:24] is the sub-list for method input_type
+	37, // 24: workpull.control.v1.Canaries.RetryFailed:input_type -> workpull.control.v1.RetryFailedRequest
+	1,  // 25: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
+	6,  // 26: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
+	9,  // 27: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
+	11, // 28: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
+	14, // 29: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
+	16, // 30: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
+	18, // 31: workpull.control.v1.Control.Explain:output_type -> workpull.control.v1.ExplainResponse
+	21, // 32: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
+	24, // 33: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
+	26, // 34: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
+	28, // 35: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
+	30, // 36: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
+	32, // 37: workpull.control.v1.Crashes.ExplainCrash:output_type -> workpull.control.v1.ExplainCrashResponse
+	35, // 38: workpull.control.v1.Canaries.Compare:output_type -> workpull.control.v1.CompareResponse
+	38, // 39: workpull.control.v1.Canaries.RetryFailed:output_type -> workpull.control.v1.RetryFailedResponse
+	25, // [25:40] is the sub-list for method output_type
+	10, // [10:25] is the sub-list for method input_type
 	10, // [10:10] is the sub-list for extension type_name
 	10, // [10:10] is the sub-list for extension extendee
 	0,  // [0:10] is the sub-list for field type_name
@@ -3011,7 +3090,7 @@ func file_runtime_control_controlpb_control_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_runtime_control_controlpb_control_proto_rawDesc), len(file_runtime_control_controlpb_control_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   37,
+			NumMessages:   39,
 			NumExtensions: 0,
 			NumServices:   5,
 		},

@@ -864,7 +864,8 @@ var Crashes_ServiceDesc = grpc.ServiceDesc{
 }
 
 const (
-	Canaries_Compare_FullMethodName = "/workpull.control.v1.Canaries/Compare"
+	Canaries_Compare_FullMethodName     = "/workpull.control.v1.Canaries/Compare"
+	Canaries_RetryFailed_FullMethodName = "/workpull.control.v1.Canaries/RetryFailed"
 )
 
 // CanariesClient is the client API for Canaries service.
@@ -877,6 +878,9 @@ type CanariesClient interface {
 	// of those named before, and returns the outcomes of their jobs. A new session
 	// starts without any.
 	Compare(ctx context.Context, in *CompareRequest, opts ...grpc.CallOption) (*CompareResponse, error)
+	// RetryFailed ends the wait of every job that has failed and has an attempt
+	// left, because new code has replaced the workers.
+	RetryFailed(ctx context.Context, in *RetryFailedRequest, opts ...grpc.CallOption) (*RetryFailedResponse, error)
 }
 
 type canariesClient struct {
@@ -897,6 +901,16 @@ func (c *canariesClient) Compare(ctx context.Context, in *CompareRequest, opts .
 	return out, nil
 }
 
+func (c *canariesClient) RetryFailed(ctx context.Context, in *RetryFailedRequest, opts ...grpc.CallOption) (*RetryFailedResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(RetryFailedResponse)
+	err := c.cc.Invoke(ctx, Canaries_RetryFailed_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // CanariesServer is the server API for Canaries service.
 // All implementations must embed UnimplementedCanariesServer
 // for forward compatibility.
@@ -907,6 +921,9 @@ type CanariesServer interface {
 	// of those named before, and returns the outcomes of their jobs. A new session
 	// starts without any.
 	Compare(context.Context, *CompareRequest) (*CompareResponse, error)
+	// RetryFailed ends the wait of every job that has failed and has an attempt
+	// left, because new code has replaced the workers.
+	RetryFailed(context.Context, *RetryFailedRequest) (*RetryFailedResponse, error)
 	mustEmbedUnimplementedCanariesServer()
 }
 
@@ -919,6 +936,9 @@ type UnimplementedCanariesServer struct{}
 
 func (UnimplementedCanariesServer) Compare(context.Context, *CompareRequest) (*CompareResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Compare not implemented")
+}
+func (UnimplementedCanariesServer) RetryFailed(context.Context, *RetryFailedRequest) (*RetryFailedResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method RetryFailed not implemented")
 }
 func (UnimplementedCanariesServer) mustEmbedUnimplementedCanariesServer() {}
 func (UnimplementedCanariesServer) testEmbeddedByValue()                  {}
@@ -959,6 +979,24 @@ func _Canaries_Compare_Handler(srv interface{}, ctx context.Context, dec func(in
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Canaries_RetryFailed_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RetryFailedRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(CanariesServer).RetryFailed(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Canaries_RetryFailed_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(CanariesServer).RetryFailed(ctx, req.(*RetryFailedRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Canaries_ServiceDesc is the grpc.ServiceDesc for Canaries service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -969,6 +1007,10 @@ var Canaries_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Compare",
 			Handler:    _Canaries_Compare_Handler,
+		},
+		{
+			MethodName: "RetryFailed",
+			Handler:    _Canaries_RetryFailed_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

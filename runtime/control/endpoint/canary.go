@@ -20,3 +20,13 @@ func (e *Endpoint) Compare(ctx context.Context, sets []canary.Set) (control.Comp
 	session, tallies, err := workpull.CompareCanaries(ctx, e.producer, sets)
 	return control.Comparison{Session: session, Tallies: tallies}, err
 }
+
+// RetryFailed implements control.CanarySource.
+func (c *Current) RetryFailed(ctx context.Context) error {
+	return order(c, func(e *Endpoint) error { return e.RetryFailed(ctx) })
+}
+
+// RetryFailed implements control.CanarySource.
+func (e *Endpoint) RetryFailed(ctx context.Context) error {
+	return workpull.RetryFailed(ctx, e.producer)
+}

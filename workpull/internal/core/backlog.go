@@ -19,6 +19,7 @@ type backlog struct {
 
 	scheduled timetable
 	delayed   delayHeap
+	withheld  delayHeap // delayed jobs whose backoff is over, and that the circuit breaker keeps back
 	dead      jobList
 
 	holdBackUntil time.Duration // 0 if no job is held back
@@ -117,8 +118,26 @@ func (bl *backlog) remove(j *Job) {
 	case jobDead:
 		bl.dead.remove(j)
 	case jobDelayed:
-		heap.Remove(&bl.delayed, j.runs.heapIndex)
+		heap.Remove(bl.heapOf(j), j.runs.heapIndex)
+		j.runs.withheld = false
 	}
+}
+
+// heapOf returns the heap of a delayed job.
+func (bl *backlog) heapOf(j *Job) *delayHeap {
+	if j.runs.withheld {
+		return &bl.withheld
+	}
+	return &bl.delayed
+}
+
+// delayedJobs counts the delayed jobs, including the withheld ones.
+func (bl *backlog) delayedJobs() int { return len(bl.delayed) + len(bl.withheld) }
+
+// addWithheld adds a delayed job that the circuit breaker keeps back, at most until its due time.
+func (bl *backlog) addWithheld(j *Job) {
+	j.runs.withheld = true
+	heap.Push(&bl.withheld, j)
 }
 
 // addDelayed adds a delayed job, whose due time is set.
@@ -163,7 +182,8 @@ func (bl *backlog) tick() { bl.overload.nearDeadline = false }
 
 // describe fills in what a snapshot says of the jobs without a worker.
 func (bl *backlog) describe(now time.Duration, clock wallClock, s *Snapshot) {
-	s.Waiting, s.Delayed, s.Dead, s.Scheduled = bl.length(), len(bl.delayed), bl.dead.length, bl.scheduled.length
+	s.Waiting, s.Delayed, s.Dead, s.Scheduled = bl.length(), bl.delayedJobs(), bl.dead.length, bl.scheduled.length
+	s.BreakerOpen = len(bl.withheld) > 0
 	s.Groups, s.FullGroups, s.FullGroupClasses, s.Blocked = bl.groups.named, bl.groups.full, bl.groups.classes, bl.groups.blocked
 	s.DeadlineSlots, s.UnstartedAge = bl.overload.slots(), bl.ages.highest(now)
 	s.Alone = bl.isolated.open

@@ -49,13 +49,15 @@ func (bl *backlog) checkLists(held *heldJobs) error {
 			return fmt.Errorf("%s: %d jobs, counted %d, %d are in that state", l.name, l.list.length, n, count[l.state])
 		}
 	}
-	for i, j := range bl.delayed {
-		if j.state != jobDelayed || j.runs.heapIndex != i || !held.has(j) {
-			return fmt.Errorf("delayed: %s is at %d, in state %d", j.ID, i, j.state)
+	for _, h := range []*delayHeap{&bl.delayed, &bl.withheld} {
+		for i, j := range *h {
+			if j.state != jobDelayed || bl.heapOf(j) != h || j.runs.heapIndex != i || !held.has(j) {
+				return fmt.Errorf("delayed: %s is at %d, in state %d", j.ID, i, j.state)
+			}
 		}
 	}
-	if len(bl.delayed) != count[jobDelayed] {
-		return fmt.Errorf("%d jobs are delayed, %d are in that state", len(bl.delayed), count[jobDelayed])
+	if bl.delayedJobs() != count[jobDelayed] {
+		return fmt.Errorf("%d jobs are delayed, %d are in that state", bl.delayedJobs(), count[jobDelayed])
 	}
 	return nil
 }

@@ -26,7 +26,6 @@ type group struct {
 	lists                        []*groupList       // if there are sources, the one that had the last turn is at the end
 	sources                      []string           // those that have lists of their own
 	lastTurn                     [priorities]uint64 // by priority: the token of its last dispatch, or the latest token when it began
-	streak                       groupStreak
 	node                         listNode[*group]
 }
 

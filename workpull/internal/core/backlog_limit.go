@@ -8,7 +8,7 @@ import (
 
 // With Local.Limited, the controller tells an admission gate which jobs count against the limit of the backlog. These
 // are the waiting jobs, and the jobs with a short delay. The producer actor reserves a place at that gate before it
-// submits a job. A spared job does not count, or bad jobs would keep out the good one that closes the circuit breaker.
+// submits a job. A job that the circuit breaker withholds does not count, or bad jobs would keep out good ones.
 
 // MaxGroups is the limit of the groups that have waiting, delayed or dispatched jobs.
 const MaxGroups = 100_000
@@ -20,7 +20,7 @@ const LongDelay = 30 * time.Second
 type admissions struct {
 	gate      *admission.Gate // nil without a limit
 	state     admission.State // the state that the gate was last told
-	uncounted int             // waiting and delayed jobs that do not count
+	uncounted int             // delayed jobs that do not count
 }
 
 // start begins to count the jobs of a new session at a gate.
@@ -46,7 +46,7 @@ func (a *admissions) follow(j *Job, to jobState) {
 		if t.uncounted {
 			a.uncounted--
 		}
-		exempt := to == jobDelayed && t.longDelay || t.spared && (to == jobDelayed || to == jobWaiting)
+		exempt := to == jobDelayed && t.longDelay
 		if t.overflow, t.uncounted = false, exempt && a.uncounted < MaxScheduled; t.uncounted {
 			a.uncounted++
 		}
@@ -64,7 +64,7 @@ func (a *admissions) follow(j *Job, to jobState) {
 }
 
 // counted returns the number of jobs that count against the limit.
-func (bl *backlog) counted() int { return bl.length() + len(bl.delayed) - bl.admissions.uncounted }
+func (bl *backlog) counted() int { return bl.length() + bl.delayedJobs() - bl.admissions.uncounted }
 
 // updateGate tells the gate how much of their memory budget the jobs use, and whether the overflow has room.
 func (bl *backlog) updateGate(bytes, budget, squeeze int) {

@@ -1,41 +1,34 @@
 package core
 
-import (
-	"cmp"
-	"time"
-)
+import "time"
 
 // The circuit breaker does for all pods together what a pause does for one (docs/decisions/043-circuit-breaker.md).
 //
-// The streak is the failures since the last confirmation. Each job in it is evidence of an outage, unless it is known to be
-// bad. With enough evidence the breaker trips, and failures are no longer charged. If they go on, it opens, and only
-// probes are dispatched. A confirmation ends the streak. The streak is kept without a breaker too, to report it.
+// The streak is the failures since the last confirmation. With enough different jobs in it, the breaker trips. It then
+// withholds the retries of jobs that keep failing, and lets one of them run now and then as a probe. A confirmation ends
+// the streak, and releases them all. The streak is kept without a breaker too, to report it.
 
 // Breaker configures the circuit breaker. The zero value turns it off.
 type Breaker struct {
 	// Jobs is the number of different jobs that must fail without a success in between.
 	Jobs int
-	// MaxDuration is how long the breaker may stay tripped. After that it does nothing until a job succeeds. Zero is no limit.
-	MaxDuration time.Duration
+	// MaxDuration has no effect. The JSON of a relocated endpoint may have it, and unknown fields are refused there.
+	MaxDuration time.Duration `json:",omitempty"`
 }
 
 const (
-	// OpensAfter is how long a streak must last until the breaker opens. Quick bad jobs make long streaks between two good ones.
-	OpensAfter = 10 * time.Second
-	// FailingAfter is how long a streak must last until it is reported.
-	FailingAfter = 30 * time.Second
+	// WithholdsAfter is how often a job must fail in a streak until its retries can be withheld.
+	WithholdsAfter = 3
+	// FirstHold is how long after its failure a withheld job runs at the latest, unless it has been failing for longer.
+	FirstHold = 50 * time.Second
+	// The time between two probes is the streak's age divided by probesPerAge, within these bounds.
+	ShortestProbeInterval, longestProbeInterval, probesPerAge = time.Second, 10 * time.Second, 20
+	// FailingAfter is how long a streak must last until it is reported, and trippedAfter the same if it has tripped the breaker.
+	FailingAfter, trippedAfter = 30 * time.Second, 10 * time.Second
 	// promisingAfter is by how much a run must outlast the failed ones to suggest that it will succeed.
-	promisingAfter = OpensAfter / 2
-	// growsFor is how long pools may grow after any success. Quick bad jobs trip the breaker while slower good ones run.
-	growsFor = 2 * time.Second
-	// recoveryTime is how long a service may go on failing some jobs after an outage.
-	recoveryTime = time.Minute
-	// badGroupAfter is how often a group must fail between the successes of others until its jobs count as bad.
-	badGroupAfter = 3
-	// steadyAfter is the number of successes without a long streak between them after which a run of bad jobs counts as over.
-	steadyAfter = 10
-	// doubtsFor is the number of successes that end a doubt.
-	doubtsFor = 10
+	promisingAfter = 5 * time.Second
+	// quietFor is how long the breaker cannot trip after a success. Quick bad jobs make long streaks between two good ones.
+	quietFor = 2 * time.Second
 	// manyBad is the number of bad jobs in a streak from which they are reported. They may have been misjudged.
 	manyBad = 10
 )
@@ -44,40 +37,23 @@ const (
 type breaker struct {
 	cfg Breaker
 	streak
-	ended uint32 // streaks so far
-	// forgiven is the number of the last streak that turned out to be an outage. Failures up to it say nothing about a job.
-	forgiven uint32
-	// doubt is above 0 if a job has lately succeeded after a failure that was not forgiven. Bad jobs are then evidence
-	// too, because a service that fails more and more often makes every job look bad.
-	doubt       int
-	passed      passedJobs
-	successes   int           // since the last long streak, without probes
-	growsUntil  time.Duration // growsFor after the latest success
-	recoveredBy time.Duration // recoveryTime after the breaker was last tripped
-	probes      probes
+	ended      uint32 // streaks so far
+	quietUntil time.Duration
 }
 
 // streak has the failures of all pods since the last confirmation.
 type streak struct {
-	failures                 int
-	jobs                     int // different jobs that are evidence of an outage
-	declared                 int // jobs that are reported with them
-	bad                      int // different jobs that are no evidence
-	began, failed, trippedAt time.Duration
-	firstToken               uint64 // a job that was dispatched earlier may have used the service before the outage began
-	reasons                  reasons
-	witness                  *Job // the latest job that has returned to the backlog after a failure that was not charged
-	lengths                  failedRuns
-	sweep                    sweep
+	failures int
+	jobs     int // different jobs that had not failed before the streak
+	bad      int // different jobs that had, so that they have failed while another job succeeded
+	declared int // runs that are reported, but are no evidence of an outage
 
-	// A sign of life is a promising run, or a success that does not end the streak.
-	failing    bool          // a job has failed since the latest sign of life
-	since      time.Duration // the first such failure
-	afterToken uint64        // only a later run can be promising
-	promised   bool          // a run was
-
-	open    bool
-	expired bool // it has lasted for MaxDuration
+	began, failed time.Duration
+	reasons       reasons
+	lengths       failedRuns
+	promising     bool   // since the latest failure, a run has outlasted the failed ones by far
+	promisedBy    uint64 // the token of the latest such run, because each counts once
+	nextProbe     time.Duration
 }
 
 // reported returns the number of jobs that the streak reports as failing.
@@ -104,63 +80,60 @@ func (r *failedRuns) add(token uint64, took time.Duration) {
 	}
 }
 
-// promising returns the age from which a run is likely to succeed.
-func (r *failedRuns) promising() time.Duration { return promisingAfter + r.longest + r.longest/2 }
+// outlastedBy reports whether a run began in the streak, and has become so old that it is likely to succeed.
+func (r *failedRuns) outlastedBy(token uint64, age time.Duration) bool {
+	return token > r.afterToken && age > promisingAfter+r.longest+r.longest/2
+}
 
 // failedRun is what the breaker is told of a failure.
 type failedRun struct {
 	job       *Job
 	took      time.Duration
 	reason    string
-	last      bool   // the job has been retried, and this was its last attempt
 	lastToken uint64 // of the latest dispatch
 }
 
-// outageMark is what a job remembers of the streaks in which it has failed.
+// outageMark is what a job remembers of the latest streak in which it has failed.
 type outageMark struct {
-	streak    uint32 // the number of the latest, from 1
-	amongMany bool   // one of them was long
-	bad       bool   // it has failed both before and after the success of another job
-	reprieved bool   // one failure of its last attempt was not charged
-	probe     bool   // its latest dispatch was out of turn
+	first, last time.Duration // its failures there
+	streak      uint32        // the streak's number, from 1
+	failures    uint8         // up to WithholdsAfter
 }
 
-func (m *outageMark) noteDispatch() { m.probe = false }
+// holdEnds returns when a withheld job must run. The wait doubles like a backoff, but uses up fewer attempts.
+func (m *outageMark) holdEnds(longest time.Duration) time.Duration {
+	return m.last + min(max(FirstHold, m.last-m.first), longest)
+}
 
-// groupStreak counts the streaks in which a group has failed since its last success.
-type groupStreak struct{ latest, count uint32 }
+func (br *breaker) tune(cfg Breaker) { br.cfg = cfg }
 
-func (g *groupStreak) end() { *g = groupStreak{} }
+// tripped reports whether the breaker assumes an outage. It does not after a promising run, or jobs of an hour would
+// be withheld for an hour after the outage.
+func (br *breaker) tripped(now time.Duration) bool {
+	return br.cfg.Jobs > 0 && br.jobs+br.bad >= br.cfg.Jobs && !br.promising && now >= br.quietUntil
+}
 
-func (br *breaker) enabled() bool { return br.cfg.Jobs > 0 }
+// withholds reports whether the retry of a job with this mark must wait beyond its backoff.
+func (br *breaker) withholds(now time.Duration, m *outageMark) bool {
+	return m.streak > br.ended && m.failures == WithholdsAfter && br.tripped(now)
+}
 
-func (br *breaker) tripped() bool { return br.enabled() && !br.expired && br.jobs >= br.cfg.Jobs }
-
-// searches reports whether probes look for good jobs.
-func (br *breaker) searches() bool { return br.open || br.passed.any() }
-
-func (br *breaker) tune(now time.Duration, cfg Breaker) {
-	if cfg == br.cfg {
-		return
+// takeProbe reports whether a withheld job may run, and counts it.
+func (br *breaker) takeProbe(now time.Duration) bool {
+	if now < br.nextProbe {
+		return false
 	}
-	if !br.tripped() {
-		br.trippedAt, br.expired = now, false
-	}
-	br.cfg, br.passed = cfg, passedJobs{}
-	br.open = br.open && br.tripped()
+	br.nextProbe = now + min(max((now-br.began)/probesPerAge, ShortestProbeInterval), longestProbeInterval)
+	return true
 }
 
 // extend adds a failure to the streak.
 func (br *breaker) extend(now time.Duration, f failedRun) {
 	if br.reported() == 0 { // a few bad jobs do not age a streak
-		br.began, br.failing, br.firstToken, br.afterToken = now, false, f.job.token, f.job.token
-		br.lengths = failedRuns{afterToken: f.lastToken}
-	}
-	if !br.failing {
-		br.failing, br.since = true, now
+		br.began, br.lengths = now, failedRuns{afterToken: f.lastToken}
 	}
 	br.failures++
-	br.failed = now
+	br.failed, br.promising = now, false
 	br.lengths.add(f.job.token, f.took)
 	br.reasons.add(f.reason)
 }
@@ -172,94 +145,25 @@ func (br *breaker) countDeclared(now time.Duration, f failedRun) {
 	br.declared++
 }
 
-// countFailure notes a failed run of a job in the group g. If the run is not to be charged, it returns how long the job
-// waits, and otherwise 0.
-func (br *breaker) countFailure(now time.Duration, f failedRun, g *groupStreak) time.Duration {
+// countFailure notes a failed run that an outage may have caused.
+func (br *breaker) countFailure(now time.Duration, f failedRun) {
 	br.extend(now, f)
 	m := &f.job.editRuns().outage
-	if m.probe {
-		br.probes.fail(f.took)
-	}
 	if m.streak <= br.ended {
-		br.countJob(now, f.job, g)
+		if m.streak == 0 {
+			br.jobs++
+		} else {
+			br.bad++
+		}
+		*m = outageMark{first: now, streak: br.ended + 1}
 	}
-	if br.failures >= cmp.Or(br.cfg.Jobs, longStreak) {
-		m.amongMany, br.successes = true, 0
-	}
-	br.open = br.tripped() && now-br.since >= OpensAfter
-	switch {
-	case !br.enabled() || br.expired:
-	case br.open, br.tripped() && !m.bad:
-		return min(max(now-br.began, time.Second), LongDelay)
-	case f.last && !m.reprieved && (!m.bad || br.tripped() || now < br.recoveredBy): // an outage may be beginning or ending
-		m.reprieved = true
-		return max(LongDelay, br.recoveredBy-now)
-	}
-	return 0
+	m.last, m.failures = now, min(m.failures+1, WithholdsAfter)
 }
 
-// countJob decides at a job's first failure in the streak whether the job is bad, and whether it is evidence.
-func (br *breaker) countJob(now time.Duration, j *Job, g *groupStreak) {
-	m, number := &j.runs.outage, br.ended+1
-	if g.latest != number {
-		if g.latest <= br.forgiven || !br.enabled() {
-			g.count = 0
-		}
-		g.latest, g.count = number, g.count+1
-	}
-	looksBad := br.passed.noteFailure(j) || m.streak > br.forgiven || g.count >= badGroupAfter
-	m.bad, m.streak = m.bad || looksBad && !br.passed.unsure, number
-	if m.bad && br.doubt == 0 {
-		br.bad++
-		return
-	}
-	if br.jobs++; br.jobs == br.cfg.Jobs {
-		br.trippedAt, br.firstToken = now, max(br.firstToken, j.token)
-	}
-}
-
-// countSuccess notes a confirmed job. If that closes the breaker, it returns a job that should run next,
-// because its outcome tells an outage from bad jobs. The argument backlog is the number of waiting and delayed jobs.
-func (br *breaker) countSuccess(now time.Duration, j *Job, backlog int) (witness *Job) {
-	var m outageMark
-	if j.runs != nil {
-		m = j.runs.outage
-	}
-	misjudged := m.bad || m.streak > br.forgiven
-	if br.growsUntil, br.doubt = now+growsFor, max(0, br.doubt-1); misjudged {
-		br.doubt = doubtsFor
-	}
-	if br.reported() > 0 && j.token < br.firstToken && !br.passed.awaits(j) {
-		if !br.open && now-br.began < br.lengths.promising() { // no run of the streak can be promising yet
-			br.failing = false
-		}
-		return nil
-	}
-	if br.open {
-		witness = br.witness
-	}
-	if br.passed.noteSuccess(j, br.open, backlog); br.open || m.probe && br.passed.any() {
-		br.passed.extend(j)
-		br.probes.succeed(j)
-	} else if br.successes++; br.successes >= steadyAfter {
-		br.passed = passedJobs{}
-	}
-	if br.tripped() {
-		br.recoveredBy = now + recoveryTime
-	}
-	if br.failures > 0 {
+// countSuccess notes a confirmed job.
+func (br *breaker) countSuccess(now time.Duration) {
+	if br.quietUntil = now + quietFor; br.failures > 0 {
 		br.endStreak()
-	}
-	if m.amongMany && misjudged {
-		br.forgiven, br.passed = br.ended, passedJobs{}
-	}
-	return witness
-}
-
-// noteReturned notes that a job's delay after a failure that was not charged has ended.
-func (br *breaker) noteReturned(j *Job) {
-	if br.tripped() && !j.runs.outage.bad {
-		br.witness = j
 	}
 }
 
@@ -268,30 +172,26 @@ func (br *breaker) endStreak() {
 	br.ended++
 }
 
-// noteRunning closes the breaker for a while if a job has run far longer than any failure. Otherwise jobs of an hour would keep it
-// open for an hour after the outage. The streak goes on, so failures are still not charged.
-func (br *breaker) noteRunning(j *Job, age time.Duration) {
-	if j.token > max(br.afterToken, br.firstToken) && age > br.lengths.promising() {
-		br.open, br.failing, br.promised, br.afterToken = false, false, true, j.token
+// tick looks for a promising run, and ends a streak that has run out of jobs.
+func (br *breaker) tick(now time.Duration, w *workers, idle bool) {
+	if br.failures == 0 {
+		return
 	}
-}
-
-// tick gives up on a streak that has lasted too long, and ends one that has run out of jobs.
-func (br *breaker) tick(now time.Duration, idle bool) {
-	switch {
-	case br.tripped() && br.cfg.MaxDuration > 0 && now-br.trippedAt >= br.cfg.MaxDuration:
-		br.open, br.expired = false, true
-	case br.failures > 0 && idle && now-br.failed > podMemory:
+	for j, age := range w.running(now) {
+		if j.token > br.promisedBy && br.lengths.outlastedBy(j.token, age) {
+			br.promising, br.promisedBy = true, j.token
+		}
+	}
+	if idle && now-br.failed > podMemory {
 		br.endStreak()
-		br.forgiven, br.passed = br.ended, passedJobs{}
 	}
 }
 
 // describe fills in what a snapshot says of failing jobs.
 func (br *breaker) describe(now time.Duration, s *Snapshot) {
-	s.BreakerOpen, s.BreakerTripped = br.open, br.open || br.tripped() && !br.promised && now >= br.growsUntil
+	s.BreakerTripped = br.tripped(now)
 	several := br.jobs >= 2 && br.failures >= 3 || br.reported() >= longStreak
-	if br.open || several && br.failing && now-br.since >= FailingAfter {
+	if age := now - br.began; several && !br.promising && (age >= FailingAfter || s.BreakerTripped && age >= trippedAfter) {
 		s.FailingJobs, s.FailingFor, s.FailingReason = br.reported(), now-br.began, br.reasons.commonest()
 	}
 }

@@ -24,6 +24,9 @@ func (j *Job) State() (job.State, job.Detail) {
 		if j.runs.snoozed {
 			return job.Delayed, job.Snoozed
 		}
+		if j.runs.withheld {
+			return job.Delayed, job.CircuitOpen
+		}
 		return job.Delayed, job.Backoff
 	case jobDead:
 		return job.Dead, ""
@@ -102,8 +105,10 @@ type Explanation struct {
 	// Due is when a delayed job is due.
 	Due             time.Duration
 	Alone, Canceled bool
-	// Spared is set if the latest failure was not charged, and Probe if the circuit breaker has dispatched the job out of turn.
-	Spared, Probe bool
+	// Spared is set if the latest failure was not charged, and Withheld if the circuit breaker delays the job.
+	Spared, Withheld bool
+	// LongDelay is set if the job is delayed, and does not count against the limit of the backlog.
+	LongDelay bool
 }
 
 // The results of Phase.

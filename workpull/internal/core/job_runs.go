@@ -20,8 +20,9 @@ type runHistory struct {
 	due              time.Duration // the end of its backoff or snooze
 	revision         Revision
 	snoozed          bool // due is the end of a snooze, not of a backoff
-	longDelay        bool // its latest delay is above LongDelay
-	uncounted        bool // it is delayed or spared, and does not count against the limit of the backlog
+	withheld         bool // its backoff is over, and due is when the circuit breaker must let it run
+	longDelay        bool // its latest delay is above LongDelay, or was extended by the circuit breaker
+	uncounted        bool // it is delayed, and does not count against the limit of the backlog
 	overflow         bool // it is a child job beyond the limit, and waits in the overflow
 	canceledDead     bool // it was dead when it was canceled
 	paged            bool // the queue has failures that are not in memory
@@ -116,6 +117,9 @@ func (t *runHistory) awaitOtherPod(now time.Duration) {
 // progress returns what the queue stores of the job's attempts.
 func (j *Job) progress() *Progress {
 	t := j.readRuns()
+	if t.withheld { // a new producer knows no streak, so it must not wait
+		t.due = t.outage.last
+	}
 	return &Progress{
 		Attempt: j.Attempt, Interruptions: t.interruptions, Deaths: t.deaths,
 		Failures: append([]Failure(nil), t.failures...), Due: t.due, Revision: t.revision,

@@ -123,7 +123,7 @@ func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.cfg, p.lastTick = t.Over(p.cfg), now
 	p.backlog.tune(t.GroupConcurrency, t.StoreAhead)
 	p.rate.tune(t.RateLimit)
-	p.breaker.tune(now, t.Breaker)
+	p.breaker.tune(t.Breaker)
 	p.pump(now)
 }
 
@@ -144,9 +144,9 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.workers.forgetEnded(now)
 	p.workers.forgetPods(now)
 	p.backlog.endHoldBack(now)
-	for j := p.backlog.takeDelayed(now); j != nil; j = p.backlog.takeDelayed(now) {
-		p.endDelay(now, j)
-	}
+	p.breaker.tick(now, &p.workers, p.backlog.length()+p.backlog.delayedJobs() == 0)
+	p.retryForLastGood(now)
+	p.endDelays(now)
 	for b := range p.workers.all {
 		if p.workers.leaseExpired(now, b) {
 			p.endBinding(now, b, ReasonLease)
@@ -158,7 +158,6 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		p.rotate(now, &p.backlog.retries[i])
 	}
 	p.rotate(now, &p.backlog.isolated)
-	p.tickBreaker(now)
 	p.makeRoom(now)
 	p.backlog.watchChildren(now, p.rate.atLimit, p.shortOfMemory(), p.workers.running(now))
 	if p.backlog.length() == 0 {

@@ -143,12 +143,15 @@ func (p *Producer) retry(now time.Duration, j *Job) {
 	p.storage.markUnsaved(j)
 }
 
-// snooze delays a job for the time that its worker asked for, or else for the longest backoff.
+// untimedSnooze bounds a snooze that names no time. The longest backoff can be far too long for a job that has not failed.
+const untimedSnooze = time.Minute
+
+// snooze delays a job for the time that its worker asked for, or else for the longest backoff up to untimedSnooze.
 // It charges no attempt.
 func (p *Producer) snooze(now time.Duration, j *Job, after time.Duration) {
 	p.totals.count(jobsSnoozed)
 	if after == 0 {
-		after = p.cfg.LastBackoff
+		after = min(p.cfg.LastBackoff, untimedSnooze)
 	}
 	t := j.editRuns()
 	t.spared = false

@@ -22,7 +22,7 @@ func (p *Producer) Check() error {
 		return fmt.Errorf("%d starts are not reported, and %d count against the rate limit", p.workers.starting, p.rate.pending)
 	}
 	w := &p.workers
-	paused := p.breaker.open || p.expiring || p.storage.results.full(p.resultsBudget()) || p.Overdrawn() || p.rate.atLimit || p.rate.reservation.awaited() || p.storage.fetch.number != 0 || w.sendingFull()
+	paused := p.expiring || p.storage.results.full(p.resultsBudget()) || p.Overdrawn() || p.rate.atLimit || p.rate.reservation.awaited() || p.storage.fetch.number != 0 || w.sendingFull()
 	if !paused && p.backlog.waiting.open() > 0 && !w.eligible.empty() && (w.buffers() || w.idle.first(nil) != nil) {
 		return fmt.Errorf("%d jobs wait and there is demand for %d", p.backlog.waiting.length(), w.demand)
 	}
@@ -36,9 +36,9 @@ func (p *Producer) Explain(id string) (Explanation, bool) {
 		return Explanation{}, false
 	}
 	s := Explanation{State: j.Phase(), Worker: j.Worker(), Attempt: j.Attempt, Interruptions: j.Interruptions(), Failures: j.Failures(), Alone: j.isolated, Canceled: j.canceled}
-	s.Spared, s.Probe = j.readRuns().spared, j.readRuns().outage.probe
+	s.Spared, s.Withheld = j.readRuns().spared, j.readRuns().withheld
 	if j.state == jobDelayed {
-		s.Due = j.runs.due
+		s.Due, s.LongDelay = j.runs.due, j.runs.longDelay
 	}
 	if j.binding != nil {
 		s.Binding, s.Sequence = j.binding.id, j.sequence

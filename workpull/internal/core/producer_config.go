@@ -131,8 +131,8 @@ func withDefaults(cfg ProducerConfig) (ProducerConfig, error) {
 		return cfg, fmt.Errorf("rate limit: %d jobs in %v, wanted more than zero of both", cfg.RateLimit.Jobs, cfg.RateLimit.Interval)
 	case cfg.GroupConcurrency < 0:
 		return cfg, fmt.Errorf("group concurrency: is %d, wanted zero or more", cfg.GroupConcurrency)
-	case cfg.Breaker.Jobs < 0 || cfg.Breaker.MaxDuration < 0:
-		return cfg, fmt.Errorf("circuit breaker: after %d jobs for at most %v, wanted zero or more of both", cfg.Breaker.Jobs, cfg.Breaker.MaxDuration)
+	case cfg.Breaker.Jobs < 0:
+		return cfg, fmt.Errorf("circuit breaker: after %d jobs, wanted zero or more", cfg.Breaker.Jobs)
 	case cfg.Lease < 0:
 		return cfg, fmt.Errorf("lease: is %v, wanted more than zero", cfg.Lease)
 	}

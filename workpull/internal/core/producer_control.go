@@ -114,7 +114,8 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 			j.runs.podFailures = nil // a success without the time-out is no evidence against the pods that failed the job
 		}
 		p.workers.confirmedAt(now, b.pod, j)
-		p.countSuccess(now, b, j)
+		b.pod.countConfirmed(now, j)
+		p.breaker.countSuccess(now)
 		b.noteDone(j)
 		p.succeed(now, j, resultOf(results, b.confirmed))
 	}

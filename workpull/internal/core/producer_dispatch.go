@@ -13,18 +13,6 @@ func (p *Producer) dispatch(now time.Duration) {
 	if w.buffers() && p.choosesEachStart() {
 		w.stopBuffering(now)
 	}
-	if p.breaker.open {
-		w.limitEmptying(0)
-	}
-	if p.breaker.searches() {
-		p.dispatchProbe(now)
-	}
-	if p.breaker.open {
-		if at := p.breaker.nextProbeAt(); at > now && p.backlog.length() > 0 {
-			p.setAlarm(now, p.clock.wall(at))
-		}
-		return
-	}
 	if p.backlog.isolated.length+w.isolation.emptying > 0 {
 		p.dispatchIsolated(now)
 	}
@@ -64,7 +52,7 @@ func (p *Producer) dispatch(now time.Duration) {
 // choosesEachStart reports whether the producer must choose each job at the moment when a worker can start it. Workers
 // then buffer no jobs.
 func (p *Producer) choosesEachStart() bool {
-	return p.breaker.open || p.cfg.rateLimited() || p.backlog.reorders()
+	return p.cfg.rateLimited() || p.backlog.reorders()
 }
 
 // next returns the next job to dispatch and its worker, and counts the turn of the job's priority. The worker is nil if
@@ -155,9 +143,6 @@ func (p *Producer) sendable(now time.Duration, j *Job) bool {
 // assign records a job at a binding, and then sends it.
 func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
 	p.setState(j, jobDispatched)
-	if j.runs != nil {
-		j.runs.outage.noteDispatch()
-	}
 	p.workers.place(now, b, j)
 	if p.cfg.rateLimited() {
 		p.workers.expectStart(b)

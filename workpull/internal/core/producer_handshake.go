@@ -12,7 +12,7 @@ func (p *Producer) creditsWanted() int {
 	case p.Limited: // a full backlog keeps one credit open, for scheduled jobs and small groups
 		return max(1, p.cfg.StoreAhead-p.backlog.counted())
 	}
-	return max(0, p.cfg.StoreAhead-len(p.backlog.delayed)-p.backlog.retries.length()) + p.workers.demand - (p.backlog.length() - p.backlog.retries.length())
+	return max(0, p.cfg.StoreAhead-p.backlog.delayedJobs()-p.backlog.retries.length()) + p.workers.demand - (p.backlog.length() - p.backlog.retries.length())
 }
 
 // gatedRetry is how often a controller with a gate repeats its unanswered credits. Such a controller has all its

@@ -100,8 +100,6 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 	switch now := p.lastTick; {
 	case p.backlog.listOf(j).closed:
 		return job.GroupFull
-	case p.breaker.open:
-		return job.CircuitOpen
 	case p.rate.atLimit || p.rate.reservation.awaited():
 		return job.RateLimited
 	case p.backlog.holdsBack() && (j.loaded || j.isolated):

@@ -71,19 +71,11 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 	}
 }
 
-// endDelay returns a delayed job to the backlog. The job goes to the head after its first failure, and always if it has
-// a deadline. Later retries and snoozed jobs go to the end, so that jobs which keep failing cannot take all slots. The
-// exception is a job that only canaries have failed: its next runs decide about their template.
-func (p *Producer) endDelay(now time.Duration, j *Job) {
-	t := j.runs
-	if j.deadline() != 0 || !t.snoozed && !t.spared && (j.charged() == 1 || t.canary.Pending()) {
-		p.requeue(now, j)
-	} else {
-		p.enqueue(now, j)
-	}
-	if t.spared {
-		p.breaker.noteReturned(j)
-	}
+// endWait takes a dead, delayed or scheduled job out of its list before its time, and has the queue store that.
+func (p *Producer) endWait(now time.Duration, j *Job) {
+	p.backlog.remove(j)
+	p.revise(j, now)
+	p.storage.markUnsaved(j)
 }
 
 // Redrive puts a dead, delayed or scheduled job at the end of the backlog, and reports whether there was
@@ -93,9 +85,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 	if p.stopped || j == nil || j.state != jobDead && j.state != jobDelayed && j.state != jobScheduled || p.clock.pastDeadline(now, j) {
 		return false
 	}
-	p.backlog.remove(j)
-	p.revise(j, now)
-	p.storage.markUnsaved(j)
+	p.endWait(now, j)
 	if j.state == jobScheduled {
 		p.totals.countArrival(false)
 	}

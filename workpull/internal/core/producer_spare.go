@@ -6,11 +6,11 @@ import (
 	"github.com/workpull/operator/internal/canary"
 )
 
-// A failure is spared, which means not charged, if an outage or a new template is its likely cause. The job waits a
+// A failure is spared, which means not charged, if a new template is its likely cause. The job waits a
 // little, and runs again under the same attempt number.
 
 // longestSpare bounds that wait.
-const longestSpare = recoveryTime
+const longestSpare = time.Minute
 
 // A job's last attempt is spared at canaries until the last good template has tried it, and the reverse if that template
 // has returned. The waits grow by canaryWait, up to a minute. They end after about half an hour, because the other template
@@ -30,10 +30,10 @@ func (p *Producer) Compare(sets []canary.Set) []canary.Tally { return p.workers.
 func (p *Producer) spare(now, ended time.Duration, b *binding, j *Job, reason string) bool {
 	t, took, last := j.editRuns(), b.ranFor(now, j), p.cfg.lastAttempt(j)
 	retried := last && j.Attempt > 1 // a job with one attempt may not be safe to repeat
-	run := failedRun{job: j, took: took, reason: reason, last: retried, lastToken: p.workers.lastToken}
-	wait := p.breaker.countFailure(now, run, &p.backlog.groups.of(j).streak)
+	p.breaker.countFailure(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
 	unnamed := j.loaded && t.spared && p.workers.canaries.byName == nil && t.sparedByCanaries < sparedUnnamed
-	if wait == 0 && retried && (b.pod.failsAlone(&t.canary) || unnamed && !t.canary.Cleared) {
+	var wait time.Duration
+	if retried && (b.pod.failsAlone(&t.canary) || unnamed && !t.canary.Cleared) {
 		wait = t.awaitOtherTemplate()
 	}
 	t.spared = wait > 0
@@ -56,9 +56,6 @@ func (t *runHistory) awaitOtherTemplate() time.Duration {
 // delaySpared records a failure that is not charged, and delays the job.
 func (p *Producer) delaySpared(ended, wait time.Duration, b *binding, j *Job, reason string) {
 	t := j.editRuns()
-	if p.breaker.tripped() { // in an outage, the last good template fails good jobs too
-		t.canary.Cleared = false
-	}
 	if j.deadline() != 0 {
 		wait = min(wait, max(p.clock.timeLeft(ended, j)/2, time.Second))
 	}
@@ -91,7 +88,7 @@ func (p *Producer) countSuspect(now time.Duration, b *binding, j *Job) {
 	const reason = "the handler or its process ended while it ran"
 	took := b.ranFor(now, j)
 	if j.runs.deaths > 1 {
-		p.breaker.countFailure(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken}, &p.backlog.groups.of(j).streak)
+		p.breaker.countFailure(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
 	}
 	b.pod.countFailed(j, canary.Failure{At: now, Took: took, Reason: reason})
 }
@@ -100,7 +97,7 @@ func (p *Producer) countSuspect(now time.Duration, b *binding, j *Job) {
 // outage only if the pod has confirmed a job before. Otherwise it may be loading a model.
 func (p *Producer) countUnavailable(now time.Duration, b *binding, j *Job) {
 	if run := (failedRun{job: j, reason: "the handler is unavailable", lastToken: p.workers.lastToken}); b.pod.worked {
-		p.breaker.countFailure(now, run, &p.backlog.groups.of(j).streak)
+		p.breaker.countFailure(now, run)
 	} else {
 		p.breaker.countDeclared(now, run)
 	}

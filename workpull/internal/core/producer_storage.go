@@ -216,10 +216,7 @@ func (p *Producer) prefetch() {
 	}
 	var of *readAhead
 	jobs := p.workers.resendsWithoutPayload()
-	if j := p.breaker.probes.chosen; len(jobs) == 0 && p.breaker.searches() && p.mayProbe(j) && p.held.payloads.lacks(j) && p.workers.nextWorker() != nil {
-		jobs = []*Job{j}
-	}
-	if len(jobs) == 0 && !p.breaker.open {
+	if len(jobs) == 0 {
 		jobs, of = p.backlog.nextPage(p.pageBytes())
 	}
 	p.storage.beginFetch(jobs, of, p.pageBytes())

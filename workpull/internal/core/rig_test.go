@@ -31,7 +31,6 @@ type rig struct {
 	dooms   bool                       // a job that fails is declared dead
 	frozen  func(pod int) bool         // such a pod gets no message; may be nil
 	options func(job int) job.Options  // may be nil
-	kind    func(job int) uint64       // may be nil
 	before  func(job int, done func()) // is what a job does first; may be nil
 	backlog []int
 	open    []uint64 // tokens
@@ -142,9 +141,6 @@ func (w *rig) offer() {
 		var receipt *Receipt
 		if w.options != nil {
 			receipt = &Receipt{Options: new(w.options(w.backlog[0]))}
-		}
-		if w.kind != nil {
-			w.p.NoteKind(id, w.kind(w.backlog[0]))
 		}
 		w.backlog, w.open = w.backlog[1:], w.open[1:]
 		w.toProducer(func() { w.p.Produced(w.now, self, w.p.session, token, id, Payload{Value: []byte{1}}, receipt) })

@@ -30,12 +30,12 @@ type Snapshot struct {
 	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
 	DeclinedInARow int
 	// FailingJobs counts the different jobs that have failed since a job was last confirmed. It is 0 unless several
-	// have failed and FailingAfter has passed, or the breaker is open. FailingFor is the time since the first of these
+	// have failed and FailingAfter has passed, or less with a tripped breaker. FailingFor is the time since the first of these
 	// failures, and FailingReason at most 256 bytes of their commonest reason.
 	FailingJobs   int
 	FailingFor    time.Duration
 	FailingReason string
-	// BreakerTripped is set while more workers would only fail more jobs. BreakerOpen is set too while only probes are dispatched.
+	// BreakerTripped is set while the circuit breaker assumes an outage. BreakerOpen is set while it withholds delayed jobs.
 	BreakerTripped, BreakerOpen bool
 	// Overdrawn is set while failures have used up the memory, so that few new jobs start.
 	Overdrawn bool

@@ -2,6 +2,7 @@ package core
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/workpull/operator/internal/canary"
@@ -48,6 +49,22 @@ func (w *workers) compare(sets []canary.Set) []canary.Tally {
 	return tallies
 }
 
+// newlyReturned returns the comparisons whose last good template was started again, and has its first usable worker. It
+// returns each comparison once.
+func (w *workers) newlyReturned() (found map[*canary.Comparison]bool) {
+	usable := func(name string) bool { return w.pods[name] != nil && w.pods[name].usable > 0 }
+	for _, c := range w.canaries.byName {
+		if !c.Returned || c.Checking || !slices.ContainsFunc(c.LastGood, usable) {
+			continue
+		}
+		if found == nil {
+			found = map[*canary.Comparison]bool{}
+		}
+		c.Checking, found[c] = true, true
+	}
+	return found
+}
+
 // countConfirmed counts a job that a pod with this role has confirmed.
 func (r role) countConfirmed(now time.Duration, j *Job) {
 	if r.canaryIn != nil {
@@ -62,10 +79,9 @@ func (r role) failsAlone(m *canary.Mark) bool {
 	return r.canaryIn != nil && !m.Cleared || r.lastGoodIn != nil && r.lastGoodIn.Returned && m.FailedIn() == nil
 }
 
-// countFailed counts a failed run. A job that the last good template has failed too says nothing about a canary, unless
-// that was in an outage, which may have ended.
+// countFailed counts a failed run. A job that the last good template has failed too says nothing about a canary.
 func (r role) countFailed(j *Job, f canary.Failure) {
-	if t := j.editRuns(); r.canaryIn != nil && (!t.canary.Cleared || t.spared) {
+	if t := j.editRuns(); r.canaryIn != nil && !t.canary.Cleared {
 		f.Reason = brief(f.Reason)
 		r.canaryIn.CanaryFailed(&t.canary, f)
 	} else if r.lastGoodIn != nil {

@@ -123,16 +123,15 @@ func TestOldCodeThatHasReturnedKillsOnlyJobsThatCanariesFailToo(t *testing.T) {
 	}
 }
 
-func TestAFailureInAnOutageDoesNotLeaveAJobToTheCanaries(t *testing.T) {
-	w := newRig(t, guarded(2), 2, 1)
-	w.compare()
-	w.handler = func(_, n int) (time.Duration, bool) { return time.Millisecond, n < 30 }
-	w.submitMany(30, 0)
-	w.play(5 * time.Minute)
-	w.p.RetirePods(w.now, []string{"1"})
-	w.submit(0, 30)
-	w.play(5 * time.Minute)
-	w.want(1, 0)
+func TestAPodThatHasReturnedGetsTheFailedJobsOfCanariesAtOnce(t *testing.T) {
+	w := released(t, plain(), 1)
+	w.submitMany(5, 0)
+	w.play(10 * time.Minute)
+	w.p.Compare([]canary.Set{{Name: "release", Canaries: []string{"0"}, LastGood: []string{"1"}, Returned: true}})
+	w.play(time.Second)
+	w.p.ReleasePods(w.now, []string{"1"})
+	w.play(15 * time.Second)
+	require.NotZero(t, w.compare().RescuedStuck)
 }
 
 func TestNewJobsGoToACanaryUntilItHasConfirmedOne(t *testing.T) {

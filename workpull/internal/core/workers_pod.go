@@ -16,7 +16,6 @@ type pod struct {
 	probation int           // how many of its next confirmations are no evidence against other pods
 	failures  int           // failures since its last confirmation; unlike the streak, this count never expires
 	worked    bool          // it has confirmed a job
-	probed    uint64        // the token of the circuit breaker's latest probe there
 	failureStreak
 	role
 }
@@ -105,19 +104,3 @@ func (w *workers) podsThatFailed(j *Job) (pods []*pod) {
 	}
 	return pods
 }
-
-// forProbe returns an idle worker of the pod whose last probe is the oldest, or nil. Otherwise one broken pod could get
-// every probe.
-func (w *workers) forProbe() (best *binding) {
-	if w.idle.first(nil) == nil {
-		return nil
-	}
-	for b := range w.all {
-		if b.counted.idle && (best == nil || b.pod.probed < best.pod.probed) {
-			best = b
-		}
-	}
-	return best
-}
-
-func (o *pod) noteProbe(j *Job) { o.probed = j.token }

@@ -164,7 +164,7 @@ var mutants = append([]mutant{
 	{"B1", "only accepted jobs are loaded", "s := state.Job(i)\n\t\tj", "s := state.Job(i)\n\t\tif !s.Accepted {\n\t\t\tcontinue\n\t\t}\n\t\tj"},
 	{"B8", "one store a commit", "n = maxBatch", ""},
 	{"B10", "a confirmation is reported before it is durable", "jobConfirming)", "jobConfirming); p.tellConfirmed(j)"},
-	{"B7", "store-ahead is one more", "p.cfg.StoreAhead-len(p.backlog.delayed)-p.backlog.retries.length())", "1+p.cfg.StoreAhead-len(p.backlog.delayed)-p.backlog.retries.length())"},
+	{"B7", "store-ahead is one more", "p.cfg.StoreAhead-p.backlog.delayedJobs()-p.backlog.retries.length())", "1+p.cfg.StoreAhead-p.backlog.delayedJobs()-p.backlog.retries.length())"},
 	{"B8", "one credit only", "p.handshakes.grantUpTo(min(p.cfg.Credits,", "p.handshakes.grantUpTo(min(1,"},
 	{"B13", "a drain returns the running job", "if c.holds() {\n\t\tm.KeepUpTo++\n\t}", ""},
 	{"B13", "a drain keeps a job that has not started", "m.KeepUpTo = c.confirmed", "m.KeepUpTo = c.confirmed + 1"},

@@ -19,5 +19,5 @@ var jobMutants = []mutant{
 	{"limit", "demand opens credits beyond the limit", "p.cfg.StoreAhead-p.backlog.counted())", "p.cfg.StoreAhead-p.backlog.counted()+p.workers.demand)"},
 	{"limit", "delayed jobs do not fill the backlog", "p.backlog.counted() >=", "p.backlog.length() >="},
 	{"redriving", "a delayed job gets its attempts again", "if j.state == jobDead {\n\t\tj.Attempt,", "if true {\n\t\tj.Attempt,"},
-	{"redriving", "the queue keeps the delay of a redriven job", "p.storage.markUnsaved(j)\n\tif", "if j.state == jobDead { p.storage.markUnsaved(j) }\n\tif"},
+	{"redriving", "the queue keeps the delay of a redriven job", "p.revise(j, now)\n\tp.storage.markUnsaved(j)", "p.revise(j, now)\n\tif j.state == jobDead { p.storage.markUnsaved(j) }"},
 }

@@ -66,7 +66,7 @@ var queueMutants = []mutant{
 	{"B3", "a saved job loses its isolation", "j.isolated = k.Deaths >= deathsBeforeIsolation", ""},
 	{"B3", "saves wait for all commits", "!s.lastWasCommit && ", ""},
 	{"B3", "saves go before all commits", "0 || !s.lastWasCommit && s.commitPending()", "0"},
-	{"B3", "a redrive is not saved", "p.storage.markUnsaved(j)\n\tif", "if j.state != jobDead { p.storage.markUnsaved(j) }\n\tif"},
+	{"B3", "a redrive is not saved", "p.revise(j, now)\n\tp.storage.markUnsaved(j)", "p.revise(j, now)\n\tif j.state != jobDead { p.storage.markUnsaved(j) }"},
 	{"B3, 16", "a job that the queue knows as dropped is reported as confirmed", "dropped || s.Dropped,", "dropped,"},
 
 	// Deduplication.
@@ -131,7 +131,7 @@ var queueMutants = []mutant{
 
 	// Snoozes, jobs that are declared dead, and pauses.
 	{"snoozing", "a snooze is charged", "p.snooze(now,", "p.charge(now, b, j, x.Reason)\n\t\t\tp.snooze(now,"},
-	{"snoozing", "a snooze without a time takes the first backoff", "= p.cfg.LastBackoff", "= p.cfg.FirstBackoff"},
+	{"snoozing", "a snooze without a time takes the first backoff", "min(p.cfg.LastBackoff, untimedSnooze)", "p.cfg.FirstBackoff"},
 	{"snoozing", "a snooze has no upper bound", "now+min(max(after, MinSnooze), MaxSnooze),", "now+max(after, MinSnooze),"},
 	{"snoozing", "a snooze has no lower bound", "now+min(max(after, MinSnooze),", "now+min(after,"},
 	{"snoozing", "a stored snooze is cut to the longest backoff", "now+MaxSnooze),", "now+p.cfg.LastBackoff),"},

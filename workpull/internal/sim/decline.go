@@ -43,7 +43,7 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 	}
 	w.noteCounted(j, en.dispatch)
 	if x.Kind != core.Snoozed || b.drained { // an unavailable handler does both
-		w.noteFailure(j, w.tokenOf(b, x.Sequence))
+		w.noteFailure(j)
 	}
 	s, held := w.core.Explain(j.id)
 	if j.pastDeadline(w.now) && (!held || s.Canceled) { // it has expired in the same turn
@@ -69,7 +69,7 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 		if s.Attempt != en.attempt {
 			w.fail("a snooze charges no attempt", "%s is snoozed in attempt %d and is %+v", j.id, en.attempt, s)
 		}
-		if j.notBefore = w.now + cmp.Or(x.After, lastBackoff); s.State != core.StateDelayed || s.Due != j.notBefore {
+		if j.notBefore = w.now + cmp.Or(x.After, w.opt.lastBackoff()); s.State != core.StateDelayed || s.Due != j.notBefore {
 			w.fail("a job waits for its snooze", "%s is snoozed until %s and is %+v", j.id, j.notBefore, s)
 		}
 	case core.Dead:

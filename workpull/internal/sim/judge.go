@@ -192,7 +192,7 @@ func (w *World) judgeCharges(b *binding, worker string) {
 		}
 		s, held := w.explain(j.id)
 		if seq <= b.started+1 || b.adopted != nil { // the next job may have started unreported
-			w.noteFailure(j, w.tokenOf(b, seq))
+			w.noteFailure(j)
 		}
 		if s.State == core.StateConfirming && len(s.Failures) == 0 { // a late outcome has ended it, and its paged failures are gone
 			continue
@@ -278,16 +278,12 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	}
 	w.judgeHeldBack(j)
 	w.judgeTimes(j)
-	probe := w.judgeProbe(j)
-	if !probe {
-		w.judgePriority(b, j)
-	}
-	w.judgeGroup(j, d.Token, probe)
+	w.judgeBackoff(j)
+	w.judgePriority(b, j)
+	w.judgeGroup(j, d.Token)
 	w.judgeRate(&w.dispatchTimes, "dispatches")
 	w.judgeDone(j, d)
-	if !probe || !w.breakerOpen() {
-		w.judgeRetry(b, d)
-	}
+	w.judgeRetry(b, d)
 	if j.notBefore > w.now { // B3
 		w.fail("a job waits for its backoff", "%s goes to %s before %s", j.id, name, j.notBefore)
 	}

@@ -124,7 +124,7 @@ func (w *World) judgeKept(j *job, s *core.Explanation) {
 	}
 	if k.Attempt != s.Attempt || k.Interruptions > s.Interruptions || len(k.Failures) != len(s.Failures) || k.Dead != (s.State == core.StateDead) ||
 		k.Dropped != s.Canceled || s.State != core.StateDelayed && k.Delayed && k.Due > w.now ||
-		s.State == core.StateDelayed && (!k.Delayed || k.Due != s.Due) {
+		s.State == core.StateDelayed && (!k.Delayed || k.Due != s.Due && !s.Withheld) || s.Withheld && k.Due > w.now {
 		w.fail("what was kept is not forgotten", "%s is %+v, the queue has %+v", j.id, *s, *k)
 	}
 }

@@ -50,7 +50,10 @@ func (w *World) noteCounted(j *job, dispatch int) {
 	j.verdicts.counted, j.verdicts.changed = append(slices.Clip(j.verdicts.counted), dispatch), w.Steps
 }
 
-func (w *World) noteRedriven(j *job) { j.verdicts.redrivenAt, j.verdicts.changed = w.now, w.Steps }
+func (w *World) noteRedriven(j *job) {
+	j.verdicts.redrivenAt, j.verdicts.changed = w.now, w.Steps
+	w.outage.redriven++
+}
 
 // lateDecline is a late outcome other than a confirmation, and its job before the controller hears of it.
 type lateDecline struct {
@@ -114,7 +117,7 @@ func (w *World) judgeLateDecline(l *lateDecline) {
 	j, held := l.job, w.core.Job(l.job.id)
 	s, _ := w.explain(j.id)
 	if held == nil || held.Revision() != l.revision || s.Attempt != l.before.Attempt {
-		w.noteFailure(j, uint64(len(w.attempts)))
+		w.noteFailure(j)
 	}
 	if held == nil || s.State == core.StateConfirming || l.before.Attempt == 0 {
 		return
@@ -142,7 +145,7 @@ func (w *World) judgeLateDecline(l *lateDecline) {
 	}
 	w.noteCounted(j, l.dispatch)
 	j.skipped = j.skipped || d.attempt > l.before.Attempt
-	if j.notBefore = 0; d.session != w.session {
+	if j.notBefore, j.backoff = 0, (backoff{}); d.session != w.session {
 		w.Seen[DeclinesOfEarlier]++
 	}
 	w.judgeLateEffect(l, d, &s)
@@ -162,7 +165,7 @@ func (w *World) judgeLateEffect(l *lateDecline, d dispatch, s *core.Explanation)
 	}
 	switch limit := w.attemptsOf(j.id); {
 	case l.Kind == core.Snoozed:
-		due := l.ended + cmp.Or(l.After, lastBackoff)
+		due := l.ended + cmp.Or(l.After, w.opt.lastBackoff())
 		attempt, ok = d.attempt, s.Due == due || due <= w.now && s.State != core.StateDelayed
 		j.notBefore = due
 	case l.Kind == core.Rejected && w.spared(d.attempt, s):
@@ -170,7 +173,7 @@ func (w *World) judgeLateEffect(l *lateDecline, d dispatch, s *core.Explanation)
 	case l.Kind == core.Dead, limit > 0 && int(d.attempt) >= limit:
 		j.deadAfter, ok = int(d.attempt), s.State == core.StateDead
 	case s.State == core.StateDelayed:
-		ok = s.Due > w.now && s.Due >= l.ended+firstBackoff && s.Due <= l.ended+lastBackoff
+		ok = s.Due > w.now && s.Due >= l.ended+firstBackoff && s.Due <= l.ended+w.opt.lastBackoff()
 	default:
 		ok = s.State != core.StateDead && l.ended+firstBackoff <= w.now
 	}

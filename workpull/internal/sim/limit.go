@@ -1,7 +1,5 @@
 package sim
 
-import "github.com/workpull/operator/workpull/internal/core"
-
 const keepsLimit = "a limited backlog keeps its limit"
 
 // judgeCredit checks that the backlog has room for a new credit and for all that are open. A full one has one, for a scheduled job.
@@ -14,10 +12,10 @@ func (w *World) judgeCredit() {
 	}
 }
 
-// uncounted counts the spared jobs that take no place in a limited backlog.
+// uncounted counts the delayed jobs that take no place in a limited backlog.
 func (w *World) uncounted() (n int) {
-	for i := 0; w.opt.Limited && w.opt.spares() && i < len(w.jobs); i++ {
-		if s, _ := w.core.Explain(w.jobs[i].id); s.Spared && (s.State == core.StateWaiting || s.State == core.StateDelayed) {
+	for i := 0; w.opt.Limited && (w.opt.Compares || w.opt.Breaker.Jobs > 0) && i < len(w.jobs); i++ {
+		if s, _ := w.core.Explain(w.jobs[i].id); s.LongDelay {
 			n++
 		}
 	}

@@ -146,7 +146,7 @@ func (w *World) receive(m *message) {
 		if over {
 			late = w.lateDeclines(m.control)
 		}
-		success := w.lastSuccess(m.control)
+		success := w.confirms(m.control)
 		w.core.Control(w.now, m.from, m.control)
 		for i := range late {
 			w.judgeLateDecline(&late[i])

@@ -12,12 +12,9 @@ import (
 // circuit breaker, and may be told which pods are canaries.
 
 const (
-	onlyProbes    = "an open breaker dispatches only probes"
 	notByReturned = "no job dies by returned code alone"
 	// longestSpare is the longest wait after a failure that is not charged.
 	longestSpare = time.Minute
-	// sweepPause is the shortest time between two probes of a sweep.
-	sweepPause = core.ProbeInterval / (core.SweepsFor / core.OpensAfter)
 	// canarySpares is how often canaries may fail a last attempt before it is charged.
 	canarySpares = 35
 )
@@ -28,6 +25,8 @@ type Incidents struct {
 	DownAt, UpAt time.Duration
 	FailsSlowly  bool
 	Breaker      core.Breaker
+	// LongBackoffs raises the longest backoff, which also bounds how long the breaker withholds a job.
+	LongBackoffs bool
 	// Compares makes every second process a canary. With BadRelease, canaries fail each job until faults stop.
 	// With Returned, the other processes were started again for the comparison.
 	Compares, BadRelease, Returned bool
@@ -38,7 +37,8 @@ func incidentsFor(seed uint64) (in Incidents) {
 	if d.below(8) == 0 {
 		in.DownAt = time.Duration(d.below(15)) * time.Second
 		in.UpAt, in.FailsSlowly = in.DownAt+time.Duration(15+d.below(45))*time.Second, d.below(2) == 0
-		in.Breaker = core.Breaker{Jobs: []int{0, 1, 3, 3, 10, 10}[d.below(6)], MaxDuration: []time.Duration{0, 0, 20 * time.Second}[d.below(3)]}
+		in.Breaker = core.Breaker{Jobs: []int{0, 1, 3, 3, 10, 10}[d.below(6)]}
+		in.LongBackoffs = d.below(3) > 0 && in.Breaker.Jobs > 0
 	}
 	if d.below(16) == 0 || in.UpAt > 0 && d.below(4) == 0 {
 		in.Compares, in.BadRelease, in.Returned = true, d.below(2) == 0, d.below(2) == 0
@@ -46,32 +46,23 @@ func incidentsFor(seed uint64) (in Incidents) {
 	return in
 }
 
-// spares reports whether the producer may leave a failure uncharged.
-func (in Incidents) spares() bool { return in.Breaker.Jobs > 0 || in.Compares }
+func (in Incidents) lastBackoff() time.Duration {
+	if in.LongBackoffs {
+		return time.Minute
+	}
+	return lastBackoff
+}
 
 // outageBooks are what the producer of this session was told of failures and canaries.
 type outageBooks struct {
-	failed       map[jobStart]bool // the jobs that have failed since a later dispatch succeeded
-	since        time.Duration     // the first of these failures
-	lastToken    uint64            // the latest of these dispatches
-	open         bool              // the breaker, at the end of the last turn
-	opened       time.Duration
-	probed       [2]time.Duration // the last two probes, the latest first
-	retried      time.Duration    // the latest probe of a job that had failed
+	breakerBooks
 	canaries     []string
 	lastGood     []string
 	lastAttempts map[string]sparedRuns
 }
 
-// jobStart identifies a job. One that is redriven or submitted again counts as another.
-type jobStart struct {
-	id         string
-	life       uint32
-	redrivenAt time.Duration
-}
-
-// sparedRuns counts the uncharged failures of a job's last attempt: all those at canaries or returned pods, and those that have no other cause.
-type sparedRuns struct{ atCanaries, reprieves, unnamed int }
+// sparedRuns counts the uncharged failures of a job's last attempt: those at canaries or returned pods, and those at pods that are not named yet.
+type sparedRuns struct{ atCanaries, unnamed int }
 
 func (w *World) isCanary(v *process) bool {
 	first, _ := w.groupOf(v.slot)
@@ -130,68 +121,16 @@ func (w *World) testsCanaries(pod string, d *core.Delivery) bool {
 	return (runs >= 3 || last) && t.RescuedStuck > 0 && t.Relapses+t.Recovered == 0
 }
 
-func (w *World) breakerOpen() bool {
-	return w.opt.Breaker.Jobs > 0 && w.core.Snapshot(w.now).BreakerOpen
-}
-
-// judgeBreaker checks the breaker at the end of a turn.
-func (w *World) judgeBreaker() {
-	o, open := &w.outage, !w.away() && w.breakerOpen()
-	if open && !o.open {
-		w.Seen[BreakerOpened]++
-		o.opened = w.now
-	}
-	switch o.open = open; {
-	case !open:
-	case len(o.failed) < w.opt.Breaker.Jobs || w.now-o.since < core.OpensAfter:
-		w.fail("a breaker is open only on evidence", "%d jobs have failed since %s", len(o.failed), o.since)
-	case w.opt.Breaker.MaxDuration > 0 && w.lastTick-o.opened > w.opt.Breaker.MaxDuration:
-		w.fail("a breaker keeps its time limit", "it has been open since %s", o.opened)
-	}
-}
-
-// judgeProbe checks a dispatch against the breaker, and reports whether it may be out of turn.
-func (w *World) judgeProbe(j *job) bool {
-	if w.opt.Breaker.Jobs == 0 {
-		return false
-	}
-	s, _ := w.core.Explain(j.id)
-	if o := &w.outage; o.open && w.breakerOpen() {
-		// The sweep takes only untried jobs. It has a pace of its own, so one of its probes may meet another.
-		retry := len(s.Failures) > 0
-		if w.Seen[Probes]++; !s.Probe || w.now-o.probed[1] < sweepPause || retry && w.now-o.retried < core.OpensAfter/60 {
-			w.fail(onlyProbes, "%s is dispatched %s after the last probe, and is %+v", j.id, w.now-o.probed[0], s)
-		}
-		if o.probed = [2]time.Duration{w.now, o.probed[0]}; retry {
-			o.retried = w.now
-		}
-	} else if s.Probe && o.opened == 0 && !w.breakerOpen() {
-		w.fail("only a breaker that has opened probes", "%s is %+v", j.id, s)
-	}
-	return s.Probe
-}
-
 // spared reports whether the producer says that it has not charged the failure of an attempt. judgeFailure asks for the cause.
 func (w *World) spared(attempt uint32, s *core.Explanation) bool {
-	return w.opt.spares() && s.Spared && s.Attempt == attempt
-}
-
-// noteFailure notes that the producer may hear of a failed run. Its token is at most the given one.
-func (w *World) noteFailure(j *job, token uint64) {
-	o := &w.outage
-	if w.opt.Breaker.Jobs == 0 {
-		return
-	}
-	if o.failed == nil {
-		o.failed, o.since = map[jobStart]bool{}, w.now
-	}
-	o.failed[jobStart{j.id, j.life, j.verdicts.redrivenAt}], o.lastToken = true, max(o.lastToken, token)
+	return w.opt.Compares && s.Spared && s.Attempt == attempt
 }
 
 // judgeFailure checks whether a failure that the producer has just recorded had to be charged. If the outcome is late, the
 // producer may have forgotten its pod.
 func (w *World) judgeFailure(j *job, attempt uint32, s *core.Explanation, late bool) {
-	if !w.opt.spares() {
+	w.noteBackoff(j, s, late)
+	if !w.opt.Compares {
 		return
 	}
 	o, runs := &w.outage, w.outage.lastAttempts[j.id]
@@ -199,8 +138,6 @@ func (w *World) judgeFailure(j *job, attempt uint32, s *core.Explanation, late b
 	pod := podName(s.Failures[len(s.Failures)-1].Worker)
 	atCanary, atReturned := last && slices.Contains(o.canaries, pod), last && w.opt.Returned && slices.Contains(o.lastGood, pod)
 	switch {
-	case s.Attempt > attempt && o.open:
-		w.fail("an open breaker charges nothing", "%s is %+v", j.id, *s)
 	case s.Attempt > attempt && atCanary && !late && !w.met(j, false) && runs.atCanaries < canarySpares:
 		w.fail("no job dies by canaries alone", "%s is %+v", j.id, *s)
 	case s.Attempt > attempt && atReturned && !late && !w.met(j, true) && runs.atCanaries < canarySpares:
@@ -212,14 +149,10 @@ func (w *World) judgeFailure(j *job, attempt uint32, s *core.Explanation, late b
 	case atCanary, atReturned:
 		w.Seen[SparedAtCanary]++
 		runs.atCanaries++
-	case w.opt.Breaker.Jobs > 0 && len(o.failed) >= w.opt.Breaker.Jobs:
-		w.Seen[SparedInOutage]++
-	case w.opt.Breaker.Jobs > 0 && last && runs.reprieves == 0:
-		runs.reprieves++
 	case last && w.opt.Keeps && w.epoch > 1 && o.canaries == nil && runs.unnamed < 4: // a new producer knows no canaries yet
 		runs.unnamed++
 	default:
-		w.fail("a spared failure has a cause", "%d jobs have failed, and %s is %+v", len(o.failed), j.id, *s)
+		w.fail("a spared failure has a cause", "%s is %+v", j.id, *s)
 	}
 	o.note(j, runs)
 }
@@ -251,41 +184,4 @@ func (w *World) met(j *job, canary bool) bool {
 	return slices.ContainsFunc(w.bindings, func(b *binding) bool {
 		return b != nil && b != refused && w.isCanary(b.process) == canary && slices.ContainsFunc(b.entries, func(en entry) bool { return en.job == jobNumber(j.id) })
 	})
-}
-
-// lastSuccess returns the latest run that a control message confirms while its binding has the job, or nil.
-func (w *World) lastSuccess(c *core.Control) *entry {
-	b := w.bindingOf(c.Binding)
-	if w.opt.Breaker.Jobs == 0 || b == nil {
-		return nil
-	}
-	for seq := min(c.Confirmed, b.last); seq > b.counted && (seq > 1 || b.adopted == nil); seq-- {
-		if en := b.entry(seq); en.outcome == finished && w.holds(b, seq) {
-			return en
-		}
-	}
-	return nil
-}
-
-func (w *World) holds(b *binding, seq uint64) bool {
-	s, _ := w.core.Explain(w.jobs[b.entry(seq).job].id)
-	return s.Binding == b.id && s.Sequence == seq
-}
-
-// noteSuccess forgets the failures if the producer has taken the confirmation of a later dispatch. The run may be nil.
-func (w *World) noteSuccess(en *entry) {
-	if en == nil || en.token <= w.outage.lastToken {
-		return
-	}
-	if s, held := w.core.Explain(w.jobs[en.job].id); !held || s.State == core.StateConfirming {
-		w.outage.failed = nil
-	}
-}
-
-// tokenOf returns the token under which this producer knows a run, or a later one.
-func (w *World) tokenOf(b *binding, seq uint64) uint64 {
-	if seq == 1 && b.adopted != nil {
-		return uint64(len(w.attempts))
-	}
-	return b.entry(seq).token
 }

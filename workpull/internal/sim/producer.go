@@ -72,7 +72,8 @@ type job struct {
 	given        []given    // attempts of any life, where the queue gave them out
 	dispatches   []dispatch // of any life
 	verdicts     verdicts
-	skipped      bool          // a charge was restored without its failure
+	skipped      bool // a charge was restored without its failure
+	backoff      backoff
 	notBefore    time.Duration // the end of its snooze, or of its backoff after a load
 	deadAfter    int           // its expected charges if a worker has just made it dead, else 0
 	doneAt       time.Duration // when it was done, and the session in which it was
@@ -144,7 +145,7 @@ func (w *World) producerConfig() core.ProducerConfig {
 		Durable: w.opt.Queue != inMemory, Batches: w.opt.Queue == inBatches,
 		Pages: w.opt.Pages, PageBytes: w.opt.Page, Keeps: w.opt.Keeps, Remembers: w.opt.Remembers, Reloads: w.opt.Reloads,
 		Window: w.opt.Known, Settle: w.opt.Settle,
-		MaxAttempts: w.opt.Attempts, FirstBackoff: firstBackoff, LastBackoff: lastBackoff, JobTimeout: w.opt.JobTimeout, Results: w.results(),
+		MaxAttempts: w.opt.Attempts, FirstBackoff: firstBackoff, LastBackoff: w.opt.lastBackoff(), JobTimeout: w.opt.JobTimeout, Results: w.results(),
 		RateLimit: w.opt.Rate, GroupConcurrency: w.opt.GroupConcurrency, Breaker: w.opt.Breaker,
 	}
 }

@@ -104,9 +104,7 @@ const (
 	DeclinesBeforeRedrive
 	ProgressShown
 	AdoptedProgressShown
-	BreakerOpened
-	Probes
-	SparedInOutage
+	Withheld
 	SparedAtCanary
 	sights
 )
@@ -166,6 +164,5 @@ var sightTable = [sights]struct {
 
 	ProgressShown: {"progress shown", 4_000}, AdoptedProgressShown: {"progress of an adopted job shown", 150},
 
-	BreakerOpened: {"breaker opened", 15}, Probes: {"probe of an open breaker", 100},
-	SparedInOutage: {"spared in an outage", 3_000}, SparedAtCanary: {"spared at a canary", 100},
+	Withheld: {"withheld at a tick", 1_000}, SparedAtCanary: {"spared at a canary", 100},
 }

@@ -85,6 +85,13 @@ func TestSeedsThatFoundFaults(t *testing.T) {
 	}
 }
 
+// The breaker once broke a rule with this seed's outage, which TestSeedsThatFoundFaults would leave out.
+func TestSeedWithAnOutageThatFoundAFault(t *testing.T) {
+	if _, err := Run(OptionsFor(7340291)); err != nil {
+		t.Error(err)
+	}
+}
+
 // least is how often something has to happen in so many seeds, when the floor is for all. A
 // few seeds scatter: in those half as often will do.
 func least(floor, seeds int) int {

@@ -103,8 +103,8 @@ func (w *World) judgeStart(b *binding, d *core.Delivery) {
 	}
 }
 
-// judgeGroup checks a job that is dispatched. Its group must have a place, and the turn unless the job is a probe.
-func (w *World) judgeGroup(j *job, token uint64, probe bool) {
+// judgeGroup checks a job that is dispatched. Its group must have a place, and the turn.
+func (w *World) judgeGroup(j *job, token uint64) {
 	if w.opt.Groups == 0 {
 		return
 	}
@@ -131,8 +131,6 @@ func (w *World) judgeGroup(j *job, token uint64, probe bool) {
 		}
 	}
 	switch limit := w.opt.GroupConcurrency; {
-	case limit == 0 && probe:
-		clear(w.lastTurns)
 	case limit == 0:
 		if w.mayInheritTurn(j) {
 			w.lastInherited = w.now

@@ -24,13 +24,3 @@ func digestOf(payload *jobpb.Job) uint64 {
 	_, _ = hash.Write(payload.GetBody())
 	return hash.Sum64() | 1
 }
-
-// kindOf returns a hash of a job's kind, or 0 if it has none.
-func kindOf(payload *jobpb.Job) (hash uint64) {
-	for _, name := range kindHeaders {
-		if value := payload.GetHeader()[name]; value != "" {
-			hash = 31*hash + xxhash.Sum64String(value)
-		}
-	}
-	return hash
-}

@@ -18,13 +18,3 @@ func TestStoredIdentitiesDoNotChange(t *testing.T) {
 		joboption.SourceAt("mails", "rabbitmq /"), scopedID("7", "mails"), scopedID(strings.Repeat("ü", 256), "mails"),
 	})
 }
-
-func TestOnlyKindHeadersMakeAKind(t *testing.T) {
-	kind := func(body string, header map[string]string) uint64 {
-		return kindOf(&jobpb.Job{Body: []byte(body), Header: header})
-	}
-	mail := kind("a", map[string]string{"task": "mail"})
-	require.Equal(t, mail, kind("b", map[string]string{"task": "mail", "traceparent": "1"}))
-	require.NotEqual(t, mail, kind("a", map[string]string{"task": "bill"}))
-	require.NotEqual(t, mail, kind("a", nil))
-}

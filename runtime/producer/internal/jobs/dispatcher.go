@@ -127,5 +127,5 @@ func (s *submission) produce(request *workpull.RequestNext) (*workpull.Produced,
 	if err != nil {
 		return nil, err
 	}
-	return produced.WithKind(kindOf(s.Payload)).WithReceipt(s.received, s.digest), nil
+	return produced.WithReceipt(s.received, s.digest), nil
 }

@@ -1,0 +1,89 @@
+package core
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// A failed job returns to the backlog when its backoff ends. The circuit breaker can make that later, and new code sooner.
+
+// endDelays returns the delayed jobs that are due to the backlog, unless the breaker withholds them.
+func (p *Producer) endDelays(now time.Duration) {
+	bl := &p.backlog
+	// All withheld jobs have failed in the same streak, so the breaker releases the first only if it releases all.
+	for len(bl.withheld) > 0 && !p.withholds(now, bl.withheld[0]) {
+		p.release(now, bl.withheld[0])
+	}
+	for j := bl.takeDelayed(now); j != nil; j = bl.takeDelayed(now) {
+		if !p.withholds(now, j) {
+			p.endDelay(now, j)
+			continue
+		}
+		j.runs.due, j.runs.longDelay = j.runs.outage.holdEnds(p.cfg.LastBackoff), true
+		p.setState(j, jobDelayed)
+		bl.addWithheld(j)
+	}
+	if n := uint64(len(bl.withheld)); n > 0 && p.breaker.takeProbe(now) {
+		p.release(now, bl.withheld[scramble(uint64(now))%n]) // any order could begin with a long run of bad jobs
+	}
+}
+
+// withholds reports whether a job whose backoff has ended must go on waiting. A job with a deadline has no time for that,
+// and the next run of one that only a new template has failed decides about that template.
+func (p *Producer) withholds(now time.Duration, j *Job) bool {
+	switch t := j.runs; {
+	case !p.breaker.withholds(now, &t.outage):
+		return false
+	case t.withheld:
+		return now < t.due
+	default:
+		return now < t.outage.holdEnds(p.cfg.LastBackoff) && !t.snoozed && !t.spared && !t.canary.Pending() && j.deadline() == 0
+	}
+}
+
+func (p *Producer) release(now time.Duration, j *Job) {
+	p.backlog.remove(j)
+	p.endDelay(now, j)
+}
+
+// endDelay returns a delayed job to the backlog. The job goes to the head after its first failure, and always if it has
+// a deadline. Later retries and snoozed jobs go to the end, so that jobs which keep failing cannot take all slots. The
+// exception is a job that only canaries have failed: its next runs decide about their template.
+func (p *Producer) endDelay(now time.Duration, j *Job) {
+	t := j.runs
+	if j.deadline() != 0 || !t.snoozed && !t.spared && (j.charged() == 1 || t.canary.Pending()) {
+		p.requeue(now, j)
+	} else {
+		p.enqueue(now, j)
+	}
+}
+
+// RetryFailed ends the wait of every job that has failed and has an attempt left.
+func (p *Producer) RetryFailed(now time.Duration) {
+	if !p.stopped {
+		p.retryNow(now, func(*Job) bool { return true })
+		p.pump(now)
+	}
+}
+
+// retryForLastGood ends the wait of the jobs that canaries have failed, once a pod has returned to check them. Their
+// backoffs have grown while it started, and it does not stay for long.
+func (p *Producer) retryForLastGood(now time.Duration) {
+	if returned := p.workers.newlyReturned(); len(returned) > 0 {
+		p.retryNow(now, func(j *Job) bool { return returned[j.runs.canary.FailedIn()] })
+	}
+}
+
+// retryNow puts the wanted jobs that wait for a retry at the end of the backlog, the oldest first.
+func (p *Producer) retryNow(now time.Duration, wanted func(*Job) bool) {
+	jobs := slices.DeleteFunc(slices.Concat(p.backlog.delayed, p.backlog.withheld), func(j *Job) bool {
+		return j.runs.snoozed || !wanted(j) || p.clock.pastDeadline(now, j)
+	})
+	slices.SortFunc(jobs, func(a, b *Job) int { return cmp.Compare(a.StoreSequence, b.StoreSequence) })
+	for _, j := range jobs {
+		p.endWait(now, j)
+		j.runs.outage.failures = 0
+		p.enqueue(now, j)
+	}
+}
