@@ -48,15 +48,11 @@ func (n *node) deadLetter(j *core.Job) DeadLetter {
 func (c *producerController) reportDead(j *core.Job) {
 	n, e := c.node, c.endpoint
 	letter := n.deadLetter(j)
-	last := ""
-	if len(letter.History) > 0 {
-		last = letter.History[len(letter.History)-1].Reason
-	}
 	attempts := "attempts"
 	if letter.Attempts == 1 {
 		attempts = "attempt"
 	}
-	n.system.Logger().Warnf("%s: job %s is a dead letter after %d %s: %s", e.spec.name, j.ID, letter.Attempts, attempts, last)
+	n.system.Logger().Warnf("%s: job %s is a dead letter after %d %s", e.spec.name, j.ID, letter.Attempts, attempts) // a reason may hold a secret
 	if letter.TypeURL != "" || e.spec.memoryLimit != 0 {
 		n.events.publishDead(DeadLettered{endpoint: e.spec.name, job: letter})
 		return

@@ -46,10 +46,9 @@ func (n *knowledge) jobs() *scaling.Snapshot {
 	out.UrgentLifetime, _ = s.UrgentLifetime.Get()
 	out.BreakerTripped = s.BreakerTripped.Is(true)
 	out.FailingFor, _ = s.FailingFor.Get()
-	out.Session, _ = s.Session.Get()
 	if confirmed, known := s.Confirmed.Get(); known {
 		rejected, _ := s.Rejected.Get()
-		out.Confirmed, out.Ended = confirmed, new(confirmed+rejected)
+		out.Ended = new(confirmed + rejected)
 	}
 	// OldestAge leaves out buffered jobs, and UnstartedAge includes blocked ones.
 	out.Waited, _ = s.OldestAge.Get()

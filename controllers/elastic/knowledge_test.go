@@ -38,7 +38,7 @@ func TestDecisionsGetEveryNumberOfTheProducer(t *testing.T) {
 		NextDue:   new(heard.Add(time.Minute)),
 		RateLimit: 2.5, NextStart: new(heard.Add(time.Hour)), Blocked: 1, FullGroups: s.FullGroups, BlockedRate: 0.5, DeclinedInARow: 12, DeadlineSlots: 7, AvoidedSlots: 4,
 		Urgent: 2, UrgentLifetime: time.Second, Alone: 3, Ended: new(uint64(21)), Waited: time.Second,
-		BreakerTripped: true, FailingFor: time.Minute, Session: 3, Confirmed: 20,
+		BreakerTripped: true, FailingFor: time.Minute,
 	}, n.jobs())
 
 	s.Blocked = control.Some(0)

@@ -90,12 +90,10 @@ type Snapshot struct {
 	NextStart *time.Time
 	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
 	DeclinedInARow int64
-	// BreakerTripped is true while more workers would only fail more jobs. FailingFor is how long jobs have failed
+	// BreakerTripped is true while the circuit breaker assumes an outage. FailingFor is how long jobs have failed
 	// without a success, or zero until the producer reports that.
 	BreakerTripped bool
 	FailingFor     time.Duration
-	// Session changes with each start of the producer. Confirmed counts the jobs that have succeeded in it.
-	Session, Confirmed uint64
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int64
 	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their
