@@ -12395,9 +12395,11 @@ spec:
         - message: spec.security.transport cannot be changed with a memory or ephemeral
             queue, whose jobs would be lost with the producer's pod; create a second
             Producer, and delete this one when its jobs are done
-          rule: self.?spec.?queue.?postgres.hasValue() || self.?spec.?queue.?embedded.?volumeClaimTemplate.hasValue()
-            || self.?spec.?security.?transport.orValue('MutualTLS') == oldSelf.?spec.?security.?transport.orValue('MutualTLS')
-            || self.?spec.?security.?transport.orValue('MutualTLS') == oldSelf.?status.?transport.orValue('')
+          rule: 'self.?spec.?queue.?postgres.hasValue() || self.?spec.?queue.?embedded.?volumeClaimTemplate.hasValue()
+            || (self.?spec.?security.?transport.orValue(''MutualTLS'') == ''Plain''
+            ? oldSelf.?spec.?security.?transport.orValue(''MutualTLS'') == ''Plain''
+            || oldSelf.?status.?transport.orValue(''Plain'') == ''Plain'' : oldSelf.?spec.?security.?transport.orValue(''MutualTLS'')
+            != ''Plain'' || oldSelf.?status.?transport.orValue(''Plain'') != ''Plain'')'
     served: true
     storage: true
     subresources:
