@@ -10,8 +10,6 @@ spec:
   queue: {embedded: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}} # or in PostgreSQL
   delivery:
     deduplicationWindow: 24h # longer than any absence of the relay
-  security: {transport: MutualTLS, networkPolicy: {}}
-  intake: {auth: {}} # only the relay and kubectl workpull may submit, until you add callers
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool

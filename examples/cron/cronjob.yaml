@@ -1,5 +1,4 @@
-# Submits a job to the Producer "jobs" every hour. Put its namespace into the audience below, and set this in its spec:
-#   intake: {auth: {callers: [{serviceAccount: {name: report}, roles: [Submit]}]}}
+# Submits a job to the Producer "jobs" of its namespace every hour.
 # To try it now:
 #   kubectl create job report-1 --from=cronjob/report
 apiVersion: batch/v1
@@ -19,7 +18,6 @@ spec:
         spec:
           restartPolicy: Never
           nodeSelector: {kubernetes.io/os: linux}
-          serviceAccountName: report
           automountServiceAccountToken: false
           securityContext:
             runAsNonRoot: true
@@ -34,13 +32,11 @@ spec:
                 # The deadline drops an unfinished job before the next one comes.
                 - >-
                   exec curl --no-progress-meter --fail-with-body --max-time 30 --retry 3 --retry-connrefused
-                  --header "Authorization: Bearer $(cat /var/run/jobs/token)"
                   --header "Workpull-Id: $JOB_NAME"
                   --header "Workpull-Deadline: 50m"
                   --header "Content-Type: application/json"
                   --data-binary '{"name": "Ann"}'
                   http://jobs/v1/jobs
-              volumeMounts: [{name: jobs, mountPath: /var/run/jobs}]
               env:
                 # The name of the Kubernetes Job differs for each hour, and is the same in each retry.
                 - name: JOB_NAME
@@ -51,12 +47,3 @@ spec:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
                 capabilities: {drop: [ALL]}
-          volumes:
-            - name: jobs
-              projected:
-                sources: [{serviceAccountToken: {audience: workpull.dev/default/jobs, path: token}}]
----
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: report

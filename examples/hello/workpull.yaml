@@ -3,8 +3,6 @@ kind: Producer
 metadata: {name: jobs}
 spec:
   queue: {embedded: {ephemeral: true}}
-  security: {transport: MutualTLS, networkPolicy: {}}
-  intake: {auth: {}} # only kubectl workpull may submit, until you add callers
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool

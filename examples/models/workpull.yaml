@@ -12,8 +12,6 @@ kind: Producer
 metadata: {name: tags}
 spec:
   queue: {embedded: {ephemeral: true}}
-  security: {transport: MutualTLS, networkPolicy: {}}
-  intake: {auth: {}} # only kubectl workpull may submit, until you add callers
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
@@ -37,8 +35,6 @@ kind: Producer
 metadata: {name: embeddings}
 spec:
   queue: {embedded: {ephemeral: true}}
-  security: {transport: MutualTLS, networkPolicy: {}}
-  intake: {auth: {}}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
@@ -62,8 +58,6 @@ kind: Producer
 metadata: {name: summaries}
 spec:
   queue: {embedded: {ephemeral: true}}
-  security: {transport: MutualTLS, networkPolicy: {}}
-  intake: {auth: {}}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool

@@ -5,7 +5,6 @@ spec:
   replicas: 2 # one active pod and one standby
   queue: {postgres: {urlSecretKeyRef: {name: database, key: url}}}
   security:
-    transport: MutualTLS
     networkPolicy: {intakeFrom: [{podSelector: {matchLabels: {app: web}}}]}
   intake:
     auth: {callers: [{serviceAccount: {name: web}, roles: [Submit, Read]}]}

@@ -14,8 +14,6 @@ spec:
               storage: 10Gi # can be increased later
       persistentVolumeClaimRetentionPolicy:
         whenDeleted: Retain # the default: a recreated Producer reuses the volume
-  security: {transport: MutualTLS, networkPolicy: {}}
-  intake: {auth: {}} # only kubectl workpull may submit, until you add callers
   delivery:
     jobTimeout: 1h
     deduplicationWindow: 1h

@@ -17,8 +17,6 @@ spec:
       urlSecretKeyRef:
         name: invoices-database
         key: url
-  security: {transport: MutualTLS, networkPolicy: {}}
-  intake: {auth: {}} # only kubectl workpull may submit, until you add callers
   template:
     spec:
       containers:

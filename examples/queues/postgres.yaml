@@ -17,7 +17,5 @@ spec:
       urlSecretKeyRef:
         name: orders-database
         key: url
-  security: {transport: MutualTLS, networkPolicy: {}}
-  intake: {auth: {}} # only kubectl workpull may submit, until you add callers
   delivery:
     jobTimeout: 1h

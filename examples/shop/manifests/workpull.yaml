@@ -9,7 +9,6 @@ spec:
           accessModes: [ReadWriteOnce] # some storage classes lack the default, ReadWriteOncePod
           resources: {requests: {storage: 1Gi}}
   security:
-    transport: MutualTLS
     networkPolicy: {intakeFrom: [{podSelector: {matchLabels: {app: web}}}]}
   intake:
     auth: {callers: [{serviceAccount: {name: web}, roles: [Submit, Read]}]}
