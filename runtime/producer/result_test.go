@@ -116,7 +116,7 @@ func TestTheResultOfAnIDThatLooksLikeAPathCanBeFetched(t *testing.T) {
 
 func TestAProducerWithoutResultsSaysHowToKeepThem(t *testing.T) {
 	t.Parallel()
-	r := withEcho(t, nil)
+	r := withEcho(t, map[string]string{podenv.ResultRetention: "0s"})
 	require.NotContains(t, r.call(t, "POST", "/v1/jobs?wait=5m&id=a", "x").fields(t), "result")
 	a := r.call(t, "GET", "/v1/jobs/a/result", "")
 	a.isGone(t, "keeps no results")

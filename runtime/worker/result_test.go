@@ -168,7 +168,7 @@ func pullResults(t *testing.T, f *farm) {
 
 func TestResultThatTheProducerDoesNotKeepIsLoggedOnce(t *testing.T) {
 	parallel(t)
-	f := newFarm(t, nil)
+	f := newFarm(t, map[string]string{podenv.ResultRetention: "0s"})
 	logger, log := warnings(t)
 	limits := make(chan int, 3)
 	f.run(func(ctx context.Context, job *worker.Job) error {
@@ -182,6 +182,6 @@ func TestResultThatTheProducerDoesNotKeepIsLoggedOnce(t *testing.T) {
 		f.becomes(id, producer.Done)
 		require.Zero(t, await.Value(t, "the limit", limits))
 	}
-	require.Equal(t, 1, strings.Count(log(), "set spec.delivery.results"), log())
+	require.Equal(t, 1, strings.Count(log(), "but the producer keeps none"), log())
 	require.Contains(t, log(), `"id":"1"`)
 }
