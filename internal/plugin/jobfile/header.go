@@ -98,19 +98,27 @@ func findLayout(t *text, delimiter rune, o Options) (layout, error) {
 			return layout{}, err
 		}
 	}
-	// A row with one filled cell can be a header or a title. If the file can be read in both ways, it is the header.
-	l, err := chooseLayout(head, t.ended, delimiters, o, false)
-	titled, titledErr := chooseLayout(head, t.ended, delimiters, o, true)
+	l, err := likeliestLayout(head, t.ended, delimiters, o)
+	if err != nil || o.HeaderLine > 0 || o.ID != "" || o.GroupBy != "" { // openTable checks that the header has those columns.
+		return l, err
+	}
+	return l, l.ambiguity(o)
+}
+
+// likeliestLayout reads a row with one filled cell as a header and as a title. If both work, it is the header.
+func likeliestLayout(head []byte, skipped int, delimiters []rune, o Options) (layout, error) {
+	l, err := chooseLayout(head, skipped, delimiters, o, false)
+	titled, titledErr := chooseLayout(head, skipped, delimiters, o, true)
 	if titledErr != nil || len(titled.titles) == 0 || len(titled.rows) == 1 {
 		return l, err
 	}
-	if valid, named := titled.try(head, t.ended, o); !valid || !named {
+	if valid, named := titled.try(head, skipped, o); !valid || !named {
 		return l, err
 	}
 	if err != nil {
 		return titled, nil
 	}
-	if valid, _ := l.try(head, t.ended, o); !valid {
+	if valid, _ := l.try(head, skipped, o); !valid {
 		return titled, nil
 	}
 	if titled.line() > l.line() {
@@ -178,7 +186,7 @@ func arrange(rows []row, delimiter rune, o Options, preferTitles bool) (layout, 
 			l.rows[0].cells = slices.Insert(r.cells, 0, "")
 			return l, true
 		}
-		if o.HeaderLine > 0 || o.ID != "" && r.cells[0] == o.ID || !preferTitles && l.namesOneColumn() {
+		if o.HeaderLine > 0 || slices.ContainsFunc(r.cells, o.names) || !preferTitles && l.namesOneColumn() {
 			return l, true
 		}
 		if filled(r.cells) > 1 {
@@ -302,7 +310,7 @@ func (l layout) doubt(o Options, preferTitles bool) error {
 		return fmt.Errorf("line %d: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json", l.line())
 	case o.Format == "" && (strings.HasPrefix(header[0], "```") || strings.HasPrefix(header[0], "//")):
 		return fmt.Errorf("line %d: %.64q is a comment or a Markdown fence; want only the data: remove such lines", l.line(), header[0])
-	case o.Format == "" && len(header) == 1 && header[0] != o.ID && !l.isOneColumn(o):
+	case o.Format == "" && len(header) == 1 && !o.names(header[0]) && !l.isOneColumn(o):
 		return fmt.Errorf("line %d: %.64q is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter", l.line(), header[0])
 	case value != "" && len(l.titles) == 0:
 		return fmt.Errorf("line %d: %.64q looks like data, not like a column's name; want a header: add one, or give its line with --header-line", l.line(), value)
@@ -321,14 +329,12 @@ func (l layout) isOneColumn(o Options) bool {
 	return tableFile.MatchString(o.Name) && !strings.ContainsAny(name, ";\t|") && (word.MatchString(name) || looksLikeHeader(l.rows))
 }
 
-// guess returns a warning if a row that makes no job could be one, or if the header could be a title. Otherwise it returns "".
+// guess returns a warning that names the text which makes no job, or "".
 func (l layout) guess(o Options) string {
 	switch header := l.rows[0].cells; {
-	case l.otherLine > 0:
-		return fmt.Sprintf("line %d is read as the header, but it could be a title. Add --header-line %[1]d if it is the header, or --header-line %d if it is a title.", l.line(), l.otherLine)
 	case len(l.titles) > 0:
 		return fmt.Sprintf("line %d is the header, so the text above it makes no job. Add --header-line %[1]d if this is right, or give the header's line.", l.line())
-	case o.Format == "" && len(header) == 1 && header[0] != o.ID:
+	case o.Format == "" && len(header) == 1 && !o.names(header[0]):
 		return fmt.Sprintf("line %d: %.64q is the column's name, and makes no job. Add --format csv if this is right, or --format lines if there is no header.", l.line(), header[0])
 	}
 	return ""

@@ -1,5 +1,5 @@
 // Package jobfile reads the files that people submit as jobs: CSV, JSON, batch files and lines of text.
-// It reads a stream in bounded memory. If a file can be read in two ways, an error or a warning names the flag that decides.
+// It reads a stream in bounded memory. If a file can be read in two ways, an error names the flag that decides.
 package jobfile
 
 import (
@@ -152,6 +152,12 @@ func (o Options) format() (string, error) {
 		return "csv", nil
 	}
 	return o.Format, nil
+}
+
+// names reports whether ID or GroupBy names a cell, which is therefore in the header.
+func (o Options) names(cell string) bool {
+	name := strings.TrimSpace(cell)
+	return name != "" && (name == o.ID || name == o.GroupBy)
 }
 
 // Next returns the next job, or io.EOF at the end. After a *LineError the caller may go on.

@@ -130,7 +130,7 @@ var files = []struct {
 	{"decimal commas", "a;b\nx;1,5\ny;2,5\n", Options{}, []string{"CSV with semicolons, header in line 1: a, b", `2 <> "json":{"a":"x","b":"1,5"}`, `3 <> "json":{"a":"y","b":"2,5"}`}},
 	{"one column by id", "url\nhttp://a\n", Options{ID: "url"}, []string{commas + "url", `2 <http://a> "json":{"url":"http://a"}`}},
 	{"one column by format", "a\nb\n", Options{Format: "csv"}, []string{commas + "a", `2 <> "json":{"a":"b"}`}},
-	{"one column with a comma", "a\nb\nc, d\ne\n", Options{Name: "a.csv"}, []string{commas + "a", `2 <> "json":{"a":"b"}`,
+	{"one column with a comma", "a\nb\nc, d\ne\n", Options{Format: "csv"}, []string{commas + "a", `2 <> "json":{"a":"b"}`,
 		"line 3: the row has 2 cells; want 1 as in the header in line 1: add --delimiter tab if ',' is part of the cell, or set --header-line", `4 <> "json":{"a":"e"}`}},
 	{"numbers as names", "1,\x1b\na,b\n", Options{HeaderLine: 1}, []string{commas + `1, "\x1b"`, `2 <> "json":{"1":"a","\u001b":"b"}`}},
 	{"bad rows", "a,b\n1\n1,2,3\n1,2,\n1,2\"\n\ufeffa,b\n1,2\n1,\"2\n3,4\n", Options{}, []string{commas + "a, b",
@@ -271,6 +271,8 @@ var refusals = []struct {
 	{"{\n\"a\":", Options{}, "line 2" + cutOff},
 	{`{"items":[1]}`, Options{}, `line 1: the file is one object with a list in "items"` + wrapper},
 	{`{"n":1,"data":{"m":2,"rows":[{}]}}`, Options{}, `line 1: the file is one object with a list in "data.rows"` + wrapper},
+	{`{"prompt":{"0":"a","1":"b"}}`, Options{}, `line 1: the file is one object, which could be a table of columns; want an object for each row, ` +
+		`as to_json(orient="records") of pandas writes, or --format json to submit the file as one job`},
 	{`{"json":1,"Id":2}`, Options{}, `line 1: the object has "json" like a batch line, but also "Id"` + choose},
 	{`{"id":1,"text":"a"}`, Options{ID: "id"}, "line 1: the object looks like a batch line, which needs no --id" + choose},
 }

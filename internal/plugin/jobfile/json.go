@@ -57,11 +57,6 @@ func (r *Reader) openJSON(start []byte, o Options) error {
 		for f := range rawjson.Members(v.value.Bytes()) {
 			r.fields = append(r.fields, f.Name)
 		}
-		if o.Format == "" && !v.array && couldBeTable(v.value.Bytes()) && !v.in.More() {
-			warning := fmt.Sprintf(`line %d: the file is one object, so it is one job. If it is a table, write an object for each row, `+
-				`as to_json(orient="records") of pandas does. Add --format json if it is one job.`, v.line)
-			r.warnings = func() []string { return []string{warning} }
-		}
 		return nil
 	}
 	r.detail = `each is a batch line: only its "json", "text" or "base64" is the payload (--format json submits whole objects)`
@@ -96,6 +91,10 @@ func (v *values) detect() error {
 	}
 	if name, ok := wrapped(v.value.Bytes(), 3); ok {
 		return fmt.Errorf("line %d: the file is one object with a list in %.64q; want only the list for a job an element (jq can extract it), or --format json to submit the file as one job", v.line, name)
+	}
+	if couldBeTable(v.value.Bytes()) {
+		return fmt.Errorf(`line %d: the file is one object, which could be a table of columns; want an object for each row, `+
+			`as to_json(orient="records") of pandas writes, or --format json to submit the file as one job`, v.line)
 	}
 	return nil
 }

@@ -36,10 +36,10 @@ func TestTablesOfPandasAndRLoseNoRow(t *testing.T) {
 		o    Options
 		want string
 	}{
-		"index of text":                {",prompt\nfirst,a cat\nsecond,a dog\n", Options{}, named},
+		"index of text":                {",prompt\nfirst,a cat\nsecond,a dog\n", Options{HeaderLine: 1}, named},
 		"index of numbers":             {",prompt\n1,a cat\n2,a dog\n", Options{}, numbered},
-		"index with tabs":              {"\tprompt\nfirst\ta cat\nsecond\ta dog\n", Options{}, named},
-		"index levels":                 {",,prompt\na,x,cat\na,y,dog\n", Options{}, `{"":"a","column2":"x","prompt":"cat"} {"":"a","column2":"y","prompt":"dog"}`},
+		"index with tabs":              {"\tprompt\nfirst\ta cat\nsecond\ta dog\n", Options{HeaderLine: 1}, named},
+		"index levels":                 {",,prompt\na,x,cat\na,y,dog\n", Options{ID: "prompt"}, `{"":"a","column2":"x","prompt":"cat"} {"":"a","column2":"y","prompt":"dog"}`},
 		"one named level":              {"k,,prompt\na,x,cat\n", Options{}, `{"k":"a","column2":"x","prompt":"cat"}`},
 		"series":                       {",0\n0,cat\n1,dog\n", Options{}, `{"":"0","0":"cat"} {"":"1","0":"dog"}`},
 		"empty last name":              {"name,\nAnn,vip\nBob,\nCy,\n", Options{HeaderLine: 1}, `{"name":"Ann","column2":"vip"} {"name":"Bob"} {"name":"Cy"}`},
@@ -48,7 +48,7 @@ func TestTablesOfPandasAndRLoseNoRow(t *testing.T) {
 		"one column":                   {"prompt\ncat; red\n\"\"\ndog\n", Options{Format: "csv"}, `{"prompt":"cat; red"} {"prompt":""} {"prompt":"dog"}`},
 		"a last cell with ;":           {"prompt\ncat\na;b;c\n", Options{Format: "csv"}, `{"prompt":"cat"} {"prompt":"a;b;c"}`},
 		"one column by name":           {"Image URL\nhttp://a\n", Options{Name: "a.CSV.gz"}, `{"Image URL":"http://a"}`},
-		"a missing value":              {"prompt\n\"\"\na|b\ncat\n", Options{Name: "a.csv"}, `{"prompt":""} {"prompt":"a|b"} {"prompt":"cat"}`},
+		"a missing value":              {"prompt\n\"\"\na|b\na cat\n", Options{Name: "a.csv"}, `{"prompt":""} {"prompt":"a|b"} {"prompt":"a cat"}`},
 		"a missing id":                 {"url\n\"\"\na\n", Options{ID: "url"}, `{"url":"a"}`},
 		"margin and gap":               {",name\n,\n,ann\n,bob\n", Options{}, `{"name":"ann"} {"name":"bob"}`},
 		"title above a gap in numbers": {"Report,\nname,n\nann,\nbob,2\n", Options{}, `{"name":"ann","n":""} {"name":"bob","n":"2"}`},
@@ -79,16 +79,17 @@ func TestATitleIsSkippedWithAWarning(t *testing.T) {
 		o    Options
 		want string
 	}{
-		"short":                    {"Customer report\n" + table, Options{}, want},
-		"from a spreadsheet":       {"Customers,\n" + table, Options{}, want},
-		"two titles":               {"Customers\nMarch\n" + table, Options{}, want},
-		"with a margin":            {",Customers,\n,name,city\n,ann,Rome\n,bob,Oslo\n", Options{}, want},
+		"short":                    {"Our best customers\n" + table, Options{}, want},
+		"from a spreadsheet":       {"Customers,\n,\n" + table, Options{}, want},
+		"with ids":                 {"Customers,\n" + table, Options{ID: "city"}, want},
+		"two titles":               {"Customers 2026\nMarch\n" + table, Options{}, want},
+		"with a margin":            {",Customers,\n,name,city\n,ann,Rome\n,bob,Oslo\n", Options{ID: "name"}, want},
 		"at the right, with ids":   {",Customers\n" + table, Options{ID: "name"}, want},
 		"at the right, and groups": {",Customers\n" + table, Options{GroupBy: "city"}, want},
 		"at the right of numbers":  {",Customers\nname,age\nann,30\n", Options{}, `{"name":"ann","age":"30"}`},
-		"two above a margin":       {",Customers\n,March\n,name,city\n,ann,Rome\n,bob,Oslo\n", Options{}, want},
-		"left and right":           {"Customers,\n,March\n" + table, Options{}, want},
-		"a year at the right":      {",2026\n" + table, Options{}, want},
+		"two above a margin":       {",Customers\n,March\n,name,city\n,ann,Rome\n,bob,Oslo\n", Options{ID: "name"}, want},
+		"left and right":           {"Customers,\n,March\n" + table, Options{ID: "name"}, want},
+		"a year at the right":      {",2026\n" + table, Options{ID: "name"}, want},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, delimiter := range []string{",", ";", "\t", "|"} {
@@ -100,12 +101,46 @@ func TestATitleIsSkippedWithAWarning(t *testing.T) {
 	}
 }
 
+func TestAnAmbiguousFirstLineIsRefusedUntilAFlagDecides(t *testing.T) {
+	const rows, title, ann = "Ann,vip\nBob,new\n", "--header-line 1 if it is the header, or --header-line [23] if it is a title", `{"name":"Ann","column2":"vip"}`
+	for _, c := range []struct {
+		file, refusal string
+		o             Options
+		first         string
+	}{
+		{"name,\n" + rows, title, Options{HeaderLine: 1}, ann},
+		{"name,\n" + rows, title, Options{ID: "name"}, ann},
+		{"name,\n" + rows, title, Options{GroupBy: "name"}, ann},
+		{"name,\nAnn,\n" + "Bob,new\nCy,old\n", title, Options{ID: "name"}, `{"name":"Ann"}`},
+		{"name,\n\nAnn,vip\n\nBob,new\n", title, Options{HeaderLine: 1}, ann},
+		{"name of customer,\n" + rows, title, Options{HeaderLine: 1}, `{"name of customer":"Ann","column2":"vip"}`},
+		{"Customers,,\nname,city,rank\nAnn,Rome,vip\n", title, Options{HeaderLine: 2}, `{"name":"Ann","city":"Rome","rank":"vip"}`},
+		{"Customers\nname,city\nAnn,Rome\n", title, Options{ID: "city"}, `{"name":"Ann","city":"Rome"}`},
+		{",Customers\nname,city\nAnn,Rome\n", title, Options{HeaderLine: 2}, `{"name":"Ann","city":"Rome"}`},
+		{",name\n" + rows, title, Options{HeaderLine: 1}, `{"":"Ann","name":"vip"}`},
+		{"Customers,March,\nname,city,rank\nAnn,Rome,vip\n", title, Options{HeaderLine: 2}, `{"name":"Ann","city":"Rome","rank":"vip"}`},
+		{rows + "Cy,vip\n", `"vip" is also a value.* --header-line`, Options{HeaderLine: 1}, `{"Ann":"Bob","vip":"new"}`},
+		{"Ann\nBob\n", "--format csv if it is the name, or --format lines", Options{Format: "lines"}, "Ann"},
+		{"name\nAnn\n", "--format csv if it is the name, or --format lines", Options{GroupBy: "name"}, `{"name":"Ann"}`},
+	} {
+		for _, delimiter := range []string{",", ";", "\t", "|"} {
+			file := strings.ReplaceAll(c.file, ",", delimiter)
+			_, err := NewReader(strings.NewReader(file), Options{Name: "in.csv"})
+			require.Error(t, err, file)
+			require.Regexp(t, "^line 1: .*"+c.refusal, err.Error(), file)
+			got, _ := bodies(t, file, c.o)
+			require.Equal(t, c.first, got[0], file)
+		}
+	}
+}
+
 func TestARowAcrossTheEndOfTheHeadDoesNotDecideOnATitle(t *testing.T) {
 	for _, long := range []string{strings.Repeat("x", headBytes), `"` + strings.Repeat("x\n", headBytes) + `"`} {
-		for first, jobs := range map[string]int{"Customers": 2, ",Customers": 3} {
-			got, _ := bodies(t, first+"\nname,city\nann,Rome\n"+long+",Oslo\n", Options{})
-			require.Len(t, got, jobs, first)
-		}
+		table := "\nname,city\nann,Rome\n" + long + ",Oslo\n"
+		got, _ := bodies(t, "Customers 2026"+table, Options{})
+		require.Len(t, got, 2)
+		_, err := NewReader(strings.NewReader(",Customers"+table), Options{})
+		require.ErrorContains(t, err, "the header or a title")
 	}
 }
 
@@ -127,12 +162,8 @@ func TestWarningsNameTheFlagThatEndsThem(t *testing.T) {
 		{"a,b\n,\n\nx,y\n", "line 2: .*1 in all.* --keep-empty-rows", Options{KeepEmptyRows: true}, `{"a":"","b":""}`},
 		{"Orders,\n1,ann\n", "line 2: .* --header-line 1", Options{HeaderLine: 1}, `{"Orders":"1","column2":"ann"}`},
 		{"Orders\n\nto,cc\nann,\n", "line 3 is the header.* --header-line 3", Options{HeaderLine: 3}, `{"to":"ann","cc":""}`},
-		{",Customers\nname,city\nann,Rome\n", "line 1 .* --header-line 2 if it is a title", Options{HeaderLine: 2}, `{"name":"ann","city":"Rome"}`},
-		{",prompt\na,cat\nb,dog\n", "line 1 .* --header-line 1 if it is the header", Options{HeaderLine: 1}, `{"":"a","prompt":"cat"}`},
-		{"name,\nAnn,vip\nBob,new\n", "line 2 is the header.* --header-line", Options{HeaderLine: 1}, `{"name":"Ann","column2":"vip"}`},
-		{"cat\ndog\n", `line 1: "cat" .* --format lines`, Options{Format: "lines"}, "cat"},
+		{"cat\na dog\n", `line 1: "cat" .* --format lines`, Options{Format: "lines"}, "cat"},
 		{`{"id":1,"text":"hello"}`, "line 1: .* --format json", Options{Format: "json"}, `{"id":1,"text":"hello"}`},
-		{`{"prompt":{"0":"a","1":"b"}}`, "line 1: .* one job.* --format json", Options{Format: "json"}, `{"prompt":{"0":"a","1":"b"}}`},
 		{`[{"base64":"aGk="}]`, "line 1: .* --format batch", Options{Format: "batch"}, "hi"},
 	} {
 		_, warnings := bodies(t, c.file, Options{Name: "in.csv"})
