@@ -28,7 +28,7 @@ func (c *connection) completion(more completer) cobra.CompletionFunc {
 		}
 		ctx, cancel := context.WithTimeout(command.Context(), completionTimeout)
 		defer cancel()
-		if c.open(ctx) != nil {
+		if c.noteTarget(arguments); c.open(ctx) != nil {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 		var words []string

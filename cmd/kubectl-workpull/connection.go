@@ -28,6 +28,8 @@ type connection struct {
 	flags, kubectl          *pflag.FlagSet
 
 	site site.Site
+	// target is the first argument, which may name a Producer or a pool.
+	target string
 	// siteChosen is set once the command must not look for local mode any more.
 	siteChosen bool
 	*printer
@@ -66,6 +68,7 @@ func (c *connection) attach(command *cobra.Command, complete completer, work fun
 		}
 		c.printer = newPrinter(command.OutOrStdout(), command.ErrOrStderr(), c.output == "json")
 		defer c.endProgress()
+		c.noteTarget(arguments)
 		if arguments, err = c.withProducer(command, check, arguments); err != nil {
 			return c.adviseFlag(err)
 		}
@@ -75,6 +78,12 @@ func (c *connection) attach(command *cobra.Command, complete completer, work fun
 		return c.writeErr()
 	}
 	return command
+}
+
+func (c *connection) noteTarget(arguments []string) {
+	if len(arguments) > 0 {
+		c.target = arguments[0]
+	}
 }
 
 // withProducer checks the arguments. It first adds the only Producer behind --url or in local mode, if they leave that out.
@@ -192,7 +201,7 @@ func (c *connection) producer(ctx context.Context, argument string) (*site.Produ
 
 // explainName adds the right Producer to the error for an argument that names a pool.
 func (c *connection) explainName(ctx context.Context, argument string, err error) error {
-	if _, missing := errors.AsType[*site.NotFoundError](err); !missing {
+	if !lacks(err) {
 		return err
 	}
 	name, _ := poolName(argument)
@@ -214,6 +223,9 @@ func (c *connection) openObject(ctx context.Context, argument string) (*site.Obj
 	if c.flags.Changed("url") {
 		return nil, site.ErrNoCluster
 	}
+	if _, err := site.OpenCluster(c.loadKubeconfig()); err == nil {
+		c.siteChosen = true // local mode cannot be meant, because it has no such objects
+	}
 	if err := c.open(ctx); err != nil {
 		return nil, err
 	}
@@ -221,7 +233,7 @@ func (c *connection) openObject(ctx context.Context, argument string) (*site.Obj
 		return site.OpenObject(ctx, c.site, name, true)
 	}
 	o, err := site.OpenObject(ctx, c.site, producerName(argument), false)
-	if _, missing := errors.AsType[*site.NotFoundError](err); missing {
+	if lacks(err) {
 		if pool, other := site.OpenObject(ctx, c.site, argument, true); other == nil {
 			return nil, fmt.Errorf("%s is a WorkerPool: want %s", argument, pool)
 		}
@@ -298,11 +310,11 @@ func (c *connection) command(words ...string) string {
 }
 
 // jobCommand returns the command line of a command for one job.
-func (c *connection) jobCommand(name string, p *site.Producer, id string) string {
+func (c *connection) jobCommand(name string, p *site.Producer, id string, flags ...string) string {
 	if strings.HasPrefix(id, "-") {
-		return c.command(name, p.Name, "--", id)
+		return c.command(slices.Concat([]string{name, p.Name}, flags, []string{"--", id})...)
 	}
-	return c.command(name, p.Name, id)
+	return c.command(append([]string{name, p.Name, id}, flags...)...)
 }
 
 // takes checks the number of arguments against the command's usage line. A most of -1 is no limit.

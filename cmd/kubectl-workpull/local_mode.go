@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,10 +19,8 @@ import (
 	"github.com/workpull/operator/internal/plugin/site"
 )
 
-// findLocalMode lets a command without --url use a running local mode, but only if it cannot be meant for a cluster:
-// either the user has no cluster with Workpull, or the command runs in local mode's folder and leaves out the
-// Producer, which a cluster always needs. A cluster that does not answer still counts as meant.
-// WithoutProducer is nil if the arguments cannot leave the Producer out.
+// findLocalMode lets a command without --url use a running local mode, but only if it cannot be meant for a cluster.
+// WithoutProducer reports whether the arguments leave the Producer out, which a cluster always needs. It is nil if they cannot.
 func (c *connection) findLocalMode(ctx context.Context, withoutProducer func(local site.Site) bool) error {
 	if c.siteChosen || c.namesSite() {
 		return nil
@@ -32,12 +32,17 @@ func (c *connection) findLocalMode(ctx context.Context, withoutProducer func(loc
 		return nil
 	}
 	local := site.Local(runs[0].Server)
-	switch meant := inFolder && withoutProducer != nil && withoutProducer(local); {
-	case !meant && c.hasCluster(ctx):
-		if inFolder {
-			c.noteSite("Using the cluster%s. For local mode, add --url %d.", c.contextName(), runs[0].Port)
+	hasTarget := func(r dev.Running) bool { return !lacks(lookUp(ctx, site.Local(r.Server), c.target)) }
+	switch {
+	case inFolder && (c.target == "" || withoutProducer != nil && withoutProducer(local)):
+	case inFolder && slices.ContainsFunc(runs, hasTarget):
+		if err := c.checkOnlyLocal(ctx, runs[0]); err != nil {
+			return err
 		}
+	case c.hasCluster(ctx):
 		return nil
+	}
+	switch {
 	case len(runs) > 1 || !inFolder && !within(runs[0].Folder, current): // it may belong to another project
 		var choices []string
 		for _, r := range runs {
@@ -46,9 +51,54 @@ func (c *connection) findLocalMode(ctx context.Context, withoutProducer func(loc
 		slices.Sort(choices)
 		return fmt.Errorf("it is not clear which local mode is meant: want %s", strings.Join(choices, ", or "))
 	}
-	c.noteSite("Using local mode, which runs in %s.", runs[0].Folder)
+	if c.printer != nil { // it is nil while a shell completes a command
+		c.note("Using local mode, which runs in %s.", runs[0].Folder)
+	}
 	c.site = local
 	return c.flags.Set("url", strconv.Itoa(runs[0].Port)) // the commands that this one suggests name their Producer
+}
+
+// checkOnlyLocal returns an error unless it is certain that no cluster has the target, which a run of local mode has.
+func (c *connection) checkOnlyLocal(ctx context.Context, run dev.Running) error {
+	ctx, cancel := context.WithTimeout(ctx, topTimeout)
+	defer cancel()
+	if !c.hasCluster(ctx) {
+		return nil
+	}
+	kubeconfig := c.loadKubeconfig()
+	cluster, err := site.OpenCluster(kubeconfig)
+	if err == nil {
+		err = lookUp(ctx, cluster, c.target)
+	}
+	config, _ := kubeconfig.RawConfig() // OpenCluster has reported the error
+	want := fmt.Sprintf("want --url %d for local mode, or --context %s for the cluster", run.Port, display.ShellWord(cmp.Or(config.CurrentContext, "NAME")))
+	switch {
+	case lacks(err):
+		return nil
+	case err != nil:
+		return fmt.Errorf("local mode has %s, and the cluster may have it too: %s\n%w", c.target, want, err)
+	}
+	return fmt.Errorf("both local mode and the cluster have %s: %s", c.target, want)
+}
+
+// lookUp returns nil if a site has the Producer or the pool of an argument.
+func lookUp(ctx context.Context, s site.Site, argument string) error {
+	name, isPool := poolName(argument)
+	if !isPool {
+		_, err := s.Producer(ctx, producerName(argument))
+		return err
+	}
+	pools, err := s.Pools(ctx)
+	if err == nil && !slices.ContainsFunc(pools, func(p site.Pool) bool { return p.Name == name }) {
+		return &site.NotFoundError{Site: s, Kind: "WorkerPool", Name: name}
+	}
+	return err
+}
+
+// lacks reports whether an error says that a site does not have a name.
+func lacks(err error) bool {
+	_, missing := errors.AsType[*site.NotFoundError](err)
+	return missing
 }
 
 // knowsJob reports whether a site has one Producer, which has a job of this id.
@@ -78,12 +128,6 @@ func (c *connection) hasCluster(ctx context.Context) bool {
 	return err != nil || !site.LacksWorkpull(ctx, cluster)
 }
 
-// contextName returns the end of "Using the cluster".
-func (c *connection) contextName() string {
-	config, _ := c.loadKubeconfig().RawConfig() // the command itself reports an error
-	return display.Optional(" of the context %s", display.Cell(config.CurrentContext, 200))
-}
-
 // nearest returns the runs in the current folder, or else in the closest one above it. If there are none, it returns all.
 func nearest(all []dev.Running, current string) (runs []dev.Running, inFolder bool) {
 	for _, r := range all {
@@ -105,11 +149,4 @@ func nearest(all []dev.Running, current string) (runs []dev.Running, inFolder bo
 func within(folder, other string) bool {
 	path, err := filepath.Rel(other, folder)
 	return err == nil && filepath.IsLocal(path)
-}
-
-// noteSite prints nothing while a shell completes a command.
-func (c *connection) noteSite(format string, arguments ...any) {
-	if c.printer != nil {
-		c.note(format, arguments...)
-	}
 }

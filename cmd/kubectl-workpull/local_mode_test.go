@@ -33,7 +33,7 @@ func TestLocalModeIsUsedOnlyIfNoClusterCanBeMeant(t *testing.T) {
 		cluster + "cd sub; kubectl workpull explain a":    true,
 		cluster + "kubectl workpull explain mails":        false,
 		cluster + "kubectl workpull submit jobs -d x":     false,
-		cluster + "kubectl workpull top":                  false,
+		cluster + "kubectl workpull top":                  true,
 		cluster + "cd /; kubectl workpull submit -d x":    false,
 		cluster + "kubectl workpull submit -d x -n shop":  false,
 		"KUBECONFIG=missing kubectl workpull jobs jobs":   false,
@@ -47,6 +47,8 @@ func TestLocalModeIsUsedOnlyIfNoClusterCanBeMeant(t *testing.T) {
 	p.awaitJobs(dev.Jobs{Waiting: 1})
 	out, report := p.paste(1, cluster+"kubectl workpull cancel mistyped")
 	require.Contains(t, report, usingLocalMode, out)
+	_, report = p.paste(1, cluster+"kubectl workpull submit jobs -d x")
+	require.Regexp(t, `the cluster may have it too: want --url \d+ for local mode, or --context a for`, report)
 
 	require.NoError(t, p.command.Process.Kill())
 	p.exitCode()
@@ -72,17 +74,34 @@ func TestLocalModeOfTheCurrentFolderIsUsed(t *testing.T) {
 	require.Regexp(t, `not clear which local mode is meant: want --url \d+ for the one in /.*, or --url \d+ for`, report)
 }
 
-func TestClusterGoesBeforeLocalModeOnlyIfItHasWorkpull(t *testing.T) {
+func TestANameThatLocalModeAndTheClusterHaveNeedsAFlag(t *testing.T) {
 	t.Parallel()
 	c, p := startCluster(t), start(t, project(t, "replicas: 0"))
 	p.awaitProducer(0)
-	line := "KUBECONFIG=" + c.kubeconfig + " kubectl workpull jobs jobs"
-	_, report := p.paste(1, line)
-	require.Regexp(t, `Using the cluster of the context \S+. For local mode, add --url \d+.\n.*there is no Producer "jobs" in namespace default`, report)
+	command := "KUBECONFIG=" + c.kubeconfig + " kubectl workpull "
+	check := func(status int, arguments, want string) {
+		t.Helper()
+		_, report := p.paste(status, command+arguments)
+		require.Regexp(t, want, report, arguments)
+	}
+	check(0, "submit jobs -d x", usingLocalMode)
+	check(1, "submit mails -d x", `^error: there is no Producer "mails" in namespace default`)
+	check(1, "logs jobs", `^error: there is no Producer "jobs" in namespace default`)
+
+	c.put(ours, "Producer", "jobs", "spec: {queue: {memory: {}}}")
+	const both = `^error: both local mode and the cluster have \S+: want --url \d+ for local mode, or --context \S+ for the cluster\n$`
+	for _, arguments := range []string{"submit jobs -d x", "cancel producer/jobs --state waiting --yes", "explain jobs", "top jobs", "restart jobs"} {
+		check(1, arguments, both)
+	}
+	check(0, "submit -d x", usingLocalMode)
+	check(0, "explain pool/mailers", usingLocalMode)
+	c.put(ours, "WorkerPool", "mailers", "spec: {producerRef: {name: jobs}, template: {spec: {containers: [{name: worker, image: x}]}}}")
+	check(1, "pause pool/mailers", both)
+	p.awaitJobs(dev.Jobs{Waiting: 2})
 
 	definition := new(unstructured.Unstructured)
 	definition.SetAPIVersion("apiextensions.k8s.io/v1")
 	definition.SetKind("CustomResourceDefinition")
 	require.NoError(t, c.api.DeleteAllOf(t.Context(), definition))
-	await.True(t, "the end of the CRDs", func() bool { return p.shell(line).Run() == nil })
+	await.True(t, "the end of the CRDs", func() bool { return p.shell(command+"jobs jobs").Run() == nil })
 }
