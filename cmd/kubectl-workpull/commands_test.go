@@ -16,6 +16,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 	"unicode"
 
 	"github.com/stretchr/testify/require"
@@ -30,7 +31,7 @@ import (
 )
 
 // mail notes each run in the file runs. A job with an error dies of it, until the file repaired exists.
-// The field result has its result, in base64. The result for a field q is that question, with the header model.
+// The field result has its result in base64, or size has its length. The result for a field q is that question, with the header model.
 func mail(ctx context.Context, j *worker.Job) error {
 	runs, err := os.OpenFile("runs", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -39,12 +40,16 @@ func mail(ctx context.Context, j *worker.Job) error {
 	defer runs.Close()
 	fmt.Fprintln(runs, j.ID)
 	var fields struct {
-		Error, Hold, Retry, Q string
-		Result                []byte
+		Error, Hold, Retry, Snooze, Q string
+		Result                        []byte
+		Size                          int
 	}
 	_ = json.Unmarshal(j.Body, &fields)
 	if fields.Q != "" {
 		fields.Result = []byte(fields.Q + j.Header["model"])
+	}
+	if fields.Size > 0 {
+		fields.Result = bytes.Repeat([]byte("x"), fields.Size)
 	}
 	if fields.Result != nil {
 		worker.SetResult(ctx, fields.Result, "text/html")
@@ -56,6 +61,8 @@ func mail(ctx context.Context, j *worker.Job) error {
 	case err == nil:
 	case fields.Error != "":
 		return worker.Dead(errors.New(fields.Error))
+	case fields.Snooze != "":
+		return worker.Snooze(time.Hour)
 	case fields.Retry != "":
 		return errors.New(fields.Retry)
 	}
@@ -66,6 +73,11 @@ const runMailer = `--run=mailers=TEST_ROLE=mailer exec "$TEST_PROGRAM"`
 
 // keepResults has a Producer keep results of up to 100 bytes.
 const keepResults = "delivery: {results: {maxBytes: 100}}"
+
+const noResults = "delivery: {results: {retention: 0s}}"
+
+// distantRetries has a failed job wait for an hour.
+const distantRetries = "delivery: {results: {maxBytes: 100}, backoff: {initial: 1h, max: 1h}}"
 
 // returning returns the flag of a job that has this result.
 func returning(result string) string {
@@ -205,7 +217,7 @@ func TestDeadJobsOfOneReasonRunAgainAfterARestart(t *testing.T) {
 
 func TestBadCommandsNameTheCauseAndChangeNothing(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "", "replicas: 1")
+	p := startMailers(t, noResults, "replicas: 1")
 	p.paste(1, `kubectl workpull submit jobs -d '{"error":"smtp 7"}' --id dead --wait --url $URL`)
 	p.write("ragged.csv", "order,to\n1,ann\n2\n3,bob,x\n")
 	p.write("twice.csv", "order,to\n1,ann\n2,bob\n1,eve\n")
@@ -213,48 +225,48 @@ func TestBadCommandsNameTheCauseAndChangeNothing(t *testing.T) {
 	stranger := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>\x1b[2J") }))
 	defer stranger.Close()
 	for arguments, cause := range map[string]string{
-		"redrive jobs":                             "no job is selected",
-		"redrive jobs --reason ''":                 "--reason is empty",
-		"redrive jobs --reason SMTP":               "No dead job matches. Upper and lower case differ.",
-		"redrive jobs --reason 'smtp *'":           "use --pattern",
-		"redrive jobs --reason smtp 7":             `there is a selection and the id "7"`,
-		"redrive jobs --state waiting":             "want dead or delayed",
-		"redrive jobs other":                       `job "other" not found`,
-		"redrive mailers --state dead":             "mailers is a WorkerPool: want its Producer, jobs",
-		"cancel jobs ''":                           "an id is empty",
-		"cancel jobs --prefix ' ' --state dead -y": "--prefix is empty",
-		"cancel jobs --state failed -y":            "wanted scheduled, waiting, running, delayed, dead, confirmed or dropped",
-		"cancel jobs --state dead -y -n shop":      "--url and --namespace exclude each other",
-		"cancel jobs --state dead -y --url ''":     "want the URL of a producer",
-		"cancel jobs dead --url " + stranger.URL:   "no producer answers at " + stranger.URL,
-		"top --url http://ann:secret@127.0.0.1/?x": `--url is "http://127.0.0.1/?x"`,
-		"result jobs":                              "want kubectl workpull result PRODUCER ID",
-		"cancel mails dead":                        `there is no Producer "mails"`,
-		"cancel mails --state dead -y":             `there is no Producer "mails"`,
-		"cancel jobs --state done -y":              "a confirmed job cannot be changed",
-		"pause mailers":                            "mailers is a WorkerPool: want pool/mailers",
-		"explain mailers":                          "mailers is a WorkerPool: want pool/mailers",
-		"jobs mails":                               `there is no Producer "mails" in local mode; it has jobs`,
-		"jobs jobs -o yaml":                        "want table or json",
-		"pause pool/other":                         "it has mailers",
-		"submit jobs":                              "there is nothing to submit",
-		"submit jobs -f ragged.csv -f twice.csv":   "more than one -f",
-		"submit jobs -f ragged.csv":                "\n  line 4: ",
-		"submit jobs -f twice.csv --id order":      `line 4: job 3 has the id "1", as job 1 in line 2 has`,
-		"submit jobs -f twice.csv --id number":     `"number"`,
-		"submit jobs -f cut.json":                  "nothing was submitted from cut.json",
-		"submit jobs -f - </dev/null":              "nothing was submitted from stdin",
-		"submit jobs -d x --id dead":               "kubectl workpull redrive for a dead job",
-		"submit jobs -d x --run-at tomorrow":       `--run-at is "tomorrow": want an RFC 3339 time`,
-		"submit jobs -d x --run-at ''":             `--run-at is ""`,
-		"submit jobs -d x --priority 1":            "want high, normal or low",
-		"submit jobs -d x --max-attempts 0":        "from 1 to 1000",
-		"submit jobs -f twice.csv --deadline -1s":  "error: the deadline ",
-		"jobs jobs --state scheduled --by reason":  "want dead or delayed\n",
-		"result jobs dead":                         "keeps no results; wanted spec.delivery.results",
-		"result jobs ''":                           "the id is empty",
-		"backup jobs /dev/null":                    "not a regular file",
-		"restore jobs twice.csv":                   "not a Workpull backup",
+		"redrive jobs":                                  "no job is selected",
+		"redrive jobs --reason ''":                      "--reason is empty",
+		"redrive jobs --reason SMTP":                    "No dead job matches. Upper and lower case differ.",
+		"redrive jobs --reason 'smtp *'":                "use --pattern",
+		"redrive jobs --reason smtp 7":                  `there is a selection and the id "7"`,
+		"redrive jobs --state waiting":                  "want dead or delayed",
+		"redrive jobs other":                            `job "other" not found`,
+		"redrive mailers --state dead":                  "mailers is a WorkerPool: want its Producer, jobs",
+		"cancel jobs ''":                                "an id is empty",
+		"cancel jobs --prefix ' ' --state dead -y":      "--prefix is empty",
+		"cancel jobs --state failed -y":                 "wanted scheduled, waiting, running, delayed, dead, confirmed or dropped",
+		"cancel jobs --state dead -y -n shop":           "--url and --namespace exclude each other",
+		"cancel jobs --state dead -y --url ''":          "want the URL of a producer",
+		"cancel jobs dead --url " + stranger.URL:        "no producer answers at " + stranger.URL,
+		"top --url http://ann:secret@127.0.0.1/?x":      `--url is "http://127.0.0.1/?x"`,
+		"result jobs":                                   "want kubectl workpull result PRODUCER ID",
+		"cancel mails dead":                             `there is no Producer "mails"`,
+		"cancel mails --state dead -y":                  `there is no Producer "mails"`,
+		"cancel jobs --state done -y":                   "a confirmed job cannot be changed",
+		"pause mailers":                                 "mailers is a WorkerPool: want pool/mailers",
+		"explain mailers":                               "mailers is a WorkerPool: want pool/mailers",
+		"jobs mails":                                    `there is no Producer "mails" in local mode; it has jobs`,
+		"jobs jobs -o yaml":                             "want table or json",
+		"pause pool/other":                              "it has mailers",
+		"submit jobs":                                   "there is nothing to submit",
+		"submit jobs -f ragged.csv -f twice.csv":        "more than one -f",
+		"submit jobs -f ragged.csv":                     "\n  line 4: ",
+		"submit jobs -f twice.csv --id order":           `line 4: job 3 has the id "1", as job 1 in line 2 has`,
+		"submit jobs -f twice.csv --id number":          `"number"`,
+		"submit jobs -f cut.json":                       "nothing was submitted from cut.json",
+		"submit jobs -f - </dev/null":                   "nothing was submitted from stdin",
+		`submit jobs -d '{"error":"smtp 7"}' --id dead`: "kubectl workpull redrive for a dead job",
+		"submit jobs -d x --run-at tomorrow":            `--run-at is "tomorrow": want an RFC 3339 time`,
+		"submit jobs -d x --run-at ''":                  `--run-at is ""`,
+		"submit jobs -d x --priority 1":                 "want high, normal or low",
+		"submit jobs -d x --max-attempts 0":             "from 1 to 1000",
+		"submit jobs -f twice.csv --deadline -1s":       "error: the deadline ",
+		"jobs jobs --state scheduled --by reason":       "want dead or delayed\n",
+		"result jobs dead":                              "keeps no results",
+		"result jobs ''":                                "the id is empty",
+		"backup jobs /dev/null":                         "not a regular file",
+		"restore jobs twice.csv":                        "not a Workpull backup",
 	} {
 		out, report := p.paste(1, "kubectl workpull --url $URL "+arguments)
 		require.Contains(t, out+report, cause, arguments)
@@ -325,7 +337,7 @@ func TestIDsAndReasonsStayText(t *testing.T) {
 		require.NoError(t, json.Unmarshal([]byte(line), &j))
 		require.Equal(t, reasons[j.ID], j.Reason)
 		delete(reasons, j.ID)
-		require.Contains(t, p.do("explain jobs -- "+display.ShellWord(j.ID)), j.ID+" is dead after attempt 1 of 10.")
+		require.Contains(t, p.do("explain jobs -- "+display.ShellWord(j.ID)), j.ID+" is dead after attempt 1 of 25.")
 	}
 	require.Empty(t, reasons)
 	require.JSONEq(t, `{"name":"..","error":"`+quoted+`"}`, p.do("explain jobs .. --body"))
@@ -356,7 +368,7 @@ func TestCommandsShowAndChangeAPool(t *testing.T) {
 	p := startMailers(t, "delivery: {backoff: {initial: 1h, max: 1h}}", "replicas: 1")
 	require.Equal(t, "later accepted\n", p.do(`submit -d '{"retry":"no answer"}' --id later`))
 	p.awaitJobs(dev.Jobs{Delayed: 1})
-	require.Regexp(t, `^later waits for attempt 2 of 10, due in \w+\. It was accepted \w+ ago\.\n  attempt 1  \w+ ago  mailers-0  no answer\n$`, p.do("explain later"))
+	require.Regexp(t, `^later waits for attempt 2 of 25, due in \w+\. It was accepted \w+ ago\.\n  attempt 1  \w+ ago  mailers-0  no answer\n$`, p.do("explain later"))
 	p.do(`submit jobs -d '{"hold":"yes"}' --id held`)
 	p.awaitJobs(dev.Jobs{Delayed: 1, Running: 1})
 	require.Regexp(t, `^ID +FOR +ATTEMPT +POD\nheld +\w+ +1 +mailers-0\n$`, p.do("jobs jobs --state running"))

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/testing/await"
 )
@@ -88,14 +89,14 @@ func TestANameThatLocalModeAndTheClusterHaveNeedsAFlag(t *testing.T) {
 	check(1, "submit mails -d x", `^error: there is no Producer "mails" in namespace default`)
 	check(1, "logs jobs", `^error: there is no Producer "jobs" in namespace default`)
 
-	c.put(ours, "Producer", "jobs", "spec: {queue: {memory: {}}}")
+	c.put(v1alpha1.GroupVersion.String(), "Producer", "jobs", "spec: {queue: {memory: {}}}")
 	const both = `^error: both local mode and the cluster have \S+: want --url \d+ for local mode, or --context \S+ for the cluster\n$`
 	for _, arguments := range []string{"submit jobs -d x", "cancel producer/jobs --state waiting --yes", "explain jobs", "top jobs", "restart jobs"} {
 		check(1, arguments, both)
 	}
 	check(0, "submit -d x", usingLocalMode)
 	check(0, "explain pool/mailers", usingLocalMode)
-	c.put(ours, "WorkerPool", "mailers", "spec: {producerRef: {name: jobs}, template: {spec: {containers: [{name: worker, image: x}]}}}")
+	c.put(v1alpha1.GroupVersion.String(), "WorkerPool", "mailers", "spec: {producerRef: {name: jobs}, template: {spec: {containers: [{name: worker, image: x}]}}}")
 	check(1, "pause pool/mailers", both)
 	p.awaitJobs(dev.Jobs{Waiting: 2})
 

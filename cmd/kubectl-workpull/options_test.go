@@ -79,7 +79,7 @@ func TestScheduledJobsAreShownAwaitedAndChanged(t *testing.T) {
 
 func TestExpiredJobsAreNeverDone(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "delivery: {results: {}}", "replicas: 0")
+	p := startMailers(t, "", "replicas: 0")
 	p.write("jobs.jsonl", strings.Repeat(`{"json":1,"deadline":"1s"}`+"\n", 1001)+`{"id":"late","json":1,"deadline":"1s"}`)
 	out, _ := p.paste(1, "kubectl workpull submit jobs -f jobs.jsonl --wait --url $URL")
 	require.Regexp(t, `\n(  \S+  expired\n){10}0 done in \w+, \d+ expired\n$`, out)
@@ -97,14 +97,14 @@ func TestExpiredJobsAreNeverDone(t *testing.T) {
 
 func TestACutWaitContinuesPastTheDeadline(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "delivery: {deduplicationWindow: 0s}", "replicas: 0")
+	p := startMailers(t, "delivery: {deduplicationWindow: 0s, results: {retention: 0s}}", "replicas: 0")
 	p.write("jobs.jsonl", `{"id":"late","json":1}`)
 	command, _, end := p.begin("-f jobs.jsonl --deadline 1h")
 	require.NoError(t, command.Process.Signal(os.Interrupt))
 	end(130)
 	p.do("cancel jobs late") // after the restart, this is the same as an expiry
 	p.restartProducer()
-	_, first, end := p.begin("-f jobs.jsonl --deadline 2020-01-01T00:00:00Z")
+	_, first, end := p.begin("-f jobs.jsonl --deadline 2020-01-01T00:00:00Z --continue")
 	require.Regexp(t, `^1 accepted\n0 done in \w+, 1 unknown\n$`, first+end(1))
 }
 

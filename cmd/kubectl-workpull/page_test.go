@@ -89,7 +89,7 @@ func TestPageInABrowser(t *testing.T) {
 	b.Await(".tile", `\nmailers-1 retiring held-`)
 	p.do("release jobs mailers-1")
 	b.Click(".tile .runs")
-	b.Await(".job header", `^running The job runs attempt 1 of 10 on mailers-0, for \w+\.`)
+	b.Await(".job header", `^running The job runs attempt 1 of 25 on mailers-0, for \w+\.`)
 	b.Click(".job .final")
 	b.Await("h1", `^Cancel 1 running job of jobs\?$`)
 	b.Click(".confirm button")

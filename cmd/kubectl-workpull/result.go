@@ -12,12 +12,14 @@ import (
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/internal/plugin/submit"
 	"github.com/workpull/operator/job"
 )
 
 type resultFlags struct {
 	connection
-	wait bool
+	wait  bool
+	limit waitLimit
 }
 
 func resultCommand() *cobra.Command {
@@ -26,7 +28,7 @@ func resultCommand() *cobra.Command {
 		Use:   "result PRODUCER ID",
 		Short: "Print the result of a job",
 		Long: `Write the exact bytes of a job's result to stdout. A terminal gets only text.
-The Producer must keep results, which spec.delivery.results turns on.
+--wait stops when the job's next attempt is distant, unless you add --timeout.
 
 The exit status is 1 if the job is unknown, dead, dropped, expired or has not
 ended, or if its result is not kept. It is 0 for a job that is done and has
@@ -36,6 +38,7 @@ returned nothing.`,
 		Args: takes(2, 2),
 	}
 	command.Flags().BoolVar(&f.wait, "wait", false, "wait until the job has ended")
+	f.limit.addTo(command.Flags())
 	complete := func(ctx context.Context, c *connection, arguments []string, begun string) []string {
 		if len(arguments) > 1 {
 			return nil
@@ -51,6 +54,9 @@ func (f *resultFlags) run(ctx context.Context, arguments []string) error {
 	if id == "" {
 		return errors.New("the id is empty: want the id of a job")
 	}
+	if err := f.limit.check(f.wait, "--wait with it"); err != nil {
+		return err
+	}
 	p, err := f.producer(ctx, arguments[0])
 	if err != nil {
 		return err
@@ -60,7 +66,9 @@ func (f *resultFlags) run(ctx context.Context, arguments []string) error {
 		f.object(refusedJob{ID: id, Refusal: refusal})
 	}
 	if early, ok := errors.AsType[*httpapi.NotEndedError](err); ok {
-		f.object(early.Job)
+		if f.object(early.Job); f.wait {
+			return fmt.Errorf("%s %s\n%s", display.Cell(id, idWidth), describeDelay(&early.Job, nil), f.delayAdvice(p, &early.Job))
+		}
 		return fmt.Errorf("%w: add --wait%s", err, display.Optional("; it is due %s", display.In(early.Job.Due)))
 	}
 	switch {
@@ -82,23 +90,36 @@ func (f *resultFlags) run(ctx context.Context, arguments []string) error {
 	return nil
 }
 
+// fetch returns a *httpapi.NotEndedError for a job that it does not wait for.
 func (f *resultFlags) fetch(ctx context.Context, p *site.Producer, id string) (job.Result, error) {
 	if !f.wait {
 		return p.Result(ctx, id)
 	}
 	pending, stop := f.explainWaits(ctx, p)
 	defer stop()
-	return p.AwaitResult(ctx, id, pending)
+	ctx, cancel := f.limit.bound(ctx)
+	defer cancel()
+	var distant *httpapi.NotEndedError
+	result, err := p.AwaitResult(ctx, id, func(j job.Info) {
+		if pending(j); !f.limit.toTheEnd() && submit.Distant(&j) {
+			distant = &httpapi.NotEndedError{Job: j}
+			cancel()
+		}
+	})
+	if distant != nil {
+		return result, distant
+	}
+	return result, err
 }
 
 // shownResultBytes is the size of the largest result that is printed without being asked for.
 const shownResultBytes = 2000
 
-// adviseResult prints the command for a job's result, or why there is none, if the producer keeps results.
-// Only a request for the result shows that. Without a quick answer, the command is printed. A short text replaces it.
-func (c *connection) adviseResult(ctx context.Context, p *site.Producer, j job.Info) {
+// adviseResult prints a job's result if that is a short text, or else the command for it, if the producer keeps results.
+// It prints and returns why a result is missing, which only a request for it shows. Without a quick answer, the command is printed.
+func (c *connection) adviseResult(ctx context.Context, p *site.Producer, j job.Info) (missing *httpapi.Refusal) {
 	if j.Result == "" {
-		return
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, topTimeout)
 	defer cancel()
@@ -107,6 +128,7 @@ func (c *connection) adviseResult(ctx context.Context, p *site.Producer, j job.I
 	switch result, err := once.Result(ctx, j.ID); {
 	case httpapi.Refused(err, http.StatusGone), httpapi.Refused(err, http.StatusNotImplemented):
 		c.note("Note: %s.", display.Cell(err.Error(), 500))
+		missing, _ = errors.AsType[*httpapi.Refusal](err)
 	case err == nil && len(result.Body) == 0:
 		c.note("It has no result.")
 	case err == nil && len(result.Body) <= shownResultBytes && display.IsText(result.Body):
@@ -114,4 +136,5 @@ func (c *connection) adviseResult(ctx context.Context, p *site.Producer, j job.I
 	default:
 		c.note("Get its result: %s", c.jobCommand("result", p, j.ID))
 	}
+	return missing
 }

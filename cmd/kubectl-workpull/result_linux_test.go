@@ -22,7 +22,8 @@ func TestResultKeepsItsBytesOrSaysWhyThereIsNone(t *testing.T) {
 
 	p.do("submit jobs --id text " + returning("a\x1b[2Jb"))
 	require.Regexp(t, "(^|\n)a\ufffd\\[2Jb\r\n$", p.onTerminal(0, result+"text --wait", ""))
-	p.do("submit jobs --id large " + returning(strings.Repeat("x", 101)))
+	_, report = p.paste(1, "kubectl workpull submit jobs --url $URL --wait --id large "+returning(strings.Repeat("x", 101)))
+	require.Contains(t, report, "so it was not kept")
 	p.submitJSON("empty", "{}")
 	p.submitJSON("dead", `{"error":"smtp \u009b"}`)
 	p.submitJSON("held", `{"hold":"yes"}`)
@@ -32,7 +33,7 @@ func TestResultKeepsItsBytesOrSaysWhyThereIsNone(t *testing.T) {
 		report    string
 	}{
 		{"empty --wait", 0, "empty is done, and has no result."},
-		{"large --wait", 1, "a higher spec.delivery.results.maxBytes"},
+		{"large --wait", 1, "a result within spec.delivery.results.maxBytes"},
 		{"dead --wait", 1, `job "dead" is dead: smtp`},
 		{"held", 1, "has no result yet: add --wait"},
 		{"other --wait", 1, `job "other" not found`},

@@ -143,7 +143,7 @@ func (a app) start(t *testing.T) *plugin {
 	if a.file != "" {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, a.file), []byte(a.route), 0o600))
 	}
-	manifests := projectWith(t, "delivery: {maxAttempts: 1, backoff: {initial: 10ms}, results: {}}", a.pool+", handler: {http: "+a.settings+"}}")
+	manifests := projectWith(t, "delivery: {maxAttempts: 1, backoff: {initial: 10ms}}", a.pool+", handler: {http: "+a.settings+"}}")
 	// -n leaves out Debian's php.ini, which PHP's own images lack.
 	p := start(t, manifests, "--env=APP="+dir, `--run=mailers=cd "$APP"; `+strings.Replace(a.command, "php ", "php -n ", 1))
 	p.awaitProducer(0)

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -29,6 +28,7 @@ const mostShown = 10
 
 type submitFlags struct {
 	connection
+	limit                             waitLimit
 	files, data, headers              []string
 	header                            jobfile.Header
 	naming                            submit.Naming
@@ -53,10 +53,12 @@ strings. If a line cannot be read, nothing is submitted. Options in a line of
 POST /v1/batch override flags such as --priority.
 
 The command waits for room in the backlog. If it is interrupted, run it again,
-and it continues where it stopped. The exit status is 1 if a job is refused, or
-if a job that it waits for does not end as done. With -d and --wait, it shows
-the job's result, or the command that gets it. --wait refuses a job whose id belongs
-to other work.
+and it continues where it stopped. The exit status is 1 if a job is refused, as
+when its id belongs to other work, or if a job that it waits for is not done.
+With -d and --wait, it shows the job's result, or the command that gets it.
+
+--wait and --results stop when only distant retries are left, and name those
+jobs. With --timeout 0, they wait until each job has ended.
 
 --results out.csv (or .tsv) writes the input's rows again, each with its state,
 its result and the reason of a failure. With another name, such as out.jsonl,
@@ -85,7 +87,7 @@ results of those that you have redriven.
 	flags.StringVar(&f.options.ID, "id", "", "with -f, the `column` or field that has each job's id; with -d, the id")
 	flags.StringVar(&f.naming.Prefix, "id-prefix", "", "`text` to put before each id")
 	flags.BoolVar(&f.naming.Stable, "stable-ids", false, "make ids from the payloads alone, so that they stay when the file is edited")
-	flags.BoolVar(&f.refuseChanged, "refuse-changed", false, "refuse a job if its id belongs to one that differs, or that cannot be compared")
+	flags.BoolVar(&f.refuseChanged, "refuse-changed", false, "with --results, refuse a row that would run under another id")
 	flags.StringArrayVar(&f.headers, "header", nil, "`name=value` of a header that the handler gets with each job; can be repeated")
 	for _, option := range optionFlags {
 		flags.String(option.name, "", option.usage)
@@ -93,9 +95,10 @@ results of those that you have redriven.
 	flags.StringVar(&f.options.GroupBy, "group-by", "", "with -f, the `column` or field that has each job's group")
 	flags.BoolVar(&f.wait, "wait", false, "wait until each job has ended")
 	flags.StringVar(&f.results, "results", "", "with -f, the `path` of a file that gets the result of each row: a table if it ends with .csv or .tsv, or else JSON lines")
+	f.limit.addTo(flags)
 	flags.BoolVar(&f.dryRun, "dry-run", false, "check the input and show its first jobs, but submit nothing")
 	flags.BoolVar(&f.allowEmpty, "allow-empty", false, "succeed if the file has no jobs")
-	flags.BoolVar(&f.resume, "continue", false, "continue an interrupted run; needed after 12 hours, or without the role Read")
+	flags.BoolVar(&f.resume, "continue", false, "continue an interrupted run; needed if the command cannot tell that this is safe")
 	flags.BoolVar(&f.restart, "restart", false, "begin at the first job, even if an earlier run of these jobs was interrupted")
 	flags.StringVar(&f.options.Format, "format", "", "`format` of the file: csv, json, batch or lines (default: detected)")
 	flags.StringVar(&f.options.Encoding, "encoding", "", "`name` of the file's encoding, such as windows-1252 (default: UTF-8 or UTF-16)")
@@ -130,6 +133,9 @@ func (f *submitFlags) check() (err error) {
 		if flag := f.flags.Lookup(name); len(f.data) > 0 && flag.Value.String() != flag.DefValue {
 			return fmt.Errorf("--%s is for -f: -d submits its bytes as they are, as one job", name)
 		}
+	}
+	if err := f.limit.check(f.wait || f.results != "", "--wait or --results with it, or --job-timeout to limit each attempt"); err != nil {
+		return err
 	}
 	if f.header, err = jobfile.ParseHeader(f.headers); err != nil {
 		return err
@@ -166,7 +172,7 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	if err := f.checkRelease(ctx, p); err != nil {
 		return err
 	}
-	record, err := f.openRecord(spool, p, before)
+	record, err := f.openRecord(ctx, spool, p, before)
 	if err == nil {
 		err = f.checkLate(record)
 	}
@@ -176,19 +182,22 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	f.noteRateLimit(before, spool.Jobs)
 	ctx = untilSignal(ctx)
 	defer context.AfterFunc(ctx, f.noteStop)()
+	ctx, cancel := f.limit.bound(ctx)
+	defer cancel()
 	run, began := &submit.Run{
-		Client: &p.Client, Spool: spool, Record: record, Ledger: f.openLedger(ctx, spool, p, before),
-		Options: f.jobOptions, RefuseChanged: f.refuseChanged, WillWait: f.wait,
+		Client: &p.Client, Spool: spool, Record: record, Ledger: f.openLedger(spool, p, before),
+		Options: f.jobOptions, ToTheEnd: f.limit.toTheEnd(),
 	}, time.Now()
 	if err = f.send(ctx, p, run); err == nil && f.wait && run.Totals.Accepted > 0 {
 		err = f.await(ctx, p, run, before, began)
 	}
-	f.closeLedger(run.Ledger, err != nil)
+	cut := err != nil || run.Totals.Delayed > 0
+	f.closeLedger(run.Ledger, cut)
 	f.object(run.Totals)
-	if err := errors.Join(err, record.Close(err != nil)); err != nil {
+	if err := errors.Join(err, record.Close(cut)); err != nil {
 		return err
 	}
-	if t := run.Totals; t.Refused > 0 || t.Done < t.Ended() {
+	if t := run.Totals; t.Refused+t.Delayed+t.Missing > 0 || t.Done < t.Ended() {
 		return errReported
 	}
 	return nil
@@ -233,10 +242,9 @@ func recordDir(p *site.Producer) (dir string, err error) {
 	return filepath.Join(dir, "kubectl-workpull"), err
 }
 
-func (f *submitFlags) openLedger(ctx context.Context, spool *submit.Spool, p *site.Producer, status *producer.Status) *submit.Ledger {
+func (f *submitFlags) openLedger(spool *submit.Spool, p *site.Producer, status *producer.Status) *submit.Ledger {
 	const window = 5 * time.Minute // the default of deduplicationWindow, which the status of a durable queue lacks
 	ledger := &submit.Ledger{Spool: spool, Queue: queueKey(p, status), Window: max(window, time.Duration(status.ResultRetention)), Now: time.Now}
-	ledger.ComparesKinds = sync.OnceValue(func() bool { return p.ComparesKinds(ctx) })
 	if dir, err := recordDir(p); err == nil && !f.naming.Random {
 		ledger.Share(dir)
 	}
@@ -253,7 +261,7 @@ func (f *submitFlags) closeLedger(ledger *submit.Ledger, cut bool) {
 }
 
 // openRecord returns the record of a file's jobs, which an earlier run may have begun.
-func (f *submitFlags) openRecord(spool *submit.Spool, p *site.Producer, status *producer.Status) (*submit.Record, error) {
+func (f *submitFlags) openRecord(ctx context.Context, spool *submit.Spool, p *site.Producer, status *producer.Status) (*submit.Record, error) {
 	record := submit.NewRecord(spool)
 	if len(f.files) == 0 {
 		return record, nil
@@ -265,12 +273,29 @@ func (f *submitFlags) openRecord(spool *submit.Spool, p *site.Producer, status *
 	if err != nil {
 		f.note("Warning: this run cannot be continued if it is interrupted: %v", err)
 	}
-	// An empty status does not show whether a restart has lost the accepted jobs.
-	if jobs, last := record.Accepted(); jobs > 0 && (time.Since(last) > submit.FreshRun || status.Producer == "") && !f.resume {
-		return nil, errors.Join(record.Close(true), fmt.Errorf("a run of the same jobs was interrupted %s, after %d of %d: "+
-			"add --continue to skip those, or --restart to send all", display.Ago(last), jobs, spool.Jobs))
+	jobs, last := record.Accepted()
+	if jobs == 0 || f.resume {
+		return record, nil
 	}
-	return record, nil
+	doubt := ""
+	switch {
+	case time.Since(last) > submit.FreshRun, status.Producer == "": // an empty status does not show a restart
+	case status.Since.After(last) && !knowsLastJob(ctx, p, spool, record): // its queue may be new, or restored from a backup
+		doubt = ", and the producer has restarted and may have lost them"
+	default:
+		return record, nil
+	}
+	return nil, errors.Join(record.Close(true), fmt.Errorf("a run of the same jobs was interrupted %s, after %d of %d%s: "+
+		"add --continue to skip those, or --restart to send all", display.Ago(last), jobs, spool.Jobs, doubt))
+}
+
+// knowsLastJob reports whether a producer is shown to have the last job of a record, and so to have had the earlier ones.
+func knowsLastJob(ctx context.Context, p *site.Producer, spool *submit.Spool, record *submit.Record) bool {
+	id, err := record.LastID(spool)
+	if err == nil {
+		_, err = p.Get(ctx, id)
+	}
+	return err == nil
 }
 
 // whereIs names a job. The line is 0 for the job of -d.
@@ -303,10 +328,10 @@ func (f *submitFlags) send(ctx context.Context, p *site.Producer, run *submit.Ru
 	run.Answered = func(line int, id string, o submit.Answer) {
 		where := whereIs(line, id)
 		f.warn(where, o.Warnings)
-		if o.Match != submit.Own && !o.Changed() && o.Problem != o.Match.Problem() { // the producer itself warns of another body
-			f.warn(where, []string{o.Match.Problem()})
+		if o.Match == submit.UnknownSetting {
+			f.warn(where, []string{o.Mismatch()})
 		}
-		if o.Status == http.StatusConflict { // the producer's advice has routes
+		if o.Status == http.StatusConflict && !o.IDTaken { // the producer's advice has routes
 			o.Wanted = "a new id, or kubectl workpull redrive for a dead job"
 		}
 		switch {
@@ -344,7 +369,7 @@ func (f *submitFlags) send(ctx context.Context, p *site.Producer, run *submit.Ru
 
 func (f *submitFlags) noteNotCompared(t *submit.Totals) {
 	if t.NotCompared > 0 {
-		f.note("Warning: %s had the id of a job that was not compared, and may be other work.", display.Counted(t.NotCompared, "row"))
+		f.note("Warning: %s had the id of a job with the same body, whose headers were not compared.", display.Counted(t.NotCompared, "row"))
 	}
 }
 
@@ -362,9 +387,6 @@ func (f *submitFlags) summarize(t *submit.Totals, complete bool) {
 	}
 	if t.Known > 0 {
 		f.note("%d of them had an id that the producer knew, and made no new job. Another --id-prefix makes new jobs.", t.Known)
-	}
-	if t.Changed > 0 {
-		f.note("Warning: %d of those differ from the known job, and will not run. --refuse-changed makes another body, kind or group an error.", t.Changed)
 	}
 	f.noteNotCompared(t)
 	if complete && t.Refused > 0 && t.Accepted > 0 {

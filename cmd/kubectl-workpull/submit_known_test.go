@@ -12,7 +12,6 @@ import (
 	"github.com/workpull/operator/internal/plugin/dev"
 )
 
-// test/released has the cases for a producer that cannot compare after a restart.
 func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 	t.Parallel()
 	p := startMailers(t, keepResults, "replicas: 1, suspend: true")
@@ -25,12 +24,14 @@ func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 		require.NoError(t, os.RemoveAll(filepath.Join(p.command.Dir, ".workpull", "jobs", "kubectl-workpull")))
 	}
 	files := 0
-	check := func(flags string, status int, want string) {
+	check := func(flags string, status int, want string) string {
 		t.Helper()
 		files++
 		file := fmt.Sprint(files, ".jsonl")
 		out, report := p.paste(status, submit+strings.Replace(flags, "--results", "--results "+file, 1))
-		require.Regexp(t, "(?s)"+want, out+report+strings.Join(p.lines(file), ""), flags)
+		all := out + report + strings.Join(p.lines(file), "")
+		require.Regexp(t, "(?s)"+want, all, flags)
+		return all
 	}
 
 	const interrupted = submit + monday + "--id-prefix cut- --header model=-a --group red --results cut.jsonl"
@@ -52,7 +53,8 @@ func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 	_, report := p.paste(1, interrupted+" --group blue")
 	require.Contains(t, report, `is a result for the group "red"`)
 	check(modelA+"--results", 0, `"result":"monday-a"`)
-	check(modelB+"--wait", 0, "another header")
+	check(modelB, 1, "line 2  m-k1  409  .*another header")
+	check(modelB+"--wait", 1, "another header")
 	check(modelB+"--results --refuse-changed", 1, `"state":"refused"`)
 	require.Len(t, p.runs(), 5)
 	check(modelB+"--results", 0, `"id":"m-k1","job":"m-k1~\w{16}","state":"confirmed","result":"monday-b"`)
@@ -62,9 +64,10 @@ func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 	changeMachine()
 	check(modelB+"--results -o json", 0, `"notCompared":1,"renamed":1.*"result":"monday-b"`)
 	check(compared+"--results", 0, `"id":"c-k1","state":"confirmed","result":"monday"`)
-	check(tuesday, 0, "1 of those differ")
-	for _, flags := range []string{tuesday + "--results", tuesday + "--wait", tuesday + "--refuse-changed", "-d tuesday --id k1 --wait", monday + "--header kind=b --wait"} {
-		check(flags, 1, "another body or kind")
+	for _, flags := range []string{tuesday, tuesday + "--results", tuesday + "--wait", tuesday + "--refuse-changed", "-d tuesday --id k1", "-d tuesday --id k1 --wait", monday + "--header kind=b"} {
+		require.NotRegexp(t, `Result:|"result"`, check(flags, 1, "k1 .*another body or kind.*--id-prefix"), flags)
 	}
-	require.Len(t, p.runs(), 8)
+	p.write("export.csv", "id,q\nk1,tuesday\nk2,tuesday\n")
+	check("-f export.csv --id id --wait", 1, `^  line 2  k1  409 .*\n1 accepted, 1 refused\n1 done`)
+	require.Len(t, p.runs(), 9)
 }

@@ -106,7 +106,7 @@ func (f *submitFlags) collect(ctx context.Context, p *site.Producer) (err error)
 		return err
 	}
 	t := &submit.Totals{Jobs: spool.Jobs}
-	results, err := submit.OpenResults(f.journal(), table != nil, spool, t.Count)
+	results, err := submit.OpenResults(f.journal(), spool, t.Count)
 	if err != nil && table != nil {
 		return fmt.Errorf("nothing was submitted, because the journal from which %s is written cannot be continued: %w", f.results, err)
 	}
@@ -115,29 +115,37 @@ func (f *submitFlags) collect(ctx context.Context, p *site.Producer) (err error)
 	}
 	if t.Earlier = t.Accepted; t.Accepted+t.Refused > 0 {
 		f.note("%s has %d of these rows already, which are not sent again.", f.describeJournal(), t.Accepted+t.Refused)
-	} else if err := f.checkDeadline(time.Now()); err != nil {
+	} else if err := f.checkDeadline(time.Now()); err != nil && results.Delayed() == 0 {
 		return errors.Join(err, results.Close())
 	}
 	if results.Changed > 0 {
 		f.note("Submitting %s again that had no result and whose content, id or flags have changed.", display.Counted(results.Changed, "row"))
 	}
+	for _, id := range results.Superseded {
+		f.warn(whereIs(0, id), []string{"the old job of a changed row may still be retried. Cancel it: " + f.jobCommand("cancel", p, id)})
+	}
 	f.noteRateLimit(status, t.Jobs-t.Accepted-t.Refused)
 	ctx = untilSignal(ctx)
 	defer context.AfterFunc(ctx, f.noteStop)()
+	waiting, cancel := f.limit.bound(ctx)
+	defer cancel()
 	c, began := &submit.Collection{
-		Client: &p.Client, Spool: spool, Results: results, Ledger: f.openLedger(ctx, spool, p, status),
-		Keeping: keeping(status), Options: f.jobOptions, RefuseChanged: f.refuseChanged,
+		Client: &p.Client, Spool: spool, Results: results, Ledger: f.openLedger(spool, p, status),
+		Keeping: keeping(status), ToTheEnd: f.limit.toTheEnd(), Options: f.jobOptions, RefuseChanged: f.refuseChanged,
 	}, time.Now()
-	if window := c.Keeping.Window(); c.Keeping.InMemory && window < min(t.Jobs, submit.Keeping{}.Window()) {
-		f.note("At most %d jobs are submitted at a time, so that their results fit the memory queue. "+
-			"A lower spec.delivery.results.maxBytes or a durable queue allows more.", window)
+	if first := c.Keeping.FirstWindow(); first < min(t.Jobs, submit.Keeping{}.Window()) {
+		f.note("At first %d jobs are submitted at a time, and up to %d while their results are small, so that these fit the memory queue. "+
+			"A durable queue allows more.", first, c.Keeping.Window())
 	}
 	dead := f.follow(c, t)
 	pending, stop := f.explainWaits(ctx, p)
 	c.Pending = pending
-	err = errors.Join(c.Run(ctx), results.Close())
+	err = errors.Join(c.Run(waiting), results.Close())
 	stop()
-	f.closeLedger(c.Ledger, err != nil)
+	if err == nil && t.Accepted+t.Refused < t.Jobs {
+		err = errors.New("the latest jobs have all failed and wait for their retries, so the other rows were not submitted")
+	}
+	f.closeLedger(c.Ledger, err != nil || t.Delayed > 0)
 	f.endWarnings()
 	f.object(t)
 	if err != nil {
@@ -149,7 +157,7 @@ func (f *submitFlags) collect(ctx context.Context, p *site.Producer) (err error)
 			return err
 		}
 	}
-	return f.summarizeResults(t, dead, began)
+	return f.summarizeResults(p, t, dead, began)
 }
 
 // unwritten says what has become of the table in a run that has stopped early.
@@ -198,9 +206,9 @@ func (f *submitFlags) follow(c *submit.Collection, t *submit.Totals) *deadRows {
 		}
 		t.CountAnswer(o)
 	}
-	c.Renamed = func(line int, id string, m submit.Match) {
-		f.warn(whereIs(line, id), []string{m.Problem() + ", so the row gets another id"})
-		if t.Renamed++; m == submit.UnknownBody || m == submit.UnknownSetting {
+	c.Renamed = func(line int, id string, o submit.Answer) {
+		f.warn(whereIs(line, id), []string{o.Mismatch() + ", so the row gets another id"})
+		if t.Renamed++; o.Match == submit.UnknownSetting {
 			t.NotCompared++
 		}
 	}
@@ -211,7 +219,7 @@ func (f *submitFlags) follow(c *submit.Collection, t *submit.Totals) *deadRows {
 		dead.staying++
 	}
 	c.Lost = func(string) {
-		f.waiting("Warning: the producer has lost or forgotten jobs whose results were not fetched yet. They are submitted again.", "")
+		f.waiting("Warning: the producer has lost jobs or results that were not fetched yet. They are submitted again.", "")
 	}
 	c.Ended = func(e submit.End) {
 		if t.Count(e); e.Reason == "" {
@@ -225,7 +233,7 @@ func (f *submitFlags) follow(c *submit.Collection, t *submit.Totals) *deadRows {
 	return dead
 }
 
-func (f *submitFlags) summarizeResults(t *submit.Totals, dead *deadRows, began time.Time) error {
+func (f *submitFlags) summarizeResults(p *site.Producer, t *submit.Totals, dead *deadRows, began time.Time) error {
 	f.text("%s%s", ends(t, began), ifAny(t.Refused, "refused"))
 	if t.Known > 0 && t.Earlier == 0 {
 		f.note("%d of them had an id that the producer knew, and made no new job. Another --id-prefix makes new jobs.", t.Known)
@@ -240,7 +248,7 @@ func (f *submitFlags) summarizeResults(t *submit.Totals, dead *deadRows, began t
 	if redrivable > 0 {
 		f.note("After you redrive the dead jobs, the same command gets their results.")
 	}
-	if failed > redrivable {
+	if f.adviseDelayed(p, t); failed > redrivable+t.Delayed {
 		f.note("To run a row again that no redrive can reach, copy it to a new input file, with the header if there is one. " +
 			"Submit that file with a new --id-prefix and another name after --results.")
 	}

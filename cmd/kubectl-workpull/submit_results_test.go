@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 
 	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/testing/testchild"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -63,7 +65,7 @@ func TestResultsOutliveASlowRowARestartAndAKill(t *testing.T) {
 		return command.Wait, command.Process.Kill, awaitNote
 	}
 
-	wait, kill, awaitNote := begin("At most 3 jobs")
+	wait, kill, awaitNote := begin("At first 3 jobs")
 	p.awaitJobs(dev.Jobs{Waiting: 3})
 	_, report := p.paste(1, line)
 	require.Contains(t, report, "another command is writing")
@@ -108,12 +110,33 @@ func TestResultsOutliveASlowRowARestartAndAKill(t *testing.T) {
 	p.write("other.jsonl", `{"id":"slow","text":"hello"}`+"\n")
 	p.do("submit jobs -d first --id-prefix b- --id slow --run-at 2d --header kind=mail")
 	const other = "kubectl workpull submit jobs -f other.jsonl --id-prefix b- --url $URL "
-	_, report = p.paste(0, other)
-	require.Regexp(t, "(?s)Add --format json.*--refuse-changed", report)
-	for _, flag := range []string{"--refuse-changed", "--results other.out"} {
-		out, _ = p.paste(1, other+flag)
-		require.Contains(t, out, "the id belongs to a job with another body")
+	for _, flag := range []string{"", "--results other.out"} {
+		out, report = p.paste(1, other+flag)
+		require.Contains(t, out, "belongs to a job with another body")
+		require.Contains(t, report, "Add --format json")
 	}
+}
+
+// The command is stopped while results of 72 MiB follow small ones.
+func TestResultsThatAMemoryQueueEvictsAreMadeAgain(t *testing.T) {
+	t.Parallel()
+	p := startWithQueue(t, podenv.QueueMemory, "delivery: {backoff: {initial: 1h, max: 1h}}", "replicas: 1")
+	const small, large = 15, 9
+	p.write("in.jsonl", strings.Repeat(`{"size":1}`+"\n", small)+strings.Repeat(fmt.Sprintf(`{"size":%d,"retry":"later"}`+"\n", job.MaxResultBytes), large))
+	command := p.shell("kubectl workpull submit jobs -f in.jsonl --results out.jsonl --timeout 0 --url $URL")
+	var report strings.Builder
+	command.Stderr = &report
+	require.NoError(t, command.Start())
+	p.awaitJobs(dev.Jobs{Delayed: large, Done: small})
+	require.NoError(t, command.Process.Signal(syscall.SIGSTOP))
+	p.write("repaired", "")
+	p.do("redrive jobs --state delayed")
+	p.awaitJobs(dev.Jobs{Done: small + large})
+	require.NoError(t, command.Process.Signal(syscall.SIGCONT))
+	require.NoError(t, command.Wait(), &report)
+	require.Contains(t, report.String(), "They are submitted again")
+	out, _ := p.paste(0, `grep -c '"result":"x' out.jsonl`)
+	require.Equal(t, fmt.Sprintln(small+large), out)
 }
 
 func TestDryRunNeedsNoProducer(t *testing.T) {
@@ -152,7 +175,7 @@ func BenchmarkResults(b *testing.B) {
 	} {
 		left := c.rows - c.earlier
 		b.Run(fmt.Sprintf("%s,%d of %d rows,%d bytes", c.queue, left, c.rows, c.bytes), func(b *testing.B) {
-			p := startWithQueue(b, c.queue, "delivery: {results: {}}", "replicas: 1, worker: {concurrency: 8}")
+			p := startWithQueue(b, c.queue, "", "replicas: 1, worker: {concurrency: 8}")
 			result := base64.StdEncoding.EncodeToString(bytes.Repeat([]byte("x"), c.bytes))
 			p.write("result", result)
 			earlier, err := os.Create(filepath.Join(p.command.Dir, "out.jsonl"))

@@ -130,7 +130,7 @@ func TestATableKeepsItsResultsAndGetsCorrectedRows(t *testing.T) {
 	require.Contains(t, file("again.csv"), "cy,Lima,worse,confirmed,Lima,\n")
 	check(1, submit+"o.ods --id id --id-prefix third-", "Warning: o.ods gets JSON lines")
 	require.Equal(t, 1, p.runs()["third-dan"])
-	check(1, submit+"o.ods --id id --id-prefix third- --group red", "has 2 of these rows already") // as v0.4.0 wrote no group
+	check(1, submit+"o.ods --id id --id-prefix third- --group red", "a run without --group or --group-by")
 
 	p.do("pause jobs")
 	p.workers(0, "")

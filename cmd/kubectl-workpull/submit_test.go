@@ -26,7 +26,7 @@ import (
 // The producer forgets each finished id at its restart, so only the plug-in's record keeps those jobs from running twice.
 func TestACutSubmitContinuesWithoutAJobTwice(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "intake: {maxPending: 1200, maxJobBytes: 100}, delivery: {deduplicationWindow: 0s}", "replicas: 1, suspend: true")
+	p := startMailers(t, "intake: {maxPending: 1200, maxJobBytes: 100}, delivery: {deduplicationWindow: 0s, results: {retention: 0s}}", "replicas: 1, suspend: true")
 	p.write("same.csv", "to,text\n"+strings.Repeat("ann,hello\n", 1499)+"ann,"+strings.Repeat("x", 100)+"\n")
 	const line = "kubectl workpull submit jobs -f same.csv --url $URL"
 
@@ -50,7 +50,9 @@ func TestACutSubmitContinuesWithoutAJobTwice(t *testing.T) {
 	p.awaitJobs(dev.Jobs{Done: 1200})
 	p.restartProducer()
 	records := filepath.Join(p.command.Dir, ".workpull", "jobs", "kubectl-workpull", "submit-*")
-	_, notes := p.paste(1, "touch -t 202601010000 "+records+"; "+line)
+	_, notes := p.paste(1, line)
+	require.Contains(t, notes, "the producer has restarted and may have lost them: add --continue")
+	_, notes = p.paste(1, "touch -t 202601010000 "+records+"; "+line)
 	require.Contains(t, notes, "after 1200 of 1500: add --continue")
 	text, notes := p.paste(1, line+" --continue --wait")
 	require.Regexp(t, `^  line 1501  1500-\w+  413  .*\n1499 accepted, 1 refused\n1499 done in \w+\n$`, text)
@@ -138,14 +140,14 @@ func TestWaitCountsCanceledJobsAsDropped(t *testing.T) {
 
 func TestOneJobKeepsItsBytes(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "", "replicas: 0")
+	p := startMailers(t, noResults, "replicas: 0")
 	p.write("image", "\xff\x00\r\n")
 	require.Equal(t, `{"id":"a"}`+"\n"+`{"jobs":1,"accepted":1,"refused":0}`+"\n", p.do("submit jobs -d @image --id a -o json"))
 	require.Equal(t, "a is known already, so there is no new job\n", p.do("submit jobs -d @- --id a <image"))
 	p.do("explain jobs a --body >copy")
 	p.paste(0, "cmp image copy")
 	_, report := p.paste(1, "kubectl workpull submit jobs -f image --results out.jsonl --url $URL")
-	require.Contains(t, report, "keeps no results; wanted spec.delivery.results")
+	require.Contains(t, report, "keeps no results")
 	require.NoFileExists(t, filepath.Join(p.command.Dir, "out.jsonl"))
 	require.NotEqual(t, p.do("submit jobs -d hello"), p.do("submit jobs -d hello"))
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/jobtext"
 	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/internal/plugin/submit"
 	"github.com/workpull/operator/job"
@@ -15,7 +16,7 @@ import (
 // await waits for the accepted jobs, and prints how they have ended. Before is the status before they were sent.
 func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.Run, before *producer.Status, began time.Time) error {
 	t := &run.Totals
-	var confirmed job.Info
+	var confirmed, delayed job.Info
 	run.Progress = func() { f.progress(t.Ended(), t.Accepted, "ended") }
 	run.Ended = func(j job.Info) {
 		if j.State == job.Confirmed {
@@ -27,6 +28,12 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 			}
 			f.text("  %s  %s%s", display.Cell(j.ID, idWidth), display.State(j), reason)
 		}
+	}
+	run.Delayed = func(j job.Info) {
+		if f.object(j); t.Delayed <= mostShown {
+			f.text("  %s %s", display.Cell(j.ID, idWidth), describeDelay(&j, before.Settings))
+		}
+		delayed = j
 	}
 	run.Disruptions = func(ctx context.Context) (string, error) {
 		status, err := p.Status(ctx)
@@ -53,16 +60,47 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 	if t.Dead > 0 {
 		f.note("See why: %s", f.command("jobs", p.Name, "--by", "reason"))
 	}
-	if len(f.data) > 0 {
-		f.adviseResult(ctx, p, confirmed)
+	switch {
+	case len(f.data) == 0:
+		f.adviseDelayed(p, t)
+	case t.Delayed > 0:
+		f.note("error: the job has not ended, and stays in the queue.\n%s", f.delayAdvice(p, &delayed))
+	default:
+		if refusal := f.adviseResult(ctx, p, confirmed); refusal != nil {
+			t.Missing++
+			f.object(refusedJob{ID: confirmed.ID, Refusal: refusal})
+			f.note("error: the job is done, but its result is missing.")
+		}
 	}
 	return nil
 }
 
+// describeDelay says when a job runs next, and why it has failed last.
+func describeDelay(j *job.Info, settings map[string]string) string {
+	text := display.Activity(j, settings) + "."
+	if failure, failed := jobtext.LastFailure(j); failed {
+		text += fmt.Sprintf(" Attempt %d failed: %s", failure.Attempt, display.Brief(failure.Reason, failureWidth))
+	}
+	return text
+}
+
+// delayAdvice says how to go on with one job whose next attempt is distant.
+func (c *connection) delayAdvice(p *site.Producer, j *job.Info) string {
+	return fmt.Sprintf("Run it now: %s\nWait until its end: %s", c.jobCommand("redrive", p, j.ID), c.jobCommand("result", p, j.ID, "--wait", "--timeout", "0"))
+}
+
+// adviseDelayed says how to go on with the jobs of a file whose next attempts are distant.
+func (f *submitFlags) adviseDelayed(p *site.Producer, t *submit.Totals) {
+	if t.Delayed > 0 {
+		f.note("The command has stopped waiting for %s, whose retries go on. Run it again to continue, and add --timeout 0 to wait until the end.\n"+
+			"Run the delayed jobs now: %s", display.Counted(t.Delayed, "job"), f.command("redrive", p.Name, "--state", "delayed"))
+	}
+}
+
 // ends says how the jobs have ended.
 func ends(t *submit.Totals, began time.Time) string {
-	return fmt.Sprintf("%d done in %s%s%s%s%s", t.Done, display.Since(began),
-		ifAny(t.Dead, "dead"), ifAny(t.Dropped, "dropped"), ifAny(t.Expired, "expired"), ifAny(t.Unknown, "unknown"))
+	return fmt.Sprintf("%d done in %s%s%s%s%s%s", t.Done, display.Since(began),
+		ifAny(t.Dead, "dead"), ifAny(t.Dropped, "dropped"), ifAny(t.Expired, "expired"), ifAny(t.Unknown, "unknown"), ifAny(t.Delayed, "delayed"))
 }
 
 func disruptions(run *submit.Run, s *producer.Status) string {

@@ -7,8 +7,11 @@ import (
 	"strings"
 )
 
-// noName matches a heading that is no column's name: a comment, or a word and a year.
-var noName = regexp.MustCompile(`^#.|\S +\d{4}`)
+var (
+	// noName matches a heading that is no column's name: a comment, or a word and a year.
+	noName = regexp.MustCompile(`^#.|\S +\d{4}`)
+	latin  = regexp.MustCompile(`^\s*\p{Latin}`)
+)
 
 // ambiguity returns an error if the file can also be read with another header, or with none.
 // A wrong choice would lose a row, or give each job the wrong fields.
@@ -47,10 +50,11 @@ func namesMore(cells, header []string) bool {
 }
 
 // isAmongWords reports whether the only column's name is one word, as at least a tenth of its values are.
+// A name in Latin letters above another script stands out, and a whole Chinese sentence is one word.
 func isAmongWords(header row, body []row) bool {
-	words := 0
+	words, latinName := 0, latin.MatchString(header.cells[0])
 	for _, r := range body {
-		if word.MatchString(r.cells[0]) && !missing.MatchString(r.cells[0]) {
+		if cell := r.cells[0]; word.MatchString(cell) && !missing.MatchString(cell) && latin.MatchString(cell) == latinName {
 			words++
 		}
 	}

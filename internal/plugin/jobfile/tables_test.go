@@ -49,6 +49,7 @@ func TestTablesOfPandasAndRLoseNoRow(t *testing.T) {
 		"a last cell with ;":           {"prompt\ncat\na;b;c\n", Options{Format: "csv"}, `{"prompt":"cat"} {"prompt":"a;b;c"}`},
 		"one column by name":           {"Image URL\nhttp://a\n", Options{Name: "a.CSV.gz"}, `{"Image URL":"http://a"}`},
 		"a missing value":              {"prompt\n\"\"\na|b\na cat\n", Options{Name: "a.csv"}, `{"prompt":""} {"prompt":"a|b"} {"prompt":"a cat"}`},
+		"another script":               {"prompt\n一只猫\n", Options{Name: "a.csv"}, `{"prompt":"一只猫"}`},
 		"a missing id":                 {"url\n\"\"\na\n", Options{ID: "url"}, `{"url":"a"}`},
 		"margin and gap":               {",name\n,\n,ann\n,bob\n", Options{}, `{"name":"ann"} {"name":"bob"}`},
 		"title above a gap in numbers": {"Report,\nname,n\nann,\nbob,2\n", Options{}, `{"name":"ann","n":""} {"name":"bob","n":"2"}`},

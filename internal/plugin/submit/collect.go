@@ -8,15 +8,20 @@ import (
 	"iter"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/jobtext"
 	"github.com/workpull/operator/job"
 )
 
 // mostLosses is how often one run submits a row whose job the producer then no longer knows.
 const mostLosses = 5
+
+// evicted is in a producer's answer for a result that it has kept, but no longer has.
+const evicted = "its result has expired"
 
 // CheckResults returns nil if the producer keeps results, and the caller may read them.
 func CheckResults(ctx context.Context, c *httpapi.Client) error {
@@ -35,10 +40,12 @@ type Collection struct {
 	Results *Results
 	Ledger  *Ledger
 	Keeping Keeping
-	// RefuseChanged refuses the rows that would be renamed.
+	// ToTheEnd also waits for the jobs whose next attempt is Distant.
+	ToTheEnd bool
+	// RefuseChanged gives no row another id.
 	RefuseChanged bool
 	// Renamed gets a row that is sent again with another id, because its own has a job that may be other work.
-	Renamed func(line int, id string, m Match)
+	Renamed func(line int, id string, a Answer)
 	// Reopened gets the number of dead rows whose id no longer has the same dead job. Each then ends again,
 	// or goes to StaysDead because no redrive can give it a result.
 	Reopened  func(rows int)
@@ -46,7 +53,7 @@ type Collection struct {
 	// Options apply to each job that does not have them.
 	Options job.Options
 	// Answered gets the answer for each job that is sent. Ended gets each line that is written. Lost gets
-	// a job that is sent again, because the producer no longer knows it. Progress is called after each round.
+	// a job that is sent again, because the producer has lost it or its result. Progress is called after each round.
 	Answered func(line int, id string, a Answer)
 	Ended    func(End)
 	Lost     func(id string)
@@ -59,6 +66,11 @@ type Collection struct {
 	open    []*openJob   // in the order of their submission
 	answers chan answers // of the batch in progress, or nil
 	losses  map[int]int  // by index
+	// resting jobs are in a long backoff, in the order of their last answers. They take no room in the window,
+	// so that some bad rows do not hold up a large file.
+	resting []*openJob
+	closing bool // only distant attempts were left, so a job that shows one again gets its line
+	failing int  // new jobs that have shown a distant attempt since a job last ended
 }
 
 // openJob is accepted, and has no line yet.
@@ -67,6 +79,8 @@ type openJob struct {
 	inputRow  int // as in End
 	id, input string
 	rowID     string // empty unless the row is renamed
+	isNew     bool   // this run has made the job
+	rested    bool   // it has shown a distant attempt, and takes no room in the window
 	watch
 }
 
@@ -77,7 +91,7 @@ type answers struct {
 	err      error
 }
 
-// Run returns when each row has a line.
+// Run returns when each row has a line, or when a whole window of new jobs has only failed.
 func (c *Collection) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer func() {
@@ -95,27 +109,61 @@ func (c *Collection) Run(ctx context.Context) error {
 			c.rows.putBack(i)
 		}
 	}
+	for i, renamed := range c.Results.delayed {
+		c.rows.renamed[i] = renamed
+		c.rows.putBack(i)
+	}
 	if err := c.findRedriven(ctx); err != nil {
 		return err
 	}
 	for pause := time.Duration(0); ; c.Progress() {
-		if err := c.submit(ctx); err != nil || len(c.open) == 0 && c.answers == nil {
+		if err := c.submit(ctx); err != nil || len(c.open)+len(c.resting) == 0 && c.answers == nil {
 			return err
 		}
-		if len(c.open) == 0 {
+		if c.wake(); len(c.open)+len(c.resting) == 0 {
 			if err := c.receive(<-c.answers); err != nil {
 				return err
 			}
 			continue
 		}
 		ended, pending, err := c.round(ctx)
-		if pause = c.pace.pause(pause, ended, pending); err == nil && len(c.open) > 0 {
+		if pause = c.pace.pause(pause, ended, pending); err == nil && len(c.open)+len(c.resting) > 0 {
 			err = c.rest(ctx, pause)
 		}
 		if err != nil {
 			return err
 		}
 	}
+}
+
+// wake opens the resting jobs whose turn has come. If only distant attempts are left, it has each job asked for again,
+// because it may have ended meanwhile.
+func (c *Collection) wake() {
+	closes := !c.closing && !c.ToTheEnd && c.answers == nil && !slices.ContainsFunc(c.open, func(j *openJob) bool { return !j.rested })
+	for gap := c.pace.longestGap(len(c.resting)); len(c.resting) > 0 && (closes || time.Since(c.resting[0].asked) >= gap); c.resting = c.resting[1:] {
+		c.resting[0].watch = watch{}
+		c.open = append(c.open, c.resting[0])
+	}
+	if closes {
+		c.closing = true
+		for _, j := range c.open {
+			j.watch = watch{}
+		}
+	}
+}
+
+// room returns how many jobs the next request may submit.
+func (c *Collection) room() int {
+	if c.failing >= c.pace.Window() { // in an outage, more jobs would only pile up results that nobody fetches
+		return 0
+	}
+	inWindow := 0
+	for _, j := range c.open {
+		if !j.rested {
+			inWindow++
+		}
+	}
+	return c.pace.batch(inWindow)
 }
 
 // rest only submits, for some time.
@@ -149,7 +197,7 @@ func (c *Collection) submit(ctx context.Context) error {
 			return nil
 		}
 	}
-	part, err := c.rows.take(c.pace.batch(len(c.open)))
+	part, err := c.rows.take(c.room())
 	if len(part) == 0 || err != nil {
 		return err
 	}
@@ -175,22 +223,25 @@ func (c *Collection) receive(a answers) error {
 	}
 	for _, o := range a.outcomes {
 		j := a.part[o.Index]
-		open := &openJob{index: j.index, id: j.ID, input: j.input(), rowID: j.rowID, watch: watch{asked: time.Now()}}
+		open := &openJob{index: j.index, id: j.ID, input: j.input(), rowID: j.rowID, isNew: !o.Known, watch: watch{asked: time.Now()}}
 		if j.EmptyAbove > 0 {
 			open.inputRow = j.index + 1 + j.EmptyAbove
 		}
 		changed := c.Results.changed[j.index] // so its id may still belong to the job of its old version
+		_, delayed := c.Results.delayed[j.index]
 		switch {
-		case c.Results.has[j.index] && !changed:
+		case delayed && (o.Match == Own || o.Match == UnknownSetting): // its line shows that the id is the row's
+			o.Match, o.Known = Own, false
+		case c.Results.has[j.index] && !changed && !delayed:
 			c.reopen(open, j.Line, o)
 			continue
 		case o.Match == Own:
-		case o.Match == OtherBody && (!changed || j.rowID != "") || c.RefuseChanged:
+		case o.Match == OtherBody && !changed, j.rowID != "", c.RefuseChanged:
 			o.refuse()
 		default:
 			c.rows.renamed[j.index] = true
 			c.rows.putBack(j.index)
-			c.Renamed(j.Line, j.ID, o.Match)
+			c.Renamed(j.Line, j.ID, o)
 			continue
 		}
 		c.Answered(j.Line, j.ID, o)
@@ -246,8 +297,10 @@ func (c *Collection) fetch(ctx context.Context, jobs []*openJob) (still []*openJ
 	now := time.Now()
 	for i, j := range jobs {
 		if early, ok := errors.AsType[*httpapi.NotEndedError](errs[i]); ok {
-			c.Pending(early.Job)
-			j.watch, still = c.pace.watch(j.watch, &early.Job, now), append(still, j)
+			stays, err := c.keepWaiting(j, &early.Job, now)
+			if failure = cmp.Or(failure, err); stays {
+				still = append(still, j)
+			}
 			continue
 		}
 		if err := c.settle(j, results[i], errs[i]); err != nil {
@@ -255,11 +308,34 @@ func (c *Collection) fetch(ctx context.Context, jobs []*openJob) (still []*openJ
 			continue
 		}
 		c.pace.noteResult(len(results[i].Body), now.Sub(began)/time.Duration(len(jobs)))
-		at := slices.Index(c.open, j) // mostly near the start
-		copy(c.open[1:], c.open[:at])
-		c.open = c.open[1:]
+		c.remove(j)
+		c.failing = 0
 	}
 	return still, failure
+}
+
+func (c *Collection) remove(j *openJob) {
+	at := slices.Index(c.open, j) // mostly near the start
+	copy(c.open[1:], c.open[:at])
+	c.open = c.open[1:]
+}
+
+// keepWaiting takes a job that has not ended, and reports whether it stays open.
+func (c *Collection) keepWaiting(j *openJob, info *job.Info, now time.Time) (bool, error) {
+	if j.watch = c.pace.watch(j.watch, info, now); !Distant(info) {
+		c.Pending(*info)
+		return true, nil
+	}
+	if c.remove(j); j.isNew && !j.rested {
+		c.failing++
+		c.pace.noteSize(0)
+	}
+	if c.closing {
+		return false, c.end(j, job.Delayed, jobtext.Pending(info, nil), job.Result{})
+	}
+	c.Pending(*info)
+	j.rested, c.resting = true, append(c.resting, j)
+	return false, nil
 }
 
 // settle writes the line of a job that has ended, or has a lost job submitted again.
@@ -283,6 +359,12 @@ func (c *Collection) settle(j *openJob, result job.Result, err error) error {
 		return c.end(j, job.Dropped, string(job.Expired), result)
 	case refusal.Job.State != job.Confirmed:
 		return c.end(j, refusal.Job.State, refusal.Problem, result)
+	case c.Keeping.InMemory && j.isNew && j.rowID == "" && !c.RefuseChanged && strings.Contains(refusal.Problem, evicted):
+		// The results have grown faster than the window could shrink. The producer still knows the id.
+		c.rows.renamed[j.index] = true
+		c.rows.putBack(j.index)
+		c.Lost(j.id)
+		return nil
 	}
 	return c.end(j, job.Confirmed, refusal.Error(), result) // it names the setting that would have kept the result
 }

@@ -22,16 +22,14 @@ const (
 	ledgerBytes = 32 << 20
 )
 
-// Ledger notes the work for which the plug-in has made each job. A producer compares only the body and the kind, and
-// v0.4.0 only the body, until it restarts. The files only grow at their ends, so commands can share them.
+// Ledger notes the work for which the plug-in has made each job. A producer compares only the body, the kind
+// and the group. The files only grow at their ends, so commands can share them.
 type Ledger struct {
 	Spool *Spool
 	// Queue names the producer's queue, which keeps an id for at least Window. So no other job can have it until then.
 	Queue  string
 	Window time.Duration
 	Now    func() time.Time
-	// ComparesKinds reports whether the producer does so. It is called only for a row that needs it.
-	ComparesKinds func() bool
 
 	shared, own string // paths, which may be empty
 	files       []*os.File
@@ -90,13 +88,13 @@ func (l *Ledger) judge(part []spooled, outcomes []httpapi.Outcome) ([]Answer, er
 	for i := range outcomes {
 		a, j := &answers[i], &part[outcomes[i].Index]
 		id, w := hashOf(l.Queue, j.ID), workOf(j, l.Spool.group)
-		if a.Outcome = outcomes[i]; a.Comparison != "" || a.SameBody != nil {
+		if a.Outcome = outcomes[i]; a.IDTaken || a.SameBody != nil {
 			if err := l.load(); err != nil {
 				return nil, err
 			}
-			a.Match = l.match(j, w, &a.Outcome, *cmp.Or(l.find(id), new(entry)))
+			a.Match = match(j, w, &a.Outcome, *cmp.Or(l.find(id), new(entry)))
 		}
-		if a.Problem == "" && a.Comparison == "" && a.Match == Own {
+		if a.Problem == "" && !a.Known && a.Match == Own {
 			for _, n := range []uint64{id, w.body, w.setting, uint64(until)} {
 				made = binary.BigEndian.AppendUint64(made, n)
 			}

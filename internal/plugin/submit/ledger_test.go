@@ -15,10 +15,9 @@ import (
 )
 
 var (
-	created     = httpapi.Receipt{State: job.Waiting}
-	sameBody    = httpapi.Receipt{State: job.Confirmed, Known: true, SameBody: new(true), Comparison: httpapi.Same}
-	notCompared = httpapi.Receipt{State: job.Confirmed, Known: true, Comparison: httpapi.NotCompared}
-	answerLost  = httpapi.Receipt{State: job.Confirmed, SameBody: new(true)}
+	created    = httpapi.Receipt{State: job.Waiting}
+	sameBody   = httpapi.Receipt{State: job.Confirmed, Known: true, SameBody: new(true)}
+	answerLost = httpapi.Receipt{State: job.Confirmed, SameBody: new(true)}
 )
 
 const (
@@ -51,19 +50,15 @@ func TestAJobIsARowsOwnOnlyIfThatIsShown(t *testing.T) {
 		want      Match
 	}{
 		"the producer has compared":        {"", monday, sameBody, 0, Own},
-		"nobody has compared":              {"", monday, notCompared, 0, UnknownBody},
-		"the id has the payload's hash":    {"", `{"json":1,"header":{"model":"a"}}`, notCompared, 0, Own},
+		"the id has the payload's hash":    {"", `{"json":1,"header":{"model":"a"}}`, sameBody, 0, Own},
 		"nobody has compared the headers":  {"", modelA, sameBody, 0, UnknownSetting},
-		"nobody has compared the group":    {"", `{"json":1,"group":"a"}`, notCompared, 0, UnknownSetting},
-		"the ledger has the work":          {modelA, modelA, notCompared, 0, Own},
-		"in another spelling":              {modelA, `{"header":{"Model":"a","traceparent":"x"},"id":"k","json":1,"priority":"low"}`, notCompared, 0, Own},
-		"the ledger has another body":      {monday, tuesday, notCompared, 0, OtherBody},
-		"the latest job counts":            {monday + " " + tuesday, monday, notCompared, 0, OtherBody},
+		"the ledger has the work":          {modelA, modelA, sameBody, 0, Own},
+		"in another spelling":              {modelA, `{"header":{"Model":"a","traceparent":"x"},"id":"k","json":1,"priority":"low"}`, sameBody, 0, Own},
+		"the latest job counts":            {modelA + " " + modelB, modelA, sameBody, 0, OtherSetting},
 		"another header":                   {modelA, modelB, sameBody, 0, OtherSetting},
 		"another header and a lost answer": {modelA, modelB, answerLost, 0, OtherSetting},
 		"only a lost answer":               {"", modelB, answerLost, 0, Own},
 		"a header less":                    {modelA, monday, sameBody, 2, OtherSetting},
-		"v0.4.0 overlooks another kind":    {`{"id":"k","json":1,"header":{"kind":"a"}}`, monday, sameBody, 0, OtherBody},
 		"another content type":             {monday, `{"id":"k","text":"1"}`, sameBody, 0, OtherSetting},
 		"the id may have a new job":        {modelA, modelA, sameBody, 2, UnknownSetting},
 		"the id has a new job":             {monday, tuesday, sameBody, 2, Own},
@@ -80,9 +75,9 @@ func TestAJobIsARowsOwnOnlyIfThatIsShown(t *testing.T) {
 
 func TestAFullLedgerIsStillRead(t *testing.T) {
 	dir := t.TempDir()
-	judged(t, dir, monday, created, 0)
+	judged(t, dir, modelA, created, 0)
 	require.NoError(t, os.Truncate(filepath.Join(dir, "ledger"), ledgerBytes+1))
-	require.Equal(t, Own, judged(t, dir, monday, notCompared, 0))
+	require.Equal(t, Own, judged(t, dir, modelA, sameBody, 0))
 	require.FileExists(t, filepath.Join(dir, "ledger.old"))
 }
 
@@ -91,14 +86,14 @@ func FuzzADamagedLedgerTakesNewEntries(f *testing.F) {
 	f.Fuzz(func(t *testing.T, content []byte) {
 		dir := t.TempDir()
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "ledger"), content, 0o600))
-		judged(t, dir, monday, created, 0)
-		require.Equal(t, Own, judged(t, dir, monday, notCompared, 0))
+		judged(t, dir, modelA, created, 0)
+		require.Equal(t, Own, judged(t, dir, modelA, sameBody, 0))
 	})
 }
 
 func TestARecordContinuesOnlyItsGroup(t *testing.T) {
 	dir := t.TempDir()
-	interrupt := func(group string) (earlier int, path string) {
+	interrupt := func(group string) (earlier int) {
 		s, _ := spoolOf(t, "[1,2]", jobfile.Options{}, Naming{Group: group})
 		r := NewRecord(s)
 		require.NoError(t, r.Open(s, dir, "jobs", false))
@@ -106,14 +101,10 @@ func TestARecordContinuesOnlyItsGroup(t *testing.T) {
 		r.marks[0] = accepted
 		require.NoError(t, r.store(0, 0))
 		require.NoError(t, r.Close(true))
-		return earlier, r.file.Name()
+		return earlier
 	}
-	_, path := interrupt("red")
+	interrupt("red")
 	for _, want := range []int{0, 1} {
-		earlier, _ := interrupt("blue")
-		require.Equal(t, want, earlier)
+		require.Equal(t, want, interrupt("blue"))
 	}
-	require.NoError(t, os.WriteFile(path, []byte{accepted, accepted}, 0o600))
-	earlier, _ := interrupt("red")
-	require.Equal(t, 2, earlier, "a record of v0.4.0")
 }

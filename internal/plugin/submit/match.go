@@ -19,29 +19,15 @@ type Match int
 const (
 	// Own is a job that the row has made, or that is shown to be the same work.
 	Own Match = iota
-	// OtherBody is a job with another body or kind.
+	// OtherBody is a job with another body or kind. The producer has refused the row.
 	OtherBody
-	// OtherGroup is a job with the same body in another group.
-	OtherGroup
-	// OtherSetting is a job with the same body, of which the Ledger has other headers, another content type or another group.
-	// It may still be the same work, because a sender can change a header when it retries.
+	// Taken is a job for which the producer has refused the row for another reason, such as its group.
+	Taken
+	// OtherSetting is a job with the same body, of which the Ledger has other headers or another content type.
 	OtherSetting
-	// UnknownBody is a job that could not be compared at all.
-	UnknownBody
-	// UnknownSetting is a job with the same body, which may lack the row's headers or group.
+	// UnknownSetting is a job with the same body, which may lack the row's headers.
 	UnknownSetting
 )
-
-// Problem describes a job that is not Own.
-func (m Match) Problem() string {
-	return "the id belongs to a job " + [...]string{
-		OtherBody:      "with another body or kind",
-		OtherGroup:     "of another group",
-		OtherSetting:   "with another header, content type or group",
-		UnknownBody:    "whose body was not compared",
-		UnknownSetting: "whose headers or group were not compared",
-	}[m]
-}
 
 // Answer is the producer's answer for a row, and what it means.
 type Answer struct {
@@ -49,9 +35,21 @@ type Answer struct {
 	Match Match
 }
 
-// refuse turns the answer for a job that is not Own into a refusal.
+// Mismatch describes a job that is not Own.
+func (a *Answer) Mismatch() string {
+	switch a.Match {
+	case OtherSetting:
+		return "the id belongs to a job with another header or content type"
+	case UnknownSetting:
+		return "the id belongs to a job whose headers were not compared"
+	default:
+		return a.Problem
+	}
+}
+
+// refuse turns the answer for a job that is not Own into a refusal that names the plug-in's remedy.
 func (a *Answer) refuse() {
-	a.Warnings, a.Refusal = nil, httpapi.Refusal{Status: http.StatusUnprocessableEntity, Problem: a.Match.Problem(), Wanted: "a new id, or another --id-prefix"}
+	a.Warnings, a.Refusal = nil, httpapi.Refusal{Status: http.StatusConflict, Problem: a.Mismatch(), Wanted: "a new id, or another --id-prefix", IDTaken: true}
 }
 
 // work has hashes of what a job asks its handler to do.
@@ -60,13 +58,13 @@ type work struct {
 	setting uint64 // the kind in its kindBits; the headers, the content type and the group in the others
 }
 
-// kindBits masks the part of a setting that depends only on the kind. Another kind is refused, while another header may be a retry.
+// kindBits masks the part of a setting that depends only on the kind. Stored ledgers and the ids of renamed rows have this layout.
 const kindBits = 1<<20 - 1
 
-// rowWork is the work of a row. Its flags say what the row has beside its body. The kind is not among hasHeaders.
+// rowWork is the work of a row. The kind is not among hasHeaders, because the producer compares it.
 type rowWork struct {
 	work
-	hasKind, hasHeaders, hasGroup bool
+	hasHeaders bool
 }
 
 // workOf reads a row's work. The group is that of a row without its own.
@@ -100,9 +98,7 @@ func workOf(j *spooled, group string) rowWork {
 	setting := hashOf(append(headers, kind, cmp.Or(contentType, usualType), cmp.Or(j.Group, group))...)
 	return rowWork{
 		work:       work{hashOf(string(body)), setting&^kindBits | hashOf(kind)&kindBits},
-		hasKind:    kind != "",
 		hasHeaders: len(headers) > 0,
-		hasGroup:   group != "", // that of --group-by is in the body
 	}
 }
 
@@ -121,27 +117,19 @@ func hashOf(texts ...string) uint64 {
 }
 
 // match weighs what the producer, the id and the ledger say about the job that had a row's id.
-func (l *Ledger) match(j *spooled, w rowWork, o *httpapi.Outcome, earlier entry) Match {
-	compared := o.SameBody != nil
+func match(j *spooled, w rowWork, o *httpapi.Outcome, earlier entry) Match {
 	switch {
-	case o.Changed():
+	case o.IDTaken && o.SameBody != nil && !*o.SameBody:
 		return OtherBody
+	case o.IDTaken:
+		return Taken
 	case j.Shows == showsWork:
 		return Own
-	case slices.ContainsFunc(o.Warnings, func(text string) bool { return strings.HasPrefix(text, "the option group differs") }):
-		return OtherGroup
-	case earlier.body == w.body && earlier.setting&kindBits != w.setting&kindBits:
-		return OtherBody
 	case earlier.body == w.body && earlier.setting != w.setting:
 		return OtherSetting
-	case earlier.current && earlier.work == w.work, o.Comparison == "":
+	case earlier.current && earlier.work == w.work, !o.Known:
 		return Own
-	case !compared && j.Shows == showsNothing && earlier.current:
-		return OtherBody
-	case !compared && j.Shows == showsNothing:
-		return UnknownBody
-	case j.Shows == showsNothing && (w.hasHeaders || w.hasKind && !l.ComparesKinds()),
-		w.hasGroup && !compared: // a producer that compares bodies also warns of another group
+	case j.Shows == showsNothing && w.hasHeaders:
 		return UnknownSetting
 	}
 	return Own

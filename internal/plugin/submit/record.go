@@ -46,9 +46,9 @@ func (r *Record) Open(s *Spool, dir, queue string, fresh bool) error {
 	if err != nil {
 		return err
 	}
-	// The group follows the marks, except in a record of v0.4.0 or earlier. The jobs of another group are other work.
+	// The group follows the marks. The jobs of another group are other work.
 	group := []byte(s.group + "\n")
-	if len(stored) > 0 && (len(stored) <= s.Jobs || bytes.Equal(stored[s.Jobs:], group)) {
+	if len(stored) > s.Jobs && bytes.Equal(stored[s.Jobs:], group) {
 		copy(r.marks, stored)
 		return nil
 	}
@@ -65,6 +65,17 @@ func (r *Record) Accepted() (jobs int, last time.Time) {
 		last = info.ModTime()
 	}
 	return bytes.Count(r.marks, []byte{accepted}), last
+}
+
+// LastID returns the id of the last accepted job, or "".
+func (r *Record) LastID(s *Spool) (string, error) {
+	last := bytes.LastIndexByte(r.marks, accepted)
+	for j, err := range s.all() {
+		if err != nil || j.index == last {
+			return j.ID, err
+		}
+	}
+	return "", nil
 }
 
 // store writes the marks of the jobs from one index to another.

@@ -94,7 +94,7 @@ func (c *Collection) findRedriven(ctx context.Context) error {
 func (c *Collection) reopen(j *openJob, line int, a Answer) {
 	switch {
 	case a.Match != Own && a.Match != UnknownSetting:
-		c.StaysDead(line, j.id, a.Match.Problem())
+		c.StaysDead(line, j.id, a.Mismatch())
 	case a.Problem != "" && a.Job == nil:
 		c.StaysDead(line, j.id, a.Problem)
 	default:

@@ -31,7 +31,7 @@ var (
 	controls = regexp.MustCompile(`[\x7f-\x{9f}\x{2028}-\x{202e}\x{2066}-\x{2069}]`)
 )
 
-// End is how a row has ended.
+// End is how a row has ended. The state job.Delayed says that the run has stopped waiting for it.
 type End struct {
 	// Row is the job's number in the file, from 1.
 	Row int    `json:"row"`
@@ -57,25 +57,27 @@ type origin struct {
 }
 
 // Results is a file with a line of JSON for each row that has ended. The next run submits the rows that it lacks,
-// and the changed rows that had no result.
+// the delayed rows, and the changed rows that had no result.
 type Results struct {
-	// Changed is the number of the latter.
+	// Changed is the number of the last kind.
 	Changed int
+	// Superseded has the jobs of the changed rows that were delayed. They may still run.
+	Superseded []string
 
 	file    *os.File
 	spool   *Spool
-	has     []bool    // for each job of the spool, when the file was opened
-	changed []bool    // the line is for an earlier version of the row
-	dead    []deadRow // among the unchanged rows, in the order of the spool
+	has     []bool       // for each job of the spool, when the file was opened
+	changed []bool       // the line is for an earlier version of the row
+	dead    []deadRow    // among the unchanged rows, in the order of the spool
+	delayed map[int]bool // the unchanged rows whose job had not ended, by index; true for a renamed row
 	later   replacements
 	line    bytes.Buffer
 	err     error // of a write, after which the last line may be torn
 }
 
 // OpenResults creates the file, or continues it if each of its results is for a job of the spool. It passes the lines
-// of unchanged rows to earlier. It changes no other file. Unless the file is the journal of a table, v0.4.0 may have
-// written it, so that a line without a group fits any group.
-func OpenResults(path string, ofTable bool, s *Spool, earlier func(End)) (*Results, error) {
+// of unchanged rows that have ended to earlier. It changes no other file.
+func OpenResults(path string, s *Spool, earlier func(End)) (*Results, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s is no regular file; want one, because the next run reads it to continue", path)
 	}
@@ -83,8 +85,8 @@ func OpenResults(path string, ofTable bool, s *Spool, earlier func(End)) (*Resul
 	if err != nil {
 		return nil, err
 	}
-	r := &Results{file: file, spool: s, has: make([]bool, s.Jobs), changed: make([]bool, s.Jobs)}
-	if err := r.load(ofTable, earlier); err != nil {
+	r := &Results{file: file, spool: s, has: make([]bool, s.Jobs), changed: make([]bool, s.Jobs), delayed: map[int]bool{}}
+	if err := r.load(earlier); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), file.Close())
 	}
 	slices.SortFunc(r.dead, func(a, b deadRow) int { return cmp.Compare(a.index, b.index) })
@@ -110,7 +112,7 @@ func openLocked(path string) (*os.File, error) {
 const wantSameRun = "want the input and flags of the run that wrote it, or another name after --results"
 
 // load checks the lines, and then removes a last one that was cut off.
-func (r *Results) load(ofTable bool, earlier func(End)) error {
+func (r *Results) load(earlier func(End)) error {
 	s := r.spool
 	if info, err := r.file.Stat(); err != nil || info.Size() == 0 {
 		return err
@@ -146,11 +148,13 @@ func (r *Results) load(ofTable bool, earlier func(End)) error {
 		}
 		was := rowHashes{s.hash(line.ID), s.hash(line.Input)}
 		otherRow := was != wanted[line.Row-1]
-		otherGroup := (ofTable || line.Group != "") && line.Group != s.group || ofTable && line.GroupBy != s.groupBy
+		otherGroup := line.Group != s.group || line.GroupBy != s.groupBy
 		switch {
 		case (otherRow || otherGroup) && !line.hasResult() && !r.has[line.Row-1]:
 			r.has[line.Row-1], r.changed[line.Row-1] = true, true
-			r.Changed++
+			if r.Changed++; line.State == job.Delayed {
+				r.Superseded = append(r.Superseded, cmp.Or(line.Job, line.ID))
+			}
 			if was.input != wanted[line.Row-1].input {
 				gone[was.input] = formerRow{index: int32(line.Row - 1), done: line.State == job.Confirmed}
 				edited[line.Row-1] = true
@@ -161,10 +165,7 @@ func (r *Results) load(ofTable bool, earlier func(End)) error {
 		case otherGroup:
 			return fmt.Errorf("line %d is a result for %s; %s", n, line.grouping(), wantSameRun)
 		case !r.has[line.Row-1]:
-			r.has[line.Row-1] = true
-			if earlier(line.End); line.State == job.Dead {
-				r.dead = append(r.dead, deadRow{index: int32(line.Row - 1), renamed: line.Job != "", reason: s.hash(line.Reason)})
-			}
+			r.keep(line.End, earlier)
 		}
 	}
 	if err := lines.Err(); err != nil {
@@ -185,6 +186,20 @@ func (r *Results) load(ofTable bool, earlier func(End)) error {
 	}
 	return err
 }
+
+// keep takes the line of an unchanged row.
+func (r *Results) keep(e End, earlier func(End)) {
+	if r.has[e.Row-1] = true; e.State == job.Delayed {
+		r.delayed[e.Row-1] = e.Job != ""
+		return
+	}
+	if earlier(e); e.State == job.Dead {
+		r.dead = append(r.dead, deadRow{index: int32(e.Row - 1), renamed: e.Job != "", reason: r.spool.hash(e.Reason)})
+	}
+}
+
+// Delayed counts the unchanged rows for which an earlier run has stopped waiting.
+func (r *Results) Delayed() int { return len(r.delayed) }
 
 func (o origin) grouping() string {
 	switch {

@@ -44,7 +44,7 @@ func TestStableIDsOutliveAnEdit(t *testing.T) {
 func reopen(t *testing.T, s *Spool, path, content string) (rows int, after string, _ error) {
 	t.Helper()
 	require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
-	r, failure := OpenResults(path, false, s, func(End) { rows++ })
+	r, failure := OpenResults(path, s, func(End) { rows++ })
 	if failure == nil {
 		require.NoError(t, r.file.Close())
 	}
@@ -57,7 +57,7 @@ func reopen(t *testing.T, s *Spool, path, content string) (rows int, after strin
 func written(t *testing.T, s *Spool, j jobfile.Job, result job.Result) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "out")
-	r, err := OpenResults(path, false, s, nil)
+	r, err := OpenResults(path, s, nil)
 	require.NoError(t, err)
 	require.NoError(t, r.add(End{Row: 1, ID: j.ID, State: job.Confirmed}, inputOf(j), result))
 	require.NoError(t, r.file.Close())
@@ -124,11 +124,22 @@ func FuzzResultsLoseAtMostATornLine(f *testing.F) {
 }
 
 func TestThePaceFitsWhatTheProducerKeeps(t *testing.T) {
-	for _, size := range []int{1, defaultMaxBytes, job.MaxResultBytes} {
-		p := newPace(Keeping{InMemory: true}) // as for a producer that does not report its limit
-		p.noteResult(size, 0)
+	fits := func(p *pace, size int) {
+		t.Helper()
 		require.Positive(t, p.window())
 		require.LessOrEqual(t, 2*p.window()*(size+resultOverhead)+spareBytes, memoryBytes)
+		require.LessOrEqual(t, p.fetches()*size, fetchBytes)
+	}
+	for _, size := range []int{1, usualBytes, 1 << 20, job.MaxResultBytes} {
+		p := newPace(Keeping{InMemory: true, MaxBytes: job.MaxResultBytes})
+		fits(&p, job.MaxResultBytes)
+		for range 20 {
+			p.noteResult(1, 0)
+		}
+		require.Greater(t, p.window(), 100, "small results")
+		require.Equal(t, mostFetches, p.fetches())
+		p.noteResult(size, 0)
+		fits(&p, size)
 	}
 
 	p := newPace(Keeping{Retention: time.Minute})

@@ -16,9 +16,7 @@ type Totals struct {
 	// job was accepted in a run that was cut, and is not sent again.
 	Known   int `json:"known,omitempty"`
 	Earlier int `json:"earlier,omitempty"`
-	// Changed jobs are among the known ones. They differ from the producer's job, and do not run.
-	Changed int `json:"changed,omitempty"`
-	// NotCompared jobs have the id of a job that may be other work. They are accepted, refused or renamed.
+	// NotCompared jobs have the id of a job that may have other headers. They are accepted, refused or renamed.
 	NotCompared int `json:"notCompared,omitempty"`
 	// Renamed jobs have got another id from a Collection, because their own had a job that was not shown to be the same work.
 	Renamed int `json:"renamed,omitempty"`
@@ -29,7 +27,9 @@ type Totals struct {
 	Dropped int `json:"dropped,omitempty"`
 	Expired int `json:"expired,omitempty"`
 	Unknown int `json:"unknown,omitempty"`
-	// Missing jobs are among the done ones. A Collection could not get their result.
+	// Delayed jobs have not ended. The command has stopped waiting, because their next attempt is distant.
+	Delayed int `json:"delayed,omitempty"`
+	// Missing jobs are among the done ones. The command could not get their result.
 	Missing int `json:"missing,omitempty"`
 }
 
@@ -38,17 +38,11 @@ func (t *Totals) Ended() int { return t.Done + t.Dead + t.Dropped + t.Expired + 
 
 // CountAnswer counts what an answer says about an earlier job with the id.
 func (t *Totals) CountAnswer(a Answer) {
-	if a.Match == UnknownBody || a.Match == UnknownSetting {
+	if a.Match == UnknownSetting {
 		t.NotCompared++
 	}
-	if a.Problem != "" {
-		return
-	}
-	if a.Known || a.Match != Own {
+	if a.Problem == "" && a.Known {
 		t.Known++
-	}
-	if a.Match == OtherBody || a.Match == OtherGroup || a.Match == OtherSetting {
-		t.Changed++
 	}
 }
 
@@ -60,6 +54,8 @@ func (t *Totals) Count(e End) {
 		return
 	case e.State == job.Dead:
 		t.Dead++
+	case e.State == job.Delayed:
+		t.Delayed++
 	case e.State == job.Dropped && e.Reason == string(job.Expired):
 		t.Expired++
 	case e.State != job.Confirmed:
@@ -80,20 +76,22 @@ type Run struct {
 	Ledger *Ledger
 	// Options apply to each job that does not have them.
 	Options job.Options
-	// RefuseChanged refuses a row whose id has a job with another body, kind or group, or whose body was not compared.
-	// WillWait does so too, because the end of that job says nothing about the row.
-	RefuseChanged, WillWait bool
+	// ToTheEnd also waits for the jobs whose next attempt is Distant.
+	ToTheEnd bool
 	// Answered gets the last answer for each job that is sent. Ended gets each job whose end
 	// Wait has seen. Progress is called when Totals has changed.
 	Answered func(line int, id string, a Answer)
 	Ended    func(job.Info)
 	Progress func()
-	// Pending gets each job that Wait reads, and that has not ended.
-	Pending func(job.Info)
+	// Pending gets each job that Wait reads, and that has not ended. Delayed gets each for which it stops waiting.
+	Pending, Delayed func(job.Info)
 	// Disruptions returns a text that changes whenever the producer may have dropped or lost a job.
 	Disruptions func(context.Context) (string, error)
 
 	Totals Totals
+
+	postponed int  // jobs with that mark
+	lastPass  bool // Wait postpones no more jobs
 }
 
 // HasDeadlines reports whether the run gives any job a deadline.
@@ -151,13 +149,14 @@ func (r *Run) sendPart(ctx context.Context, part []spooled) error {
 			return err
 		}
 		for _, a := range answers {
-			j, foreign := &part[a.Index], a.Match == OtherBody || a.Match == OtherGroup || a.Match == UnknownBody
-			if foreign && (r.RefuseChanged || r.WillWait && a.Problem == "") {
+			j := &part[a.Index]
+			if a.Match != Own && a.Match != UnknownSetting {
 				a.refuse()
 			}
 			if r.Totals.CountAnswer(a); a.Problem != "" {
 				r.Totals.Refused++
-			} else if r.Totals.Accepted++; !foreign { // otherwise a run that continues this one must report the row again
+			} else {
+				r.Totals.Accepted++
 				r.Record.marks[j.index] = accepted
 			}
 			r.Answered(j.Line, j.ID, a)

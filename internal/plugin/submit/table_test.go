@@ -30,7 +30,7 @@ func tableOf(t *testing.T, path, input string, o jobfile.Options, results ...job
 	require.NoError(t, table.Complete(r.Shape()))
 	jobs, err := s.First(s.Jobs)
 	require.NoError(t, err)
-	journal, err := OpenResults(JournalOf(path), true, s, nil)
+	journal, err := OpenResults(JournalOf(path), s, nil)
 	require.NoError(t, err)
 	for i, j := range slices.Backward(jobs) {
 		result := job.Result{Body: fmt.Append(nil, "r", i+1)}
@@ -161,7 +161,7 @@ func TestAFileOfResultsNeverHasTwoLinesForARow(t *testing.T) {
 	edited := strings.ReplaceAll(line(2, job.Confirmed), ",", ", ")
 	before := line(1, job.Dead) + edited + line(1, job.Dead)
 	require.NoError(t, os.WriteFile(path, []byte(before), 0o600))
-	r, err := OpenResults(path, false, s, func(End) {})
+	r, err := OpenResults(path, s, func(End) {})
 	require.NoError(t, err)
 	for _, row := range []int{1, 3} {
 		require.NoError(t, r.add(End{Row: row, ID: fmt.Sprint(row), State: job.Confirmed}, inputOf(jobs[row-1]), job.Result{}))

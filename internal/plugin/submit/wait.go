@@ -1,6 +1,7 @@
 package submit
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -21,16 +22,29 @@ const (
 	askInterval  = time.Second
 )
 
-// Wait returns when every accepted job has ended or is unknown. It follows Send. Before is the value of
-// Disruptions before Send.
+// postponed marks an open job whose next attempt is distant.
+const postponed = accepted + 1
+
+// Wait returns when every accepted job has ended, is unknown, or has a distant attempt. It follows Send.
+// Before is the value of Disruptions before Send.
 func (r *Run) Wait(ctx context.Context, before string) error {
 	open := slices.Clone(r.Record.marks)
+	if err := r.pass(ctx, open, before); err != nil || r.postponed == 0 {
+		return err
+	}
+	// The postponed jobs may have ended while the command waited for others.
+	r.postponed, r.lastPass = 0, true
+	return r.pass(ctx, bytes.ReplaceAll(open, []byte{postponed}, []byte{accepted}), before)
+}
+
+// pass waits until no job has the mark accepted.
+func (r *Run) pass(ctx context.Context, open []byte, before string) error {
 	if err := r.waitByLists(ctx, open, before); err != nil && !httpapi.Refused(err, http.StatusForbidden) && !errors.Is(err, httpapi.ErrTooOld) {
 		return err
 	}
 	for j, err := range r.Spool.all() {
 		if err == nil && open[j.index] == accepted {
-			err = r.waitFor(ctx, j.ID)
+			err = r.waitFor(ctx, j.ID, &open[j.index])
 		}
 		if err != nil {
 			return err
@@ -39,7 +53,28 @@ func (r *Run) Wait(ctx context.Context, before string) error {
 	return nil
 }
 
-func (r *Run) unended() int { return r.Totals.Accepted - r.Totals.Ended() }
+func (r *Run) unended() int {
+	return r.Totals.Accepted - r.Totals.Ended() - r.Totals.Delayed - r.postponed
+}
+
+// see takes the state of an open job, and changes its mark unless the pass must still wait for it.
+func (r *Run) see(j job.Info, mark *byte) {
+	switch {
+	case j.State.Ended():
+		*mark = 0
+		r.count(j)
+	case r.ToTheEnd || !Distant(&j):
+		r.Pending(j)
+	case r.lastPass:
+		*mark = 0
+		r.Totals.Delayed++
+		r.Delayed(j)
+	default:
+		*mark = postponed
+		r.postponed++
+		r.Pending(j)
+	}
+}
 
 // count counts a job that has ended.
 func (r *Run) count(j job.Info) {
@@ -56,23 +91,24 @@ func (r *Run) count(j job.Info) {
 	r.Ended(j)
 }
 
-func (r *Run) waitFor(ctx context.Context, id string) error {
+// waitFor asks for a job until its mark changes. The first answer comes at once, because it may show a distant attempt.
+func (r *Run) waitFor(ctx context.Context, id string, mark *byte) error {
 	defer r.Progress()
-	for pause := askInterval / 32; ; pause = min(2*pause, askInterval) {
+	for held := time.Duration(0); ; held = askInterval {
 		asked := time.Now()
-		switch j, err := r.Client.Await(ctx, id, askInterval); {
-		case httpapi.Refused(err, http.StatusNotFound):
+		j, err := r.Client.Await(ctx, id, held)
+		if httpapi.Refused(err, http.StatusNotFound) {
+			*mark = 0
 			r.Totals.Unknown++
 			return nil
-		case err != nil:
-			return err
-		case j.State.Ended():
-			r.count(j)
-			return nil
-		default:
-			r.Pending(j)
 		}
-		if err := httpapi.Sleep(ctx, pause-time.Since(asked)); err != nil { // an older producer answers at once
+		if err != nil {
+			return err
+		}
+		if r.see(j, mark); *mark != accepted {
+			return nil
+		}
+		if err := httpapi.Sleep(ctx, held-time.Since(asked)); err != nil { // a busy producer answers at once
 			return err
 		}
 		r.Progress()
@@ -136,11 +172,8 @@ func (r *Run) list(ctx context.Context, places []place, open []byte) (listed []b
 				continue
 			}
 			i := places[at].index
-			if listed[i] = true; j.State == job.Dead && open[i] == accepted {
-				open[i] = 0
-				r.count(j)
-			} else if open[i] == accepted {
-				r.Pending(j)
+			if listed[i] = true; open[i] == accepted {
+				r.see(j, &open[i])
 			}
 		}
 	}
@@ -167,8 +200,7 @@ func (r *Run) countUnlisted(ctx context.Context, open []byte, listed []bool, dis
 		if open[j.index] != accepted || listed[j.index] {
 			continue
 		}
-		open[j.index] = 0
-		if err := r.waitFor(ctx, j.ID); err != nil {
+		if err := r.waitFor(ctx, j.ID, &open[j.index]); err != nil {
 			return err
 		}
 	}
