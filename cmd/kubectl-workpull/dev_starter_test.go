@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/internal/plugin/dev/manifest"
 	"github.com/workpull/operator/internal/testing/programs"
 )
 
@@ -48,16 +49,22 @@ func TestWorkerWithoutManifestFollowsItsSavedCode(t *testing.T) {
 	require.Equal(t, "first", out, "the old worker has finished its job")
 }
 
-func TestRestartReplacesTheLocalWorkers(t *testing.T) {
+func TestRestartReplacesTheLocalWorkersAndRetriesFailedJobs(t *testing.T) {
 	t.Parallel()
-	p := start(t, project(t, "replicas: 2"), "--", "sh", "-c", `TEST_ROLE=worker exec "$TEST_PROGRAM"`)
+	p := start(t, projectWith(t, distantRetries, "replicas: 2"), "--", "sh", "-c", `TEST_ROLE=mailer exec "$TEST_PROGRAM"`)
 	_, old := p.workers(2, dev.Idle)
+	p.submitJSON("failing", `{"retry":"a bug"}`)
+	p.submitJSON("snoozing", `{"snooze":"yes"}`)
+	p.awaitJobs(dev.Jobs{Delayed: 2})
+	p.write("repaired", "")
 	out, _ := p.paste(0, "kubectl workpull restart")
 	require.Equal(t, "pool/mailers restarted\n", out)
 	p.until("new workers", func(_ dev.ProducerStatus, workers []dev.WorkerStatus) bool {
 		return len(workers) == 2 && workers[0].State == dev.Idle && workers[1].State == dev.Idle && gone(old[0].PID) && gone(old[1].PID) &&
 			workers[0].UID != old[0].UID
 	})
+	p.awaitJobs(dev.Jobs{Delayed: 1, Done: 1})
+	require.Equal(t, map[string]int{"failing": 2, "snoozing": 1}, p.runs())
 }
 
 func TestPrintedManifestRunsAndItsChangeIsReported(t *testing.T) {
@@ -74,6 +81,14 @@ func TestPrintedManifestRunsAndItsChangeIsReported(t *testing.T) {
 
 	p.write("workpull.yaml", strings.Replace(text.String(), "concurrency: 1", "concurrency: 2", 1))
 	p.awaitLog("workpull.yaml has changed. Manifests are read only at the start")
+}
+
+func TestPrintedManifestIsShort(t *testing.T) {
+	for _, handler := range manifest.Handlers {
+		var text, report strings.Builder
+		require.Zero(t, run(t.Context(), []string{"dev", "--print-manifest", "--handler", handler, "--", "sh"}, nil, &text, &report), &report)
+		require.LessOrEqual(t, strings.Count(text.String(), "\n"), 20, text.String())
+	}
 }
 
 func TestMistakesWithoutAManifestAreNamed(t *testing.T) {

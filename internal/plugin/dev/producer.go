@@ -32,6 +32,9 @@ type producer struct {
 	started  bool // it has been ready
 	advised  bool // the user was told how to see its dead jobs
 	view     atomic.Pointer[control.View]
+	control  *control.Client // nil until it has started
+	// retryWanted is set from a restart of workers until the failed jobs are redriven.
+	retryWanted bool
 }
 
 func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
@@ -113,6 +116,7 @@ func (p *producer) step(ctx context.Context, now time.Time) error {
 	p.instance.step(now)
 	switch {
 	case p.started:
+		p.retryAfterRestart(ctx)
 		if s := p.snapshot(); !p.advised && s != nil && orZero(s.Dead) > 0 {
 			p.advised = true
 			p.machine.say("Producer %s has dead jobs. See why: kubectl workpull jobs %[1]s --by reason --url %s", p.name, p.url())
@@ -149,6 +153,7 @@ func (p *producer) connect(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("connect to Producer %s: %w", p.name, err)
 	}
+	p.control = client
 	go func() {
 		defer client.Close()
 		client.Watch(ctx, func(v control.View) { p.view.Store(&v) })

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/internal/plugin/dev/watch"
 )
 
@@ -20,7 +21,23 @@ func (p *pool) restart() {
 	for _, w := range p.workers {
 		w.stop(time.Now())
 	}
-	p.warm = false
+	p.warm, p.producer.retryWanted = false, true
+}
+
+// retryAfterRestart runs the failed jobs at once, because the new code may mend them. It first waits until no old worker takes jobs.
+func (p *producer) retryAfterRestart(ctx context.Context) {
+	replacing := func(pool *pool) bool {
+		return pool.producer == p && !pool.warm && slices.ContainsFunc(pool.workers, func(w *instance) bool { return w.phase == scaling.Terminating })
+	}
+	if !p.retryWanted || slices.ContainsFunc(p.machine.pools, replacing) {
+		return
+	}
+	p.retryWanted = false
+	go func() {
+		if err := p.control.RetryFailed(ctx); err != nil && ctx.Err() == nil {
+			p.machine.say("The failed jobs of %s still wait for their next attempt: %v", p.name, err)
+		}
+	}()
 }
 
 // startWatch restarts all workers at each change of a watched file, until ctx ends.
