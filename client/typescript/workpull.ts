@@ -111,9 +111,9 @@ export class RefusedError extends WorkpullError {
     super(`${error}; wanted ${wanted}`);
   }
 
-  /** It is "different" for an IdTakenError, and "same" for another refusal with the status 409. */
+  /** It is "different" for an IdTakenError, and "same" for the submission of a dead or dropped job. */
   get comparison(): Comparison | undefined {
-    return this.status !== 409 ? undefined : this.job ? "same" : "different";
+    return this.status !== 409 ? undefined : !this.job ? "different" : "known" in this.job ? "same" : undefined;
   }
 }
 

@@ -12,6 +12,8 @@
 // messages for people, only the type is compared.
 // The table accepted has the differences that are intended. The changelog names each.
 //
+// Another test sends other work under a known id, which must fail as soon as either side is upgraded.
+//
 // To add a case, add a line to a file testdata/*.steps. Each line is a command of bash, with the functions
 // of testdata/functions.sh. Its first character says what the release must do, so that a mistyped step cannot pass:
 //

@@ -108,7 +108,7 @@ class RefusedError(WorkpullError):
     def __init__(self, message: str, *, status: int = 0, error: str = "", wanted: str = "", job: JobInfo | None = None) -> None:
         super().__init__(message)
         self.status, self.error, self.wanted, self.job = status, error, wanted, job
-        self.comparison: Comparison | None = None if status != 409 else "same" if job else "different"
+        self.comparison: Comparison | None = None if status != 409 else "different" if not job else "same" if "known" in job else None
 
 
 class IdTakenError(RefusedError):

@@ -186,6 +186,7 @@ class FakeClient(Client):
             error = refusal(409, f"the id {new.id!r} belongs to a job with another body, kind or group", "a new id for new work")
         elif info["state"] in ("dead", "dropped"):
             error = refusal(409, f"job {new.id!r} is {info['state']}", "a new id", info)
+            error.comparison = "same"
         else:
             return new.receipt({**info, "known": True, "sameBody": True})
         error.id = new.id

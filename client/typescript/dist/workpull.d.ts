@@ -110,7 +110,7 @@ export declare class RefusedError extends WorkpullError {
     readonly job?: JobInfo | undefined;
     name: string;
     constructor(status: number, error: string, wanted: string, job?: JobInfo | undefined);
-    /** It is "different" for an IdTakenError, and "same" for another refusal with the status 409. */
+    /** It is "different" for an IdTakenError, and "same" for the submission of a dead or dropped job. */
     get comparison(): Comparison | undefined;
 }
 /** The id belongs to other work: a job with another body, kind or group. The submitted job does not run, so give it a new id. */

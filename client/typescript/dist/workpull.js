@@ -38,9 +38,9 @@ class RefusedError extends WorkpullError {
         this.wanted = wanted;
         this.job = job;
     }
-    /** It is "different" for an IdTakenError, and "same" for another refusal with the status 409. */
+    /** It is "different" for an IdTakenError, and "same" for the submission of a dead or dropped job. */
     get comparison() {
-        return this.status !== 409 ? undefined : this.job ? "same" : "different";
+        return this.status !== 409 ? undefined : !this.job ? "different" : "known" in this.job ? "same" : undefined;
     }
 }
 exports.RefusedError = RefusedError;
