@@ -647,7 +647,7 @@ components:
             status: {type: integer, description: The status code that `POST /v1/jobs` would answer.}
             id: {type: string, description: "A refused line has its id too, if that could be read."}
             state: {$ref: "#/components/schemas/State"}
-            duplicateOf: {type: integer, description: An earlier line with the same id. This line creates no job.}
+            duplicateOf: {type: integer, description: The earlier line that this one repeats. This line creates no job.}
             error: {type: string, description: Why the line is refused.}
             wanted: {type: string, description: What would be right.}
             warnings: {$ref: "#/components/schemas/Warnings"}
