@@ -52,14 +52,21 @@ class EncoderTest(unittest.TestCase):
 
     def test_keys_and_undecodable_text_are_kept(self) -> None:
         for value, want in [({date(2030, 1, 2): [{UUID(int=0): 1, None: 2}]}, '{"2030-01-02":[{"%s":1,"null":2}]}' % UUID(int=0)),
-                            ("a\udcff", "a\\udcff"), (timedelta(minutes=10), '"PT600S"')]:
+                            ("a\udcff", "a\\udcff"), (timedelta(minutes=10), '"PT600S"'),
+                            (set("edcba"), '["a","b","c","d","e"]'), ({1, "a"}, '["a",1]')]:
             result = returning(value).result
             self.assertEqual(result and result.text, want)
+
+    def test_nan_is_null_in_a_result_and_refused_in_a_body(self) -> None:
+        value = {"scores": (0.5, float("nan")), date.min: {float("-inf")}, "text": "NaN"}
+        result = returning(value).result
+        self.assertEqual(result and result.json(), {"scores": [0.5, None], "0001-01-01": [None], "text": "NaN"})
+        self.assertRaisesRegex(ValueError, "float", testing.FakeClient().submit, Job(json=value))
 
     def test_what_json_lacks_costs_only_the_result(self) -> None:
         loop: list[object] = []
         loop.append({date.min: loop})
-        for value, reason in [(object(), "type object"), ([b""], "type bytes"), (float("nan"), "float"), (loop, "contains itself"),
+        for value, reason in [(object(), "type object"), ([b""], "type bytes"), (loop, "contains itself"),
                               ({(1, 2): 3}, "key of the type tuple"), ({date.min: 1, "0001-01-01": 2}, "two keys"),
                               ({1: 1, "1": 2}, "two keys"), ([(n for n in [1])], "generator")]:
             outcome = returning(value)

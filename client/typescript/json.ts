@@ -14,8 +14,10 @@ export function toJson(value: unknown, use: "body" | "result"): string {
   let lastKey = "";
   function replace(this: Record<string, unknown>, key: string, part: unknown): unknown {
     lastKey = key;
-    if (typeof part === "number" && !Number.isFinite(part)) refuse(`number ${part}`);
-    if (part === null && this[key] !== null && isInvalidDate(this[key])) refuse("Invalid Date");
+    if (use === "body") { // in a result, JSON.stringify makes these null
+      if ((typeof part === "number" || part instanceof Number) && !Number.isFinite(Number(part))) refuse(`number ${Number(part)}`);
+      if (part === null && this[key] !== null && isInvalidDate(this[key])) refuse("Invalid Date");
+    }
     if (typeof part !== "object" || part === null || Array.isArray(part)) return part;
     return use === "body" && ArrayBuffer.isView(part) && typeOf(part) !== "DataView" ? part : convert(part);
   }
@@ -41,7 +43,6 @@ function convert(value: object): unknown {
   const type = typeOf(value);
   if (type === "Map") return ofMap(value as Map<unknown, unknown>);
   if (type === "Set" || type.endsWith("Array")) return [...(value as Iterable<unknown>)];
-  if (type === "Number" && !Number.isFinite(Number(value))) refuse(`number ${Number(value)}`);
   if (type === "Number" || type === "String" || type === "Boolean") return value;
   if (type === "Error" || type.endsWith("Generator")) refuse(`value of the type ${type}`);
   const { has, shows } = privateFieldsOf(prototype);

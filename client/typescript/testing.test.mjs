@@ -42,15 +42,22 @@ test("a typed array keeps the form that v0.4.0 gave it", async () => {
   assert.equal(outcome.result?.text(), '[[{"0":7}],[7]]');
 });
 
+test("NaN and invalid dates are null in a result, and refused in a body", async () => {
+  for (const value of [NaN, -Infinity, Object(NaN), new Date(NaN), { isValid: false, toJSON: () => null }]) {
+    assert.equal((await runJob(() => [value, 1], empty)).result?.text(), "[null,1]");
+    await assert.rejects(new FakeClient().submit({ json: [value] }), /JSON has no (number|Invalid Date)/);
+  }
+});
+
 test("what JSON lacks is refused in a body, and costs only the result", async () => {
   const loop = { self: {} };
   loop.self = loop;
   /** @type {[unknown, RegExp][]} */
   const values = [
-    [NaN, /number NaN/], [1n, /BigInt/], [new Date(NaN), /Invalid Date/], [Promise.resolve(), /await may be missing/], [new Error(), /type Error/],
+    [1n, /BigInt/], [Promise.resolve(), /await may be missing/], [new Error(), /type Error/],
     [new Account(), /type Account/], [new Response(), /type Response/], [/a/, /type RegExp/], [loop, /circular/],
     [{ price: new Money() }, /type Money \(at the key "price"/], [Readable.from([]), /type Readable/], [{ then() {} }, /await may be missing/],
-    [(function* () {})(), /type Generator/], [{ isValid: false, toJSON: () => null }, /Invalid Date/],
+    [(function* () {})(), /type Generator/],
     [new Map([[{}, 1]]), /key of the type Object/], [new Map().set(1, 0).set("1", 0), /two keys/],
   ];
   for (const [value, reason] of values) {

@@ -67,7 +67,7 @@ func servedCases() []servedCase {
 		{name: "another job's result", only: "node", kind: "forward", body: "hi", result: "hi", contentType: "a/b"},
 		{name: "collections", kind: "common", result: `{"set":[1],"map":{"a":1},"floats":[0.5]}`, contentType: jsonType},
 		{name: "no JSON value", always: true, kind: "function", unkept: `JSON has no value of the type [Ff]unction"`},
-		{name: "NaN", kind: "nan", unkept: `.*(NaN|float)`},
+		{name: "NaN", kind: "nan", result: "[null]", contentType: jsonType},
 		{name: "generator", kind: "generator", result: "[1]", contentType: jsonType},
 		{name: "last attempt", kind: "last", result: `{"attempt":2}`, contentType: jsonType},
 		{name: "hook", always: true, kind: "hooked", result: `["hook","hook"]`, contentType: jsonType},

@@ -65,14 +65,15 @@ func JSON[T any](handle func(ctx context.Context, job *Job, body T) error) Handl
 }
 
 // JSONWithResult is like [JSON]. The value that handle returns is the job's result, as application/json:
-// see [SetResult]. If [json.Marshal] refuses the value, the job is confirmed without it: see [SetResultError].
+// see [SetResult]. NaN and infinities become null. If [json.Marshal] refuses the value for another reason,
+// the job is confirmed without it: see [SetResultError].
 func JSONWithResult[T, R any](handle func(ctx context.Context, job *Job, body T) (R, error)) Handler {
 	return JSON(func(ctx context.Context, job *Job, body T) error {
 		value, err := handle(ctx, job, body)
 		if err != nil {
 			return err
 		}
-		result, err := json.Marshal(&value) // the pointer finds a MarshalJSON of *R
+		result, err := marshalResult(&value) // the pointer finds a MarshalJSON of *R
 		SetResult(ctx, result, "application/json")
 		SetResultError(ctx, err)
 		return nil

@@ -51,10 +51,11 @@ func TestKindAndBodyDecideTheOutcome(t *testing.T) {
 		"mail":  worker.JSONWithResult(func(_ context.Context, _ *worker.Job, m *Mail) (string, error) { return m.To, nil }),
 		"later": worker.JSONWithResult(func(context.Context, *worker.Job, Mail) (int, error) { return 1, worker.Snooze(time.Hour) }),
 		"nan":   worker.JSONWithResult(func(context.Context, *worker.Job, any) (float64, error) { return math.NaN(), nil }),
+		"odd":   worker.JSONWithResult(func(context.Context, *worker.Job, any) (complex128, error) { return 1i, nil }),
 		"raw":   func(context.Context, *worker.Job) error { return nil },
 		"unset": nil,
 	}
-	const wanted, undecodable = `; wanted one of "later", "mail", "nan", "raw"`, "decode the body as JSON for *worker_test.Mail: "
+	const wanted, undecodable = `; wanted one of "later", "mail", "nan", "odd", "raw"`, "decode the body as JSON for *worker_test.Mail: "
 	for _, c := range []struct {
 		kind, body string
 		outcome    workertest.Outcome
@@ -62,6 +63,7 @@ func TestKindAndBodyDecideTheOutcome(t *testing.T) {
 	}{
 		{"mail", `{"to": "Zoë", "new": 1}`, workertest.Confirmed, `"Zoë"`},
 		{"raw", "\xff", workertest.Confirmed, ""},
+		{"nan", "{}", workertest.Confirmed, "null"},
 		{"later", "{}", workertest.Snoozed, "snoozed for 1h"},
 		{"Mail", "{}", workertest.Failed, `unknown kind "Mail"` + wanted},
 		{"unset", "{}", workertest.Failed, `unknown kind "unset"` + wanted},
@@ -81,9 +83,9 @@ func TestKindAndBodyDecideTheOutcome(t *testing.T) {
 			require.True(t, strings.HasPrefix(got.Err.Error(), c.text), "the reason is %q, want %q", got.Err, c.text)
 		}
 	}
-	got := workertest.Run(t.Context(), kinds.Handle, worker.Job{Header: map[string]string{worker.KindHeader: "nan"}, Body: []byte("{}")})
+	got := workertest.Run(t.Context(), kinds.Handle, worker.Job{Header: map[string]string{worker.KindHeader: "odd"}, Body: []byte("{}")})
 	require.Equal(t, workertest.Confirmed, got.Outcome)
-	require.EqualError(t, got.ResultErr, "json: unsupported value: NaN")
+	require.EqualError(t, got.ResultErr, "json: unsupported type: complex128")
 	got = workertest.Run(t.Context(), kinds.Handle, worker.Job{})
 	require.Equal(t, workertest.Failed, got.Outcome)
 	require.EqualError(t, got.Err, `the job has no header "kind"`+wanted)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import math
 import re
 from collections import Counter
 from collections.abc import Callable, Mapping, Set
@@ -29,21 +30,21 @@ def encode(value: object) -> bytes:
 
 
 def encode_result(value: object) -> bytes:
-    """Like encode. A model is written as for an API, with its computed fields and with its secrets masked."""
+    """Like encode, but NaN and infinities are null. A model is written as for an API, with computed fields and masked secrets."""
     return _RESULTS.text(value).encode(errors="backslashreplace")
 
 
 class _Encoder:
-    def __init__(self, dump_model: Callable[[Any], object]) -> None:
-        self._dump_model = dump_model
+    def __init__(self, dump_model: Callable[[Any], object], nan_is_null: bool) -> None:
+        self._dump_model, self._nan_is_null = dump_model, nan_is_null
         self._encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=self._plain).encode
 
     def text(self, value: object) -> str:
         try:
             try:
                 text = self._encode(value)
-            except TypeError:  # the module json has no hook for keys
-                text = self._encode(self._with_plain_keys(value))
+            except (TypeError, ValueError):  # the module json has no hook for keys or for NaN
+                text = self._encode(self._converted(value))
             if _KEY_OF_ANOTHER_TYPE.search(text):
                 _check_keys(text)
         except RecursionError:
@@ -53,18 +54,20 @@ class _Encoder:
     def _plain(self, value: Any) -> object:
         return self._dump_model(value) if hasattr(value, "model_dump") and not isinstance(value, type) else _plain(value)
 
-    def _with_plain_keys(self, value: Any) -> object:
+    def _converted(self, value: Any) -> object:
+        if self._nan_is_null and isinstance(value, float) and not math.isfinite(value):
+            return None
         if value is None or isinstance(value, (str, int, float)):
             return value
         if isinstance(value, (list, tuple)):
-            return [self._with_plain_keys(each) for each in value]
+            return [self._converted(each) for each in value]
         if not isinstance(value, dict):
-            return self._with_plain_keys(self._plain(value))
+            return self._converted(self._plain(value))
         pairs = []
         for key, each in value.items():
-            if isinstance(plain := self._with_plain_keys(key), (dict, list)):
+            if isinstance(plain := self._converted(key), (dict, list)):
                 raise TypeError(f"JSON has no key of the type {type(key).__name__}")
-            pairs.append((plain if isinstance(plain, str) else self._encode(plain), self._with_plain_keys(each)))
+            pairs.append((plain if isinstance(plain, str) else self._encode(plain), self._converted(each)))
         return _as_dict(pairs)
 
 
@@ -91,7 +94,8 @@ def _has_secret(value: object) -> bool:
     return hasattr(value, "get_secret_value")
 
 
-_BODIES, _RESULTS = _Encoder(_dump_for_handler), _Encoder(lambda model: model.model_dump(mode="json"))
+_BODIES = _Encoder(_dump_for_handler, nan_is_null=False)
+_RESULTS = _Encoder(lambda model: model.model_dump(mode="json"), nan_is_null=True)
 
 
 def _plain(value: Any) -> object:
@@ -119,7 +123,10 @@ def _plain(value: Any) -> object:
     if isinstance(value, Mapping):
         return dict(value)
     if isinstance(value, Set):
-        return list(value)
+        try:  # a set's own order differs between processes, so a repeated submission would count as other work
+            return sorted(value)
+        except TypeError:
+            return sorted(value, key=repr)
     if isinstance(value, CoroutineType) and value.cr_frame and not value.cr_await and not value.cr_running:
         raise NotAwaited("JSON has no value of the type coroutine; an await may be missing")
     raise TypeError(f"JSON has no value of the type {type(value).__name__}")
@@ -153,10 +160,9 @@ def _of_array(array: Any) -> object:
 
 
 def _of_pandas(table: Any) -> object:
-    """Convert a Series or a DataFrame. Its labels are kept, unless they only number the rows."""
+    """Convert a Series or a DataFrame. Its labels are kept, unless they have no name and count from 0."""
     index = table.index
-    is_column = table.ndim == 1 and table.name not in (None, "count", "proportion")  # filtered or sorted, it has the old rows' numbers
-    numbered = index.names == [None] and index.dtype.kind in "iu" and (is_column or index.tolist() == list(range(len(index))))
+    numbered = index.names == [None] and index.dtype.kind in "iu" and index.tolist() == list(range(len(index)))
     if table.ndim == 1 and numbered:
         return table.tolist()
     if table.ndim == 1 and index.nlevels == 1 and index.is_unique:

@@ -16,10 +16,12 @@ function toJson(value, use) {
     let lastKey = "";
     function replace(key, part) {
         lastKey = key;
-        if (typeof part === "number" && !Number.isFinite(part))
-            refuse(`number ${part}`);
-        if (part === null && this[key] !== null && isInvalidDate(this[key]))
-            refuse("Invalid Date");
+        if (use === "body") { // in a result, JSON.stringify makes these null
+            if ((typeof part === "number" || part instanceof Number) && !Number.isFinite(Number(part)))
+                refuse(`number ${Number(part)}`);
+            if (part === null && this[key] !== null && isInvalidDate(this[key]))
+                refuse("Invalid Date");
+        }
         if (typeof part !== "object" || part === null || Array.isArray(part))
             return part;
         return use === "body" && ArrayBuffer.isView(part) && (0, exports.typeOf)(part) !== "DataView" ? part : convert(part);
@@ -50,8 +52,6 @@ function convert(value) {
         return ofMap(value);
     if (type === "Set" || type.endsWith("Array"))
         return [...value];
-    if (type === "Number" && !Number.isFinite(Number(value)))
-        refuse(`number ${Number(value)}`);
     if (type === "Number" || type === "String" || type === "Boolean")
         return value;
     if (type === "Error" || type.endsWith("Generator"))

@@ -32,7 +32,8 @@ class ValuesTest(unittest.TestCase):
         for value, want in [
             (SALES.value, [1, 2, 3]),
             (SALES.groupby("country").value.sum(), {"de": 4, "fr": 2}),
-            (SALES[SALES.year == 2].value, [3]),
+            (SALES[SALES.year == 2].value, {"2": 3}),
+            (pd.Series([0.9, 0.1, 0.5], [309, 101, 205], name="score").sort_values(), {"101": 0.1, "205": 0.5, "309": 0.9}),
             (pd.Series([7, 7, 5]).value_counts(), {"7": 2, "5": 1}),
             (pd.Series({2027: 1}), {"2027": 1}),
             (pd.Series([1], index=pd.PeriodIndex(["2027-03"], freq="M")), {"2027-03": 1}),
@@ -54,8 +55,12 @@ class ValuesTest(unittest.TestCase):
                 self.assertEqual(testing.run(partial(lambda value, _: value, value), Job(body="")).result.json(), want)
                 self.assertEqual(testing.run(lambda job: job.body, Job(json=value)).result.json(), want)
 
+    def test_nan_is_null_in_a_result(self):
+        value = [pd.DataFrame({"a": [1.5, None]}), np.array([np.inf], np.float32), SALES[:1].value.describe()[["std"]]]
+        self.assertEqual(testing.run(lambda _: value, Job(body="")).result.json(), [[{"a": 1.5}, {"a": None}], [None], {"std": None}])
+
     def test_the_rest_is_refused(self):
-        for value in SALES[:1].value.describe(), SALES[["year", "year"]], np.array([1j]), np.longdouble(1), {np.int64(1): 0, "1": 0}:
+        for value in SALES[["year", "year"]], np.array([1j]), np.longdouble(1), {np.int64(1): 0, "1": 0}:
             with self.subTest(value):
                 outcome = testing.run(partial(lambda value, _: value, value), Job(body=""))
                 self.assertEqual((outcome.state, outcome.result, bool(outcome.reason)), ("confirmed", None, True))
