@@ -55,6 +55,16 @@ func TestTypeScriptPackage(t *testing.T) {
 	runToEnd(t, nodeScript(t, "typescript/testing.test.mjs"))
 }
 
+func TestPackagesMaskSecrets(t *testing.T) {
+	t.Parallel()
+	cases, err := filepath.Abs("../internal/mask/testdata/cases.json")
+	require.NoError(t, err)
+	for _, script := range []*exec.Cmd{pythonScript(t, "python/test_mask.py"), nodeScript(t, "typescript/mask.test.mjs")} {
+		script.Env = append(script.Environ(), "CASES="+cases)
+		runToEnd(t, script)
+	}
+}
+
 func TestScriptsRunOnTheChosenVersions(t *testing.T) {
 	if testing.Short() {
 		t.Skip("run make test-clients")

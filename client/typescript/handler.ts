@@ -2,6 +2,7 @@
 
 import type { ReceivedJob } from "./connection";
 import { toJson, typeOf } from "./json";
+import { mask, withoutSecrets } from "./mask";
 import { inSpan } from "./tracing";
 
 /** One run of a job. */
@@ -224,7 +225,7 @@ function answerToError(job: ReceivedJob, error: unknown): Answer {
     if (error instanceof Dead) return textAnswer(422, messageOf(error).trim() || "the handler declared the job dead");
     if (error instanceof Failure) return textAnswer(500, messageOf(error));
     const stopped = job.lost || (job.canceled && isError(error) && error.name === "AbortError");
-    if (!stopped) console.error("job %s failed in attempt %d:", quote(job.id), job.attempt, error);
+    if (!stopped) console.error("job %s failed in attempt %d:", quote(job.id), job.attempt, withoutSecrets(error));
     return textAnswer(500, describe(error));
   } catch {
     return textAnswer(500, "the handler threw a value that cannot be shown");
@@ -246,13 +247,13 @@ function describe(error: unknown): string {
   return parts.join("; caused by ");
 }
 
-const messageOf = (error: unknown) => (isError(error) ? shorten(String(error.message), maxReason) : show(error));
+const messageOf = (error: unknown) => (isError(error) ? shorten(mask(String(error.message)), maxReason) : show(error));
 
 export const quote = (text: string) => shorten(JSON.stringify(text), 100);
 
 function show(value: unknown): string {
   if (typeof value === "number" || typeof value === "bigint") return String(value);
-  return shorten(JSON.stringify(value) ?? typeof value, maxReason);
+  return shorten(mask(JSON.stringify(value) ?? typeof value), maxReason);
 }
 
 function shorten(text: string, most: number): string {

@@ -1,6 +1,7 @@
 // Sends a handler's reports of progress to the agent.
 
 import type { RunningJob } from "./handler";
+import { mask } from "./mask";
 
 const intervalMs = 250; // the agent passes on one report a second
 const maxText = 1024; // characters; the agent keeps 1 KiB
@@ -58,6 +59,6 @@ export class ProgressBuffer {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#due = performance.now() + intervalMs;
-    if (!this.#send(`${this.#fraction} ${this.#text.slice(0, maxText).replace(/\p{Cc}/gu, " ")}`)) this.#flushAfter(intervalMs);
+    if (!this.#send(`${this.#fraction} ${mask(this.#text.slice(0, 2 * maxText)).slice(0, maxText).replace(/\p{Cc}/gu, " ")}`)) this.#flushAfter(intervalMs);
   }
 }

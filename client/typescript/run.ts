@@ -4,6 +4,7 @@ import { type Awaits, followAwaits } from "./awaits";
 import type { ReceivedJob } from "./connection";
 import { builtin } from "./exchange";
 import { call, type Ending, type Handler, type Hook, quote, type RunningJob } from "./handler";
+import { loadInspect } from "./mask";
 import { type Child, Family } from "./processes";
 
 type Storage = { getStore(): Run | undefined; run<T>(store: Run | undefined, call: () => T): T };
@@ -41,6 +42,7 @@ export async function runner(handler: Handler, around?: Hook): Promise<(job: Rec
 }
 
 async function prepare(): NonNullable<typeof prepared> {
+  await loadInspect();
   const hooks = (await builtin("node:async_hooks")) as AsyncHooks;
   const runs = (storage = new hooks.AsyncLocalStorage());
   ((await builtin("node:diagnostics_channel")) as Channels).subscribe("child_process", (message) => runs.getStore()?.adopt(message.process));

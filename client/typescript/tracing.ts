@@ -2,6 +2,7 @@
 // registered in a global that all its copies share, so this package need not depend on it.
 
 import type { RunningJob } from "./handler";
+import { withoutSecrets } from "./mask";
 
 type Context = { setValue(key: symbol, value: unknown): Context };
 type Span = { end(): void; recordException(error: unknown): void; setStatus(status: { code: number }): void };
@@ -42,7 +43,7 @@ export function inSpan(job: RunningJob, run: () => Promise<unknown>): Promise<un
       await run();
     } catch (error) {
       if (!/^(Snooze|Unavailable)$/.test((error as Error | undefined)?.name ?? "")) {
-        span.recordException(error);
+        span.recordException(withoutSecrets(error));
         span.setStatus({ code: errorStatus });
       }
       throw error;

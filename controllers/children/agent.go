@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/mask"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -41,6 +42,20 @@ func addAgent(pod *corev1.PodSpec, handler *v1alpha1.Handler, concurrency int32)
 		return addAgentBeside(pod, main, httpEnv(handler.HTTP)...)
 	}
 	return main
+}
+
+// nameSecrets tells the container of the user's handler which of its variables come from Secrets, so that their values
+// are masked in its errors. The names that envFrom sets are not known.
+func nameSecrets(main *corev1.Container) {
+	var names []string
+	for _, e := range main.Env {
+		if e.ValueFrom != nil && e.ValueFrom.SecretKeyRef != nil {
+			names = append(names, e.Name)
+		}
+	}
+	if names != nil && valueOf(main, mask.NamesVariable) == "" {
+		setEnv(main, []corev1.EnvVar{{Name: mask.NamesVariable, Value: strings.Join(names, ",")}})
+	}
 }
 
 // httpEnv returns the agent's settings for an HTTP handler.

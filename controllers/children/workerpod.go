@@ -47,6 +47,9 @@ func WorkerPod(w *v1alpha1.WorkerPool, slot int, revision string) *corev1.Pod {
 		spec.AutomountServiceAccountToken = ptr.To(false) // an attached worker asks the API nothing
 	}
 	main := container(spec, podenv.WorkerContainer) // the container that connects to the producer
+	if main != nil {
+		nameSecrets(main)
+	}
 	if handler := w.Spec.Worker.Handler; handler != nil {
 		main = addAgent(spec, handler, w.Spec.Worker.Concurrency)
 	}

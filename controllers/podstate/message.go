@@ -3,6 +3,8 @@ package podstate
 import (
 	"regexp"
 	"strings"
+
+	"github.com/workpull/operator/internal/mask"
 )
 
 // messageLimit is the length of the longest message of the cluster in a condition, in bytes. It has room
@@ -33,7 +35,9 @@ var ids = regexp.MustCompile(`/proc/[0-9]+|[0-9a-f]{32,}|[0-9a-f]{8}(-[0-9a-f]{4
 
 // Plain returns a message of the cluster without the parts that differ from pod to pod and from
 // try to try. The same cause gives the same message, and the status is not written again.
+// It is masked, because it can quote a container's log or command.
 func Plain(message string) string {
+	message = mask.Text(message)
 	for _, n := range noise {
 		message = n.ReplaceAllString(message, "")
 	}

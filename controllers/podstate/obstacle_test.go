@@ -72,6 +72,11 @@ func TestObstacleIsTheSameFromTryToTry(t *testing.T) {
 	require.Equal(t, first, ObstacleOf(pod, "worker"))
 }
 
+func TestTheLogOfACrashedContainerIsMasked(t *testing.T) {
+	end := &corev1.ContainerStateTerminated{ExitCode: 1, Message: "cannot reach\npostgres://shop:hunter@db/shop"}
+	require.Equal(t, "exit code 1: cannot reach postgres://shop:***@db/shop", howItEnded(&corev1.Pod{}, "worker", end))
+}
+
 // Each try has another local port.
 func TestObstacleOfARegistryThatCannotBeReached(t *testing.T) {
 	const message = `failed to do request: Head "https://example.com/v2/x/manifests/1": dial tcp: lookup example.com on 10.96.0.10:53: ` +

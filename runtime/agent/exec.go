@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/workpull/operator/internal/mask"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/worker"
 )
@@ -44,7 +45,7 @@ func RunCommand(ctx context.Context, c Command, environment map[string]string, o
 	ctx, exit := context.WithCancelCause(ctx)
 	defer exit(nil)
 	r := &runner{Command: c, path: path, inherited: inheritedEnv(environment), reaper: newReaper(), stopGrace: stopGrace, exit: exit,
-		oom: newOOMKills("/sys/fs/cgroup"), reports: newOneWayReports(newLogger(environment))}
+		oom: newOOMKills("/sys/fs/cgroup"), reports: newOneWayReports(newLogger(environment)), secrets: mask.InEnvironment(environment)}
 	defer r.reaper.stop()
 	err = worker.Run(ctx, r.run, append([]worker.Option{worker.WithEnvironment(environment)}, options...)...)
 	// worker.Run does not wait for canceled jobs, whose processes have stopGrace to end. This lock does.
@@ -76,6 +77,7 @@ type runner struct {
 	oom       *oomKills
 	path      string   // of the program
 	inherited []string // the variables that all jobs have
+	secrets   mask.Secrets
 	reaper    *reaper
 	reports   *oneWayReports
 	stopGrace time.Duration
@@ -120,7 +122,7 @@ func (r *runner) run(ctx context.Context, job *worker.Job) error {
 	if wasKilled(status) && r.oom.explains() {
 		return worker.Unanswered(errors.New("out of memory: the kernel killed the command; see resources.limits.memory of container worker"))
 	}
-	return outcomeOfExit(status, p.stderr.end.String(), len(stdout) > 0)
+	return outcomeOfExit(status, r.secrets.Text(p.stderr.end.String()), len(stdout) > 0)
 }
 
 // failedToStart snoozes the job, which has not run. A shortage may pass. Any other cause ends the

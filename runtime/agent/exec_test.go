@@ -144,7 +144,7 @@ func TestLinesOfStderrStayWhole(t *testing.T) {
 func TestLongStderrIsLoggedInPartsAndOnlyItsEndIsKept(t *testing.T) {
 	log := make(lines, 10)
 	text := strings.Repeat("x", 2*maxLineBytes) + "\nthe cause\n"
-	c := copyStderr(log, io.NopCloser(strings.NewReader(text)))
+	c := copyStderr(log, nil, io.NopCloser(strings.NewReader(text)))
 	<-c.done
 	require.Equal(t, text[len(text)-maxTailBytes:], c.end.String())
 	require.Len(t, log, 4)

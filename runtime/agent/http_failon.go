@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/workpull/operator/internal/mask"
 )
 
 // failureSearch applies failOn to the body that is written to it. A nil search finds no failure.
@@ -50,6 +52,6 @@ func (s *failureSearch) failure() string {
 	if s == nil || s.found == "" {
 		return ""
 	}
-	text := oneLine(s.found + ": " + cmp.Or(s.causeText, s.end.String()))
+	text := oneLine(s.found + ": " + mask.Text(cmp.Or(s.causeText, s.end.String())))
 	return bothEndsOf(strings.TrimSuffix(text, ":"), maxReasonBytes-len("200, but "))
 }

@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"golang.org/x/net/html"
+
+	"github.com/workpull/operator/internal/mask"
 )
 
 // maxRefusalBytes is how much of a body is read for a reason. A debug page can begin with long styles and scripts.
@@ -54,7 +56,7 @@ func textOfPage(page string) string {
 	for tokens, hidden := html.NewTokenizer(strings.NewReader(page)), false; ; {
 		switch kind := tokens.Next(); {
 		case kind == html.ErrorToken, text.Len() > maxTailBytes:
-			return oneLine(startOf(text.String(), maxTailBytes))
+			return mask.Text(oneLine(startOf(text.String(), maxTailBytes)))
 		case kind != html.TextToken:
 			name, _ := tokens.TagName()
 			hidden = kind == html.StartTagToken && slices.Contains([]string{"style", "script", "noscript"}, string(name))

@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/workpull/operator/internal/mask"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -26,10 +27,10 @@ func oneLine(text string) string {
 // maxIndent bounds the spaces before a line of a reason.
 const maxIndent = 32
 
-// cleanLines applies oneLine to each line, and drops empty lines. The indentation of a stack trace stays.
+// cleanLines masks a text, applies oneLine to each line, and drops empty lines. The indentation of a stack trace stays.
 func cleanLines(text string) string {
 	var lines []string
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(mask.Text(text)) {
 		if clean := oneLine(line); clean != "" {
 			indent := len(line) - len(strings.TrimLeft(line, " \t"))
 			lines = append(lines, strings.Repeat(" ", min(indent, maxIndent))+clean)

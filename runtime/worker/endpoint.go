@@ -107,7 +107,7 @@ func (e *endpoint) start(ctx *actor.ReceiveContext, d delivery) {
 	r.finish = func(result error) {
 		once.Do(func() {
 			r.uncount()
-			r.err = result
+			r.err = e.secrets.Error(result)
 			// The mailbox orders this write before the actor's read.
 			err := actor.Tell(context.WithoutCancel(e.handlers), self, &jobpb.Finished{Run: r.number})
 			if interrupted := r.err != nil && e.handlers.Err() != nil; err != nil && !interrupted {
@@ -166,7 +166,7 @@ func (e *endpoint) call(ctx context.Context, r *task, d delivery) (err error) {
 		ID: d.MessageID(), Attempt: d.Attempt(),
 		Body: payload.GetBody(), ContentType: payload.GetContentType(), Header: payload.GetHeader(),
 	}
-	r.result, err = c.Call(e.logger, job.ID, job.Attempt, func() error { return e.handler(c, job) })
+	r.result, err = c.Call(e.logger, e.secrets, job.ID, job.Attempt, func() error { return e.handler(c, job) })
 	return err
 }
 

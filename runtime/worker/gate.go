@@ -93,6 +93,7 @@ func (g *gate) follow(ctx context.Context, outages <-chan error) {
 }
 
 func (g *gate) close(ctx context.Context, cause error, d time.Duration) {
+	cause = g.process.secrets.Error(cause)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if until := g.process.clock.Now().Add(d); until.After(g.until) {
@@ -169,7 +170,7 @@ func (g *gate) awaitCheck(ctx context.Context) bool {
 	}
 	begun, warnAfter := g.process.clock.Now(), firstCheckWarning
 	for {
-		err := g.check(ctx)
+		err := g.process.secrets.Error(g.check(ctx))
 		if err == nil {
 			return true
 		}

@@ -28,6 +28,7 @@ type progressReporter struct {
 
 // Report implements [attempt.Reporter].
 func (r *progressReporter) Report(p job.Progress) {
+	p.Text = r.process.secrets.Text(p.Text[:min(len(p.Text), 2*job.MaxProgressBytes)])
 	if err := r.delivery.SetProgress(p); err != nil && r.process.progressWarned.due(r.process.clock.Now()) {
 		r.process.logger.Warn(attempt.InvalidProgress, "id", r.delivery.MessageID(), "error", err)
 	}

@@ -49,13 +49,14 @@ func (p *process) confirm(d *workpull.Delivery, r *attempt.Result) (*workpull.Co
 	limit := d.ResultLimit()
 	switch {
 	case r.Err != nil:
+		cause := p.secrets.Error(r.Err)
 		if limit > 0 && p.encodingWarned.due(p.clock.Now()) {
-			p.logger.Warn("the job is confirmed, but its result could not be encoded", "id", d.MessageID(), "error", r.Err)
+			p.logger.Warn("the job is confirmed, but its result could not be encoded", "id", d.MessageID(), "error", cause)
 		}
-		return reply.WithResultError(r.Err.Error()), nil
+		return reply.WithResultError(cause.Error()), nil
 	case limit == 0:
 		p.unkeptWarned.Do(func() {
-			p.logger.Warn("the handler set a result, but the producer keeps none; set spec.delivery.results: {} in the Producer, or "+
+			p.logger.Warn("the handler set a result, but the producer keeps none; raise spec.delivery.results.retention in the Producer, or "+
 				podenv.ResultRetention+" outside Kubernetes", "id", d.MessageID())
 		})
 		return reply, nil

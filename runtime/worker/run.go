@@ -19,6 +19,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/internal/mask"
 	"github.com/workpull/operator/runtime/internal/node"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
@@ -135,6 +136,7 @@ func environ() map[string]string {
 type process struct {
 	settings *Settings
 	logger   *slog.Logger
+	secrets  mask.Secrets // are hidden in all texts of the handler, before those are logged or sent
 	clock    clock.WithTicker
 	id       string // begins the identity of each endpoint
 	handlers context.Context
@@ -163,6 +165,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	handlers, interrupt := context.WithCancel(context.WithoutCancel(ctx))
 	defer interrupt()
 	p := &process{settings: s, logger: o.logger, clock: o.clock, id: processID(s), handlers: handlers, leave: leave, draining: make(chan struct{}), kill: o.kill}
+	p.secrets = mask.InEnvironment(o.environment)
 	p.gate = newGate(p, o.check)
 	registry := node.NewRegistry()
 	p.metrics = newMetrics(registry, p.registered, p.linked)

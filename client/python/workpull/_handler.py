@@ -17,9 +17,11 @@ from time import monotonic
 from typing import Any, NamedTuple, SupportsFloat
 
 from . import _json
+from ._mask import mask, mask_record, members
 from ._types import Result
 
 _log = logging.getLogger("workpull")
+_log.addFilter(mask_record)
 
 _MAX_REASON = 4000  # characters; the agent keeps 1 KiB
 _MAX_CAUSES = 4
@@ -236,8 +238,8 @@ def report_lost_result(job: RunningJob, error: Exception) -> str:
 
 def answer_to_error(job: RunningJob, error: BaseException) -> Answer:
     """Return the answer for a handler's exception, and log a failure."""
-    while len(members := _members(error)) == 1:
-        error = members[0]
+    while len(group := members(error)) == 1:
+        error = group[0]
     if isinstance(error, Snooze):
         seconds = math.ceil(min(max(error.seconds, 1), _MAX_SNOOZE))
         if isinstance(error, Unavailable):
@@ -253,15 +255,9 @@ def answer_to_error(job: RunningJob, error: BaseException) -> Answer:
     return Answer(status, reason.encode(errors="replace"))
 
 
-def _members(error: BaseException) -> tuple[BaseException, ...]:
-    """Return the exceptions of a group, such as that of a TaskGroup. Python 3.10 has no such class."""
-    is_group = any(base.__name__ == "BaseExceptionGroup" for base in type(error).__mro__)
-    return getattr(error, "exceptions", ()) if is_group else ()
-
-
 def _text(error: BaseException) -> str:
     try:
-        text = str(error)
+        text = mask(str(error))
     except Exception:
         return ""
     return text if len(text) <= _MAX_REASON else f"{text[:_MAX_REASON // 2]} … {text[-_MAX_REASON // 2:]}"
@@ -276,5 +272,5 @@ def _describe(error: BaseException) -> str:
         for frame, line in list(traceback.walk_tb(cause.__traceback__))[-1:]:
             part += f" ({os.path.basename(frame.f_code.co_filename)}:{line})"
         parts.append(part)
-        cause = next(iter(_members(cause)), cause.__cause__)
+        cause = next(iter(members(cause)), cause.__cause__)
     return "; caused by ".join(parts)

@@ -7,6 +7,8 @@ import re
 from collections.abc import Callable
 from contextlib import suppress
 
+from ._mask import mask
+
 _INTERVAL = 0.25  # seconds; the agent passes on one report a second
 _MAX_TEXT = 1024  # characters; the agent keeps 1 KiB
 _CONTROL = re.compile("[\x00-\x1f\x7f-\x9f]")
@@ -32,6 +34,6 @@ class ProgressBuffer:
     def _flush(self) -> None:
         self._scheduled = False  # first, so that a report from now on is sent later
         fraction, text = self._latest
-        text = _SURROGATE.sub("\ufffd", _CONTROL.sub(" ", text[:_MAX_TEXT]))
+        text = _SURROGATE.sub("\ufffd", _CONTROL.sub(" ", mask(text[:2 * _MAX_TEXT])[:_MAX_TEXT]))
         if not self._send(f"{fraction} {text}".encode()):
             self._loop.call_later(_INTERVAL, self._flush)

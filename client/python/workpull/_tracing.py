@@ -8,6 +8,8 @@ from contextlib import contextmanager
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
+from ._mask import without_secrets
+
 if TYPE_CHECKING:
     from ._handler import RunningJob
 
@@ -45,6 +47,6 @@ def span(job: RunningJob) -> Iterator[None]:
         except BaseException as error:
             if not isinstance(error, Snooze):
                 cause = isinstance(error, (Dead, Failure)) and error.__cause__ or error
-                current.record_exception(cause)
+                current.record_exception(without_secrets(cause))
                 current.set_status(trace.Status(trace.StatusCode.ERROR, type(cause).__name__))
             raise

@@ -6,6 +6,7 @@ exports.byKind = byKind;
 exports.withBody = withBody;
 exports.call = call;
 const json_1 = require("./json");
+const mask_1 = require("./mask");
 const tracing_1 = require("./tracing");
 /** Throw it if the job can never succeed. The job is dead at once, with this message as its reason. */
 class Dead extends Error {
@@ -186,7 +187,7 @@ function answerToError(job, error) {
             return (0, exports.textAnswer)(500, messageOf(error));
         const stopped = job.lost || (job.canceled && isError(error) && error.name === "AbortError");
         if (!stopped)
-            console.error("job %s failed in attempt %d:", (0, exports.quote)(job.id), job.attempt, error);
+            console.error("job %s failed in attempt %d:", (0, exports.quote)(job.id), job.attempt, (0, mask_1.withoutSecrets)(error));
         return (0, exports.textAnswer)(500, describe(error));
     }
     catch {
@@ -208,13 +209,13 @@ function describe(error) {
     }
     return parts.join("; caused by ");
 }
-const messageOf = (error) => (isError(error) ? shorten(String(error.message), maxReason) : show(error));
+const messageOf = (error) => (isError(error) ? shorten((0, mask_1.mask)(String(error.message)), maxReason) : show(error));
 const quote = (text) => shorten(JSON.stringify(text), 100);
 exports.quote = quote;
 function show(value) {
     if (typeof value === "number" || typeof value === "bigint")
         return String(value);
-    return shorten(JSON.stringify(value) ?? typeof value, maxReason);
+    return shorten((0, mask_1.mask)(JSON.stringify(value) ?? typeof value), maxReason);
 }
 function shorten(text, most) {
     return text.length <= most ? text : `${text.slice(0, most / 2)} … ${text.slice(-most / 2)}`;

@@ -3,6 +3,7 @@
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.ProgressBuffer = exports.progressKey = void 0;
 exports.setProgress = setProgress;
+const mask_1 = require("./mask");
 const intervalMs = 250; // the agent passes on one report a second
 const maxText = 1024; // characters; the agent keeps 1 KiB
 const warningIntervalMs = 60_000;
@@ -54,7 +55,7 @@ class ProgressBuffer {
         clearTimeout(this.#timer);
         this.#timer = undefined;
         this.#due = performance.now() + intervalMs;
-        if (!this.#send(`${this.#fraction} ${this.#text.slice(0, maxText).replace(/\p{Cc}/gu, " ")}`))
+        if (!this.#send(`${this.#fraction} ${(0, mask_1.mask)(this.#text.slice(0, 2 * maxText)).slice(0, maxText).replace(/\p{Cc}/gu, " ")}`))
             this.#flushAfter(intervalMs);
     }
 }

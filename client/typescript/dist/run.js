@@ -6,6 +6,7 @@ exports.runner = runner;
 const awaits_1 = require("./awaits");
 const exchange_1 = require("./exchange");
 const handler_1 = require("./handler");
+const mask_1 = require("./mask");
 const processes_1 = require("./processes");
 const ownCleanupMs = 1000; // in which a canceled function can end its processes
 const ownStopMs = 10_000; // the same, for a function that has taken job.signal
@@ -36,6 +37,7 @@ async function runner(handler, around) {
     };
 }
 async function prepare() {
+    await (0, mask_1.loadInspect)();
     const hooks = (await (0, exchange_1.builtin)("node:async_hooks"));
     const runs = (storage = new hooks.AsyncLocalStorage());
     (await (0, exchange_1.builtin)("node:diagnostics_channel")).subscribe("child_process", (message) => runs.getStore()?.adopt(message.process));

@@ -4,6 +4,7 @@
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.currentTrace = currentTrace;
 exports.inSpan = inSpan;
+const mask_1 = require("./mask");
 const apiKey = Symbol.for("opentelemetry.js.api.1");
 const spanKey = Symbol.for("OpenTelemetry Context Key SPAN");
 const consumerKind = 4;
@@ -35,7 +36,7 @@ function inSpan(job, run) {
         }
         catch (error) {
             if (!/^(Snooze|Unavailable)$/.test(error?.name ?? "")) {
-                span.recordException(error);
+                span.recordException((0, mask_1.withoutSecrets)(error));
                 span.setStatus({ code: errorStatus });
             }
             throw error;

@@ -122,7 +122,7 @@ func explainHandshake(err error, a *Address) error {
 	case errors.Is(err, errBroken), errors.As(err, new(tls.RecordHeaderError)):
 		return fmt.Errorf("%w; wanted the AMQP port of a running broker, usually 5672 with amqp:// or 5671 with amqps://", err)
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return fmt.Errorf("%w; name the CA's file in the URL, as in ?cacertfile=/etc/broker/ca.crt", err)
+		return fmt.Errorf("%w; name the CA's file in the URL's parameter cacertfile", err)
 	}
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/mask"
 	"github.com/workpull/operator/internal/relaystatus"
 )
 
@@ -115,7 +116,7 @@ func (m *monitor) failed(err error) {
 // fail logs a failure if it changes the report, and otherwise as a reminder.
 func (m *monitor) fail(err error) {
 	before := m.condition.cause
-	m.condition.failed(err.Error())
+	m.condition.failed(mask.Text(err.Error())) // a broker's error can quote the request
 	if m.failureLog.allow() || m.condition.cause != before {
 		m.logger.Error("cannot relay messages; they stay in their source, and the relay keeps trying", "error", m.condition.last)
 	}

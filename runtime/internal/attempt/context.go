@@ -10,6 +10,7 @@ import (
 	"runtime/debug"
 	"sync"
 
+	"github.com/workpull/operator/internal/mask"
 	"github.com/workpull/operator/job"
 )
 
@@ -59,11 +60,11 @@ func (c *Context) Value(k any) any {
 
 // Call runs the handler of a job's attempt, and returns its result, which may be nil.
 // A panic is logged and becomes an error.
-func (c *Context) Call(logger *slog.Logger, id string, attempt int, handler func() error) (result *Result, err error) {
+func (c *Context) Call(logger *slog.Logger, secrets mask.Secrets, id string, attempt int, handler func() error) (result *Result, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("the handler panicked: %v", cause)
-			logger.Error("handler panicked", "id", id, "attempt", attempt, "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
+			logger.Error("handler panicked", "id", id, "attempt", attempt, "panic", secrets.Text(fmt.Sprint(cause)), "stack", string(debug.Stack()))
 		}
 		result = c.close()
 	}()

@@ -112,7 +112,7 @@ func Run(ctx context.Context, handler worker.Handler, j worker.Job, opts ...Opti
 	}
 	progress := &lastProgress{id: j.ID}
 	o.call.Progress = progress
-	result, err := o.call.Call(slog.Default(), j.ID, j.Attempt, func() error { return handler(&o.call, &j) })
+	result, err := o.call.Call(slog.Default(), nil, j.ID, j.Attempt, func() error { return handler(&o.call, &j) })
 
 	deadline, _ := ctx.Deadline()
 	outcome := attempt.OutcomeOf(err, attempt.Stops{

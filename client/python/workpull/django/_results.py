@@ -16,6 +16,7 @@ from django.tasks.base import TaskError
 
 from .. import _json
 from .._client import Client
+from .._mask import mask
 from .._submission import new_job_id
 from .._types import JobInfo, RefusedError
 from . import _declared
@@ -88,14 +89,14 @@ def with_settings(task: Any, sent: dict[str, Any], backend: str) -> Any:
 
 def error_of(error: BaseException) -> Any:
     path = f"{type(error).__module__}.{type(error).__qualname__}"
-    return TaskError(exception_class_path=path, traceback="".join(traceback.format_exception(error)))
+    return TaskError(exception_class_path=path, traceback=mask("".join(traceback.format_exception(error))))
 
 
 def reason_of(error: BaseException) -> str:
     """Describe a failure so that people can read it in a list of jobs, and of_job can restore it."""
     described = error_of(error)
     summary = traceback.format_exception_only(type(error), error)[0].partition(": ")[2].partition("\n")[0]
-    return f"{described.exception_class_path}: {summary[:200]}\n{described.traceback}"
+    return f"{described.exception_class_path}: {mask(summary)[:200]}\n{described.traceback}"
 
 
 def stored(result: Any) -> dict[str, Any]:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import logging
 from argparse import ArgumentParser
 from functools import partial
 from typing import Any
@@ -12,6 +13,7 @@ from django.db import connections
 from django.tasks import DEFAULT_TASK_BACKEND_ALIAS, task_backends
 from django.utils.module_loading import import_string
 
+from ...._mask import mask_record
 from ...._serve import serve
 from ... import Backend, _declared, _worker
 
@@ -27,6 +29,7 @@ class Command(BaseCommand):
         if alias not in task_backends or not isinstance(backend := task_backends[alias], Backend):
             raise CommandError(f"TASKS[{alias!r}] is not for Workpull; wanted an entry whose BACKEND is 'workpull.django.Backend'")
         around = backend.options.get("AROUND")
+        logging.getLogger("django.tasks").addFilter(mask_record)  # Django logs each task that has failed
         _declared.discover()
         connections.close_all()
         serve(partial(_worker.handle, backend, around and import_string(around)))

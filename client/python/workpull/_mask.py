@@ -1,0 +1,107 @@
+"""Hides the secrets in errors. The Go package internal/mask explains the rules, and has the cases that test them."""
+
+from __future__ import annotations
+
+import functools
+import logging
+import os
+import re
+import traceback
+
+_SHORTEST = 6  # characters of a known secret
+_MAX_CAUSES = 10
+
+_NAME = r"(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|private|secret)[_-]?key)"
+_ASSIGNED = r"""\\?["']? ?(?:=>|[:=]) ?b?"""
+_WORD = r"""[^\s"']*[^\s"'\\.,:;)\]}]"""
+_SIGN, _MIXED = r"[\w+/=.~!@#$%^&*-]", r"(?:[a-z]\d|\d[a-z])"
+_RANDOM = f"(?:{_SIGN}{{4,}}{_MIXED}|{_SIGN}*{_MIXED}{_SIGN}{{4}})(?:{_WORD})?"
+_NEXT = r"""(?:\\?["'], ?\\?["']| ["']?)"""
+
+# What stands before a secret, the secret, and what follows it. The first is the password of a URL.
+_RULES = [
+    (r'://[^\s"/:\[]*:', r'[^\s"/]+|\d*[^\s"/\d][^\s":]*', "@"),
+    (r"https?://", r"[\w.~%-]{20,}", r"(?::[^\s/@]*)?@"),
+    (r"\w:", r"[^\s:]+", r"@tcp\("),
+    (r"(?:\?|&(?:amp;)?|\\u0026)[\w.%\[\]-]+=", r"""[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]""", ""),
+    (r"authorization\W{1,6}(?:basic|bearer|token) ", _WORD, ""),
+    ("bearer ", r"[\w+/=.~-]{16,}|" + _RANDOM, ""),
+    (_NAME + _ASSIGNED + '"', r'(?:[^"\\\n]|\\.){3,}', ""),
+    (_NAME + _ASSIGNED + "'", r"(?:[^'\\\n]|\\.){3,}", ""),
+    (_NAME + _ASSIGNED + r"""\\["']""", r"[^\\\n]{3,}", ""),
+    (_NAME + "=", rf"""[^\s"'\\>](?:{_WORD})?""", ""),
+    (_NAME + "(?::| =) ?", _RANDOM, ""),
+    (r"--[\w-]{0,30}" + _NAME + _NEXT, r"""[^\s"'-][^\s"']{2}""" + _WORD, ""),
+    (r"""(?:mysql|mariadb|mongo|sshpass|sqlcmd|login)[^\n]{0,200}?[ "']-p""" + _NEXT + "?", _WORD, ""),
+    (r"""redis-cli[^\n]{0,200}?[ "']-a""" + _NEXT + r"""|curl[^\n]{0,200}?[ "'](?:-u|--user)""" + _NEXT + r"""[^\s"':]{0,100}:""",
+     _WORD, ""),
+    (r"\.eyJ|\b(?:sk-|[sr]k_live_|gh[ps]_|github_pat_|glpat-|xox[bp]-|hooks\.slack\.com/services/)", r"[\w./-]{15,}[\w-]", ""),
+    (r"BEGIN [A-Z ]{0,20}PRIVATE KEY-----", r"[\s\\\w+/=]{16,}", ""),
+]
+_VARIABLE = r"(?i)(?:password|passwd|passphrase|secret|token|apikey|_(?:pass|pwd|key|key_base|credentials|webhook|webhook_url))$"
+
+
+@functools.cache
+def _patterns() -> list[re.Pattern[str]]:
+    return [re.compile(f"({before})(?:{secret})({after})", re.ASCII | re.IGNORECASE) for before, secret, after in _RULES]
+
+
+@functools.cache
+def _known() -> list[str]:
+    """Return the secrets of the environment, the longest first. They are read at the first error, and so after a file .env."""
+    listed, values = os.environ.get("WORKPULL_SECRET_VARIABLES", "").split(","), set[str]()
+    for name, value in os.environ.copy().items():
+        if name in listed or re.search(_VARIABLE, name) and not re.match(r"\.{0,2}/[a-z]+/", value):
+            values.update(line.strip() for line in value.split("\n"))
+        if url := _patterns()[0].search(value):
+            values.add(value[url.end(1):url.start(2)])
+    return sorted((value for value in values if len(value) >= _SHORTEST), key=len, reverse=True)
+
+
+def mask(text: str) -> str:
+    """Replace the secrets with ***. Cut a text only after this."""
+    for value in _known():
+        text = text.replace(value, "***")
+    for pattern in _patterns():
+        text = pattern.sub(r"\1***\2", text)
+    return text
+
+
+def without_secrets(error: BaseException) -> BaseException:
+    """Return the exception, or a masked copy if it or one of its causes shows a secret."""
+    seen: dict[int, BaseException] = {}
+    waiting = [error]
+    while waiting:
+        if id(each := waiting.pop()) not in seen:
+            seen[id(each)] = each
+            waiting += [other for other in (each.__cause__, each.__context__, *members(each)) if other is not None]
+    text = "".join(line for each in seen.values() for line in traceback.format_exception_only(each))
+    return error if mask(text) == text else _copy(error, _MAX_CAUSES)
+
+
+def members(error: BaseException) -> tuple[BaseException, ...]:
+    """Return the exceptions of a group, such as that of a TaskGroup. Python 3.10 has no such class."""
+    is_group = any(base.__name__ == "BaseExceptionGroup" for base in type(error).__mro__)
+    return getattr(error, "exceptions", ()) if is_group else ()
+
+
+def cause_of(error: BaseException) -> BaseException | None:
+    """Return the exception that a traceback shows before this one, or the first of a group."""
+    return next(iter(members(error)), error.__cause__ if error.__suppress_context__ else error.__context__)
+
+
+def _copy(error: BaseException, causes: int) -> BaseException:
+    """The copy's class only has the same name, because a class can build its text from anything."""
+    kind = type(error)
+    text = "".join(traceback.format_exception_only(error)).partition(f"{kind.__qualname__}: ")[2].rstrip("\n")  # str can raise
+    copy: BaseException = type(kind.__name__, (Exception,), {"__module__": kind.__module__, "__qualname__": kind.__qualname__})(mask(text))
+    if causes and (cause := cause_of(error)) is not None:
+        copy.__cause__ = _copy(cause, causes - 1)
+    return copy.with_traceback(error.__traceback__)
+
+
+def mask_record(record: logging.LogRecord) -> bool:
+    """A filter of a logger. It replaces the exception itself, because each formatter and Sentry read that anew."""
+    if record.exc_info and (error := record.exc_info[1]) is not None and (masked := without_secrets(error)) is not error:
+        record.exc_info = type(masked), masked, record.exc_info[2]
+    return True

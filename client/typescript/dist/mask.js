@@ -1,0 +1,69 @@
+"use strict";
+// Hides the secrets in errors. The Go package internal/mask explains the rules, and has the cases that test them.
+Object.defineProperty(exports, "__esModule", { value: true });
+exports.mask = mask;
+exports.loadInspect = loadInspect;
+exports.withoutSecrets = withoutSecrets;
+const exchange_1 = require("./exchange");
+const shortest = 6; // characters of a known secret
+const raw = String.raw;
+const name = raw `(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|private|secret)[_-]?key)`;
+const assigned = raw `\\?["']? ?(?:=>|[:=]) ?b?`;
+const word = raw `[^\s"']*[^\s"'\\.,:;)\]}]`;
+const sign = raw `[\w+/=.~!@#$%^&*-]`;
+const mixed = raw `(?:[a-z]\d|\d[a-z])`;
+const random = `(?:${sign}{4,}${mixed}|${sign}*${mixed}${sign}{4})(?:${word})?`;
+const next = raw `(?:\\?["'], ?\\?["']| ["']?)`;
+const rule = (before, secret, after = "") => new RegExp(`(${before})(${secret})(${after})`, "gi");
+const urlPassword = rule(raw `://[^\s"/:\[]*:`, raw `[^\s"/]+|\d*[^\s"/\d][^\s":]*`, "@");
+const rules = [
+    urlPassword,
+    rule("https?://", raw `[\w.~%-]{20,}`, raw `(?::[^\s/@]*)?@`),
+    rule(raw `\w:`, raw `[^\s:]+`, raw `@tcp\(`),
+    rule(raw `(?:\?|&(?:amp;)?|\\u0026)[\w.%\[\]-]+=`, raw `[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]`),
+    rule(raw `authorization\W{1,6}(?:basic|bearer|token) `, word),
+    rule("bearer ", raw `[\w+/=.~-]{16,}|${random}`),
+    rule(`${name}${assigned}"`, raw `(?:[^"\\\n]|\\.){3,}`),
+    rule(`${name}${assigned}'`, raw `(?:[^'\\\n]|\\.){3,}`),
+    rule(raw `${name}${assigned}\\["']`, raw `[^\\\n]{3,}`),
+    rule(`${name}=`, raw `[^\s"'\\>](?:${word})?`),
+    rule(`${name}(?::| =) ?`, random),
+    rule(raw `--[\w-]{0,30}${name}${next}`, raw `[^\s"'-][^\s"']{2}${word}`),
+    rule(raw `(?:mysql|mariadb|mongo|sshpass|sqlcmd|login)[^\n]{0,200}?[ "']-p${next}?`, word),
+    rule(raw `redis-cli[^\n]{0,200}?[ "']-a${next}|curl[^\n]{0,200}?[ "'](?:-u|--user)${next}[^\s"':]{0,100}:`, word),
+    rule(raw `\.eyJ|\b(?:sk-|[sr]k_live_|gh[ps]_|github_pat_|glpat-|xox[bp]-|hooks\.slack\.com/services/)`, raw `[\w./-]{15,}[\w-]`),
+    rule("BEGIN [A-Z ]{0,20}PRIVATE KEY-----", raw `[\s\\\w+/=]{16,}`),
+];
+const secretVariable = /(?:password|passwd|passphrase|secret|token|apikey|_(?:pass|pwd|key|key_base|credentials|webhook|webhook_url))$/i;
+let known;
+/** Returns the secrets of the environment, the longest first. They are read at the first error, and so after a file .env. */
+function inEnvironment() {
+    const listed = process.env.WORKPULL_SECRET_VARIABLES?.split(",") ?? [];
+    const values = Object.entries(process.env).flatMap(([variable, value = ""]) => {
+        const whole = listed.includes(variable) || (secretVariable.test(variable) && !/^\.{0,2}\/[a-z]+\//.test(value));
+        return [...(whole ? value.split("\n").map((line) => line.trim()) : []), ...[...value.matchAll(urlPassword)].map((url) => url[2])];
+    });
+    return values.filter((value) => value.length >= shortest).sort((a, b) => b.length - a.length);
+}
+/** Replaces the secrets with ***. Cut a text only after this. */
+function mask(text) {
+    for (const value of (known ??= inEnvironment()))
+        text = text.replaceAll(value, "***");
+    return rules.reduce((masked, pattern) => masked.replace(pattern, "$1***$3"), text);
+}
+/** Shows a value as console.error does, once loadInspect has ended. */
+let inspect = String;
+async function loadInspect() {
+    ({ inspect } = (await (0, exchange_1.builtin)("node:util")));
+}
+/** Returns the exception, or a masked copy if it shows a secret, also in a property or a cause. */
+function withoutSecrets(error) {
+    const shown = inspect(error);
+    const stack = mask(shown);
+    if (stack === shown)
+        return error;
+    if (!(error instanceof Error))
+        return stack;
+    const copy = Object.assign(new Error(mask(String(error.message))), { stack });
+    return Object.defineProperty(copy, "name", { value: error.name });
+}

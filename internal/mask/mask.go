@@ -1,0 +1,133 @@
+// Package mask hides the secrets in texts that other programs have written, such as a handler's errors.
+// The clients for Python and TypeScript have the same rules, and all three are tested with testdata/cases.json.
+package mask
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// NamesVariable lists the environment variables that come from Secrets, separated by commas.
+const NamesVariable = "WORKPULL_SECRET_VARIABLES"
+
+const (
+	hidden = "***"
+	// shortest is the fewest bytes of a known secret. A shorter one would match parts of ordinary words.
+	shortest = 6
+)
+
+// Parts of the rules. No rule may scan past a later start of itself and then fail, because the time would be quadratic.
+const (
+	name = `(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|private|secret)[_-]?key)`
+	// assigned stands between a name and the quotation mark of its value.
+	assigned = `\\?["']? ?(?:=>|[:=]) ?b?`
+	// word leaves out the punctuation at its end.
+	word = `[^\s"']*[^\s"'\\.,:;)\]}]`
+	// random has a digit beside a letter, unlike the words in "invalid token: expired".
+	random = `(?:[\w+/=.~!@#$%^&*-]{4,}(?:[a-z]\d|\d[a-z])|[\w+/=.~!@#$%^&*-]*(?:[a-z]\d|\d[a-z])[\w+/=.~!@#$%^&*-]{4})(?:` + word + `)?`
+	// next separates two arguments in a command line, or in a list of them.
+	next = `(?:\\?["'], ?\\?["']| ["']?)`
+)
+
+// rule hides what its pattern matches between its two groups.
+type rule struct {
+	// hints are in lower case, and each match has one. Looking for them is a hundred times as fast as the pattern.
+	hints   []string
+	pattern *regexp.Regexp
+}
+
+func newRule(hints, before, secret, after string) rule {
+	return rule{strings.Fields(hints), regexp.MustCompile(`(?i)(` + before + `)(?:` + secret + `)(` + after + `)`)}
+}
+
+const nameHints = "pass pwd secret token authorization cookie key"
+
+var (
+	// A password may have an unescaped slash, but a port with a path is none.
+	urlPassword = newRule("@", `://[^\s"/:\[]*:`, `[^\s"/]+|\d*[^\s"/\d][^\s":]*`, `@`)
+
+	rules = []rule{
+		urlPassword,
+		newRule("@", `https?://`, `[\w.~%-]{20,}`, `(?::[^\s/@]*)?@`),
+		newRule("@tcp(", `\w:`, `[^\s:]+`, `@tcp\(`),
+		newRule(`? & \u0026`, `(?:\?|&(?:amp;)?|\\u0026)[\w.%\[\]-]+=`, `[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]`, ``),
+		newRule("authorization", `authorization\W{1,6}(?:basic|bearer|token) `, word, ``),
+		newRule("bearer", `bearer `, `[\w+/=.~-]{16,}|`+random, ``),
+		newRule(nameHints, name+assigned+`"`, `(?:[^"\\\n]|\\.){3,}`, ``),
+		newRule(nameHints, name+assigned+`'`, `(?:[^'\\\n]|\\.){3,}`, ``),
+		newRule(nameHints, name+assigned+`\\["']`, `[^\\\n]{3,}`, ``),
+		newRule(nameHints, name+`=`, `[^\s"'\\>](?:`+word+`)?`, ``),
+		newRule(nameHints, name+`(?::| =) ?`, random, ``),
+		newRule("--", `--[\w-]{0,30}`+name+next, `[^\s"'-][^\s"']{2}`+word, ``),
+		newRule("-p", `(?:mysql|mariadb|mongo|sshpass|sqlcmd|login)[^\n]{0,200}?[ "']-p`+next+`?`, word, ``),
+		newRule("redis-cli curl", `redis-cli[^\n]{0,200}?[ "']-a`+next+`|curl[^\n]{0,200}?[ "'](?:-u|--user)`+next+`[^\s"':]{0,100}:`, word, ``),
+		newRule(".eyj sk- k_live_ ghp_ ghs_ github_pat_ glpat- xox hooks.slack",
+			`\.eyJ|\b(?:sk-|[sr]k_live_|gh[ps]_|github_pat_|glpat-|xox[bp]-|hooks\.slack\.com/services/)`, `[\w./-]{15,}[\w-]`, ``),
+		newRule("key-----", `BEGIN [A-Z ]{0,20}PRIVATE KEY-----`, `[\s\\\w+/=]{16,}`, ``),
+	}
+
+	secretVariable = regexp.MustCompile(`(?i)(?:password|passwd|passphrase|secret|token|apikey|_(?:pass|pwd|key|key_base|credentials|webhook|webhook_url))$`)
+	// path matches a value that names the file of a secret.
+	path = regexp.MustCompile(`^\.{0,2}/[a-z]+/`)
+)
+
+// Secrets are known values, the longest first. Without any, only the rules apply.
+type Secrets []string
+
+// InEnvironment returns the values of the variables that NamesVariable lists or whose names tell of a secret,
+// and the passwords in the URLs of all. Each line of a value counts by itself, because logs are masked line by line.
+func InEnvironment(environment map[string]string) Secrets {
+	var all Secrets
+	listed := strings.Split(environment[NamesVariable], ",")
+	for variable, value := range environment {
+		if slices.Contains(listed, variable) || secretVariable.MatchString(variable) && !path.MatchString(value) {
+			for line := range strings.Lines(value) {
+				all = append(all, strings.TrimSpace(line))
+			}
+		}
+		if at := urlPassword.pattern.FindStringSubmatchIndex(value); at != nil {
+			all = append(all, value[at[3]:at[4]])
+		}
+	}
+	slices.SortFunc(all, func(a, b string) int { return cmp.Or(len(b)-len(a), cmp.Compare(a, b)) })
+	return slices.DeleteFunc(slices.Compact(all), func(value string) bool { return len(value) < shortest })
+}
+
+// Text replaces with *** what looks like a secret. Its time is linear in the text's length.
+// A text must be masked before it is cut, because a rule needs what stands around the secret.
+func Text(text string) string {
+	lower := strings.ToLower(text)
+	for _, r := range rules {
+		if slices.ContainsFunc(r.hints, func(hint string) bool { return strings.Contains(lower, hint) }) {
+			text = r.pattern.ReplaceAllString(text, "${1}"+hidden+"${2}")
+		}
+	}
+	return text
+}
+
+// Text is like the function [Text], and also replaces the known values.
+func (s Secrets) Text(text string) string {
+	for _, value := range s {
+		text = strings.ReplaceAll(text, value, hidden)
+	}
+	return Text(text)
+}
+
+// Error returns an error with the masked text of err, which it wraps. It returns nil for nil.
+func (s Secrets) Error(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &maskedError{s.Text(fmt.Sprint(err)), err} // fmt survives a method Error that panics
+}
+
+type maskedError struct {
+	text  string
+	cause error
+}
+
+func (e *maskedError) Error() string { return e.text }
+func (e *maskedError) Unwrap() error { return e.cause }
