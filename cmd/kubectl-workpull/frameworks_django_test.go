@@ -40,6 +40,7 @@ func TestFrameworksRunDjangosTasksAsTheGuideSays(t *testing.T) {
 			a.write("shop/settings.py", string(settings)+printed(t, page, heading, "python")+options)
 			p := a.serve(firstMatch(t, printed(t, page, heading, "sh"), " -- (.*)"))
 			a.run("TASKS_URL=" + p.url() + " python3 check_tasks.py " + class)
+			require.NotContains(t, p.log(), "hunter")
 		})
 	}
 }

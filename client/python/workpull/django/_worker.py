@@ -9,6 +9,7 @@ import socket
 from typing import Any
 
 from asgiref.sync import async_to_sync, iscoroutinefunction, sync_to_async
+from django.db import InterfaceError, OperationalError
 from django.tasks import TaskContext, TaskResultStatus
 from django.tasks.exceptions import InvalidTask
 from django.tasks.signals import task_finished, task_started
@@ -18,7 +19,13 @@ from django.utils.json import normalize_json
 from .. import _json
 from .._call import Call, Hook, await_out, run_out
 from .._handler import Canceled, Dead, Failure, RunningJob, Snooze, report_lost_result
+from .._mask import cause_of
 from . import _declared, _results
+
+_MAX_CAUSES = 10
+# The codes of a connection that is refused or has ended. OperationalError also stands for deadlocks, time-outs and missing tables.
+_POSTGRESQL_CODES = "08", "53300", "57P"
+_MYSQL_CODES = 1040, 1053, 1152, 1927, 2002, 2003, 2005, 2006, 2013, 2055, 4031
 
 
 def handle(backend: Any, around: Hook | None, job: RunningJob) -> object:
@@ -36,6 +43,22 @@ def handle(backend: Any, around: Hook | None, job: RunningJob) -> object:
         raise Dead(f"the body is invalid: {error!r}; wanted an object with args and kwargs, as enqueue sends it") from None
     run = _Attempt(backend, around, job, result).run
     return sync_to_async(run)() if iscoroutinefunction(task.func) else run()
+
+
+def _lost_connection(error: BaseException | None) -> bool:
+    """Return whether an exception, or one that has led to it, says that Django has lost or cannot reach its database."""
+    for _ in range(_MAX_CAUSES):
+        if error is None:
+            break
+        if isinstance(error, (InterfaceError, OperationalError)):
+            driver = error.__cause__ or error
+            if driver.args and isinstance(code := driver.args[0], int) and code > 0:
+                return code in _MYSQL_CODES
+            if state := getattr(driver, "sqlstate", None) or getattr(driver, "pgcode", None):
+                return str(state).startswith(_POSTGRESQL_CODES)
+            return type(driver).__module__ != "sqlite3"  # no server has answered
+        error = cause_of(error)
+    return False
 
 
 class _Attempt:
@@ -63,10 +86,10 @@ class _Attempt:
             raise Canceled
         if isinstance(call.error, Snooze):
             raise call.error
-        retried = self._retries and not isinstance(call.error, Dead)
+        retried = (self._retries or _lost_connection(call.error)) and not isinstance(call.error, Dead)
         if not call.error or not retried or self._job.last_attempt:
             self._finish(call.error or self._unencodable)
-        if call.error:  # a failure of the last attempt, unlike a declaration, lets the producer spare the job in an outage
+        if call.error:
             raise (Failure if retried else Dead)(_results.reason_of(call.error)) from call.error
         return _results.stored(self._result)
 

@@ -99,13 +99,23 @@ class Default(unittest.TestCase):
         self.assertTrue(result.started_at and result.last_attempted_at and result.finished_at)
         self.assertEqual(Order.objects.filter(name="failed").count(), 1)
 
+    def test_a_lost_connection_is_retried(self):
+        for how in "unreachable", "ended", "wrapped":
+            self.assertEqual(until(tasks.lose_the_database.enqueue(how)).return_value, 2, how)
+        result = until(tasks.lose_the_database.enqueue("slow"))
+        self.assertEqual((result.status, result.attempts, client.get(result.id)["state"]), (TaskResultStatus.FAILED, 1, "dead"))
+        self.assertIs(result.errors[0].exception_class, django.db.OperationalError)
+
+    def test_a_secret_is_masked(self):
+        self.assertIn("OSError: cannot reach postgres://shop:***@db", until(tasks.leak.enqueue("hunter")).errors[0].traceback)
+
     def test_a_return_value_that_is_not_kept(self):
         result = until(tasks.order_and_return_it.enqueue("returned"))
         self.assertEqual((result.status, result.errors[0].exception_class), (TaskResultStatus.FAILED, TypeError))
         self.assertEqual((client.get(result.id)["state"], Order.objects.filter(name="returned").count()), ("confirmed", 1))
         result = until(tasks.large.enqueue())
         self.assertEqual(result.status, TaskResultStatus.SUCCESSFUL)
-        self.assertRaisesRegex(ValueError, "more than 262144 bytes", lambda: result.return_value)
+        self.assertRaisesRegex(ValueError, "more than 8388608 bytes", lambda: result.return_value)
 
     def test_a_crash_is_repeated(self):
         self.assertEqual(until(tasks.crash_once.enqueue()).return_value, 2)

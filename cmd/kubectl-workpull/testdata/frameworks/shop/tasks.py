@@ -4,8 +4,9 @@ import functools
 import os
 import sys
 import time
+from unittest import mock
 
-from django.db import transaction
+from django.db import connection, transaction
 from django.dispatch import receiver
 from django.tasks import signals, task
 
@@ -60,7 +61,7 @@ def wait_for(path):
 
 @task
 def large():
-    return "x" * 300_000
+    return "x" * 9_000_000
 
 
 @task
@@ -87,6 +88,30 @@ def connect(path):
     if not os.path.exists(path):
         open(path, "w").close()
         raise ConnectionError
+
+
+@task(takes_context=True)
+def lose_the_database(context, how):
+    """Fails in its first attempt."""
+    if context.attempt > 1:
+        return context.attempt
+    if how == "unreachable":
+        with mock.patch.dict(connection.settings_dict, HOST="/nowhere"):
+            Order.objects.count()
+    try:
+        with transaction.atomic(), connection.cursor() as cursor:
+            if how == "slow":
+                cursor.execute("SET LOCAL statement_timeout = 100; SELECT pg_sleep(3600)")
+            cursor.execute("SELECT pg_terminate_backend(pg_backend_pid())")
+    except Exception as error:
+        if how == "wrapped":
+            raise RuntimeError("no report") from error
+        raise
+
+
+@task
+def leak(secret):
+    raise OSError(f"cannot reach postgres://shop:{secret}@db")
 
 
 def purge(commit=True):
