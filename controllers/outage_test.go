@@ -42,7 +42,7 @@ func TestAProducerAndItsPoolsReportFailingJobs(t *testing.T) {
 	port, _ := controltest.Serve(t, program)
 	activeProducer(t, ns, "jobs-producer-0", port)
 
-	const reason = "the commonest reason is: 100% down"
+	reason := "growth of pools; to see why, run: kubectl workpull top jobs -n " + ns
 	require.Contains(t, waitForCondition(t, p, "JobsFailing", "True CircuitBreakerTripped"), reason)
 	require.Contains(t, waitForCondition(t, pool, "JobsFailing", "True CircuitBreakerTripped"), reason)
 	require.Contains(t, waitForEvent(t, p, "CircuitBreakerTripped"), reason)

@@ -54,12 +54,14 @@ type Status struct {
 	// RateLimit is zero without a rate limit.
 	RateLimit RateLimitStatus `json:"rateLimit,omitzero"`
 	// FailingJobs is the number of different jobs that have failed since the last success. It is 0 until several have
-	// failed and 30 s have passed, or the circuit breaker opens. FailingSeconds is the time since the first of these
+	// failed and 30 s have passed, or 10 s with a tripped circuit breaker. FailingSeconds is the time since the first of these
 	// failures, and FailingReason at most 256 bytes of their commonest reason.
 	FailingJobs    int     `json:"failingJobs,omitempty"`
 	FailingSeconds float64 `json:"failingSeconds,omitempty"`
 	FailingReason  string  `json:"failingReason,omitempty"`
-	// BreakerTripped is true while the circuit breaker assumes an outage. BreakerOpen is true too while only probes run.
+	// TemplateReason is the last error of the latest new template that has kept failing jobs. Those jobs may be done by now.
+	TemplateReason string `json:"templateReason,omitempty"`
+	// BreakerTripped is true while the circuit breaker assumes an outage. BreakerOpen is true while it holds back retries.
 	BreakerTripped bool `json:"breakerTripped,omitempty"`
 	BreakerOpen    bool `json:"breakerOpen,omitempty"`
 	// ShortOfMemory is true while failed jobs have used up the producer's memory, so that few new jobs start.

@@ -45,8 +45,8 @@ const (
 	// WorkerBudget: yes
 	ConditionStalled = "Stalled"
 
-	// ConditionJobsFailing: Several jobs of the Producer have failed, and none has succeeded since. The message has their
-	// commonest reason. It affects neither Ready nor Degraded, so you can roll out a fix. It is absent while the producer
+	// ConditionJobsFailing: Several jobs of the Producer have failed, and none has succeeded since. The message names the
+	// command that shows why. It affects neither Ready nor Degraded, so you can roll out a fix. It is absent while the producer
 	// does not answer, or if its image is v0.4.0 or older.
 	//
 	// Producer: yes
@@ -351,7 +351,7 @@ const (
 	ReasonCrashLoopBackOff = "CrashLoopBackOff"
 
 	// ReasonJobsFail: The workers of a new template fail jobs that the last good template finishes, so the pool has gone back
-	// to that template. The message has the latest error. Correct spec.template.
+	// to that template. The message names the command that shows the last error. Correct spec.template.
 	//
 	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
 	ReasonJobsFail = "JobsFail"

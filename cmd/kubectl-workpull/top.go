@@ -218,7 +218,7 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		if s := r.Status; s != nil && s.Expired > 0 {
 			fmt.Fprintf(&b, "%s: %s expired in the last %s\n", name, display.Counted(int(s.Expired), "job"), display.Since(s.Since))
 		}
-		for _, limit := range append(display.Failing(r.Status), site.Limits(r.Status)...) {
+		for _, limit := range slices.Concat(display.Failing(r.Status), r.templateError(), site.Limits(r.Status)) {
 			fmt.Fprintf(&b, "%s: %s\n", name, limit)
 		}
 		if !details {
@@ -246,6 +246,15 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		b.WriteString(describeSources(readings...))
 	}
 	return b.String() + describeBudgets(listed)
+}
+
+// templateError returns a sentence with the last error of a new template, if a pool has gone back from one.
+func (r *reading) templateError() []string {
+	wentBack := func(p site.Pool) bool { return strings.Contains(strings.Join(p.Problems, ""), display.WentBack) }
+	if r.Status == nil || r.Status.TemplateReason == "" || !slices.ContainsFunc(r.Pools, wentBack) {
+		return nil
+	}
+	return []string{"The last error of a new template was: " + display.Cell(r.Status.TemplateReason, 1000)}
 }
 
 func (r *reading) cells() []string {

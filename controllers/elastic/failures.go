@@ -8,9 +8,8 @@ import (
 type Failures struct {
 	// Reported is false for a producer of a release that has neither this report nor a circuit breaker.
 	Reported bool
-	// Failing is true while several jobs have failed and none succeeds. Reason is their commonest reason.
+	// Failing is true while several jobs have failed and none succeeds.
 	Failing bool
-	Reason  string
 	// Tripped is true if the circuit breaker has tripped for them.
 	Tripped bool
 	// Overdrawn is true while failures have used up the producer's memory.
@@ -25,7 +24,7 @@ func (l *link) noteFailures() (changed bool) {
 		return false // a restart does not end an outage
 	}
 	next := Failures{
-		Reported: reported, Failing: jobs > 0, Reason: s.FailingReason,
+		Reported: reported, Failing: jobs > 0,
 		Tripped: jobs > 0 && s.BreakerTripped.Is(true), Overdrawn: s.Overdrawn.Is(true),
 	}
 	changed, l.failures = next != l.failures, next

@@ -31,23 +31,13 @@ func jobsFailing(s *state) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "the producer reports no series of failed jobs"
 	case f.Tripped:
 		c.Reason = v1alpha1.ReasonCircuitBreakerTripped
-		c.Message += "; the circuit breaker has tripped, so they keep their attempts and pools do not grow"
-	case s.producer.Spec.Delivery.CircuitBreaker == nil:
-		c.Message += "; they can use up their attempts, because delivery.circuitBreaker is not set"
-	default:
-		c.Message += "; the circuit breaker has not tripped, so they can use up their attempts"
+		c.Message += "; the circuit breaker has tripped, so it slows retries and the growth of pools"
 	}
 	if f.Overdrawn {
 		c.Message += "; failed jobs have used up the producer's memory, so few new jobs start"
 	}
-	c.Message += display.Optional("; the commonest reason is: %s", f.Reason)
-	return c
-}
-
-// breakerRemark says that the producer ignores its circuit breaker, as the end of a message.
-func breakerRemark(s *state) string {
-	if s.producer.Spec.Delivery.CircuitBreaker == nil || s.jobs.Counts == nil || s.jobs.Failures.Reported {
-		return ""
+	if f.Failing { // the reason may hold a secret, and more people can read this object than its jobs
+		c.Message += "; to see why, run: " + display.TopCommand(s.producer.Namespace, s.producer.Name)
 	}
-	return "; it ignores delivery.circuitBreaker, which needs an image later than v0.4.0"
+	return c
 }

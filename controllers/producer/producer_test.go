@@ -394,26 +394,6 @@ func TestStatusIsStable(t *testing.T) {
 	require.Equal(t, s.producer.Status, makeStatus(s, outcome{}))
 }
 
-func TestAvailableSaysThatAnOlderProducerIgnoresItsLimits(t *testing.T) {
-	s := testState(deployed)
-	s.jobs.IgnoresLimits = true
-	require.NotContains(t, available(s).Message, "ignores")
-	s.producer.Spec.Delivery.GroupConcurrency = new(int32(5))
-	require.Contains(t, available(s).Message, "it ignores delivery.rateLimit and delivery.groupConcurrency")
-	s.jobs.IgnoresLimits = false
-	require.NotContains(t, available(s).Message, "ignores")
-}
-
-func TestAvailableSaysThatAnOlderProducerIgnoresItsCircuitBreaker(t *testing.T) {
-	s := testState(deployed)
-	s.producer.Spec.Delivery.CircuitBreaker = &v1alpha1.CircuitBreaker{}
-	require.NotContains(t, available(s).Message, "ignores", "it has not answered yet")
-	s.jobs.Counts = &v1alpha1.JobCounts{}
-	require.Contains(t, available(s).Message, "it ignores delivery.circuitBreaker")
-	s.jobs.Failures.Reported = true
-	require.NotContains(t, available(s).Message, "ignores")
-}
-
 func TestJobsFailingChangesNoOtherCondition(t *testing.T) {
 	s := testState(deployed)
 	s.jobs.Counts = &v1alpha1.JobCounts{}
@@ -427,9 +407,9 @@ func TestJobsFailingChangesNoOtherCondition(t *testing.T) {
 	f := &s.jobs.Failures
 	f.Reported = true
 	require.Equal(t, metav1.ConditionFalse, next().Status)
-	f.Failing, f.Reason = true, "100%\ndown\x1b"
+	f.Failing = true
 	require.Equal(t, v1alpha1.ReasonNoJobSucceeds, next().Reason)
-	require.Contains(t, next().Message, "circuitBreaker is not set; the commonest reason is: 100% down\ufffd")
+	require.Contains(t, next().Message, "none succeeds; to see why, run: kubectl workpull top ")
 	f.Overdrawn = true
 	require.True(t, mayWait(s.producer.Status, makeStatus(s, outcome{}), outcome{}))
 	require.Contains(t, next().Message, "used up the producer's memory")

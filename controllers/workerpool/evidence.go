@@ -1,12 +1,11 @@
 package workerpool
 
 import (
-	"cmp"
 	"fmt"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/runtime/control"
 )
 
 const (
@@ -22,7 +21,7 @@ type evidence canary.Tally
 // countRefusals takes the runs of an unavailable handler for failures whose jobs are not followed further.
 func (e *evidence) countRefusals() {
 	e.Failed = max(e.Failed, e.Refused)
-	e.Died, e.Reason = max(e.Died, manyFailures), cmp.Or(e.Reason, "the handler is unavailable")
+	e.Died = max(e.Died, manyFailures)
 }
 
 // onlyFails reports whether the template has failed a job, and has confirmed none.
@@ -60,11 +59,8 @@ func (e *evidence) lastGoodFails(busy bool) bool {
 }
 
 // message is that of a template which has failed.
-func (e *evidence) message() string {
-	text := fmt.Sprintf("the workers of spec.template failed %s and confirmed %s, while the last good template finishes such jobs; the pool has gone back to it",
-		display.Counted(int(e.Failed), "attempt"), display.Counted(int(e.Confirmed), "job"))
-	if e.Reason != "" {
-		text += fmt.Sprintf("; the last error was %q", control.Cut(e.Reason, 256))
-	}
-	return text
+func (e *evidence) message(pool *v1alpha1.WorkerPool) string {
+	return fmt.Sprintf("the workers of spec.template failed %s and confirmed %s, while the last good template finishes such jobs; "+
+		display.WentBack+"; to see the last error, run: %s", display.Counted(int(e.Failed), "attempt"),
+		display.Counted(int(e.Confirmed), "job"), display.TopCommand(pool.Namespace, pool.Spec.ProducerRef.Name))
 }

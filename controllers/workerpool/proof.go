@@ -188,7 +188,7 @@ func (p *proof) judge(s *state) {
 		p.nextRound(s)
 		p.outage, p.wait = false, backoff{}
 	case r.bad() && !promising, unrefuted:
-		if p.failure, p.wait = r.message(), (backoff{}); r.Confirmed == 0 && r.Died == 0 {
+		if p.failure, p.wait = r.message(s.pool), (backoff{}); r.Confirmed == 0 && r.Died == 0 {
 			p.retrials = retrials
 		}
 		p.nextRound(s)

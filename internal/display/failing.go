@@ -8,6 +8,14 @@ import (
 	"github.com/workpull/operator/job"
 )
 
+// WentBack is a part of the message about a template that fails jobs.
+const WentBack = "the pool has gone back to it"
+
+// TopCommand returns the command that shows why a Producer's jobs fail. Conditions and Events name it, and quote no reason.
+func TopCommand(namespace, producer string) string {
+	return fmt.Sprintf("kubectl workpull top %s -n %s", producer, namespace)
+}
+
 // Failing returns sentences about a producer whose jobs fail, or none. The status may be nil.
 func Failing(s *job.Status) (texts []string) {
 	if s == nil {
@@ -19,9 +27,9 @@ func Failing(s *job.Status) (texts []string) {
 	}
 	switch {
 	case s.BreakerOpen:
-		texts = append(texts, "The circuit breaker is open: only probes run, and jobs keep their attempts.")
+		texts = append(texts, "The circuit breaker is open: jobs that keep failing wait longer.")
 	case s.BreakerTripped && s.FailingJobs > 0:
-		texts = append(texts, "The circuit breaker has tripped, so jobs keep their attempts.")
+		texts = append(texts, "The circuit breaker has tripped.")
 	}
 	if s.ShortOfMemory {
 		texts = append(texts, "Failed jobs have used up the producer's memory, so few new jobs start.")

@@ -152,7 +152,7 @@ func TestTopSaysWhyJobsFail(t *testing.T) {
 	}
 	require.Contains(t, text(control.View{Snapshot: &control.Snapshot{State: s}}, time.Time{}), `
 12 jobs failed in the last 45s, and none succeeded.
-The circuit breaker is open: only probes run, and jobs keep their attempts.
+The circuit breaker is open: jobs that keep failing wait longer.
 Failed jobs have used up the producer's memory, so few new jobs start.
 The commonest reason is: no route�[2J
 `)

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
+	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/runtime/control"
 	controlendpoint "github.com/workpull/operator/runtime/control/endpoint"
 	"github.com/workpull/operator/runtime/node"
@@ -46,6 +47,21 @@ func (c *controlService) connect(dispatcher *actor.PID, queue durable) {
 	c.queue = queue
 	c.mu.Unlock()
 	c.Set(dispatcher)
+}
+
+// Compare implements control.CanarySource. It keeps the error of a template that fails jobs, because its pods and
+// their logs are soon gone, and the jobs are done by other workers.
+func (c *controlService) Compare(ctx context.Context, sets []canary.Set) (control.Comparison, error) {
+	found, err := c.Current.Compare(ctx, sets)
+	for _, t := range found.Tallies {
+		switch {
+		case t.Failed > t.Confirmed, t.Stuck > t.Recovered+t.Cleared:
+			c.intake.SetTemplateReason(t.Reason)
+		case t.Refused > 0 && t.Confirmed == 0:
+			c.intake.SetTemplateReason("the handler is unavailable")
+		}
+	}
+	return found, err
 }
 
 // Inspect implements control.Source. It also logs each new pause of a worker pod. The control service calls it about

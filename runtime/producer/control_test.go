@@ -15,9 +15,13 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/workpull/operator/internal/joboption"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/workpull"
 )
 
 // watcher is a client of the control service.
@@ -105,6 +109,27 @@ func TestControlServiceDropsADeadJob(t *testing.T) {
 	r.becomes(t, "a", Dead)
 	require.NoError(t, watch(t, port).Drop(t.Context(), "a"))
 	r.becomes(t, "a", Dropped)
+}
+
+func TestStatusKeepsTheErrorOfATemplateThatHasFailedJobs(t *testing.T) {
+	port := free(t)
+	p, r := ready(t, map[string]string{podenv.MaxAttempts: "1", podenv.ControlPort: port})
+	fails := &scripted{answer: func(d *workpull.Delivery) (proto.Message, error) { return workpull.NewRejected(d, "no such module") }}
+	_, err := workpull.Spawn(t.Context(), p.node.System, "canary", fails,
+		workpull.AsReliableWorkPullingWorker(p.settings.Endpoint(), workpull.WithReliableIdentity("uid/boot/0")))
+	require.NoError(t, err)
+	w := watch(t, port)
+	compare := func(sets ...canary.Set) {
+		_, err := w.Compare(t.Context(), sets)
+		require.NoError(t, err)
+	}
+	set := canary.Set{Name: "new", Canaries: []string{"uid"}}
+	compare(set)
+	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
+	r.becomes(t, "a", Dead)
+	compare(set)
+	compare()
+	require.Equal(t, "no such module", decoded[Status](t, r, "GET", "/v1/status").TemplateReason)
 }
 
 // A port that another container of the pod has is no reason to hand out no jobs.

@@ -18,8 +18,8 @@ func (p *process) logFailingJobs(ctx context.Context) {
 		}
 		switch {
 		case s.FailingJobs > 0 && (!failing || s.BreakerTripped != tripped):
-			p.logger.Warn("jobs fail, and none succeeds", "jobs", s.FailingJobs, "for", s.FailingFor.Round(time.Second).String(),
-				"breakerTripped", s.BreakerTripped, "reason", s.FailingReason)
+			p.logger.Warn("jobs fail, and none succeeds; kubectl workpull top shows why", "jobs", s.FailingJobs, "for", s.FailingFor.Round(time.Second).String(),
+				"breakerTripped", s.BreakerTripped)
 		case s.FailingJobs == 0 && failing:
 			p.logger.Info("the series of failed jobs has ended")
 		}

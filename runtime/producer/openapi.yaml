@@ -687,6 +687,7 @@ components:
         rateLimit: {$ref: "#/components/schemas/RateLimit"}
         failingJobs: {type: integer, description: "Different jobs that have failed since the last success. It is absent until several have failed and 30 s have passed, or 10 s with a tripped circuit breaker."}
         failingSeconds: {type: number, format: double, description: The time since the first of these failures.}
+        templateReason: {type: string, description: The last error of the latest new template that has kept failing jobs.}
         failingReason: {type: string, description: At most 256 bytes of their commonest reason.}
         breakerTripped: {type: boolean, description: "The circuit breaker assumes an outage."}
         breakerOpen: {type: boolean, description: The circuit breaker holds back retries.}

@@ -195,7 +195,7 @@ groups:
           severity: warning
         annotations:
           summary: Jobs are failing, and none succeeds.
-          description: "To see the commonest reason, run: kubectl -n {{ $labels.namespace }} describe producer {{ $labels.producer }}"
+          description: "To see the commonest reason, run: kubectl workpull top {{ $labels.producer }} -n {{ $labels.namespace }}"
 
       # irate notices the start, which earlier successes hide from rate. rate keeps the alert from flapping.
       # The minimum leaves out the retries of a single job.

@@ -82,6 +82,9 @@ func (i *Intake) SetRates(accepted, confirmed *float64) {
 	i.status.rates.Store(&rates{accepted, confirmed})
 }
 
+// SetTemplateReason sets the last error of a new template that the status shows.
+func (i *Intake) SetTemplateReason(reason string) { i.status.templateReason.Store(&reason) }
+
 // Handler returns the handler of the intake's port.
 func (i *Intake) Handler(policy Access) http.Handler {
 	return closeWhileInactive(i.jobs.Availability, i.metrics.measure(i.shedder.protect(i.router(policy))))

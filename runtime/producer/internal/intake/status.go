@@ -17,6 +17,8 @@ type statusHandler struct {
 	fixed    job.Status // the fields that never change
 	settings atomic.Pointer[map[string]string]
 	rates    atomic.Pointer[rates] // nil until they are measured
+
+	templateReason atomic.Pointer[string] // nil until a new template has failed jobs
 }
 
 // rates are in jobs per second.
@@ -33,6 +35,9 @@ func (h *statusHandler) status(w http.ResponseWriter, r *http.Request) {
 	}
 	status.Accepting = h.jobs.Availability.ReasonOr("yes")
 	fillStatus(&status, snapshot, h.pods.Connected())
+	if reason := h.templateReason.Load(); reason != nil {
+		status.TemplateReason = *reason
+	}
 	if rates := h.rates.Load(); rates != nil {
 		status.AcceptedPerSecond, status.ConfirmedPerSecond = rates.accepted, rates.confirmed
 	}
