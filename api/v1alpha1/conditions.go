@@ -290,14 +290,14 @@ const (
 	// Producer: Degraded=True, Ready=False
 	ReasonSourceFailing = "SourceFailing"
 
-	// ReasonNoJobSucceeds: Jobs have failed for 30 s with no success in between, and no circuit breaker holds the others back.
+	// ReasonNoJobSucceeds: Jobs have failed for 30 s with no success in between, but the circuit breaker has not tripped.
 	//
 	// Producer: JobsFailing=True
 	// WorkerPool: JobsFailing=True
 	ReasonNoJobSucceeds = "NoJobSucceeds"
 
-	// ReasonCircuitBreakerTripped: So many jobs have failed in a row that delivery.circuitBreaker assumes an outage. Jobs
-	// keep their attempts, and pools do not grow, until a job succeeds.
+	// ReasonCircuitBreakerTripped: So many jobs have failed in a row that the circuit breaker assumes an outage. It
+	// slows retries and the growth of pools until a job succeeds.
 	//
 	// Producer: JobsFailing=True
 	// WorkerPool: JobsFailing=True

@@ -60,7 +60,7 @@ type State struct {
 	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
 	DeclinedInARow Known[int]
 	// FailingJobs counts the different jobs that have failed since a job was last confirmed. It is 0 until several have
-	// failed and 30 s have passed, or the circuit breaker opens. FailingFor is the time since the first of these
+	// failed and 30 s have passed, or 10 s with a tripped breaker. FailingFor is the time since the first of these
 	// failures, and FailingReason at most 256 bytes of their commonest reason.
 	FailingJobs   Known[int]
 	FailingFor    Known[time.Duration]

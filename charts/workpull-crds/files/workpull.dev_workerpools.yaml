@@ -7372,7 +7372,7 @@ spec:
                         - Jobs: More workers would be idle, because the pool can already run all jobs at once.
                         - RateLimit: More workers would be idle, because of the Producer's delivery.rateLimit.
                         - GroupConcurrency: More workers would be idle, because of the Producer's delivery.groupConcurrency.
-                        - CircuitBreaker: The pool keeps its size, because all jobs fail and the Producer's delivery.circuitBreaker has tripped.
+                        - CircuitBreaker: The pool does not grow yet, because all jobs fail and the Producer's circuit breaker has tripped.
                         - SpareReplicas: The pool keeps additional idle workers, because of autoscaling.spareReplicas.
                         - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
                         - IdleTime: More workers were needed within the idle timeout.

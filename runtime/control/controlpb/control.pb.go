@@ -248,7 +248,7 @@ type State struct {
 	// The messages that stay in their sources, because waiting jobs fill the backlog.
 	InSources *uint64 `protobuf:"varint,36,opt,name=in_sources,json=inSources,proto3,oneof" json:"in_sources,omitempty"`
 	// The different jobs that have failed since a job was last confirmed; 0 until several have failed
-	// and 30 s have passed, or the circuit breaker opens. Absent from an older producer, which has no breaker.
+	// and 30 s have passed, or 10 s with a tripped breaker. Absent from an older producer, which has no breaker.
 	FailingJobs *uint64 `protobuf:"varint,37,opt,name=failing_jobs,json=failingJobs,proto3,oneof" json:"failing_jobs,omitempty"`
 	// The time since the first of these failures, and at most 256 bytes of their commonest reason.
 	FailingForMs  *uint64 `protobuf:"varint,38,opt,name=failing_for_ms,json=failingForMs,proto3,oneof" json:"failing_for_ms,omitempty"`

@@ -201,6 +201,16 @@ func TestBadJobsBesideSlowerGoodOnesAreNoOutage(t *testing.T) {
 	}
 }
 
+func TestQuickBadJobsBetweenGoodOnesDoNotTripTheBreaker(t *testing.T) {
+	w := newRig(t, plain(), 1, 2)
+	w.handler = func(_, n int) (time.Duration, bool) { return 0, n%50 > 0 }
+	w.submitMany(500, 20*time.Millisecond)
+	for range 100 {
+		w.play(100 * time.Millisecond)
+		require.False(t, w.p.Snapshot(w.now).BreakerTripped, w.now)
+	}
+}
+
 // Each case runs with and without the breaker. A good job may fail a few times before it succeeds.
 func TestBadJobsDelayGoodOnesByAtMostAMinute(t *testing.T) {
 	jobs := scaled(3000)

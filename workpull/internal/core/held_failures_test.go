@@ -50,6 +50,12 @@ func TestADeadJobTakesNoPlaceOfAScheduledOne(t *testing.T) {
 	require.Equal(t, 1, p.held.withRunAt.jobs)
 }
 
+func TestARedriveForgetsThePagedFailures(t *testing.T) {
+	p := withPagedDeadJob(t, nil)
+	require.True(t, p.Redrive(1, "a"))
+	require.False(t, p.storage.underWay.operation.Saves[0].Paged)
+}
+
 func TestARedriveNeedsMemory(t *testing.T) {
 	p := withPagedDeadJob(t, nil)
 	require.False(t, p.LacksMemoryToRedrive("a"))

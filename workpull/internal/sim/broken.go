@@ -52,6 +52,12 @@ func (w *World) turnProbe(v *process) {
 	w.settleProducer()
 }
 
+// runStart is where and when a job has begun to run.
+type runStart struct {
+	process *process
+	at      time.Duration
+}
+
 // judgeRetry checks a job that goes to the pod of its last failure. If another pod is healthy,
 // the job has waited for that pod, or its own pod or template is on trial, or its deadline is near. A last attempt does not return to a
 // pod that has failed it twice and confirmed nothing, while it has time to wait. A job that has run or was announced elsewhere since may have missed there too.
@@ -75,6 +81,7 @@ func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	})
 	switch {
 	case other < 0, j.last.binding != nil && elsewhere(j.last.binding.process), elsewhere(j.announcedBy):
+	case slices.ContainsFunc(j.runs, func(r runStart) bool { return r.at > last.At && elsewhere(r.process) }):
 	case w.testsCanaries(name, d):
 	case !j.options.Deadline.IsZero() && j.pastDeadline(2*w.now-last.At):
 	case int(d.Attempt) == w.attemptsOf(d.ID) && w.mayMissDeadline(j):

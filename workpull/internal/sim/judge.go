@@ -321,6 +321,7 @@ func (w *World) judgeRun(v *process, d *core.Delivery, b *binding) {
 		if w.opt.Keeps && j.stored && w.queue.known[j.id].seq == d.StoreSequence { // its failure still counts
 			j.starts++
 			j.runsAt(v.identity)
+			j.runs = append(j.runs, runStart{v, w.now})
 		}
 		return
 	}

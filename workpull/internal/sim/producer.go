@@ -56,9 +56,10 @@ type job struct {
 	options      described.Options
 	asStored     *core.Job // as the last Stored had it
 	state        jobState
-	life         uint32    // counts submissions that found it not held
-	starts       int       // handler entries in this life, since it was last redriven
-	announced    int       // and starts that were announced
+	life         uint32 // counts submissions that found it not held
+	starts       int    // handler entries in this life, since it was last redriven
+	announced    int    // and starts that were announced
+	runs         []runStart
 	announcedBy  *process  // has announced a start since the last run, or is nil
 	done         bool      // a handler finished it in this life
 	everFinished bool      // in any life

@@ -85,10 +85,12 @@ func TestSeedsThatFoundFaults(t *testing.T) {
 	}
 }
 
-// The breaker once broke a rule with this seed's outage, which TestSeedsThatFoundFaults would leave out.
-func TestSeedWithAnOutageThatFoundAFault(t *testing.T) {
-	if _, err := Run(OptionsFor(7340291)); err != nil {
-		t.Error(err)
+// These have broken an invariant during an outage, which TestSeedsThatFoundFaults would leave out.
+func TestSeedsWithOutagesThatFoundFaults(t *testing.T) {
+	for _, s := range []uint64{102205, 7340291} {
+		if _, err := Run(OptionsFor(s)); err != nil {
+			t.Errorf("seed %d: %v", s, err)
+		}
 	}
 }
 
