@@ -51,7 +51,7 @@ class Handler(BaseHTTPRequestHandler):
         elif id == "batch":
             self.reply(409, {"id": "a", "state": "dead", "error": "it is dead", "wanted": "a redrive"})
         else:
-            self.reply(200, {"id": id, "state": "waiting", "known": True, "pod": str(self.client_address[1])})
+            self.reply(200, {"id": id, "state": "waiting", "known": True, "sameBody": True, "pod": str(self.client_address[1])})
         self.used = True
 
     do_POST = do_GET

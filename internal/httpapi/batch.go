@@ -55,9 +55,6 @@ type Outcome struct {
 	Index int `json:"-"`
 }
 
-// Changed reports whether the id belongs to a job with another body.
-func (o *Outcome) Changed() bool { return o.SameBody != nil && !*o.SameBody }
-
 // answers reports whether the outcome is a receipt for the line's job, or a refusal.
 func (o *Outcome) answers(line Line) bool {
 	if o.Status < http.StatusMultipleChoices {
@@ -90,7 +87,7 @@ func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
 		final := make([]Outcome, 0, len(outcomes))
 		var again []int
 		for _, o := range outcomes {
-			if o.compare(inDoubt[o.Index]); o.Temporary() {
+			if o.Known = o.Known && !inDoubt[o.Index]; o.Temporary() {
 				inDoubt[o.Index] = inDoubt[o.Index] || mayBeAccepted(&o.Refusal)
 				again, err = append(again, o.Index), cmp.Or[error](err, &o.Refusal)
 			} else {

@@ -21,8 +21,20 @@ type Receipt struct {
 	Warnings []string `json:"warnings"`
 	// SameBody is nil unless the producer has compared the body with that of a known id.
 	SameBody *bool `json:"sameBody"`
-	// Comparison can be NotCompared without Known. A refusal with the status 409 has it too.
-	Comparison Comparison `json:"-"`
+}
+
+// otherWork returns a refusal in place of a receipt for a job that is not shown to have the same body, and otherwise
+// nil. A producer gives such receipts until it is upgraded.
+func (r *Receipt) otherWork() *Refusal {
+	if !r.Known || r.SameBody != nil && *r.SameBody {
+		return nil
+	}
+	owner := "a job with another body or kind"
+	if r.SameBody == nil {
+		owner = "a job that was not compared"
+	}
+	r.State, r.Warnings = "", nil
+	return &Refusal{Status: http.StatusConflict, IDTaken: true, Problem: fmt.Sprintf("the id %q belongs to %s", r.ID, owner), Wanted: "a new id for new work"}
 }
 
 // Submission is one job, as POST /v1/jobs takes it.
@@ -52,8 +64,7 @@ func (c *Client) Submit(ctx context.Context, s Submission) (r Receipt, err error
 	if err != nil && !Refused(err, http.StatusConflict) {
 		return Receipt{ID: s.ID}, err
 	}
-	r.ID = s.ID
-	r.compare(inDoubt)
+	r.ID, r.Known = s.ID, r.Known && !inDoubt
 	return r, err
 }
 
