@@ -77,7 +77,7 @@ var (
 // Secrets are known values, the longest first. Without any, only the rules apply.
 type Secrets []string
 
-// InEnvironment returns the values of the variables that NamesVariable lists or whose names tell of a secret,
+// InEnvironment returns the values of the variables that NamesVariable lists or whose names suggest a secret,
 // and the passwords in the URLs of all. Each line of a value counts by itself, because logs are masked line by line.
 func InEnvironment(environment map[string]string) Secrets {
 	var all Secrets

@@ -165,7 +165,7 @@ func whyNoHandshake(err error, c *pgx.ConnConfig) string {
 }
 
 // orVerifyCA offers to skip the check of the server's name, unless the public authorities are trusted.
-// Anybody can get a certificate from those.
+// An attacker can get a certificate from those too.
 func orVerifyCA(c *pgx.ConnConfig) string {
 	public, _ := x509.SystemCertPool()
 	if !slices.ContainsFunc(tlsConfigs(c), func(t *tls.Config) bool { return t.RootCAs != nil && !t.RootCAs.Equal(public) }) {

@@ -6,7 +6,6 @@ import functools
 import logging
 import os
 import re
-import traceback
 
 _SHORTEST = 6  # characters of a known secret
 _MAX_CAUSES = 10
@@ -75,8 +74,16 @@ def without_secrets(error: BaseException) -> BaseException:
         if id(each := waiting.pop()) not in seen:
             seen[id(each)] = each
             waiting += [other for other in (each.__cause__, each.__context__, *members(each)) if other is not None]
-    text = "".join(line for each in seen.values() for line in traceback.format_exception_only(each))
+    text = "\n".join(map(_shown, seen.values()))
     return error if mask(text) == text else _copy(error, _MAX_CAUSES)
+
+
+def _shown(error: BaseException) -> str:
+    """Return an exception's text and notes."""
+    try:
+        return "\n".join(map(str, (error, *getattr(error, "__notes__", ()))))
+    except Exception:
+        return ""
 
 
 def members(error: BaseException) -> tuple[BaseException, ...]:
@@ -93,8 +100,8 @@ def cause_of(error: BaseException) -> BaseException | None:
 def _copy(error: BaseException, causes: int) -> BaseException:
     """The copy's class only has the same name, because a class can build its text from anything."""
     kind = type(error)
-    text = "".join(traceback.format_exception_only(error)).partition(f"{kind.__qualname__}: ")[2].rstrip("\n")  # str can raise
-    copy: BaseException = type(kind.__name__, (Exception,), {"__module__": kind.__module__, "__qualname__": kind.__qualname__})(mask(text))
+    namesake = type(kind.__name__, (Exception,), {"__module__": kind.__module__, "__qualname__": kind.__qualname__})
+    copy: BaseException = namesake(mask(_shown(error)))
     if causes and (cause := cause_of(error)) is not None:
         copy.__cause__ = _copy(cause, causes - 1)
     return copy.with_traceback(error.__traceback__)
