@@ -104,4 +104,4 @@ chaos-production:
 .PHONY: chaos-run
 chaos-run: $(HELM) $(KUSTOMIZE) ## Run the faults of make chaos on the cluster of e2e-up
 	E2E_CLUSTER=$(CLUSTER_PROGRAM) WORKPULL_CLUSTER=e2e go test -tags e2e -count 1 -timeout 0 -v -run '^TestChaos$$' ./test/e2e \
-	  -args -chaos $(or $(DURATION),20m) -seed $(or $(SEED),0) -setup $(or $(SETUP),embedded) -faults '$(FAULTS)'
+	  -args -chaos $(or $(DURATION),20m) -seed $(or $(SEED),0) -setup $(or $(SETUP),plain) -faults '$(FAULTS)'

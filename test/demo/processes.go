@@ -22,7 +22,7 @@ const (
 	logFile  = "build/demo.log"
 	// localJobDuration is shorter than the manifest's, because processes start faster than pods.
 	localJobDuration = "100ms"
-	// stopTimeout is longer than the example's drain timeout.
+	// stopTimeout is longer than local mode's drain timeout.
 	stopTimeout = time.Minute
 
 	pluginTitle   = "kubectl workpull dev"

@@ -45,7 +45,7 @@ func TestOnlyCallersUseTheIntake(t *testing.T) {
 		}
 	}
 	writeSecrets(firstKey)
-	w.create(w.producer("jobs", mutualTLS, func(p *v1alpha1.Producer) {
+	w.create(w.producer("jobs", func(p *v1alpha1.Producer) {
 		p.Spec.Security.NetworkPolicy, p.Spec.Intake.Service.Port = &v1alpha1.NetworkPolicy{}, 443
 		p.Spec.Intake.TLS = &v1alpha1.IntakeTLS{SecretName: "https"}
 		p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{APIKeysSecretName: "keys", Callers: []v1alpha1.Caller{
@@ -94,7 +94,9 @@ func TestOnlyCallersUseTheIntake(t *testing.T) {
 
 	// The operator counts the jobs without credentials.
 	w.kubectl("delete", "secret", "https")
-	update(w, "jobs", &v1alpha1.Producer{}, func(p *v1alpha1.Producer) { p.Spec.Delivery.Results = &v1alpha1.Results{} })
+	update(w, "jobs", &v1alpha1.Producer{}, func(p *v1alpha1.Producer) {
+		p.Spec.Delivery.Results = &v1alpha1.Results{Retention: &metav1.Duration{Duration: time.Minute}}
+	})
 	w.eventually("an event counts the lost jobs, and the status names the Secret", func() error {
 		if text := w.kubectl("describe", "producer/jobs"); !strings.Contains(text, "will be lost (currently") || !strings.Contains(text, `"https" not found`) {
 			return fmt.Errorf("got %s", text)

@@ -55,7 +55,7 @@ func TestPoolRisesFromZeroAndReturns(t *testing.T) {
 	shareOperator(t)
 	w := newWorld(t, "rise")
 	// The operator's first connection has to pass the NetworkPolicies and the TLS handshake.
-	w.create(w.producer("jobs", closed, mutualTLS), w.pool("workers", "jobs", 0, autoscaled(3, 2)))
+	w.create(w.producer("jobs", closed), w.pool("workers", "jobs", 0, autoscaled(3, 2)))
 	w.awaitProducer("jobs")
 	in := w.intake("jobs")
 	w.awaitSize("workers", 0)

@@ -89,7 +89,7 @@ func TestFixReplacesABadReleaseDuringAnOutage(t *testing.T) {
 	w.awaitWayBack(w.deploy("bad", failsJobs))
 
 	end := w.beginOutage()
-	w.awaitJobsFailing(metav1.ConditionTrue, v1alpha1.ReasonCircuitBreakerTripped, brokenResult)
+	w.awaitJobsFailing(metav1.ConditionTrue, v1alpha1.ReasonCircuitBreakerTripped, topCommand)
 	w.deploy("fix", doesJobs)
 	w.plugin().run(rolloutStatus()...)
 	end()
@@ -139,9 +139,10 @@ func (w *world) deploy(release string, change func(*v1alpha1.WorkerPool)) (befor
 // awaitWayBack waits until the pool workers reports that its template fails jobs, and has only pods of a good revision.
 func (w *world) awaitWayBack(good string) {
 	w.Helper()
-	w.awaitCause("workers", v1alpha1.ReasonJobsFail, brokenResult)
+	w.awaitCause("workers", v1alpha1.ReasonJobsFail, topCommand)
 	w.Logf("%s: the template has failed", time.Now().Format(time.TimeOnly))
-	w.plugin().refuses(brokenResult, rolloutStatus()...)
+	w.plugin().refuses(topCommand, rolloutStatus()...)
+	w.awaitReasonInTop()
 	w.eventually("only workers of revision "+good, func() error {
 		for name, pod := range w.workers("workers") {
 			if revision := pod.Labels[v1alpha1.LabelRevision]; revision != good {

@@ -34,7 +34,7 @@ func measureIdle(b *testing.B, replicas int32) {
 	w.database()
 	for n := range *idleProducers {
 		name := fmt.Sprint("jobs-", n)
-		w.create(w.producer(name, recommendedMemory, inPostgres(replicas), mutualTLS, func(p *v1alpha1.Producer) {
+		w.create(w.producer(name, recommendedMemory, inPostgres(replicas), func(p *v1alpha1.Producer) {
 			p.Spec.Template.Spec.NodeSelector = nil
 			p.Spec.Template.Spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceMemory: {}}
 		}), w.pool(name, name, 0, autoscaled(1, 30)))

@@ -74,7 +74,7 @@ func TestJobThatOverfillsItsVolumeEndsDead(t *testing.T) {
 	w := newWorld(t, "overfill")
 	jobs := w.producer("jobs", func(p *v1alpha1.Producer) { p.Spec.Delivery.MaxAttempts = 2 })
 	in := w.start(jobs, w.pool("workers", "jobs", 1, execIn("e2e-shell", "sh", "-c", overfill), func(p *v1alpha1.WorkerPool) {
-		p.Spec.Drain.Timeout.Duration = time.Minute // an eviction does not wait for it, and the end of a failed test does
+		drainTimeout(time.Minute)(p) // an eviction does not wait for it, and the end of a failed test does
 		pod, limit := &p.Spec.Template.Spec, resource.MustParse("2Mi")
 		pod.Volumes = []corev1.Volume{{Name: "scratch", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{SizeLimit: &limit}}}}
 		pod.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "scratch", MountPath: "/scratch"}}

@@ -1,4 +1,4 @@
-"""The application of `make chaos SETUP=production`. It submits jobs one at a time with the Python client.
+"""An application in the Producer's namespace. It submits jobs one at a time with the Python client.
 
 It talks to the test through files in the folder of records:
 
@@ -8,7 +8,7 @@ It talks to the test through files in the folder of records:
   stop           ends the load
   states.json    the outcome of each job, written last
 
-Port 8000 passes the test's GET requests on to the intake, because only this pod may call it.
+Port 8000 repeats the test's requests at the intake, which does not admit the test itself.
 """
 
 import base64
@@ -28,7 +28,7 @@ from typing import Any
 import workpull
 
 RECORDS = Path("/records")
-URL, TOKEN_FILE = os.environ["JOBS_URL"], Path(os.environ["JOBS_TOKEN_FILE"])
+URL, TOKEN_FILE = os.environ["JOBS_URL"], os.environ.get("JOBS_TOKEN_FILE")
 PADDING = base64.b64encode(os.urandom(750_000)).decode()
 CUSTOMERS = 20
 FINISH_SECONDS = 300
@@ -36,7 +36,15 @@ FINISH_SECONDS = 300
 
 class Forwarder(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
-        request = urllib.request.Request(URL + self.path, headers={"Authorization": "Bearer " + TOKEN_FILE.read_text()})
+        self.forward(urllib.request.Request(URL + self.path))
+
+    def do_POST(self) -> None:
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        self.forward(urllib.request.Request(URL + self.path, body, {"Content-Type": self.headers.get("Content-Type", "application/x-ndjson")}))
+
+    def forward(self, request: urllib.request.Request) -> None:
+        if TOKEN_FILE:
+            request.add_header("Authorization", "Bearer " + Path(TOKEN_FILE).read_text())
         try:
             with urllib.request.urlopen(request, timeout=2) as answer:
                 status, body = answer.status, answer.read()

@@ -13,10 +13,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/test/e2e/internal/chaos"
 )
@@ -49,8 +52,9 @@ var faults = map[chaos.Kind]struct {
 	chaos.KillProducer:    {"producer", (*injection).endProducer},
 	chaos.DeleteProducer:  {"producer", (*injection).endProducer},
 	chaos.RestartOperator: {"operator", (*injection).restartOperator},
+	chaos.Stranger:        {"stranger", (*injection).intrude},
 
-	// The production set-up has one fault at a time, so these need no group.
+	// These come one at a time, so they need no group.
 	chaos.DatabaseAway:    {inject: (*injection).stopDatabase},
 	chaos.DatabaseCut:     {inject: (*injection).cutDatabase},
 	chaos.Promotion:       {inject: (*injection).promote},
@@ -343,6 +347,62 @@ func (j *injection) restartOperator() {
 			}
 			return err
 		})
+	})
+}
+
+// intrude lets another namespace try the intake and run a worker. The production set-up's NetworkPolicy gives it no answer.
+func (j *injection) intrude() {
+	outsider := newStranger(j.TB, j.ns)
+	j.during("namespace "+outsider.ns, func() {
+		outsider.startWorker()
+		for end := time.Now().Add(j.step.Length); time.Now().Before(end); <-time.After(time.Second) {
+			runs := j.recorded()
+			for _, answer := range outsider.ask(runs[len(runs)-1].Job) {
+				require.Regexp(j, `^(403|503|no answer)`, answer)
+			}
+		}
+		if j.database == nil {
+			outsider.isRefused(chaos.ShortPrefix + "1")
+		}
+		outsider.awaitFailedWorker()
+		require.Empty(j, outsider.recorded(), "the runs of the stranger's worker")
+	})
+}
+
+// stopService checks that each run of a job is a new attempt.
+func (j *injection) stopService() {
+	j.during("all workers", func() {
+		defer j.beginOutage()()
+		<-time.After(chaos.LongestJob) // until then, a job from before the outage can succeed
+		j.awaitJobsFailing(metav1.ConditionTrue, v1alpha1.ReasonCircuitBreakerTripped, topCommand)
+		from := len(j.recorded())
+		j.keepsJobsFor(j.step.Length)
+		attempts := map[string]int{}
+		for _, r := range j.recorded()[from:] {
+			if r.Event == "start" {
+				require.Greater(j, r.Attempt, attempts[r.Job], "the attempt of job %s", r.Job)
+				attempts[r.Job] = r.Attempt
+			}
+		}
+		require.NotEmpty(j, attempts, "no job ran")
+		j.Logf("%d jobs ran, and %d are delayed", len(attempts), j.now().Delayed)
+	})
+	j.awaitJobsFailing(metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "")
+}
+
+// drainNodes evicts only Workpull's pods. The database and the caller stay, and so does a producer whose volume is on its node.
+func (j *injection) drainNodes() {
+	nodes, awaitRecovery := []string{"node2", "node3"}, func() { j.awaitPool("workers") }
+	if j.database != nil {
+		nodes, awaitRecovery = append([]string{safeNode}, nodes...), j.awaitRecovery
+	}
+	j.during(strings.Join(nodes, ", "), func() {
+		for _, node := range nodes {
+			j.cordon(node)
+			j.kubectl("drain", node, "--pod-selector="+v1alpha1.LabelProducer+"=jobs", "--delete-emptydir-data", patience)
+			awaitRecovery()
+			j.kubectl("uncordon", node)
+		}
 	})
 }
 

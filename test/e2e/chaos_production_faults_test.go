@@ -11,9 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -126,37 +124,6 @@ func (j *injection) releaseBadly() {
 		j.awaitWayBack(good)
 	})
 	j.plugin().run("rollout", "status", "pool/workers") // it waits for one long job after another
-}
-
-// stopService checks that each run of a job is a new attempt.
-func (j *injection) stopService() {
-	j.during("all workers", func() {
-		defer j.beginOutage()()
-		<-time.After(chaos.LongestJob) // until then, a job from before the outage can succeed
-		j.awaitJobsFailing(metav1.ConditionTrue, v1alpha1.ReasonCircuitBreakerTripped, brokenResult)
-		from := len(j.recorded())
-		j.keepsJobsFor(j.step.Length)
-		runs, attempts := j.recorded()[from:], map[string]int{}
-		require.NotEmpty(j, runs, "no job ran")
-		for _, r := range runs {
-			require.Greater(j, r.Attempt, attempts[r.Job], "the attempt of job %s", r.Job)
-			attempts[r.Job] = r.Attempt
-		}
-		j.Logf("%d jobs ran, and %d are delayed", len(attempts), j.now().Delayed)
-	})
-	j.awaitJobsFailing(metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "")
-}
-
-// drainNodes evicts only Workpull's pods. The database and the caller stay.
-func (j *injection) drainNodes() {
-	j.during("all nodes", func() {
-		for _, node := range []string{safeNode, "node2", "node3"} {
-			j.cordon(node)
-			j.kubectl("drain", node, "--pod-selector="+v1alpha1.LabelProducer+"=jobs", "--delete-emptydir-data", patience)
-			j.awaitRecovery()
-			j.kubectl("uncordon", node)
-		}
-	})
 }
 
 func (j *injection) crashProducerNode() { j.crashNodeOf(j.activeOffSafeNode()) }

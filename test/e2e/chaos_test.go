@@ -11,12 +11,14 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"slices"
+	"strconv"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"k8s.io/utils/ptr"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/runtime/producer"
@@ -26,28 +28,25 @@ import (
 var (
 	chaosDuration = flag.Duration("chaos", 0, "how long TestChaos runs; without it, the test is skipped")
 	chaosSeed     = flag.Uint64("seed", 0, "the seed of TestChaos; 0 draws one")
-	chaosSetup    = flag.String("setup", "embedded", "what TestChaos runs: embedded or production")
+	chaosSetup    = flag.String("setup", "plain", "what TestChaos runs: plain or production")
 	chaosFaults   = flag.String("faults", "", "the kinds of faults of the production set-up, separated by commas; empty is all")
 )
-
-// chaosBackoff is the longest backoff. Ten attempts take 75 s, so a worker is broken for long enough to use them up.
-const chaosBackoff = 10 * time.Second
 
 // TestChaos is `make chaos`: a seeded mix of faults under load. Package chaos has the plan and the rules.
 func TestChaos(t *testing.T) {
 	if *chaosDuration == 0 {
 		t.Skip("run it by `make chaos`")
 	}
-	outcome := chaos.Outcome{Seed: *chaosSeed, MaxReplicas: 6, Drain: drain, Kinds: chaos.Kinds}
-	run := (*world).runEmbedded
+	outcome := chaos.Outcome{Seed: *chaosSeed, MaxReplicas: 6, Kinds: chaos.PlainKinds}
+	run := (*world).runPlain
 	switch {
 	case *chaosSetup == "production":
 		var err error
 		outcome.Kinds, err = chaos.ParseKinds(*chaosFaults)
 		require.NoError(t, err)
 		run = (*world).runProduction
-	case *chaosSetup != "embedded":
-		t.Fatalf("SETUP is %q, want embedded or production", *chaosSetup)
+	case *chaosSetup != "plain":
+		t.Fatalf("SETUP is %q, want plain or production", *chaosSetup)
 	case *chaosFaults != "":
 		t.Fatal("FAULTS needs SETUP=production")
 	case *chaosDuration < chaos.Shortest:
@@ -80,37 +79,42 @@ func TestChaos(t *testing.T) {
 	t.Logf("summary:\n%s", summary)
 }
 
-// runEmbedded causes overlapping faults while the test submits batches to a producer with an embedded queue.
-func (w *world) runEmbedded(t *testing.T, outcome *chaos.Outcome) {
-	in := w.openForChaos(outcome.MaxReplicas)
-	start := time.Now()
+// runPlain applies the plain manifest, and causes faults while the test submits batches through a pod of the namespace.
+// The faults of all workers come first and one at a time, because they would leave the others nothing to hit.
+func (w *world) runPlain(t *testing.T, outcome *chaos.Outcome) {
+	w.applyPlain(func(object client.Object) {
+		w.adaptToChaos(object)
+		inPool(minReplicas(3))(object)
+		if p, ok := object.(*v1alpha1.Producer); ok {
+			recommendedMemory(p)
+		}
+	}, "--handler", "go", "--concurrency", "3", "--max-replicas", strconv.Itoa(outcome.MaxReplicas))
+	w.awaitSize("workers", 3)
+	in, start := w.startCaller(), time.Now()
 	loading, stop := context.WithCancel(w.ctx)
 	var load sync.WaitGroup
 	load.Go(func() {
 		t.Run("load", func(t *testing.T) { outcome.Accepted = in.within(t).submitLoad(loading, outcome.Seed) })
 	})
-	outcome.Faults = inject(t, in, chaos.Plan(outcome.Seed, *chaosDuration), start.Add(*chaosDuration))
-	<-time.After(time.Until(start.Add(*chaosDuration)))
+	for _, step := range chaos.Opening(outcome.Seed) {
+		outcome.Faults = append(outcome.Faults, inject(t, in, []chaos.Step{step}, time.Now())...)
+	}
+	end := time.Now().Add(*chaosDuration)
+	outcome.Faults = append(outcome.Faults, inject(t, in, chaos.Plan(outcome.Seed, *chaosDuration), end)...)
+	<-time.After(time.Until(end))
 	stop()
 	load.Wait()
 	outcome.Duration = time.Since(start)
+	in.letJobsEnd()
 	outcome.States = in.finalStates(outcome.Accepted)
 }
 
-// openForChaos starts a Producer with a durable queue and NetworkPolicies, and an autoscaled pool on the nodes that may be cut off.
-func (w *world) openForChaos(maxReplicas int) intake {
-	w.Helper()
-	w.create(
-		w.producer("jobs", recommendedMemory, onVolume(w.volume()), closed, mutualTLS, remembering, func(p *v1alpha1.Producer) {
-			p.Spec.Delivery.Backoff.Max.Duration = chaosBackoff
-		}),
-		w.pool("workers", "jobs", 0, autoscaled(int32(maxReplicas), 30), concurrency(3), onNodes("node2", "node3"), func(p *v1alpha1.WorkerPool) {
-			p.Spec.Autoscaling.MinReplicas = ptr.To[int32](3)
-		}),
-	)
-	w.awaitProducer("jobs")
-	w.awaitSize("workers", 3)
-	return w.intake("jobs")
+// adaptToChaos puts the suite's worker on the nodes that may be cut off, and keeps the outcome of each job until the end of a long run.
+func (w *world) adaptToChaos(object client.Object) {
+	inPool(w.recordsRuns, onNodes("node2", "node3"))(object)
+	if p, ok := object.(*v1alpha1.Producer); ok && *chaosDuration > 30*time.Minute {
+		p.Spec.Delivery.Results = &v1alpha1.Results{Retention: &metav1.Duration{Duration: 168 * time.Hour}}
+	}
 }
 
 // within returns the intake for a subtest. Only a subtest's own goroutine may end it.
@@ -160,14 +164,17 @@ func (i intake) briefStatus() (producer.Status, error) {
 	return w.intake(i.name).status()
 }
 
-// finalStates waits until the producer has no job left, and returns the state of each job.
-// A job that is unfinished after five minutes is left to the check.
-func (i intake) finalStates(jobs []chaos.Job) map[string]string {
+// letJobsEnd waits until the producer has no job left. A job that is unfinished after five minutes is left to the check.
+func (i intake) letJobsEnd() {
 	for end := time.Now().Add(5 * time.Minute); time.Now().Before(end); <-time.After(time.Second) {
 		if s := i.now(); s.Waiting+s.InFlight+s.Delayed == 0 {
-			break
+			return
 		}
 	}
+}
+
+// finalStates returns the state of each job.
+func (i intake) finalStates(jobs []chaos.Job) map[string]string {
 	states := map[string]string{}
 	for _, job := range jobs {
 		i.eventually("the state of job "+job.ID, func() error {

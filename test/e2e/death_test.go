@@ -80,9 +80,7 @@ func TestKilledWorkerLosesNothing(t *testing.T) {
 func TestDeletedWorkerFinishesItsJob(t *testing.T) {
 	shareOperator(t)
 	w := newWorld(t, "delete")
-	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 2, func(p *v1alpha1.WorkerPool) {
-		p.Spec.Drain.Timeout.Duration = time.Hour // only the end of the job ends the drain
-	}))
+	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 2))
 
 	in.submit("leaving", work{Hold: "leaving"})
 	in.submit("staying", work{Hold: "staying"})

@@ -52,7 +52,7 @@ func TestDrainWaitsForALongJob(t *testing.T) {
 	needOperator(t)
 	w := newWorld(t, "drain-never")
 	in := w.start(w.producer("jobs", onSafeNode), w.pool("guarded", "jobs", 1, onNodes("node2", "node3"), func(p *v1alpha1.WorkerPool) {
-		p.Spec.Drain.Timeout.Duration = time.Millisecond
+		drainTimeout(time.Millisecond)(p)
 		p.Spec.Eviction.Safe = v1alpha1.EvictionSafeNever
 	}))
 	in.submit("long", work{Hold: "long"})

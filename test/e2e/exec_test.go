@@ -23,7 +23,6 @@ func execIn(image string, command ...string) func(*v1alpha1.WorkerPool) {
 	return func(p *v1alpha1.WorkerPool) {
 		p.Spec.Template.Spec = corev1.PodSpec{Containers: []corev1.Container{{Name: podenv.WorkerContainer, Image: env.image(image), WorkingDir: "/app"}}}
 		p.Spec.Worker.Handler = &v1alpha1.Handler{Exec: &v1alpha1.ExecHandler{Command: command}}
-		p.Spec.Drain.Timeout.Duration = time.Hour
 	}
 }
 
@@ -49,7 +48,6 @@ func TestExitCodesDecideAndOrphansAreReaped(t *testing.T) {
 	w := newRestrictedWorld(t, "exec-codes")
 	jobs := w.producer("jobs", func(p *v1alpha1.Producer) { // a delayed job stays delayed
 		p.Spec.Delivery.Backoff.Initial.Duration, p.Spec.Delivery.Backoff.Max.Duration = time.Hour, time.Hour
-		p.Spec.Delivery.Results = &v1alpha1.Results{}
 	})
 	in := w.start(jobs, w.pool("workers", "jobs", 1, execIn("e2e-shell", "sh", "-c", aroundExample), func(p *v1alpha1.WorkerPool) {
 		pod := &p.Spec.Template.Spec

@@ -93,12 +93,12 @@ func TestFirstCluster(t *testing.T) {
 	require.Contains(t, s.run("kubectl workpull submit mails -n tutorial -d Ann --wait"), "Result: Hello, Ann!\n")
 	s.run("kubectl -n tutorial wait --for=condition=Secured producer/mails")
 
-	s.run(fmt.Sprintf(`kubectl -n tutorial run stranger --image %s --command -- python3 -c 'import signal; signal.pause()'`, env.image("e2e-python")))
-	t.Cleanup(func() { _, _ = s.try("kubectl -n tutorial delete pod stranger --now") })
+	s.run(fmt.Sprintf(`kubectl -n tutorial run neighbor --image %s --command -- python3 -c 'import signal; signal.pause()'`, env.image("e2e-python")))
+	t.Cleanup(func() { _, _ = s.try("kubectl -n tutorial delete pod neighbor --now") })
 	address := s.run(`kubectl -n tutorial get pods -l workpull.dev/producer=mails,'!workpull.dev/pool' -o jsonpath='{.items[0].status.podIP}'`)
-	eventually(t, "a pod without the token gets 401", func() error {
-		out, err := env.kubectl(t.Context(), "-n", "tutorial", "exec", "stranger", "--", "python3", "-c", askBothPorts, address)
-		if err == nil && strings.TrimSpace(out) != "8080 401\n8082 refused" {
+	eventually(t, "a pod of the namespace gets no admin route", func() error {
+		out, err := env.kubectl(t.Context(), "-n", "tutorial", "exec", "neighbor", "--", "python3", "-c", askBothPorts, address)
+		if err == nil && strings.TrimSpace(out) != "8080 403\n8082 refused" {
 			err = fmt.Errorf("got %q", out)
 		}
 		return err

@@ -71,7 +71,6 @@ func python(script string) func(*v1alpha1.WorkerPool) {
 		}
 		p.Spec.Template.Spec = corev1.PodSpec{Containers: []corev1.Container{worker}}
 		p.Spec.Worker.Handler = &v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{Port: handlerPort, Path: "/"}}
-		p.Spec.Drain.Timeout.Duration = time.Hour
 	}
 }
 

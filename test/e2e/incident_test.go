@@ -58,7 +58,7 @@ func TestPodsOfADeletedNamespaceEndWithTheirJobs(t *testing.T) {
 		w.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "database", Namespace: w.ns}, Data: secret.Data})
 		return w.start(w.producer("jobs", inPostgres(2)), pools...)
 	}
-	in := install(w.pool("workers", "jobs", 2, func(p *v1alpha1.WorkerPool) { p.Spec.Drain.Timeout.Duration = 5 * time.Minute }))
+	in := install(w.pool("workers", "jobs", 2, drainTimeout(5*time.Minute)))
 	for _, id := range []string{"short", "long"} {
 		in.submit(id, work{Hold: id})
 		w.awaitRun(id, 1)

@@ -31,7 +31,7 @@ func TestInvalidManifestsAreRefused(t *testing.T) {
 	}{
 		"negative replicas":   {fmt.Sprintf(pool, "p", "replicas: -1, "+template), []string{"spec.replicas", "between 0 and 1000"}},
 		"no worker container": {fmt.Sprintf(pool, "p", "template: {spec: {containers: [{name: other, image: i}]}}"), []string{"spec.template", `container named "worker"`}},
-		"grace period":        {fmt.Sprintf(pool, "p", "template: {spec: {terminationGracePeriodSeconds: 600, containers: [{name: worker, image: i}]}}"), []string{"terminationGracePeriodSeconds", "set drain.timeout"}},
+		"grace period":        {fmt.Sprintf(pool, "p", "drain: {timeout: 1m}, template: {spec: {terminationGracePeriodSeconds: 600, containers: [{name: worker, image: i}]}}"), []string{"terminationGracePeriodSeconds", "set drain.timeout"}},
 		"drain in words":      {fmt.Sprintf(pool, "p", "drain: {timeout: soon}, "+template), []string{"spec.drain.timeout", "must be a duration"}},
 		"unknown membership":  {fmt.Sprintf(pool, "p", "worker: {membership: Guest}, "+template), []string{"spec.worker.membership", `"Attached", "Member"`}},
 		"concurrency of zero": {fmt.Sprintf(pool, "p", "worker: {concurrency: 0}, "+template), []string{"spec.worker.concurrency", "between 1 and 100"}},

@@ -35,13 +35,12 @@ for name, host, port in (target.split(":") for target in sys.argv[1:]):
 
 // visitor starts a pod of the application "web". The function waits until the pod reaches exactly the wanted targets.
 func (w *world) visitor() (reaches func(targets []string, want string)) {
-	w.create(&corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "visitor", Labels: map[string]string{"app": "web"}},
-		Spec: corev1.PodSpec{TerminationGracePeriodSeconds: new(int64(0)), Containers: []corev1.Container{{
+	w.createPod(&corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Name: "visitor", Labels: map[string]string{"app": "web"}},
+		Spec: corev1.PodSpec{NodeName: safeNode, Containers: []corev1.Container{{
 			Name: "visitor", Image: env.image("e2e-python"), Command: []string{"python3", "-c", "import signal; signal.pause()"},
 		}}},
 	})
-	w.Cleanup(func() { w.kubectl("delete", "pod/visitor") })
 	return func(targets []string, want string) {
 		w.Helper()
 		w.eventually(fmt.Sprintf("a pod of %s reaches only %q", w.ns, want), func() error {

@@ -5,11 +5,13 @@ package e2e
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -24,20 +26,21 @@ const (
 	hostname = "kubernetes.io/hostname"
 )
 
-// drain is the time that the suite's workers get to finish a job.
-const drain = 25 * time.Second
-
-// producer is a Producer with the stock intake.
+// producer is a Producer with a queue in memory. It admits anyone, because the tests' requests come from outside its namespace.
 func (w *world) producer(name string, change ...func(*v1alpha1.Producer)) *v1alpha1.Producer {
 	p := &v1alpha1.Producer{
 		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: w.ns},
 		Spec:       v1alpha1.ProducerSpec{Queue: v1alpha1.Queue{Memory: &v1alpha1.MemoryQueue{}}},
 	}
-	p.Spec.Security.Transport = defaultTransport()
+	admitAnyone(p)
 	for _, c := range change {
 		c(p)
 	}
 	return p
+}
+
+func admitAnyone(p *v1alpha1.Producer) {
+	p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{Callers: []v1alpha1.Caller{{Anyone: true, Roles: []v1alpha1.CallerRole{v1alpha1.CallerOperate}}}}
 }
 
 // onSafeNode keeps the producer's pod on the node that no test breaks.
@@ -56,24 +59,42 @@ func (w *world) pool(name, producer string, replicas int32, change ...func(*v1al
 		Spec: v1alpha1.WorkerPoolSpec{
 			ProducerRef: v1alpha1.ProducerReference{Name: producer},
 			Replicas:    ptr.To(replicas),
-			Drain:       v1alpha1.Drain{Timeout: &metav1.Duration{Duration: drain}},
-			Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
-				Containers: []corev1.Container{{
-					Name:         podenv.WorkerContainer,
-					Image:        env.image("e2e-worker"),
-					Env:          []corev1.EnvVar{{Name: "E2E_RECORDS", Value: "/records"}},
-					VolumeMounts: []corev1.VolumeMount{{Name: "records", MountPath: "/records"}},
-				}},
-				Volumes: []corev1.Volume{{Name: "records", VolumeSource: corev1.VolumeSource{
-					HostPath: &corev1.HostPathVolumeSource{Path: w.records, Type: ptr.To(corev1.HostPathDirectory)},
-				}}},
-			}},
+			Template:    corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: podenv.WorkerContainer}}}},
 		},
 	}
+	w.recordsRuns(p)
 	for _, c := range change {
 		c(p)
 	}
 	return p
+}
+
+// recordsRuns makes the suite's worker the program of a pool.
+func (w *world) recordsRuns(p *v1alpha1.WorkerPool) {
+	w.mountRecords(&p.Spec.Template.Spec, "e2e-worker")
+}
+
+// mountRecords gives a pod's first container an image and the world's folder.
+func (w *world) mountRecords(pod *corev1.PodSpec, image string) {
+	c := &pod.Containers[0]
+	c.Image, c.Env = env.image(image), append(c.Env, corev1.EnvVar{Name: "E2E_RECORDS", Value: "/records"})
+	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: "records", MountPath: "/records"})
+	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: "records", VolumeSource: corev1.VolumeSource{
+		HostPath: &corev1.HostPathVolumeSource{Path: w.records, Type: ptr.To(corev1.HostPathDirectory)},
+	}})
+}
+
+// apply creates the objects of a manifest in the world's namespace, after adapt has changed them.
+func (w *world) apply(manifest string, adapt func(client.Object)) {
+	w.Helper()
+	decoder := serializer.NewCodecFactory(env.api.Scheme(), serializer.EnableStrict).UniversalDeserializer()
+	for document := range strings.SplitSeq(manifest, "---\n") {
+		decoded, _, err := decoder.Decode([]byte(document), nil, nil)
+		w.must(err, "decode the manifest")
+		object := decoded.(client.Object)
+		adapt(object)
+		w.must(client.IgnoreAlreadyExists(client.NewNamespacedClient(env.api, w.ns).Create(w.ctx, object)), "apply the manifest")
+	}
 }
 
 // onNodes lets the pool's pods run on some nodes only, and as evenly as can be.
@@ -98,6 +119,10 @@ func onNodes(nodes ...string) func(*v1alpha1.WorkerPool) {
 
 func concurrency(n int32) func(*v1alpha1.WorkerPool) {
 	return func(p *v1alpha1.WorkerPool) { p.Spec.Worker.Concurrency = n }
+}
+
+func drainTimeout(d time.Duration) func(*v1alpha1.WorkerPool) {
+	return func(p *v1alpha1.WorkerPool) { p.Spec.Drain.Timeout = &metav1.Duration{Duration: d} }
 }
 
 func asMembers(p *v1alpha1.WorkerPool) { p.Spec.Worker.Membership = v1alpha1.MembershipMember }

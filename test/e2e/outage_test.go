@@ -28,20 +28,15 @@ func TestOutageKillsNoJobAndAddsNoWorker(t *testing.T) {
 	in.awaitDone("job-0", "job-1")
 
 	end, began := w.beginOutage(), time.Now()
-	w.awaitJobsFailing(metav1.ConditionTrue, v1alpha1.ReasonCircuitBreakerTripped, brokenResult)
+	w.awaitJobsFailing(metav1.ConditionTrue, v1alpha1.ReasonCircuitBreakerTripped, topCommand)
 	t.Logf("the condition is set after %.0f s", time.Since(began).Seconds())
-	w.awaitNote(v1alpha1.ReasonCircuitBreakerTripped, brokenResult)
+	w.awaitNote(v1alpha1.ReasonCircuitBreakerTripped, topCommand)
 	from := w.history.mark(w)
 	backlog := in.submitMany("backlog", 100, job)
 	in.keepsJobsFor(45 * time.Second)
 	made, _ := w.history.workers(w, "workers", from)
 	require.Empty(t, made, "pods created during the outage")
-	w.eventually("the reason in top", func() error {
-		if out, err := w.plugin().try("", "top", "jobs"); !strings.Contains(out, brokenResult) {
-			return errors.Join(err, errors.New(out))
-		}
-		return nil
-	})
+	w.awaitReasonInTop()
 
 	end()
 	ended := time.Now()
@@ -49,6 +44,20 @@ func TestOutageKillsNoJobAndAddsNoWorker(t *testing.T) {
 	t.Logf("the condition is cleared %.0f s after the outage", time.Since(ended).Seconds())
 	in.awaitDone(append(backlog, stop()...)...)
 	t.Logf("all jobs are confirmed %.0f s after the outage", time.Since(ended).Seconds())
+}
+
+// topCommand stands in conditions and Events in place of a job's error, which may have secrets.
+const topCommand = "kubectl workpull top jobs"
+
+// awaitReasonInTop waits until that command shows the error of a broken worker.
+func (w *world) awaitReasonInTop() {
+	w.Helper()
+	w.eventually("the reason in top", func() error {
+		if out, err := w.plugin().try("", "top", "jobs"); !strings.Contains(out, brokenResult) {
+			return errors.Join(err, errors.New(out))
+		}
+		return nil
+	})
 }
 
 // keepsJobsFor fails the test if a job is dead within d.

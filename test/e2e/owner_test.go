@@ -32,9 +32,7 @@ func (w *world) awaitLast(pool, busy string) {
 func TestScaleToZeroLetsALongJobFinish(t *testing.T) {
 	needOperator(t)
 	w := newWorld(t, "patient")
-	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 3, func(p *v1alpha1.WorkerPool) {
-		p.Spec.Drain.Timeout = &metav1.Duration{Duration: time.Millisecond}
-	}))
+	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 3, drainTimeout(time.Millisecond)))
 	in.submit("long", work{Hold: "long"})
 	defer w.release("long")
 	busy := w.awaitRun("long", 1).Pod

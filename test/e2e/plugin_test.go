@@ -76,8 +76,9 @@ func TestDeadJobsAreRedrivenByReason(t *testing.T) {
 	shareOperator(t)
 	w := newWorld(t, "admin")
 	const failing, invalid = 1200, 800 // one request redrives 1,000
-	in := w.start(w.producer("jobs", onVolume(w.volume()), func(p *v1alpha1.Producer) { p.Spec.Delivery.MaxAttempts = 1 }),
-		w.pool("workers", "jobs", 1, concurrency(4)))
+	in := w.start(w.producer("jobs", onVolume(w.volume()), func(p *v1alpha1.Producer) {
+		p.Spec.Delivery.MaxAttempts, p.Spec.Intake.Auth.Callers[0].Roles = 1, []v1alpha1.CallerRole{v1alpha1.CallerRead}
+	}), w.pool("workers", "jobs", 1, concurrency(4)))
 	awaitStatus := func(what string, reached func(producer.Status) bool) {
 		w.eventually(what, func() error {
 			status, err := in.status()

@@ -10,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
@@ -35,7 +34,7 @@ func TestNewTemplateStopsNoLongJob(t *testing.T) {
 	shareOperator(t)
 	w := newWorld(t, "rollout-long")
 	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 2, func(p *v1alpha1.WorkerPool) {
-		p.Spec.Drain.Timeout = &metav1.Duration{Duration: time.Millisecond}
+		drainTimeout(time.Millisecond)(p)
 		p.Spec.Strategy.RollingUpdate.MaxSurge = ptr.To(intstr.FromString("100%"))
 	}))
 	long := in.submitMany("long", 2, work{Hold: "long"})

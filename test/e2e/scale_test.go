@@ -62,7 +62,6 @@ func TestPodsDeletedWhileTheyStartLeave(t *testing.T) {
 	const workers = 2
 	w.create(w.producer("jobs"), w.pool("workers", "jobs", workers, func(p *v1alpha1.WorkerPool) {
 		workerEnv(p, "E2E_DEAF", "yes")
-		p.Spec.Drain.Timeout = &metav1.Duration{Duration: time.Hour}
 	}))
 	w.awaitProducer("jobs")
 	w.eventually("the containers of the first template started", func() error {

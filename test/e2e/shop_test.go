@@ -115,8 +115,14 @@ func (w *world) forward(script, port string) {
 	})
 }
 
-// volumeFor makes a volume for a claim without a storage class, as the default class of other clusters would.
+// volumeFor serves a claim without a storage class, as the default class of other clusters would. A volume cannot have both access modes.
 func (w *world) volumeFor(claim string) {
+	w.Helper()
+	w.volumeWith(corev1.ReadWriteOnce, claim)
+	w.volumeWith(corev1.ReadWriteOncePod, claim)
+}
+
+func (w *world) volumeWith(mode corev1.PersistentVolumeAccessMode, claim string) {
 	w.Helper()
 	folder, err := os.MkdirTemp(env.records, w.ns+"-volume-")
 	w.must(err, "make the folder of a volume")
@@ -124,7 +130,7 @@ func (w *world) volumeFor(claim string) {
 		ObjectMeta: metav1.ObjectMeta{Name: filepath.Base(folder)},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity:               corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("10Gi")},
-			AccessModes:            []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+			AccessModes:            []corev1.PersistentVolumeAccessMode{mode},
 			ClaimRef:               &corev1.ObjectReference{Namespace: w.ns, Name: claim},
 			PersistentVolumeSource: corev1.PersistentVolumeSource{Local: &corev1.LocalVolumeSource{Path: folder}},
 			NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{

@@ -26,7 +26,6 @@ func (w *world) locked() func(*v1alpha1.Producer) {
 	w.kubectl("create", "secret", "generic", "https", "--from-file="+folder)
 	return func(p *v1alpha1.Producer) {
 		closed(p)
-		mutualTLS(p)
 		p.Spec.Intake.TLS = &v1alpha1.IntakeTLS{SecretName: "https"}
 		p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{Callers: []v1alpha1.Caller{
 			{ServiceAccount: &v1alpha1.ServiceAccountRef{Name: "web"}, Roles: []v1alpha1.CallerRole{v1alpha1.CallerSubmit}},

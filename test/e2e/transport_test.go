@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -24,7 +23,7 @@ import (
 )
 
 func mutualTLS(p *v1alpha1.Producer) { p.Spec.Security.Transport = v1alpha1.TransportMutualTLS }
-func plain(p *v1alpha1.Producer)     { p.Spec.Security.Transport = "" }
+func plain(p *v1alpha1.Producer)     { p.Spec.Security.Transport = v1alpha1.TransportPlain }
 
 // awaitReason waits until a condition of Producer jobs has a reason, and a message with this end.
 func (w *world) awaitReason(condition, reason, end string) {
@@ -60,7 +59,7 @@ func (w *world) switchOnAndOff(p *v1alpha1.Producer) {
 		name    string
 		change  func(*v1alpha1.Producer)
 		secured string
-	}{{"on", mutualTLS, v1alpha1.ReasonIntakeOpen}, {"off", plain, v1alpha1.ReasonNotConfigured}} {
+	}{{"on", mutualTLS, v1alpha1.ReasonIntakeOpen}, {"off", plain, v1alpha1.ReasonPlain}} {
 		in.submit(step.name, work{Hold: step.name})
 		busy, producer := w.awaitRun(step.name, 1).Pod, w.producerPod("jobs")
 		ids = append(append(ids, step.name), in.submitMany(step.name+"-before", 40, work{Sleep: "100ms"})...)
@@ -118,7 +117,7 @@ func (w *world) stepKeys() {
 func TestRotationUnderLoadRestartsNothing(t *testing.T) {
 	needOperator(t)
 	w := newWorld(t, "rotate")
-	in := w.start(w.producer("jobs", mutualTLS), w.pool("workers", "jobs", 1), w.pool("members", "jobs", 1, asMembers))
+	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 1), w.pool("members", "jobs", 1, asMembers))
 	in.submit("long", work{Hold: "long"})
 	w.awaitRun("long", 1)
 	ids, from := []string{"long"}, w.history.mark(w)
@@ -129,7 +128,7 @@ func TestRotationUnderLoadRestartsNothing(t *testing.T) {
 		w.kubectl("scale", "workerpool/members", fmt.Sprint("--replicas=", step+2))
 		in.awaitWorkers(step + 3)
 	}
-	w.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonIntakeOpen, "set spec.intake.auth")
+	w.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonIntakeOpen, "admits anyone")
 	w.kubectl("exec", w.producerPod("jobs").Name, "--", "/workpull", "top", "--once")
 	w.release("long")
 	in.awaitDone(ids...)
@@ -159,7 +158,7 @@ func restartWithLittleCPU(t *testing.T, membership v1alpha1.Membership, pods, ea
 			Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m")}, Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cpu)},
 		}
 	}
-	p, pool := w.producer("jobs", onSafeNode, onVolume(w.volume()), mutualTLS), w.pool("workers", "jobs", pods, concurrency(each))
+	p, pool := w.producer("jobs", onSafeNode, onVolume(w.volume())), w.pool("workers", "jobs", pods, concurrency(each))
 	p.Spec.Template.Spec.Containers[0].Resources, pool.Spec.Template.Spec.Containers[0].Resources = limit("250m"), limit(workerCPU)
 	pool.Spec.Worker.Membership = membership
 	pool.Spec.Drain.Timeout = &metav1.Duration{Duration: time.Second}
@@ -183,6 +182,3 @@ func restartWithLittleCPU(t *testing.T, membership v1alpha1.Membership, pods, ea
 		}
 	}
 }
-
-// defaultTransport lets E2E_TRANSPORT=MutualTLS run all tests with TLS.
-func defaultTransport() v1alpha1.Transport { return v1alpha1.Transport(os.Getenv("E2E_TRANSPORT")) }

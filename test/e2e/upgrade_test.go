@@ -4,17 +4,24 @@ package e2e
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 // buildReleased loads the images of the newest release into the cluster, and returns its sources and their tag.
@@ -33,7 +40,8 @@ func buildReleased(t *testing.T) (root, tag string) {
 	return root, tag
 }
 
-func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
+// The operator's upgrade replaces no pod. The changelog's upgrade step then gives the objects the new defaults.
+func TestUpgradeFromTheNewestRelease(t *testing.T) {
 	root, tag := buildReleased(t)
 	removeChart(t.Context(), t)
 	t.Cleanup(func() { removeChart(context.WithoutCancel(t.Context()), t) })
@@ -42,26 +50,28 @@ func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
 	released := func(p *v1alpha1.WorkerPool) {
 		p.Spec.Template.Spec.Containers[0].Image = env.prefix + "/e2e-worker:" + tag
 	}
-	other := w.start(w.producer("memory", plain))
+	withoutCallers := func(p *v1alpha1.Producer) { p.Spec.Intake.Auth = nil }
+	other := w.start(w.producer("memory", withoutCallers))
 	other.submit("kept", work{})
-	in := w.start(w.producer("jobs", onVolume(w.volume()), plain), w.pool("workers", "jobs", 1, released), w.pool("members", "jobs", 1, released, asMembers))
+	in := w.start(w.producer("jobs", onVolume(w.volume()), withoutCallers), w.pool("workers", "jobs", 1, released), w.pool("members", "jobs", 1, released, asMembers))
 	in.submit("long", work{Hold: "long"})
 	w.awaitRun("long", 1)
-	secured := w.start(w.producer("secured", mutualTLS, func(p *v1alpha1.Producer) { p.Spec.Delivery.Results = &v1alpha1.Results{} }),
+	secured := w.start(w.producer("secured", withoutCallers, mutualTLS, func(p *v1alpha1.Producer) { p.Spec.Delivery.Results = &v1alpha1.Results{} }),
 		w.pool("handlers", "secured", 1, python(plainServer)))
 	locked := newWorld(t, "upgrade-locked")
-	locked.create(locked.producer("jobs", onVolume(locked.volume()), locked.locked()), locked.pool("workers", "jobs", 1, released))
+	locked.create(locked.producer("jobs", onVolume(locked.volume()), locked.locked(), mutualTLS, func(p *v1alpha1.Producer) { p.Spec.Delivery.MaxAttempts = 7 }),
+		locked.pool("workers", "jobs", 1, released, drainTimeout(45*time.Second)))
 	locked.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonVerified, "")
 	lockedProducer := locked.producerPod("jobs")
 	fed := newWorld(t, "upgrade-fed")
 	fed.outbox()
-	fed.create(fed.producer("jobs", onVolume(fed.volume()), withSource("orders", "")), fed.pool("workers", "jobs", 1, released))
+	fed.create(fed.producer("jobs", onVolume(fed.volume()), withoutCallers, withSource("orders", "")), fed.pool("workers", "jobs", 1, released))
 	fed.insert("before")
 	fed.awaitRun("before", 1)
 	pods := func(w *world, selector string) string {
 		return w.kubectl("get", "pods", "-l", selector, "-o", "custom-columns=:.metadata.uid,:.metadata.deletionTimestamp,:..restartCount")
 	}
-	all, workers, withRelay := pods(w, v1alpha1.LabelProducer), pods(w, v1alpha1.LabelPool), pods(fed, v1alpha1.LabelProducer)
+	all, withRelay := pods(w, v1alpha1.LabelProducer), pods(fed, v1alpha1.LabelProducer)
 
 	installChart(t.Context(), t)
 	w.eventually("the released operator has ended", func() error {
@@ -99,20 +109,86 @@ func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
 		site.awaitSource("orders", v1alpha1.SourceWorking, "")
 		site.wantSameProcess(pod)
 	}
+	w.ranOnce(append(ids, "row")...)
 
-	// The producer gets the new image with its first change, and the released workers go on. The relay gets a token.
-	update(w, "jobs", &v1alpha1.Producer{}, func(p *v1alpha1.Producer) { p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{} })
-	w.eventually("the intake refuses a stranger", func() error {
-		if answer := in.call("GET", "/v1/status", nil); answer.code != 401 {
-			return errors.New(answer.body)
-		}
-		return nil
-	})
-	require.NotEqual(t, producer.UID, w.producerPod("jobs").UID)
-	_, err := w.plugin().try(`{"id":"closed","json":{}}`, "submit", "jobs", "-f", "-", "--wait")
-	w.must(err, "submit with the plug-in")
-	w.insert("closed-row")
-	w.awaitRun("closed-row", 1)
-	w.ranOnce(append(ids, "row", "closed")...)
-	require.Equal(t, workers, pods(w, v1alpha1.LabelPool))
+	// Until the upgrade step, a stranger's worker gets jobs. The step meets running and waiting jobs.
+	application, outsider := w.startCaller(), newStranger(t, w.ns)
+	ids = in.submitMany("running", 2, work{Hold: "step"})
+	for _, id := range ids {
+		w.awaitRun(id, 1)
+	}
+	outsider.startWorker()
+	in.submit("stolen", work{})
+	in.awaitDone("stolen")
+	outsider.ranOnce("stolen")
+	outsider.kubectl("delete", "pod/worker", "--grace-period=30")
+	in.awaitWorkers(2)
+	ids = append(ids, in.submitMany("waiting", 20, work{})...)
+	memory := w.producerPod("memory")
+
+	require.Contains(t, w.runUpgradeStep(), "so a restart would lose 1 unfinished or dead job")
+	application.submit("during", work{})
+	w.release("step")
+	w.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonVerified, "only the pods of this namespace")
+	application.awaitDone(append(ids, "during")...)
+	w.ranOnce(append(ids, "during")...)
+	w.wantSameProcess(memory)
+	other.awaitWaiting(1)
+
+	outsider.startWorker()
+	outsider.isRefused("during")
+	outsider.awaitFailedWorker()
+	require.Contains(t, w.plugin().run("submit", "jobs", "-d", `{"result": "kept"}`, "--wait"), "Result: kept")
+	require.Contains(t, w.plugin().run("submit", "secured", "-d", `{"seconds": 0}`, "--wait"), "confirmed")
+	for _, site := range []*world{w, locked, fed} {
+		site.plugin().run("rollout", "status", "jobs", patience)
+		site.plugin().run(rolloutStatus()...)
+		site.insert("last-row")
+		site.awaitRun("last-row", 1)
+	}
+	require.Len(t, outsider.of("start"), 1)
+
+	// The upgraded objects equal new ones, except for the values that their user has chosen.
+	fresh := later.effective("jobs", "workers")
+	require.Equal(t, fresh, w.effective("jobs", "workers"))
+	require.Equal(t, fresh, w.effective("jobs", "members"))
+	require.Equal(t, fresh, w.effective("secured", "handlers"))
+	fresh[podenv.MaxAttempts], fresh["grace period"] = "7", "50"
+	require.Equal(t, fresh, locked.effective("jobs", "workers"))
+}
+
+// runUpgradeStep runs the changelog's first shell block after the heading "Upgrade", and returns its output.
+func (w *world) runUpgradeStep() string {
+	w.Helper()
+	changelog, err := os.ReadFile(filepath.Join(env.root, "CHANGELOG.md"))
+	w.must(err, "read the changelog")
+	block := regexp.MustCompile("(?s)\n### Upgrade\n.*?\n```sh\n(.*?)\n```\n").FindSubmatch(changelog)
+	require.NotNil(w, block, "the changelog has no upgrade step")
+	s := newTerminal(w.TB.(*testing.T))
+	w.must(os.Symlink(w.plugin().program, filepath.Join(s.folder, "kubectl-workpull")), "install the plug-in")
+	out := s.run(string(block[1]))
+	w.Log(out)
+	return out
+}
+
+// effective returns the values that the pods of a Producer and a pool have for the settings with a new default.
+func (w *world) effective(producer, pool string) map[string]string {
+	w.Helper()
+	w.plugin().run("rollout", "status", producer, patience)
+	w.plugin().run("rollout", "status", "pool/"+pool, patience)
+	pod, values := w.producerPod(producer), map[string]string{}
+	for _, variable := range pod.Spec.Containers[0].Env {
+		values[variable.Name] = variable.Value
+	}
+	if changed := pod.Annotations[podenv.SettingsAnnotation]; changed != "" {
+		w.must(json.Unmarshal([]byte(changed), &values), "read the changed settings")
+	}
+	names := []string{podenv.MaxAttempts, podenv.BackoffMax, podenv.MaxPending, podenv.BreakerFailedJobs, podenv.ResultRetention, podenv.MaxResultBytes}
+	maps.DeleteFunc(values, func(name, _ string) bool { return !slices.Contains(names, name) })
+	require.Len(w, values, len(names))
+	values["image"], values["transport"] = pod.Spec.Containers[0].Image, string(children.TransportOf(&pod.Spec))
+	for _, worker := range w.workers(pool) {
+		values["grace period"] = fmt.Sprint(*worker.Spec.TerminationGracePeriodSeconds)
+	}
+	return values
 }

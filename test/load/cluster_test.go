@@ -115,7 +115,7 @@ func (c *cluster) create(objects ...client.Object) {
 	}
 }
 
-// addProducer creates a Producer whose active pod leads to a control service in this process.
+// addProducer creates a Producer whose active pod leads to a control service in this process, which has no TLS.
 func (c *cluster) addProducer(name string) *controltest.Producer {
 	c.Helper()
 	producer := controltest.New()
@@ -129,7 +129,9 @@ func (c *cluster) addProducer(name string) *controltest.Producer {
 	c.create(pod)
 	pod.Status = corev1.PodStatus{Phase: corev1.PodRunning, PodIP: "127.0.0.1"}
 	require.NoError(c, c.api.Status().Update(c.Context(), pod))
-	c.create(&v1alpha1.Producer{ObjectMeta: named, Spec: v1alpha1.ProducerSpec{Queue: v1alpha1.Queue{Memory: &v1alpha1.MemoryQueue{}}}})
+	c.create(&v1alpha1.Producer{ObjectMeta: named, Spec: v1alpha1.ProducerSpec{
+		Queue: v1alpha1.Queue{Memory: &v1alpha1.MemoryQueue{}}, Security: v1alpha1.Security{Transport: v1alpha1.TransportPlain},
+	}})
 	return producer
 }
 

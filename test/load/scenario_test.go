@@ -108,7 +108,7 @@ func (s *scenario) install(producerSize int, poolFields string) {
 		place = corev1.LabelHostname + ": " + fixedNode
 	}
 	s.apply(`{apiVersion: workpull.dev/v1alpha1, kind: Producer, metadata: {namespace: %s, name: jobs}, spec: {
-		replicas: 2, queue: {postgres: {urlSecretKeyRef: {name: database, key: url}}},
+		replicas: 2, queue: {postgres: {urlSecretKeyRef: {name: database, key: url}}}, security: {transport: Plain},
 		template: {spec: {nodeSelector: {%s}, containers: [
 			{name: producer, env: [{name: %s, value: "%d"}], resources: {requests: {cpu: %dm}}}]}}}}`,
 		s.name, place, podenv.ControlPort, s.port, producerSize*workerSize)

@@ -13,7 +13,7 @@ func second(s int) time.Time { return time.Unix(int64(s), 0) }
 // Then job j ran in pod a on node2, from second 100 to 110.
 func sound() Outcome {
 	o := Outcome{
-		Kinds: Kinds, Duration: wave, MaxReplicas: 2, Drain: 25 * time.Second,
+		Kinds: Kinds, Duration: wave, MaxReplicas: 2,
 		Accepted: []Job{{ID: "j", Length: 10 * time.Second}},
 		States:   map[string]string{"j": "confirmed"},
 		Attempts: []Attempt{
@@ -21,7 +21,7 @@ func sound() Outcome {
 			{Job: "other", Pod: "a", Node: "node2", Start: second(1), Broken: true},
 			{Job: "other", Pod: "b", Node: "node3", Start: second(1)},
 		},
-		Pods: 14, // 2 × (1 peak + 1 long cut) + 10 other faults
+		Pods: 15, // 2 × (1 peak + 1 long cut) + 11 other faults
 	}
 	for _, kind := range Kinds {
 		o.Faults = append(o.Faults, Fault{Kind: kind, From: second(2), To: second(3), Pod: "a"})
@@ -50,7 +50,7 @@ func TestEachRuleCanBeViolated(t *testing.T) {
 		"job that still waits": {func(o *Outcome) { o.States["j"] = "waiting" }, "job j is lost"},
 		"false confirmation":   {func(o *Outcome) { o.Attempts[0].Completed = false }, "no worker completed it"},
 		"dead job":             {func(o *Outcome) { o.States["j"] = "dead" }, "job j is dead"},
-		"one pod more":         {func(o *Outcome) { o.Pods++ }, "15 pods were created, want at most 14"},
+		"one pod more":         {func(o *Outcome) { o.Pods++ }, "16 pods were created, want at most 15"},
 		"failed submission":    {func(o *Outcome) { o.Calls = []Call{{Job: "k", Error: "401"}} }, "the client failed to submit job k"},
 		"missing kind":         {func(o *Outcome) { o.Faults[0].Kind = Evict }, "no worker-kill took place"},
 		"kill of an idle pod":  {func(o *Outcome) { o.Faults[0].Pod = "c" }, "had no effect"},
@@ -87,8 +87,8 @@ func TestSecondRunNeedsAFault(t *testing.T) {
 		"kill after the second start":    {[]Fault{fault(KillWorker, "a", 105, 106)}, 103, false},
 		"kill of another pod":            {[]Fault{fault(KillWorker, "b", 105, 106)}, 130, false},
 		"forced deletion":                {[]Fault{fault(ForceDelete, "a", 99, 99)}, 130, true},
-		"eviction with time to finish":   {[]Fault{fault(Evict, "a", 105, 105)}, 140, false},
-		"end of a drain":                 {[]Fault{fault(Evict, "a", 84, 84)}, 130, true},
+		"eviction during the run":        {[]Fault{fault(Evict, "a", 105, 105)}, 140, false},
+		"eviction before the run":        {[]Fault{fault(Evict, "a", 84, 84)}, 130, false},
 		"long cut":                       {[]Fault{fault(LongCut, "node2", 95, 125)}, 130, true},
 		"long cut of another node":       {[]Fault{fault(LongCut, "node3", 95, 125)}, 130, false},
 		"short cut":                      {[]Fault{fault(ShortCut, "node2", 108, 113)}, 130, false},
@@ -97,7 +97,7 @@ func TestSecondRunNeedsAFault(t *testing.T) {
 		"producer's end after the run":   {[]Fault{fault(KillProducer, "", 115, 118)}, 130, false},
 		"crash of its node":              {[]Fault{fault(CrashNode, "node2", 105, 140)}, 130, true},
 		"crash of the operator's node":   {[]Fault{fault(OperatorNode, "node2", 105, 140)}, 130, true},
-		"drains with time to finish":     {[]Fault{fault(Drains, "", 60, 120)}, 130, false},
+		"drains":                         {[]Fault{fault(Drains, "", 60, 120)}, 130, false},
 		"promotion just after the run":   {[]Fault{fault(Promotion, "", 113, 120)}, 130, true},
 		"promotion long after the run":   {[]Fault{fault(Promotion, "", 115, 120)}, 130, false},
 		"rollout and database outage":    {[]Fault{fault(Rollout, "", 90, 120), fault(DatabaseAway, "", 90, 120)}, 130, false},
@@ -134,10 +134,10 @@ func TestSeedFixesAPlanWithEveryKind(t *testing.T) {
 		require.Equal(t, plan, Plan(1, duration))
 		require.NotEqual(t, plan, Plan(2, duration))
 		var kinds []Kind
-		for _, step := range plan {
+		for _, step := range append(Opening(1), plan...) {
 			kinds = append(kinds, step.Kind)
 			require.Less(t, step.At, duration)
 		}
-		require.Subset(t, kinds, Kinds)
+		require.Subset(t, kinds, PlainKinds)
 	}
 }

@@ -12,8 +12,8 @@ const (
 	confirming = 2 * time.Second
 	// resuming is how long a connection may stay silent after a short cut.
 	resuming = 10 * time.Second
-	// grace is how long a deleted pod outlives its drain timeout.
-	grace = 5 * time.Second
+	// stopping is how long the process of a pod may outlive a forced deletion, on a busy machine.
+	stopping = 30 * time.Second
 	// ReplicaLag is how far a streaming replica may be behind, on a busy machine.
 	ReplicaLag = 2 * time.Second
 )
@@ -40,8 +40,7 @@ type Outcome struct {
 	Seed        uint64
 	Duration    time.Duration // of the load
 	MaxReplicas int
-	Drain       time.Duration // the pool's drain timeout
-	Kinds       []Kind        // the faults that must take place
+	Kinds       []Kind // the faults that must take place
 	Faults      []Fault
 	Calls       []Call // of a client that submits one job at a time, or nil
 	Accepted    []Job
@@ -154,12 +153,8 @@ func (o Outcome) cause(job Job, run Attempt, again time.Time) (cause Kind, ok bo
 		switch f.Kind {
 		case KillWorker, OneWayCut, LongCut, CrashNode, OperatorNode:
 			hit = f.hits(run) && during(f.From, f.To)
-		case ForceDelete: // the process runs until the kubelet stops it
-			hit = f.hits(run) && during(f.From, f.To.Add(o.Drain+grace))
-		case Evict: // only the end of the drain stops a job
-			hit = f.hits(run) && during(f.From.Add(o.Drain), f.To.Add(o.Drain+grace))
-		case Drains:
-			hit = !run.Completed && during(f.From.Add(o.Drain), f.To.Add(grace))
+		case ForceDelete:
+			hit = f.hits(run) && during(f.From, f.To.Add(stopping))
 		case Promotion: // the database has forgotten what happened before it
 			hit = during(f.From.Add(-ReplicaLag), f.To)
 		case KillProducer, DeleteProducer, FreezeProducer, RestartInOutage: // named only if no fault hit the worker

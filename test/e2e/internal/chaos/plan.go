@@ -28,13 +28,22 @@ const (
 	KillProducer    Kind = "producer-kill"     // SIGKILL of the producer's process
 	DeleteProducer  Kind = "producer-deletion" // of the producer's pod
 	RestartOperator Kind = "operator-restart"  // SIGKILL of the operator's process
+	Stranger        Kind = "stranger"          // another namespace calls the intake and runs a worker
+	Drains          Kind = "drains"            // nodes are drained in turn
+	ServiceOutage   Kind = "service-outage"    // all workers fail every job
 )
 
-// Kinds has the faults that every set-up can have.
+// Kinds has the faults that may overlap.
 var Kinds = []Kind{
 	KillWorker, ForceDelete, Evict, ShortCut, LongCut, OneWayCut,
-	DNSOutage, BreakWorker, KillProducer, DeleteProducer, RestartOperator,
+	DNSOutage, BreakWorker, KillProducer, DeleteProducer, RestartOperator, Stranger,
 }
+
+// opening has the faults that hit all workers.
+var opening = []Kind{ServiceOutage, Drains}
+
+// PlainKinds has the faults that every set-up can have.
+var PlainKinds = slices.Concat(Kinds, opening)
 
 // lengths has the shortest and longest length of the faults that last.
 var lengths = map[Kind][2]time.Duration{
@@ -43,6 +52,7 @@ var lengths = map[Kind][2]time.Duration{
 	OneWayCut:   {50 * time.Second, 60 * time.Second},
 	DNSOutage:   {20 * time.Second, 60 * time.Second},
 	BreakWorker: {90 * time.Second, 3 * time.Minute},
+	Stranger:    {10 * time.Second, 20 * time.Second},
 
 	DatabaseAway:    {15 * time.Second, 20 * time.Second},
 	Promotion:       {2 * time.Second, 4 * time.Second}, // of the lost commits
@@ -78,6 +88,15 @@ type Step struct {
 
 func newStep(random *rand.Rand, kind Kind, at time.Duration) Step {
 	return Step{kind, at, between(random, lengths[kind][0], lengths[kind][1]), random.IntN(1000)}
+}
+
+// Opening returns the faults that come before those of Plan, one at a time. Each begins after some time without a fault.
+func Opening(seed uint64) (steps []Step) {
+	random := rand.New(rand.NewPCG(seed, 3))
+	for _, i := range random.Perm(len(opening)) {
+		steps = append(steps, newStep(random, opening[i], lead))
+	}
+	return steps
 }
 
 // Plan returns the faults of a run in order of time. The duration is at least Shortest.

@@ -17,20 +17,18 @@ const (
 	NewPassword     Kind = "new-password"        // the password changes, and the database ends all sessions
 	Rollout         Kind = "rollout"             // of the producer
 	BadRollout      Kind = "bad-rollout"         // the new pod has a wrong password; the change is reverted
-	Drains          Kind = "drains"              // each node is drained in turn
 	CrashNode       Kind = "producer-node-crash" // the active producer's node loses its power
 	FreezeProducer  Kind = "producer-freeze"     // SIGSTOP of the active producer
 	OperatorNode    Kind = "operator-node-crash" // the node with the leading operator and the active producer loses its power
 	APIOutage       Kind = "api-outage"          // the API server is frozen
 	RestartInOutage Kind = "restart-in-outage"   // SIGKILL of the active producer while the API server is frozen
 	BadRelease      Kind = "bad-release"         // the pool's new template fails every job; a corrected one follows
-	ServiceOutage   Kind = "service-outage"      // all workers fail every job
 )
 
 // ProductionKinds has every kind of fault of the production set-up.
-var ProductionKinds = slices.Concat(Kinds, []Kind{
-	DatabaseAway, DatabaseCut, Promotion, NewPassword, Rollout, BadRollout, Drains, CrashNode,
-	FreezeProducer, OperatorNode, APIOutage, RestartInOutage, BadRelease, ServiceOutage,
+var ProductionKinds = slices.Concat(PlainKinds, []Kind{
+	DatabaseAway, DatabaseCut, Promotion, NewPassword, Rollout, BadRollout, CrashNode,
+	FreezeProducer, OperatorNode, APIOutage, RestartInOutage, BadRelease,
 })
 
 // ParseKinds returns the kinds that a list names, separated by commas. An empty list is ProductionKinds.
