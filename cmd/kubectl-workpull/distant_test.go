@@ -13,7 +13,7 @@ import (
 func TestAWaitForOneJobStopsAtADistantRetry(t *testing.T) {
 	t.Parallel()
 	p := startMailers(t, distantRetries, "replicas: 1")
-	const command, delay = "kubectl workpull --url $URL ", `one waits for attempt 2( of \d+)?, due in \w+\. Attempt 1 failed: no disk\n`
+	const command, delay = "kubectl workpull --url $URL ", `delayed:? +the next attempt is due by \S+Z; attempt 1 failed: no disk\n`
 	out, report := p.paste(1, command+`submit jobs --id one -d '{"q":"Rome","retry":"no disk"}' --wait`)
 	require.Regexp(t, delay+`0 done in \w+, 1 delayed\n$`, out)
 	_, again := p.paste(1, command+"result jobs one --wait")
@@ -50,7 +50,7 @@ func TestAWaitForAFileStopsAtDistantRetriesAndContinues(t *testing.T) {
 	const line, bad = "kubectl workpull submit jobs -f in.jsonl --wait --url $URL", 1001
 	p.write("in.jsonl", strings.Repeat(`{"retry":"no disk"}`+"\n{}\n", bad))
 	out, report := p.paste(1, line)
-	require.Regexp(t, `^2002 accepted\n(  \S+ waits for attempt 2 .* failed: no disk\n){10}1001 done in \w+, 1001 delayed\n$`, out)
+	require.Regexp(t, `^2002 accepted\n(  \S+  delayed  .* failed: no disk\n){10}1001 done in \w+, 1001 delayed\n$`, out)
 	p.write("repaired", "")
 	p.paste(0, advice(t, "Run the delayed jobs now: ", report))
 	out, report = p.paste(0, line)
@@ -69,7 +69,7 @@ func TestATableHasDelayedRowsUntilTheyAreRetriedOrCorrected(t *testing.T) {
 		out, report := p.paste(1, line)
 		require.Regexp(t, `1 done in \w+, 3 delayed\n$`, out)
 		require.NotContains(t, report, "--id-prefix")
-		require.Regexp(t, `\na,Rom,a typo,delayed,,"job ""a"" is delayed until \S+; attempt 1 failed: a typo"\n(.*,delayed,.*\n){2}d,Bern,,confirmed,Bern!,\n$`, table())
+		require.Regexp(t, `\na,Rom,a typo,delayed,,the next attempt is due by \S+; attempt 1 failed: a typo\n(.*,delayed,.*\n){2}d,Bern,,confirmed,Bern!,\n$`, table())
 	}
 
 	p.write("in.csv", "id,q,retry\na,Rome,\n"+rows)

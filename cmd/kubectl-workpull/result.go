@@ -67,7 +67,7 @@ func (f *resultFlags) run(ctx context.Context, arguments []string) error {
 	}
 	if early, ok := errors.AsType[*httpapi.NotEndedError](err); ok {
 		if f.object(early.Job); f.wait {
-			return fmt.Errorf("%s %s\n%s", display.Cell(id, idWidth), describeDelay(&early.Job, nil), f.delayAdvice(p, &early.Job))
+			return fmt.Errorf("job %q is delayed: %s\n%s", id, display.Brief(submit.DescribeDelay(&early.Job), failureWidth), f.delayAdvice(p, &early.Job))
 		}
 		return fmt.Errorf("%w: add --wait%s", err, display.Optional("; it is due %s", display.In(early.Job.Due)))
 	}

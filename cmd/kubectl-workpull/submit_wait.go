@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/jobtext"
 	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/internal/plugin/submit"
 	"github.com/workpull/operator/job"
@@ -31,7 +30,7 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 	}
 	run.Delayed = func(j job.Info) {
 		if f.object(j); t.Delayed <= mostShown {
-			f.text("  %s %s", display.Cell(j.ID, idWidth), describeDelay(&j, before.Settings))
+			f.text("  %s  delayed  %s", display.Cell(j.ID, idWidth), display.Brief(submit.DescribeDelay(&j), failureWidth))
 		}
 		delayed = j
 	}
@@ -73,15 +72,6 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 		}
 	}
 	return nil
-}
-
-// describeDelay says when a job runs next, and why it has failed last.
-func describeDelay(j *job.Info, settings map[string]string) string {
-	text := display.Activity(j, settings) + "."
-	if failure, failed := jobtext.LastFailure(j); failed {
-		text += fmt.Sprintf(" Attempt %d failed: %s", failure.Attempt, display.Brief(failure.Reason, failureWidth))
-	}
-	return text
 }
 
 // delayAdvice says how to go on with one job whose next attempt is distant.

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/jobtext"
 	"github.com/workpull/operator/job"
 )
 
@@ -331,7 +330,7 @@ func (c *Collection) keepWaiting(j *openJob, info *job.Info, now time.Time) (boo
 		c.pace.noteSize(0)
 	}
 	if c.closing {
-		return false, c.end(j, job.Delayed, jobtext.Pending(info, nil), job.Result{})
+		return false, c.end(j, job.Delayed, DescribeDelay(info), job.Result{})
 	}
 	c.Pending(*info)
 	j.rested, c.resting = true, append(c.resting, j)
