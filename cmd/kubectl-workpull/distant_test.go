@@ -69,7 +69,7 @@ func TestATableHasDelayedRowsUntilTheyAreRetriedOrCorrected(t *testing.T) {
 		out, report := p.paste(1, line)
 		require.Regexp(t, `1 done in \w+, 3 delayed\n$`, out)
 		require.NotContains(t, report, "--id-prefix")
-		require.Regexp(t, `\na,Rom,a typo,delayed,,the next attempt is due by \S+; attempt 1 failed: a typo\n(.*,delayed,.*\n){2}d,Bern,,confirmed,Bern!,\n$`, table())
+		require.Regexp(t, `\na,Rom,a typo,delayed,,"the next attempt is due by \S+; attempt 1 failed: a typo"\n(.*,delayed,.*\n){2}d,Bern,,confirmed,Bern!,\n$`, table())
 	}
 
 	p.write("in.csv", "id,q,retry\na,Rome,\n"+rows)

@@ -163,7 +163,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	}
 	switch {
 	case j.State == job.Confirmed:
-		f.adviseResult(ctx, p, j)
+		_ = f.adviseResult(ctx, p, j) // a missing result is explained, as a dead job is
 	case j.State == job.Scheduled:
 		f.note("Run it now: %s", f.jobCommand("redrive", p, id))
 	case j.State == job.Dead && httpapi.PastDeadline(&j):

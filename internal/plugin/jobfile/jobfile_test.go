@@ -158,6 +158,8 @@ var files = []struct {
 		`1 <> "json":{"b":1.50,"a":"<"}`, `3 <> "json":{"n":12345678901234567890}`, `5 <> "json":7`, `6 <> "json":"x"`}},
 	{"array", "\n[\n {\n  \"a\": 1\n },\n 2\n\n ,[3]\n]\n", Options{}, []string{array, `3 <> "json":{"a":1}`, `6 <> "json":2`, `8 <> "json":[3]`}},
 	{"one object", `{"a":1,"tags":["x"]}`, Options{}, []string{plain, `1 <> "json":{"a":1,"tags":["x"]}`}},
+	{"one nested object", `{"to":{"name":"ann"}}`, Options{}, []string{plain, `1 <> "json":{"to":{"name":"ann"}}`}},
+	{"unlike objects", `{"in":{"q":1},"how":{"n":2}}`, Options{}, []string{plain, `1 <> "json":{"in":{"q":1},"how":{"n":2}}`}},
 	{"wrapper as one job", `{"items":[{}]}`, Options{Format: "json"}, []string{plain, `1 <> "json":{"items":[{}]}`}},
 	{"series of arrays", "[1]\n[2]", Options{Format: "json"}, []string{plain, `1 <> "json":[1]`, `2 <> "json":[2]`}},
 	{"two arrays", "[1]\n[2]", Options{}, []string{array, `1 <> "json":1`,
@@ -222,6 +224,9 @@ func TestJobsAndLineErrors(t *testing.T) {
 	}
 }
 
+const columnsOfTable = `line 1: the file is one object, which could be a table of columns; want an object for each row, ` +
+	`as to_json(orient="records") of pandas writes, or --format json to submit the file as one job`
+
 var refusals = []struct {
 	file string
 	o    Options
@@ -271,8 +276,9 @@ var refusals = []struct {
 	{"{\n\"a\":", Options{}, "line 2" + cutOff},
 	{`{"items":[1]}`, Options{}, `line 1: the file is one object with a list in "items"` + wrapper},
 	{`{"n":1,"data":{"m":2,"rows":[{}]}}`, Options{}, `line 1: the file is one object with a list in "data.rows"` + wrapper},
-	{`{"prompt":{"0":"a","1":"b"}}`, Options{}, `line 1: the file is one object, which could be a table of columns; want an object for each row, ` +
-		`as to_json(orient="records") of pandas writes, or --format json to submit the file as one job`},
+	{`{"prompt":{"0":"a","1":"b"}}`, Options{}, columnsOfTable},
+	{`{"0":{"prompt":"a"},"1":{"prompt":"b"}}`, Options{}, columnsOfTable},
+	{`{"prompt":["a","b"],"n":[1,2]}`, Options{}, columnsOfTable},
 	{`{"json":1,"Id":2}`, Options{}, `line 1: the object has "json" like a batch line, but also "Id"` + choose},
 	{`{"id":1,"text":"a"}`, Options{ID: "id"}, "line 1: the object looks like a batch line, which needs no --id" + choose},
 }

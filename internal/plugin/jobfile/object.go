@@ -1,6 +1,7 @@
 package jobfile
 
 import (
+	"bytes"
 	"encoding/base64"
 	"strings"
 
@@ -64,12 +65,25 @@ func wrapped(object []byte, depth int) (name string, ok bool) {
 	return "", false
 }
 
-// couldBeTable reports whether each field of an object could be a column or a row, as pandas and R write them.
-func couldBeTable(object []byte) (could bool) {
+// couldBeTable reports whether each field of an object could be a column or a row, as pandas and R write them:
+// all are lists, or all are objects that begin with the same name and have several values together.
+func couldBeTable(object []byte) bool {
+	var start []byte // of each field's value
+	values := 0
 	for f := range rawjson.Members(object) {
-		if could = f.Value[0] == '{' || f.Value[0] == '['; !could {
-			break
+		own := f.Value[:1]
+		if bytes.HasPrefix(f.Value, []byte(`{"`)) {
+			own = f.Value[:bytes.Index(f.Value, []byte(`":`))+1]
+			for range rawjson.Members(f.Value) {
+				values++
+			}
+		} else if f.Value[0] != '[' {
+			return false
 		}
+		if start != nil && !bytes.Equal(own, start) {
+			return false
+		}
+		start = own
 	}
-	return could
+	return string(start) == "[" || values > 1
 }

@@ -153,7 +153,7 @@ func (c *Collection) wake() {
 
 // room returns how many jobs the next request may submit.
 func (c *Collection) room() int {
-	if c.failing >= c.pace.Window() { // in an outage, more jobs would only pile up results that nobody fetches
+	if c.failing >= c.pace.Window() { // in an outage, more jobs would only pile up results that expire before the next run
 		return 0
 	}
 	inWindow := 0
