@@ -46,7 +46,8 @@ class Handler(BaseHTTPRequestHandler):
         elif id == "huge":
             self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 67108865\r\n\r\n")
         else:
-            body = json.dumps({"openapi": "3", "id": id, "state": "waiting", "known": True, "sameBody": True, "pod": str(self.client_address[1])}).encode()
+            body = json.dumps({"openapi": "3", "id": id, "state": "waiting", "known": True, "sameBody": True,
+                               "pod": str(self.client_address[1])}).encode()
             self.wfile.write(b"HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n%s" % (401 if id == "batch" else 200, len(body), body))
         self.used = True
 

@@ -34,7 +34,7 @@ class Receipt:
     state: str
     known: bool = False
     warnings: tuple[str, ...] = ()
-    comparison: Comparison | None = field(default=None, compare=False)  # "same" if known; programs compare receipts with ones that they build
+    comparison: Comparison | None = field(default=None, compare=False)  # "same" if known, and no part of ==
 
 
 @dataclass(frozen=True, kw_only=True)

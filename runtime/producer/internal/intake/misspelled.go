@@ -49,7 +49,7 @@ func (in input) meantHeader(name string) string {
 	if first != "Workpull" && wanted.Similar("Workpull", first) {
 		name = "Workpull-" + rest
 	}
-	if !meantForWorkpull(name) && (name == "" || !strings.Contains("RDMX", name[:1]) || !bareOption.MatchString(name)) {
+	if !meantForWorkpull(name) && !bareOption.MatchString(name) {
 		return ""
 	}
 	option, isOption := nearestOption(name)
