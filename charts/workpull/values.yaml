@@ -41,10 +41,6 @@ producerFSGroup: auto
 # a single leader.
 watchNamespaces: []
 
-# Installs a ValidatingAdmissionPolicy that refuses a Producer without mutual TLS
-# or without intake.auth in those namespaces. Existing open Producers can stay open.
-requireSecurity: false
-
 # Operator pods. The elected leader is active and the others stand by.
 # Defaults to 2. Without leaderElection, the default and the maximum are 1.
 replicas: null

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -112,35 +111,4 @@ func TestChangingTheWayOfInstallingKeepsProducers(t *testing.T) {
 	term.run(term.manual("From Helm to")...)
 	term.run(strings.Replace(toHelm[0], "install workpull-crds", "install other", 1))
 	require.Equal(t, before, term.run(identity))
-}
-
-func TestRequireSecurityRefusesOpenProducers(t *testing.T) {
-	t.Parallel()
-	term := newTerminal(t)
-	apply := func(name, spec, flags string) error {
-		term.write("producer.yaml", "apiVersion: workpull.dev/v1alpha1\nkind: Producer\nmetadata: {name: "+name+"}\n"+
-			"spec: {queue: {postgres: {urlSecretKeyRef: {name: database, key: url}}}, "+spec+"}")
-		if out, err := term.try("kubectl apply --validate=false -f producer.yaml " + flags); err != nil {
-			return fmt.Errorf("%w: %s", err, out)
-		}
-		return nil
-	}
-	const transport, auth, refusal = "security: {transport: MutualTLS},", "intake: {auth: {}},", "must be closed to strangers"
-	term.run("kubectl create -f clone/config/crd/bases/workpull.dev_producers.yaml")
-	await.Until(t, "the API server serves Producers", func() error { return apply("earlier", "", "") })
-	term.run("helm install workpull clone/charts/workpull --set requireSecurity=true,watchNamespaces=default")
-	await.Until(t, "the policy is in force", func() error {
-		if err := apply("jobs", "", "--dry-run=server"); err == nil || !strings.Contains(err.Error(), refusal) {
-			return errors.Join(errors.New("an open Producer is not refused"), err)
-		}
-		return nil
-	})
-	require.ErrorContains(t, apply("jobs", auth, ""), refusal)
-	require.ErrorContains(t, apply("jobs", transport+"intake: {auth: null}", "--server-side"), refusal)
-	require.ErrorContains(t, apply("jobs", transport+"intake: null", "--server-side"), refusal)
-	require.NoError(t, apply("jobs", transport+auth, ""))
-	require.ErrorContains(t, apply("jobs", transport, ""), refusal)
-	require.NoError(t, apply("earlier", "replicas: 2, security: null, intake: null", "--server-side --force-conflicts"))
-	require.NoError(t, apply("earlier", "replicas: 3", "--server-side --force-conflicts"))
-	require.NoError(t, apply("unwatched", "", "-n kube-public"))
 }

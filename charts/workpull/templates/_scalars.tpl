@@ -4,6 +4,9 @@
 {{- include "workpull.integer" (list $metrics "metrics." "port" 1024 65535 8080) -}}
 
 {{- range list "leaderElection" "requireSecurity" }}{{ include "workpull.switch" (list $values "" .) }}{{ end -}}
+{{- if $values.requireSecurity -}}
+{{- fail "requireSecurity was removed, because a Producer is closed unless its manifest opens it: remove the value, or pass --set requireSecurity=false" -}}
+{{- end -}}
 {{- if not (hasKey $values "replicas") }}{{ $_ := set $values "replicas" (include "workpull.elects" $values | empty | ternary 1 2) }}{{ end -}}
 {{- include "workpull.integer" (list $values "" "replicas" 0 10 2) -}}
 {{- range list "userRoles" "serviceAccount" }}{{ include "workpull.switch" (list (get $values .) (print . ".") "create") }}{{ end -}}
