@@ -44,8 +44,8 @@ type Delivery struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="groupConcurrency must be between 1 and 1000000; leave it out for no limit"
 	GroupConcurrency *int32 `json:"groupConcurrency,omitempty"`
 
-	// When failures count as an outage. While many different jobs fail and none succeeds, the producer dispatches
-	// fewer jobs, and pools do not grow. Every run still counts as an attempt. The breaker also works without this field.
+	// When failures count as an outage. While many different jobs fail and none succeeds, jobs that keep failing
+	// wait longer, and pools grow later. Every run still counts as an attempt. The breaker also works without this field.
 	// +optional
 	CircuitBreaker *CircuitBreaker `json:"circuitBreaker,omitempty"`
 
@@ -141,7 +141,7 @@ type Backoff struct {
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1ms') && duration(self) <= duration('24h')",message="backoff.max must be a duration between 1ms and 24h, such as 1m"
-	Max metav1.Duration `json:"max,omitzero"`
+	Max *metav1.Duration `json:"max,omitempty"`
 }
 
 // QueueRetry configures how a failed queue operation is retried.

@@ -25,7 +25,7 @@ type ProducerSpec struct {
 	// That volume is kept when the Producer is deleted. The kind of queue cannot be changed later.
 	// +optional
 	// +kubebuilder:default={embedded: {volumeClaimTemplate: {spec: {resources: {requests: {storage: "10Gi"}}}}}}
-	Queue Queue `json:"queue"`
+	Queue Queue `json:"queue,omitzero"`
 
 	// The intake is the producer's HTTP API, to which your application submits jobs.
 	// +optional

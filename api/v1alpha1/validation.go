@@ -70,7 +70,7 @@ func (p *Producer) SetDefaults() {
 	delivery := &spec.Delivery
 	fill(&delivery.MaxAttempts, DefaultMaxAttempts)
 	fill(&delivery.Backoff.Initial.Duration, DefaultBackoffInitial)
-	fill(&delivery.Backoff.Max.Duration, max(DefaultBackoffMax, delivery.Backoff.Initial.Duration))
+	fillPointer(&delivery.Backoff.Max, metav1.Duration{Duration: max(DefaultBackoffMax, delivery.Backoff.Initial.Duration)})
 	fillPointer(&delivery.DeduplicationWindow, metav1.Duration{Duration: DefaultDeduplicationWindow})
 	fill(&delivery.RetryInterval.Duration, DefaultRetryInterval)
 	fill(&delivery.QueueRetry.Attempts, DefaultQueueAttempts)
@@ -116,6 +116,9 @@ func (w *WorkerPool) SetDefaults() {
 // SetDefaultDrainTimeout sets an absent drain.timeout, in memory only. It is long enough for the given time-out of the
 // Producer's jobs, and for the template's grace period. SetDefaults does the same for a Producer without a time-out.
 func (w *WorkerPool) SetDefaultDrainTimeout(jobTimeout time.Duration) {
+	if w.Spec.Drain.Timeout == nil && selectsSpot(&w.Spec.Template.Spec) {
+		w.Spec.Eviction.Safe = w.Spec.EvictionSafe() // its default depends on the absence
+	}
 	grace := min(orZero(w.Spec.Template.Spec.TerminationGracePeriodSeconds), int64(maxDrainTimeout/time.Second))
 	longest := max(DefaultDrainTimeout, min(jobTimeout, maxDrainTimeout), time.Duration(grace)*time.Second)
 	fillPointer(&w.Spec.Drain.Timeout, metav1.Duration{Duration: longest})

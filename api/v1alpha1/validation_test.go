@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/yaml"
 )
 
 func validProducer() *Producer {
@@ -70,7 +71,7 @@ func validPool() *WorkerPool {
 func TestAbsentFieldsTakeTheirDefaultsAndAreNeverZero(t *testing.T) {
 	pool := validPool()
 	require.Equal(t, int32(1), *pool.Spec.Replicas)
-	require.Equal(t, 30*time.Second, pool.Spec.Drain.Timeout.Duration)
+	require.Equal(t, time.Hour, pool.Spec.Drain.Timeout.Duration)
 	require.Equal(t, MembershipAttached, pool.Spec.Worker.Membership)
 	require.Empty(t, pool.Validate())
 	require.Empty(t, validProducer().Validate())
@@ -80,6 +81,33 @@ func TestAbsentFieldsTakeTheirDefaultsAndAreNeverZero(t *testing.T) {
 	pool.SetDefaults()
 	require.Zero(t, *pool.Spec.Replicas, "zero that was asked for stays zero")
 	require.Zero(t, pool.Spec.Drain.Timeout.Duration)
+}
+
+func TestDefaultsLetRunningJobsFinish(t *testing.T) {
+	const spot = `template: {spec: {nodeSelector: {cloud.google.com/gke-spot: "true"}}}`
+	for _, c := range []struct {
+		spec             string
+		jobTimeout, want time.Duration
+		safe             EvictionSafe
+	}{
+		{"", 0, time.Hour, EvictionSafeOnUpgrade},
+		{"", time.Minute, time.Hour, EvictionSafeOnUpgrade},
+		{"", 3 * time.Hour, 3 * time.Hour, EvictionSafeOnUpgrade},
+		{"", 100 * time.Hour, 24 * time.Hour, EvictionSafeOnUpgrade},
+		{"template: {spec: {terminationGracePeriodSeconds: 7200}}", 0, 2 * time.Hour, EvictionSafeOnUpgrade},
+		{"drain: {timeout: 30s}", 3 * time.Hour, 30 * time.Second, EvictionSafeAlways},
+		{spot, 0, time.Hour, EvictionSafeAlways},
+		{spot + "\ndrain: {timeout: 1h}", 0, time.Hour, EvictionSafeOnUpgrade},
+		{spot + "\neviction: {safe: Never}", 0, time.Hour, EvictionSafeNever},
+	} {
+		var w WorkerPool
+		require.NoError(t, yaml.UnmarshalStrict([]byte(c.spec), &w.Spec))
+		require.Equal(t, c.safe, w.Spec.EvictionSafe(), "%+v", c)
+		w.SetDefaultDrainTimeout(c.jobTimeout)
+		w.SetDefaults()
+		require.Equal(t, c.want, w.Spec.Drain.Timeout.Duration, "%+v", c)
+		require.Equal(t, c.safe, w.Spec.EvictionSafe(), "%+v", c)
+	}
 }
 
 // Kubernetes fills in a grace period of 30 s, so it does not say that jobs get so long.
@@ -187,7 +215,7 @@ func TestInvalidWorkerPoolsAreNamedWithFieldAndAllowedValues(t *testing.T) {
 		"eviction":       {func(w *WorkerPool) { w.Spec.Eviction.Safe = "true" }, []string{"spec.eviction.safe", "Always", "OnUpgrade", "Never"}},
 		"drain":          {func(w *WorkerPool) { w.Spec.Drain.Timeout.Duration = 25 * time.Hour }, []string{"spec.drain.timeout", "between 0s and 24h"}},
 		"no container":   {func(w *WorkerPool) { w.Spec.Template.Spec.Containers[0].Name = "main" }, []string{"spec.template.spec.containers", `named "worker"`}},
-		"grace period":   {func(w *WorkerPool) { w.Spec.Template.Spec.TerminationGracePeriodSeconds = ptr.To[int64](36) }, []string{"terminationGracePeriodSeconds", "36", "set drain.timeout: 36s"}},
+		"grace period":   {func(w *WorkerPool) { w.Spec.Template.Spec.TerminationGracePeriodSeconds = ptr.To[int64](3606) }, []string{"terminationGracePeriodSeconds", "3606", "set drain.timeout: 3606s"}},
 		"restart policy": {func(w *WorkerPool) { w.Spec.Template.Spec.RestartPolicy = corev1.RestartPolicyNever }, []string{"restartPolicy", "Always"}},
 	}
 	for name, tt := range tests {

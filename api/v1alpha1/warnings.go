@@ -61,7 +61,15 @@ const (
 // protectedOnSpot checks a template whose pods the operator protects from node autoscalers. GKE Autopilot takes that for a
 // request of an extended run time, and adds no Spot node for such a pod.
 func protectedOnSpot(template *corev1.PodTemplateSpec, remedy string) []string {
-	pod := &template.Spec
+	if !selectsSpot(&template.Spec) || template.Annotations[safeToEvict] == "true" {
+		return nil
+	}
+	return []string{fmt.Sprintf(`the template selects %s, and its pods get %s: "false"; GKE Autopilot adds no Spot node for such a pod: there, %s`,
+		gkeSpot, safeToEvict, remedy)}
+}
+
+// selectsSpot reports whether a pod requires one of GKE's Spot nodes.
+func selectsSpot(pod *corev1.PodSpec) bool {
 	spot := pod.NodeSelector[gkeSpot] == "true"
 	if a := pod.Affinity; a != nil && a.NodeAffinity != nil {
 		for _, term := range orZero(a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution).NodeSelectorTerms {
@@ -70,11 +78,7 @@ func protectedOnSpot(template *corev1.PodTemplateSpec, remedy string) []string {
 			})
 		}
 	}
-	if !spot || template.Annotations[safeToEvict] == "true" {
-		return nil
-	}
-	return []string{fmt.Sprintf(`the template selects %s, and its pods get %s: "false"; GKE Autopilot adds no Spot node for such a pod: there, %s`,
-		gkeSpot, safeToEvict, remedy)}
+	return spot
 }
 
 // notRestarted finds the named containers whose own restartPolicy leaves them dead after an exit.

@@ -154,8 +154,8 @@ spec:
                         maxProperties: 0
                         minProperties: 1
                     description: When failures count as an outage. While many different
-                      jobs fail and none succeeds, the producer dispatches fewer jobs,
-                      and pools do not grow. Every run still counts as an attempt.
+                      jobs fail and none succeeds, jobs that keep failing wait longer,
+                      and pools grow later. Every run still counts as an attempt.
                       The breaker also works without this field.
                     nullable: true
                     properties:

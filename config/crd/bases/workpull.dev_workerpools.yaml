@@ -708,7 +708,9 @@ spec:
                       with a PodDisruptionBudget: workers on a cordoned node are deleted
                       when they have finished their jobs. A change applies to existing
                       pods and restarts none. Defaults to OnUpgrade, or to Always
-                      if drain.timeout is at most 10m.'
+                      if drain.timeout is at most 10m. Without drain.timeout, a template
+                      that selects GKE''s Spot nodes gets Always too, because Autopilot
+                      adds no such node for a protected pod.'
                     enum:
                     - Always
                     - OnUpgrade
