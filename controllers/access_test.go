@@ -20,54 +20,40 @@ func TestCallersChangeWithoutAPodBeingReplaced(t *testing.T) {
 	ns := namespace(t)
 	o, _ := operator(t, ns)
 	p := producerWithTransport(ns, "jobs", "")
-	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: children.KeysSecret}}
-	create(t, foreign, p)
-	open := waitForTemplate(t, ns, plain)
-	change(t, p, func(p *v1alpha1.Producer) {
-		p.Spec.Intake.Auth, p.Spec.Intake.TLS = &v1alpha1.IntakeAuth{APIKeysSecretName: "keys"}, &v1alpha1.IntakeTLS{SecretName: "https"}
-	})
-	waitForCondition(t, p, v1alpha1.ConditionReady, "False NameConflict")
-	require.Equal(t, open, waitForTemplate(t, ns, plain), "a new pod could not start")
-
-	require.NoError(t, api.Delete(t.Context(), foreign))
-	reconcileAll(t, o)
-	waitFor := func(callers string, mounted bool) (template corev1.PodTemplateSpec) {
+	create(t, p)
+	waitFor := func(callers string) corev1.PodTemplateSpec {
 		eventually(t, "the callers "+callers, func(c *complaints) {
-			template = waitForTemplate(t, ns, plain)
-			assert.Equal(c, mounted, children.HasCallers(&template.Spec))
 			assert.Equal(c, callers, string(waitForKeys(t, ns, "jobs").Data["jobs.callers"]))
 		})
-		return template
+		quiet(t, o)
+		return waitForTemplate(t, ns, mutualTLS)
 	}
-	closed := waitFor("[]", true)
-	require.Equal(t, []string{"producer", "--intake-tls-dir=/var/run/workpull-https", "--callers-file=/var/run/workpull-callers/callers.json"}, closed.Spec.Containers[0].Args)
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "producer", Labels: closed.Labels}, Spec: *closed.Spec.DeepCopy()}
+	const ownNamespace = `[{"ownNamespace":true,"roles":["Change"]}]`
+	first := waitFor(ownNamespace)
+	require.True(t, children.HasCallers(&first.Spec))
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "producer", Labels: first.Labels}, Spec: *first.Spec.DeepCopy()}
 	create(t, pod)
 	schedule(t, pod)
 
-	change(t, p, func(p *v1alpha1.Producer) {
-		p.Spec.Intake.Auth.Callers = []v1alpha1.Caller{{APIKey: "partner", Roles: []v1alpha1.CallerRole{v1alpha1.CallerRead}}}
-	})
-	const callers = `[{"apiKey":"partner","roles":["Read"]}]`
-	waitFor(callers, true)
-	quiet(t, o)
+	for _, step := range []struct{ auth, callers string }{
+		{`{}`, "[]"},
+		{`{"callers":[{"anyone":true,"roles":["Read"]}]}`, `[{"anyone":true,"roles":["Read"]}]`},
+		{`null`, ownNamespace}, // a bare `auth:`
+	} {
+		patch := `[{"op":"add","path":"/spec/intake/auth","value":` + step.auth + `}]`
+		require.NoError(t, api.Patch(t.Context(), p, client.RawPatch(types.JSONPatchType, []byte(patch))))
+		require.Equal(t, first, waitFor(step.callers))
+	}
 	read(t, ns, pod.Name, pod)
 	require.Contains(t, pod.Annotations, "workpull.dev/callers-changed", "the kubelet then updates the file at once")
-	require.Equal(t, closed, waitForTemplate(t, ns, plain))
-	require.Equal(t, "https://jobs."+ns+".svc:80", p.Status.Endpoint)
 
-	for kind, bare := range map[types.PatchType]string{
-		types.MergePatchType: `{"spec":{"intake":{"auth":null}}}`, types.JSONPatchType: `[{"op":"replace","path":"/spec/intake/auth","value":null}]`,
-	} {
-		require.ErrorContains(t, api.Patch(t.Context(), p, client.RawPatch(kind, []byte(bare))), "write auth: {} to admit none")
-	}
-	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Intake.Auth.Callers = nil })
-	waitFor("[]", true)
-	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Intake.Auth, p.Spec.Intake.TLS = nil, nil })
-	require.Equal(t, open, waitFor("[]", false))
-	require.Contains(t, waitForEvent(t, p, v1alpha1.EventPodsReplaced), "a change to spec.intake.auth (its removal opens the intake to all clients), spec.intake.tls;")
-	end(t, pod)
-	waitForKeys(t, ns)
+	change(t, p, func(p *v1alpha1.Producer) {
+		p.Spec.Intake.Auth, p.Spec.Intake.TLS = &v1alpha1.IntakeAuth{APIKeysSecretName: "keys"}, &v1alpha1.IntakeTLS{SecretName: "https"}
+	})
+	require.Contains(t, waitFor("[]").Spec.Containers[0].Args, "--intake-tls-dir=/var/run/workpull-https")
+	require.Contains(t, waitForEvent(t, p, v1alpha1.EventPodsReplaced), "a change to spec.intake.auth.apiKeysSecretName, spec.intake.tls;")
+	read(t, ns, p.Name, p)
+	require.Equal(t, "https://jobs."+ns+".svc:80", p.Status.Endpoint)
 }
 
 func TestInvalidAccessIsRefused(t *testing.T) {
@@ -75,8 +61,11 @@ func TestInvalidAccessIsRefused(t *testing.T) {
 	ns := namespace(t)
 	caller := func(text string) string { return "intake: {auth: {apiKeysSecretName: keys, callers: [" + text + "]}}" }
 	for spec, want := range map[string]string{
-		caller("{roles: [Read]}"): "either serviceAccount or apiKey",
-		caller("{apiKey: a, serviceAccount: {name: a}, roles: [Read]}"):      "either serviceAccount or apiKey",
+		caller("{roles: [Read]}"): "exactly one of ownNamespace: true, serviceAccount, apiKey and anyone: true",
+		caller("{apiKey: a, serviceAccount: {name: a}, roles: [Read]}"):      "exactly one of",
+		caller("{ownNamespace: true, anyone: true, roles: [Read]}"):          "exactly one of",
+		caller("{anyone: false, roles: [Read]}"):                             "exactly one of",
+		caller("{ownNamespace: true, roles: [Change]}"):                      `"Submit", "Read", "Operate"`,
 		caller("{apiKey: a, roles: [read]}"):                                 `"Submit", "Read", "Operate"`,
 		caller("{apiKey: a, roles: []}"):                                     "one or more of Submit",
 		caller("{apiKey: a, roles: Read}"):                                   "[Submit, Read]",
@@ -104,9 +93,10 @@ func TestInvalidAccessIsRefused(t *testing.T) {
 	set := func(p *v1alpha1.Producer, intake string) error {
 		return api.Patch(t.Context(), p, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"intake":`+intake+`}}`)))
 	}
-	require.ErrorContains(t, set(open, `{"auth":{}}`), "create a second Producer")
+	require.NoError(t, set(open, `{"auth":{"callers":[{"ownNamespace":true,"roles":["Read"]}]}}`))
+	require.Empty(t, open.Warnings(), "that caller has no credentials")
+	require.NoError(t, set(open, `{"auth":null}`))
 	require.ErrorContains(t, set(open, `{"tls":{"secretName":"a"}}`), "create a second Producer")
-	require.ErrorContains(t, set(closed, `null`), "create a second Producer")
 	require.ErrorContains(t, set(closed, `{"auth":{"apiKeysSecretName":"keys"}}`), "create a second Producer")
 	for _, patch := range []string{`{"tls":null}`, `{"tls":{"secretName":"b"}}`, `{"auth":{"apiKeysSecretName":null}}`, `{"auth":{"apiKeysSecretName":"b"}}`} {
 		require.ErrorContains(t, set(named, patch), "create a second Producer", patch)

@@ -74,7 +74,7 @@ func TestTemplateOfADeploymentIsTaken(t *testing.T) {
 	// And pods can be made of it.
 	create(t, producer, pool)
 	pod := waitForPods(t, ns, "pool", "pool-0")["pool-0"]
-	require.Equal(t, int64(35), *pod.Spec.TerminationGracePeriodSeconds, "drain.timeout and 5 s are more than the template's 30 s")
+	require.Equal(t, int64(3605), *pod.Spec.TerminationGracePeriodSeconds, "drain.timeout and 5 s are more than the template's 30 s")
 	eventually(t, "the producer's Deployment", func(c *complaints) {
 		assert.NoError(c, api.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "jobs-producer"}, &appsv1.Deployment{}))
 	})

@@ -2,14 +2,12 @@ package controllers_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -29,13 +27,11 @@ func waitForSafeToEvict(t *testing.T, o *running, name, want string) {
 	})
 }
 
-func TestOnlyBusyWorkersWithLongJobsKeepTheirNode(t *testing.T) {
+func TestOnlyBusyWorkersKeepTheirNode(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	o, _ := operator(t, ns)
-	pool, producer, pods := held(t, ns, 1)
-	require.Equal(t, "true", pods["pool-0"].Annotations[safeToEvict])
-	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Drain.Timeout = &metav1.Duration{Duration: time.Hour} })
+	_, producer, pods := held(t, ns, 1)
 	waitForSafeToEvict(t, o, "pool-0", "false")
 	producer.Hold(string(pods["pool-0"].UID), 0)
 	waitForSafeToEvict(t, o, "pool-0", "true")
@@ -67,20 +63,19 @@ func TestFailedAnnotationIsReportedAndTriedAgain(t *testing.T) {
 	o, _ := operator(t, ns)
 	pool, _, _ := held(t, ns, 1)
 	o.fail("patch pool-0")
-	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Eviction.Safe = v1alpha1.EvictionSafeOnUpgrade })
+	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Eviction.Safe = v1alpha1.EvictionSafeAlways })
 	eventually(t, "a warning", func(c *complaints) {
 		var events eventsv1.EventList
 		assert.NoError(c, api.List(t.Context(), &events, client.InNamespace(ns), client.MatchingFields{"reason": v1alpha1.EventAnnotationFailed}))
 		assert.Len(c, events.Items, 1)
 	})
-	waitForSafeToEvict(t, o, "pool-0", "false")
+	waitForSafeToEvict(t, o, "pool-0", "true")
 }
 
-// The role of the first release may create a budget, and not delete it.
 func TestBudgetThatMayNotBeDeletedDoesNotStopThePool(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
-	o := operatorWithFirstRole(t, ns)
+	o := restrictedOperator(t, ns)
 	pool, _, _ := held(t, ns, 0)
 	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Eviction.Safe = v1alpha1.EvictionSafeNever })
 	quiet(t, o)

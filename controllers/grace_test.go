@@ -32,7 +32,7 @@ func gracedPool(t *testing.T) (graced, *v1alpha1.WorkerPool) {
 	t.Helper()
 	ns, now := namespace(t), stopped()
 	pool, r := newPool(ns, "pool", "jobs", 1), poolReconciler(api, now)
-	create(t, newProducer(ns, "jobs"), pool)
+	createWithKeys(t, newProducer(ns, "jobs"), pool)
 	g := graced{pool, r, r.Recorder, now}
 	g.at(t, now.Now())
 	return g, pool

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
@@ -57,6 +58,14 @@ func poolReconciler(c client.Client, now clock.PassiveClock) *workerpool.Reconci
 	return r
 }
 
+// createWithKeys is create for a test without the reconciler of Producers. It sets the status for which pools wait.
+func createWithKeys(t *testing.T, p *v1alpha1.Producer, others ...client.Object) {
+	t.Helper()
+	create(t, p)
+	require.NoError(t, api.Status().Patch(t.Context(), p, client.RawPatch(types.MergePatchType, []byte(`{"status":{"transport":"MutualTLS"}}`))))
+	create(t, others...)
+}
+
 // stopped is a clock that moves only when the test sets it.
 func stopped() *clocktesting.FakePassiveClock { return clocktesting.NewFakePassiveClock(time.Now()) }
 
@@ -83,7 +92,7 @@ func TestS8LaggingCacheNeverOvershoots(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	pool := newPool(ns, "pool", "jobs", 3)
-	create(t, newProducer(ns, "jobs"), pool)
+	createWithKeys(t, newProducer(ns, "jobs"), pool)
 	lag := &lagging{Client: api}
 	r := poolReconciler(lag, stopped())
 
@@ -128,7 +137,7 @@ func TestS8NewOperatorWithStaleCacheMakesNothing(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	pool := newPool(ns, "pool", "jobs", 3)
-	create(t, newProducer(ns, "jobs"), pool)
+	createWithKeys(t, newProducer(ns, "jobs"), pool)
 	first := &lagging{Client: api}
 	old := poolReconciler(first, stopped())
 	reconcile(t, old, pool)
@@ -171,7 +180,7 @@ func TestS8RandomWalkNeverOvershoots(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	pool := newPool(ns, "pool", "jobs", 4)
-	create(t, newProducer(ns, "jobs"), pool)
+	createWithKeys(t, newProducer(ns, "jobs"), pool)
 	lag := &lagging{Client: api}
 	desired := 4
 	lag.onCreate = func() { require.Less(t, alive(t, ns), desired, "a create beyond the desired count") }

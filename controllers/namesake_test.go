@@ -25,6 +25,7 @@ func eachChild(t *testing.T, test func(t *testing.T, owner *v1alpha1.Producer, c
 		[]children.Child{children.ClusterService(standbys), children.IntakeService(standbys)},
 	), volume: nil}
 	for owner, others := range all {
+		owner.SetDefaults()
 		workload, err := children.Workload(owner, stock.Image)
 		require.NoError(t, err)
 		for _, child := range append(others, workload) {

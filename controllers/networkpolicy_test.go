@@ -46,7 +46,8 @@ func TestNetworkPoliciesFollowTheProducer(t *testing.T) {
 	o, stop := operator(t, ns)
 	applySecurity(t, ns, "")
 	quiet(t, o)
-	waitForPolicies(t, ns)
+	require.Equal(t, map[string]string{v1alpha1.LabelProducer: "jobs", v1alpha1.LabelHandlerPort: v1alpha1.HandlerPortClosed},
+		waitForPolicies(t, ns, "jobs-handlers")[0].Spec.PodSelector.MatchLabels)
 	var before, after appsv1.Deployment
 	read(t, ns, "jobs-producer", &before)
 
@@ -79,10 +80,12 @@ func TestNetworkPoliciesFollowTheProducer(t *testing.T) {
 	stop()
 	applySecurity(t, ns, "")
 	operator(t, ns)
-	waitForPolicies(t, ns)
+	waitForPolicies(t, ns, "jobs-handlers")
 	p := &v1alpha1.Producer{}
 	read(t, ns, "jobs", p)
-	require.Contains(t, waitForEvent(t, p, v1alpha1.EventChildDeleted), "NetworkPolicy jobs-producer, NetworkPolicy jobs-workers")
+	eventually(t, "an event that names the deleted policies", func(c *complaints) {
+		assert.Contains(c, strings.Join(eventsOf(t, c, p, v1alpha1.EventChildDeleted), "\n"), "NetworkPolicy jobs-producer, NetworkPolicy jobs-workers")
+	})
 	read(t, ns, "jobs-producer", &after)
 	require.Equal(t, before.ResourceVersion, after.ResourceVersion, "no pod is replaced")
 }
@@ -115,7 +118,7 @@ func TestNetworkPoliciesOfUsersStay(t *testing.T) {
 	o, _ := operator(t, ns)
 	applySecurity(t, ns, "")
 	quiet(t, o)
-	waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
+	waitForPolicies(t, ns, "jobs-handlers", "jobs-producer", "jobs-workers")
 
 	applySecurity(t, ns, "networkPolicy: {}")
 	require.Contains(t, waitForCondition(t, newProducer(ns, "jobs"), v1alpha1.ConditionReady, "False NameConflict"), "NetworkPolicy jobs-producer")
@@ -127,14 +130,13 @@ func TestNetworkPoliciesOfUsersStay(t *testing.T) {
 func TestOperatorWorksWithoutPermissionForNetworkPolicies(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
-	o := operatorWithFirstRole(t, ns)
+	o := restrictedOperator(t, ns, "networkpolicies")
 	p := newProducer(ns, "jobs")
 	applySecurity(t, ns, "")
-	waitForCondition(t, p, v1alpha1.ConditionDegraded, "False AsExpected")
+	require.Contains(t, waitForCondition(t, p, v1alpha1.ConditionReady, "False ChildFailed"), "patch and delete networkpolicies")
+	waitForTemplate(t, ns, mutualTLS)
 
 	applySecurity(t, ns, "networkPolicy: {}")
-	require.Contains(t, waitForCondition(t, p, v1alpha1.ConditionReady, "False ChildFailed"), "patch and delete networkpolicies")
-
 	grantPresentRole(t, ns)
 	quiet(t, o)
 	made := waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
@@ -144,7 +146,7 @@ func TestOperatorWorksWithoutPermissionForNetworkPolicies(t *testing.T) {
 	waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
 }
 
-// grantPresentRole gives all permissions of this release to an operatorWithFirstRole.
+// grantPresentRole gives all permissions of this release to a restrictedOperator.
 func grantPresentRole(t *testing.T, ns string) {
 	t.Helper()
 	var present rbacv1.ClusterRole
@@ -162,10 +164,10 @@ func TestUnwantedNetworkPoliciesAreDeletedWhenTheRoleAllowsIt(t *testing.T) {
 	require.Regexp(t, "NetworkPolicy jobs-producer, NetworkPolicy jobs-workers, .*Deployment", recorded(r.Recorder), "policies come before pods")
 
 	applySecurity(t, ns, "")
-	quiet(t, operatorWithFirstRole(t, ns))
+	quiet(t, restrictedOperator(t, ns, "networkpolicies"))
 	waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
 	grantPresentRole(t, ns)
-	waitForPolicies(t, ns)
+	waitForPolicies(t, ns, "jobs-handlers")
 }
 
 func TestInvalidClientsAreRefused(t *testing.T) {

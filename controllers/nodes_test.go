@@ -122,13 +122,13 @@ func TestSpotNoticeRetiresAllWorkersAtOnce(t *testing.T) {
 	require.Equal(t, int64(1), o.podDeletes.Load())
 }
 
-// operatorWithFirstRole runs an operator with the permissions of the first release for nodes, budgets and NetworkPolicies.
-func operatorWithFirstRole(t *testing.T, ns string) *running {
+// restrictedOperator runs an operator with the permissions of the first release for nodes, budgets and NetworkPolicies.
+func restrictedOperator(t *testing.T, ns string, lacks ...string) *running {
 	t.Helper()
 	var role rbacv1.ClusterRole
 	read(t, "", "workpull-operator", &role)
 	role.Rules = slices.DeleteFunc(role.Rules, func(r rbacv1.PolicyRule) bool {
-		return slices.Contains(r.Resources, "networkpolicies") || slices.Contains(r.Resources, "secrets")
+		return slices.ContainsFunc(r.Resources, func(resource string) bool { return slices.Contains(lacks, resource) })
 	})
 	for i, rule := range role.Rules {
 		if slices.Contains(rule.Resources, "poddisruptionbudgets") || slices.Contains(rule.Resources, "deployments") {
@@ -151,7 +151,7 @@ func TestOperatorWorksWithoutPermissionForNodes(t *testing.T) {
 	ns := namespace(t)
 	node := ownNode(t, ns)
 	cordon(t, node, true)
-	o := operatorWithFirstRole(t, ns)
+	o := restrictedOperator(t, ns)
 	pool, _, _ := heldOn(t, ns, node, 1)
 	waitForActivity(t, o, pool, "1 busy, 0 idle")
 	waitForPods(t, ns, "pool", "pool-0")

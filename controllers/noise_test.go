@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -26,6 +27,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers"
+	"github.com/workpull/operator/controllers/internal/keys"
 	"github.com/workpull/operator/controllers/producer"
 	"github.com/workpull/operator/internal/testing/await"
 )
@@ -119,7 +121,7 @@ func TestReconcileThatFailsHalfwayRecordsItsWrites(t *testing.T) {
 		t.Run(fmt.Sprint("WorkerPool, ", fails), func(t *testing.T) {
 			ns := namespace(t)
 			pool := newPool(ns, "pool", "jobs", 2)
-			create(t, newProducer(ns, "jobs"), pool)
+			createWithKeys(t, newProducer(ns, "jobs"), pool)
 			r := poolReconciler(failing(fails), stopped())
 			_, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(pool)})
 			require.ErrorIs(t, err, errAway)
@@ -143,7 +145,7 @@ func TestReconcileThatFailsHalfwayWarnsOfTheStatusThatItWrote(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	pool := newPool(ns, "pool", "jobs", 2)
-	create(t, newProducer(ns, "jobs"), pool, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "pool-0"},
+	createWithKeys(t, newProducer(ns, "jobs"), pool, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "pool-0"},
 		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "x", Image: "x"}}}})
 	r := poolReconciler(failing("pool-1"), stopped())
 	_, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(pool)})
@@ -153,5 +155,18 @@ func TestReconcileThatFailsHalfwayWarnsOfTheStatusThatItWrote(t *testing.T) {
 
 // producerReconciler is a reconciler without a manager: the test decides when it runs.
 func producerReconciler(c client.Client, now clock.PassiveClock) *producer.Reconciler {
-	return &producer.Reconciler{Client: c, Live: api, Recorder: events.NewFakeRecorder(1000), Clock: now, Image: stock.Image}
+	return &producer.Reconciler{Client: c, Live: api, Recorder: events.NewFakeRecorder(1000), Clock: now, Image: stock.Image, Keys: liveKeys()}
 }
+
+// liveKeys is a store that asks the API server each time, because its manager never starts.
+var liveKeys = sync.OnceValue(func() *keys.Store {
+	mgr, err := ctrl.NewManager(apiConfig, ctrl.Options{Scheme: newScheme(), Metrics: metricsserver.Options{BindAddress: "0"}})
+	if err != nil {
+		panic(err)
+	}
+	store, err := keys.NewStore(context.Background(), mgr, nil)
+	if err != nil {
+		panic(err)
+	}
+	return store
+})

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -27,7 +28,8 @@ func dependents(t *testing.T, owner client.Object) map[types.UID]client.Object {
 	t.Helper()
 	found := map[types.UID]client.Object{}
 	for _, list := range []client.ObjectList{&corev1.PodList{}, &corev1.ServiceList{}, &corev1.ServiceAccountList{}, &appsv1.DeploymentList{},
-		&appsv1.ControllerRevisionList{}, &policyv1.PodDisruptionBudgetList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{}} {
+		&appsv1.ControllerRevisionList{}, &policyv1.PodDisruptionBudgetList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{},
+		&networkingv1.NetworkPolicyList{}} {
 		require.NoError(t, api.List(t.Context(), list, client.InNamespace(owner.GetNamespace())))
 		require.NoError(t, meta.EachListItem(list, func(item runtime.Object) error {
 			if object := item.(client.Object); metav1.IsControlledBy(object, owner) {
@@ -125,7 +127,7 @@ func TestOperatorOrphansRevisionsThatTheGarbageCollectorCannot(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	r, pool := poolReconciler(api, stopped()), newPool(ns, "pool", "jobs", 0)
-	create(t, newProducer(ns, "jobs"), pool)
+	createWithKeys(t, newProducer(ns, "jobs"), pool)
 	reconcile(t, r, pool)
 	var revisions appsv1.ControllerRevisionList
 	require.NoError(t, api.List(t.Context(), &revisions, client.InNamespace(ns)))
@@ -150,7 +152,7 @@ func TestPoolThatIsBeingDeletedAdoptsNothing(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	pool := newPool(ns, "pool", "jobs", 1)
-	create(t, newProducer(ns, "jobs"), pool)
+	createWithKeys(t, newProducer(ns, "jobs"), pool)
 	reconcile(t, poolReconciler(api, stopped()), pool)
 	r := poolReconciler(frozen(t, pool, v1alpha1.WorkerPoolKind), stopped())
 	deleteAlone(t, pool)

@@ -54,7 +54,7 @@ func newFullPool(t *testing.T) *fullPool {
 	ns := namespace(t)
 	setQuota(t, ns, 2, 0)
 	p := &fullPool{WorkerPool: newPool(ns, "pool", "jobs", 5), now: stopped()}
-	create(t, newProducer(ns, "jobs"), p.WorkerPool)
+	createWithKeys(t, newProducer(ns, "jobs"), p.WorkerPool)
 	p.cache = &lagging{Client: api, onCreate: func() { p.creates++ }}
 	p.r = poolReconciler(p.cache, p.now)
 	p.scale(t, 5, "True QuotaExceeded")

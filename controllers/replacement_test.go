@@ -100,14 +100,14 @@ func TestReplacementOfTheProducerIsAnnounced(t *testing.T) {
 
 	change(t, p, func(p *v1alpha1.Producer) {
 		p.Spec.Delivery.MaxAttempts = 3 // this alone would replace no pod, so it is not named
-		p.Spec.Delivery.Results = &v1alpha1.Results{}
+		p.Spec.Delivery.Results = &v1alpha1.Results{Retention: &metav1.Duration{}}
 		p.Spec.Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{{
 			Name: "producer", Env: []corev1.EnvVar{{Name: "GOMEMLIMIT", Value: "1GiB"}},
 		}}}}
 	})
 	eventually(t, "the event on the Producer", func(c *complaints) {
 		assert.Equal(c, []string{"Warning: replacing pod jobs-producer-x because of a change to " +
-			"spec.delivery.results.maxBytes, spec.delivery.results.retention, spec.template.spec.containers[producer].env[GOMEMLIMIT]; " +
+			"spec.delivery.results.retention, spec.template.spec.containers[producer].env[GOMEMLIMIT]; " +
 			"the queue is in memory, so unfinished jobs will be lost (currently 15)"}, eventsOf(t, c, p, v1alpha1.EventPodsReplaced))
 	})
 	require.Equal(t, deployment.Generation, <-generations, "the pod was asked before the Deployment was changed")
@@ -118,7 +118,7 @@ func TestReplacementOfTheProducerIsAnnounced(t *testing.T) {
 	})
 	read(t, ns, "jobs-producer", &deployment)
 	require.Subset(t, deployment.Spec.Template.Spec.Containers[0].Env,
-		[]corev1.EnvVar{{Name: podenv.ResultRetention, Value: "1h0m0s"}, {Name: podenv.MaxResultBytes, Value: "262144"}})
+		[]corev1.EnvVar{{Name: podenv.ResultRetention, Value: "0s"}, {Name: podenv.MaxResultBytes, Value: "8388608"}})
 }
 
 // Settings that the producer's program takes up while it runs do not replace its pod.

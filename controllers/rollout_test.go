@@ -36,7 +36,6 @@ func TestNewTemplateStopsNoJob(t *testing.T) {
 	ns := namespace(t)
 	o, _ := operator(t, ns)
 	pool, producer, old := held(t, ns, 1, 1)
-	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Worker.Concurrency = 2 })
 	setImage(t, pool, "example.com/worker:2")
 	pods := waitForPods(t, ns, "pool", "pool-0", "pool-1", "pool-2")
 	require.Equal(t, "example.com/worker:2", pods["pool-2"].Spec.Containers[0].Image)
@@ -68,7 +67,7 @@ func TestNewTemplateStopsNoJob(t *testing.T) {
 	require.Equal(t, int64(4), o.podCreates.Load())
 	var revisions appsv1.ControllerRevisionList
 	require.NoError(t, api.List(t.Context(), &revisions, client.InNamespace(ns)))
-	require.Len(t, revisions.Items, 2, "concurrency is not part of the template")
+	require.Len(t, revisions.Items, 2)
 }
 
 // The next operator knows which workers the one before it retired, and retires no more.
@@ -199,32 +198,6 @@ func TestRolloutWithoutRoomCostsOneWorker(t *testing.T) {
 	quiet(t, next)
 	require.Equal(t, int32(2), pool.Status.RolloutBaseline)
 	require.NotContains(t, producer.Retired(), string(old["pool-0"].UID))
-}
-
-// Producers of the first release do not say who is busy. Their workers are deleted one after the other, and have
-// drain.timeout to finish.
-func TestRolloutWithoutTheControlService(t *testing.T) {
-	t.Parallel()
-	ns := namespace(t)
-	o, _ := operator(t, ns)
-	activeProducer(t, ns, "jobs-producer-0", 0)
-	pool := poolWithPods(t, ns, 2)
-	setImage(t, pool, "example.com/worker:2")
-	makeReady(t, waitForPods(t, ns, "pool", "pool-0", "pool-1", "pool-2"), "pool-2")
-	eventually(t, "the deletion of one worker", func(c *complaints) {
-		o.pass(time.Minute)
-		reconcileAll(t, o)
-		deleted := 0
-		for _, pod := range podsOf(t.Context(), c, ns, "pool") {
-			if pod.DeletionTimestamp != nil {
-				deleted++
-				assert.Equal(c, int64(35), *pod.Spec.TerminationGracePeriodSeconds, "drain.timeout and 5 s")
-			}
-		}
-		assert.Equal(c, 1, deleted)
-	})
-	quiet(t, o)
-	require.Equal(t, int64(1), o.podDeletes.Load())
 }
 
 // A paused pool keeps its template, also for new workers.

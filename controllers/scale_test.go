@@ -107,8 +107,7 @@ func TestPoolScalesThroughTheScaleSubresource(t *testing.T) {
 	waitForCondition(t, pool, "Progressing", "False Stable")
 }
 
-// S5: surplus workers stay while the producer does not answer, because they may be busy. After a minute they are
-// deleted, because the producer may be down for good.
+// S5: surplus workers stay while the producer does not answer, because they may be busy.
 func TestScaleDownWaitsForASilentProducer(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
@@ -129,24 +128,22 @@ func TestScaleDownWaitsForASilentProducer(t *testing.T) {
 	})
 	scale(t, pool, 1)
 	waitForCondition(t, pool, "Progressing", "True Scaling")
-	reconcileAll(t, o)
+	o.pass(scaling.KeptWhileSilent / 2)
+	eventually(t, "a condition that says why", func(c *complaints) {
+		o.pass(countInterval)
+		reconcileAll(t, o)
+		assert.NoError(c, api.Get(t.Context(), client.ObjectKeyFromObject(pool), pool))
+		assert.Contains(c, meta.FindStatusCondition(pool.Status.Conditions, v1alpha1.ConditionProgressing).Message, "No workers will be removed until it responds")
+	})
 	require.Zero(t, o.podDeletes.Load())
 
+	producer.Fail(nil)
 	eventually(t, "the end of the idle worker", func(c *complaints) {
-		o.pass(scaling.UnconfirmedAfter / 2)
+		o.pass(countInterval)
 		reconcileAll(t, o)
 		pods := podsOf(t.Context(), c, ns, "pool")
 		assert.Nil(c, pods["pool-0"].DeletionTimestamp)
-		assert.NotNil(c, pods["pool-1"].DeletionTimestamp)
-	})
-	eventually(t, "a condition that says why", func(c *complaints) {
-		o.pass(countInterval)
-		assert.NoError(c, api.Get(t.Context(), client.ObjectKeyFromObject(pool), pool))
-		assert.Contains(c, meta.FindStatusCondition(pool.Status.Conditions, v1alpha1.ConditionProgressing).Message, "drain.timeout")
-	})
-	eventually(t, "an event that says why", func(c *complaints) {
-		assert.Contains(c, eventsOf(t, c, pool, v1alpha1.EventWorkerDeleted),
-			"Normal: deleted pod pool-1 (no longer needed; the producer is not responding)")
+		assert.Equal(c, new(int64(35)), pods["pool-1"].DeletionGracePeriodSeconds, "it has no job")
 	})
 }
 

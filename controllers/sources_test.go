@@ -315,7 +315,7 @@ func TestRemovedRelayIsDeletedWhenTheRoleAllowsIt(t *testing.T) {
 	statesAfter(t, relayReconciler(api, "relay:1"), p)
 	removed := relayOf(t, ns, "orders")
 	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Sources = nil })
-	o := operatorWithFirstRole(t, ns)
+	o := restrictedOperator(t, ns)
 	require.Contains(t, waitForCondition(t, p, v1alpha1.ConditionDegraded, "True ChildFailed"), "delete Deployment jobs-relay-orders")
 
 	grantPresentRole(t, ns)

@@ -107,7 +107,7 @@ func TestSwitchWaitsForBusyWorkersAndCanBeReverted(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	o, _ := operator(t, ns)
-	producer, p, pool := working(t, ns), producerWithTransport(ns, "jobs", ""), newPool(ns, "pool", "jobs", 1)
+	producer, p, pool := working(t, ns), producerWithTransport(ns, "jobs", plain), newPool(ns, "pool", "jobs", 1)
 	create(t, p, pool)
 	pods := waitForPods(t, ns, "pool", "pool-0")
 	busy, old := pods["pool-0"], &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "jobs-producer-0"}}
@@ -118,8 +118,8 @@ func TestSwitchWaitsForBusyWorkersAndCanBeReverted(t *testing.T) {
 	create(t, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "by-hand", Labels: children.PoolLabels("none", "jobs")}, Spec: pool.Spec.Template.Spec})
 	producer.Hold(string(busy.UID), 1)
 	makeReady(t, pods, "pool-0")
-	waitForCondition(t, p, v1alpha1.ConditionSecured, "False NotConfigured")
-	require.Empty(t, p.Status.Transport)
+	waitForCondition(t, p, v1alpha1.ConditionSecured, "False Plain")
+	require.Equal(t, plain, p.Status.Transport)
 	before := waitForTemplate(t, ns, plain)
 
 	switchTo(t, p, mutualTLS)
@@ -131,7 +131,6 @@ func TestSwitchWaitsForBusyWorkersAndCanBeReverted(t *testing.T) {
 
 	switchTo(t, p, plain)
 	retired(t, producer)
-	waitForKeys(t, ns)
 	require.Equal(t, before, waitForTemplate(t, ns, plain))
 
 	switchTo(t, p, mutualTLS)
@@ -139,7 +138,7 @@ func TestSwitchWaitsForBusyWorkersAndCanBeReverted(t *testing.T) {
 	waitForPods(t, ns, "pool", "pool-0!")
 	quiet(t, o)
 	waitForTemplate(t, ns, plain)
-	o.pass(time.Hour) // its node is lost, so the pod never ends
+	o.pass(2 * time.Hour) // its node is lost, so the pod never ends
 	reconcileAll(t, o)
 	waitForTemplate(t, ns, mutualTLS)
 	require.Contains(t, waitForEvent(t, p, v1alpha1.EventPodsReplaced), "because of a change to spec.security.transport; accepted jobs are kept")
@@ -173,10 +172,12 @@ func TestSwitchEndsAlthoughTheProducerIsSilent(t *testing.T) {
 func TestWithoutKeysNoPodIsCreatedOrStopped(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
-	o := operatorWithFirstRole(t, ns)
-	running, fresh := producerWithTransport(ns, "jobs", ""), producerWithTransport(ns, "mail", mutualTLS)
+	running, fresh := createReleased(t, ns, "postgres"), producerWithTransport(ns, "mail", "")
+	running.Status.Transport = plain
+	require.NoError(t, api.Status().Update(t.Context(), running))
+	o := restrictedOperator(t, ns, "secrets")
 	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: children.KeysSecret}, Data: map[string][]byte{"jobs.txt": []byte("mine")}}
-	create(t, running, fresh, foreign, newPool(ns, "pool", "jobs", 1), newPool(ns, "mail", "mail", 1))
+	create(t, fresh, foreign, newPool(ns, "pool", "jobs", 1), newPool(ns, "mail", "mail", 1))
 	waitForPods(t, ns, "pool", "pool-0")
 	waitForTemplate(t, ns, plain)
 	switchTo(t, running, mutualTLS)
@@ -212,7 +213,7 @@ func TestProgramWithoutTLSIsReported(t *testing.T) {
 	create(t, p)
 	template := waitForTemplate(t, ns, mutualTLS)
 	main := &template.Spec.Containers[0]
-	require.Equal(t, []string{"producer", "--tls-dir=/var/run/workpull-tls"}, main.Args)
+	require.Equal(t, []string{"producer", "--tls-dir=/var/run/workpull-tls", "--callers-file=/var/run/workpull-callers/callers.json"}, main.Args)
 	port, _ := controltest.New().Serve(t)
 	main.Env = append(main.Env, corev1.EnvVar{Name: podenv.ControlPort, Value: strconv.Itoa(port)})
 	for name, status := range map[string]func(*corev1.PodStatus){
@@ -242,14 +243,24 @@ func TestInvalidTransportsAreRefused(t *testing.T) {
 	for judge, err := range verdicts(t, ns, typedProducer("security: {transport: mtls}")) {
 		require.ErrorContains(t, err, `"Plain", "MutualTLS"`, judge)
 	}
-	memory, ephemeral := newProducer(ns, "memory"), producerWithTransport(ns, "ephemeral", mutualTLS)
+	memory, ephemeral := newProducer(ns, "memory"), producerWithTransport(ns, "ephemeral", plain)
 	ephemeral.Spec.Queue = v1alpha1.Queue{Embedded: &v1alpha1.EmbeddedQueue{Ephemeral: true}}
 	create(t, memory, ephemeral)
 	set := func(p *v1alpha1.Producer, security string) error {
 		return api.Patch(t.Context(), p, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"security":`+security+`}}`)))
 	}
-	require.ErrorContains(t, set(memory, `{"transport":"MutualTLS"}`), "create a second Producer")
+	has := func(p *v1alpha1.Producer, transport v1alpha1.Transport) {
+		p.Status.Transport = transport
+		require.NoError(t, api.Status().Update(t.Context(), p))
+	}
+	has(memory, mutualTLS)
+	has(ephemeral, plain)
+	require.ErrorContains(t, set(memory, `{"transport":"Plain"}`), "create a second Producer")
+	require.ErrorContains(t, set(ephemeral, `{"transport":"MutualTLS"}`), "create a second Producer")
 	require.ErrorContains(t, set(ephemeral, `null`), "create a second Producer")
-	require.NoError(t, set(memory, `{"transport":"Plain"}`))
+	require.NoError(t, set(memory, `{"transport":"MutualTLS"}`))
+	require.NoError(t, set(memory, `null`))
 	require.NoError(t, set(ephemeral, `{"networkPolicy":{}}`))
+	has(memory, plain)
+	require.NoError(t, set(memory, `{"transport":"Plain"}`), "the pods have that already")
 }

@@ -159,7 +159,8 @@ func TestUpgradeFromTheReleaseReplacesNoWorker(t *testing.T) {
 	pool, revision, pod := &v1alpha1.WorkerPool{}, &appsv1.ControllerRevision{}, &corev1.Pod{}
 	readReleased(t, "pool", ns, "", pool)
 	status := *pool.Status.DeepCopy()
-	create(t, newProducer(ns, "jobs"), pool)
+	createReleased(t, ns, "memory")
+	create(t, pool)
 	pool.Status = status
 	require.NoError(t, api.Status().Update(t.Context(), pool))
 	readReleased(t, "revision", ns, pool.UID, revision)

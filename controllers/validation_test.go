@@ -86,14 +86,14 @@ func TestInvalidManifestsAreRefusedWithFieldAndWish(t *testing.T) {
 		"producer: backoff":          {producer("{queue: {memory: {}}, delivery: {backoff: {initial: 0s}}}"), []string{"backoff.initial", "between 1ms and 24h"}},
 		"producer: backoff max":      {producer("{queue: {memory: {}}, delivery: {backoff: {max: 25h}}}"), []string{"backoff.max", "between 1ms and 24h"}},
 		"producer: backoff word":     {producer("{queue: {memory: {}}, delivery: {backoff: {max: later}}}"), []string{"backoff.max", "such as 1m"}},
-		"producer: backoff shrinks":  {producer("{queue: {memory: {}}, delivery: {backoff: {initial: 2m}}}"), []string{"backoff.max must not be less than backoff.initial"}},
+		"producer: backoff shrinks":  {producer("{queue: {memory: {}}, delivery: {backoff: {initial: 2m, max: 1m}}}"), []string{"backoff.max must not be less than backoff.initial"}},
 		"producer: no time-out":      {producer("{queue: {memory: {}}, delivery: {jobTimeout: 0s}}"), []string{"jobTimeout", "between 1s and 168h"}},
 		"producer: time-out in days": {producer("{queue: {memory: {}}, delivery: {jobTimeout: 1d}}"), []string{"jobTimeout", "such as 30s"}},
 		"producer: no rate":          {producer("{queue: {memory: {}}, delivery: {rateLimit: {interval: 1s}}}"), []string{"rateLimit.jobs", "Required"}},
 		"producer: rate of zero":     {producer("{queue: {memory: {}}, delivery: {rateLimit: {jobs: 0}}}"), []string{"rateLimit.jobs", "leave out rateLimit"}},
 		"producer: rate in days":     {producer("{queue: {memory: {}}, delivery: {rateLimit: {jobs: 1, interval: 1d}}}"), []string{"rateLimit.interval", "between 10ms and 24h"}},
 		"producer: group of zero":    {producer("{queue: {memory: {}}, delivery: {groupConcurrency: 0}}"), []string{"groupConcurrency", "leave it out"}},
-		"producer: breaker of one":   {producer("{queue: {memory: {}}, delivery: {circuitBreaker: {failedJobs: 1}}}"), []string{"failedJobs", "leave out circuitBreaker"}},
+		"producer: breaker of one":   {producer("{queue: {memory: {}}, delivery: {circuitBreaker: {failedJobs: 1}}}"), []string{"failedJobs", "between 2 and 1000000"}},
 		"producer: window":           {producer("{queue: {memory: {}}, delivery: {deduplicationWindow: 169h}}"), []string{"deduplicationWindow", "between 0s and 168h"}},
 		"producer: queue attempts":   {producer("{queue: {memory: {}}, delivery: {queueRetry: {attempts: 0}}}"), []string{"queueRetry.attempts", "between 1 and 100"}},
 		"producer: queue backoff":    {producer("{queue: {memory: {}}, delivery: {queueRetry: {backoff: 2m}}}"), []string{"queueRetry.backoff", "between 1ms and 1m"}},
@@ -161,7 +161,7 @@ func TestInvalidManifestsAreRefusedWithFieldAndWish(t *testing.T) {
 		"pool: exec, hook":    {exec("{name: worker, image: x, lifecycle: {preStop: {sleep: {seconds: 5}}}}"), []string{"lifecycle.preStop", "before the jobs have finished"}},
 		"pool: no template":   {pool("{producerRef: {name: jobs}}"), []string{"spec.template"}},
 		"pool: no worker":     {pool("{producerRef: {name: jobs}, template: {spec: {containers: [{name: main, image: x}]}}}"), []string{"spec.template", `a container named "worker"`, "rename the container that runs the jobs"}},
-		"pool: grace period": {pool("{producerRef: {name: jobs}, template: {spec: {terminationGracePeriodSeconds: 600, containers: [{name: worker, image: x}]}}}"),
+		"pool: grace period": {pool("{producerRef: {name: jobs}, drain: {timeout: 30s}, template: {spec: {terminationGracePeriodSeconds: 600, containers: [{name: worker, image: x}]}}}"),
 			[]string{"template.spec.terminationGracePeriodSeconds is 600, but running jobs are interrupted after drain.timeout (30s): set drain.timeout: 600s"}},
 		"pool: bare template":  {pool("{producerRef: {name: jobs}, template: {}}"), []string{`a container named "worker"`}},
 		"pool: quantity":       {pool("{producerRef: {name: jobs}, template: {spec: {overhead: {cpu: 1e1.5}, containers: [{name: worker, image: x}]}}}"), []string{"spec.template.spec.overhead.cpu", "1e1.5", "match"}},
@@ -255,14 +255,17 @@ func TestSchemaDefaults(t *testing.T) {
 	require.NoError(t, api.Get(t.Context(), client.ObjectKeyFromObject(producer), &p))
 	stored := p.DeepCopy()
 	p.SetDefaults()
-	require.Equal(t, stored.Spec, p.Spec, "the schema sets every default that the code knows")
 	require.Equal(t, v1alpha1.DefaultMaxPending, p.Spec.Intake.MaxPending)
+	delivery := &p.Spec.Delivery
+	p.Spec.Intake.MaxPending, delivery.MaxAttempts, delivery.Backoff.Max, delivery.CircuitBreaker, delivery.Results = 0, 0, nil, nil, nil
+	require.Equal(t, stored.Spec, p.Spec, "the schema sets every default but those that decide whether work is lost")
 
 	var w v1alpha1.WorkerPool
 	require.NoError(t, api.Get(t.Context(), client.ObjectKeyFromObject(pool), &w))
 	storedPool := w.DeepCopy()
 	w.SetDefaults()
-	require.Equal(t, storedPool.Spec, w.Spec, "the schema sets every default that the code knows")
+	w.Spec.Drain.Timeout = nil
+	require.Equal(t, storedPool.Spec, w.Spec, "the schema sets every default but drain.timeout")
 	require.Equal(t, ptr.To[int32](1), w.Spec.Replicas)
 }
 
@@ -284,7 +287,7 @@ func TestPrintedManifestsAreAccepted(t *testing.T) {
 		text, _, err := (&local.Starter{Name: "mails", Handler: handler, Image: "mailer", Command: []string{"cat"}, Concurrency: 1, MaxReplicas: 4}).Render()
 		require.NoError(t, err)
 		documents := strings.Split(text, "\n---\n")
-		require.Len(t, documents, 3)
+		require.Len(t, documents, 2)
 		for _, document := range documents {
 			object := manifest(t, ns, document)
 			require.NoError(t, client.NewNamespacedClient(api, ns).Create(t.Context(), object, client.DryRunAll, client.FieldValidation("Strict")), document)

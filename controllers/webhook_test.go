@@ -153,7 +153,7 @@ func TestPoolGrowsBesideAPodThatItMayNotDelete(t *testing.T) {
 	require.Equal(t, int64(3), o.podCreates.Load())
 
 	hook.deny("UPDATE pods", 0)
-	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Eviction.Safe = v1alpha1.EvictionSafeNever })
+	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Eviction.Safe = v1alpha1.EvictionSafeAlways })
 	makeReady(t, waitForPods(t, ns, "pool", "pool-1", "pool-2", "pool-3"), "pool-2", "pool-3")
 	quiet(t, o)
 	require.Regexp(t, "failed to update the eviction annotations .* not today", requireCondition(t, pool, "Ready", "True Ready"))
@@ -165,7 +165,7 @@ func TestPoolScalesAlthoughItsScaleIsDenied(t *testing.T) {
 	newWebhook(t, ns).deny("UPDATE workerpoolsscale", 0)
 	o, _ := operator(t, ns)
 	pool, producer := autoscaled(ns, 2, 3), working(t, ns)
-	create(t, newProducer(ns, "jobs"), pool)
+	createWithKeys(t, newProducer(ns, "jobs"), pool)
 	pods := waitForPods(t, ns, "pool", "pool-0", "pool-1")
 	start(t, producer, pods, "pool-0", 0)
 	start(t, producer, pods, "pool-1", 0)
@@ -182,7 +182,7 @@ func TestFailedWebhookIsCalledOnceInABackoff(t *testing.T) {
 	hook, now := newWebhook(t, ns), stopped()
 	cache := &lagging{Client: api}
 	r, pool := poolReconciler(cache, now), newPool(ns, "pool", "jobs", 5)
-	create(t, newProducer(ns, "jobs"), pool)
+	createWithKeys(t, newProducer(ns, "jobs"), pool)
 	reconcile(t, r, pool)
 	cache.catchUp(t, ns)
 	hook.deny("DELETE pods", webhookDown)
@@ -206,7 +206,7 @@ func TestRefusalStaysInTheStatusWhileTheCacheLags(t *testing.T) {
 	cache := &lagging{Client: api}
 	r, pool := poolReconciler(cache, now), newPool(ns, "pool", "jobs", 0)
 	pool.Spec.RevisionHistoryLimit = new(int32(0))
-	create(t, newProducer(ns, "jobs"), pool)
+	createWithKeys(t, newProducer(ns, "jobs"), pool)
 	reconcile(t, r, pool)
 	hook.deny("DELETE controllerrevisions", 0)
 	setImage(t, pool, "example.com/worker:2")
@@ -262,7 +262,7 @@ func TestPoolWarnsOfFieldsThatItsPodsLose(t *testing.T) {
 		JSONPatch{op: "add", path: "/spec/subdomain", value: "added"}, JSONPatch{op: "replace", path: "/spec/containers/0/image", value: "mirror"}]`,
 		&corev1.Pod{Spec: template.Spec}, func(o client.Object) bool { return o.(*corev1.Pod).Spec.Subdomain != "" })
 	r, pool := poolReconciler(api, stopped()), newPool(ns, "pool", "jobs", 1)
-	create(t, newProducer(ns, "jobs"), pool)
+	createWithKeys(t, newProducer(ns, "jobs"), pool)
 	reconcile(t, r, pool)
 	require.NotContains(t, recorded(r.Recorder), "Warning", "added and changed values are no loss")
 

@@ -137,7 +137,7 @@ func TestS24ConcurrentLabelEditsLoseNothing(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	w := newPool(ns, "pool", "jobs", 1)
-	create(t, newProducer(ns, "jobs"), w)
+	createWithKeys(t, newProducer(ns, "jobs"), w)
 	writes := 0
 	editing := rest.CopyConfig(apiConfig)
 	editing.Wrap(func(next http.RoundTripper) http.RoundTripper {

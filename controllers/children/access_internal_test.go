@@ -17,6 +17,9 @@ func TestAdoptedTemplateIsReplacedOnlyIfItIsOpen(t *testing.T) {
 	for rendered, want := range map[*v1alpha1.Producer][]string{closed: nil, open: {"spec.intake.auth", "spec.intake.tls", "spec.security.transport"}} {
 		template, err := applyTemplate(ProducerTemplate(rendered, StockImage{}))
 		require.NoError(t, err)
+		if rendered == open {
+			template.Spec.Volumes = nil // such a template has no callers either
+		}
 		r := &Rendering{Spec: closed.Spec, Template: template}
 		r.dropIgnoredSecurity()
 		changes, _, err := r.Changes(closed)

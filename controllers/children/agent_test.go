@@ -53,7 +53,7 @@ func TestAgentGetsTheSettingsOfAWorker(t *testing.T) {
 	require.True(t, *pod.ShareProcessNamespace)
 
 	require.Equal(t, []string{"worker"}, agent.Args)
-	require.Subset(t, env(agent), map[string]string{podenv.HandlerPort: "3000", podenv.HandlerPath: "/jobs", podenv.Concurrency: "8", podenv.DrainTimeout: "30s"})
+	require.Subset(t, env(agent), map[string]string{podenv.HandlerPort: "3000", podenv.HandlerPath: "/jobs", podenv.Concurrency: "8", podenv.DrainTimeout: "1h0m0s"})
 	require.Equal(t, []corev1.VolumeMount{{Name: pod.Volumes[0].Name, MountPath: path.Dir(env(agent)[podenv.HungFile])}}, agent.VolumeMounts,
 		"the record of a hung handler must outlast the agent's container")
 	require.NotNil(t, agent.ReadinessProbe)

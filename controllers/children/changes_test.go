@@ -40,15 +40,17 @@ func TestChangesThatReplaceThePods(t *testing.T) {
 		"delivery": {none, func(p *v1alpha1.Producer) {
 			d := &p.Spec.Delivery
 			d.MaxAttempts, d.QueueRetry.Attempts = 7, 7
-			for _, t := range []*metav1.Duration{&d.Backoff.Initial, &d.Backoff.Max, d.DeduplicationWindow, &d.RetryInterval, &d.QueueRetry.Backoff} {
+			for _, t := range []*metav1.Duration{&d.Backoff.Initial, d.Backoff.Max, d.DeduplicationWindow, &d.RetryInterval, &d.QueueRetry.Backoff} {
 				t.Duration = 7 * time.Second
 			}
 		}, []string{
 			"spec.delivery.backoff.initial", "spec.delivery.backoff.max", "spec.delivery.deduplicationWindow", "spec.delivery.maxAttempts",
 			"spec.delivery.queueRetry.attempts", "spec.delivery.queueRetry.backoff", "spec.delivery.retryInterval",
 		}},
-		"no more results": {results("256Ki"), func(p *v1alpha1.Producer) { p.Spec.Delivery.Results = nil },
-			[]string{"spec.delivery.results.maxBytes", "spec.delivery.results.retention"}},
+		"no more results": {none, func(p *v1alpha1.Producer) { p.Spec.Delivery.Results.Retention.Duration = 0 },
+			[]string{"spec.delivery.results.retention"}},
+		"smaller results":          {none, results("256Ki"), []string{"spec.delivery.results.maxBytes"}},
+		"callers":                  {none, func(p *v1alpha1.Producer) { p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{} }, nil},
 		"the same size of results": {results("1Mi"), results("1048576"), nil},
 		"a first standby":          {inPostgres(1), inPostgres(2), []string{"spec.replicas"}},
 		"another standby":          {inPostgres(2), inPostgres(3), nil},
@@ -62,7 +64,7 @@ func TestChangesThatReplaceThePods(t *testing.T) {
 			"spec.template.spec.containers[producer].imagePullPolicy", "spec.template.spec.containers[producer].securityContext.readOnlyRootFilesystem",
 			"spec.template.spec.containers[producer].startupProbe.failureThreshold", "spec.template.spec.containers[producer].startupProbe.httpGet.path",
 			"spec.template.spec.containers[producer].startupProbe.timeoutSeconds",
-			"spec.template.spec.containers[producer].volumeMounts", "spec.template.spec.nodeSelector", "spec.template.spec.volumes",
+			"spec.template.spec.containers[producer].volumeMounts[workpull-tmp]", "spec.template.spec.nodeSelector", "spec.template.spec.volumes[workpull-tmp]",
 		}},
 		"a variable": {none, template(func(t *corev1.PodTemplateSpec) {
 			t.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "GOMEMLIMIT", Value: "1GiB"}}

@@ -59,13 +59,14 @@ func TestProducerWithoutTemplateRunsTheStockImage(t *testing.T) {
 	require.Equal(t, "producer", main.Name)
 	require.Equal(t, stock.Name, main.Image)
 	require.Equal(t, corev1.PullNever, main.ImagePullPolicy)
-	require.Equal(t, []string{"producer"}, main.Args)
+	require.Equal(t, []string{"producer", "--callers-file=/var/run/workpull-callers/callers.json"}, main.Args)
 	require.True(t, *main.SecurityContext.ReadOnlyRootFilesystem)
 	require.Equal(t, "/tmp", main.VolumeMounts[0].MountPath)
 	require.NotNil(t, template.Spec.Volumes[0].EmptyDir)
 	require.Equal(t, int64(30), *template.Spec.TerminationGracePeriodSeconds)
 	require.Equal(t, "thumbs-producer", template.Spec.ServiceAccountName)
-	require.Empty(t, main.Resources, "resources are the user's")
+	require.Equal(t, "128Mi", main.Resources.Requests.Memory().String())
+	require.Empty(t, main.Resources.Limits, "a limit could keep a stored backlog from loading")
 	require.Equal(t, podenv.ReadinessPath, main.ReadinessProbe.HTTPGet.Path)
 	require.Equal(t, podenv.LivenessPath, main.LivenessProbe.HTTPGet.Path)
 
@@ -74,9 +75,9 @@ func TestProducerWithoutTemplateRunsTheStockImage(t *testing.T) {
 		podenv.System: "workpull-$(WORKPULL_POD_NAMESPACE)-thumbs", podenv.Producer: "thumbs",
 		podenv.PodUID: "metadata.uid", podenv.PodIP: "status.podIP", podenv.NodeName: "spec.nodeName",
 		podenv.Membership: "Member", podenv.Queue: "memory", podenv.IntakePort: "8080", podenv.LinkPort: "9003",
-		podenv.MaxAttempts: "10", podenv.Backoff: "1s", podenv.BackoffMax: "1m0s", podenv.DeduplicationWindow: "5m0s",
+		podenv.MaxAttempts: "25", podenv.Backoff: "1s", podenv.BackoffMax: "1h0m0s", podenv.DeduplicationWindow: "5m0s",
 		podenv.QueueAttempts: "3", podenv.QueueBackoff: "100ms",
-		podenv.MaxPending: "10000", podenv.MaxJobBytes: "1048576", podenv.RetryInterval: "500ms",
+		podenv.MaxPending: "1000000", podenv.MaxJobBytes: "1048576", podenv.RetryInterval: "500ms",
 	} {
 		require.Equal(t, want, got[name], name)
 	}
@@ -106,7 +107,8 @@ func TestProducerTemplateKeepsWhatTheUserSet(t *testing.T) {
 	require.Equal(t, "example.com/own:1", main.Image)
 	require.Nil(t, main.Args)
 	require.Nil(t, main.SecurityContext.ReadOnlyRootFilesystem, "only our own image is known to need no writable root")
-	require.Empty(t, template.Spec.Volumes)
+	require.Len(t, template.Spec.Volumes, 1)
+	require.True(t, HasCallers(&template.Spec))
 	require.Equal(t, "given", template.Spec.ServiceAccountName)
 	require.Equal(t, "workpull-$(WORKPULL_POD_NAMESPACE)-thumbs", env(main)[podenv.System], "the contract wins")
 	require.Equal(t, "1", env(main)["OWN"])
@@ -125,9 +127,11 @@ func TestAttachedWorkerPod(t *testing.T) {
 	require.Equal(t, "fast-3", pod.Name)
 	require.Empty(t, pod.Finalizers, "S21")
 	require.Equal(t, corev1.RestartPolicyAlways, pod.Spec.RestartPolicy)
-	require.Equal(t, int64(35), *pod.Spec.TerminationGracePeriodSeconds)
-	longer := pool(func(w *v1alpha1.WorkerPool) { w.Spec.Template.Spec.TerminationGracePeriodSeconds = ptr.To[int64](40) })
-	require.Equal(t, int64(40), *WorkerPod(longer, 3, "abc").Spec.TerminationGracePeriodSeconds, "the longer one holds")
+	require.Equal(t, int64(3605), *pod.Spec.TerminationGracePeriodSeconds)
+	longer := pool(func(w *v1alpha1.WorkerPool) {
+		w.Spec.Drain.Timeout, w.Spec.Template.Spec.TerminationGracePeriodSeconds = &metav1.Duration{}, ptr.To[int64](30)
+	})
+	require.Equal(t, int64(30), *WorkerPod(longer, 3, "abc").Spec.TerminationGracePeriodSeconds, "the longer one holds")
 	require.False(t, *pod.Spec.AutomountServiceAccountToken)
 	require.Empty(t, pod.Spec.ServiceAccountName)
 	require.Empty(t, WorkerAccount(pool()), "attached workers get no Role")
@@ -145,7 +149,7 @@ func TestAttachedWorkerPod(t *testing.T) {
 	for name, want := range map[string]string{
 		podenv.System: "workpull-$(WORKPULL_POD_NAMESPACE)-$(WORKPULL_PRODUCER)", podenv.Pool: "metadata.labels['workpull.dev/pool']", podenv.Membership: "Attached",
 		podenv.ProducerHost: "$(WORKPULL_PRODUCER)-producer.$(WORKPULL_POD_NAMESPACE).svc", podenv.Concurrency: "1",
-		podenv.FlowControlWindow: "50", podenv.DrainTimeout: "30s", podenv.LinkPort: "9003", podenv.Weight: "0",
+		podenv.FlowControlWindow: "50", podenv.DrainTimeout: "1h0m0s", podenv.LinkPort: "9003", podenv.Weight: "0",
 	} {
 		require.Equal(t, want, got[name], name)
 	}

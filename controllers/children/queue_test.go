@@ -151,7 +151,6 @@ func TestDatabaseURLComesFromTheSecret(t *testing.T) {
 	require.Contains(t, pod.Volumes, corev1.Volume{Name: queueURLVolume, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
 		SecretName: "database", Items: []corev1.KeyToPath{{Key: "url", Path: "url"}}, Optional: new(true),
 	}}})
-	require.Equal(t, []string{"producer"}, main.Args, "a released program would refuse a new flag")
 	require.Equal(t, "secret database/url", env(main)[podenv.QueueURL])
 	require.NotContains(t, env(main), podenv.Lease, "one pod needs no election")
 	require.NotContains(t, env(main), podenv.QueueDir)

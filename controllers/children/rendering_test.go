@@ -27,7 +27,7 @@ func TestRenderingOfAnOlderSpecHasTheDefaultsOfLaterFields(t *testing.T) {
 	p := producer()
 	live := annotated(t, p)
 	text := live.Annotations[RenderedAnnotation]
-	older := strings.Replace(text, `"maxAttempts":10,`, "", 1)
+	older := strings.Replace(text, `"maxAttempts":25,`, "", 1)
 	require.NotEqual(t, text, older)
 	live.Annotations[RenderedAnnotation] = older
 	r := RenderingOf(live)

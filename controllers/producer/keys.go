@@ -71,9 +71,6 @@ func hasKeys(pod corev1.Pod) bool {
 
 func hasCallers(pod corev1.Pod) bool { return children.HasCallers(&pod.Spec) }
 
-// awaitsSecret reports whether the workload must stay as it is, because new pods would lack their keys or their current callers.
-func (t *transport) awaitsSecret() bool { return t.keysErr != nil }
-
 // keysReason returns the reason of Degraded for an error about the keys, and "" if the user has nothing to fix.
 func keysReason(err error) string {
 	switch {

@@ -46,7 +46,7 @@ func makePlan(s state) plan {
 			p.conflicts = append(p.conflicts, child.Kind+" "+child.Name)
 		case s.rival != "" && isWorkload(child):
 			p.conflicts = append(p.conflicts, s.rival)
-		case isWorkload(child) && s.transport.awaitsSecret():
+		case isWorkload(child) && s.transport.holds(child):
 		case again != nil:
 			p.recreate = again
 		case !child.Wanted():

@@ -27,7 +27,7 @@ func (r *Reconciler) warnOfReplacement(ctx context.Context, s state) error {
 		_, ok := workloadOf(o.Live)
 		return ok && o.Wanted()
 	})
-	if i < 0 || len(pods) == 0 || len(s.invalid) > 0 || s.transport.awaitsSecret() {
+	if i < 0 || len(pods) == 0 || len(s.invalid) > 0 || s.transport.holds(s.children[i]) {
 		return nil
 	}
 	// The cache may not show yet that the workload was applied a moment ago.

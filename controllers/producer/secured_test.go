@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -14,12 +15,18 @@ import (
 
 func TestSecuredGoesByWhatThePodsReport(t *testing.T) {
 	const mutual = v1alpha1.TransportMutualTLS
-	podWith := func(s *state, auth *v1alpha1.IntakeAuth) corev1.Pod {
+	podOf := func(s *state) corev1.Pod {
 		p := s.producer.DeepCopy()
-		p.Spec.Security.Transport, p.Spec.Intake.Auth = mutual, auth
+		p.Spec.Security.Transport = mutual
 		return corev1.Pod{Spec: children.ProducerTemplate(p, children.StockImage{}).Spec, Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
 			{Name: v1alpha1.ProducerContainer, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
 		}}}
+	}
+	withoutCallers := func(pod corev1.Pod) corev1.Pod {
+		pod.Spec.Volumes = slices.DeleteFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+			return children.HasCallers(&corev1.PodSpec{Volumes: []corev1.Volume{v}})
+		})
+		return pod
 	}
 	for name, c := range map[string]struct {
 		change func(*state)
@@ -27,11 +34,12 @@ func TestSecuredGoesByWhatThePodsReport(t *testing.T) {
 	}{
 		"all is set":              {func(*state) {}, "True Verified"},
 		"no answer yet":           {func(s *state) { s.jobs.Pod = "an earlier one" }, "False NotVerified"},
-		"auth is being removed":   {func(s *state) { s.producer.Spec.Intake.Auth = nil }, "False IntakeOpen"},
-		"a standby is still open": {func(s *state) { s.pods = append(s.pods, podWith(s, nil)) }, "False IntakeOpen"},
-		"the active pod is open":  {func(s *state) { s.pods[0].Spec, s.jobs.Authenticates = podWith(s, nil).Spec, false }, "False IntakeOpen"},
+		"nothing is set":          {func(s *state) { s.producer.Spec.Intake.Auth = nil }, "True Verified"},
+		"anyone is a caller":      {func(s *state) { s.producer.Spec.Intake.Auth.Callers = []v1alpha1.Caller{{Anyone: true}} }, "False IntakeOpen"},
+		"a standby is still open": {func(s *state) { s.pods = append(s.pods, withoutCallers(podOf(s))) }, "False IntakeOpen"},
+		"the active pod is open":  {func(s *state) { s.pods[0], s.jobs.Authenticates = withoutCallers(s.pods[0]), false }, "False IntakeOpen"},
 		"the callers are stale":   {func(s *state) { s.transport.keysErr = keys.ErrFull }, "False NotVerified"},
-		"only auth is set":        {func(s *state) { s.transport.asked = "" }, "False NotConfigured"},
+		"the pods stay plain":     {func(s *state) { s.transport.asked = "" }, "False NotConfigured"},
 		"the program ignores it":  {func(s *state) { s.transport.asked, s.jobs.Authenticates = "", false }, "False ProgramTooOld"},
 		"the program exits": {func(s *state) {
 			s.pods[0].Status.ContainerStatuses[0].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: "unknown flag: --callers-file"}}
@@ -39,12 +47,12 @@ func TestSecuredGoesByWhatThePodsReport(t *testing.T) {
 	} {
 		s := testState(func(*state) {})
 		s.producer.Spec.Intake.Auth, s.transport.asked = &v1alpha1.IntakeAuth{}, mutual
-		s.pods = []corev1.Pod{podWith(&s, s.producer.Spec.Intake.Auth)}
+		s.pods = []corev1.Pod{podOf(&s)}
 		s.pods[0].UID, s.jobs = "active", elastic.Jobs{Pod: "active", Authenticates: true}
 		c.change(&s)
 		got := secured(s, mutual)
 		require.Equal(t, c.want, string(got.Status)+" "+got.Reason, name)
-		if got.Reason == v1alpha1.ReasonVerified {
+		if got.Reason == v1alpha1.ReasonVerified && s.producer.Spec.Intake.Auth != nil {
 			require.NotContains(t, got.Message, "clear text")
 			s.producer.Spec.Sources = &[]v1alpha1.Source{{Name: "orders"}}
 			require.Contains(t, secured(s, mutual).Message, "clear text", "a relay is a caller")

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/internal/keys"
 	"github.com/workpull/operator/controllers/podstate"
@@ -91,6 +92,12 @@ func (t *transport) decide(current v1alpha1.Transport, suspended bool, pods []co
 	if (t.volatile || suspended && len(t.oldWorkers) == 0) && !lacksKeys {
 		t.rendered = target
 	}
+}
+
+// holds reports whether the workload must stay as it is. New pods would lack their keys or their current callers, or the
+// switch would replace them again. Its workers also need their producer to confirm their last jobs.
+func (t *transport) holds(workload apply.Observed) bool {
+	return t.keysErr != nil || workload.Live != nil && t.switching && t.rendered != t.wanted()
 }
 
 // findOldPods notes the pods that a switch waits for. It leaves out those that the operator would never remove, and those on

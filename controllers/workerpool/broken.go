@@ -36,7 +36,7 @@ func (s *state) overstays(w worker) bool { return s.reached(s.recoverBy(w)) }
 // nextOverstayer returns the pod to retire because it has not been ready for too long, or "". It has no job. All workers
 // may share the cause, such as a database that is down. So one is replaced, and the next only when no new pod is unready.
 func (s *state) nextOverstayer() (next types.UID) {
-	if !s.producerAnswers() || s.mute() {
+	if !s.producerAnswers() {
 		return ""
 	}
 	for _, w := range s.workers {

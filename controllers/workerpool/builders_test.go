@@ -36,7 +36,7 @@ func testPod(slot int, change ...func(*corev1.Pod)) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
 		Name: children.PodName("pool", slot), Namespace: "ns", UID: types.UID(children.PodName("uid", slot)),
 		Labels:            map[string]string{v1alpha1.LabelRevision: "now", v1alpha1.LabelProducer: "jobs"},
-		Annotations:       children.EvictionAnnotations(&v1alpha1.WorkerPool{}, nil, true),
+		Annotations:       children.EvictionAnnotations(&v1alpha1.WorkerPool{}, nil, false),
 		CreationTimestamp: metav1.NewTime(t0.Add(-time.Minute)),
 	}}
 	for _, c := range change {

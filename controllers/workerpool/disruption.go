@@ -24,15 +24,15 @@ func (s *state) nodeOf(pod *corev1.Pod) nodes.State {
 }
 
 // leavesCordonedNode reports whether a worker on a cordoned node is replaced as in a rollout. It takes jobs until
-// its replacement is available. Workers of a mute producer stay: they could have jobs.
+// its replacement is available.
 func (s *state) leavesCordonedNode(w worker) bool {
-	return w.node == nodes.Cordoned && (s.order.Leaving[w.pod.UID] || w.serving() && !s.mute())
+	return w.node == nodes.Cordoned && (s.order.Leaving[w.pod.UID] || w.serving())
 }
 
 // leavesEndingNode reports whether a worker is retired at once, because its node is ending. The limits of spec.strategy do
 // not apply, as for an evicted pod.
 func (s *state) leavesEndingNode(w worker) bool {
-	return w.node == nodes.Ending && s.producer && (s.order.Leaving[w.pod.UID] || w.neverStarted() || s.producerAnswers() && !s.mute())
+	return w.node == nodes.Ending && s.producer && (s.order.Leaving[w.pod.UID] || w.neverStarted() || s.producerAnswers())
 }
 
 // onlyCordons reports whether workers are being replaced for no other reason than a cordon.

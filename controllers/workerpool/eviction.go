@@ -18,6 +18,8 @@ const (
 	// evictableAfter is how long a worker with eviction.safe: OnUpgrade has to be idle before node autoscalers may
 	// evict it. It limits the writes to two a minute for a pod.
 	evictableAfter = time.Minute
+	// evictableAfterEach is that time for each worker of a pool, if the sum is longer. It limits the writes to four a second for a pool.
+	evictableAfterEach = 500 * time.Millisecond
 	// markAgainAfter is the pause after a pod could not be annotated.
 	markAgainAfter = 30 * time.Second
 )
@@ -71,7 +73,7 @@ func (s *state) evictable(w worker) bool {
 		return true
 	default:
 		since, idle := s.marking.idleSince[w.pod.UID]
-		return idle && !s.within(since, evictableAfter)
+		return idle && !s.within(since, max(evictableAfter, time.Duration(len(s.workers))*evictableAfterEach))
 	}
 }
 

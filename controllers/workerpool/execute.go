@@ -208,7 +208,7 @@ func (r *Reconciler) deletePods(ctx context.Context, s state, p plan, book *ledg
 			required.ResourceVersion = &d.pod.ResourceVersion
 		}
 		options := &client.DeleteOptions{Preconditions: (*metav1.Preconditions)(&required)}
-		if s.order.Delete[uid] || s.cannotHoldJob(d.worker) || d.class == overdue && s.hasNoJob(d.worker) {
+		if s.knownEmpty(d.worker) {
 			options.GracePeriodSeconds = s.emptyGrace
 		}
 		w := write{"delete", "pod", d.pod.Name}
@@ -224,9 +224,6 @@ func (r *Reconciler) deletePods(ctx context.Context, s state, p plan, book *ledg
 			return err
 		}
 		book.deleted[uid] = pending{pod: d.pod.Name, since: r.Clock.Now()}
-		if d.why == becauseUnconfirmed {
-			book.unconfirmed[uid] = true
-		}
 		if err == nil {
 			out.deleted = append(out.deleted, d)
 		}

@@ -1,7 +1,6 @@
 package workerpool
 
 import (
-	"maps"
 	"sync"
 	"time"
 
@@ -34,8 +33,6 @@ type ledger struct {
 
 	created map[types.UID]pending
 	deleted map[types.UID]pending
-
-	unconfirmed map[types.UID]bool // pods that were deleted while their producer did not answer
 
 	blocked map[int]time.Time // slots whose name somebody else has, and until when to believe it
 
@@ -101,7 +98,6 @@ func (l *ledger) settle(pods []*corev1.Pod) bool {
 			delete(l.deleted, uid)
 		}
 	}
-	maps.DeleteFunc(l.unconfirmed, func(uid types.UID, _ bool) bool { return byUID[uid] == nil })
 	l.memory.keep(byUID)
 	return l.verified && len(l.created) == 0 && len(l.deleted) == 0
 }
@@ -185,7 +181,7 @@ func (ls *ledgers) open(pool *v1alpha1.WorkerPool) *ledger {
 	if l == nil || l.uid != pool.UID {
 		l = &ledger{
 			uid:     pool.UID,
-			created: map[types.UID]pending{}, deleted: map[types.UID]pending{}, unconfirmed: map[types.UID]bool{},
+			created: map[types.UID]pending{}, deleted: map[types.UID]pending{},
 			blocked: map[int]time.Time{}, refused: refusedWrites{},
 		}
 		l.memory = newMemory()

@@ -20,7 +20,7 @@ func ordered(desired int32, pods ...*corev1.Pod) state {
 		w.Spec.Autoscaling = &v1alpha1.Autoscaling{MaxReplicas: 9}
 		w.SetDefaults()
 	}), pods...)
-	s.decided = true
+	s.asks, s.decided = true, true
 	s.order = elastic.Order{
 		Decision: v1alpha1.ScalingDecision{Desired: desired},
 		Delete:   map[types.UID]bool{}, Leaving: map[types.UID]bool{},

@@ -9,10 +9,12 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/elastic"
 )
 
 func TestClassify(t *testing.T) {
@@ -158,6 +160,11 @@ func short(p plan) (deleted []string, created []int) {
 }
 
 func TestPlan(t *testing.T) {
+	emptied := func(slot int) func(*state) {
+		return func(s *state) {
+			s.asks, s.report.Pods, s.order.Delete = true, map[types.UID]elastic.Activity{}, uids(slot)
+		}
+	}
 	backoffUntil := func(d time.Duration) func(*state) {
 		return func(s *state) { s.replace = backoff{failures: 1, until: t0.Add(d)} }
 	}
@@ -235,11 +242,12 @@ func TestPlan(t *testing.T) {
 			wake: 9 * time.Minute},
 		"an update goes on when the new worker is ready": {replicas: 2,
 			pods:    []*corev1.Pod{testPod(0, isReady, isOutdated), testPod(1, isReady, isOutdated), testPod(2, isReady)},
-			deleted: []string{"1 replaced; the producer is not responding"}, created: []int{3}},
+			change:  emptied(1),
+			deleted: []string{"1 outdated template"}, created: []int{3}, wake: ageStep + time.Second},
 		"S16: outdated pods that run nothing are replaced at once": {replicas: 3,
 			pods:    []*corev1.Pod{testPod(0, isCrashing, isOutdated), testPod(1, isStarting, isOutdated), testPod(2, isUnscheduled, isOutdated)},
-			change:  backoffUntil(time.Minute),
-			deleted: []string{"0 failed", "1 replaced; the producer is not responding", "2 outdated template"}, created: []int{3, 4, 5}, wake: 9 * time.Minute},
+			change:  func(s *state) { emptied(1)(s); backoffUntil(time.Minute)(s) },
+			deleted: []string{"0 failed", "1 outdated template", "2 outdated template"}, created: []int{3, 4, 5}, wake: ageStep + time.Second},
 		"an update while the producer is away keeps the workers": {replicas: 2,
 			pods: []*corev1.Pod{testPod(0, isUnready, isOutdated), testPod(1, isUnready, isOutdated), testPod(2, isStarting)},
 			wake: 9 * time.Minute},
@@ -248,7 +256,8 @@ func TestPlan(t *testing.T) {
 			change: backoffUntil(time.Minute), wake: time.Minute},
 		"an update and a scale-down together take outdated ones": {replicas: 1,
 			pods:    []*corev1.Pod{testPod(0, isReady, isOutdated), testPod(1, isReady)},
-			deleted: []string{"0 replaced; the producer is not responding"}},
+			change:  emptied(0),
+			deleted: []string{"0 outdated template"}, wake: ageStep + time.Second},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -353,7 +362,7 @@ func TestBackoffsStartAgainWhenTheirCauseMayBeCorrected(t *testing.T) {
 		"replicas":     {edit: func(s *v1alpha1.WorkerPoolSpec) { s.Replicas = ptr.To[int32](7) }},
 		"template":     {edit: func(s *v1alpha1.WorkerPoolSpec) { s.Template.Spec.NodeName = "n" }, revision: "b", replace: true, refusal: true},
 		"concurrency":  {edit: func(s *v1alpha1.WorkerPoolSpec) { s.Worker.Concurrency = 7 }, refusal: true},
-		"grace period": {edit: func(s *v1alpha1.WorkerPoolSpec) { s.Drain.Timeout = &metav1.Duration{Duration: time.Hour} }, refusal: true},
+		"grace period": {edit: func(s *v1alpha1.WorkerPoolSpec) { s.Drain.Timeout = &metav1.Duration{Duration: time.Minute} }, refusal: true},
 		"probe":        {edit: func(s *v1alpha1.WorkerPoolSpec) { s.StartupDeadlineSeconds = ptr.To[int32](7) }, refusal: true},
 	}
 	for name, tt := range tests {

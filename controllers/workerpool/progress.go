@@ -104,9 +104,6 @@ func (s *state) retired(w worker) bool {
 // whyProgressing says why workers start or leave.
 func (s *state) whyProgressing() string {
 	switch moving, barred := s.whyMoving(), s.barToPods(s.rollOut(s.workers, int(s.desired()))); {
-	case s.forced:
-		return fmt.Sprintf("the producer has not responded for %gs; its workers will stop within spec.drain.timeout",
-			scaling.UnconfirmedAfter.Seconds())
 	case barred != nil && barred.message != "":
 		return barred.message
 	case moving != "":

@@ -10,7 +10,6 @@ import (
 
 	"github.com/workpull/operator/controllers/internal/compare"
 	"github.com/workpull/operator/controllers/nodes"
-	"github.com/workpull/operator/controllers/scaling"
 )
 
 // rollout is how workers are replaced: those of an older template, those that have reached a limit of spec.recycle,
@@ -47,7 +46,7 @@ func (s *state) rollOut(workers []worker, desired int) rollout {
 		surge = 0 // no new worker can become ready, and it could take the room of the producer
 	}
 	if onlyCordons && !s.producerAnswers() {
-		surge = 0 // the producer may turn out to be mute
+		surge = 0 // no worker can be retired for its replacement
 	}
 	mayFinish := max(surge+l.unavailable-c.finishing, 0)
 	size := desired
@@ -189,7 +188,7 @@ func (s *state) chooseOlder(c *census, least, mayFinish int, makeRoom bool) []wo
 // canRetire reports whether workers that may have jobs can be retired now. They are not while a fault of the budget rules
 // out their replacement.
 func (s *state) canRetire() bool {
-	return (s.mute() || s.producerAnswers()) && s.budget.Reason == ""
+	return s.producerAnswers() && s.budget.Reason == ""
 }
 
 // producerAnswers reports whether the producer says which workers have jobs.
@@ -220,13 +219,6 @@ func (s *state) replaces(w worker) bool { return s.whyReplaced(w) != stays }
 // outdatedOrSpent reports whether a worker is replaced for its template or by spec.recycle.
 func (s *state) outdatedOrSpent(w worker) bool {
 	return w.outdated && !s.pool.Spec.Paused || s.spent(w)
-}
-
-// mute reports whether the reconciler has no scaler that asks the available producer which workers have a job. A pool
-// without autoscaling then deletes workers without its confirmation, and they have drain.timeout to finish.
-func (s *state) mute() bool {
-	return s.producer && s.producerWaits == "" && s.pool.Spec.Autoscaling == nil &&
-		!s.asks && !s.within(s.producerSince, scaling.UnconfirmedAfter)
 }
 
 // limits are those of spec.strategy.rollingUpdate, in workers.

@@ -113,7 +113,7 @@ func TestRollOut(t *testing.T) {
 				silent(s)
 				s.producerSince = t0.Add(-time.Second)
 			}},
-		"the producer never answers": {desired: 1, pods: pods(older(0, isReady), testPod(2, isReady)), leave: uids(0), change: silent},
+		"the producer never answers": {desired: 1, pods: pods(older(0, isReady), testPod(2, isReady)), extra: uids(2), change: silent},
 		"paused and scaled down":     {desired: 1, pods: pods(testPod(0, isReady), testPod(1, isStarting)), missing: -1, change: paused},
 		"a quota has no room":        {desired: 1, pods: pods(older(0, isReady)), leave: uids(0), missing: 1, change: quota},
 		"a quota has no room, and none may be missing": {desired: 1, pods: pods(older(0, isReady)), missing: 1, change: func(s *state) {

@@ -81,7 +81,6 @@ type state struct {
 	order              elastic.Order
 	decided, undecided bool
 	asks               bool // the producer is asked who has a job
-	forced             bool // surplus pods end that may have had one, because it did not answer
 
 	stored      []*appsv1.ControllerRevision
 	blueprints  map[string]blueprint // of the readable ones, by their hashes
@@ -181,7 +180,6 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger, po
 		book.compare(live, s.now)
 	}
 	s.settled = book.settle(pods)
-	s.forced = len(book.unconfirmed) > 0
 	for uid, missing := range book.overdue(s.now, expectationTimeout) {
 		var pod corev1.Pod
 		err := r.Live.Get(ctx, client.ObjectKey{Namespace: s.pool.Namespace, Name: missing.pod}, &pod)

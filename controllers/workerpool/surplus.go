@@ -29,6 +29,13 @@ func (s *state) unconfirmedSurplus(workers []worker, desired int, extra map[type
 	return uidsOf(order[:min(len(order), max(len(staying)-desired, 0))])
 }
 
+// knownEmpty reports whether a pod that is deleted now has no job. The order alone does not say that: it also names the pods
+// of a producer that has been silent for scaling.KeptWhileSilent.
+func (s *state) knownEmpty(w worker) bool {
+	uid := w.pod.UID
+	return s.order.Delete[uid] && s.producerAnswers() || s.cannotHoldJob(w) || s.jobless.at(uid, s.now) || w.class == overdue && s.hasNoJob(w)
+}
+
 // idleFirst orders workers by what the producer said last: those without a job, those that may have one,
 // and those that have one.
 func (s *state) idleFirst(a, b worker) int {

@@ -83,6 +83,4 @@ func TestProgressNamesTheSurplus(t *testing.T) {
 	require.Equal(t, "workers are starting or stopping", message(s), "nothing is decided")
 	s.order.Decision = v1alpha1.ScalingDecision{Desired: 2, Message: "The producer is not responding."}
 	require.Equal(t, "The producer is not responding.", message(s))
-	s.forced = true
-	require.Equal(t, "the producer has not responded for 60s; its workers will stop within spec.drain.timeout", message(s))
 }

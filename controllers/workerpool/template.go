@@ -104,7 +104,9 @@ func (s *state) rolledOut() string {
 	if s.template.State == v1alpha1.TemplateProven && (last == "" || !s.rollingOut() && !s.pool.Spec.Paused) {
 		return s.specRevision
 	}
-	if i := slices.IndexFunc(s.workers, s.available); last == "" && i >= 0 {
+	// Only the handler of spec.template is tried, so that of an older one may be exposed.
+	good := func(w worker) bool { return s.available(w) && w.pod.Labels[v1alpha1.LabelHandlerPort] == "" }
+	if i := slices.IndexFunc(s.workers, good); last == "" && i >= 0 {
 		return s.workers[i].pod.Labels[v1alpha1.LabelRevision]
 	}
 	return last

@@ -141,16 +141,10 @@ func (j *judging) failsTrial(w worker) reason {
 	return becauseBroken
 }
 
-// isReplaced deletes a pod that is to be retired, and that no producer need or can be asked about.
+// isReplaced deletes a pod that is to be retired, and that no producer need be asked about.
 func (j *judging) isReplaced(w worker) reason {
 	why := j.rollout.leave[w.pod.UID]
-	switch {
-	case why == stays || j.keepsRoom(w):
-		return stays
-	case w.neverStarted():
-		return why
-	}
-	return when(j.outdatedOrSpent(w) && j.mute(), why)
+	return when(why != stays && !j.keepsRoom(w) && w.neverStarted(), why)
 }
 
 // isEmpty deletes a retired pod when it has no job. It has the reason for which it was retired.

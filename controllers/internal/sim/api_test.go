@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -176,11 +177,13 @@ func (a api) Delete(_ context.Context, o client.Object, options ...client.Delete
 	if live == nil {
 		return notFound(o)
 	}
-	required := (&client.DeleteOptions{}).ApplyOptions(options).Preconditions
+	asked := (&client.DeleteOptions{}).ApplyOptions(options)
+	required := asked.Preconditions
 	if *required.UID != live.GetUID() || required.ResourceVersion != nil && *required.ResourceVersion != live.GetResourceVersion() {
 		return conflict(o)
 	}
 	if p := a.w.pod(o.GetUID()); p != nil {
+		p.grace = time.Duration(*cmp.Or(asked.GracePeriodSeconds, p.Spec.TerminationGracePeriodSeconds)) * time.Second
 		a.w.checkDelete(p)
 		a.w.deletePod(p)
 	} else {
@@ -189,11 +192,19 @@ func (a api) Delete(_ context.Context, o client.Object, options ...client.Delete
 	return nil
 }
 
-// Patch renumbers a revision, or annotates the producer's workload.
+// Patch renumbers a revision, or annotates a worker or the producer's workload.
 func (a api) Patch(_ context.Context, o client.Object, _ client.Patch, _ ...client.PatchOption) error {
-	if revision, ok := o.(*appsv1.ControllerRevision); ok {
-		a.w.write(revision, true)
-	} else {
+	switch patched := o.(type) {
+	case *appsv1.ControllerRevision:
+		a.w.write(patched, true)
+	case *corev1.Pod:
+		a.w.marks++
+		p := a.w.pod(o.GetUID())
+		if p == nil || p.ResourceVersion != o.GetResourceVersion() {
+			return conflict(o)
+		}
+		a.w.update(p, func(stored *corev1.Pod) { stored.Annotations = patched.Annotations })
+	default:
 		owns := func(pr *producer) bool { return children.ProducerName(pr.name) == o.GetName() }
 		a.w.after(50*time.Millisecond, a.w.producerWith(owns).syncWorkload)
 	}

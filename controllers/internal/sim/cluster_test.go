@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -17,7 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 // fault is what is wrong with a template, a node or one pod.
@@ -62,8 +65,9 @@ type pod struct {
 	worker
 	producer  *producer // that runs in the pod, or that its worker registers with
 	node      *node
-	sickness  fault  // of this pod alone
-	complaint string // of its last Warning Event
+	sickness  fault         // of this pod alone
+	complaint string        // of its last Warning Event
+	grace     time.Duration // with which the operator has deleted it
 	wasReady  bool
 	hadJob    bool
 	failed    bool // it has met a fault
@@ -82,6 +86,24 @@ func requests(size int) corev1.ResourceRequirements {
 	return corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceMemory: *resource.NewQuantity(int64(size)<<30, resource.BinarySI)}}
 }
 
+// setting returns a number from the environment of a worker.
+func (p *pod) setting(name string) int {
+	n, _ := strconv.Atoi(p.env(name))
+	return n
+}
+
+func (p *pod) env(name string) string {
+	for _, c := range p.Spec.Containers {
+		if i := slices.IndexFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == name }); i >= 0 {
+			return c.Env[i].Value
+		}
+	}
+	return ""
+}
+
+// evictable reports whether a node autoscaler may evict the pod.
+func (p *pod) evictable() bool { return children.MarkedEvictable(p.Pod, true) }
+
 func (p *pod) size() int { return int(p.Spec.Containers[0].Resources.Requests.Memory().Value() >> 30) }
 
 func (p *pod) ready() bool {
@@ -95,6 +117,8 @@ func (p *pod) fault() fault {
 	switch template := cmp.Or(p.producer.w.spoiled[p.Spec.Containers[0].Image], faultOf(&p.Spec)); {
 	case template != healthy:
 		return template
+	case p.producer.w.mostSlots > 0 && p.setting(podenv.Concurrency) > p.producer.w.mostSlots:
+		return crashes
 	case p.sickness != healthy:
 		return p.sickness
 	case p.node != nil && !p.isProducer() && !p.wasReady:
@@ -146,6 +170,10 @@ func (w *world) counted() (pods int) {
 func (w *world) update(p *pod, change func(*corev1.Pod)) {
 	p.Pod = p.DeepCopy()
 	change(p.Pod)
+	if statuses := p.Status.ContainerStatuses; len(statuses) > 0 && len(p.Spec.Containers) > 1 { // the agent fares as the worker does
+		p.Status.ContainerStatuses = append(statuses[:1], statuses[0])
+		p.Status.ContainerStatuses[1].Name = p.Spec.Containers[1].Name
+	}
 	w.write(p.Pod, true)
 }
 

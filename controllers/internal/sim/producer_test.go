@@ -17,13 +17,13 @@ import (
 	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/internal/meter"
 	"github.com/workpull/operator/runtime/control"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 // worker is the program in a worker's pod.
 type worker struct {
 	runs, registered, retired bool
-	slots                     int
-	weight                    int32
+	slots, weight             int
 	jobs                      []*job
 	bound, used               time.Time // when it registered, and when it last began or finished a job
 	finished, rejected        uint64
@@ -200,11 +200,10 @@ func (pr *producer) register(p *pod) {
 	if pr.active == nil || !p.runs || p.registered {
 		return
 	}
-	pool := pr.w.pool(p.Labels[v1alpha1.LabelPool])
-	if pool == nil {
+	if pr.w.pool(p.Labels[v1alpha1.LabelPool]) == nil {
 		return
 	}
-	p.slots, p.weight = int(pool.Spec.Worker.Concurrency), pool.Spec.Weight
+	p.slots, p.weight = p.setting(podenv.Concurrency), p.setting(podenv.Weight)
 	p.registered, p.bound, p.used = true, time.Now(), time.Now()
 	pr.w.kubelet(p, time.Second, func(p *pod) { pr.w.setReady(p, p.registered && p.sickness == healthy) }) // its next probe
 	pr.dispatch()

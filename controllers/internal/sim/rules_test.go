@@ -12,6 +12,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/controllers/scaling"
 )
 
 // noticeTime is how long the status may lag behind the cluster.
@@ -20,6 +21,7 @@ const noticeTime = 20 * time.Second
 // record is what the rules remember.
 type record struct {
 	created, deleted    []podEvent
+	marks               int                  // requests to annotate a worker
 	proven              map[string]bool      // revisions and images of which a pod was ready
 	broken              map[string]bool      // rules
 	served              map[string]bool      // pools that had a ready pod
@@ -109,13 +111,21 @@ func (w *world) checkCreate(p *pod) {
 func (w *world) checkDelete(p *pod) {
 	w.noteTrouble()
 	w.deleted = append(w.deleted, podEvent{p, time.Now()})
-	// A pool without autoscaling follows spec.replicas also without the producer's answer.
-	pr, pool := p.producer, w.pool(p.Labels[v1alpha1.LabelPool])
-	unasked := pool != nil && pool.Spec.Autoscaling == nil &&
-		(pr.silent || pr.active == nil && time.Since(pr.lostAt()) > time.Minute)
+	pr := p.producer
 	lastResort := pr.active == nil && time.Since(pr.lostAt()) >= time.Minute && !p.runsJob()
-	if len(p.jobs) > 0 && !unasked && !lastResort {
+	givenUp := !pr.deletedAt.IsZero() && time.Since(pr.deletedAt) >= scaling.KeptWhileSilent && p.grace > time.Hour
+	if len(p.jobs) > 0 && !lastResort && !givenUp {
 		w.violated("no pod with a job is deleted", "pod %s", p.Name)
+	}
+}
+
+// checkMarks requires that node autoscalers may not evict a worker whose job has run for a while.
+func (w *world) checkMarks() {
+	long := func(j *job) bool { return time.Since(j.began) > noticeTime+2*w.lag }
+	for _, p := range w.workers("", func(p *pod) bool { return slices.ContainsFunc(p.jobs, long) && p.evictable() }) {
+		if pool := w.pool(p.Labels[v1alpha1.LabelPool]); pool != nil && pool.Spec.EvictionSafe() != v1alpha1.EvictionSafeAlways {
+			w.violated("a busy worker is protected from node autoscalers", "pod %s", p.Name)
+		}
 	}
 }
 

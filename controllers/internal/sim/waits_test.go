@@ -92,7 +92,8 @@ func (pr *producer) target() (longest time.Duration, grows bool) {
 			continue
 		}
 		a := pool.Spec.Autoscaling
-		if a == nil || pool.Spec.Suspend || pool.Spec.Budget != nil || faultOf(&pool.Spec.Template.Spec) != healthy || len(w.workers(pool.Name, anyPod)) >= most(pool) {
+		fails := faultOf(&pool.Spec.Template.Spec) != healthy || w.exposes(pool)
+		if a == nil || pool.Spec.Suspend || pool.Spec.Budget != nil || fails || len(w.workers(pool.Name, anyPod)) >= most(pool) {
 			return 0, false
 		}
 		longest = max(longest, time.Duration(ptr.Deref(a.TargetDrainSeconds, v1alpha1.DefaultTargetDrainSeconds))*time.Second)

@@ -55,6 +55,8 @@ type world struct {
 	banned       map[string]bool  // images that a policy refuses, although they may have worked
 	spoiled      map[string]fault // images that have worked, and have this fault now
 	bansAffinity bool             // a policy refuses pods that have one
+	mostSlots    int              // with more, a worker crashes; 0 for no limit
+	policyAfter  time.Duration    // until a NetworkPolicy protects a worker; 0 for never
 	images       int              // that were applied
 }
 
@@ -70,7 +72,7 @@ func play(t *testing.T, room int, test func(w *world)) {
 		w.restartOperator()
 		w.producer = w.addProducer(producerName)
 		w.every(time.Second, func() bool { w.checkPlaces(); return true })
-		w.every(5*time.Second, func() bool { w.noteTrouble(); w.checkHolds(); return true })
+		w.every(5*time.Second, func() bool { w.noteTrouble(); w.checkHolds(); w.checkMarks(); return true })
 		defer func() {
 			w.operator.stop()
 			if t.Failed() || *verbose {
@@ -100,11 +102,13 @@ func (w *world) addPool(name string, autoscaling *v1alpha1.Autoscaling, edits ..
 	for _, edit := range edits {
 		edit(&pool.Spec)
 	}
-	chooses := pool.Spec.Autoscaling != nil && pool.Spec.Autoscaling.IdleTimeoutSeconds == nil
-	if pool.SetDefaults(); chooses {
-		pool.Spec.Autoscaling.IdleTimeoutSeconds = nil // the schema has no default for it
-	}
+	written := pool.Spec.DeepCopy()
+	pool.SetDefaults()
 	w.must(pool.Validate().ToAggregate())
+	// The schema has no default for these.
+	if pool.Spec.Drain = written.Drain; written.Autoscaling != nil {
+		pool.Spec.Autoscaling.IdleTimeoutSeconds = written.Autoscaling.IdleTimeoutSeconds
+	}
 	shown := pool.Spec
 	shown.Template = corev1.PodTemplateSpec{}
 	text, err := json.Marshal(shown)
@@ -149,8 +153,13 @@ func (w *world) deploy(name string, f fault) {
 
 func (w *world) setImage(name, image string) {
 	w.logf("pool %s gets the image %s", name, image)
+	w.reconfigure(name, func(spec *v1alpha1.WorkerPoolSpec) { spec.Template.Spec.Containers[0].Image = image })
+}
+
+// reconfigure makes a change that starts a rollout.
+func (w *world) reconfigure(name string, edit func(*v1alpha1.WorkerPoolSpec)) {
 	w.troubled[name] = time.Now()
-	w.change(name, func(spec *v1alpha1.WorkerPoolSpec) { spec.Template.Spec.Containers[0].Image = image })
+	w.change(name, edit)
 }
 
 // workers returns the pods of a pool that are not being deleted and pass a test. The name "" stands for all pools.
@@ -227,6 +236,10 @@ func (w *world) restartOperator() {
 		RunsNoJob: func(_ context.Context, o *corev1.Pod) bool {
 			p := w.pod(o.UID)
 			return p != nil && p.runs && !p.registered && !p.runsJob()
+		},
+		PortIsOpen: func(_ context.Context, o *corev1.Pod, _ int32) bool {
+			p := w.pod(o.UID)
+			return p != nil && p.runs && p.env(hostVariable) == allAddresses && (w.policyAfter == 0 || time.Since(p.bound) < w.policyAfter)
 		},
 	}}
 	o.scaling, o.pooling = w.queueOf(ctx, scaler), w.queueOf(ctx, o.pools)
