@@ -28,7 +28,7 @@ const (
 	holdsAfterFailure = time.Minute
 	// checksAfter is how long a template must be suspect until old code is started. It covers a hiccup.
 	checksAfter = 5 * time.Second
-	// checkLasts is how long a pod of the last good template waits for the failed jobs. It covers the default backoff.
+	// checkLasts is how long a pod of the last good template waits for the failed jobs. The producer ends their backoff for it.
 	checkLasts = 90 * time.Second
 	// givesUpAfter is how long a pod of the last good template may be unable to start while the check costs the pool workers.
 	givesUpAfter = 30 * time.Second

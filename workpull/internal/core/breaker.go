@@ -22,7 +22,7 @@ const (
 	// FirstHold is how long after its failure a withheld job runs at the latest, unless it has been failing for longer.
 	FirstHold = 50 * time.Second
 	// The time between two probes is the streak's age divided by probesPerAge, within these bounds.
-	ShortestProbeInterval, longestProbeInterval, probesPerAge = time.Second, 10 * time.Second, 20
+	shortestProbeInterval, longestProbeInterval, probesPerAge = time.Second, 10 * time.Second, 20
 	// FailingAfter is how long a streak must last until it is reported, and trippedAfter the same if it has tripped the breaker.
 	FailingAfter, trippedAfter = 30 * time.Second, 10 * time.Second
 	// promisingAfter is by how much a run must outlast the failed ones to suggest that it will succeed.
@@ -123,7 +123,7 @@ func (br *breaker) takeProbe(now time.Duration) bool {
 	if now < br.nextProbe {
 		return false
 	}
-	br.nextProbe = now + min(max((now-br.began)/probesPerAge, ShortestProbeInterval), longestProbeInterval)
+	br.nextProbe = now + min(max((now-br.began)/probesPerAge, shortestProbeInterval), longestProbeInterval)
 	return true
 }
 

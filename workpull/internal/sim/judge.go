@@ -321,7 +321,6 @@ func (w *World) judgeRun(v *process, d *core.Delivery, b *binding) {
 		if w.opt.Keeps && j.stored && w.queue.known[j.id].seq == d.StoreSequence { // its failure still counts
 			j.starts++
 			j.runsAt(v.identity)
-			j.runs = append(j.runs, runStart{v, w.now})
 		}
 		return
 	}
@@ -337,7 +336,7 @@ func (w *World) judgeRun(v *process, d *core.Delivery, b *binding) {
 		j.ranBefore = false
 	}
 	j.starts++
-	j.announcedBy = nil
+	j.announcedBy, j.runs = nil, append(j.runs, runStart{v, w.now})
 	j.runsAt(v.identity)
 	if !b.ended || j.last.binding == nil || j.last.binding.ended {
 		j.last = lastRun{binding: b}
