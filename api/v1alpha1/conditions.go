@@ -208,7 +208,7 @@ const (
 	ReasonNameConflict = "NameConflict"
 
 	// ReasonSecretFull: The Secret in which the operator keeps this namespace's keys and callers is full. It holds at
-	// most 100 Producers with mutual TLS or authentication, and has limited room for their callers.
+	// most 180 Producers with mutual TLS or authentication, and has limited room for their callers.
 	//
 	// Producer: Degraded=True, Ready=False
 	ReasonSecretFull = "SecretFull"
