@@ -29,12 +29,13 @@ E2E_VERSION := v0.0.0-e2e
 export E2E_RELEASE := $(CURDIR)/build/e2e-release/$(E2E_VERSION)
 
 # The tests of e2e-smoke: installations from the checkout and from a release, jobs, the death and the removal of workers,
-# the plug-in, NetworkPolicies, authentication and sources.
+# the plug-in, the plain manifest, NetworkPolicies, authentication and sources.
 SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestSourceFeedsAClosedProducer \
   TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
   TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob TestRelease TestImageWithoutRegistryIsFound \
   TestDeletedHandlerFinishesItsJob TestCrashedHandlerGetsItsJobAgain TestExitCodesDecideAndOrphansAreReaped \
-  TestDeadJobsAreRedrivenByReason TestNetworkPoliciesKeepStrangersOut TestOnlyCallersUseTheIntake
+  TestDeadJobsAreRedrivenByReason TestNetworkPoliciesKeepStrangersOut TestOnlyCallersUseTheIntake \
+  TestPlainManifestServesOnlyItsNamespace
 empty :=
 space := $(empty) $(empty)
 

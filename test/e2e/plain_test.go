@@ -82,7 +82,7 @@ func TestHandlerOnAllAddressesIsClosedByItsPolicy(t *testing.T) {
 	w := newWorld(t, "handler-closed")
 	outsider, neighborReaches := newStranger(t, w.ns), w.visitor()
 	w.applyPlain(inPool(listensEverywhere, minReplicas(1)), "--image", env.image("e2e-python"))
-	w.plugin().run("submit", "jobs", "-d", `{"seconds": 0}`, "--wait")
+	w.plugin().resultOf("jobs", `{"seconds": 0}`)
 	port := int(w.awaitSize("workers", 1).Spec.Worker.Handler.HTTP.Port)
 	targets := targetsAt("worker", w.pod("workers-0"), port, 8081)
 	outsider.reaches(targets, "worker:8081")
@@ -107,7 +107,7 @@ func TestHandlerOnAllAddressesFailsWithoutPolicies(t *testing.T) {
 	w.plugin().refuses(v1alpha1.ReasonHandlerExposed, rolloutStatus()...)
 
 	update(w, "workers", &v1alpha1.WorkerPool{}, func(p *v1alpha1.WorkerPool) { p.Spec.Template.Spec.Containers[0].Command = nil })
-	require.Contains(t, w.plugin().run("submit", "jobs", "-d", `{"name": "Ann"}`, "--wait"), "Hello, Ann!")
+	require.Contains(t, w.plugin().resultOf("jobs", `{"name": "Ann"}`), "Hello, Ann!")
 	w.plugin().run(rolloutStatus()...)
 }
 
@@ -137,6 +137,7 @@ func TestPlainManifestServesKnownClientsWithoutTheAPIServer(t *testing.T) {
 	w.must(thaw(), "let the API server go on")
 
 	w.kubectl("wait", "pod/"+producer.Name, "--for=jsonpath={.status.containerStatuses[0].restartCount}=1", patience)
+	w.kubectl("delete", "workerpool/workers", "--cascade=foreground", patience) // without a producer, a worker would wait to confirm its last jobs
 	for _, call := range w.calls() {
 		require.Empty(t, call.Error)
 	}

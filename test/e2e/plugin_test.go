@@ -59,6 +59,13 @@ func (p plugin) refuses(cause string, args ...string) {
 	require.ErrorContains(p, err, cause)
 }
 
+// resultOf submits a job, and returns its result.
+func (p plugin) resultOf(producer, body string) string {
+	p.Helper()
+	id, _, _ := strings.Cut(p.run("submit", producer, "-d", body), " ")
+	return p.run("result", producer, id, "--wait")
+}
+
 // askBothPorts prints what the intake's port and the admin port of an address answer.
 const askBothPorts = `
 import http.client, sys

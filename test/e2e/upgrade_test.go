@@ -138,8 +138,9 @@ func TestUpgradeFromTheNewestRelease(t *testing.T) {
 	outsider.startWorker()
 	outsider.isRefused("during")
 	outsider.awaitFailedWorker()
-	require.Contains(t, w.plugin().run("submit", "jobs", "-d", `{"result": "kept"}`, "--wait"), "Result: kept")
-	require.Contains(t, w.plugin().run("submit", "secured", "-d", `{"seconds": 0}`, "--wait"), "confirmed")
+	require.Contains(t, w.plugin().resultOf("jobs", `{"result": "kept"}`), "kept")
+	w.plugin().run("rollout", "status", "secured", patience)
+	w.plugin().resultOf("secured", `{"seconds": 0}`)
 	for _, site := range []*world{w, locked, fed} {
 		site.plugin().run("rollout", "status", "jobs", patience)
 		site.plugin().run(rolloutStatus()...)
