@@ -1,6 +1,7 @@
 package dev
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -30,5 +31,8 @@ func TestSettingsOfTheServiceAreNamedAsIgnored(t *testing.T) {
 	p.Spec.Intake.TLS, p.Spec.Intake.Auth.Callers = nil, []v1alpha1.Caller{{}}
 	require.NotContains(t, differences(&o), "clear text")
 	p.Spec.Intake.TLS = &v1alpha1.IntakeTLS{SecretName: "https"}
-	require.False(t, children.HasCallers(&producerPod(p).Spec) || children.HasHTTPS(&producerPod(p).Spec))
+	pod := &producerPod(p).Spec
+	require.False(t, children.HasHTTPS(pod))
+	main := container(pod, v1alpha1.ProducerContainer)
+	require.NotRegexp(t, "(?i)callers", fmt.Sprint(main.Env, main.Args))
 }
