@@ -149,7 +149,7 @@ func TestPodOfAHungHandlerIsDeletedWithItsJob(t *testing.T) {
 		o.pass(time.Second)
 		change(t, pool, func(w *v1alpha1.WorkerPool) { w.Annotations = map[string]string{"time": o.clock.Now().String()} })
 		assert.NoError(c, api.Get(t.Context(), client.ObjectKeyFromObject(hung), hung))
-		assert.NotNil(c, hung.DeletionTimestamp)
+		assert.Equal(c, new(int64(35)), hung.DeletionGracePeriodSeconds, "the kubelet's kill does not wait for drain.timeout")
 	})
 	require.Contains(t, waitForEvent(t, pool, v1alpha1.EventWorkerDeleted), `deleted pod pool-1 (the handler is hung: job "a" timed out)`)
 	waitForPods(t, ns, "pool", "pool-0", "pool-1!", "pool-2")

@@ -3,12 +3,14 @@ package workerpool
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 // timedOut reports whether a retired pod is deleted although the producer has not confirmed that it has no job. That is
@@ -29,11 +31,12 @@ func (s *state) unconfirmedSurplus(workers []worker, desired int, extra map[type
 	return uidsOf(order[:min(len(order), max(len(staying)-desired, 0))])
 }
 
-// knownEmpty reports whether a pod that is deleted now has no job. The order alone does not say that: it also names the pods
-// of a producer that has been silent for scaling.KeptWhileSilent.
-func (s *state) knownEmpty(w worker) bool {
+// needsNoDrain reports whether a pod that is deleted now has no job, or only hung ones. The order alone does not say that: it
+// also names the pods of a producer that has been silent for scaling.KeptWhileSilent.
+func (s *state) needsNoDrain(w worker) bool {
 	uid := w.pod.UID
-	return s.order.Delete[uid] && s.producerAnswers() || s.cannotHoldJob(w) || s.jobless.at(uid, s.now) || w.class == overdue && s.hasNoJob(w)
+	return s.order.Delete[uid] && s.producerAnswers() || s.cannotHoldJob(w) || s.jobless.at(uid, s.now) ||
+		w.class == overdue && s.hasNoJob(w) || strings.HasPrefix(s.hung.Of(w.pod), podenv.Hung)
 }
 
 // idleFirst orders workers by what the producer said last: those without a job, those that may have one,

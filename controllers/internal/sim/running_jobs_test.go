@@ -89,7 +89,7 @@ func TestOnlyIdleWorkersMayBeEvicted(t *testing.T) {
 	})
 }
 
-// The worst load gives each worker a job just after it has become evictable.
+// Each wave of jobs comes when the workers have been idle for just over a minute.
 func TestLargePoolIsAnnotatedAtABoundedRate(t *testing.T) {
 	const size, watched = 200, 4 * time.Minute
 	play(t, size, func(w *world) {

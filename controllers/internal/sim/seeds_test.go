@@ -75,6 +75,10 @@ func playSeed(t *testing.T, seed uint64) (log []string) {
 			}
 			w.run(time.Duration(d.IntN(pick(d, 2000, 20_000, 100_000))) * time.Millisecond)
 		}
+		if seed%7 == 2 {
+			w.logf("the pool gets another concurrency")
+			w.reconfigure(mail, func(spec *v1alpha1.WorkerPoolSpec) { spec.Worker.Concurrency = 4 - spec.Worker.Concurrency })
+		}
 		if seed%5 == 1 {
 			w.rollOutProducer()
 		}
