@@ -171,7 +171,7 @@ func (w *world) update(p *pod, change func(*corev1.Pod)) {
 	p.Pod = p.DeepCopy()
 	change(p.Pod)
 	if statuses := p.Status.ContainerStatuses; len(statuses) > 0 && len(p.Spec.Containers) > 1 { // the agent fares as the worker does
-		p.Status.ContainerStatuses = append(statuses[:1], statuses[0])
+		p.Status.ContainerStatuses = []corev1.ContainerStatus{statuses[0], statuses[0]}
 		p.Status.ContainerStatuses[1].Name = p.Spec.Containers[1].Name
 	}
 	w.write(p.Pod, true)
