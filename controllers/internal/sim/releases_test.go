@@ -92,7 +92,8 @@ func TestBadReleaseUnderLoadIsNeverReady(t *testing.T) {
 			return w.templateState() == v1alpha1.TemplateFailed
 		})
 		w.goesBack(0)
-		require.Contains(w.t, readyCondition(w.pool(mail)).Message, "wrong password")
+		require.Contains(w.t, readyCondition(w.pool(mail)).Message, "kubectl workpull top jobs")
+		require.NotContains(w.t, readyCondition(w.pool(mail)).Message, "wrong password", "a reason may hold a secret")
 		w.run(time.Minute)
 		w.restartOperator()
 		w.run(time.Second)
