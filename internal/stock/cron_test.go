@@ -1,7 +1,6 @@
 package stock
 
 import (
-	"crypto/rand"
 	"os"
 	"os/exec"
 	"regexp"
@@ -15,7 +14,6 @@ import (
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
-	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -25,7 +23,7 @@ func TestRetryOfTheExampleCronJobAddsNoJob(t *testing.T) {
 	require.NoError(t, err)
 	page, err := os.ReadFile("../../docs/guides/schedules.md")
 	require.NoError(t, err)
-	printed := regexp.MustCompile("(?s)apiVersion: batch/v1\n.*?\n---\n").Find(page)
+	printed := regexp.MustCompile("(?s)(apiVersion: batch/v1\n.*?)```").FindSubmatch(page)[1]
 	t.Run("example", func(t *testing.T) { retryCronJob(t, example) })
 	t.Run("manual", func(t *testing.T) { retryCronJob(t, printed) })
 }
@@ -39,14 +37,10 @@ func retryCronJob(t *testing.T, text []byte) {
 	require.Contains(t, submit.Command[2], "http://jobs/v1/jobs")
 
 	producer := newContainer(t, "jobs")
-	folder, key := t.TempDir(), rand.Text()+rand.Text() // a key stands in for the token, which needs a cluster
-	testkeys.Replace(t, folder, cron.Spec.JobTemplate.Spec.Template.Spec.Volumes[0].Projected.Sources[0].ServiceAccountToken.Path, []byte(key))
-	producer.environment[podenv.APIKeysDir] = folder
-	producer.environment[podenv.CallersFile] = testkeys.Replace(t, folder, "callers", []byte(`[{"apiKey": "token", "roles": ["Submit", "Read"]}]`))
 	producer.start()
 	intake := "http://127.0.0.1:" + producer.environment[podenv.IntakePort]
 	runPod := func(jobName string, words ...string) string {
-		expand := strings.NewReplacer(submit.VolumeMounts[0].MountPath, folder, "http://jobs", intake)
+		expand := strings.NewReplacer("http://jobs", intake)
 		command := exec.CommandContext(await.Context(t), words[0])
 		for _, word := range words[1:] {
 			command.Args = append(command.Args, expand.Replace(word))
@@ -60,5 +54,5 @@ func retryCronJob(t *testing.T, text []byte) {
 	require.JSONEq(t, `{"id":"report-1","state":"waiting"}`, runPod("report-1", submit.Command...))
 	require.Contains(t, runPod("report-1", submit.Command...), `"known":true`)
 	require.JSONEq(t, `{"id":"report-2","state":"waiting"}`, runPod("report-2", submit.Command...))
-	require.Contains(t, runPod("", "curl", "--silent", "--oauth2-bearer", key, intake+"/v1/jobs/report-1"), `"deadline":`)
+	require.Contains(t, runPod("", "curl", "--silent", intake+"/v1/jobs/report-1"), `"deadline":`)
 }

@@ -93,7 +93,7 @@ func TestAgentPostsTheJobAsItWasSubmitted(t *testing.T) {
 
 	const parent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
 	got := submit("gr%C3%BC%C3%9Fe", "\x00\xff\r\n", http.Header{
-		"Content-Type": {"application/octet-stream"}, "Authorization": {"secret"}, "Workpull-Attempt": {"7"},
+		"Content-Type": {"application/octet-stream"}, "Authorization": {"secret"},
 		"Workpull-Header-Host": {"Zürich"}, "Traceparent": {parent}, "Tracestate": {"a=1", "b=2"},
 	})
 	require.Equal(t, "POST /jobs/a%2Fb?x=1", got.Method+" "+got.RequestURI)

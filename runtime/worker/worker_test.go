@@ -98,7 +98,7 @@ func TestJobsAreDone(t *testing.T) {
 	require.Empty(t, problems)
 
 	// A job that is known to be done is not done again.
-	response, err := http.Post(f.intake+"/v1/jobs?id=7", "", strings.NewReader("again"))
+	response, err := http.Post(f.intake+"/v1/jobs?id=7", "", strings.NewReader("body 7"))
 	require.NoError(t, err)
 	defer response.Body.Close()
 	require.Equal(t, 200, response.StatusCode)
