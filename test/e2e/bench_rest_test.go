@@ -26,7 +26,7 @@ func BenchmarkThousandSlotsAtRest(b *testing.B) {
 	needOperator(b)
 	w := newWorld(b, "rest")
 	requests := w.countRequests("jobs-producer")
-	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", pods, concurrency(slots/pods)))
+	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", pods, concurrency(slots/pods), drainTimeout(time.Second)))
 	for _, id := range in.submitMany("long", slots/2, work{Sleep: "1h"}) {
 		w.awaitRun(id, 1)
 	}
