@@ -43,6 +43,8 @@ func admitAnyone(p *v1alpha1.Producer) {
 	p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{Callers: []v1alpha1.Caller{{Anyone: true, Roles: []v1alpha1.CallerRole{v1alpha1.CallerOperate}}}}
 }
 
+func withoutCallers(p *v1alpha1.Producer) { p.Spec.Intake.Auth = nil }
+
 // onSafeNode keeps the producer's pod on the node that no test breaks.
 func onSafeNode(p *v1alpha1.Producer) {
 	p.Spec.Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{

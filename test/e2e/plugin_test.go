@@ -148,6 +148,7 @@ func TestPluginOperatesPoolsAndQueues(t *testing.T) {
 		p.Spec.Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{{
 			Name: "producer", Env: []corev1.EnvVar{{Name: podenv.AdminPort, Value: "8081"}}, // the health server answers there, as a sidecar could
 		}}}}
+		p.Spec.Intake.Auth.Callers[0].Roles = []v1alpha1.CallerRole{v1alpha1.CallerSubmit, v1alpha1.CallerRead}
 	}
 	w.create(w.producer("shut", noAdminPort))
 	in := w.start(w.producer("jobs", onVolume(w.volume())), w.pool("workers", "jobs", 1))

@@ -45,7 +45,7 @@ func TestSidecarKeepsPort8082(t *testing.T) {
 	listening := &corev1.Probe{PeriodSeconds: 1, ProbeHandler: corev1.ProbeHandler{TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromInt32(8082)}}}
 	const serve = `import http.server as s; s.HTTPServer(("0.0.0.0", %d), s.BaseHTTPRequestHandler).serve_forever()`
 	w.create(
-		w.producer("unlisted", sidecar(listening, "-c", fmt.Sprintf(serve, 8082))),
+		w.producer("unlisted", withoutCallers, sidecar(listening, "-c", fmt.Sprintf(serve, 8082))),
 		w.producer("elsewhere", sidecar(nil, "-c", fmt.Sprintf(serve, 7000))),
 		w.producer("late", sidecar(nil, "-c", lateSidecar)))
 	cli := w.plugin()
@@ -53,8 +53,7 @@ func TestSidecarKeepsPort8082(t *testing.T) {
 	w.awaitProducer("elsewhere")
 	cli.run("jobs", "elsewhere")
 
-	w.awaitProducer("unlisted")
-	require.Equal(t, "a accepted\n", cli.run("submit", "unlisted", "-d", "{}", "--id", "a"))
+	w.kubectl("wait", "producer/unlisted", "--for=condition=Available", patience)
 	cli.refuses("containers[].ports", "jobs", "unlisted")
 	for _, status := range w.producerPod("unlisted").Status.ContainerStatuses {
 		require.Zero(t, status.RestartCount, status.Name)

@@ -50,7 +50,6 @@ func TestUpgradeFromTheNewestRelease(t *testing.T) {
 	released := func(p *v1alpha1.WorkerPool) {
 		p.Spec.Template.Spec.Containers[0].Image = env.prefix + "/e2e-worker:" + tag
 	}
-	withoutCallers := func(p *v1alpha1.Producer) { p.Spec.Intake.Auth = nil }
 	other := w.start(w.producer("memory", withoutCallers))
 	other.submit("kept", work{})
 	in := w.start(w.producer("jobs", onVolume(w.volume()), withoutCallers), w.pool("workers", "jobs", 1, released), w.pool("members", "jobs", 1, released, asMembers))
