@@ -40,7 +40,8 @@ class Forwarder(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"]))
-        self.forward(urllib.request.Request(URL + self.path, body, {"Content-Type": self.headers.get("Content-Type", "application/x-ndjson")}))
+        content_type = self.headers.get("Content-Type", "application/x-ndjson")
+        self.forward(urllib.request.Request(URL + self.path, body, {"Content-Type": content_type}))
 
     def forward(self, request: urllib.request.Request) -> None:
         if TOKEN_FILE:

@@ -47,7 +47,7 @@ func TestExitCodesDecideAndOrphansAreReaped(t *testing.T) {
 	shareOperator(t)
 	w := newRestrictedWorld(t, "exec-codes")
 	jobs := w.producer("jobs", func(p *v1alpha1.Producer) { // a delayed job stays delayed
-		p.Spec.Delivery.Backoff.Initial.Duration, p.Spec.Delivery.Backoff.Max.Duration = time.Hour, time.Hour
+		p.Spec.Delivery.Backoff.Initial.Duration = time.Hour
 	})
 	in := w.start(jobs, w.pool("workers", "jobs", 1, execIn("e2e-shell", "sh", "-c", aroundExample), func(p *v1alpha1.WorkerPool) {
 		pod := &p.Spec.Template.Spec
