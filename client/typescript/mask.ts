@@ -7,7 +7,7 @@ declare const process: { env: Record<string, string | undefined> };
 const shortest = 6; // characters of a known secret
 const raw = String.raw;
 
-const name = raw`(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|private|secret)[_-]?key)`;
+const name = raw`(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|auth|private|secret|subscription)[_-]?key)`;
 const assigned = raw`\\?["']? ?(?:=>|[:=]) ?b?`;
 const word = raw`[^\s"']*[^\s"'\\.,:;)\]}]`;
 const sign = raw`[\w+/=.~!@#$%^&*-]`;
@@ -21,6 +21,8 @@ const urlPassword = rule(raw`://[^\s"/:\[]*:`, raw`[^\s"/]+|\d*[^\s"/\d][^\s":]*
 const rules = [
   urlPassword,
   rule("https?://", raw`[\w.~%-]{20,}`, raw`(?::[^\s/@]*)?@`),
+  rule("(?:nonnumeric port|with base 10): '", raw`[^\s']+`, "@"),
+  rule(raw`header value:? b?'|headers\.(?:append|set): "`, raw`[^'"\n]+`),
   rule(raw`\w:`, raw`[^\s:]+`, raw`@tcp\(`),
   rule(raw`(?:\?|&(?:amp;)?|\\u0026)[\w.%\[\]-]+=`, raw`[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]`),
   rule(raw`authorization\W{1,6}(?:basic|bearer|token) `, word),
@@ -32,10 +34,12 @@ const rules = [
   rule(`${name}(?::| =) ?`, random),
   rule(raw`--[\w-]{0,30}${name}${next}`, raw`[^\s"'-][^\s"']{2}${word}`),
   rule(raw`(?:mysql|mariadb|mongo|sshpass|sqlcmd|login)[^\n]{0,200}?[ "']-p${next}?`, word),
-  rule(raw`redis-cli[^\n]{0,200}?[ "']-a${next}|curl[^\n]{0,200}?[ "'](?:-u|--user)${next}[^\s"':]{0,100}:`, word),
-  rule(raw`\.eyJ|\b(?:sk-|[sr]k_live_|gh[ps]_|github_pat_|glpat-|xox[bp]-|hooks\.slack\.com/services/)`, raw`[\w./-]{15,}[\w-]`),
+  rule(raw`redis-cli[^\n]{0,200}?[ "']-a${next}|curl[^\n]{0,200}?[ "'](?:-[a-z]{0,5}u|--user)${next}[^\s"':]{0,100}:`, word),
+  rule(raw`\.eyJ|\b(?:sk-|[sr]k_live_|gh[ps]_|github_pat_|glpat-|xox[bp]-|hooks\.slack\.com/services/|discord\.com/api/webhooks/|bot\d{6,12}:)`,
+    raw`[\w./-]{15,}[\w-]`),
   rule("BEGIN [A-Z ]{0,20}PRIVATE KEY-----", raw`[\s\\\w+/=]{16,}`),
 ];
+const commonWord = new RegExp(`^(?:postgres|${name})$`, "i");
 const secretVariable = /(?:password|passwd|passphrase|secret|token|apikey|_(?:pass|pwd|key|key_base|credentials|webhook|webhook_url))$/i;
 
 let known: string[] | undefined;
@@ -47,7 +51,7 @@ function inEnvironment(): string[] {
     const whole = listed.includes(variable) || (secretVariable.test(variable) && !/^\.{0,2}\/[a-z]+\//.test(value));
     return [...(whole ? value.split("\n").map((line) => line.trim()) : []), ...[...value.matchAll(urlPassword)].map((url) => url[2])];
   });
-  return values.filter((value) => value.length >= shortest).sort((a, b) => b.length - a.length);
+  return values.filter((value) => value.length >= shortest && !commonWord.test(value)).sort((a, b) => b.length - a.length);
 }
 
 /** Replaces the secrets with ***. Cut a text only after this. */

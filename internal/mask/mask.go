@@ -21,7 +21,7 @@ const (
 
 // Parts of the rules. No rule may scan past a later start of itself and then fail, because the time would be quadratic.
 const (
-	name = `(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|private|secret)[_-]?key)`
+	name = `(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|auth|private|secret|subscription)[_-]?key)`
 	// assigned stands between a name and the quotation mark of its value.
 	assigned = `\\?["']? ?(?:=>|[:=]) ?b?`
 	// word leaves out the punctuation at its end.
@@ -52,6 +52,10 @@ var (
 	rules = []rule{
 		urlPassword,
 		newRule("@", `https?://`, `[\w.~%-]{20,}`, `(?::[^\s/@]*)?@`),
+		// urllib takes the password of a URL for a port.
+		newRule("@", `(?:nonnumeric port|with base 10): '`, `[^\s']+`, `@`),
+		// HTTP libraries quote a header that they refuse, which is usually a key with a line break.
+		newRule("header", `header value:? b?'|headers\.(?:append|set): "`, `[^'"\n]+`, ``),
 		newRule("@tcp(", `\w:`, `[^\s:]+`, `@tcp\(`),
 		newRule(`? & \u0026`, `(?:\?|&(?:amp;)?|\\u0026)[\w.%\[\]-]+=`, `[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]`, ``),
 		newRule("authorization", `authorization\W{1,6}(?:basic|bearer|token) `, word, ``),
@@ -63,13 +67,15 @@ var (
 		newRule(nameHints, name+`(?::| =) ?`, random, ``),
 		newRule("--", `--[\w-]{0,30}`+name+next, `[^\s"'-][^\s"']{2}`+word, ``),
 		newRule("-p", `(?:mysql|mariadb|mongo|sshpass|sqlcmd|login)[^\n]{0,200}?[ "']-p`+next+`?`, word, ``),
-		newRule("redis-cli curl", `redis-cli[^\n]{0,200}?[ "']-a`+next+`|curl[^\n]{0,200}?[ "'](?:-u|--user)`+next+`[^\s"':]{0,100}:`, word, ``),
-		newRule(".eyj sk- k_live_ ghp_ ghs_ github_pat_ glpat- xox hooks.slack",
-			`\.eyJ|\b(?:sk-|[sr]k_live_|gh[ps]_|github_pat_|glpat-|xox[bp]-|hooks\.slack\.com/services/)`, `[\w./-]{15,}[\w-]`, ``),
+		newRule("redis-cli curl", `redis-cli[^\n]{0,200}?[ "']-a`+next+`|curl[^\n]{0,200}?[ "'](?:-[a-z]{0,5}u|--user)`+next+`[^\s"':]{0,100}:`, word, ``),
+		newRule(".eyj sk- k_live_ ghp_ ghs_ github_pat_ glpat- xox hooks.slack webhooks/ bot",
+			`\.eyJ|\b(?:sk-|[sr]k_live_|gh[ps]_|github_pat_|glpat-|xox[bp]-|hooks\.slack\.com/services/|discord\.com/api/webhooks/|bot\d{6,12}:)`, `[\w./-]{15,}[\w-]`, ``),
 		newRule("key-----", `BEGIN [A-Z ]{0,20}PRIVATE KEY-----`, `[\s\\\w+/=]{16,}`, ``),
 	}
 
 	secretVariable = regexp.MustCompile(`(?i)(?:password|passwd|passphrase|secret|token|apikey|_(?:pass|pwd|key|key_base|credentials|webhook|webhook_url))$`)
+	// commonWord matches the usual passwords of test databases. Hiding one would reveal it, and take a rule its sign.
+	commonWord = regexp.MustCompile(`(?i)^(?:postgres|` + name + `)$`)
 	// path matches a value that names the file of a secret.
 	path = regexp.MustCompile(`^\.{0,2}/[a-z]+/`)
 )
@@ -93,7 +99,7 @@ func InEnvironment(environment map[string]string) Secrets {
 		}
 	}
 	slices.SortFunc(all, func(a, b string) int { return cmp.Or(len(b)-len(a), cmp.Compare(a, b)) })
-	return slices.DeleteFunc(slices.Compact(all), func(value string) bool { return len(value) < shortest })
+	return slices.DeleteFunc(slices.Compact(all), func(value string) bool { return len(value) < shortest || commonWord.MatchString(value) })
 }
 
 // Text replaces with *** what looks like a secret. Its time is linear in the text's length.

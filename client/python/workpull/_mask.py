@@ -10,7 +10,7 @@ import re
 _SHORTEST = 6  # characters of a known secret
 _MAX_CAUSES = 10
 
-_NAME = r"(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|private|secret)[_-]?key)"
+_NAME = r"(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|auth|private|secret|subscription)[_-]?key)"
 _ASSIGNED = r"""\\?["']? ?(?:=>|[:=]) ?b?"""
 _WORD = r"""[^\s"']*[^\s"'\\.,:;)\]}]"""
 _SIGN, _MIXED = r"[\w+/=.~!@#$%^&*-]", r"(?:[a-z]\d|\d[a-z])"
@@ -21,6 +21,8 @@ _NEXT = r"""(?:\\?["'], ?\\?["']| ["']?)"""
 _RULES = [
     (r'://[^\s"/:\[]*:', r'[^\s"/]+|\d*[^\s"/\d][^\s":]*', "@"),
     (r"https?://", r"[\w.~%-]{20,}", r"(?::[^\s/@]*)?@"),
+    (r"(?:nonnumeric port|with base 10): '", r"[^\s']+", "@"),
+    (r"""header value:? b?'|headers\.(?:append|set): \"""", r"""[^'"\n]+""", ""),
     (r"\w:", r"[^\s:]+", r"@tcp\("),
     (r"(?:\?|&(?:amp;)?|\\u0026)[\w.%\[\]-]+=", r"""[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]""", ""),
     (r"authorization\W{1,6}(?:basic|bearer|token) ", _WORD, ""),
@@ -32,11 +34,13 @@ _RULES = [
     (_NAME + "(?::| =) ?", _RANDOM, ""),
     (r"--[\w-]{0,30}" + _NAME + _NEXT, r"""[^\s"'-][^\s"']{2}""" + _WORD, ""),
     (r"""(?:mysql|mariadb|mongo|sshpass|sqlcmd|login)[^\n]{0,200}?[ "']-p""" + _NEXT + "?", _WORD, ""),
-    (r"""redis-cli[^\n]{0,200}?[ "']-a""" + _NEXT + r"""|curl[^\n]{0,200}?[ "'](?:-u|--user)""" + _NEXT + r"""[^\s"':]{0,100}:""",
+    (r"""redis-cli[^\n]{0,200}?[ "']-a""" + _NEXT + r"""|curl[^\n]{0,200}?[ "'](?:-[a-z]{0,5}u|--user)""" + _NEXT + r"""[^\s"':]{0,100}:""",
      _WORD, ""),
-    (r"\.eyJ|\b(?:sk-|[sr]k_live_|gh[ps]_|github_pat_|glpat-|xox[bp]-|hooks\.slack\.com/services/)", r"[\w./-]{15,}[\w-]", ""),
+    (r"\.eyJ|\b(?:sk-|[sr]k_live_|gh[ps]_|github_pat_|glpat-|xox[bp]-|hooks\.slack\.com/services/|discord\.com/api/webhooks/|bot\d{6,12}:)",
+     r"[\w./-]{15,}[\w-]", ""),
     (r"BEGIN [A-Z ]{0,20}PRIVATE KEY-----", r"[\s\\\w+/=]{16,}", ""),
 ]
+_COMMON_WORD = f"(?i)postgres|{_NAME}"
 _VARIABLE = r"(?i)(?:password|passwd|passphrase|secret|token|apikey|_(?:pass|pwd|key|key_base|credentials|webhook|webhook_url))$"
 
 
@@ -54,7 +58,7 @@ def _known() -> list[str]:
             values.update(line.strip() for line in value.split("\n"))
         if url := _patterns()[0].search(value):
             values.add(value[url.end(1):url.start(2)])
-    return sorted((value for value in values if len(value) >= _SHORTEST), key=len, reverse=True)
+    return sorted((value for value in values if len(value) >= _SHORTEST and not re.fullmatch(_COMMON_WORD, value)), key=len, reverse=True)
 
 
 def mask(text: str) -> str:
