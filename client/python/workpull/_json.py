@@ -6,8 +6,8 @@ import dataclasses
 import json
 import math
 import re
-from collections import Counter
-from collections.abc import Callable, Mapping, Set
+from collections import Counter, deque
+from collections.abc import Callable, Mapping, Set, ValuesView
 from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -122,6 +122,8 @@ def _plain(value: Any) -> object:
         return value.value
     if isinstance(value, Mapping):
         return dict(value)
+    if isinstance(value, (ValuesView, deque, range)):
+        return list(value)
     if isinstance(value, Set):
         try:  # a set's own order differs between processes, so a repeated submission would count as other work
             return sorted(value)
@@ -170,6 +172,8 @@ def _of_pandas(table: Any) -> object:
     if table.ndim == 1 and table.name in (None, *index.names):
         table = table.rename("value")
     if not numbered:
+        if index.name is not None and table.ndim == 2 and index.name in table.columns and table[index.name].tolist() == index.tolist():
+            return _of_pandas(table.reset_index(drop=True))  # a column has the labels already
         table = table.reset_index()
     if not table.columns.is_unique:
         raise ValueError("a DataFrame has two columns of one name")

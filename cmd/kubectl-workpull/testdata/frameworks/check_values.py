@@ -1,6 +1,7 @@
 """Encodes the values of pandas, NumPy and pydantic, as a body and as a result."""
 
 import unittest
+from collections import deque
 from datetime import date
 from functools import partial
 
@@ -41,6 +42,8 @@ class ValuesTest(unittest.TestCase):
             (SALES.set_index("country").year[::2], [{"country": "de", "year": 1}, {"country": "de", "year": 2}]),
             (SALES[:1].groupby(["country", "year"]).value.sum(), [{"country": "de", "year": 1, "value": 1}]),
             (SALES[:1], [{"country": "de", "year": 1, "value": 1}]),
+            (SALES[:1].set_index("country", drop=False), [{"country": "de", "year": 1, "value": 1}]),
+            ([SALES.value.to_dict().values(), range(2), deque("a")], [[1, 2, 3], [0, 1], ["a"]]),
             (pd.Series([1], index=pd.to_datetime(["2027-03-01"])), {"2027-03-01T00:00:00": 1}),
             (pd.Series(pd.to_datetime([TIME, None])), [TIME, None]),
             (pd.Series([1, None], dtype="Int64"), [1, None]),
