@@ -96,6 +96,7 @@ func TestColumns(t *testing.T) {
 		"an unexplained local time":     {"charge_at timestamp", "now() + '3h'", outcome{reason: "wanted a column run_at"}},
 		"an unexplained text":           {`"chargeAt" text`, "TOMORROW", outcome{reason: "wanted a column run_at"}},
 		"an unexplained number":         {"charge_at bigint", "EPOCH", outcome{reason: "wanted a column run_at"}},
+		"an unexplained stamp":          {"charge_ts bigint", "EPOCH", outcome{reason: "wanted a column run_at"}},
 		"a record far ahead":            {"event_time timestamptz", "TOMORROW", outcome{reason: "wanted a column run_at"}},
 		"another time beside run_at":    {"run_at timestamptz, check_in timestamptz", "NULL, TOMORROW", outcome{}},
 		"times that are no start":       {"expires_at timestamptz, updated_at timestamptz, charge_at timestamptz, depends_on text", "TOMORROW, TOMORROW, now(), 'order 2027'", outcome{}},

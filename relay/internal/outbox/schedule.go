@@ -29,7 +29,7 @@ var (
 	recordName = regexp.MustCompile(`^(event|order|message)?(timestamp|ts|time|date|datetime)$|occur|happened|recorded|logged|emitted|raised|received|queued` +
 		`|added|saved|stored|submitted|placed|ordered|registered|generated|issued|captured|changed|(sent|paid|seen)(at|on)$`)
 	// timeSuffix matches the unfolded name of a text or a number that may be a time.
-	timeSuffix = regexp.MustCompile(`(_(at|on|after|until|date)|[a-z](At|On|After|Until|Date))"?$`)
+	timeSuffix = regexp.MustCompile(`(_(at|on|after|until|date|time|timestamp|ts)|[a-z](At|On|After|Until|Date|Time|Timestamp|Ts))"?$`)
 )
 
 const (
