@@ -67,6 +67,19 @@ func TestRestartReplacesTheLocalWorkersAndRetriesFailedJobs(t *testing.T) {
 	require.Equal(t, map[string]int{"failing": 2, "snoozing": 1}, p.runs())
 }
 
+func TestTheNextStartRetriesFailedJobs(t *testing.T) {
+	t.Parallel()
+	dir, arguments := projectWith(t, distantRetries, "replicas: 1"), []string{"--", "sh", "-c", `TEST_ROLE=mailer exec "$TEST_PROGRAM"`}
+	p := start(t, dir, arguments...)
+	p.workers(1, dev.Idle)
+	p.submitJSON("failing", `{"retry":"a bug"}`)
+	p.awaitJobs(dev.Jobs{Delayed: 1})
+	p.ctrlC()
+	require.Zero(t, p.exitCode())
+	p.write("repaired", "")
+	start(t, dir, arguments...).awaitJobs(dev.Jobs{Done: 1})
+}
+
 func TestPrintedManifestRunsAndItsChangeIsReported(t *testing.T) {
 	t.Parallel()
 	var text, report strings.Builder

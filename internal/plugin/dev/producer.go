@@ -3,6 +3,7 @@ package dev
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -33,7 +34,7 @@ type producer struct {
 	advised  bool // the user was told how to see its dead jobs
 	view     atomic.Pointer[control.View]
 	control  *control.Client // nil until it has started
-	// retryWanted is set from a restart of workers until the failed jobs are redriven.
+	// retryWanted is set from a restart of workers or of local mode until the failed jobs are redriven.
 	retryWanted bool
 }
 
@@ -44,6 +45,9 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 	}
 	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name, queueDir: filepath.Join(dir, "queue"), sources: object.Spec.SourceList()}
 	p.startupDeadline, p.readyHint = time.Duration(v1alpha1.DefaultStartupDeadlineSeconds)*time.Second, "call producer.Run"+goRunHint
+	if _, err := os.Stat(p.queueDir); err == nil { // the code may have been fixed since the last start
+		p.retryWanted = true
+	}
 	main := program{container: v1alpha1.ProducerContainer, runName: producerRunPrefix + p.name}
 	if container(&p.pod.Spec, main.container).Image == "" {
 		main.stock = m.StockProducer
