@@ -187,7 +187,7 @@ paths:
       tags: [jobs]
       operationId: getResult
       summary: Read what the handler returned
-      description: The Producer needs `spec.delivery.results`. Only a 200 has the result, so check the status.
+      description: Only a 200 has the result, so check the status.
       parameters:
         - $ref: "#/components/parameters/Id"
         - $ref: "#/components/parameters/Wait"
