@@ -10,7 +10,8 @@ import re
 _SHORTEST = 6  # characters of a known secret
 _MAX_CAUSES = 10
 
-_NAME = r"(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|auth|private|secret|subscription)[_-]?key)"
+_NAME = (r"(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie"
+         r"|(?:api|access|account|auth|private|secret|subscription)[_-]?key)")
 _ASSIGNED = r"""\\?["']? ?(?:=>|[:=]) ?b?"""
 _WORD = r"""[^\s"']*[^\s"'\\.,:;)\]}]"""
 _SIGN, _MIXED = r"[\w+/=.~!@#$%^&*-]", r"(?:[a-z]\d|\d[a-z])"
