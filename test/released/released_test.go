@@ -54,7 +54,12 @@ var scenarios = []scenario{
 
 // accepted has patterns of the intended differences from the release, each with its reason.
 // They are matched against "test: step: difference".
-var accepted = []string{}
+var accepted = []string{
+	// The defaults of results, the backlog and the circuit breaker have changed.
+	`\.(maxResultBytes|settings\.WORKPULL_(MAX_PENDING|BREAKER_FAILED_JOBS)) was "(262144|10000|0)"`,
+	// The breaker spares no attempts, so it has no time limit.
+	`(WORKPULL_BREAKER_MAX_DURATION|--breaker-max-duration) was `,
+}
 
 func TestReleased(t *testing.T) {
 	programs.Need(t, programs.Git, programs.Curl, programs.Python, programs.Node)
