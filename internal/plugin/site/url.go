@@ -59,7 +59,7 @@ func OpenURL(ctx context.Context, address string, first httpapi.Client) (Site, e
 
 // needsCredentialsOrHTTPS reports whether an intake has refused a request for its status for one of these reasons.
 func needsCredentialsOrHTTPS(err error) bool {
-	return httpapi.Refused(err, http.StatusUnauthorized) || httpapi.Refused(err, http.StatusBadRequest)
+	return httpapi.Refused(err, http.StatusUnauthorized) || httpapi.Refused(err, http.StatusForbidden) || httpapi.Refused(err, http.StatusBadRequest)
 }
 
 // Redact removes the user and the password from an address, which need not be valid. A user can be a token.
