@@ -30,6 +30,8 @@ const (
 	random = `(?:[\w+/=.~!@#$%^&*-]{4,}(?:[a-z]\d|\d[a-z])|[\w+/=.~!@#$%^&*-]*(?:[a-z]\d|\d[a-z])[\w+/=.~!@#$%^&*-]{4})(?:` + word + `)?`
 	// next separates two arguments in a command line, or in a list of them.
 	next = `(?:\\?["'], ?\\?["']| ["']?)`
+	// plain is a few short words or numbers, such as customer_id.
+	plain = `(?:[a-z]{1,12}|v?\d{1,4})(?:[_.:/-](?:[a-z]{1,12}|v?\d{1,4}))*`
 )
 
 // rule hides what its pattern matches between its two groups.
@@ -41,6 +43,18 @@ type rule struct {
 
 func newRule(hints, before, secret, after string) rule {
 	return rule{strings.Fields(hints), regexp.MustCompile(`(?i)(` + before + `)(?:` + secret + `)(` + after + `)`)}
+}
+
+func (r rule) apply(text string) string {
+	var masked strings.Builder
+	copied := 0
+	for _, at := range r.pattern.FindAllStringSubmatchIndex(text, -1) {
+		if !harmless.MatchString(text[at[0]:at[1]]) {
+			masked.WriteString(text[copied:at[3]] + hidden)
+			copied = at[4]
+		}
+	}
+	return masked.String() + text[copied:]
 }
 
 const nameHints = "pass pwd secret token authorization cookie key"
@@ -57,7 +71,7 @@ var (
 		// HTTP libraries quote a header that they refuse, which is usually a key with a line break.
 		newRule("header", `header value:? b?'|headers\.(?:append|set): "`, `[^'"\n]+`, ``),
 		newRule("@tcp(", `\w:`, `[^\s:]+`, `@tcp\(`),
-		newRule(`? & \u0026`, `(?:\?|&(?:amp;)?|\\u0026)[\w.%\[\]-]+=`, `[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]`, ``),
+		newRule(`? & \u0026`, `(?:\?|(?:(?:^|[ "'(])[a-z]{1,2})?&(?:amp;)?|\\u0026)[\w.%\[\]-]+=`, `[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]`, ``),
 		newRule("authorization", `authorization\W{1,6}(?:basic|bearer|token) `, word, ``),
 		newRule("bearer", `bearer `, `[\w+/=.~-]{16,}|`+random, ``),
 		newRule(nameHints, name+assigned+`"`, `(?:[^"\\\n]|\\.){3,}`, ``),
@@ -65,6 +79,9 @@ var (
 		newRule(nameHints, name+assigned+`\\["']`, `[^\\\n]{3,}`, ``),
 		newRule(nameHints, name+`=`, `[^\s"'\\>](?:`+word+`)?`, ``),
 		newRule(nameHints, name+`(?::| =) ?`, random, ``),
+		newRule(nameHints, `(?:[_-](?:password|passwd|passphrase|pwd|secret)|(?:api|access|auth|private|secret)[_-]?(?:key|token)): ?`, `[^\s"']{5}`+word, ``),
+		newRule("pass:", `-pass(?:in|out|word)?`+next+`pass:`, word, ``),
+		newRule("jdbc:oracle", `jdbc:oracle:\w{1,10}:[^\s/@:]{1,128}/`, `[^\s@:]+`, `@`),
 		newRule("--", `--[\w-]{0,30}`+name+next, `[^\s"'-][^\s"']{2}`+word, ``),
 		newRule("-p", `(?:mysql|mariadb|mongo|sshpass|sqlcmd|login)[^\n]{0,200}?[ "']-p`+next+`?`, word, ``),
 		newRule("redis-cli curl", `redis-cli[^\n]{0,200}?[ "']-a`+next+`|curl[^\n]{0,200}?[ "'](?:-[a-z]{0,5}u|--user)`+next+`[^\s"':]{0,100}:`, word, ``),
@@ -73,7 +90,14 @@ var (
 		newRule("key-----", `BEGIN [A-Z ]{0,20}PRIVATE KEY-----`, `[\s\\\w+/=]{16,}`, ``),
 	}
 
-	secretVariable = regexp.MustCompile(`(?i)(?:password|passwd|passphrase|secret|token|apikey|_(?:pass|pwd|key|key_base|credentials|webhook|webhook_url))$`)
+	// harmless matches what a rule takes for a secret by mistake: R&D=5, max_token=4096, sk-learn-2.pkl and "api_key: missing".
+	harmless = regexp.MustCompile(`(?i)^(?:[ "'(]?[a-z]{1,2}&[a-z]=.*|token=\d{1,5}|sk-` + plain +
+		`|[\w-]+: ?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed|timeout|context|connection|permission|environment|variable|parameter|header|string))$`)
+
+	// keyVariable matches a name that leaves open whether it has a secret, such as CACHE_KEY. A plain value is none.
+	keyVariable    = regexp.MustCompile(`(?i)_key$`)
+	plainValue     = regexp.MustCompile(`(?i)^` + plain + `$`)
+	secretVariable = regexp.MustCompile(`(?i)(?:password|passwd|passphrase|secret|token|(?:api|access|auth|private|secret|signing|encryption|master)_?key|_(?:pass|pwd|key_base|credentials|webhook|webhook_url))$`)
 	// commonWord matches the usual passwords of test databases. Hiding one would reveal it, and take a rule its sign.
 	commonWord = regexp.MustCompile(`(?i)^(?:postgres|` + name + `)$`)
 	// path matches a value that names the file of a secret.
@@ -89,7 +113,8 @@ func InEnvironment(environment map[string]string) Secrets {
 	var all Secrets
 	listed := strings.Split(environment[NamesVariable], ",")
 	for variable, value := range environment {
-		if slices.Contains(listed, variable) || secretVariable.MatchString(variable) && !path.MatchString(value) {
+		suggested := secretVariable.MatchString(variable) || keyVariable.MatchString(variable) && !plainValue.MatchString(value)
+		if slices.Contains(listed, variable) || suggested && !path.MatchString(value) {
 			for line := range strings.Lines(value) {
 				all = append(all, strings.TrimSpace(line))
 			}
@@ -108,7 +133,7 @@ func Text(text string) string {
 	lower := strings.ToLower(text)
 	for _, r := range rules {
 		if slices.ContainsFunc(r.hints, func(hint string) bool { return strings.Contains(lower, hint) }) {
-			text = r.pattern.ReplaceAllString(text, "${1}"+hidden+"${2}")
+			text = r.apply(text)
 		}
 	}
 	return text

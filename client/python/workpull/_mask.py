@@ -17,6 +17,7 @@ _WORD = r"""[^\s"']*[^\s"'\\.,:;)\]}]"""
 _SIGN, _MIXED = r"[\w+/=.~!@#$%^&*-]", r"(?:[a-z]\d|\d[a-z])"
 _RANDOM = f"(?:{_SIGN}{{4,}}{_MIXED}|{_SIGN}*{_MIXED}{_SIGN}{{4}})(?:{_WORD})?"
 _NEXT = r"""(?:\\?["'], ?\\?["']| ["']?)"""
+_PLAIN = r"(?:[a-z]{1,12}|v?\d{1,4})(?:[_.:/-](?:[a-z]{1,12}|v?\d{1,4}))*"
 
 # What stands before a secret, the secret, and what follows it. The first is the password of a URL.
 _RULES = [
@@ -25,7 +26,7 @@ _RULES = [
     (r"(?:nonnumeric port|with base 10): '", r"[^\s']+", "@"),
     (r"""header value:? b?'|headers\.(?:append|set): \"""", r"""[^'"\n]+""", ""),
     (r"\w:", r"[^\s:]+", r"@tcp\("),
-    (r"(?:\?|&(?:amp;)?|\\u0026)[\w.%\[\]-]+=", r"""[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]""", ""),
+    (r"""(?:\?|(?:(?:^|[ "'(])[a-z]{1,2})?&(?:amp;)?|\\u0026)[\w.%\[\]-]+=""", r"""[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]""", ""),
     (r"authorization\W{1,6}(?:basic|bearer|token) ", _WORD, ""),
     ("bearer ", r"[\w+/=.~-]{16,}|" + _RANDOM, ""),
     (_NAME + _ASSIGNED + '"', r'(?:[^"\\\n]|\\.){3,}', ""),
@@ -33,6 +34,9 @@ _RULES = [
     (_NAME + _ASSIGNED + r"""\\["']""", r"[^\\\n]{3,}", ""),
     (_NAME + "=", rf"""[^\s"'\\>](?:{_WORD})?""", ""),
     (_NAME + "(?::| =) ?", _RANDOM, ""),
+    (r"(?:[_-](?:password|passwd|passphrase|pwd|secret)|(?:api|access|auth|private|secret)[_-]?(?:key|token)): ?", r"""[^\s"']{5}""" + _WORD, ""),
+    ("-pass(?:in|out|word)?" + _NEXT + "pass:", _WORD, ""),
+    (r"jdbc:oracle:\w{1,10}:[^\s/@:]{1,128}/", r"[^\s@:]+", "@"),
     (r"--[\w-]{0,30}" + _NAME + _NEXT, r"""[^\s"'-][^\s"']{2}""" + _WORD, ""),
     (r"""(?:mysql|mariadb|mongo|sshpass|sqlcmd|login)[^\n]{0,200}?[ "']-p""" + _NEXT + "?", _WORD, ""),
     (r"""redis-cli[^\n]{0,200}?[ "']-a""" + _NEXT + r"""|curl[^\n]{0,200}?[ "'](?:-[a-z]{0,5}u|--user)""" + _NEXT + r"""[^\s"':]{0,100}:""",
@@ -41,8 +45,12 @@ _RULES = [
      r"[\w./-]{15,}[\w-]", ""),
     (r"BEGIN [A-Z ]{0,20}PRIVATE KEY-----", r"[\s\\\w+/=]{16,}", ""),
 ]
+_HARMLESS = (r"""(?ai)[ "'(]?[a-z]{1,2}&[a-z]=.*|token=\d{1,5}|sk-""" + _PLAIN +
+             r"|[\w-]+: ?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed"
+             r"|timeout|context|connection|permission|environment|variable|parameter|header|string)")
 _COMMON_WORD = f"(?i)postgres|{_NAME}"
-_VARIABLE = r"(?i)(?:password|passwd|passphrase|secret|token|apikey|_(?:pass|pwd|key|key_base|credentials|webhook|webhook_url))$"
+_VARIABLE = (r"(?i)(?:password|passwd|passphrase|secret|token|(?:api|access|auth|private|secret|signing|encryption|master)_?key"
+             r"|_(?:pass|pwd|key_base|credentials|webhook|webhook_url))$")
 
 
 @functools.cache
@@ -55,7 +63,8 @@ def _known() -> list[str]:
     """Return the secrets of the environment, the longest first. They are read at the first error, and so after a file .env."""
     listed, values = os.environ.get("WORKPULL_SECRET_VARIABLES", "").split(","), set[str]()
     for name, value in os.environ.copy().items():
-        if name in listed or re.search(_VARIABLE, name) and not re.match(r"\.{0,2}/[a-z]+/", value):
+        suggested = re.search(_VARIABLE, name) or name.lower().endswith("_key") and not re.fullmatch("(?ai)" + _PLAIN, value)
+        if name in listed or suggested and not re.match(r"\.{0,2}/[a-z]+/", value):
             values.update(line.strip() for line in value.split("\n"))
         if url := _patterns()[0].search(value):
             values.add(value[url.end(1):url.start(2)])
@@ -67,7 +76,7 @@ def mask(text: str) -> str:
     for value in _known():
         text = text.replace(value, "***")
     for pattern in _patterns():
-        text = pattern.sub(r"\1***\2", text)
+        text = pattern.sub(lambda found: found[0] if re.fullmatch(_HARMLESS, found[0]) else f"{found[1]}***{found[2]}", text)
     return text
 
 

@@ -14,6 +14,7 @@ const sign = raw `[\w+/=.~!@#$%^&*-]`;
 const mixed = raw `(?:[a-z]\d|\d[a-z])`;
 const random = `(?:${sign}{4,}${mixed}|${sign}*${mixed}${sign}{4})(?:${word})?`;
 const next = raw `(?:\\?["'], ?\\?["']| ["']?)`;
+const plain = raw `(?:[a-z]{1,12}|v?\d{1,4})(?:[_.:/-](?:[a-z]{1,12}|v?\d{1,4}))*`;
 const rule = (before, secret, after = "") => new RegExp(`(${before})(${secret})(${after})`, "gi");
 const urlPassword = rule(raw `://[^\s"/:\[]*:`, raw `[^\s"/]+|\d*[^\s"/\d][^\s":]*`, "@");
 const rules = [
@@ -22,7 +23,7 @@ const rules = [
     rule("(?:nonnumeric port|with base 10): '", raw `[^\s']+`, "@"),
     rule(raw `header value:? b?'|headers\.(?:append|set): "`, raw `[^'"\n]+`),
     rule(raw `\w:`, raw `[^\s:]+`, raw `@tcp\(`),
-    rule(raw `(?:\?|&(?:amp;)?|\\u0026)[\w.%\[\]-]+=`, raw `[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]`),
+    rule(raw `(?:\?|(?:(?:^|[ "'(])[a-z]{1,2})?&(?:amp;)?|\\u0026)[\w.%\[\]-]+=`, raw `[^\s"'&<>\\]*[^\s"'&<>\\.,:;)\]}]`),
     rule(raw `authorization\W{1,6}(?:basic|bearer|token) `, word),
     rule("bearer ", raw `[\w+/=.~-]{16,}|${random}`),
     rule(`${name}${assigned}"`, raw `(?:[^"\\\n]|\\.){3,}`),
@@ -30,20 +31,27 @@ const rules = [
     rule(raw `${name}${assigned}\\["']`, raw `[^\\\n]{3,}`),
     rule(`${name}=`, raw `[^\s"'\\>](?:${word})?`),
     rule(`${name}(?::| =) ?`, random),
+    rule("(?:[_-](?:password|passwd|passphrase|pwd|secret)|(?:api|access|auth|private|secret)[_-]?(?:key|token)): ?", raw `[^\s"']{5}${word}`),
+    rule(`-pass(?:in|out|word)?${next}pass:`, word),
+    rule(raw `jdbc:oracle:\w{1,10}:[^\s/@:]{1,128}/`, raw `[^\s@:]+`, "@"),
     rule(raw `--[\w-]{0,30}${name}${next}`, raw `[^\s"'-][^\s"']{2}${word}`),
     rule(raw `(?:mysql|mariadb|mongo|sshpass|sqlcmd|login)[^\n]{0,200}?[ "']-p${next}?`, word),
     rule(raw `redis-cli[^\n]{0,200}?[ "']-a${next}|curl[^\n]{0,200}?[ "'](?:-[a-z]{0,5}u|--user)${next}[^\s"':]{0,100}:`, word),
     rule(raw `\.eyJ|\b(?:sk-|[sr]k_live_|gh[ps]_|github_pat_|glpat-|xox[bp]-|hooks\.slack\.com/services/|discord\.com/api/webhooks/|bot\d{6,12}:)`, raw `[\w./-]{15,}[\w-]`),
     rule("BEGIN [A-Z ]{0,20}PRIVATE KEY-----", raw `[\s\\\w+/=]{16,}`),
 ];
+const harmless = new RegExp(raw `^(?:[ "'(]?[a-z]{1,2}&[a-z]=.*|token=\d{1,5}|sk-${plain}` +
+    raw `|[\w-]+: ?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed|timeout|context|connection|permission|environment|variable|parameter|header|string))$`, "i");
+const plainValue = new RegExp(`^${plain}$`, "i");
 const commonWord = new RegExp(`^(?:postgres|${name})$`, "i");
-const secretVariable = /(?:password|passwd|passphrase|secret|token|apikey|_(?:pass|pwd|key|key_base|credentials|webhook|webhook_url))$/i;
+const secretVariable = /(?:password|passwd|passphrase|secret|token|(?:api|access|auth|private|secret|signing|encryption|master)_?key|_(?:pass|pwd|key_base|credentials|webhook|webhook_url))$/i;
 let known;
 /** Returns the secrets of the environment, the longest first. They are read at the first error, and so after a file .env. */
 function inEnvironment() {
     const listed = process.env.WORKPULL_SECRET_VARIABLES?.split(",") ?? [];
     const values = Object.entries(process.env).flatMap(([variable, value = ""]) => {
-        const whole = listed.includes(variable) || (secretVariable.test(variable) && !/^\.{0,2}\/[a-z]+\//.test(value));
+        const suggested = secretVariable.test(variable) || (/_key$/i.test(variable) && !plainValue.test(value));
+        const whole = listed.includes(variable) || (suggested && !/^\.{0,2}\/[a-z]+\//.test(value));
         return [...(whole ? value.split("\n").map((line) => line.trim()) : []), ...[...value.matchAll(urlPassword)].map((url) => url[2])];
     });
     return values.filter((value) => value.length >= shortest && !commonWord.test(value)).sort((a, b) => b.length - a.length);
@@ -52,7 +60,8 @@ function inEnvironment() {
 function mask(text) {
     for (const value of (known ??= inEnvironment()))
         text = text.replaceAll(value, "***");
-    return rules.reduce((masked, pattern) => masked.replace(pattern, "$1***$3"), text);
+    const hide = (found, before, _secret, after) => (harmless.test(found) ? found : `${before}***${after}`);
+    return rules.reduce((masked, pattern) => masked.replace(pattern, hide), text);
 }
 /** Shows a value as console.error does, once loadInspect has ended. */
 let inspect = String;
