@@ -33,13 +33,17 @@ func (c *claimed) read(rows pgx.Rows, t *table, largest int64) error {
 	var r row
 	var size int64
 	var localNow, kind string
+	var finished bool
 	columns := t.present()
 	values := make([][]byte, len(columns)+len(t.times))
-	targets := []any{&r.place, &r.key, &r.group, &size, &localNow, &kind}
+	targets := []any{&r.place, &r.key, &r.group, &size, &localNow, &kind, &finished}
 	for i := range values {
 		targets = append(targets, &values[i])
 	}
 	_, err := pgx.ForEachRow(rows, targets, func() error {
+		if finished {
+			return t.historyError()
+		}
 		m := relay.Message{ContentType: contentTypes[t.columns[bodyColumn].Type], RowKind: kind}
 		for i, column := range columns {
 			column.set(&m, t.columns[column.name].Name, values[i])

@@ -85,6 +85,8 @@ func TestColumns(t *testing.T) {
 		"a time that never comes":       {"next_attempt_at timestamptz", "'infinity'", outcome{reason: "366 days"}},
 		"a date":                        {"send_on date", "current_date + 3", outcome{reason: "the column send_on"}},
 		"a delay":                       {"delay_seconds integer", "3600", outcome{reason: "the column delay_seconds"}},
+		"an unexplained interval":       {"wait_for interval", "'2 days'", outcome{reason: "the column wait_for has the delay"}},
+		"an empty interval":             {"wait_for interval", "'0'", outcome{}},
 		"no delay":                      {"delay interval", "'0'", outcome{}},
 		"the present in the east":       {"created_at timestamp, eta timestamp", "timezone('Asia/Tokyo', now()), timezone('Asia/Tokyo', now())", outcome{}},
 		"an hour ahead in the west":     {"created_at timestamp, eta timestamp", "timezone('America/Lima', now()), timezone('America/Lima', now() + '1h')", outcome{reason: "the column eta"}},
@@ -100,7 +102,7 @@ func TestColumns(t *testing.T) {
 		"a record far ahead":            {"event_time timestamptz", "TOMORROW", outcome{reason: "wanted a column run_at"}},
 		"another time beside run_at":    {"run_at timestamptz, check_in timestamptz", "NULL, TOMORROW", outcome{}},
 		"times that are no start":       {"expires_at timestamptz, updated_at timestamptz, charge_at timestamptz, depends_on text", "TOMORROW, TOMORROW, now(), 'order 2027'", outcome{}},
-		"records with a zone or a skew": {"occurred_at timestamp, order_date date, sent_at timestamptz", "timezone('Asia/Tokyo', now()), timezone('Asia/Tokyo', now()), now() + '5 min'", outcome{}},
+		"records with a zone or a skew": {"occurred_at timestamp, order_date date, received_at timestamptz", "timezone('Asia/Tokyo', now()), timezone('Asia/Tokyo', now()), now() + '5 min'", outcome{}},
 		"an exact and a similar name":   {`"groupName" text, group_name text`, "'other', 'acme'", outcome{options: job.Options{Group: "acme"}, logged: `columns: \"groupName`}},
 		"two similar names":             {`"groupName" text, "group" text`, "'a', 'b'", outcome{logged: "could both be group_name"}},
 		"a similar name of a bad type":  {`"Priority" integer`, "5", outcome{logged: "has the type integer"}},
@@ -112,6 +114,27 @@ func TestColumns(t *testing.T) {
 			r.exec("ALTER TABLE workpull_outbox ADD " + strings.ReplaceAll(c.columns, ", ", ", ADD ") +
 				"; INSERT INTO workpull_outbox VALUES ('" + name + "', '', NULL, " + times.Replace(c.values) + ")")
 			check(r, name, c.outcome)
+		})
+	}
+
+	for column, values := range map[string][2]string{
+		"status text":             {"'SENT'", "'pending'"},
+		"published boolean":       {"true", "false"},
+		`"processedAt" timestamp`: {"now()", "NULL"},
+		"deleted_at timestamptz":  {"now()", "NULL"},
+		"is_sent smallint":        {"1", "0"},
+	} {
+		t.Run("a history in "+column+" stops the relay until it is gone", func(t *testing.T) {
+			old, fresh := "old "+column, "new "+column
+			r := s.rig(t, fmt.Sprintf("CREATE TABLE workpull_outbox (id text, body text, %s); INSERT INTO workpull_outbox VALUES ('%s', '', %s), ('%s', '', %s)",
+				column, old, values[0], fresh, values[1]))
+			r.start()
+			r.log.Await(t, "delete or move the rows WHERE")
+			r.until("SELECT count(*) FROM workpull_outbox", "2")
+			r.exec("DELETE FROM workpull_outbox WHERE id = '" + old + "'")
+			r.leaves()
+			r.producer.Job(t, fresh)
+			assert.NotContains(t, r.producer.IDs(t), old)
 		})
 	}
 

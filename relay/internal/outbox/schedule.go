@@ -72,7 +72,7 @@ func timeColumnOf(a attribute) (_ timeColumn, ok bool) {
 		if recordName.MatchString(name) {
 			meaning = meansRecord
 		}
-		return timeColumn{a, meaning}, (isTime || readable && a.Type != "interval" && timeSuffix.MatchString(a.Name)) && !otherName.MatchString(name)
+		return timeColumn{a, meaning}, (isTime || a.Type == "interval" || readable && timeSuffix.MatchString(a.Name)) && !otherName.MatchString(name)
 	}
 }
 
@@ -147,6 +147,9 @@ func (c timeColumn) start(value, localNow string, now time.Time) (time.Time, err
 // unexplainedStart is start for a column that may or may not be meant to delay the job. A time that is only slightly
 // ahead may come from a fast clock, so the job waits for it. A record's time may also be a local one from any zone.
 func (c timeColumn) unexplainedStart(value, localNow string, now time.Time) (time.Time, error) {
+	if c.Type == "interval" {
+		return c.start(value, localNow, now)
+	}
 	if at, _ := parseTime(value); at.IsZero() || c.meaning == meansRecord && at.Sub(now) <= eastmostOffset+clockSlack {
 		return time.Time{}, nil
 	}

@@ -95,7 +95,8 @@ func (t *table) present() []column {
 }
 
 // claim returns the query that locks and reads a batch. It has the parameters of waiting. Each row has its ctid, its
-// key, its group, its size, its localNow, its kind, and the values of present and of times. The server leaves out the values of a row
+// key, its group, its size, its localNow, its kind, whether it is finished, and the values of present and of times.
+// The server leaves out the values of a row
 // above largest, and the rows after maxBytes, so the relay's memory does not depend on what the table holds.
 func (t *table) claim(priority, limit int, largest int64) string {
 	var values, sizes, results []string
@@ -112,11 +113,11 @@ func (t *table) claim(priority, limit int, largest int64) string {
 		values = append(values, fmt.Sprintf("left(%s, %d) AS time_%d", c.text(), longestTime, i))
 		results = append(results, fmt.Sprint("time_", i))
 	}
-	locked := fmt.Sprintf("SELECT ctid::text AS place, %s AS row_key, %s AS row_group, %s AS local_now, %s AS row_kind, %s %s LIMIT %d FOR UPDATE SKIP LOCKED",
-		rowKey, t.group(), t.localNow(), t.kind(), strings.Join(values, ", "), t.waiting(priority), limit)
+	locked := fmt.Sprintf("SELECT ctid::text AS place, %s AS row_key, %s AS row_group, %s AS local_now, %s AS row_kind, %s AS row_finished, %s %s LIMIT %d FOR UPDATE SKIP LOCKED",
+		rowKey, t.group(), t.localNow(), t.kind(), t.finished(), strings.Join(values, ", "), t.waiting(priority), limit)
 	sized := fmt.Sprintf("SELECT *, %s AS size FROM (%s) locked", strings.Join(sizes, " + "), locked)
 	summed := fmt.Sprintf("SELECT *, sum(size) OVER (ROWS UNBOUNDED PRECEDING) AS total FROM (%s) sized", sized)
-	return fmt.Sprintf("SELECT place, row_key, row_group, size, local_now, row_kind, %s FROM (%s) summed WHERE total - size < %d", strings.Join(results, ", "), summed, maxBytes)
+	return fmt.Sprintf("SELECT place, row_key, row_group, size, local_now, row_kind, row_finished, %s FROM (%s) summed WHERE total - size < %d", strings.Join(results, ", "), summed, maxBytes)
 }
 
 // countUnmarked returns the query for the number of rows without a reason, and of those among them that the ledger sets

@@ -24,11 +24,12 @@ type table struct {
 	secured bool   // row security applies to the relay's role
 	shape   string // see shapeQuery
 
-	columns map[string]attribute // those of allColumns that the table has, by their usual names
-	times   []timeColumn
-	kinds   []string // the names of the columns that match kindName
-	ignored []string // the names of the columns that have no effect
-	remarks []string // sentences about the columns whose effect may surprise
+	columns    map[string]attribute // those of allColumns that the table has, by their usual names
+	times      []timeColumn
+	kinds      []string // the names of the columns that match kindName
+	finishedIf []string // see finishedCondition
+	ignored    []string // the names of the columns that have no effect
+	remarks    []string // sentences about the columns whose effect may surprise
 }
 
 // findTableQuery returns the table that a name means, or else one whose name is similar.
@@ -98,6 +99,11 @@ func (t *table) assign(attributes []attribute) error {
 // assignOther finds the meaning of an attribute that is none of allColumns. A table with run_at says in that column
 // which rows wait, so its unexplained times have no effect.
 func (t *table) assignOther(a attribute, hasRunAt bool) {
+	if condition := finishedCondition(a); condition != "" {
+		t.finishedIf = append(t.finishedIf, condition)
+		t.remark("The relay stops at a row that the column %s shows as finished.", a.Name)
+		return
+	}
 	c, isTime := timeColumnOf(a)
 	if isTime = isTime && (!hasRunAt || !c.unexplained()); isTime {
 		t.times = append(t.times, c)
