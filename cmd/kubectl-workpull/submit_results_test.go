@@ -115,6 +115,11 @@ func TestResultsOutliveASlowRowARestartAndAKill(t *testing.T) {
 		require.Contains(t, out, "belongs to a job with another body")
 		require.Contains(t, report, "Add --format json")
 	}
+
+	// A run that is continued without its --run-at makes no second job.
+	p.do("submit jobs -f other.jsonl --id-prefix c- --run-at 2d")
+	out, _ = p.paste(1, "kubectl workpull submit jobs -f other.jsonl --id-prefix c- --url $URL --results later.out")
+	require.Contains(t, out, "the --run-at of the first run")
 }
 
 // The command is stopped while results of 72 MiB follow small ones.

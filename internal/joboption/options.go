@@ -29,6 +29,9 @@ func Timeout() Option {
 
 const wantedTime = "an RFC 3339 time with seconds and zone, such as 2027-03-01T09:00:00Z, or a duration from now in s, m or h, such as 90s or 48h; at most 366 days ahead"
 
+// OnlyOneForLater ends the refusal of a known id if either the submission or the earlier job lacks a run-at time.
+const OnlyOneForLater = "only one of the two is for later"
+
 // RunAt describes job.Options.RunAt.
 func RunAt() Option {
 	return Option{

@@ -83,6 +83,34 @@ func TestOtherWorkUnderAKnownIDIsRefused(t *testing.T) {
 	require.Equal(t, taken, verdict(t, a.code, a.body))
 }
 
+func TestAJobForLaterRepeatsOnlyAnotherSuchJob(t *testing.T) {
+	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
+		p, r := ready(t, set)
+		submit := func(id string, header ...string) string {
+			a := r.call(t, "POST", "/v1/jobs?id="+id, "x", header...)
+			return verdict(t, a.code, a.body)
+		}
+		const otherTime, past = "409 known same taken", "2020-01-01T00:00:00Z"
+		require.Equal(t, []string{"202", "202", "202"}, []string{submit("i8"), submit("moved", runAt, "24h"), submit("redriven", runAt, "24h")})
+		require.Equal(t, otherTime, submit("i8", runAt, "24h"))
+		r.resubmits(t, "moved", "x", otherTime)
+		require.Equal(t, 200, r.call(t, "POST", "/v1/jobs/moved/reschedule", "", runAt, past).code)
+		require.Equal(t, 202, r.call(t, "POST", "/v1/jobs/redriven/redrive", "").code)
+		spawnRecorder(t, p, r)
+		r.until(t, "the jobs are done", func(s Status) bool { return s.Confirmed == 3 })
+		for restarted := range 2 {
+			if restarted == 1 {
+				require.NoError(t, r.stop())
+				_, r = ready(t, set)
+			}
+			require.Equal(t, otherTime, submit("i8", runAt, "24h"))
+			require.Equal(t, "200 known same", submit("i8", runAt, past))
+			require.Equal(t, "200 known same", submit("moved", runAt, "24h"))
+			require.Equal(t, "200 known same", submit("redriven", runAt, "24h"))
+		}
+	})
+}
+
 func TestOneOfManyBodiesGetsAnID(t *testing.T) {
 	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
 		_, r := ready(t, set)

@@ -38,7 +38,7 @@ func TestTheSameIDFromAnotherSourceIsAnotherJob(t *testing.T) {
 		const shipped, invoiced = `{"id":8,"text":"a","header":{"outbox-kind":"ship"}}`, `{"id":8,"text":"a","header":{"outbox-kind":"invoice"}}`
 		require.Equal(t, "7 202, 8@mails 202, 8@mails 202 known same", r.relays(t, "mails", event, direct, direct))
 		require.Equal(t, "7@bills 202, 9 400, 7@bills 202 known same, 8@bills 202, 8 "+taken, r.relays(t, "bills", event, `{"id":9}`, event, shipped, invoiced))
-		require.Equal(t, "7 409 known taken, 7 "+taken, r.relays(t, "mails", `{"id":7,"text":"a","runAt":"24h"}`, `{"id":7,"text":"a","header":{"task":"bill"}}`))
+		require.Equal(t, "7 409 known same taken, 7 "+taken, r.relays(t, "mails", `{"id":7,"text":"a","runAt":"24h"}`, `{"id":7,"text":"a","header":{"task":"bill"}}`))
 		require.Equal(t, 200, r.batch(t, `{"id":"6@mails","text":"a"}`).code)
 		require.Equal(t, "6 202", r.relays(t, "mails", `{"id":6,"text":"a"}`))
 		repeats := func(r *running, code int) {

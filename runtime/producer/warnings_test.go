@@ -39,7 +39,7 @@ func TestAMisspelledNameIsRefused(t *testing.T) {
 		paths         []string
 		names, wanted string // a name with ? is a query parameter
 	}{
-		{both, "Workpull-Delay Workpull-RunAt Workpull_Run_At X-Workpull-Run-At Workpul-Run-At Workpull-ETA Run-At X-Delay ?runAt ?run_at ?delay ?countdown ?Workpull-Run-At", runAt},
+		{both, "Workpull-Delay Workpull-RunAt Workpull_Run_At X-Workpull-Run-At Workpul-Run-At Workpull-ETA Run-At X-Delay ?runAt ?run_at ?delay ?countdown ?at ?in ?after ?Workpull-Run-At", runAt},
 		{both, "Workpull-Timout X-Workpull-Time-Out ?timeout ?timout", "Workpull-Timeout"},
 		{both, "Workpull-TTL Workpull-Expires ?deadline ?message_ttl", "Workpull-Deadline"},
 		{both, "Workpull-Retries Workpull-MaxAttempts ?max_attempts", "Workpull-Max-Attempts"},
@@ -65,6 +65,11 @@ func TestAMisspelledNameIsRefused(t *testing.T) {
 			}
 		}
 	}
+	for query, wanted := range map[string]string{"id=50%": "%25", "id=a;b": "%3B", "%zz=1": "%25", "at=2027-03-01T09:00:00+01:00": runAt, "in=2d": runAt} {
+		a := r.call(t, "POST", "/v1/jobs?"+query, line)
+		require.Equal(t, 400, a.code, "%s: %s", query, a.body)
+		require.Contains(t, a.problem(t).Wanted, wanted, query)
+	}
 	require.Equal(t, []int{400, 202, 202}, r.batch(t, `{"text":"x","header":{"Workpull-Delay":"24h"}}
 		{"text":"x","header":{"Workpull-Run-At":"24h"},"runAt":"24h"}
 		{"text":"x","header":{"delay":"24h"}}`).statuses())
@@ -81,12 +86,10 @@ func (r *running) warnsOfASubmission(t *testing.T) {
 		warnings list
 	}{
 		"ordinary":                {"id=plain&", list{FieldPrefix + "Lang", "en", "X-Request-Id", "7", "Traceparent", "00-a", "Tracestate", "a=b"}, "plain", nil},
-		"semicolon":               {"id=a;b", nil, "a;b", nil},
-		"semicolon, and an id":    {"id=a;b&id=b", nil, "b", list{`parameter id "a;b" was ignored: the job has another id`}},
-		"semicolon, invalid":      {"id=a;%00", nil, generated, list{"ignored: .*control character"}},
+		"escapes":                 {"id=50%25%3Bb", nil, "50%;b", nil},
+		"words without a time":    {"at=home&in=eu-1", nil, generated, list{`"at" was ignored`, `"in" was ignored`}},
 		"key in Latin-1":          {"", list{key, "m\xfcller-7"}, generated, list{`ignored: the id is not UTF-8.*\?id=`}},
 		"quoted key in Latin-1":   {"", list{key, "\"m\xfcller-7\""}, generated, list{`ignored: the id is not UTF-8.*\?id=`}},
-		"bad escape":              {"id=50%", nil, generated, list{`"50%" was ignored: .*%25`}},
 		"ampersand":               {"id=R&D-1", nil, "R", list{`parameter "D-1" was ignored.*%26`}},
 		"parameters":              {"code=c&_=1&_=2&settle=1&metadata=1", nil, generated, list{`"_" was ignored; wanted only id`, `"code"`, `"metadata"`, `"settle"`}},
 		"headers of a proxy":      {"", list{"Priority", "u=1", "X-Tenant-Id", "7", "X-Envoy-Expected-Rq-Timeout-Ms", "9", "X-Workpull-Token", "t"}, generated, list{`"X-Workpull-Token" was ignored`}},

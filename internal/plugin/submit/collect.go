@@ -235,7 +235,7 @@ func (c *Collection) receive(a answers) error {
 			c.reopen(open, j.Line, o)
 			continue
 		case o.Match == Own:
-		case o.Match == OtherBody && !changed, j.rowID != "", c.RefuseChanged:
+		case o.Match == OtherBody && !changed, o.Match == OtherTime, j.rowID != "", c.RefuseChanged:
 			o.refuse()
 		default:
 			c.rows.renamed[j.index] = true

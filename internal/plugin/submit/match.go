@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/rawjson"
 )
 
@@ -21,6 +22,8 @@ const (
 	Own Match = iota
 	// OtherBody is a job with another body or kind. The producer has refused the row.
 	OtherBody
+	// OtherTime is a job with the same body, but only it or the row is for later. The producer has refused the row.
+	OtherTime
 	// Taken is a job for which the producer has refused the row for another reason, such as its group.
 	Taken
 	// OtherSetting is a job with the same body, of which the Ledger has other headers or another content type.
@@ -50,6 +53,9 @@ func (a *Answer) Mismatch() string {
 // refuse turns the answer for a job that is not Own into a refusal that names the plug-in's remedy.
 func (a *Answer) refuse() {
 	a.Warnings, a.Refusal = nil, httpapi.Refusal{Status: http.StatusConflict, Problem: a.Mismatch(), Wanted: "a new id, or another --id-prefix", IDTaken: true}
+	if a.Match == OtherTime {
+		a.Wanted = "the --run-at of the first run, or " + a.Wanted
+	}
 }
 
 // work has hashes of what a job asks its handler to do.
@@ -121,6 +127,8 @@ func match(j *spooled, w rowWork, o *httpapi.Outcome, earlier entry) Match {
 	switch {
 	case o.IDTaken && o.SameBody != nil && !*o.SameBody:
 		return OtherBody
+	case o.IDTaken && strings.HasSuffix(o.Problem, joboption.OnlyOneForLater):
+		return OtherTime
 	case o.IDTaken:
 		return Taken
 	case j.Shows == showsWork:

@@ -19,28 +19,14 @@ const keyHeader = "Idempotency-Key"
 
 // jobID returns the id that a request names, or "" if it names none.
 //
-// IDHeader and the parameter id must be valid and must agree. Earlier releases ignored keyHeader, and a parameter with
-// a semicolon or a broken escape, so these never cause a refusal. The first valid one of them becomes the id if the
-// request has no other. Each one that is ignored causes a warning.
+// IDHeader and the parameter id must be valid and must agree. Libraries add keyHeader unasked, so it never causes a
+// refusal. Its first valid value becomes the id if the request has no other. Each one that is ignored causes a warning.
 func jobID(r *http.Request) (id string, notes warnings, err error) {
-	type spare struct{ source, id string }
-	var spares []spare
 	named := append(make([]string, 0, 2), r.Header.Values(IDHeader)...)
-	for name, raw := range parameters(r.URL) {
-		if name != "id" {
-			continue
-		}
-		switch value, err := url.QueryUnescape(raw); {
-		case err != nil:
-			notes.add("the query parameter id %.64q was ignored: it has an invalid escape; wanted %%25 for a percent sign", raw)
-		case strings.Contains(raw, ";"):
-			spares = append(spares, spare{"query parameter id", value})
-		default:
+	for name, value := range parameters(r.URL) {
+		if name == "id" {
 			named = append(named, value)
 		}
-	}
-	for _, key := range r.Header.Values(keyHeader) {
-		spares = append(spares, spare{"header " + keyHeader, unquoteKey(key)})
 	}
 	for _, value := range named {
 		if err := checkID(value); err != nil {
@@ -50,37 +36,48 @@ func jobID(r *http.Request) (id string, notes warnings, err error) {
 			return "", notes, errors.New("the request has two different ids")
 		}
 	}
-	for _, s := range spares {
-		switch err := checkID(s.id); {
+	for _, key := range r.Header.Values(keyHeader) {
+		key = unquoteKey(key)
+		switch err := checkID(key); {
 		case err != nil:
-			notes.add("the %s %.64q was ignored: %s; wanted %s", s.source, s.id, err, wantedID(err))
-		case s.id == id:
+			notes.add("the header %s %.64q was ignored: %s; wanted %s", keyHeader, key, err, wantedID(err))
+		case key == id:
 		case id != "":
-			notes.add("the %s %.64q was ignored: the job has another id", s.source, s.id)
-		case looksUnset(s.id): // all later jobs with this id would count as duplicates
-			notes.add("the %s %.64q was ignored: it looks like a missing value", s.source, s.id)
+			notes.add("the header %s %.64q was ignored: the job has another id", keyHeader, key)
+		case looksUnset(key): // all later jobs with this id would count as duplicates
+			notes.add("the header %s %.64q was ignored: it looks like a missing value", keyHeader, key)
 		default:
-			id = s.id
+			id = key
 		}
 	}
 	notes.checkID(id)
 	return id, notes, nil
 }
 
-// parameters yields the decoded name and the raw value of each query parameter. Unlike
-// url.ParseQuery, it leaves none out.
+// parameters yields the name and the value of each parameter of a query that has passed checkQuery. Unlike
+// url.ParseQuery, it does not allocate.
 func parameters(u *url.URL) iter.Seq2[string, string] {
 	return func(yield func(string, string) bool) {
 		for pair := range strings.SplitSeq(u.RawQuery, "&") {
-			name, raw, _ := strings.Cut(pair, "=")
-			if decoded, err := url.QueryUnescape(name); err == nil {
-				name = decoded
-			}
-			if pair != "" && !yield(name, raw) {
+			name, value, _ := strings.Cut(pair, "=")
+			name, _ = url.QueryUnescape(name)
+			value, _ = url.QueryUnescape(value)
+			if pair != "" && !yield(name, value) {
 				return
 			}
 		}
 	}
+}
+
+// checkQuery refuses a query that cannot be parsed.
+func checkQuery(query string) *reply {
+	if !strings.ContainsAny(query, "%;") {
+		return nil
+	}
+	if _, err := url.ParseQuery(query); err != nil {
+		return badInput(fmt.Sprintf("the query %.64q cannot be parsed: %s", query, err), "percent-encoded values, with %25 for a percent sign and %3B for a semicolon")
+	}
+	return nil
 }
 
 // unquoteKey removes the quotes of a structured field's string (RFC 8941). Most clients send none.

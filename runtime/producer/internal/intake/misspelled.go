@@ -20,15 +20,21 @@ var (
 	idName     = regexp.MustCompile(`(?i)^(workpull)?[-_.]*(job|task|message)?[-_.]*id$|idempotency`)
 	// bareOption matches the headers without a prefix that no proxy or browser sends, unlike Priority or X-Tenant-Id.
 	bareOption = regexp.MustCompile(`(?i)^(x[-_])?(run[-_]?at|delay|max[-_]?attempts)$`)
+	// timeWord matches the parameters that mean a run-at time only if they have a time or a duration.
+	timeWord = regexp.MustCompile(`(?i)^(at|in|after|when)$`)
+	// timeValue also matches forms that the option refuses, such as 2d, 3600, or a time whose + has become a space.
+	timeValue = regexp.MustCompile(`(?i)^ ?(([\d.]+ ?([smhdw][a-z]*)?)+$|\d{4}-\d\d-\d\d|\d\d?:\d\d)`)
 )
 
 // meantParameter returns what a submission needs in place of an unknown query parameter, or "" if it resembles nothing.
-func (in input) meantParameter(name string) string {
+func (in input) meantParameter(name, value string) string {
 	option, isOption := nearestOption(name)
 	isID, isKind := idName.MatchString(name), strings.EqualFold(name, "kind")
 	switch {
 	case isOption:
 		return "the header " + option.Header
+	case timeWord.MatchString(name) && timeValue.MatchString(value):
+		return "the header " + runAtHeader
 	case in == batchInput && (isID || isKind):
 		return wantedInLines
 	case isID:

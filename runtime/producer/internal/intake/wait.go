@@ -22,7 +22,7 @@ const (
 func waitOf(u *url.URL) (wait time.Duration, refused *reply) {
 	const wanted = "one duration with a unit, from 0s to 5m, such as wait=30s; repeat the request to wait longer"
 	seen := false
-	for name, raw := range parameters(u) {
+	for name, value := range parameters(u) {
 		if name != waitParameter {
 			continue
 		}
@@ -30,10 +30,9 @@ func waitOf(u *url.URL) (wait time.Duration, refused *reply) {
 			return 0, refusal(http.StatusBadRequest, "the query parameter wait appears more than once", wanted)
 		}
 		seen = true
-		value, _ := url.QueryUnescape(raw) // empty for an invalid escape, and so no duration
 		var err error
 		if wait, err = time.ParseDuration(strings.TrimSpace(value)); err != nil || wait < 0 || wait > maxWait {
-			return 0, refusal(http.StatusBadRequest, fmt.Sprintf("the query parameter wait is %.64q", raw), wanted)
+			return 0, refusal(http.StatusBadRequest, fmt.Sprintf("the query parameter wait is %.64q", value), wanted)
 		}
 	}
 	return wait, nil

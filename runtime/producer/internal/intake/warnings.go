@@ -83,17 +83,20 @@ func (in input) readsParameter(name string) bool {
 	return in == jobInput && name == "id" || (in == jobInput || in == waitInput) && name == waitParameter
 }
 
-// ignored returns a warning for each part of a request that its route does not read. It refuses a submission with a
-// misspelled name instead.
+// ignored returns a warning for each part of a request that its route does not read. It refuses a query that cannot be
+// parsed, and a submission with a misspelled name.
 func (in input) ignored(r *http.Request) (notes warnings, refused *reply) {
 	if in == selectionInput {
 		return nil, nil
 	}
-	for name := range parameters(r.URL) {
+	if refused := checkQuery(r.URL.RawQuery); refused != nil {
+		return nil, refused
+	}
+	for name, value := range parameters(r.URL) {
 		if in.readsParameter(name) {
 			continue
 		}
-		if meant := in.meantParameter(name); meant != "" && in.submits() {
+		if meant := in.meantParameter(name, value); meant != "" && in.submits() {
 			return nil, badInput(fmt.Sprintf("this route has no query parameter %.64q", name), meant)
 		}
 		notes.add("the query parameter %.64q was ignored; wanted %s", name, in.wantedParameter())

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/jobtext"
@@ -93,10 +94,18 @@ func checkSameWork(id string, d *Duplicate, submitted job.Options) *Error {
 		owner, wanted = "a job with another body or kind", wanted+", or exactly the first body and kind to repeat a submission"
 	case d.options.Group != submitted.Group:
 		owner = "a job of another group"
+	case onlyOneIsForLater(d.options.RunAt, submitted.RunAt):
+		owner, wanted = "a job with the same body, but "+joboption.OnlyOneForLater, wanted+", or the first run-at time to repeat a submission"
 	default:
 		return nil
 	}
 	return &Error{Cause: IDTaken, Problem: fmt.Sprintf("the id %q belongs to %s", id, owner), Wanted: wanted}
+}
+
+// onlyOneIsForLater reports whether one of two run-at times is missing, and the other is still ahead. Two times are not
+// compared, because a delay gives another time in each retry, and a job's time can be changed.
+func onlyOneIsForLater(a, b time.Time) bool {
+	return a.IsZero() != b.IsZero() && cmp.Or(a, b).After(time.Now())
 }
 
 // checkRunnable refuses the submission of a job that is dead, canceled or dropped, because nothing will run it.

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 	"unicode/utf8"
 
 	"github.com/workpull/operator/internal/joboption"
@@ -173,15 +172,12 @@ func (s *SourceBatch) settle(m *message) bool {
 		return true
 	}
 	foreign := s.isOther(d.options.Source) || d.options.Source == "" && d.SameBody != nil
-	otherTime := d.options.RunAt.IsZero() != m.job.Options.RunAt.IsZero() && cmp.Or(d.options.RunAt, m.job.Options.RunAt).After(time.Now())
 	switch {
 	case foreign && m.request.ID != m.scoped:
 		m.request.ID = m.scoped
 		return false
 	case foreign:
 		m.outcome = Outcome{Err: refuse(IDTaken, fmt.Sprintf("the id and %q both belong to jobs from elsewhere", m.scoped), "another id")}
-	case otherTime && causeOf(m.outcome.Err) != IDTaken:
-		m.outcome = Outcome{Err: refuse(IDTaken, "the id belongs to a job with the same body, but only one of the two is for later", "an id that no other message of this source has")}
 	}
 	return true
 }
