@@ -66,7 +66,8 @@ func (s *state) nodesToAvoid(revision string) []string {
 	if s.unplaced[revision] {
 		return nil
 	}
-	return s.suspects.nodes(revision, s.pool.Status.CurrentRevision)
+	// The replacement of a worker that leaves a node would otherwise take the room there.
+	return slices.Concat(s.yield.Clears, s.suspects.nodes(revision, s.pool.Status.CurrentRevision))
 }
 
 // unplacedRevisions returns the revisions of which a pod is unschedulable.

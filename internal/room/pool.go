@@ -105,6 +105,8 @@ type Order struct {
 	Verdicts map[types.UID]Verdict
 	// HeldFor is "" unless the pool may create no pod. It then names the pod that waits, as in "the producer's pod".
 	HeldFor string
+	// Clears has the nodes that workers are leaving for a pod of another pool, or of a producer. The pool's new pods avoid them.
+	Clears []string
 	// Outage is true if the pool's producer is down, and has no room.
 	Outage bool
 	// Expects is true while room is made for the pool's own first pod, or that is still to be tried.

@@ -79,6 +79,9 @@ func (s *survey) orderFor(r *report) (o Order) {
 		}
 		o.Expects = o.Expects || c.pool == r.name && c.expects
 		o.Outage = o.Outage || c.outage() && c.asks(r)
+		if c.choice != nil && !c.claim.inQuota() && c.pool != r.name {
+			o.Clears = append(o.Clears, c.choice.place)
+		}
 		held := c.holds(s, r)
 		if held {
 			o.HeldFor, o.Again = c.podInWords(r), fastPoll

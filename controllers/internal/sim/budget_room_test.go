@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"testing"
 	"time"
@@ -57,6 +58,26 @@ func TestWorkerMovesSoThatScatteredGPUsAreUsed(t *testing.T) {
 		w.reach(90*time.Second, 2, 2)
 		w.rest(2 * time.Minute)
 	})
+}
+
+// The replacement starts while the worker finishes its job, and the scheduler prefers the emptiest node.
+func TestMovedWorkerIsNotReplacedOnTheNodeThatItLeaves(t *testing.T) {
+	for emptiest := range 3 {
+		share(t, 6, func(w *world) {
+			w.setGPUs(1, 1, 1)
+			small := w.addModel(chat, atLeast(3), atMost(3))
+			w.reach(10*time.Second, 3)
+			w.setGPUs(2, 2, 2)
+			w.nodes[emptiest].room += 100
+			small.submit(3, 90*time.Second)
+			large := w.addModel(image, needs(2))
+			large.submit(1, time.Second)
+			w.until(90*time.Second, "a replacement", func() bool { return len(w.readyWorkers()) == 4 })
+			replacement := w.readyWorkers()[3]
+			w.untilFinishes(time.Minute, large)
+			require.Equal(t, "[chat-0 chat-1 image-0 chat-3]", fmt.Sprint(w.readyWorkers()), "the replacement is on %s", replacement.node.name)
+		})
+	}
 }
 
 func TestWorkerMovesAlthoughForeignPodsHoldGPUs(t *testing.T) {
