@@ -292,6 +292,10 @@ var cases = []clientCase{
 		require.NotEmpty(t, outcomes[3].fails(t, "other", "401").ID)
 		require.Len(t, u.seen(), 3)
 	}},
+	{"a head that the producer does not read is explained", func(t *testing.T, u *user) {
+		u.spoil(reply(431, "431 Request Header Fields Too Large"))
+		u.get("a").fails(t, "other", "id, options and headers are too large")
+	}},
 	{"another server is not believed", func(t *testing.T, u *user) {
 		const totals = `{"accepted":1,"refused":0}`
 		u.settings.Headers = map[string]string{"Authorization": "Bearer secret"}

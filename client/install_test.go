@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 
@@ -53,6 +54,30 @@ func TestTypeScriptPackage(t *testing.T) {
 	t.Parallel()
 	runToEnd(t, nodeScript(t, "typescript/workpull.test.mjs"))
 	runToEnd(t, nodeScript(t, "typescript/testing.test.mjs"))
+}
+
+// npm cannot install a subfolder of a repository, so the root has a package.json too.
+func TestNPMInstallsThePackageFromGit(t *testing.T) {
+	t.Parallel()
+	repository, application := t.TempDir(), t.TempDir()
+	require.NoError(t, os.CopyFS(filepath.Join(repository, "client/typescript/dist"), os.DirFS("typescript/dist")))
+	root, err := os.ReadFile("../package.json")
+	require.NoError(t, err)
+	own, err := os.ReadFile("typescript/package.json")
+	require.NoError(t, err)
+	require.Equal(t, string(own), strings.ReplaceAll(string(root), "client/typescript/", ""))
+	writeFile(t, repository, "package.json", string(root))
+	writeFile(t, repository, "go.mod", "")
+	writeFile(t, application, "package.json", "{}")
+	git := programs.Path(t, programs.Git)
+	for _, args := range [][]string{{"init", "-q"}, {"add", "."}, {"-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-qm", "test"}} {
+		runToEnd(t, exec.Command(git, append([]string{"-C", repository}, args...)...))
+	}
+	runToEnd(t, inProject(programs.Path(t, programs.NPM),
+		"install", "--no-audit", "--no-update-notifier", "--cache", t.TempDir(), "--prefix", application, "git+file://"+repository))
+	runToEnd(t, inProject(programs.Path(t, programs.Node),
+		writeFile(t, application, "use.mjs", `import { serve } from "workpull"; import { runJob } from "workpull/testing";`)))
+	require.NoFileExists(t, filepath.Join(application, "node_modules/workpull/go.mod"))
 }
 
 func TestPackagesMaskSecrets(t *testing.T) {

@@ -56,7 +56,7 @@ test-karpenter: $(KARPENTER) $(KWOK) cluster-build ## Run the operator, or that 
 	  OPERATOR="$$scratch/operator" OPERATOR_SOURCES="$$sources" OPERATOR_COMMIT="$$commit" \
 	  go test -tags e2e -count 1 -vet=off -timeout 1h -parallel 16 -v -run 'TestKarpenter/$(RUN)' ./test/load
 
-SERVE_TESTS := TestServe TestServeOutlastsItsAgentAndEndsAfterSIGTERM TestServeLetsANodeProgramFlush TestExamplesGreetAndFinishTheirJobAfterCtrlC TestGuidesLeadToAResultOnALaptop
+SERVE_TESTS := TestServe TestServeKeepsJobsApart TestServeOutlastsItsAgentAndEndsAfterSIGTERM TestServeLetsANodeProgramFlush TestExamplesGreetAndFinishTheirJobAfterCtrlC TestGuidesLeadToAResultOnALaptop
 CLIENT_GO_TEST := go test -count 1 -vet=off -v
 
 # With TEST_CLIENT_VERSIONS, the tests check the versions that their scripts report.

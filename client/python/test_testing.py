@@ -2,7 +2,9 @@
 
 import asyncio
 import contextvars
+import importlib
 import logging
+import sys
 import unittest
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager
@@ -10,6 +12,7 @@ from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from typing import Any
+from unittest import mock
 from uuid import UUID
 
 from workpull import BatchError, Dead, IdTakenError, Job, RefusedError, RunningJob, Snooze, Unavailable, current_job, testing
@@ -159,6 +162,28 @@ class RunTest(unittest.TestCase):
             yield
 
         self.assertIn("wanted a context manager that is not async", raising(OSError(), around=around).reason)
+
+
+class MeaningTest(unittest.TestCase):
+    def test_another_copy_of_the_package(self) -> None:
+        with mock.patch.dict(sys.modules):
+            for name in [each for each in sys.modules if each.startswith("workpull")]:
+                del sys.modules[name]
+            other = importlib.import_module("workpull")
+        self.assertIsNot(other.Dead, Dead)
+        self.assertEqual([raising(each).state for each in (other.Dead(), other.Snooze(1), other.Unavailable())],
+                         ["dead", "snoozed", "unavailable"])
+
+    if sys.version_info >= (3, 11):
+        def test_a_group(self) -> None:
+            def of(*members: Exception) -> tuple[str, int]:
+                outcome = raising(ExceptionGroup("calls", members))  # noqa: F821
+                return outcome.state, outcome.seconds
+
+            self.assertEqual(of(Snooze(1), ExceptionGroup("inner", [Snooze(9), Snooze(2)])), ("snoozed", 9))  # noqa: F821
+            self.assertEqual(of(Snooze(9), Unavailable(2)), ("unavailable", 2))
+            self.assertEqual(of(Snooze(1), OSError()), ("failed", 0))
+            self.assertEqual(of(OSError(), Snooze(1), Dead()), ("dead", 0))
 
 
 class FakeClientTest(unittest.TestCase):

@@ -1,7 +1,8 @@
 // The part of HTTP that the agent speaks. node:http closes a connection as soon as the agent cancels its job, which
 // frees the job's slot while the handler still runs.
 
-import { abortError, type Answer, Dead, type RunningJob, textAnswer } from "./handler";
+import { abortError, type Answer, type RunningJob, textAnswer } from "./handler";
+import { Dead } from "./outcomes";
 import { ProgressBuffer, progressKey } from "./progress";
 
 interface Bytes extends Uint8Array {
@@ -25,7 +26,7 @@ const maxHead = 1 << 20; // bytes; both are above what a producer accepts
 const maxBody = 64 << 20;
 const endOfHead = Uint8Array.of(13, 10, 13, 10);
 const prefix = "workpull-header-";
-const offer = "Keep-Alive: workpull\r\n"; // tells the agent that an idle connection stays open until the server ends
+const offer = "Keep-Alive: workpull\r\n"; // tells the agent that an idle connection stays open until the server ends, and that a close stops a job
 const phrases: Record<number, string> = {
   200: "OK", 400: "Bad Request", 405: "Method Not Allowed", 422: "Unprocessable Content", 429: "Too Many Requests",
   500: "Internal Server Error", 503: "Service Unavailable",
@@ -42,6 +43,7 @@ export class Connection {
   #head?: Head; // of the request whose body is arriving
   #job?: ReceivedJob; // until its answer
   #last = false;
+  #offered = false;
 
   constructor(socket: Socket, received: (job: ReceivedJob) => void, canceled: () => void) {
     this.#socket = socket;
@@ -94,6 +96,8 @@ export class Connection {
 
   #begin(fields: Map<string, string>, body: Uint8Array): void {
     const job = (this.#job = new ReceivedJob(fields, body));
+    if (!this.#offered) this.#socket.write(`HTTP/1.1 102 Processing\r\n${offer}\r\n`); // the agent may not know this server yet
+    this.#offered = true;
     // An earlier agent, which lacks this header, would fail the job after 1 MiB of reports.
     if (fields.has("workpull-progress-url")) job[progressKey] = new ProgressBuffer((report) => this.#sendProgress(job, report));
     this.#received(job);
@@ -155,6 +159,7 @@ export class ReceivedJob implements RunningJob {
   [progressKey]?: ProgressBuffer;
   readonly #timeoutAt: number;
   #lost = false;
+  #inDoubt = false;
   #disturbedAtEnd?: boolean; // once the function has ended
   #cancellation?: AbortController; // once the handler has taken the signal
   #canceled = false;
@@ -204,6 +209,16 @@ export class ReceivedJob implements RunningJob {
 
   noteLoss(): void {
     this.#lost ||= this.#disturbedAtEnd === undefined;
+  }
+
+  /** Whether the end of another job has ended a process that may have worked for this one. */
+  get inDoubt(): boolean {
+    return this.#inDoubt;
+  }
+
+  /** Returns whether the doubt is new. A function that has ended is not affected. */
+  noteDoubt(): boolean {
+    return !this.#inDoubt && (this.#inDoubt = this.#disturbedAtEnd === undefined);
   }
 
   /** Notes that the function has ended. A cancellation while its hook runs does not change the outcome. */

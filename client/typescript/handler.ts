@@ -3,6 +3,7 @@
 import type { ReceivedJob } from "./connection";
 import { toJson, typeOf } from "./json";
 import { mask, withoutSecrets } from "./mask";
+import { Dead, meaningOf, Snooze } from "./outcomes";
 import { inSpan } from "./tracing";
 
 /** One run of a job. */
@@ -40,30 +41,6 @@ export type Handler = (job: RunningJob) => unknown;
  * `run` resolves to what the handler has returned, or rejects with what it has thrown.
  */
 export type Hook = (job: RunningJob, run: () => Promise<unknown>) => unknown;
-
-/** Throw it if the job can never succeed. The job is dead at once, with this message as its reason. */
-export class Dead extends Error {
-  override name = "Dead";
-}
-
-/** Throw it to run the job again after a time from 1 s to 24 h. That spends no attempt. */
-export class Snooze extends Error {
-  override name = "Snooze";
-  constructor(readonly seconds: number) {
-    super(`snoozed for ${seconds} s`);
-    if (typeof seconds !== "number" || Number.isNaN(seconds)) throw new TypeError(`Snooze got ${show(seconds)}; wanted seconds`);
-  }
-}
-
-/** Like Snooze, for a cause that affects all jobs, such as a database that is down. The worker also takes no jobs for that time. */
-export class Unavailable extends Snooze {
-  override name = "Unavailable";
-  constructor(seconds = 5, options?: { cause?: unknown }) {
-    super(seconds);
-    this.message = `unavailable for ${seconds} s`;
-    if (options?.cause !== undefined) this.cause = options.cause;
-  }
-}
 
 /** Fails the attempt with exactly this message, and without a stack. */
 class Failure extends Error {}
@@ -142,11 +119,13 @@ export async function call(handler: Handler, job: ReceivedJob, around: Hook | un
       if (typeof value === "object" && typeOf(value).endsWith("Generator")) value = await itemsOf(value as AsyncIterable<unknown>);
       job.noteEnd();
       if (job.disturbed) throw abortError(); // the attempt does not count, so a hook must not commit it
+      if (job.inDoubt) throw new Snooze(1);
       const answer = answerToResult(job, value);
       ending = { answer: answer instanceof Promise ? await answer : answer };
       return value;
-    } catch (error) {
+    } catch (thrown) {
       job.noteEnd();
+      const error = job.inDoubt && !job.disturbed ? new Snooze(1) : thrown;
       fail(error);
       throw error;
     }
@@ -218,11 +197,12 @@ function isResult(value: Partial<RunningJob>): value is RunningJob {
 /** Returns the answer for an exception, and logs a failure. After the job's processes were ended, an exception is no news. */
 function answerToError(job: ReceivedJob, error: unknown): Answer {
   try {
-    if (error instanceof Snooze) {
-      const retryAfter = Math.ceil(Math.min(Math.max(error.seconds, 1), maxSnooze));
-      return error instanceof Unavailable ? { ...textAnswer(503, describe(error.cause ?? error)), retryAfter } : { status: 429, retryAfter };
+    const meant = meaningOf(error);
+    if (meant?.status === 422) return textAnswer(422, shorten(mask(String(meant.error.message)), maxReason).trim() || "the handler declared the job dead");
+    if (meant) {
+      const retryAfter = Math.ceil(Math.min(Math.max(meant.seconds, 1), maxSnooze));
+      return meant.status === 503 ? { ...textAnswer(503, describe(meant.error.cause ?? meant.error)), retryAfter } : { status: 429, retryAfter };
     }
-    if (error instanceof Dead) return textAnswer(422, messageOf(error).trim() || "the handler declared the job dead");
     if (error instanceof Failure) return textAnswer(500, messageOf(error));
     const stopped = job.lost || (job.canceled && isError(error) && error.name === "AbortError");
     if (!stopped) console.error("job %s failed in attempt %d:", quote(job.id), job.attempt, withoutSecrets(error));

@@ -71,12 +71,14 @@ export class Family {
     return [...found];
   }
 
-  /** Sends SIGTERM, and SIGKILL in a later call. It returns the ids and names of the members that were still running. */
-  async end(): Promise<string[]> {
+  /** Sends SIGTERM, and SIGKILL in a later call. It returns the ids and names of the members that were still running. If there is one, it first calls before. */
+  async end(before: () => void): Promise<string[]> {
     const files = (await builtin("node:fs")) as Files;
     const found = await this.find();
     const names = found.map((pid) => `${pid} ${read(files, pid, "comm")}`.trim());
-    if (found.length > 0) this.#killAt = Math.min(this.#killAt, performance.now() + killAfterMs);
+    if (found.length === 0) return names;
+    before();
+    this.#killAt = Math.min(this.#killAt, performance.now() + killAfterMs);
     for (const pid of found) {
       try {
         if (performance.now() >= this.#killAt) process.kill(pid, "SIGKILL");

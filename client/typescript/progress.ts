@@ -7,8 +7,8 @@ const intervalMs = 250; // the agent passes on one report a second
 const maxText = 1024; // characters; the agent keeps 1 KiB
 const warningIntervalMs = 60_000;
 
-/** The key of a job's ProgressBuffer. A copy of the job, as in `{ ...job }`, has it too. */
-export const progressKey = Symbol("progress");
+/** The key of a job's ProgressBuffer. A copy of the job, as in `{ ...job }`, has it too, and each copy of the package knows it. */
+export const progressKey = Symbol.for("workpull.progress");
 
 let warnedAt = -Infinity;
 

@@ -8,7 +8,7 @@ import { loadInspect } from "./mask";
 import { type Child, Family } from "./processes";
 
 type Storage = { getStore(): Run | undefined; run<T>(store: Run | undefined, call: () => T): T };
-type AsyncHooks = { AsyncLocalStorage: new () => Storage; AsyncResource: new (type: string) => { runInAsyncScope(call: () => void): void } };
+type AsyncHooks = { AsyncLocalStorage: new () => Storage; AsyncResource: new (type: string) => { runInAsyncScope<T>(call: () => T): T } };
 type Channels = { subscribe(name: "child_process", listener: (message: { process: Child }) => void): void };
 
 const ownCleanupMs = 1000; // in which a canceled function can end its processes
@@ -18,19 +18,23 @@ const lookAgainMs = 100;
 const clockSlackMs = 100;
 const maxListed = 20; // processes in a line of the log
 
-let storage: Storage | undefined;
-let prepared: Promise<{ hooks: AsyncHooks; newAwaits: () => Awaits | undefined }> | undefined;
+type Prepared = Promise<{ hooks: AsyncHooks; newAwaits: () => Awaits | undefined }>;
+
+/** All copies of the package in a process share this, so that a library with its own copy knows the current job. */
+const shared = ((globalThis as { [key: symbol]: { storage?: Storage; prepared?: Prepared } | undefined })[Symbol.for("workpull.runs")] ??= {});
+const running = new Set<Run>();
+let count = 0; // of the runs that have begun
 
 /** Returns the job whose handler or hook has led to this call, or undefined. A logger can use it. */
-export const currentJob = (): RunningJob | undefined => storage?.getStore()?.job;
+export const currentJob = (): RunningJob | undefined => shared.storage?.getStore()?.job;
 
 /** Calls a function whose processes stay when the current job is canceled, such as a browser that all jobs share. */
-export const outsideJob = <T>(start: () => T): T => (storage ? storage.run(undefined, start) : start());
+export const outsideJob = <T>(start: () => T): T => (shared.storage ? shared.storage.run(undefined, start) : start());
 
 /** Returns a function that runs one job, and resolves when its handler and its canceled processes have ended. That never rejects. */
 export async function runner(handler: Handler, around?: Hook): Promise<(job: ReceivedJob) => Promise<Ending>> {
-  const { hooks, newAwaits } = await (prepared ??= prepare());
-  return (job) => {
+  const { hooks, newAwaits } = await (shared.prepared ??= prepare());
+  const start = (job: ReceivedJob) => {
     if (job.timeoutAt === Infinity) return new Run(job).start(handler, around);
     const run = new Run(job, newAwaits());
     const watched: Handler = (same) => {
@@ -39,12 +43,14 @@ export async function runner(handler: Handler, around?: Hook): Promise<(job: Rec
     };
     return run.start(watched, around);
   };
+  // Before Node.js 24, what a job sets with enterWith stays on the current resource. That would be the connection of later jobs.
+  return (job) => new hooks.AsyncResource("workpull").runInAsyncScope(() => start(job));
 }
 
-async function prepare(): NonNullable<typeof prepared> {
+async function prepare(): Prepared {
   await loadInspect();
   const hooks = (await builtin("node:async_hooks")) as AsyncHooks;
-  const runs = (storage = new hooks.AsyncLocalStorage());
+  const runs = (shared.storage = new hooks.AsyncLocalStorage());
   ((await builtin("node:diagnostics_channel")) as Channels).subscribe("child_process", (message) => runs.getStore()?.adopt(message.process));
   return { hooks, newAwaits: await followAwaits(() => runs.getStore()?.awaits) };
 }
@@ -56,6 +62,8 @@ class Run {
   scope?: { runInAsyncScope(call: () => void): void };
   #work?: Family;
   #cleanup?: Family; // the processes that the function starts after it has learned of its cancellation
+  readonly #number = ++count;
+  #sharedWith = 0; // the number of the last run that had begun when this one started its latest process
   #toldOfProcesses = false;
   #ending?: Ending;
   #stopping?: Promise<void>;
@@ -64,6 +72,7 @@ class Run {
 
   adopt(child: Child): void {
     if (!this.job) return;
+    if (running.has(this)) this.#sharedWith = count;
     (this.job.disturbed ? (this.#cleanup ??= new Family()) : (this.#work ??= new Family())).add(child);
   }
 
@@ -73,7 +82,10 @@ class Run {
       if (Date.now() >= job.timeoutAt - clockSlackMs) this.#logTimeout(job);
       this.#stopping = this.#endProcesses(job).catch((error) => console.error("the processes of job %s cannot be ended:", quote(job.id), error));
     };
-    const ending = (this.#ending = await (storage as Storage).run(this, () => call(handler, job, around)));
+    const called = (shared.storage as Storage).run(this, () => call(handler, job, around));
+    running.add(this); // a process that has started by now is certainly the job's own
+    const ending = (this.#ending = await called);
+    running.delete(this);
     ending.answer.uninterrupted = !job.disturbed;
     if (this.#stopping) await this.#stopping;
     this.awaits?.close();
@@ -107,9 +119,20 @@ class Run {
     while ((await Promise.all([this.#end(job, this.#work), this.#end(job, this.#cleanup)])).includes(true)) await sleep(lookAgainMs);
   }
 
+  /** A queue of callbacks can run one job's work in another job's context, and nothing shows that. So the jobs that may be affected run again. */
+  #doubtOthers(canceled: ReceivedJob): void {
+    const message = "job %s will run again, because a process that may work for it is ended with job %s; pass job.signal to a job's own processes";
+    const doubted = [...running].filter((run) => run !== this && run.#number <= this.#sharedWith && run.job?.noteDoubt());
+    try {
+      for (const { job } of doubted) console.warn(message, quote(job?.id ?? ""), quote(canceled.id));
+    } catch {
+      // The user's logging has failed.
+    }
+  }
+
   /** Signals the processes of a family, and returns whether one was still running. */
   async #end(job: ReceivedJob, family?: Family): Promise<boolean> {
-    const found = (await family?.end()) ?? [];
+    const found = (await family?.end(() => this.#doubtOthers(job))) ?? [];
     if (found.length > 0 && !this.#toldOfProcesses) {
       this.#toldOfProcesses = true;
       const message = "job %s is canceled or has timed out, so its processes are ended: %s; start a process that other jobs need with outsideJob";

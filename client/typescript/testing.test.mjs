@@ -1,8 +1,10 @@
 // Tests workpull/testing, and with it the encoder and the hook. cmd/kubectl-workpull/serve_test.go runs those behind an agent.
 import assert from "node:assert/strict";
+import { createRequire } from "node:module";
 import { Readable } from "node:stream";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Worker } from "node:worker_threads";
 import { currentJob, Dead, Snooze, Unavailable } from "workpull";
 import { FakeClient, runJob } from "workpull/testing";
 
@@ -124,4 +126,48 @@ test("a FakeClient runs its handler", async () => {
   assert.equal((await client.result((await client.submit({ json: 2 })).id)).json(), true);
   assert.deepEqual((await client.runAll()).map((each) => each.state), ["confirmed", "failed"]);
   await assert.rejects(client.result(client.jobs[2].id), { status: 410, message: /is dead: Error: the end/ });
+});
+
+/** Returns another copy of the package, as a library with its own node_modules has it. */
+function secondCopy() {
+  const require = createRequire(import.meta.url);
+  for (const path of Object.keys(require.cache)) delete require.cache[path];
+  return /** @type {typeof import("workpull")} */ (require("workpull"));
+}
+
+/** @param {unknown} error */
+async function outcomeOf(error) {
+  const { state, seconds, reason } = await runJob(() => Promise.reject(error), empty);
+  return [state, seconds ?? reason];
+}
+
+test("an outcome keeps its meaning in another copy of the package, and from a thread", async () => {
+  const other = secondCopy();
+  assert.notEqual(other.Dead, Dead);
+  const fromThread = async (/** @type {string} */ code) => {
+    const source = `const { Dead, Snooze, Unavailable } = require("workpull"); ${code}`;
+    const thread = new Worker(source, { eval: true });
+    return new Promise((resolve) => thread.on("message", resolve).on("error", resolve));
+  };
+  for (const [name, argument, want] of /** @type {const} */ ([
+    ["Dead", "no such customer", ["dead", "no such customer"]], ["Snooze", 1.5, ["snoozed", 2]], ["Unavailable", 7, ["unavailable", 7]],
+  ])) {
+    const error = new other[name](/** @type {never} */ (argument));
+    assert.deepEqual(await outcomeOf(error), want);
+    const made = `new ${name}(${JSON.stringify(argument)})`;
+    assert.deepEqual(await outcomeOf(await fromThread(`throw ${made}`)), want);
+    assert.deepEqual(await outcomeOf(await fromThread(`require("node:worker_threads").parentPort.postMessage(${made})`)), want);
+    Error.captureStackTrace(error);
+    assert.deepEqual(await outcomeOf(error), want);
+  }
+  assert.equal((await runJob(() => other.currentJob()?.id, { ...empty, id: "a" })).result?.text(), "a");
+  assert.equal((await outcomeOf(new Error("wrapped", { cause: new Dead() })))[0], "failed");
+  assert.equal((await outcomeOf(Object.assign(new Error(), { name: "Dead" })))[0], "failed");
+});
+
+test("an AggregateError means what its members agree on", async () => {
+  assert.deepEqual(await outcomeOf(new AggregateError([new Snooze(1), new Snooze(9)])), ["snoozed", 9]);
+  assert.deepEqual(await outcomeOf(new AggregateError([new Snooze(9), new Unavailable(2)])), ["unavailable", 2]);
+  assert.deepEqual(await outcomeOf(new AggregateError([new Dead("a"), new Dead("b")])), ["dead", "a"]);
+  for (const members of [[], [new Snooze(1), new Error()], [new Dead(), new Error()]]) assert.equal((await outcomeOf(new AggregateError(members)))[0], "failed");
 });

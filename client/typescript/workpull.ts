@@ -5,7 +5,8 @@ import { toJson } from "./json";
 import { describe, explainTimeout, type Pending } from "./pending";
 import { currentTrace } from "./tracing";
 
-export { byKind, Dead, type Handler, type Hook, type RunningJob, Snooze, Unavailable, withBody } from "./handler";
+export { byKind, type Handler, type Hook, type RunningJob, withBody } from "./handler";
+export { Dead, Snooze, Unavailable } from "./outcomes";
 export { setProgress } from "./progress";
 export { currentJob, outsideJob } from "./run";
 export { serve, type ServeOptions } from "./serve";
@@ -501,6 +502,7 @@ class Answer {
 
   error(): WorkpullError {
     if (this.tooOld()) return new WorkpullError("the producer runs an earlier release, which cannot do this: upgrade it, or check the URL's path");
+    if (this.status === 431) return new WorkpullError("the request's id, options and headers are too large (431); wanted at most 64 KiB in all");
     return this.refusal() ?? new WorkpullError(`a server that is no producer answered ${this.status}: ${this.excerpt()}`);
   }
 

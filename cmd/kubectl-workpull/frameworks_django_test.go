@@ -26,20 +26,32 @@ func (a application) withDatabase(settings string) *pgtest.Server {
 
 func TestFrameworksRunDjangosTasksAsTheGuideSays(t *testing.T) {
 	t.Parallel()
-	for class, options := range map[string]string{
-		"Default": "",
-		"Retry":   `TASKS["default"]["OPTIONS"]["RETRY"] = True`,
-		"Hook":    `TASKS["default"]["OPTIONS"]["AROUND"] = "shop.tasks.hook"`,
+	const gevent = "from gevent import monkey; monkey.patch_all()\n"
+	for name, c := range map[string]struct {
+		class           string
+		concurrency     int
+		options, prefix string // for settings.py and manage.py
+	}{
+		"default": {"Default", 1, "", ""},
+		"retry":   {"Retry", 1, `TASKS["default"]["OPTIONS"]["RETRY"] = True`, ""},
+		"hook":    {"Hook", 1, `TASKS["default"]["OPTIONS"]["AROUND"] = "shop.tasks.hook"`, ""},
+		"threads": {"Threads", 8, "", ""},
+
+		"gevent":       {"Threads", 8, "", gevent},
+		"gevent alone": {"Threads.test_queries_and_event_loops", 1, "", gevent},
 	} {
-		t.Run(class, func(t *testing.T) {
-			a := newApplication(t, 1)
+		t.Run(name, func(t *testing.T) {
+			a := newApplication(t, c.concurrency)
+			manage, err := os.ReadFile(filepath.Join(a.dir, "manage.py"))
+			require.NoError(t, err)
+			a.write("manage.py", c.prefix+string(manage))
 			a.withDatabase("")
 			const page, heading = "django.md", "Set up the backend"
 			settings, err := os.ReadFile(filepath.Join(a.dir, "shop/settings.py"))
 			require.NoError(t, err)
-			a.write("shop/settings.py", string(settings)+printed(t, page, heading, "python")+options)
+			a.write("shop/settings.py", string(settings)+printed(t, page, heading, "python")+c.options)
 			p := a.serve(firstMatch(t, printed(t, page, heading, "sh"), " -- (.*)"))
-			a.run("TASKS_URL=" + p.url() + " python3 check_tasks.py " + class)
+			a.run("TASKS_URL=" + p.url() + " python3 check_tasks.py " + c.class)
 			require.NotContains(t, p.log(), "hunter")
 		})
 	}

@@ -144,6 +144,26 @@ func TestFrameworksEncodeTheirValues(t *testing.T) {
 	newApplication(t, 1).run("python3 check_values.py")
 }
 
+func TestFrameworksUseHTTPSAfterGeventHasPatchedAForkedProcess(t *testing.T) {
+	a := newApplication(t, 1)
+	server := httptest.NewTLSServer(http.NotFoundHandler())
+	defer server.Close()
+	a.run("python3 check_gevent.py " + server.URL)
+}
+
+func TestFrameworksGiveEachJobItsScopeOfSentry(t *testing.T) {
+	a, sentry := newApplication(t, 1), newCollector(t)
+	a.write("brotli.py", "raise ImportError") // the SDK then compresses with gzip
+	a.write("worker.py", "import jobs, sentry_sdk, workpull; sentry_sdk.init(); sentry_sdk.set_tag('a', 'b'); workpull.serve(jobs.handler)")
+	p := a.serve(fmt.Sprintf("SENTRY_DSN=http://key@%s/1 python3 worker.py", sentry.Listener.Addr()))
+	p.submitKind("first", "fail", "ann", oneAttempt)
+	sentry.with(t, `"user":{"id":"ann"`)
+	p.submitKind("second", "hang", "", map[string]string{"Workpull-Timeout": "1s", "Workpull-Max-Attempts": "1"})
+	event := sentry.with(t, `"function":"hang_here"`)[0]
+	require.Contains(t, event, `"a":"b"`)
+	require.NotContains(t, event, `"id":"ann"`)
+}
+
 func TestFrameworksEndFFmpegBeforeTheRetry(t *testing.T) {
 	t.Parallel()
 	const python = `python3 -c '%s import jobs, workpull; workpull.serve(jobs.handler)'`

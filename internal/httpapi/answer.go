@@ -96,6 +96,9 @@ func isUnknownPath(problem string) bool {
 
 // foreign describes an answer of a proxy or of another server.
 func (a *Answer) foreign() string {
+	if a.Status == http.StatusRequestHeaderFieldsTooLarge { // the producer's server answers so before a route runs
+		return "the request's id, options and headers are too large (431); wanted at most 64 KiB in all"
+	}
 	status := fmt.Sprintf("a server that is no producer answered %d %s", a.Status, http.StatusText(a.Status))
 	if to, _, _ := strings.Cut(a.Header.Get("Location"), "?"); to != "" {
 		return fmt.Sprintf("%s, and points to %.200q", status, a.redact(to))

@@ -62,6 +62,8 @@ class Answer:
             return WorkpullError("the producer runs an earlier release, which cannot do this: upgrade it, or check the URL's path")
         if self.status >= 400 and _refuses(reply := parse(self.body)):
             return refusal_in(self.status, reply)
+        if self.status == 431:
+            return WorkpullError("the request's id, options and headers are too large (431); wanted at most 64 KiB in all")
         text = self.headers.get("location", "").partition("?")[0] or self.body.decode(errors="replace")
         for secret in self.secrets:  # an error page can repeat the request's path and headers
             text = text.replace(secret, "***")

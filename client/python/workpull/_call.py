@@ -12,8 +12,8 @@ from concurrent.futures import Future
 from contextlib import AbstractContextManager, suppress
 from typing import Any, cast
 
-from . import _tracing
-from ._handler import CANCELED, Answer, Canceled, Failure, RunningJob, answer_to_error, answer_to_result, running
+from . import _isolation, _tracing
+from ._handler import CANCELED, Answer, Canceled, Failure, RunningJob, Snooze, answer_to_error, answer_to_result, running
 
 Hook = Callable[[RunningJob], AbstractContextManager[object]]
 
@@ -25,13 +25,15 @@ class Call:
 
     error: BaseException | None = None  # the one that has decided the answer
 
-    def __init__(self, job: RunningJob, around: Hook | None, traced: bool = True) -> None:
-        self._job, self._around, self._traced = job, around, traced
+    def __init__(self, job: RunningJob, around: Hook | None, outermost: bool = True) -> None:
+        self._job, self._around, self._outermost = job, around, outermost
         self._entered: list[AbstractContextManager[object]] = []
 
     def enter(self) -> None:
         running.set(self._job)
-        if self._traced and _tracing.is_loaded():
+        if self._outermost and (scope := _isolation.begin_job()):
+            self._enter(scope)
+        if self._outermost and _tracing.is_loaded():
             self._enter(_tracing.span(self._job))
         if self._around:
             self._enter(self._around(self._job))
@@ -46,7 +48,7 @@ class Call:
     def returned(self, value: object) -> Answer:
         self._job._returned = True
         try:
-            if self._job._disturbed:  # the attempt does not count, so a hook must not commit it
+            if self._job._disturbed or self._job._in_doubt:  # the attempt does not count, so a hook must not commit it
                 raise Canceled
             answer = answer_to_result(self._job, value)
         except BaseException as error:
@@ -71,6 +73,8 @@ class Call:
     def _answer_to(self, error: BaseException) -> Answer:
         if isinstance(error, KeyboardInterrupt) and threading.current_thread() is threading.main_thread():
             raise error
+        if self._job._in_doubt and not self._job._disturbed and not isinstance(error, Snooze):
+            error = Snooze(1)
         self.error = error
         if self._job._cancellation.is_set() and (self._job._lost or isinstance(error, (Canceled, asyncio.CancelledError))):
             return CANCELED

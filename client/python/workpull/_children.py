@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import asyncio
 import sys
 import threading
+import time
 import weakref
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import Executor
@@ -20,6 +22,7 @@ if TYPE_CHECKING:
     from ._databases import Watch
 
 _POOL_MODULES = ("concurrent", "multiprocessing", "workpull")
+_TIDY_EVERY = 1000  # starters
 
 
 class Children:
@@ -30,6 +33,8 @@ class Children:
         self.pools: list[Pool] = []
         self.connections: set[Watch] = set()  # of Django
         self._families: dict[bool, Family] = {}  # by whether they clean up
+        self.task: asyncio.Task[Any] | None = None  # in which an async function runs
+        self._starters: dict[object, float] = {}  # the threads, tasks and loops that jobs can share, and their last start of a process
 
     @property
     def cleans_up(self) -> bool:
@@ -39,6 +44,26 @@ class Children:
     def family(self) -> Family:
         """Return the family of a process that starts now."""
         return self._families.get(self.cleans_up) or self._families.setdefault(self.cleans_up, Family())
+
+    def note_start(self) -> None:
+        """Note a process that starts outside the function's own thread and task. What starts it may work for several jobs."""
+        thread, loop = threading.current_thread(), asyncio._get_running_loop()
+        if getattr(thread, "_workpull_children", None) is self:
+            starter: object = thread
+        elif loop and (task := asyncio.current_task()) is not self.task:
+            starter = task or loop
+        else:
+            return
+        self._starters[starter] = time.monotonic()
+        if len(self._starters) % _TIDY_EVERY == 0:
+            self.last_shared_start()
+
+    def last_shared_start(self) -> float:
+        """Return when a thread or a task that still runs, or a callback, has last started a process, or 0."""
+        for each in self._starters.copy():
+            if isinstance(each, threading.Thread) and not each.is_alive() or isinstance(each, asyncio.Task) and each.done():
+                self._starters.pop(each, None)
+        return max(self._starters.copy().values(), default=0)
 
     def all_pools(self) -> list[Pool]:
         return [each for pool in self.pools for each in (pool, *pool.children.all_pools())]
@@ -57,7 +82,8 @@ class Children:
 
     def release(self) -> None:
         """Let whatever still runs belong to no job."""
-        self.job = None
+        self.job = self.task = None
+        self._starters.clear()
         for pool in self.pools:
             pool.children.release()
 

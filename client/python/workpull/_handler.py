@@ -27,13 +27,19 @@ _MAX_REASON = 4000  # characters; the agent keeps 1 KiB
 _MAX_CAUSES = 4
 _MAX_SNOOZE = 10**9  # seconds; the agent warns of more than a day
 
+DEAD, SNOOZED, UNAVAILABLE = 422, 429, 503
+
 
 class Dead(Exception):
     """Raise it if the job can never succeed. The job is dead at once, with this text as its reason."""
 
+    _workpull_status = DEAD
+
 
 class Snooze(Exception):
     """Raise it to run the job again after a time from 1 s to 24 h. That spends no attempt."""
+
+    _workpull_status = SNOOZED
 
     def __init__(self, seconds: float | timedelta) -> None:
         if isinstance(seconds, timedelta):
@@ -46,6 +52,8 @@ class Snooze(Exception):
 
 class Unavailable(Snooze):
     """Like Snooze, for a cause that affects all jobs, such as a database that is down. The worker also takes no jobs for that time."""
+
+    _workpull_status = UNAVAILABLE
 
     def __init__(self, seconds: float | timedelta = 5) -> None:
         super().__init__(seconds)
@@ -101,6 +109,7 @@ class RunningJob:
         self._stops_itself = False
         self._learned = False  # the function has seen the cancellation, or was interrupted
         self._lost = False  # one of its processes or queries was ended
+        self._in_doubt = False  # the end of another job has ended a process that may have worked for this one
         self._returned = False  # it has returned or raised, so nothing may interrupt what follows
         self._awaited: object = None  # the function's coroutine, if it runs in a task of its own
         self._timeout_at = math.inf  # a Unix time
@@ -236,21 +245,43 @@ def report_lost_result(job: RunningJob, error: Exception) -> str:
     return reason
 
 
+def _status(error: BaseException) -> int:
+    """Unlike isinstance, this also knows the exceptions of another copy of the package."""
+    return getattr(type(error), "_workpull_status", 500)
+
+
+def _seconds(snooze: Any) -> int:
+    return int(math.ceil(min(max(snooze.seconds, 1), _MAX_SNOOZE)))
+
+
+def meaning(error: BaseException) -> tuple[int, BaseException]:
+    """Return the status that an exception asks for, and the member that decides if it is a group.
+
+    One Dead makes a job dead. A job is snoozed only if no member has failed.
+    """
+    if not (group := [meaning(each) for each in members(error)]):
+        return _status(error), error
+    if decided := next((each for each in group if each[0] == DEAD or len(group) == 1), None):
+        return decided
+    if all(status in (SNOOZED, UNAVAILABLE) for status, _ in group):
+        return max(group, key=lambda each: (each[0], _seconds(each[1])))
+    return 500, error
+
+
 def answer_to_error(job: RunningJob, error: BaseException) -> Answer:
     """Return the answer for a handler's exception, and log a failure."""
-    while len(group := members(error)) == 1:
-        error = group[0]
-    if isinstance(error, Snooze):
-        seconds = math.ceil(min(max(error.seconds, 1), _MAX_SNOOZE))
-        if isinstance(error, Unavailable):
-            return Answer(503, _describe(error.__cause__ or error.__context__ or error).encode(errors="replace"), retry_after=seconds)
-        return Answer(429, retry_after=seconds)
-    if isinstance(error, Dead):
-        status, reason = 422, _text(error).strip() or "the handler declared the job dead"
+    status, error = meaning(error)
+    if status == SNOOZED:
+        return Answer(status, retry_after=_seconds(error))
+    if status == UNAVAILABLE:
+        cause = error.__cause__ or error.__context__ or error
+        return Answer(status, _describe(cause).encode(errors="replace"), retry_after=_seconds(error))
+    if status == DEAD:
+        reason = _text(error).strip() or "the handler declared the job dead"
     elif isinstance(error, Failure):
-        status, reason = 500, _text(error)
+        reason = _text(error)
     else:
-        status, reason = 500, _describe(error)
+        reason = _describe(error)
         _log.error("job %r failed in attempt %d", job.id, job.attempt, exc_info=error)
     return Answer(status, reason.encode(errors="replace"))
 

@@ -12,7 +12,7 @@ from ._handler_progress import ProgressBuffer
 
 _MAX_HEAD, _MAX_BODY = 1 << 20, 64 << 20  # bytes; both are above what a producer accepts
 _PREFIX = "workpull-header-"
-_OFFER = "Keep-Alive: workpull\r\n"  # tells the agent that an idle connection stays open until the server ends
+_OFFER = "Keep-Alive: workpull\r\n"  # an idle connection stays open until the server ends, and a close stops a job
 _STATUS_LINES = {status.value: f"HTTP/1.1 {status.value} {status.phrase}\r\n" for status in HTTPStatus}
 
 
@@ -60,6 +60,8 @@ class Connection(asyncio.Protocol):
         self._buffer.clear()
         if head.method == "POST":
             job = head.job(body[:head.length])
+            if not self._answers:  # the agent may not know this server yet
+                self.transport.write(f"HTTP/1.1 102 Processing\r\n{_OFFER}\r\n".encode())
             if "workpull-progress-url" in head.fields:  # an earlier agent would fail the job after 1 MiB of reports
                 job._send_progress = ProgressBuffer(self._loop, partial(self._send_progress, self._answers)).put
             self._owner.received(self, job)

@@ -16,7 +16,7 @@ from queue import SimpleQueue
 from types import FrameType
 from typing import Any, TypeVar, cast
 
-from . import _databases, _log_thread, _spawning, _stacks
+from . import _databases, _isolation, _log_thread, _spawning, _stacks
 from ._call import Call, Hook, await_out, in_context, run_out
 from ._children import Children, owner
 from ._handler import CANCELED, Answer, Canceled, Handler, RunningJob
@@ -47,21 +47,24 @@ class Runner:
         self._queue: SimpleQueue[Run | None] = SimpleQueue()
         self._threads = self._calls = 0
         self._on_main: Run | None = None
+        self._runs: set[Run] = set()
         loop.set_default_executor(_Executor(concurrency + 32))
         _spawning.install()
+        _isolation.keep_loops_by_greenlet()
 
     def start(self, job: RunningJob, ended: Callable[[Answer, bool], None]) -> Run:
         """Start a job. When its handler has stopped, ended gets the answer, and whether no cancellation has affected that."""
-        run = Run(job, self._around, self._context.copy(), self.loop, ended)
+        _isolation.keep_clients_by_thread()
+        run = Run(job, self._around, self._context.copy(), self.loop, ended, self._runs)
         if self.is_async or job.headers.get("kind") in self._async_kinds:
             run.start_task(self.handler)
-            return run
-        # Threads are kept, and so are their database connections.
-        if self._calls == self._threads:
-            threading.Thread(target=self.work, name=f"workpull-{self._threads}", daemon=True).start()
-            self._threads += 1
-        self._calls += 1
-        self._queue.put(run)
+        else:
+            if self._calls == self._threads:  # threads are kept, and so are their database connections
+                _isolation.start_daemon(f"workpull-{self._threads}", self.work)
+                self._threads += 1
+            self._calls += 1
+            self._queue.put(run)
+        self._runs.add(run)
         return run
 
     def use_main_thread(self) -> None:
@@ -110,8 +113,9 @@ class Run:
     _answer: asyncio.Future[Answer] | None = None  # of a canceled job, which waits for its processes
 
     def __init__(self, job: RunningJob, around: Hook | None, context: contextvars.Context, loop: asyncio.AbstractEventLoop,
-                 ended: Callable[[Answer, bool], None]) -> None:
-        self.job, self.context, self._loop, self._ended = job, context, loop, ended
+                 ended: Callable[[Answer, bool], None], running: set[Run]) -> None:
+        self.job, self.context, self._loop, self._ended, self._running = job, context, loop, ended, running
+        self._began = time.monotonic()
         self._call, self._children = Call(job, around), Children(job)
         self._lock = threading.Lock()  # keeps the thread in this job while it is interrupted
 
@@ -128,6 +132,7 @@ class Run:
             self._end(answer)
 
     def _end(self, answer: Answer) -> None:
+        self._running.discard(self)
         self._children.release()
         self._ended(answer, not self.job._disturbed)
 
@@ -188,6 +193,10 @@ class Run:
 
     async def _end_processes(self, with_cleanup: bool) -> bool:
         """Signal the processes, and return whether one was still running."""
+        if (shared_at := self._children.last_shared_start()) and any(family.find() for family in self._children.families(with_cleanup)):
+            for run in self._running - {self}:
+                if run._began <= shared_at:
+                    run._doubt(self.job)
         for pool in self._children.all_pools():
             with suppress(RuntimeError):  # the system allows no more threads
                 if thread := pool.terminate():
@@ -198,6 +207,13 @@ class Run:
             _log_thread.warning(self.context, "job %r is canceled or has timed out, so its processes are ended: %s; start a process that "
                                 "other jobs need with workpull.outside_job", self.job.id, ", ".join(found[:_MAX_LISTED]))
         return bool(found)
+
+    def _doubt(self, canceled: RunningJob) -> None:
+        """Let this job run again, whatever its function returns."""
+        if not self.job._returned and not self.job._in_doubt:
+            self.job._in_doubt = True
+            _log_thread.warning(self.context, "job %r will run again, because a process that may work for it is ended with job %r; start "
+                                "a thread or a task that jobs share with workpull.outside_job", self.job.id, canceled.id)
 
     def call(self, handler: Handler) -> Answer | Awaitable[object]:
         value = _NOTHING
@@ -278,6 +294,7 @@ class Run:
     async def _await(self, work: Handler | Awaitable[object]) -> None:
         offloaded: set[Future[Any]] = set()
         _offloaded.set(offloaded)
+        self._children.task = asyncio.current_task()
         owner.set(self._children)
         if _databases.uses_django():
             async with _databases.thread_for_queries():

@@ -77,6 +77,7 @@ class Endpoint:
         self.token_file = None if token_file is None else os.fspath(token_file)
         parts = urlsplit(url)
         self.scheme, self.context = parts.scheme, context
+        self._default: dict[int, ssl.SSLContext] = {}  # by the process that has made it
         self.address = parts.hostname or "", parts.port or (443 if self.scheme == "https" else 80)
         self.prefix, self.timeout = quote(parts.path.rstrip("/"), safe="/%:@!$&'()*+,;="), timeout
         host = (parts.hostname or "").encode("idna").decode()
@@ -86,11 +87,12 @@ class Endpoint:
         self.secrets = sorted(re.findall(r"[\w.~-]{4,}", " ".join([parts.path, *headers.values()])), key=len, reverse=True)
 
     def tls(self) -> ssl.SSLContext | None:
-        """Return the context for HTTPS. The first call may read the system's certificates."""
+        """Return the context for HTTPS. The first call in each process may read the system's certificates."""
         if self.scheme != "https":
             return None
-        self.context = self.context or ssl.create_default_context()
-        return self.context
+        if not self.context and os.getpid() not in self._default:  # a server such as gunicorn lets gevent patch ssl after its fork
+            self._default = {os.getpid(): ssl.create_default_context()}
+        return self.context or self._default[os.getpid()]
 
     def current_token(self) -> str | None:
         try:

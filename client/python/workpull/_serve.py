@@ -18,6 +18,7 @@ from ._call import Hook
 from ._handler import Answer, RunningJob, answer_to_error
 from ._handler_http import Connection
 from ._handler_run import Run, Runner
+from ._isolation import start_daemon
 from ._kinds import as_handler
 
 _EXIT_GRACE = 3  # seconds that canceled handlers have after SIGTERM
@@ -38,8 +39,7 @@ def serve(handler: Callable[..., object], *, around: Hook | None = None) -> None
     server = _Server(handler, around, loop)
     if server.concurrency == 1 and not server.runner.is_async and _on_main_thread():
         server.runner.use_main_thread()
-        thread = threading.Thread(target=_run_loop, args=(loop, server), name="workpull", daemon=True)
-        thread.start()
+        thread = start_daemon("workpull", partial(_run_loop, loop, server))
         server.runner.work()
         thread.join()
     else:

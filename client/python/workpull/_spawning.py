@@ -51,7 +51,10 @@ def _family() -> Family | None:
     if not (children := current()):
         return None
     callers = (str(frame.f_globals.get("__name__")) for frame in _stacks.below(sys._getframe(), None))
-    return None if any(name.startswith(_SHARING_MODULES) for name in callers) else children.family()
+    if any(name.startswith(_SHARING_MODULES) for name in callers):
+        return None
+    children.note_start()
+    return children.family()
 
 
 @functools.cache
@@ -167,10 +170,10 @@ def _create_pool(original: Any, pool: Any, /, *args: Any, **kwargs: Any) -> None
 
 
 def _submit_to_thread(original: Any, executor: Any, function: Any, /, *args: Any, **kwargs: Any) -> Any:
-    """Jobs may share these threads, so each call belongs to the job that submits it."""
+    """Jobs may share these threads, so they belong to no job, and each call belongs to the job that submits it."""
     if type(executor).__name__ == "InterpreterPoolExecutor":  # it pickles the call
         return original(executor, function, *args, **kwargs)
-    return original(executor, functools.partial(_call_for, current(), function), *args, **kwargs)
+    return _call_for(None, original, executor, functools.partial(_call_for, current(), function), *args, **kwargs)
 
 
 def _submit_to_process(original: Any, executor: Any, /, *args: Any, **kwargs: Any) -> Any:

@@ -23,7 +23,7 @@ class Transport:
     """Sends requests, and keeps their connections. It has no lock, which a fork could copy while it is held."""
 
     def __init__(self, endpoint: Endpoint) -> None:
-        self.endpoint, self.context = endpoint, endpoint.tls()
+        self.endpoint = endpoint
         self.idle: deque[tuple[socket.socket, int, float]] = deque()  # with the process and the time of the last use
 
     def send(self, request: Request) -> Answer:
@@ -71,8 +71,8 @@ class _Exchange(io.RawIOBase):
         try:
             if not self.sock:
                 self.sock = connect(*transport.endpoint.address, self.request.left(CONNECT_TIMEOUT))
-                if transport.context:
-                    self.sock = secure = transport.context.wrap_socket(
+                if context := transport.endpoint.tls():
+                    self.sock = secure = context.wrap_socket(
                         self.sock, server_hostname=transport.endpoint.address[0], do_handshake_on_connect=False)
                     self.wait(lambda _: secure.do_handshake(), CONNECT_TIMEOUT)
             unsent = memoryview(message)

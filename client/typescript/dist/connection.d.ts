@@ -42,6 +42,10 @@ export declare class ReceivedJob implements RunningJob {
     /** Whether one of the function's processes was ended while it ran. */
     get lost(): boolean;
     noteLoss(): void;
+    /** Whether the end of another job has ended a process that may have worked for this one. */
+    get inDoubt(): boolean;
+    /** Returns whether the doubt is new. A function that has ended is not affected. */
+    noteDoubt(): boolean;
     /** Notes that the function has ended. A cancellation while its hook runs does not change the outcome. */
     noteEnd(): void;
     /** Sets the function that is called just before the signal is aborted. */

@@ -4,12 +4,13 @@
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.ReceivedJob = exports.Connection = void 0;
 const handler_1 = require("./handler");
+const outcomes_1 = require("./outcomes");
 const progress_1 = require("./progress");
 const maxHead = 1 << 20; // bytes; both are above what a producer accepts
 const maxBody = 64 << 20;
 const endOfHead = Uint8Array.of(13, 10, 13, 10);
 const prefix = "workpull-header-";
-const offer = "Keep-Alive: workpull\r\n"; // tells the agent that an idle connection stays open until the server ends
+const offer = "Keep-Alive: workpull\r\n"; // tells the agent that an idle connection stays open until the server ends, and that a close stops a job
 const phrases = {
     200: "OK", 400: "Bad Request", 405: "Method Not Allowed", 422: "Unprocessable Content", 429: "Too Many Requests",
     500: "Internal Server Error", 503: "Service Unavailable",
@@ -23,6 +24,7 @@ class Connection {
     #head; // of the request whose body is arriving
     #job; // until its answer
     #last = false;
+    #offered = false;
     constructor(socket, received, canceled) {
         this.#socket = socket;
         this.#received = received;
@@ -84,6 +86,9 @@ class Connection {
     }
     #begin(fields, body) {
         const job = (this.#job = new ReceivedJob(fields, body));
+        if (!this.#offered)
+            this.#socket.write(`HTTP/1.1 102 Processing\r\n${offer}\r\n`); // the agent may not know this server yet
+        this.#offered = true;
         // An earlier agent, which lacks this header, would fail the job after 1 MiB of reports.
         if (fields.has("workpull-progress-url"))
             job[progress_1.progressKey] = new progress_1.ProgressBuffer((report) => this.#sendProgress(job, report));
@@ -149,6 +154,7 @@ class ReceivedJob {
     [progress_1.progressKey];
     #timeoutAt;
     #lost = false;
+    #inDoubt = false;
     #disturbedAtEnd; // once the function has ended
     #cancellation; // once the handler has taken the signal
     #canceled = false;
@@ -195,6 +201,14 @@ class ReceivedJob {
     noteLoss() {
         this.#lost ||= this.#disturbedAtEnd === undefined;
     }
+    /** Whether the end of another job has ended a process that may have worked for this one. */
+    get inDoubt() {
+        return this.#inDoubt;
+    }
+    /** Returns whether the doubt is new. A function that has ended is not affected. */
+    noteDoubt() {
+        return !this.#inDoubt && (this.#inDoubt = this.#disturbedAtEnd === undefined);
+    }
     /** Notes that the function has ended. A cancellation while its hook runs does not change the outcome. */
     noteEnd() {
         this.#disturbedAtEnd = this.disturbed;
@@ -209,7 +223,7 @@ class ReceivedJob {
             return (utf8 ??= new TextDecoder("utf-8", { fatal: true })).decode(this.body);
         }
         catch (cause) {
-            throw new handler_1.Dead(`the body is not UTF-8: ${cause.message}`, { cause });
+            throw new outcomes_1.Dead(`the body is not UTF-8: ${cause.message}`, { cause });
         }
     };
     json = () => {
@@ -218,7 +232,7 @@ class ReceivedJob {
             return JSON.parse(text);
         }
         catch (cause) {
-            throw new handler_1.Dead(`the body is not JSON: ${cause.message}`, { cause });
+            throw new outcomes_1.Dead(`the body is not JSON: ${cause.message}`, { cause });
         }
     };
     cancel() {

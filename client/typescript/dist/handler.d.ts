@@ -34,23 +34,6 @@ export type Handler = (job: RunningJob) => unknown;
  * `run` resolves to what the handler has returned, or rejects with what it has thrown.
  */
 export type Hook = (job: RunningJob, run: () => Promise<unknown>) => unknown;
-/** Throw it if the job can never succeed. The job is dead at once, with this message as its reason. */
-export declare class Dead extends Error {
-    name: string;
-}
-/** Throw it to run the job again after a time from 1 s to 24 h. That spends no attempt. */
-export declare class Snooze extends Error {
-    readonly seconds: number;
-    name: string;
-    constructor(seconds: number);
-}
-/** Like Snooze, for a cause that affects all jobs, such as a database that is down. The worker also takes no jobs for that time. */
-export declare class Unavailable extends Snooze {
-    name: string;
-    constructor(seconds?: number, options?: {
-        cause?: unknown;
-    });
-}
 /** Returns a handler that calls the one for the job's header "kind". Another kind fails the attempt. */
 export declare function byKind(handlers: Record<string, Handler>): Handler;
 /** Returns a handler that also gets the JSON body, as a function or a schema such as Zod's returns it. If that throws, the job is dead. */

@@ -1,41 +1,14 @@
 "use strict";
 // What a handler gets, and what its return value or exception means.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.quote = exports.abortError = exports.textAnswer = exports.Unavailable = exports.Snooze = exports.Dead = void 0;
+exports.quote = exports.abortError = exports.textAnswer = void 0;
 exports.byKind = byKind;
 exports.withBody = withBody;
 exports.call = call;
 const json_1 = require("./json");
 const mask_1 = require("./mask");
+const outcomes_1 = require("./outcomes");
 const tracing_1 = require("./tracing");
-/** Throw it if the job can never succeed. The job is dead at once, with this message as its reason. */
-class Dead extends Error {
-    name = "Dead";
-}
-exports.Dead = Dead;
-/** Throw it to run the job again after a time from 1 s to 24 h. That spends no attempt. */
-class Snooze extends Error {
-    seconds;
-    name = "Snooze";
-    constructor(seconds) {
-        super(`snoozed for ${seconds} s`);
-        this.seconds = seconds;
-        if (typeof seconds !== "number" || Number.isNaN(seconds))
-            throw new TypeError(`Snooze got ${show(seconds)}; wanted seconds`);
-    }
-}
-exports.Snooze = Snooze;
-/** Like Snooze, for a cause that affects all jobs, such as a database that is down. The worker also takes no jobs for that time. */
-class Unavailable extends Snooze {
-    name = "Unavailable";
-    constructor(seconds = 5, options) {
-        super(seconds);
-        this.message = `unavailable for ${seconds} s`;
-        if (options?.cause !== undefined)
-            this.cause = options.cause;
-    }
-}
-exports.Unavailable = Unavailable;
 /** Fails the attempt with exactly this message, and without a stack. */
 class Failure extends Error {
 }
@@ -69,7 +42,7 @@ function withBody(schema, handler) {
             body = await parse(json);
         }
         catch (cause) {
-            throw new Dead(`the body is invalid: ${messageOf(cause)}`, { cause });
+            throw new outcomes_1.Dead(`the body is invalid: ${messageOf(cause)}`, { cause });
         }
         return handler(job, body);
     };
@@ -96,12 +69,15 @@ async function call(handler, job, around) {
             job.noteEnd();
             if (job.disturbed)
                 throw (0, exports.abortError)(); // the attempt does not count, so a hook must not commit it
+            if (job.inDoubt)
+                throw new outcomes_1.Snooze(1);
             const answer = answerToResult(job, value);
             ending = { answer: answer instanceof Promise ? await answer : answer };
             return value;
         }
-        catch (error) {
+        catch (thrown) {
             job.noteEnd();
+            const error = job.inDoubt && !job.disturbed ? new outcomes_1.Snooze(1) : thrown;
             fail(error);
             throw error;
         }
@@ -177,12 +153,13 @@ function isResult(value) {
 /** Returns the answer for an exception, and logs a failure. After the job's processes were ended, an exception is no news. */
 function answerToError(job, error) {
     try {
-        if (error instanceof Snooze) {
-            const retryAfter = Math.ceil(Math.min(Math.max(error.seconds, 1), maxSnooze));
-            return error instanceof Unavailable ? { ...(0, exports.textAnswer)(503, describe(error.cause ?? error)), retryAfter } : { status: 429, retryAfter };
+        const meant = (0, outcomes_1.meaningOf)(error);
+        if (meant?.status === 422)
+            return (0, exports.textAnswer)(422, shorten((0, mask_1.mask)(String(meant.error.message)), maxReason).trim() || "the handler declared the job dead");
+        if (meant) {
+            const retryAfter = Math.ceil(Math.min(Math.max(meant.seconds, 1), maxSnooze));
+            return meant.status === 503 ? { ...(0, exports.textAnswer)(503, describe(meant.error.cause ?? meant.error)), retryAfter } : { status: 429, retryAfter };
         }
-        if (error instanceof Dead)
-            return (0, exports.textAnswer)(422, messageOf(error).trim() || "the handler declared the job dead");
         if (error instanceof Failure)
             return (0, exports.textAnswer)(500, messageOf(error));
         const stopped = job.lost || (job.canceled && isError(error) && error.name === "AbortError");

@@ -16,6 +16,6 @@ export declare class Family {
     add(child: Child): void;
     /** Returns the running members, parents first. They are remembered, because their parents may end before them. */
     find(): Promise<number[]>;
-    /** Sends SIGTERM, and SIGKILL in a later call. It returns the ids and names of the members that were still running. */
-    end(): Promise<string[]>;
+    /** Sends SIGTERM, and SIGKILL in a later call. It returns the ids and names of the members that were still running. If there is one, it first calls before. */
+    end(before: () => void): Promise<string[]>;
 }

@@ -58,13 +58,15 @@ class Family {
                 this.#known.set(pid, start);
         return [...found];
     }
-    /** Sends SIGTERM, and SIGKILL in a later call. It returns the ids and names of the members that were still running. */
-    async end() {
+    /** Sends SIGTERM, and SIGKILL in a later call. It returns the ids and names of the members that were still running. If there is one, it first calls before. */
+    async end(before) {
         const files = (await (0, exchange_1.builtin)("node:fs"));
         const found = await this.find();
         const names = found.map((pid) => `${pid} ${read(files, pid, "comm")}`.trim());
-        if (found.length > 0)
-            this.#killAt = Math.min(this.#killAt, performance.now() + killAfterMs);
+        if (found.length === 0)
+            return names;
+        before();
+        this.#killAt = Math.min(this.#killAt, performance.now() + killAfterMs);
         for (const pid of found) {
             try {
                 if (performance.now() >= this.#killAt)

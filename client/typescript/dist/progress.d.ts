@@ -1,5 +1,5 @@
 import type { RunningJob } from "./handler";
-/** The key of a job's ProgressBuffer. A copy of the job, as in `{ ...job }`, has it too. */
+/** The key of a job's ProgressBuffer. A copy of the job, as in `{ ...job }`, has it too, and each copy of the package knows it. */
 export declare const progressKey: unique symbol;
 /**
  * Reports how far a job has come, as a fraction from 0 to 1 and a text of up to 1 KiB. Clients see the latest report while

@@ -7,8 +7,8 @@ const mask_1 = require("./mask");
 const intervalMs = 250; // the agent passes on one report a second
 const maxText = 1024; // characters; the agent keeps 1 KiB
 const warningIntervalMs = 60_000;
-/** The key of a job's ProgressBuffer. A copy of the job, as in `{ ...job }`, has it too. */
-exports.progressKey = Symbol("progress");
+/** The key of a job's ProgressBuffer. A copy of the job, as in `{ ...job }`, has it too, and each copy of the package knows it. */
+exports.progressKey = Symbol.for("workpull.progress");
 let warnedAt = -Infinity;
 /**
  * Reports how far a job has come, as a fraction from 0 to 1 and a text of up to 1 KiB. Clients see the latest report while

@@ -14,18 +14,20 @@ const cleanupMs = 20_000; // after which even the processes that a function has 
 const lookAgainMs = 100;
 const clockSlackMs = 100;
 const maxListed = 20; // processes in a line of the log
-let storage;
-let prepared;
+/** All copies of the package in a process share this, so that a library with its own copy knows the current job. */
+const shared = (globalThis[Symbol.for("workpull.runs")] ??= {});
+const running = new Set();
+let count = 0; // of the runs that have begun
 /** Returns the job whose handler or hook has led to this call, or undefined. A logger can use it. */
-const currentJob = () => storage?.getStore()?.job;
+const currentJob = () => shared.storage?.getStore()?.job;
 exports.currentJob = currentJob;
 /** Calls a function whose processes stay when the current job is canceled, such as a browser that all jobs share. */
-const outsideJob = (start) => (storage ? storage.run(undefined, start) : start());
+const outsideJob = (start) => (shared.storage ? shared.storage.run(undefined, start) : start());
 exports.outsideJob = outsideJob;
 /** Returns a function that runs one job, and resolves when its handler and its canceled processes have ended. That never rejects. */
 async function runner(handler, around) {
-    const { hooks, newAwaits } = await (prepared ??= prepare());
-    return (job) => {
+    const { hooks, newAwaits } = await (shared.prepared ??= prepare());
+    const start = (job) => {
         if (job.timeoutAt === Infinity)
             return new Run(job).start(handler, around);
         const run = new Run(job, newAwaits());
@@ -35,11 +37,13 @@ async function runner(handler, around) {
         };
         return run.start(watched, around);
     };
+    // Before Node.js 24, what a job sets with enterWith stays on the current resource. That would be the connection of later jobs.
+    return (job) => new hooks.AsyncResource("workpull").runInAsyncScope(() => start(job));
 }
 async function prepare() {
     await (0, mask_1.loadInspect)();
     const hooks = (await (0, exchange_1.builtin)("node:async_hooks"));
-    const runs = (storage = new hooks.AsyncLocalStorage());
+    const runs = (shared.storage = new hooks.AsyncLocalStorage());
     (await (0, exchange_1.builtin)("node:diagnostics_channel")).subscribe("child_process", (message) => runs.getStore()?.adopt(message.process));
     return { hooks, newAwaits: await (0, awaits_1.followAwaits)(() => runs.getStore()?.awaits) };
 }
@@ -51,6 +55,8 @@ class Run {
     scope;
     #work;
     #cleanup; // the processes that the function starts after it has learned of its cancellation
+    #number = ++count;
+    #sharedWith = 0; // the number of the last run that had begun when this one started its latest process
     #toldOfProcesses = false;
     #ending;
     #stopping;
@@ -61,6 +67,8 @@ class Run {
     adopt(child) {
         if (!this.job)
             return;
+        if (running.has(this))
+            this.#sharedWith = count;
         (this.job.disturbed ? (this.#cleanup ??= new processes_1.Family()) : (this.#work ??= new processes_1.Family())).add(child);
     }
     async start(handler, around) {
@@ -70,7 +78,10 @@ class Run {
                 this.#logTimeout(job);
             this.#stopping = this.#endProcesses(job).catch((error) => console.error("the processes of job %s cannot be ended:", (0, handler_1.quote)(job.id), error));
         };
-        const ending = (this.#ending = await storage.run(this, () => (0, handler_1.call)(handler, job, around)));
+        const called = shared.storage.run(this, () => (0, handler_1.call)(handler, job, around));
+        running.add(this); // a process that has started by now is certainly the job's own
+        const ending = (this.#ending = await called);
+        running.delete(this);
         ending.answer.uninterrupted = !job.disturbed;
         if (this.#stopping)
             await this.#stopping;
@@ -107,9 +118,21 @@ class Run {
         while ((await Promise.all([this.#end(job, this.#work), this.#end(job, this.#cleanup)])).includes(true))
             await sleep(lookAgainMs);
     }
+    /** A queue of callbacks can run one job's work in another job's context, and nothing shows that. So the jobs that may be affected run again. */
+    #doubtOthers(canceled) {
+        const message = "job %s will run again, because a process that may work for it is ended with job %s; pass job.signal to a job's own processes";
+        const doubted = [...running].filter((run) => run !== this && run.#number <= this.#sharedWith && run.job?.noteDoubt());
+        try {
+            for (const { job } of doubted)
+                console.warn(message, (0, handler_1.quote)(job?.id ?? ""), (0, handler_1.quote)(canceled.id));
+        }
+        catch {
+            // The user's logging has failed.
+        }
+    }
     /** Signals the processes of a family, and returns whether one was still running. */
     async #end(job, family) {
-        const found = (await family?.end()) ?? [];
+        const found = (await family?.end(() => this.#doubtOthers(job))) ?? [];
         if (found.length > 0 && !this.#toldOfProcesses) {
             this.#toldOfProcesses = true;
             const message = "job %s is canceled or has timed out, so its processes are ended: %s; start a process that other jobs need with outsideJob";

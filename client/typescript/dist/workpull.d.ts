@@ -1,4 +1,5 @@
-export { byKind, Dead, type Handler, type Hook, type RunningJob, Snooze, Unavailable, withBody } from "./handler";
+export { byKind, type Handler, type Hook, type RunningJob, withBody } from "./handler";
+export { Dead, Snooze, Unavailable } from "./outcomes";
 export { setProgress } from "./progress";
 export { currentJob, outsideJob } from "./run";
 export { serve, type ServeOptions } from "./serve";

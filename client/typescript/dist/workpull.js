@@ -1,17 +1,18 @@
 "use strict";
 // Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.Client = exports.BatchError = exports.UnavailableError = exports.IdTakenError = exports.RefusedError = exports.WorkpullError = exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.withBody = exports.Unavailable = exports.Snooze = exports.Dead = exports.byKind = void 0;
+exports.Client = exports.BatchError = exports.UnavailableError = exports.IdTakenError = exports.RefusedError = exports.WorkpullError = exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.Unavailable = exports.Snooze = exports.Dead = exports.withBody = exports.byKind = void 0;
 const exchange_1 = require("./exchange");
 const json_1 = require("./json");
 const pending_1 = require("./pending");
 const tracing_1 = require("./tracing");
 var handler_1 = require("./handler");
 Object.defineProperty(exports, "byKind", { enumerable: true, get: function () { return handler_1.byKind; } });
-Object.defineProperty(exports, "Dead", { enumerable: true, get: function () { return handler_1.Dead; } });
-Object.defineProperty(exports, "Snooze", { enumerable: true, get: function () { return handler_1.Snooze; } });
-Object.defineProperty(exports, "Unavailable", { enumerable: true, get: function () { return handler_1.Unavailable; } });
 Object.defineProperty(exports, "withBody", { enumerable: true, get: function () { return handler_1.withBody; } });
+var outcomes_1 = require("./outcomes");
+Object.defineProperty(exports, "Dead", { enumerable: true, get: function () { return outcomes_1.Dead; } });
+Object.defineProperty(exports, "Snooze", { enumerable: true, get: function () { return outcomes_1.Snooze; } });
+Object.defineProperty(exports, "Unavailable", { enumerable: true, get: function () { return outcomes_1.Unavailable; } });
 var progress_1 = require("./progress");
 Object.defineProperty(exports, "setProgress", { enumerable: true, get: function () { return progress_1.setProgress; } });
 var run_1 = require("./run");
@@ -435,6 +436,8 @@ class Answer {
     error() {
         if (this.tooOld())
             return new WorkpullError("the producer runs an earlier release, which cannot do this: upgrade it, or check the URL's path");
+        if (this.status === 431)
+            return new WorkpullError("the request's id, options and headers are too large (431); wanted at most 64 KiB in all");
         return this.refusal() ?? new WorkpullError(`a server that is no producer answered ${this.status}: ${this.excerpt()}`);
     }
     excerpt() {

@@ -6,10 +6,12 @@ from __future__ import annotations
 import ast
 import functools
 import sys
+from collections.abc import Iterator
 from contextlib import suppress
 from importlib import import_module, util
 from importlib.machinery import ModuleSpec, PathFinder
 from pathlib import Path
+from types import ModuleType
 from typing import Any
 
 from django import tasks
@@ -44,8 +46,19 @@ def find(path: str) -> Any:
         return named
     if len(declared := known.get(path, [])) == 1:
         return declared[0]
+    if not declared and isinstance(named, tasks.Task):  # it has moved, and its old module imports it
+        return named
     raise ambiguous(path) if declared else InvalidTask(
         f"{path!r:.200} is not declared as a task in this worker; wanted a function with @task, in a module that an app's tasks.py imports")
+
+
+def paths() -> Iterator[str]:
+    """Yield the paths of the tasks, and then the other names under which loaded modules have them. Those are slower to find."""
+    yield from list(known)
+    for module_name, module in sys.modules.copy().items():
+        for name, value in vars(module).copy().items() if type(module) is ModuleType else ():
+            if issubclass(type(value), tasks.Task):  # isinstance would evaluate a lazy object
+                yield f"{module_name}.{name}"
 
 
 def ambiguous(path: str) -> Any:
@@ -53,12 +66,13 @@ def ambiguous(path: str) -> Any:
 
 
 def _declares(module: str, name: str) -> bool:
-    """Tell from its source whether a module passes a function of this name to Django's `task`."""
+    """Tell from its source whether a module passes a function of this name to Django's `task`, or imports a task under this name."""
     with suppress(ImportError, OSError, SyntaxError, ValueError):
         if spec := _spec_of(module):
             nodes = list(ast.walk(ast.parse(Path(spec.origin or "").read_bytes())))
             imported = _imported(nodes, spec.parent)
-            return any(_evaluate(each, imported) is tasks.task for node in nodes for each in _applied_to(name, node))
+            return isinstance(imported.get(name), tasks.Task) or any(
+                _evaluate(each, imported) is tasks.task for node in nodes for each in _applied_to(name, node))
     return False
 
 
@@ -106,4 +120,4 @@ def _evaluate(node: ast.expr, names: dict[str, object]) -> object:
 
 
 def _member(module: object, name: str) -> object:
-    return vars(module).get(name) if isinstance(module, type(sys)) else None
+    return vars(module).get(name) if isinstance(module, ModuleType) else None

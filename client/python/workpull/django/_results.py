@@ -56,7 +56,7 @@ def task_of(id: object, backend: Any) -> Any:
     if not isinstance(id, str) or not (match := _ID.fullmatch(id)):
         return None
     _declared.discover()
-    path = next((each for each in list(_declared.known) if _hash(each) == match[3]), None)
+    path = next((each for each in _declared.paths() if _hash(each) == match[3]), None)
     queue = next((each for each in backend.queues if _hash(each)[:8] == match[4]), None)
     return _declared.find(path).using(backend=backend.alias, queue_name=queue) if path and (queue or not backend.queues) else None
 
@@ -141,7 +141,8 @@ def _restore(result: Any, kept: dict[str, Any]) -> None:
 def _error(reason: str) -> Any:
     """A failure without an exception, such as a crash or a time-out, becomes a WorkpullError."""
     match = _REASON.fullmatch(reason)
-    return TaskError(exception_class_path=match[1] if match else "workpull.WorkpullError", traceback=match[2] if match else reason)
+    return TaskError(exception_class_path=match[1] if match else "workpull.WorkpullError",
+                     traceback=match[2].removesuffix("\n") + "\n" if match else reason)  # the agent trims a reason
 
 
 def _time(text: str | None) -> datetime | None:

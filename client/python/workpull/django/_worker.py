@@ -18,7 +18,7 @@ from django.utils.json import normalize_json
 
 from .. import _json
 from .._call import Call, Hook, await_out, run_out
-from .._handler import Canceled, Dead, Failure, RunningJob, Snooze, report_lost_result
+from .._handler import DEAD, SNOOZED, UNAVAILABLE, Canceled, Dead, Failure, RunningJob, meaning, report_lost_result
 from .._mask import cause_of
 from . import _declared, _results
 
@@ -73,7 +73,7 @@ class _Attempt:
         _results.update(result, status=TaskResultStatus.RUNNING, started_at=now, last_attempted_at=now, worker_ids=worker_ids)
 
     def run(self) -> object:
-        call = Call(self._job, self._around, traced=False)  # here the hook sees the task's own exception
+        call = Call(self._job, self._around, outermost=False)  # here the hook sees the task's own exception
         try:
             call.enter()
             task_started.send(self._sender, task_result=self._result)
@@ -84,9 +84,10 @@ class _Attempt:
             call.returned(None)
         if self._job._disturbed:
             raise Canceled
-        if isinstance(call.error, Snooze):
+        status = call.error and meaning(call.error)[0]
+        if call.error and status in (SNOOZED, UNAVAILABLE):
             raise call.error
-        retried = (self._retries or _lost_connection(call.error)) and not isinstance(call.error, Dead)
+        retried = (self._retries or _lost_connection(call.error)) and status != DEAD
         if not call.error or not retried or self._job.last_attempt:
             self._finish(call.error or self._unencodable)
         if call.error:

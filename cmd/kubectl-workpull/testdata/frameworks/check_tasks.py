@@ -1,11 +1,13 @@
 """Uses django.tasks as an application does, beside a pool with one slot. Its argument names the class to run."""
 
 import asyncio
+import importlib
 import os
 import time
 import unittest
 from datetime import timedelta
 from pathlib import Path
+from unittest import mock
 
 import django
 from django.core.exceptions import ImproperlyConfigured
@@ -21,7 +23,7 @@ django.setup()
 
 from shop import elsewhere, tasks  # noqa: E402
 from shop.models import Order  # noqa: E402
-from workpull.django import Backend  # noqa: E402
+from workpull.django import Backend, _declared  # noqa: E402
 
 client = workpull.Client(os.environ["TASKS_URL"])
 
@@ -144,6 +146,21 @@ class Default(unittest.TestCase):
         job = workpull.Job(json=[1], headers={"kind": "shop.tasks.add"})
         self.assertRaisesRegex(workpull.RefusedError, "422: the body is invalid", client.result, client.submit(job).id)
 
+    def test_a_moved_task(self):
+        with mock.patch.object(type(tasks.add), "module_path", "shop.old.total"), mock.patch.object(_declared, "find", lambda _: tasks.add):
+            id = tasks.add.enqueue(1, 2).id  # as the code before the move does
+        _declared.known.pop("shop.old.total")
+        client.result(id)
+        importlib.import_module("shop.old")
+        self.assertEqual(tasks.add.get_result(id).return_value, 3)
+
+    def test_snoozes_in_a_task_group(self):
+        results = [tasks.call_in_a_group.enqueue(f"called-{calls}", calls) for calls in (1, 2)]
+        self.assertEqual([until(each).return_value for each in results], [1, 1])
+
+    def test_a_traceback_ends_its_line(self):
+        self.assertRegex(until(tasks.fail_async.enqueue()).errors[0].traceback, r"OSError: no water\n\Z")
+
     def test_invalid_options(self):
         for options in {}, {"URL": "tasks"}, {"URL": {"other": "http://a"}}, {"URL": "http://a", "RETRIES": 3}:
             self.assertRaisesRegex(ImproperlyConfigured, "OPTIONS", Backend, "default", {"OPTIONS": options})
@@ -168,6 +185,19 @@ class Hook(unittest.TestCase):
 
     def test_the_hook_sees_the_exception(self):
         self.assertEqual(until(tasks.connect.enqueue("tried")).status, TaskResultStatus.SUCCESSFUL)
+
+
+class Threads(unittest.TestCase):
+    """The pool has eight slots."""
+
+    def test_each_thread_keeps_a_cache_of_its_own(self):
+        pairs = {tuple(until(each).return_value) for each in [tasks.cache_of_thread.enqueue() for _ in range(24)]}
+        self.assertEqual((len(pairs), len({cache for _, cache in pairs})), (8, 8))
+
+    def test_queries_and_event_loops(self):
+        results = [tasks.use_loops.enqueue() for _ in range(8)]
+        self.assertEqual([until(each).return_value for each in results], [[0, 0, 0]] * 8)
+        self.assertEqual(until(tasks.order_async.enqueue("async")).return_value, "async")
 
 
 unittest.main()

@@ -3,9 +3,13 @@ import contextlib
 import functools
 import os
 import sys
+import threading
 import time
+import uuid
 from unittest import mock
 
+from asgiref.sync import async_to_sync
+from django.core.cache import caches
 from django.db import connection, transaction
 from django.dispatch import receiver
 from django.tasks import signals, task
@@ -107,6 +111,37 @@ def lose_the_database(context, how):
         if how == "wrapped":
             raise RuntimeError("no report") from error
         raise
+
+
+@task(takes_context=True)
+async def call_in_a_group(context, path, calls):
+    """Each call is told to wait, until a file exists."""
+    async def call():
+        raise workpull.Snooze(1)
+
+    if not os.path.exists(path):
+        open(path, "w").close()
+        async with asyncio.TaskGroup() as group:
+            for _ in range(calls):
+                group.create_task(call())
+    return context.attempt
+
+
+@task
+def use_loops():
+    async def count():
+        return await Order.objects.filter(name="none").acount()
+
+    return [Order.objects.filter(name="none").count(), asyncio.run(asyncio.sleep(0.01, 0)), async_to_sync(count)()]
+
+
+everyone = threading.Barrier(8)
+
+
+@task
+def cache_of_thread():
+    everyone.wait(60)
+    return [threading.get_ident(), vars(caches["default"]).setdefault("name", str(uuid.uuid4()))]
 
 
 @task
