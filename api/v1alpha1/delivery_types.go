@@ -23,9 +23,7 @@ type Delivery struct {
 	// Time limit of one attempt, such as `30s` or `2h`. After it, the handler is told to stop, and the attempt fails
 	// unless the handler still completes it. A client can set another limit for a job. Defaults to no limit.
 	//
-	// If the handler is still running 30 s later, the worker finishes its other jobs and restarts it. An HTTP route
-	// that does not stop when its connection closes can keep running beside the retry, unless its pool sets
-	// handler.http.ignoresCancellation.
+	// If the handler is still running 30 s later, the worker finishes its other jobs and restarts it.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20

@@ -80,18 +80,18 @@ type HTTPHandler struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(name, name.lowerAscii() != 'host' || self[name].matches('^[^/ ]+$'))",message="Host must be a name without a scheme or path, such as shop.example.com"
 	Headers *map[string]HeaderValue `json:"headers,omitempty"`
 
-	// Set this for a server that exits after each job and sends neither Content-Length nor a chunked body, if the agent
-	// cannot read its exit code. A 2xx response then counts as complete when the connection closes, even if the server
-	// exits. A crash in the middle of such a response also counts as a success.
+	// Set this for a server that exits after each job and sends neither Content-Length nor a chunked body. A 2xx response
+	// then counts as complete when the connection closes, even if the server exits. A crash in the middle of such a response also counts as a success.
 	// +optional
 	ConfirmOnClose bool `json:"confirmOnClose,omitempty"`
 
-	// Set this unless your route stops its work when the connection closes. When a job is canceled or times out, the
-	// agent then leaves the connection open and waits for the response, which counts as usual.
-	//
-	// If none comes within 30 s, the worker finishes its other jobs and restarts the handler. Without this field,
-	// servers such as Node.js and uvicorn appear to have stopped at once, while the route keeps running beside the next
-	// job.
+	// Set this if your server stops its work when the connection closes, as most model servers do. The agent then closes
+	// its side when a job is canceled or times out. Otherwise it waits for the response, which counts as usual.
+	// `serve` in Python and TypeScript needs no such setting.
+	// +optional
+	StopsOnClose bool `json:"stopsOnClose,omitempty"`
+
+	// Lets a job run on when it is canceled or times out, even with `serve` or stopsOnClose.
 	// +optional
 	IgnoresCancellation bool `json:"ignoresCancellation,omitempty"`
 

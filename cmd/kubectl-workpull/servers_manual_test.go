@@ -76,10 +76,9 @@ func manualApps(t *testing.T) map[string]app {
 	}
 	const pool = "autoscaling: {minReplicas: 0, maxReplicas: 1}, worker: {concurrency: 2"
 	apps := map[string]app{}
-	examples, common := guideSection(t, "handlers.md", "Use a web framework"), guideSection(t, "handlers.md", "Run an HTTP server")
+	examples := guideSection(t, "handlers.md", "Use a web framework")
 	for _, name := range []string{"Django", "FastAPI", "Flask", "Express", "Rails", "PHP"} {
-		// An example without settings of its own gets those for any server.
-		text := firstMatch(t, examples, `(?s)\n### `+name+`\n(.*?)(?:\n### |$)`) + common
+		text := firstMatch(t, examples, `(?s)\n### `+name+`\n(.*?)(?:\n### |$)`)
 		apps[name] = app{
 			command: strings.TrimSpace(firstMatch(t, text, "(?s)```sh\n(.*?)```")), settings: httpSettings(t, text),
 			file: firstMatch(t, text, ", in `(.+?)`"), route: firstMatch(t, text, "(?s)```\\w+\n(.*?)```"),
@@ -114,6 +113,9 @@ func firstMatch(t *testing.T, text, pattern string) string {
 // httpSettings returns the first block of handler.http as one line of YAML.
 func httpSettings(t *testing.T, text string) string {
 	t.Helper()
+	if !strings.Contains(text, "http:\n") {
+		return "{}"
+	}
 	indent := firstMatch(t, text, `http:\n( +)`)
 	block := firstMatch(t, text, `http:\n((?:`+indent+`.+\n)+)`)
 	return "{" + strings.ReplaceAll(strings.TrimSpace(block), "\n"+indent, ", ") + "}"

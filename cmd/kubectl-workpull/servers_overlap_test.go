@@ -97,21 +97,6 @@ func TestServersRunNoJobBesideAStoppedOne(t *testing.T) {
 	}
 }
 
-func TestServersThatHangUpGetTheRemedy(t *testing.T) {
-	apps := manualApps(t)
-	for _, name := range []string{"Express", "FastAPI"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			const remedy = "set spec.worker.handler.http.ignoresCancellation: true"
-			s := startSlow(t, apps[name].with(t, "ignoresCancellation: true,?", ""), slowCalls[name])
-			s.submitTimed("a", `{"name":"Ann"}`)
-			require.Regexp(t, "^timed out after 1s; .*"+remedy, s.awaitJob("a", "dead").Reason)
-			s.awaitLog(remedy)
-			s.awaitRuns(3)
-		})
-	}
-}
-
 // llama.cpp watches its connections, and its log shows the runs. It has a free slot for each retry.
 func TestServersOfModelsStopAJobBeforeItsRetry(t *testing.T) {
 	p := manualApps(t)["llama.cpp"].with(t, `context_length\(512\)`, "context_length(1 << 18)").start(t)

@@ -95,9 +95,7 @@ func TestServersThatDifferFromTheManualGiveAUsefulReason(t *testing.T) {
 		t.Parallel()
 		p := apps["PHP"].with(t, phpFlags, "", "PORT$", "PORT index.php", phpScript, `<?php throw new RuntimeException("smtp");`).start(t)
 		p.submitJSON("a", "")
-		p.awaitJob("a", "confirmed")
-		p.awaitLog("run PHP with -d display_errors=0")
-		p.awaitLog("Uncaught RuntimeException: smtp")
+		require.Regexp(t, "^200, but PHP reports: Fatal error.*Uncaught RuntimeException: smtp", p.awaitJob("a", "dead").Reason)
 	})
 }
 

@@ -67,6 +67,9 @@ func httpEnv(h *v1alpha1.HTTPHandler) []corev1.EnvVar {
 	if h.ConfirmOnClose {
 		env = append(env, corev1.EnvVar{Name: podenv.HandlerConfirmOnClose, Value: "true"})
 	}
+	if h.StopsOnClose {
+		env = append(env, corev1.EnvVar{Name: podenv.HandlerStopsOnClose, Value: "true"})
+	}
 	if h.IgnoresCancellation {
 		env = append(env, corev1.EnvVar{Name: podenv.HandlerIgnoresCancellation, Value: "true"})
 	}

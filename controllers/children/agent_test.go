@@ -34,6 +34,7 @@ func podWith(handler v1alpha1.Handler, change func(*corev1.PodSpec)) corev1.PodS
 func TestAgentGetsASwitchOnlyIfItIsOn(t *testing.T) {
 	for name, handler := range map[string]*v1alpha1.HTTPHandler{
 		podenv.HandlerKeepAlive: {KeepAlive: true}, podenv.HandlerIgnoresCancellation: {IgnoresCancellation: true},
+		podenv.HandlerStopsOnClose: {StopsOnClose: true},
 	} {
 		require.NotContains(t, env(handlerPod(func(*corev1.PodSpec) {}).Containers[1]), name)
 		pod := podWith(v1alpha1.Handler{HTTP: handler}, func(*corev1.PodSpec) {})

@@ -60,7 +60,7 @@ func runHTTP(ctx context.Context, s *settings, kills *killRequests, environment 
 		}
 		return poster.checkReady(ctx)
 	})}
-	poster.logger, poster.kills = kills.logger, kills
+	poster.logger = kills.logger
 	poster.reports, poster.progress = newOneWayReports(kills.logger), newProgressServer(kills.logger)
 	defer poster.progress.close()
 	err := worker.Run(ctx, dog.count(poster.post), append(own, options...)...)

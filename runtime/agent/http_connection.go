@@ -9,7 +9,6 @@ import (
 	"math"
 	"net"
 	"net/http"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -39,7 +38,6 @@ type connection struct {
 	request   bytes.Buffer
 	writing   atomic.Bool // a large request is not yet written in full
 	responses *responseReader
-	processes []*os.File  // those of the server when the connection was new
 	expiry    clock.Timer // nil until the connection is kept
 	expired   bool        // guarded by keptConnections.mu
 }
@@ -167,9 +165,8 @@ func newResponseReader(from io.Reader) *responseReader {
 	return r
 }
 
-// next returns the next final response, and skips informational ones. It passes the progress in those to report,
-// which may be nil.
-func (r *responseReader) next(report func(string)) (*http.Response, error) {
+// next returns the next final response, and passes the informational ones to informed, which may be nil.
+func (r *responseReader) next(informed func(*http.Response)) (*http.Response, error) {
 	r.limited.N = maxHeaderBytes
 	for {
 		switch next, err := r.buffered.Peek(1); {
@@ -190,9 +187,11 @@ func (r *responseReader) next(report func(string)) (*http.Response, error) {
 			r.limited.N = math.MaxInt64
 			return response, nil
 		}
-		if reports := response.Header[progressHeader]; len(reports) > 0 && report != nil {
-			report(reports[len(reports)-1])
-			r.limited.N = maxHeaderBytes // a long job may send any number of them
+		if informed == nil {
+			continue
+		}
+		if informed(response); len(response.Header[progressHeader]) > 0 {
+			r.limited.N = maxHeaderBytes // a long job may send any number of reports
 		}
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/workpull/operator/internal/testing/await"
@@ -303,27 +302,4 @@ func TestCanceledJobOnAKeptConnectionIsNeitherConfirmedNorSentAgain(t *testing.T
 		require.Empty(t, k.kept.idle)
 		k.used(answerOK)
 	}
-}
-
-// searchClock runs a function when the agent has searched for the server's processes.
-type searchClock struct {
-	clock.PassiveClock
-	searched func()
-}
-
-func (c searchClock) Now() time.Time {
-	c.searched()
-	return c.PassiveClock.Now()
-}
-
-// The first job of a server waits for that search, which reads all of /proc.
-func TestJobThatEndsBeforeItIsSentHasNotRun(t *testing.T) {
-	k := newKeeper(t)
-	ctx, cancel := context.WithCancelCause(t.Context())
-	k.processes.clock = searchClock{k.clock, func() { cancel(context.DeadlineExceeded) }}
-	ended := k.start(ctx, "a", "")
-	p := k.accept()
-	p.getsNoMore()
-	p.hangsUp()
-	require.ErrorContains(t, k.outcome(ended), "unavailable for 1s")
 }

@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
-	"slices"
 	"strconv"
 	"sync/atomic"
 	"time"
@@ -31,30 +30,25 @@ const (
 // poster sends jobs to the handler. It does not use http.Transport, which may drop a response that
 // arrives before the whole body of the request is written, and cannot close one side of a connection.
 type poster struct {
-	server    *server
-	settings  *settings
-	clock     clock.WithDelayedExecution
-	kept      keptConnections
-	offered   atomic.Bool // the latest answer has offered to keep connections
-	processes *serverProcesses
-	bodies    overlaps     // of the responses that are being read
-	pausing   atomic.Int32 // slots in their crashPause
-	kills     *killRequests
-	logger    *slog.Logger
-	reports   *oneWayReports
-	progress  *progressServer // nil if handlers get no URL for progress
+	server   *server
+	settings *settings
+	clock    clock.WithDelayedExecution
+	kept     keptConnections
+	offered  atomic.Bool  // the latest response has offered its connection
+	pausing  atomic.Int32 // slots in their crashPause
+	logger   *slog.Logger
+	reports  *oneWayReports
+	progress *progressServer // nil if handlers get no URL for progress
 
 	keepingStart, closingStart string // the lines that a job begins with, if its connection may be kept and if not
 
-	resendWarnings, phpWarnings, hangUpWarnings rate.Sometimes
+	resendWarnings rate.Sometimes
 }
 
 func newPoster(to *server, s *settings, c clock.WithDelayedExecution) *poster {
 	p := &poster{
 		server: to, settings: s, clock: c, kept: keptConnections{clock: c}, logger: slog.New(slog.DiscardHandler),
-		processes: &serverProcesses{port: to.port, clock: c}, kills: &killRequests{},
-		resendWarnings: rate.Sometimes{Interval: time.Minute}, phpWarnings: rate.Sometimes{Interval: time.Minute},
-		hangUpWarnings: rate.Sometimes{Interval: time.Minute},
+		resendWarnings: rate.Sometimes{Interval: time.Minute},
 	}
 	p.reports = newOneWayReports(p.logger)
 	p.keepingStart, p.closingStart = p.requestStart(http.MethodPost, s.Path, true), p.requestStart(http.MethodPost, s.Path, false)
@@ -106,21 +100,13 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 	return p.unanswered(ctx, err)
 }
 
-// connect returns a new connection for a job whose ctx has not ended.
+// connect returns a new connection to a server that is ready.
 func (p *poster) connect(ctx context.Context) (*connection, error) {
 	socket, err := p.dialReady(ctx)
 	if err != nil {
 		return nil, err
 	}
-	c := newConnection(socket)
-	if !p.settings.ConfirmOnClose {
-		c.processes = p.processes.current() // after the answer, they may be gone
-	}
-	if err := ctx.Err(); err != nil { // the search for the processes can take long
-		c.close()
-		return nil, err
-	}
-	return c, nil
+	return newConnection(socket), nil
 }
 
 // unavailable is the outcome of a job that the server has not run.
@@ -154,8 +140,8 @@ func (p *poster) postAgain(ctx context.Context, job *worker.Job) error {
 }
 
 // exchange runs a job on c, and then keeps or closes c. It returns the header of the answer and the outcome, or nil and
-// why there was no answer. The end of ctx closes only the agent's side of the connection.
-func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (answer http.Header, err error) {
+// why there was no answer. It outlasts ctx, and calls tell when that ends or the server offers its connection.
+func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job, tell func()) (answer http.Header, err error) {
 	keep := p.settings.KeepAlive || p.offered.Load()
 	p.writeHeader(ctx, &c.request, job, keep)
 	if p.progress != nil {
@@ -163,7 +149,7 @@ func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (
 	}
 	c.request.WriteString("\r\n")
 	c.write(job.Body)
-	stop := context.AfterFunc(ctx, func() { _ = c.CloseWrite() })
+	stop := context.AfterFunc(ctx, tell)
 	reusable := false
 	defer func() {
 		if stop() && reusable {
@@ -172,8 +158,16 @@ func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (
 			c.close()
 		}
 	}()
-	report := func(report string) { p.reports.take(ctx, job.ID, report) }
-	response, err := c.responses.next(report) //nolint:bodyclose // closing the body would read all of it; the connection is closed instead
+	informed := func(response *http.Response) {
+		if offersConnection(response) {
+			p.offered.Store(true)
+			tell()
+		}
+		if reports := response.Header[progressHeader]; len(reports) > 0 {
+			p.reports.take(ctx, job.ID, reports[len(reports)-1])
+		}
+	}
+	response, err := c.responses.next(informed) //nolint:bodyclose // closing the body would read all of it; the connection is closed instead
 	if err != nil {
 		return nil, err
 	}
@@ -186,17 +180,12 @@ func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (
 	if !succeeded(response) {
 		response.Body = c.awaitReason(response.Body)
 	}
-	endBody := p.bodies.begin()
 	err = p.outcomeOf(ctx, job, response)
-	alone := endBody()
 	hasLength := response.ContentLength >= 0 || len(response.TransferEncoding) > 0
-	if err == nil && !hasLength {
-		// An exit after another response cannot have cut this one off if no exit has begun yet.
-		mayBeCut := !alone && slices.ContainsFunc(c.processes, isExiting)
-		// With ConfirmOnClose the check still runs, so that the next job spends no attempt on a server that is exiting.
-		if p.server.hasEnded(ctx) && !p.settings.ConfirmOnClose {
-			err = outcomeOfServerEnd(ctx, response.StatusCode, c.processes, mayBeCut)
-		}
+	// With ConfirmOnClose the check still runs, so that the next job spends no attempt on a server that is exiting.
+	if err == nil && !hasLength && p.server.hasEnded(context.WithoutCancel(ctx)) && !p.settings.ConfirmOnClose {
+		err = worker.Unanswered(fmt.Errorf("%d, but the server ended with the response, which may have broken off; if it exits after a "+
+			"job on purpose, send Content-Length, or set spec.worker.handler.http.confirmOnClose: true", response.StatusCode))
 	}
 	// Only a body that confirms is read to its end.
 	reusable = keep && (p.settings.KeepAlive || offered) && err == nil && !response.Close && !c.writing.Load()
@@ -222,7 +211,8 @@ func (p *poster) writeHeader(ctx context.Context, to *bytes.Buffer, job *worker.
 	to.WriteString("Content-Length: " + strconv.Itoa(len(job.Body)) + "\r\n")
 }
 
-// offersConnection reports whether a server states that it closes an idle connection only when it ends, as serve does.
+// offersConnection reports whether a server states that it closes an idle connection only when it ends, and that it stops
+// a job whose connection closes. serve does so.
 // Proxies do not pass this header on, so it is about the server at the other end of the connection.
 func offersConnection(response *http.Response) bool {
 	return response.Header.Get("Keep-Alive") == "workpull"
@@ -245,8 +235,6 @@ func (p *poster) unanswered(ctx context.Context, cause error) error {
 	defer p.pausing.Add(-1)
 	p.pause(ctx, crashPause)
 	switch {
-	case errors.Is(cause, errHungUp):
-		return cause
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case p.server.failedToStart.Load():

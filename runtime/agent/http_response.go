@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,14 +15,12 @@ import (
 	"github.com/workpull/operator/runtime/worker"
 )
 
-var errBrokeOff = errors.New("the response broke off in its body")
-
 func succeeded(response *http.Response) bool { return response.StatusCode/100 == 2 }
 
 // outcomeOf returns what a worker.Handler returns for the response to a job.
 func (p *poster) outcomeOf(ctx context.Context, job *worker.Job, response *http.Response) error {
 	if succeeded(response) {
-		return p.outcomeOfSuccess(ctx, job, response)
+		return p.outcomeOfSuccess(ctx, response)
 	}
 	code, refused := response.StatusCode, readRefusal(response)
 	value := response.Header.Get("Retry-After")
@@ -52,7 +51,7 @@ func (p *poster) outcomeOf(ctx context.Context, job *worker.Job, response *http.
 }
 
 // outcomeOfSuccess reads the body of a 2xx, which becomes the job's result.
-func (p *poster) outcomeOfSuccess(ctx context.Context, job *worker.Job, response *http.Response) error {
+func (p *poster) outcomeOfSuccess(ctx context.Context, response *http.Response) error {
 	body := io.Reader(response.Body)
 	var end *tail
 	if strings.HasPrefix(response.Header.Get("X-Powered-By"), "PHP") {
@@ -62,13 +61,15 @@ func (p *poster) outcomeOfSuccess(ctx context.Context, job *worker.Job, response
 	search := p.settings.FailOn.newSearch()
 	result, err := readResult(body, response.Header, worker.ResultLimit(ctx), search)
 	if err != nil {
-		return worker.Unanswered(fmt.Errorf("%d, but %w: %w", response.StatusCode, errBrokeOff, err))
+		return worker.Unanswered(fmt.Errorf("%d, but the response broke off in its body: %w", response.StatusCode, err))
 	}
 	if failure := search.failure(); failure != "" {
 		return fmt.Errorf("%d, but %s", response.StatusCode, failure)
 	}
 	if end != nil {
-		p.warnOfPHPError(job, end.String())
+		if shown := phpError.FindString(end.String()); shown != "" {
+			return fmt.Errorf("%d, but PHP reports: %s", response.StatusCode, startOf(textOfPage(shown), maxReasonBytes))
+		}
 	}
 	if response.Header.Get("Workpull-Result-Error") != "" {
 		worker.SetResultError(ctx, errors.New(oneLine(response.Header.Get("Workpull-Result-Error"))))
@@ -78,16 +79,9 @@ func (p *poster) outcomeOfSuccess(ctx context.Context, job *worker.Job, response
 	return nil
 }
 
-// warnOfPHPError logs an error that PHP has shown in a 2xx, as it does without a php.ini. The job is
-// still confirmed, because a result may quote such an error.
-func (p *poster) warnOfPHPError(job *worker.Job, body string) {
-	if at := max(strings.LastIndex(body, "Fatal error"), strings.LastIndex(body, "Parse error")); at >= 0 {
-		p.phpWarnings.Do(func() {
-			p.logger.Warn("PHP answered with 2xx and an error, so the job is confirmed; run PHP with -d display_errors=0 -d log_errors=1 -d output_buffering=On",
-				"id", job.ID, "error", startOf(textOfPage(body[at:]), maxReasonBytes))
-		})
-	}
-}
+// phpError matches an error that has ended a script, as PHP shows it without a php.ini: as HTML, as text, or with Xdebug.
+// It begins a line, so that a result in JSON can quote one. The start of a long error may be missing.
+var phpError = regexp.MustCompile(`(?s)(?:(?:^|\n|</span> )(?:PHP |<b>)?(?:Fatal|Parse) error(?:</b>)?: |\n  thrown in ).* on line (?:<[bi]>)?\d+`)
 
 func retryAfter(value string, now time.Time) (time.Duration, bool) {
 	if after, ok := parseSeconds(value); ok {

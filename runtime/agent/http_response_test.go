@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -144,13 +143,23 @@ func FuzzFieldScanner(f *testing.F) {
 	})
 }
 
-func TestErrorThatPHPShowsWith200IsLogged(t *testing.T) {
-	var log strings.Builder
-	p := offline(&settings{})
-	p.logger = slog.New(slog.NewTextHandler(&log, nil))
-	const shown = "\n\n<br />\n<b>Fatal error</b>:  Uncaught RuntimeException: smtp"
-	require.NoError(t, answerWith(t, p, "200"+shown).Err)
-	require.Empty(t, log.String())
-	require.NoError(t, answerWith(t, p, "200\nX-Powered-By: PHP/8.2"+shown).Err)
-	require.Regexp(t, "display_errors=0.*Uncaught RuntimeException: smtp", log.String())
+func TestErrorThatPHPShowsWith200FailsTheAttempt(t *testing.T) {
+	const php, trace = "200\nX-Powered-By: PHP/8.2\n\n", "Uncaught RuntimeException: smtp in /app/index.php:1\nStack trace:\n#0 {main}\n  thrown in "
+	for body, want := range map[string]string{
+		"sent<br />\n<b>Fatal error</b>:  " + trace + "<b>/app/index.php</b> on line <b>1</b><br />\n": "^200, but PHP reports: Fatal error.*smtp",
+		"\nFatal error: " + trace + "/app/index.php on line 1\nthe output of a shutdown function":      "^200, but PHP reports: Fatal error.*smtp",
+		"\nParse error: Unmatched '}' in /app/index.php on line 1\n":                                   "Parse error: Unmatched",
+		"\nFatal error: " + strings.Repeat("x", 2*maxTailBytes) + trace + "/app/index.php on line 1\n": "thrown in /app/index.php",
+
+		`{"found": "\nFatal error: smtp in /app/index.php on line 1\n"}`: "",
+		"Fatal error: none was found":                                    "",
+		"\nWarning: Undefined variable in /app/index.php on line 1\n":    "",
+	} {
+		if err := answerWith(t, offline(&settings{}), php+body).Err; want == "" {
+			require.NoError(t, err)
+		} else {
+			require.Regexp(t, want, err)
+		}
+		require.NoError(t, answerWith(t, offline(&settings{}), "200\n\n"+body).Err, "another server")
+	}
 }

@@ -4,10 +4,8 @@ import (
 	"bufio"
 	"context"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -21,7 +19,7 @@ func TestCanceledJobLastsUntilTheServerEndsIt(t *testing.T) {
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	require.NoError(t, err)
 	defer listener.Close()
-	p := newPoster(newServer(listener.Addr().(*net.TCPAddr).Port, ""), &settings{Path: "/"}, clock.RealClock{})
+	p := newPoster(newServer(listener.Addr().(*net.TCPAddr).Port, ""), &settings{Path: "/", StopsOnClose: true}, clock.RealClock{})
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	ended := make(chan error, 1)
@@ -43,50 +41,48 @@ func TestCanceledJobLastsUntilTheServerEndsIt(t *testing.T) {
 	require.ErrorIs(t, await.Value(t, "the job ends", ended), context.Canceled, "a late 200 does not confirm")
 }
 
-func TestServerThatIgnoresCancellationIsNotToldAndItsAnswerCounts(t *testing.T) {
-	k := newKeeper(t)
-	k.settings.IgnoresCancellation = true
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := k.start(ctx, "canceled", "")
-	p := k.accept().gets("canceled", "")
-	cancel()
-	p.says(answerOK)
-	require.NoError(t, k.outcome(ended))
+func TestServerIsToldOfACancellationOnlyIfItStopsOnAClose(t *testing.T) {
+	const announcement = "HTTP/1.1 102 Processing\r\nKeep-Alive: workpull\r\n\r\n"
+	for name, c := range map[string]struct {
+		stops, ignores bool
+		before, after  string // what the server says around the cancellation
+		told           bool
+	}{
+		"by default":          {},
+		"stopsOnClose":        {stops: true, told: true},
+		"announced":           {before: announcement, told: true},
+		"announced late":      {after: announcement, told: true},
+		"ignoresCancellation": {ignores: true, before: announcement},
+		"both fields are set": {stops: true, ignores: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := newKeeper(t)
+			k.settings.StopsOnClose, k.settings.IgnoresCancellation = c.stops, c.ignores
+			ctx, cancel := context.WithCancel(t.Context())
+			ended := k.start(ctx, "a", "")
+			p := k.accept().gets("a", "").says(c.before)
+			cancel()
+			if p.says(c.after); !c.told {
+				p.says(answerOK)
+				require.NoError(t, k.outcome(ended))
+				return
+			}
+			p.getsNoMore()
+			p.says(answerOK)
+			require.ErrorIs(t, k.outcome(ended), context.Canceled)
+		})
+	}
+}
 
-	// The connection was left open, so it carries the next job. That one is not sent again after its cancellation.
-	ctx, cancel = context.WithCancel(t.Context())
+func TestCanceledJobIsNotSentAgain(t *testing.T) {
+	k := newKeeper(t)
+	ended := k.start(t.Context(), "first", "")
+	p := k.accept().gets("first", "").says(answerOK)
+	require.NoError(t, k.outcome(ended))
+	ctx, cancel := context.WithCancel(t.Context())
 	ended = k.start(ctx, "next", "")
 	p.gets("next", "")
 	cancel()
 	p.hangsUp()
 	require.ErrorIs(t, k.outcome(ended), context.Canceled)
-}
-
-func TestServerThatHangsUpAfterACancellationGetsAWarning(t *testing.T) {
-	for _, c := range []struct {
-		cause         error
-		says, warning string
-	}{
-		{worker.ErrCanceled, "", "was canceled; the server closed"},
-		{context.DeadlineExceeded, "", "timed out; the server closed"},
-		{context.DeadlineExceeded, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", "timed out; the server closed"},
-		{context.DeadlineExceeded, answerOK, ""},
-		{context.Canceled, "", ""}, // the end of a drain
-	} {
-		k, log := newKeeper(t), new(strings.Builder)
-		k.logger = slog.New(slog.NewTextHandler(log, nil))
-		ctx, cancel := context.WithCancelCause(t.Context())
-		ended := k.start(ctx, "a", "")
-		p := k.accept().gets("a", "")
-		cancel(c.cause)
-		p.getsNoMore()
-		p.says(c.says).hangsUp()
-		if err := k.outcome(ended); c.warning == "" {
-			require.ErrorIs(t, err, context.Canceled)
-			require.Empty(t, log.String())
-		} else {
-			require.ErrorContains(t, err, c.warning)
-			require.Regexp(t, c.warning+".*ignoresCancellation: true", log.String())
-		}
-	}
 }

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"sync/atomic"
 )
 
 // killRequests asks for the kill of a hung handler, on podenv.KillSocket. The agent may not signal the
@@ -17,16 +16,13 @@ import (
 type killRequests struct {
 	socket string
 	logger *slog.Logger
-	done   func()       // called after a kill; nil if the handler's connections show it
-	open   atomic.Int32 // calls of request
+	done   func() // called after a kill; nil if the handler's connections show it
 
 	listening sync.Mutex
 }
 
 // request is the function of worker.WithKill.
 func (k *killRequests) request(ctx context.Context) {
-	k.open.Add(1)
-	defer k.open.Add(-1)
 	k.listening.Lock()
 	defer k.listening.Unlock()
 	if ctx.Err() != nil {

@@ -26,7 +26,8 @@ type settings struct {
 	PullPort       int         `env:"WORKPULL_PULL_PORT" envDefault:"8082" min:"1" max:"65535" from:"operator" usage:"port of 127.0.0.1 on which a pull handler asks for jobs"`
 	HungFile       string      `env:"WORKPULL_HUNG_FILE" from:"operator" usage:"file in which the agent records a hung handler; while it exists, the agent exits at its start"`
 
-	IgnoresCancellation bool `env:"WORKPULL_HANDLER_IGNORES_CANCELLATION" envDefault:"false" from:"spec.worker.handler.http.ignoresCancellation" usage:"whether the connection of a canceled or timed-out job stays open until the answer"`
+	StopsOnClose        bool `env:"WORKPULL_HANDLER_STOPS_ON_CLOSE" envDefault:"false" from:"spec.worker.handler.http.stopsOnClose" usage:"whether the server stops a job when its connection closes"`
+	IgnoresCancellation bool `env:"WORKPULL_HANDLER_IGNORES_CANCELLATION" envDefault:"false" from:"spec.worker.handler.http.ignoresCancellation" usage:"whether the connection of a canceled or timed-out job stays open even for such a server"`
 }
 
 // Complete checks the paths, and encodes them for a request line.

@@ -83,6 +83,8 @@ const (
 	HandlerKeepAlive = "WORKPULL_HANDLER_KEEP_ALIVE"
 	// HandlerConfirmOnClose is "true" if a 2xx without a length is complete even if its server ends with it.
 	HandlerConfirmOnClose = "WORKPULL_HANDLER_CONFIRM_ON_CLOSE"
+	// HandlerStopsOnClose is "true" if the agent closes its side of a canceled job's connection.
+	HandlerStopsOnClose = "WORKPULL_HANDLER_STOPS_ON_CLOSE"
 	// HandlerIgnoresCancellation is "true" if the agent waits for the answer to a canceled job, and sends no signal.
 	HandlerIgnoresCancellation = "WORKPULL_HANDLER_IGNORES_CANCELLATION"
 	// HandlerReadyPath is the path that must answer 2xx before the agent posts a job.

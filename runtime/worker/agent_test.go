@@ -412,7 +412,7 @@ func TestHookReturnsAfterTheDrain(t *testing.T) {
 func TestDrainTimeoutClosesTheConnectionAndSpendsNoAttempt(t *testing.T) {
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
 	clock := clocktesting.NewFakeClock(time.Now())
-	environment, stop := f.agent(map[string]string{podenv.DrainTimeout: "1ms"}, worker.WithClock(clock))
+	environment, stop := f.agent(map[string]string{podenv.DrainTimeout: "1ms", podenv.HandlerStopsOnClose: "true"}, worker.WithClock(clock))
 	started, closed := make(chan struct{}, 1), make(chan struct{}, 1)
 	serve(t, environment, func(_ http.ResponseWriter, r *http.Request) {
 		started <- struct{}{}

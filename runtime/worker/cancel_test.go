@@ -80,7 +80,7 @@ func TestTheContextOutlivesItsJob(t *testing.T) {
 func TestCancelClosesTheConnectionOfAnHTTPHandler(t *testing.T) {
 	parallel(t)
 	f := newFarm(t, nil)
-	environment, _ := f.agent(nil)
+	environment, _ := f.agent(map[string]string{podenv.HandlerStopsOnClose: "true"})
 	events := make(chan string, 2)
 	serve(t, environment, func(_ http.ResponseWriter, r *http.Request) {
 		if body, _ := io.ReadAll(r.Body); string(body) == "endless" {

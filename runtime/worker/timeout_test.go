@@ -61,7 +61,7 @@ func TestAnswersAfterTheDeadline(t *testing.T) {
 
 func TestTimeoutStopsEachKindOfHandler(t *testing.T) {
 	f := newTimedFarm(t)
-	environment, stop := f.agent(map[string]string{podenv.Concurrency: "2", podenv.FlowControlWindow: "1"})
+	environment, stop := f.agent(map[string]string{podenv.Concurrency: "2", podenv.FlowControlWindow: "1", podenv.HandlerStopsOnClose: "true"})
 	serve(t, environment, func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
 		<-r.Context().Done() // and then it answers 200
@@ -72,7 +72,7 @@ func TestTimeoutStopsEachKindOfHandler(t *testing.T) {
 	f.post("http", "")
 	f.post("hangs up", "")
 	f.timesOut("http")
-	require.Regexp(t, "^timed out after 1s; the server closed .*ignoresCancellation: true$", f.becomes("hangs up", producer.Dead).Reason)
+	f.timesOut("hangs up")
 	require.NoError(t, stop())
 
 	l := f.pull("1")

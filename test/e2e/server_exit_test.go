@@ -5,9 +5,6 @@ package e2e
 import (
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/version"
-
 	"github.com/workpull/operator/api/v1alpha1"
 )
 
@@ -29,28 +26,11 @@ while server.fileno() >= 0:
     server.handle_request()
 `
 
-// The agent reads the exit code of another container, without privileges.
 func TestServerThatExitsAfterItsJobConfirmsIt(t *testing.T) {
 	shareOperator(t)
 	w := newRestrictedWorld(t, "server-exit")
-	confirms := func(name string, change func(*v1alpha1.WorkerPool)) {
-		in := w.start(w.producer(name, func(p *v1alpha1.Producer) { p.Spec.Delivery.MaxAttempts = 1 }),
-			w.pool(name+"-workers", name, 1, python(oneJobServer), change))
-		in.submit("a", greeting{})
-		in.awaitDone("a")
-	}
-	confirms("hidden", func(p *v1alpha1.WorkerPool) {
-		p.Spec.Template.Spec.ShareProcessNamespace = new(false)
-		p.Spec.Worker.Handler.HTTP.ConfirmOnClose = true
-		// As process 1, Python would ignore SIGTERM.
-		p.Spec.Template.Spec.Containers[0].Command[2] = "import signal, sys; signal.signal(signal.SIGTERM, lambda *_: sys.exit())" + oneJobServer
-	})
-	kernel := w.kubectl("get", "nodes", "-o", "jsonpath={.items[0].status.nodeInfo.kernelVersion}")
-	if version.MustParseGeneric(kernel).LessThan(version.MajorMinor(6, 15)) {
-		t.Skip("the other cases need Linux 6.15")
-	}
-	confirms("same-user", func(*v1alpha1.WorkerPool) {})
-	confirms("other-user", func(p *v1alpha1.WorkerPool) {
-		p.Spec.Template.Spec.Containers[0].SecurityContext = &corev1.SecurityContext{RunAsUser: new(int64(1000))}
-	})
+	in := w.start(w.producer("jobs", func(p *v1alpha1.Producer) { p.Spec.Delivery.MaxAttempts = 1 }),
+		w.pool("workers", "jobs", 1, python(oneJobServer), func(p *v1alpha1.WorkerPool) { p.Spec.Worker.Handler.HTTP.ConfirmOnClose = true }))
+	in.submit("a", greeting{})
+	in.awaitDone("a")
 }

@@ -6931,11 +6931,10 @@ spec:
                               - true
                               - false
                             description: Set this for a server that exits after each
-                              job and sends neither Content-Length nor a chunked body,
-                              if the agent cannot read its exit code. A 2xx response
-                              then counts as complete when the connection closes,
-                              even if the server exits. A crash in the middle of such
-                              a response also counts as a success.
+                              job and sends neither Content-Length nor a chunked body.
+                              A 2xx response then counts as complete when the connection
+                              closes, even if the server exits. A crash in the middle
+                              of such a response also counts as a success.
                             nullable: true
                             type: boolean
                           exposed:
@@ -7056,10 +7055,8 @@ spec:
                             - enum:
                               - true
                               - false
-                            description: |-
-                              Set this unless your route stops its work when the connection closes. When a job is canceled or times out, the agent then leaves the connection open and waits for the response, which counts as usual.
-
-                              If none comes within 30 s, the worker finishes its other jobs and restarts the handler. Without this field, servers such as Node.js and uvicorn appear to have stopped at once, while the route keeps running beside the next job.
+                            description: Lets a job run on when it is canceled or
+                              times out, even with `serve` or stopsOnClose.
                             nullable: true
                             type: boolean
                           keepAlive:
@@ -7134,6 +7131,21 @@ spec:
                                 a slash, such as /health, with special characters
                                 percent-encoded
                               rule: self.matches('^(/([-A-Za-z0-9._~!&()*+,;=:@/?]|%[0-9A-Fa-f]{2})*)?$')
+                          stopsOnClose:
+                            anyOf:
+                            - enum:
+                              - true or false, without quotes
+                            - enum:
+                              - true
+                              - false
+                            description: Set this if your server stops its work when
+                              the connection closes, as most model servers do. The
+                              agent then closes its side when a job is canceled or
+                              times out. Otherwise it waits for the response, which
+                              counts as usual. `serve` in Python and TypeScript needs
+                              no such setting.
+                            nullable: true
+                            type: boolean
                           unavailableOn:
                             anyOf:
                             - enum:

@@ -35,7 +35,7 @@ func TestSetByMatchesTheOperatorsPods(t *testing.T) {
 	pool.SetDefaults()
 	pods = append(pods, children.WorkerPod(pool, 0, "revision").Spec)
 	server := &v1alpha1.HTTPHandler{
-		KeepAlive: true, ConfirmOnClose: true, IgnoresCancellation: true, ReadyPath: "/", UnavailableOn: &[]int32{}, FailOn: &v1alpha1.FailOn{}, Headers: &map[string]v1alpha1.HeaderValue{},
+		KeepAlive: true, ConfirmOnClose: true, StopsOnClose: true, IgnoresCancellation: true, ReadyPath: "/", UnavailableOn: &[]int32{}, FailOn: &v1alpha1.FailOn{}, Headers: &map[string]v1alpha1.HeaderValue{},
 	}
 	for _, handler := range []v1alpha1.Handler{{HTTP: server}, {Pull: &v1alpha1.PullHandler{}}} {
 		pool.Spec.Worker.Handler = &handler
