@@ -25,6 +25,8 @@ keeps running. The file is written only when the backup is complete and checked.
 		Args:    takes(2, 2),
 	}
 	command.Flags().Bool("replaced", false, "save the queue that the last restore replaced")
+	command.Flags().Bool("damaged", false, "save the readable jobs of a corrupt queue, and count the others")
+	command.MarkFlagsMutuallyExclusive("replaced", "damaged")
 	return c.attach(command, nil, func(ctx context.Context, arguments []string) error { return c.backup(ctx, arguments[0], arguments[1]) })
 }
 
@@ -45,7 +47,7 @@ func (c *connection) backup(ctx context.Context, producer, path string) error {
 	defer os.Remove(file.Name())
 	defer file.Close()
 	saved := &metered{transfer: file.Write, printer: c.printer, what: "MiB saved"}
-	if err := c.runStock(ctx, p, c.passOn("backup", "replaced"), nil, saved); err != nil || saved.err != nil {
+	if err := c.runStock(ctx, p, c.passOn("backup", "replaced", "damaged"), nil, saved); err != nil || saved.err != nil {
 		return cmp.Or(saved.err, err)
 	}
 	if _, err := pebble.VerifyBackup(io.NewSectionReader(file, 0, int64(saved.bytes))); err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,7 +19,7 @@ import (
 )
 
 func backupCommand(environment map[string]string, out io.Writer) *cobra.Command {
-	var replaced bool
+	var replaced, damaged bool
 	var producer address
 	queue := volume{environment: environment}
 	command := &cobra.Command{
@@ -46,9 +47,16 @@ workpull restore reads the file.`,
 				archive := newStream(command.Context(), "standard output", out.Write)
 				source := path.Join(environment[podenv.PodNamespace], environment[podenv.Producer])
 				var info pebble.BackupInfo
-				if replaced {
+				switch {
+				case damaged:
+					var found pebble.Salvage
+					if found, err = m.BackupDamaged(command.Context(), archive, source); err == nil {
+						fmt.Fprintln(command.ErrOrStderr(), describeLoss(found))
+					}
+					info = found.BackupInfo
+				case replaced:
 					info, err = m.BackupReplaced(archive, source)
-				} else {
+				default:
 					err = producer.ask(command, func(ctx context.Context, client *control.Client) (err error) {
 						info, err = m.Backup(archive, source, func(token string) (int, error) { return checkpoint(ctx, client, token) })
 						return err
@@ -64,7 +72,17 @@ workpull restore reads the file.`,
 	producer.flag(command, environment)
 	queue.flag(command)
 	command.Flags().BoolVar(&replaced, "replaced", false, "back up the queue that the last restore replaced")
+	command.Flags().BoolVar(&damaged, "damaged", false, "save the readable jobs of a corrupt queue, and count the others")
+	command.MarkFlagsMutuallyExclusive("replaced", "damaged")
 	return command
+}
+
+func describeLoss(found pebble.Salvage) string {
+	text := fmt.Sprintf("Readable jobs: %d. Lost jobs: at least %d.", found.Jobs, found.Lost)
+	if len(found.Damaged) > 0 {
+		text += " Damaged files: " + display.Plain(strings.Join(found.Damaged, ", "), 2*shownText) + "."
+	}
+	return text
 }
 
 // checkpoint asks the producer for a checkpoint, which exists until the client is closed.

@@ -1,6 +1,7 @@
 package stock
 
 import (
+	"bufio"
 	"bytes"
 	"crypto/rand"
 	"fmt"
@@ -186,6 +187,43 @@ func TestBackupAndRestoreIntoAnotherProducer(t *testing.T) {
 	kill()
 	to.start()
 	require.Equal(t, []bool{false, true}, []bool{to.knows("a"), to.knows("own")}, "the restore is undone")
+}
+
+func TestATruncatedLogIsReportedAndItsReadableJobsAreRestored(t *testing.T) {
+	c := newContainer(t, "jobs")
+	awaitReadiness := func(want int) {
+		await.Until(t, "the readiness", func() error { return c.ask("GET", podenv.HealthPort, podenv.ReadinessPath, nil, want) })
+	}
+	producer := c.command("producer")
+	require.NoError(t, producer.Start())
+	awaitReadiness(http.StatusOK)
+	c.submit("a", "b")
+	require.NoError(t, producer.Process.Signal(syscall.SIGTERM))
+	require.NoError(t, producer.Wait())
+	logs, err := filepath.Glob(filepath.Join(c.environment[podenv.QueueDir], "*.log"))
+	require.NoError(t, err)
+	newest := logs[len(logs)-1]
+	info, err := os.Stat(newest)
+	require.NoError(t, err)
+	require.NoError(t, os.Truncate(newest, info.Size()-100_000))
+
+	producer = c.command("producer")
+	output, err := producer.StderrPipe()
+	require.NoError(t, err)
+	producer.Stdout = producer.Stderr
+	require.NoError(t, producer.Start())
+	lines := bufio.NewScanner(output)
+	for lines.Scan() && !strings.Contains(lines.Text(), "corrupt") {
+		t.Log(lines.Text())
+	}
+	require.Regexp(t, filepath.Base(newest)+" has .* bytes.*backup --damaged", lines.Text())
+	awaitReadiness(http.StatusServiceUnavailable)
+	archive, message := c.exec(0, nil, "backup", "--damaged")
+	require.Contains(t, message, "Readable jobs: 1. Lost jobs: at least 1. Damaged files: "+filepath.Base(newest))
+	c.exec(0, archive, "restore")
+	c.end(producer, syscall.SIGKILL)
+	c.start()
+	require.Equal(t, []bool{true, false}, []bool{c.knows("a"), c.knows("b")})
 }
 
 func TestInterruptedCommandsLeaveNothing(t *testing.T) {

@@ -80,7 +80,7 @@ func writeArchive(out io.Writer, fs vfs.FS, dir string, info BackupInfo) (Backup
 	index := archiveIndex{Version: archiveVersion, BackupInfo: info, Files: len(entries)}
 	for _, e := range entries {
 		index.Bytes += e.size
-		if strings.HasSuffix(e.name, ".log") {
+		if isLog(e.name) {
 			index.LogBytes += e.size
 		}
 	}

@@ -44,7 +44,7 @@ func (s *store) open() (err error) {
 			err = errors.Join(err, s.lock.Close())
 		}
 	}()
-	if err = checkTail(s.settings.fs, dir); err != nil {
+	if err = s.checkWhole(dir); err != nil {
 		return err
 	}
 	if err = s.sizeMemtables(); err != nil {

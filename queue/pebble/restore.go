@@ -79,19 +79,24 @@ func (m *Maintenance) unpack(r *archiveReader, dir string) error {
 
 // prepare opens an unpacked store, checks it and resets its epoch. It returns the number of jobs.
 func (m *Maintenance) prepare(ctx context.Context, dir string) (jobs int, err error) {
-	q := &Queue{dir: dir, settings: m.settings}
-	q.settings.cache, q.settings.memory, q.settings.noMerges, q.settings.patience = checkMemory, checkMemory, true, time.Minute
-	s, err := q.use(ctx)
-	if err != nil {
-		return 0, err
-	}
-	jobs, err = inTurn(ctx, s, func() (int, error) {
+	return m.inStore(ctx, dir, func(s *store) (int, error) {
 		jobs, err := s.readAll(ctx)
 		if err != nil {
 			return 0, err
 		}
 		return jobs, s.resetEpoch()
 	})
+}
+
+// inStore opens or creates a store beside the queue, with little memory, and closes it after do.
+func (m *Maintenance) inStore(ctx context.Context, dir string, do func(*store) (int, error)) (jobs int, err error) {
+	q := &Queue{dir: dir, settings: m.settings}
+	q.settings.cache, q.settings.memory, q.settings.noMerges, q.settings.patience = checkMemory, checkMemory, true, time.Minute
+	s, err := q.use(ctx)
+	if err != nil {
+		return 0, err
+	}
+	jobs, err = inTurn(ctx, s, func() (int, error) { return do(s) })
 	return jobs, errors.Join(err, q.Close())
 }
 

@@ -169,6 +169,8 @@ func (s *store) shut() error {
 	s.cache.Unref()
 	if s.disk.broken() != nil {
 		err = nil
+	} else if err == nil {
+		s.seal()
 	}
 	return errors.Join(err, s.lock.Close())
 }

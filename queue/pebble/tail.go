@@ -61,22 +61,34 @@ func checkTail(fs vfs.FS, dir string) error {
 	if _, err := io.ReadFull(f, log); err != nil {
 		return err
 	}
-	end := endOfLog(log, uint32(newest))
+	end := eachRecord(log, 0, uint32(newest), nil)
 	if at := laterRecord(log, end, uint32(newest)); at > 0 {
 		return fmt.Errorf("%w: log %s cannot be read from byte %d on, and has a record at %d", ErrCorrupt, name, end, at)
 	}
 	return nil
 }
 
-// endOfLog is where a log cannot be read any more.
-func endOfLog(log []byte, number uint32) int {
-	at := 0
+// eachRecord calls visit, which may be nil, with the records of a log from a byte on. It returns where the log cannot
+// be read any more.
+func eachRecord(log []byte, at int, number uint32, visit func(record []byte)) int {
+	var record []byte
 	for {
 		size := chunkAt(log, at, number)
 		if left := logBlock - at%logBlock; size == 0 && left < syncHeader {
 			size = left // no header fits, so that it is not used
 		} else if size == 0 {
 			return min(at, len(log))
+		} else if visit != nil {
+			kind, header := log[at+6], plainHeader
+			if kind >= syncFull {
+				kind, header = kind-syncFull+plainFull, syncHeader
+			}
+			if begins(kind) {
+				record = record[:0]
+			}
+			if record = append(record, log[at+header:at+size]...); kind == plainFull || kind == plainFull+kinds-1 {
+				visit(record)
+			}
 		}
 		at += size
 	}

@@ -50,6 +50,8 @@ func (q *embeddedQueue) logging() pebble.Option {
 	return pebble.WithLogger(logr.FromSlogHandler(q.logger.With("from", "queue").Handler()))
 }
 
+const salvageAdvice = "; kubectl workpull backup --damaged saves the readable jobs"
+
 // Load implements workpull.DurableWorkQueue. It is the first operation on a queue, so a restore
 // that fails is reported and retried like any failure of the queue.
 func (q *embeddedQueue) Load(ctx context.Context) (workpull.WorkQueueState, workpull.QueueEpoch, error) {
@@ -60,7 +62,9 @@ func (q *embeddedQueue) Load(ctx context.Context) (workpull.WorkQueueState, work
 	if errors.Is(err, workpull.ErrQueueConflict) {
 		// The stored rows contradict each other. A conflict would end the process, but workpull restore needs a running
 		// container. So the conflict is recorded as a failure of the queue, which the producer retries.
-		q.health.Note(fmt.Errorf("%w: %s", pebble.ErrCorrupt, err.Error()))
+		q.health.Note(fmt.Errorf("%w: %s%s", pebble.ErrCorrupt, err.Error(), salvageAdvice))
+	} else if errors.Is(err, pebble.ErrCorrupt) {
+		err = fmt.Errorf("%w%s", err, salvageAdvice)
 	}
 	return state, epoch, err
 }
