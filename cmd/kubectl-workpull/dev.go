@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"path/filepath"
 	"runtime"
 	"slices"
 	"strconv"
@@ -91,7 +90,7 @@ machine can submit, read and cancel jobs.`,
 	flags := command.Flags()
 	flags.SortFlags = false
 	flags.BoolVar(&f.watch, "watch", false, "restart the workers when source code in this folder changes")
-	flags.StringArrayVar(&f.watchAlso, "watch-also", nil, "like --watch, and also for the files that match a `pattern`, such as '*.html' (repeatable)")
+	flags.StringArrayVar(&f.watchAlso, "watch-also", nil, "like --watch, and also for a folder or a `pattern`, such as '*.html' (repeatable)")
 	f.starter.addTo(command)
 	flags.StringArrayVarP(&f.files, "filename", "f", nil, "`path` of a manifest or a folder of them, or - for stdin (repeatable)")
 	flags.StringArrayVar(&f.run, "run", nil, "shell command of a pool's workers, as `POOL=COMMAND` (repeatable)")
@@ -145,11 +144,6 @@ func (f *devFlags) check() error {
 	case f.output != "table" && f.output != "json":
 		return fmt.Errorf("--output is %q: want table or json", f.output)
 	}
-	for _, pattern := range f.watchAlso {
-		if _, err := filepath.Match(pattern, ""); err != nil || !filepath.IsLocal(pattern) || strings.Contains(pattern, "**") || strings.HasSuffix(pattern, "/") {
-			return fmt.Errorf("--watch-also is %q: want a pattern for names in any subfolder, such as '*.html', or for paths, such as 'templates/*'", pattern)
-		}
-	}
 	return nil
 }
 
@@ -169,9 +163,7 @@ func (f *devFlags) options(command *cobra.Command) (*dev.Options, error) {
 	if f.output == "json" {
 		o.JSON, o.Log = command.OutOrStdout(), command.ErrOrStderr()
 	}
-	if f.watch || len(f.watchAlso) > 0 {
-		o.Watch = slices.Concat(watch.Sources, f.watchAlso)
-	}
+	o.Watch, o.WatchAlso = f.watch || len(f.watchAlso) > 0, f.watchAlso
 	if o.Run, err = pairs("--run", "POOL=COMMAND", f.run); err != nil {
 		return nil, fmt.Errorf("%w, or for a single pool the command after --", err)
 	}

@@ -118,7 +118,7 @@ func TestMistakesWithoutAManifestAreNamed(t *testing.T) {
 		"--max-replicas is 0":                     "--max-replicas=0 -- sh",
 		"--image is for --print-manifest":         "--image=a -- sh",
 		"needs its command":                       "--print-manifest --handler=exec",
-		"want a pattern for names":                "--watch-also=**/*.html -- sh",
+		"want a folder, or a pattern":             "--watch-also=[.html -- sh",
 		"--concurrency and -f exclude each other": "-f ../../examples/hello --concurrency=2",
 		"the manifests have 3":                    "-f ../../examples/models/workpull.yaml -- sh",
 		"and the command after -- exclude":        "--run=jobs-workers=a -- sh",

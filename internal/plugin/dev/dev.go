@@ -39,8 +39,9 @@ type Options struct {
 	Run map[string]string
 	// Command is the program of the only pool, with its arguments. It may be nil.
 	Command []string
-	// Watch has the patterns of the files whose change restarts the workers. If it is nil, nothing is watched.
-	Watch []string
+	// Watch lets a change of source code restart the workers. WatchAlso has further folders and patterns that do.
+	Watch     bool
+	WatchAlso []string
 	// Env has variables for all processes. They win over those of the manifests.
 	Env map[string]string
 	// StockProducer is the command of a Producer without an image.
@@ -114,7 +115,7 @@ func Run(ctx context.Context, o *Options) error {
 	if err := m.startServer(ctx, background); err != nil {
 		return err
 	}
-	if m.Watch != nil {
+	if m.Watch {
 		if err := m.startWatch(ctx); err != nil {
 			return err
 		}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -42,9 +42,14 @@ func (p *producer) retryAfterRestart(ctx context.Context) {
 
 // startWatch restarts all workers at each change of a watched file, until ctx ends.
 func (m *machine) startWatch(ctx context.Context) error {
-	watcher, err := watch.New(watch.Options{Folder: ".", Patterns: m.Watch, Files: slices.Concat(m.commandFiles(), m.Manifests.Files), Skip: m.DataDir})
+	watcher, err := watch.New(watch.Options{
+		Folder: ".", Also: m.WatchAlso, Files: slices.Concat(m.commandFiles(), m.Manifests.Files), Skip: m.DataDir, OpensFiles: runtime.GOOS != "linux",
+	})
 	if err != nil {
 		return fmt.Errorf("--watch: %w", err)
+	}
+	for _, pattern := range watcher.Unmatched {
+		m.say("--watch-also %q matches no file yet. It takes one folder or pattern, such as '*.{html,txt}'.", pattern)
 	}
 	go func() {
 		defer watcher.Close()
@@ -69,7 +74,7 @@ func (m *machine) commandFiles() (files []string) {
 	}
 	for _, word := range words {
 		if info, err := os.Stat(word); err == nil && info.Mode().IsRegular() &&
-			(info.Mode()&0o100 != 0 && strings.Contains(word, "/") || slices.Contains(watch.Sources, "*"+filepath.Ext(word))) {
+			(info.Mode()&0o100 != 0 && strings.Contains(word, "/") || watch.IsSource(word)) {
 			files = append(files, word)
 		}
 	}

@@ -1,6 +1,7 @@
 package watch_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,6 +22,10 @@ type project struct {
 }
 
 func open(t *testing.T, existing ...string) *project {
+	return openWith(t, []string{".env", "./templates/*"}, existing...)
+}
+
+func openWith(t *testing.T, also []string, existing ...string) *project {
 	t.Parallel()
 	p := &project{T: t, dir: watch.Path(t.TempDir()) + "/app/"}
 	for _, name := range append(existing, "worker.py", "../bin/worker") {
@@ -28,7 +33,7 @@ func open(t *testing.T, existing ...string) *project {
 	}
 	var err error
 	p.Watcher, err = watch.New(watch.Options{
-		Folder: p.dir, Patterns: append([]string{".env", "./templates/*"}, watch.Sources...), Files: []string{p.dir + "../bin/worker"}, Skip: p.dir + "data",
+		Folder: p.dir, Also: also, Files: []string{p.dir + "../bin/worker"}, Skip: p.dir + "data",
 	})
 	require.NoError(t, err)
 	t.Cleanup(p.Close)
@@ -87,6 +92,35 @@ func TestWhatProgramsAndEditorsWriteDoesNotCount(t *testing.T) {
 	}
 	require.NoError(t, os.Chmod(p.dir+"worker.py", 0o700))
 	require.Empty(t, p.changes())
+}
+
+func TestFoldersAndPatternsSelectWhatIsBelowThem(t *testing.T) {
+	const deep, text, shared = "templates/mail/a.html", "b.txt", "../shared/lib/a.py"
+	files := []string{deep, text, shared, "../shared/a.env", ".config/a.ini", "templates/.a.html.swp"}
+	for also, want := range map[string][]string{
+		"templates": {deep}, "templates/": {deep}, "templates/*": {deep}, "templates/**/*.html": {deep}, "*.{html,txt}": {text, deep},
+		"../shared": {"../shared/a.env", shared}, "../shared/**/*.py": {shared}, "../shared/a.env": {"../shared/a.env"},
+		".config": {".config/a.ini"}, "*.html,*.txt": nil, "missing/*": nil,
+	} {
+		t.Run(also, func(t *testing.T) {
+			p := openWith(t, []string{also}, files...)
+			for _, name := range files {
+				p.write(name, "new")
+			}
+			require.ElementsMatch(t, want, p.changes())
+			require.Equal(t, want == nil, slices.Contains(p.Unmatched, also))
+		})
+	}
+}
+
+func TestFilesAreBoundedWhereEachNeedsADescriptor(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.WriteFile(dir+"/first", nil, 0o600))
+	for n := range 8000 {
+		require.NoError(t, os.Link(dir+"/first", fmt.Sprint(dir, "/", n)))
+	}
+	_, err := watch.New(watch.Options{Folder: dir, OpensFiles: true})
+	require.ErrorContains(t, err, "more than 8000 files")
 }
 
 func TestBuildThatWritesTheSameFileCountsOnce(t *testing.T) {
