@@ -20,14 +20,16 @@ type place int
 
 const (
 	atCellStart place = iota
+	afterSpaces       // with which the cell begins
 	inPlainCell
 	inQuotes
 	afterQuote // which ends the cell, unless another one follows
 )
 
 // cellScanner follows the cells of a table on their way to the parser. It refuses a row with too many.
-// Between tabs, it hides each quote in a cell that does not begin with one, as in A 27" monitor, because many programs
-// never quote such cells. The parser's own LazyQuotes would also let an unclosed quote swallow the rows below it.
+// It hides each quote in a cell that does not begin with one, as in A 27" monitor, because many programs never quote
+// such cells. After only spaces, as in 1, "a, b", a quote is rather meant to begin the cell, and stays an error.
+// The parser's own LazyQuotes would also let an unclosed quote swallow the rows below it.
 type cellScanner struct {
 	text      *text
 	delimiter byte
@@ -62,20 +64,24 @@ func (s *cellScanner) scan(part []byte) {
 			s.place, s.cells = atCellStart, 0
 		case c == s.delimiter:
 			s.place, s.cells = atCellStart, s.cells+1
+		case c == ' ' && s.place <= afterSpaces && s.delimiter != '\t':
+			s.place = afterSpaces
 		case c != '"':
 			s.place = inPlainCell
-		case s.place != inPlainCell:
-			s.place = inQuotes
-		case s.delimiter == '\t':
+		case s.place == inPlainCell:
 			part[i] = hiddenQuote
+		case s.place == afterSpaces:
+			s.place = inPlainCell
+		default:
+			s.place = inQuotes
 		}
 	}
 }
 
-// hideQuotes returns the start of a table with tabs as a cellScanner passes it on.
-func hideQuotes(head []byte) []byte {
+// hideQuotes returns the start of a table as a cellScanner passes it on.
+func hideQuotes(head []byte, delimiter byte) []byte {
 	head = bytes.Clone(head)
-	(&cellScanner{delimiter: '\t'}).scan(head)
+	(&cellScanner{delimiter: delimiter}).scan(head)
 	return head
 }
 

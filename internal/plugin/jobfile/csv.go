@@ -190,9 +190,7 @@ func (t *table) read() ([]string, int, error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	if t.in.Comma == '\t' {
-		restoreQuotes(row)
-	}
+	restoreQuotes(row)
 	first, _ := t.in.FieldPos(0)
 	last, _ := t.in.FieldPos(len(row) - 1)
 	t.ended = t.header - 1 + last + strings.Count(row[len(row)-1], "\n")

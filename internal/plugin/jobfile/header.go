@@ -23,6 +23,7 @@ var (
 	sepLine = regexp.MustCompile(`^"?(?i:sep)=([^"\r\n\x{fffd}])"?[,;\t]*\n`)
 	// data matches what is rarely a column's name: a number, a date, a mail address or a URL.
 	data = regexp.MustCompile(`^\s*[-+]?\d[-+\d.,:/ TZ]*$|\S@\S+\.|://`)
+	year = regexp.MustCompile(`^\s*(19|20)\d\d\s*$`)
 	yaml = regexp.MustCompile(`^\s*(---|%YAML|- |[\w.-]+:( |$))`)
 	// missing matches what programs write in place of a number.
 	missing = regexp.MustCompile(`^\s*(?i:|na|nan|nat|<na>|n/a|none|null|-?inf)\s*$`)
@@ -138,9 +139,11 @@ func chooseLayout(head []byte, skipped int, delimiters []rune, o Options, prefer
 	if found == nil { // The table has one column.
 		found = []layout{{delimiter: delimiters[0], rows: sample(head, delimiters[0], skipped)}}
 	}
-	if found[0].rows == nil && slices.Contains(delimiters, '\t') { // The header may have a quote that is text.
-		if l, ok := arrange(sample(hideQuotes(head), '\t', skipped), '\t', o, preferTitles); ok {
-			found[0] = l
+	for _, d := range delimiters {
+		if found[0].rows == nil && d < utf8.RuneSelf { // The header may have a quote that is text.
+			if l, ok := arrange(sample(hideQuotes(head, byte(d)), d, skipped), d, o, preferTitles); ok {
+				found[0] = l
+			}
 		}
 	}
 	slices.SortStableFunc(found, func(a, b layout) int { return slices.Compare(b.rank(), a.rank()) })
@@ -312,7 +315,7 @@ func (l layout) doubt(o Options, preferTitles bool) error {
 		return fmt.Errorf("line %d: %.64q is a comment or a Markdown fence; want only the data: remove such lines", l.line(), header[0])
 	case o.Format == "" && len(header) == 1 && !o.names(header[0]) && !l.isOneColumn(o):
 		return fmt.Errorf("line %d: %.64q is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter", l.line(), header[0])
-	case value != "" && len(l.titles) == 0:
+	case value != "" && len(l.titles) == 0 && !l.namesYears():
 		return fmt.Errorf("line %d: %.64q looks like data, not like a column's name; want a header: add one, or give its line with --header-line", l.line(), value)
 	case len(l.titles) > 0 && (value != "" || len(l.titles) > maxTitles || !preferTitles && couldName(l.titles, l.rows)),
 		l.line() > 1 && spaced(header): // Such as "Smith, Ann" below "name".
@@ -321,6 +324,22 @@ func (l layout) doubt(o Options, preferTitles bool) error {
 		return fmt.Errorf("line %d: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it", l.line())
 	}
 	return nil
+}
+
+// namesYears reports whether the header's only data are years that follow each other, above columns that have no years.
+func (l layout) namesYears() bool {
+	var years []int
+	for i, name := range l.rows[0].cells {
+		if !data.MatchString(name) {
+			continue
+		}
+		if !year.MatchString(name) || !slices.ContainsFunc(l.rows[1:], func(r row) bool { return i < len(r.cells) && !year.MatchString(r.cells[i]) }) {
+			return false
+		}
+		n, _ := strconv.Atoi(strings.TrimSpace(name)) // it has four digits
+		years = append(years, n)
+	}
+	return len(years) > 1 && slices.Max(years)-slices.Min(years) == len(years)-1
 }
 
 // isOneColumn reports whether the names of the file and of its only column make it a table, and no list without a header.

@@ -145,6 +145,9 @@ func (v *values) explain(err error) error {
 	if first := v.text.first; first != 0 && first < v.text.line {
 		begun = fmt.Sprintf(" (reading from line %d)", first)
 	}
+	if text := err.Error(); strings.HasPrefix(text, "invalid character 'N'") || strings.HasPrefix(text, "invalid character 'I'") {
+		begun += "; JSON has no NaN, Infinity or None, so write null"
+	}
 	return fmt.Errorf("line %d: %w%s; want valid JSON, or --format if the file is not JSON", v.text.line, err, begun)
 }
 
