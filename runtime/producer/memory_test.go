@@ -47,6 +47,7 @@ func TestAMemoryQueueRefusesAtItsShareOfTheLimit(t *testing.T) {
 
 func TestTheMemoryLimitIsFoundOrSetInBytes(t *testing.T) {
 	require.GreaterOrEqual(t, settings(t, nil).MemoryLimit, leastMemoryLimit)
+	require.Equal(t, 4<<30, settings(t, map[string]string{podenv.MemoryLimit: "4294967296"}).MemoryLimit)
 	for value, want := range map[string]string{"512": "a number of bytes of at least 32 MiB", "512Mi": "in digits only"} {
 		require.ErrorContains(t, node.Parse(new(Settings), map[string]string{podenv.Producer: "jobs", podenv.MemoryLimit: value}), want)
 	}

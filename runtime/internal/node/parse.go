@@ -137,7 +137,9 @@ func Parse(settings any, environment map[string]string) error {
 			given[s.Name] = value
 		}
 	}
-	err := env.ParseWithOptions(settings, env.Options{Environment: given})
+	// The library's own parser of an int takes only 32 bits.
+	parsers := map[reflect.Type]env.ParserFunc{reflect.TypeFor[int](): func(text string) (any, error) { return strconv.Atoi(text) }}
+	err := env.ParseWithOptions(settings, env.Options{Environment: given, FuncMap: parsers})
 	if err != nil {
 		return firstRefused(all, given, err)
 	}
