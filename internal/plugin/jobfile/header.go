@@ -326,14 +326,17 @@ func (l layout) doubt(o Options, preferTitles bool) error {
 	return nil
 }
 
-// namesYears reports whether the header's only data are years that follow each other, above columns that have no years.
+// namesYears reports whether the header's only data are years that follow each other, above columns that have other numbers and no years.
 func (l layout) namesYears() bool {
 	var years []int
 	for i, name := range l.rows[0].cells {
 		if !data.MatchString(name) {
 			continue
 		}
-		if !year.MatchString(name) || !slices.ContainsFunc(l.rows[1:], func(r row) bool { return i < len(r.cells) && !year.MatchString(r.cells[i]) }) {
+		has := func(is func(string) bool) bool {
+			return slices.ContainsFunc(l.rows[1:], func(r row) bool { return i < len(r.cells) && is(r.cells[i]) })
+		}
+		if !year.MatchString(name) || has(year.MatchString) || !has(data.MatchString) {
 			return false
 		}
 		n, _ := strconv.Atoi(strings.TrimSpace(name)) // it has four digits

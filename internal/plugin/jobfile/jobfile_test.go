@@ -142,9 +142,9 @@ var files = []struct {
 	{"a quote in a cell", "sku,name\n1,27\" monitor\n2,\"a, \"\"b\"\"\"\n3,37°36'37.8\"N 121°2'17.9\"W\n", Options{}, []string{commas + "sku, name",
 		`2 <> "json":{"sku":"1","name":"27\" monitor"}`, `3 <> "json":{"sku":"2","name":"a, \"b\""}`, `4 <> "json":{"sku":"3","name":"37°36'37.8\"N 121°2'17.9\"W"}`}},
 	{"a quote in a name", "sku;size in \"\n1;27\n", Options{}, []string{`CSV with semicolons, header in line 1: sku, "size in \""`, `2 <> "json":{"sku":"1","size in \"":"27"}`}},
-	{"years as names", "country,2019,2020\nPeru,2000,7\nChad,1.5,\n", Options{}, []string{commas + "country, 2019, 2020",
-		`2 <> "json":{"country":"Peru","2019":"2000","2020":"7"}`, `3 <> "json":{"country":"Chad","2019":"1.5","2020":""}`}},
-	{"years as values", "Ann,2019,2020\nBob,2001,2024\n", Options{}, []string{
+	{"years as names", "country,2019,2020\nPeru,3000,7\nChad,1.5,\n", Options{}, []string{commas + "country, 2019, 2020",
+		`2 <> "json":{"country":"Peru","2019":"3000","2020":"7"}`, `3 <> "json":{"country":"Chad","2019":"1.5","2020":""}`}},
+	{"years as values", "Ann,2019,2020\nBob,2001,2024\nCy,,\n", Options{}, []string{
 		`stop: line 1: "2019" looks like data, not like a column's name; want a header: add one, or give its line with --header-line`}},
 	{"a quote in a cell between tabs", "a\tb\nA 27\" monitor\t\"x\"\"\ny\t\"\nsay \"hi\"\t{\"n\":1}\n", Options{}, []string{tabs + "a, b",
 		`2 <> "json":{"a":"A 27\" monitor","b":"x\"\ny\t"}`, `4 <> "json":{"a":"say \"hi\"","b":"{\"n\":1}"}`}},
