@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"os"
 	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -16,7 +15,6 @@ import (
 
 	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/plugin/dev/manifest"
-	"github.com/workpull/operator/internal/plugin/dev/watch"
 	"github.com/workpull/operator/internal/plugin/page"
 	"github.com/workpull/operator/internal/plugin/site"
 )
