@@ -74,7 +74,8 @@ export function withBody<T>(
     const json = job.json<unknown>();
     let body: T;
     try {
-      body = await parse(json);
+      const parsed = parse(json);
+      body = typeof (parsed as Partial<Promise<T>> | undefined)?.then === "function" ? await parsed : (parsed as T); // the handler starts at once if it can
     } catch (cause) {
       throw new Dead(`the body is invalid: ${messageOf(cause)}`, { cause });
     }

@@ -12,6 +12,7 @@ type Table = Map<number, { parent: number; start: string }>;
 /** A ChildProcess. Its method spawn gets the options of each function of node:child_process that does not block. */
 export interface Child {
   pid?: number;
+  killed?: boolean;
   stdin?: { unref?(): unknown } | null;
   spawn(options: { envPairs?: string[] }): unknown;
   once(event: "exit", listener: () => void): void;

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 func TestServeKeepsJobsApart(t *testing.T) {
@@ -19,8 +21,10 @@ func TestServeKeepsJobsApart(t *testing.T) {
 			p := start(t, dir, "--run=mailers="+withPackage(t, dir, script))
 			startsEachJobClean(p)
 			endsAJobsOwnProcessesAlone(p)
-			repeatsAJobWhoseProcessEndsWithAnother(p)
+			repeatsAJobWhoseProcessEndsWithAnother(p, "share", "thread")
 			if strings.HasSuffix(script, ".py") {
+				repeatsAJobWhoseProcessEndsWithAnother(p, "share", "executor")
+				repeatsAJobWhoseProcessEndsWithAnother(p, "share-async", "task")
 				p.submitKind("thread", "thread", "", nil)
 				p.awaitJob("thread", "confirmed")
 				p.ctrlC()
@@ -57,19 +61,17 @@ func endsAJobsOwnProcessesAlone(p *plugin) {
 	require.Equal(p.t, 1, strings.Count(p.log(), "| bystander started\n"))
 }
 
-// The first job starts a thread or a timer that converts the files of all jobs.
-func repeatsAJobWhoseProcessEndsWithAnother(p *plugin) {
-	p.submitKind("first", "share", "", nil)
-	p.submitKind("neighbor", "borrow", "", nil)
-	p.awaitLog("| neighbor converts\n")
-	p.submitKind("later", "wait", "", nil)
-	p.awaitLog("| later started\n")
-	p.do("cancel jobs first")
-	p.awaitJob("first", "dropped")
-	p.finish("neighbor")
-	p.finish("later")
-	p.requireResult("neighbor", "whole", textType)
-	require.Equal(p.t, 1, p.awaitJob("neighbor", "confirmed").Attempt)
-	p.awaitJob("later", "confirmed")
-	require.Equal(p.t, 1, strings.Count(p.log(), "will run again, because a process that may work for it is ended"))
+// The first job starts something that converts the files of all jobs.
+func repeatsAJobWhoseProcessEndsWithAnother(p *plugin, kind, how string) {
+	first, neighbor := "first-"+how, "neighbor-"+how
+	p.submitKind(first, kind, how, nil)
+	p.submitKind(neighbor, "borrow", "", nil)
+	p.awaitLog("| " + neighbor + " converts\n")
+	p.do("cancel jobs " + first)
+	p.awaitLog("will run again, because a process that may work for it is ended")
+	await.True(p.t, "the second run", func() bool { return strings.Count(p.log(), "| "+neighbor+" converts\n") >= 2 })
+	p.finish(neighbor)
+	p.requireResult(neighbor, "whole", textType)
+	require.Equal(p.t, 1, p.awaitJob(neighbor, "confirmed").Attempt)
+	p.awaitJob(first, "dropped")
 }

@@ -5,10 +5,9 @@ from __future__ import annotations
 import asyncio
 import sys
 import threading
-import time
 import weakref
 from collections.abc import Callable, Iterable, Mapping
-from concurrent.futures import Executor
+from concurrent.futures import Executor, Future
 from contextlib import suppress
 from contextvars import ContextVar
 from functools import partial
@@ -34,7 +33,7 @@ class Children:
         self.connections: set[Watch] = set()  # of Django
         self._families: dict[bool, Family] = {}  # by whether they clean up
         self.task: asyncio.Task[Any] | None = None  # in which an async function runs
-        self._starters: dict[object, float] = {}  # the threads, tasks and loops that jobs can share, and their last start of a process
+        self._starters: set[object] = set()  # what has started a process, and may work for several jobs
 
     @property
     def cleans_up(self) -> bool:
@@ -45,25 +44,27 @@ class Children:
         """Return the family of a process that starts now."""
         return self._families.get(self.cleans_up) or self._families.setdefault(self.cleans_up, Family())
 
-    def note_start(self) -> None:
-        """Note a process that starts outside the function's own thread and task. What starts it may work for several jobs."""
+    def starter(self) -> object:
+        """Return what runs the caller if that may work for several jobs, or None in the function's own thread or task."""
         thread, loop = threading.current_thread(), asyncio._get_running_loop()
         if getattr(thread, "_workpull_children", None) is self:
-            starter: object = thread
-        elif loop and (task := asyncio.current_task()) is not self.task:
-            starter = task or loop
-        else:
-            return
-        self._starters[starter] = time.monotonic()
-        if len(self._starters) % _TIDY_EVERY == 0:
-            self.last_shared_start()
+            return thread
+        if loop and (task := asyncio.current_task()) is not self.task:
+            return task or loop
+        return getattr(submitted, "starter", None)
 
-    def last_shared_start(self) -> float:
-        """Return when a thread or a task that still runs, or a callback, has last started a process, or 0."""
-        for each in self._starters.copy():
-            if isinstance(each, threading.Thread) and not each.is_alive() or isinstance(each, asyncio.Task) and each.done():
-                self._starters.pop(each, None)
-        return max(self._starters.copy().values(), default=0)
+    def note_start(self) -> None:
+        """Note that the caller starts a process."""
+        if (starter := self.starter()) is not None:
+            self._starters.add(starter)
+            if len(self._starters) % _TIDY_EVERY == 0:
+                self.may_share()
+
+    def may_share(self) -> bool:
+        """Return whether a process comes from a callback, or from a thread, a task or a call that runs on without the function."""
+        self._starters -= {each for each in self._starters.copy()
+                           if (not each.is_alive() if isinstance(each, threading.Thread) else getattr(each, "done", bool)())}
+        return any(not isinstance(each, Future) or self.job and self.job._returned for each in self._starters.copy())
 
     def all_pools(self) -> list[Pool]:
         return [each for pool in self.pools for each in (pool, *pool.children.all_pools())]
@@ -89,6 +90,7 @@ class Children:
 
 
 owner: ContextVar[Children | None] = ContextVar("workpull_children")
+submitted = threading.local()  # has the starter of the call in an executor's thread, which may run in another context
 
 
 def current() -> Children | None:

@@ -54,7 +54,7 @@ class Runner:
 
     def start(self, job: RunningJob, ended: Callable[[Answer, bool], None]) -> Run:
         """Start a job. When its handler has stopped, ended gets the answer, and whether no cancellation has affected that."""
-        _isolation.keep_clients_by_thread()
+        _isolation.keep_clients_apart()
         run = Run(job, self._around, self._context.copy(), self.loop, ended, self._runs)
         if self.is_async or job.headers.get("kind") in self._async_kinds:
             run.start_task(self.handler)
@@ -115,7 +115,6 @@ class Run:
     def __init__(self, job: RunningJob, around: Hook | None, context: contextvars.Context, loop: asyncio.AbstractEventLoop,
                  ended: Callable[[Answer, bool], None], running: set[Run]) -> None:
         self.job, self.context, self._loop, self._ended, self._running = job, context, loop, ended, running
-        self._began = time.monotonic()
         self._call, self._children = Call(job, around), Children(job)
         self._lock = threading.Lock()  # keeps the thread in this job while it is interrupted
 
@@ -193,10 +192,9 @@ class Run:
 
     async def _end_processes(self, with_cleanup: bool) -> bool:
         """Signal the processes, and return whether one was still running."""
-        if (shared_at := self._children.last_shared_start()) and any(family.find() for family in self._children.families(with_cleanup)):
+        if self._children.may_share() and any(family.find() for family in self._children.families(with_cleanup)):
             for run in self._running - {self}:
-                if run._began <= shared_at:
-                    run._doubt(self.job)
+                run._doubt(self.job)
         for pool in self._children.all_pools():
             with suppress(RuntimeError):  # the system allows no more threads
                 if thread := pool.terminate():
@@ -297,8 +295,9 @@ class Run:
         self._children.task = asyncio.current_task()
         owner.set(self._children)
         if _databases.uses_django():
-            async with _databases.thread_for_queries():
-                answer = await self._answer_of(work)
+            with _isolation.lent_clients():
+                async with _databases.thread_for_queries():
+                    answer = await self._answer_of(work)
         else:
             answer = await self._answer_of(work)
         if self.canceled:

@@ -10,14 +10,17 @@ import decimal
 import functools
 import sys
 import threading
-from collections.abc import Callable
-from contextlib import AbstractContextManager
-from importlib import import_module
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
+from contextvars import ContextVar
 from typing import Any
 
 from . import _stacks
 
 _DJANGO_HANDLERS = ("django.core.cache", "caches"), ("django.tasks", "task_backends")
+_of_thread = threading.local()
+_clients: ContextVar[dict[str, Any]] = ContextVar("workpull_clients")
+_spare: list[dict[str, Any]] = []
 
 
 def begin_job() -> AbstractContextManager[object] | None:
@@ -27,18 +30,48 @@ def begin_job() -> AbstractContextManager[object] | None:
     return scope() if scope else None
 
 
-def keep_clients_by_thread() -> None:
-    """Let Django keep its caches and task backends by thread, as it keeps its database connections. They are not safe to share."""
+class _ByUser:
+    """Keeps the objects of one of Django's handlers for each thread, and for each async job."""
+
+    def _all(self) -> dict[str, object]:
+        found: dict[str, object] = _clients.get(_of_thread.__dict__).setdefault(str(id(self)), {})
+        return found
+
+    def __getattr__(self, alias: str) -> object:
+        if alias not in (found := self._all()):
+            raise AttributeError(alias)
+        return found[alias]
+
+    def __setattr__(self, alias: str, client: object) -> None:
+        self._all()[alias] = client
+
+    def __delattr__(self, alias: str) -> None:
+        self._all().pop(alias, None)
+
+
+def keep_clients_apart() -> None:
+    """Django keeps its caches and task backends in the context, so jobs would share them or make new ones. They are not safe to share."""
     for module, name in _DJANGO_HANDLERS:
         handler: Any = getattr(sys.modules.get(module), name, None)
-        if not getattr(handler, "thread_critical", True):
-            handler.thread_critical, handler._connections = True, import_module("asgiref.local").Local(thread_critical=True)
+        if not isinstance(getattr(handler, "_connections", _ByUser()), _ByUser):
+            handler._connections = _ByUser()
+
+
+@contextmanager
+def lent_clients() -> Iterator[None]:
+    """Lend an async job the caches of an earlier one. The jobs of the event loop cannot use those of its thread."""
+    _clients.set(lent := _spare.pop() if _spare else {})
+    try:
+        yield
+    finally:
+        _spare.append(lent)
 
 
 def start_daemon(name: str, work: Callable[[], None]) -> threading.Thread:
     """Start a thread that does not keep the process alive. Threads that a job starts from it do, as those of the main thread."""
     def run() -> None:
-        vars(thread)["_daemonic"] = False  # a running thread reads this only to pass it on
+        if not _stacks.current_greenlet():  # gevent would wait forever for the idle threads of an executor
+            vars(thread)["_daemonic"] = False  # a running thread reads this only to pass it on
         work()
 
     thread = threading.Thread(target=run, name=name, daemon=True)

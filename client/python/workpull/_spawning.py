@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import functools
 import inspect
 import multiprocessing.pool
@@ -10,12 +11,12 @@ import subprocess
 import sys
 import threading
 from collections.abc import Awaitable, Callable
-from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
+from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
 from multiprocessing.process import BaseProcess
 from typing import Any, ParamSpec, TypeVar, cast
 
 from . import _forking, _stacks
-from ._children import Children, Pool, current, owner
+from ._children import Children, Pool, current, owner, submitted
 from ._processes import HAS_PROC, MARK, Family
 
 _P = ParamSpec("_P")
@@ -173,7 +174,20 @@ def _submit_to_thread(original: Any, executor: Any, function: Any, /, *args: Any
     """Jobs may share these threads, so they belong to no job, and each call belongs to the job that submits it."""
     if type(executor).__name__ == "InterpreterPoolExecutor":  # it pickles the call
         return original(executor, function, *args, **kwargs)
-    return _call_for(None, original, executor, functools.partial(_call_for, current(), function), *args, **kwargs)
+    children, ended = current(), Future[None]()
+    starter = children and children.starter()
+    if starter is None and not asyncio._get_running_loop():  # a plain function may leave the call behind, to serve all jobs
+        starter = ended
+
+    def call(*args: Any, **kwargs: Any) -> Any:
+        submitted.starter = starter
+        try:
+            return _call_for(children, function, *args, **kwargs)
+        finally:
+            submitted.starter = None
+            ended.set_result(None)
+
+    return _call_for(None, original, executor, call, *args, **kwargs)
 
 
 def _submit_to_process(original: Any, executor: Any, /, *args: Any, **kwargs: Any) -> Any:

@@ -39,7 +39,8 @@ function withBody(schema, handler) {
         const json = job.json();
         let body;
         try {
-            body = await parse(json);
+            const parsed = parse(json);
+            body = typeof parsed?.then === "function" ? await parsed : parsed; // the handler starts at once if it can
         }
         catch (cause) {
             throw new outcomes_1.Dead(`the body is invalid: ${messageOf(cause)}`, { cause });

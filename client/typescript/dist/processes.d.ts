@@ -1,6 +1,7 @@
 /** A ChildProcess. Its method spawn gets the options of each function of node:child_process that does not block. */
 export interface Child {
     pid?: number;
+    killed?: boolean;
     stdin?: {
         unref?(): unknown;
     } | null;

@@ -56,7 +56,7 @@ class Run {
     #work;
     #cleanup; // the processes that the function starts after it has learned of its cancellation
     #number = ++count;
-    #sharedWith = 0; // the number of the last run that had begun when this one started its latest process
+    #doubtful; // the running processes that may work for others, with the last run that had begun at their start
     #toldOfProcesses = false;
     #ending;
     #stopping;
@@ -67,8 +67,10 @@ class Run {
     adopt(child) {
         if (!this.job)
             return;
-        if (running.has(this))
-            this.#sharedWith = count;
+        if (running.has(this)) {
+            (this.#doubtful ??= new Map()).set(child, count);
+            child.once("exit", () => this.#doubtful?.delete(child));
+        }
         (this.job.disturbed ? (this.#cleanup ??= new processes_1.Family()) : (this.#work ??= new processes_1.Family())).add(child);
     }
     async start(handler, around) {
@@ -121,7 +123,8 @@ class Run {
     /** A queue of callbacks can run one job's work in another job's context, and nothing shows that. So the jobs that may be affected run again. */
     #doubtOthers(canceled) {
         const message = "job %s will run again, because a process that may work for it is ended with job %s; pass job.signal to a job's own processes";
-        const doubted = [...running].filter((run) => run !== this && run.#number <= this.#sharedWith && run.job?.noteDoubt());
+        const last = Math.max(0, ...[...(this.#doubtful ?? [])].map(([child, number]) => (child.killed ? 0 : number))); // its signal shows its owner
+        const doubted = [...running].filter((run) => run !== this && run.#number <= last && run.job?.noteDoubt());
         try {
             for (const { job } of doubted)
                 console.warn(message, (0, handler_1.quote)(job?.id ?? ""), (0, handler_1.quote)(canceled.id));

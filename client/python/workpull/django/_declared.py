@@ -67,12 +67,14 @@ def ambiguous(path: str) -> Any:
 
 def _declares(module: str, name: str) -> bool:
     """Tell from its source whether a module passes a function of this name to Django's `task`, or imports a task under this name."""
-    with suppress(ImportError, OSError, SyntaxError, ValueError):
+    with suppress(ImportError, OSError, RecursionError, SyntaxError, ValueError):
         if spec := _spec_of(module):
             nodes = list(ast.walk(ast.parse(Path(spec.origin or "").read_bytes())))
             imported = _imported(nodes, spec.parent)
-            return isinstance(imported.get(name), tasks.Task) or any(
-                _evaluate(each, imported) is tasks.task for node in nodes for each in _applied_to(name, node))
+            sources = ((util.resolve_name("." * node.level + (node.module or ""), spec.parent), each.name)
+                       for node in nodes if isinstance(node, ast.ImportFrom) for each in node.names if (each.asname or each.name) == name)
+            return (any(_evaluate(each, imported) is tasks.task for node in nodes for each in _applied_to(name, node))
+                    or isinstance(imported.get(name), tasks.Task) or any(_declares(*each) for each in sources))
     return False
 
 

@@ -194,6 +194,9 @@ class Threads(unittest.TestCase):
         pairs = {tuple(until(each).return_value) for each in [tasks.cache_of_thread.enqueue() for _ in range(24)]}
         self.assertEqual((len(pairs), len({cache for _, cache in pairs})), (8, 8))
 
+    def test_async_tasks_reuse_caches_and_share_none(self):
+        self.assertEqual(len({until(each).return_value for each in [tasks.cache_of_task.enqueue() for _ in range(24)]}), 8)
+
     def test_queries_and_event_loops(self):
         results = [tasks.use_loops.enqueue() for _ in range(8)]
         self.assertEqual([until(each).return_value for each in results], [[0, 0, 0]] * 8)

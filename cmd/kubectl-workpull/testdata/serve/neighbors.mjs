@@ -16,7 +16,7 @@ const conversions = [];
  * @param {string} id @param {AbortSignal} [signal]
  */
 async function convert(id, signal) {
-  const script = `echo ${id} converts >&2; until [ -e ${id} ]; do sleep 0.05; done; printf whole`;
+  const script = `${signal ? "trap 'sleep 0.5; exit' TERM;" : ""} echo ${id} converts >&2; until [ -e ${id} ]; do sleep 0.05; done; printf whole`;
   return (await text(spawn("sh", ["-c", script], { stdio: ["ignore", "pipe", "inherit"], signal }).on("error", () => {}).stdout)) || "half";
 }
 

@@ -17,6 +17,7 @@ from workpull import RunningJob
 
 tenant = contextvars.ContextVar("tenant", default="nobody")
 conversions: queue.SimpleQueue[tuple[str, Future[str]]] = queue.SimpleQueue()
+executor = ThreadPoolExecutor()
 decimal.getcontext().prec = 7
 
 
@@ -33,15 +34,27 @@ def convert(id: str) -> str:
     return subprocess.run(["sh", "-c", script], stdout=subprocess.PIPE, text=True).stdout or "half"
 
 
-def convert_for_all() -> None:
-    while True:
+def convert_twice() -> None:
+    for _ in range(2):
         id, converted = conversions.get()
         converted.set_result(convert(id))
 
 
 def share(job: RunningJob) -> None:
-    threading.Thread(target=convert_for_all, daemon=True).start()
+    if job.text == "executor":
+        executor.submit(convert_twice)
+    else:
+        threading.Thread(target=convert_twice, daemon=True).start()
     job.sleep(3600)
+
+
+async def share_async(_: RunningJob) -> None:
+    async def convert_for_all() -> None:
+        for _ in range(2):
+            id, converted = await asyncio.to_thread(conversions.get)
+            converted.set_result(await asyncio.to_thread(convert, id))
+
+    await asyncio.shield(asyncio.create_task(convert_for_all()))
 
 
 def borrow(job: RunningJob) -> str:
@@ -78,4 +91,4 @@ def leave_a_thread(_: RunningJob) -> None:
 
 
 workpull.serve(workpull.by_kind({"remember": remember, "share": share, "borrow": borrow, "own": own, "own-async": own_async, "wait": wait,
-                                 "thread": leave_a_thread}))
+                                 "share-async": share_async, "thread": leave_a_thread}))

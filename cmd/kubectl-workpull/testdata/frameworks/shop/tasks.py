@@ -145,6 +145,13 @@ def cache_of_thread():
 
 
 @task
+async def cache_of_task():
+    name = vars(caches["default"]).setdefault("name", str(uuid.uuid4()))
+    await asyncio.to_thread(everyone.wait, 60)
+    return name
+
+
+@task
 def leak(secret):
     raise OSError(f"cannot reach postgres://shop:{secret}@db")
 
