@@ -7,7 +7,7 @@ require (
 	github.com/caarlos0/env/v11 v11.4.2
 	github.com/cockroachdb/datadriven v1.0.3
 	github.com/cockroachdb/pebble/v2 v2.1.7
-	github.com/fsnotify/fsnotify v1.9.0
+	github.com/fsnotify/fsnotify v1.10.1
 	github.com/getkin/kin-openapi v0.152.0 // v0.153.0 needs go.yaml.in/yaml/v4 v4.0.0, with which actionlint in tools does not compile
 	github.com/go-logr/logr v1.4.4
 	github.com/google/go-cmp v0.7.0
