@@ -288,6 +288,7 @@ func TestJobThatWasSentAgainOutlastsTheOtherJobsOfACrash(t *testing.T) {
 func TestCanceledJobOnAKeptConnectionIsNeitherConfirmedNorSentAgain(t *testing.T) {
 	for _, answer := range []string{answerOK, ""} {
 		k := newKeeper(t)
+		k.settings.StopsOnClose = true
 		p := k.used(answerOK)
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := k.start(ctx, "a", "")
