@@ -66,6 +66,9 @@ type Status struct {
 	BreakerOpen    bool `json:"breakerOpen,omitempty"`
 	// ShortOfMemory is true while failed jobs have used up the producer's memory, so that few new jobs start.
 	ShortOfMemory bool `json:"shortOfMemory,omitempty"`
+	// Unstored counts the outcomes of jobs that the queue has not stored, once one of them has waited for 2 s.
+	// No job is dispatched unless it is 0.
+	Unstored int `json:"unstored,omitempty"`
 	// ResultRetention and MaxResultBytes say which results are kept. They are 0 if none are.
 	ResultRetention Duration `json:"resultRetention,omitempty"`
 	MaxResultBytes  int      `json:"maxResultBytes,omitempty"`

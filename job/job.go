@@ -57,6 +57,8 @@ const (
 	ShortOfTime Detail = "shortOfTime"
 	// ShortOfMemory is the detail of a waiting job while the producer has no memory for more failures, and starts few jobs.
 	ShortOfMemory Detail = "shortOfMemory"
+	// QueueStalled is the detail of a waiting job while the queue stores no outcomes, so that no job is dispatched.
+	QueueStalled Detail = "queueStalled"
 	// CircuitOpen is the detail of a delayed job whose retry the circuit breaker holds back. It runs at Due at the latest.
 	CircuitOpen Detail = "circuitOpen"
 	// Confirming is the detail of a job that has ended, until the queue has stored that.

@@ -47,6 +47,9 @@ type Snapshot struct {
 	BreakerTripped, BreakerOpen bool
 	// Overdrawn is true while failures have used up the memory, so that few new jobs start.
 	Overdrawn bool
+	// Unstored counts the outcomes that workers have reported and the queue lacks, once one of them has waited for 2 s.
+	// No job is dispatched unless it is 0.
+	Unstored int
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int
 	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their
@@ -148,7 +151,7 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 		Groups: state.Groups, FullGroups: state.FullGroups, FullGroupClasses: state.FullGroupClasses, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
 		GroupConcurrency: state.GroupConcurrency, RateLimit: RateLimit(state.RateLimit), RateWait: state.RateWait, DeclinedInARow: state.DeclinedInARow,
 		FailingJobs: state.FailingJobs, FailingFor: state.FailingFor, FailingReason: state.FailingReason,
-		BreakerTripped: state.BreakerTripped, BreakerOpen: state.BreakerOpen, Overdrawn: state.Overdrawn,
+		BreakerTripped: state.BreakerTripped, BreakerOpen: state.BreakerOpen, Overdrawn: state.Overdrawn, Unstored: state.Unstored,
 		Snoozed: state.Snoozed, Canceled: state.Canceled, Workers: make([]WorkerSnapshot, len(state.Workers)),
 	}
 	for i := range state.Workers {

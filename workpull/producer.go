@@ -48,7 +48,7 @@ type producerController struct {
 	reportedFull Full       // as the watch was last told
 	full         bool       // the queue had no room for the last job
 
-	outdatedWarned, overdrawnWarned time.Time
+	outdatedWarned, overdrawnWarned, stalledWarned time.Time
 }
 
 var _ actor.Actor = (*producerController)(nil)
@@ -141,12 +141,21 @@ func (c *producerController) report(m *committed) {
 	switch full := errors.Is(m.err, ErrQueueFull); {
 	case full && !c.full:
 		c.full = true
-		log.Warnf("%s: the queue is full; new jobs are not stored, but stored jobs are still dispatched: %v", name, m.err)
+		log.Warnf("%s: the queue is full; new jobs are not stored, and stored jobs are dispatched for as long as their outcomes can be stored: %v", name, m.err)
 	case m.err != nil && !full:
 		log.Errorf("%s: %v", name, m.err)
 	case c.full && len(m.outcomes) > 0:
 		c.full = false
 		log.Infof("%s: the queue is no longer full", name)
+	}
+}
+
+// warnIfStalled says once a minute why no job is dispatched.
+func (c *producerController) warnIfStalled() {
+	if n := c.core.Unstored(); n > 0 && time.Since(c.stalledWarned) >= time.Minute {
+		c.stalledWarned = time.Now()
+		c.node.system.Logger().Warnf("%s: the queue has not stored %d outcomes, so no job is dispatched; "+
+			"if its disk is full, enlarge it or delete other data there", c.endpoint.spec.name, n)
 	}
 }
 
@@ -173,6 +182,7 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 		c.excuseWaiting(now)
 		c.core.Tick(now, m.generation)
 		c.warnIfOverdrawn()
+		c.warnIfStalled()
 		if m.generation == c.core.Generation() {
 			c.arm()
 		}

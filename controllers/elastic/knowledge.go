@@ -44,7 +44,7 @@ func (n *knowledge) jobs() *scaling.Snapshot {
 		Urgent: number(s.Urgent), Alone: number(s.Alone), InSources: number(s.InSources),
 	}
 	out.UrgentLifetime, _ = s.UrgentLifetime.Get()
-	out.BreakerTripped = s.BreakerTripped.Is(true)
+	out.BreakerTripped, out.QueueStalled = s.BreakerTripped.Is(true), number(s.Unstored) > 0
 	out.FailingFor, _ = s.FailingFor.Get()
 	if confirmed, known := s.Confirmed.Get(); known {
 		rejected, _ := s.Rejected.Get()

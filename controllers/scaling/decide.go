@@ -283,7 +283,7 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 		limited(max(wanted, min(v.share+1+v.spare, base, present)), RecentArrival) // running jobs take every slot
 	}
 	if v.outage.most > 0 && !d.unknown {
-		limited(min(wanted, v.outage.most), CircuitBreaker) // no spare worker is added either
+		limited(min(wanted, v.outage.most), d.outage.limit()) // no spare worker is added either
 	}
 	if h.Suspended && !v.Suspend {
 		base = min(base, wanted) // the workers that it had before have left long ago

@@ -35,6 +35,8 @@ const (
 	GroupConcurrency Limit = "GroupConcurrency"
 	// CircuitBreaker: all jobs fail, so the pool keeps its size.
 	CircuitBreaker Limit = "CircuitBreaker"
+	// QueueStalled: the producer's queue stores no outcomes, so no job starts and the pool keeps its size.
+	QueueStalled Limit = "QueueStalled"
 	// SpareReplicas: the pool has spare workers above the need.
 	SpareReplicas Limit = "SpareReplicas"
 	// Busy: fewer workers would do, but the surplus ones are busy.

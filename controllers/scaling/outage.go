@@ -15,11 +15,20 @@ const (
 	TripsAgainWithin = time.Minute
 )
 
-// Outage is what a tripped circuit breaker means for the pools. It is zero while jobs succeed.
+// Outage is what a tripped circuit breaker or a stalled queue means for the pools. It is zero while jobs succeed.
 type Outage struct {
 	// Tripped is true while the pools must not grow. Lasting is true too once the producer reports failing jobs.
 	// Before that, a few quick bad jobs between two good ones may be the cause.
 	Tripped, Lasting bool
+	// OfQueue is true if the queue is the cause.
+	OfQueue bool
+}
+
+func (o Outage) limit() Limit {
+	if o.OfQueue {
+		return QueueStalled
+	}
+	return CircuitBreaker
 }
 
 // advance returns the outage after a snapshot, which may be nil.
@@ -27,6 +36,8 @@ func (o Outage) advance(s *Snapshot) Outage {
 	switch {
 	case s == nil:
 		return o
+	case s.QueueStalled:
+		return Outage{Tripped: true, Lasting: true, OfQueue: true}
 	case s.BreakerTripped && s.Waited < longestHold:
 		return Outage{Tripped: true, Lasting: s.FailingFor > 0}
 	}
@@ -101,7 +112,7 @@ func (d *deciding) withinOutage(v *view, wanted int) int {
 	case v.bounds.max.by == Budget && pods == v.bounds.max.pods:
 		v.limit = Budget
 	case pods != wanted || d.outage.Lasting && o.least > 0:
-		v.limit = CircuitBreaker
+		v.limit = d.outage.limit()
 	}
 	return pods
 }

@@ -48,6 +48,8 @@ func reason(v *view, d *Decision, shared bool, idle string) string {
 		return sentences(idle, "1 worker tries the template.")
 	case CircuitBreaker:
 		return sentences(fmt.Sprintf("No job succeeds, so the producer's circuit breaker holds the pool at %s.", display.Counted(d.Desired, "worker")), removal(d, "surplus worker"))
+	case QueueStalled:
+		return sentences(fmt.Sprintf("The producer's queue stores no outcomes, so no job starts and the pool stays at %s.", display.Counted(d.Desired, "worker")), removal(d, "surplus worker"))
 	case NoProgress:
 		return sentences(v.demandInWords(n, idle, "more workers"), "The last scale-up did not increase throughput.")
 	default:

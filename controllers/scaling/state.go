@@ -94,6 +94,8 @@ type Snapshot struct {
 	// without a success, or zero until the producer reports that.
 	BreakerTripped bool
 	FailingFor     time.Duration
+	// QueueStalled is true while the producer dispatches no job, because its queue stores no outcomes.
+	QueueStalled bool
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int64
 	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their

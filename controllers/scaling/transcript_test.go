@@ -225,7 +225,7 @@ func snapshotOf(a args, now time.Time) *Snapshot {
 	s.Urgent, s.Alone = orZero(a.int64("urgent")), orZero(a.int64("alone"))
 	s.AvoidedSlots, s.InSources = orZero(a.int64("avoided-slots")), orZero(a.int64("in-sources"))
 	s.DeclinedInARow, s.DeadlineSlots = orZero(a.int64("declined")), orZero(a.int64("deadline-slots"))
-	s.BreakerTripped, s.FailingFor = a.has("tripped"), a.duration("failing", 0)
+	s.BreakerTripped, s.FailingFor, s.QueueStalled = a.has("tripped"), a.duration("failing", 0), a.has("stalled")
 	if a.has("rate-wait") {
 		s.NextStart = new(now.Add(a.duration("rate-wait", 0)))
 	}

@@ -16,10 +16,15 @@ func TopCommand(namespace, producer string) string {
 	return fmt.Sprintf("kubectl workpull top %s -n %s", producer, namespace)
 }
 
-// Failing returns sentences about a producer whose jobs fail, or none. The status may be nil.
+// Failing returns sentences about a producer whose jobs or queue fail, or none. The status may be nil.
 func Failing(s *job.Status) (texts []string) {
 	if s == nil {
 		return nil
+	}
+	if s.Unstored > 0 {
+		texts = append(texts, fmt.Sprintf("The queue has not stored the outcomes of %s, so no job starts. "+
+			"If its volume or database is full, enlarge it or delete other data there. "+
+			"Keep the workers running meanwhile, because they remember the outcomes.", Counted(s.Unstored, "job")))
 	}
 	if s.FailingJobs > 0 {
 		texts = append(texts, fmt.Sprintf("%s failed in the last %s, and none succeeded.",

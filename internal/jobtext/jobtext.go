@@ -21,6 +21,7 @@ var whyWaiting = map[job.Detail]string{
 	job.ChildrenFirst: "behind the jobs that handlers have submitted into the full backlog",
 	job.ShortOfTime:   "behind later jobs, because it would probably miss its deadline",
 	job.ShortOfMemory: "because failed jobs have used up the producer's memory",
+	job.QueueStalled:  "because the queue is full or too slow to store outcomes",
 	job.CircuitOpen:   "because no job succeeds and the circuit breaker holds back its retry",
 }
 

@@ -66,8 +66,9 @@ func text(v control.View, now time.Time) string {
 func failing(s *control.State) []string {
 	jobs, _ := s.FailingJobs.Get()
 	lasted, _ := s.FailingFor.Get()
+	unstored, _ := s.Unstored.Get()
 	return display.Failing(&job.Status{
-		FailingJobs: jobs, FailingSeconds: lasted.Seconds(), FailingReason: s.FailingReason,
+		FailingJobs: jobs, FailingSeconds: lasted.Seconds(), FailingReason: s.FailingReason, Unstored: unstored,
 		BreakerTripped: s.BreakerTripped.Is(true), BreakerOpen: s.BreakerOpen.Is(true), ShortOfMemory: s.Overdrawn.Is(true),
 	})
 }

@@ -41,6 +41,8 @@ func explain(dir string, err error) error {
 	switch {
 	case errors.Is(err, syscall.EROFS):
 		text = fmt.Sprintf("%s is on a read-only volume, so %s cannot write to it: mount the volume writable, or check the disk for errors", path, user)
+	case errors.Is(err, syscall.ENOSPC):
+		text = fmt.Sprintf("the volume of %s is full: enlarge it, or delete files there that are not the queue's", dir)
 	case errors.Is(err, fs.ErrPermission):
 		text = fmt.Sprintf("%s has no permission for %s%s: run as its owner, or set fsGroup and fsGroupChangePolicy: Always in the pod's securityContext",
 			user, path, ownership(info))

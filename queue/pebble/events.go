@@ -1,7 +1,9 @@
 package pebble
 
 import (
+	"errors"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -13,6 +15,12 @@ func (s *store) listener() *pebble.EventListener {
 	var failures, stalls seldom
 	return &pebble.EventListener{
 		BackgroundError: func(err error) {
+			if !s.opened.Load() && errors.Is(err, syscall.ENOSPC) {
+				select {
+				case s.noRoom <- explain(s.dir, err):
+				default:
+				}
+			}
 			if failures.begin() {
 				log.Error(err, "Pebble cannot write or merge a table; retrying", "directory", s.dir)
 			}

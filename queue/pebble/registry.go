@@ -47,6 +47,8 @@ func (r *registry) acquire(ctx context.Context, dir string, settings settings) (
 		// It is being closed: what comes after it begins when it is over.
 		select {
 		case <-s.gone:
+		case err := <-s.noRoom:
+			return nil, err
 		case <-ctx.Done():
 			return nil, fmt.Errorf("the store is still closing: %w", ctx.Err())
 		}

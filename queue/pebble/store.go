@@ -31,6 +31,9 @@ type store struct {
 	settings
 	queues int           // of the registry
 	gone   chan struct{} // closed when it is closed
+	// noRoom tells those who wait that the store cannot open yet. Pebble first turns its logs into tables, and on a
+	// full volume it tries that until there is room.
+	noRoom chan error
 
 	// turn holds one token for the one operation that writes, or opens. It has
 	// all that follows but for what says otherwise.
@@ -63,7 +66,7 @@ type store struct {
 
 func newStore(at place, with settings) *store {
 	return &store{
-		place: at, settings: with, gone: make(chan struct{}), turn: make(chan struct{}, 1),
+		place: at, settings: with, gone: make(chan struct{}), turn: make(chan struct{}, 1), noRoom: make(chan error),
 		spans: map[uint64]*marks{},
 		done:  newRecent[completed](doneJobs, doneBytes),
 	}
@@ -85,6 +88,8 @@ func inTurn[T any](ctx context.Context, s *store, operation func() (T, error)) (
 	}
 	select {
 	case s.turn <- struct{}{}:
+	case err := <-s.noRoom:
+		return none, err
 	case <-ctx.Done():
 		return none, ctx.Err()
 	}
@@ -101,6 +106,8 @@ func inTurn[T any](ctx context.Context, s *store, operation func() (T, error)) (
 	select {
 	case a := <-over:
 		return a.value, a.err
+	case err := <-s.noRoom:
+		return none, err
 	case <-ctx.Done():
 		return none, ctx.Err()
 	}

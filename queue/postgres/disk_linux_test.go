@@ -7,47 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/testing/smalldisk"
 	"github.com/workpull/operator/workpull"
 )
-
-// small mounts a file system of that size, and returns its folder and how to
-// give it more room.
-func small(t *testing.T, size string) (folder string, grow func()) {
-	t.Helper()
-	if os.Getuid() != 0 {
-		t.Skip("only root can mount a small file system")
-	}
-	folder, err := os.MkdirTemp("", "workpull-small-")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := os.Remove(folder); err != nil {
-			t.Error(err)
-		}
-	})
-	if err := unix.Mount("tmpfs", folder, "tmpfs", 0, "mode=777,size="+size); err != nil {
-		if errors.Is(err, unix.EPERM) {
-			t.Skipf("this root may not mount: %v", err)
-		}
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := unix.Unmount(folder, 0); err != nil {
-			t.Errorf("unmount: %v", err)
-		}
-	})
-	return folder, func() {
-		t.Helper()
-		if err := unix.Mount("", folder, "", unix.MS_REMOUNT, "size=1g"); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
 
 // fill commits until the disk is full, which has to be an error of the queue
 // that is neither a fence nor a conflict.
@@ -71,7 +35,7 @@ func (l *ledger) fill(t *testing.T) error {
 // error says why, and what is stored can still be loaded. Once there is room the
 // same writer goes on.
 func TestS34FullDisk(t *testing.T) {
-	folder, grow := small(t, "24m")
+	folder, grow := smalldisk.Mount(t, "24m")
 	server := pgtest.New(t)
 	url := server.Database(t)
 	q := open(t, url, "full")
@@ -113,7 +77,7 @@ func TestS34FullLog(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it takes long; TestS34FullDisk fills a disk too, and TestS33KilledServer lets a server recover")
 	}
-	folder, grow := small(t, "24m")
+	folder, grow := smalldisk.Mount(t, "24m")
 	server := pgtest.NewLog(t, filepath.Join(folder, "log"), "max_wal_size = 1GB", "checkpoint_timeout = 1h")
 	url := server.Database(t)
 	l := begin(t, open(t, url, "full"))

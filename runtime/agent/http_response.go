@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/workpull/operator/runtime/worker"
@@ -60,6 +61,9 @@ func (p *poster) outcomeOfSuccess(ctx context.Context, response *http.Response) 
 	}
 	search := p.settings.FailOn.newSearch()
 	result, err := readResult(body, response.Header, worker.ResultLimit(ctx), search)
+	if errors.Is(err, syscall.ECONNRESET) {
+		err = fmt.Errorf("%w; that happens if the handler crashes, or does not read the whole request", err)
+	}
 	if err != nil {
 		return worker.Unanswered(fmt.Errorf("%d, but the response broke off in its body: %w", response.StatusCode, err))
 	}

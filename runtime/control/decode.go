@@ -99,7 +99,7 @@ func decodeState(s *controlpb.State) State {
 		Timed: known(s.Timed), Worked: fromMicros(s.WorkedUs), JobTime: fromMicros(s.JobTimeUs),
 		RateLimit: fromRate(s.RateLimit), RateWait: fromDurationMillis(s.RateWaitMs), DeclinedInARow: fromNumber(s.DeclinedInARow),
 		FailingJobs: fromNumber(s.FailingJobs), FailingFor: fromDurationMillis(s.FailingForMs), FailingReason: Cut(s.GetFailingReason(), maxText),
-		BreakerTripped: known(s.BreakerTripped), BreakerOpen: known(s.BreakerOpen), Overdrawn: known(s.Overdrawn),
+		BreakerTripped: known(s.BreakerTripped), BreakerOpen: known(s.BreakerOpen), Overdrawn: known(s.Overdrawn), Unstored: fromNumber(s.Unstored),
 		Authenticates: known(s.Authenticates),
 		Blocked:       fromNumber(s.Blocked), FullGroups: decodeFullGroups(s.FullGroups), AcceptedBlocked: known(s.AcceptedBlocked), BlockedRate: fromRate(s.BlockedRate),
 	}

@@ -38,7 +38,7 @@ func drawSnapshot(t *rapid.T) *Snapshot {
 		Delayed: drawKnown(t, "delayed", number), Dead: drawKnown(t, "dead", number),
 		Scheduled: drawKnown(t, "scheduled", number), NextDue: drawKnown(t, "next due", age), DeadlineSlots: drawKnown(t, "deadline slots", number), AvoidedSlots: drawKnown(t, "avoided slots", number),
 		InSources: drawKnown(t, "in sources", number),
-		Urgent:    drawKnown(t, "urgent", number), UrgentLifetime: drawKnown(t, "urgent lifetime", age), Alone: drawKnown(t, "alone", number),
+		Urgent:    drawKnown(t, "urgent", number), UrgentLifetime: drawKnown(t, "urgent lifetime", age), Alone: drawKnown(t, "alone", number), Unstored: drawKnown(t, "unstored", number),
 		RateLimit: drawKnown(t, "rate limit", rate), RateWait: drawKnown(t, "rate wait", age), DeclinedInARow: drawKnown(t, "declined", number),
 		FailingJobs: drawKnown(t, "failing", number), FailingFor: drawKnown(t, "failing for", age), FailingReason: rapid.SampledFrom([]string{"", "a"}).Draw(t, "reason"),
 		BreakerTripped: drawKnown(t, "tripped", rapid.Bool()), BreakerOpen: drawKnown(t, "open", rapid.Bool()), Overdrawn: drawKnown(t, "overdrawn", rapid.Bool()),

@@ -64,7 +64,7 @@ func encodeState(s *State) *controlpb.State {
 		Timed: pointer(s.Timed), WorkedUs: micros(s.Worked), JobTimeUs: micros(s.JobTime),
 		RateLimit: pointer(s.RateLimit), RateWaitMs: durationMillis(s.RateWait), DeclinedInARow: number(s.DeclinedInARow),
 		FailingJobs: number(s.FailingJobs), FailingForMs: durationMillis(s.FailingFor), FailingReason: text(Cut(s.FailingReason, maxText)),
-		BreakerTripped: pointer(s.BreakerTripped), BreakerOpen: pointer(s.BreakerOpen), Overdrawn: pointer(s.Overdrawn),
+		BreakerTripped: pointer(s.BreakerTripped), BreakerOpen: pointer(s.BreakerOpen), Overdrawn: pointer(s.Overdrawn), Unstored: number(s.Unstored),
 		Authenticates: pointer(s.Authenticates),
 		Blocked:       number(s.Blocked), FullGroups: encodeFullGroups(&s.FullGroups), AcceptedBlocked: pointer(s.AcceptedBlocked), BlockedRate: pointer(s.BlockedRate),
 	}

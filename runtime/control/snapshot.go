@@ -69,6 +69,8 @@ type State struct {
 	BreakerTripped, BreakerOpen Known[bool]
 	// Overdrawn is true while failures have used up the memory, so that few new jobs start.
 	Overdrawn Known[bool]
+	// Unstored counts the outcomes that wait for a stalled queue. No job is dispatched unless it is 0.
+	Unstored Known[int]
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots Known[int]
 	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their

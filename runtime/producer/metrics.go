@@ -20,7 +20,7 @@ type jobMetrics struct {
 	scheduled, waiting, inFlight, delayed, dead, running, workers, processes, active, unstartedAge, runningAge,
 	blocked, groups, rateWait, jobMemory, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, illegal scraped
 
-	failing, failingFor, tripped, open, shortOfMemory scraped
+	failing, failingFor, tripped, open, shortOfMemory, unstored scraped
 
 	jobTime *prometheus.Desc
 }
@@ -91,13 +91,14 @@ func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics
 		tripped:       gauge("workpull_circuit_breaker_tripped", "1 while the circuit breaker assumes an outage."),
 		open:          gauge("workpull_circuit_breaker_open", "1 while the circuit breaker holds back retries."),
 		shortOfMemory: gauge("workpull_producer_short_of_memory", "1 while failed jobs have used up the producer's memory, so that few new jobs start."),
+		unstored:      gauge("workpull_outcomes_unstored", "Outcomes of jobs that the queue has not stored, once one of them has waited for 2 s. No job is dispatched unless it is 0."),
 	}
 }
 
 // Describe implements prometheus.Collector.
 func (m *jobMetrics) Describe(to chan<- *prometheus.Desc) {
 	for _, s := range []scraped{m.scheduled, m.expired, m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes,
-		m.failing, m.failingFor, m.tripped, m.open, m.shortOfMemory,
+		m.failing, m.failingFor, m.tripped, m.open, m.shortOfMemory, m.unstored,
 		m.blocked, m.groups, m.rateWait, m.jobMemory, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.illegal, m.unstartedAge, m.runningAge} {
 		to <- s.desc
 	}
@@ -131,6 +132,7 @@ func (m *jobMetrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.tripped.flag(s.BreakerTripped)
 	to <- m.open.flag(s.BreakerOpen)
 	to <- m.shortOfMemory.flag(s.Overdrawn)
+	to <- m.unstored.sample(float64(s.Unstored))
 	to <- m.jobMemory.sample(s.JobMemory)
 	to <- m.inFlight.sample(float64(s.InFlight))
 	to <- m.delayed.sample(float64(s.Delayed))

@@ -511,7 +511,7 @@ components:
     State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
     Detail:
       type: string
-      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, circuitOpen, confirming, backoff, snoozed, expired]
+      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, circuitOpen, confirming, backoff, snoozed, expired]
       description: Why the job is in its state.
     Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
     Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}
@@ -692,6 +692,7 @@ components:
         breakerTripped: {type: boolean, description: "The circuit breaker assumes an outage."}
         breakerOpen: {type: boolean, description: The circuit breaker holds back retries.}
         shortOfMemory: {type: boolean, description: "Failed jobs have used up the producer's memory, so few new jobs start."}
+        unstored: {type: integer, description: "The outcomes of jobs that the queue has not stored, once one of them has waited for 2 s. No job is dispatched meanwhile. If the queue's disk is full, enlarge it or delete other data there."}
         resultRetention: {type: string, description: "How long a result is kept, such as `1h`. It is absent if none are kept."}
         maxResultBytes: {type: integer, description: The size of the largest result that is kept.}
         accepted: {type: integer, format: int64, description: Total of accepted jobs.}

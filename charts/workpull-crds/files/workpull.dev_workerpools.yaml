@@ -7387,6 +7387,7 @@ spec:
                         - RateLimit: More workers would be idle, because of the Producer's delivery.rateLimit.
                         - GroupConcurrency: More workers would be idle, because of the Producer's delivery.groupConcurrency.
                         - CircuitBreaker: The pool does not grow yet, because all jobs fail and the Producer's circuit breaker has tripped.
+                        - QueueStalled: The pool does not grow, because the Producer's queue is full or too slow to store outcomes, and no job starts.
                         - SpareReplicas: The pool keeps additional idle workers, because of autoscaling.spareReplicas.
                         - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
                         - IdleTime: More workers were needed within the idle timeout.

@@ -14,6 +14,7 @@ _WHY_WAITING = {
     "childrenFirst": "behind the jobs that handlers have submitted into the full backlog",
     "shortOfTime": "behind later jobs, because it would probably miss its deadline",
     "shortOfMemory": "because failed jobs have used up the producer's memory",
+    "queueStalled": "because the queue is full or too slow to store outcomes",
     "circuitOpen": "because no job succeeds and the circuit breaker holds back its retry",
 }
 

@@ -85,6 +85,7 @@ func (l *line) noteJobs() {
 		return
 	}
 	l.noteIf(l.Refusal() != "", refusing, "accepts no jobs", l.Refusal())
+	l.noteIf(s.Unstored > 0, refusing, "queue stalled", l.Failing())
 	l.noteIf(s.FailingJobs > 0, failingJobs, "jobs failing", l.Failing())
 	l.noteIf(s.ShortOfMemory, failingJobs, "short of memory", "")
 	l.noteIf(s.BreakerOpen, heldBack, "circuit open", "")

@@ -51,6 +51,7 @@ var limits = map[scaling.Limit]string{
 	scaling.RateLimit:        "the rate limit",
 	scaling.GroupConcurrency: "the group limit",
 	scaling.CircuitBreaker:   "the circuit breaker",
+	scaling.QueueStalled:     "a stalled queue",
 	scaling.StuckPods:        "stuck pods",
 	scaling.NoProgress:       "its throughput",
 	scaling.ScaleUpPolicy:    "its scale-up policy",

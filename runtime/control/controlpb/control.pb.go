@@ -258,7 +258,9 @@ type State struct {
 	// It holds back retries.
 	BreakerOpen *bool `protobuf:"varint,41,opt,name=breaker_open,json=breakerOpen,proto3,oneof" json:"breaker_open,omitempty"`
 	// Failures have used up the memory, so that few new jobs start.
-	Overdrawn     *bool `protobuf:"varint,42,opt,name=overdrawn,proto3,oneof" json:"overdrawn,omitempty"`
+	Overdrawn *bool `protobuf:"varint,42,opt,name=overdrawn,proto3,oneof" json:"overdrawn,omitempty"`
+	// The outcomes that wait for a stalled queue. No job is dispatched unless it is 0.
+	Unstored      *uint64 `protobuf:"varint,43,opt,name=unstored,proto3,oneof" json:"unstored,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -585,6 +587,13 @@ func (x *State) GetOverdrawn() bool {
 		return *x.Overdrawn
 	}
 	return false
+}
+
+func (x *State) GetUnstored() uint64 {
+	if x != nil && x.Unstored != nil {
+		return *x.Unstored
+	}
+	return 0
 }
 
 // FullGroups has sums over some groups that have blocked jobs.
@@ -2650,7 +2659,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xa4\x11\n" +
+	"\b_trouble\"\xd2\x11\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2700,7 +2709,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x0efailing_reason\x18' \x01(\tH%R\rfailingReason\x88\x01\x01\x12,\n" +
 	"\x0fbreaker_tripped\x18( \x01(\bH&R\x0ebreakerTripped\x88\x01\x01\x12&\n" +
 	"\fbreaker_open\x18) \x01(\bH'R\vbreakerOpen\x88\x01\x01\x12!\n" +
-	"\toverdrawn\x18* \x01(\bH(R\toverdrawn\x88\x01\x01B\r\n" +
+	"\toverdrawn\x18* \x01(\bH(R\toverdrawn\x88\x01\x01\x12\x1f\n" +
+	"\bunstored\x18+ \x01(\x04H)R\bunstored\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2750,7 +2760,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x10_breaker_trippedB\x0f\n" +
 	"\r_breaker_openB\f\n" +
 	"\n" +
-	"_overdrawn\"\\\n" +
+	"_overdrawnB\v\n" +
+	"\t_unstored\"\\\n" +
 	"\n" +
 	"FullGroups\x12\x14\n" +
 	"\x05slots\x18\x01 \x01(\rR\x05slots\x12\x1e\n" +

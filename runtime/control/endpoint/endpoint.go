@@ -55,6 +55,7 @@ func (e *Endpoint) Inspect(ctx context.Context) (*control.Snapshot, error) {
 			AcceptedBlocked: control.Some(s.ArrivedBlocked), RateLimit: control.Some(0.0), Alone: control.Some(s.Alone),
 			FailingJobs: control.Some(s.FailingJobs), FailingFor: control.Some(s.FailingFor), FailingReason: s.FailingReason,
 			BreakerTripped: control.Some(s.BreakerTripped), BreakerOpen: control.Some(s.BreakerOpen), Overdrawn: control.Some(s.Overdrawn),
+			Unstored: control.Some(s.Unstored),
 		},
 		Workers: make([]control.Worker, len(s.Workers)),
 	}

@@ -183,7 +183,10 @@ func (c *Consumer) bufferJob(d *Delivery) {
 	}
 	*place = d
 	c.buffered++
-	c.highest = max(c.highest, d.Sequence)
+	if d.Sequence > c.highest {
+		c.highest = d.Sequence
+		c.outcomes.keepResults(maxRepeatable + c.results.bytes)
+	}
 }
 
 func (c *Consumer) bufferPlace(sequence uint64) **Delivery {

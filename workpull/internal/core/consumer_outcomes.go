@@ -14,8 +14,8 @@ const (
 	// CommitTime is how long a producer controller may take to store an outcome that it has received. Grant.Stalled
 	// extends this time. A worker assumes that older outcomes are stored, and does not repeat them.
 	CommitTime = 30 * time.Second
-	// maxRepeatable bounds the total bytes of the results in a worker's remembered outcomes, not counting the latest.
-	// It is above maxUnacknowledged, so that only acknowledged results are forgotten.
+	// maxRepeatable is the size in bytes of a worker's unstored results above which it gets no job. So the arrival
+	// of a job tells the worker that it can forget the results before those.
 	maxRepeatable = 1 << 20
 	// maxReasons bounds the total bytes of the long failure reasons in a worker's remembered outcomes, not counting the
 	// latest. Beyond it, the oldest reasons are shortened.
@@ -82,7 +82,7 @@ func (o *outcomes) note(x outcome) {
 	} else {
 		place, o.oldest = o.oldest, (o.oldest+1)%o.most
 	}
-	for o.list[place].Result != nil || x.Result != nil && o.results.bytes > maxRepeatable {
+	if o.list[place].Result != nil {
 		o.forgetResult()
 	}
 	for o.list[place].longReason() > 0 || o.reasons.bytes > maxReasons {
@@ -107,6 +107,13 @@ func (o *outcomes) shortenReason() {
 	o.reasons.removeOldest(x.longReason())
 	x.Declined = new(*x.Declined)
 	x.Declined.Reason = strings.ToValidUTF8(x.Declined.Reason[:shortReason], "") + "…"
+}
+
+// keepResults forgets the oldest results for as long as the later ones exceed a size in bytes.
+func (o *outcomes) keepResults(bytes int) {
+	for len(o.results.places) > 0 && o.results.bytes-o.list[o.results.places[0]].Result.size() > bytes {
+		o.forgetResult()
+	}
 }
 
 // trim frees the results that are too old to be repeated.

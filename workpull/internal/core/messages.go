@@ -81,7 +81,7 @@ type Grant struct {
 	Snoozes bool
 	// Announces repeats ProducerConfig.Announces.
 	Announces bool
-	// Stalled is how long the queue has stored nothing while outcomes wait for it.
+	// Stalled is how long the oldest outcome has waited for the queue. Workers remember theirs for that much longer.
 	Stalled time.Duration
 }
 

@@ -135,7 +135,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	}
 	p.workers.pauseLeases(now - p.lastTick - p.cfg.RetryInterval)
 	p.lastTick = now
-	p.storage.tick(now)
+	p.storage.tick()
 	p.backlog.tick()
 	p.repeatHandshakes(now)
 	if p.history != nil {
@@ -178,7 +178,8 @@ func (p *Producer) pump(now time.Duration) {
 	p.rate.forgetRequest()
 	p.workers.limitSending(p.Budget.Sending / p.squeeze())
 	p.inviteResults()
-	if !p.storage.results.full(p.resultsBudget()) && !p.expiring {
+	p.forgetStored()
+	if !p.dispatchPaused() {
 		p.dispatch(now)
 	}
 	if p.stopped {
@@ -194,6 +195,11 @@ func (p *Producer) pump(now time.Duration) {
 	p.prefetch()
 	p.writeNext(now)
 	p.considerRecall(now)
+}
+
+// dispatchPaused reports whether every job has to wait, whichever workers are free.
+func (p *Producer) dispatchPaused() bool {
+	return p.expiring || p.storage.results.full(p.resultsBudget()) || p.Unstored() > 0
 }
 
 // setState changes the state of a job that is in no list of the backlog.

@@ -12,7 +12,7 @@ func (p *Producer) Check() error {
 	if err := held.check(); err != nil {
 		return err
 	}
-	if err := cmp.Or(p.backlog.check(held), p.workers.check(held), p.storage.check(held.jobs.All()), p.handshakes.check(p.cfg.Credits)); err != nil || p.stopped {
+	if err := cmp.Or(p.backlog.check(held), p.workers.check(held), p.storage.check(held.jobs.All()), p.checkUnstored(), p.handshakes.check(p.cfg.Credits)); err != nil || p.stopped {
 		return err
 	}
 	if bytes := held.payloads.needed.bytes + held.payloads.spare.bytes; bytes > p.Budget.Payloads {
@@ -22,7 +22,7 @@ func (p *Producer) Check() error {
 		return fmt.Errorf("%d starts are not reported, and %d count against the rate limit", p.workers.starting, p.rate.pending)
 	}
 	w := &p.workers
-	paused := p.expiring || p.storage.results.full(p.resultsBudget()) || p.Overdrawn() || p.rate.atLimit || p.rate.reservation.awaited() || p.storage.fetch.number != 0 || w.sendingFull()
+	paused := p.dispatchPaused() || p.Overdrawn() || p.rate.atLimit || p.rate.reservation.awaited() || p.storage.fetch.number != 0 || w.sendingFull()
 	if !paused && p.backlog.waiting.open() > 0 && !w.eligible.empty() && (w.buffers() || w.idle.first(nil) != nil) {
 		return fmt.Errorf("%d jobs wait and there is demand for %d", p.backlog.waiting.length(), w.demand)
 	}

@@ -33,7 +33,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	w.endStartedRecalls(b, max(m.Started, m.Confirmed))
 	switch m.Kind {
 	case Request:
-		b.grantDemand(m.RequestedUpTo)
+		b.grantDemand(m)
 	case Drain:
 		b.drain()
 		p.requeueUnstarted(now, b, max(m.KeepUpTo, b.confirmed))
@@ -67,7 +67,11 @@ func (p *Producer) noteStarted(now time.Duration, b *binding, upTo uint64) {
 // takeExceptions handles the jobs that the worker did not complete.
 func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 	for _, x := range m.Exceptions {
-		switch j := b.takeReturned(x); {
+		j := b.takeReturned(x)
+		if j != nil && x.Kind != Recalled {
+			p.noteOutcome(now, b, j, nil)
+		}
+		switch {
 		case j == nil:
 		case j.canceled:
 			p.dropReturned(now, b, x, j)
@@ -116,8 +120,9 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		p.workers.confirmedAt(now, b.pod, j)
 		b.pod.countConfirmed(now, j)
 		p.breaker.countSuccess(now)
-		b.noteDone(j)
-		p.succeed(now, j, resultOf(results, b.confirmed))
+		result := resultOf(results, b.confirmed)
+		p.noteOutcome(now, b, j, result)
+		p.succeed(now, j, result)
 	}
 	if completed := held - b.held; completed > 0 && !adopted {
 		b.measure(elapsed / time.Duration(completed))

@@ -41,7 +41,7 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	}
 	p.totals.describe(&s)
 	p.breaker.describe(now, &s)
-	s.Overdrawn = p.Overdrawn()
+	s.Overdrawn, s.Unstored = p.Overdrawn(), p.Unstored()
 	p.backlog.describe(now, p.clock, &s)
 	p.workers.describe(now, &s)
 	s.Urgent, s.UrgentLifetime = p.backlog.overload.mostUrgent(p.clock, p.workers.nextJobs)
@@ -98,6 +98,8 @@ func (p *Producer) Describe(j *Job) job.Info {
 // whyWaiting returns what keeps a waiting job from an idle worker, or lets younger jobs pass it.
 func (p *Producer) whyWaiting(j *Job) job.Detail {
 	switch now := p.lastTick; {
+	case p.Unstored() > 0:
+		return job.QueueStalled
 	case p.backlog.listOf(j).closed:
 		return job.GroupFull
 	case p.rate.atLimit || p.rate.reservation.awaited():

@@ -34,9 +34,7 @@ func (p *Producer) applyLate(now time.Duration, from Peer, b *binding, o *Outcom
 	}
 	switch {
 	case o.Declined == nil:
-		if p.confirmLate(now, j, o.Result); b != nil {
-			b.noteDone(j)
-		}
+		p.confirmLate(now, b, j, o.Result)
 	case b == nil: // the worker repeats the outcome once it has a binding
 	case o.Session != p.session && !p.cfg.Keeps: // the restart has reset the attempts, and lost any record of a redrive
 	default:
@@ -59,6 +57,7 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 	if j.state != jobWaiting && j.state != jobDelayed || !o.current(j) || x.Kind == Recalled || x.Unanswered {
 		return
 	}
+	p.noteLateOutcome(now, b, j, nil)
 	p.backlog.remove(j)
 	p.catchUp(j, &o.HeldAttempt)
 	switch x.Kind {
@@ -87,7 +86,7 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 }
 
 // confirmLate applies a late confirmation. The first confirmation wins, in any state of the job.
-func (p *Producer) confirmLate(now time.Duration, j *Job, result *Result) {
+func (p *Producer) confirmLate(now time.Duration, b *binding, j *Job, result *Result) {
 	if result != nil && p.storage.results.bytes > refusedLateResults*p.Budget.Results { // the job runs again
 		return
 	}
@@ -96,8 +95,18 @@ func (p *Producer) confirmLate(now time.Duration, j *Job, result *Result) {
 	} else {
 		p.backlog.remove(j)
 	}
+	if b != nil {
+		p.noteLateOutcome(now, b, j, result)
+	}
 	p.succeed(now, j, result)
 	p.pump(now)
+}
+
+// noteLateOutcome counts an outcome against a binding that may have ended.
+func (p *Producer) noteLateOutcome(now time.Duration, b *binding, j *Job, result *Result) {
+	if p.noteOutcome(now, b, j, result); !b.ended {
+		p.workers.index(b)
+	}
 }
 
 // catchUp restores the attempt number and the revision that a job had when h was dispatched, if a restart lost them

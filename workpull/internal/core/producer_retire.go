@@ -35,7 +35,7 @@ func (p *Producer) RetirePods(now time.Duration, pods []string) []PodRetirement 
 		if r := known[podOf(b.reg.Identity)]; r != nil {
 			p.changeRetirement(now, b)
 			r.Workers++
-			if r.Held += b.holds(); b.holds() == 0 && b.awaitsQueue() {
+			if r.Held += b.holds(); b.holds() == 0 && b.unstored.outcomes > 0 {
 				r.Held++
 			}
 		}

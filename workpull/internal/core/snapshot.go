@@ -39,6 +39,8 @@ type Snapshot struct {
 	BreakerTripped, BreakerOpen bool
 	// Overdrawn is set while failures have used up the memory, so that few new jobs start.
 	Overdrawn bool
+	// Unstored counts the outcomes that wait for a stalled queue. No job is dispatched unless it is 0.
+	Unstored int
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int
 	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their

@@ -32,10 +32,11 @@ type storage struct {
 	fetch    fetch
 	results  pendingResults
 	room     queueRoom
+	unstored []unstoredOutcome // in the order of their arrival
 
 	lastWasCommit bool          // the last write was a commit, so a save goes next
 	delayUntil    time.Duration // until then, confirmations wait to share a commit
-	lastWriteAt   time.Duration // when a write last succeeded, or a tick last found no outcome waiting
+	urgent        bool          // they do not wait, because a worker would soon get no more jobs
 
 	// dropped has the MessageIDs of dropped jobs if the queue keeps no progress. Such a queue records these jobs as
 	// confirmed, but a resubmission of one must not get DeliveryConfirmed.
@@ -96,8 +97,8 @@ func (s *storage) load() {
 }
 
 // loaded continues from the state of a loaded queue.
-func (s *storage) loaded(now time.Duration, epoch, cursor uint64) {
-	s.loading, s.epoch, s.cursor, s.lastWriteAt = false, epoch, cursor, now
+func (s *storage) loaded(epoch, cursor uint64) {
+	s.loading, s.epoch, s.cursor = false, epoch, cursor
 }
 
 // nextSequence returns the store sequence of a new job if there is no queue. It reports false if all are used.
@@ -135,11 +136,8 @@ func (s *storage) rememberDrop(j *Job) {
 
 // tick allows writes to a full queue again. It also releases the memory that was reserved for results which workers
 // have not sent.
-func (s *storage) tick(now time.Duration) {
+func (s *storage) tick() {
 	s.room.full, s.room.blocked = false, false
-	if s.outcomesStored() {
-		s.lastWriteAt = now
-	}
 	s.results.refusals.expire()
 }
 
@@ -153,15 +151,6 @@ func (s *storage) idle() bool {
 func (s *storage) outcomesStored() bool {
 	return len(s.pending.confirms)+len(s.underWay.confirms)+len(s.pending.saves)+len(s.underWay.saves) == 0 &&
 		!slices.ContainsFunc(s.fetch.jobs, func(j *Job) bool { return j.state == jobConfirming })
-}
-
-// stalled returns how long the queue had stored nothing at the last tick, while outcomes waited for it.
-// Workers remember their outcomes for that much longer.
-func (s *storage) stalled(lastTick time.Duration) time.Duration {
-	if s.outcomesStored() {
-		return 0
-	}
-	return max(0, lastTick-s.lastWriteAt)
 }
 
 // check verifies the jobs that are being fetched, and that only confirmed jobs have a pending result.

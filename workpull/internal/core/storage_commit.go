@@ -42,12 +42,12 @@ func (s *storage) commitPending() bool {
 // delaysCommit reports whether the pending confirmations should wait until delayUntil, to share a commit with other writes.
 func (s *storage) delaysCommit(now time.Duration, resultBudget int) bool {
 	n := &s.pending
-	return now < s.delayUntil && len(n.stores)+len(n.saves) == 0 && len(n.confirms) < maxBatch && !s.results.full(resultBudget)
+	return now < s.delayUntil && !s.urgent && len(n.stores)+len(n.saves) == 0 && len(n.confirms) < maxBatch && !s.results.full(resultBudget)
 }
 
 // beginCommit gives the queue as many pending stores, accepts and confirmations as it takes at once.
 func (s *storage) beginCommit(handshakes *handshakes) error {
-	s.lastWasCommit = true
+	s.lastWasCommit, s.urgent = true, false
 	c := s.takeBatch()
 	if uint64(len(c.stores)) > math.MaxUint64-s.cursor {
 		return ErrExhausted
@@ -111,7 +111,7 @@ func split[T any](from []T, n int) (front, rest []T) {
 // endWrite notes that the write under way has succeeded, and returns its changes.
 func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
 	c := s.underWay.batch
-	s.underWay, s.lastWriteAt = write{}, now
+	s.underWay = write{}
 	for i := range outcomes {
 		s.cursor = max(s.cursor, outcomes[i].Sequence)
 	}

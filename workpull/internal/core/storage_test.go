@@ -16,7 +16,7 @@ type writer struct {
 func newWriter(batches bool, stores ...string) *writer {
 	w := &writer{handshakes: handshakes{out: &effects{}}}
 	w.restart(&effects{}, 1, abilities{durable: true, keeps: true, batches: batches})
-	w.loaded(0, 1, 0)
+	w.loaded(1, 0)
 	for _, id := range stores {
 		h := grantOne(&w.handshakes)
 		h.produced(id, Payload{}, nil)
@@ -66,7 +66,7 @@ func TestAFullQueueIsOfferedLessAndLosesNoWrite(t *testing.T) {
 		w.retrySmaller()
 	}
 	require.False(t, w.canWrite())
-	w.tick(0)
+	w.tick()
 	for _, want := range []string{"[a] [] [e]", "[b c] [] []", "[d] [] []"} {
 		require.Equal(t, want, w.next(t))
 		w.endWrite(0, nil)

@@ -26,7 +26,8 @@ type binding struct {
 	bytes      int           // the size of their payloads, each rounded up to a power of two
 	canceled   []uint64      // sequences of canceled jobs; each tick removes those that have ended
 	adopted    *HeldAttempt  // began under an earlier producer, and continues as the first sequence
-	lastDone   *Job          // the job that it has confirmed last
+	window     int           // the most jobs that it has asked for at once
+	unstored   unstoredShare
 	transit    transit
 	reported   reportedProgress
 
@@ -75,7 +76,9 @@ func (b *binding) legal(m *Control) bool {
 }
 
 // grantDemand replaces the highest sequence that the worker has asked for.
-func (b *binding) grantDemand(upTo uint64) { b.requested = upTo }
+func (b *binding) grantDemand(m *Control) {
+	b.requested, b.window = m.RequestedUpTo, max(b.window, int(m.RequestedUpTo-m.Confirmed))
+}
 
 // drain stops dispatch to the worker for good.
 func (b *binding) drain() { b.draining = true }
@@ -144,9 +147,26 @@ func (b *binding) holds() int {
 	return b.held
 }
 
+// unstoredShare counts a worker's outcomes that the queue may not have yet, and the bytes of their results.
+type unstoredShare struct{ outcomes, bytes int }
+
+func (b *binding) countUnstored(outcomes, bytes int) {
+	b.unstored.outcomes += outcomes
+	b.unstored.bytes += bytes
+}
+
+// memoryFull reports whether the worker could forget an unstored outcome if it got another job.
+func (b *binding) memoryFull() bool {
+	return b.holds()+b.unstored.outcomes >= Outcomes(b.window) || b.unstored.bytes > maxRepeatable
+}
+
+func (b *binding) memoryHalfFull() bool {
+	return b.unstored.outcomes > Outcomes(b.window)/2 || b.unstored.bytes > maxRepeatable/2
+}
+
 // freeDemand returns how many more jobs the worker may be sent.
 func (b *binding) freeDemand() int {
-	if !b.takesJobs() || b.process.congested || b.requested <= b.dispatched {
+	if !b.takesJobs() || b.process.congested || b.requested <= b.dispatched || b.memoryFull() {
 		return 0
 	}
 	return int(b.requested - b.dispatched)

@@ -20,16 +20,8 @@ type Retirement struct {
 type PodRetirement struct {
 	Session uint64
 	// Workers counts those that have a binding, and Held the jobs that these may hold. A worker without jobs counts
-	// as holding one while it awaits the queue.
+	// as holding one until the queue has stored its outcomes.
 	Workers, Held int
-}
-
-func (b *binding) noteDone(j *Job) { b.lastDone = j }
-
-// awaitsQueue reports whether the queue has yet to store the worker's last confirmation. If the producer ended now,
-// only the worker could keep its latest jobs from running again.
-func (b *binding) awaitsQueue() bool {
-	return b.lastDone != nil && (b.lastDone.state == jobConfirming || b.lastDone.state == jobEnding)
 }
 
 // retirements names the workers that get no jobs, whether they have a binding or not.

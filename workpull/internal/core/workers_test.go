@@ -26,7 +26,7 @@ func newCrew(packed bool) *crew {
 func (c *crew) join(pod int) *binding {
 	c.last++
 	b := c.add(0, Peer(fmt.Sprint(c.last)), Registration{Identity: fmt.Sprintf("%d/%d", pod, c.last), Host: fmt.Sprint(pod)}, c.last)
-	b.grantDemand(10)
+	b.grantDemand(&Control{RequestedUpTo: 10})
 	c.index(b)
 	return b
 }
@@ -94,7 +94,7 @@ func TestTheSetsOfWorkersFollowEveryChange(t *testing.T) {
 			for b.held > 0 {
 				c.held.finish(b.confirmNext(0))
 			}
-			b.grantDemand(b.confirmed + 10)
+			b.grantDemand(&Control{Confirmed: b.confirmed, RequestedUpTo: b.confirmed + 10})
 			c.afterJobsLeft(0, b, held)
 		default:
 			if b = c.give(); b != nil {

@@ -38,7 +38,7 @@ var mutants = append([]mutant{
 	{"35", "demand goes beyond the limit", "<= MaxWindow", "<= MaxWindow+1"},
 	{"36", "a violation ends every binding", "p.endBinding(now, b, ReasonIllegal)", "for o := range w.all { p.endBinding(now, o, ReasonIllegal) }"},
 	{"37, B3", "a cumulative confirmation covers a rejection", "p.takeExceptions(now, b, m)\n\tp.confirm(now, b, m.Confirmed, m.Results)", "p.confirm(now, b, m.Confirmed, m.Results)\n\tp.takeExceptions(now, b, m)"},
-	{"39", "a request only raises the demand", "b.requested = upTo", "b.requested = max(b.requested, upTo)"},
+	{"39", "a request only raises the demand", "= m.RequestedUpTo, max(", "= max(b.requested, m.RequestedUpTo), max("},
 	{"40", "every request resends", "m.ViaTimeout {", "m.Kind == Request {"},
 	{"40", "resending skips the first", "1; s <= last;", "2; s <= last;"},
 	{"41", "demand is off by one", " - b.dispatched)", "-b.dispatched) + 1"},

@@ -11,15 +11,14 @@ import (
 
 // given is an attempt that a worker was given.
 type given struct {
-	process           int32
-	epoch, token      uint64
-	storeSequence     uint64
-	outcome           runOutcome
-	done              bool // once: it may have been told again since
-	void              bool // its outcome counts only in its binding
-	endedAt           time.Duration
-	earlierEnds       []time.Duration // of runs before the last
-	resultBytes, ends int             // of its worker by then
+	process       int32
+	epoch, token  uint64
+	storeSequence uint64
+	outcome       runOutcome
+	done          bool // once: it may have been told again since
+	void          bool // its outcome counts only in its binding
+	endedAt       time.Duration
+	earlierEnds   []time.Duration // of runs before the last
 	// toldIn is the session in which the worker last told its outcome, heardIn the
 	// one whose controller heard that.
 	toldIn, heardIn uint64
@@ -73,9 +72,8 @@ func (w *World) noteEnd(v *process, outcome runOutcome) {
 		b, seq = v.takenUp, 1
 	}
 	w.noteOutcome(b, seq, outcome)
-	v.ends++
 	if g := w.givenTo(v.address, &w.jobs[jobNumber(v.running.ID)], v.running.Epoch, v.running.Token); g != nil {
-		g.outcome, g.endedAt, g.ends = outcome, w.now, v.ends
+		g.outcome, g.endedAt = outcome, w.now
 		g.void = outcome == unanswered || v.interrupted && (outcome == rejected || outcome == timedOut)
 		g.done = g.done || outcome == finished
 	}

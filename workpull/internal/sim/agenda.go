@@ -34,6 +34,7 @@ const (
 	answered
 	reachQueue
 	respawn
+	makeRoom
 	strike
 	release
 	restart

@@ -14,8 +14,6 @@ const (
 	boundedResults = "results on the wire are bounded"
 
 	resultLimit = 512 << 10
-	// repeatable is how many bytes of later results a worker keeps before it may forget a confirmation.
-	repeatable = 1 << 20
 )
 
 // resultBytes is shared by all results, which differ in their content types.
@@ -36,23 +34,6 @@ func resultOf(id string) *core.Result {
 		return nil
 	}
 	return &core.Result{Result: described.Result{Body: resultBytes[:size], ContentType: id}}
-}
-
-// returned returns the result of the job that a handler has finished.
-func (w *World) returned(v *process) *core.Result {
-	r := resultOf(v.running.ID)
-	if r != nil && w.opt.Results {
-		v.resultBytes += len(r.Body) + 128
-	}
-	if g := w.givenTo(v.address, &w.jobs[jobNumber(v.running.ID)], v.running.Epoch, v.running.Token); g != nil {
-		g.resultBytes = v.resultBytes
-	}
-	return r
-}
-
-// mayForget reports whether later results have taken the place of an attempt's result.
-func mayForget(v *process, j *job, g *given) bool {
-	return resultOf(j.id) != nil && v.resultBytes-g.resultBytes+resultLimit > repeatable
 }
 
 // judgeResult checks the result with which a job ends.

@@ -56,11 +56,12 @@ type durability struct {
 	stored     bool // there, and not confirmed
 	confirmed  bool // there or not, and confirmed
 	accepted   bool
-	accepting  bool // its accept waits or is under way
-	completing bool // its confirmation waits or is under way
-	acked      bool // the actor knows that it is stored
-	loaded     bool // this life began with a load
-	ranBefore  bool // and it ran in an earlier one
+	accepting  bool          // its accept waits or is under way
+	completing bool          // its confirmation waits or is under way
+	heardAt    time.Duration // when a bound worker confirmed it, or 0
+	acked      bool          // the actor knows that it is stored
+	loaded     bool          // this life began with a load
+	ranBefore  bool          // and it ran in an earlier one
 }
 
 // operation is one that the controller asked for.
@@ -133,7 +134,7 @@ func (w *World) resetStorage() {
 	w.foreign = w.foreign || w.queue != nil && w.queue.epoch != w.epoch // a load whose answer nobody waits for any more
 	for i := range w.jobs {
 		j := &w.jobs[i]
-		j.accepting, j.completing = j.accepting && w.opt.History && w.remembered(j), false
+		j.accepting, j.completing, j.heardAt = j.accepting && w.opt.History && w.remembered(j), false, 0
 	}
 }
 
@@ -237,7 +238,7 @@ func (w *World) reachQueue(n int) {
 			o.err = errUnavailable
 			w.foreign = true // nobody owns it
 		}
-	case o.fate == QueueFull:
+	case o.fate == QueueFull, w.faults && w.staysFull(o):
 		o.err = errFull
 	default:
 		w.foreign = w.foreign || o.fate == Fence || o.fate == FenceUnseen

@@ -83,7 +83,9 @@ func (w *World) noteConfirmed(m *message, over bool) {
 		for ; b.counted < upTo; b.counted++ {
 			n := b.entry(b.counted + 1).job
 			if j := &w.jobs[n]; j.binding == b && j.seq == b.counted+1 { // not one that was given back and came again
-				w.noteCompleted(n)
+				if w.noteCompleted(n) {
+					j.heardAt = w.now
+				}
 			}
 		}
 	}
@@ -221,7 +223,7 @@ func (w *World) noteCommitted(o *operation) {
 	}
 	for _, id := range o.Confirms {
 		j := &w.jobs[jobNumber(id)]
-		j.completing = false
+		j.completing, j.heardAt = false, 0
 		w.noteDone(j)
 	}
 	w.noteSaved(o)

@@ -51,9 +51,6 @@ type process struct {
 	deadline  time.Duration // of the job, if it has a time-out
 	panicking bool          // its worker actor is being restarted
 
-	resultBytes int // of all its results
-	ends        int // of its runs
-
 	manner      manner
 	interrupted bool // the handler was told that its job is canceled
 
@@ -348,7 +345,7 @@ func (w *World) finish(v *process, run uint64, outcome runOutcome) {
 	}
 	v.finished, w.podOf(v.identity).finishedAt = true, w.now
 	w.podOf(v.identity).failed[jobNumber(d.ID)]--
-	v.consumer.Confirmed(w.now, "worker", v.session, v.binding, d.Sequence, d.ID, w.returned(v))
+	v.consumer.Confirmed(w.now, "worker", v.session, v.binding, d.Sequence, d.ID, resultOf(d.ID))
 }
 
 // panics restarts the worker actor: the delivery it had is told again (B2).

@@ -32,6 +32,7 @@ type Options struct {
 	Queue           queueMode
 	Abilities
 	Incidents
+	Fullness
 	Faulty   time.Duration // faults strike for so long; then every job has to be done
 	Work     time.Duration // a usual job takes up to this
 	Burst    int           // so many jobs are there at once
@@ -63,6 +64,7 @@ func OptionsFor(seed uint64) Options {
 	if d.below(16) == 0 { // enough for the controller to close the holes that endings leave
 		o.Workers = 40
 	}
+	o.mayFill()
 	return o
 }
 
@@ -157,6 +159,7 @@ func run(opt Options, tracing bool) (*World, error) {
 		w.start(int32(slot), w.newIdentity(int32(slot)), w.home(int32(slot)))
 	}
 	if w.faults {
+		w.awaitFullness()
 		w.nextStrike()
 	}
 	w.play()
@@ -228,6 +231,8 @@ func (w *World) do(e *event) {
 		w.endGhost(int32(e.arg))
 	case reachQueue:
 		w.reachQueue(int(e.arg))
+	case makeRoom:
+		w.restartProducer(false)
 	case respawn:
 		w.respawn(e.arg)
 	default:

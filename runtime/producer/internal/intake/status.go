@@ -57,7 +57,7 @@ func (h *statusHandler) summary(w http.ResponseWriter, r *http.Request) {
 
 func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting, from.InFlight, from.Delayed, from.Dead
-	s.Scheduled, s.Expired = from.Scheduled, from.Expired
+	s.Scheduled, s.Expired, s.Unstored = from.Scheduled, from.Expired, from.Unstored
 	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked, from.FullGroups, from.GroupConcurrency
 	s.RateLimit = job.RateLimitStatus{Jobs: from.RateLimit.Jobs, Interval: job.Duration(from.RateLimit.Interval), WaitSeconds: from.RateWait.Seconds()}
 	s.FailingJobs, s.FailingSeconds, s.FailingReason = from.FailingJobs, from.FailingFor.Seconds(), from.FailingReason

@@ -1,0 +1,52 @@
+package sim
+
+import (
+	"time"
+
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// In some histories, the queue stores a long backlog, and then stays full. It has room again when the producer restarts.
+// judgeDone checks that the workers still remember what the queue has missed.
+
+// Fullness says when the queue refuses commits. The zero value is never.
+type Fullness struct {
+	FullAt, RoomAt time.Duration
+	// RefusesSaves is set if the queue stores no progress either.
+	RefusesSaves bool
+}
+
+// mayFill gives some runs a queue that stays full. Their workers wait until all jobs are there.
+func (o *Options) mayFill() {
+	d := draw(o.Seed, Key{Place: placeConfig, Number: 10})
+	if o.Queue == inMemory || o.Settle == 0 || o.Tight || o.Work > time.Second || d.below(6) != 0 {
+		return
+	}
+	o.Fullness = Fullness{FullAt: 5 * time.Second, RoomAt: time.Duration(6+d.below(45)) * time.Second, RefusesSaves: d.below(2) == 0}
+	o.Burst, o.StoreAhead, o.Workers = o.Jobs, o.Jobs, min(o.Workers, 1+int(d.below(3)))
+}
+
+// staysFull reports whether the queue refuses an operation now.
+func (w *World) staysFull(o *operation) bool {
+	return w.now >= w.opt.FullAt && w.now < w.opt.RoomAt && !o.fetch && (w.opt.RefusesSaves || len(o.Saves) == 0)
+}
+
+// awaitFullness keeps the workers from starting before the queue is almost full, and plans the restart.
+func (w *World) awaitFullness() {
+	if w.opt.RoomAt == 0 {
+		return
+	}
+	for _, v := range w.processes {
+		v.pausedUntil = w.opt.FullAt - 20*time.Millisecond
+	}
+	w.at(w.opt.RoomAt, makeRoom, nobody, 0, nil)
+}
+
+// judgeStalled checks a new dispatch against the confirmations that wait for the queue.
+func (w *World) judgeStalled(id string) {
+	for i := 0; w.opt.RoomAt > 0 && i < len(w.jobs); i++ {
+		if j := &w.jobs[i]; j.heardAt > 0 && w.lastTick-j.heardAt >= core.StalledAfter {
+			w.fail("no job starts while the queue is stalled", "%s is dispatched, and the confirmation of %s has waited since %s", id, j.id, j.heardAt)
+		}
+	}
+}
