@@ -139,7 +139,11 @@ func (s *serving) finish(id string) {
 }
 
 func (s *serving) answer(c net.Conn) string {
-	response, err := http.ReadResponse(bufio.NewReader(c), nil)
+	from := bufio.NewReader(c)
+	response, err := http.ReadResponse(from, nil) //nolint:bodyclose // an informational response has no body
+	if err == nil && response.StatusCode == http.StatusProcessing {
+		response, err = http.ReadResponse(from, nil)
+	}
 	require.NoError(s.t, err)
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)

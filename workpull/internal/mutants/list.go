@@ -163,7 +163,7 @@ var mutants = append([]mutant{
 	{"B1", "a loaded job counts as accepted", "s.Accepted, loaded:", "true, loaded:"},
 	{"B1", "only accepted jobs are loaded", "s := state.Job(i)\n\t\tj", "s := state.Job(i)\n\t\tif !s.Accepted {\n\t\t\tcontinue\n\t\t}\n\t\tj"},
 	{"B8", "one store a commit", "n = maxBatch", ""},
-	{"B10", "a confirmation is reported before it is durable", "jobConfirming)", "jobConfirming); p.tellConfirmed(j)"},
+	{"B10", "a confirmation is reported before it is durable", "setState(j, jobConfirming)", "setState(j, jobConfirming); p.tellConfirmed(j)"},
 	{"B7", "store-ahead is one more", "p.cfg.StoreAhead-p.backlog.delayedJobs()-p.backlog.retries.length())", "1+p.cfg.StoreAhead-p.backlog.delayedJobs()-p.backlog.retries.length())"},
 	{"B8", "one credit only", "p.handshakes.grantUpTo(min(p.cfg.Credits,", "p.handshakes.grantUpTo(min(1,"},
 	{"B13", "a drain returns the running job", "if c.holds() {\n\t\tm.KeepUpTo++\n\t}", ""},

@@ -11,7 +11,7 @@ var cancelMutants = []mutant{
 	{"canceling", "a lost cancellation is not repeated", "w.repeatCancels(b, stale)", ""},
 	{"canceling", "a suspended worker is sent cancellations", "!b.reach.suspended {", "true {"},
 	{"canceling", "a canceled job that completes stays canceled", "j.canceled = false", ""},
-	{"canceling", "a late confirmation leaves a job stored as dropped", "p.succeed(now, j, result)", "j.canceled = false\n\tp.complete(now, j)"},
+	{"canceling", "a late confirmation leaves a job stored as dropped", "p.succeed(now, j, result)\n\tp.pump", "j.canceled = false\n\tp.complete(now, j)\n\tp.pump"},
 	{"canceling", "the cancellation of a running job is not stored", "p.storage.markUnsaved(j)\n\t\tp.workers.cancel(j)", "p.workers.cancel(j)"},
 	{"canceling", "a cancellation counts as stored during the write", "!slices.Contains(s.underWay.saves,", "!slices.Contains(s.pending.saves,"},
 	{"canceling", "a canceled job that completed runs again after a restart", " Done: j.state == jobEnding && !j.dropped,", ""},

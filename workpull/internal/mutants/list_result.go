@@ -17,7 +17,7 @@ var resultMutants = []mutant{
 	{"results", "an adopted job lacks its result", "c.results.add(sequence, o.Result)", ""},
 	{"results", "an ended binding confirms without results", "resultOf(m.Results, h.sequence),", "nil,"},
 	{"results", "the producer keeps a result above its limit", "result = result.Within(p.cfg.Results.MaxBytes); result", "result"},
-	{"results", "unstored results are not bounded", "!p.storage.results.full(p.resultsBudget()) && ", ""},
+	{"results", "unstored results are not bounded", "p.storage.results.full(p.resultsBudget()) || p.Unstored", "p.Unstored"},
 	{"results", "the results of buffered jobs are not bounded", "all.bytes <= refusedResults*budget", "true"},
 	{"results", "a canceled job is confirmed without its result after a restart", "k.Done && p.cfg.Results.MaxBytes > 0:", "false:"},
 	{"results", "the history is not bounded in bytes", "h.bytes <= MaxHistoryBytes && ", ""},

@@ -23,7 +23,10 @@ func (o *Options) mayFill() {
 		return
 	}
 	o.Fullness = Fullness{FullAt: 5 * time.Second, RoomAt: time.Duration(6+d.below(45)) * time.Second, RefusesSaves: d.below(2) == 0}
-	o.Burst, o.StoreAhead, o.Workers = o.Jobs, o.Jobs, min(o.Workers, 1+int(d.below(3)))
+	if d.below(2) == 0 { // one worker finishes more jobs than it remembers before the queue counts as stalled
+		o.Workers, o.Work, o.Results, o.Sizes = 1, 2*time.Millisecond, false, false
+	}
+	o.Burst, o.StoreAhead = o.Jobs, o.Jobs
 }
 
 // staysFull reports whether the queue refuses an operation now.
@@ -43,10 +46,18 @@ func (w *World) awaitFullness() {
 }
 
 // judgeStalled checks a new dispatch against the confirmations that wait for the queue.
-func (w *World) judgeStalled(id string) {
+func (w *World) judgeStalled(b *binding, id string) {
+	unstored := 0
 	for i := 0; w.opt.RoomAt > 0 && i < len(w.jobs); i++ {
-		if j := &w.jobs[i]; j.heardAt > 0 && w.lastTick-j.heardAt >= core.StalledAfter {
+		j := &w.jobs[i]
+		if j.heardAt > 0 && j.binding == b {
+			unstored++
+		}
+		if j.heardAt > 0 && w.lastTick-j.heardAt >= core.StalledAfter {
 			w.fail("no job starts while the queue is stalled", "%s is dispatched, and the confirmation of %s has waited since %s", id, j.id, j.heardAt)
 		}
+	}
+	if unstored >= core.Outcomes(w.opt.Window) {
+		w.fail("no outcome can be forgotten", "%s is dispatched to a worker that has %d unstored confirmations", id, unstored)
 	}
 }

@@ -283,7 +283,7 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	w.judgeGroup(j, d.Token)
 	w.judgeRate(&w.dispatchTimes, "dispatches")
 	w.judgeDone(j, d)
-	w.judgeStalled(j.id)
+	w.judgeStalled(b, j.id)
 	w.judgeRetry(b, d)
 	if j.notBefore > w.now { // B3
 		w.fail("a job waits for its backoff", "%s goes to %s before %s", j.id, name, j.notBefore)
