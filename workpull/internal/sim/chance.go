@@ -232,7 +232,7 @@ func (w *World) roll(place uint32) (dice, Key) {
 // fate is which of the kinds strikes here, if one does.
 func (w *World) fate(d *dice, k Key, kinds ...FaultKind) (FaultKind, bool) {
 	x := d.below(10_000)
-	if !w.faults {
+	if !w.faults || w.now < w.opt.quietUntil() {
 		return 0, false
 	}
 	for _, kind := range kinds {

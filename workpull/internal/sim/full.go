@@ -16,6 +16,14 @@ type Fullness struct {
 	RefusesSaves bool
 }
 
+// quietUntil is when other faults begin. Earlier ones would keep the workers from reaching their limits.
+func (f Fullness) quietUntil() time.Duration {
+	if f.FullAt == 0 {
+		return 0
+	}
+	return f.FullAt + core.StalledAfter
+}
+
 // mayFill gives some runs a queue that stays full. Their workers wait until all jobs are there.
 func (o *Options) mayFill() {
 	d := draw(o.Seed, Key{Place: placeConfig, Number: 10})

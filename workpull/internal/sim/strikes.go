@@ -33,7 +33,7 @@ func (w *World) strike() {
 			x -= rate
 			continue
 		}
-		if slot := d.below(uint64(len(w.slots))); w.allowed(k) {
+		if slot := d.below(uint64(len(w.slots))); w.allowed(k) && w.now >= w.opt.quietUntil() {
 			w.befall(kind, k, &d, w.processes[w.slots[slot]])
 		}
 		return
