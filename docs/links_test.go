@@ -98,7 +98,7 @@ func TestPagesThatCodeNamesExist(t *testing.T) {
 }
 
 func TestTheContentsLinkToEveryPage(t *testing.T) {
-	linked := slices.Concat(targets(t, "README.md"), targets(t, "docs/README.md"), targets(t, "docs/library/README.md"), targets(t, "docs/internals/README.md"))
+	linked := slices.Concat(targets(t, "README.md"), targets(t, "docs/README.md"), targets(t, "docs/library/README.md"))
 	for _, page := range files(t, "docs/*.md", ":!docs/decisions") {
 		assert.True(t, slices.ContainsFunc(linked, func(target [2]string) bool { return target[0] == page }), "no link to %s", page)
 	}

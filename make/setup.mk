@@ -139,7 +139,7 @@ $(RABBITMQ_4)/complete $(MOTO)/complete $(PIKA)/complete:
 	@touch $@
 
 # The oldest and the newest versions that the clients support, each as Python-aiohttp-Node.js.
-# docs/internals/tested-platforms.md names them too.
+# docs/reference/platforms.md names them too.
 CLIENT_VERSIONS ?= 3.10-3.8-20 3.15-3.13-26
 
 .PHONY: clients-setup

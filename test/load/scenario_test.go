@@ -71,7 +71,7 @@ func newScenario(t *testing.T, c *cluster, cached client.Reader, name string) *s
 		requested: map[string]time.Time{}, arrived: map[string]time.Time{}, claimOf: map[string]string{},
 	}
 	s.TB = t
-	manual, err := os.ReadFile("../../docs/internals/karpenter.md")
+	manual, err := os.ReadFile("../../docs/benchmarks.md")
 	require.NoError(t, err)
 	nodePool := regexp.MustCompile("(?s)apiVersion: karpenter.sh/v1\n[^`]*").Find(manual)
 	s.apply("{apiVersion: v1, kind: Namespace, metadata: {name: %s}}", name)
