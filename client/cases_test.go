@@ -338,19 +338,11 @@ var cases = []clientCase{
 		u.settings = call{URL: server.URL, CAFile: u.caFile, RetryFor: 0.01}
 		u.get("a").fails(t, "unavailable", "")
 	}},
-	{"an earlier release gets no options", func(t *testing.T, u *user) {
-		for _, problem := range []string{`nothing is at "/v1/a"`, `path "/v1/a" not found`} { // v0.1.0 and v0.2.0
-			u.spoil(reply(404, fmt.Sprintf(`{"error":%q,"wanted":"/v1/jobs"}`, problem), "Content-Type", "application/json"))
-			for _, o := range append(u.bothWays(newJob{Text: "x", RunAt: tomorrow()}), u.result("a")) {
-				o.fails(t, "other", "an earlier release, which cannot do this: upgrade it, or check the URL's path")
-			}
-			require.Empty(t, slices.Concat(u.submitted()...))
+	{"an unknown path is no unknown job", func(t *testing.T, u *user) {
+		u.spoil(reply(404, `{"error":"path \"/v1/a\" not found","wanted":"/v1/jobs"}`, "Content-Type", "application/json"))
+		for _, o := range append(u.bothWays(newJob{Text: "x"}), u.result("a")) {
+			o.fails(t, "other", "the producer has no such route: check the URL's path")
 		}
-		for _, f := range []fault{reply(404, "no route"), reply(401, "expired"), reply(200, "{}")} { // these hide the release
-			u.spoil(f, pass)
-			u.submit(newJob{Text: "x", RunAt: tomorrow()}).fails(t, "other", "needs /v1/openapi.json")
-		}
-		u.submit(newJob{Text: "x", RunAt: tomorrow()}).ok(t)
 	}},
 	{"result asks without waiting if it cannot wait", func(t *testing.T, u *user) {
 		id := u.submit(newJob{Text: "x"}).ID

@@ -14,7 +14,6 @@ import (
 	"net/url"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/workpull/operator/internal/httpapi"
@@ -50,10 +49,9 @@ type Config struct {
 //
 // A call fails with a [*RefusedError], with [ErrUnavailable], or with the cause of its context's end. Test for
 // these with package errors, because a time-out also names its job. Any other error means an invalid
-// argument or token file, a producer that is too old, or a server that is no producer.
+// argument or token file, a path that the producer does not have, or a server that is no producer.
 type Client struct {
-	api          httpapi.Client
-	obeysOptions atomic.Bool
+	api httpapi.Client
 }
 
 // New returns a client for the producer at a URL such as http://jobs. It sends no request.

@@ -77,8 +77,5 @@ func publicError(err error) error {
 	if r, ok := errors.AsType[*httpapi.Refusal](err); ok && !r.Foreign && !r.Temporary() {
 		return &RefusedError{Status: r.Status, Problem: r.Problem, Wanted: r.Wanted, Job: r.Job}
 	}
-	if errors.Is(err, httpapi.ErrTooOld) { // a wrong path gets the same answer
-		return fmt.Errorf("%w, or check the URL's path", err)
-	}
 	return err
 }

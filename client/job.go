@@ -61,8 +61,6 @@ func (j Job) complete() (Job, error) {
 	return j, checkID(j.ID)
 }
 
-func (j Job) hasOptions() bool { return j.Options != job.Options{} }
-
 // requestHeader returns the headers for POST /v1/jobs.
 func (j Job) requestHeader() http.Header {
 	header := httpapi.OptionHeader(j.Options)

@@ -26,9 +26,6 @@ type Receipt struct {
 // Other work under a known id fails with [ErrIDTaken]. Concurrent calls with small jobs can share a request.
 func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
 	j, err := j.complete()
-	if err == nil {
-		err = c.checkOptions(ctx, j)
-	}
 	if err != nil {
 		return Receipt{ID: j.ID}, withDoubt(ctx, err, j.ID)
 	}
@@ -50,7 +47,7 @@ func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) 
 		}
 		lines[i].ID, receipts[i].ID = j.ID, j.ID
 	}
-	err := c.checkOptions(ctx, jobs...)
+	var err error
 	for first := 0; first < len(lines) && err == nil; {
 		end := first + nextBatch(lines[first:])
 		err = c.submitBatch(ctx, lines[first:end], receipts[first:end], errs[first:end])
@@ -109,16 +106,4 @@ func failUndecided(ctx context.Context, receipts []Receipt, errs []error, err er
 			errs[i] = withDoubt(ctx, err, receipts[i].ID)
 		}
 	}
-}
-
-// checkOptions refuses jobs whose options the producer would ignore.
-func (c *Client) checkOptions(ctx context.Context, jobs ...Job) error {
-	if c.obeysOptions.Load() || !slices.ContainsFunc(jobs, Job.hasOptions) {
-		return nil
-	}
-	if err := c.api.CheckOptions(ctx); err != nil {
-		return publicError(err)
-	}
-	c.obeysOptions.Store(true)
-	return nil
 }

@@ -122,7 +122,7 @@ func TestSpotNoticeRetiresAllWorkersAtOnce(t *testing.T) {
 	require.Equal(t, int64(1), o.podDeletes.Load())
 }
 
-// restrictedOperator runs an operator with the permissions of the first release for nodes, budgets and NetworkPolicies.
+// restrictedOperator runs an operator that lacks the permissions for some resources.
 func restrictedOperator(t *testing.T, ns string, lacks ...string) *running {
 	t.Helper()
 	var role rbacv1.ClusterRole

@@ -24,10 +24,10 @@ func (p *failingProducer) Inspect(ctx context.Context) (*control.Snapshot, error
 	if err != nil {
 		return nil, err
 	}
-	s.FailingJobs, s.Confirmed = control.Some(0), control.Some[uint64](1)
+	s.FailingJobs, s.Confirmed = 0, 1
 	if !p.mended.Load() {
-		s.FailingJobs, s.FailingFor = control.Some(int(p.failed.Add(1))), control.Some(time.Minute)
-		s.FailingReason, s.BreakerTripped = "100% down", control.Some(true)
+		s.FailingJobs, s.FailingFor = int(p.failed.Add(1)), time.Minute
+		s.FailingReason, s.BreakerTripped = "100% down", true
 	}
 	return s, nil
 }

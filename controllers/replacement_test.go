@@ -187,18 +187,6 @@ func TestSettingsReachARunningProducer(t *testing.T) {
 	read(t, ns, "jobs-producer", &deployment)
 	require.Equal(t, generation, deployment.Generation, "the template is as it was")
 	require.Empty(t, eventsOf(t, t, p, v1alpha1.EventPodsReplaced))
-
-	// A program of an earlier release names no settings.
-	program.status.Store(`{"waiting":1}`)
-	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Delivery.MaxAttempts = 4 })
-	eventually(t, "its pods are replaced", func(c *complaints) {
-		read(t, ns, "jobs-producer", &deployment)
-		assert.Greater(c, deployment.Generation, generation)
-		notes := eventsOf(t, c, p, v1alpha1.EventPodsReplaced)
-		if assert.Len(c, notes, 1) {
-			assert.Contains(c, notes[0], "replacing pods jobs-producer-x, jobs-producer-y because of a change to spec.delivery.backoff.initial, spec.delivery.maxAttempts")
-		}
-	})
 }
 
 // eventsOf returns the events of an object that have a reason.

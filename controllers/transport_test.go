@@ -3,7 +3,6 @@ package controllers_test
 import (
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -20,8 +19,6 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/runtime/control/controltest"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 const plain, mutualTLS = v1alpha1.TransportPlain, v1alpha1.TransportMutualTLS
@@ -149,7 +146,7 @@ func TestSwitchWaitsForBusyWorkersAndCanBeReverted(t *testing.T) {
 	require.Equal(t, mutualTLS, children.TransportOf(&waitForPods(t, ns, "pool", "pool-0!", "pool-1")["pool-1"].Spec))
 }
 
-// The producer's image may be too old for TLS. The pool would wait for its answer, and it for the pool.
+// The producer's program may fail with TLS. The pool would wait for its answer, and it for the pool.
 func TestSwitchEndsAlthoughTheProducerIsSilent(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
@@ -202,38 +199,6 @@ func TestWithoutKeysNoPodIsCreatedOrStopped(t *testing.T) {
 		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{User: ns, ResourceAttributes: &request}}
 		create(t, review)
 		require.False(t, review.Status.Allowed, "%+v", request)
-	}
-}
-
-func TestProgramWithoutTLSIsReported(t *testing.T) {
-	t.Parallel()
-	ns := namespace(t)
-	operator(t, ns)
-	p := producerWithTransport(ns, "jobs", mutualTLS)
-	create(t, p)
-	template := waitForTemplate(t, ns, mutualTLS)
-	main := &template.Spec.Containers[0]
-	require.Equal(t, []string{"producer", "--tls-dir=/var/run/workpull-tls", "--callers-file=/var/run/workpull-callers/callers.json"}, main.Args)
-	port, _ := controltest.New().Serve(t)
-	main.Env = append(main.Env, corev1.EnvVar{Name: podenv.ControlPort, Value: strconv.Itoa(port)})
-	for name, status := range map[string]func(*corev1.PodStatus){
-		"exits": func(s *corev1.PodStatus) {
-			s.ContainerStatuses = []corev1.ContainerStatus{{Name: main.Name, LastTerminationState: corev1.ContainerState{
-				Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: "unknown flag: --tls-dir"},
-			}}}
-		},
-		"stays-open": func(s *corev1.PodStatus) {
-			runs(true)(s)
-			s.PodIP, s.PodIPs = "127.0.0.1", []corev1.PodIP{{IP: "127.0.0.1"}}
-		},
-	} {
-		waitForCondition(t, p, v1alpha1.ConditionSecured, "False NotVerified")
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name, Labels: template.Labels}, Spec: *template.Spec.DeepCopy()}
-		create(t, pod)
-		schedule(t, pod)
-		report(t, pod, status)
-		waitForCondition(t, p, v1alpha1.ConditionSecured, "False ProgramTooOld")
-		end(t, pod)
 	}
 }
 

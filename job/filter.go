@@ -62,7 +62,7 @@ func (f *Filter) Validate() error {
 // Matches reports whether the filter selects a job.
 func (f *Filter) Matches(j *Info) bool {
 	return (f.State == "" || j.State == f.State) && strings.HasPrefix(j.ID, f.Prefix) && (f.Group == "" || j.Group == f.Group) &&
-		reasonHas(j.Reason, f.Reason) && (f.Pattern == "" || j.hasPattern(f.Pattern)) &&
+		reasonHas(j.Reason, f.Reason) && (f.Pattern == "" || j.Pattern() == f.Pattern) &&
 		(f.Until.IsZero() || !j.LastFailure().After(f.Until))
 }
 

@@ -8,15 +8,13 @@ import (
 )
 
 const (
-	// bar is what agents before v0.4.0 put between the lines of stderr.
-	bar = " | "
 	// cellWidth is how many characters of a reason the narrowest list shows.
 	cellWidth = 120
 	// maxGrowth bounds the bytes that are shown for one byte of a reason, as in \u001b.
 	maxGrowth = 6
 )
 
-// reasonHas reports whether a text is a part of a reason, in a form in which any release has stored or shown it.
+// reasonHas reports whether a text is a part of a reason, as it is stored, escaped in JSON or shown in a list.
 func reasonHas(reason, text string) bool {
 	if strings.Contains(reason, text) {
 		return true
@@ -38,21 +36,13 @@ func reasonHas(reason, text string) bool {
 	}
 	text = printable(squeeze(text))
 	line := printable(squeeze(reason))
-	// The first two differ for white space that is also a control character, such as a form feed.
-	for _, form := range []string{line, squeeze(printable(reason)), withBars(reason), strings.ReplaceAll(line, bar, " ")} {
+	// The two differ for white space that is also a control character, such as a form feed.
+	for _, form := range []string{line, squeeze(printable(reason))} {
 		if strings.Contains(form, text) || len(reason) > cellWidth && abbreviates(text, form, gap) {
 			return true
 		}
 	}
 	return false
-}
-
-// hasPattern reports whether the job has a pattern, or would have it after failing at an agent before v0.4.0.
-func (j *Info) hasPattern(pattern string) bool {
-	if j.Pattern() == pattern {
-		return true
-	}
-	return strings.Contains(pattern, bar) && (&Info{ID: j.ID, State: j.State, Reason: withBars(j.Reason)}).Pattern() == pattern
 }
 
 // hasWords reports whether a text has words, and the reason contains each. A text of only marks could match any reason.
@@ -110,5 +100,3 @@ func printable(text string) string {
 		return r
 	}, text)
 }
-
-func withBars(reason string) string { return squeeze(strings.ReplaceAll(reason, "\n", bar)) }

@@ -16,10 +16,10 @@ func selects(f job.Filter, reason string) bool {
 
 func TestAReasonIsSelectedHoweverItsLinesWereJoined(t *testing.T) {
 	for reason, texts := range map[string][]string{
-		"failed:\n  no route":  {"failed: no", "failed: | no", "failed: |", "| no route", "failed:\n", `failed:\n  no`, "\n"},
-		"failed: | no route":   {"failed: no", "failed: | no", "failed:\n  no", "|"},
+		"failed:\n  no route":  {"failed: no", "failed:\n", `failed:\n  no`, "\n"},
+		"failed: | no route":   {"failed: | no", "|"},
 		"failed: no route":     {"failed:\n  no"},
-		"ls | wc\nhas failed":  {"ls | wc | has", "ls | wc has"},
+		"ls | wc\nhas failed":  {"ls | wc has"},
 		`open "C:\new": <nil>`: {`C:\new`, `\"C:\\new\": \u003cnil`},
 	} {
 		for _, text := range texts {
@@ -59,13 +59,5 @@ func TestMarksInAReasonFilterAreNoWildcards(t *testing.T) {
 	} {
 		assert.False(t, selects(job.Filter{Reason: text}, reason), "%q", text)
 		assert.False(t, selects(job.Filter{Reason: text}, ""), "%q", text)
-	}
-}
-
-func TestAPatternWithBarsSelectsTheSameLines(t *testing.T) {
-	for reason, want := range map[string]bool{
-		"exit code 1: row 7 | is bad": true, "exit code 1: row 8\n  is bad": true, "exit code 1: row 7 is bad": false, "exit code 1: row 7\nis bad\ntoo": false,
-	} {
-		assert.Equal(t, want, selects(job.Filter{Pattern: "exit code 1: row * | is bad"}, reason), "%q", reason)
 	}
 }

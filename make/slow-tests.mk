@@ -149,15 +149,6 @@ else
 	go run ./controllers/scaling/sim -plot evidence/scaling.svg -page evidence/scaling.md
 endif
 
-# That release has no ChoosesIdleTimeout.
-.PHONY: sim-scaling-baseline
-sim-scaling-baseline: ## Simulate the scaler of v0.4.0 on the public traces, into controllers/scaling/sim/baseline.json
-	old="$$(mktemp -d)"; trap 'rm -rf "$$old"' EXIT; \
-	git archive 0744a24 -- . ':!controllers/scaling/sim' | tar -x -C "$$old"; \
-	tar -c --exclude ours.go controllers/scaling/sim internal/testing/traces | tar -x -C "$$old"; \
-	grep -v ChoosesIdleTimeout controllers/scaling/sim/ours.go > "$$old/controllers/scaling/sim/ours.go"; \
-	go run -C "$$old" ./controllers/scaling/sim -baseline $(ROOT)/controllers/scaling/sim/baseline.json
-
 .PHONY: verify-scaling
 verify-scaling: ## Fail if evidence/scaling.* is out of date
 	before="$$(cksum evidence/scaling.*)"; $(MAKE) sim-scaling; \

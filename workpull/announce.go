@@ -45,7 +45,7 @@ func Announce(ctx context.Context, producer *actor.PID, host string, port int) (
 	case err != nil:
 		return false, fmt.Errorf("announce the producer: %w", err)
 	}
-	return reply.GetAlive() || reply.GetProducer() == "", nil // an older system does not know the question
+	return reply.GetAlive(), nil
 }
 
 // HoldLoaded moves the end of the settling time of WithReliableAdoption to d from now. Use it if

@@ -24,8 +24,6 @@ type carrier struct {
 	// that no answer or cancellation waits for them.
 	messages, payloads *outbox.Outbox
 	failed             atomic.Bool // a send has, and no later one has arrived
-
-	outdated string // the worker's identity, if it is older than time-outs and results
 }
 
 // carrier of the binding that an effect is sent on.
@@ -36,9 +34,6 @@ func (c *producerController) dispatch(e *core.Effect) {
 	if to.local != nil {
 		c.hand(to, e)
 		return
-	}
-	if to.outdated != "" {
-		c.warnOfOutdatedWorker(to, e.Delivery)
 	}
 	box, bytes := &to.messages, e.Delivery.Payload.SendingBytes()
 	if bytes > 0 {
@@ -99,9 +94,6 @@ func (c *producerController) open(to *carrier, box **outbox.Outbox) bool {
 func (c *producerController) bind(now time.Duration, e *core.Effect) {
 	to := &carrier{peer: e.Peer, binding: e.Binding, host: e.Registration.Host}
 	e.Link.Carrier, c.bound[e.Peer] = to, to
-	if e.Registration.IgnoresTimeouts {
-		to.outdated = e.Registration.Identity
-	}
 	if to.host != "" {
 		return
 	}

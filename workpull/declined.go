@@ -16,7 +16,7 @@ const (
 )
 
 // Snoozed postpones the job of a Delivery. No attempt is charged, so a job can be
-// snoozed any number of times. A producer of the first release treats it as Rejected.
+// snoozed any number of times.
 type Snoozed struct {
 	outcome
 	after time.Duration
@@ -52,7 +52,7 @@ func (m *Snoozed) After() time.Duration { return m.after }
 func (m *Snoozed) ProtoReflect() protoreflect.Message { return m.shadow("Snoozed", "").ProtoReflect() }
 
 // Dead reports that the job of a Delivery cannot succeed. The attempt is charged, and the
-// job becomes a dead letter at once. A producer of the first release treats it as Rejected.
+// job becomes a dead letter at once.
 type Dead struct {
 	outcome
 	reason string

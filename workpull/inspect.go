@@ -7,174 +7,20 @@ import (
 
 	"github.com/tochemey/goakt/v3/actor"
 
-	"github.com/workpull/operator/internal/fullgroups"
-	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// Snapshot is the state of a producer endpoint's controller at one moment.
-type Snapshot struct {
-	// At is when this was the state, by the clock that all times here are of: it
-	// never jumps.
-	At time.Time
-	// Session of the controller, which changes with each start, and Epoch of its
-	// queue, 0 without one.
-	Session, Epoch uint64
-	// Waiting jobs have no worker, InFlight jobs are at one, Delayed jobs
-	// wait for their backoff or snooze, Dead jobs are dead letters.
-	Waiting, InFlight, Delayed, Dead int
-	// Scheduled jobs wait for their run-at time. NextDue is the time until the first of them is due, or 0.
-	Scheduled int
-	NextDue   time.Duration
-	// Groups counts the groups that have waiting, delayed or dispatched jobs. Blocked counts the waiting jobs
-	// that could not start even with enough workers, because of GroupConcurrency. FullGroups are the groups that have such jobs.
-	Groups, FullGroups, Blocked int
-	// FullGroupClasses describes the full groups for scaling.
-	FullGroupClasses fullgroups.Classes
-	// GroupConcurrency and RateLimit are the limits in force. RateWait is the time until the rate limit allows a start, or 0.
-	GroupConcurrency int
-	RateLimit        RateLimit
-	RateWait         time.Duration
-	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
-	DeclinedInARow int
-	// FailingJobs counts the different jobs that have failed since a job was last confirmed. It is 0 until several have
-	// failed and 30 s have passed, or 10 s with a tripped breaker. FailingFor is the time since the first of these
-	// failures, and FailingReason at most 256 bytes of their commonest reason.
-	FailingJobs   int
-	FailingFor    time.Duration
-	FailingReason string
-	// BreakerTripped is true while the circuit breaker assumes an outage. BreakerOpen is true while it holds back retries.
-	BreakerTripped, BreakerOpen bool
-	// Overdrawn is true while failures have used up the memory, so that few new jobs start.
-	Overdrawn bool
-	// Unstored counts the outcomes that workers have reported and the queue lacks, once one of them has waited for 2 s.
-	// No job is dispatched unless it is 0.
-	Unstored int
-	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
-	DeadlineSlots int
-	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their
-	// lifetimes are between UrgentLifetime and twice that.
-	Urgent         int
-	UrgentLifetime time.Duration
-	// Alone counts the waiting jobs that must run alone in a process.
-	Alone int
-	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
-	AvoidedSlots int
-	// JobMemory is the part of their share of the memory limit that unfinished and dead jobs use. From 1 on, new jobs have no room.
-	JobMemory float64
-	// Running jobs are those in flight that their worker says have started, the
-	// others are Buffered.
-	Running, Buffered int
-	// OldestAge is UnstartedAge for the waiting jobs that are dispatched next; 0 when none is next.
-	OldestAge time.Duration
-	// UnstartedAge is how long the oldest waiting or buffered job has waited; 0 when there is none.
-	// It counts from when the job was accepted, loaded, due, redriven or interrupted. It may be
-	// too high by 10 ms, or by a thousandth of the UnstartedAge at that time.
-	UnstartedAge time.Duration
-	// RunningAge is how long the longest running job has run; 0 when none runs. A job that
-	// started before its worker registered counts from the registration.
-	RunningAge time.Duration
-	// Totals since the controller started, in jobs.
-	Accepted, Confirmed, Requeued, Rejected, Recalled uint64
-	// Arrived counts a scheduled job when it is due, and any other job when it is accepted.
-	// ArrivedBlocked counts those of them that were blocked then.
-	Arrived, ArrivedBlocked uint64
-	// Adopted attempts outlived an earlier controller.
-	Adopted uint64
-	// Snoozed counts the runs that ended with Snoozed. Rejected includes those that ended with Dead.
-	Snoozed uint64
-	// Canceled counts the canceled jobs that were dropped. Expired counts the jobs that were dropped for their deadline.
-	Canceled, Expired uint64
-	// IllegalStateChanges counts the changes of a job's state that the protocol does not allow. Each is a bug in Workpull.
-	IllegalStateChanges uint64
-	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of
-	// these times. A rejected attempt is not counted, nor one that began under an earlier
-	// controller or was confirmed after its worker had been given up.
-	Timed   uint64
-	Worked  time.Duration
-	Workers []WorkerSnapshot
-}
+// Snapshot is the state of a producer endpoint's controller at one moment. [report.Producer] describes its fields.
+type Snapshot = report.Producer
 
-// WorkerSnapshot is one worker in a Snapshot.
-type WorkerSnapshot struct {
-	// Identity of the worker endpoint, its name, and the host:port of its
-	// node; Host is empty for one of the producer's own system.
-	Identity, Endpoint, Host string
-	// Demand is how many more jobs it asks for, InFlight how many it holds. A job
-	// that it still runs from before it registered counts here, and not in the
-	// Snapshot's InFlight.
-	Demand, InFlight int
-	// RunningID is the oldest job that it holds and got since it registered, empty for
-	// none. RunningAttempt counts from 1 how often that one was given out.
-	RunningID      string
-	RunningAttempt int
-	// Running tells that the worker has said that it runs, and RunningSince when;
-	// a job that outlived a controller runs for longer than the new one knows.
-	Running      bool
-	RunningSince time.Time
-	// Progress is the latest report of the running job's handler, or nil. Its text is cut after 64 characters,
-	// and then ends with an ellipsis. [Lookup] and [List] have all of it.
-	Progress *job.Progress
-	// IdleSince is since when it holds nothing; zero while it holds something.
-	IdleSince time.Time
-	// Done counts the jobs that it has finished, rejected ones too, also for earlier producers.
-	Done uint64
-	// Since is when it registered.
-	Since time.Time
-	// Suspended workers get nothing until they answer; draining ones leave or have called Pause;
-	// retired ones get nothing until they are released.
-	Suspended, Draining, Retired bool
-	// Uncertain workers are suspended, or there was news of their end: what they
-	// hold they may never have got.
-	Uncertain bool
-	// Failed counts the runs that have failed at this worker since it registered.
-	Failed uint64
-	// Pauses is how often in a row its pod was paused, because it failed jobs that other pods
-	// confirmed. It is 0 again when the pod confirms a job. Pods are named as for RetirePods.
-	Pauses int
-	// PausedUntil is when its pod gets jobs again; zero unless the pod is paused now.
-	PausedUntil time.Time
-	// Unready is true if its pod is in the set of SetUnready.
-	Unready bool
-}
+// WorkerSnapshot is one worker in a Snapshot. [report.Worker] describes its fields.
+type WorkerSnapshot = report.Worker
 
 func (c *producerController) snapshot(now time.Duration) Snapshot {
-	state := c.core.Snapshot(now)
-	s := Snapshot{
-		At: c.node.origin.Add(now), Session: state.Session, Epoch: state.Epoch,
-		Waiting: state.Waiting, InFlight: state.InFlight, Delayed: state.Delayed, Dead: state.Dead,
-		Running: state.Running, Buffered: state.Buffered, OldestAge: state.OldestAge, UnstartedAge: state.UnstartedAge, RunningAge: state.RunningAge,
-		Accepted: state.Accepted, Confirmed: state.Confirmed, Requeued: state.Requeued, Rejected: state.Rejected, Recalled: state.Recalled, Adopted: state.Adopted, Timed: state.Timed, Worked: state.Worked,
-		Scheduled: state.Scheduled, NextDue: state.NextDue, Arrived: state.Arrived, Expired: state.Expired, DeadlineSlots: state.DeadlineSlots, AvoidedSlots: state.AvoidedSlots,
-		Urgent: state.Urgent, UrgentLifetime: state.UrgentLifetime, Alone: state.Alone,
-		IllegalStateChanges: state.IllegalStateChanges, JobMemory: state.JobMemory,
-		Groups: state.Groups, FullGroups: state.FullGroups, FullGroupClasses: state.FullGroupClasses, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
-		GroupConcurrency: state.GroupConcurrency, RateLimit: RateLimit(state.RateLimit), RateWait: state.RateWait, DeclinedInARow: state.DeclinedInARow,
-		FailingJobs: state.FailingJobs, FailingFor: state.FailingFor, FailingReason: state.FailingReason,
-		BreakerTripped: state.BreakerTripped, BreakerOpen: state.BreakerOpen, Overdrawn: state.Overdrawn, Unstored: state.Unstored,
-		Snoozed: state.Snoozed, Canceled: state.Canceled, Workers: make([]WorkerSnapshot, len(state.Workers)),
-	}
-	for i := range state.Workers {
-		s.Workers[i] = c.node.worker(&state.Workers[i])
-	}
-	return s
-}
-
-func (n *node) worker(w *core.WorkerSnapshot) WorkerSnapshot {
-	s := WorkerSnapshot{
-		Identity: w.Identity, Endpoint: w.Endpoint, Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,
-		RunningID: w.RunningID, RunningAttempt: int(w.RunningAttempt), Running: w.Running, Progress: shortened(w.Progress),
-		Done: w.Done, Since: n.origin.Add(w.Since), Suspended: w.Suspended, Draining: w.Draining, Retired: w.Retired, Uncertain: w.Uncertain,
-		Failed: w.Failed, Pauses: w.Pauses, Unready: w.Unready,
-	}
-	if w.PausedUntil != 0 {
-		s.PausedUntil = n.origin.Add(w.PausedUntil)
-	}
-	if w.Running {
-		s.RunningSince = n.origin.Add(w.RunningSince)
-	}
-	if w.InFlight == 0 {
-		s.IdleSince = n.origin.Add(w.IdleSince)
+	s := c.core.Snapshot(now)
+	for i := range s.Workers {
+		s.Workers[i].Progress = shortened(s.Workers[i].Progress)
 	}
 	return s
 }

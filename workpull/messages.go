@@ -242,7 +242,6 @@ func (m *Delivery) Payload() proto.Message { return m.payload }
 func (m *Delivery) Attempt() int { return int(m.attempt) }
 
 // LastAttempt reports whether the job had no attempt left after this one when it was dispatched.
-// It is always false with a producer of v0.4.0 or earlier.
 func (m *Delivery) LastAttempt() bool { return m.last }
 
 // AttemptToken numbers every dispatch of a session: of two deliveries of one
@@ -335,8 +334,7 @@ func NewRejected(delivery *Delivery, reason string) (*Rejected, error) {
 
 // NewUnanswered is like NewRejected, for a job whose worker passed it to another process and got
 // no answer. If other workers at the same remote address held jobs, one of those may have crashed that
-// process. The job then spends no attempt, and runs alone after the second time. An older producer
-// treats it as any rejection.
+// process. The job then spends no attempt, and runs alone after the second time.
 func NewUnanswered(delivery *Delivery, reason string) (*Rejected, error) {
 	m, err := NewRejected(delivery, reason)
 	if err == nil {

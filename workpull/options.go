@@ -372,8 +372,7 @@ func WithReliableIdentity(identity string) WorkerOption {
 
 // WithReliableWeight has the worker get jobs before workers of a smaller weight, if the
 // producer has WithReliablePackedDispatch. The default is 0. All workers of an actor
-// system should have the same weight. An endpoint with a weight cannot move to a member
-// of an earlier release.
+// system should have the same weight.
 func WithReliableWeight(weight uint32) WorkerOption {
 	return func(s *spec) error {
 		s.consumer.Weight = weight

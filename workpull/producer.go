@@ -48,7 +48,7 @@ type producerController struct {
 	reportedFull Full       // as the watch was last told
 	full         bool       // the queue had no room for the last job
 
-	outdatedWarned, overdrawnWarned, stalledWarned time.Time
+	overdrawnWarned, stalledWarned time.Time
 }
 
 var _ actor.Actor = (*producerController)(nil)

@@ -54,11 +54,8 @@ func BenchmarkSetProgress(b *testing.B) {
 }
 
 func TestASnapshotHasOnlyTheStartOfALongText(t *testing.T) {
-	shown := func(p *job.Progress) *job.Progress {
-		return new(node).worker(&core.WorkerSnapshot{Progress: p}).Progress
-	}
 	fits := strings.Repeat("😀", snapshotText)
-	require.Nil(t, shown(nil))
-	require.Equal(t, &job.Progress{Fraction: 0.5, Text: fits}, shown(&job.Progress{Fraction: 0.5, Text: fits}))
-	require.Equal(t, &job.Progress{Fraction: 0.5, Text: fits + "…"}, shown(&job.Progress{Fraction: 0.5, Text: fits + "<"}))
+	require.Nil(t, shortened(nil))
+	require.Equal(t, &job.Progress{Fraction: 0.5, Text: fits}, shortened(&job.Progress{Fraction: 0.5, Text: fits}))
+	require.Equal(t, &job.Progress{Fraction: 0.5, Text: fits + "…"}, shortened(&job.Progress{Fraction: 0.5, Text: fits + "<"}))
 }

@@ -9,26 +9,19 @@ import (
 
 	"github.com/tochemey/goakt/v3/actor"
 
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
 // Totals are what a producer's controller has counted since it started, in jobs.
-type Totals struct {
-	// Session of the controller: the counts begin again with each.
-	Session                                                    uint64
-	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted uint64
-	// Timed, Worked, Arrived and ArrivedBlocked are as in a Snapshot.
-	Timed                   uint64
-	Worked                  time.Duration
-	Arrived, ArrivedBlocked uint64
-}
+type Totals = report.Totals
 
 // Count tells what a producer endpoint's controller has counted. Unlike Inspect
 // it costs the same however many workers there are, so that rates can be taken
 // all the time.
 func Count(ctx context.Context, producer *actor.PID) (Totals, error) {
 	var totals Totals
-	err := order(ctx, producer, func(p *core.Producer, _ time.Duration) { totals = Totals(p.Totals()) })
+	err := order(ctx, producer, func(p *core.Producer, _ time.Duration) { totals = p.Totals() })
 	if err != nil {
 		return Totals{}, fmt.Errorf("count jobs: %w", err)
 	}

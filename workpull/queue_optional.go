@@ -182,7 +182,7 @@ type progressValues struct {
 	Fate          JobFate         `json:"fate,omitempty"`
 	Snoozed       bool            `json:"snoozed,omitempty"`
 	// Canceled is set with FateDropped. Done is set without a fate, for a canceled job that
-	// completed. Neither is a fate, because the first release refuses fates that it does not know.
+	// completed. Both are stored as flags beside the fate.
 	Canceled bool `json:"canceled,omitempty"`
 	Done     bool `json:"done,omitempty"`
 	// RunAt replaces the run-at time of the options. Scheduled is set while the job waits for it. The job

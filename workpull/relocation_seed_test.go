@@ -45,18 +45,6 @@ func TestASeedCarriesEveryOption(t *testing.T) {
 	}
 }
 
-// A member of the first release refuses fields that it does not know.
-func TestASeedWithDefaultsHasNoNewField(t *testing.T) {
-	data, err := newSeed(specOf(t, AsReliableWorkPullingWorker("p"))).MarshalBinary()
-	require.NoError(t, err)
-	require.NotContains(t, string(data), "Weight")
-
-	data, err = newSeed(specOf(t, AsReliableWorkPullingProducer())).MarshalBinary()
-	require.NoError(t, err)
-	require.NotContains(t, string(data), "JobTimeout")
-	require.NotContains(t, string(data), "Results")
-}
-
 // Every field of a configuration is one that JSON carries: none is hidden, a
 // function or an interface.
 func TestConfigurationsAreValues(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/workpull/operator/workpull/internal/core"
+	"github.com/workpull/operator/internal/report"
 )
 
 // Bounds of a RateLimit.
@@ -16,10 +16,7 @@ const (
 )
 
 // RateLimit lets at most Jobs attempts start in any Interval, at all workers together. The zero value is no limit.
-type RateLimit struct {
-	Jobs     int
-	Interval time.Duration
-}
+type RateLimit = report.RateLimit
 
 // WithReliableRateLimit sets a rate limit. A retry counts like a first attempt. A worker that takes more than
 // a second to receive a job starts it outside the limit. With a RateLimitWorkQueue, the limit also
@@ -30,7 +27,7 @@ func WithReliableRateLimit(limit RateLimit) ProducerOption {
 		if limit != (RateLimit{}) && (limit.Jobs < 1 || limit.Jobs > MaxRateJobs || limit.Interval < MinRateInterval || limit.Interval > MaxRateInterval) {
 			return &OptionError{Option: "WithReliableRateLimit", Got: fmt.Sprintf("%d jobs in %v", limit.Jobs, limit.Interval), Want: "1 to 1000000 jobs in 10ms to 24h"}
 		}
-		s.producer.RateLimit = core.RateLimit(limit)
+		s.producer.RateLimit = limit
 		return nil
 	}
 }

@@ -50,7 +50,7 @@ func Tune(ctx context.Context, producer *actor.PID, t Tuning) error {
 		_, err = ask(ctx, producer, producerRole, &tune{done: done, Tuning: core.Tuning{
 			RetryInterval: t.RetryInterval, StoreAhead: t.StoreAhead,
 			MaxAttempts: t.MaxAttempts, FirstBackoff: t.Backoff, LastBackoff: t.MaxBackoff, JobTimeout: t.JobTimeout,
-			RateLimit: core.RateLimit(t.RateLimit), GroupConcurrency: t.GroupConcurrency, Breaker: s.producer.Breaker,
+			RateLimit: t.RateLimit, GroupConcurrency: t.GroupConcurrency, Breaker: s.producer.Breaker,
 		}}, done)
 	}
 	if err != nil {

@@ -47,7 +47,7 @@ const (
 
 	// ConditionJobsFailing: Several jobs of the Producer have failed, and none has succeeded since. The message names the
 	// command that shows why. It affects neither Ready nor Degraded, so you can roll out a fix. It is absent while the producer
-	// does not answer, or if its image is v0.4.0 or older.
+	// does not answer.
 	//
 	// Producer: yes
 	// WorkerPool: yes
@@ -213,9 +213,7 @@ const (
 	// Producer: Degraded=True, Ready=False
 	ReasonSecretFull = "SecretFull"
 
-	// ReasonProgramTooOld: The program in the producer's image does not support mutual TLS, HTTPS or authentication.
-	//
-	// Producer: Secured=False
+	// ReasonProgramTooOld: Reserved. The operator does not report it, so the reference leaves it out.
 	ReasonProgramTooOld = "ProgramTooOld"
 
 	// ReasonProducerNotFound: The pool's Producer does not exist or is being deleted. No worker is

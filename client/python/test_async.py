@@ -26,7 +26,6 @@ from workpull import AsyncClient, BatchError, Job, UnavailableError, WorkpullErr
 class Server(ThreadingHTTPServer):
     request_queue_size = 256
     paths: list[str]
-    checks: threading.Barrier
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -39,14 +38,12 @@ class Handler(BaseHTTPRequestHandler):
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
         self.server.paths.append(self.path)
         id = self.path.replace("=", "/").split("/")[-1]
-        if id == "openapi.json":
-            self.server.checks.wait(60)
         if id == "race" and self.used:
             self.close_connection = True
         elif id == "huge":
             self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 67108865\r\n\r\n")
         else:
-            body = json.dumps({"openapi": "3", "id": id, "state": "waiting", "known": True, "sameBody": True,
+            body = json.dumps({"id": id, "state": "waiting", "known": True, "sameBody": True,
                                "pod": str(self.client_address[1])}).encode()
             self.wfile.write(b"HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n%s" % (401 if id == "batch" else 200, len(body), body))
         self.used = True
@@ -238,12 +235,6 @@ class AsyncClientTest(unittest.TestCase):
         ran = asyncio.Event()
         with self.assertRaises(BatchError):
             await self.client.submit_many(jobs())
-
-    @in_loop
-    async def test_waiting_calls_do_not_check_the_release_again(self) -> None:
-        self.server.checks = threading.Barrier(64)  # none is answered before all connections are taken
-        await asyncio.gather(*(self.client.submit(Job(body="", group="a")) for _ in range(100)))
-        self.assertEqual(self.server.paths.count("/v1/openapi.json"), 64)
 
     @in_loop
     async def test_other_tasks_run_while_many_calls_begin(self) -> None:

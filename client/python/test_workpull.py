@@ -44,8 +44,6 @@ class Handler(BaseHTTPRequestHandler):
             self.close_connection = True
         elif id == "huge":
             self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 67108865\r\n\r\n")
-        elif id == "openapi.json":
-            self.reply(200, {"openapi": "3.0.3"})
         elif id == "echo":
             self.reply(401, [self.path, self.headers["Authorization"]])
         elif id == "batch":

@@ -98,7 +98,6 @@ class FakeProducer {
     const { pathname, searchParams } = new URL(url);
     const [, , route, id, verb] = pathname.split("/").map(decodeURIComponent);
     const body = init.body as Uint8Array;
-    if (route === "openapi.json") return Response.json({ openapi: "3.0.3" });
     if (route === "batch") return this.#addLines(new TextDecoder().decode(body).trimEnd().split("\n").map((line) => JSON.parse(line) as Line));
     if (id !== undefined) return this.#about(id, verb);
     const fromBytes = (text: string) => new TextDecoder().decode(Uint8Array.from(text, (each) => each.charCodeAt(0)));

@@ -162,7 +162,6 @@ export class Client {
   readonly #tokenFile?: string;
   readonly #secrets: string[];
   readonly #fetch: ClientOptions["fetch"];
-  #hasOptions = false;
 
   constructor(url: string | URL, options: ClientOptions = {}) {
     checkFields("the options", options, ["retryForMs", "requestTimeoutMs", "headers", "token", "tokenFile", "fetch"]);
@@ -195,7 +194,6 @@ export class Client {
     const sent = new Submission(job);
     const known = () => `job ${JSON.stringify(sent.id)} may or may not be accepted`;
     try {
-      await this.#checkOptions([sent], signal, known);
       return await this.#retry(signal, known, async ({ last }) => {
         sent.inDoubt ||= last !== undefined && last.status !== 429;
         // A frozen process, or a proxy before a lost pod, keeps its connection alive.
@@ -225,7 +223,6 @@ export class Client {
     let ended: ErrorOptions | undefined;
     const known = () => "the jobs without a receipt may or may not be accepted";
     try {
-      await this.#checkOptions(all, signal, known);
       for (const lines of batches(all)) await this.#retry(signal, known, (retry) => this.#sendBatch(lines, retry, signal));
     } catch (cause) {
       ended = { cause };
@@ -277,18 +274,6 @@ export class Client {
   async cancel(id: string, options?: CallOptions): Promise<State> {
     const signal = signalOf(options);
     return this.#retry(signal, () => describe(id), async () => (await this.#send("POST", `${pathOf(id)}/cancel`, signal)).job(id).state);
-  }
-
-  // Refuses a producer that would ignore options. Such a release has no OpenAPI document.
-  async #checkOptions(jobs: Submission[], signal: AbortSignal | undefined, known: () => string): Promise<void> {
-    if (this.#hasOptions || jobs.every((job) => Object.keys(job.options).length === 0)) return;
-    await this.#retry(signal, known, async () => {
-      const answer = await this.#send("GET", "/v1/openapi.json", signal);
-      if (answer.status === 200 && parse(decode(answer.body))?.openapi) return;
-      const failure = answer.failure();
-      throw Object.assign(failure, { message: `a job with options needs /v1/openapi.json: ${failure.message}` });
-    });
-    this.#hasOptions = true;
   }
 
   // Sends the undecided lines once, and notes their outcomes. It throws unless all are then decided.
@@ -386,7 +371,7 @@ type Line = { job: Submission; bytes: Bytes };
 type Retry = { since: number; failures: number; last?: Temporary };
 /** One JSON object of an answer. Any field can be absent until `names` or `refuses` has checked it. */
 type Reply = JobInfo & Partial<Receipt> & {
-  status: number; error: string; wanted: string; sameBody?: boolean; line?: number; unreadFrom?: number; openapi?: string;
+  status: number; error: string; wanted: string; sameBody?: boolean; line?: number; unreadFrom?: number;
 };
 
 /** A checked and encoded job, and what a call has learned about it. */
@@ -494,14 +479,14 @@ class Answer {
     return reply && refuses(reply) ? refusal(this.status, reply) : undefined;
   }
 
-  /** Knows the words of v0.1.0 and of later releases for an unknown path. */
-  tooOld(): boolean {
+  /** Tells an unknown path from an unknown job, which has the same status. */
+  lacksRoute(): boolean {
     const refused = this.refusal();
-    return refused?.status === 405 || (refused?.status === 404 && /^(nothing is at|path) /.test(refused.error));
+    return refused?.status === 405 || (refused?.status === 404 && refused.error.startsWith("path "));
   }
 
   error(): WorkpullError {
-    if (this.tooOld()) return new WorkpullError("the producer runs an earlier release, which cannot do this: upgrade it, or check the URL's path");
+    if (this.lacksRoute()) return new WorkpullError("the producer has no such route: check the URL's path, or upgrade the producer");
     if (this.status === 431) return new WorkpullError("the request's id, options and headers are too large (431); wanted at most 64 KiB in all");
     return this.refusal() ?? new WorkpullError(`a server that is no producer answered ${this.status}: ${this.excerpt()}`);
   }

@@ -296,21 +296,6 @@ func TestWordsOfOtherToolsNameTheRightCommand(t *testing.T) {
 	}
 }
 
-// The server gives the answers of v0.3.0.
-func TestAnEarlierReleaseListsNoFinishedJobs(t *testing.T) {
-	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/v1/status" {
-			fmt.Fprint(w, `{"producer":"jobs","accepting":"yes"}`)
-			return
-		}
-		http.Error(w, `{"error":"confirmed jobs are not kept","wanted":"scheduled, waiting, running, delayed or dead"}`, http.StatusBadRequest)
-	}))
-	defer old.Close()
-	var report strings.Builder
-	require.Equal(t, 1, run(t.Context(), []string{"jobs", "--state=done", "--url", old.URL}, nil, &report, &report))
-	require.Contains(t, report.String(), "runs an earlier release")
-}
-
 // submitWithHeaders submits the scheduled job headers.
 func (p *plugin) submitWithHeaders() {
 	p.t.Helper()

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -11,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/job"
 )
@@ -84,9 +82,6 @@ func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filte
 	columns, shown := columnsOf(filter.State), 0
 	filter.Limit = min(f.limit, job.MaxLimit-1) + 1 // one more shows whether the list is cut
 	for page, err := range p.Pages(ctx, filter) {
-		if errors.Is(err, httpapi.ErrTooOld) && filter.State.Finished() {
-			return fmt.Errorf("%w. Until then, explain finds a %s job by its id", err, filter.State)
-		}
 		if err != nil {
 			return err
 		}

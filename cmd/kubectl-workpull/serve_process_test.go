@@ -140,7 +140,7 @@ func (s *serving) finish(id string) {
 
 func (s *serving) answer(c net.Conn) string {
 	from := bufio.NewReader(c)
-	response, err := http.ReadResponse(from, nil) //nolint:bodyclose // an informational response has no body
+	response, err := http.ReadResponse(from, nil)
 	if err == nil && response.StatusCode == http.StatusProcessing {
 		response, err = http.ReadResponse(from, nil)
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/plugin/site"
 )
 
@@ -93,8 +92,6 @@ func (c *connection) runStock(ctx context.Context, p *site.Producer, words []str
 		return nil
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
-	case strings.HasPrefix(failure, "unknown command"), strings.HasPrefix(failure, "unknown flag"):
-		return httpapi.ErrTooOld
 	case errors.Is(err, site.ErrFailed) && failure != "":
 		return errors.New(failure)
 	}

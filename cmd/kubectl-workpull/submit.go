@@ -169,9 +169,6 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
-	if err := f.checkRelease(ctx, p); err != nil {
-		return err
-	}
 	record, err := f.openRecord(ctx, spool, p, before)
 	if err == nil {
 		err = f.checkLate(record)

@@ -1,18 +1,14 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/joboption"
-	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/internal/plugin/submit"
 )
 
@@ -74,22 +70,4 @@ func (f *submitFlags) checkLate(record *submit.Record) error {
 		return errors.Join(err, record.Close(false))
 	}
 	return nil
-}
-
-// checkRelease refuses a producer that would ignore the flags of options. Such a producer itself
-// refuses the options in a batch line.
-func (f *submitFlags) checkRelease(ctx context.Context, p *site.Producer) error {
-	given := []string{"group-by"}
-	for _, option := range optionFlags {
-		given = append(given, option.name)
-	}
-	if given = slices.DeleteFunc(given, func(flag string) bool { return !f.flags.Changed(flag) }); len(given) == 0 {
-		return nil
-	}
-	err := p.CheckOptions(ctx)
-	if errors.Is(err, httpapi.ErrTooOld) {
-		slices.Sort(given)
-		return fmt.Errorf("nothing was submitted, because the producer runs an earlier release that would ignore --%s: upgrade it", strings.Join(given, " and --"))
-	}
-	return err
 }

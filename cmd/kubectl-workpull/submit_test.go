@@ -81,8 +81,6 @@ func TestSubmitThroughAnIntake(t *testing.T) {
 		case r.URL.Path == "/v1/status":
 			fmt.Fprintf(w, `{"producer":"jobs","accepting":"yes","queue":"memory","since":"2026-01-01T00:00:0%dZ","canceled":%d,"expired":%d}`,
 				since.Load(), canceled.Load(), expired.Add(1))
-		case r.URL.Path == "/v1/openapi.json":
-			http.Error(w, `{"error":"path \"/v1/openapi.json\" not found","wanted":"/v1/jobs"}`, http.StatusNotFound)
 		case r.URL.Path == "/v1/jobs":
 			http.Error(w, `{"error":"no lists","wanted":"the admin port"}`, http.StatusForbidden)
 		case r.URL.Path == "/v1/batch" && loseAnswer.Swap(false):
@@ -117,11 +115,6 @@ func TestSubmitThroughAnIntake(t *testing.T) {
 	out, _ = p.paste(1, `echo '{"id":"late","json":1,"deadline":"1h"}' | kubectl workpull submit jobs -f - --wait --url `+intake.URL)
 	require.Regexp(t, `\n0 done in \w+, 1 unknown\n$`, out)
 
-	_, report = p.paste(1, "kubectl workpull submit jobs -d x --id early --job-timeout 1m --run-at 24h --url "+intake.URL)
-	require.Contains(t, report, "would ignore --job-timeout and --run-at: upgrade it", "there is no OpenAPI document, as in v0.2.0")
-	_, report = p.paste(1, `echo '{"id":"early"}' | kubectl workpull submit jobs -f - --id id --group-by id --url `+intake.URL)
-	require.Contains(t, report, "would ignore --group-by: upgrade it")
-	p.paste(1, "kubectl workpull explain jobs early --url $URL")
 	_, report = p.paste(1, "kubectl workpull pause jobs --url "+intake.URL)
 	require.Contains(t, report, "leave --url out")
 }

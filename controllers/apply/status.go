@@ -44,7 +44,7 @@ func SetConditions(conditions *[]metav1.Condition, owner metav1.Object, now time
 // gone has no status to write. Before is the status that the object has.
 //
 // Fields that the installed CRD does not have are left out: Helm upgrades the CRDs apart from the
-// operator, and they may be of an earlier release.
+// operator, and they may be older.
 func (a *Answers) Status(ctx context.Context, c client.Client, owner client.Object, kind string, before, status any, now time.Time) error {
 	found, err := runtime.DefaultUnstructuredConverter.ToUnstructured(before)
 	if err != nil {

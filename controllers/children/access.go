@@ -31,10 +31,10 @@ func mountAccess(p *v1alpha1.Producer, pod *corev1.PodSpec, main *corev1.Contain
 	if tls := p.Spec.Intake.TLS; tls != nil {
 		folder := mountSecret(pod, main, httpsVolume, tls.SecretName,
 			corev1.KeyToPath{Key: corev1.TLSCertKey, Path: corev1.TLSCertKey}, corev1.KeyToPath{Key: corev1.TLSPrivateKeyKey, Path: corev1.TLSPrivateKeyKey})
-		requireSetting(main, podenv.IntakeTLSDir, httpsFlag, folder)
+		setEnv(main, []corev1.EnvVar{{Name: podenv.IntakeTLSDir, Value: folder}})
 	}
 	folder := mountSecret(pod, main, callersVolume, KeysSecret, corev1.KeyToPath{Key: p.Name + CallersEntry, Path: callersFile})
-	requireSetting(main, podenv.CallersFile, callersFlag, folder+"/"+callersFile)
+	setEnv(main, []corev1.EnvVar{{Name: podenv.CallersFile, Value: folder + "/" + callersFile}})
 	if secret := apiKeysSecret(&p.Spec.Intake); secret != "" { // with all entries, so that a new caller replaces no pod
 		setEnv(main, []corev1.EnvVar{{Name: podenv.APIKeysDir, Value: mountSecret(pod, main, apiKeysVolume, secret)}})
 	}

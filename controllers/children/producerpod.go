@@ -149,7 +149,7 @@ func producerEnv(p *v1alpha1.Producer) []corev1.EnvVar {
 }
 
 // movedPorts moves the control port and the admin port to the next free port where the pod uses the
-// default one. Templates of the first release may do so, as its producers served neither.
+// default one.
 func movedPorts(pod *corev1.PodSpec, main *corev1.Container) (env []corev1.EnvVar) {
 	taken := map[int32]bool{}
 	for _, c := range slices.Concat(pod.InitContainers, pod.Containers) {

@@ -43,28 +43,6 @@ func RenderingOf(live client.Object) *Rendering {
 	return r
 }
 
-// AdoptRendering returns the Rendering of a workload that has none, because an operator
-// of the first release made it from the present spec, or nil.
-func AdoptRendering(p *v1alpha1.Producer, workload Child, live client.Object) (*Rendering, error) {
-	template, err := ownTemplate(workload, live)
-	if template == nil || err != nil {
-		return nil, err
-	}
-	r := &Rendering{Spec: *p.Spec.DeepCopy(), Template: template}
-	r.dropIgnoredSecurity()
-	return r, nil
-}
-
-// dropIgnoredSecurity removes the fields that the template's operator did not know. Otherwise the pods would stay open.
-func (r *Rendering) dropIgnoredSecurity() {
-	if r.lacks(keysVolume) {
-		r.Spec.Security.Transport = ""
-	}
-	if r.lacks(httpsVolume) {
-		r.Spec.Intake.TLS = nil
-	}
-}
-
 // lacks reports whether the template has no volume of a name.
 func (r *Rendering) lacks(volume string) bool {
 	return r.Template.Spec == nil || !slices.ContainsFunc(r.Template.Spec.Volumes, func(v corev1ac.VolumeApplyConfiguration) bool { return *v.Name == volume })
@@ -145,7 +123,7 @@ func (r *Rendering) Changes(p *v1alpha1.Producer) (others, settings []string, er
 		return nil, nil, err
 	}
 	before := r.producer(p)
-	// Report these fields by name, and not the volume, mount, variable and flag that each adds.
+	// Report these fields by name, and not the volume, mount and variable that each adds.
 	others = accessChanges(&before.Spec.Intake, &p.Spec.Intake, r.lacks(callersVolume))
 	if r.madeForAnother(p) {
 		others = append(others, "metadata.namespace or metadata.name")

@@ -37,7 +37,7 @@ func MountWorkerKeys(w *v1alpha1.WorkerPool, pod *corev1.Pod) {
 }
 
 func mountProducerKeys(p *v1alpha1.Producer, pod *corev1.PodSpec, main *corev1.Container) {
-	requireSetting(main, podenv.TLSDir, tlsFlag, mountKeys(pod, main, p.Name, trust.Producer))
+	setEnv(main, []corev1.EnvVar{{Name: podenv.TLSDir, Value: mountKeys(pod, main, p.Name, trust.Producer)}})
 }
 
 func mountKeys(pod *corev1.PodSpec, main *corev1.Container, producer string, role trust.Role) (folder string) {

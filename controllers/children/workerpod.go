@@ -82,20 +82,10 @@ func workerPorts(w *v1alpha1.WorkerPool) []corev1.ContainerPort {
 // ownNamespace is replaced by the kubelet, in a variable that follows identityEnv.
 const ownNamespace = "$(" + podenv.PodNamespace + ")"
 
-// MadeForAnother reports whether a worker's pod would run the jobs of another Producer, or as a member of another pool. The
-// restore of a backup under other names leaves such pods.
+// MadeForAnother reports whether a worker's pod would run the jobs of another Producer.
+// The restore of a backup under other names leaves such pods.
 func MadeForAnother(w *v1alpha1.WorkerPool, pod *corev1.Pod) bool {
-	producer := w.Spec.ProducerRef.Name
-	if pod.Labels[v1alpha1.LabelProducer] != producer {
-		return true
-	}
-	// Earlier operators wrote the names into the variables of the agent's container, or else of the worker's.
-	main := container(&pod.Spec, podenv.AgentContainer)
-	if main == nil || valueOf(main, podenv.LinkPort) == "" {
-		main = container(&pod.Spec, podenv.WorkerContainer)
-	}
-	return main != nil && valueOf(main, podenv.Pool) != "" && (valueOf(main, podenv.Pool) != w.Name ||
-		valueOf(main, podenv.Producer) != producer || valueOf(main, podenv.System) != SystemName(w.Namespace, producer))
+	return pod.Labels[v1alpha1.LabelProducer] != w.Spec.ProducerRef.Name
 }
 
 func valueOf(c *corev1.Container, variable string) string {

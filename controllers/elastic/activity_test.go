@@ -7,15 +7,15 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/runtime/control"
 )
 
 func TestActivityOfAPodIsThatOfItsWorkers(t *testing.T) {
 	worker := func(identity string, held int) control.Worker {
-		return control.Worker{Identity: identity, Held: control.Some(held), Uncertain: control.Some(false)}
+		return control.Worker{Identity: identity, InFlight: held}
 	}
-	unsure := control.Worker{Identity: "pod/boot/9", Held: control.Some(0), Uncertain: control.Some(true)}
-	silent := control.Worker{Identity: "pod/boot/9"}
+	unsure := control.Worker{Identity: "pod/boot/9", Uncertain: true}
 	for name, test := range map[string]struct {
 		workers []control.Worker
 		want    Activity
@@ -28,10 +28,9 @@ func TestActivityOfAPodIsThatOfItsWorkers(t *testing.T) {
 		"one may have a job":      {[]control.Worker{worker("pod/boot/0", 0), unsure}, Unknown},
 		"one may, before another": {[]control.Worker{unsure, worker("pod/boot/0", 0)}, Unknown},
 		"one may, and one has":    {[]control.Worker{unsure, worker("pod/boot/0", 1)}, Busy},
-		"an absent number":        {[]control.Worker{worker("pod/boot/0", 0), silent}, Unknown},
 	} {
 		t.Run(name, func(t *testing.T) {
-			pods := activities(holdings(&control.Snapshot{Workers: test.workers}, time.Time{}))
+			pods := activities(holdings(&control.Snapshot{Producer: report.Producer{Workers: test.workers}}, time.Time{}))
 			require.Equal(t, test.want, pods[types.UID("pod")])
 		})
 	}

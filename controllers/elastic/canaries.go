@@ -7,21 +7,12 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/runtime/control"
 )
-
-// comparer is a Control that compares the pods of new templates with those of the last good ones.
-type comparer interface {
-	Compare(ctx context.Context, sets []canary.Set) (control.Comparison, error)
-}
-
-var _ comparer = (*control.Client)(nil)
 
 // canaries has the comparisons of a Producer's pools. The producer is called only when the pods have changed, or a job has ended.
 type canaries struct {
@@ -30,8 +21,6 @@ type canaries struct {
 	changed bool
 	next    time.Time // before this, only a change of the pods leads to a call
 	failed  bool      // the last call has, so that such a change waits too
-	// estimates is set if the producer is of a release that does not count. The tallies then come from its snapshots.
-	estimates bool
 
 	session uint64
 	earlier map[string]canary.Tally // of the sessions before
@@ -41,7 +30,7 @@ type canaries struct {
 func (c *canaries) due() bool { return c.changed && len(c.sets) > 0 }
 
 // restart notes that the producer has a new session, which knows no canaries.
-func (c *canaries) restart() { c.changed, c.estimates = true, false }
+func (c *canaries) restart() { c.changed = true }
 
 // note takes two snapshots of one session, and their pods.
 func (c *canaries) note(before, now *control.Snapshot, had, has map[types.UID]*holding) {
@@ -50,43 +39,6 @@ func (c *canaries) note(before, now *control.Snapshot, had, has map[types.UID]*h
 	}
 	c.changed = c.changed || before.Rejected != now.Rejected || before.Requeued != now.Requeued || before.Confirmed != now.Confirmed ||
 		!maps.EqualFunc(had, has, func(a, b *holding) bool { return a.done == b.done })
-	if !c.estimates {
-		return
-	}
-	next := make(map[string]canary.Tally, len(c.sets))
-	for _, set := range c.sets {
-		next[set.Name] = estimate(c.tallies[set.Name], set, had, has)
-	}
-	c.tallies = next
-}
-
-// estimate adds to a tally what the counts of the workers show. They do not tell what became of a failed job.
-func estimate(t canary.Tally, set canary.Set, had, has map[types.UID]*holding) canary.Tally {
-	confirmed, failed := outcomes(set.Canaries, had, has)
-	t.Confirmed, t.Failed, t.Died = t.Confirmed+confirmed, t.Failed+failed, t.Died+failed
-	confirmed, failed = outcomes(set.LastGood, had, has)
-	if t.GoodStreak += failed; confirmed > 0 {
-		t.GoodStreak = 0
-	}
-	if t.Failed > 0 {
-		t.GoodConfirmed, t.GoodFailed = t.GoodConfirmed+confirmed, t.GoodFailed+failed
-	}
-	return t
-}
-
-// outcomes counts the runs that have ended at some pods between two snapshots.
-func outcomes(pods []string, had, has map[types.UID]*holding) (confirmed, failed uint64) {
-	for _, uid := range pods {
-		before, now := had[types.UID(uid)], has[types.UID(uid)]
-		if before == nil {
-			before = &holding{}
-		}
-		if now != nil && now.failed >= before.failed && now.done+before.failed >= before.done+now.failed { // else a worker has registered again
-			failed += now.failed - before.failed
-			confirmed += now.done - before.done - (now.failed - before.failed)
-		}
-	}
-	return confirmed, failed
 }
 
 // take stores the producer's answer. Only confirmations outlive a session, because the next one does not know which jobs have failed where.
@@ -150,23 +102,16 @@ func (l *link) compare(ctx context.Context, sets []canary.Set) bool {
 		return false
 	}
 	c.changed, c.failed, c.next = false, false, now.Add(reportInterval/2)
-	producer, able := n.client.(comparer)
-	if c.estimates = c.estimates || !able; c.estimates {
-		return true
-	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	l.mu.Unlock()
-	found, err := producer.Compare(ctx, sets)
+	found, err := n.client.Compare(ctx, sets)
 	l.mu.Lock()
-	switch {
-	case err == nil:
-		c.take(found)
-	case status.Code(err) == codes.Unimplemented:
-		c.estimates = true
-	default:
+	if err != nil {
 		ctrl.LoggerFrom(ctx).Info("Failed to ask the producer about the jobs of a new template", "reason", control.Cut(err.Error(), longestReason))
 		c.changed, c.failed, c.next = true, true, now.Add(2*callTimeout)
+		return false
 	}
-	return err == nil
+	c.take(found)
+	return true
 }

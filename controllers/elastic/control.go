@@ -2,6 +2,7 @@ package elastic
 
 import (
 	"context"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/runtime/control"
 )
 
@@ -19,7 +21,11 @@ type Control interface {
 	Watch(ctx context.Context, tell func(control.View))
 	RetirePods(ctx context.Context, uids ...string) ([]control.PodRetirement, error)
 	ReleasePods(ctx context.Context, uids ...string) error
-	WorkerGone(ctx context.Context, podUID, nonce string) (int, error)
+	WorkerGone(ctx context.Context, podUID string) (int, error)
+	SetUnready(ctx context.Context, uids ...string) error
+	ExplainCrash(ctx context.Context, podUID string, at time.Time, cause string) ([]string, error)
+	Compare(ctx context.Context, sets []canary.Set) (control.Comparison, error)
+	RetryFailed(ctx context.Context) error
 	Close() error
 }
 

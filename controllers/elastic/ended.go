@@ -42,7 +42,7 @@ func (l *link) reportEnds(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	for _, uid := range ended {
-		if _, err := n.client.WorkerGone(ctx, string(uid), ""); err != nil {
+		if _, err := n.client.WorkerGone(ctx, string(uid)); err != nil {
 			ctrl.LoggerFrom(ctx).Info("Failed to notify the producer that a worker pod has terminated", "reason", control.Cut(err.Error(), longestReason))
 			l.reportAt = now.Add(callPause)
 			return

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/runtime/control"
 )
 
@@ -30,8 +31,8 @@ func TestFailuresOutliveARestartAndAreAnnouncedOnce(t *testing.T) {
 		{"nothing fails for a minute", time.Minute, 3, 0, 0, false, true},
 	} {
 		now, announced = now.Add(step.after), false
-		state := control.State{Session: control.Some(step.session), Confirmed: control.Some(step.confirmed), FailingJobs: control.Some(step.jobs)}
-		l.hear(nil, control.View{Snapshot: &control.Snapshot{State: state}, Heard: now})
+		state := report.Producer{Session: step.session, Confirmed: step.confirmed, FailingJobs: step.jobs}
+		l.hear(nil, control.View{Snapshot: &control.Snapshot{Producer: state}, Heard: now})
 		require.Equal(t, step.failing, l.failures.Failing, step.name)
 		require.Equal(t, step.announced, announced, step.name)
 	}

@@ -15,18 +15,17 @@ type holding struct {
 	failed        uint64    // those that failed, since the workers registered
 	certain       bool      // they have no more than that
 	retired       bool      // all of them
-	registered    time.Time // when the last of them registered, zero if that is not known
+	registered    time.Time // when the last of them registered
 	idleSince     time.Time
-	idle          bool                // idleSince is known
-	pauses        int                 // of the pod, in a row
-	paused        bool                // now
-	unready       control.Known[bool] // the producer chooses the pod last
+	idle          bool // idleSince is known
+	pauses        int  // of the pod, in a row
+	paused        bool // now
+	unready       bool // the producer chooses the pod last
 }
 
 // holdings returns what a producer says of each pod with registered workers. The answer came at a time
 // by the operator's clock.
 func holdings(s *control.Snapshot, heard time.Time) map[types.UID]*holding {
-	at, timed := s.At.Get()
 	pods := make(map[types.UID]*holding, len(s.Workers))
 	for i := range s.Workers {
 		w := &s.Workers[i]
@@ -36,26 +35,16 @@ func holdings(s *control.Snapshot, heard time.Time) map[types.UID]*holding {
 			h = &holding{certain: true, retired: true, idle: true}
 			pods[uid] = h
 		}
-		jobs, known := w.Held.Get()
 		h.workers++
-		h.jobs += jobs
-		done, _ := w.Done.Get()
-		failed, _ := w.Failed.Get()
-		h.done, h.failed = h.done+done, h.failed+failed
-		h.pauses, _ = w.Pauses.Get()
-		h.paused, h.unready = w.Paused.Is(true), w.Unready
-		h.certain = h.certain && known && w.Uncertain.Is(false)
-		h.retired = h.retired && w.Retired.Is(true)
-		if bound, known := w.BoundSince.Get(); known && timed {
-			if bound = heard.Add(bound.Sub(at)); bound.After(h.registered) {
-				h.registered = bound
-			}
+		h.jobs, h.done, h.failed = h.jobs+w.InFlight, h.done+w.Done, h.failed+w.Failed
+		h.pauses, h.paused, h.unready = w.Pauses, w.Paused, w.Unready
+		h.certain, h.retired = h.certain && !w.Uncertain, h.retired && w.Retired
+		if since := heard.Add(w.Since.Sub(s.At)); !w.Since.IsZero() && since.After(h.registered) {
+			h.registered = since
 		}
-		since, idle := w.IdleSince.Get()
-		if h.idle = h.idle && idle && timed; h.idle {
-			if since = heard.Add(since.Sub(at)); since.After(h.idleSince) {
-				h.idleSince = since
-			}
+		h.idle = h.idle && !w.IdleSince.IsZero()
+		if since := heard.Add(w.IdleSince.Sub(s.At)); h.idle && since.After(h.idleSince) {
+			h.idleSince = since
 		}
 	}
 	return pods

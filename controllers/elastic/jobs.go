@@ -21,16 +21,14 @@ type RunningJob struct {
 // runningJobs returns the longest running job of each pod that has one.
 func runningJobs(s *control.Snapshot) map[types.UID]RunningJob {
 	jobs := map[types.UID]RunningJob{}
-	at, timed := s.At.Get()
 	for i := range s.Workers {
 		w := &s.Workers[i]
-		since, runs := w.RunningSince.Get()
-		if !runs || !timed {
+		if !w.Running {
 			continue
 		}
-		uid := types.UID(w.PodUID())
-		if other, known := jobs[uid]; !known || at.Sub(since) > other.Age {
-			jobs[uid] = RunningJob{ID: w.RunningID, Age: at.Sub(since)}
+		uid, age := types.UID(w.PodUID()), s.At.Sub(w.RunningSince)
+		if other, known := jobs[uid]; !known || age > other.Age {
+			jobs[uid] = RunningJob{ID: w.RunningID, Age: age}
 		}
 	}
 	return jobs
@@ -41,8 +39,8 @@ func countsOf(s *control.Snapshot) *v1alpha1.JobCounts {
 	if s == nil {
 		return nil
 	}
-	return &v1alpha1.JobCounts{Waiting: number(s.Waiting), Buffered: number(s.Buffered), Running: number(s.Running),
-		Delayed: number(s.Delayed), Scheduled: number(s.Scheduled), Dead: number(s.Dead), Blocked: number(s.Blocked)}
+	return &v1alpha1.JobCounts{Waiting: int64(s.Waiting), Buffered: int64(s.Buffered), Running: int64(s.Running),
+		Delayed: int64(s.Delayed), Scheduled: int64(s.Scheduled), Dead: int64(s.Dead), Blocked: int64(s.Blocked)}
 }
 
 // Jobs is what a producer last said of its jobs.
@@ -51,16 +49,10 @@ type Jobs struct {
 	Counts *v1alpha1.JobCounts
 	// Silent producers have said nothing for control.StaleAfter.
 	Silent bool
-	// IgnoresLimits: the producer is of a release without a rate limit and groups.
-	IgnoresLimits bool
 	// Failures is zero before the first answer.
 	Failures Failures
 	// Pod is the active pod, if it has answered by the transport that it should have.
 	Pod types.UID
-	// LacksTLS: the active pod should have mutual TLS, and has answered without it.
-	LacksTLS bool
-	// Authenticates: the producer says that its intake requires credentials.
-	Authenticates bool
 	// Session tells the producer's processes apart.
 	Session uint64
 	// Before is the last answer of the session before, for keptBefore after its end. The kubelet may report the end of a
@@ -73,10 +65,7 @@ const keptBefore = 2 * time.Minute
 func jobsOf(s *control.Snapshot) Jobs {
 	jobs := Jobs{Counts: countsOf(s)}
 	if s != nil {
-		jobs.Session, _ = s.Session.Get()
-		jobs.Authenticates, _ = s.Authenticates.Get()
-		_, knows := s.RateLimit.Get()
-		jobs.IgnoresLimits = !knows
+		jobs.Session = s.Session
 	}
 	return jobs
 }
@@ -94,10 +83,8 @@ func (r *Reconciler) Jobs(producer types.NamespacedName) Jobs {
 	jobs := jobsOf(l.snapshot)
 	jobs.Failures = l.failures
 	jobs.Silent = time.Since(l.heard) >= control.StaleAfter
-	if c := l.connection; c != nil {
-		if jobs.LacksTLS = c.plain; c.answered {
-			jobs.Pod = c.pod
-		}
+	if c := l.connection; c != nil && c.answered {
+		jobs.Pod = c.pod
 	}
 	if l.before.Counts != nil && time.Since(l.since) < keptBefore {
 		jobs.Before = new(l.before)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/runtime/control"
@@ -38,63 +39,20 @@ func (n *knowledge) jobs() *scaling.Snapshot {
 		return nil
 	}
 	out := &scaling.Snapshot{
-		At: n.heard, Waiting: count(s.Waiting), Buffered: count(s.Buffered), Running: count(s.Running), Delayed: count(s.Delayed),
-		ArrivalRate: pointer(s.ArrivalRate), ServiceRate: pointer(s.ServiceRate), JobTime: pointer(s.JobTime), RejectionRate: n.rejections,
-		Blocked: number(s.Blocked), FullGroups: s.FullGroups, DeclinedInARow: number(s.DeclinedInARow), DeadlineSlots: number(s.DeadlineSlots), AvoidedSlots: number(s.AvoidedSlots),
-		Urgent: number(s.Urgent), Alone: number(s.Alone), InSources: number(s.InSources),
+		Producer: s.Producer, InSources: s.InSources, Ended: new(s.Confirmed + s.Rejected), Waited: s.OldestAge,
+		ArrivalRate: s.ArrivalRate, ServiceRate: s.ServiceRate, BlockedRate: ptr.Deref(s.BlockedRate, 0), RejectionRate: n.rejections, JobTime: s.JobTime,
 	}
-	out.UrgentLifetime, _ = s.UrgentLifetime.Get()
-	out.BreakerTripped, out.QueueStalled = s.BreakerTripped.Is(true), number(s.Unstored) > 0
-	out.FailingFor, _ = s.FailingFor.Get()
-	if confirmed, known := s.Confirmed.Get(); known {
-		rejected, _ := s.Rejected.Get()
-		out.Ended = new(confirmed + rejected)
-	}
-	// OldestAge leaves out buffered jobs, and UnstartedAge includes blocked ones.
-	out.Waited, _ = s.OldestAge.Get()
-	if age, known := s.UnstartedAge.Get(); known && out.Blocked == 0 {
-		out.Waited = age
+	out.At, out.Workers = n.heard, nil
+	if s.Blocked == 0 { // OldestAge leaves out buffered jobs, and UnstartedAge includes blocked ones
+		out.Waited = s.UnstartedAge
 	}
 	if !n.arrival.IsZero() {
 		out.LastArrival = &n.arrival
 	}
-	if wait, known := s.NextDue.Get(); known {
-		out.NextDue = new(n.heard.Add(wait))
-	}
-	if wait, known := s.RateWait.Get(); known {
-		out.NextStart = new(n.heard.Add(wait))
-	}
-	out.RateLimit, _ = s.RateLimit.Get()
-	out.BlockedRate, _ = s.BlockedRate.Get()
-	if at, timed := s.At.Get(); timed {
-		for i := range s.Workers {
-			if since, runs := s.Workers[i].RunningSince.Get(); runs {
-				out.RunningFor = append(out.RunningFor, at.Sub(since))
-			}
+	for i := range s.Workers {
+		if w := &s.Workers[i]; w.Running {
+			out.RunningFor = append(out.RunningFor, s.At.Sub(w.RunningSince))
 		}
 	}
 	return out
-}
-
-// number returns 0 if the number is not known.
-func number(n control.Known[int]) int64 {
-	v, _ := n.Get()
-	return int64(v)
-}
-
-func count(n control.Known[int]) *int64 {
-	v, known := n.Get()
-	if !known {
-		return nil
-	}
-	wide := int64(v)
-	return &wide
-}
-
-func pointer[T comparable](n control.Known[T]) *T {
-	v, known := n.Get()
-	if !known {
-		return nil
-	}
-	return &v
 }

@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
 
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/internal/canary"
@@ -100,7 +101,7 @@ type link struct {
 	pods       map[types.UID]Activity // the last answer
 	heard      time.Time              // when the last answer came, or when the link was made
 	poolsHeard time.Time              // the same time by the clock of the pools
-	session    control.Known[uint64]  // of the controller that gave it
+	session    uint64                 // of the controller that gave it
 	since      time.Time              // when that controller answered first
 	steady     time.Time              // since when it has answered without a pause
 	snapshot   *control.Snapshot      // the last answer as a whole
@@ -139,7 +140,6 @@ type connection struct {
 	address  string
 	client   Control
 	answered bool
-	plain    bool // the pod should have TLS, and has answered without it
 	cancel   context.CancelFunc
 }
 
@@ -194,8 +194,8 @@ func (l *link) hear(from Control, v control.View) {
 	if l.err = v.Err; l.err == nil {
 		l.err = errNoAnswer
 	}
-	if c := l.connection; !c.answered && (v.Snapshot != nil || !c.plain && lacksTLS(v.Err)) {
-		c.answered, c.plain = v.Snapshot != nil, v.Snapshot == nil
+	if c := l.connection; !c.answered && v.Snapshot != nil {
+		c.answered = true
 		l.announceJobs(time.Now())
 	}
 	changed := false
@@ -225,11 +225,7 @@ func (l *link) hear(from Control, v control.View) {
 
 // starved reports whether jobs wait at a producer that has no worker.
 func starved(s *control.Snapshot) bool {
-	if s == nil {
-		return false
-	}
-	waiting, _ := s.Waiting.Get()
-	return waiting > 0 && len(s.Workers) == 0
+	return s != nil && s.Waiting > 0 && len(s.Workers) == 0
 }
 
 // note takes an answer.
@@ -242,16 +238,10 @@ func (l *link) note(v control.View) {
 	if !same {
 		l.session, l.since, l.before = s.Session, v.Heard, jobsOf(l.snapshot)
 	}
-	if accepted, known := s.Accepted.Get(); known && l.snapshot != nil {
-		before, _ := l.snapshot.Accepted.Get()
-		if same && accepted > before || !same && accepted > 0 {
-			l.arrival = v.Heard
-		}
+	if l.snapshot != nil && (same && s.Arrived > l.snapshot.Arrived || !same && s.Arrived > 0) {
+		l.arrival = v.Heard
 	}
-	session, identified := s.Session.Get()
-	if rejected, known := s.Rejected.Get(); known && identified {
-		l.rejections.Observe(v.Heard.Sub(l.made), session, rejected)
-	}
+	l.rejections.Observe(v.Heard.Sub(l.made), s.Session, s.Rejected)
 	pods := holdings(s, v.Heard)
 	if same {
 		keepPauses(l.holdings, pods)
@@ -316,7 +306,7 @@ func (l *link) report() Report {
 	r := l.published
 	if r.Pods != nil {
 		r.Done, r.Running, r.Tallies = l.done, l.running, l.canaries.tallies
-		r.JobTime, _ = l.snapshot.JobTime.Get()
+		r.JobTime = ptr.Deref(l.snapshot.JobTime, 0)
 		r.JobsArrive = time.Since(l.arrival) < ArrivalsWithin
 	}
 	return r

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/runtime/control"
 )
 
@@ -40,7 +41,7 @@ func (l *listening) says(at time.Time, busy ...string) {
 				held = 1
 			}
 		}
-		s.Workers = append(s.Workers, control.Worker{Identity: pod + "/boot/0", Held: control.Some(held), Done: control.Some(l.done), Uncertain: control.Some(false)})
+		s.Workers = append(s.Workers, control.Worker{Identity: pod + "/boot/0", InFlight: held, Done: l.done})
 	}
 	l.hear(nil, control.View{Snapshot: s, Heard: at})
 }
@@ -106,7 +107,7 @@ func TestReportsAreCompleteOnceWorkersHadTimeToRegister(t *testing.T) {
 	}
 	answer := func(session uint64, pass time.Duration) {
 		now = now.Add(pass)
-		s := &control.Snapshot{State: control.State{Session: control.Some(session)}}
+		s := &control.Snapshot{Producer: report.Producer{Session: session}}
 		l.hear(nil, control.View{Snapshot: s, Heard: now})
 	}
 	require.False(t, publish())
@@ -143,7 +144,7 @@ func TestOnlyTheFirstJobAtZeroWorkersSkipsThePause(t *testing.T) {
 	l.changed = func(pause time.Duration) { atOnce = append(atOnce, pause == 0) }
 	for _, waiting := range []int{0, 1, 2, 0, 1} {
 		at = at.Add(time.Millisecond)
-		l.hear(nil, control.View{Snapshot: &control.Snapshot{State: control.State{Waiting: control.Some(waiting)}}, Heard: at})
+		l.hear(nil, control.View{Snapshot: &control.Snapshot{Producer: report.Producer{Waiting: waiting}}, Heard: at})
 	}
 	require.Equal(t, []bool{false, true, false, false, true}, atOnce)
 }

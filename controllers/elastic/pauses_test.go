@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/runtime/control"
 )
 
@@ -33,8 +34,7 @@ func TestPausesOutlastTheProducersMemoryUntilAJobIsFinished(t *testing.T) {
 			defer l.expiry.Stop()
 			for _, a := range append([]answer{paused}, test.then...) {
 				l.note(control.View{Heard: time.Now(), Snapshot: &control.Snapshot{
-					State:   control.State{Session: control.Some(a.session)},
-					Workers: []control.Worker{{Identity: "pod/0", Done: control.Some(a.done), Failed: control.Some(a.failed), Pauses: control.Some(a.pauses)}},
+					Producer: report.Producer{Session: a.session, Workers: []control.Worker{{Identity: "pod/0", Done: a.done, Failed: a.failed, Pauses: a.pauses}}},
 				}})
 			}
 			require.Equal(t, test.want, l.pauses["pod"])

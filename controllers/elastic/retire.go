@@ -86,8 +86,7 @@ func (s *scaler) retire(ctx context.Context, producer Control, l *survey) error 
 // empty reports whether a retired pod has no job. A controller that has just begun does not know the
 // jobs of workers that have yet to register with it.
 func (l *survey) empty(uid types.UID, r control.PodRetirement) bool {
-	workers, known := r.Workers.Get()
-	return l.session.Is(r.Session) && known && workers >= l.workers[uid] && r.Held.Is(0)
+	return l.session == r.Session && r.Workers >= l.workers[uid] && r.Held == 0
 }
 
 func texts(uids []types.UID) []string {

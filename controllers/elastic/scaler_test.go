@@ -16,6 +16,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/control/controltest"
@@ -149,14 +150,14 @@ func TestPodIsReleasedAgainAfterARestartOfTheProducer(t *testing.T) {
 		require.NoError(t, err)
 		said := d.snapshot(t)
 		d.now = d.now.Add(control.StaleAfter)
-		said.Workers[0].BoundSince = said.At
+		said.Workers[0].Since = said.At
 		if !restarted {
-			said.Workers[0].BoundSince = control.Moment(time.Now().Add(-time.Hour))
+			said.Workers[0].Since = time.Now().Add(-time.Hour)
 		}
 		d.decideBy(t, said)
 		require.Equal(t, restarted, len(d.producer.Retired()) == 0)
 		if !restarted { // the producer starts again later
-			said.Workers[0].BoundSince = said.At
+			said.Workers[0].Since = said.At
 			d.decideBy(t, said)
 			require.NotEmpty(t, d.producer.Retired())
 		}
@@ -198,32 +199,23 @@ func TestPodsThatAreBeingCreated(t *testing.T) {
 	require.Zero(t, w.scalers[jobs].pools["pool"].creating)
 }
 
-// An image of a user may have a producer of an earlier release.
-func TestPodsStayIfTheProducerCannotRetireThem(t *testing.T) {
-	d := newDeciding(t, "a")
-	d.client = dial(t, struct{ control.Source }{d.producer})
-	require.Empty(t, d.decide(t))
-	require.Contains(t, d.complaint, "cannot retire whole pods")
-}
-
 func TestWhatIsKnownOfAWorker(t *testing.T) {
 	heard := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	theirs := heard.Add(-time.Hour) // the producer's clock is late
 	worker := func(identity string, held int) control.Worker {
-		w := control.Worker{Identity: identity, Held: control.Some(held), Uncertain: control.Some(false)}
+		w := control.Worker{Identity: identity, InFlight: held}
 		if held == 0 {
-			w.IdleSince = control.Some(theirs.Add(-time.Minute))
+			w.IdleSince = theirs.Add(-time.Minute)
 		}
 		return w
 	}
 	doubtful := worker("doubtful/boot/0", 0)
-	doubtful.Uncertain = control.Some(true)
+	doubtful.Uncertain = true
 	snapshot := &control.Snapshot{
-		State: control.State{At: control.Some(theirs)},
-		Workers: []control.Worker{
+		Producer: report.Producer{At: theirs, Workers: []control.Worker{
 			worker("idle/boot/0", 0), worker("idle/boot/1", 0), worker("busy/boot/0", 0), worker("busy/boot/1", 2),
 			worker("half/boot/0", 0), doubtful, worker("doubtful/boot/1", 0),
-		},
+		}},
 	}
 	l := survey{scaler: newScaler(clock.RealClock{}), holdings: holdings(snapshot, heard), complete: heard.Add(-time.Hour), now: heard,
 		leaves: map[types.UID]intent{}, workers: map[types.UID]int{}}

@@ -18,19 +18,12 @@ func causeOf(err error) string {
 	switch {
 	case errors.Is(err, errServiceOff):
 		return fmt.Sprintf("its control service is off; remove %s=0 from its template", podenv.ControlPort)
-	case lacksTLS(err):
-		return "its program does not support mutual TLS; use a newer image"
 	case err != nil && strings.Contains(err.Error(), "certificate"):
 		return "it does not have the operator's TLS keys; if this lasts more than two minutes, check its node and the operator's log"
 	case err != nil && strings.Contains(err.Error(), "connection refused"): // gRPC keeps only the text
-		return fmt.Sprintf("its control port (%d) refuses connections; upgrade the producer, or allow the port in your NetworkPolicy", podenv.DefaultControlPort)
+		return fmt.Sprintf("its control port (%d) refuses connections; allow the port in your NetworkPolicy", podenv.DefaultControlPort)
 	}
 	return fmt.Sprintf("its control port (%d) does not answer; allow the port in your NetworkPolicy or service mesh, and see the operator's log", podenv.DefaultControlPort)
-}
-
-// lacksTLS reports whether a pod that should have TLS has answered in plain text.
-func lacksTLS(err error) bool {
-	return err != nil && strings.Contains(err.Error(), "first record does not look like a TLS handshake")
 }
 
 // silence decides when the log has the reason why a producer says nothing: once for each of its

@@ -15,7 +15,7 @@ type survey struct {
 	scaler   *scaler
 	now      time.Time
 	holdings map[types.UID]*holding
-	session  control.Known[uint64] // of the controller that told the holdings
+	session  uint64 // of the controller that told the holdings, or 0 before the first answer
 	// complete is since when every worker that can register has done so, or zero.
 	complete time.Time
 

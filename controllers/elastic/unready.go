@@ -6,23 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/workpull/operator/runtime/control"
 )
 
-// unreadySetter is a Control that can have pods chosen last.
-type unreadySetter interface {
-	SetUnready(ctx context.Context, uids ...string) error
-}
-
-var _ unreadySetter = (*control.Client)(nil)
-
 // unready has the pods that fail a readiness probe of the user. The producer's answers show which pods it chooses last,
-// and it is called only if these differ. That covers a restart of either side, and an older producer is never called.
+// and it is called only if these differ. That covers a restart of either side.
 type unready struct {
 	pods map[types.UID]bool
 	next time.Time // only a later answer leads to another call
@@ -30,7 +21,7 @@ type unready struct {
 
 func (u *unready) differs(holdings map[types.UID]*holding) bool {
 	for uid, h := range holdings {
-		if h.unready.Is(!u.pods[uid]) {
+		if h.unready != u.pods[uid] {
 			return true
 		}
 	}
@@ -59,17 +50,14 @@ func (l *link) reportUnready(ctx context.Context, pods map[types.UID]bool) {
 	due := l.heard.After(l.unready.next) && l.unready.differs(l.holdings)
 	l.mu.Unlock()
 	n := l.knowledge()
-	producer, able := n.client.(unreadySetter)
-	if !due || !able || n.stale(time.Now()) {
+	if !due || n.client == nil || n.stale(time.Now()) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	next := time.Now()
-	if err := producer.SetUnready(ctx, texts(slices.Sorted(maps.Keys(pods)))...); err != nil {
-		if status.Code(err) != codes.Unimplemented {
-			ctrl.LoggerFrom(ctx).Info("Failed to notify the producer of unready worker pods", "reason", control.Cut(err.Error(), longestReason))
-		}
+	if err := n.client.SetUnready(ctx, texts(slices.Sorted(maps.Keys(pods)))...); err != nil {
+		ctrl.LoggerFrom(ctx).Info("Failed to notify the producer of unready worker pods", "reason", control.Cut(err.Error(), longestReason))
 		next = next.Add(callPause)
 	}
 	l.mu.Lock()

@@ -29,7 +29,7 @@ func TestProducerIsToldOfUnreadyPodsOnChangeAndInEachSession(t *testing.T) {
 			w.reconcile(t)
 			s, err := producer.Inspect(t.Context())
 			require.NoError(t, err)
-			if s.Workers[0].Unready.Is(unready) {
+			if s.Workers[0].Unready == unready {
 				return
 			}
 		}
@@ -54,12 +54,11 @@ func (c *countedCalls) SetUnready(context.Context, ...string) error {
 
 func TestProducerIsCalledOnlyIfItChoosesOtherPodsLast(t *testing.T) {
 	for name, test := range map[string]struct {
-		reported control.Known[bool]
+		reported bool
 		calls    int
 	}{
-		"it differs":        {control.Some(false), 1},
-		"at rest":           {control.Some(true), 0},
-		"an older producer": {control.Known[bool]{}, 0},
+		"it differs": {false, 1},
+		"at rest":    {true, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -43,7 +43,7 @@ var (
 // changes its state.
 //
 // It has an informer of its own. With one of the manager's cache, the operator would not start under a role that may
-// not read nodes, such as that of the first release.
+// not read nodes.
 type Watch struct {
 	pods      client.Reader
 	informer  toolscache.SharedInformer

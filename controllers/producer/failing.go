@@ -13,7 +13,7 @@ import (
 func setJobsFailing(status *v1alpha1.ProducerStatus, s *state) {
 	switch {
 	case status.Jobs != nil && s.jobs.Counts == nil: // a new operator keeps it for as long as the stored counts
-	case status.Jobs == nil || !s.jobs.Failures.Reported:
+	case status.Jobs == nil:
 		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionJobsFailing)
 	default:
 		apply.SetConditions(&status.Conditions, s.producer, s.now, jobsFailing(s))

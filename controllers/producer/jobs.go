@@ -24,15 +24,6 @@ func countedJobs(s *state) *v1alpha1.JobCounts {
 	return s.jobs.Counts
 }
 
-// limitsRemark says that the producer ignores its limits, as the end of a message. A new pod does not help if the template
-// names an older image.
-func limitsRemark(s *state) string {
-	if d := &s.producer.Spec.Delivery; !s.jobs.IgnoresLimits || d.RateLimit == nil && d.GroupConcurrency == nil {
-		return ""
-	}
-	return "; it ignores delivery.rateLimit and delivery.groupConcurrency, which need an image later than v0.2.0"
-}
-
 // volatileQueue says where a queue is that does not outlive its pod. It returns "" for other queues.
 func volatileQueue(p *v1alpha1.Producer) string {
 	switch q := p.Spec.Queue; {

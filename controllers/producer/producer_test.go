@@ -148,36 +148,10 @@ func TestRecreatedStatefulSetKeepsThePodsTemplate(t *testing.T) {
 	template := func(c children.Child) any { return c.Config.(*appsv1ac.StatefulSetApplyConfiguration).Spec.Template }
 	require.NotEqual(t, template(before), template(after))
 	s.children = []apply.Observed{{Child: after}}
-	require.NoError(t, r.observeWorkload(t.Context(), &s))
+	require.NoError(t, r.observeWorkload(&s))
 	require.Equal(t, template(before), template(s.children[0].Child))
 	require.Equal(t, "jobs-producer-0", makePlan(s).tune[0].pod.Name)
 	require.Equal(t, []string{"spec.delivery.maxAttempts"}, makePlan(s).tune[0].fields)
-}
-
-// What the operator of the first release says of a Producer decides whether its workload
-// is of the present spec.
-func TestWorkloadOfTheFirstReleaseIsOfThePresentSpec(t *testing.T) {
-	degraded := func(reason, message string) []metav1.Condition {
-		return []metav1.Condition{{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue, Reason: reason, Message: message}}
-	}
-	for name, tt := range map[string]struct {
-		observed   int64
-		conditions []metav1.Condition
-		want       bool
-	}{
-		"applied":           {4, nil, true},
-		"not seen yet":      {3, nil, false},
-		"refused":           {4, degraded(v1alpha1.ReasonChildFailed, `apply Deployment jobs-producer: Deployment.apps "jobs-producer" is invalid`), false},
-		"other refused":     {4, degraded(v1alpha1.ReasonChildFailed, `apply Role jobs-producer: forbidden`), true},
-		"rollout stuck":     {4, degraded(v1alpha1.ReasonChildFailed, `ReplicaSet "jobs-producer-1" has timed out progressing.`), true},
-		"node lost, served": {4, degraded(v1alpha1.ReasonNodeLost, "pod x is on node n1"), true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			p := testState().producer
-			p.Status.ObservedGeneration, p.Status.Conditions = tt.observed, tt.conditions
-			require.Equal(t, tt.want, carriedOut(p))
-		})
-	}
 }
 
 func TestPlanAppliesWhatDiffersAndLeavesStrangersAlone(t *testing.T) {
@@ -405,7 +379,6 @@ func TestJobsFailingChangesNoOtherCondition(t *testing.T) {
 	}
 	require.Nil(t, next(), "an older producer")
 	f := &s.jobs.Failures
-	f.Reported = true
 	require.Equal(t, metav1.ConditionFalse, next().Status)
 	f.Failing = true
 	require.Equal(t, v1alpha1.ReasonNoJobSucceeds, next().Reason)

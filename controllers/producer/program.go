@@ -34,7 +34,6 @@ var statusClient = &http.Client{
 type programStatus struct {
 	active                                      bool
 	Waiting, InFlight, Delayed, Scheduled, Dead int
-	Settings                                    map[string]string
 }
 
 // ask returns the status of a pod's program, and nil before there is one.
@@ -79,20 +78,4 @@ func unfinished(ctx context.Context, pod *corev1.Pod) (int, error) {
 		return 0, errors.New("the producer is not responding")
 	}
 	return s.Waiting + s.InFlight + s.Delayed + s.Scheduled + s.Dead, nil
-}
-
-// takes reports whether the program of a pod takes up settings while it runs. Programs
-// of earlier releases do not, and name none. A pod that cannot be asked is taken for a
-// present one: replacing it may cost jobs.
-func takes(ctx context.Context, pod *corev1.Pod, settings children.Settings) bool {
-	s, err := ask(ctx, pod)
-	if err != nil || s == nil {
-		return true
-	}
-	for name := range settings {
-		if _, ok := s.Settings[name]; !ok {
-			return false
-		}
-	}
-	return true
 }

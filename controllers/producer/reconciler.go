@@ -119,7 +119,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	status := makeStatus(s, out)
 	r.Metrics.RecordProducer(req.NamespacedName, status.Conditions)
 	r.Metrics.RecordRelays(req.NamespacedName, status.Sources, s.relays.Reports())
-	if executeErr != nil { // the present spec is not carried out yet (carriedOut)
+	if executeErr != nil { // the present spec is not carried out yet
 		status.ObservedGeneration = s.producer.Status.ObservedGeneration
 	}
 	wait, err := r.writeStatus(ctx, s, out, status)

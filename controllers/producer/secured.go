@@ -9,8 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/controllers/podstate"
 )
 
 // secured names the first way in which strangers can use the Producer.
@@ -20,8 +18,6 @@ func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
 		return slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return pod.UID == s.jobs.Pod && has(pod) })
 	}
 	switch t, intake := s.transport, s.producer.Spec.Intake; {
-	case slices.ContainsFunc(s.pods, refusedSecurityFlag), s.jobs.LacksTLS && slices.ContainsFunc(s.pods, hasKeys), answered(hasCallers) && !s.jobs.Authenticates:
-		c.Reason, c.Message = v1alpha1.ReasonProgramTooOld, "the producer's program does not support TLS or authentication; use a newer image in spec.template"
 	case t.asked == "":
 		c.Reason, c.Message = v1alpha1.ReasonNotConfigured,
 			fmt.Sprintf("traffic between the pods has no TLS; to replace them, run: kubectl workpull restart %s -n %s", s.producer.Name, s.producer.Namespace)
@@ -50,12 +46,4 @@ func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
 		c.Message += fmt.Sprintf("; steps left in the key rotation: %d, the next at %s", r.Pending, r.NextStep().Format(time.RFC3339))
 	}
 	return c
-}
-
-func refusedSecurityFlag(pod corev1.Pod) bool {
-	refused := func(s corev1.ContainerState) bool {
-		return s.Terminated != nil && children.RefusedSecurityFlag(s.Terminated.Message)
-	}
-	c := podstate.Container(&pod, v1alpha1.ProducerContainer)
-	return c != nil && (refused(c.State) || refused(c.LastTerminationState))
 }

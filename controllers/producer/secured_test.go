@@ -37,18 +37,14 @@ func TestSecuredGoesByWhatThePodsReport(t *testing.T) {
 		"nothing is set":          {func(s *state) { s.producer.Spec.Intake.Auth = nil }, "True Verified"},
 		"anyone is a caller":      {func(s *state) { s.producer.Spec.Intake.Auth.Callers = []v1alpha1.Caller{{Anyone: true}} }, "False IntakeOpen"},
 		"a standby is still open": {func(s *state) { s.pods = append(s.pods, withoutCallers(podOf(s))) }, "False IntakeOpen"},
-		"the active pod is open":  {func(s *state) { s.pods[0], s.jobs.Authenticates = withoutCallers(s.pods[0]), false }, "False IntakeOpen"},
+		"the active pod is open":  {func(s *state) { s.pods[0] = withoutCallers(s.pods[0]) }, "False IntakeOpen"},
 		"the callers are stale":   {func(s *state) { s.transport.keysErr = keys.ErrFull }, "False NotVerified"},
 		"the pods stay plain":     {func(s *state) { s.transport.asked = "" }, "False NotConfigured"},
-		"the program ignores it":  {func(s *state) { s.transport.asked, s.jobs.Authenticates = "", false }, "False ProgramTooOld"},
-		"the program exits": {func(s *state) {
-			s.pods[0].Status.ContainerStatuses[0].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: "unknown flag: --callers-file"}}
-		}, "False ProgramTooOld"},
 	} {
 		s := testState(func(*state) {})
 		s.producer.Spec.Intake.Auth, s.transport.asked = &v1alpha1.IntakeAuth{}, mutual
 		s.pods = []corev1.Pod{podOf(&s)}
-		s.pods[0].UID, s.jobs = "active", elastic.Jobs{Pod: "active", Authenticates: true}
+		s.pods[0].UID, s.jobs = "active", elastic.Jobs{Pod: "active"}
 		c.change(&s)
 		got := secured(s, mutual)
 		require.Equal(t, c.want, string(got.Status)+" "+got.Reason, name)

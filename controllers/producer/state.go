@@ -97,7 +97,7 @@ func (r *Reconciler) observe(ctx context.Context, producer *v1alpha1.Producer, u
 	if err := r.observeClaim(ctx, &s); err != nil {
 		return s, err
 	}
-	return s, r.observeWorkload(ctx, &s)
+	return s, r.observeWorkload(&s)
 }
 
 // observeClaim reads the claim of the queue. The operator may not watch claims, so they are not in its cache.

@@ -68,7 +68,7 @@ func available(s state) metav1.Condition {
 	if s.activePod() != "" {
 		return metav1.Condition{
 			Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue,
-			Reason: v1alpha1.ReasonReady, Message: "the producer is accepting jobs" + claimRemark(&s) + limitsRemark(&s) + nodeRemark(&s),
+			Reason: v1alpha1.ReasonReady, Message: "the producer is accepting jobs" + claimRemark(&s) + nodeRemark(&s),
 		}
 	}
 	c := metav1.Condition{
@@ -91,7 +91,7 @@ func available(s state) metav1.Condition {
 func whyUnready(s state) string {
 	message := s.unready.Message()
 	if s.producer.Spec.Queue.Postgres != nil && strings.Contains(message, podenv.QueueUnavailable) {
-		// A running pod follows only the user and the password, and a pod of an earlier release follows nothing.
+		// A running pod follows only the user and the password.
 		message += "; if a change of the Secret has no effect in two minutes, run kubectl rollout restart deployment/" + children.ProducerName(s.producer.Name)
 	}
 	return message

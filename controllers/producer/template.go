@@ -1,13 +1,10 @@
 package producer
 
 import (
-	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -24,13 +21,13 @@ type tuning struct {
 }
 
 // observeWorkload finds out what the workload should be, beside what there is.
-func (r *Reconciler) observeWorkload(ctx context.Context, s *state) error {
+func (r *Reconciler) observeWorkload(s *state) error {
 	i := slices.IndexFunc(s.children, isWorkload)
 	if i < 0 || s.children[i].Foreign {
 		return nil
 	}
 	workload := &s.children[i]
-	if err := r.observeTemplate(ctx, s, workload); err != nil || workload.Live == nil {
+	if err := r.observeTemplate(s, workload); err != nil || workload.Live == nil {
 		return err
 	}
 	err := workload.KeepClaim(workload.Live)
@@ -43,11 +40,11 @@ func (r *Reconciler) observeWorkload(ctx context.Context, s *state) error {
 // observeTemplate decides whether the pods keep their template. It is rendered again only
 // for a change of the spec that shows in the pods, and that no running program can take
 // up. So an upgrade of the operator replaces no pod (docs/decisions/010).
-func (r *Reconciler) observeTemplate(ctx context.Context, s *state, workload *apply.Observed) error {
+func (r *Reconciler) observeTemplate(s *state, workload *apply.Observed) error {
 	pods := slices.DeleteFunc(slices.Clone(s.pods), func(p corev1.Pod) bool { return p.DeletionTimestamp != nil })
-	rendered, err := renderingOf(s.producer, *workload, pods)
-	if err != nil || rendered == nil {
-		return err
+	rendered := renderingOf(*workload, pods)
+	if rendered == nil {
+		return nil
 	}
 	s.rendered = rendered
 	others, settings, err := rendered.Changes(s.producer)
@@ -62,14 +59,9 @@ func (r *Reconciler) observeTemplate(ctx context.Context, s *state, workload *ap
 	}
 	var untuned []tuning
 	for j := range pods {
-		missing := rendered.MissingSettings(s.producer, &pods[j])
-		if len(missing) == 0 {
-			continue
+		if missing := rendered.MissingSettings(s.producer, &pods[j]); len(missing) > 0 {
+			untuned = append(untuned, tuning{&pods[j], missing.Fields()})
 		}
-		if !takes(ctx, &pods[j], missing) {
-			return nil
-		}
-		untuned = append(untuned, tuning{&pods[j], missing.Fields()})
 	}
 	s.changes, s.untuned = nil, untuned
 	if rendered, err = r.asFound(s, workload, rendered, pods); err != nil {
@@ -138,14 +130,11 @@ func (r *Reconciler) forget(producer client.ObjectKey) {
 
 // renderingOf finds out what the pods were made from. It is nil where that is not known,
 // and the template is rendered again.
-func renderingOf(p *v1alpha1.Producer, workload apply.Observed, pods []corev1.Pod) (*children.Rendering, error) {
+func renderingOf(workload apply.Observed, pods []corev1.Pod) *children.Rendering {
 	if workload.Live == nil { // a StatefulSet that is made again beside its pod
-		return renderingOfPods(pods), nil
+		return renderingOfPods(pods)
 	}
-	if rendered := children.RenderingOf(workload.Live); rendered != nil || !carriedOut(p) {
-		return rendered, nil
-	}
-	return children.AdoptRendering(p, workload.Child, workload.Live)
+	return children.RenderingOf(workload.Live)
 }
 
 // renderingOfPods returns the Rendering that one of the pods is annotated with, or nil.
@@ -156,13 +145,4 @@ func renderingOfPods(pods []corev1.Pod) *children.Rendering {
 		}
 	}
 	return nil
-}
-
-// carriedOut reports whether the operator of the first release, which left no Rendering,
-// has applied the present spec. It set observedGeneration also when a child was refused.
-func carriedOut(p *v1alpha1.Producer) bool {
-	c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionDegraded)
-	refused := c != nil && c.Reason == v1alpha1.ReasonChildFailed &&
-		(strings.Contains(c.Message, "apply Deployment") || strings.Contains(c.Message, "apply StatefulSet"))
-	return p.Status.ObservedGeneration == p.Generation && !refused
 }

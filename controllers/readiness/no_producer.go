@@ -13,7 +13,6 @@ import (
 )
 
 // TellNoProducer tells a draining worker that no producer will come. It returns an error if another attempt may help.
-// So it returns nil for a worker of an earlier release, which lacks the route.
 func TellNoProducer(ctx context.Context, pod *corev1.Pod) error {
 	p, runs := runningProgram(pod)
 	if !runs {

@@ -6,6 +6,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/workpull/operator/internal/report"
 )
 
 // tenThousand returns a producer with 10,000 workers in 100 pools of one weight. A third of the workers are idle and
@@ -28,7 +30,7 @@ func tenThousand(now time.Time) (ProducerState, []Pool) {
 		}
 		pools = append(pools, pool)
 	}
-	return ProducerState{Snapshot: &Snapshot{At: now, Waiting: some(int64(0)), Buffered: some(int64(0)), Running: some(busy),
+	return ProducerState{Snapshot: &Snapshot{Producer: report.Producer{At: now, Running: int(busy)},
 		JobTime: some(time.Minute), RunningFor: slices.Repeat([]time.Duration{time.Minute}, int(busy))}}, pools
 }
 
@@ -38,7 +40,7 @@ func BenchmarkDecide10000Workers(b *testing.B) {
 		b.Run(fmt.Sprintf("waiting=%d", waiting), func(b *testing.B) {
 			producer, pools := tenThousand(noon)
 			_, producer.History = Decide(producer, pools, noon.Add(-2*time.Minute))
-			producer.Snapshot.Waiting = &waiting
+			producer.Snapshot.Waiting = int(waiting)
 			b.ReportAllocs()
 			named, began := 0, processorTime()
 			for b.Loop() {

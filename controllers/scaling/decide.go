@@ -24,10 +24,10 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 	d.outage = producer.History.Outage.advance(producer.Snapshot)
 	d.demand = demandOf(producer.Snapshot, d.leaving, producer.History)
 	if producer.silent(now) {
-		d.demand = demand{arrivals: d.demand.arrivals, jobTime: d.demand.jobTime, residual: d.demand.residual, queuedTime: d.demand.jobTime}
+		d.demand = demand{arrivals: d.demand.arrivals, jobTime: d.demand.jobTime, queuedTime: d.demand.jobTime}
 	}
 	history := History{Pools: make(map[string]PoolHistory, len(pools)), Progress: d.progress(), Pace: d.pace(), Outage: d.outage,
-		JobTime: secondsOf(d.demand.jobTime), Residual: secondsOf(d.demand.residual), GoneSince: producer.goneSince(now)}
+		JobTime: secondsOf(d.demand.jobTime), GoneSince: producer.goneSince(now)}
 	d.awaitRate()
 	d.sizeForOutage()
 	d.expectScheduled()
@@ -367,13 +367,13 @@ func (d *deciding) numbers(v *view) Numbers {
 	n := v.counts
 	n.OnLeaving = d.leaving
 	if s := d.producer.Snapshot; s != nil {
-		n.Waiting, n.Buffered, n.Running, n.Delayed = s.Waiting, s.Buffered, s.Running, s.Delayed
+		n.Waiting, n.Buffered, n.Running, n.Delayed = new(int64(s.Waiting)), new(int64(s.Buffered)), new(int64(s.Running)), new(int64(s.Delayed))
 		n.ArrivalRate, n.ServiceRate, n.InSources = s.ArrivalRate, s.ServiceRate, s.InSources
 	}
 	if v.Autoscaling != nil {
 		n.JobTime, n.Measured = d.demand.time(v.Autoscaling)
 		if n.Residual = n.JobTime; n.Measured {
-			n.Residual = secondsOf(d.demand.residual)
+			n.Residual = secondsOf(d.demand.jobTime)
 		}
 	}
 	n.Slots, n.StartTime = v.whole, v.StartTime

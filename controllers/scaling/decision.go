@@ -101,7 +101,7 @@ type Numbers struct {
 	// Waiting, Buffered, Running and Delayed are those of the Snapshot.
 	Waiting, Buffered, Running, Delayed *int64
 	// InSources is that of the Snapshot.
-	InSources int64
+	InSources int
 	// OnLeaving is the number of running jobs at workers that are leaving or terminating.
 	OnLeaving int
 	// ArrivalRate and ServiceRate are in jobs per second.

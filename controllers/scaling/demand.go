@@ -21,7 +21,6 @@ type demand struct {
 	arrivals   float64 // jobs per second; zero if not measured
 	flow       float64 // the lower of the arrival rate and the service rate, in jobs per second
 	jobTime    float64 // mean, in seconds; zero if never measured
-	residual   float64 // how much longer a running job takes on average, in seconds; zero if never measured
 	queuedTime float64 // expected time of a queued job, in seconds
 	waited     float64 // how long the oldest queued job will have waited at the next snapshot, in seconds; zero if not known
 	overdue    float64 // running jobs that have run for more than unusual times jobTime
@@ -33,23 +32,19 @@ type demand struct {
 // demandOf returns the demand of a snapshot, without the jobs of workers that leave. If the snapshot
 // has no job time, the last measured one applies.
 func demandOf(s *Snapshot, leaving int, h History) demand {
-	d := demand{jobTime: h.JobTime.Seconds(), residual: h.Residual.Seconds()}
+	d := demand{jobTime: h.JobTime.Seconds()}
 	if s == nil {
 		d.queuedTime = d.jobTime
 		return d
 	}
-	d.queued = float64(orZero(s.Waiting) + orZero(s.Buffered))
-	d.running = max(0, float64(orZero(s.Running)-int64(leaving)))
+	d.queued = float64(s.Waiting + s.Buffered)
+	d.running = max(0, float64(s.Running-leaving))
 	d.jobs = d.queued + d.running
 	d.arrivals = orZero(s.ArrivalRate)
 	d.flow = min(d.arrivals, orZero(s.ServiceRate))
 	d.blocked = float64(s.Blocked)
 	if orZero(s.JobTime) > 0 {
 		d.jobTime = s.JobTime.Seconds()
-		d.residual = d.jobTime
-		if s.Residual != nil {
-			d.residual = s.Residual.Seconds()
-		}
 	}
 	if s.Waited > 0 {
 		d.waited = (s.Waited + snapshotInterval).Seconds()

@@ -12,8 +12,8 @@ func (d demand) slotsInGroups(s *Snapshot, p plan) (float64, Limit) {
 	full := p
 	full.ahead = 0
 	forFull, by := 0.0, Unlimited
-	for i := 0; d.blocked > 0 && i < len(s.FullGroups); i++ {
-		c := s.FullGroups[i]
+	for i := 0; d.blocked > 0 && i < len(s.FullGroupClasses); i++ {
+		c := s.FullGroupClasses[i]
 		c.Blocked = int(math.Ceil(float64(c.Blocked) * (d.blocked / float64(s.Blocked)))) // with its part of the sources' messages
 		slots, _ := d.take(c, s.BlockedRate*float64(c.Blocked)/d.blocked).slots(full)
 		if slots > float64(c.Slots) {

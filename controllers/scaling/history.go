@@ -16,8 +16,8 @@ type History struct {
 	Pace Pace
 	// Outage is zero unless the circuit breaker has tripped.
 	Outage Outage
-	// JobTime and Residual are the last that were measured, or zero.
-	JobTime, Residual time.Duration
+	// JobTime is the last that was measured, or zero.
+	JobTime time.Duration
 	// GoneSince is when the producer was first seen to be gone. It is zero while the producer
 	// exists.
 	GoneSince time.Time

@@ -14,9 +14,8 @@ func TestDueLeadsToEachRemoval(t *testing.T) {
 	for _, since := range []*time.Time{at(-100), at(10), at(15)} {
 		pool.Workers = append(pool.Workers, Worker{Name: since.String(), Phase: Ready, Held: some(0), IdleSince: since})
 	}
-	none := some(int64(0))
 	producer := ProducerState{
-		Snapshot: &Snapshot{Waiting: none, Buffered: none, Running: none, LastArrival: at(20)},
+		Snapshot: &Snapshot{LastArrival: at(20)},
 		History:  History{Pools: map[string]PoolHistory{"pool": {Desired: 3, Peaks: []Wanted{{3, *at(5)}, {0, *at(20)}}}}},
 	}
 	desired := map[float64]int{} // by seconds after noon

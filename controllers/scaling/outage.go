@@ -36,7 +36,7 @@ func (o Outage) advance(s *Snapshot) Outage {
 	switch {
 	case s == nil:
 		return o
-	case s.QueueStalled:
+	case s.Unstored > 0:
 		return Outage{Tripped: true, Lasting: true, OfQueue: true}
 	case s.BreakerTripped && s.Waited < longestHold:
 		return Outage{Tripped: true, Lasting: s.FailingFor > 0}
@@ -62,7 +62,7 @@ func (d *deciding) sizeForOutage() {
 			v.outage = outageSize{most: max(v.size(), v.bounds.min.pods, 1), forProbes: 1}
 		}
 	}
-	hasJobs := d.demand.jobs > 0 || !d.rateSpent && orZero(s.Delayed) > 0
+	hasJobs := d.demand.jobs > 0 || !d.rateSpent && s.Delayed > 0
 	if hasJobs && s.FailingFor >= secondPodAfter && s.FailingFor < secondPodUntil {
 		d.keepSecondPod()
 	}

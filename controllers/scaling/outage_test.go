@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/report"
 )
 
 // inOutage returns a pool of eight workers whose probes hang, beside a long backlog.
@@ -12,8 +14,8 @@ func inOutage(failingFor time.Duration) *script {
 	s := newScript()
 	s.pool("a").Replicas = new(int32(8))
 	s.producer.Snapshot = &Snapshot{
-		At: s.now, Waiting: new(int64(1000)), Buffered: new(int64(0)), Running: new(int64(1)), Ended: new(uint64(5)),
-		JobTime: new(time.Second), RunningFor: []time.Duration{time.Minute}, BreakerTripped: true, FailingFor: failingFor,
+		Producer: report.Producer{At: s.now, Waiting: 1000, Running: 1, BreakerTripped: true, FailingFor: failingFor},
+		JobTime:  new(time.Second), RunningFor: []time.Duration{time.Minute}, Ended: new(uint64(5)),
 	}
 	return s
 }

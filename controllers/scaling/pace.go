@@ -38,7 +38,7 @@ func (p Pace) advance(s *Snapshot, d *demand) Pace {
 		return p
 	}
 	follow := func(mean, value, seconds float64) float64 { return mean - (value-mean)*math.Expm1(-passed/seconds) }
-	running := float64(orZero(s.Running))
+	running := float64(s.Running)
 	next := Pace{At: s.At, Ended: orZero(s.Ended), LastEnd: p.LastEnd, Busy: follow(p.Busy, running, busyOver.Seconds())}
 	if next.Ended != p.Ended {
 		next.LastEnd = s.At

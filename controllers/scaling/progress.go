@@ -43,11 +43,11 @@ type Progress struct {
 
 // advance adds a snapshot of a producer with the given number of ready slots.
 func (p Progress) advance(s *Snapshot, slots int, now time.Time) Progress {
-	if !s.knows() || s.ServiceRate == nil {
+	if s == nil || s.ServiceRate == nil {
 		return p
 	}
-	queued := orZero(s.Waiting) + orZero(s.Buffered) - s.Blocked
-	if queued <= 0 || s.NextStart != nil || float64(orZero(s.Running)) < 0.9*float64(slots) || slots == 0 {
+	queued := s.Waiting + s.Buffered - s.Blocked
+	if queued <= 0 || s.RateWait > 0 || float64(s.Running) < 0.9*float64(slots) || slots == 0 {
 		return Progress{} // the number of jobs that may start limits the throughput, not the slots
 	}
 	attempts := *s.ServiceRate + orZero(s.RejectionRate)
@@ -62,7 +62,7 @@ func (p Progress) advance(s *Snapshot, slots int, now time.Time) Progress {
 	}
 	// Wait until most jobs that began with fewer slots have ended, which is twice the mean time of
 	// an attempt, and then for the time over which rates are measured.
-	settling := measuredOver + secondsOf(2*float64(*s.Running)/attempts)
+	settling := measuredOver + secondsOf(2*float64(s.Running)/attempts)
 	if now.Sub(p.Since) >= settling {
 		p = p.measure(*s.ServiceRate, now)
 	}

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/workpull/operator/internal/fullgroups"
+	"github.com/workpull/operator/internal/report"
 )
 
 var noon = time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)
@@ -38,7 +39,7 @@ var everyPhase = []Phase{Unscheduled, Starting, Ready, Ready, Ready, NotReady, F
 
 func drawPool(t *rapid.T, name string, now time.Time, phases ...Phase) Pool {
 	p := Pool{Name: name, Weight: int32(rapid.IntRange(0, 2).Draw(t, "weight")), Slots: rapid.IntRange(1, 4).Draw(t, "slots"),
-		StartupDeadline: 600 * time.Second, Suspend: rapid.IntRange(0, 9).Draw(t, "suspend") == 0}
+		Suspend: rapid.IntRange(0, 9).Draw(t, "suspend") == 0}
 	if rapid.IntRange(0, 4).Draw(t, "external") == 0 {
 		p.Replicas = some(int32(rapid.IntRange(0, 10).Draw(t, "replicas")))
 	} else {
@@ -62,21 +63,21 @@ func drawAutoscaling(t *rapid.T) *Autoscaling {
 }
 
 func drawSnapshot(t *rapid.T, now time.Time) *Snapshot {
-	s := &Snapshot{At: now, Waiting: some(int64(rapid.IntRange(0, 60).Draw(t, "waiting"))),
-		Buffered: some(int64(rapid.IntRange(0, 20).Draw(t, "buffered"))), Running: some(int64(rapid.IntRange(0, 30).Draw(t, "running")))}
+	s := &Snapshot{Producer: report.Producer{At: now, Waiting: rapid.IntRange(0, 60).Draw(t, "waiting"),
+		Buffered: rapid.IntRange(0, 20).Draw(t, "buffered"), Running: rapid.IntRange(0, 30).Draw(t, "running")}}
 	if rapid.Bool().Draw(t, "measured") {
 		s.ArrivalRate = some(float64(rapid.IntRange(0, 50).Draw(t, "arrivals")) / 10)
 		s.ServiceRate = some(float64(rapid.IntRange(0, 50).Draw(t, "service")) / 10)
 		s.JobTime = some(time.Duration(rapid.IntRange(1, 100).Draw(t, "job time")) * time.Second)
 	}
 	if rapid.IntRange(0, 3).Draw(t, "rate limit") == 3 {
-		s.RateLimit = float64(rapid.IntRange(1, 50).Draw(t, "rate")) / 10
-		s.NextStart = some(now.Add(time.Duration(rapid.IntRange(0, 90).Draw(t, "rate wait")) * time.Second))
+		s.StartsPerSecond = float64(rapid.IntRange(1, 50).Draw(t, "rate")) / 10
+		s.RateWait = time.Duration(rapid.IntRange(0, 90).Draw(t, "rate wait")) * time.Second
 	}
-	if *s.Waiting > 1 && rapid.IntRange(0, 3).Draw(t, "full groups") == 3 {
-		s.Blocked = rapid.Int64Range(1, *s.Waiting-1).Draw(t, "blocked")
-		slots := rapid.Int64Range(1, *s.Waiting-s.Blocked+*s.Buffered).Draw(t, "group slots")
-		s.FullGroups.Add(fullgroups.Class{Slots: int(slots), Dispatched: int(min(slots, *s.Running)), Blocked: int(s.Blocked)}, 1)
+	if s.Waiting > 1 && rapid.IntRange(0, 3).Draw(t, "full groups") == 3 {
+		s.Blocked = rapid.IntRange(1, s.Waiting-1).Draw(t, "blocked")
+		slots := rapid.IntRange(1, s.Waiting-s.Blocked+s.Buffered).Draw(t, "group slots")
+		s.FullGroupClasses.Add(fullgroups.Class{Slots: slots, Dispatched: min(slots, s.Running), Blocked: s.Blocked}, 1)
 	}
 	return s
 }
@@ -93,7 +94,7 @@ func drawPools(t *rapid.T, phases ...Phase) []Pool {
 func plain(pools []Pool) []Pool {
 	pools = slices.DeleteFunc(pools, func(p Pool) bool { return p.Autoscaling == nil })
 	for i := range pools {
-		pools[i].Suspend, pools[i].StartupDeadline = false, 0
+		pools[i].Suspend = false
 	}
 	return pools
 }
@@ -160,9 +161,6 @@ func TestUnknownNeverShrinks(t *testing.T) {
 			producer.Snapshot = nil
 		case 1:
 			producer.Stale, producer.Snapshot.At = true, now
-		case 2:
-			producer.Snapshot.At = now
-			producer.Snapshot.Running = nil // not known
 		default: // the snapshot is an hour old
 		}
 		decisions, _ := Decide(producer, pools, now)
@@ -215,8 +213,8 @@ func TestMoreWorkNeverLeadsToFewerWorkers(t *testing.T) {
 		producer := ProducerState{Snapshot: drawSnapshot(t, noon)}
 		before, _ := Decide(producer, pools, noon)
 		more := *producer.Snapshot
-		more.Waiting = some(*more.Waiting + int64(rapid.IntRange(0, 20).Draw(t, "more waiting")))
-		more.Buffered = some(*more.Buffered + int64(rapid.IntRange(0, 20).Draw(t, "more buffered")))
+		more.Waiting += rapid.IntRange(0, 20).Draw(t, "more waiting")
+		more.Buffered += rapid.IntRange(0, 20).Draw(t, "more buffered")
 		if more.ArrivalRate != nil {
 			more.ArrivalRate = some(*more.ArrivalRate + float64(rapid.IntRange(0, 20).Draw(t, "more arrivals")))
 		}
@@ -240,9 +238,9 @@ func TestNeverMoreSlotsThanJobsThatMayRun(t *testing.T) {
 		pools := plain(drawPools(t, Ready, Starting))
 		s := drawSnapshot(t, noon)
 		decisions, _ := Decide(ProducerState{Snapshot: s}, pools, noon)
-		jobs, slots, last := *s.Waiting+*s.Buffered+*s.Running-s.Blocked, 0, 0
-		if s.RateLimit > 0 {
-			jobs = min(jobs, max(1, *s.Running, int64(math.Ceil(s.RateLimit*orZero(s.JobTime).Seconds()))))
+		jobs, slots, last := s.Waiting+s.Buffered+s.Running-s.Blocked, 0, 0
+		if s.StartsPerSecond > 0 {
+			jobs = min(jobs, max(1, s.Running, int(math.Ceil(s.StartsPerSecond*orZero(s.JobTime).Seconds()))))
 		}
 		for i, d := range decisions {
 			slots += d.Numbers.Wanted * pools[i].Slots
@@ -251,7 +249,7 @@ func TestNeverMoreSlotsThanJobsThatMayRun(t *testing.T) {
 			}
 		}
 		if last > 0 {
-			require.Less(t, slots-last, int(jobs), "one pod more than the jobs need")
+			require.Less(t, slots-last, jobs, "one pod more than the jobs need")
 		}
 	})
 }
@@ -350,19 +348,4 @@ func TestDecideIsPure(t *testing.T) {
 		equal(first, again)
 		equal(after, afterAgain)
 	})
-}
-
-// A caller may know better than the mean how long running jobs go on.
-func TestResidualReplacesTheJobTimeOfRunningJobs(t *testing.T) {
-	zero, running, job := int64(0), int64(10), 6*time.Second
-	s := Snapshot{At: noon, Waiting: &zero, Buffered: &zero, Running: &running, JobTime: &job}
-	pools := []Pool{{Name: "a", Slots: 1, Autoscaling: &Autoscaling{MaxReplicas: 50, TargetDrain: 30 * time.Second}}}
-	slots := func() float64 {
-		decisions, _ := Decide(ProducerState{Snapshot: &s}, pools, noon)
-		return decisions[0].Numbers.Slots
-	}
-	require.InDelta(t, 2, slots(), 1e-9)
-	residual := 15 * time.Second
-	s.Residual = &residual
-	require.InDelta(t, 5, slots(), 1e-9)
 }

@@ -11,19 +11,19 @@ const overdueGrowth = 4
 // awaitRate removes the waiting jobs from the demand if a pod could start later and still be ready for the next of them.
 func (d *deciding) awaitRate() {
 	s := d.producer.Snapshot
-	if s == nil || s.NextStart == nil || d.expects(*s.NextStart) {
+	if s == nil || s.RateWait == 0 || d.expects(s.At.Add(s.RateWait)) {
 		return
 	}
 	d.rateSpent = true
 	m := &d.demand
-	m.queued = min(m.queued, float64(orZero(s.Buffered)))
+	m.queued = min(m.queued, float64(s.Buffered))
 	m.jobs, m.blocked, m.arrivals, m.flow = m.queued+m.running, 0, 0, 0
 }
 
 // slotsAtRate is the number of slots that the rate limit keeps busy: the rate times the time of an attempt. It is at
 // least one, and infinite without a limit. The job time covers only confirmed jobs, so running jobs tell the rest.
 func (d *demand) slotsAtRate(s *Snapshot) float64 {
-	if s == nil || s.RateLimit == 0 {
+	if s == nil || s.StartsPerSecond == 0 {
 		return math.Inf(1)
 	}
 	longest := 0.0
@@ -34,17 +34,17 @@ func (d *demand) slotsAtRate(s *Snapshot) float64 {
 	if attempts := orZero(s.ServiceRate) + orZero(s.RejectionRate); attempts > 0 {
 		// A rejected attempt counts as long as the longest running job, until it is overdue.
 		usual += orZero(s.RejectionRate) / attempts * max(0, min(longest, unusual*d.jobTime)-d.jobTime)
-		growth = min(growth, s.RateLimit/attempts)
+		growth = min(growth, s.StartsPerSecond/attempts)
 	}
 	// Each overdue job has a slot of its own. At the full rate there would be more of them, in proportion.
 	overdue := d.overdue
 	if d.jobTime == 0 {
 		overdue = d.running
 	}
-	overdue = max(overdue, min(overdue*growth, s.RateLimit*(longest-usual)))
+	overdue = max(overdue, min(overdue*growth, s.StartsPerSecond*(longest-usual)))
 	// Long jobs that started in one burst keep their slots.
-	lasting := d.running * min(1, d.residual/measuredOver.Seconds())
-	return max(1, lasting, s.RateLimit*usual+overdue)
+	lasting := d.running * min(1, d.jobTime/measuredOver.Seconds())
+	return max(1, lasting, s.StartsPerSecond*usual+overdue)
 }
 
 // allowedSlots is the number of slots that a pool would need for all jobs that may run, and the limit that reduced it.
@@ -54,7 +54,7 @@ func (d *deciding) allowedSlots(p plan) (float64, Limit) {
 	if timely := d.demand.slotsForDeadlines(s, p); timely > slots {
 		slots, by = timely, Unlimited
 	}
-	if most := d.demand.slotsAtRate(s); slots > most || d.rateSpent && orZero(s.Waiting) > 0 {
+	if most := d.demand.slotsAtRate(s); slots > most || d.rateSpent && s.Waiting > 0 {
 		slots, by = min(slots, most), RateLimit
 	}
 	if apart := d.slotsBesideBusyPods(p, slots); apart > slots {

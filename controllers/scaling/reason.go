@@ -175,7 +175,7 @@ func (v *view) demandInWords(n *Numbers, idle, need string) string {
 		verb = "needs"
 	}
 	if n.InSources > 0 {
-		verb = fmt.Sprintf("and %s in sources need", display.Counted(int(n.InSources), "message"))
+		verb = fmt.Sprintf("and %s in sources need", display.Counted(n.InSources, "message"))
 	}
 	switch v.cappedBy {
 	case RateLimit:
@@ -199,9 +199,9 @@ func (d *deciding) noDemand() string {
 	switch s := d.producer.Snapshot; {
 	case d.dueSoon:
 		return "A scheduled job is due soon."
-	case s != nil && s.NextDue != nil:
+	case s != nil && s.Scheduled > 0:
 		return "No jobs are waiting or running. Scheduled jobs need no worker yet."
-	case s != nil && orZero(s.Delayed) > 0:
+	case s != nil && s.Delayed > 0:
 		return "Only delayed jobs are left; they need no worker until their next attempt."
 	}
 	return "No jobs are waiting or running."

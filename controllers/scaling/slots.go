@@ -92,7 +92,7 @@ func (d demand) slots(p plan) (slots float64, capped bool) {
 	default:
 		arriving := d.arrivals * d.jobTime
 		usual := min(d.pace.Busy, arriving+d.overdue) // slots that work off a backlog are no load
-		load := max(arriving, d.overdue+(d.running-d.overdue)*min(1, d.residual/p.target))
+		load := max(arriving, d.overdue+(d.running-d.overdue)*min(1, d.jobTime/p.target))
 		queue := d.slotsForQueue(p, d.queuedTime)
 		if !d.late(p) {
 			queue = min(queue, d.slotsForQueue(p, d.jobTime)+slotsPerOverdue*d.overdue)
@@ -142,15 +142,15 @@ func (d *demand) slotsForDeadlines(s *Snapshot, p plan) float64 {
 // is the slots of the busy pods, a pod for each job that must run alone, and at most the given slots for other queued jobs.
 //
 // A job that must run alone waits for an empty pod, and then keeps other jobs out of it. Snapshot.Alone counts such jobs
-// only while they wait, and older producers do not report it. So a job that is late while a busy pod has a free slot
+// only while they wait. So a job that is late while a busy pod has a free slot
 // is also taken as a sign of one.
 func (d *deciding) slotsBesideBusyPods(p plan, slots float64) float64 {
 	s, m := d.producer.Snapshot, &d.demand
-	if !m.late(p) || d.unknown || s.NextStart != nil {
+	if !m.late(p) || d.unknown || s.RateWait > 0 {
 		return 0
 	}
 	// A rate limit leaves slots free too, and NextStart is nil for a moment before each start.
-	unusable := d.supply.freeInBusy > 0 && (s.RateLimit == 0 || m.stalled(p))
+	unusable := d.supply.freeInBusy > 0 && (s.StartsPerSecond == 0 || m.stalled(p))
 	if !unusable && s.Alone == 0 {
 		return 0
 	}

@@ -8,10 +8,10 @@ func (d *demand) addSources(s *Snapshot) {
 	messages := float64(s.InSources)
 	d.queued, d.jobs = d.queued+messages, d.jobs+messages
 	inFull := s.Blocked
-	for _, c := range s.FullGroups {
-		inFull += int64(max(0, c.Slots-c.Dispatched))
+	for _, c := range s.FullGroupClasses {
+		inFull += max(0, c.Slots-c.Dispatched)
 	}
-	if s.Blocked > 0 && 2*inFull >= orZero(s.Waiting) {
+	if s.Blocked > 0 && 2*inFull >= s.Waiting {
 		d.blocked += messages
 	}
 }

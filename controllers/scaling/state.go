@@ -13,7 +13,7 @@ import (
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 
-	"github.com/workpull/operator/internal/fullgroups"
+	"github.com/workpull/operator/internal/report"
 )
 
 const (
@@ -51,66 +51,30 @@ type ProducerState struct {
 	History History
 }
 
-// Snapshot is the state of a producer. A nil field is not known, which is never the same as zero.
+// Snapshot is the report of a producer, with what was derived from it. A nil field is not known, which is never the
+// same as zero.
 type Snapshot struct {
-	// At is when the operator received the snapshot, by the operator's clock.
-	At time.Time
-
-	// Waiting jobs have no worker. Buffered jobs have a worker that has not started them.
-	// Running jobs are in the handler of a worker. Delayed jobs wait for their next attempt,
-	// and need no worker until then.
-	Waiting, Buffered, Running, Delayed *int64
+	// Producer has no Workers here. Its At is when the operator received it, by the operator's clock.
+	report.Producer
 	// InSources counts the messages that stay in their sources, because waiting jobs fill the backlog.
-	InSources int64
+	InSources int
 
 	// ArrivalRate is the number of accepted jobs per second, ServiceRate that of confirmed jobs
 	// and RejectionRate that of rejected attempts. All are measured over the same time.
 	ArrivalRate, ServiceRate, RejectionRate *float64
+	// BlockedRate is the part of ArrivalRate that was blocked on arrival.
+	BlockedRate float64
 	// JobTime is the mean time that a confirmed job was at its worker, over 30 s or ten jobs,
 	// whichever is longer. Rejected attempts do not count. Nil before the first job was timed.
 	JobTime *time.Duration
-	// Residual is how long a running job goes on, in the mean. Nil means as long as JobTime.
-	Residual *time.Duration
 	// Ended counts the attempts that were confirmed or rejected since the producer started.
 	Ended *uint64
-	// Waited is how long the oldest job has waited that may run and has not started. Zero means none, or not known.
+	// Waited is how long the oldest job has waited that may run and has not started. Zero means none.
 	Waited time.Duration
-	// RunningFor has the time that each running job has been running, in any order. Jobs whose
-	// start is not known are left out.
+	// RunningFor has the time that each running job has been running, in any order.
 	RunningFor []time.Duration
 	// LastArrival is when the last job was accepted, by the operator's clock.
 	LastArrival *time.Time
-	// NextDue is when the first scheduled job is due, by the operator's clock. Until then, a scheduled job counts
-	// in no other field.
-	NextDue *time.Time
-
-	// RateLimit is the number of attempts that may start per second, or zero without a limit. NextStart is when it
-	// allows the next one, by the operator's clock. It is nil if one may start now.
-	RateLimit float64
-	NextStart *time.Time
-	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
-	DeclinedInARow int64
-	// BreakerTripped is true while the circuit breaker assumes an outage. FailingFor is how long jobs have failed
-	// without a success, or zero until the producer reports that.
-	BreakerTripped bool
-	FailingFor     time.Duration
-	// QueueStalled is true while the producer dispatches no job, because its queue stores no outcomes.
-	QueueStalled bool
-	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
-	DeadlineSlots int64
-	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their
-	// lifetimes are between UrgentLifetime and twice that.
-	Urgent         int64
-	UrgentLifetime time.Duration
-	// Alone counts the waiting jobs that must run alone in a process.
-	Alone int64
-	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
-	AvoidedSlots int64
-	// Blocked is the part of Waiting that cannot start because its groups are full. FullGroups describes those groups.
-	// BlockedRate is the part of ArrivalRate that was blocked on arrival.
-	Blocked     int64
-	FullGroups  fullgroups.Classes
-	BlockedRate float64
 }
 
 // Pool is a WorkerPool and its pods.
@@ -128,8 +92,6 @@ type Pool struct {
 	Autoscaling *Autoscaling
 	// Suspend removes all workers. Busy workers finish their jobs first.
 	Suspend bool
-	// StartupDeadline is how long a pod may take from its node to readiness. Zero means no limit.
-	StartupDeadline time.Duration
 	// StartTime is how long its pods have taken from their creation to readiness. Zero means that none was measured.
 	StartTime time.Duration
 	// StartOnNode is StartTime without the wait for a node, or zero. A budget's turns go by it: if they included that wait,
@@ -210,10 +172,6 @@ type Worker struct {
 	Held *int
 	// IdleSince is when the worker last became idle. It orders the surplus workers.
 	IdleSince *time.Time
-	// NoRoom has no effect.
-	//
-	// Deprecated: The operator makes room for pods outside of Decide.
-	NoRoom bool
 	// Node is the name of its node, or "". Neighbors weighs the operator's pods there that are not of this pool.
 	Node      string
 	Neighbors int
@@ -237,15 +195,10 @@ type Worker struct {
 	Paused bool
 }
 
-// knows reports whether the snapshot has all numbers of jobs that a decision needs.
-func (s *Snapshot) knows() bool {
-	return s != nil && s.Waiting != nil && s.Buffered != nil && s.Running != nil
-}
-
 // unknown reports whether the state of the producer is missing or too old. No worker that runs may be
 // removed then.
 func (p *ProducerState) unknown(now time.Time) bool {
-	return p.Stale || !p.Snapshot.knows() || now.Sub(p.Snapshot.At) > StaleAfter
+	return p.Stale || p.Snapshot == nil || now.Sub(p.Snapshot.At) > StaleAfter
 }
 
 // silent reports whether the producer is gone and will not answer any more. It must have been gone

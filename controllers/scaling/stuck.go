@@ -29,7 +29,7 @@ func (v *view) stuck(w *Worker, now time.Time) bool {
 	case NotReady:
 		return !v.unknown && now.Sub(w.Since) > StuckAfter && now.Sub(v.heardSince) > StuckAfter
 	default:
-		return v.overdue(w, now)
+		return false // a starting pod counts as capacity, so that slow starts do not create extra pods
 	}
 }
 

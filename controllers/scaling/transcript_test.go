@@ -80,7 +80,7 @@ func (s *script) run(a args) string {
 func (s *script) pool(name string) *Pool {
 	i := slices.IndexFunc(s.pools, func(p Pool) bool { return p.Name == name })
 	if i < 0 {
-		s.pools = append(s.pools, Pool{Name: name, Slots: 1, StartupDeadline: 600 * time.Second,
+		s.pools = append(s.pools, Pool{Name: name, Slots: 1,
 			Autoscaling: &Autoscaling{MaxReplicas: 50, TargetDrain: 30 * time.Second, IdleTimeout: time.Minute}})
 		i = len(s.pools) - 1
 	}
@@ -98,7 +98,6 @@ func (s *script) setPool(a args) {
 	}
 	p.Weight = int32(a.num("weight", int(p.Weight)))
 	p.Slots = a.num("slots", p.Slots)
-	p.StartupDeadline = a.duration("startup", p.StartupDeadline)
 	p.StartTime = a.duration("start", p.StartTime)
 	p.Creating, p.Refused = a.num("creating", 0), a.has("refused")
 	if a.has("suspend") {
@@ -195,9 +194,9 @@ func (s *script) removeWorkers(a args) {
 }
 
 func snapshotOf(a args, now time.Time) *Snapshot {
-	s := &Snapshot{At: now.Add(-a.duration("age", 0)), Waiting: a.int64("waiting"), Buffered: a.int64("buffered"), Running: a.int64("running"),
-		Delayed: a.int64("delayed"), ArrivalRate: a.float("arrivals"), ServiceRate: a.float("service"),
-		RejectionRate: a.float("rejections")}
+	s := &Snapshot{ArrivalRate: a.float("arrivals"), ServiceRate: a.float("service"), RejectionRate: a.float("rejections")}
+	s.At = now.Add(-a.duration("age", 0))
+	s.Waiting, s.Buffered, s.Running, s.Delayed = a.num("waiting", 0), a.num("buffered", 0), a.num("running", 0), a.num("delayed", 0)
 	if a.has("job") {
 		d := a.duration("job", 0)
 		s.JobTime = &d
@@ -210,27 +209,30 @@ func snapshotOf(a args, now time.Time) *Snapshot {
 		a.must(err)
 		s.RunningFor = slices.Repeat([]time.Duration{d}, n)
 	}
-	s.RateLimit, s.BlockedRate = orZero(a.float("rate")), orZero(a.float("blocked-arrivals"))
+	s.StartsPerSecond, s.BlockedRate = orZero(a.float("rate")), orZero(a.float("blocked-arrivals"))
 	for _, kind := range []string{"", "small-"} { // the numbers are those of each group
-		if blocked := orZero(a.int64(kind + "blocked")); blocked > 0 {
-			groups := max(1, orZero(a.int64(kind+"groups")))
+		if blocked := a.num(kind+"blocked", 0); blocked > 0 {
+			groups := max(1, a.num(kind+"groups", 0))
 			s.Blocked += groups * blocked
-			s.FullGroups.Add(fullgroups.Class{Slots: int(*a.int64("group-slots")), Dispatched: int(orZero(a.int64(kind + "dispatched"))), Blocked: int(blocked)}, int(groups))
+			s.FullGroupClasses.Add(fullgroups.Class{Slots: a.num("group-slots", 0), Dispatched: a.num(kind+"dispatched", 0), Blocked: blocked}, groups)
 		}
 	}
 	if a.has("ended") {
 		s.Ended = new(uint64(a.num("ended", 0)))
 	}
 	s.Waited, s.UrgentLifetime = a.duration("waited", 0), a.duration("lifetime", 0)
-	s.Urgent, s.Alone = orZero(a.int64("urgent")), orZero(a.int64("alone"))
-	s.AvoidedSlots, s.InSources = orZero(a.int64("avoided-slots")), orZero(a.int64("in-sources"))
-	s.DeclinedInARow, s.DeadlineSlots = orZero(a.int64("declined")), orZero(a.int64("deadline-slots"))
-	s.BreakerTripped, s.FailingFor, s.QueueStalled = a.has("tripped"), a.duration("failing", 0), a.has("stalled")
+	s.Urgent, s.Alone = a.num("urgent", 0), a.num("alone", 0)
+	s.AvoidedSlots, s.InSources = a.num("avoided-slots", 0), a.num("in-sources", 0)
+	s.DeclinedInARow, s.DeadlineSlots = a.num("declined", 0), a.num("deadline-slots", 0)
+	s.BreakerTripped, s.FailingFor = a.has("tripped"), a.duration("failing", 0)
+	if a.has("stalled") {
+		s.Unstored = 1
+	}
 	if a.has("rate-wait") {
-		s.NextStart = new(now.Add(a.duration("rate-wait", 0)))
+		s.RateWait = now.Add(a.duration("rate-wait", 0)).Sub(s.At)
 	}
 	if a.has("due") {
-		s.NextDue = new(now.Add(a.duration("due", 0)))
+		s.Scheduled, s.NextDue = 1, now.Add(a.duration("due", 0)).Sub(s.At)
 	}
 	if a.has("last") {
 		last := now.Add(-a.duration("last", 0))
@@ -350,14 +352,6 @@ func (a args) optionalInt(name string) *int {
 		return nil
 	}
 	n := a.num(name, 0)
-	return &n
-}
-
-func (a args) int64(name string) *int64 {
-	if !a.has(name) {
-		return nil
-	}
-	n := int64(a.num(name, 0))
 	return &n
 }
 

@@ -23,7 +23,7 @@ type Trouble struct {
 // noteTrouble sets the trouble of a pool that is one of several.
 func (v *view) noteTrouble(now time.Time) {
 	failed := func(w Worker) bool { return w.Phase == Failing && !w.Leaving && !w.Extra && v.stuck(&w, now) }
-	starts := func(w Worker) bool { return w.Phase == Starting && !w.Extra && !v.overdue(&w, now) }
+	starts := func(w Worker) bool { return w.Phase == Starting && !w.Extra }
 	switch {
 	case v.Autoscaling == nil, slices.ContainsFunc(v.Workers, func(w Worker) bool { return w.Phase == Ready || orZero(w.Held) > 0 }):
 	case !v.last.Trouble.Since.IsZero():

@@ -142,7 +142,7 @@ func (v *view) count(w *Worker, now time.Time) {
 		n.Busy++
 	case w.Phase == Unscheduled:
 		n.Unscheduled++
-	case w.Phase == Starting && !v.overdue(w, now):
+	case w.Phase == Starting:
 		n.Starting++
 	case w.Phase == Ready:
 		n.Idle++
@@ -215,12 +215,6 @@ func (w *Worker) busy() bool {
 		return *w.Held > 0
 	}
 	return w.Phase == Ready || w.Phase == NotReady
-}
-
-// overdue reports whether a pod has missed its start-up deadline. Until then a starting pod counts as
-// capacity, so that slow starts do not create extra pods.
-func (v *view) overdue(w *Worker, now time.Time) bool {
-	return w.Phase == Starting && v.StartupDeadline > 0 && now.Sub(w.Since) >= v.StartupDeadline
 }
 
 // setCaps sets the least and the greatest capacity of the pool. With despite, stuck pods count as capacity.

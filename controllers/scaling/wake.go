@@ -16,7 +16,7 @@ const (
 // to be ready for it. So bounds, weights and policies apply as for any job.
 func (d *deciding) expectScheduled() {
 	s := d.producer.Snapshot
-	if s == nil || s.NextDue == nil || d.demand.jobs > 0 || d.rateSpent || !d.expects(*s.NextDue) {
+	if s == nil || s.Scheduled == 0 || d.demand.jobs > 0 || d.rateSpent || !d.expects(s.At.Add(s.NextDue)) {
 		return
 	}
 	d.dueSoon = true

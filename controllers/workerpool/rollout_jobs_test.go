@@ -15,6 +15,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/report"
 )
 
 // jobPlay is a pool with autoscaling that is played through second by second. Pods start within 3 s.
@@ -101,9 +102,8 @@ func (p *jobPlay) decide(running int64) {
 			v.IdleSince = &w.idle
 		}
 	}
-	waiting, none := int64(len(p.waiting)), int64(0)
 	decisions, history := scaling.Decide(scaling.ProducerState{History: p.history,
-		Snapshot: &scaling.Snapshot{At: p.now, Waiting: &waiting, Buffered: &none, Running: &running}}, []scaling.Pool{view.Pool}, p.now)
+		Snapshot: &scaling.Snapshot{Producer: report.Producer{At: p.now, Waiting: len(p.waiting), Running: int(running)}}}, []scaling.Pool{view.Pool}, p.now)
 	p.desired, p.history = decisions[0].Desired, history
 	for i, w := range p.workers {
 		w.leaves = view.Workers[i].Leaving

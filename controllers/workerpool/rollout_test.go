@@ -17,6 +17,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/report"
 )
 
 func uids(slots ...int) map[types.UID]bool {
@@ -206,7 +207,7 @@ func (p *play) state() state {
 func (p *play) step(t require.TestingT) {
 	s := p.state()
 	view := remembering(&s, &p.memory, p.desired)
-	none, since := int64(0), t0.Add(-time.Hour)
+	since := t0.Add(-time.Hour)
 	for i := range view.Workers {
 		w, held := &view.Workers[i], 0
 		if p.members[i].busy {
@@ -217,7 +218,7 @@ func (p *play) step(t require.TestingT) {
 		w.Held, w.Retiring = &held, p.members[i].order == "surplus"
 	}
 	decisions, _ := scaling.Decide(scaling.ProducerState{Stale: p.silent,
-		Snapshot: &scaling.Snapshot{At: t0, Waiting: &none, Buffered: &none, Running: &none}}, []scaling.Pool{view.Pool}, t0)
+		Snapshot: &scaling.Snapshot{Producer: report.Producer{At: t0}}}, []scaling.Pool{view.Pool}, t0)
 	var rest []member
 	for i, m := range p.members {
 		name := view.Workers[i].Name

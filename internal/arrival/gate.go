@@ -1,7 +1,7 @@
 // Package arrival bounds the memory of the large requests that workers send to a producer, which carry results.
 //
 // GoAkt reads all requests at once. Here, a large one reserves its length first, and waits unread if there is no room.
-// If it cannot wait any longer, its connection is closed. A worker of any release then sends its results again.
+// If it cannot wait any longer, its connection is closed. The worker then sends its results again.
 // docs/decisions/026-results.md has the reasons.
 package arrival
 

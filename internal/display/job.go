@@ -27,8 +27,6 @@ func Activity(j *job.Info, settings map[string]string) (text string) {
 		text = "waits for a worker, for " + attempt
 	case j.State == job.Running:
 		text = "runs " + attempt + Optional(" on %s", j.Pod) + Optional(", for %s", Since(j.Started))
-	case j.State == job.Delayed && j.Due.IsZero(): // an earlier release
-		text = "waits for " + attempt
 	case j.State == job.Delayed && j.Detail == job.Snoozed:
 		text = "was snoozed, and waits for " + attempt + ", due in " + due
 	case j.State == job.Delayed:
@@ -69,7 +67,7 @@ func Job(j *job.Info, settings map[string]string) string {
 	switch timeout := timeoutOf(j, settings); {
 	case timeout == 0 || j.State.Finished():
 	case j.State == job.Running && !j.Started.IsZero() && time.Since(j.Started) > time.Duration(timeout):
-		text += " It is past its time-out of " + timeout.String() + ". Its handler has not stopped yet, or its worker is v0.2.0 or older."
+		text += " It is past its time-out of " + timeout.String() + ". Its handler has not stopped yet."
 	default:
 		text += " An attempt times out after " + timeout.String() + "."
 	}
@@ -136,7 +134,7 @@ func deadline(j *job.Info) string {
 
 // timeoutOf returns the time-out of a job's attempts, which is its own or else the producer's, or 0.
 func timeoutOf(j *job.Info, settings map[string]string) job.Duration {
-	fallback, _ := time.ParseDuration(settings[podenv.JobTimeout]) // an earlier release has none
+	fallback, _ := time.ParseDuration(settings[podenv.JobTimeout]) // 0 without one
 	return cmp.Or(j.Timeout, job.Duration(fallback))
 }
 

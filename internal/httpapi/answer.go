@@ -12,8 +12,9 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// ErrTooOld is the error for a route or a selection that the producer does not have.
-var ErrTooOld = errors.New("the producer runs an earlier release, which cannot do this: upgrade it")
+// ErrNoRoute is the error for a path or a method that the producer does not have. As a Refusal, its status of 404
+// would say that a job is unknown.
+var ErrNoRoute = errors.New("the producer has no such route: check the URL's path, or upgrade the producer")
 
 // Refusal is an answer with an error status.
 type Refusal struct {
@@ -65,7 +66,7 @@ type Answer struct {
 	credentials http.Header // Client.Header and the token
 }
 
-// Err returns nil for a status of 2xx, and otherwise a *Refusal or ErrTooOld.
+// Err returns nil for a status of 2xx, and otherwise a *Refusal or ErrNoRoute.
 func (a *Answer) Err() error {
 	if a.Status < http.StatusMultipleChoices {
 		return nil
@@ -73,8 +74,8 @@ func (a *Answer) Err() error {
 	r := new(Refusal)
 	if json.Unmarshal(a.Body, r) != nil || r.Problem == "" || r.Wanted == "" {
 		r.Problem, r.Wanted, r.Foreign = a.foreign(), "", true
-	} else if a.Status == http.StatusMethodNotAllowed || a.Status == http.StatusNotFound && isUnknownPath(r.Problem) {
-		return Final{ErrTooOld}
+	} else if a.Status == http.StatusMethodNotAllowed || a.Status == http.StatusNotFound && strings.HasPrefix(r.Problem, "path ") {
+		return Final{ErrNoRoute}
 	}
 	r.Status, r.Job, r.retryAfter = a.Status, jobIn(a.Body), a.retryAfter()
 	return r
@@ -87,11 +88,6 @@ func jobIn(text []byte) *job.Info {
 		return nil
 	}
 	return &j
-}
-
-// isUnknownPath knows the words of v0.1.0 and of later releases.
-func isUnknownPath(problem string) bool {
-	return strings.HasPrefix(problem, "nothing is at ") || strings.HasPrefix(problem, "path ")
 }
 
 // foreign describes an answer of a proxy or of another server.

@@ -114,9 +114,9 @@ func TestOnlyAFullBacklogOutlastsThePatience(t *testing.T) {
 
 func TestAnswersThatEndARequestAtOnce(t *testing.T) {
 	for want, e := range map[string]exchange{
-		"earlier release, which cannot":             {status: 404, body: `{"error":"nothing is at \"/v1/jobs/a%2F\"","wanted":"/v1/jobs"}`},
+		"has no such route":                         {status: 404, body: `{"error":"path \"/v1/jobs/a%2F\" not found","wanted":"/v1/jobs"}`},
 		`no producer answered 200 OK: "{}"`:         {status: 200, body: "{}"},
-		"runs an earlier release":                   {status: 405, body: `{"error":"method GET is not allowed","wanted":"POST"}`},
+		"no such route: check":                      {status: 405, body: `{"error":"method GET is not allowed","wanted":"POST"}`},
 		`job "a" not found; wanted an id`:           {status: 404, body: `{"error":"job \"a\" not found","wanted":"an id"}`},
 		`no producer answered 404 Not Found: "no"`:  {status: 404, body: "no\n"},
 		`no producer answered 200 OK: "<html>"`:     {status: 200, body: "<html>"},
@@ -128,7 +128,7 @@ func TestAnswersThatEndARequestAtOnce(t *testing.T) {
 			c.Waiting = func(cause error) { t.Errorf("waits after %v", cause) }
 			_, err := c.Get(t.Context(), "../a")
 			require.ErrorContains(t, err, want)
-			require.Equal(t, strings.Contains(want, "release"), errors.Is(err, ErrTooOld))
+			require.Equal(t, strings.Contains(want, "route"), errors.Is(err, ErrNoRoute))
 			require.Equal(t, strings.HasPrefix(want, "job"), Refused(err, http.StatusNotFound), "only the producer's 404 says that a job has ended")
 		})
 	}
@@ -152,7 +152,7 @@ func TestAwaitResultOutlastsABusyProducerAFailOverAndACut(t *testing.T) {
 		require.Equal(t, "whole", string(result.Body))
 		require.Equal(t, []job.State{job.Waiting, job.Running}, states)
 		_, err = c.Result(t.Context(), "a")
-		require.ErrorIs(t, err, ErrTooOld)
+		require.ErrorIs(t, err, ErrNoRoute)
 
 		_, err = scripted(t, exchange{plain, 200, "wh…"}).Result(t.Context(), "a")
 		require.ErrorIs(t, err, io.ErrUnexpectedEOF)

@@ -134,9 +134,6 @@ func query(f job.Filter) string {
 // List returns one page of a list.
 func (c *Client) List(ctx context.Context, f job.Filter) (page job.Page, err error) {
 	err = c.Call(ctx, http.MethodGet, "/v1/jobs"+query(f), &page)
-	if f.State.Finished() && Refused(err, http.StatusBadRequest) && strings.Contains(err.Error(), " jobs are not kept") { // the words of v0.3.0
-		err = Final{ErrTooOld}
-	}
 	return page, err
 }
 

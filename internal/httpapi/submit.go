@@ -106,17 +106,3 @@ func OptionHeader(options job.Options) http.Header {
 	}
 	return header
 }
-
-// CheckOptions returns nil only for a producer that obeys the headers of options. A release that
-// ignores them has no OpenAPI document, and gives ErrTooOld.
-func (c *Client) CheckOptions(ctx context.Context) error {
-	answer, err := c.get(ctx, "/v1/openapi.json", 0)
-	var document struct{ OpenAPI string }
-	if err == nil && (answer.Decode(&document) != nil || document.OpenAPI == "") {
-		err = answer.notOfProducer()
-	}
-	if err != nil {
-		return fmt.Errorf("a job with options needs /v1/openapi.json: %w", err)
-	}
-	return nil
-}

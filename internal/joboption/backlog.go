@@ -1,4 +1,4 @@
 package joboption
 
-// BacklogHeader says how many due messages wait in a batch's source, beside the batch's own. Releases up to v0.4.0 ignore it.
+// BacklogHeader says how many due messages wait in a batch's source, beside the batch's own.
 const BacklogHeader = "Workpull-Source-Backlog"

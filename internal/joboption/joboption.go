@@ -73,8 +73,7 @@ func CheckDeadline(o job.Options, now time.Time) error {
 // WantedDeadline is the advice for an error of CheckDeadline.
 const WantedDeadline = "a deadline in the future and after the run-at time; a duration counts from now"
 
-// Encode returns the form that a queue stores. It is a JSON object, followed by the source. Releases up to v0.4.0
-// read only the object, so they can still run a source's jobs.
+// Encode returns the form that a queue stores. It is a JSON object, followed by the source.
 func Encode(o job.Options) ([]byte, error) {
 	if o == (job.Options{Source: o.Source}) { // as most messages are
 		return []byte("{}" + o.Source), nil

@@ -10,7 +10,7 @@ import (
 )
 
 // SourceHeader names the source of a batch's lines, such as a relay's queue or table. A producer repeats it in its
-// answer to a batch without a body. Releases up to v0.4.0 ignore it.
+// answer to a batch without a body.
 const SourceHeader = "Workpull-Source"
 
 // RowKindHeader is the job's header with the values of an outbox's columns such as event_type.

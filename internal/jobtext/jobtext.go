@@ -37,7 +37,7 @@ func LastFailure(j *job.Info) (_ job.Failure, failed bool) {
 	if n := len(j.Failures); n > 0 {
 		return j.Failures[n-1], true
 	}
-	return job.Failure{Attempt: max(1, j.Attempt-1), Reason: j.Reason}, j.Reason != "" // an earlier release keeps no failures
+	return job.Failure{Attempt: max(1, j.Attempt-1), Reason: j.Reason}, j.Reason != ""
 }
 
 // Percent returns a job's fraction, as in "42%". It rounds down, so that only 1 is 100%.

@@ -30,7 +30,7 @@ const (
 )
 
 // variables are libpq's environment variables that Workpull obeys and pgx does not read, by parameter. Those of
-// unsupported parameters are not refused: they may be meant for another client, and the first release started with them.
+// unsupported parameters are not refused, because they may be meant for another client.
 var variables = map[string]string{
 	"ssl_min_protocol_version": "PGSSLMINPROTOCOLVERSION", "ssl_max_protocol_version": "PGSSLMAXPROTOCOLVERSION",
 }

@@ -1,5 +1,5 @@
 // Package relaystatus has what a relay reports about itself, and how the operator configures one. An upgrade of the operator
-// replaces no relay, so each side must work with the other's earlier releases.
+// replaces no relay, so it must also read the reports of the last release.
 package relaystatus
 
 // Routes of a relay's health address.
@@ -13,7 +13,7 @@ const (
 // EnvPrefix starts the variable of each flag. The flag's name follows, in capitals and with underscores.
 const EnvPrefix = "WORKPULL_RELAY_"
 
-// Variables that the operator sets. It passes no flags, because an older relay exits at an unknown flag.
+// Variables that the operator sets.
 const (
 	EnvProducer        = "WORKPULL_RELAY_PRODUCER"
 	EnvName            = "WORKPULL_RELAY_NAME"
@@ -63,7 +63,6 @@ type Report struct {
 	// Relayed counts the messages that have been removed from the source since the relay started. It is the sum of
 	// Created and Repeated.
 	Relayed int64 `json:"relayed"`
-	// Totals is nil in the report of a relay of v0.4.0.
 	*Totals
 }
 

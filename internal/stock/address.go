@@ -82,7 +82,7 @@ func present(ctx context.Context, views <-chan control.View) (control.View, erro
 // hungUp matches gRPC's texts for a connection that was made, and ended before its first call.
 var hungUp = regexp.MustCompile("server preface|handshake failed|write: (broken pipe|connection reset)")
 
-// explained says what to do where no control service answers, or an older one.
+// explained says what to do where no control service answers.
 func explained(err error, address string) error {
 	if err == nil {
 		return nil
@@ -93,8 +93,6 @@ func explained(err error, address string) error {
 			"and one without it needs none (%s)", address, podenv.TLSDir, reason)
 	case code == codes.Unavailable && errors.As(err, new(noState)):
 		return fmt.Errorf("no producer answers at %s: run this in a producer's pod, or name a producer with --address (%s)", address, reason)
-	case code == codes.Unimplemented:
-		return fmt.Errorf("the producer at %s runs an earlier release, which does not support this command: upgrade it", address)
 	}
 	return err
 }

@@ -114,9 +114,8 @@ func find(ctx context.Context, client *control.Client, names []string) ([]pod, e
 // isNew reports whether workers may still be about to register with a controller that has just
 // begun.
 func isNew(s *control.Snapshot) bool {
-	at, _ := s.At.Get()
 	for i := range s.Workers {
-		if since, known := s.Workers[i].BoundSince.Get(); !known || at.Sub(since) >= registration {
+		if s.At.Sub(s.Workers[i].Since) >= registration {
 			return false
 		}
 	}
@@ -179,8 +178,7 @@ func retire(ctx context.Context, client *control.Client, pods []pod, out io.Writ
 		return err
 	}
 	for i := range answers {
-		workers, _ := answers[i].Workers.Get()
-		held, _ := answers[i].Held.Get()
+		workers, held := answers[i].Workers, answers[i].Held
 		pods[i].seen, pods[i].idle = pods[i].seen || workers > 0, workers > 0 && held == 0
 		pods[i].say(out, workers, held)
 	}

@@ -7,12 +7,12 @@ import (
 	"io"
 	"net"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/control/controltest"
@@ -135,7 +135,7 @@ func TestWhenAPodIsEmpty(t *testing.T) {
 
 // The operator may delete an idle pod before the producer is asked a second time.
 func TestPodThatGoesAtOnceIsEmpty(t *testing.T) {
-	pods, err := findIn(&control.Snapshot{Workers: []control.Worker{{Identity: "uid/boot/0", Pod: "mailers-0"}}}, []string{"mailers-0"})
+	pods, err := findIn(&control.Snapshot{Producer: report.Producer{Workers: []control.Worker{{Identity: "uid/boot/0", Pod: "mailers-0"}}}}, []string{"mailers-0"})
 	require.NoError(t, err)
 	start := time.Now()
 	require.False(t, pods[0].empty(start, 0, 0))
@@ -145,20 +145,9 @@ func TestPodThatGoesAtOnceIsEmpty(t *testing.T) {
 func TestANewControllerMayNotKnowAllPods(t *testing.T) {
 	now := time.Now()
 	bound := func(ago time.Duration) control.Worker {
-		return control.Worker{BoundSince: control.Some(now.Add(-ago))}
+		return control.Worker{Since: now.Add(-ago)}
 	}
-	state := control.State{At: control.Some(now)}
-	require.True(t, isNew(&control.Snapshot{State: state, Workers: []control.Worker{bound(0), bound(registration - 1)}}))
-	require.False(t, isNew(&control.Snapshot{State: state, Workers: []control.Worker{bound(0), bound(registration)}}))
-	require.False(t, isNew(&control.Snapshot{State: state}))
-}
-
-// earlier is the source of a producer that cannot retire pods.
-type earlier struct{ control.Source }
-
-func TestRetireSaysThatTheProducerIsTooOld(t *testing.T) {
-	command := serve(t, earlier{controltest.New()})
-	code, message := command(io.Discard, "retire", startingPod)
-	require.Equal(t, 1, code)
-	require.True(t, strings.HasSuffix(message, "runs an earlier release, which does not support this command: upgrade it\n"), message)
+	require.True(t, isNew(&control.Snapshot{Producer: report.Producer{At: now, Workers: []control.Worker{bound(0), bound(registration - 1)}}}))
+	require.False(t, isNew(&control.Snapshot{Producer: report.Producer{At: now, Workers: []control.Worker{bound(0), bound(registration)}}}))
+	require.False(t, isNew(&control.Snapshot{}))
 }

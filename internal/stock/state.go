@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -32,12 +33,15 @@ func text(v control.View, now time.Time) string {
 		fmt.Fprintf(&b, "The producer last answered %s ago: %s\n\n", display.Span(now.Sub(v.Heard)), display.Plain(v.Err.Error(), shownText))
 	}
 	s := v.Snapshot
-	oldest := age(s.UnstartedAge, age(s.OldestAge, none)) // an older producer knows only its waiting jobs
+	oldest := none
+	if s.Waiting+s.Buffered > 0 {
+		oldest = display.Span(s.UnstartedAge)
+	}
 	display.Table(&b, []string{"WAITING", "BUFFERED", "RUNNING", "DELAYED", "DEAD", "OLDEST", "IN/S", "OUT/S", "JOB TIME", "SCHEDULED"}, func(row func(...string)) {
-		row(count(s.Waiting), count(s.Buffered), count(s.Running), count(s.Delayed), count(s.Dead),
-			oldest, perSecond(s.ArrivalRate), perSecond(s.ServiceRate), jobTime(s.JobTime), count(s.Scheduled))
+		row(strconv.Itoa(s.Waiting), strconv.Itoa(s.Buffered), strconv.Itoa(s.Running), strconv.Itoa(s.Delayed), strconv.Itoa(s.Dead),
+			oldest, perSecond(s.ArrivalRate), perSecond(s.ServiceRate), jobTime(s.JobTime), strconv.Itoa(s.Scheduled))
 	})
-	for _, sentence := range failing(&s.State) {
+	for _, sentence := range failing(s) {
 		b.WriteString(sentence + "\n")
 	}
 	b.WriteString("\n")
@@ -53,29 +57,26 @@ func text(v control.View, now time.Time) string {
 	display.Table(&b, headings, func(row func(...string)) {
 		for _, w := range byPod(s.Workers) {
 			runs, attempt, since := none, none, w.IdleSince
-			if w.RunningID != "" {
-				runs, attempt, since = display.Plain(w.RunningID, shownID), count(w.RunningAttempt), w.RunningSince
+			if w.Running {
+				runs, attempt, since = display.Plain(w.RunningID, shownID), strconv.Itoa(w.RunningAttempt), w.RunningSince
 			}
-			cells := []string{name(&w), state(&w), count(w.Held), count(w.Failed), attempt, age(between(since, s.At), none), runs, progress(&w)}
+			cells := []string{name(&w), state(&w), strconv.Itoa(w.InFlight), strconv.FormatUint(w.Failed, 10), attempt, between(since, s.At), runs, progress(&w)}
 			row(cells[:len(headings)]...)
 		}
 	})
 	return b.String()
 }
 
-func failing(s *control.State) []string {
-	jobs, _ := s.FailingJobs.Get()
-	lasted, _ := s.FailingFor.Get()
-	unstored, _ := s.Unstored.Get()
+func failing(s *control.Snapshot) []string {
 	return display.Failing(&job.Status{
-		FailingJobs: jobs, FailingSeconds: lasted.Seconds(), FailingReason: s.FailingReason, Unstored: unstored,
-		BreakerTripped: s.BreakerTripped.Is(true), BreakerOpen: s.BreakerOpen.Is(true), ShortOfMemory: s.Overdrawn.Is(true),
+		FailingJobs: s.FailingJobs, FailingSeconds: s.FailingFor.Seconds(), FailingReason: s.FailingReason, Unstored: s.Unstored,
+		BreakerTripped: s.BreakerTripped, BreakerOpen: s.BreakerOpen, ShortOfMemory: s.Overdrawn,
 	})
 }
 
 func progress(w *control.Worker) string {
-	if p, ok := w.Progress.Get(); ok {
-		return display.Progress(&p, shownProgress)
+	if w.Progress != nil {
+		return display.Progress(w.Progress, shownProgress)
 	}
 	return none
 }
@@ -96,66 +97,45 @@ func name(w *control.Worker) string {
 }
 
 func state(w *control.Worker) string {
-	held, known := w.Held.Get()
 	switch {
-	case w.Suspended.Is(true), w.Uncertain.Is(true):
+	case w.Suspended, w.Uncertain:
 		return "not answering"
-	case w.Draining.Is(true):
+	case w.Draining:
 		return "draining"
-	case w.Retired.Is(true):
+	case w.Retired:
 		return "retired"
-	case w.Paused.Is(true):
+	case w.Paused:
 		return "paused"
-	case !known:
-		return unknown
-	case held > 0:
+	case w.InFlight > 0:
 		return "busy"
 	default:
 		return "idle"
 	}
 }
 
-// between is the time from one moment to another, where both are known.
-func between(from, to control.Known[time.Time]) control.Known[time.Duration] {
-	a, one := from.Get()
-	b, two := to.Get()
-	if !one || !two {
-		return control.Known[time.Duration]{}
+// between is the time from one moment to another, as kubectl shows it.
+func between(from, to time.Time) string {
+	if from.IsZero() {
+		return none
 	}
-	return control.Some(max(0, b.Sub(a)))
+	return display.Span(max(0, to.Sub(from)))
 }
 
-func count[T int | uint64](n control.Known[T]) string {
-	if v, ok := n.Get(); ok {
-		return fmt.Sprint(v)
+func perSecond(rate *float64) string {
+	if rate == nil {
+		return unknown
 	}
-	return unknown
-}
-
-func perSecond(n control.Known[float64]) string {
-	if v, ok := n.Get(); ok {
-		return display.Rate(v)
-	}
-	return unknown
-}
-
-// age is a duration as kubectl shows it.
-func age(d control.Known[time.Duration], absent string) string {
-	if v, ok := d.Get(); ok {
-		return display.Span(v)
-	}
-	return absent
+	return display.Rate(*rate)
 }
 
 // jobTime is a duration with three significant digits, to the microsecond at most.
-func jobTime(d control.Known[time.Duration]) string {
-	v, ok := d.Get()
-	if !ok {
+func jobTime(d *time.Duration) string {
+	if d == nil {
 		return unknown
 	}
 	unit := time.Microsecond
-	for v >= 1000*unit {
+	for *d >= 1000*unit {
 		unit *= 10
 	}
-	return v.Round(unit).String()
+	return d.Round(unit).String()
 }

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/job"
@@ -84,41 +85,39 @@ func TestOnlyAProducerThatDoesNotAnswerIsTakenForNone(t *testing.T) {
 
 func TestStateInWords(t *testing.T) {
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	ago := func(d time.Duration) control.Known[time.Time] { return control.Some(now.Add(-d)) }
-	some, yes := control.Some[int], control.Some(true)
+	ago := func(d time.Duration) time.Time { return now.Add(-d) }
 	busy := func(pod, job string) control.Worker {
-		return control.Worker{Identity: pod + "/n/0", Pod: pod, Held: some(1), RunningID: job, RunningAttempt: some(2), RunningSince: ago(90 * time.Second)}
+		return control.Worker{Identity: pod + "/n/0", Pod: pod, InFlight: 1, Running: true, RunningID: job, RunningAttempt: 2, RunningSince: ago(90 * time.Second)}
 	}
 	idle := func(pod string) control.Worker {
-		return control.Worker{Identity: pod + "/n/0", Pod: pod, Held: some(0), IdleSince: ago(5 * time.Minute)}
+		return control.Worker{Identity: pod + "/n/0", Pod: pod, InFlight: 0, IdleSince: ago(5 * time.Minute)}
 	}
 	retired, leaving, silent := idle("mailers-3"), busy("mailers-4", "e"), busy("mailers-5", "f")
-	retired.Retired, leaving.Draining, silent.Uncertain = yes, yes, yes
+	retired.Retired, leaving.Draining, silent.Uncertain = true, true, true
 	paused := idle("mailers-6")
-	paused.Paused, paused.Failed = yes, control.Some[uint64](17)
+	paused.Paused, paused.Failed = true, 17
 	view := control.View{Heard: now, Snapshot: &control.Snapshot{
-		State: control.State{
-			At: control.Some(now), Waiting: some(12), Buffered: some(3), Running: some(4), Delayed: some(0), Scheduled: some(7),
-			OldestAge: control.Some(75 * time.Second), ArrivalRate: control.Some(1234.5), ServiceRate: control.Some(0.25),
-			JobTime: control.Some(1234567 * time.Microsecond),
-		},
-		Workers: []control.Worker{
-			busy("mailers-10", "mail\x1b[2J"), busy("mailers-9", strings.Repeat("long", 20)), retired, leaving, silent, paused, idle("exports-11"),
-			{Identity: "uid/n/0"},
-		},
+		Producer: report.Producer{
+			At: now, Waiting: 12, Buffered: 3, Running: 4, Delayed: 0, Scheduled: 7,
+			UnstartedAge: 75 * time.Second,
+			Workers: []control.Worker{
+				busy("mailers-10", "mail\x1b[2J"), busy("mailers-9", strings.Repeat("long", 20)), retired, leaving, silent, paused, idle("exports-11"),
+				{Identity: "uid/n/0"},
+			}},
+		Rates: control.Rates{ArrivalRate: new(1234.5), ServiceRate: new(0.25), JobTime: new(1234567 * time.Microsecond)},
 	}}
 	require.Equal(t, `WAITING  BUFFERED  RUNNING  DELAYED  DEAD  OLDEST  IN/S  OUT/S  JOB TIME  SCHEDULED
-12       3         4        0        ?     75s     1234  0.25   1.23s     7
+12       3         4        0        0     75s     1234  0.25   1.23s     7
 
 WORKER      STATE          JOBS  FAILED  ATTEMPT  FOR  RUNS
-uid/n/0     ?              ?     ?       -        -    -
-exports-11  idle           0     ?       -        5m   -
-mailers-3   retired        0     ?       -        5m   -
-mailers-4   draining       1     ?       2        90s  e
-mailers-5   not answering  1     ?       2        90s  f
+uid/n/0     idle           0     0       -        -    -
+exports-11  idle           0     0       -        5m   -
+mailers-3   retired        0     0       -        5m   -
+mailers-4   draining       1     0       2        90s  e
+mailers-5   not answering  1     0       2        90s  f
 mailers-6   paused         0     17      -        5m   -
-mailers-9   busy           1     ?       2        90s  longlonglonglonglonglonglonglonglonglong…
-mailers-10  busy           1     ?       2        90s  mail`+"\uFFFD"+`[2J
+mailers-9   busy           1     0       2        90s  longlonglonglonglonglonglonglonglonglong…
+mailers-10  busy           1     0       2        90s  mail`+"\uFFFD"+`[2J
 `, text(view, now))
 
 	view.Err = fmt.Errorf("connection refused")
@@ -126,31 +125,30 @@ mailers-10  busy           1     ?       2        90s  mail`+"\uFFFD"+`[2J
 }
 
 func TestProgressIsTheLastColumn(t *testing.T) {
-	workers := []control.Worker{{Pod: "a", RunningID: "x", Progress: control.Some(job.Progress{Fraction: 0.4, Text: "copying\x1b\u202e"})}, {Pod: "b"}}
-	require.Contains(t, text(control.View{Snapshot: &control.Snapshot{Workers: workers}}, time.Time{}), `FOR  RUNS  PROGRESS
-a       ?      ?     ?       ?        -    x     40% copying`+"\uFFFD\uFFFD"+`
-b       ?      ?     ?       -        -    -     -
+	workers := []control.Worker{{Pod: "a", InFlight: 1, Running: true, RunningID: "x", RunningAttempt: 1, Progress: &job.Progress{Fraction: 0.4, Text: "copying\x1b\u202e"}}, {Pod: "b"}}
+	require.Contains(t, text(control.View{Snapshot: &control.Snapshot{Producer: report.Producer{Workers: workers}}}, time.Time{}), `FOR  RUNS  PROGRESS
+a       busy   1     0       1        -    x     40% copying`+"\uFFFD\uFFFD"+`
+b       idle   0     0       -        -    -     -
 `)
 }
 
 func TestOldestIncludesBufferedJobs(t *testing.T) {
-	for want, s := range map[string]control.State{
-		"-":   {},
-		"5m":  {UnstartedAge: control.Some(5 * time.Minute)},
-		"7m":  {UnstartedAge: control.Some(7 * time.Minute), OldestAge: control.Some(time.Second)},
-		"75s": {OldestAge: control.Some(75 * time.Second)}, // from an older producer
+	for want, s := range map[string]report.Producer{
+		"-":  {},
+		"5m": {Buffered: 1, UnstartedAge: 5 * time.Minute},
+		"7m": {Waiting: 1, UnstartedAge: 7 * time.Minute, OldestAge: time.Second},
 	} {
-		rows := strings.Split(text(control.View{Snapshot: &control.Snapshot{State: s}}, time.Time{}), "\n")
+		rows := strings.Split(text(control.View{Snapshot: &control.Snapshot{Producer: s}}, time.Time{}), "\n")
 		require.Equal(t, want, strings.Fields(rows[1][strings.Index(rows[0], "OLDEST"):])[0])
 	}
 }
 
 func TestTopSaysWhyJobsFail(t *testing.T) {
-	s := control.State{
-		FailingJobs: control.Some(12), FailingFor: control.Some(45 * time.Second), FailingReason: "no\nroute\x1b[2J",
-		BreakerOpen: control.Some(true), Overdrawn: control.Some(true),
+	s := report.Producer{
+		FailingJobs: 12, FailingFor: 45 * time.Second, FailingReason: "no\nroute\x1b[2J",
+		BreakerOpen: true, Overdrawn: true,
 	}
-	require.Contains(t, text(control.View{Snapshot: &control.Snapshot{State: s}}, time.Time{}), `
+	require.Contains(t, text(control.View{Snapshot: &control.Snapshot{Producer: s}}, time.Time{}), `
 12 jobs failed in the last 45s, and none succeeded.
 The circuit breaker is open: jobs that keep failing wait longer.
 Failed jobs have used up the producer's memory, so few new jobs start.
@@ -163,9 +161,9 @@ func TestJobTimesAreReadable(t *testing.T) {
 		12 * time.Microsecond: "12µs", 1234 * time.Microsecond: "1.23ms", 98765 * time.Microsecond: "98.8ms",
 		59*time.Second + 960*time.Millisecond: "1m0s", 90 * time.Minute: "1h30m0s",
 	} {
-		require.Equal(t, want, jobTime(control.Some(d)))
+		require.Equal(t, want, jobTime(&d))
 	}
-	require.Equal(t, unknown, jobTime(control.Known[time.Duration]{}))
+	require.Equal(t, unknown, jobTime(nil))
 }
 
 func TestAFrameFitsItsScreen(t *testing.T) {

@@ -131,11 +131,7 @@ func holdings(s *control.Snapshot) map[string]holding {
 	for i := range s.Workers {
 		w := &s.Workers[i]
 		h := pods[w.PodUID()]
-		held, known := w.Held.Get()
-		if !known {
-			held = 1
-		}
-		h.workers, h.held, h.released = h.workers+1, h.held+held, h.released || !w.Retired.Is(true)
+		h.workers, h.held, h.released = h.workers+1, h.held+w.InFlight, h.released || !w.Retired
 		pods[w.PodUID()] = h
 	}
 	return pods

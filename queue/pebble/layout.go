@@ -14,7 +14,7 @@ import (
 //
 //	m/format                 number of the format
 //	m/state                  epoch, cursor, window in ns
-//	m/starts                 count of the rate limit, if any; v0.3.0 and older leave it alone
+//	m/starts                 count of the rate limit, if any
 //	i + MessageID            sequence of a job that is not compacted
 //	p + sequence             its payload
 //	b + sequence / 1,024     marks of that many jobs (marks.go)

@@ -168,8 +168,7 @@ func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.Compl
 	return all[messageID], len(all) > 0, err
 }
 
-// AllCompleted implements workpull.DigestWorkQueue. The first commit with a digest raises the store to format 3,
-// which v0.4.0 and older refuse.
+// AllCompleted implements workpull.DigestWorkQueue. The first commit with a digest raises the store to format 3.
 func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[string]workpull.CompletedMessage, error) {
 	return do(ctx, q, "look up a job in", func(s *store) (map[string]workpull.CompletedMessage, error) {
 		all := map[string]workpull.CompletedMessage{}
@@ -187,7 +186,7 @@ func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[stri
 }
 
 // CheckMetadata implements workpull.MetadataWorkQueue. It always returns nil. The first commit
-// with options or a result raises the store to format 2, which v0.2.0 and older refuse.
+// with options or a result raises the store to format 2.
 func (q *Queue) CheckMetadata() error { return nil }
 
 // Result implements workpull.MetadataWorkQueue. It waits for the commit in progress, as Completed

@@ -54,30 +54,22 @@ func number(epoch workpull.QueueEpoch) int64 {
 // commit carries out all of a batch or nothing. Proposed is the sequence of the
 // only store, nil where the queue gives it.
 func (q *Queue) commit(ctx context.Context, epoch workpull.QueueEpoch, batch workpull.WorkBatch, proposed *int64) ([]workpull.StoreResult, error) {
-	var p *planned
+	p, err := plan(batch)
+	if err != nil {
+		return nil, err
+	}
 	var done progress
 	own := q.watermark().at(epoch)
-	err := q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
-		found, err := q.supported(ctx, conn)
-		if err != nil {
-			return err
-		}
-		current := found.missing == nil
-		if p, err = plan(batch, current); err != nil {
-			return err
-		}
-		if p.metadata && !current {
-			return fmt.Errorf("%w: %w", found.missing, workpull.ErrQueueConflict)
-		}
+	err = q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		done = progress{}
 		failpoint.Hit("postgres-before-commit")
 		defer failpoint.Hit("postgres-after-commit")
 		if len(p.statements) == 1 {
-			return q.execute(ctx, alone{conn}, found, own, p.statements[0], proposed, &done)
+			return q.execute(ctx, alone{conn}, own, p.statements[0], proposed, &done)
 		}
 		return transact(ctx, conn, "", func(tx pgx.Tx) error {
 			for _, s := range p.statements {
-				if err := q.execute(ctx, tx, found, own, s, proposed, &done); err != nil {
+				if err := q.execute(ctx, tx, own, s, proposed, &done); err != nil {
 					return err
 				}
 				failpoint.Hit("postgres-between-statements")
@@ -88,18 +80,14 @@ func (q *Queue) commit(ctx context.Context, epoch workpull.QueueEpoch, batch wor
 	if err != nil {
 		return nil, q.diagnose(ctx, epoch, err)
 	}
-	// A schema older than version 5 has stored the jobs anyway. They must not fill the gap.
-	q.watermark().advance(own, max(done.cursor, own.cursor+done.added))
-	if lost := own.cursor + done.added - done.cursor; lost > 0 {
-		return nil, wentBack(&Gap{Jobs: lost})
-	}
+	q.watermark().advance(own, done.cursor)
 	return p.results(done.stores)
 }
 
 // progress is what the statements of a commit have done.
 type progress struct {
-	stores        []written
-	added, cursor int64 // the number of new jobs, and the cursor after them
+	stores []written
+	cursor int64 // after the new jobs
 }
 
 // querier is a connection or a transaction.
@@ -107,27 +95,17 @@ type querier interface {
 	QueryRow(context.Context, string, ...any) pgx.Row
 }
 
-const (
-	commit1SQL = "SELECT before, known, sequences, states, types, payloads, NULL::bytea[] FROM workpull.commit_1($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9)"
-	commit2SQL = "SELECT before, known, sequences, states, types, payloads, NULL::bytea[] FROM workpull.commit_2($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)"
-	commit3SQL = "SELECT before, known, sequences, states, types, payloads, digests FROM workpull.commit_3($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)"
-)
+const commitSQL = "SELECT before, known, sequences, states, types, payloads, digests FROM workpull.commit_3($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)"
 
-// execute does one statement, and appends what became of its stores. It calls the newest function that the role can.
-func (q *Queue) execute(ctx context.Context, conn querier, can *support, own position, s *statement, proposed *int64, done *progress) error {
-	sql, args := commit1SQL, []any{q.address.flow, own.argument(), proposed, s.keys, s.ids, s.types, s.payloads, s.marked, s.bits}
-	if can.missing == nil {
-		sql, args = commit2SQL, append(args, s.accepted, s.options, s.results, s.retentions)
-	}
-	if can.digests {
-		sql, args = commit3SQL, append(args, s.digests)
-	}
+// execute does one statement, and appends what became of its stores.
+func (q *Queue) execute(ctx context.Context, conn querier, own position, s *statement, proposed *int64, done *progress) error {
 	var before int64
 	var known []int32
 	var sequences []int64
 	var states []int16
 	var types, payloads, digests [][]byte
-	err := conn.QueryRow(ctx, sql, args...).Scan(&before, &known, &sequences, &states, &types, &payloads, &digests)
+	err := conn.QueryRow(ctx, commitSQL, q.address.flow, own.argument(), proposed, s.keys, s.ids, s.types, s.payloads, s.marked, s.bits,
+		s.accepted, s.options, s.results, s.retentions, s.digests).Scan(&before, &known, &sequences, &states, &types, &payloads, &digests)
 	if err != nil {
 		return naming(err, s.named)
 	}
@@ -146,7 +124,7 @@ func (q *Queue) execute(ctx context.Context, conn querier, can *support, own pos
 		before++
 		done.stores = append(done.stores, written{sequence: before})
 	}
-	done.added, done.cursor = done.added+int64(len(s.keys)-len(known)), before
+	done.cursor = before
 	return nil
 }
 

@@ -49,9 +49,10 @@ func (q *Queue) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull
 func (q *Queue) load(ctx context.Context, writer *int64) (state workpull.WorkQueueState, epoch workpull.QueueEpoch, err error) {
 	own := q.watermark().latest()
 	// A database that went back may have an older schema, or none.
-	if p, err := q.connections(); err == nil && (p.postponed.Load() || p.ready.Load() && q.watermark().furthest().epoch != 0) {
-		// Other errors are ignored: the load needs no migration, and CheckMetadata reports that it is missing.
-		if err := p.prepare(ctx, true, q.checkRestore); errors.Is(err, ErrRestoring) {
+	if p, err := q.connections(); err == nil && p.ready.Load() && q.watermark().furthest().epoch != 0 {
+		// Errors of the connection are left to the load, which retries them.
+		err := p.prepare(ctx, true, q.checkRestore)
+		if c := code(err); errors.Is(err, ErrRestoring) || errors.Is(err, ErrSharedNumber) || c == codeNoRight || c == codeLocked {
 			return workpull.WorkQueueState{}, workpull.QueueEpoch{}, err
 		}
 	}
@@ -145,12 +146,7 @@ func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64, own position
 		return state, begun, err
 	}
 	failpoint.Hit("postgres-load-locked")
-	found, err := findSupport(ctx, tx) // no migration runs while the flow is locked
-	if err != nil {
-		return state, begun, err
-	}
-	q.support.Store(found)
-	jobs, err := index(ctx, tx, begun.flow, found.columns)
+	jobs, err := index(ctx, tx, begun.flow)
 	if err != nil {
 		return state, begun, fmt.Errorf("read the index: %w", err)
 	}
@@ -170,13 +166,9 @@ type indexed struct {
 
 // index reads what is not confirmed, in order. The server does not sort it,
 // which could take room on its disk that a load must do without.
-func index(ctx context.Context, tx pgx.Tx, flow int32, withOptions bool) ([]indexed, error) {
-	options := "NULL::bytea"
-	if withOptions {
-		options = "options"
-	}
+func index(ctx context.Context, tx pgx.Tx, flow int32) ([]indexed, error) {
 	rows, err := tx.Query(ctx, `
-		SELECT sequence, state, key, message_id, progress, octet_length(payload)::bigint, `+options+`
+		SELECT sequence, state, key, message_id, progress, octet_length(payload)::bigint, options
 		FROM workpull.jobs WHERE flow = $1 AND state & 2 = 0`, flow)
 	if err != nil {
 		return nil, err

@@ -155,7 +155,7 @@ func TestLargeResultsAreCommittedInSeveralStatements(t *testing.T) {
 	w := newWriter(t, pgtest.Shared(t).Database(t), "f")
 	ids, value := []string{"a", "b", "c"}, strings.Repeat("x", 11<<20)
 	batch := withResults(t, batchOf(t, "", ids, ids, ids), value, time.Hour)
-	p, err := plan(batch, true)
+	p, err := plan(batch)
 	require.NoError(t, err)
 	require.Len(t, p.statements, 2)
 	w.must(batch)

@@ -32,11 +32,6 @@ func migrations() fs.FS {
 // uses.
 const lock = 0x776f726b70756c6c // "workpull"
 
-// oldestUsable is the oldest version of the schema that a queue works with. Version 3 made the
-// same functions faster, and version 4 added options and results. Version 5 added the count of a rate limit,
-// version 6 made the numbers of flows unique, and version 7 added digests.
-const oldestUsable = 2
-
 // compatible are the versions that older programs can use, because their statements keep their
 // meaning. These numbers are stored as negative ones, which older programs do not count. So an
 // older program can start beside a newer one. Version 4 refuses it only a flow whose unfinished

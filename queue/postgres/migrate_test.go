@@ -213,8 +213,7 @@ func TestNewerSchema(t *testing.T) {
 }
 
 // TestGrants: with the rights that docs/operate/queues.md lists, and no others, a
-// role does all that a queue does, but for the migrations, which it says. It needs
-// none of those after oldestUsable.
+// role does all that a queue does, but for the migrations, which it says.
 func TestGrants(t *testing.T) {
 	server := pgtest.Shared(t)
 	url := server.Database(t)
@@ -230,7 +229,7 @@ func TestGrants(t *testing.T) {
 	if _, _, err := q.Load(t.Context()); err == nil || !strings.Contains(err.Error(), `role "writer" lacks the privileges`) {
 		t.Fatalf("load without rights: %v", err)
 	}
-	if err := migrate(t.Context(), connect(t, url), first(t, oldestUsable)); err != nil {
+	if err := migrate(t.Context(), connect(t, url), migrations()); err != nil {
 		t.Fatal(err)
 	}
 	server.Exec(t, name, `
@@ -274,9 +273,6 @@ func TestGrants(t *testing.T) {
 	if _, _, err := q.Reload(t.Context(), epoch); err != nil { // and forgets
 		t.Error(err)
 	}
-	if err := Migrate(t.Context(), as); err == nil || !strings.Contains(err.Error(), `role "writer" lacks the privileges`) {
-		t.Errorf("migrate without rights: %v", err)
-	}
 }
 
 func TestMigrationHasNoTimeLimit(t *testing.T) {
@@ -319,10 +315,7 @@ func TestMigrationYieldsToALongReader(t *testing.T) {
 		_, _, err := w.Load(t.Context())
 		loaded <- err
 	}()
-	require.NoError(t, await.Value(t, "the load", loaded))
-	w.load()
-	require.ErrorContains(t, w.CheckMetadata(), "its tables were in use")
-	w.must(batchOf(t, "", []string{"a"}, []string{"a"}, nil))
+	require.ErrorContains(t, await.Value(t, "the load", loaded), "another session holds a lock")
 
 	err := Migrate(t.Context(), url+"&lock_timeout=100ms")
 	require.ErrorContains(t, err, fmt.Sprintf("in use by process %d (role '%s', application 'pg_dump')", dump.PgConn().PID(), dump.Config().User))
@@ -339,6 +332,6 @@ func TestMigrationYieldsToALongReader(t *testing.T) {
 	require.NoError(t, await.Value(t, "the migration", migrated))
 
 	dump.must(t, "COMMIT")
-	require.Len(t, w.load(), 1)
-	require.NoError(t, w.CheckMetadata())
+	w.load()
+	w.must(batchOf(t, "options", []string{"a"}, []string{"a"}, nil))
 }

@@ -28,24 +28,20 @@ func (w *writer) loadIDs() (ids []string) {
 }
 
 func TestANewFlowInAMovedDatabaseGetsNoJobsOfAnother(t *testing.T) {
-	for _, version := range []int{oldestUsable, 5, knownVersions()} {
-		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
-			url := pgtest.Shared(t).Database(t)
-			as, _ := restricted(t, url, version)
-			mails := newWriter(t, as, "mails")
-			mails.must(batchOf(t, "", []string{"mail"}, nil, nil))
-			empty := newWriter(t, as, "empty")
-			newWriter(t, as, "deleted").must(batchOf(t, "", []string{"orphan"}, nil, nil))
-			owner := &program{Conn: connect(t, url)}
-			owner.must(t, "DELETE FROM workpull.flows WHERE flow = 'deleted'; "+resetSequence)
+	url := pgtest.Shared(t).Database(t)
+	as, _ := restricted(t, url, knownVersions())
+	mails := newWriter(t, as, "mails")
+	mails.must(batchOf(t, "", []string{"mail"}, nil, nil))
+	empty := newWriter(t, as, "empty")
+	newWriter(t, as, "deleted").must(batchOf(t, "", []string{"orphan"}, nil, nil))
+	owner := &program{Conn: connect(t, url)}
+	owner.must(t, "DELETE FROM workpull.flows WHERE flow = 'deleted'; "+resetSequence)
 
-			exports := newWriter(t, as, "exports")
-			exports.must(batchOf(t, "", []string{"export"}, nil, nil))
-			require.Equal(t, []string{"export"}, exports.loadIDs())
-			require.Equal(t, []string{"mail"}, mails.loadIDs())
-			require.Empty(t, empty.loadIDs())
-		})
-	}
+	exports := newWriter(t, as, "exports")
+	exports.must(batchOf(t, "", []string{"export"}, nil, nil))
+	require.Equal(t, []string{"export"}, exports.loadIDs())
+	require.Equal(t, []string{"mail"}, mails.loadIDs())
+	require.Empty(t, empty.loadIDs())
 }
 
 func TestAReleasedProgramGetsAFreeNumberAfterTheMigration(t *testing.T) {
@@ -74,7 +70,7 @@ func TestFlowsWithOneNumberAreRefusedUntilTheyAreSeparated(t *testing.T) {
 	psql := filepath.Join(filepath.Dir(programs.Path(t, programs.Postgres)), "psql")
 	script, err := os.ReadFile("../../examples/queues/separate.sql")
 	require.NoError(t, err)
-	for _, version := range []int{oldestUsable, 5} {
+	for _, version := range []int{2, 5} {
 		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
 			url := pgtest.Shared(t).Database(t)
 			require.NoError(t, migrate(t.Context(), connect(t, url), first(t, version)))
@@ -97,7 +93,6 @@ func TestFlowsWithOneNumberAreRefusedUntilTheyAreSeparated(t *testing.T) {
 				require.ErrorIs(t, err, ErrSharedNumber)
 			}
 			require.ErrorContains(t, Migrate(t.Context(), url), message)
-			require.Empty(t, newWriter(t, url, "third").loadIDs(), "other flows work")
 
 			separate := func(flags ...string) (string, error) {
 				command := exec.CommandContext(t.Context(), psql, url, "-X", "-v", "queue=exports", "-v", "jobs=key LIKE 'export-%'")

@@ -151,7 +151,7 @@ func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.Compl
 	return all[messageID], len(all) > 0, err
 }
 
-// AllCompleted implements workpull.DigestWorkQueue. Jobs have digests if the schema has version 7.
+// AllCompleted implements workpull.DigestWorkQueue.
 func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[string]workpull.CompletedMessage, error) {
 	keys := make(byteaArray, len(messageIDs))
 	for i, id := range messageIDs {
@@ -159,14 +159,7 @@ func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[stri
 	}
 	var all map[string]workpull.CompletedMessage
 	err := q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
-		can, err := q.supported(ctx, conn)
-		if err != nil {
-			return err
-		}
-		query := "SELECT place, sequence, state, confirmed_at, digest FROM workpull.completed_2($1, $2)"
-		if !can.digests {
-			query = "SELECT place, sequence, state, confirmed_at, NULL::bytea FROM unnest($2::bytea[]) WITH ORDINALITY AS k (key, place), workpull.completed_1($1, key)"
-		}
+		const query = "SELECT place, sequence, state, confirmed_at, digest FROM workpull.completed_2($1, $2)"
 		return alone{conn}.query(ctx, func(rows pgx.Rows) (err error) {
 			all, err = collectCompleted(rows, messageIDs)
 			return err

@@ -22,12 +22,12 @@ type statement struct {
 	marked                     byteaArray
 	bits                       []int16
 
-	// commit_1 lacks these. Each ends with its last value, so a batch without such values sends none.
+	// Each of these ends with its last value, so a batch without such values sends none.
 	accepted   []bool     // by keys
 	options    [][]byte   // by keys
 	results    [][]byte   // by marked
 	retentions []*int64   // by marked, in microseconds
-	digests    byteaArray // by keys; commit_2 lacks it too
+	digests    byteaArray // by keys
 
 	named []string // the MessageIDs of keys, then those of marked
 	size  int      // in bytes
@@ -41,8 +41,6 @@ type planned struct {
 	// store that is.
 	place []int
 	first []int
-	// metadata reports whether the batch has options or results.
-	metadata bool
 }
 
 // mark is the states that a batch adds to a job.
@@ -51,9 +49,9 @@ type mark struct {
 	bits int16 // zero if the job's insert has them
 }
 
-// plan lays a batch out. No MessageID comes twice among the stores or among the marks. With
-// insertAccepted, a job that the batch stores and only accepts has no mark.
-func plan(batch workpull.WorkBatch, insertAccepted bool) (*planned, error) {
+// plan lays a batch out. No MessageID comes twice among the stores or among the marks.
+// A job that the batch stores and only accepts has no mark.
+func plan(batch workpull.WorkBatch) (*planned, error) {
 	p := &planned{stores: batch.Stores()}
 	p.addStatement()
 	marks, markOf := marksOf(batch)
@@ -64,14 +62,13 @@ func plan(batch workpull.WorkBatch, insertAccepted bool) (*planned, error) {
 		if id == "" || payload.TypeURL() == "" { // the zero request
 			return nil, fmt.Errorf("request without a MessageID or payload: %w", workpull.ErrQueueConflict)
 		}
-		p.metadata = p.metadata || options != nil
 		place, twice := places[id]
 		if !twice {
 			place = len(p.first)
 			places[id] = place
 			p.first = append(p.first, i)
 			s := p.roomFor(len(id) + len(payload.TypeURL()) + payload.Size() + len(options) + len(r.Digest()))
-			if at, ok := markOf[id]; ok && insertAccepted && marks[at].bits == stateAccepted {
+			if at, ok := markOf[id]; ok && marks[at].bits == stateAccepted {
 				s.accepted, marks[at].bits = put(s.accepted, len(s.keys), true), 0
 			}
 			if r.Digest() != "" {
@@ -83,8 +80,7 @@ func plan(batch workpull.WorkBatch, insertAccepted bool) (*planned, error) {
 	}
 	for _, m := range marks {
 		if m.bits != 0 {
-			result, ok := batch.Result(m.id)
-			p.metadata = p.metadata || ok
+			result, _ := batch.Result(m.id)
 			p.roomFor(result.Size()).mark(m, result)
 		}
 	}

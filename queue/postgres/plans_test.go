@@ -38,9 +38,9 @@ func TestOperationsReadOnlyTheirJobs(t *testing.T) {
 	// Its results have expired at the next commit, which deletes them.
 	commit := func(stores, done []string) {
 		t.Helper()
-		p, err := plan(withResults(t, batchOf(t, "options", stores, stores, done), "result", 1), true)
+		p, err := plan(withResults(t, batchOf(t, "options", stores, stores, done), "result", 1))
 		require.NoError(t, err)
-		require.NoError(t, q.execute(t.Context(), s.Conn, &support{digests: true}, q.watermark().at(epoch), p.statements[0], nil, new(progress)))
+		require.NoError(t, q.execute(t.Context(), s.Conn, q.watermark().at(epoch), p.statements[0], nil, new(progress)))
 	}
 	operations := []struct {
 		name string

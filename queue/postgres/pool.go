@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,9 +35,9 @@ type pool struct {
 	users int // guarded by pools
 
 	// migrating lets one goroutine at a time check or migrate the schema. ready is set when the
-	// schema is usable. postponed is set when a migration did not get its locks, or found flows with one number.
-	migrating        chan struct{}
-	ready, postponed atomic.Bool
+	// schema is usable.
+	migrating chan struct{}
+	ready     atomic.Bool
 
 	sound   atomic.Bool  // the last probe has passed, and found its flow
 	running atomic.Int32 // operations in progress
@@ -115,15 +116,8 @@ func (p *pool) prepare(ctx context.Context, again bool, allowed func(context.Con
 			return err
 		}
 		err := migrate(ctx, conn, migrations())
-		if err == nil {
-			p.postponed.Store(false)
-		}
-		if c := code(err); c == codeNoRight || c == codeLocked || c == codeDuplicate {
-			p.postponed.Store(c != codeNoRight)
-			// A producer that cannot migrate uses the present schema, unless that is too old.
-			if there, failed := currentVersion(ctx, conn); failed == nil && there >= oldestUsable {
-				return nil
-			}
+		if code(err) == codeDuplicate {
+			return cmp.Or(checkNumber(ctx, alone{conn}, anyFlow), err)
 		}
 		return err
 	})

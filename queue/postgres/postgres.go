@@ -64,7 +64,6 @@ const DefaultLoadBudget = 16 << 20
 type Queue struct {
 	address address
 	budget  int64                     // bytes
-	support atomic.Pointer[support]   // nil until the database was asked
 	login   *Login                    // nil if the URL never changes
 	mark    atomic.Pointer[Watermark] // nil until it is given or needed
 

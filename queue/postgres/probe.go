@@ -28,7 +28,7 @@ const probeCatalog = `
 		JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = need.name::name, unnest(string_to_array(list, ',')) privilege) t,
 	LATERAL (
 		SELECT bool_and(has_function_privilege(p.oid, 'EXECUTE')) AS privileged
-		FROM pg_proc p WHERE p.pronamespace = n.oid AND p.proname IN ('load_1', 'forget_1', 'keep_1', 'commit_1', 'commit_2', 'progress_1', 'payloads_1')) f`
+		FROM pg_proc p WHERE p.pronamespace = n.oid AND p.proname IN ('load_1', 'forget_1', 'keep_1', 'commit_1', 'commit_3', 'completed_2', 'expire_1', 'result_1', 'progress_1', 'payloads_1')) f`
 
 // probeAll makes all checks of a probe in one statement. It has a row only if they pass, and cannot say which has failed.
 const probeAll = sightSQL + `

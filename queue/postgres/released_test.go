@@ -124,40 +124,22 @@ func TestReleasedProgramsShareTheDatabase(t *testing.T) {
 	}
 }
 
-func TestQueueWithoutMetadataNamesTheRemedy(t *testing.T) {
-	for version, remedy := range map[int]string{2: "run 'workpull migrate' with", 3: "run 'workpull migrate' with", 4: "run 'workpull migrate --grant Writer-"} {
+func TestQueueThatMayNotMigrateWaitsForTheCommand(t *testing.T) {
+	for version := 2; version < knownVersions(); version++ {
 		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
 			url := pgtest.Shared(t).Database(t)
 			as, role := restricted(t, url, version)
-			var lacking []string
-			if version == 4 {
-				lacking = []string{role}
-				_, err := connect(t, url).Exec(t.Context(), "REVOKE EXECUTE ON FUNCTION workpull.expire_1 FROM "+pgurl.Identifier(role))
-				require.NoError(t, err)
-			}
-			w := newWriter(t, as, "f")
-			require.ErrorContains(t, w.CheckMetadata(), remedy)
-			require.ErrorContains(t, w.CheckMetadata(), "the database's owner, then restart the producer")
-			_, err := w.Starts(t.Context(), w.epoch)
-			require.ErrorIs(t, err, errors.ErrUnsupported)
-			w.must(batchOf(t, "", []string{"a", "b"}, []string{"a", "b"}, []string{"b"}))
-			options, results := batchOf(t, "options", []string{"c"}, nil, nil), withResults(t, batchOf(t, "", nil, nil, []string{"a"}), "result", time.Hour)
-			for _, batch := range []workpull.WorkBatch{options, results} {
-				_, err := w.Commit(t.Context(), w.epoch, batch)
-				require.ErrorIs(t, err, workpull.ErrQueueConflict)
-				require.ErrorContains(t, err, remedy)
-			}
-			require.Empty(t, w.result("b"))
-			jobs := w.load()
-			require.Len(t, jobs, 1)
-			require.True(t, jobs[0].Accepted())
+			require.NoError(t, load(t, as, "f").commit(t, []string{"stored"}, nil))
+			w := &writer{Queue: New(as, "f"), t: t}
+			t.Cleanup(func() { _ = w.Close() })
+			_, _, err := w.Load(t.Context())
+			require.ErrorContains(t, err, "run 'workpull migrate --grant "+role+"'")
+			require.NotErrorIs(t, err, workpull.ErrQueueConflict, "the producer retries, and shows the error")
 
-			_, err = MigrateAndGrant(t.Context(), url, lacking...)
-			require.NoError(t, err)
-			w.load()
-			require.NoError(t, w.CheckMetadata())
-			w.must(options)
-			w.must(results)
+			require.NoError(t, Migrate(t.Context(), url))
+			require.Equal(t, []string{"stored"}, w.loadIDs())
+			w.must(batchOf(t, "options", []string{"a"}, []string{"a"}, nil))
+			w.must(withResults(t, batchOf(t, "", nil, nil, []string{"a"}), "result", time.Hour))
 			require.Equal(t, "result", w.result("a"))
 		})
 	}

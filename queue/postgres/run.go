@@ -37,7 +37,6 @@ const (
 	codeProtocol   = "08P01" // and every error of PgBouncer
 	codeNoDatabase = "3D000"
 	codeNoTable    = "42P01"
-	codeNoColumn   = "42703"
 )
 
 // How often an operation is tried that certainly was not carried out. The

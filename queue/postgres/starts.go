@@ -26,7 +26,7 @@ func (q *Queue) SaveStarts(ctx context.Context, epoch workpull.QueueEpoch, start
 	return q.failed("save the starts in", q.diagnose(ctx, epoch, startsError(err, epoch)))
 }
 
-// Starts implements workpull.RateLimitWorkQueue. The error is errors.ErrUnsupported if the schema is older than version 5.
+// Starts implements workpull.RateLimitWorkQueue.
 func (q *Queue) Starts(ctx context.Context, epoch workpull.QueueEpoch) (starts []byte, err error) {
 	const query = "SELECT starts FROM workpull.flows WHERE flow = $1 AND epoch = $2"
 	err = q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
@@ -37,11 +37,8 @@ func (q *Queue) Starts(ctx context.Context, epoch workpull.QueueEpoch) (starts [
 
 // startsError returns the error of a statement on the starts as the contract has it.
 func startsError(err error, epoch workpull.QueueEpoch) error {
-	switch {
-	case errors.Is(err, pgx.ErrNoRows):
+	if errors.Is(err, pgx.ErrNoRows) {
 		return fmt.Errorf("epoch %d is not the queue's: %w", epoch.Value(), workpull.ErrQueueFenced)
-	case code(err) == codeNoColumn:
-		return fmt.Errorf("%w: the schema workpull is older than version 5: run 'workpull migrate' with the URL of the database's owner, then restart the producer", errors.ErrUnsupported)
 	}
 	return err
 }

@@ -20,7 +20,7 @@ var ErrWentBack = errors.New("the database went back in time")
 // Gap is what a database lacks of a writer's acknowledged writes.
 type Gap struct {
 	// Jobs is the number of missing jobs. Commits is the number of missing transactions, which also
-	// held outcomes and cancellations. It is zero with a schema older than version 5.
+	// held outcomes and cancellations.
 	Jobs, Commits int64
 	// Since is a time of the server's clock up to which nothing is missing, or zero if none is known.
 	Since time.Time
@@ -83,7 +83,7 @@ func (p position) argument() string {
 }
 
 // writerSQL is the epoch as an argument of a function, made of position.argument in $2. The setting carries the
-// rest, so that the functions keep their signatures and their grants. Older schemas ignore it.
+// rest, so that the functions keep their signatures and their grants.
 const writerSQL = "(pg_catalog.set_config('workpull.writer', $2, true)::bigint[])[1]"
 
 func (w *Watermark) latest() position {

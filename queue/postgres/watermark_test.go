@@ -151,25 +151,3 @@ func TestAStandbyReportsTheGapInWhatItHasProbed(t *testing.T) {
 		require.EqualValues(t, 1, gaps[0].Jobs)
 	}
 }
-
-func TestLostJobsAreNoticedWithAReleasedSchema(t *testing.T) {
-	server := pgtest.Shared(t)
-	url := server.Database(t)
-	as, _ := restricted(t, url, 4)
-	w := newWatched(t, as, "f")
-	restore := server.Dump(t, connect(t, url).Config().Database)
-	require.NoError(t, w.store("lost"))
-	restore()
-	for _, err := range []error{w.verify(), w.store("new"), w.store("new"), w.store("next"), w.verify()} {
-		w.wentBack(err)
-	}
-	_, err := w.reload()
-	require.NoError(t, err)
-	require.Equal(t, []*Gap{{Jobs: 1}}, w.gaps)
-
-	require.NoError(t, w.store("lost"))
-	require.NoError(t, Migrate(t.Context(), url))
-	for _, err := range []error{w.verify(), w.store("later"), w.fail("later"), w.verify()} {
-		require.NoError(t, err, "a migration under a writer is no gap")
-	}
-}

@@ -7,22 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
-
-// CanarySource is a Source that compares the pods of new templates with those of the last good ones. Without it the
-// server answers these calls with UNIMPLEMENTED, as a producer of an earlier release does.
-type CanarySource interface {
-	Source
-	// Compare replaces the sets of pods, and returns a tally for each.
-	Compare(ctx context.Context, sets []canary.Set) (Comparison, error)
-	// RetryFailed ends the wait of every job that has failed and has an attempt left.
-	RetryFailed(ctx context.Context) error
-}
 
 // Comparison has the tallies that one session has counted, in the order of their sets.
 type Comparison struct {
@@ -37,10 +24,6 @@ type canariesServer struct {
 
 // Compare implements controlpb.CanariesServer.
 func (s canariesServer) Compare(ctx context.Context, r *controlpb.CompareRequest) (*controlpb.CompareResponse, error) {
-	source, ok := s.source.(CanarySource)
-	if !ok {
-		return nil, status.Error(codes.Unimplemented, "this producer cannot compare templates")
-	}
 	sets := make([]canary.Set, len(r.GetSets()))
 	for i, set := range r.GetSets() {
 		sets[i] = canary.Set{Name: set.GetName(), Canaries: set.GetCanaries(), LastGood: set.GetLastGood(), Returned: set.GetReturned()}
@@ -52,7 +35,7 @@ func (s canariesServer) Compare(ctx context.Context, r *controlpb.CompareRequest
 	}
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
-	found, err := source.Compare(ctx, sets)
+	found, err := s.source.Compare(ctx, sets)
 	if err != nil {
 		return nil, refusal(err)
 	}
@@ -97,13 +80,9 @@ func (c *Client) Compare(ctx context.Context, sets []canary.Set) (Comparison, er
 
 // RetryFailed implements controlpb.CanariesServer.
 func (s canariesServer) RetryFailed(ctx context.Context, _ *controlpb.RetryFailedRequest) (*controlpb.RetryFailedResponse, error) {
-	source, ok := s.source.(CanarySource)
-	if !ok {
-		return nil, status.Error(codes.Unimplemented, "this producer cannot retry failed jobs early")
-	}
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
-	if err := source.RetryFailed(ctx); err != nil {
+	if err := s.source.RetryFailed(ctx); err != nil {
 		return nil, refusal(err)
 	}
 	return &controlpb.RetryFailedResponse{}, nil

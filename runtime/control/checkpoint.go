@@ -14,16 +14,6 @@ import (
 // maxToken bounds the token of a checkpoint, in bytes.
 const maxToken = 64
 
-// CheckpointSource is a Source that can copy its embedded queue for a backup. Without it the
-// server answers Checkpoint with UNIMPLEMENTED, as a producer of an earlier release does.
-type CheckpointSource interface {
-	Source
-	// Checkpoint writes the copy on the queue's volume and returns the number of jobs in it. It
-	// must write nothing unless the token proves that the caller has access to that volume. The
-	// server calls remove when the caller is gone.
-	Checkpoint(ctx context.Context, token string) (jobs int, remove func(), err error)
-}
-
 type backupServer struct {
 	controlpb.UnimplementedBackupServer
 	source Source
@@ -31,19 +21,15 @@ type backupServer struct {
 
 // Checkpoint implements controlpb.BackupServer.
 func (s backupServer) Checkpoint(r *controlpb.CheckpointRequest, stream grpc.ServerStreamingServer[controlpb.CheckpointResponse]) error {
-	source, ok := s.source.(CheckpointSource)
-	if !ok {
-		return status.Error(codes.Unimplemented, "this producer cannot write checkpoints")
-	}
 	if n := len(r.GetToken()); n == 0 || n > maxToken {
 		return status.Errorf(codes.InvalidArgument, "token: has %d bytes, wanted 1 to %d", n, maxToken)
 	}
-	jobs, remove, err := source.Checkpoint(stream.Context(), r.GetToken())
+	jobs, remove, err := s.source.Checkpoint(stream.Context(), r.GetToken())
 	if err != nil {
 		return status.Error(codes.FailedPrecondition, Cut(err.Error(), maxReason))
 	}
 	defer remove()
-	if err := stream.Send(&controlpb.CheckpointResponse{Jobs: number(Some(jobs))}); err != nil {
+	if err := stream.Send(&controlpb.CheckpointResponse{Jobs: new(uint64(jobs))}); err != nil {
 		return err
 	}
 	<-stream.Context().Done()
@@ -62,9 +48,8 @@ func (c *Client) Checkpoint(ctx context.Context, token string) (int, error) {
 	if err != nil {
 		return 0, c.failed("write a checkpoint", err)
 	}
-	jobs, known := fromNumber(r.Jobs).Get()
-	if !known {
+	if r.Jobs == nil {
 		return 0, c.failed("write a checkpoint", errors.New("the answer has no number of jobs"))
 	}
-	return jobs, nil
+	return int(r.GetJobs()), nil
 }

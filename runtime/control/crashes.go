@@ -4,22 +4,11 @@ import (
 	"context"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
 
 // maxCause is the length of the longest cause of a crash, in bytes.
 const maxCause = 256
-
-// CrashSource is a Source that takes the causes of crashes. Without it the server answers ExplainCrash with
-// UNIMPLEMENTED, as a producer of an earlier release does.
-type CrashSource interface {
-	Source
-	// ExplainCrash says why a process in a pod ended at a time, and returns the ids of the jobs that it ran.
-	ExplainCrash(ctx context.Context, podUID string, at time.Time, cause string) ([]string, error)
-}
 
 type crashesServer struct {
 	controlpb.UnimplementedCrashesServer
@@ -28,10 +17,6 @@ type crashesServer struct {
 
 // ExplainCrash implements controlpb.CrashesServer.
 func (s crashesServer) ExplainCrash(ctx context.Context, r *controlpb.ExplainCrashRequest) (*controlpb.ExplainCrashResponse, error) {
-	source, ok := s.source.(CrashSource)
-	if !ok {
-		return nil, status.Error(codes.Unimplemented, "this producer does not take the causes of crashes")
-	}
 	if err := checkUID("pod_uid", r.GetPodUid()); err != nil {
 		return nil, err
 	}
@@ -40,7 +25,7 @@ func (s crashesServer) ExplainCrash(ctx context.Context, r *controlpb.ExplainCra
 	}
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
-	ids, err := source.ExplainCrash(ctx, r.GetPodUid(), time.UnixMilli(r.GetAtUnixMs()), r.GetCause())
+	ids, err := s.source.ExplainCrash(ctx, r.GetPodUid(), time.UnixMilli(r.GetAtUnixMs()), r.GetCause())
 	if err != nil {
 		return nil, refusal(err)
 	}

@@ -7,7 +7,7 @@ import (
 
 // delta leads from one snapshot to another.
 type delta struct {
-	state   State
+	state   Snapshot // its workers are ignored
 	changed []Worker // in ascending order of identity
 	gone    []string // likewise
 }
@@ -16,12 +16,19 @@ func sortWorkers(workers []Worker) {
 	slices.SortFunc(workers, func(a, b Worker) int { return cmp.Compare(a.Identity, b.Identity) })
 }
 
+func sameWorker(a, b Worker) bool {
+	if a.Progress != nil && b.Progress != nil && *a.Progress == *b.Progress {
+		a.Progress = b.Progress
+	}
+	return a == b
+}
+
 // diff is what leads from one snapshot to another; from nil it is the whole.
 func diff(from, to *Snapshot) delta {
 	if from == nil {
-		return delta{state: to.State, changed: to.Workers}
+		return delta{state: *to, changed: to.Workers}
 	}
-	d := delta{state: to.State}
+	d := delta{state: *to}
 	old := from.Workers
 	for i := range to.Workers {
 		w := &to.Workers[i]
@@ -31,7 +38,7 @@ func diff(from, to *Snapshot) delta {
 		}
 		same := false
 		if len(old) > 0 && old[0].Identity == w.Identity {
-			same = old[0] == *w
+			same = sameWorker(old[0], *w)
 			old = old[1:]
 		}
 		if !same {
@@ -47,7 +54,7 @@ func diff(from, to *Snapshot) delta {
 // apply is the way from a snapshot, which stays as it is. Workers that are gone
 // and were not there are no error.
 func (d *delta) apply(from *Snapshot) *Snapshot {
-	to := &Snapshot{State: d.state}
+	to := new(d.state)
 	if from == nil {
 		to.Workers = slices.Clip(d.changed)
 		return to

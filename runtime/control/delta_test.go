@@ -15,61 +15,53 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/workpull/operator/internal/fullgroups"
-	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
 
-func drawKnown[T comparable](t *rapid.T, name string, from *rapid.Generator[T]) Known[T] {
-	if rapid.Bool().Draw(t, name+" is known") {
-		return Some(from.Draw(t, name))
-	}
-	return Known[T]{}
-}
-
-func drawSnapshot(t *rapid.T) *Snapshot {
-	number := rapid.IntRange(0, 3)
-	count := rapid.Uint64Range(0, 3)
-	rate := rapid.Float64Range(0, 10)
-	moment := rapid.Custom(func(t *rapid.T) time.Time { return time.UnixMilli(rapid.Int64Range(0, 3).Draw(t, "ms")) })
-	age := rapid.Map(number, func(ms int) time.Duration { return time.Duration(ms) * time.Millisecond })
-	s := &Snapshot{State: State{
-		At: drawKnown(t, "at", moment), Session: drawKnown(t, "session", count), Epoch: drawKnown(t, "epoch", count),
-		Waiting: drawKnown(t, "waiting", number), Buffered: drawKnown(t, "buffered", number), Running: drawKnown(t, "running", number),
-		Delayed: drawKnown(t, "delayed", number), Dead: drawKnown(t, "dead", number),
-		Scheduled: drawKnown(t, "scheduled", number), NextDue: drawKnown(t, "next due", age), DeadlineSlots: drawKnown(t, "deadline slots", number), AvoidedSlots: drawKnown(t, "avoided slots", number),
-		InSources: drawKnown(t, "in sources", number),
-		Urgent:    drawKnown(t, "urgent", number), UrgentLifetime: drawKnown(t, "urgent lifetime", age), Alone: drawKnown(t, "alone", number), Unstored: drawKnown(t, "unstored", number),
-		RateLimit: drawKnown(t, "rate limit", rate), RateWait: drawKnown(t, "rate wait", age), DeclinedInARow: drawKnown(t, "declined", number),
-		FailingJobs: drawKnown(t, "failing", number), FailingFor: drawKnown(t, "failing for", age), FailingReason: rapid.SampledFrom([]string{"", "a"}).Draw(t, "reason"),
-		BreakerTripped: drawKnown(t, "tripped", rapid.Bool()), BreakerOpen: drawKnown(t, "open", rapid.Bool()), Overdrawn: drawKnown(t, "overdrawn", rapid.Bool()),
-		Authenticates: drawKnown(t, "authenticates", rapid.Bool()),
-		Blocked:       drawKnown(t, "blocked", number), FullGroups: fullgroups.Classes{3: {Slots: rapid.IntRange(0, 9).Draw(t, "group slots"), Dispatched: 1, Blocked: 2}},
-		AcceptedBlocked: drawKnown(t, "accepted blocked", rapid.Uint64()), BlockedRate: drawKnown(t, "blocked rate", rate),
-		ArrivalRate: drawKnown(t, "arrivals", rate), ServiceRate: drawKnown(t, "services", rate),
-		OldestAge: drawKnown(t, "oldest", age), UnstartedAge: drawKnown(t, "unstarted", age),
-		Accepted: drawKnown(t, "accepted", count), Confirmed: drawKnown(t, "confirmed", count), Requeued: drawKnown(t, "requeued", count),
-		Rejected: drawKnown(t, "rejected", count), Recalled: drawKnown(t, "recalled", count),
-	}}
-	flag := rapid.Bool()
-	name := rapid.SampledFrom([]string{"", "a", "b"})
-	for _, identity := range rapid.SliceOfNDistinct(rapid.IntRange(0, 12), 0, 10, rapid.ID).Draw(t, "identities") {
-		w := Worker{
-			Identity: fmt.Sprintf("uid-%02d/n/0", identity), Pod: name.Draw(t, "pod"), Host: name.Draw(t, "host"), RunningID: name.Draw(t, "job"),
-			Demand: drawKnown(t, "demand", number), Held: drawKnown(t, "held", number), RunningAttempt: drawKnown(t, "attempt", number),
-			RunningSince: drawKnown(t, "running since", moment), IdleSince: drawKnown(t, "idle since", moment), BoundSince: drawKnown(t, "bound since", moment), Done: drawKnown(t, "done", count),
-			Suspended: drawKnown(t, "suspended", flag), Draining: drawKnown(t, "draining", flag), Retired: drawKnown(t, "retired", flag), Uncertain: drawKnown(t, "uncertain", flag),
-			Failed: drawKnown(t, "failed", count), Pauses: drawKnown(t, "pauses", number), Paused: drawKnown(t, "paused", flag), Unready: drawKnown(t, "unready", flag),
-			Progress: drawKnown(t, "progress", rapid.SampledFrom([]job.Progress{{}, {Fraction: 0.5, Text: "a"}})),
+// draw gives a random value to each field, also to those that are added later. So a field that does not travel fails the test.
+func draw(t *rapid.T, name string, v reflect.Value) {
+	n := rapid.IntRange(0, 3).Draw(t, name)
+	switch p := v.Addr().Interface().(type) {
+	case *time.Time:
+		if n > 0 {
+			*p = time.UnixMilli(int64(n))
 		}
-		s.Workers = append(s.Workers, w)
+	case *time.Duration:
+		*p = time.Duration(n) * time.Millisecond
+	case *string:
+		*p = "abc"[:n]
+	case *bool:
+		*p = n > 1
+	case *float64:
+		*p = float64(n) / 4
+	case *int, *uint64:
+		v.Set(reflect.ValueOf(n).Convert(v.Type()))
+	case *fullgroups.Classes:
+		p[n] = fullgroups.Class{Slots: n, Dispatched: 2 * n, Blocked: 3 * n}
+	case *[]Worker:
+		for _, identity := range rapid.SliceOfNDistinct(rapid.IntRange(0, 12), 0, 10, rapid.ID).Draw(t, "identities") {
+			var w Worker
+			draw(t, "worker", reflect.ValueOf(&w).Elem())
+			w.Identity, w.Running = fmt.Sprintf("uid-%02d/n/0", identity), !w.RunningSince.IsZero()
+			*p = append(*p, w)
+		}
+		sortWorkers(*p)
+	default:
+		if v.Kind() != reflect.Pointer {
+			for i := range v.NumField() {
+				draw(t, v.Type().Field(i).Name, v.Field(i))
+			}
+		} else if n > 0 {
+			v.Set(reflect.New(v.Type().Elem()))
+			draw(t, name, v.Elem())
+		}
 	}
-	sortWorkers(s.Workers)
-	return s
 }
 
 // compare tells what differs between two snapshots.
 func compare(want, got *Snapshot) string {
-	return cmp.Diff(want, got, cmpopts.EquateEmpty(), cmp.Exporter(func(reflect.Type) bool { return true }))
+	return cmp.Diff(want, got, cmpopts.EquateEmpty())
 }
 
 // overTheWire brings a delta to an assembly as bytes.
@@ -98,7 +90,8 @@ func TestDeltasLeadToTheState(t *testing.T) {
 		var a assembly
 		var from *Snapshot
 		for version := uint64(1); version <= 4; version++ {
-			to := drawSnapshot(t)
+			to := &Snapshot{}
+			draw(t, "snapshot", reflect.ValueOf(to).Elem())
 			d := diff(from, to)
 			got, err := overTheWire(&a, &d, version, max(version, 1)-1)
 			if err != nil {
@@ -117,13 +110,12 @@ func TestDeltasLeadToTheState(t *testing.T) {
 
 // pool of n workers, each busy with a job.
 func manyWorkers(n int) *Snapshot {
-	s := &Snapshot{State: State{At: Some(time.UnixMilli(1_800_000_000_000)), Session: Some(uint64(1) << 63), Waiting: Some(0)}}
+	s := &Snapshot{Producer: report.Producer{At: time.UnixMilli(1_800_000_000_000), Session: uint64(1) << 63, Waiting: 0}}
 	for i := range n {
 		s.Workers = append(s.Workers, Worker{
 			Identity: fmt.Sprintf("6ba7b810-9dad-11d1-80b4-%012d/ABCDEFGHIJ/0", i), Pod: fmt.Sprintf("emails-workers-%d", i), Host: "10.244.117.203:9000",
-			Demand: Some(49), Held: Some(1), RunningID: fmt.Sprintf("order-2026-11-30-%08d", i), RunningAttempt: Some(1),
-			RunningSince: Some(time.UnixMilli(1_800_000_000_000)), BoundSince: Some(time.UnixMilli(1_800_000_000_000)),
-			Suspended: Some(false), Draining: Some(false), Retired: Some(false), Uncertain: Some(false),
+			Demand: 49, InFlight: 1, RunningID: fmt.Sprintf("order-2026-11-30-%08d", i), RunningAttempt: 1, Running: true,
+			RunningSince: time.UnixMilli(1_800_000_000_000), Since: time.UnixMilli(1_800_000_000_000),
 		})
 	}
 	return s
@@ -145,7 +137,7 @@ func TestALargePoolComesInParts(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, want, got)
 
-	d = diff(want, &Snapshot{State: want.State})
+	d = diff(want, &Snapshot{})
 	got, err = overTheWire(&a, &d, 2, 1)
 	require.NoError(t, err)
 	require.Empty(t, got.Workers)
@@ -153,13 +145,15 @@ func TestALargePoolComesInParts(t *testing.T) {
 
 func TestAssemblyRefuses(t *testing.T) {
 	v := func(n uint64) *uint64 { return &n }
+	state := encodeState(&Snapshot{})
+	named := func(identity string) *controlpb.Worker { return encodeWorker(&Worker{Identity: identity}) }
 	whole := func(version uint64) *controlpb.Update {
-		return &controlpb.Update{Version: v(version), State: &controlpb.State{}, Workers: []*controlpb.Worker{{Identity: "a"}, {Identity: "b"}}}
+		return &controlpb.Update{Version: v(version), State: state, Workers: []*controlpb.Worker{named("a"), named("b")}}
 	}
 	many := func(name string, n int) []*controlpb.Worker {
 		workers := make([]*controlpb.Worker, n)
 		for i := range workers {
-			workers[i] = &controlpb.Worker{Identity: fmt.Sprintf("%s%06d", name, i)}
+			workers[i] = named(fmt.Sprintf("%s%06d", name, i))
 		}
 		return workers
 	}
@@ -169,18 +163,18 @@ func TestAssemblyRefuses(t *testing.T) {
 	}{
 		"no version":                    {[]*controlpb.Update{{}}, "no version"},
 		"no state":                      {[]*controlpb.Update{{Version: v(1)}}, "no state"},
-		"a change to what is not known": {[]*controlpb.Update{whole(1), {Version: v(3), Base: v(2), State: &controlpb.State{}}}, "changes version 2, but the client has version 1"},
-		"a change at first":             {[]*controlpb.Update{{Version: v(3), Base: v(2), State: &controlpb.State{}}}, "the client has version 0"},
+		"a change to what is not known": {[]*controlpb.Update{whole(1), {Version: v(3), Base: v(2), State: state}}, "changes version 2, but the client has version 1"},
+		"a change at first":             {[]*controlpb.Update{{Version: v(3), Base: v(2), State: state}}, "the client has version 0"},
 		"two versions at once":          {[]*controlpb.Update{{Version: v(1), More: true}, whole(2)}, "among updates to version 1"},
-		"workers out of order":          {[]*controlpb.Update{{Version: v(1), Workers: []*controlpb.Worker{{Identity: "b"}, {Identity: "a"}}}}, `worker "a" out of order`},
-		"out of order over two":         {[]*controlpb.Update{{Version: v(1), More: true, Workers: []*controlpb.Worker{{Identity: "b"}}}, whole(1)}, `worker "a" out of order`},
+		"workers out of order":          {[]*controlpb.Update{{Version: v(1), Workers: []*controlpb.Worker{named("b"), named("a")}}}, `worker "a" out of order`},
+		"out of order over two":         {[]*controlpb.Update{{Version: v(1), More: true, Workers: []*controlpb.Worker{named("b")}}, whole(1)}, `worker "a" out of order`},
 		"a worker without a name":       {[]*controlpb.Update{{Version: v(1), Workers: []*controlpb.Worker{{}}}}, "out of order"},
 		"gone with an endless name":     {[]*controlpb.Update{{Version: v(1), Gone: []string{strings.Repeat("a", maxIdentity+1)}}}, "identity is longer than 512 bytes"},
 		"an endless name":               {[]*controlpb.Update{{Version: v(1), Workers: []*controlpb.Worker{{Identity: strings.Repeat("a", maxIdentity+1)}}}}, "identity is longer than 512 bytes"},
-		"too many workers at once":      {[]*controlpb.Update{{Version: v(1), State: &controlpb.State{}, Workers: many("a", maxWorkers+1)}}, "more than 200000 workers"},
+		"too many workers at once":      {[]*controlpb.Update{{Version: v(1), State: state, Workers: many("a", maxWorkers+1)}}, "more than 200000 workers"},
 		"too many workers little by little": {[]*controlpb.Update{
-			{Version: v(1), State: &controlpb.State{}, Workers: many("a", maxWorkers)},
-			{Version: v(2), Base: v(1), State: &controlpb.State{}, Workers: many("b", 1)},
+			{Version: v(1), State: state, Workers: many("a", maxWorkers)},
+			{Version: v(2), Base: v(1), State: state, Workers: many("b", 1)},
 		}, "more than 200000 workers"},
 		"gone out of order": {[]*controlpb.Update{{Version: v(1), Gone: []string{"b", "b"}}}, `removed worker "b" out of order`},
 	} {
@@ -196,12 +190,32 @@ func TestAssemblyRefuses(t *testing.T) {
 	}
 }
 
-// A number that makes no sense is not known, rather than some other number.
-func TestNonsenseIsNotKnown(t *testing.T) {
-	large, negative, huge := ^uint64(0), -1.0, math.Inf(1)
-	s := decodeState(&controlpb.State{Waiting: &large, OldestAgeMs: &large, ArrivalRate: &negative, ServiceRate: &huge})
-	require.Equal(t, State{}, s)
-	require.Nil(t, encodeState(&State{Waiting: Some(-1)}).Waiting)
+// The operator removes workers by these numbers, so it must not take a missing one for zero (S26).
+func TestMissingAndImpossibleNumbersAreRefused(t *testing.T) {
+	large := new(^uint64(0))
+	for name, damage := range map[string]func(*controlpb.State, *controlpb.Worker){
+		"no session":       func(s *controlpb.State, _ *controlpb.Worker) { s.Session = nil },
+		"no waiting jobs":  func(s *controlpb.State, _ *controlpb.Worker) { s.Waiting = nil },
+		"no buffered jobs": func(s *controlpb.State, _ *controlpb.Worker) { s.Buffered = nil },
+		"no running jobs":  func(s *controlpb.State, _ *controlpb.Worker) { s.Running = nil },
+		"no held jobs":     func(_ *controlpb.State, w *controlpb.Worker) { w.InFlight = nil },
+		"no certainty":     func(_ *controlpb.State, w *controlpb.Worker) { w.Uncertain = nil },
+		"too many jobs":    func(s *controlpb.State, _ *controlpb.Worker) { s.Waiting = large },
+		"too many held":    func(_ *controlpb.State, w *controlpb.Worker) { w.InFlight = large },
+		"too great an age": func(s *controlpb.State, _ *controlpb.Worker) { s.OldestAgeMs = large },
+		"too long a job":   func(s *controlpb.State, _ *controlpb.Worker) { s.JobTimeUs = large },
+		"a negative rate":  func(s *controlpb.State, _ *controlpb.Worker) { s.ArrivalRate = new(-1.0) },
+		"an infinite rate": func(s *controlpb.State, _ *controlpb.Worker) { s.ServiceRate = new(math.Inf(1)) },
+		"not a number":     func(s *controlpb.State, _ *controlpb.Worker) { s.StartsPerSecond = new(math.NaN()) },
+	} {
+		state, worker := encodeState(&Snapshot{}), encodeWorker(&Worker{Identity: "a"})
+		update := &controlpb.Update{Version: new(uint64(1)), State: state, Workers: []*controlpb.Worker{worker}}
+		_, err := new(assembly).add(update)
+		require.NoError(t, err)
+		damage(state, worker)
+		_, err = new(assembly).add(update)
+		require.Error(t, err, name)
+	}
 }
 
 func BenchmarkSnapshotOf10000Workers(b *testing.B) {

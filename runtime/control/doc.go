@@ -4,17 +4,15 @@
 // The producer's controller grants every job, so it knows the waiting jobs, the
 // running jobs and the idle workers. It pushes that state to the operator
 // (Client.Watch). The operator decides which workers to create and delete, and
-// retires workers before it deletes them (Client.Retire, Client.RetirePods).
+// retires workers before it deletes them (Client.RetirePods).
 //
 // The server is in the producer's pod, at port 9004:
 //
 //	listener, err := net.Listen("tcp", ":9004")
-//	err = control.Serve(ctx, listener, endpoint.New(pid, links.Pods))
+//	err = control.Serve(ctx, listener, source)
 //
-// A process whose producer endpoint comes and goes serves an endpoint.Current.
-//
-// Package endpoint has the Source that the work-pulling library stands behind;
-// this package and the client know nothing of it, nor of GoAkt. A stand-in for a
+// Package endpoint connects a Source to the work-pulling library. This package
+// and the client know nothing of it, nor of GoAkt. A stand-in for a
 // producer, such as a load test, serves a Source of its own.
 //
 // The operator has one client for each producer. workpull top, retire, release and backup are clients too:
@@ -24,11 +22,9 @@
 //
 // # What is not known
 //
-// A number that is absent on the wire is not known, which is neither zero nor
-// what it was before: every number is a Known. A View grows stale 5 s after the
-// last state came, whatever the reason, and says since when; nothing is ever
-// guessed. A worker that the controller has no binding with is unknown and may
-// hold anything.
+// The client refuses a state that lacks the numbers of jobs. A View grows stale
+// 5 s after the last state came, whatever the reason, and says since when.
+// A worker that is not registered with the controller may hold anything.
 //
 // # What it costs
 //
@@ -45,9 +41,7 @@
 //
 // # Security
 //
-// There are no credentials yet: both ends take gRPC options (grpc.Creds and
-// interceptors for Serve, grpc.WithTransportCredentials for Dial) so that mutual
-// TLS and a check of the operator's identity can be added without a change here.
+// Both ends take gRPC options, through which they get mutual TLS.
 // Dial requires credentials: pass insecure.NewCredentials() for an unencrypted
 // connection. No call returns a payload. Checkpoint needs a token from the queue's volume.
 //

@@ -17,8 +17,8 @@ func FuzzUpdates(f *testing.F) {
 		require.NoError(f, err)
 		return data
 	}
-	f.Add(encode(delta{changed: []Worker{{Identity: "a", Held: Some(1)}, {Identity: "c", RunningID: "7"}}}, 1),
-		encode(delta{changed: []Worker{{Identity: "b"}}, gone: []string{"c"}, state: State{Waiting: Some(3), ArrivalRate: Some(0.5)}}, 2))
+	f.Add(encode(delta{changed: []Worker{{Identity: "a", InFlight: 1}, {Identity: "c", RunningID: "7"}}}, 1),
+		encode(delta{changed: []Worker{{Identity: "b"}}, gone: []string{"c"}, state: Snapshot{InSources: 3, Rates: Rates{ArrivalRate: new(0.5)}}}, 2))
 	f.Fuzz(func(t *testing.T, first, second []byte) {
 		var a assembly
 		for _, data := range [][]byte{first, second} {
@@ -32,7 +32,10 @@ func FuzzUpdates(f *testing.F) {
 			} else if snapshot == nil {
 				continue
 			}
-			require.Equal(t, snapshot.State, decodeState(encodeState(&snapshot.State)))
+			again, err := decodeState(encodeState(snapshot))
+			require.NoError(t, err)
+			again.Workers = snapshot.Workers
+			require.Empty(t, compare(snapshot, &again))
 			last := ""
 			for _, w := range snapshot.Workers {
 				require.Greater(t, w.Identity, last)

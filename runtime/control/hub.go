@@ -9,11 +9,8 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/meter"
+	"github.com/workpull/operator/internal/report"
 )
-
-// RateWindow is the time constant of a rate: what happened that long ago
-// counts for 1/e of what happens now.
-const RateWindow = meter.Window
 
 const (
 	// period is the time from one inspection to the next when nothing happens: a
@@ -34,17 +31,6 @@ var (
 	errStopping = errors.New("the producer is stopping")
 	errCrowded  = fmt.Errorf("there are %d watchers already", maxWatchers)
 )
-
-// Rates are the ArrivalRate, ServiceRate and JobTime of a State.
-type Rates struct {
-	Arrival, Service Known[float64]
-	JobTime          Known[time.Duration]
-}
-
-// RateReceiver is a Source that is told its rates about once a second, also without a watcher.
-type RateReceiver interface {
-	Measured(Rates)
-}
 
 // publication is what a watcher is told: a state, or why there is none.
 type publication struct {
@@ -82,20 +68,16 @@ func newHub(source Source) *hub {
 }
 
 // run publishes until ctx ends.
-func (h *hub) run(ctx context.Context) error {
+func (h *hub) run(ctx context.Context) {
 	defer h.stop()
-	stop, err := h.source.Notify(h.changes)
-	if err != nil {
-		return fmt.Errorf("listen to the controller: %w", err)
-	}
-	defer stop()
+	defer h.source.Notify(h.changes)()
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	var earliest time.Time
 	for {
 		select {
 		case <-ctx.Done():
-			return nil
+			return
 		case <-h.joined:
 		case <-h.changes:
 			if !h.watched() {
@@ -121,7 +103,7 @@ func (h *hub) round(ctx context.Context) {
 	defer cancel()
 	if !h.watched() {
 		if counts, err := h.source.Count(ctx); err == nil { // else the next one tells more
-			h.measure(counts)
+			h.measure(&counts)
 		}
 		return
 	}
@@ -130,44 +112,36 @@ func (h *hub) round(ctx context.Context) {
 		h.publish(nil, Cut(err.Error(), maxReason))
 		return
 	}
-	session, known := s.Session.Get()
-	accepted, both := s.Accepted.Get()
-	confirmed, all := s.Confirmed.Get()
-	timed, _ := s.Timed.Get()
-	worked, _ := s.Worked.Get()
-	blocked, _ := s.AcceptedBlocked.Get()
-	if known && both && all {
-		h.measure(Counts{Session: session, Accepted: accepted, Confirmed: confirmed, Timed: timed, Worked: worked, AcceptedBlocked: blocked})
-	}
-	s.ArrivalRate, s.ServiceRate, s.JobTime = h.rates.Arrival, h.rates.Service, h.rates.JobTime
-	s.BlockedRate = measured(h.blocked.PerSecond())
+	h.measure(&report.Totals{Session: s.Session, Arrived: s.Arrived, ArrivedBlocked: s.ArrivedBlocked, Confirmed: s.Confirmed, Timed: s.Timed, Worked: s.Worked})
+	s.Rates = h.rates
 	for i := range s.Workers {
 		w := &s.Workers[i]
-		w.Identity, w.Pod, w.Host, w.RunningID = valid(w.Identity), valid(w.Pod), valid(w.Host), Cut(w.RunningID, maxText)
+		w.Identity, w.RunningID = valid(w.Identity), Cut(w.RunningID, maxText)
 	}
 	sortWorkers(s.Workers)
 	s.Workers = slices.CompactFunc(s.Workers, func(a, b Worker) bool { return a.Identity == b.Identity })
 	h.publish(s, "")
 }
 
-func (h *hub) measure(c Counts) {
+func (h *hub) measure(c *report.Totals) {
 	now := time.Since(h.origin)
-	h.arrivals.Observe(now, c.Session, c.Accepted)
-	h.blocked.Observe(now, c.Session, c.AcceptedBlocked)
+	h.arrivals.Observe(now, c.Session, c.Arrived)
+	h.blocked.Observe(now, c.Session, c.ArrivedBlocked)
 	h.services.Observe(now, c.Session, c.Confirmed)
 	h.jobTime.Observe(now, c.Session, c.Timed, c.Worked)
-	h.rates = Rates{Arrival: measured(h.arrivals.PerSecond()), Service: measured(h.services.PerSecond()), JobTime: measured(h.jobTime.Mean())}
-	if receiver, ok := h.source.(RateReceiver); ok {
-		receiver.Measured(h.rates)
+	h.rates = Rates{
+		ArrivalRate: measured(h.arrivals.PerSecond()), ServiceRate: measured(h.services.PerSecond()),
+		BlockedRate: measured(h.blocked.PerSecond()), JobTime: measured(h.jobTime.Mean()),
 	}
+	h.source.Measured(h.rates)
 }
 
-// measured is a value that a meter knows, or not.
-func measured[T comparable](value T, known bool) Known[T] {
+// measured is a value that a meter knows, or nil.
+func measured[T any](value T, known bool) *T {
 	if !known {
-		return Known[T]{}
+		return nil
 	}
-	return Some(value)
+	return &value
 }
 
 func (h *hub) publish(s *Snapshot, trouble string) {

@@ -9,10 +9,14 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/report"
 )
 
 // pool is a controller of which a test says what holds.
 type pool struct {
+	Source // of the methods that a test does not call
+
 	mu          sync.Mutex
 	state       Snapshot
 	err         error
@@ -20,9 +24,6 @@ type pool struct {
 	inspections int
 	counts      int
 	changes     chan<- struct{}
-	retired     map[string]bool
-	jobs        map[string]Job
-	letters     []DeadLetter
 	gone        []string
 }
 
@@ -63,93 +64,40 @@ func (p *pool) Inspect(context.Context) (*Snapshot, error) {
 	return &s, nil
 }
 
-func (p *pool) Count(context.Context) (Counts, error) {
+func (p *pool) Count(context.Context) (report.Totals, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.counts++
-	session, _ := p.state.Session.Get()
-	accepted, _ := p.state.Accepted.Get()
-	confirmed, _ := p.state.Confirmed.Get()
-	return Counts{Session: session, Accepted: accepted, Confirmed: confirmed}, p.err
+	return report.Totals{Session: p.state.Session, Arrived: p.state.Arrived, Confirmed: p.state.Confirmed}, p.err
 }
 
-func (p *pool) Notify(changes chan<- struct{}) (func(), error) {
+func (p *pool) Notify(changes chan<- struct{}) func() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.changes = changes
-	return func() { p.set(false, func(p *pool) { p.changes = nil }) }, nil
+	return func() { p.set(false, func(p *pool) { p.changes = nil }) }
 }
 
-func (p *pool) Retire(_ context.Context, identity string) (Retirement, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.err != nil {
-		return Retirement{}, p.err
-	}
-	if p.retired == nil {
-		p.retired = map[string]bool{}
-	}
-	p.retired[identity] = true
-	session, _ := p.state.Session.Get()
-	w, known := p.state.Worker(identity)
-	return Retirement{Identity: identity, Known: known, Held: w.Held, Session: session}, nil
-}
+func (*pool) Measured(Rates) {}
 
-func (p *pool) Release(_ context.Context, identity string) error {
+func (p *pool) Gone(_ context.Context, podUID string) (int, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	delete(p.retired, identity)
-	return p.err
-}
-
-func (p *pool) Gone(_ context.Context, podUID, nonce string) (int, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.gone = append(p.gone, podUID+"/"+nonce)
+	p.gone = append(p.gone, podUID)
 	return len(p.gone), p.err
-}
-
-func (p *pool) Explain(_ context.Context, id string) (Job, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	j, ok := p.jobs[id]
-	if !ok {
-		return Job{}, ErrUnknownJob
-	}
-	return j, nil
-}
-
-func (p *pool) DeadLetters(_ context.Context, limit int) ([]DeadLetter, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.letters[:min(limit, len(p.letters))], nil
-}
-
-func (p *pool) Redrive(_ context.Context, id string) error { return p.Drop(context.Background(), id) }
-
-func (p *pool) Drop(_ context.Context, id string) error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for i := range p.letters {
-		if p.letters[i].ID == id {
-			p.letters = append(p.letters[:i:i], p.letters[i+1:]...)
-			return nil
-		}
-	}
-	return ErrNoDeadLetter
 }
 
 // inHub runs a test in virtual time beside a hub.
 func inHub(t *testing.T, test func(t *testing.T, p *pool, h *hub)) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &pool{state: Snapshot{State: State{Session: Some(uint64(1)), Accepted: Some(uint64(0)), Confirmed: Some(uint64(0))}}}
+		p := &pool{state: Snapshot{Producer: report.Producer{Session: uint64(1)}}}
 		h := newHub(p)
 		ctx, cancel := context.WithCancel(context.Background())
-		done := make(chan error, 1)
-		go func() { done <- h.run(ctx) }()
+		var running sync.WaitGroup
+		running.Go(func() { h.run(ctx) })
 		test(t, p, h)
 		cancel()
-		require.NoError(t, <-done)
+		running.Wait()
 		_, _, err := h.current()
 		require.ErrorIs(t, err, errStopping)
 	})
@@ -199,16 +147,14 @@ func TestNobodyWatches(t *testing.T) {
 		require.Nil(t, published(t, h))
 
 		// Rates have been measured all the same: whoever comes knows them at once.
-		p.set(false, func(p *pool) { p.state.Accepted = Some(uint64(0)) })
+		p.set(false, func(p *pool) { p.state.Arrived = uint64(0) })
 		for i := range 60 {
-			p.set(false, func(p *pool) { p.state.Accepted = Some(uint64(i) * 10) })
+			p.set(false, func(p *pool) { p.state.Arrived = uint64(i) * 10 })
 			time.Sleep(time.Second)
 		}
 		defer enter(t, h)()
 		synctest.Wait()
-		rate, ok := published(t, h).snapshot.ArrivalRate.Get()
-		require.True(t, ok)
-		require.Greater(t, rate, 7.0)
+		require.Greater(t, *published(t, h).snapshot.ArrivalRate, 7.0)
 	})
 }
 
@@ -239,10 +185,10 @@ func TestAChangeIsToldAtOnceButNotTooOften(t *testing.T) {
 		defer enter(t, h)()
 		time.Sleep(200 * time.Millisecond)
 		version := published(t, h).version
-		p.set(true, func(p *pool) { p.state.Waiting = Some(1) })
+		p.set(true, func(p *pool) { p.state.Waiting = 1 })
 		synctest.Wait()
 		require.Equal(t, version+1, published(t, h).version, "in no time")
-		require.True(t, published(t, h).snapshot.Waiting.Is(1))
+		require.Equal(t, 1, published(t, h).snapshot.Waiting)
 
 		go func() {
 			for range 5000 {

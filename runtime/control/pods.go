@@ -14,26 +14,16 @@ import (
 // maxPods bounds how many pods one call may name.
 const maxPods = 1000
 
-// PodSource is a Source that can retire whole pods. Without it the server answers such a
-// call with UNIMPLEMENTED, as a producer of an earlier release does.
-type PodSource interface {
-	Source
-	// RetirePods has every worker in some pods given nothing, and those that register
-	// later, until ReleasePods. It answers in the order of the pods.
-	RetirePods(ctx context.Context, uids []string) ([]PodRetirement, error)
-	ReleasePods(ctx context.Context, uids []string) error
-}
-
 // PodRetirement is what a controller knows of the workers in a pod that it was told to
 // retire.
 type PodRetirement struct {
 	PodUID string
 	// Workers is how many of the pod are registered. Another one may hold what an earlier
 	// controller gave it.
-	Workers Known[int]
+	Workers int
 	// Held is how many jobs the registered workers may hold.
-	Held Known[int]
-	// Session is as in a Retirement.
+	Held int
+	// Session is that of the controller that answered. The next one may not know of the retirement.
 	Session uint64
 }
 
@@ -41,18 +31,17 @@ type PodRetirement struct {
 func (s *server) RetirePods(ctx context.Context, r *controlpb.RetirePodsRequest) (*controlpb.RetirePodsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
-	source, err := s.podSource(r.GetPodUids())
-	if err != nil {
+	if err := checkPods(r.GetPodUids()); err != nil {
 		return nil, err
 	}
-	retired, err := source.RetirePods(ctx, r.GetPodUids())
+	retired, err := s.source.RetirePods(ctx, r.GetPodUids())
 	if err != nil {
 		return nil, refusal(err)
 	}
 	answer := &controlpb.RetirePodsResponse{}
 	for _, p := range retired {
 		answer.Pods = append(answer.Pods, &controlpb.PodRetirement{
-			PodUid: p.PodUID, Workers: number(p.Workers), Held: number(p.Held), Session: &p.Session,
+			PodUid: p.PodUID, Workers: new(uint64(p.Workers)), Held: new(uint64(p.Held)), Session: &p.Session,
 		})
 	}
 	return answer, nil
@@ -62,31 +51,48 @@ func (s *server) RetirePods(ctx context.Context, r *controlpb.RetirePodsRequest)
 func (s *server) ReleasePods(ctx context.Context, r *controlpb.ReleasePodsRequest) (*controlpb.ReleasePodsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
-	source, err := s.podSource(r.GetPodUids())
-	if err != nil {
+	if err := checkPods(r.GetPodUids()); err != nil {
 		return nil, err
 	}
-	if err := source.ReleasePods(ctx, r.GetPodUids()); err != nil {
+	if err := s.source.ReleasePods(ctx, r.GetPodUids()); err != nil {
 		return nil, refusal(err)
 	}
 	return &controlpb.ReleasePodsResponse{}, nil
 }
 
-// podSource is the source for a call that names pods.
-func (s *server) podSource(uids []string) (PodSource, error) {
+// WorkerGone implements controlpb.ControlServer.
+func (s *server) WorkerGone(ctx context.Context, r *controlpb.WorkerGoneRequest) (*controlpb.WorkerGoneResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
+	defer cancel()
+	if err := checkUID("pod_uid", r.GetPodUid()); err != nil {
+		return nil, err
+	}
+	n, err := s.source.Gone(ctx, r.GetPodUid())
+	if err != nil {
+		return nil, refusal(err)
+	}
+	return &controlpb.WorkerGoneResponse{Workers: new(uint64(n))}, nil
+}
+
+func checkPods(uids []string) error {
 	if n := len(uids); n == 0 || n > maxPods {
-		return nil, status.Errorf(codes.InvalidArgument, "pod_uids: there are %d, wanted 1 to %d", n, maxPods)
+		return status.Errorf(codes.InvalidArgument, "pod_uids: there are %d, wanted 1 to %d", n, maxPods)
 	}
 	for _, uid := range uids {
 		if err := checkUID("pod_uids", uid); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	source, ok := s.source.(PodSource)
-	if !ok {
-		return nil, status.Error(codes.Unimplemented, "this producer cannot retire whole pods")
+	return nil
+}
+
+// WorkerGone reports the end of a worker's pod. It returns how many of its workers are registered, and are now probed.
+func (c *Client) WorkerGone(ctx context.Context, podUID string) (int, error) {
+	r, err := call(ctx, c.api.WorkerGone, &controlpb.WorkerGoneRequest{PodUid: podUID})
+	if err != nil {
+		return 0, c.failed("report that pod "+podUID+" is gone", err)
 	}
-	return source, nil
+	return int(r.GetWorkers()), nil
 }
 
 // RetirePods has the controller give nothing more to any worker in some pods, also to those
@@ -104,11 +110,11 @@ func (c *Client) RetirePods(ctx context.Context, uids ...string) ([]PodRetiremen
 			return nil, c.failed("retire pods", fmt.Errorf("the answer has %d of %d", len(r.GetPods()), len(part)))
 		}
 		for i, p := range r.GetPods() {
-			if p.GetPodUid() != part[i] || p.Session == nil {
-				return nil, c.failed("retire pod "+part[i], fmt.Errorf("the answer is for %q, session known: %t", p.GetPodUid(), p.Session != nil))
+			if p.GetPodUid() != part[i] || p.Session == nil || p.Workers == nil || p.Held == nil {
+				return nil, c.failed("retire pod "+part[i], fmt.Errorf("the answer is for %q, or lacks a number", p.GetPodUid()))
 			}
 			answers = append(answers, PodRetirement{
-				PodUID: part[i], Workers: fromNumber(p.Workers), Held: fromNumber(p.Held), Session: p.GetSession(),
+				PodUID: part[i], Workers: int(p.GetWorkers()), Held: int(p.GetHeld()), Session: p.GetSession(),
 			})
 		}
 	}

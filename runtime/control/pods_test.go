@@ -23,7 +23,7 @@ func (p *podPool) RetirePods(_ context.Context, uids []string) ([]PodRetirement,
 	p.order = append(p.order, uids...)
 	answer := make([]PodRetirement, len(uids))
 	for i, uid := range uids {
-		answer[i] = PodRetirement{PodUID: uid, Workers: Some(2), Held: Some(i), Session: 77}
+		answer[i] = PodRetirement{PodUID: uid, Workers: 2, Held: i, Session: 77}
 	}
 	return answer, p.err
 }
@@ -45,8 +45,8 @@ func TestRetirePods(t *testing.T) {
 		retired, err := client.RetirePods(ctx, "b", "a")
 		require.NoError(t, err)
 		require.Equal(t, []PodRetirement{
-			{PodUID: "b", Workers: Some(2), Held: Some(0), Session: 77},
-			{PodUID: "a", Workers: Some(2), Held: Some(1), Session: 77},
+			{PodUID: "b", Workers: 2, Held: 0, Session: 77},
+			{PodUID: "a", Workers: 2, Held: 1, Session: 77},
 		}, retired)
 		require.NoError(t, client.ReleasePods(ctx, "a", "b"))
 		require.Equal(t, []string{"b", "a", "release a b"}, p.order)
@@ -65,15 +65,5 @@ func TestRetirePods(t *testing.T) {
 		_, err = client.RetirePods(ctx, "a")
 		require.Equal(t, codes.Unavailable, status.Code(err))
 		require.ErrorContains(t, err, "gone fishing")
-	})
-}
-
-// A program that serves a Source of an earlier release goes on.
-func TestASourceWithoutPodsSaysSo(t *testing.T) {
-	inNetwork(t, func(t *testing.T, n *network) {
-		n.serve(t, &pool{})
-		_, err := n.dial(t).RetirePods(t.Context(), "a")
-		require.Equal(t, codes.Unimplemented, status.Code(err))
-		require.Equal(t, codes.Unimplemented, status.Code(n.dial(t).SetUnready(t.Context(), "a")))
 	})
 }

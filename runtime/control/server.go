@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc"
@@ -53,14 +54,8 @@ func Serve(ctx context.Context, listener net.Listener, source Source, options ..
 
 	running, cancel := context.WithCancel(ctx)
 	defer cancel()
-	published := make(chan error, 1)
-	go func() {
-		err := s.hub.run(running)
-		published <- err
-		if err != nil {
-			g.Stop()
-		}
-	}()
+	var publishing sync.WaitGroup
+	publishing.Go(func() { s.hub.run(running) })
 	go func() {
 		<-running.Done()
 		timer := time.AfterFunc(farewell, g.Stop)
@@ -69,9 +64,7 @@ func Serve(ctx context.Context, listener net.Listener, source Source, options ..
 	}()
 	err := g.Serve(listener)
 	cancel()
-	if failure := <-published; failure != nil {
-		return fmt.Errorf("serve the control service: %w", failure)
-	}
+	publishing.Wait()
 	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("serve the control service: %w", err)
 	}

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
@@ -123,7 +124,7 @@ func seen(t *testing.T, views <-chan View, what string, wanted func(View) bool) 
 }
 
 func waits(n int) func(View) bool {
-	return func(v View) bool { return v.Snapshot != nil && v.Snapshot.Waiting.Is(n) && v.Err == nil }
+	return func(v View) bool { return v.Snapshot != nil && v.Snapshot.Waiting == n && v.Err == nil }
 }
 
 func TestWatchOutlivesTheServer(t *testing.T) {
@@ -134,7 +135,7 @@ func TestWatchOutlivesTheServer(t *testing.T) {
 			return v.Snapshot == nil && v.Err != nil && v.Stale(time.Now()) && strings.Contains(v.Err.Error(), "connection refused")
 		})
 
-		first := &pool{state: Snapshot{State: State{Waiting: Some(7)}, Workers: []Worker{{Identity: "b/n/0"}, {Identity: "a/n/0"}}}}
+		first := &pool{state: Snapshot{Producer: report.Producer{Waiting: 7, Workers: []Worker{{Identity: "b/n/0"}, {Identity: "a/n/0"}}}}}
 		stop := n.serve(t, first)
 		v := seen(t, views, "seven jobs wait", waits(7))
 		require.Equal(t, "a/n/0", v.Snapshot.Workers[0].Identity)
@@ -142,9 +143,9 @@ func TestWatchOutlivesTheServer(t *testing.T) {
 
 		stop()
 		v = seen(t, views, "the server is gone", func(v View) bool { return v.Err != nil })
-		require.True(t, v.Snapshot.Waiting.Is(7), "what was known is kept, with its time")
+		require.EqualValues(t, 7, v.Snapshot.Waiting, "what was known is kept, with its time")
 
-		n.serve(t, &pool{state: Snapshot{State: State{Waiting: Some(1)}}})
+		n.serve(t, &pool{state: Snapshot{Producer: report.Producer{Waiting: 1}}})
 		v = seen(t, views, "one job waits", waits(1))
 		require.Empty(t, v.Snapshot.Workers, "nothing is left of what the other server said")
 	})
@@ -159,17 +160,17 @@ func TestWatchFollowsChanges(t *testing.T) {
 		seen(t, views, "there are three workers", func(v View) bool { return v.Snapshot != nil && len(v.Snapshot.Workers) == 3 })
 		p.set(true, func(p *pool) {
 			p.state.Workers = p.state.Workers[1:]
-			p.state.Workers[0].Held = Some(2)
-			p.state.Waiting = Some(5)
+			p.state.Workers[0].InFlight = 2
+			p.state.Waiting = 5
 		})
 		v := seen(t, views, "five jobs wait", waits(5))
 		require.Len(t, v.Snapshot.Workers, 2)
-		require.True(t, v.Snapshot.Workers[0].Held.Is(2))
-		require.True(t, v.Snapshot.Workers[1].Held.Is(1))
+		require.EqualValues(t, 2, v.Snapshot.Workers[0].InFlight)
+		require.EqualValues(t, 1, v.Snapshot.Workers[1].InFlight)
 		p.set(true, func(p *pool) { p.err = errors.New("gone fishing") })
 		v = seen(t, views, "the controller does not answer", func(v View) bool { return v.Err != nil })
 		require.ErrorContains(t, v.Err, "watch the state at the producer passthrough:///memory: gone fishing")
-		require.True(t, v.Snapshot.Waiting.Is(5))
+		require.EqualValues(t, 5, v.Snapshot.Waiting)
 	})
 }
 
@@ -190,10 +191,10 @@ func TestSlowWatcher(t *testing.T) {
 		const changes = 12
 		for i := 1; i <= changes; i++ {
 			p.set(true, func(p *pool) {
-				p.state.Waiting = Some(i)
+				p.state.Waiting = i
 				workers := append([]Worker(nil), p.state.Workers...)
 				for j := range workers {
-					workers[j].Demand = Some(i)
+					workers[j].Demand = i
 				}
 				p.state.Workers = workers
 			})
@@ -206,8 +207,8 @@ func TestSlowWatcher(t *testing.T) {
 			s, err := a.add(u)
 			require.NoError(t, err)
 			if s != nil {
-				if states++; s.Waiting.Is(changes) {
-					require.True(t, s.Workers[1_999].Demand.Is(changes))
+				if states++; s.Waiting == changes {
+					require.EqualValues(t, changes, s.Workers[1_999].Demand)
 					break
 				}
 			}
@@ -218,88 +219,24 @@ func TestSlowWatcher(t *testing.T) {
 	})
 }
 
-func TestOrders(t *testing.T) {
+func TestAPodThatIsGoneIsReported(t *testing.T) {
 	inNetwork(t, func(t *testing.T, n *network) {
-		ctx := context.Background()
-		p := &pool{
-			state: Snapshot{State: State{Session: Some(uint64(77))}, Workers: []Worker{{Identity: "a", Held: Some(0)}, {Identity: "b", Held: Some(2)}}},
-			jobs:  map[string]Job{"j": {State: "delayed", Attempt: Some(2), Due: Some(time.UnixMilli(5)), History: []FailedAttempt{{Attempt: Some(1), Reason: strings.Repeat("é", 4000)}}}},
-		}
-		for i := range 150 {
-			p.letters = append(p.letters, DeadLetter{ID: fmt.Sprintf("dead-%03d", i), StoreSequence: Some(uint64(i)), PayloadBytes: Some(uint64(9))})
-		}
+		p := &pool{}
 		n.serve(t, p)
 		client := n.dial(t)
-
-		// B13: one that has no binding is unknown, which is not empty, and the answer
-		// carries the session.
-		retired, err := client.Retire(ctx, "b", "a", "c")
-		require.NoError(t, err)
-		require.Equal(t, []Retirement{
-			{Identity: "b", Known: true, Held: Some(2), Session: 77},
-			{Identity: "a", Known: true, Held: Some(0), Session: 77},
-			{Identity: "c", Session: 77},
-		}, retired)
-		require.Equal(t, []bool{false, true, false}, []bool{retired[0].Empty(), retired[1].Empty(), retired[2].Empty()})
-		require.NoError(t, client.Release(ctx, "a", "b"))
-		require.Equal(t, map[string]bool{"c": true}, p.retired)
-
-		gone, err := client.WorkerGone(ctx, "uid", "")
+		gone, err := client.WorkerGone(t.Context(), "uid")
 		require.NoError(t, err)
 		require.Equal(t, 1, gone)
-		_, err = client.WorkerGone(ctx, "uid", "boot")
-		require.NoError(t, err)
-		require.Equal(t, []string{"uid/", "uid/boot"}, p.gone)
-
-		j, err := client.Explain(ctx, "j")
-		require.NoError(t, err)
-		require.Equal(t, "delayed", j.State)
-		require.True(t, j.Due.Is(time.UnixMilli(5)))
-		require.Len(t, j.History[0].Reason, maxReason)
-		_, err = client.Explain(ctx, "nobody")
-		require.ErrorIs(t, err, ErrUnknownJob)
-
-		letters, more, err := client.DeadLetters(ctx, 100)
-		require.NoError(t, err)
-		require.Len(t, letters, 100)
-		require.True(t, more)
-		require.Equal(t, p.letters[3], DeadLetter{ID: letters[3].ID, StoreSequence: letters[3].StoreSequence, PayloadBytes: letters[3].PayloadBytes})
-		require.NoError(t, client.Drop(ctx, "dead-000"))
-		require.NoError(t, client.Redrive(ctx, "dead-001"))
-		require.ErrorIs(t, client.Drop(ctx, "dead-000"), ErrNoDeadLetter)
-		require.ErrorIs(t, client.Redrive(ctx, "dead-000"), ErrNoDeadLetter)
-		letters, more, err = client.DeadLetters(ctx, 1000)
-		require.NoError(t, err)
-		require.Len(t, letters, 148)
-		require.False(t, more)
-
-		for name, call := range map[string]func() error{
-			"no worker": func() error { _, err := client.api.Retire(ctx, &controlpb.RetireRequest{}); return err },
-			"too many": func() error {
-				_, err := client.api.Retire(ctx, &controlpb.RetireRequest{Identities: make([]string, 1001)})
-				return err
-			},
-			"a long identity":   func() error { return client.Release(ctx, strings.Repeat("x", 513)) },
-			"an empty identity": func() error { return client.Release(ctx, "") },
-			"a pod with a path": func() error { _, err := client.WorkerGone(ctx, "uid/boot", ""); return err },
-			"no job":            func() error { _, err := client.Explain(ctx, ""); return err },
-			"no dead letters":   func() error { _, _, err := client.DeadLetters(ctx, 0); return err },
-			"too many of them":  func() error { _, _, err := client.DeadLetters(ctx, 5000); return err },
-		} {
-			require.Equal(t, codes.InvalidArgument, status.Code(call()), name)
-		}
-
-		p.set(false, func(p *pool) { p.err = errors.New("gone fishing") })
-		_, err = client.Retire(ctx, "a")
-		require.Equal(t, codes.Unavailable, status.Code(err))
-		require.ErrorContains(t, err, "gone fishing")
+		_, err = client.WorkerGone(t.Context(), "uid/boot")
+		require.Equal(t, codes.InvalidArgument, status.Code(err))
+		require.Equal(t, []string{"uid"}, p.gone)
 	})
 }
 
 func TestAProducerThatIsNotThere(t *testing.T) {
 	inNetwork(t, func(t *testing.T, n *network) {
 		client := n.dial(t)
-		_, err := client.Retire(context.Background(), "a")
+		_, err := client.RetirePods(context.Background(), "a")
 		require.Equal(t, codes.Unavailable, status.Code(err))
 		require.ErrorContains(t, err, "connection refused")
 		_, err = Dial("passthrough:///127.0.0.1:1")
@@ -344,7 +281,7 @@ func TestWatchConnectsSeldomWhereNobodyAnswers(t *testing.T) {
 // told to be, and is asked for anew.
 func TestSilenceMakesStale(t *testing.T) {
 	inNetwork(t, func(t *testing.T, n *network) {
-		p := &pool{state: Snapshot{State: State{Waiting: Some(3)}}}
+		p := &pool{state: Snapshot{Producer: report.Producer{Waiting: 3}}}
 		n.serve(t, p)
 		client := n.dial(t)
 		var mu sync.Mutex
@@ -381,7 +318,7 @@ func TestSilenceMakesStale(t *testing.T) {
 		require.NotEmpty(t, told)
 		last := told[len(told)-1]
 		require.True(t, last.Stale(time.Now()), "it was told when it had become stale")
-		require.True(t, last.Snapshot.Waiting.Is(3))
+		require.EqualValues(t, 3, last.Snapshot.Waiting)
 		require.ErrorContains(t, last.Err, "no update for 5s")
 
 		p.set(false, func(p *pool) { p.takes = 0 })

@@ -2,56 +2,44 @@ package control
 
 import (
 	"context"
-	"errors"
 	"time"
+
+	"github.com/workpull/operator/internal/canary"
+	"github.com/workpull/operator/internal/report"
 )
 
-// Errors of a Source, which the client returns too.
-var (
-	// ErrUnknownJob: the controller does not hold the job.
-	ErrUnknownJob = errors.New("the controller does not hold the job")
-	// ErrNoDeadLetter: there is no dead letter under that id.
-	ErrNoDeadLetter = errors.New("there is no such dead letter")
-)
-
-// Source is a producer's controller as the server asks it. All of it may be
-// called by several goroutines at once; an error means that the controller does
-// not answer, unless it is one of the above.
+// Source is a producer as the server asks it. Several goroutines may call it at once. An error means that the
+// controller does not answer.
 type Source interface {
 	// Inspect returns the state without rates, the workers in any order. Its cost
 	// goes with the number of workers. The caller owns what it gets.
 	Inspect(ctx context.Context) (*Snapshot, error)
 	// Count returns what the controller has counted, at constant cost.
-	Count(ctx context.Context) (Counts, error)
+	Count(ctx context.Context) (report.Totals, error)
 	// Notify sends to a channel, without waiting for room in it, when waiting
 	// jobs or idle workers come to be or cease, until stop is called.
-	Notify(changes chan<- struct{}) (stop func(), err error)
+	Notify(changes chan<- struct{}) (stop func())
+	// Measured is told the rates about once a second, also without a watcher.
+	Measured(Rates)
 
-	// Retire and Release are for one worker each.
-	Retire(ctx context.Context, identity string) (Retirement, error)
-	Release(ctx context.Context, identity string) error
-	// Gone has the workers of a process probed and tells how many there are. An
-	// empty nonce stands for every process of the pod.
-	Gone(ctx context.Context, podUID, nonce string) (workers int, err error)
+	// RetirePods has every worker in some pods given nothing, and those that register
+	// later, until ReleasePods. It answers in the order of the pods.
+	RetirePods(ctx context.Context, uids []string) ([]PodRetirement, error)
+	ReleasePods(ctx context.Context, uids []string) error
+	// Gone has the workers of a pod probed, and tells how many there are.
+	Gone(ctx context.Context, podUID string) (workers int, err error)
+	// SetUnready replaces the set of pods that get a job only when no other pod can take it.
+	SetUnready(ctx context.Context, uids []string) error
+	// ExplainCrash says why a process in a pod ended at a time, and returns the ids of the jobs that it ran.
+	ExplainCrash(ctx context.Context, podUID string, at time.Time, cause string) ([]string, error)
 
-	// Explain tells where a job is, or returns ErrUnknownJob.
-	Explain(ctx context.Context, id string) (Job, error)
-	// DeadLetters lists at most limit, the oldest first.
-	DeadLetters(ctx context.Context, limit int) ([]DeadLetter, error)
-	// Redrive returns ErrNoDeadLetter when the job is neither dead nor delayed.
-	Redrive(ctx context.Context, id string) error
-	// Drop returns ErrNoDeadLetter when the job is not dead.
-	Drop(ctx context.Context, id string) error
-}
+	// Compare replaces the pods of new templates and of the last good ones, and returns a tally for each set.
+	Compare(ctx context.Context, sets []canary.Set) (Comparison, error)
+	// RetryFailed ends the wait of every job that has failed and has an attempt left.
+	RetryFailed(ctx context.Context) error
 
-// Counts are totals of a controller's session, in jobs, as in a State.
-type Counts struct {
-	Session             uint64
-	Accepted, Confirmed uint64
-	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of
-	// these times. Both are zero where the source measures none.
-	Timed  uint64
-	Worked time.Duration
-	// AcceptedBlocked is the part of Accepted that a full group blocked on arrival.
-	AcceptedBlocked uint64
+	// Checkpoint copies the embedded queue on the queue's volume and returns the number of jobs in the copy. It
+	// must write nothing unless the token proves that the caller has access to that volume. The
+	// server calls remove when the caller is gone.
+	Checkpoint(ctx context.Context, token string) (jobs int, remove func(), err error)
 }

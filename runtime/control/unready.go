@@ -3,19 +3,8 @@ package control
 import (
 	"context"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
-
-// ReadinessSource is a Source that can choose some pods last. Without it the server answers
-// SetUnready with UNIMPLEMENTED, as a producer of an earlier release does.
-type ReadinessSource interface {
-	Source
-	// SetUnready replaces the set of pods that get a job only when no other pod can take it.
-	SetUnready(ctx context.Context, uids []string) error
-}
 
 type readinessServer struct {
 	controlpb.UnimplementedReadinessServer
@@ -24,10 +13,6 @@ type readinessServer struct {
 
 // SetUnready implements controlpb.ReadinessServer.
 func (s readinessServer) SetUnready(ctx context.Context, r *controlpb.SetUnreadyRequest) (*controlpb.SetUnreadyResponse, error) {
-	source, ok := s.source.(ReadinessSource)
-	if !ok {
-		return nil, status.Error(codes.Unimplemented, "this producer cannot choose unready pods last")
-	}
 	for _, uid := range r.GetPodUids() {
 		if err := checkUID("pod_uids", uid); err != nil {
 			return nil, err
@@ -35,7 +20,7 @@ func (s readinessServer) SetUnready(ctx context.Context, r *controlpb.SetUnready
 	}
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
-	if err := source.SetUnready(ctx, r.GetPodUids()); err != nil {
+	if err := s.source.SetUnready(ctx, r.GetPodUids()); err != nil {
 		return nil, refusal(err)
 	}
 	return &controlpb.SetUnreadyResponse{}, nil

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// The least pauses before the next watch. The Role that an older operator makes forbids it.
+// The least pauses before the next watch. A Role of the user's own may forbid it.
 const (
 	watchPause     = 5 * time.Second
 	forbiddenPause = time.Minute

@@ -85,11 +85,6 @@ func IPv4(addresses ...string) []string { return node.IPv4(addresses...) }
 // LeaveReason calls [node.LeaveReason].
 func LeaveReason(err error) { node.LeaveReason(err) }
 
-// ListenLinks calls [node.ListenLinks].
-func ListenLinks(address, system string, lost func(Hello), logger *slog.Logger) (*LinkServer, error) {
-	return node.ListenLinks(address, system, lost, logger)
-}
-
 // LoadTLS calls [node.LoadTLS].
 func LoadTLS(s *Settings, logger *slog.Logger) (*TLS, error) { return node.LoadTLS(s, logger) }
 

@@ -25,7 +25,7 @@ const (
 	PodIP        = "WORKPULL_POD_IP"
 	NodeName     = "WORKPULL_NODE_NAME"
 	// PodIPs lists the pod's address of each IP family, separated by commas. It comes
-	// from the downward API too. The first release of the operator does not set it.
+	// from the downward API too.
 	PodIPs = "WORKPULL_POD_IPS"
 
 	// Membership is MembershipAttached or MembershipMember.

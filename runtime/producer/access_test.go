@@ -24,7 +24,6 @@ import (
 	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testkeys"
-	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/internal/auth"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -211,9 +210,6 @@ func TestOperatorLearnsOfAGuardedIntakeWithoutCredentials(t *testing.T) {
 	p, r := patient(t, guarded(t))
 	r.runs(t, p)
 	r.becomesReady(t, "the producer becomes ready")
-	snapshot, err := p.control.Inspect(t.Context())
-	require.NoError(t, err)
-	require.Equal(t, control.Some(true), snapshot.Authenticates)
 
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs", "x", "Authorization", "Bearer "+keyOf("submit")).code)
 	await.Until(t, "the summary has the job and the settings", func() error {

@@ -10,7 +10,6 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/workpull/operator/queue/pebble"
-	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
@@ -83,9 +82,7 @@ func (q *embeddedQueue) finishRestore() error {
 	return err
 }
 
-var _ control.CheckpointSource = (*controlService)(nil)
-
-// Checkpoint implements control.CheckpointSource.
+// Checkpoint implements control.Source.
 func (c *controlService) Checkpoint(ctx context.Context, token string) (int, func(), error) {
 	c.mu.Lock()
 	queue := c.queue

@@ -52,7 +52,7 @@ func TestUnreadyAndPausedPodsAreReported(t *testing.T) {
 	require.Error(t, w.SetUnready(t.Context(), "uid/boot"))
 	require.NoError(t, w.SetUnready(t.Context(), "uid-sound"))
 	w.sees(t, "the unready pod", func(v control.View) bool {
-		return v.Snapshot != nil && len(v.Snapshot.Workers) == 2 && v.Snapshot.Workers[0].Unready.Is(false) && v.Snapshot.Workers[1].Unready.Is(true)
+		return v.Snapshot != nil && len(v.Snapshot.Workers) == 2 && !v.Snapshot.Workers[0].Unready && v.Snapshot.Workers[1].Unready
 	})
 	require.NoError(t, w.SetUnready(t.Context()))
 
@@ -70,12 +70,10 @@ func TestUnreadyAndPausedPodsAreReported(t *testing.T) {
 			}
 		default:
 		}
-		return broken.Paused.Is(true)
+		return broken.Paused
 	})
-	pauses, _ := broken.Pauses.Get()
-	failed, _ := broken.Failed.Get()
-	require.Positive(t, pauses)
-	require.Greater(t, failed, uint64(5))
+	require.Positive(t, broken.Pauses)
+	require.Greater(t, broken.Failed, uint64(5))
 	require.Equal(t, "broken", r.logs.line(t, "paused a worker pod")["pod"])
 }
 

@@ -34,8 +34,6 @@ type controlService struct {
 	intake *intake.Intake // its status shows the rates, and it knows the backlogs of the sources
 	stop   func()
 
-	authenticates bool // the intake checks credentials
-
 	mu     sync.Mutex
 	queue  durable        // nil with the memory queue, and while there is no dispatcher
 	pauses map[string]int // each pod's number of pauses at the last Inspect, by the pod's UID
@@ -49,7 +47,7 @@ func (c *controlService) connect(dispatcher *actor.PID, queue durable) {
 	c.Set(dispatcher)
 }
 
-// Compare implements control.CanarySource. It keeps the error of a template that fails jobs, because its pods and
+// Compare implements control.Source. It keeps the error of a template that fails jobs, because its pods and
 // their logs are soon gone, and the jobs are done by other workers.
 func (c *controlService) Compare(ctx context.Context, sets []canary.Set) (control.Comparison, error) {
 	found, err := c.Current.Compare(ctx, sets)
@@ -71,15 +69,13 @@ func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error)
 	if err != nil {
 		return nil, err
 	}
-	s.Authenticates = control.Some(c.authenticates)
-	waiting, _ := s.Waiting.Get()
-	s.InSources = control.Some(c.intake.Sources.Behind(waiting, time.Now()))
+	s.InSources = c.intake.Sources.Behind(s.Waiting, time.Now())
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	pauses := map[string]int{}
 	for i := range s.Workers {
 		w := &s.Workers[i]
-		n, _ := w.Pauses.Get()
+		n := w.Pauses
 		if n == 0 || pauses[w.PodUID()] > 0 {
 			continue
 		}
@@ -91,16 +87,9 @@ func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error)
 	return s, nil
 }
 
-// Measured implements control.RateReceiver.
+// Measured implements control.Source.
 func (c *controlService) Measured(rates control.Rates) {
-	c.intake.SetRates(ifKnown(rates.Arrival), ifKnown(rates.Service))
-}
-
-func ifKnown(rate control.Known[float64]) *float64 {
-	if value, known := rate.Get(); known {
-		return &value
-	}
-	return nil
+	c.intake.SetRates(rates.ArrivalRate, rates.ServiceRate)
 }
 
 // startControl starts the control service, which serves until its function stop is called. Port 0 turns the service
@@ -108,7 +97,6 @@ func ifKnown(rate control.Known[float64]) *float64 {
 func (p *process) startControl() *controlService {
 	whyAbsent := func() string { return p.jobs.Availability.ReasonOr(jobs.ErrNoDispatcher.Error()) }
 	c := &controlService{Current: controlendpoint.NewCurrent(p.workerPods.Connected, whyAbsent), health: p.queueHealth, logger: p.logger, intake: p.intake}
-	c.authenticates = p.settings.CallersFile != ""
 	ctx, cancel := context.WithCancel(context.Background())
 	var serving sync.WaitGroup
 	switch s, port := p.settings, p.settings.ControlPort; port {

@@ -14,8 +14,9 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/workpull/operator/internal/joboption"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/workpull/operator/internal/joboption"
 
 	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/internal/testing/await"
@@ -77,38 +78,24 @@ func TestControlServiceOutlivesTheQueue(t *testing.T) {
 	w.sees(t, "the producer says that its queue fails", func(v control.View) bool {
 		return v.Err != nil && strings.Contains(v.Err.Error(), "this producer is not dispatching jobs: the queue is unavailable")
 	})
-	_, err := w.Explain(t.Context(), "a")
+	_, err := w.RetirePods(t.Context(), "a")
 	require.ErrorContains(t, err, "the queue is unavailable")
 
 	require.NoError(t, os.Remove(dir))
 	r.becomesReady(t, "the producer recovers")
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
-	w.sees(t, "the job waits", func(v control.View) bool { return v.Err == nil && v.Snapshot.Waiting.Is(1) })
+	w.sees(t, "the job waits", func(v control.View) bool { return v.Err == nil && v.Snapshot.Waiting == 1 })
 	spawnHandler(t, p, &handler{})
 	w.sees(t, "the job is done, and how long that took is known", func(v control.View) bool {
 		if v.Err != nil {
 			return false
 		}
-		_, known := v.Snapshot.JobTime.Get()
-		return known && v.Snapshot.Confirmed.Is(1)
+		return v.Snapshot.JobTime != nil && v.Snapshot.Confirmed == 1
 	})
 	_, metrics := r.get(t, podenv.MetricsPath)
 	require.Contains(t, metrics, "workpull_job_duration_seconds_count 1")
 	require.NoError(t, r.stop())
 	w.sees(t, "the producer is gone", func(v control.View) bool { return v.Err != nil })
-}
-
-// A job that is dropped by the control service is dropped for the clients of the intake too.
-func TestControlServiceDropsADeadJob(t *testing.T) {
-	port := free(t)
-	p, r := inProcess(t, settings(t, map[string]string{podenv.MaxAttempts: "1", podenv.ControlPort: port}))
-	r.runs(t, p)
-	r.becomesReady(t, "the producer becomes ready")
-	spawnHandler(t, p, &handler{reject: true})
-	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
-	r.becomes(t, "a", Dead)
-	require.NoError(t, watch(t, port).Drop(t.Context(), "a"))
-	r.becomes(t, "a", Dropped)
 }
 
 func TestStatusKeepsTheErrorOfATemplateThatHasFailedJobs(t *testing.T) {
@@ -143,10 +130,10 @@ func TestControlServiceWaitsForItsPort(t *testing.T) {
 	r.becomesReady(t, "the producer becomes ready")
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
 	require.NoError(t, taken.Close())
-	watch(t, port).sees(t, "the job waits", func(v control.View) bool { return v.Err == nil && v.Snapshot.Waiting.Is(1) })
+	watch(t, port).sees(t, "the job waits", func(v control.View) bool { return v.Err == nil && v.Snapshot.Waiting == 1 })
 }
 
-// A producer of the first release may have been told to use the port that is the control service's
+// A producer may have been told to use the port that is the control service's
 // now.
 func TestControlServiceLeavesThePortsOfTheProducerAlone(t *testing.T) {
 	port := free(t)
@@ -162,9 +149,9 @@ func TestTheOperatorSeesTheBacklogOfASourceBehindWaitingJobs(t *testing.T) {
 	r.becomesReady(t, "it has started")
 	w := watch(t, port)
 	r.call(t, "POST", "/v1/batch", `{"id":"a","base64":""}`, joboption.SourceHeader, "mails", joboption.BacklogHeader, "28000")
-	w.sees(t, "the messages count", func(v control.View) bool { return v.Snapshot != nil && v.Snapshot.InSources.Is(28000) })
+	w.sees(t, "the messages count", func(v control.View) bool { return v.Snapshot != nil && v.Snapshot.InSources == 28000 })
 	r.cancels(t, "a")
 	w.sees(t, "no job waits", func(v control.View) bool {
-		return v.Snapshot.Waiting.Is(0) && assert.Equal(t, control.Some(0), v.Snapshot.InSources)
+		return v.Snapshot.Waiting == 0 && assert.Equal(t, 0, v.Snapshot.InSources)
 	})
 }

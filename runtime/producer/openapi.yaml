@@ -63,7 +63,6 @@ paths:
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/TooMany"}
-        "501": {$ref: "#/components/responses/OldSchema"}
         "503": {$ref: "#/components/responses/Unavailable"}
     get:
       tags: [admin]
@@ -206,7 +205,6 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/TooMany"}
-        "501": {$ref: "#/components/responses/OldSchema"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
   /v1/jobs/{id}/cancel:
@@ -491,9 +489,6 @@ components:
     TooMany:
       description: The backlog, the scheduled jobs, the groups, the memory for jobs or the waiting requests are at their limit.
       headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
-    OldSchema:
-      description: The PostgreSQL schema is too old for options or results.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Unavailable:
       description: The producer is starting, stopping, a standby, fenced or busy. Or its queue is full or failing. Or it cannot check the token.

@@ -1,7 +1,6 @@
 package producer
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -71,26 +70,4 @@ func TestJobKeepsItsTimeoutAcrossARestart(t *testing.T) {
 		r.becomes(t, id, Dead)
 		require.Equal(t, want, r.job(t, id).Reason, id)
 	}
-}
-
-// unmigrated is a queue whose store is too old for options.
-type unmigrated struct{ durable }
-
-func (unmigrated) CheckMetadata() error { return errors.New("run workpull migrate") }
-
-func TestQueueThatCannotStoreOptionsRefusesOnlySuchJobs(t *testing.T) {
-	t.Parallel()
-	p, r := patient(t, embedded(t))
-	p.newQueue = func() durable { return &unmigrated{p.openQueue()} }
-	func() {
-		startMutex.Lock()
-		defer startMutex.Unlock()
-		r.runs(t, p)
-		r.becomesReady(t, "the producer becomes ready")
-	}()
-	a := r.call(t, "POST", "/v1/jobs", "x", "Workpull-Timeout", "1m")
-	require.Equal(t, 501, a.code)
-	require.Equal(t, "the queue cannot store a job's options: run workpull migrate", a.problem(t).Error)
-	require.Equal(t, []int{202, 501, 202}, r.batch(t, `{"text":"a"}`+"\n"+`{"text":"b","timeout":"1m"}`+"\n"+`{"text":"c"}`).statuses())
-	r.until(t, "two jobs wait", func(s Status) bool { return s.Waiting == 2 })
 }

@@ -63,7 +63,7 @@ func TestCancelEndsTheContextOfOneJob(t *testing.T) {
 	})
 }
 
-// The first release let a handler keep its context, for example in a connection.
+// A handler may keep its context, for example in a connection.
 func TestTheContextOutlivesItsJob(t *testing.T) {
 	parallel(t)
 	f := newFarm(t, nil)

@@ -26,7 +26,7 @@ type endpoint struct {
 	next    *delivery // came while another job runs
 
 	// jobs is the context of all jobs until one is canceled. It does not end with each job,
-	// because handlers of the first release could keep it, for example in a connection.
+	// because a handler may keep it, for example in a connection.
 	jobs      context.Context
 	cancelJob context.CancelCauseFunc
 }

@@ -53,7 +53,7 @@ type Delivery struct {
 
 // LastAttempt reports whether the job of a handler's context has no attempt left after this one. An error then
 // makes the job dead, unless the producer blames an outage or a new template and repeats the attempt.
-// It returns false for other contexts, and with a producer of v0.4.0 or earlier.
+// It returns false for other contexts.
 func LastAttempt(ctx context.Context) bool {
 	c, ok := attempt.Of(ctx)
 	return ok && c.LastAttempt

@@ -111,7 +111,7 @@ func (b *backlog) RetirePods(ctx context.Context, uids []string) ([]control.PodR
 }
 
 // Gone implements control.Source. It does nothing, because dispatch notices the end of a pod.
-func (*backlog) Gone(context.Context, string, string) (workers int, _ error) { return 0, nil }
+func (*backlog) Gone(context.Context, string) (workers int, _ error) { return 0, nil }
 
 // Inspect implements control.Source. It adds the measurements by which pools scale.
 func (b *backlog) Inspect(ctx context.Context) (*control.Snapshot, error) {
@@ -125,17 +125,18 @@ func (b *backlog) Inspect(ctx context.Context) (*control.Snapshot, error) {
 	b.arrivals.Observe(now, 1, accepted)
 	b.services.Observe(now, 1, b.confirmed)
 	b.jobTime.Observe(now, 1, b.confirmed, b.worked)
-	s.Accepted, s.Confirmed, s.Delayed = control.Some(accepted), control.Some(b.confirmed), control.Some(0)
+	s.Arrived, s.Confirmed = accepted, b.confirmed
 	s.ArrivalRate, s.ServiceRate, s.JobTime = measured(b.arrivals.PerSecond()), measured(b.services.PerSecond()), measured(b.jobTime.Mean())
 	if waiting := b.waiting(); len(waiting) > 0 {
-		s.OldestAge = control.Some(time.Since(waiting[0].submitted))
+		s.OldestAge = time.Since(waiting[0].submitted)
+		s.UnstartedAge = s.OldestAge
 	}
 	return s, nil
 }
 
-func measured[T comparable](value T, known bool) control.Known[T] {
+func measured[T any](value T, known bool) *T {
 	if !known {
-		return control.Known[T]{}
+		return nil
 	}
-	return control.Some(value)
+	return &value
 }

@@ -80,8 +80,7 @@ another form is meant for other charts.
 {{- end -}}
 
 {{- /*
-The relay's image, or nothing if relayImage is empty. The operator then derives the image from the stock image, and an
-older operator, which would exit at the flag, still starts.
+The relay's image, or nothing if relayImage is empty. The operator then derives the image from the stock image.
 */ -}}
 {{- define "workpull.relayImage" -}}
 {{- $relay := .Values.relayImage }}{{ $stock := .Values.workpullImage -}}

@@ -52,14 +52,14 @@ class Answer:
             return replies[:-1], Temporary(WorkpullError(replies[-1].get("error")), self.retry_after())
         return replies, None
 
-    def too_old(self) -> bool:
+    def lacks_route(self) -> bool:
         if self.status not in (404, 405) or not _refuses(reply := parse(self.body)):
             return False
-        return self.status == 405 or reply["error"].startswith(("nothing is at ", "path "))  # v0.1.0, and later releases
+        return self.status == 405 or reply["error"].startswith("path ")
 
     def error(self) -> WorkpullError:
-        if self.too_old():
-            return WorkpullError("the producer runs an earlier release, which cannot do this: upgrade it, or check the URL's path")
+        if self.lacks_route():
+            return WorkpullError("the producer has no such route: check the URL's path, or upgrade the producer")
         if self.status >= 400 and _refuses(reply := parse(self.body)):
             return refusal_in(self.status, reply)
         if self.status == 431:

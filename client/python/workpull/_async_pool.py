@@ -14,7 +14,7 @@ from typing import Any, Generic, TypeVar
 
 from ._answer import Answer, Temporary
 from ._async_connection import Connection
-from ._request import Endpoint, Needless, Request
+from ._request import Endpoint, Request
 
 # Together they take a fifth of the usual 1,024 open files, and a small part of what a producer admits.
 # Each poll that is under way takes turns in the loop with a submission, so they are few.
@@ -102,8 +102,6 @@ class Pool:
                 await asyncio.wait([place], timeout=None if request.limit == math.inf else request.left())
             if not place.result():
                 raise Temporary(TimeoutError("timed out"))
-            if not request.needed():
-                raise Needless
             connection, began = self.idle.pop() if self.idle else Connection(self.endpoint, self.route.call), time.monotonic()
             request.begin(self.endpoint.timeout)
             try:

@@ -9,16 +9,15 @@ import random
 import ssl
 import time
 from collections.abc import Callable, Generator, Iterable
-from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import Any, TypeVar
 from urllib.parse import quote
 
-from ._answer import TEMPORARY, Answer, Temporary, parse, refusal_in
+from ._answer import TEMPORARY, Answer, Temporary, refusal_in
 from ._arguments import format_duration, job_path, to_seconds
 from ._pending import describe
-from ._request import SLOW_TRANSFER, Needless, Request
+from ._request import SLOW_TRANSFER, Request
 from ._submission import Submission, batches
 from ._tracing import current_trace
 from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, UnavailableError, WorkpullError
@@ -52,7 +51,6 @@ class Calls:
         self.retry_for, self.timeout = to_seconds("retry_for", retry_for), to_seconds("request_timeout", request_timeout)
         if self.retry_for < 0 or self.timeout <= 0:
             raise ValueError("retry_for must be 0 or more, and request_timeout more than 0")
-        self.has_options = False
 
     def submit(self, job: Job) -> Steps[Receipt]:
         new, trace = Submission(job), current_trace()
@@ -66,7 +64,6 @@ class Calls:
             return new.receipt(answer.job(new.id))
 
         try:
-            yield from self._check_options([new])
             return (yield from _Retry(self.retry_for).run(attempt))
         except WorkpullError as error:
             if isinstance(error, UnavailableError):
@@ -85,7 +82,6 @@ class Calls:
                 raise kind(f"the job at index {len(submissions)}: {invalid}") from None
             yield from turn.share()
         try:
-            yield from self._check_options(submissions)
             for lines in batches(submissions):
                 retry = _Retry(self.retry_for)
                 yield from retry.run(lambda: _send_batch(lines, trace, retry))
@@ -154,20 +150,6 @@ class Calls:
         except UnavailableError as error:
             _add_text(error, describe(id, None))
             raise
-
-    def _check_options(self, jobs: list[Submission]) -> Steps[None]:
-        """Refuse a producer that would ignore options. Such a release has no OpenAPI document."""
-        def attempt() -> Steps[None]:
-            answer = yield from _send(Request("GET", "/v1/openapi.json", needed=lambda: not self.has_options))
-            if answer.status != 200 or "openapi" not in parse(answer.body):
-                failure = answer.failure()
-                failure.args = (f"a job with options needs /v1/openapi.json: {failure}",)
-                raise failure
-
-        if not self.has_options and any(new.options for new in jobs):
-            with suppress(Needless):
-                yield from _Retry(self.retry_for).run(attempt)
-            self.has_options = True
 
 
 class _Turn:

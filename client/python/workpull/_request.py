@@ -5,7 +5,7 @@ import os
 import re
 import ssl
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from urllib.parse import quote, urlsplit
 
@@ -30,7 +30,6 @@ class Request:
     timeout: float = math.inf  # seconds, if less than the client's request_timeout
     limit: float = math.inf  # the monotonic time at which the whole call ends
     fresh: bool = False  # it needs a new connection
-    needed: Callable[[], bool] = lambda: True  # asked after a wait for a connection
 
     reused: bool = False  # its connection has served an earlier request
     received: int = 0  # bytes of the answer
@@ -49,10 +48,6 @@ class Request:
     def found_silence(self, error: BaseException) -> bool:
         """Tell whether the peer may be lost. The idle connections may then lead to the same pod."""
         return isinstance(error, TimeoutError) and time.monotonic() < self.limit
-
-
-class Needless(Exception):
-    """A request was not sent, because it is no longer needed."""
 
 
 def check_size(size: int) -> None:

@@ -78,8 +78,6 @@ class FakeProducer {
         const { pathname, searchParams } = new URL(url);
         const [, , route, id, verb] = pathname.split("/").map(decodeURIComponent);
         const body = init.body;
-        if (route === "openapi.json")
-            return Response.json({ openapi: "3.0.3" });
         if (route === "batch")
             return this.#addLines(new TextDecoder().decode(body).trimEnd().split("\n").map((line) => JSON.parse(line)));
         if (id !== undefined)

@@ -90,7 +90,6 @@ class Client {
     #tokenFile;
     #secrets;
     #fetch;
-    #hasOptions = false;
     constructor(url, options = {}) {
         checkFields("the options", options, ["retryForMs", "requestTimeoutMs", "headers", "token", "tokenFile", "fetch"]);
         const { retryForMs = 120_000, requestTimeoutMs = 60_000, token, tokenFile } = options;
@@ -119,7 +118,6 @@ class Client {
         const sent = new Submission(job);
         const known = () => `job ${JSON.stringify(sent.id)} may or may not be accepted`;
         try {
-            await this.#checkOptions([sent], signal, known);
             return await this.#retry(signal, known, async ({ last }) => {
                 sent.inDoubt ||= last !== undefined && last.status !== 429;
                 // A frozen process, or a proxy before a lost pod, keeps its connection alive.
@@ -152,7 +150,6 @@ class Client {
         let ended;
         const known = () => "the jobs without a receipt may or may not be accepted";
         try {
-            await this.#checkOptions(all, signal, known);
             for (const lines of batches(all))
                 await this.#retry(signal, known, (retry) => this.#sendBatch(lines, retry, signal));
         }
@@ -206,19 +203,6 @@ class Client {
     async cancel(id, options) {
         const signal = signalOf(options);
         return this.#retry(signal, () => (0, pending_1.describe)(id), async () => (await this.#send("POST", `${pathOf(id)}/cancel`, signal)).job(id).state);
-    }
-    // Refuses a producer that would ignore options. Such a release has no OpenAPI document.
-    async #checkOptions(jobs, signal, known) {
-        if (this.#hasOptions || jobs.every((job) => Object.keys(job.options).length === 0))
-            return;
-        await this.#retry(signal, known, async () => {
-            const answer = await this.#send("GET", "/v1/openapi.json", signal);
-            if (answer.status === 200 && parse(decode(answer.body))?.openapi)
-                return;
-            const failure = answer.failure();
-            throw Object.assign(failure, { message: `a job with options needs /v1/openapi.json: ${failure.message}` });
-        });
-        this.#hasOptions = true;
     }
     // Sends the undecided lines once, and notes their outcomes. It throws unless all are then decided.
     async #sendBatch(lines, retry, signal) {
@@ -428,14 +412,14 @@ class Answer {
         const reply = this.status >= 400 && parse(decode(this.body));
         return reply && refuses(reply) ? refusal(this.status, reply) : undefined;
     }
-    /** Knows the words of v0.1.0 and of later releases for an unknown path. */
-    tooOld() {
+    /** Tells an unknown path from an unknown job, which has the same status. */
+    lacksRoute() {
         const refused = this.refusal();
-        return refused?.status === 405 || (refused?.status === 404 && /^(nothing is at|path) /.test(refused.error));
+        return refused?.status === 405 || (refused?.status === 404 && refused.error.startsWith("path "));
     }
     error() {
-        if (this.tooOld())
-            return new WorkpullError("the producer runs an earlier release, which cannot do this: upgrade it, or check the URL's path");
+        if (this.lacksRoute())
+            return new WorkpullError("the producer has no such route: check the URL's path, or upgrade the producer");
         if (this.status === 431)
             return new WorkpullError("the request's id, options and headers are too large (431); wanted at most 64 KiB in all");
         return this.refusal() ?? new WorkpullError(`a server that is no producer answered ${this.status}: ${this.excerpt()}`);

@@ -1,4 +1,4 @@
-// Package optional watches a kind that the operator may lack permission for, for example under the role of an earlier release,
+// Package optional watches a kind that the operator may lack permission for,
 // or whose CRD may not be installed.
 // The manager's cache cannot do that: no controller starts until it has listed every kind.
 package optional

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -27,9 +25,6 @@ type comparisons struct {
 func (c *connection) Compare(_ context.Context, sets []canary.Set) (control.Comparison, error) {
 	if c.calls++; c.active == nil || c.silent {
 		return control.Comparison{}, errUnreachable
-	}
-	if c.released {
-		return control.Comparison{}, status.Error(codes.Unimplemented, "unknown service")
 	}
 	found, before := control.Comparison{Session: c.session}, c.compared
 	c.compared = nil

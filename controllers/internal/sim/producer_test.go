@@ -16,6 +16,7 @@ import (
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/internal/meter"
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -315,47 +316,46 @@ func (pr *producer) push() {
 	if pr.silent || pr.watcher == nil || pr.watcher.ctx.Err() != nil {
 		return
 	}
-	s, running := &control.Snapshot{}, 0
+	s := &control.Snapshot{
+		Producer:  report.Producer{At: now, Session: pr.session, Arrived: pr.accepted - pr.acceptedBefore, Waiting: len(pr.waiting)},
+		Rates:     control.Rates{ArrivalRate: known(pr.arrivals.PerSecond()), ServiceRate: known(pr.services.PerSecond()), JobTime: known(pr.jobTime.Mean())},
+		InSources: pr.inSources,
+	}
 	for _, p := range pr.pods() {
 		if p.registered {
 			s.Workers = p.appendSlots(s.Workers)
-			running += len(p.jobs)
+			s.Running += len(p.jobs)
 		}
 	}
-	s.State = control.State{
-		At: control.Some(now), Session: control.Some(pr.session), Accepted: control.Some(pr.accepted - pr.acceptedBefore), InSources: control.Some(pr.inSources),
-		Waiting: control.Some(len(pr.waiting)), Buffered: control.Some(0), Running: control.Some(running), Delayed: control.Some(0),
-		ArrivalRate: known(pr.arrivals.PerSecond()), ServiceRate: known(pr.services.PerSecond()), JobTime: known(pr.jobTime.Mean()),
+	if s.Scheduled = len(pr.due); len(pr.due) > 0 {
+		s.NextDue = pr.due[0].Sub(now)
 	}
-	if s.Scheduled = control.Some(len(pr.due)); len(pr.due) > 0 {
-		s.NextDue = control.Some(pr.due[0].Sub(now))
-	}
-	pr.describeWaits(&s.State)
+	pr.describeWaits(&s.Producer)
 	pr.watcher.tell(control.View{Snapshot: s, Heard: now})
 }
 
 func (p *pod) appendSlots(slots []control.Worker) []control.Worker {
 	for i := range p.slots {
 		slot := control.Worker{
-			Identity: string(p.UID), Held: control.Some(0), IdleSince: control.Some(p.used), BoundSince: control.Some(p.bound),
-			Uncertain: control.Some(false), Retired: control.Some(p.retired), Pauses: control.Some(p.reportedPauses()), Paused: control.Some(p.paused()),
+			Identity: string(p.UID), IdleSince: p.used, Since: p.bound,
+			Retired: p.retired, Pauses: p.reportedPauses(), Paused: p.paused(),
 		}
 		if i == 0 {
-			slot.Done, slot.Failed = control.Some(p.finished+p.rejected), control.Some(p.rejected)
+			slot.Done, slot.Failed = p.finished+p.rejected, p.rejected
 		}
 		if i < len(p.jobs) {
-			slot.Held, slot.RunningSince, slot.IdleSince = control.Some(1), control.Some(p.jobs[i].began), control.Known[time.Time]{}
+			slot.InFlight, slot.Running, slot.RunningSince, slot.IdleSince = 1, true, p.jobs[i].began, time.Time{}
 		}
 		slots = append(slots, slot)
 	}
 	return slots
 }
 
-func known[T comparable](value T, is bool) control.Known[T] {
+func known[T any](value T, is bool) *T {
 	if !is {
-		return control.Known[T]{}
+		return nil
 	}
-	return control.Some(value)
+	return &value
 }
 
 // connection is the operator's client of the producer's control service.
@@ -381,10 +381,10 @@ func (c *connection) RetirePods(_ context.Context, uids ...string) (answers []co
 		return nil, errUnreachable
 	}
 	for _, uid := range uids {
-		answer := control.PodRetirement{PodUID: uid, Workers: control.Some(0), Held: control.Some(0), Session: c.session}
+		answer := control.PodRetirement{PodUID: uid, Session: c.session}
 		if p := c.w.pod(types.UID(uid)); p != nil {
 			if p.retired = true; p.registered {
-				answer.Workers, answer.Held = control.Some(p.slots), control.Some(len(p.jobs))
+				answer.Workers, answer.Held = p.slots, len(p.jobs)
 			}
 		}
 		answers = append(answers, answer)
@@ -405,5 +405,10 @@ func (c *connection) ReleasePods(_ context.Context, uids ...string) error {
 	return nil
 }
 
-func (c *connection) WorkerGone(context.Context, string, string) (int, error) { return 0, nil }
-func (c *connection) Close() error                                            { return nil }
+func (c *connection) WorkerGone(context.Context, string) (int, error) { return 0, nil }
+func (c *connection) SetUnready(context.Context, ...string) error     { return nil }
+func (c *connection) ExplainCrash(context.Context, string, time.Time, string) ([]string, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (c *connection) Close() error { return nil }

@@ -245,17 +245,6 @@ func TestProvenTemplateIsTheNextWayBack(t *testing.T) {
 	}
 }
 
-func TestBadReleaseGoesBackWithAReleasedProducer(t *testing.T) {
-	play(t, 10, func(w *world) {
-		w.released = true
-		w.addPool(mail, nil, fourWorkers)
-		w.setLoad(steady)
-		w.run(30 * time.Second)
-		w.deploy(mail, failsJobs)
-		w.goesBack(2 * time.Minute)
-	})
-}
-
 func TestBadReleaseGoesBackBesideAnotherPool(t *testing.T) {
 	play(t, 10, func(w *world) {
 		w.addPool(mail, nil)

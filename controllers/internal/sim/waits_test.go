@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/runtime/control"
+	"github.com/workpull/operator/internal/report"
 )
 
 // reaction is the time from a job's wait to a new container: the next snapshot, the decision, the scheduler and the kubelet.
@@ -23,27 +23,27 @@ const keepsRoomFor = 90 * time.Second
 // waits is what the rule for a producer's waiting jobs remembers.
 type waits struct {
 	hindered time.Time // when more pods last could not have helped
-	released bool      // the producer is of an older release, which reports neither urgent jobs nor those that run alone
 }
 
 // describeWaits adds what a snapshot says about the waiting jobs.
-func (pr *producer) describeWaits(s *control.State) {
-	s.Confirmed = control.Some(pr.done)
+func (pr *producer) describeWaits(s *report.Producer) {
+	s.Confirmed = pr.done
 	if len(pr.waiting) == 0 {
 		return
 	}
-	s.OldestAge = control.Some(time.Since(pr.waiting[0].queued))
+	s.OldestAge = time.Since(pr.waiting[0].queued)
+	s.UnstartedAge = s.OldestAge
 	alone, urgent := 0, 0
 	for _, j := range pr.waiting {
 		if j.alone {
 			alone++
 		}
-		if j.lifetime > 0 && !pr.released { // the jobs of one test have the same
+		if j.lifetime > 0 { // the jobs of one test have the same
 			urgent++
-			s.Urgent, s.UrgentLifetime = control.Some(urgent), control.Some(j.lifetime)
+			s.Urgent, s.UrgentLifetime = urgent, j.lifetime
 		}
 	}
-	s.Alone = known(alone, !pr.released)
+	s.Alone = alone
 }
 
 // checkWaits requires that no job waits for longer than the target and a pod's start, while the pools can grow and their
@@ -136,7 +136,6 @@ func TestJobsBecomeAHundredTimesLonger(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			playSlowly(t, 1, 30, func(w *world) {
-				w.released = true
 				w.setLoad(c.before)
 				w.run(time.Minute)
 				w.load = &nothing
@@ -173,19 +172,15 @@ func TestOneLongJobStartsFewPods(t *testing.T) {
 }
 
 func TestJobsThatMustRunAloneGetPods(t *testing.T) {
-	for _, c := range []struct {
-		alone    int
-		released bool
-	}{{1, true}, {1, false}, {6, false}} {
-		t.Run(fmt.Sprint(c), func(t *testing.T) {
+	for _, alone := range []int{1, 6} {
+		t.Run(fmt.Sprint(alone), func(t *testing.T) {
 			playSlowly(t, 8, 30, func(w *world) {
-				w.released = c.released
 				w.submit(3, time.Hour)
-				w.submitLike(c.alone, job{length: time.Hour, alone: true})
+				w.submitLike(alone, job{length: time.Hour, alone: true})
 				w.run(time.Minute)
 				w.submit(7, time.Hour) // two of them find only the free slots beside a job that runs alone
 				w.run(time.Minute)
-				require.Len(w.t, w.created, c.alone+2)
+				require.Len(w.t, w.created, alone+2)
 			})
 		})
 	}

@@ -43,19 +43,6 @@ func TestLongJobsAfterShortOnesWaitLessThanUnderATunedKEDA(t *testing.T) {
 	require.Less(t, own.Mean, meanOf(longAfterShort, func() scaler { return tunedKEDA(1, time.Minute) }).Mean)
 }
 
-func TestDefaultBeatsTheBaselineOnPublicTraces(t *testing.T) {
-	setups, err := publicSetups()
-	require.NoError(t, err)
-	baseline, err := readBaseline()
-	require.NoError(t, err)
-	whole, laterHalf := againstBaseline(playDefaults(setups), baseline)
-	for _, r := range []ratios{whole, laterHalf} {
-		require.Less(t, max(r.cost, r.created, r.unused), 1.0, "%+v", r)
-		require.Less(t, max(r.mean, r.p95), 0.8, "%+v", r)
-		require.Less(t, r.worst, 1.25)
-	}
-}
-
 func TestOwnTraceIsPlayedAndDrawn(t *testing.T) {
 	dir := t.TempDir()
 	o := options{trace: filepath.Join(dir, "a<b.csv"), plot: filepath.Join(dir, "plot.svg"), start: "30s", slots: 2}

@@ -40,13 +40,13 @@ func (w *world) mayStart() bool {
 func (w *world) reportLimits(s *scaling.Snapshot) {
 	l := &w.limits
 	if l.jobs > 0 {
-		s.RateLimit = float64(l.jobs) / l.interval.Seconds()
+		s.StartsPerSecond = float64(l.jobs) / l.interval.Seconds()
 	}
 	if next := l.nextStart(); next > w.now {
-		s.NextStart = new(epoch.Add(next))
+		s.RateWait = next - w.now
 	}
 	if blocked := len(w.queue) + w.busy - l.group; l.group > 0 && blocked > 0 {
-		s.Blocked = int64(blocked)
-		s.FullGroups.Add(fullgroups.Class{Slots: l.group, Dispatched: w.busy, Blocked: blocked}, 1)
+		s.Blocked = blocked
+		s.FullGroupClasses.Add(fullgroups.Class{Slots: l.group, Dispatched: w.busy, Blocked: blocked}, 1)
 	}
 }

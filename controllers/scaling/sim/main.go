@@ -19,9 +19,9 @@ import (
 const maxReplicas, maxSlots = 1000, 100
 
 type options struct {
-	trace, plot, page, baseline string
-	start                       string
-	most, slots                 int
+	trace, plot, page string
+	start             string
+	most, slots       int
 }
 
 func main() {
@@ -32,7 +32,6 @@ func main() {
 	flag.IntVar(&o.slots, "concurrency", 1, "how many jobs a pod runs at once")
 	flag.StringVar(&o.plot, "plot", "", "draw cost against wait into this SVG `file`")
 	flag.StringVar(&o.page, "page", "", "play all public windows, and update the figures in this Markdown `file`")
-	flag.StringVar(&o.baseline, "baseline", "", "play all public windows with default settings, and write the figures to this JSON `file`")
 	flag.Parse()
 	debug.SetGCPercent(400) // the heap is small, and each decision leaves garbage
 	if err := o.run(os.Stdout); err != nil {
@@ -45,8 +44,6 @@ func (o *options) run(out io.Writer) error {
 	switch {
 	case o.trace != "":
 		return o.playTrace(out)
-	case o.baseline != "":
-		return writeBaseline(o.baseline)
 	case o.page != "" && o.plot != "":
 		return writeEvidence(o.page, o.plot)
 	}

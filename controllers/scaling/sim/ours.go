@@ -61,7 +61,6 @@ var epoch = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 
 func (o *ours) snapshot() (scaling.Snapshot, []seen) {
 	w := o.world
-	running, waiting, none := int64(w.busy), int64(len(w.queue)), int64(0)
 	workers := make([]seen, 0, len(w.pods))
 	ages := make([]time.Duration, 0, w.busy)
 	for _, p := range w.pods {
@@ -73,8 +72,8 @@ func (o *ours) snapshot() (scaling.Snapshot, []seen) {
 		}
 	}
 	s := o.meter.snapshot(w.now, w.came)
-	s.Waiting, s.Running, s.Buffered, s.RunningFor = &waiting, &running, &none, ages
-	if waiting > 0 {
+	s.Waiting, s.Running, s.RunningFor = len(w.queue), w.busy, ages
+	if s.Waiting > 0 {
 		s.Waited = w.now - w.Jobs[w.queue[0]].Arrival
 	}
 	w.reportLimits(&s)

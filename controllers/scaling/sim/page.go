@@ -26,15 +26,11 @@ func writeEvidence(page, plot string) error {
 	if err != nil {
 		return err
 	}
-	baseline, err := readBaseline()
-	if err != nil {
-		return err
-	}
 	var all []contest
 	for _, s := range setups {
 		all = append(all, hold(s))
 	}
-	figures := defaultsTable(all) + settingsTable(all) + baselineTable(playDefaults(setups), baseline)
+	figures := defaultsTable(all) + settingsTable(all)
 	if err := os.WriteFile(page, []byte(written+generatedBelow+figures), 0o644); err != nil {
 		return err
 	}
@@ -89,14 +85,4 @@ func settingsTable(all []contest) string {
 		text += "\n"
 	}
 	return text
-}
-
-func baselineTable(have, base []defaultFigures) string {
-	text := "\n### The default against that of v0.4.0\n\nThe figures are multiples of those of v0.4.0, over all 15 cases. The worst case is that of the mean or the p95 wait.\n\n" +
-		"| Jobs | Cost | Mean wait | p95 wait | Worst case | Pods created | Pods without a job |\n|---|---|---|---|---|---|---|\n"
-	row := func(name string, r ratios) string {
-		return fmt.Sprintf("| %s | %.2f | %.2f | %.2f | %.2f | %.2f | %.2f |\n", name, r.cost, r.mean, r.p95, r.worst, r.created, r.unused)
-	}
-	whole, laterHalf := againstBaseline(have, base)
-	return text + row("All", whole) + row("The later half of each window", laterHalf)
 }

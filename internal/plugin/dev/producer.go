@@ -121,7 +121,7 @@ func (p *producer) step(ctx context.Context, now time.Time) error {
 	switch {
 	case p.started:
 		p.retryAfterRestart(ctx)
-		if s := p.snapshot(); !p.advised && s != nil && orZero(s.Dead) > 0 {
+		if s := p.snapshot(); !p.advised && s != nil && s.Dead > 0 {
 			p.advised = true
 			p.machine.say("Producer %s has dead jobs. See why: kubectl workpull jobs %[1]s --by reason --url %s", p.name, p.url())
 		}

@@ -141,8 +141,8 @@ func (p *producer) status() ProducerStatus {
 	status := ProducerStatus{ProcessStatus: p.processStatus(p.name), URL: p.url(), QueueDir: p.queueDir, ControlPort: p.ports[podenv.ControlPort]}
 	if s := p.snapshot(); s != nil {
 		status.Jobs = &Jobs{
-			Waiting: orZero(s.Waiting) + orZero(s.Buffered), Running: orZero(s.Running), Delayed: orZero(s.Delayed), Scheduled: orZero(s.Scheduled),
-			Dead: orZero(s.Dead), Done: orZero(s.Confirmed),
+			Waiting: s.Waiting + s.Buffered, Running: s.Running, Delayed: s.Delayed, Scheduled: s.Scheduled,
+			Dead: s.Dead, Done: s.Confirmed,
 		}
 	}
 	return status
@@ -190,15 +190,10 @@ func runningByPod(s *control.Snapshot) map[string][]string {
 	for i := range s.Workers {
 		w := &s.Workers[i]
 		jobs := running[w.PodUID()]
-		if w.RunningID != "" {
+		if w.Running {
 			jobs = append(jobs, w.RunningID)
 		}
 		running[w.PodUID()] = jobs
 	}
 	return running
-}
-
-func orZero[T comparable](n control.Known[T]) T {
-	value, _ := n.Get()
-	return value
 }

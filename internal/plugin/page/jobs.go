@@ -81,9 +81,9 @@ func (s *server) reasons(ctx context.Context, q *query) (any, error) {
 	return r, nil
 }
 
-// hasNoLists reports whether an error comes from an intake, or from a producer of an earlier release.
+// hasNoLists reports whether an error comes from an intake.
 func hasNoLists(err error) bool {
-	return errors.Is(err, httpapi.ErrTooOld) || httpapi.Refused(err, http.StatusForbidden)
+	return httpapi.Refused(err, http.StatusForbidden)
 }
 
 type list struct {

@@ -83,7 +83,7 @@ func statusOf(answer *httpapi.Answer) (*producer.Status, error) {
 	s := new(producer.Status)
 	switch err := json.Unmarshal(answer.Body, s); {
 	case err != nil || s.Producer == "" || s.Accepting == "":
-		if err := answer.Decode(new(struct{})); err != nil && !errors.Is(err, httpapi.ErrTooOld) {
+		if err := answer.Decode(new(struct{})); err != nil && !errors.Is(err, httpapi.ErrNoRoute) {
 			return nil, err
 		}
 		return nil, httpapi.Final{Err: fmt.Errorf("the answer is not the status of a producer: %d %s", answer.Status, answer.Excerpt())}

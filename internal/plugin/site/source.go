@@ -49,5 +49,5 @@ func whyNoStatus(p *v1alpha1.Producer) string {
 	case ready.Reason == v1alpha1.ReasonInvalidSpec:
 		return ready.Message
 	}
-	return "the operator does not report this source; it may be too old to run relays"
+	return "the operator does not report this source; see the operator's log"
 }

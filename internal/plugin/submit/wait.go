@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"time"
@@ -39,7 +38,7 @@ func (r *Run) Wait(ctx context.Context, before string) error {
 
 // pass waits until no job has the mark accepted.
 func (r *Run) pass(ctx context.Context, open []byte, before string) error {
-	if err := r.waitByLists(ctx, open, before); err != nil && !httpapi.Refused(err, http.StatusForbidden) && !errors.Is(err, httpapi.ErrTooOld) {
+	if err := r.waitByLists(ctx, open, before); err != nil && !httpapi.Refused(err, http.StatusForbidden) {
 		return err
 	}
 	for j, err := range r.Spool.all() {

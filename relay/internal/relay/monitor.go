@@ -143,15 +143,11 @@ func (m *monitor) refused() {
 	m.totals.Refused++
 }
 
-func (m *monitor) repeated(id string, producerKnowsSources bool) {
+func (m *monitor) repeated(id string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	switch m.totals.Repeated++; {
-	case !m.repeatLog.allow():
-	case producerKnowsSources:
+	if m.totals.Repeated++; m.repeatLog.allow() {
 		m.logger.Info("a message repeats an earlier job, and is removed", "id", id, "repeated", m.totals.Repeated)
-	default:
-		m.logger.Warn("a message has the id and body of an earlier job, and is removed; upgrade the producer, which compares neither sources nor kinds", "id", id, "repeated", m.totals.Repeated)
 	}
 }
 

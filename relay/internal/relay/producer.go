@@ -22,12 +22,11 @@ var ErrFull = errors.New("the producer has no room")
 
 // Producer is what a source submits to. Only one goroutine may use it.
 type Producer struct {
-	api          *httpapi.Client
-	batches      *httpapi.Client // api with the source's default name, or nil
-	named        bool            // the user has named the source
-	knowsSources atomic.Bool     // the producer told sources apart at the last check
-	monitor      *monitor
-	used         atomic.Bool // a batch was sent since the last check
+	api     *httpapi.Client
+	batches *httpapi.Client // api with the source's default name, or nil
+	named   bool            // the user has named the source
+	monitor *monitor
+	used    atomic.Bool // a batch was sent since the last check
 }
 
 // Identify gives the source its default name, which is that of its queue or table. The place tells apart sources
@@ -42,7 +41,7 @@ func (p *Producer) Identify(name, place string) {
 
 // Repeated counts a message as a repetition, and returns its outcome. A source calls it for a message that it need not submit.
 func (p *Producer) Repeated(id string) Outcome {
-	p.monitor.repeated(id, p.knowsSources.Load())
+	p.monitor.repeated(id)
 	return Outcome{Verdict: Remove}
 }
 

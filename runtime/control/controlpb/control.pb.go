@@ -4,11 +4,9 @@
 // 	protoc        (unknown)
 // source: runtime/control/controlpb/control.proto
 
-// What the operator and a producer's pod say to each other. Field numbers are
-// only ever added: an older pod talks to a newer operator, and the reverse.
-//
-// Every number and every flag of a state is optional: one that is absent is not
-// known, which is neither zero nor false.
+// What the operator and a producer's pod say to each other. The names of services
+// and calls, and the numbers of fields, never change: an upgraded operator talks
+// to pods that it has not replaced.
 
 package controlpb
 
@@ -166,103 +164,69 @@ func (x *Update) GetTrouble() string {
 	return ""
 }
 
-// State is what holds for the pool as a whole.
+// State has the numbers of report.Producer and control.Snapshot, which describe them.
+// A duration or a time is absent when it is zero, and a rate until it is measured.
+// Times are in milliseconds since 1970, by the producer's clock.
 type State struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// When it was so, by the producer's clock, which all times here are of: the
-	// age of anything is at minus its time. Milliseconds since 1970.
-	AtUnixMs *int64 `protobuf:"varint,1,opt,name=at_unix_ms,json=atUnixMs,proto3,oneof" json:"at_unix_ms,omitempty"`
-	// Session of the controller: it changes with each start, and counts and
-	// retirements may start again.
-	Session *uint64 `protobuf:"varint,2,opt,name=session,proto3,oneof" json:"session,omitempty"`
-	// Epoch of its queue, which fences earlier writers; 0 without a queue.
-	Epoch *uint64 `protobuf:"varint,3,opt,name=epoch,proto3,oneof" json:"epoch,omitempty"`
-	// Jobs that have no worker.
-	Waiting *uint64 `protobuf:"varint,4,opt,name=waiting,proto3,oneof" json:"waiting,omitempty"`
-	// Jobs that a worker holds and is not known to have started.
-	Buffered *uint64 `protobuf:"varint,5,opt,name=buffered,proto3,oneof" json:"buffered,omitempty"`
-	// Jobs that are in a worker's handler.
-	Running *uint64 `protobuf:"varint,6,opt,name=running,proto3,oneof" json:"running,omitempty"`
-	// Jobs that wait for their backoff.
-	Delayed *uint64 `protobuf:"varint,7,opt,name=delayed,proto3,oneof" json:"delayed,omitempty"`
-	// Jobs that are out of attempts, or that a handler declared dead.
-	Dead *uint64 `protobuf:"varint,8,opt,name=dead,proto3,oneof" json:"dead,omitempty"`
-	// Jobs accepted, and jobs confirmed, a second, averaged over 30 s with older
-	// ones counting less. A rejected job is not confirmed. Absent until two
-	// seconds were measured.
-	ArrivalRate *float64 `protobuf:"fixed64,9,opt,name=arrival_rate,json=arrivalRate,proto3,oneof" json:"arrival_rate,omitempty"`
-	ServiceRate *float64 `protobuf:"fixed64,10,opt,name=service_rate,json=serviceRate,proto3,oneof" json:"service_rate,omitempty"`
-	// Age of the oldest waiting job, in milliseconds; absent when none waits.
-	OldestAgeMs *uint64 `protobuf:"varint,11,opt,name=oldest_age_ms,json=oldestAgeMs,proto3,oneof" json:"oldest_age_ms,omitempty"`
-	// Totals of the session, in jobs. A scheduled job counts in accepted and in
-	// arrival_rate only when it is due, because operators of every release keep
-	// workers for these numbers.
-	Accepted  *uint64 `protobuf:"varint,12,opt,name=accepted,proto3,oneof" json:"accepted,omitempty"`
-	Confirmed *uint64 `protobuf:"varint,13,opt,name=confirmed,proto3,oneof" json:"confirmed,omitempty"`
-	Requeued  *uint64 `protobuf:"varint,14,opt,name=requeued,proto3,oneof" json:"requeued,omitempty"`
-	Rejected  *uint64 `protobuf:"varint,15,opt,name=rejected,proto3,oneof" json:"rejected,omitempty"`
-	Recalled  *uint64 `protobuf:"varint,16,opt,name=recalled,proto3,oneof" json:"recalled,omitempty"`
-	// Time that workers spent on the jobs that timed counts, in microseconds; a total
-	// of the session.
-	WorkedUs *uint64 `protobuf:"varint,17,opt,name=worked_us,json=workedUs,proto3,oneof" json:"worked_us,omitempty"`
-	// How long a job keeps a worker, in microseconds: the mean over the last 30 s or
-	// ten jobs, whichever is longer, with older ones counting less. Absent until a job
-	// was timed.
-	JobTimeUs *uint64 `protobuf:"varint,18,opt,name=job_time_us,json=jobTimeUs,proto3,oneof" json:"job_time_us,omitempty"`
-	// Jobs whose time at their worker is known; a total of the session. A rejected
-	// attempt is not counted, nor one that began under an earlier controller.
-	Timed *uint64 `protobuf:"varint,19,opt,name=timed,proto3,oneof" json:"timed,omitempty"`
-	// Age of the oldest waiting or buffered job, in milliseconds; absent when there
-	// is none. An older producer sends only oldest_age_ms.
-	UnstartedAgeMs *uint64 `protobuf:"varint,20,opt,name=unstarted_age_ms,json=unstartedAgeMs,proto3,oneof" json:"unstarted_age_ms,omitempty"`
-	// Jobs that wait for their run-at time. Absent from an older producer.
-	Scheduled *uint64 `protobuf:"varint,21,opt,name=scheduled,proto3,oneof" json:"scheduled,omitempty"`
-	// Time until the first of them is due, in milliseconds; absent when there is none.
-	NextDueMs *uint64 `protobuf:"varint,22,opt,name=next_due_ms,json=nextDueMs,proto3,oneof" json:"next_due_ms,omitempty"`
-	// Attempts that the rate limit lets start, a second; 0 without a limit. Absent
-	// from an older producer, which knows neither this limit nor groups.
-	RateLimit *float64 `protobuf:"fixed64,23,opt,name=rate_limit,json=rateLimit,proto3,oneof" json:"rate_limit,omitempty"`
-	// Time until the rate limit allows a start, in milliseconds; absent when it does now.
-	RateWaitMs *uint64 `protobuf:"varint,24,opt,name=rate_wait_ms,json=rateWaitMs,proto3,oneof" json:"rate_wait_ms,omitempty"`
-	// The part of waiting that cannot start because its groups are full.
-	Blocked *uint64 `protobuf:"varint,25,opt,name=blocked,proto3,oneof" json:"blocked,omitempty"`
-	// Those groups, in at most 16 classes with about as many blocked jobs a group.
-	FullGroups []*FullGroups `protobuf:"bytes,26,rep,name=full_groups,json=fullGroups,proto3" json:"full_groups,omitempty"`
-	// The parts of accepted and of arrival_rate that were blocked on arrival.
-	AcceptedBlocked *uint64  `protobuf:"varint,27,opt,name=accepted_blocked,json=acceptedBlocked,proto3,oneof" json:"accepted_blocked,omitempty"`
-	BlockedRate     *float64 `protobuf:"fixed64,28,opt,name=blocked_rate,json=blockedRate,proto3,oneof" json:"blocked_rate,omitempty"`
-	// Runs that were rejected or snoozed since a job was last confirmed.
-	DeclinedInARow *uint64 `protobuf:"varint,29,opt,name=declined_in_a_row,json=declinedInARow,proto3,oneof" json:"declined_in_a_row,omitempty"`
-	// The intake requires credentials. Absent from an older producer.
-	Authenticates *bool `protobuf:"varint,30,opt,name=authenticates,proto3,oneof" json:"authenticates,omitempty"`
-	// The slots that would finish the waiting jobs with deadlines in half of their lifetimes.
-	DeadlineSlots *uint64 `protobuf:"varint,31,opt,name=deadline_slots,json=deadlineSlots,proto3,oneof" json:"deadline_slots,omitempty"`
-	// The idle workers of pods that look broken, while a job's last attempt waits for another pod.
-	AvoidedSlots *uint64 `protobuf:"varint,32,opt,name=avoided_slots,json=avoidedSlots,proto3,oneof" json:"avoided_slots,omitempty"`
-	// The jobs with the shortest lifetimes, of those that have a deadline and have not started. Their lifetimes
-	// are between urgent_lifetime_ms and twice that. Both are absent when there is no such job.
-	Urgent           *uint64 `protobuf:"varint,33,opt,name=urgent,proto3,oneof" json:"urgent,omitempty"`
-	UrgentLifetimeMs *uint64 `protobuf:"varint,34,opt,name=urgent_lifetime_ms,json=urgentLifetimeMs,proto3,oneof" json:"urgent_lifetime_ms,omitempty"`
-	// The waiting jobs that must run alone in a process.
-	Alone *uint64 `protobuf:"varint,35,opt,name=alone,proto3,oneof" json:"alone,omitempty"`
-	// The messages that stay in their sources, because waiting jobs fill the backlog.
-	InSources *uint64 `protobuf:"varint,36,opt,name=in_sources,json=inSources,proto3,oneof" json:"in_sources,omitempty"`
-	// The different jobs that have failed since a job was last confirmed; 0 until several have failed
-	// and 30 s have passed, or 10 s with a tripped breaker. Absent from an older producer, which has no breaker.
-	FailingJobs *uint64 `protobuf:"varint,37,opt,name=failing_jobs,json=failingJobs,proto3,oneof" json:"failing_jobs,omitempty"`
-	// The time since the first of these failures, and at most 256 bytes of their commonest reason.
-	FailingForMs  *uint64 `protobuf:"varint,38,opt,name=failing_for_ms,json=failingForMs,proto3,oneof" json:"failing_for_ms,omitempty"`
-	FailingReason *string `protobuf:"bytes,39,opt,name=failing_reason,json=failingReason,proto3,oneof" json:"failing_reason,omitempty"`
-	// The circuit breaker assumes an outage.
-	BreakerTripped *bool `protobuf:"varint,40,opt,name=breaker_tripped,json=breakerTripped,proto3,oneof" json:"breaker_tripped,omitempty"`
-	// It holds back retries.
-	BreakerOpen *bool `protobuf:"varint,41,opt,name=breaker_open,json=breakerOpen,proto3,oneof" json:"breaker_open,omitempty"`
-	// Failures have used up the memory, so that few new jobs start.
-	Overdrawn *bool `protobuf:"varint,42,opt,name=overdrawn,proto3,oneof" json:"overdrawn,omitempty"`
-	// The outcomes that wait for a stalled queue. No job is dispatched unless it is 0.
-	Unstored      *uint64 `protobuf:"varint,43,opt,name=unstored,proto3,oneof" json:"unstored,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state               protoimpl.MessageState `protogen:"open.v1"`
+	AtUnixMs            *int64                 `protobuf:"varint,1,opt,name=at_unix_ms,json=atUnixMs,proto3,oneof" json:"at_unix_ms,omitempty"`
+	Session             *uint64                `protobuf:"varint,2,opt,name=session,proto3,oneof" json:"session,omitempty"`
+	Epoch               *uint64                `protobuf:"varint,3,opt,name=epoch,proto3,oneof" json:"epoch,omitempty"`
+	Waiting             *uint64                `protobuf:"varint,4,opt,name=waiting,proto3,oneof" json:"waiting,omitempty"`
+	Buffered            *uint64                `protobuf:"varint,5,opt,name=buffered,proto3,oneof" json:"buffered,omitempty"`
+	Running             *uint64                `protobuf:"varint,6,opt,name=running,proto3,oneof" json:"running,omitempty"`
+	Delayed             *uint64                `protobuf:"varint,7,opt,name=delayed,proto3,oneof" json:"delayed,omitempty"`
+	Dead                *uint64                `protobuf:"varint,8,opt,name=dead,proto3,oneof" json:"dead,omitempty"`
+	ArrivalRate         *float64               `protobuf:"fixed64,9,opt,name=arrival_rate,json=arrivalRate,proto3,oneof" json:"arrival_rate,omitempty"`
+	ServiceRate         *float64               `protobuf:"fixed64,10,opt,name=service_rate,json=serviceRate,proto3,oneof" json:"service_rate,omitempty"`
+	OldestAgeMs         *uint64                `protobuf:"varint,11,opt,name=oldest_age_ms,json=oldestAgeMs,proto3,oneof" json:"oldest_age_ms,omitempty"`
+	Arrived             *uint64                `protobuf:"varint,12,opt,name=arrived,proto3,oneof" json:"arrived,omitempty"`
+	Confirmed           *uint64                `protobuf:"varint,13,opt,name=confirmed,proto3,oneof" json:"confirmed,omitempty"`
+	Requeued            *uint64                `protobuf:"varint,14,opt,name=requeued,proto3,oneof" json:"requeued,omitempty"`
+	Rejected            *uint64                `protobuf:"varint,15,opt,name=rejected,proto3,oneof" json:"rejected,omitempty"`
+	Recalled            *uint64                `protobuf:"varint,16,opt,name=recalled,proto3,oneof" json:"recalled,omitempty"`
+	WorkedUs            *uint64                `protobuf:"varint,17,opt,name=worked_us,json=workedUs,proto3,oneof" json:"worked_us,omitempty"`
+	JobTimeUs           *uint64                `protobuf:"varint,18,opt,name=job_time_us,json=jobTimeUs,proto3,oneof" json:"job_time_us,omitempty"`
+	Timed               *uint64                `protobuf:"varint,19,opt,name=timed,proto3,oneof" json:"timed,omitempty"`
+	UnstartedAgeMs      *uint64                `protobuf:"varint,20,opt,name=unstarted_age_ms,json=unstartedAgeMs,proto3,oneof" json:"unstarted_age_ms,omitempty"`
+	Scheduled           *uint64                `protobuf:"varint,21,opt,name=scheduled,proto3,oneof" json:"scheduled,omitempty"`
+	NextDueMs           *uint64                `protobuf:"varint,22,opt,name=next_due_ms,json=nextDueMs,proto3,oneof" json:"next_due_ms,omitempty"`
+	StartsPerSecond     *float64               `protobuf:"fixed64,23,opt,name=starts_per_second,json=startsPerSecond,proto3,oneof" json:"starts_per_second,omitempty"`
+	RateWaitMs          *uint64                `protobuf:"varint,24,opt,name=rate_wait_ms,json=rateWaitMs,proto3,oneof" json:"rate_wait_ms,omitempty"`
+	Blocked             *uint64                `protobuf:"varint,25,opt,name=blocked,proto3,oneof" json:"blocked,omitempty"`
+	FullGroupClasses    []*FullGroups          `protobuf:"bytes,26,rep,name=full_group_classes,json=fullGroupClasses,proto3" json:"full_group_classes,omitempty"`
+	ArrivedBlocked      *uint64                `protobuf:"varint,27,opt,name=arrived_blocked,json=arrivedBlocked,proto3,oneof" json:"arrived_blocked,omitempty"`
+	BlockedRate         *float64               `protobuf:"fixed64,28,opt,name=blocked_rate,json=blockedRate,proto3,oneof" json:"blocked_rate,omitempty"`
+	DeclinedInARow      *uint64                `protobuf:"varint,29,opt,name=declined_in_a_row,json=declinedInARow,proto3,oneof" json:"declined_in_a_row,omitempty"`
+	DeadlineSlots       *uint64                `protobuf:"varint,31,opt,name=deadline_slots,json=deadlineSlots,proto3,oneof" json:"deadline_slots,omitempty"`
+	AvoidedSlots        *uint64                `protobuf:"varint,32,opt,name=avoided_slots,json=avoidedSlots,proto3,oneof" json:"avoided_slots,omitempty"`
+	Urgent              *uint64                `protobuf:"varint,33,opt,name=urgent,proto3,oneof" json:"urgent,omitempty"`
+	UrgentLifetimeMs    *uint64                `protobuf:"varint,34,opt,name=urgent_lifetime_ms,json=urgentLifetimeMs,proto3,oneof" json:"urgent_lifetime_ms,omitempty"`
+	Alone               *uint64                `protobuf:"varint,35,opt,name=alone,proto3,oneof" json:"alone,omitempty"`
+	InSources           *uint64                `protobuf:"varint,36,opt,name=in_sources,json=inSources,proto3,oneof" json:"in_sources,omitempty"`
+	FailingJobs         *uint64                `protobuf:"varint,37,opt,name=failing_jobs,json=failingJobs,proto3,oneof" json:"failing_jobs,omitempty"`
+	FailingForMs        *uint64                `protobuf:"varint,38,opt,name=failing_for_ms,json=failingForMs,proto3,oneof" json:"failing_for_ms,omitempty"`
+	FailingReason       *string                `protobuf:"bytes,39,opt,name=failing_reason,json=failingReason,proto3,oneof" json:"failing_reason,omitempty"`
+	BreakerTripped      *bool                  `protobuf:"varint,40,opt,name=breaker_tripped,json=breakerTripped,proto3,oneof" json:"breaker_tripped,omitempty"`
+	BreakerOpen         *bool                  `protobuf:"varint,41,opt,name=breaker_open,json=breakerOpen,proto3,oneof" json:"breaker_open,omitempty"`
+	Overdrawn           *bool                  `protobuf:"varint,42,opt,name=overdrawn,proto3,oneof" json:"overdrawn,omitempty"`
+	Unstored            *uint64                `protobuf:"varint,43,opt,name=unstored,proto3,oneof" json:"unstored,omitempty"`
+	InFlight            *uint64                `protobuf:"varint,44,opt,name=in_flight,json=inFlight,proto3,oneof" json:"in_flight,omitempty"`
+	Groups              *uint64                `protobuf:"varint,45,opt,name=groups,proto3,oneof" json:"groups,omitempty"`
+	FullGroups          *uint64                `protobuf:"varint,46,opt,name=full_groups,json=fullGroups,proto3,oneof" json:"full_groups,omitempty"`
+	GroupConcurrency    *uint64                `protobuf:"varint,47,opt,name=group_concurrency,json=groupConcurrency,proto3,oneof" json:"group_concurrency,omitempty"`
+	RateLimitJobs       *uint64                `protobuf:"varint,48,opt,name=rate_limit_jobs,json=rateLimitJobs,proto3,oneof" json:"rate_limit_jobs,omitempty"`
+	RateLimitIntervalMs *uint64                `protobuf:"varint,49,opt,name=rate_limit_interval_ms,json=rateLimitIntervalMs,proto3,oneof" json:"rate_limit_interval_ms,omitempty"`
+	JobMemory           *float64               `protobuf:"fixed64,50,opt,name=job_memory,json=jobMemory,proto3,oneof" json:"job_memory,omitempty"`
+	RunningAgeMs        *uint64                `protobuf:"varint,51,opt,name=running_age_ms,json=runningAgeMs,proto3,oneof" json:"running_age_ms,omitempty"`
+	Accepted            *uint64                `protobuf:"varint,52,opt,name=accepted,proto3,oneof" json:"accepted,omitempty"`
+	Adopted             *uint64                `protobuf:"varint,53,opt,name=adopted,proto3,oneof" json:"adopted,omitempty"`
+	Snoozed             *uint64                `protobuf:"varint,54,opt,name=snoozed,proto3,oneof" json:"snoozed,omitempty"`
+	Canceled            *uint64                `protobuf:"varint,55,opt,name=canceled,proto3,oneof" json:"canceled,omitempty"`
+	Expired             *uint64                `protobuf:"varint,56,opt,name=expired,proto3,oneof" json:"expired,omitempty"`
+	IllegalStateChanges *uint64                `protobuf:"varint,57,opt,name=illegal_state_changes,json=illegalStateChanges,proto3,oneof" json:"illegal_state_changes,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *State) Reset() {
@@ -372,9 +336,9 @@ func (x *State) GetOldestAgeMs() uint64 {
 	return 0
 }
 
-func (x *State) GetAccepted() uint64 {
-	if x != nil && x.Accepted != nil {
-		return *x.Accepted
+func (x *State) GetArrived() uint64 {
+	if x != nil && x.Arrived != nil {
+		return *x.Arrived
 	}
 	return 0
 }
@@ -449,9 +413,9 @@ func (x *State) GetNextDueMs() uint64 {
 	return 0
 }
 
-func (x *State) GetRateLimit() float64 {
-	if x != nil && x.RateLimit != nil {
-		return *x.RateLimit
+func (x *State) GetStartsPerSecond() float64 {
+	if x != nil && x.StartsPerSecond != nil {
+		return *x.StartsPerSecond
 	}
 	return 0
 }
@@ -470,16 +434,16 @@ func (x *State) GetBlocked() uint64 {
 	return 0
 }
 
-func (x *State) GetFullGroups() []*FullGroups {
+func (x *State) GetFullGroupClasses() []*FullGroups {
 	if x != nil {
-		return x.FullGroups
+		return x.FullGroupClasses
 	}
 	return nil
 }
 
-func (x *State) GetAcceptedBlocked() uint64 {
-	if x != nil && x.AcceptedBlocked != nil {
-		return *x.AcceptedBlocked
+func (x *State) GetArrivedBlocked() uint64 {
+	if x != nil && x.ArrivedBlocked != nil {
+		return *x.ArrivedBlocked
 	}
 	return 0
 }
@@ -496,13 +460,6 @@ func (x *State) GetDeclinedInARow() uint64 {
 		return *x.DeclinedInARow
 	}
 	return 0
-}
-
-func (x *State) GetAuthenticates() bool {
-	if x != nil && x.Authenticates != nil {
-		return *x.Authenticates
-	}
-	return false
 }
 
 func (x *State) GetDeadlineSlots() uint64 {
@@ -596,6 +553,104 @@ func (x *State) GetUnstored() uint64 {
 	return 0
 }
 
+func (x *State) GetInFlight() uint64 {
+	if x != nil && x.InFlight != nil {
+		return *x.InFlight
+	}
+	return 0
+}
+
+func (x *State) GetGroups() uint64 {
+	if x != nil && x.Groups != nil {
+		return *x.Groups
+	}
+	return 0
+}
+
+func (x *State) GetFullGroups() uint64 {
+	if x != nil && x.FullGroups != nil {
+		return *x.FullGroups
+	}
+	return 0
+}
+
+func (x *State) GetGroupConcurrency() uint64 {
+	if x != nil && x.GroupConcurrency != nil {
+		return *x.GroupConcurrency
+	}
+	return 0
+}
+
+func (x *State) GetRateLimitJobs() uint64 {
+	if x != nil && x.RateLimitJobs != nil {
+		return *x.RateLimitJobs
+	}
+	return 0
+}
+
+func (x *State) GetRateLimitIntervalMs() uint64 {
+	if x != nil && x.RateLimitIntervalMs != nil {
+		return *x.RateLimitIntervalMs
+	}
+	return 0
+}
+
+func (x *State) GetJobMemory() float64 {
+	if x != nil && x.JobMemory != nil {
+		return *x.JobMemory
+	}
+	return 0
+}
+
+func (x *State) GetRunningAgeMs() uint64 {
+	if x != nil && x.RunningAgeMs != nil {
+		return *x.RunningAgeMs
+	}
+	return 0
+}
+
+func (x *State) GetAccepted() uint64 {
+	if x != nil && x.Accepted != nil {
+		return *x.Accepted
+	}
+	return 0
+}
+
+func (x *State) GetAdopted() uint64 {
+	if x != nil && x.Adopted != nil {
+		return *x.Adopted
+	}
+	return 0
+}
+
+func (x *State) GetSnoozed() uint64 {
+	if x != nil && x.Snoozed != nil {
+		return *x.Snoozed
+	}
+	return 0
+}
+
+func (x *State) GetCanceled() uint64 {
+	if x != nil && x.Canceled != nil {
+		return *x.Canceled
+	}
+	return 0
+}
+
+func (x *State) GetExpired() uint64 {
+	if x != nil && x.Expired != nil {
+		return *x.Expired
+	}
+	return 0
+}
+
+func (x *State) GetIllegalStateChanges() uint64 {
+	if x != nil && x.IllegalStateChanges != nil {
+		return *x.IllegalStateChanges
+	}
+	return 0
+}
+
 // FullGroups has sums over some groups that have blocked jobs.
 type FullGroups struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -660,57 +715,35 @@ func (x *FullGroups) GetBlocked() uint32 {
 	return 0
 }
 
-// Worker is one worker endpoint that is bound to the controller.
+// Worker has the fields of report.Worker, in the units of State. Its job runs if
+// running_since_unix_ms is present.
 type Worker struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// Pod UID, boot nonce and number of the endpoint in its process, with a slash
-	// between them. Unique among workers.
-	Identity string `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
-	// Name of its pod; absent when no process of that identity is connected.
-	Pod *string `protobuf:"bytes,2,opt,name=pod,proto3,oneof" json:"pod,omitempty"`
-	// host:port of its node's remoting; absent for one in the producer's process.
-	Host *string `protobuf:"bytes,3,opt,name=host,proto3,oneof" json:"host,omitempty"`
-	// How many more jobs it asks for.
-	Demand *uint64 `protobuf:"varint,4,opt,name=demand,proto3,oneof" json:"demand,omitempty"`
-	// How many jobs it holds, or may hold: what is on its way to it counts.
-	Held *uint64 `protobuf:"varint,5,opt,name=held,proto3,oneof" json:"held,omitempty"`
-	// The job that is in its handler (the first 256 bytes of its MessageID), the
-	// attempt's number from 1, and since when the controller knows that it runs;
-	// absent when it runs none, as far as is known. Milliseconds since 1970.
-	RunningId          *string `protobuf:"bytes,6,opt,name=running_id,json=runningId,proto3,oneof" json:"running_id,omitempty"`
-	RunningAttempt     *uint32 `protobuf:"varint,7,opt,name=running_attempt,json=runningAttempt,proto3,oneof" json:"running_attempt,omitempty"`
-	RunningSinceUnixMs *int64  `protobuf:"varint,8,opt,name=running_since_unix_ms,json=runningSinceUnixMs,proto3,oneof" json:"running_since_unix_ms,omitempty"`
-	// Since when it holds nothing; absent when it holds something. Milliseconds
-	// since 1970.
-	IdleSinceUnixMs *int64 `protobuf:"varint,9,opt,name=idle_since_unix_ms,json=idleSinceUnixMs,proto3,oneof" json:"idle_since_unix_ms,omitempty"`
-	// When it registered. Milliseconds since 1970.
-	BoundSinceUnixMs *int64 `protobuf:"varint,10,opt,name=bound_since_unix_ms,json=boundSinceUnixMs,proto3,oneof" json:"bound_since_unix_ms,omitempty"`
-	// A send to it failed, and it has not answered since.
-	Suspended *bool `protobuf:"varint,11,opt,name=suspended,proto3,oneof" json:"suspended,omitempty"`
-	// It takes no more jobs and will leave.
-	Draining *bool `protobuf:"varint,12,opt,name=draining,proto3,oneof" json:"draining,omitempty"`
-	// It is given nothing until it is released.
-	Retired *bool `protobuf:"varint,13,opt,name=retired,proto3,oneof" json:"retired,omitempty"`
-	// Something that was sent to it may not have arrived, or there was news of its
-	// end, and it has not spoken since.
-	Uncertain *bool `protobuf:"varint,14,opt,name=uncertain,proto3,oneof" json:"uncertain,omitempty"`
-	// How many jobs it has finished, rejected ones too, since its process began.
-	Done *uint64 `protobuf:"varint,15,opt,name=done,proto3,oneof" json:"done,omitempty"`
-	// How many of its attempts have failed since it registered.
-	Failed *uint64 `protobuf:"varint,16,opt,name=failed,proto3,oneof" json:"failed,omitempty"`
-	// How often in a row its pod was paused, because it failed jobs that other pods
-	// confirmed. It is 0 again when the pod confirms a job.
-	Pauses *uint64 `protobuf:"varint,17,opt,name=pauses,proto3,oneof" json:"pauses,omitempty"`
-	// Its pod is paused now, and gets no jobs.
-	Paused *bool `protobuf:"varint,18,opt,name=paused,proto3,oneof" json:"paused,omitempty"`
-	// Its pod is in the set of SetUnready. Absent: the producer lacks that call.
-	Unready *bool `protobuf:"varint,19,opt,name=unready,proto3,oneof" json:"unready,omitempty"`
-	// The latest progress of the running job: a fraction from 0 to 1, and at most the
-	// first 256 bytes of its text. Absent when its handler has reported none.
-	ProgressFraction *float64 `protobuf:"fixed64,20,opt,name=progress_fraction,json=progressFraction,proto3,oneof" json:"progress_fraction,omitempty"`
-	ProgressText     *string  `protobuf:"bytes,21,opt,name=progress_text,json=progressText,proto3,oneof" json:"progress_text,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"open.v1"`
+	Identity           string                 `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
+	Pod                *string                `protobuf:"bytes,2,opt,name=pod,proto3,oneof" json:"pod,omitempty"`
+	Host               *string                `protobuf:"bytes,3,opt,name=host,proto3,oneof" json:"host,omitempty"`
+	Demand             *uint64                `protobuf:"varint,4,opt,name=demand,proto3,oneof" json:"demand,omitempty"`
+	InFlight           *uint64                `protobuf:"varint,5,opt,name=in_flight,json=inFlight,proto3,oneof" json:"in_flight,omitempty"`
+	RunningId          *string                `protobuf:"bytes,6,opt,name=running_id,json=runningId,proto3,oneof" json:"running_id,omitempty"`
+	RunningAttempt     *uint64                `protobuf:"varint,7,opt,name=running_attempt,json=runningAttempt,proto3,oneof" json:"running_attempt,omitempty"`
+	RunningSinceUnixMs *int64                 `protobuf:"varint,8,opt,name=running_since_unix_ms,json=runningSinceUnixMs,proto3,oneof" json:"running_since_unix_ms,omitempty"`
+	IdleSinceUnixMs    *int64                 `protobuf:"varint,9,opt,name=idle_since_unix_ms,json=idleSinceUnixMs,proto3,oneof" json:"idle_since_unix_ms,omitempty"`
+	SinceUnixMs        *int64                 `protobuf:"varint,10,opt,name=since_unix_ms,json=sinceUnixMs,proto3,oneof" json:"since_unix_ms,omitempty"`
+	Suspended          *bool                  `protobuf:"varint,11,opt,name=suspended,proto3,oneof" json:"suspended,omitempty"`
+	Draining           *bool                  `protobuf:"varint,12,opt,name=draining,proto3,oneof" json:"draining,omitempty"`
+	Retired            *bool                  `protobuf:"varint,13,opt,name=retired,proto3,oneof" json:"retired,omitempty"`
+	Uncertain          *bool                  `protobuf:"varint,14,opt,name=uncertain,proto3,oneof" json:"uncertain,omitempty"`
+	Done               *uint64                `protobuf:"varint,15,opt,name=done,proto3,oneof" json:"done,omitempty"`
+	Failed             *uint64                `protobuf:"varint,16,opt,name=failed,proto3,oneof" json:"failed,omitempty"`
+	Pauses             *uint64                `protobuf:"varint,17,opt,name=pauses,proto3,oneof" json:"pauses,omitempty"`
+	Paused             *bool                  `protobuf:"varint,18,opt,name=paused,proto3,oneof" json:"paused,omitempty"`
+	Unready            *bool                  `protobuf:"varint,19,opt,name=unready,proto3,oneof" json:"unready,omitempty"`
+	ProgressFraction   *float64               `protobuf:"fixed64,20,opt,name=progress_fraction,json=progressFraction,proto3,oneof" json:"progress_fraction,omitempty"`
+	ProgressText       *string                `protobuf:"bytes,21,opt,name=progress_text,json=progressText,proto3,oneof" json:"progress_text,omitempty"`
+	Endpoint           *string                `protobuf:"bytes,22,opt,name=endpoint,proto3,oneof" json:"endpoint,omitempty"`
+	PausedUntilUnixMs  *int64                 `protobuf:"varint,23,opt,name=paused_until_unix_ms,json=pausedUntilUnixMs,proto3,oneof" json:"paused_until_unix_ms,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Worker) Reset() {
@@ -771,9 +804,9 @@ func (x *Worker) GetDemand() uint64 {
 	return 0
 }
 
-func (x *Worker) GetHeld() uint64 {
-	if x != nil && x.Held != nil {
-		return *x.Held
+func (x *Worker) GetInFlight() uint64 {
+	if x != nil && x.InFlight != nil {
+		return *x.InFlight
 	}
 	return 0
 }
@@ -785,7 +818,7 @@ func (x *Worker) GetRunningId() string {
 	return ""
 }
 
-func (x *Worker) GetRunningAttempt() uint32 {
+func (x *Worker) GetRunningAttempt() uint64 {
 	if x != nil && x.RunningAttempt != nil {
 		return *x.RunningAttempt
 	}
@@ -806,9 +839,9 @@ func (x *Worker) GetIdleSinceUnixMs() int64 {
 	return 0
 }
 
-func (x *Worker) GetBoundSinceUnixMs() int64 {
-	if x != nil && x.BoundSinceUnixMs != nil {
-		return *x.BoundSinceUnixMs
+func (x *Worker) GetSinceUnixMs() int64 {
+	if x != nil && x.SinceUnixMs != nil {
+		return *x.SinceUnixMs
 	}
 	return 0
 }
@@ -890,249 +923,18 @@ func (x *Worker) GetProgressText() string {
 	return ""
 }
 
-type RetireRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// 1 to 1,000 identities, each 1 to 512 bytes long.
-	Identities    []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *RetireRequest) Reset() {
-	*x = RetireRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *RetireRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*RetireRequest) ProtoMessage() {}
-
-func (x *RetireRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use RetireRequest.ProtoReflect.Descriptor instead.
-func (*RetireRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{5}
-}
-
-func (x *RetireRequest) GetIdentities() []string {
-	if x != nil {
-		return x.Identities
-	}
-	return nil
-}
-
-type RetireResponse struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// One for each identity, in the order of the request.
-	Workers       []*Retirement `protobuf:"bytes,1,rep,name=workers,proto3" json:"workers,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *RetireResponse) Reset() {
-	*x = RetireResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *RetireResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*RetireResponse) ProtoMessage() {}
-
-func (x *RetireResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use RetireResponse.ProtoReflect.Descriptor instead.
-func (*RetireResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{6}
-}
-
-func (x *RetireResponse) GetWorkers() []*Retirement {
-	if x != nil {
-		return x.Workers
-	}
-	return nil
-}
-
-// Retirement is what the controller knows of a worker that is retired. Only one
-// that is known and holds zero jobs may be taken away.
-type Retirement struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Identity string                 `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
-	// False: it has no binding with this controller, and may hold anything.
-	Known *bool `protobuf:"varint,2,opt,name=known,proto3,oneof" json:"known,omitempty"`
-	// Jobs that it may hold; absent when it is not known.
-	Held *uint64 `protobuf:"varint,3,opt,name=held,proto3,oneof" json:"held,omitempty"`
-	// Session of the controller that answers: one after a restart may not know of
-	// the retirement.
-	Session       *uint64 `protobuf:"varint,4,opt,name=session,proto3,oneof" json:"session,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Retirement) Reset() {
-	*x = Retirement{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Retirement) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Retirement) ProtoMessage() {}
-
-func (x *Retirement) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Retirement.ProtoReflect.Descriptor instead.
-func (*Retirement) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{7}
-}
-
-func (x *Retirement) GetIdentity() string {
-	if x != nil {
-		return x.Identity
+func (x *Worker) GetEndpoint() string {
+	if x != nil && x.Endpoint != nil {
+		return *x.Endpoint
 	}
 	return ""
 }
 
-func (x *Retirement) GetKnown() bool {
-	if x != nil && x.Known != nil {
-		return *x.Known
-	}
-	return false
-}
-
-func (x *Retirement) GetHeld() uint64 {
-	if x != nil && x.Held != nil {
-		return *x.Held
+func (x *Worker) GetPausedUntilUnixMs() int64 {
+	if x != nil && x.PausedUntilUnixMs != nil {
+		return *x.PausedUntilUnixMs
 	}
 	return 0
-}
-
-func (x *Retirement) GetSession() uint64 {
-	if x != nil && x.Session != nil {
-		return *x.Session
-	}
-	return 0
-}
-
-type ReleaseRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// 1 to 1,000 identities, each 1 to 512 bytes long.
-	Identities    []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ReleaseRequest) Reset() {
-	*x = ReleaseRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ReleaseRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ReleaseRequest) ProtoMessage() {}
-
-func (x *ReleaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ReleaseRequest.ProtoReflect.Descriptor instead.
-func (*ReleaseRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{8}
-}
-
-func (x *ReleaseRequest) GetIdentities() []string {
-	if x != nil {
-		return x.Identities
-	}
-	return nil
-}
-
-type ReleaseResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ReleaseResponse) Reset() {
-	*x = ReleaseResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ReleaseResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ReleaseResponse) ProtoMessage() {}
-
-func (x *ReleaseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ReleaseResponse.ProtoReflect.Descriptor instead.
-func (*ReleaseResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{9}
 }
 
 type RetirePodsRequest struct {
@@ -1145,7 +947,7 @@ type RetirePodsRequest struct {
 
 func (x *RetirePodsRequest) Reset() {
 	*x = RetirePodsRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1157,7 +959,7 @@ func (x *RetirePodsRequest) String() string {
 func (*RetirePodsRequest) ProtoMessage() {}
 
 func (x *RetirePodsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1170,7 +972,7 @@ func (x *RetirePodsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetirePodsRequest.ProtoReflect.Descriptor instead.
 func (*RetirePodsRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{10}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *RetirePodsRequest) GetPodUids() []string {
@@ -1190,7 +992,7 @@ type RetirePodsResponse struct {
 
 func (x *RetirePodsResponse) Reset() {
 	*x = RetirePodsResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1202,7 +1004,7 @@ func (x *RetirePodsResponse) String() string {
 func (*RetirePodsResponse) ProtoMessage() {}
 
 func (x *RetirePodsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1215,7 +1017,7 @@ func (x *RetirePodsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetirePodsResponse.ProtoReflect.Descriptor instead.
 func (*RetirePodsResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{11}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *RetirePodsResponse) GetPods() []*PodRetirement {
@@ -1244,7 +1046,7 @@ type PodRetirement struct {
 
 func (x *PodRetirement) Reset() {
 	*x = PodRetirement{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1256,7 +1058,7 @@ func (x *PodRetirement) String() string {
 func (*PodRetirement) ProtoMessage() {}
 
 func (x *PodRetirement) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1269,7 +1071,7 @@ func (x *PodRetirement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PodRetirement.ProtoReflect.Descriptor instead.
 func (*PodRetirement) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{12}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *PodRetirement) GetPodUid() string {
@@ -1310,7 +1112,7 @@ type ReleasePodsRequest struct {
 
 func (x *ReleasePodsRequest) Reset() {
 	*x = ReleasePodsRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1322,7 +1124,7 @@ func (x *ReleasePodsRequest) String() string {
 func (*ReleasePodsRequest) ProtoMessage() {}
 
 func (x *ReleasePodsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1335,7 +1137,7 @@ func (x *ReleasePodsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleasePodsRequest.ProtoReflect.Descriptor instead.
 func (*ReleasePodsRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{13}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *ReleasePodsRequest) GetPodUids() []string {
@@ -1353,7 +1155,7 @@ type ReleasePodsResponse struct {
 
 func (x *ReleasePodsResponse) Reset() {
 	*x = ReleasePodsResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1365,7 +1167,7 @@ func (x *ReleasePodsResponse) String() string {
 func (*ReleasePodsResponse) ProtoMessage() {}
 
 func (x *ReleasePodsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1378,22 +1180,20 @@ func (x *ReleasePodsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleasePodsResponse.ProtoReflect.Descriptor instead.
 func (*ReleasePodsResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{14}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{9}
 }
 
 type WorkerGoneRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UID of the pod, 1 to 256 bytes long, without a slash.
-	PodUid string `protobuf:"bytes,1,opt,name=pod_uid,json=podUid,proto3" json:"pod_uid,omitempty"`
-	// Boot nonce of the process in the pod; absent: all of the pod's processes.
-	BootNonce     *string `protobuf:"bytes,2,opt,name=boot_nonce,json=bootNonce,proto3,oneof" json:"boot_nonce,omitempty"`
+	PodUid        string `protobuf:"bytes,1,opt,name=pod_uid,json=podUid,proto3" json:"pod_uid,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *WorkerGoneRequest) Reset() {
 	*x = WorkerGoneRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1405,7 +1205,7 @@ func (x *WorkerGoneRequest) String() string {
 func (*WorkerGoneRequest) ProtoMessage() {}
 
 func (x *WorkerGoneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1418,7 +1218,7 @@ func (x *WorkerGoneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerGoneRequest.ProtoReflect.Descriptor instead.
 func (*WorkerGoneRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{15}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *WorkerGoneRequest) GetPodUid() string {
@@ -1428,16 +1228,9 @@ func (x *WorkerGoneRequest) GetPodUid() string {
 	return ""
 }
 
-func (x *WorkerGoneRequest) GetBootNonce() string {
-	if x != nil && x.BootNonce != nil {
-		return *x.BootNonce
-	}
-	return ""
-}
-
 type WorkerGoneResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// How many bound workers are of that process, and are probed.
+	// How many bound workers are in that pod, and are probed.
 	Workers       *uint64 `protobuf:"varint,1,opt,name=workers,proto3,oneof" json:"workers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1445,7 +1238,7 @@ type WorkerGoneResponse struct {
 
 func (x *WorkerGoneResponse) Reset() {
 	*x = WorkerGoneResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1457,7 +1250,7 @@ func (x *WorkerGoneResponse) String() string {
 func (*WorkerGoneResponse) ProtoMessage() {}
 
 func (x *WorkerGoneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1470,7 +1263,7 @@ func (x *WorkerGoneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerGoneResponse.ProtoReflect.Descriptor instead.
 func (*WorkerGoneResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{16}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *WorkerGoneResponse) GetWorkers() uint64 {
@@ -1478,581 +1271,6 @@ func (x *WorkerGoneResponse) GetWorkers() uint64 {
 		return *x.Workers
 	}
 	return 0
-}
-
-type ExplainRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// MessageID of the job, 1 to 65,536 bytes long.
-	JobId         string `protobuf:"bytes,1,opt,name=job_id,json=jobId,proto3" json:"job_id,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ExplainRequest) Reset() {
-	*x = ExplainRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ExplainRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ExplainRequest) ProtoMessage() {}
-
-func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ExplainRequest.ProtoReflect.Descriptor instead.
-func (*ExplainRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{17}
-}
-
-func (x *ExplainRequest) GetJobId() string {
-	if x != nil {
-		return x.JobId
-	}
-	return ""
-}
-
-type ExplainResponse struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// stored, scheduled, waiting, buffered, running, delayed, dead or confirming.
-	State string `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
-	// Identity of the worker that has it.
-	Worker *string `protobuf:"bytes,2,opt,name=worker,proto3,oneof" json:"worker,omitempty"`
-	// The attempt that is under way or comes next, from 1.
-	Attempt *uint32 `protobuf:"varint,3,opt,name=attempt,proto3,oneof" json:"attempt,omitempty"`
-	// Attempts that were cut short by what is not the job's fault.
-	Interruptions *uint32 `protobuf:"varint,4,opt,name=interruptions,proto3,oneof" json:"interruptions,omitempty"`
-	// The last 32 failed runs.
-	History []*FailedAttempt `protobuf:"bytes,5,rep,name=history,proto3" json:"history,omitempty"`
-	// When a delayed job is dispatched again. Milliseconds since 1970.
-	DueUnixMs *int64 `protobuf:"varint,6,opt,name=due_unix_ms,json=dueUnixMs,proto3,oneof" json:"due_unix_ms,omitempty"`
-	// It goes to a worker that holds nothing else: workers died while they held it.
-	Alone         *bool `protobuf:"varint,7,opt,name=alone,proto3,oneof" json:"alone,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ExplainResponse) Reset() {
-	*x = ExplainResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ExplainResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ExplainResponse) ProtoMessage() {}
-
-func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
-func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{18}
-}
-
-func (x *ExplainResponse) GetState() string {
-	if x != nil {
-		return x.State
-	}
-	return ""
-}
-
-func (x *ExplainResponse) GetWorker() string {
-	if x != nil && x.Worker != nil {
-		return *x.Worker
-	}
-	return ""
-}
-
-func (x *ExplainResponse) GetAttempt() uint32 {
-	if x != nil && x.Attempt != nil {
-		return *x.Attempt
-	}
-	return 0
-}
-
-func (x *ExplainResponse) GetInterruptions() uint32 {
-	if x != nil && x.Interruptions != nil {
-		return *x.Interruptions
-	}
-	return 0
-}
-
-func (x *ExplainResponse) GetHistory() []*FailedAttempt {
-	if x != nil {
-		return x.History
-	}
-	return nil
-}
-
-func (x *ExplainResponse) GetDueUnixMs() int64 {
-	if x != nil && x.DueUnixMs != nil {
-		return *x.DueUnixMs
-	}
-	return 0
-}
-
-func (x *ExplainResponse) GetAlone() bool {
-	if x != nil && x.Alone != nil {
-		return *x.Alone
-	}
-	return false
-}
-
-type FailedAttempt struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// From 1.
-	Attempt *uint32 `protobuf:"varint,1,opt,name=attempt,proto3,oneof" json:"attempt,omitempty"`
-	// Identity of the worker that had it.
-	Worker *string `protobuf:"bytes,2,opt,name=worker,proto3,oneof" json:"worker,omitempty"`
-	// Milliseconds since 1970.
-	AtUnixMs *int64 `protobuf:"varint,3,opt,name=at_unix_ms,json=atUnixMs,proto3,oneof" json:"at_unix_ms,omitempty"`
-	// The first 1,024 bytes of it, or so.
-	Reason        *string `protobuf:"bytes,4,opt,name=reason,proto3,oneof" json:"reason,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *FailedAttempt) Reset() {
-	*x = FailedAttempt{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *FailedAttempt) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*FailedAttempt) ProtoMessage() {}
-
-func (x *FailedAttempt) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use FailedAttempt.ProtoReflect.Descriptor instead.
-func (*FailedAttempt) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{19}
-}
-
-func (x *FailedAttempt) GetAttempt() uint32 {
-	if x != nil && x.Attempt != nil {
-		return *x.Attempt
-	}
-	return 0
-}
-
-func (x *FailedAttempt) GetWorker() string {
-	if x != nil && x.Worker != nil {
-		return *x.Worker
-	}
-	return ""
-}
-
-func (x *FailedAttempt) GetAtUnixMs() int64 {
-	if x != nil && x.AtUnixMs != nil {
-		return *x.AtUnixMs
-	}
-	return 0
-}
-
-func (x *FailedAttempt) GetReason() string {
-	if x != nil && x.Reason != nil {
-		return *x.Reason
-	}
-	return ""
-}
-
-type ListDeadLettersRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// At most so many, 1 to 1,000; absent: 100. Fewer come when they would not fit
-	// into 3 MiB.
-	Limit         *uint32 `protobuf:"varint,1,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ListDeadLettersRequest) Reset() {
-	*x = ListDeadLettersRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ListDeadLettersRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ListDeadLettersRequest) ProtoMessage() {}
-
-func (x *ListDeadLettersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ListDeadLettersRequest.ProtoReflect.Descriptor instead.
-func (*ListDeadLettersRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{20}
-}
-
-func (x *ListDeadLettersRequest) GetLimit() uint32 {
-	if x != nil && x.Limit != nil {
-		return *x.Limit
-	}
-	return 0
-}
-
-type ListDeadLettersResponse struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Letters []*DeadLetter          `protobuf:"bytes,1,rep,name=letters,proto3" json:"letters,omitempty"`
-	// There are more than these.
-	More          *bool `protobuf:"varint,2,opt,name=more,proto3,oneof" json:"more,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ListDeadLettersResponse) Reset() {
-	*x = ListDeadLettersResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ListDeadLettersResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ListDeadLettersResponse) ProtoMessage() {}
-
-func (x *ListDeadLettersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ListDeadLettersResponse.ProtoReflect.Descriptor instead.
-func (*ListDeadLettersResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{21}
-}
-
-func (x *ListDeadLettersResponse) GetLetters() []*DeadLetter {
-	if x != nil {
-		return x.Letters
-	}
-	return nil
-}
-
-func (x *ListDeadLettersResponse) GetMore() bool {
-	if x != nil && x.More != nil {
-		return *x.More
-	}
-	return false
-}
-
-// DeadLetter is a dead job, without its payload.
-type DeadLetter struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	JobId string                 `protobuf:"bytes,1,opt,name=job_id,json=jobId,proto3" json:"job_id,omitempty"`
-	// Number under which it was stored.
-	StoreSequence *uint64 `protobuf:"varint,2,opt,name=store_sequence,json=storeSequence,proto3,oneof" json:"store_sequence,omitempty"`
-	// Attempts that were charged, and those that were cut short.
-	Attempts      *uint32 `protobuf:"varint,3,opt,name=attempts,proto3,oneof" json:"attempts,omitempty"`
-	Interruptions *uint32 `protobuf:"varint,4,opt,name=interruptions,proto3,oneof" json:"interruptions,omitempty"`
-	// The last 32 failed runs.
-	History []*FailedAttempt `protobuf:"bytes,5,rep,name=history,proto3" json:"history,omitempty"`
-	// Type of its payload, and the payload's size in bytes; absent where they were
-	// left with the queue.
-	TypeUrl       *string `protobuf:"bytes,6,opt,name=type_url,json=typeUrl,proto3,oneof" json:"type_url,omitempty"`
-	PayloadBytes  *uint64 `protobuf:"varint,7,opt,name=payload_bytes,json=payloadBytes,proto3,oneof" json:"payload_bytes,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *DeadLetter) Reset() {
-	*x = DeadLetter{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *DeadLetter) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*DeadLetter) ProtoMessage() {}
-
-func (x *DeadLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use DeadLetter.ProtoReflect.Descriptor instead.
-func (*DeadLetter) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{22}
-}
-
-func (x *DeadLetter) GetJobId() string {
-	if x != nil {
-		return x.JobId
-	}
-	return ""
-}
-
-func (x *DeadLetter) GetStoreSequence() uint64 {
-	if x != nil && x.StoreSequence != nil {
-		return *x.StoreSequence
-	}
-	return 0
-}
-
-func (x *DeadLetter) GetAttempts() uint32 {
-	if x != nil && x.Attempts != nil {
-		return *x.Attempts
-	}
-	return 0
-}
-
-func (x *DeadLetter) GetInterruptions() uint32 {
-	if x != nil && x.Interruptions != nil {
-		return *x.Interruptions
-	}
-	return 0
-}
-
-func (x *DeadLetter) GetHistory() []*FailedAttempt {
-	if x != nil {
-		return x.History
-	}
-	return nil
-}
-
-func (x *DeadLetter) GetTypeUrl() string {
-	if x != nil && x.TypeUrl != nil {
-		return *x.TypeUrl
-	}
-	return ""
-}
-
-func (x *DeadLetter) GetPayloadBytes() uint64 {
-	if x != nil && x.PayloadBytes != nil {
-		return *x.PayloadBytes
-	}
-	return 0
-}
-
-type RedriveRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// MessageID of the dead letter or delayed job, 1 to 65,536 bytes long.
-	JobId         string `protobuf:"bytes,1,opt,name=job_id,json=jobId,proto3" json:"job_id,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *RedriveRequest) Reset() {
-	*x = RedriveRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *RedriveRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*RedriveRequest) ProtoMessage() {}
-
-func (x *RedriveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use RedriveRequest.ProtoReflect.Descriptor instead.
-func (*RedriveRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{23}
-}
-
-func (x *RedriveRequest) GetJobId() string {
-	if x != nil {
-		return x.JobId
-	}
-	return ""
-}
-
-type RedriveResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *RedriveResponse) Reset() {
-	*x = RedriveResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *RedriveResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*RedriveResponse) ProtoMessage() {}
-
-func (x *RedriveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use RedriveResponse.ProtoReflect.Descriptor instead.
-func (*RedriveResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{24}
-}
-
-type DropRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// MessageID of the dead letter, 1 to 65,536 bytes long.
-	JobId         string `protobuf:"bytes,1,opt,name=job_id,json=jobId,proto3" json:"job_id,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *DropRequest) Reset() {
-	*x = DropRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[25]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *DropRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*DropRequest) ProtoMessage() {}
-
-func (x *DropRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[25]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use DropRequest.ProtoReflect.Descriptor instead.
-func (*DropRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{25}
-}
-
-func (x *DropRequest) GetJobId() string {
-	if x != nil {
-		return x.JobId
-	}
-	return ""
-}
-
-type DropResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *DropResponse) Reset() {
-	*x = DropResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[26]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *DropResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*DropResponse) ProtoMessage() {}
-
-func (x *DropResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[26]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use DropResponse.ProtoReflect.Descriptor instead.
-func (*DropResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{26}
 }
 
 type CheckpointRequest struct {
@@ -2066,7 +1284,7 @@ type CheckpointRequest struct {
 
 func (x *CheckpointRequest) Reset() {
 	*x = CheckpointRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[27]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2078,7 +1296,7 @@ func (x *CheckpointRequest) String() string {
 func (*CheckpointRequest) ProtoMessage() {}
 
 func (x *CheckpointRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[27]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2091,7 +1309,7 @@ func (x *CheckpointRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckpointRequest.ProtoReflect.Descriptor instead.
 func (*CheckpointRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{27}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *CheckpointRequest) GetToken() string {
@@ -2111,7 +1329,7 @@ type CheckpointResponse struct {
 
 func (x *CheckpointResponse) Reset() {
 	*x = CheckpointResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[28]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2123,7 +1341,7 @@ func (x *CheckpointResponse) String() string {
 func (*CheckpointResponse) ProtoMessage() {}
 
 func (x *CheckpointResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[28]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2136,7 +1354,7 @@ func (x *CheckpointResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckpointResponse.ProtoReflect.Descriptor instead.
 func (*CheckpointResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{28}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *CheckpointResponse) GetJobs() uint64 {
@@ -2156,7 +1374,7 @@ type SetUnreadyRequest struct {
 
 func (x *SetUnreadyRequest) Reset() {
 	*x = SetUnreadyRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[29]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2168,7 +1386,7 @@ func (x *SetUnreadyRequest) String() string {
 func (*SetUnreadyRequest) ProtoMessage() {}
 
 func (x *SetUnreadyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[29]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2181,7 +1399,7 @@ func (x *SetUnreadyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnreadyRequest.ProtoReflect.Descriptor instead.
 func (*SetUnreadyRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{29}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SetUnreadyRequest) GetPodUids() []string {
@@ -2199,7 +1417,7 @@ type SetUnreadyResponse struct {
 
 func (x *SetUnreadyResponse) Reset() {
 	*x = SetUnreadyResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[30]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2211,7 +1429,7 @@ func (x *SetUnreadyResponse) String() string {
 func (*SetUnreadyResponse) ProtoMessage() {}
 
 func (x *SetUnreadyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[30]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2224,7 +1442,7 @@ func (x *SetUnreadyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnreadyResponse.ProtoReflect.Descriptor instead.
 func (*SetUnreadyResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{30}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{15}
 }
 
 type ExplainCrashRequest struct {
@@ -2241,7 +1459,7 @@ type ExplainCrashRequest struct {
 
 func (x *ExplainCrashRequest) Reset() {
 	*x = ExplainCrashRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[31]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2253,7 +1471,7 @@ func (x *ExplainCrashRequest) String() string {
 func (*ExplainCrashRequest) ProtoMessage() {}
 
 func (x *ExplainCrashRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[31]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2266,7 +1484,7 @@ func (x *ExplainCrashRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainCrashRequest.ProtoReflect.Descriptor instead.
 func (*ExplainCrashRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{31}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ExplainCrashRequest) GetPodUid() string {
@@ -2301,7 +1519,7 @@ type ExplainCrashResponse struct {
 
 func (x *ExplainCrashResponse) Reset() {
 	*x = ExplainCrashResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[32]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2313,7 +1531,7 @@ func (x *ExplainCrashResponse) String() string {
 func (*ExplainCrashResponse) ProtoMessage() {}
 
 func (x *ExplainCrashResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[32]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2326,7 +1544,7 @@ func (x *ExplainCrashResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainCrashResponse.ProtoReflect.Descriptor instead.
 func (*ExplainCrashResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{32}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ExplainCrashResponse) GetJobIds() []string {
@@ -2345,7 +1563,7 @@ type CompareRequest struct {
 
 func (x *CompareRequest) Reset() {
 	*x = CompareRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[33]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2357,7 +1575,7 @@ func (x *CompareRequest) String() string {
 func (*CompareRequest) ProtoMessage() {}
 
 func (x *CompareRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[33]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2370,7 +1588,7 @@ func (x *CompareRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompareRequest.ProtoReflect.Descriptor instead.
 func (*CompareRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{33}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *CompareRequest) GetSets() []*CanarySet {
@@ -2397,7 +1615,7 @@ type CanarySet struct {
 
 func (x *CanarySet) Reset() {
 	*x = CanarySet{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[34]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2409,7 +1627,7 @@ func (x *CanarySet) String() string {
 func (*CanarySet) ProtoMessage() {}
 
 func (x *CanarySet) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[34]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2422,7 +1640,7 @@ func (x *CanarySet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CanarySet.ProtoReflect.Descriptor instead.
 func (*CanarySet) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{34}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *CanarySet) GetName() string {
@@ -2465,7 +1683,7 @@ type CompareResponse struct {
 
 func (x *CompareResponse) Reset() {
 	*x = CompareResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[35]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2477,7 +1695,7 @@ func (x *CompareResponse) String() string {
 func (*CompareResponse) ProtoMessage() {}
 
 func (x *CompareResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[35]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2490,7 +1708,7 @@ func (x *CompareResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompareResponse.ProtoReflect.Descriptor instead.
 func (*CompareResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{35}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *CompareResponse) GetSession() uint64 {
@@ -2520,7 +1738,7 @@ type CanaryTally struct {
 
 func (x *CanaryTally) Reset() {
 	*x = CanaryTally{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[36]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2532,7 +1750,7 @@ func (x *CanaryTally) String() string {
 func (*CanaryTally) ProtoMessage() {}
 
 func (x *CanaryTally) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[36]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2545,7 +1763,7 @@ func (x *CanaryTally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CanaryTally.ProtoReflect.Descriptor instead.
 func (*CanaryTally) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{36}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *CanaryTally) GetCounts() []uint64 {
@@ -2577,7 +1795,7 @@ type RetryFailedRequest struct {
 
 func (x *RetryFailedRequest) Reset() {
 	*x = RetryFailedRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[37]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2589,7 +1807,7 @@ func (x *RetryFailedRequest) String() string {
 func (*RetryFailedRequest) ProtoMessage() {}
 
 func (x *RetryFailedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[37]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2602,7 +1820,7 @@ func (x *RetryFailedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetryFailedRequest.ProtoReflect.Descriptor instead.
 func (*RetryFailedRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{37}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{22}
 }
 
 type RetryFailedResponse struct {
@@ -2613,7 +1831,7 @@ type RetryFailedResponse struct {
 
 func (x *RetryFailedResponse) Reset() {
 	*x = RetryFailedResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[38]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2625,7 +1843,7 @@ func (x *RetryFailedResponse) String() string {
 func (*RetryFailedResponse) ProtoMessage() {}
 
 func (x *RetryFailedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[38]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2638,7 +1856,7 @@ func (x *RetryFailedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetryFailedResponse.ProtoReflect.Descriptor instead.
 func (*RetryFailedResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{38}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{23}
 }
 
 var File_runtime_control_controlpb_control_proto protoreflect.FileDescriptor
@@ -2659,7 +1877,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xd2\x11\n" +
+	"\b_trouble\"\xc3\x17\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2674,8 +1892,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\fservice_rate\x18\n" +
 	" \x01(\x01H\tR\vserviceRate\x88\x01\x01\x12'\n" +
 	"\roldest_age_ms\x18\v \x01(\x04H\n" +
-	"R\voldestAgeMs\x88\x01\x01\x12\x1f\n" +
-	"\baccepted\x18\f \x01(\x04H\vR\baccepted\x88\x01\x01\x12!\n" +
+	"R\voldestAgeMs\x88\x01\x01\x12\x1d\n" +
+	"\aarrived\x18\f \x01(\x04H\vR\aarrived\x88\x01\x01\x12!\n" +
 	"\tconfirmed\x18\r \x01(\x04H\fR\tconfirmed\x88\x01\x01\x12\x1f\n" +
 	"\brequeued\x18\x0e \x01(\x04H\rR\brequeued\x88\x01\x01\x12\x1f\n" +
 	"\brejected\x18\x0f \x01(\x04H\x0eR\brejected\x88\x01\x01\x12\x1f\n" +
@@ -2685,32 +1903,45 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x05timed\x18\x13 \x01(\x04H\x12R\x05timed\x88\x01\x01\x12-\n" +
 	"\x10unstarted_age_ms\x18\x14 \x01(\x04H\x13R\x0eunstartedAgeMs\x88\x01\x01\x12!\n" +
 	"\tscheduled\x18\x15 \x01(\x04H\x14R\tscheduled\x88\x01\x01\x12#\n" +
-	"\vnext_due_ms\x18\x16 \x01(\x04H\x15R\tnextDueMs\x88\x01\x01\x12\"\n" +
-	"\n" +
-	"rate_limit\x18\x17 \x01(\x01H\x16R\trateLimit\x88\x01\x01\x12%\n" +
+	"\vnext_due_ms\x18\x16 \x01(\x04H\x15R\tnextDueMs\x88\x01\x01\x12/\n" +
+	"\x11starts_per_second\x18\x17 \x01(\x01H\x16R\x0fstartsPerSecond\x88\x01\x01\x12%\n" +
 	"\frate_wait_ms\x18\x18 \x01(\x04H\x17R\n" +
 	"rateWaitMs\x88\x01\x01\x12\x1d\n" +
-	"\ablocked\x18\x19 \x01(\x04H\x18R\ablocked\x88\x01\x01\x12@\n" +
-	"\vfull_groups\x18\x1a \x03(\v2\x1f.workpull.control.v1.FullGroupsR\n" +
-	"fullGroups\x12.\n" +
-	"\x10accepted_blocked\x18\x1b \x01(\x04H\x19R\x0facceptedBlocked\x88\x01\x01\x12&\n" +
+	"\ablocked\x18\x19 \x01(\x04H\x18R\ablocked\x88\x01\x01\x12M\n" +
+	"\x12full_group_classes\x18\x1a \x03(\v2\x1f.workpull.control.v1.FullGroupsR\x10fullGroupClasses\x12,\n" +
+	"\x0farrived_blocked\x18\x1b \x01(\x04H\x19R\x0earrivedBlocked\x88\x01\x01\x12&\n" +
 	"\fblocked_rate\x18\x1c \x01(\x01H\x1aR\vblockedRate\x88\x01\x01\x12.\n" +
-	"\x11declined_in_a_row\x18\x1d \x01(\x04H\x1bR\x0edeclinedInARow\x88\x01\x01\x12)\n" +
-	"\rauthenticates\x18\x1e \x01(\bH\x1cR\rauthenticates\x88\x01\x01\x12*\n" +
-	"\x0edeadline_slots\x18\x1f \x01(\x04H\x1dR\rdeadlineSlots\x88\x01\x01\x12(\n" +
-	"\ravoided_slots\x18  \x01(\x04H\x1eR\favoidedSlots\x88\x01\x01\x12\x1b\n" +
-	"\x06urgent\x18! \x01(\x04H\x1fR\x06urgent\x88\x01\x01\x121\n" +
-	"\x12urgent_lifetime_ms\x18\" \x01(\x04H R\x10urgentLifetimeMs\x88\x01\x01\x12\x19\n" +
-	"\x05alone\x18# \x01(\x04H!R\x05alone\x88\x01\x01\x12\"\n" +
+	"\x11declined_in_a_row\x18\x1d \x01(\x04H\x1bR\x0edeclinedInARow\x88\x01\x01\x12*\n" +
+	"\x0edeadline_slots\x18\x1f \x01(\x04H\x1cR\rdeadlineSlots\x88\x01\x01\x12(\n" +
+	"\ravoided_slots\x18  \x01(\x04H\x1dR\favoidedSlots\x88\x01\x01\x12\x1b\n" +
+	"\x06urgent\x18! \x01(\x04H\x1eR\x06urgent\x88\x01\x01\x121\n" +
+	"\x12urgent_lifetime_ms\x18\" \x01(\x04H\x1fR\x10urgentLifetimeMs\x88\x01\x01\x12\x19\n" +
+	"\x05alone\x18# \x01(\x04H R\x05alone\x88\x01\x01\x12\"\n" +
 	"\n" +
-	"in_sources\x18$ \x01(\x04H\"R\tinSources\x88\x01\x01\x12&\n" +
-	"\ffailing_jobs\x18% \x01(\x04H#R\vfailingJobs\x88\x01\x01\x12)\n" +
-	"\x0efailing_for_ms\x18& \x01(\x04H$R\ffailingForMs\x88\x01\x01\x12*\n" +
-	"\x0efailing_reason\x18' \x01(\tH%R\rfailingReason\x88\x01\x01\x12,\n" +
-	"\x0fbreaker_tripped\x18( \x01(\bH&R\x0ebreakerTripped\x88\x01\x01\x12&\n" +
-	"\fbreaker_open\x18) \x01(\bH'R\vbreakerOpen\x88\x01\x01\x12!\n" +
-	"\toverdrawn\x18* \x01(\bH(R\toverdrawn\x88\x01\x01\x12\x1f\n" +
-	"\bunstored\x18+ \x01(\x04H)R\bunstored\x88\x01\x01B\r\n" +
+	"in_sources\x18$ \x01(\x04H!R\tinSources\x88\x01\x01\x12&\n" +
+	"\ffailing_jobs\x18% \x01(\x04H\"R\vfailingJobs\x88\x01\x01\x12)\n" +
+	"\x0efailing_for_ms\x18& \x01(\x04H#R\ffailingForMs\x88\x01\x01\x12*\n" +
+	"\x0efailing_reason\x18' \x01(\tH$R\rfailingReason\x88\x01\x01\x12,\n" +
+	"\x0fbreaker_tripped\x18( \x01(\bH%R\x0ebreakerTripped\x88\x01\x01\x12&\n" +
+	"\fbreaker_open\x18) \x01(\bH&R\vbreakerOpen\x88\x01\x01\x12!\n" +
+	"\toverdrawn\x18* \x01(\bH'R\toverdrawn\x88\x01\x01\x12\x1f\n" +
+	"\bunstored\x18+ \x01(\x04H(R\bunstored\x88\x01\x01\x12 \n" +
+	"\tin_flight\x18, \x01(\x04H)R\binFlight\x88\x01\x01\x12\x1b\n" +
+	"\x06groups\x18- \x01(\x04H*R\x06groups\x88\x01\x01\x12$\n" +
+	"\vfull_groups\x18. \x01(\x04H+R\n" +
+	"fullGroups\x88\x01\x01\x120\n" +
+	"\x11group_concurrency\x18/ \x01(\x04H,R\x10groupConcurrency\x88\x01\x01\x12+\n" +
+	"\x0frate_limit_jobs\x180 \x01(\x04H-R\rrateLimitJobs\x88\x01\x01\x128\n" +
+	"\x16rate_limit_interval_ms\x181 \x01(\x04H.R\x13rateLimitIntervalMs\x88\x01\x01\x12\"\n" +
+	"\n" +
+	"job_memory\x182 \x01(\x01H/R\tjobMemory\x88\x01\x01\x12)\n" +
+	"\x0erunning_age_ms\x183 \x01(\x04H0R\frunningAgeMs\x88\x01\x01\x12\x1f\n" +
+	"\baccepted\x184 \x01(\x04H1R\baccepted\x88\x01\x01\x12\x1d\n" +
+	"\aadopted\x185 \x01(\x04H2R\aadopted\x88\x01\x01\x12\x1d\n" +
+	"\asnoozed\x186 \x01(\x04H3R\asnoozed\x88\x01\x01\x12\x1f\n" +
+	"\bcanceled\x187 \x01(\x04H4R\bcanceled\x88\x01\x01\x12\x1d\n" +
+	"\aexpired\x188 \x01(\x04H5R\aexpired\x88\x01\x01\x127\n" +
+	"\x15illegal_state_changes\x189 \x01(\x04H6R\x13illegalStateChanges\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2725,8 +1956,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x05_deadB\x0f\n" +
 	"\r_arrival_rateB\x0f\n" +
 	"\r_service_rateB\x10\n" +
-	"\x0e_oldest_age_msB\v\n" +
-	"\t_acceptedB\f\n" +
+	"\x0e_oldest_age_msB\n" +
+	"\n" +
+	"\b_arrivedB\f\n" +
 	"\n" +
 	"_confirmedB\v\n" +
 	"\t_requeuedB\v\n" +
@@ -2739,15 +1971,14 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x11_unstarted_age_msB\f\n" +
 	"\n" +
 	"_scheduledB\x0e\n" +
-	"\f_next_due_msB\r\n" +
-	"\v_rate_limitB\x0f\n" +
+	"\f_next_due_msB\x14\n" +
+	"\x12_starts_per_secondB\x0f\n" +
 	"\r_rate_wait_msB\n" +
 	"\n" +
-	"\b_blockedB\x13\n" +
-	"\x11_accepted_blockedB\x0f\n" +
+	"\b_blockedB\x12\n" +
+	"\x10_arrived_blockedB\x0f\n" +
 	"\r_blocked_rateB\x14\n" +
-	"\x12_declined_in_a_rowB\x10\n" +
-	"\x0e_authenticatesB\x11\n" +
+	"\x12_declined_in_a_rowB\x11\n" +
 	"\x0f_deadline_slotsB\x10\n" +
 	"\x0e_avoided_slotsB\t\n" +
 	"\a_urgentB\x15\n" +
@@ -2761,27 +1992,45 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\r_breaker_openB\f\n" +
 	"\n" +
 	"_overdrawnB\v\n" +
-	"\t_unstored\"\\\n" +
+	"\t_unstoredB\f\n" +
+	"\n" +
+	"_in_flightB\t\n" +
+	"\a_groupsB\x0e\n" +
+	"\f_full_groupsB\x14\n" +
+	"\x12_group_concurrencyB\x12\n" +
+	"\x10_rate_limit_jobsB\x19\n" +
+	"\x17_rate_limit_interval_msB\r\n" +
+	"\v_job_memoryB\x11\n" +
+	"\x0f_running_age_msB\v\n" +
+	"\t_acceptedB\n" +
+	"\n" +
+	"\b_adoptedB\n" +
+	"\n" +
+	"\b_snoozedB\v\n" +
+	"\t_canceledB\n" +
+	"\n" +
+	"\b_expiredB\x18\n" +
+	"\x16_illegal_state_changesJ\x04\b\x1e\x10\x1f\"\\\n" +
 	"\n" +
 	"FullGroups\x12\x14\n" +
 	"\x05slots\x18\x01 \x01(\rR\x05slots\x12\x1e\n" +
 	"\n" +
 	"dispatched\x18\x02 \x01(\rR\n" +
 	"dispatched\x12\x18\n" +
-	"\ablocked\x18\x03 \x01(\rR\ablocked\"\x8f\b\n" +
+	"\ablocked\x18\x03 \x01(\rR\ablocked\"\x89\t\n" +
 	"\x06Worker\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x15\n" +
 	"\x03pod\x18\x02 \x01(\tH\x00R\x03pod\x88\x01\x01\x12\x17\n" +
 	"\x04host\x18\x03 \x01(\tH\x01R\x04host\x88\x01\x01\x12\x1b\n" +
-	"\x06demand\x18\x04 \x01(\x04H\x02R\x06demand\x88\x01\x01\x12\x17\n" +
-	"\x04held\x18\x05 \x01(\x04H\x03R\x04held\x88\x01\x01\x12\"\n" +
+	"\x06demand\x18\x04 \x01(\x04H\x02R\x06demand\x88\x01\x01\x12 \n" +
+	"\tin_flight\x18\x05 \x01(\x04H\x03R\binFlight\x88\x01\x01\x12\"\n" +
 	"\n" +
 	"running_id\x18\x06 \x01(\tH\x04R\trunningId\x88\x01\x01\x12,\n" +
-	"\x0frunning_attempt\x18\a \x01(\rH\x05R\x0erunningAttempt\x88\x01\x01\x126\n" +
+	"\x0frunning_attempt\x18\a \x01(\x04H\x05R\x0erunningAttempt\x88\x01\x01\x126\n" +
 	"\x15running_since_unix_ms\x18\b \x01(\x03H\x06R\x12runningSinceUnixMs\x88\x01\x01\x120\n" +
-	"\x12idle_since_unix_ms\x18\t \x01(\x03H\aR\x0fidleSinceUnixMs\x88\x01\x01\x122\n" +
-	"\x13bound_since_unix_ms\x18\n" +
-	" \x01(\x03H\bR\x10boundSinceUnixMs\x88\x01\x01\x12!\n" +
+	"\x12idle_since_unix_ms\x18\t \x01(\x03H\aR\x0fidleSinceUnixMs\x88\x01\x01\x12'\n" +
+	"\rsince_unix_ms\x18\n" +
+	" \x01(\x03H\bR\vsinceUnixMs\x88\x01\x01\x12!\n" +
 	"\tsuspended\x18\v \x01(\bH\tR\tsuspended\x88\x01\x01\x12\x1f\n" +
 	"\bdraining\x18\f \x01(\bH\n" +
 	"R\bdraining\x88\x01\x01\x12\x1d\n" +
@@ -2793,16 +2042,19 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x06paused\x18\x12 \x01(\bH\x10R\x06paused\x88\x01\x01\x12\x1d\n" +
 	"\aunready\x18\x13 \x01(\bH\x11R\aunready\x88\x01\x01\x120\n" +
 	"\x11progress_fraction\x18\x14 \x01(\x01H\x12R\x10progressFraction\x88\x01\x01\x12(\n" +
-	"\rprogress_text\x18\x15 \x01(\tH\x13R\fprogressText\x88\x01\x01B\x06\n" +
+	"\rprogress_text\x18\x15 \x01(\tH\x13R\fprogressText\x88\x01\x01\x12\x1f\n" +
+	"\bendpoint\x18\x16 \x01(\tH\x14R\bendpoint\x88\x01\x01\x124\n" +
+	"\x14paused_until_unix_ms\x18\x17 \x01(\x03H\x15R\x11pausedUntilUnixMs\x88\x01\x01B\x06\n" +
 	"\x04_podB\a\n" +
 	"\x05_hostB\t\n" +
-	"\a_demandB\a\n" +
-	"\x05_heldB\r\n" +
+	"\a_demandB\f\n" +
+	"\n" +
+	"_in_flightB\r\n" +
 	"\v_running_idB\x12\n" +
 	"\x10_running_attemptB\x18\n" +
 	"\x16_running_since_unix_msB\x15\n" +
-	"\x13_idle_since_unix_msB\x16\n" +
-	"\x14_bound_since_unix_msB\f\n" +
+	"\x13_idle_since_unix_msB\x10\n" +
+	"\x0e_since_unix_msB\f\n" +
 	"\n" +
 	"_suspendedB\v\n" +
 	"\t_drainingB\n" +
@@ -2817,28 +2069,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\n" +
 	"\b_unreadyB\x14\n" +
 	"\x12_progress_fractionB\x10\n" +
-	"\x0e_progress_text\"/\n" +
-	"\rRetireRequest\x12\x1e\n" +
-	"\n" +
-	"identities\x18\x01 \x03(\tR\n" +
-	"identities\"K\n" +
-	"\x0eRetireResponse\x129\n" +
-	"\aworkers\x18\x01 \x03(\v2\x1f.workpull.control.v1.RetirementR\aworkers\"\x9a\x01\n" +
-	"\n" +
-	"Retirement\x12\x1a\n" +
-	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x19\n" +
-	"\x05known\x18\x02 \x01(\bH\x00R\x05known\x88\x01\x01\x12\x17\n" +
-	"\x04held\x18\x03 \x01(\x04H\x01R\x04held\x88\x01\x01\x12\x1d\n" +
-	"\asession\x18\x04 \x01(\x04H\x02R\asession\x88\x01\x01B\b\n" +
-	"\x06_knownB\a\n" +
-	"\x05_heldB\n" +
-	"\n" +
-	"\b_session\"0\n" +
-	"\x0eReleaseRequest\x12\x1e\n" +
-	"\n" +
-	"identities\x18\x01 \x03(\tR\n" +
-	"identities\"\x11\n" +
-	"\x0fReleaseResponse\".\n" +
+	"\x0e_progress_textB\v\n" +
+	"\t_endpointB\x17\n" +
+	"\x15_paused_until_unix_ms\".\n" +
 	"\x11RetirePodsRequest\x12\x19\n" +
 	"\bpod_uids\x18\x01 \x03(\tR\apodUids\"L\n" +
 	"\x12RetirePodsResponse\x126\n" +
@@ -2855,70 +2088,13 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_session\"/\n" +
 	"\x12ReleasePodsRequest\x12\x19\n" +
 	"\bpod_uids\x18\x01 \x03(\tR\apodUids\"\x15\n" +
-	"\x13ReleasePodsResponse\"_\n" +
+	"\x13ReleasePodsResponse\"2\n" +
 	"\x11WorkerGoneRequest\x12\x17\n" +
-	"\apod_uid\x18\x01 \x01(\tR\x06podUid\x12\"\n" +
-	"\n" +
-	"boot_nonce\x18\x02 \x01(\tH\x00R\tbootNonce\x88\x01\x01B\r\n" +
-	"\v_boot_nonce\"?\n" +
+	"\apod_uid\x18\x01 \x01(\tR\x06podUidJ\x04\b\x02\x10\x03\"?\n" +
 	"\x12WorkerGoneResponse\x12\x1d\n" +
 	"\aworkers\x18\x01 \x01(\x04H\x00R\aworkers\x88\x01\x01B\n" +
 	"\n" +
-	"\b_workers\"'\n" +
-	"\x0eExplainRequest\x12\x15\n" +
-	"\x06job_id\x18\x01 \x01(\tR\x05jobId\"\xcf\x02\n" +
-	"\x0fExplainResponse\x12\x14\n" +
-	"\x05state\x18\x01 \x01(\tR\x05state\x12\x1b\n" +
-	"\x06worker\x18\x02 \x01(\tH\x00R\x06worker\x88\x01\x01\x12\x1d\n" +
-	"\aattempt\x18\x03 \x01(\rH\x01R\aattempt\x88\x01\x01\x12)\n" +
-	"\rinterruptions\x18\x04 \x01(\rH\x02R\rinterruptions\x88\x01\x01\x12<\n" +
-	"\ahistory\x18\x05 \x03(\v2\".workpull.control.v1.FailedAttemptR\ahistory\x12#\n" +
-	"\vdue_unix_ms\x18\x06 \x01(\x03H\x03R\tdueUnixMs\x88\x01\x01\x12\x19\n" +
-	"\x05alone\x18\a \x01(\bH\x04R\x05alone\x88\x01\x01B\t\n" +
-	"\a_workerB\n" +
-	"\n" +
-	"\b_attemptB\x10\n" +
-	"\x0e_interruptionsB\x0e\n" +
-	"\f_due_unix_msB\b\n" +
-	"\x06_alone\"\xbc\x01\n" +
-	"\rFailedAttempt\x12\x1d\n" +
-	"\aattempt\x18\x01 \x01(\rH\x00R\aattempt\x88\x01\x01\x12\x1b\n" +
-	"\x06worker\x18\x02 \x01(\tH\x01R\x06worker\x88\x01\x01\x12!\n" +
-	"\n" +
-	"at_unix_ms\x18\x03 \x01(\x03H\x02R\batUnixMs\x88\x01\x01\x12\x1b\n" +
-	"\x06reason\x18\x04 \x01(\tH\x03R\x06reason\x88\x01\x01B\n" +
-	"\n" +
-	"\b_attemptB\t\n" +
-	"\a_workerB\r\n" +
-	"\v_at_unix_msB\t\n" +
-	"\a_reason\"=\n" +
-	"\x16ListDeadLettersRequest\x12\x19\n" +
-	"\x05limit\x18\x01 \x01(\rH\x00R\x05limit\x88\x01\x01B\b\n" +
-	"\x06_limit\"v\n" +
-	"\x17ListDeadLettersResponse\x129\n" +
-	"\aletters\x18\x01 \x03(\v2\x1f.workpull.control.v1.DeadLetterR\aletters\x12\x17\n" +
-	"\x04more\x18\x02 \x01(\bH\x00R\x04more\x88\x01\x01B\a\n" +
-	"\x05_more\"\xf4\x02\n" +
-	"\n" +
-	"DeadLetter\x12\x15\n" +
-	"\x06job_id\x18\x01 \x01(\tR\x05jobId\x12*\n" +
-	"\x0estore_sequence\x18\x02 \x01(\x04H\x00R\rstoreSequence\x88\x01\x01\x12\x1f\n" +
-	"\battempts\x18\x03 \x01(\rH\x01R\battempts\x88\x01\x01\x12)\n" +
-	"\rinterruptions\x18\x04 \x01(\rH\x02R\rinterruptions\x88\x01\x01\x12<\n" +
-	"\ahistory\x18\x05 \x03(\v2\".workpull.control.v1.FailedAttemptR\ahistory\x12\x1e\n" +
-	"\btype_url\x18\x06 \x01(\tH\x03R\atypeUrl\x88\x01\x01\x12(\n" +
-	"\rpayload_bytes\x18\a \x01(\x04H\x04R\fpayloadBytes\x88\x01\x01B\x11\n" +
-	"\x0f_store_sequenceB\v\n" +
-	"\t_attemptsB\x10\n" +
-	"\x0e_interruptionsB\v\n" +
-	"\t_type_urlB\x10\n" +
-	"\x0e_payload_bytes\"'\n" +
-	"\x0eRedriveRequest\x12\x15\n" +
-	"\x06job_id\x18\x01 \x01(\tR\x05jobId\"\x11\n" +
-	"\x0fRedriveResponse\"$\n" +
-	"\vDropRequest\x12\x15\n" +
-	"\x06job_id\x18\x01 \x01(\tR\x05jobId\"\x0e\n" +
-	"\fDropResponse\")\n" +
+	"\b_workers\")\n" +
 	"\x11CheckpointRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\"6\n" +
 	"\x12CheckpointResponse\x12\x17\n" +
@@ -2949,20 +2125,14 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x12longest_failure_ms\x18\x02 \x01(\rR\x10longestFailureMs\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\"\x14\n" +
 	"\x12RetryFailedRequest\"\x15\n" +
-	"\x13RetryFailedResponse2\x84\a\n" +
+	"\x13RetryFailedResponse2\xf4\x02\n" +
 	"\aControl\x12I\n" +
-	"\x05Watch\x12!.workpull.control.v1.WatchRequest\x1a\x1b.workpull.control.v1.Update0\x01\x12Q\n" +
-	"\x06Retire\x12\".workpull.control.v1.RetireRequest\x1a#.workpull.control.v1.RetireResponse\x12T\n" +
-	"\aRelease\x12#.workpull.control.v1.ReleaseRequest\x1a$.workpull.control.v1.ReleaseResponse\x12]\n" +
+	"\x05Watch\x12!.workpull.control.v1.WatchRequest\x1a\x1b.workpull.control.v1.Update0\x01\x12]\n" +
 	"\n" +
 	"RetirePods\x12&.workpull.control.v1.RetirePodsRequest\x1a'.workpull.control.v1.RetirePodsResponse\x12`\n" +
 	"\vReleasePods\x12'.workpull.control.v1.ReleasePodsRequest\x1a(.workpull.control.v1.ReleasePodsResponse\x12]\n" +
 	"\n" +
-	"WorkerGone\x12&.workpull.control.v1.WorkerGoneRequest\x1a'.workpull.control.v1.WorkerGoneResponse\x12T\n" +
-	"\aExplain\x12#.workpull.control.v1.ExplainRequest\x1a$.workpull.control.v1.ExplainResponse\x12l\n" +
-	"\x0fListDeadLetters\x12+.workpull.control.v1.ListDeadLettersRequest\x1a,.workpull.control.v1.ListDeadLettersResponse\x12T\n" +
-	"\aRedrive\x12#.workpull.control.v1.RedriveRequest\x1a$.workpull.control.v1.RedriveResponse\x12K\n" +
-	"\x04Drop\x12 .workpull.control.v1.DropRequest\x1a!.workpull.control.v1.DropResponse2i\n" +
+	"WorkerGone\x12&.workpull.control.v1.WorkerGoneRequest\x1a'.workpull.control.v1.WorkerGoneResponse2i\n" +
 	"\x06Backup\x12_\n" +
 	"\n" +
 	"Checkpoint\x12&.workpull.control.v1.CheckpointRequest\x1a'.workpull.control.v1.CheckpointResponse0\x012j\n" +
@@ -2987,94 +2157,63 @@ func file_runtime_control_controlpb_control_proto_rawDescGZIP() []byte {
 	return file_runtime_control_controlpb_control_proto_rawDescData
 }
 
-var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 39)
+var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_runtime_control_controlpb_control_proto_goTypes = []any{
-	(*WatchRequest)(nil),            // 0: workpull.control.v1.WatchRequest
-	(*Update)(nil),                  // 1: workpull.control.v1.Update
-	(*State)(nil),                   // 2: workpull.control.v1.State
-	(*FullGroups)(nil),              // 3: workpull.control.v1.FullGroups
-	(*Worker)(nil),                  // 4: workpull.control.v1.Worker
-	(*RetireRequest)(nil),           // 5: workpull.control.v1.RetireRequest
-	(*RetireResponse)(nil),          // 6: workpull.control.v1.RetireResponse
-	(*Retirement)(nil),              // 7: workpull.control.v1.Retirement
-	(*ReleaseRequest)(nil),          // 8: workpull.control.v1.ReleaseRequest
-	(*ReleaseResponse)(nil),         // 9: workpull.control.v1.ReleaseResponse
-	(*RetirePodsRequest)(nil),       // 10: workpull.control.v1.RetirePodsRequest
-	(*RetirePodsResponse)(nil),      // 11: workpull.control.v1.RetirePodsResponse
-	(*PodRetirement)(nil),           // 12: workpull.control.v1.PodRetirement
-	(*ReleasePodsRequest)(nil),      // 13: workpull.control.v1.ReleasePodsRequest
-	(*ReleasePodsResponse)(nil),     // 14: workpull.control.v1.ReleasePodsResponse
-	(*WorkerGoneRequest)(nil),       // 15: workpull.control.v1.WorkerGoneRequest
-	(*WorkerGoneResponse)(nil),      // 16: workpull.control.v1.WorkerGoneResponse
-	(*ExplainRequest)(nil),          // 17: workpull.control.v1.ExplainRequest
-	(*ExplainResponse)(nil),         // 18: workpull.control.v1.ExplainResponse
-	(*FailedAttempt)(nil),           // 19: workpull.control.v1.FailedAttempt
-	(*ListDeadLettersRequest)(nil),  // 20: workpull.control.v1.ListDeadLettersRequest
-	(*ListDeadLettersResponse)(nil), // 21: workpull.control.v1.ListDeadLettersResponse
-	(*DeadLetter)(nil),              // 22: workpull.control.v1.DeadLetter
-	(*RedriveRequest)(nil),          // 23: workpull.control.v1.RedriveRequest
-	(*RedriveResponse)(nil),         // 24: workpull.control.v1.RedriveResponse
-	(*DropRequest)(nil),             // 25: workpull.control.v1.DropRequest
-	(*DropResponse)(nil),            // 26: workpull.control.v1.DropResponse
-	(*CheckpointRequest)(nil),       // 27: workpull.control.v1.CheckpointRequest
-	(*CheckpointResponse)(nil),      // 28: workpull.control.v1.CheckpointResponse
-	(*SetUnreadyRequest)(nil),       // 29: workpull.control.v1.SetUnreadyRequest
-	(*SetUnreadyResponse)(nil),      // 30: workpull.control.v1.SetUnreadyResponse
-	(*ExplainCrashRequest)(nil),     // 31: workpull.control.v1.ExplainCrashRequest
-	(*ExplainCrashResponse)(nil),    // 32: workpull.control.v1.ExplainCrashResponse
-	(*CompareRequest)(nil),          // 33: workpull.control.v1.CompareRequest
-	(*CanarySet)(nil),               // 34: workpull.control.v1.CanarySet
-	(*CompareResponse)(nil),         // 35: workpull.control.v1.CompareResponse
-	(*CanaryTally)(nil),             // 36: workpull.control.v1.CanaryTally
-	(*RetryFailedRequest)(nil),      // 37: workpull.control.v1.RetryFailedRequest
-	(*RetryFailedResponse)(nil),     // 38: workpull.control.v1.RetryFailedResponse
+	(*WatchRequest)(nil),         // 0: workpull.control.v1.WatchRequest
+	(*Update)(nil),               // 1: workpull.control.v1.Update
+	(*State)(nil),                // 2: workpull.control.v1.State
+	(*FullGroups)(nil),           // 3: workpull.control.v1.FullGroups
+	(*Worker)(nil),               // 4: workpull.control.v1.Worker
+	(*RetirePodsRequest)(nil),    // 5: workpull.control.v1.RetirePodsRequest
+	(*RetirePodsResponse)(nil),   // 6: workpull.control.v1.RetirePodsResponse
+	(*PodRetirement)(nil),        // 7: workpull.control.v1.PodRetirement
+	(*ReleasePodsRequest)(nil),   // 8: workpull.control.v1.ReleasePodsRequest
+	(*ReleasePodsResponse)(nil),  // 9: workpull.control.v1.ReleasePodsResponse
+	(*WorkerGoneRequest)(nil),    // 10: workpull.control.v1.WorkerGoneRequest
+	(*WorkerGoneResponse)(nil),   // 11: workpull.control.v1.WorkerGoneResponse
+	(*CheckpointRequest)(nil),    // 12: workpull.control.v1.CheckpointRequest
+	(*CheckpointResponse)(nil),   // 13: workpull.control.v1.CheckpointResponse
+	(*SetUnreadyRequest)(nil),    // 14: workpull.control.v1.SetUnreadyRequest
+	(*SetUnreadyResponse)(nil),   // 15: workpull.control.v1.SetUnreadyResponse
+	(*ExplainCrashRequest)(nil),  // 16: workpull.control.v1.ExplainCrashRequest
+	(*ExplainCrashResponse)(nil), // 17: workpull.control.v1.ExplainCrashResponse
+	(*CompareRequest)(nil),       // 18: workpull.control.v1.CompareRequest
+	(*CanarySet)(nil),            // 19: workpull.control.v1.CanarySet
+	(*CompareResponse)(nil),      // 20: workpull.control.v1.CompareResponse
+	(*CanaryTally)(nil),          // 21: workpull.control.v1.CanaryTally
+	(*RetryFailedRequest)(nil),   // 22: workpull.control.v1.RetryFailedRequest
+	(*RetryFailedResponse)(nil),  // 23: workpull.control.v1.RetryFailedResponse
 }
 var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	2,  // 0: workpull.control.v1.Update.state:type_name -> workpull.control.v1.State
 	4,  // 1: workpull.control.v1.Update.workers:type_name -> workpull.control.v1.Worker
-	3,  // 2: workpull.control.v1.State.full_groups:type_name -> workpull.control.v1.FullGroups
-	7,  // 3: workpull.control.v1.RetireResponse.workers:type_name -> workpull.control.v1.Retirement
-	12, // 4: workpull.control.v1.RetirePodsResponse.pods:type_name -> workpull.control.v1.PodRetirement
-	19, // 5: workpull.control.v1.ExplainResponse.history:type_name -> workpull.control.v1.FailedAttempt
-	22, // 6: workpull.control.v1.ListDeadLettersResponse.letters:type_name -> workpull.control.v1.DeadLetter
-	19, // 7: workpull.control.v1.DeadLetter.history:type_name -> workpull.control.v1.FailedAttempt
-	34, // 8: workpull.control.v1.CompareRequest.sets:type_name -> workpull.control.v1.CanarySet
-	36, // 9: workpull.control.v1.CompareResponse.tallies:type_name -> workpull.control.v1.CanaryTally
-	0,  // 10: workpull.control.v1.Control.Watch:input_type -> workpull.control.v1.WatchRequest
-	5,  // 11: workpull.control.v1.Control.Retire:input_type -> workpull.control.v1.RetireRequest
-	8,  // 12: workpull.control.v1.Control.Release:input_type -> workpull.control.v1.ReleaseRequest
-	10, // 13: workpull.control.v1.Control.RetirePods:input_type -> workpull.control.v1.RetirePodsRequest
-	13, // 14: workpull.control.v1.Control.ReleasePods:input_type -> workpull.control.v1.ReleasePodsRequest
-	15, // 15: workpull.control.v1.Control.WorkerGone:input_type -> workpull.control.v1.WorkerGoneRequest
-	17, // 16: workpull.control.v1.Control.Explain:input_type -> workpull.control.v1.ExplainRequest
-	20, // 17: workpull.control.v1.Control.ListDeadLetters:input_type -> workpull.control.v1.ListDeadLettersRequest
-	23, // 18: workpull.control.v1.Control.Redrive:input_type -> workpull.control.v1.RedriveRequest
-	25, // 19: workpull.control.v1.Control.Drop:input_type -> workpull.control.v1.DropRequest
-	27, // 20: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
-	29, // 21: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
-	31, // 22: workpull.control.v1.Crashes.ExplainCrash:input_type -> workpull.control.v1.ExplainCrashRequest
-	33, // 23: workpull.control.v1.Canaries.Compare:input_type -> workpull.control.v1.CompareRequest
-	37, // 24: workpull.control.v1.Canaries.RetryFailed:input_type -> workpull.control.v1.RetryFailedRequest
-	1,  // 25: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
-	6,  // 26: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
-	9,  // 27: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
-	11, // 28: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
-	14, // 29: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
-	16, // 30: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
-	18, // 31: workpull.control.v1.Control.Explain:output_type -> workpull.control.v1.ExplainResponse
-	21, // 32: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
-	24, // 33: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
-	26, // 34: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
-	28, // 35: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
-	30, // 36: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
-	32, // 37: workpull.control.v1.Crashes.ExplainCrash:output_type -> workpull.control.v1.ExplainCrashResponse
-	35, // 38: workpull.control.v1.Canaries.Compare:output_type -> workpull.control.v1.CompareResponse
-	38, // 39: workpull.control.v1.Canaries.RetryFailed:output_type -> workpull.control.v1.RetryFailedResponse
-	25, // [25:40] is the sub-list for method output_type
-	10, // [10:25] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	3,  // 2: workpull.control.v1.State.full_group_classes:type_name -> workpull.control.v1.FullGroups
+	7,  // 3: workpull.control.v1.RetirePodsResponse.pods:type_name -> workpull.control.v1.PodRetirement
+	19, // 4: workpull.control.v1.CompareRequest.sets:type_name -> workpull.control.v1.CanarySet
+	21, // 5: workpull.control.v1.CompareResponse.tallies:type_name -> workpull.control.v1.CanaryTally
+	0,  // 6: workpull.control.v1.Control.Watch:input_type -> workpull.control.v1.WatchRequest
+	5,  // 7: workpull.control.v1.Control.RetirePods:input_type -> workpull.control.v1.RetirePodsRequest
+	8,  // 8: workpull.control.v1.Control.ReleasePods:input_type -> workpull.control.v1.ReleasePodsRequest
+	10, // 9: workpull.control.v1.Control.WorkerGone:input_type -> workpull.control.v1.WorkerGoneRequest
+	12, // 10: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
+	14, // 11: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
+	16, // 12: workpull.control.v1.Crashes.ExplainCrash:input_type -> workpull.control.v1.ExplainCrashRequest
+	18, // 13: workpull.control.v1.Canaries.Compare:input_type -> workpull.control.v1.CompareRequest
+	22, // 14: workpull.control.v1.Canaries.RetryFailed:input_type -> workpull.control.v1.RetryFailedRequest
+	1,  // 15: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
+	6,  // 16: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
+	9,  // 17: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
+	11, // 18: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
+	13, // 19: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
+	15, // 20: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
+	17, // 21: workpull.control.v1.Crashes.ExplainCrash:output_type -> workpull.control.v1.ExplainCrashResponse
+	20, // 22: workpull.control.v1.Canaries.Compare:output_type -> workpull.control.v1.CompareResponse
+	23, // 23: workpull.control.v1.Canaries.RetryFailed:output_type -> workpull.control.v1.RetryFailedResponse
+	15, // [15:24] is the sub-list for method output_type
+	6,  // [6:15] is the sub-list for method input_type
+	6,  // [6:6] is the sub-list for extension type_name
+	6,  // [6:6] is the sub-list for extension extendee
+	0,  // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_runtime_control_controlpb_control_proto_init() }
@@ -3086,22 +2225,15 @@ func file_runtime_control_controlpb_control_proto_init() {
 	file_runtime_control_controlpb_control_proto_msgTypes[2].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[4].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[7].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[12].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[15].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[16].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[18].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[19].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[20].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[21].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[22].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[28].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[11].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[13].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_runtime_control_controlpb_control_proto_rawDesc), len(file_runtime_control_controlpb_control_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   39,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   5,
 		},

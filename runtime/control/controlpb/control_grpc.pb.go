@@ -4,11 +4,9 @@
 // - protoc             (unknown)
 // source: runtime/control/controlpb/control.proto
 
-// What the operator and a producer's pod say to each other. Field numbers are
-// only ever added: an older pod talks to a newer operator, and the reverse.
-//
-// Every number and every flag of a state is optional: one that is absent is not
-// known, which is neither zero nor false.
+// What the operator and a producer's pod say to each other. The names of services
+// and calls, and the numbers of fields, never change: an upgraded operator talks
+// to pods that it has not replaced.
 
 package controlpb
 
@@ -25,16 +23,10 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Control_Watch_FullMethodName           = "/workpull.control.v1.Control/Watch"
-	Control_Retire_FullMethodName          = "/workpull.control.v1.Control/Retire"
-	Control_Release_FullMethodName         = "/workpull.control.v1.Control/Release"
-	Control_RetirePods_FullMethodName      = "/workpull.control.v1.Control/RetirePods"
-	Control_ReleasePods_FullMethodName     = "/workpull.control.v1.Control/ReleasePods"
-	Control_WorkerGone_FullMethodName      = "/workpull.control.v1.Control/WorkerGone"
-	Control_Explain_FullMethodName         = "/workpull.control.v1.Control/Explain"
-	Control_ListDeadLetters_FullMethodName = "/workpull.control.v1.Control/ListDeadLetters"
-	Control_Redrive_FullMethodName         = "/workpull.control.v1.Control/Redrive"
-	Control_Drop_FullMethodName            = "/workpull.control.v1.Control/Drop"
+	Control_Watch_FullMethodName       = "/workpull.control.v1.Control/Watch"
+	Control_RetirePods_FullMethodName  = "/workpull.control.v1.Control/RetirePods"
+	Control_ReleasePods_FullMethodName = "/workpull.control.v1.Control/ReleasePods"
+	Control_WorkerGone_FullMethodName  = "/workpull.control.v1.Control/WorkerGone"
 )
 
 // ControlClient is the client API for Control service.
@@ -43,41 +35,23 @@ const (
 //
 // Control is served by each pod of a producer, and has something to tell on the
 // active one. Errors: UNAVAILABLE when the pod dispatches no jobs or the endpoint's
-// controller does not answer, NOT_FOUND for a job that the controller does not
-// hold, INVALID_ARGUMENT for what breaks the bounds below, RESOURCE_EXHAUSTED
-// when there are too many watchers.
+// controller does not answer, INVALID_ARGUMENT for what breaks the bounds below,
+// RESOURCE_EXHAUSTED when there are too many watchers.
 type ControlClient interface {
 	// Watch pushes the state: whole at first, and then what has changed since the
 	// update before. An update comes at least once a second, and at once when
 	// waiting jobs or idle workers come to be or cease, but not more often than
 	// every 50 ms. A slow reader misses states and never gets old ones.
 	Watch(ctx context.Context, in *WatchRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Update], error)
-	// Retire has the controller give nothing more to workers, until Release,
-	// however often they register again. What they run they may finish, and what
-	// they have not started is recalled.
-	Retire(ctx context.Context, in *RetireRequest, opts ...grpc.CallOption) (*RetireResponse, error)
-	// Release ends retirements. A worker whose pod is retired stays retired until
-	// ReleasePods.
-	Release(ctx context.Context, in *ReleaseRequest, opts ...grpc.CallOption) (*ReleaseResponse, error)
-	// RetirePods does the same for every worker in some pods, also for those that
-	// register later.
+	// RetirePods has the controller give nothing more to the workers in some pods,
+	// also to those that register later, until ReleasePods. What they run they may
+	// finish, and what they have not started is recalled.
 	RetirePods(ctx context.Context, in *RetirePodsRequest, opts ...grpc.CallOption) (*RetirePodsResponse, error)
 	// ReleasePods ends the retirement of pods and of each worker in them.
 	ReleasePods(ctx context.Context, in *ReleasePodsRequest, opts ...grpc.CallOption) (*ReleasePodsResponse, error)
-	// WorkerGone reports the end of a worker's process: its workers are probed,
-	// and the jobs of those that are gone go elsewhere. After a report of a whole
-	// pod, a worker that does not answer the probe counts as gone. A wrong report
-	// does no harm to a worker that answers.
+	// WorkerGone reports the end of a worker's pod. Its workers are probed, and the
+	// jobs of those that do not answer go elsewhere. So a wrong report does no harm.
 	WorkerGone(ctx context.Context, in *WorkerGoneRequest, opts ...grpc.CallOption) (*WorkerGoneResponse, error)
-	// Explain tells where a job is and why.
-	Explain(ctx context.Context, in *ExplainRequest, opts ...grpc.CallOption) (*ExplainResponse, error)
-	// ListDeadLetters lists dead jobs, the oldest first.
-	ListDeadLetters(ctx context.Context, in *ListDeadLettersRequest, opts ...grpc.CallOption) (*ListDeadLettersResponse, error)
-	// Redrive puts a dead letter or a delayed job at the end of the backlog. A
-	// dead letter gets all its attempts again.
-	Redrive(ctx context.Context, in *RedriveRequest, opts ...grpc.CallOption) (*RedriveResponse, error)
-	// Drop forgets a dead letter.
-	Drop(ctx context.Context, in *DropRequest, opts ...grpc.CallOption) (*DropResponse, error)
 }
 
 type controlClient struct {
@@ -106,26 +80,6 @@ func (c *controlClient) Watch(ctx context.Context, in *WatchRequest, opts ...grp
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Control_WatchClient = grpc.ServerStreamingClient[Update]
-
-func (c *controlClient) Retire(ctx context.Context, in *RetireRequest, opts ...grpc.CallOption) (*RetireResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(RetireResponse)
-	err := c.cc.Invoke(ctx, Control_Retire_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *controlClient) Release(ctx context.Context, in *ReleaseRequest, opts ...grpc.CallOption) (*ReleaseResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(ReleaseResponse)
-	err := c.cc.Invoke(ctx, Control_Release_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
 
 func (c *controlClient) RetirePods(ctx context.Context, in *RetirePodsRequest, opts ...grpc.CallOption) (*RetirePodsResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
@@ -157,87 +111,29 @@ func (c *controlClient) WorkerGone(ctx context.Context, in *WorkerGoneRequest, o
 	return out, nil
 }
 
-func (c *controlClient) Explain(ctx context.Context, in *ExplainRequest, opts ...grpc.CallOption) (*ExplainResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(ExplainResponse)
-	err := c.cc.Invoke(ctx, Control_Explain_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *controlClient) ListDeadLetters(ctx context.Context, in *ListDeadLettersRequest, opts ...grpc.CallOption) (*ListDeadLettersResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(ListDeadLettersResponse)
-	err := c.cc.Invoke(ctx, Control_ListDeadLetters_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *controlClient) Redrive(ctx context.Context, in *RedriveRequest, opts ...grpc.CallOption) (*RedriveResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(RedriveResponse)
-	err := c.cc.Invoke(ctx, Control_Redrive_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *controlClient) Drop(ctx context.Context, in *DropRequest, opts ...grpc.CallOption) (*DropResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(DropResponse)
-	err := c.cc.Invoke(ctx, Control_Drop_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 // ControlServer is the server API for Control service.
 // All implementations must embed UnimplementedControlServer
 // for forward compatibility.
 //
 // Control is served by each pod of a producer, and has something to tell on the
 // active one. Errors: UNAVAILABLE when the pod dispatches no jobs or the endpoint's
-// controller does not answer, NOT_FOUND for a job that the controller does not
-// hold, INVALID_ARGUMENT for what breaks the bounds below, RESOURCE_EXHAUSTED
-// when there are too many watchers.
+// controller does not answer, INVALID_ARGUMENT for what breaks the bounds below,
+// RESOURCE_EXHAUSTED when there are too many watchers.
 type ControlServer interface {
 	// Watch pushes the state: whole at first, and then what has changed since the
 	// update before. An update comes at least once a second, and at once when
 	// waiting jobs or idle workers come to be or cease, but not more often than
 	// every 50 ms. A slow reader misses states and never gets old ones.
 	Watch(*WatchRequest, grpc.ServerStreamingServer[Update]) error
-	// Retire has the controller give nothing more to workers, until Release,
-	// however often they register again. What they run they may finish, and what
-	// they have not started is recalled.
-	Retire(context.Context, *RetireRequest) (*RetireResponse, error)
-	// Release ends retirements. A worker whose pod is retired stays retired until
-	// ReleasePods.
-	Release(context.Context, *ReleaseRequest) (*ReleaseResponse, error)
-	// RetirePods does the same for every worker in some pods, also for those that
-	// register later.
+	// RetirePods has the controller give nothing more to the workers in some pods,
+	// also to those that register later, until ReleasePods. What they run they may
+	// finish, and what they have not started is recalled.
 	RetirePods(context.Context, *RetirePodsRequest) (*RetirePodsResponse, error)
 	// ReleasePods ends the retirement of pods and of each worker in them.
 	ReleasePods(context.Context, *ReleasePodsRequest) (*ReleasePodsResponse, error)
-	// WorkerGone reports the end of a worker's process: its workers are probed,
-	// and the jobs of those that are gone go elsewhere. After a report of a whole
-	// pod, a worker that does not answer the probe counts as gone. A wrong report
-	// does no harm to a worker that answers.
+	// WorkerGone reports the end of a worker's pod. Its workers are probed, and the
+	// jobs of those that do not answer go elsewhere. So a wrong report does no harm.
 	WorkerGone(context.Context, *WorkerGoneRequest) (*WorkerGoneResponse, error)
-	// Explain tells where a job is and why.
-	Explain(context.Context, *ExplainRequest) (*ExplainResponse, error)
-	// ListDeadLetters lists dead jobs, the oldest first.
-	ListDeadLetters(context.Context, *ListDeadLettersRequest) (*ListDeadLettersResponse, error)
-	// Redrive puts a dead letter or a delayed job at the end of the backlog. A
-	// dead letter gets all its attempts again.
-	Redrive(context.Context, *RedriveRequest) (*RedriveResponse, error)
-	// Drop forgets a dead letter.
-	Drop(context.Context, *DropRequest) (*DropResponse, error)
 	mustEmbedUnimplementedControlServer()
 }
 
@@ -251,12 +147,6 @@ type UnimplementedControlServer struct{}
 func (UnimplementedControlServer) Watch(*WatchRequest, grpc.ServerStreamingServer[Update]) error {
 	return status.Error(codes.Unimplemented, "method Watch not implemented")
 }
-func (UnimplementedControlServer) Retire(context.Context, *RetireRequest) (*RetireResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method Retire not implemented")
-}
-func (UnimplementedControlServer) Release(context.Context, *ReleaseRequest) (*ReleaseResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method Release not implemented")
-}
 func (UnimplementedControlServer) RetirePods(context.Context, *RetirePodsRequest) (*RetirePodsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method RetirePods not implemented")
 }
@@ -265,18 +155,6 @@ func (UnimplementedControlServer) ReleasePods(context.Context, *ReleasePodsReque
 }
 func (UnimplementedControlServer) WorkerGone(context.Context, *WorkerGoneRequest) (*WorkerGoneResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method WorkerGone not implemented")
-}
-func (UnimplementedControlServer) Explain(context.Context, *ExplainRequest) (*ExplainResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method Explain not implemented")
-}
-func (UnimplementedControlServer) ListDeadLetters(context.Context, *ListDeadLettersRequest) (*ListDeadLettersResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method ListDeadLetters not implemented")
-}
-func (UnimplementedControlServer) Redrive(context.Context, *RedriveRequest) (*RedriveResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method Redrive not implemented")
-}
-func (UnimplementedControlServer) Drop(context.Context, *DropRequest) (*DropResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method Drop not implemented")
 }
 func (UnimplementedControlServer) mustEmbedUnimplementedControlServer() {}
 func (UnimplementedControlServer) testEmbeddedByValue()                 {}
@@ -309,42 +187,6 @@ func _Control_Watch_Handler(srv interface{}, stream grpc.ServerStream) error {
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Control_WatchServer = grpc.ServerStreamingServer[Update]
-
-func _Control_Retire_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(RetireRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(ControlServer).Retire(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Control_Retire_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(ControlServer).Retire(ctx, req.(*RetireRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Control_Release_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(ReleaseRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(ControlServer).Release(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Control_Release_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(ControlServer).Release(ctx, req.(*ReleaseRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
 
 func _Control_RetirePods_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(RetirePodsRequest)
@@ -400,78 +242,6 @@ func _Control_WorkerGone_Handler(srv interface{}, ctx context.Context, dec func(
 	return interceptor(ctx, in, info, handler)
 }
 
-func _Control_Explain_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(ExplainRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(ControlServer).Explain(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Control_Explain_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(ControlServer).Explain(ctx, req.(*ExplainRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Control_ListDeadLetters_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(ListDeadLettersRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(ControlServer).ListDeadLetters(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Control_ListDeadLetters_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(ControlServer).ListDeadLetters(ctx, req.(*ListDeadLettersRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Control_Redrive_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(RedriveRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(ControlServer).Redrive(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Control_Redrive_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(ControlServer).Redrive(ctx, req.(*RedriveRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Control_Drop_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(DropRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(ControlServer).Drop(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Control_Drop_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(ControlServer).Drop(ctx, req.(*DropRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 // Control_ServiceDesc is the grpc.ServiceDesc for Control service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -479,14 +249,6 @@ var Control_ServiceDesc = grpc.ServiceDesc{
 	ServiceName: "workpull.control.v1.Control",
 	HandlerType: (*ControlServer)(nil),
 	Methods: []grpc.MethodDesc{
-		{
-			MethodName: "Retire",
-			Handler:    _Control_Retire_Handler,
-		},
-		{
-			MethodName: "Release",
-			Handler:    _Control_Release_Handler,
-		},
 		{
 			MethodName: "RetirePods",
 			Handler:    _Control_RetirePods_Handler,
@@ -498,22 +260,6 @@ var Control_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "WorkerGone",
 			Handler:    _Control_WorkerGone_Handler,
-		},
-		{
-			MethodName: "Explain",
-			Handler:    _Control_Explain_Handler,
-		},
-		{
-			MethodName: "ListDeadLetters",
-			Handler:    _Control_ListDeadLetters_Handler,
-		},
-		{
-			MethodName: "Redrive",
-			Handler:    _Control_Redrive_Handler,
-		},
-		{
-			MethodName: "Drop",
-			Handler:    _Control_Drop_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

@@ -16,13 +16,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/canary"
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/control"
-)
-
-var (
-	_ control.PodSource       = (*Producer)(nil)
-	_ control.ReadinessSource = (*Producer)(nil)
 )
 
 // Producer is a controller whose workers have the jobs that a test gives them.
@@ -172,28 +169,28 @@ func (p *Producer) Inspect(context.Context) (*control.Snapshot, error) {
 	if p.failure != nil {
 		return nil, p.failure
 	}
-	s := &control.Snapshot{State: control.State{At: control.Moment(time.Now()), Session: control.Some(p.session)}}
+	s := &control.Snapshot{Producer: report.Producer{At: time.Now(), Session: p.session}}
 	running := 0
 	for pod, held := range p.held {
 		w := control.Worker{
-			Identity: pod + "/boot/0", Pod: pod, Held: control.Some(held), Done: control.Some(p.done[pod]),
-			Uncertain: control.Some(false), Retired: control.Some(p.retired[pod]), Unready: control.Some(slices.Contains(p.unready, pod)),
+			Identity: pod + "/boot/0", Pod: pod, InFlight: held, Done: p.done[pod],
+			Retired: p.retired[pod], Unready: slices.Contains(p.unready, pod),
 		}
 		if held == 0 {
-			w.IdleSince = control.Moment(p.idle[pod])
+			w.IdleSince = p.idle[pod]
 		} else if job, named := p.running[pod]; named {
-			w.RunningID, w.RunningSince = job.id, control.Moment(job.since)
+			w.Running, w.RunningID, w.RunningSince = true, job.id, job.since
 		}
 		running += held
 		s.Workers = append(s.Workers, w)
 	}
-	s.Scheduled = control.Some(p.later)
-	s.Waiting, s.Buffered, s.Running = control.Some(p.waiting), control.Some(0), control.Some(running)
-	s.Dead = control.Some(p.dead)
+	s.Scheduled = p.later
+	s.Waiting, s.Running = p.waiting, running
+	s.Dead = p.dead
 	return s, nil
 }
 
-// RetirePods implements control.PodSource.
+// RetirePods implements control.Source.
 func (p *Producer) RetirePods(_ context.Context, uids []string) ([]control.PodRetirement, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -207,15 +204,15 @@ func (p *Producer) RetirePods(_ context.Context, uids []string) ([]control.PodRe
 			delete(p.late, uid)
 		}
 		p.retired[uid] = true
-		answer[i] = control.PodRetirement{PodUID: uid, Workers: control.Some(0), Held: control.Some(0), Session: p.session}
+		answer[i] = control.PodRetirement{PodUID: uid, Session: p.session}
 		if held, registered := p.held[uid]; registered {
-			answer[i].Workers, answer[i].Held = control.Some(1), control.Some(held)
+			answer[i].Workers, answer[i].Held = 1, held
 		}
 	}
 	return answer, nil
 }
 
-// ReleasePods implements control.PodSource.
+// ReleasePods implements control.Source.
 func (p *Producer) ReleasePods(_ context.Context, uids []string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -225,13 +222,13 @@ func (p *Producer) ReleasePods(_ context.Context, uids []string) error {
 	return p.failure
 }
 
-// SetUnready implements control.ReadinessSource.
+// SetUnready implements control.Source.
 func (p *Producer) SetUnready(_ context.Context, uids []string) error {
 	p.change(func() { p.unready = uids })
 	return nil
 }
 
-// ExplainCrash implements control.CrashSource. The crash hit the pod's running job.
+// ExplainCrash implements control.Source. The crash hit the pod's running job.
 func (p *Producer) ExplainCrash(_ context.Context, podUID string, _ time.Time, _ string) (ids []string, _ error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -242,7 +239,7 @@ func (p *Producer) ExplainCrash(_ context.Context, podUID string, _ time.Time, _
 }
 
 // Gone implements control.Source. The worker answers no probe, so its jobs wait again.
-func (p *Producer) Gone(_ context.Context, podUID, _ string) (workers int, _ error) {
+func (p *Producer) Gone(_ context.Context, podUID string) (workers int, _ error) {
 	p.change(func() {
 		if held, registered := p.held[podUID]; registered {
 			p.waiting += held
@@ -254,16 +251,35 @@ func (p *Producer) Gone(_ context.Context, podUID, _ string) (workers int, _ err
 }
 
 // Count implements control.Source.
-func (p *Producer) Count(context.Context) (control.Counts, error) {
+func (p *Producer) Count(context.Context) (report.Totals, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return control.Counts{Session: p.session}, nil
+	return report.Totals{Session: p.session}, nil
 }
 
 // Notify implements control.Source.
-func (p *Producer) Notify(changes chan<- struct{}) (stop func(), err error) {
+func (p *Producer) Notify(changes chan<- struct{}) (stop func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.changes = changes
-	return func() {}, nil
+	return func() {}
 }
+
+// Measured implements control.Source.
+func (*Producer) Measured(control.Rates) {}
+
+// Compare implements control.Source. No job fails here, so it counts only those that the canaries have finished.
+func (p *Producer) Compare(_ context.Context, sets []canary.Set) (control.Comparison, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	found := control.Comparison{Session: p.session, Tallies: make([]canary.Tally, len(sets))}
+	for i, set := range sets {
+		for _, pod := range set.Canaries {
+			found.Tallies[i].Confirmed += p.done[pod]
+		}
+	}
+	return found, p.failure
+}
+
+// RetryFailed implements control.Source.
+func (*Producer) RetryFailed(context.Context) error { return nil }

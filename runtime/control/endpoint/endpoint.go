@@ -1,4 +1,4 @@
-// Package endpoint is the source of the control service in a producer's pod: the
+// Package endpoint connects the control service in a producer's pod to the
 // controller of a work-pulling producer endpoint.
 //
 // This package is the operator's own, and is not meant for other programs.
@@ -6,100 +6,101 @@ package endpoint
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net"
-	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
 
+	"github.com/workpull/operator/internal/canary"
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/workpull"
 )
 
-// Endpoint implements control.Source.
-type Endpoint struct {
+// Current has the methods of control.Source that ask the controller. A process's producer endpoint comes and goes, and
+// while there is none, Current answers with the reason. So the control service can be served for as long as the
+// process lives, and a refused connection means that there is no service.
+type Current struct {
+	pods   func() map[string]string
+	absent func() string
+
+	mu       sync.Mutex
 	producer *actor.PID
-	pods     func() map[string]string
+	changes  chan<- struct{}
+	unlisten func()
 }
 
-var (
-	_ control.PodSource       = (*Endpoint)(nil)
-	_ control.ReadinessSource = (*Endpoint)(nil)
-)
+// NewCurrent returns a Current without an endpoint. Pods maps the worker processes that are connected, by what their
+// workers' identities begin with, to the names of their pods. Absent says why there is no endpoint.
+func NewCurrent(pods func() map[string]string, absent func() string) *Current {
+	return &Current{pods: pods, absent: absent}
+}
 
-// New returns the source of a producer endpoint of this process. Pods maps the
-// worker processes that are connected, by what their workers' identities begin
-// with, to the names of their pods.
-func New(producer *actor.PID, pods func() map[string]string) *Endpoint {
-	return &Endpoint{producer: producer, pods: pods}
+// Set says which producer endpoint runs now; nil for none.
+func (c *Current) Set(producer *actor.PID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.producer = producer
+	c.listen()
+	select {
+	case c.changes <- struct{}{}:
+	default:
+	}
+}
+
+// listen subscribes to the changes of the present endpoint only.
+func (c *Current) listen() {
+	if c.unlisten != nil {
+		c.unlisten()
+		c.unlisten = nil
+	}
+	if c.producer != nil && c.changes != nil {
+		c.unlisten, _ = workpull.Notify(c.producer, c.changes) // fails only for an actor that is no producer endpoint
+	}
+}
+
+// Notify implements control.Source. There is one listener at a time, the server.
+func (c *Current) Notify(changes chan<- struct{}) (stop func()) {
+	set := func(to chan<- struct{}) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.changes = to
+		c.listen()
+	}
+	set(changes)
+	return func() { set(nil) }
+}
+
+// ask puts a question to the endpoint that runs now.
+func ask[A any](c *Current, question func(*actor.PID) (A, error)) (answer A, err error) {
+	c.mu.Lock()
+	producer := c.producer
+	c.mu.Unlock()
+	if producer == nil {
+		return answer, fmt.Errorf("this producer is not dispatching jobs: %s", c.absent())
+	}
+	return question(producer)
+}
+
+// order is ask where there is no answer.
+func order(c *Current, do func(*actor.PID) error) error {
+	_, err := ask(c, func(p *actor.PID) (struct{}, error) { return struct{}{}, do(p) })
+	return err
 }
 
 // Inspect implements control.Source.
-func (e *Endpoint) Inspect(ctx context.Context) (*control.Snapshot, error) {
-	s, err := workpull.Inspect(ctx, e.producer)
+func (c *Current) Inspect(ctx context.Context) (*control.Snapshot, error) {
+	s, err := ask(c, func(p *actor.PID) (report.Producer, error) { return workpull.Inspect(ctx, p) })
 	if err != nil {
 		return nil, err
 	}
-	out := &control.Snapshot{
-		State: control.State{
-			At: control.Moment(s.At), Session: control.Some(s.Session), Epoch: control.Some(s.Epoch),
-			Waiting: control.Some(s.Waiting), Buffered: control.Some(s.Buffered), Running: control.Some(s.Running),
-			Delayed: control.Some(s.Delayed), Dead: control.Some(s.Dead), Scheduled: control.Some(s.Scheduled),
-			Accepted: control.Some(s.Arrived), Confirmed: control.Some(s.Confirmed), Requeued: control.Some(s.Requeued),
-			Rejected: control.Some(s.Rejected), Recalled: control.Some(s.Recalled),
-			Timed: control.Some(s.Timed), Worked: control.Some(s.Worked),
-			Blocked: control.Some(s.Blocked), FullGroups: s.FullGroupClasses, DeclinedInARow: control.Some(s.DeclinedInARow), DeadlineSlots: control.Some(s.DeadlineSlots), AvoidedSlots: control.Some(s.AvoidedSlots),
-			AcceptedBlocked: control.Some(s.ArrivedBlocked), RateLimit: control.Some(0.0), Alone: control.Some(s.Alone),
-			FailingJobs: control.Some(s.FailingJobs), FailingFor: control.Some(s.FailingFor), FailingReason: s.FailingReason,
-			BreakerTripped: control.Some(s.BreakerTripped), BreakerOpen: control.Some(s.BreakerOpen), Overdrawn: control.Some(s.Overdrawn),
-			Unstored: control.Some(s.Unstored),
-		},
-		Workers: make([]control.Worker, len(s.Workers)),
-	}
-	if s.Waiting > 0 {
-		out.OldestAge = control.Some(s.OldestAge)
-	}
-	if s.Waiting+s.Buffered > 0 {
-		out.UnstartedAge = control.Some(s.UnstartedAge)
-	}
-	if s.Urgent > 0 {
-		out.Urgent, out.UrgentLifetime = control.Some(s.Urgent), control.Some(s.UrgentLifetime)
-	}
-	if s.Scheduled > 0 {
-		out.NextDue = control.Some(s.NextDue)
-	}
-	if limit := s.RateLimit; limit.Jobs > 0 {
-		out.RateLimit = control.Some(float64(limit.Jobs) / limit.Interval.Seconds())
-	}
-	if s.RateWait > 0 {
-		out.RateWait = control.Some(s.RateWait)
-	}
-	pods := e.pods()
+	pods := c.pods()
 	for i := range s.Workers {
-		out.Workers[i] = worker(&s.Workers[i], pods)
+		s.Workers[i].Pod = pods[process(s.Workers[i].Identity)]
 	}
-	return out, nil
-}
-
-func worker(w *workpull.WorkerSnapshot, pods map[string]string) control.Worker {
-	out := control.Worker{
-		Identity: w.Identity, Pod: pods[process(w.Identity)], Host: w.Host,
-		Demand: control.Some(w.Demand), Held: control.Some(w.InFlight),
-		IdleSince: control.Moment(w.IdleSince), BoundSince: control.Moment(w.Since), Done: control.Some(w.Done),
-		Suspended: control.Some(w.Suspended), Draining: control.Some(w.Draining),
-		Retired: control.Some(w.Retired), Uncertain: control.Some(w.Uncertain),
-		Failed: control.Some(w.Failed), Pauses: control.Some(w.Pauses), Paused: control.Some(!w.PausedUntil.IsZero()), Unready: control.Some(w.Unready),
-	}
-	if w.Running {
-		out.RunningID, out.RunningAttempt, out.RunningSince = w.RunningID, control.Some(w.RunningAttempt), control.Moment(w.RunningSince)
-		if w.Progress != nil {
-			out.Progress = control.Some(*w.Progress)
-		}
-	}
-	return out
+	return &control.Snapshot{Producer: s}, nil
 }
 
 // process is what the identities of a process begin with: all but the number of
@@ -112,157 +113,51 @@ func process(identity string) string {
 }
 
 // Count implements control.Source.
-func (e *Endpoint) Count(ctx context.Context) (control.Counts, error) {
-	t, err := workpull.Count(ctx, e.producer)
-	return control.Counts{Session: t.Session, Accepted: t.Arrived, Confirmed: t.Confirmed, Timed: t.Timed, Worked: t.Worked, AcceptedBlocked: t.ArrivedBlocked}, err
+func (c *Current) Count(ctx context.Context) (report.Totals, error) {
+	return ask(c, func(p *actor.PID) (report.Totals, error) { return workpull.Count(ctx, p) })
 }
 
-// Notify implements control.Source.
-func (e *Endpoint) Notify(changes chan<- struct{}) (stop func(), err error) {
-	return workpull.Notify(e.producer, changes)
-}
-
-// Retire implements control.Source.
-func (e *Endpoint) Retire(ctx context.Context, identity string) (control.Retirement, error) {
-	r, err := workpull.Retire(ctx, e.producer, identity)
-	if err != nil {
-		return control.Retirement{}, err
-	}
-	out := control.Retirement{Identity: identity, Known: r.Known, Session: r.Session}
-	if r.Known {
-		out.Held = control.Some(r.Held)
-	}
-	return out, nil
-}
-
-// Release implements control.Source.
-func (e *Endpoint) Release(ctx context.Context, identity string) error {
-	return workpull.Release(ctx, e.producer, identity)
-}
-
-// RetirePods implements control.PodSource. Identities of workers begin with the UID of their pod.
-func (e *Endpoint) RetirePods(ctx context.Context, uids []string) ([]control.PodRetirement, error) {
-	retired, err := workpull.RetirePods(ctx, e.producer, uids...)
-	if err != nil {
-		return nil, err
-	}
-	out := make([]control.PodRetirement, len(retired))
-	for i, r := range retired {
-		out[i] = control.PodRetirement{PodUID: uids[i], Workers: control.Some(r.Workers), Held: control.Some(r.Held), Session: r.Session}
-	}
-	return out, nil
-}
-
-// ReleasePods implements control.PodSource.
-func (e *Endpoint) ReleasePods(ctx context.Context, uids []string) error {
-	return workpull.ReleasePods(ctx, e.producer, uids...)
-}
-
-// SetUnready implements control.ReadinessSource.
-func (e *Endpoint) SetUnready(ctx context.Context, uids []string) error {
-	return workpull.SetUnready(ctx, e.producer, uids...)
-}
-
-// ExplainCrash implements control.CrashSource.
-func (e *Endpoint) ExplainCrash(ctx context.Context, podUID string, at time.Time, cause string) ([]string, error) {
-	return workpull.ExplainCrash(ctx, e.producer, podUID, at, cause)
-}
-
-// Gone implements control.Source. A report of one process has its node probed,
-// and with it every worker there. A worker of the producer's own system is not
-// probed: it cannot be gone without that being known.
-func (e *Endpoint) Gone(ctx context.Context, podUID, nonce string) (int, error) {
-	if nonce == "" {
-		return workpull.PodEnded(ctx, e.producer, podUID)
-	}
-	s, err := workpull.Inspect(ctx, e.producer)
-	if err != nil {
-		return 0, err
-	}
-	prefix := podUID + "/" + nonce + "/"
-	hosts, count := map[string]struct{}{}, 0
-	for i := range s.Workers {
-		if w := &s.Workers[i]; strings.HasPrefix(w.Identity, prefix) {
-			count++
-			if w.Host != "" {
-				hosts[w.Host] = struct{}{}
-			}
+// RetirePods implements control.Source.
+func (c *Current) RetirePods(ctx context.Context, uids []string) ([]control.PodRetirement, error) {
+	return ask(c, func(p *actor.PID) ([]control.PodRetirement, error) {
+		retired, err := workpull.RetirePods(ctx, p, uids...)
+		out := make([]control.PodRetirement, len(retired))
+		for i, r := range retired {
+			out[i] = control.PodRetirement{PodUID: uids[i], Workers: r.Workers, Held: r.Held, Session: r.Session}
 		}
-	}
-	for hostPort := range hosts {
-		host, text, err := net.SplitHostPort(hostPort)
-		if err != nil {
-			return 0, fmt.Errorf("worker at %s: %w", hostPort, err)
-		}
-		port, err := strconv.Atoi(text)
-		if err != nil {
-			return 0, fmt.Errorf("worker at %s: %w", hostPort, err)
-		}
-		if err := workpull.PeerLost(ctx, e.producer.ActorSystem(), host, port); err != nil {
-			return 0, err
-		}
-	}
-	return count, nil
+		return out, err
+	})
 }
 
-// Explain implements control.Source.
-func (e *Endpoint) Explain(ctx context.Context, id string) (control.Job, error) {
-	j, err := workpull.Explain(ctx, e.producer, id)
-	if err != nil {
-		return control.Job{}, known(err)
-	}
-	return control.Job{
-		State: j.State, Worker: j.Worker, Attempt: control.Some(j.Attempt), Interruptions: control.Some(j.Interruptions),
-		History: history(j.History), Due: control.Moment(j.Due), Alone: control.Some(j.Alone),
-	}, nil
+// ReleasePods implements control.Source.
+func (c *Current) ReleasePods(ctx context.Context, uids []string) error {
+	return order(c, func(p *actor.PID) error { return workpull.ReleasePods(ctx, p, uids...) })
 }
 
-// DeadLetters implements control.Source.
-func (e *Endpoint) DeadLetters(ctx context.Context, limit int) ([]control.DeadLetter, error) {
-	letters, err := workpull.DeadLetterHistories(ctx, e.producer, limit)
-	if err != nil {
-		return nil, err
-	}
-	out := make([]control.DeadLetter, len(letters))
-	for i := range letters {
-		l := &letters[i]
-		out[i] = control.DeadLetter{
-			ID: l.MessageID, StoreSequence: control.Some(l.StoreSequence),
-			Attempts: control.Some(l.Attempts), Interruptions: control.Some(l.Interruptions), History: history(l.History),
-			TypeURL: l.TypeURL,
-		}
-		if l.TypeURL != "" {
-			out[i].PayloadBytes = control.Some(uint64(len(l.Payload)))
-		}
-	}
-	return out, nil
+// Gone implements control.Source.
+func (c *Current) Gone(ctx context.Context, podUID string) (int, error) {
+	return ask(c, func(p *actor.PID) (int, error) { return workpull.PodEnded(ctx, p, podUID) })
 }
 
-// Redrive implements control.Source.
-func (e *Endpoint) Redrive(ctx context.Context, id string) error {
-	return known(workpull.Redrive(ctx, e.producer, id))
+// SetUnready implements control.Source.
+func (c *Current) SetUnready(ctx context.Context, uids []string) error {
+	return order(c, func(p *actor.PID) error { return workpull.SetUnready(ctx, p, uids...) })
 }
 
-// Drop implements control.Source.
-func (e *Endpoint) Drop(ctx context.Context, id string) error {
-	return known(workpull.Drop(ctx, e.producer, id))
+// ExplainCrash implements control.Source.
+func (c *Current) ExplainCrash(ctx context.Context, podUID string, at time.Time, cause string) ([]string, error) {
+	return ask(c, func(p *actor.PID) ([]string, error) { return workpull.ExplainCrash(ctx, p, podUID, at, cause) })
 }
 
-func history(attempts []workpull.FailedAttempt) []control.FailedAttempt {
-	out := make([]control.FailedAttempt, len(attempts))
-	for i, a := range attempts {
-		out[i] = control.FailedAttempt{Attempt: control.Some(a.Attempt), Worker: a.Worker, At: control.Moment(a.Time), Reason: a.Reason}
-	}
-	return out
+// Compare implements control.Source.
+func (c *Current) Compare(ctx context.Context, sets []canary.Set) (control.Comparison, error) {
+	return ask(c, func(p *actor.PID) (control.Comparison, error) {
+		session, tallies, err := workpull.CompareCanaries(ctx, p, sets)
+		return control.Comparison{Session: session, Tallies: tallies}, err
+	})
 }
 
-// known turns errors of the library into those of the service.
-func known(err error) error {
-	switch {
-	case errors.Is(err, workpull.ErrUnknownJob):
-		return control.ErrUnknownJob
-	case errors.Is(err, workpull.ErrNoDeadLetter):
-		return control.ErrNoDeadLetter
-	}
-	return err
+// RetryFailed implements control.Source.
+func (c *Current) RetryFailed(ctx context.Context) error {
+	return order(c, func(p *actor.PID) error { return workpull.RetryFailed(ctx, p) })
 }

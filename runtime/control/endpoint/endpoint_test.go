@@ -3,6 +3,7 @@ package endpoint_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/log"
@@ -146,6 +148,7 @@ func spawnWorker(ctx context.Context, system actor.ActorSystem, identity string,
 // producer is a producer's pod with its control service, and the operator's
 // client of it.
 type producer struct {
+	source source
 	t      *testing.T
 	pid    *actor.PID
 	system actor.ActorSystem
@@ -169,9 +172,9 @@ func startProducer(t *testing.T) *producer {
 	require.NoError(t, err)
 	serving, cancel := context.WithCancel(ctx)
 	served := make(chan error, 1)
-	go func() {
-		served <- control.Serve(serving, listener, endpoint.New(pid, func() map[string]string { return map[string]string{"uid-1/boot": "pod-1"} }))
-	}()
+	p.source = source{endpoint.NewCurrent(func() map[string]string { return map[string]string{"uid-1/boot": "pod-1"} }, nil)}
+	p.source.Set(pid)
+	go func() { served <- control.Serve(serving, listener, p.source) }()
 	t.Cleanup(func() {
 		cancel()
 		require.NoError(t, await.Value(t, "the control service ends", served))
@@ -195,6 +198,15 @@ func startProducer(t *testing.T) *producer {
 	})
 	p.views = views
 	return p
+}
+
+// source has no queue to copy, and ignores the rates.
+type source struct{ *endpoint.Current }
+
+func (source) Measured(control.Rates) {}
+
+func (source) Checkpoint(context.Context, string) (int, func(), error) {
+	return 0, nil, errors.ErrUnsupported
 }
 
 // start starts an actor system that is stopped with the test.
@@ -240,11 +252,9 @@ func TestTheOperatorSeesAndRetires(t *testing.T) {
 	ctx := context.Background()
 	p := startProducer(t)
 	p.submit("a", "b")
-	s := p.told("two jobs wait", func(s *control.Snapshot) bool { return s.Waiting.Is(2) })
+	s := p.told("two jobs wait", func(s *control.Snapshot) bool { return s.Waiting == 2 })
 	require.Empty(t, s.Workers)
-	require.True(t, s.Running.Is(0))
-	_, known := s.OldestAge.Get()
-	require.True(t, known)
+	require.EqualValues(t, 0, s.Running)
 
 	finish := make(chan struct{})
 	progress := job.Progress{Fraction: 0.5, Text: "copying"}
@@ -255,7 +265,7 @@ func TestTheOperatorSeesAndRetires(t *testing.T) {
 	})
 	require.NoError(t, err)
 	s = p.told("a job runs, and has reported", func(s *control.Snapshot) bool {
-		return s.Running.Is(1) && s.Buffered.Is(1) && len(s.Workers) > 0 && s.Workers[0].Progress.Is(progress)
+		return s.Running == 1 && s.Buffered == 1 && len(s.Workers) > 0 && assert.ObjectsAreEqual(&progress, s.Workers[0].Progress)
 	})
 	require.Len(t, s.Workers, 1)
 	w := s.Workers[0]
@@ -264,58 +274,43 @@ func TestTheOperatorSeesAndRetires(t *testing.T) {
 	require.Equal(t, "pod-1", w.Pod)
 	require.Contains(t, w.Host, "127.0.0.1:")
 	require.Equal(t, "a", w.RunningID)
-	require.True(t, w.RunningAttempt.Is(1))
-	require.True(t, w.Held.Is(2))
-	require.False(t, w.HoldsNothing())
-	since, known := w.RunningSince.Get()
-	require.True(t, known)
-	at, _ := s.At.Get()
-	require.False(t, since.After(at))
-	_, known = w.IdleSince.Get()
-	require.False(t, known)
-	_, known = s.OldestAge.Get()
-	require.False(t, known, "none waits")
-	_, known = s.UnstartedAge.Get()
-	require.True(t, known, "one is buffered")
+	require.EqualValues(t, 1, w.RunningAttempt)
+	require.EqualValues(t, 2, w.InFlight)
+	require.True(t, w.Running)
+	require.False(t, w.RunningSince.After(s.At))
+	require.Zero(t, w.IdleSince)
+	require.Zero(t, s.OldestAge, "none waits")
 
-	retired, err := p.client.Retire(ctx, w.Identity, "uid-2/boot/0")
+	retired, err := p.client.RetirePods(ctx, "uid-1", "uid-2")
 	require.NoError(t, err)
-	session, _ := s.Session.Get()
-	require.Equal(t, []control.Retirement{
-		{Identity: w.Identity, Known: true, Held: control.Some(2), Session: session},
-		{Identity: "uid-2/boot/0", Session: session}, // unknown: it may hold anything
-	}, retired)
-	require.False(t, retired[0].Empty())
-	require.False(t, retired[1].Empty())
+	require.Equal(t, []control.PodRetirement{{PodUID: "uid-1", Workers: 1, Held: 2, Session: s.Session}, {PodUID: "uid-2", Session: s.Session}}, retired)
 
-	p.told("what it has not started is back", func(s *control.Snapshot) bool { return s.Waiting.Is(1) })
+	p.told("what it has not started is back", func(s *control.Snapshot) bool { return s.Waiting == 1 })
 	p.submit("c", "d")
 	close(finish)
 	s = p.told("the retired one holds nothing", func(s *control.Snapshot) bool {
-		return len(s.Workers) == 1 && s.Workers[0].HoldsNothing() && s.Workers[0].Retired.Is(true)
+		return len(s.Workers) == 1 && s.Workers[0].InFlight == 0 && s.Workers[0].Retired
 	})
-	require.True(t, s.Waiting.Is(3), "it was given nothing more")
-	require.True(t, s.Confirmed.Is(1))
-	idle, known := s.Workers[0].IdleSince.Get()
-	require.True(t, known)
-	require.False(t, idle.Before(since))
-	retired, err = p.client.Retire(ctx, w.Identity)
+	require.EqualValues(t, 3, s.Waiting, "it was given nothing more")
+	require.EqualValues(t, 1, s.Confirmed)
+	require.False(t, s.Workers[0].IdleSince.Before(w.RunningSince))
+	retired, err = p.client.RetirePods(ctx, "uid-1")
 	require.NoError(t, err)
-	require.True(t, retired[0].Empty())
+	require.Zero(t, retired[0].Held)
 
-	require.NoError(t, p.client.Release(ctx, w.Identity))
-	p.told("all is done", func(s *control.Snapshot) bool { return s.Confirmed.Is(4) && s.Waiting.Is(0) })
+	require.NoError(t, p.client.ReleasePods(ctx, "uid-1"))
+	p.told("all is done", func(s *control.Snapshot) bool { return s.Confirmed == 4 && s.Waiting == 0 })
 
 	// A report that is wrong does no harm.
-	n, err := p.client.WorkerGone(ctx, "uid-1", "boot")
+	n, err := p.client.WorkerGone(ctx, "uid-1")
 	require.NoError(t, err)
 	require.Equal(t, 1, n)
-	n, err = p.client.WorkerGone(ctx, "uid-1", "another-boot")
+	n, err = p.client.WorkerGone(ctx, "uid-2")
 	require.NoError(t, err)
 	require.Zero(t, n)
 	p.submit("e")
-	s = p.told("the next job is done", func(s *control.Snapshot) bool { return s.Confirmed.Is(5) })
-	require.True(t, s.Requeued.Is(0))
+	s = p.told("the next job is done", func(s *control.Snapshot) bool { return s.Confirmed == 5 })
+	require.EqualValues(t, 0, s.Requeued)
 	require.Len(t, s.Workers, 1)
 }
 
@@ -326,77 +321,37 @@ func TestTheOperatorRetiresAPodThatStarts(t *testing.T) {
 	p.submit("a")
 	retired, err := p.client.RetirePods(ctx, "uid-1")
 	require.NoError(t, err)
-	require.True(t, retired[0].Workers.Is(0))
-	require.True(t, retired[0].Held.Is(0))
+	require.EqualValues(t, 0, retired[0].Workers)
+	require.EqualValues(t, 0, retired[0].Held)
 
 	_, err = spawnWorker(ctx, p.start(testport.Free(t, 1)[0]), "uid-1/boot/0", p.port, func(*workpull.Delivery) bool { return true })
 	require.NoError(t, err)
 	s := p.told("its worker is registered", func(s *control.Snapshot) bool { return len(s.Workers) == 1 })
-	require.True(t, s.Workers[0].Retired.Is(true))
-	require.True(t, s.Workers[0].Demand.Is(0))
+	require.True(t, s.Workers[0].Retired)
+	require.EqualValues(t, 0, s.Workers[0].Demand)
 	retired, err = p.client.RetirePods(ctx, "uid-1")
 	require.NoError(t, err)
-	require.True(t, retired[0].Workers.Is(1))
+	require.EqualValues(t, 1, retired[0].Workers)
 
 	require.NoError(t, p.client.ReleasePods(ctx, "uid-1"))
-	p.told("the job is done", func(s *control.Snapshot) bool { return s.Confirmed.Is(1) })
+	p.told("the job is done", func(s *control.Snapshot) bool { return s.Confirmed == 1 })
 }
 
-// A job is explained wherever it is, and a dead letter is listed, driven again
-// and dropped (B3, B12).
-func TestTheOperatorAsksForJobs(t *testing.T) {
-	ctx := context.Background()
-	p := startProducer(t)
-	p.submit("broken")
-	p.told("the job waits", func(s *control.Snapshot) bool { return s.Waiting.Is(1) })
-	job, err := p.client.Explain(ctx, "broken")
-	require.NoError(t, err)
-	require.Equal(t, "waiting", job.State)
-
-	_, err = spawnWorker(ctx, p.start(testport.Free(t, 1)[0]), "uid-1/boot/0", p.port, func(*workpull.Delivery) bool { return false })
-	require.NoError(t, err)
-	s := p.told("the job is dead", func(s *control.Snapshot) bool { return s.Dead.Is(1) })
-	require.True(t, s.Confirmed.Is(0))
-	job, err = p.client.Explain(ctx, "broken")
-	require.NoError(t, err)
-	require.Equal(t, "dead", job.State)
-	require.Len(t, job.History, 1)
-	letters, more, err := p.client.DeadLetters(ctx, 10)
-	require.NoError(t, err)
-	require.False(t, more)
-	require.Len(t, letters, 1)
-	require.Equal(t, "broken", letters[0].ID)
-	require.Equal(t, "a bolt is missing", letters[0].History[0].Reason)
-	require.Equal(t, "uid-1/boot/0", letters[0].History[0].Worker)
-	require.Contains(t, letters[0].TypeURL, "StringValue")
-
-	require.NoError(t, p.client.Redrive(ctx, "broken"))
-	p.told("it was rejected once more", func(s *control.Snapshot) bool { return s.Rejected.Is(2) && s.Dead.Is(1) })
-	require.NoError(t, p.client.Drop(ctx, "broken"))
-	require.ErrorIs(t, p.client.Drop(ctx, "broken"), control.ErrNoDeadLetter)
-	_, err = p.client.Explain(ctx, "broken")
-	require.ErrorIs(t, err, control.ErrUnknownJob)
-}
-
-// A worker's process that was killed while nothing is sent to it is found out by
-// the operator's report, long before its lease ends; its job goes elsewhere
-// (S27, S28).
-func TestTheOperatorReportsADeath(t *testing.T) {
+// The operator says why the process of a job has ended (S27).
+func TestTheOperatorExplainsADeath(t *testing.T) {
 	ctx := context.Background()
 	p := startProducer(t)
 	_, kill := startProcess(t, p.port)
 	p.submit("a")
-	p.told("the job runs", func(s *control.Snapshot) bool { return s.Running.Is(1) })
+	p.told("the job runs", func(s *control.Snapshot) bool { return s.Running == 1 })
 	killed := time.Now()
 	kill()
 
-	n, err := p.client.WorkerGone(ctx, "uid-h", "boot")
-	require.NoError(t, err)
-	require.Equal(t, 1, n)
+	require.NoError(t, workpull.PeerLost(ctx, p.system, "127.0.0.1", 0))
 	s := p.told("the worker is gone", func(s *control.Snapshot) bool { return len(s.Workers) == 0 })
-	require.True(t, s.Requeued.Is(1))
+	require.EqualValues(t, 1, s.Requeued)
 	await.Until(t, "the job's history has the attempt", func() error {
-		job, err := p.client.Explain(ctx, "a")
+		job, err := workpull.Explain(ctx, p.pid, "a")
 		if err == nil && len(job.History) != 1 {
 			err = fmt.Errorf("the history is %v", job.History)
 		}
@@ -414,7 +369,7 @@ func TestTheOperatorReportsADeath(t *testing.T) {
 	ids, err := p.client.ExplainCrash(ctx, "uid-h", killed, "out of memory")
 	require.NoError(t, err)
 	require.Equal(t, []string{"a"}, ids)
-	job, err := p.client.Explain(ctx, "a")
+	job, err := workpull.Explain(ctx, p.pid, "a")
 	require.NoError(t, err)
 	require.Equal(t, "out of memory", job.History[0].Reason)
 }
@@ -424,14 +379,14 @@ func TestSilentWorkerOfAnEndedPodLosesItsJob(t *testing.T) {
 	p := startProducer(t)
 	process, _ := startProcess(t, p.port)
 	p.submit("a")
-	p.told("the job runs", func(s *control.Snapshot) bool { return s.Running.Is(1) })
+	p.told("the job runs", func(s *control.Snapshot) bool { return s.Running == 1 })
 	require.NoError(t, process.Signal(syscall.SIGSTOP))
 
 	await.True(t, "no worker in the pod", func() bool { // a heartbeat on its way outweighs a probe
-		n, err := p.client.WorkerGone(t.Context(), "uid-h", "")
+		n, err := p.client.WorkerGone(t.Context(), "uid-h")
 		return err == nil && n == 0
 	})
-	job, err := p.client.Explain(t.Context(), "a")
+	job, err := workpull.Explain(t.Context(), p.pid, "a")
 	require.NoError(t, err)
 	require.Equal(t, "waiting", job.State)
 	require.Empty(t, job.History, "no attempt is counted")
@@ -465,7 +420,7 @@ func startProcess(t *testing.T, producerPort int) (_ *os.Process, kill func()) {
 // kept no longer than it is good for.
 func TestTheEndpointEnds(t *testing.T) {
 	p := startProducer(t)
-	p.told("there is a state", func(s *control.Snapshot) bool { return s.Waiting.Is(0) })
+	p.told("there is a state", func(s *control.Snapshot) bool { return s.Waiting == 0 })
 	require.NoError(t, p.pid.Shutdown(context.Background()))
 	await.True(t, "the operator is told of the trouble", func() bool {
 		select {
@@ -475,40 +430,38 @@ func TestTheEndpointEnds(t *testing.T) {
 			return false
 		}
 	})
-	_, err := p.client.Retire(context.Background(), "a")
+	_, err := p.client.RetirePods(context.Background(), "a")
 	require.Error(t, err)
 }
 
-// Operators of every release take a rise of Accepted for an arrival, and keep a worker for it.
+// The operator takes a rise of Arrived for an arrival, and keeps a worker for it.
 func TestScheduledJobIsNoArrival(t *testing.T) {
 	p := startProducer(t)
-	s := p.told("no job is scheduled", func(s *control.Snapshot) bool { return s.Scheduled.Is(0) })
+	s := p.told("no job is scheduled", func(s *control.Snapshot) bool { return s.Scheduled == 0 })
 	require.Zero(t, s.NextDue)
 
 	p.submit("tomorrow", "now")
-	s = p.told("both are accepted", func(s *control.Snapshot) bool { return s.Scheduled.Is(1) && s.Waiting.Is(1) })
-	require.Equal(t, control.Some[uint64](1), s.Accepted)
-	due, _ := s.NextDue.Get()
-	require.InDelta(t, 24, due.Hours(), 1)
-	counts, err := endpoint.New(p.pid, nil).Count(t.Context())
+	s = p.told("both are accepted", func(s *control.Snapshot) bool { return s.Scheduled == 1 && s.Waiting == 1 })
+	require.EqualValues(t, 1, s.Arrived)
+	require.InDelta(t, 24, s.NextDue.Hours(), 1)
+	counts, err := p.source.Count(t.Context())
 	require.NoError(t, err)
-	require.EqualValues(t, 1, counts.Accepted)
+	require.EqualValues(t, 1, counts.Arrived)
 }
 
 func TestStateHasTheLimitsAndTheBlockedJobs(t *testing.T) {
 	p := startProducer(t)
-	p.told("there is no limit", func(s *control.Snapshot) bool { return s.RateLimit.Is(0) })
+	p.told("there is no limit", func(s *control.Snapshot) bool { return s.StartsPerSecond == 0 })
 	require.NoError(t, workpull.Tune(t.Context(), p.pid, workpull.Tuning{
 		RetryInterval: time.Second, StoreAhead: 100, MaxAttempts: 1, Backoff: time.Second, MaxBackoff: time.Second,
 		RateLimit: workpull.RateLimit{Jobs: 30, Interval: time.Minute}, GroupConcurrency: 2,
 	}))
 	p.submit("acme-1", "acme-2", "acme-3", "other")
 	s := p.told("blocked arrivals are measured", func(s *control.Snapshot) bool {
-		rate, _ := s.BlockedRate.Get()
-		return s.Waiting.Is(4) && rate > 0
+		return s.Waiting == 4 && s.BlockedRate != nil && *s.BlockedRate > 0
 	})
-	require.Equal(t, control.Some(0.5), s.RateLimit)
-	require.Equal(t, control.Some(1), s.Blocked)
-	require.Equal(t, fullgroups.Classes{{Slots: 2, Blocked: 1}}, s.FullGroups)
-	require.Equal(t, control.Some[uint64](1), s.AcceptedBlocked)
+	require.Equal(t, 0.5, s.StartsPerSecond)
+	require.Equal(t, 1, s.Blocked)
+	require.Equal(t, fullgroups.Classes{{Slots: 2, Blocked: 1}}, s.FullGroupClasses)
+	require.EqualValues(t, 1, s.ArrivedBlocked)
 }

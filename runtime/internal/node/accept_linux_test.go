@@ -39,7 +39,7 @@ func TestTheProcessOutlivesALackOfFileDescriptors(t *testing.T) {
 	ask := func(ctx context.Context, client *caller) {
 		t.Helper()
 		await.Until(t, "the process answers", func() error {
-			_, err := client.ask(ctx)
+			err := client.ask(ctx)
 			return err
 		})
 	}

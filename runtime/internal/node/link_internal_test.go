@@ -72,7 +72,7 @@ func TestWorkerNamesTheOtherProducer(t *testing.T) {
 	await.True(t, "nobody listens", func() bool { return len(log.lines("refused")) > 0 })
 	require.Contains(t, log.lines("refused")[0], "level=INFO", "the producer may be starting")
 
-	other, err := ListenLinks(address, "workpull-other", func(Hello) {}, slog.New(slog.DiscardHandler))
+	other, err := ServeLinks(address, LinkOptions{System: "workpull-other", Lost: func(Hello) {}, Logger: slog.New(slog.DiscardHandler)})
 	require.NoError(t, err)
 	defer other.Close()
 	const reason = `the producer at 127.0.0.1 belongs to actor system \"workpull-other\", but this worker belongs to \"workpull-test\"`
@@ -81,7 +81,7 @@ func TestWorkerNamesTheOtherProducer(t *testing.T) {
 	require.False(t, link.Up())
 	other.Close()
 
-	right, err := ListenLinks(address, "workpull-test", func(Hello) {}, slog.New(slog.DiscardHandler))
+	right, err := ServeLinks(address, LinkOptions{System: "workpull-test", Lost: func(Hello) {}, Logger: slog.New(slog.DiscardHandler)})
 	require.NoError(t, err)
 	defer right.Close()
 	await.True(t, "the link is open", link.Up)

@@ -47,14 +47,8 @@ type LinkOptions struct {
 	TLS *TLS
 }
 
-// needsTLS is the answer to a worker that connects without TLS. Released workers quote it when asked why they are not ready.
-const needsTLS = "this producer requires mutual TLS: rebuild the worker with a newer Workpull SDK, or set " + podenv.TLSDir + " outside Kubernetes\n"
-
-// ListenLinks is ServeLinks without an answer to workers that ask whether their
-// pod is being deleted.
-func ListenLinks(address, system string, lost func(Hello), logger *slog.Logger) (*LinkServer, error) {
-	return ServeLinks(address, LinkOptions{System: system, Lost: lost, Logger: logger})
-}
+// needsTLS is the answer to a worker that connects without TLS. Workers quote it when asked why they are not ready.
+const needsTLS = "this producer requires mutual TLS: outside Kubernetes, set " + podenv.TLSDir + "\n"
 
 // ServeLinks takes links on an address until Close.
 func ServeLinks(address string, o LinkOptions) (*LinkServer, error) {

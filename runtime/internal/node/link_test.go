@@ -35,7 +35,7 @@ func noLeaks(t *testing.T) (check func()) {
 func listenLinks(t *testing.T, address string) (*node.LinkServer, <-chan node.Hello) {
 	t.Helper()
 	lost := make(chan node.Hello, 10)
-	server, err := node.ListenLinks(address, "workpull-test", func(h node.Hello) { lost <- h }, quiet())
+	server, err := node.ServeLinks(address, node.LinkOptions{System: "workpull-test", Lost: func(h node.Hello) { lost <- h }, Logger: quiet()})
 	require.NoError(t, err)
 	return server, lost
 }

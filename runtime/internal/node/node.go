@@ -120,7 +120,7 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 	options := []actor.Option{
 		actor.WithLogger(wrappingLog{logger, &o, members}),
 		actor.WithRemote(remote.NewConfig(s.PodIP, s.RemotingPort,
-			remote.WithCompression(compression), remote.WithContextPropagator(ignoreDeadlines{}))),
+			remote.WithCompression(compression))),
 		actor.WithShutdownTimeout(stopTimeout),
 		actor.WithoutRelocation(),
 	}

@@ -36,7 +36,7 @@ func DecodeRegister(m *wire.Register) (core.Registration, bool) {
 	r := core.Registration{
 		Producer: m.GetProducer(), Endpoint: m.GetEndpoint(), Identity: m.GetIdentity(),
 		Incarnation: m.GetIncarnation(), Nonce: m.GetNonce(), Draining: m.GetDraining(), Host: m.GetHost(), RetiredBy: m.GetRetiredBy(), Held: decodeHeld(m.GetHeld()), Occupied: m.GetOccupied(),
-		Weight: m.GetWeight(), Done: m.GetDone(), RunningID: m.GetRunningId(), IgnoresTimeouts: !m.GetTimeouts(),
+		Weight: m.GetWeight(), Done: m.GetDone(), RunningID: m.GetRunningId(),
 	}
 	for _, s := range []string{r.Producer, r.Endpoint, r.Identity, r.Incarnation} {
 		if s == "" || len(s) > maxName {
@@ -51,7 +51,7 @@ func EncodeRegister(r *core.Registration) *wire.Register {
 	return &wire.Register{
 		Producer: r.Producer, Endpoint: r.Endpoint, Identity: r.Identity,
 		Incarnation: r.Incarnation, Nonce: r.Nonce, Draining: r.Draining, Host: r.Host, RetiredBy: r.RetiredBy, Held: encodeHeld(r.Held), Occupied: r.Occupied,
-		Weight: r.Weight, Done: r.Done, RunningId: r.RunningID, Timeouts: !r.IgnoresTimeouts,
+		Weight: r.Weight, Done: r.Done, RunningId: r.RunningID, Timeouts: true,
 	}
 }
 
@@ -59,7 +59,7 @@ func EncodeRegister(r *core.Registration) *wire.Register {
 func EncodeRegisterAck(e *core.Effect) *wire.RegisterAck {
 	return &wire.RegisterAck{
 		Session: e.Session, Binding: e.Binding, Confirmed: e.Confirmed, Nonce: e.Nonce, LeaseNanos: int64(e.Lease), Retired: e.Retired,
-		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Snoozes: e.Snoozes, Announces: e.Announces, StalledNanos: int64(e.Stalled),
+		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Snoozes: true, Announces: e.Announces, StalledNanos: int64(e.Stalled),
 	}
 }
 
@@ -69,7 +69,7 @@ func DecodeRegisterAck(m *wire.RegisterAck) (core.Grant, bool) {
 	confirmed, ok := DecodeConfirmed(m)
 	return core.Grant{
 		Confirmed: confirmed, Nonce: m.GetNonce(), Lease: DecodeLease(m), Retired: m.GetRetired(),
-		Epoch: m.GetEpoch(), Adopted: decodeHeld(m.GetAdopted()), Snoozes: m.GetSnoozes(), Announces: m.GetAnnounces(), Stalled: decodeAge(m.GetStalledNanos()),
+		Epoch: m.GetEpoch(), Adopted: decodeHeld(m.GetAdopted()), Announces: m.GetAnnounces(), Stalled: decodeAge(m.GetStalledNanos()),
 	}, ok
 }
 

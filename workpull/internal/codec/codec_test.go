@@ -29,10 +29,9 @@ func TestTheWireKeepsEverything(t *testing.T) {
 	decoded, ok := DecodeRegister(carry(t, EncodeRegister(&r)))
 	require.True(t, ok)
 	require.Empty(t, cmp.Diff(r, decoded))
-	released, _ := DecodeRegister(carry(t, &wire.Register{Producer: "p", Endpoint: "e", Identity: "i", Incarnation: "n", Nonce: 7}))
-	require.True(t, released.IgnoresTimeouts, "a worker of v0.2.0 does not send the field")
+	require.True(t, EncodeRegister(&r).GetTimeouts(), "a producer of the last release wants it")
 
-	require.Positive(t, EncodeResult(&core.Result{Error: "NaN"}).GetExceeded(), "a producer of v0.4.0 drops a message whose result has no other field")
+	require.Positive(t, EncodeResult(&core.Result{Error: "NaN"}).GetExceeded(), "a result has a body or an excess")
 
 	result := &core.Result{Result: job.Result{Body: []byte{0xff}, ContentType: "a/b"}}
 	for _, c := range []*core.Control{

@@ -84,7 +84,7 @@ func TestAnOutageKillsNoJobAndWorkResumesSoon(t *testing.T) {
 		"crashes":                 {silent: true},
 		"slow crashes":            {silent: true, failsAfter: 8 * time.Second},
 		"restarts and pages":      {restarts: 2, tune: durable},
-		"a rate limit":            {busy: 4, tune: func(c *ProducerConfig) { c.RateLimit = RateLimit{5, time.Second} }},
+		"a rate limit":            {busy: 4, tune: func(c *ProducerConfig) { c.RateLimit = RateLimit{Jobs: 5, Interval: time.Second} }},
 		"group limits":            {busy: 3, options: tenants(3), tune: func(c *ProducerConfig) { c.GroupConcurrency = 1 }},
 		"many tenants":            {options: tenants(500)},
 		"priorities":              {options: func(n int) job.Options { return job.Options{Priority: []job.Priority{job.High, "", job.Low}[n%3]} }},

@@ -18,9 +18,8 @@ type ConsumerConfig struct {
 	Window int
 	// ResendInterval is the time between two ticks. It is also the least time between two requests for missing jobs.
 	ResendInterval time.Duration
-	// Weight orders workers for packed dispatch; the greatest comes first. Zero is omitted from the JSON when an
-	// endpoint moves to another member, because members of the first release refuse unknown fields.
-	Weight uint32 `json:",omitempty"`
+	// Weight orders workers for packed dispatch; the greatest comes first.
+	Weight uint32
 	// FirstNonce is the number after which the nonces of the registrations begin. It should be random, so that an
 	// answer to an earlier incarnation at the same address is not mistaken for an answer to this one.
 	FirstNonce uint64
@@ -41,7 +40,6 @@ type Consumer struct {
 	session   uint64        // 0 while there is no binding
 	binding   uint64
 	lease     time.Duration
-	snoozes   bool // the producer knows the exceptions Snoozed and Dead
 
 	announces bool // the producer's successors announce themselves
 

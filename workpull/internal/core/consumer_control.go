@@ -77,22 +77,7 @@ func (c *Consumer) message(kind ControlKind) *Control {
 	if c.holds() {
 		c.running.progress.addTo(m)
 	}
-	if !c.snoozes {
-		asRejections(m.Exceptions)
-	}
 	return m
-}
-
-// asRejections replaces the kinds of exceptions that an older producer does not know.
-func asRejections(exceptions []Exception) {
-	for i := range exceptions {
-		switch x := &exceptions[i]; x.Kind {
-		case Snoozed:
-			x.Kind, x.Reason, x.After = Rejected, "the job was snoozed, which this producer does not support: upgrade the producer", 0
-		case Dead:
-			x.Kind = Rejected
-		}
-	}
 }
 
 func (c *Consumer) send(m *Control) {

@@ -166,7 +166,7 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 	}
 	c.hear(now)
 	c.results.registered(g)
-	c.lease, c.retiredBy, c.snoozes, c.stalled = g.Lease, 0, g.Snoozes, g.Stalled
+	c.lease, c.retiredBy, c.stalled = g.Lease, 0, g.Stalled
 	if g.Retired {
 		c.retiredBy = session
 	}

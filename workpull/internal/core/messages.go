@@ -57,14 +57,12 @@ type Registration struct {
 	Held *HeldAttempt
 	// Occupied is set if the worker runs a job. Held names that job only if it came from a durable queue.
 	Occupied bool
-	// RunningID is the MessageID of that job. Older workers leave it empty.
+	// RunningID is the MessageID of that job.
 	RunningID string
 	// Weight orders workers for packed dispatch; the greatest comes first.
 	Weight uint32
 	// Done counts the jobs that the worker has finished under earlier registrations.
 	Done uint64
-	// IgnoresTimeouts is set if the worker is of an earlier release that does not support time-outs.
-	IgnoresTimeouts bool
 }
 
 // Grant is the answer to a registration.
@@ -77,8 +75,6 @@ type Grant struct {
 	Epoch uint64
 	// Adopted is the attempt that continues as the binding's first sequence, or nil.
 	Adopted *HeldAttempt
-	// Snoozes is set if the producer understands the exceptions Snoozed and Dead.
-	Snoozes bool
 	// Announces repeats ProducerConfig.Announces.
 	Announces bool
 	// Stalled is how long the oldest outcome has waited for the queue. Workers remember theirs for that much longer.
@@ -192,10 +188,8 @@ type HeldAttempt struct {
 	ID           string
 	Epoch, Token uint64
 	// StoreSequence identifies the job among all that were submitted under the MessageID.
-	// It is 0 if a node of an earlier release sent the attempt.
 	StoreSequence uint64
-	// Attempt and Revision are the values that the job had at its dispatch. A worker of an earlier release sends
-	// neither.
+	// Attempt and Revision are the values that the job had at its dispatch.
 	Attempt  uint32
 	Revision Revision
 }

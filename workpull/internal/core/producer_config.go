@@ -44,10 +44,7 @@ type ProducerConfig struct {
 	// busy, then the one used last. Other processes thus stay idle and can be removed. The default is round-robin.
 	Packed bool
 	// Announces promises that a successor of this producer announces itself to the workers.
-	//
-	// The configuration is encoded as JSON when an endpoint moves to another member. The value false is omitted there,
-	// because members of an earlier release refuse unknown fields.
-	Announces bool `json:",omitempty"`
+	Announces bool
 	// MaxAttempts is the number of charged attempts after which a job becomes a dead letter. With 0 there is no limit.
 	MaxAttempts int
 	// FirstBackoff is how long a job waits after its first charged attempt. The backoff doubles with each further

@@ -114,9 +114,6 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		p.totals.endDeclined()
 		p.held.trials.succeed()
 		p.backlog.overload.completed(now, p.clock.lifetime(j), took)
-		if b.reg.IgnoresTimeouts && j.runs != nil && p.cfg.timeout(j) > 0 {
-			j.runs.podFailures = nil // a success without the time-out is no evidence against the pods that failed the job
-		}
 		p.workers.confirmedAt(now, b.pod, j)
 		b.pod.countConfirmed(now, j)
 		p.breaker.countSuccess(now)

@@ -32,20 +32,33 @@ func (p *Producer) Pulse() Pulse {
 	return Pulse{Waiting: p.backlog.length() > p.backlog.groups.blocked, Idle: p.workers.idle.first(nil) != nil}
 }
 
-// Snapshot counts the jobs in each state, and describes each worker.
+// Snapshot counts the jobs in each state, and describes each worker. It costs time in proportion to the workers.
 func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	s := Snapshot{
-		Session: p.session, Epoch: p.storage.epoch, IllegalStateChanges: p.held.illegal.count, AvoidedSlots: p.avoidedSlots(now),
+		At: p.Origin.Add(now), Session: p.session, Epoch: p.storage.epoch, IllegalStateChanges: p.held.illegal.count, AvoidedSlots: p.avoidedSlots(now),
 		GroupConcurrency: p.cfg.GroupConcurrency, RateLimit: p.cfg.RateLimit, RateWait: p.rate.wait(now, p.cfg.RateLimit),
 		JobMemory: float64(p.JobBytes()) / float64(max(1, p.Budget.Jobs)),
+	}
+	if limit := s.RateLimit; limit.Jobs > 0 {
+		s.StartsPerSecond = float64(limit.Jobs) / limit.Interval.Seconds()
 	}
 	p.totals.describe(&s)
 	p.breaker.describe(now, &s)
 	s.Overdrawn, s.Unstored = p.Overdrawn(), p.Unstored()
 	p.backlog.describe(now, p.clock, &s)
-	p.workers.describe(now, &s)
+	p.workers.describe(now, p.Origin, &s)
 	s.Urgent, s.UrgentLifetime = p.backlog.overload.mostUrgent(p.clock, p.workers.nextJobs)
 	return s
+}
+
+// Worker describes the worker of a binding. It returns the zero value if that binding has ended.
+func (p *Producer) Worker(binding uint64) WorkerSnapshot {
+	for b := range p.workers.all {
+		if b.id == binding {
+			return b.describe(p.Origin)
+		}
+	}
+	return WorkerSnapshot{}
 }
 
 // Full reports whether the backlog has reached its limit, StoreAhead. With Local.Limited, the controller keeps a credit

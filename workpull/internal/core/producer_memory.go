@@ -44,7 +44,7 @@ func (p *Producer) TakesResults() bool {
 func (p *Producer) Overdrawn() bool { return p.Budget.Overdrawn(p.heldBytes(), p.held.memory.plain) }
 
 // Unread reports that a message of the process at a host waits for memory. Call it before each tick. The workers there
-// keep their leases, because those of v0.3.0 send no heartbeat beside a large message. If the message has a late outcome,
+// keep their leases, because their heartbeats may wait behind it. If the message has a late outcome,
 // the loaded jobs stay held back, because it may complete one of them.
 func (p *Producer) Unread(now time.Duration, host string, late bool) {
 	if p.stopped || !p.workers.excuse(now, host) {

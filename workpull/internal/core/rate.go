@@ -11,12 +11,6 @@ import (
 // interval after that report, so that a slow network cannot bring the starts of two intervals together. Workers buffer
 // no jobs under a rate limit.
 
-// RateLimit lets at most Jobs attempts start in any Interval. The zero value is no limit.
-type RateLimit struct {
-	Jobs     int
-	Interval time.Duration
-}
-
 // StartReportTimeout is how long the producer waits for a worker to report a start. After that, the next tick counts
 // the job as started. Otherwise one frozen pod could block all starts until its lease ends.
 const StartReportTimeout = time.Second

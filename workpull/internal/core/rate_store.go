@@ -55,7 +55,7 @@ type reservation struct {
 func (r *reservation) awaited() bool { return r.wanted || r.jobs > 0 && !r.granted }
 
 // reservedAtOnce returns the size of a reservation. It is also the most that a restart wastes.
-func (l RateLimit) reservedAtOnce() int {
+func reservedAtOnce(l RateLimit) int {
 	inTime := int64(l.Jobs) * min(reservationTime, l.Interval).Microseconds() / max(1, l.Interval.Microseconds())
 	return max(1, int(inTime), l.Jobs/reservationsPerLimit)
 }
@@ -90,7 +90,7 @@ func (s *rateLimiter) unsaved(now time.Duration, limit RateLimit) bool {
 func (s *rateLimiter) save(now time.Duration, clock wallClock, limit RateLimit) []Tally {
 	next := reservation{limit: limit, until: now + reservationTime}
 	if s.reservation.wanted {
-		next.jobs = limit.reservedAtOnce()
+		next.jobs = reservedAtOnce(limit)
 	}
 	s.reservation = next
 

@@ -55,7 +55,7 @@ func (q *quota) start(n int, pause time.Duration) (started int) {
 
 func TestAKillWastesAtMostOneReservation(t *testing.T) {
 	for jobs, wasted := range map[int]int{3: 0, 20: 0, 5_000: 4, 1_000_000: 999} {
-		q := newQuota(RateLimit{jobs, day})
+		q := newQuota(RateLimit{Jobs: jobs, Interval: day})
 		first := q.start(jobs/2+1, 0)
 		q.kill()
 		require.Equal(t, jobs-wasted, first+q.start(jobs, 0), jobs)
@@ -69,7 +69,7 @@ func TestAKillWastesAtMostOneReservation(t *testing.T) {
 }
 
 func TestAReservationHoldsOnlyWhenItIsStored(t *testing.T) {
-	q := newQuota(RateLimit{3, day})
+	q := newQuota(RateLimit{Jobs: 3, Interval: day})
 	require.False(t, q.reserved(0, q.limit))
 	q.save(0, 0, q.limit)
 	require.False(t, q.reserved(0, q.limit))
@@ -78,7 +78,7 @@ func TestAReservationHoldsOnlyWhenItIsStored(t *testing.T) {
 }
 
 func TestAnUnusedReservationIsReturnedOnce(t *testing.T) {
-	q := newQuota(RateLimit{10_000, day})
+	q := newQuota(RateLimit{Jobs: 10_000, Interval: day})
 	q.start(1, 0)
 	for range 100 {
 		q.pass(time.Minute)
@@ -89,13 +89,13 @@ func TestAnUnusedReservationIsReturnedOnce(t *testing.T) {
 }
 
 func TestAShortIntervalNeedsNoWriteForEach(t *testing.T) {
-	q := newQuota(RateLimit{10, 100 * time.Millisecond})
+	q := newQuota(RateLimit{Jobs: 10, Interval: 100 * time.Millisecond})
 	require.Equal(t, 6000, q.start(60_000, time.Millisecond))
 	require.Equal(t, 6, q.writes)
 }
 
 func TestManyRestartsKeepTheCountSmallAndItsTimes(t *testing.T) {
-	q := newQuota(RateLimit{1000, day})
+	q := newQuota(RateLimit{Jobs: 1000, Interval: day})
 	for range 1000 {
 		require.Equal(t, 1, q.start(1, time.Minute))
 		q.kill()
@@ -105,32 +105,32 @@ func TestManyRestartsKeepTheCountSmallAndItsTimes(t *testing.T) {
 }
 
 func TestTheStoredCountFollowsAChangedLimit(t *testing.T) {
-	q := newQuota(RateLimit{1000, time.Second})
+	q := newQuota(RateLimit{Jobs: 1000, Interval: time.Second})
 	q.start(2, 0)
-	q.limit = RateLimit{5, day}
+	q.limit = RateLimit{Jobs: 5, Interval: day}
 	q.pass(0)
 	q.kill()
 	require.Equal(t, 3, q.start(10, 0), "the starts of this session count under the new limit")
 
-	q = newQuota(RateLimit{1000, time.Second})
+	q = newQuota(RateLimit{Jobs: 1000, Interval: time.Second})
 	q.start(1, 0)
-	q.limit = RateLimit{5, day}
+	q.limit = RateLimit{Jobs: 5, Interval: day}
 	q.kill()
 	q.pass(time.Second)
 	require.Equal(t, 5, q.start(10, 0), "the reservation for a second does not last for a day")
 
-	q.limit = RateLimit{5, time.Second}
+	q.limit = RateLimit{Jobs: 5, Interval: time.Second}
 	q.kill()
 	q.pass(time.Minute)
 	require.Equal(t, 1, q.start(1, time.Minute))
-	q.limit = RateLimit{6, day}
+	q.limit = RateLimit{Jobs: 6, Interval: day}
 	q.kill()
 	require.Equal(t, 1, q.start(10, 0), "a process that had an outdated limit has kept the count")
 }
 
 func TestOnlyAnIncompleteCountCausesAPause(t *testing.T) {
 	for counted, pause := range map[uint64]time.Duration{6: 0, 5: time.Minute, 0: time.Minute} {
-		p, err := NewProducer(ProducerConfig{Name: "jobs", Actor: self, RetryInterval: time.Second, Durable: true, RateLimit: RateLimit{5, day}})
+		p, err := NewProducer(ProducerConfig{Name: "jobs", Actor: self, RetryInterval: time.Second, Durable: true, RateLimit: RateLimit{Jobs: 5, Interval: day}})
 		require.NoError(t, err)
 		p.Start(0, 1, &LoadedQueue{Epoch: 7, State: QueueState{Starts: &StoredStarts{Epoch: counted}}})
 		require.Equal(t, pause, p.rate.wait(0, p.cfg.RateLimit))

@@ -177,7 +177,7 @@ func TestJobsWithoutAGroupAreBufferedAndHaveNoLimit(t *testing.T) {
 
 func TestNoIntervalExceedsTheRateLimitOverFiftyWorkers(t *testing.T) {
 	for _, takes := range []time.Duration{0, 20 * time.Millisecond, 350 * time.Millisecond} {
-		w := newThrottled(t, ProducerConfig{RateLimit: RateLimit{100, time.Second}}, 5, 10, takes)
+		w := newThrottled(t, ProducerConfig{RateLimit: RateLimit{Jobs: 100, Interval: time.Second}}, 5, 10, takes)
 		w.submitAll(4000)
 		w.play(30 * time.Second)
 		require.InDelta(t, 3000, len(w.times), 30)
@@ -188,7 +188,7 @@ func TestNoIntervalExceedsTheRateLimitOverFiftyWorkers(t *testing.T) {
 }
 
 func TestRateLimitKeepsPrioritiesAndTurns(t *testing.T) {
-	w := newThrottled(t, ProducerConfig{RateLimit: RateLimit{1, time.Minute}}, 5, 10, time.Second)
+	w := newThrottled(t, ProducerConfig{RateLimit: RateLimit{Jobs: 1, Interval: time.Minute}}, 5, 10, time.Second)
 	w.options = func(n int) job.Options { return map[int]job.Options{-1: {Group: "b"}, -2: {Priority: job.High}}[n] }
 	w.submitAll(100)
 	w.submit(time.Second, -1)
@@ -206,7 +206,7 @@ func TestRateLimitChangesWhileJobsRun(t *testing.T) {
 	for _, c := range []struct {
 		limit  RateLimit
 		starts int
-	}{{RateLimit{10, time.Hour}, 10}, {RateLimit{15, time.Hour}, 5}, {RateLimit{1, time.Hour}, 0}, {RateLimit{}, 135}} {
+	}{{RateLimit{Jobs: 10, Interval: time.Hour}, 10}, {RateLimit{Jobs: 15, Interval: time.Hour}, 5}, {RateLimit{Jobs: 1, Interval: time.Hour}, 0}, {RateLimit{}, 135}} {
 		w.started = nil
 		w.limit(c.limit, 0)
 		w.play(time.Minute)
@@ -268,14 +268,14 @@ func TestOnlyTheSuccessorOfAnotherControllerPauses(t *testing.T) {
 	p, err := NewProducer(ProducerConfig{Name: "jobs", Actor: self, RetryInterval: time.Second, Durable: true})
 	require.NoError(t, err)
 	p.Start(0, 1, &LoadedQueue{Epoch: 2})
-	p.Tune(time.Second, Tuning{RetryInterval: time.Second, RateLimit: RateLimit{5, time.Minute}})
+	p.Tune(time.Second, Tuning{RetryInterval: time.Second, RateLimit: RateLimit{Jobs: 5, Interval: time.Minute}})
 	require.Equal(t, 59*time.Second, p.rate.wait(time.Second, p.cfg.RateLimit), "the limit came after the start")
 	p.Start(time.Hour, 2, &LoadedQueue{Epoch: 3})
 	require.Zero(t, p.rate.wait(time.Hour, p.cfg.RateLimit))
 }
 
 func TestOneSickPodDoesNotUseUpALimit(t *testing.T) {
-	rate, group := ProducerConfig{RateLimit: RateLimit{5, time.Second}}, ProducerConfig{GroupConcurrency: 1}
+	rate, group := ProducerConfig{RateLimit: RateLimit{Jobs: 5, Interval: time.Second}}, ProducerConfig{GroupConcurrency: 1}
 	for _, c := range []struct {
 		cfg     ProducerConfig
 		sickPod string

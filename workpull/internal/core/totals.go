@@ -65,16 +65,6 @@ func (t *totals) countFinished(j *Job, expired bool) {
 	}
 }
 
-// Totals are what a session has counted, in jobs.
-type Totals struct {
-	Session                                                    uint64
-	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted uint64
-	// Timed, Worked, Arrived and ArrivedBlocked are as in a Snapshot.
-	Timed                   uint64
-	Worked                  time.Duration
-	Arrived, ArrivedBlocked uint64
-}
-
 func (t *totals) report(session uint64) Totals {
 	n := &t.counts
 	return Totals{

@@ -41,7 +41,7 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		s.session, s.binding = a.num("session", session1), a.num("binding", 11)
 		g := Grant{
 			Confirmed: a.num("confirmed", 0), Nonce: a.num("nonce", s.c.nonce), Lease: a.duration("lease", DefaultLease), Retired: a.has("retired"),
-			Epoch: a.num("epoch", 0), Adopted: heldAttempt(a.str("adopted", "")), Snoozes: !a.has("old-producer"),
+			Epoch: a.num("epoch", 0), Adopted: heldAttempt(a.str("adopted", "")),
 			Announces: !a.has("unannounced"), Stalled: a.duration("stalled", 0),
 		}
 		s.c.RegisterAck(s.now, producer, s.session, s.binding, g)

@@ -154,7 +154,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			Pages: a.has("pages"), PageBytes: int(a.num("page-bytes", 0)), Keeps: a.has("keeps"), Remembers: a.has("remembers"), Reloads: a.has("reloads"),
 			Window: a.duration("window", 0), Settle: a.duration("settle", 0), FirstBackoff: a.duration("first-backoff", 0), LastBackoff: a.duration("last-backoff", 0),
 			Results:   Results{Retention: a.duration("retention", 0), MaxBytes: int(a.num("max-result", 0))},
-			RateLimit: RateLimit{int(a.num("rate", 0)), a.duration("interval", 0)}, GroupConcurrency: int(a.num("group-concurrency", 0)),
+			RateLimit: RateLimit{Jobs: int(a.num("rate", 0)), Interval: a.duration("interval", 0)}, GroupConcurrency: int(a.num("group-concurrency", 0)),
 		})
 		if err != nil {
 			return err.Error()
@@ -512,8 +512,9 @@ func (s *producerScript) snapshot() string {
 	sn := s.p.Snapshot(s.now)
 	fmt.Fprintf(&b, "waiting=%d in-flight=%d delayed=%d dead=%d accepted=%d confirmed=%d requeued=%d rejected=%d\n",
 		sn.Waiting, sn.InFlight, sn.Delayed, sn.Dead, sn.Accepted, sn.Confirmed, sn.Requeued, sn.Rejected)
-	for _, w := range sn.Workers {
-		fmt.Fprintf(&b, "%s: demand=%d in-flight=%d confirmed=%d running=%q", w.Identity, w.Demand, w.InFlight, w.Confirmed, w.RunningID)
+	for binding := range s.p.workers.all {
+		w := binding.describe(s.p.Origin)
+		fmt.Fprintf(&b, "%s: demand=%d in-flight=%d confirmed=%d running=%q", w.Identity, w.Demand, w.InFlight, binding.confirmed, w.RunningID)
 		if w.Suspended {
 			b.WriteString(" suspended")
 		}
@@ -546,10 +547,10 @@ func (s *producerScript) inspect() string {
 			fmt.Fprintf(&b, " done=%d", w.Done)
 		}
 		if w.InFlight == 0 {
-			fmt.Fprintf(&b, " idle-since=%v", w.IdleSince)
+			fmt.Fprintf(&b, " idle-since=%v", w.IdleSince.Sub(s.p.Origin))
 		}
 		if w.Running {
-			fmt.Fprintf(&b, " runs=%s since=%v", w.RunningID, w.RunningSince)
+			fmt.Fprintf(&b, " runs=%s since=%v", w.RunningID, w.RunningSince.Sub(s.p.Origin))
 		}
 		if w.Uncertain {
 			b.WriteString(" uncertain")

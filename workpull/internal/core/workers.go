@@ -220,10 +220,10 @@ func (w *workers) running(now time.Duration) iter.Seq2[*Job, time.Duration] {
 }
 
 // describe fills in what a snapshot says of the workers and their jobs.
-func (w *workers) describe(now time.Duration, s *Snapshot) {
+func (w *workers) describe(now time.Duration, origin time.Time, s *Snapshot) {
 	s.Workers = make([]WorkerSnapshot, 0, len(w.bindings))
 	for b := range w.all {
-		worker := b.describe()
+		worker := b.describe(origin)
 		if worker.Running {
 			s.Running++
 			s.RunningAge = max(s.RunningAge, now-b.startedAt)

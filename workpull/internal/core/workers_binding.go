@@ -234,20 +234,24 @@ func (b *binding) hasRoom(limit int) bool {
 	return b.held < b.depth && (b.held < minDepth || b.bytes < limit)
 }
 
-func (b *binding) describe() WorkerSnapshot {
+// describe gives times as they are on a clock that was at origin when the controller's time was 0.
+func (b *binding) describe(origin time.Time) WorkerSnapshot {
 	s := WorkerSnapshot{
-		Identity: b.reg.Identity, Endpoint: b.reg.Endpoint, Host: b.reg.Host, Peer: b.peer, Binding: b.id,
-		Demand: b.freeDemand(), InFlight: b.holds(), Confirmed: b.confirmed, Since: b.since, Done: b.done,
+		Identity: b.reg.Identity, Endpoint: b.reg.Endpoint, Host: b.reg.Host,
+		Demand: b.freeDemand(), InFlight: b.holds(), Since: origin.Add(b.since), Done: b.done,
 		Suspended: b.reach.suspended, Draining: b.draining, Retired: b.retired, Uncertain: b.reach.suspended || b.reach.doubted,
-		Failed: b.failed, Pauses: b.pod.pauses, PausedUntil: b.pod.until, Unready: b.unready,
+		Failed: b.failed, Pauses: b.pod.pauses, Paused: b.pod.until != 0, Unready: b.unready,
+	}
+	if s.Paused {
+		s.PausedUntil = origin.Add(b.pod.until)
 	}
 	if j := b.first(); j != nil {
-		s.RunningID, s.RunningAttempt = j.ID, j.Attempt
+		s.RunningID, s.RunningAttempt = j.ID, int(j.Attempt)
 		if s.Running = j.sequence <= b.started; s.Running {
-			s.RunningSince, s.Progress = b.startedAt, b.reported.of(j)
+			s.RunningSince, s.Progress = origin.Add(b.startedAt), b.reported.of(j)
 		}
 	} else if !b.occupied {
-		s.IdleSince = b.idleSince
+		s.IdleSince = origin.Add(b.idleSince)
 	}
 	return s
 }

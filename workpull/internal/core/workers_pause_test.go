@@ -104,7 +104,7 @@ func TestABrokenPodIsPausedForGrowingTimesUntilItConfirmsAJob(t *testing.T) {
 	if len(pauses) != 1 || !slices.Equal(pauses["0"], want) {
 		t.Fatalf("the pauses are %v, wanted %v for pod 0", pauses, want)
 	}
-	if o := w.p.Snapshot(w.now).Workers[0]; o.Pauses != len(want) || o.PausedUntil <= w.now || o.Demand != 0 || o.Failed == 0 {
+	if o := w.p.Snapshot(w.now).Workers[0]; o.Pauses != len(want) || !o.PausedUntil.After(w.p.Origin.Add(w.now)) || o.Demand != 0 || o.Failed == 0 {
 		t.Errorf("the paused worker is %+v", o)
 	}
 
@@ -258,32 +258,6 @@ func TestTheDefaultIdentitiesOfOneSystemAreOnePod(t *testing.T) {
 	for identity, want := range map[string]string{"goakt://s@10.0.0.1:9000/w1": "goakt://s@10.0.0.1:9000", "uid/boot/0": "uid", "w1": "w1"} {
 		if got := podName(identity); got != want {
 			t.Errorf("the pod of %s is %s, wanted %s", identity, got, want)
-		}
-	}
-}
-
-// The first pod stops each job at its time-out. The others finish it later than that.
-func TestWorkerThatIgnoresTimeoutsGetsNoPodPaused(t *testing.T) {
-	for _, old := range []bool{false, true} {
-		cfg := stock
-		cfg.JobTimeout = time.Second
-		w := newRig(t, cfg, 4, 1)
-		w.handler = func(pod, _ int) (time.Duration, bool) {
-			if pod == 0 {
-				return time.Second, true
-			}
-			return 3 * time.Second, false
-		}
-		w.every(time.Second, func() {
-			for _, b := range w.p.workers.bindings {
-				b.reg.IgnoresTimeouts = old
-			}
-		})
-		pauses := w.pauses()
-		w.submitMany(120, 0)
-		w.play(10 * time.Minute)
-		if w.want(120, 0); (len(pauses) == 0) != old {
-			t.Errorf("with old workers: %v, the pauses are %v", old, pauses)
 		}
 	}
 }

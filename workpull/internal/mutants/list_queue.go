@@ -137,7 +137,6 @@ var queueMutants = []mutant{
 	{"snoozing", "a stored snooze is cut to the longest backoff", "now+MaxSnooze),", "now+p.cfg.LastBackoff),"},
 	{"snoozing", "a snooze is not stored", "true\n\tp.delay(now, j)\n\tp.storage.markUnsaved(j)", "true\n\tp.delay(now, j)"},
 	{"dead letters", "a job that is declared dead is retried", "x.Kind == Dead:", "false:"},
-	{"snoozing", "an older producer is sent snoozes", "!c.snoozes", "false"},
 	{"snoozing", "an adopted snooze becomes a rejection", "x.Sequence = sequence", "x.Sequence, x.Kind = sequence, Rejected"},
 	{"pausing", "a worker resumes before its drain is complete", "!c.drained {", "!c.draining {"},
 	{"pausing", "a worker resumes under its old incarnation", "c.cfg.Incarnation = incarnation", ""},

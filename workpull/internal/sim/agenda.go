@@ -123,7 +123,6 @@ type message struct {
 	nonce   uint64 // of a registration
 	retired bool
 	stalled time.Duration
-	snoozes bool
 	epoch   uint64
 	adopted *core.HeldAttempt
 	ok      bool

@@ -239,7 +239,7 @@ func (w *World) judgeRepeated() {
 // suspended asks the controller, which also suspends a worker when another one of its
 // process is gone.
 func (w *World) suspended(b *binding) bool {
-	return b.suspended || slices.ContainsFunc(w.core.Snapshot(w.now).Workers, func(s core.WorkerSnapshot) bool { return s.Binding == b.id && s.Suspended })
+	return b.suspended || w.core.Worker(b.id).Suspended
 }
 
 // judgeToldCanceled checks that DeliveryCanceled is told once, and after the queue has the end.

@@ -161,7 +161,7 @@ func (w *World) take(v *process, m *message) {
 	case core.RegisterAck:
 		before := v.consumer.Status()
 		v.consumer.RegisterAck(w.now, m.from, m.session, m.binding, core.Grant{
-			Confirmed: m.number, Nonce: m.nonce, Lease: lease, Retired: m.retired, Epoch: m.epoch, Adopted: m.adopted, Snoozes: m.snoozes, Stalled: m.stalled,
+			Confirmed: m.number, Nonce: m.nonce, Lease: lease, Retired: m.retired, Epoch: m.epoch, Adopted: m.adopted, Stalled: m.stalled,
 			Announces: true, // no replaced controller answers for long here
 		})
 		w.judgeTaken(v, before, m)
@@ -229,10 +229,8 @@ func (w *World) drained(v *process) {
 		w.fail("who leaves holds nothing", "%s says that it is drained and runs %s", name, v.running.ID)
 	}
 	if b := w.bindingOf(v.consumer.Status().Binding); b != nil && b.process == v {
-		for _, s := range w.core.Snapshot(w.now).Workers {
-			if s.Binding == b.id && s.InFlight > 0 {
-				w.fail("who leaves holds nothing", "%s left and the producer counts %d jobs on it", name, s.InFlight)
-			}
+		if held := w.core.Worker(b.id).InFlight; held > 0 {
+			w.fail("who leaves holds nothing", "%s left and the producer counts %d jobs on it", name, held)
 		}
 	}
 	v.drained = true

@@ -175,7 +175,7 @@ type Register struct {
 	Done uint64 `protobuf:"varint,12,opt,name=done,proto3" json:"done,omitempty"`
 	// The job that occupies the worker, so that it can be canceled.
 	RunningId string `protobuf:"bytes,13,opt,name=running_id,json=runningId,proto3" json:"running_id,omitempty"`
-	// The worker knows Job.timeout_nanos and Job.result_limit. An older one ignores these fields.
+	// Always true. Without it, a producer of the last release assumes that the worker ignores time-outs.
 	Timeouts      bool `protobuf:"varint,14,opt,name=timeouts,proto3" json:"timeouts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -413,8 +413,7 @@ type RegisterAck struct {
 	Epoch uint64 `protobuf:"varint,7,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// The attempt that goes on as the binding's first sequence.
 	Adopted *Held `protobuf:"bytes,8,opt,name=adopted,proto3" json:"adopted,omitempty"`
-	// The producer knows the exceptions KIND_SNOOZED and KIND_DEAD. An older one drops
-	// a Control that has them, so the worker sends KIND_REJECTED in their place.
+	// Always true. Without it, a worker of the last release reports snoozed and dead jobs as rejected.
 	Snoozes bool `protobuf:"varint,9,opt,name=snoozes,proto3" json:"snoozes,omitempty"`
 	// A successor of this producer announces itself, so the worker need not look for one.
 	Announces bool `protobuf:"varint,10,opt,name=announces,proto3" json:"announces,omitempty"`
@@ -594,7 +593,7 @@ type Exception struct {
 	Kind       Exception_Kind         `protobuf:"varint,3,opt,name=kind,proto3,enum=workpull.wire.v1.Exception_Kind" json:"kind,omitempty"`
 	AfterNanos int64                  `protobuf:"varint,4,opt,name=after_nanos,json=afterNanos,proto3" json:"after_nanos,omitempty"`
 	// With KIND_REJECTED: the process that ran the job gave no answer, so a job in another
-	// slot may be the cause. An older producer ignores this field, and charges the job.
+	// slot may be the cause.
 	Unanswered    bool `protobuf:"varint,5,opt,name=unanswered,proto3" json:"unanswered,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -675,8 +674,7 @@ type Result struct {
 	ContentType string `protobuf:"bytes,3,opt,name=content_type,json=contentType,proto3" json:"content_type,omitempty"`
 	// The limit in bytes that the body was above.
 	Exceeded uint32 `protobuf:"varint,4,opt,name=exceeded,proto3" json:"exceeded,omitempty"`
-	// Why the handler could not encode its result. exceeded is then set too, because an older producer
-	// needs it or a body.
+	// Why the handler could not encode its result. exceeded is then set too.
 	Error         string `protobuf:"bytes,5,opt,name=error,proto3" json:"error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1343,7 +1341,7 @@ type Late struct {
 	// That of the job: its MessageID may have been submitted again since.
 	StoreSequence uint64  `protobuf:"varint,5,opt,name=store_sequence,json=storeSequence,proto3" json:"store_sequence,omitempty"`
 	Result        *Result `protobuf:"bytes,6,opt,name=result,proto3" json:"result,omitempty"`
-	// Any other outcome. Fields 2 to 6 are empty then, so an older producer finds no job to confirm.
+	// Any other outcome. Fields 2 to 6 are empty then.
 	Declined      *Declined `protobuf:"bytes,7,opt,name=declined,proto3" json:"declined,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -68,7 +68,7 @@ func serve(server *httpserver.Server, l net.Listener, handler http.Handler) (sto
 
 func TestEachRefusalOfTheServiceHasItsStatusCode(t *testing.T) {
 	codes := map[jobs.Cause]int{
-		jobs.Invalid: 400, jobs.TooLarge: 413, jobs.Unsupported: 501, jobs.NotFound: 404, jobs.Conflict: 409, jobs.IDTaken: 409, jobs.Dead: 409,
+		jobs.Invalid: 400, jobs.TooLarge: 413, jobs.NotFound: 404, jobs.Conflict: 409, jobs.IDTaken: 409, jobs.Dead: 409,
 		jobs.Gone: 410, jobs.Full: 429, jobs.Unavailable: 503, jobs.Undecided: 503, jobs.Skipped: 503,
 	}
 	for cause := jobs.Invalid; cause <= jobs.Skipped; cause++ {

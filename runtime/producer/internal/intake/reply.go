@@ -85,8 +85,6 @@ func (v jobViews) refusalOf(err error) *reply {
 		r.code = http.StatusBadRequest
 	case jobs.TooLarge:
 		r.code = http.StatusRequestEntityTooLarge
-	case jobs.Unsupported:
-		r.code = http.StatusNotImplemented
 	case jobs.NotFound:
 		if r.code = http.StatusNotFound; !utf8.ValidString(e.ID) {
 			r.problem = &job.Problem{Error: e.Problem + ": the id is not UTF-8", Wanted: "the id as percent-encoded UTF-8, such as m%C3%BCller-7"}

@@ -67,7 +67,7 @@ func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 	for _, w := range from.Workers {
 		worker := job.WorkerStatus{
 			Identity: w.Identity, Pod: podOf(w.Identity, pods), Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,
-			Since: w.Since.UTC(), Suspended: w.Suspended, Draining: w.Draining, Retired: w.Retired, Paused: !w.PausedUntil.IsZero(),
+			Since: w.Since.UTC(), Suspended: w.Suspended, Draining: w.Draining, Retired: w.Retired, Paused: w.Paused,
 		}
 		if w.Running { // otherwise RunningID names a buffered job
 			worker.Running, worker.Attempt, worker.Started = w.RunningID, w.RunningAttempt, w.RunningSince.UTC()

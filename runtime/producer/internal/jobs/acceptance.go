@@ -219,8 +219,6 @@ func (a *acceptor) notStored(id string, err error) error {
 		return refuse(Full, fmt.Sprintf("%d groups have unfinished jobs, which is the limit, and this job's group is not among them", workpull.MaxGroups), TryLater)
 	case errors.Is(err, workpull.ErrPayloadTooLarge):
 		return refuse(TooLarge, "the job is too large, including its headers", fmt.Sprintf("at most %d bytes", workpull.MaxPayloadBytes))
-	case errors.Is(err, workpull.ErrOptionsUnsupported):
-		return refuse(Unsupported, err.Error(), "a job without options such as a time-out, until the queue is upgraded")
 	case unencodable:
 		return refuse(Invalid, err.Error(), "a job that can be encoded")
 	case errors.Is(a.availability.Reason(), ErrQueueFull):

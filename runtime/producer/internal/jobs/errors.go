@@ -16,8 +16,6 @@ const (
 	Invalid Cause = iota + 1
 	// TooLarge means that the job exceeds the size that any queue accepts.
 	TooLarge
-	// Unsupported means that the queue lacks a feature which the request needs.
-	Unsupported
 	// NotFound means that the producer knows no job with the id.
 	NotFound
 	// Conflict means that the job's state does not allow the request.

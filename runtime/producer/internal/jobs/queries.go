@@ -127,8 +127,6 @@ func (s *Service) Result(ctx context.Context, j job.Info) (job.Result, error) {
 		}
 		err = refuseFor(j, Gone, fmt.Sprintf("job %q is confirmed, but its result has expired, or %s", j.ID, room),
 			fmt.Sprintf("a request within %s of the confirmation, and a queue with room for the result", job.Duration(s.config.ResultRetention)))
-	case errors.Is(err, workpull.ErrResultsUnsupported):
-		err = refuse(Unsupported, fmt.Sprintf("job %q is confirmed, but %v", j.ID, errors.Unwrap(err)), "a queue that stores results")
 	default:
 		err = unavailable(fmt.Sprintf("the result of job %q is temporarily unavailable", j.ID))
 	}
