@@ -1,5 +1,6 @@
 """Tests what only the Python client has. ../cases_test.go has the cases of all clients."""
 
+import ast
 import json
 import os
 import pickle
@@ -12,9 +13,12 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from datetime import datetime, timedelta
+from graphlib import TopologicalSorter
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from importlib.metadata import requires, version
 from importlib.resources import files
+from importlib.util import resolve_name
+from pathlib import Path
 from typing import Any, get_type_hints
 
 from workpull import BatchError, Client, Job, RefusedError, WorkpullError
@@ -159,6 +163,23 @@ class ClientTest(unittest.TestCase):
         self.assertEqual(str(error), str(caught.exception))
         self.assertEqual([(type(each), each.id, each.status) for each in error.outcomes], [(RefusedError, id, 409) for id in "ab"])
         self.assertNotIn(b"workpull._", pickle.dumps([error, Job(body="")]), "an earlier release lacks the private modules")
+
+
+class ImportsTest(unittest.TestCase):
+    def test_the_imports_form_no_cycle(self) -> None:
+        """Imports in functions and under TYPE_CHECKING count too."""
+        root = Path(str(files("workpull")))
+        paths = {".".join(path.relative_to(root.parent).with_suffix("").parts): path for path in root.rglob("*.py")}
+        graph: TopologicalSorter[str] = TopologicalSorter()
+        for module, path in paths.items():
+            package, module = module.rpartition(".")[0], module.removesuffix(".__init__")
+            for node in ast.walk(ast.parse(path.read_bytes())):
+                if isinstance(node, ast.Import):
+                    graph.add(module, *(each.name for each in node.names))
+                elif isinstance(node, ast.ImportFrom):
+                    source = resolve_name("." * node.level + (node.module or ""), package)
+                    graph.add(module, *(name if (name := f"{source}.{each.name}") in paths else source for each in node.names))
+        graph.prepare()
 
 
 if __name__ == "__main__":

@@ -1,34 +1,11 @@
-// What a handler gets, and what its return value or exception means.
+// Calls a handler, and tells what its return value or exception means.
 
-import type { ReceivedJob } from "./connection";
 import { toJson, typeOf } from "./json";
 import { mask, withoutSecrets } from "./mask";
 import { Dead, meaningOf, Snooze } from "./outcomes";
+import { abortError, type ReceivedJob } from "./received";
+import type { RunningJob } from "./running";
 import { inSpan } from "./tracing";
-
-/** One run of a job. */
-export interface RunningJob {
-  /** The same in every run. */
-  readonly id: string;
-  readonly attempt: number;
-  /** A failure leaves the job no attempt. serve always sets it. */
-  readonly lastAttempt?: boolean;
-  /** A later run has the greater token. */
-  readonly token: string;
-  readonly contentType: string;
-  /** The headers as they were submitted, with names in lower case. */
-  readonly headers: Record<string, string | undefined>;
-  /** The trace context, if the client sent one. */
-  readonly trace: { traceparent?: string; tracestate?: string };
-  readonly body: Uint8Array;
-  /** Aborted when the job is canceled or has timed out. */
-  readonly signal: AbortSignal;
-  /** Decodes the body as UTF-8. For another body it throws Dead. */
-  text(): string;
-  /** Parses the body as JSON, and does not check the type. For another body it throws Dead. */
-  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- as with JSON.parse, a short handler needs no cast
-  json<T = any>(): T;
-}
 
 /**
  * Runs one job. The returned value is its result: a string is text, bytes and a Blob are kept, undefined and null are
@@ -146,8 +123,6 @@ export async function call(handler: Handler, job: ReceivedJob, around: Hook | un
   }
   return ending as Ending;
 }
-
-export const abortError = () => new DOMException("the job is canceled or has timed out", "AbortError");
 
 /** Does the work that a function has left in a generator. */
 async function itemsOf(generator: AsyncIterable<unknown>): Promise<unknown[]> {

@@ -1,6 +1,6 @@
 // Says what a job waits for. The words are those of the Go package internal/jobtext.
 
-import type { JobInfo } from "./workpull";
+import type { JobInfo } from "./types";
 
 /** The producer's answer about a job that has not ended. */
 export type Pending = JobInfo & { warnings?: string[] };

@@ -1,7 +1,7 @@
 // Sends a handler's reports of progress to the agent.
 
-import type { RunningJob } from "./handler";
 import { mask } from "./mask";
+import type { RunningJob } from "./running";
 
 const intervalMs = 250; // the agent passes on one report a second
 const maxText = 1024; // characters; the agent keeps 1 KiB

@@ -1,11 +1,12 @@
 // Runs a job in a context of its own, and ends its processes after a cancellation.
 
 import { type Awaits, followAwaits } from "./awaits";
-import type { ReceivedJob } from "./connection";
 import { builtin } from "./exchange";
-import { call, type Ending, type Handler, type Hook, quote, type RunningJob } from "./handler";
+import { call, type Ending, type Handler, type Hook, quote } from "./handler";
 import { loadInspect } from "./mask";
 import { type Child, Family } from "./processes";
+import type { ReceivedJob } from "./received";
+import type { RunningJob } from "./running";
 
 type Storage = { getStore(): Run | undefined; run<T>(store: Run | undefined, call: () => T): T };
 type AsyncHooks = { AsyncLocalStorage: new () => Storage; AsyncResource: new (type: string) => { runInAsyncScope<T>(call: () => T): T } };

@@ -1,9 +1,10 @@
 // Serves a function as the HTTP handler of a pool. docs/guides/typescript.md has the rules.
 
 import { type Cleanup, newCleanup } from "./awaits";
-import { Connection, type ReceivedJob, type Socket } from "./connection";
+import { Connection, type Socket } from "./connection";
 import { builtin } from "./exchange";
 import { type Ending, type Handler, type Hook, textAnswer } from "./handler";
+import type { ReceivedJob } from "./received";
 import { runner } from "./run";
 
 interface Listener {

@@ -1,9 +1,12 @@
 // Tests handlers, and code that submits jobs, without a producer. Bodies and results pass through the real encoder.
 
-import { ReceivedJob } from "./connection";
-import type { Handler, Hook, RunningJob } from "./handler";
+import { encode } from "./bytes";
+import { Client } from "./client";
+import type { Handler, Hook } from "./handler";
+import { ReceivedJob } from "./received";
 import { runner } from "./run";
-import { Client, type Job, type Result, type State } from "./workpull";
+import type { RunningJob } from "./running";
+import type { Job, Result, State } from "./types";
 
 /** How one attempt has ended. */
 export interface Outcome {
@@ -31,7 +34,6 @@ type Line = { id: string; contentType: string; header: Record<string, string>; g
 
 const states: Record<number, Outcome["state"]> = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
 const jobStates = { confirmed: "confirmed", failed: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" } as const;
-const encode = (text: string) => new TextEncoder().encode(text);
 const stateOf = ({ outcome, running }: Entry): State => (outcome ? jobStates[outcome.state] : running ? "running" : "waiting");
 
 /** Runs one attempt as serve does. */

@@ -1,8 +1,8 @@
 // Carries a trace from a submission to the handler, if the program has set OpenTelemetry up. Its API keeps what is
 // registered in a global that all its copies share, so this package need not depend on it.
 
-import type { RunningJob } from "./handler";
 import { withoutSecrets } from "./mask";
+import type { RunningJob } from "./running";
 
 type Context = { setValue(key: symbol, value: unknown): Context };
 type Span = { end(): void; recordException(error: unknown): void; setStatus(status: { code: number }): void };

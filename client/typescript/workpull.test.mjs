@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { getEventListeners, once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { createRequire } from "node:module";
 import { test } from "node:test";
@@ -32,6 +32,21 @@ test("require and import get the same classes, with types", () => {
   const require = createRequire(import.meta.url);
   assert.equal(require("workpull").BatchError, BatchError);
   assert.ok(existsSync(require.resolve("workpull").replace(/js$/, "d.ts")));
+});
+
+test("the imports form no cycle", () => {
+  const main = createRequire(import.meta.url).resolve("workpull");
+  /** @param {string[]} chain */
+  function follow(...chain) {
+    // The declarations have the imports of types, which the compiled code lacks.
+    const text = ["js", "d.ts"].map((ending) => readFileSync(main.replace(/workpull\.js$/, `${chain.at(-1)}.${ending}`))).join();
+    for (const name of new Set(text.match(/(?<="\.\/)[^"]+/g))) {
+      assert.ok(!chain.includes(name), [...chain, name].join(" imports "));
+      follow(...chain, name);
+    }
+  }
+  follow("workpull");
+  follow("testing");
 });
 
 test("invalid arguments send nothing", async () => {

@@ -12,13 +12,10 @@ from contextlib import suppress
 from contextvars import ContextVar
 from functools import partial
 from types import FrameType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ._handler import Canceled, RunningJob
 from ._processes import Family
-
-if TYPE_CHECKING:
-    from ._databases import Watch
 
 _POOL_MODULES = ("concurrent", "multiprocessing", "workpull")
 _TIDY_EVERY = 1000  # starters
@@ -147,3 +144,53 @@ def _terminate(pool: Any) -> None:
         with suppress(Exception):  # it has just ended, or its callback has failed
             result._number_left = 1
             result._set(getattr(result, "_index", 0), (False, Canceled()))
+
+
+class Watch:
+    """Knows which job has used a connection last, so that its query can be canceled. psycopg may wait where no exception interrupts it."""
+
+    _user: Children | None = None
+    _cleans_up = False
+
+    def __init__(self, connection: Any) -> None:
+        self._connection = weakref.ref(connection)
+        self._lock = threading.Lock()  # keeps a late request from canceling a later query
+
+    def __call__(self, execute: Any, sql: str, params: Any, many: bool, context: dict[str, Any]) -> Any:
+        self.pass_to(current())
+        try:
+            return execute(sql, params, many, context)
+        except Canceled:
+            cancel_query(context["connection"].connection)
+            raise
+
+    def pass_to(self, user: Children | None) -> None:
+        with self._lock:
+            self._user, self._cleans_up = user, bool(user and user.cleans_up)
+        if user:
+            user.connections.add(self)
+
+    def is_busy_for(self, user: Children, with_cleanup: bool) -> bool:
+        return self._user is user and (with_cleanup or not self._cleans_up) and _is_active(getattr(self._connection(), "connection", None))
+
+    def cancel_for(self, user: Children) -> None:
+        def cancel() -> None:
+            with self._lock:
+                if self._user is user:
+                    cancel_query(getattr(self._connection(), "connection", None))
+
+        if not self._lock.locked():
+            threading.Thread(target=cancel, daemon=True).start()
+
+
+def cancel_query(connection: Any) -> None:
+    """Cancel a running query. PostgreSQL would finish it even on a closed connection, and keep its locks until then."""
+    with suppress(Exception):
+        if _is_active(connection):
+            connection.cancel()
+
+
+def _is_active(connection: Any) -> bool:
+    with suppress(Exception):
+        return bool(connection.info.transaction_status == 1)  # in psycopg 2 and 3
+    return False

@@ -6,15 +6,12 @@ import asyncio
 import functools
 import logging
 import sys
-import threading
-import weakref
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from importlib import import_module
 from typing import Any
 
-from . import _children
-from ._handler import Canceled
+from ._children import Watch, cancel_query
 
 _log = logging.getLogger("workpull")
 
@@ -42,24 +39,11 @@ def close_connections(every: bool = False) -> None:
 
 
 def _discard(connections: Any, connection: Any) -> None:
-    _cancel(connection.connection)
+    cancel_query(connection.connection)
     with suppress(sys.modules["django.db"].Error):
         connection.close()
     if connection.in_atomic_block:  # it would never connect again
         del connections[connection.alias]
-
-
-def _cancel(connection: Any) -> None:
-    """Cancel a running query. PostgreSQL would finish it even on a closed connection, and keep its locks until then."""
-    with suppress(Exception):
-        if _is_active(connection):
-            connection.cancel()
-
-
-def _is_active(connection: Any) -> bool:
-    with suppress(Exception):
-        return bool(connection.info.transaction_status == 1)  # in psycopg 2 and 3
-    return False
 
 
 @functools.cache
@@ -75,43 +59,6 @@ def _watch_queries() -> None:
 
 def _watch_of(connection: Any) -> Watch | None:
     return next((each for each in connection.execute_wrappers if isinstance(each, Watch)), None)
-
-
-class Watch:
-    """Knows which job has used a connection last, so that its query can be canceled. psycopg may wait where no exception interrupts it."""
-
-    _user: _children.Children | None = None
-    _cleans_up = False
-
-    def __init__(self, connection: Any) -> None:
-        self._connection = weakref.ref(connection)
-        self._lock = threading.Lock()  # keeps a late request from canceling a later query
-
-    def __call__(self, execute: Any, sql: str, params: Any, many: bool, context: dict[str, Any]) -> Any:
-        self.pass_to(_children.current())
-        try:
-            return execute(sql, params, many, context)
-        except Canceled:
-            _cancel(context["connection"].connection)
-            raise
-
-    def pass_to(self, user: _children.Children | None) -> None:
-        with self._lock:
-            self._user, self._cleans_up = user, bool(user and user.cleans_up)
-        if user:
-            user.connections.add(self)
-
-    def is_busy_for(self, user: _children.Children, with_cleanup: bool) -> bool:
-        return self._user is user and (with_cleanup or not self._cleans_up) and _is_active(getattr(self._connection(), "connection", None))
-
-    def cancel_for(self, user: _children.Children) -> None:
-        def cancel() -> None:
-            with self._lock:
-                if self._user is user:
-                    _cancel(getattr(self._connection(), "connection", None))
-
-        if not self._lock.locked():
-            threading.Thread(target=cancel, daemon=True).start()
 
 
 @asynccontextmanager

@@ -6,12 +6,10 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from importlib import import_module
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from ._handler import Dead, Failure, RunningJob, Snooze
 from ._mask import without_secrets
-
-if TYPE_CHECKING:
-    from ._handler import RunningJob
 
 
 def is_loaded() -> bool:
@@ -34,8 +32,6 @@ def current_trace() -> dict[str, str]:
 @contextmanager
 def span(job: RunningJob) -> Iterator[None]:
     """The hook that runs a job in a span of its own."""
-    from ._handler import Dead, Failure, Snooze
-
     trace = sys.modules["opentelemetry.trace"]
     attributes = {"messaging.system": "workpull", "messaging.operation.type": "process", "messaging.message.id": job.id,
                   "workpull.attempt": job.attempt}

@@ -2,14 +2,13 @@
 // The part of HTTP that the agent speaks. node:http closes a connection as soon as the agent cancels its job, which
 // frees the job's slot while the handler still runs.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.ReceivedJob = exports.Connection = void 0;
+exports.Connection = void 0;
 const handler_1 = require("./handler");
-const outcomes_1 = require("./outcomes");
 const progress_1 = require("./progress");
+const received_1 = require("./received");
 const maxHead = 1 << 20; // bytes; both are above what a producer accepts
 const maxBody = 64 << 20;
 const endOfHead = Uint8Array.of(13, 10, 13, 10);
-const prefix = "workpull-header-";
 const offer = "Keep-Alive: workpull\r\n"; // tells the agent that an idle connection stays open until the server ends, and that a close stops a job
 const phrases = {
     200: "OK", 400: "Bad Request", 405: "Method Not Allowed", 422: "Unprocessable Content", 429: "Too Many Requests",
@@ -85,7 +84,7 @@ class Connection {
             this.answer({ status: head.method === "GET" || head.method === "HEAD" ? 200 : 405 }); // a readyPath, or a probe
     }
     #begin(fields, body) {
-        const job = (this.#job = new ReceivedJob(fields, body));
+        const job = (this.#job = new received_1.ReceivedJob(fields, body));
         if (!this.#offered)
             this.#socket.write(`HTTP/1.1 102 Processing\r\n${offer}\r\n`); // the agent may not know this server yet
         this.#offered = true;
@@ -141,110 +140,3 @@ function parseHead(text) {
     const last = !first.endsWith(" HTTP/1.1") || fields.get("connection")?.toLowerCase() === "close";
     return { method: first.slice(0, first.indexOf(" ")), fields, length, last };
 }
-let utf8; // some runtimes that only submit jobs lack the class
-class ReceivedJob {
-    body;
-    id;
-    attempt;
-    lastAttempt;
-    token;
-    contentType;
-    headers = Object.create(null); // a header can have the name "constructor"
-    trace = {};
-    [progress_1.progressKey];
-    #timeoutAt;
-    #lost = false;
-    #inDoubt = false;
-    #disturbedAtEnd; // once the function has ended
-    #cancellation; // once the handler has taken the signal
-    #canceled = false;
-    #onCancel;
-    constructor(fields, body) {
-        this.body = body;
-        this.id = fields.get("workpull-id") ?? "";
-        this.attempt = Number(fields.get("workpull-attempt") ?? 1);
-        this.lastAttempt = fields.get("workpull-last-attempt") === "true";
-        this.#timeoutAt = Number(fields.get("workpull-timeout-at")) || Infinity;
-        this.token = fields.get("workpull-token") ?? "";
-        this.contentType = fields.get("content-type") ?? "";
-        for (const [name, value] of fields) {
-            if (name.startsWith(prefix))
-                this.headers[name.slice(prefix.length)] = value;
-            else if (name === "traceparent" || name === "tracestate")
-                this.trace[name] = value;
-        }
-    }
-    get signal() {
-        this.#cancellation ??= new AbortController();
-        if (this.#canceled)
-            this.#abort();
-        return this.#cancellation.signal;
-    }
-    /** In milliseconds since 1970, or Infinity. */
-    get timeoutAt() {
-        return this.#timeoutAt;
-    }
-    get canceled() {
-        return this.#canceled;
-    }
-    /** Whether the function may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
-    get disturbed() {
-        return this.#disturbedAtEnd ?? (this.#lost || (this.#canceled && this.#cancellation !== undefined));
-    }
-    get endedUndisturbed() {
-        return this.#disturbedAtEnd === false;
-    }
-    /** Whether one of the function's processes was ended while it ran. */
-    get lost() {
-        return this.#lost;
-    }
-    noteLoss() {
-        this.#lost ||= this.#disturbedAtEnd === undefined;
-    }
-    /** Whether the end of another job has ended a process that may have worked for this one. */
-    get inDoubt() {
-        return this.#inDoubt;
-    }
-    /** Returns whether the doubt is new. A function that has ended is not affected. */
-    noteDoubt() {
-        return !this.#inDoubt && (this.#inDoubt = this.#disturbedAtEnd === undefined);
-    }
-    /** Notes that the function has ended. A cancellation while its hook runs does not change the outcome. */
-    noteEnd() {
-        this.#disturbedAtEnd = this.disturbed;
-    }
-    /** Sets the function that is called just before the signal is aborted. */
-    set onCancel(listener) {
-        this.#onCancel = listener;
-    }
-    // These two are properties, so that a handler can destructure its job.
-    text = () => {
-        try {
-            return (utf8 ??= new TextDecoder("utf-8", { fatal: true })).decode(this.body);
-        }
-        catch (cause) {
-            throw new outcomes_1.Dead(`the body is not UTF-8: ${cause.message}`, { cause });
-        }
-    };
-    json = () => {
-        const text = this.text();
-        try {
-            return JSON.parse(text);
-        }
-        catch (cause) {
-            throw new outcomes_1.Dead(`the body is not JSON: ${cause.message}`, { cause });
-        }
-    };
-    cancel() {
-        if (this.#canceled)
-            return;
-        this.#canceled = true;
-        this.#onCancel?.();
-        this.#abort();
-    }
-    #abort() {
-        if (this.#cancellation?.signal.aborted === false)
-            this.#cancellation.abort((0, handler_1.abortError)());
-    }
-}
-exports.ReceivedJob = ReceivedJob;

@@ -1,29 +1,5 @@
-import type { ReceivedJob } from "./connection";
-/** One run of a job. */
-export interface RunningJob {
-    /** The same in every run. */
-    readonly id: string;
-    readonly attempt: number;
-    /** A failure leaves the job no attempt. serve always sets it. */
-    readonly lastAttempt?: boolean;
-    /** A later run has the greater token. */
-    readonly token: string;
-    readonly contentType: string;
-    /** The headers as they were submitted, with names in lower case. */
-    readonly headers: Record<string, string | undefined>;
-    /** The trace context, if the client sent one. */
-    readonly trace: {
-        traceparent?: string;
-        tracestate?: string;
-    };
-    readonly body: Uint8Array;
-    /** Aborted when the job is canceled or has timed out. */
-    readonly signal: AbortSignal;
-    /** Decodes the body as UTF-8. For another body it throws Dead. */
-    text(): string;
-    /** Parses the body as JSON, and does not check the type. For another body it throws Dead. */
-    json<T = any>(): T;
-}
+import { type ReceivedJob } from "./received";
+import type { RunningJob } from "./running";
 /**
  * Runs one job. The returned value is its result: a string is text, bytes and a Blob are kept, undefined and null are
  * no result, and the rest is JSON. An exception fails the attempt, except Snooze, Unavailable and Dead.
@@ -63,5 +39,4 @@ export type Ending = {
  * with an exception. It cannot hide one, because that would confirm a job that has failed.
  */
 export declare function call(handler: Handler, job: ReceivedJob, around: Hook | undefined): Promise<Ending>;
-export declare const abortError: () => DOMException;
 export declare const quote: (text: string) => string;

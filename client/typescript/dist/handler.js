@@ -1,13 +1,14 @@
 "use strict";
-// What a handler gets, and what its return value or exception means.
+// Calls a handler, and tells what its return value or exception means.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.quote = exports.abortError = exports.textAnswer = void 0;
+exports.quote = exports.textAnswer = void 0;
 exports.byKind = byKind;
 exports.withBody = withBody;
 exports.call = call;
 const json_1 = require("./json");
 const mask_1 = require("./mask");
 const outcomes_1 = require("./outcomes");
+const received_1 = require("./received");
 const tracing_1 = require("./tracing");
 /** Fails the attempt with exactly this message, and without a stack. */
 class Failure extends Error {
@@ -69,7 +70,7 @@ async function call(handler, job, around) {
                 value = await itemsOf(value);
             job.noteEnd();
             if (job.disturbed)
-                throw (0, exports.abortError)(); // the attempt does not count, so a hook must not commit it
+                throw (0, received_1.abortError)(); // the attempt does not count, so a hook must not commit it
             if (job.inDoubt)
                 throw new outcomes_1.Snooze(1);
             const answer = answerToResult(job, value);
@@ -100,8 +101,6 @@ async function call(handler, job, around) {
     }
     return ending;
 }
-const abortError = () => new DOMException("the job is canceled or has timed out", "AbortError");
-exports.abortError = abortError;
 /** Does the work that a function has left in a generator. */
 async function itemsOf(generator) {
     const items = [];

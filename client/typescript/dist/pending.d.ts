@@ -1,4 +1,4 @@
-import type { JobInfo } from "./workpull";
+import type { JobInfo } from "./types";
 /** The producer's answer about a job that has not ended. */
 export type Pending = JobInfo & {
     warnings?: string[];

@@ -1,4 +1,4 @@
-import type { RunningJob } from "./handler";
+import type { RunningJob } from "./running";
 /** The key of a job's ProgressBuffer. A copy of the job, as in `{ ...job }`, has it too, and each copy of the package knows it. */
 export declare const progressKey: unique symbol;
 /**

@@ -1,5 +1,6 @@
-import type { ReceivedJob } from "./connection";
-import { type Ending, type Handler, type Hook, type RunningJob } from "./handler";
+import { type Ending, type Handler, type Hook } from "./handler";
+import type { ReceivedJob } from "./received";
+import type { RunningJob } from "./running";
 /** Returns the job whose handler or hook has led to this call, or undefined. A logger can use it. */
 export declare const currentJob: () => RunningJob | undefined;
 /** Calls a function whose processes stay when the current job is canceled, such as a browser that all jobs share. */

@@ -1,5 +1,7 @@
-import type { Handler, Hook, RunningJob } from "./handler";
-import { Client, type Job, type Result } from "./workpull";
+import { Client } from "./client";
+import type { Handler, Hook } from "./handler";
+import type { RunningJob } from "./running";
+import type { Job, Result } from "./types";
 /** How one attempt has ended. */
 export interface Outcome {
     state: "confirmed" | "failed" | "dead" | "snoozed" | "unavailable" | "canceled";

@@ -3,21 +3,21 @@
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.FakeClient = void 0;
 exports.runJob = runJob;
-const connection_1 = require("./connection");
+const bytes_1 = require("./bytes");
+const client_1 = require("./client");
+const received_1 = require("./received");
 const run_1 = require("./run");
-const workpull_1 = require("./workpull");
 const states = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
 const jobStates = { confirmed: "confirmed", failed: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" };
-const encode = (text) => new TextEncoder().encode(text);
 const stateOf = ({ outcome, running }) => (outcome ? jobStates[outcome.state] : running ? "running" : "waiting");
 /** Runs one attempt as serve does. */
 async function runJob(handler, job, options = {}) {
     const producer = new FakeProducer();
-    const { id } = await new workpull_1.Client("http://fake", { fetch: producer.fetch }).submit(job);
+    const { id } = await new client_1.Client("http://fake", { fetch: producer.fetch }).submit(job);
     return attempt(handler, producer.entries.get(id), { lastAttempt: job.maxAttempts === (options.attempt ?? 1), ...options });
 }
 async function attempt(handler, { fields, body }, { around, attempt = 1, lastAttempt, signal }) {
-    const job = new connection_1.ReceivedJob(new Map([...fields, ["workpull-attempt", String(attempt)], ["workpull-last-attempt", String(lastAttempt)]]), body);
+    const job = new received_1.ReceivedJob(new Map([...fields, ["workpull-attempt", String(attempt)], ["workpull-last-attempt", String(lastAttempt)]]), body);
     const [run, cancel] = [await (0, run_1.runner)(handler, around), () => job.cancel()];
     signal?.addEventListener("abort", cancel);
     if (signal?.aborted)
@@ -26,7 +26,7 @@ async function attempt(handler, { fields, body }, { around, attempt = 1, lastAtt
     signal?.removeEventListener("abort", cancel);
     if (!answer.uninterrupted)
         return { state: "canceled", error };
-    const bytes = typeof answer.body === "string" ? encode(answer.body) : (answer.body ?? new Uint8Array());
+    const bytes = typeof answer.body === "string" ? (0, bytes_1.encode)(answer.body) : (answer.body ?? new Uint8Array());
     const text = () => new TextDecoder().decode(bytes);
     if (answer.status !== 200)
         return { state: states[answer.status], reason: text(), error, seconds: answer.retryAfter };
@@ -38,7 +38,7 @@ async function attempt(handler, { fields, body }, { around, attempt = 1, lastAtt
  * Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
  * A job runs when its result is asked for, or in runAll. Both need the handler.
  */
-class FakeClient extends workpull_1.Client {
+class FakeClient extends client_1.Client {
     #producer;
     constructor(handler, options = {}) {
         const producer = new FakeProducer(handler, options.around);
@@ -47,7 +47,7 @@ class FakeClient extends workpull_1.Client {
     }
     /** Each new job, as a handler gets it. */
     get jobs() {
-        return [...this.#producer.entries.values()].map(({ fields, body }) => new connection_1.ReceivedJob(fields, body));
+        return [...this.#producer.entries.values()].map(({ fields, body }) => new received_1.ReceivedJob(fields, body));
     }
     /** Runs the jobs that have not run, also those that they submit, and returns their outcomes. */
     async runAll() {
@@ -89,7 +89,7 @@ class FakeProducer {
     };
     #addLines(lines) {
         const replies = lines.map(({ id, contentType, header, group, json, text, base64 }, i) => {
-            const body = base64 === undefined ? encode(text ?? JSON.stringify(json)) : Uint8Array.from(atob(base64), (each) => each.charCodeAt(0));
+            const body = base64 === undefined ? (0, bytes_1.encode)(text ?? JSON.stringify(json)) : Uint8Array.from(atob(base64), (each) => each.charCodeAt(0));
             const fields = Object.entries(header).map(([name, value]) => [`workpull-header-${name}`, value]);
             if (group !== undefined)
                 fields.push(["workpull-group", group]);

@@ -1,4 +1,4 @@
-import type { RunningJob } from "./handler";
+import type { RunningJob } from "./running";
 /** Returns traceparent and tracestate of the active span, or nothing. */
 export declare function currentTrace(): Record<string, string>;
 /** Runs a job in a span of its own. */

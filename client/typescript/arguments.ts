@@ -1,0 +1,66 @@
+// Checks the arguments of calls. An invalid one is a TypeError.
+
+import type { CallOptions } from "./types";
+
+export const optionNames = ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group"] as const;
+
+export function need(condition: boolean, message: string): asserts condition {
+  if (!condition) throw new TypeError(message);
+}
+
+/** Unlike instanceof, it also knows the values of another realm, such as Jest's. */
+export const is = (value: unknown, type: string) => Object.prototype.toString.call(value) === `[object ${type}]`;
+
+export function checkFields(what: string, value: object, known: string[]): void {
+  need(is(value, "Object"), `${what} must be a plain object`);
+  const unknown = Object.keys(value).find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new TypeError(`unknown field "${unknown}" in ${what}; wanted only ${known.join(", ")}`);
+}
+
+export function signalOf(options: CallOptions = {}): AbortSignal | undefined {
+  checkFields("the call's options", options, ["signal"]);
+  need(!options.signal || is(options.signal, "AbortSignal"), "signal must be an AbortSignal");
+  return options.signal;
+}
+
+export function checkId(id: string): string {
+  need(typeof id === "string", `an id must be a string, not ${typeof id}`);
+  need(!/^$|(^|\/)\.\.?(\/|$)|\p{Surrogate}/u.test(id),
+    `the id is ${JSON.stringify(id)}; wanted one that is not empty, and has no path segment "." or ".."`);
+  return id;
+}
+
+export const pathOf = (id: string) => `/v1/jobs/${encodeURIComponent(checkId(id))}`;
+
+/** Checks a header's value. The errors do not quote it, because it may be a secret. */
+export function checkValue(name: string, value: unknown): string {
+  need(typeof value === "string", `${name} must be a string, not ${typeof value}`);
+  need(!/[^\t -~\x80-\u{10ffff}]|\p{Surrogate}/u.test(value), `${name} has a control character or a lone surrogate; wanted one line of text`);
+  return value;
+}
+
+export function checkHeaders(headers: Record<string, string> = {}): Record<string, string> {
+  need(is(headers, "Object"), "headers must be a plain object");
+  const checked = new Map<string, string>();
+  for (const [name, value] of Object.entries(headers)) {
+    need(/^[\w!#$%&'*+.^`|~-]+$/.test(name) && !checked.has(name.toLowerCase()),
+      "a header name is invalid or repeated; wanted ASCII letters, digits and hyphens");
+    checked.set(name.toLowerCase(), checkValue(`the header ${name}`, value));
+  }
+  return Object.fromEntries(checked);
+}
+
+export function checkOption(name: (typeof optionNames)[number], value: unknown): string | number {
+  if (name === "priority" || name === "group") return checkValue(name, value);
+  if (name === "maxAttempts") {
+    need(Number.isInteger(value), "maxAttempts must be an integer");
+    return value as number;
+  }
+  if (name !== "timeout" && is(value, "Date")) {
+    need(!Number.isNaN(Number(value)), `${name} is an Invalid Date`);
+    return (value as Date).toISOString();
+  }
+  need(typeof value === "string" && /^-?(\d+(\.\d+)?([nuµm]?s|m|h))+$/.test(value),
+    `${name} must be ${name === "timeout" ? "" : "a Date or "}a duration such as "90s" or "1h30m"`);
+  return value;
+}

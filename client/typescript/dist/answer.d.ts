@@ -1,0 +1,33 @@
+import { type Bytes } from "./bytes";
+import { RefusedError, WorkpullError } from "./errors";
+import { type Reply } from "./reply";
+import type { Submission } from "./submission";
+export declare const temporary: number[];
+export declare class Answer {
+    readonly response: Response;
+    readonly body: Bytes;
+    readonly secrets: string[];
+    readonly status: number;
+    readonly contentType: string;
+    constructor(response: Response, body: Bytes, secrets: string[]);
+    job(id: string): Reply;
+    /** Returns the replies to the lines that the producer has read, and a cause unless those are all. */
+    lines(jobs: Submission[]): {
+        replies: Reply[];
+        unread?: Error;
+    };
+    refusal(): RefusedError | undefined;
+    /** Tells an unknown path from an unknown job, which has the same status. */
+    lacksRoute(): boolean;
+    error(): WorkpullError;
+    excerpt(): string;
+    failure(): Error;
+}
+/** A failure after which the request is repeated. */
+export declare class Temporary extends Error {
+    readonly status?: number;
+    readonly retryAfterMs: number;
+    constructor(cause: Error & {
+        code?: string;
+    }, answer?: Answer);
+}

@@ -1,0 +1,13 @@
+import type { CallOptions } from "./types";
+export declare const optionNames: readonly ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group"];
+export declare function need(condition: boolean, message: string): asserts condition;
+/** Unlike instanceof, it also knows the values of another realm, such as Jest's. */
+export declare const is: (value: unknown, type: string) => boolean;
+export declare function checkFields(what: string, value: object, known: string[]): void;
+export declare function signalOf(options?: CallOptions): AbortSignal | undefined;
+export declare function checkId(id: string): string;
+export declare const pathOf: (id: string) => string;
+/** Checks a header's value. The errors do not quote it, because it may be a secret. */
+export declare function checkValue(name: string, value: unknown): string;
+export declare function checkHeaders(headers?: Record<string, string>): Record<string, string>;
+export declare function checkOption(name: (typeof optionNames)[number], value: unknown): string | number;

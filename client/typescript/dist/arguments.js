@@ -1,0 +1,66 @@
+"use strict";
+// Checks the arguments of calls. An invalid one is a TypeError.
+Object.defineProperty(exports, "__esModule", { value: true });
+exports.pathOf = exports.is = exports.optionNames = void 0;
+exports.need = need;
+exports.checkFields = checkFields;
+exports.signalOf = signalOf;
+exports.checkId = checkId;
+exports.checkValue = checkValue;
+exports.checkHeaders = checkHeaders;
+exports.checkOption = checkOption;
+exports.optionNames = ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group"];
+function need(condition, message) {
+    if (!condition)
+        throw new TypeError(message);
+}
+/** Unlike instanceof, it also knows the values of another realm, such as Jest's. */
+const is = (value, type) => Object.prototype.toString.call(value) === `[object ${type}]`;
+exports.is = is;
+function checkFields(what, value, known) {
+    need((0, exports.is)(value, "Object"), `${what} must be a plain object`);
+    const unknown = Object.keys(value).find((name) => !known.includes(name));
+    if (unknown !== undefined)
+        throw new TypeError(`unknown field "${unknown}" in ${what}; wanted only ${known.join(", ")}`);
+}
+function signalOf(options = {}) {
+    checkFields("the call's options", options, ["signal"]);
+    need(!options.signal || (0, exports.is)(options.signal, "AbortSignal"), "signal must be an AbortSignal");
+    return options.signal;
+}
+function checkId(id) {
+    need(typeof id === "string", `an id must be a string, not ${typeof id}`);
+    need(!/^$|(^|\/)\.\.?(\/|$)|\p{Surrogate}/u.test(id), `the id is ${JSON.stringify(id)}; wanted one that is not empty, and has no path segment "." or ".."`);
+    return id;
+}
+const pathOf = (id) => `/v1/jobs/${encodeURIComponent(checkId(id))}`;
+exports.pathOf = pathOf;
+/** Checks a header's value. The errors do not quote it, because it may be a secret. */
+function checkValue(name, value) {
+    need(typeof value === "string", `${name} must be a string, not ${typeof value}`);
+    need(!/[^\t -~\x80-\u{10ffff}]|\p{Surrogate}/u.test(value), `${name} has a control character or a lone surrogate; wanted one line of text`);
+    return value;
+}
+function checkHeaders(headers = {}) {
+    need((0, exports.is)(headers, "Object"), "headers must be a plain object");
+    const checked = new Map();
+    for (const [name, value] of Object.entries(headers)) {
+        need(/^[\w!#$%&'*+.^`|~-]+$/.test(name) && !checked.has(name.toLowerCase()), "a header name is invalid or repeated; wanted ASCII letters, digits and hyphens");
+        checked.set(name.toLowerCase(), checkValue(`the header ${name}`, value));
+    }
+    return Object.fromEntries(checked);
+}
+function checkOption(name, value) {
+    if (name === "priority" || name === "group")
+        return checkValue(name, value);
+    if (name === "maxAttempts") {
+        need(Number.isInteger(value), "maxAttempts must be an integer");
+        return value;
+    }
+    if (name !== "timeout" && (0, exports.is)(value, "Date")) {
+        need(!Number.isNaN(Number(value)), `${name} is an Invalid Date`);
+        return value.toISOString();
+    }
+    need(typeof value === "string" && /^-?(\d+(\.\d+)?([nuµm]?s|m|h))+$/.test(value), `${name} must be ${name === "timeout" ? "" : "a Date or "}a duration such as "90s" or "1h30m"`);
+    return value;
+}

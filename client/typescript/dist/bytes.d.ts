@@ -1,0 +1,5 @@
+export type Bytes = Uint8Array<ArrayBuffer>;
+export declare const encode: (text: string) => Uint8Array<ArrayBuffer>;
+export declare const decode: (bytes: Uint8Array) => string;
+export declare function latin1(bytes: Uint8Array): string;
+export declare function concat(chunks: Uint8Array[]): Bytes;

@@ -1,0 +1,25 @@
+"use strict";
+// Converts between text and bytes, and joins bytes.
+Object.defineProperty(exports, "__esModule", { value: true });
+exports.decode = exports.encode = void 0;
+exports.latin1 = latin1;
+exports.concat = concat;
+const encode = (text) => new TextEncoder().encode(text);
+exports.encode = encode;
+const decode = (bytes) => new TextDecoder().decode(bytes);
+exports.decode = decode;
+function latin1(bytes) {
+    let text = "";
+    for (let i = 0; i < bytes.length; i += 4096)
+        text += String.fromCharCode(...bytes.subarray(i, i + 4096));
+    return text;
+}
+function concat(chunks) {
+    const all = new Uint8Array(chunks.reduce((size, chunk) => size + chunk.length, 0));
+    let at = 0;
+    for (const chunk of chunks) {
+        all.set(chunk, at);
+        at += chunk.length;
+    }
+    return all;
+}

@@ -1,0 +1,124 @@
+// A job that the agent has sent, and what is known of its cancellation.
+
+import { Dead } from "./outcomes";
+import { type ProgressBuffer, progressKey } from "./progress";
+import type { RunningJob } from "./running";
+
+const prefix = "workpull-header-";
+
+export const abortError = () => new DOMException("the job is canceled or has timed out", "AbortError");
+
+let utf8: TextDecoder | undefined; // some runtimes that only submit jobs lack the class
+
+export class ReceivedJob implements RunningJob {
+  readonly id: string;
+  readonly attempt: number;
+  readonly lastAttempt: boolean;
+  readonly token: string;
+  readonly contentType: string;
+  readonly headers = Object.create(null) as Record<string, string>; // a header can have the name "constructor"
+  readonly trace: RunningJob["trace"] = {};
+  [progressKey]?: ProgressBuffer;
+  readonly #timeoutAt: number;
+  #lost = false;
+  #inDoubt = false;
+  #disturbedAtEnd?: boolean; // once the function has ended
+  #cancellation?: AbortController; // once the handler has taken the signal
+  #canceled = false;
+  #onCancel?: () => void;
+
+  constructor(fields: Map<string, string>, readonly body: Uint8Array) {
+    this.id = fields.get("workpull-id") ?? "";
+    this.attempt = Number(fields.get("workpull-attempt") ?? 1);
+    this.lastAttempt = fields.get("workpull-last-attempt") === "true";
+    this.#timeoutAt = Number(fields.get("workpull-timeout-at")) || Infinity;
+    this.token = fields.get("workpull-token") ?? "";
+    this.contentType = fields.get("content-type") ?? "";
+    for (const [name, value] of fields) {
+      if (name.startsWith(prefix)) this.headers[name.slice(prefix.length)] = value;
+      else if (name === "traceparent" || name === "tracestate") this.trace[name] = value;
+    }
+  }
+
+  get signal(): AbortSignal {
+    this.#cancellation ??= new AbortController();
+    if (this.#canceled) this.#abort();
+    return this.#cancellation.signal;
+  }
+
+  /** In milliseconds since 1970, or Infinity. */
+  get timeoutAt(): number {
+    return this.#timeoutAt;
+  }
+
+  get canceled(): boolean {
+    return this.#canceled;
+  }
+
+  /** Whether the function may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
+  get disturbed(): boolean {
+    return this.#disturbedAtEnd ?? (this.#lost || (this.#canceled && this.#cancellation !== undefined));
+  }
+
+  get endedUndisturbed(): boolean {
+    return this.#disturbedAtEnd === false;
+  }
+
+  /** Whether one of the function's processes was ended while it ran. */
+  get lost(): boolean {
+    return this.#lost;
+  }
+
+  noteLoss(): void {
+    this.#lost ||= this.#disturbedAtEnd === undefined;
+  }
+
+  /** Whether the end of another job has ended a process that may have worked for this one. */
+  get inDoubt(): boolean {
+    return this.#inDoubt;
+  }
+
+  /** Returns whether the doubt is new. A function that has ended is not affected. */
+  noteDoubt(): boolean {
+    return !this.#inDoubt && (this.#inDoubt = this.#disturbedAtEnd === undefined);
+  }
+
+  /** Notes that the function has ended. A cancellation while its hook runs does not change the outcome. */
+  noteEnd(): void {
+    this.#disturbedAtEnd = this.disturbed;
+  }
+
+  /** Sets the function that is called just before the signal is aborted. */
+  set onCancel(listener: (() => void) | undefined) {
+    this.#onCancel = listener;
+  }
+
+  // These two are properties, so that a handler can destructure its job.
+  readonly text = (): string => {
+    try {
+      return (utf8 ??= new TextDecoder("utf-8", { fatal: true })).decode(this.body);
+    } catch (cause) {
+      throw new Dead(`the body is not UTF-8: ${(cause as Error).message}`, { cause });
+    }
+  };
+
+  readonly json = <T>(): T => {
+    const text = this.text();
+    try {
+      return JSON.parse(text) as T;
+    } catch (cause) {
+      throw new Dead(`the body is not JSON: ${(cause as Error).message}`, { cause });
+    }
+  };
+
+  cancel(): void {
+    if (this.#canceled) return;
+    this.#canceled = true;
+    this.#onCancel?.();
+    this.#abort();
+  }
+
+  #abort(): void {
+    if (this.#cancellation?.signal.aborted === false) this.#cancellation.abort(abortError());
+  }
+}

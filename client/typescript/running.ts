@@ -1,0 +1,25 @@
+// What a handler sees of its job.
+
+/** One run of a job. */
+export interface RunningJob {
+  /** The same in every run. */
+  readonly id: string;
+  readonly attempt: number;
+  /** A failure leaves the job no attempt. serve always sets it. */
+  readonly lastAttempt?: boolean;
+  /** A later run has the greater token. */
+  readonly token: string;
+  readonly contentType: string;
+  /** The headers as they were submitted, with names in lower case. */
+  readonly headers: Record<string, string | undefined>;
+  /** The trace context, if the client sent one. */
+  readonly trace: { traceparent?: string; tracestate?: string };
+  readonly body: Uint8Array;
+  /** Aborted when the job is canceled or has timed out. */
+  readonly signal: AbortSignal;
+  /** Decodes the body as UTF-8. For another body it throws Dead. */
+  text(): string;
+  /** Parses the body as JSON, and does not check the type. For another body it throws Dead. */
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- as with JSON.parse, a short handler needs no cast
+  json<T = any>(): T;
+}

@@ -1,0 +1,88 @@
+// The values and options of the client's calls.
+
+/** A job to submit, with either `json` or `body`. */
+export type Job = ({ json: unknown; body?: undefined } | { body: string | Uint8Array; json?: undefined }) & {
+  /** The default is a generated id. */
+  id?: string;
+  contentType?: string;
+  /** Headers for the job's handler. */
+  headers?: Record<string, string>;
+  /** A time, or a duration from the job's arrival, such as "1h30m". */
+  runAt?: Date | string;
+  /** A time, or a duration from the job's arrival. */
+  deadline?: Date | string;
+  /** A duration for each attempt, such as "30s". */
+  timeout?: string;
+  maxAttempts?: number;
+  priority?: "high" | "normal" | "low";
+  group?: string;
+};
+
+export type State = "scheduled" | "waiting" | "running" | "delayed" | "dead" | "confirmed" | "dropped";
+
+/** How a submission compares with the job that had its id already. */
+export type Comparison = "same" | "different" | "notCompared";
+
+/** An accepted job. */
+export interface Receipt {
+  id: string;
+  state: State;
+  /** The id had the same job before the call. */
+  known: boolean;
+  warnings: string[];
+  /** It is "same" if the id was known. It is not enumerable. */
+  readonly comparison?: Comparison;
+}
+
+/** A job's fields, as the producer sends them. Times are in RFC 3339. */
+export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority" | "group"> {
+  id: string;
+  state: State;
+  detail?: string;
+  canceling?: boolean;
+  attempt?: number;
+  /** The latest report of a running job's handler. The fraction is from 0 to 1. */
+  progress?: { fraction: number; text?: string };
+  interruptions?: number;
+  reason?: string;
+  failures?: { attempt: number; time: string; worker?: string; pod?: string; reason?: string }[];
+  runAt?: string;
+  deadline?: string;
+  worker?: string;
+  pod?: string;
+  result?: string;
+  received?: string;
+  accepted?: string;
+  started?: string;
+  due?: string;
+  confirmed?: string;
+}
+
+/** What a handler returned. Both fields are empty if it returned nothing. */
+export interface Result {
+  body: Uint8Array;
+  contentType: string;
+  /** Decodes the body as UTF-8. */
+  text(): string;
+  json(): unknown;
+}
+
+export interface ClientOptions {
+  /** How long a failing request is repeated. The default is 2 minutes. */
+  retryForMs?: number;
+  /** How long one request may wait for its answer. The default is 1 minute. */
+  requestTimeoutMs?: number;
+  /** Headers for every request. */
+  headers?: Record<string, string>;
+  /** An API key or a ServiceAccount token. */
+  token?: string;
+  /** The path of a file with the token. It is read for each request, so the token can be rotated. */
+  tokenFile?: string;
+  /** Replaces the global fetch. The client cannot watch its connections, so only time-outs find a lost producer. */
+  fetch?: (url: string, init: RequestInit) => Promise<Response>;
+}
+
+export interface CallOptions {
+  /** Ends the call with the signal's reason, or submitMany with a BatchError. No job is canceled. The message of a time-out names the job. */
+  signal?: AbortSignal;
+}
