@@ -96,13 +96,13 @@ linters:
               desc: the job service knows nothing of HTTP
         control:
           # The operator links it; the source of a producer's pod is apart.
-          files: ["${base-path}/runtime/control/**", "!${base-path}/runtime/control/endpoint/**"]
+          files: ["${base-path}/runtime/control/**", "!${base-path}/runtime/internal/endpoint/**"]
           deny:
             - pkg: github.com/tochemey/goakt
-              desc: the operator's protocol knows nothing of GoAkt; runtime/control/endpoint does
+              desc: the operator's protocol knows nothing of GoAkt; runtime/internal/endpoint does
             - pkg: github.com/workpull/operator/workpull
-              desc: the operator's protocol knows nothing of GoAkt; runtime/control/endpoint does
-            - pkg: github.com/workpull/operator/runtime/control/endpoint
+              desc: the operator's protocol knows nothing of GoAkt; runtime/internal/endpoint does
+            - pkg: github.com/workpull/operator/runtime/internal/endpoint
               desc: the operator's protocol knows nothing of GoAkt
         job:
           # Clients import it.
@@ -120,6 +120,7 @@ linters:
             - github.com/workpull/operator/internal/jobid
             - github.com/workpull/operator/internal/joboption
             - github.com/workpull/operator/internal/jobtext
+            - github.com/workpull/operator/internal/sleep
         relay:
           files: ["${base-path}/relay/**"]
           deny:
@@ -139,7 +140,7 @@ linters:
               desc: the relay reaches a producer only over HTTP
         podenv:
           # Both sides import it, so that it must bring nothing along.
-          files: ["${base-path}/runtime/podenv/**"]
+          files: ["${base-path}/internal/podenv/**"]
           deny:
             - pkg: github.com
               desc: podenv is constants only
@@ -149,7 +150,7 @@ linters:
           list-mode: lax
           files: ["${base-path}/controllers/**"]
           allow:
-            - github.com/workpull/operator/runtime/podenv
+            - github.com/workpull/operator/internal/podenv
             - github.com/workpull/operator/runtime/control
           deny:
             - pkg: github.com/tochemey/goakt
@@ -159,14 +160,14 @@ linters:
             - pkg: github.com/workpull/operator/queue
               desc: controllers know nothing of GoAkt
             - pkg: github.com/workpull/operator/runtime
-              desc: only runtime/podenv and runtime/control
+              desc: only internal/podenv and runtime/control
             - pkg: github.com/workpull/operator/cmd
               desc: dependencies point one way, cmd → controllers → api
         operator:
           list-mode: lax
           files: ["${base-path}/cmd/operator/**"]
           allow:
-            - github.com/workpull/operator/runtime/podenv
+            - github.com/workpull/operator/internal/podenv
             - github.com/workpull/operator/runtime/control
           deny:
             - pkg: github.com/tochemey/goakt
@@ -176,7 +177,7 @@ linters:
             - pkg: github.com/workpull/operator/queue
               desc: the manager does not know GoAkt
             - pkg: github.com/workpull/operator/runtime
-              desc: only runtime/podenv and runtime/control
+              desc: only internal/podenv and runtime/control
         api:
           list-mode: strict
           files: ["${base-path}/api/**", "!$test"]

@@ -17,9 +17,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/dashboard"
 	"github.com/workpull/operator/internal/testing/programs"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 const monitored = `

@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 var awaited = flag.Int("awaited", 0, "measure AsyncClient's submissions while it awaits this many results")

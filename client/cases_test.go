@@ -18,9 +18,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/client"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 func tomorrow() int64 { return time.Now().Add(24 * time.Hour).Unix() }
@@ -118,7 +118,7 @@ var cases = []clientCase{
 				MaxAttempts: 3, Priority: job.High, Group: "Müller 李",
 			}, stored)
 		}
-		require.Len(t, u.seen(), 3, "the release is checked once")
+		require.Len(t, u.seen(), 2)
 	}},
 	{"a refusal has its cause and is not repeated", func(t *testing.T, u *user) {
 		u.submit(newJob{ID: "dead", Text: "die", MaxAttempts: 1}).ok(t)

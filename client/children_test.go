@@ -3,8 +3,8 @@ package client_test
 import (
 	"testing"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 func TestAHandlerHasRoomForItsJobsInAFullBacklog(t *testing.T) {

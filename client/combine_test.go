@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/client"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // busyClient returns a client that has had an answer, and whose two other calls get none. So it combines all further calls.

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/client"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/testkeys"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 const partnerKey, readerKey = "secret/partner+0123456789abcdefgh==", "secret/reader+0123456789abcdefghi=="

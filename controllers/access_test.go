@@ -13,6 +13,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 func TestCallersChangeWithoutAPodBeingReplaced(t *testing.T) {
@@ -50,7 +51,7 @@ func TestCallersChangeWithoutAPodBeingReplaced(t *testing.T) {
 	change(t, p, func(p *v1alpha1.Producer) {
 		p.Spec.Intake.Auth, p.Spec.Intake.TLS = &v1alpha1.IntakeAuth{APIKeysSecretName: "keys"}, &v1alpha1.IntakeTLS{SecretName: "https"}
 	})
-	require.Contains(t, waitFor("[]").Spec.Containers[0].Args, "--intake-tls-dir=/var/run/workpull-https")
+	require.Contains(t, waitFor("[]").Spec.Containers[0].Env, corev1.EnvVar{Name: podenv.IntakeTLSDir, Value: "/var/run/workpull-https"})
 	require.Contains(t, waitForEvent(t, p, v1alpha1.EventPodsReplaced), "a change to spec.intake.auth.apiKeysSecretName, spec.intake.tls;")
 	read(t, ns, p.Name, p)
 	require.Equal(t, "https://jobs."+ns+".svc:80", p.Status.Endpoint)

@@ -22,14 +22,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/apply"
 	"github.com/workpull/operator/controllers/internal/budget"
 	"github.com/workpull/operator/controllers/internal/keys"
+	"github.com/workpull/operator/controllers/internal/metrics"
+	"github.com/workpull/operator/controllers/internal/nodes"
 	"github.com/workpull/operator/controllers/internal/teardown"
-	"github.com/workpull/operator/controllers/metrics"
-	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/producer"
 	"github.com/workpull/operator/controllers/workerpool"
 )

@@ -14,8 +14,8 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/control/controltest"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // activeProducer makes the active pod of Producer jobs, which serves the control service at a port

@@ -14,7 +14,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // A restore leaves objects without owners. It changes their namespace and maybe their labels, from which a worker takes its names.

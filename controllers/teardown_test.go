@@ -15,8 +15,8 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/internal/teardown"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 func TestOnlyWorkersOfADeletedNamespaceAreToldThatNoProducerComes(t *testing.T) {

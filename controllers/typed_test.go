@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	local "github.com/workpull/operator/internal/plugin/dev/manifest"
+	local "github.com/workpull/operator/plugin/dev/manifest"
 )
 
 // verdicts returns the errors of the API server and of local mode about a manifest.

@@ -18,9 +18,9 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/control/controltest"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // runUnready creates a pod whose program answers readiness probes with 503 and the cause.

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	local "github.com/workpull/operator/internal/plugin/dev/manifest"
+	local "github.com/workpull/operator/plugin/dev/manifest"
 )
 
 // A manifest with %s for metadata.name and spec below.

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev/manifest"
+	"github.com/workpull/operator/plugin/dev/manifest"
 )
 
 // eachExample runs check on the manual's code blocks of a language that start with prefix.

@@ -76,7 +76,7 @@ lint-go: $(GOLANGCI_LINT) ## Run golangci-lint
 
 .PHONY: lint-js
 lint-js: $(JS_TOOLS) ## Run ESLint and tsc
-	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs internal/plugin/page/static tools/mkdocs client bench/peers examples/node cmd/kubectl-workpull/testdata test/released/testdata
+	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs plugin/page/static tools/mkdocs client bench/peers examples/node cmd/kubectl-workpull/testdata test/released/testdata
 	$(JS_TOOLS)/.bin/tsc --project tools/js
 	$(JS_TOOLS)/.bin/tsc --project client/typescript --noEmit
 	$(JS_TOOLS)/.bin/tsc --project tools/js/tsconfig.node.json --typeRoots $(JS_TOOLS)/@types
@@ -102,6 +102,11 @@ lint-dependencies:
 	@if go list -deps ./workpull/... | grep -E '^(k8s\.io|sigs\.k8s\.io)/'; then echo "workpull must not link Kubernetes" >&2; exit 1; fi
 	@if go list -deps ./runtime/worker/... | grep -E '^(k8s\.io|sigs\.k8s\.io)/' | grep -vx k8s.io/utils/clock; then \
 	  echo "runtime/worker must not link Kubernetes: import runtime/internal/node, not runtime/node" >&2; exit 1; fi
+	@if go list -deps $$(go list ./internal/... | grep -v /internal/testing/) | grep '^github.com/workpull/operator/' | grep -vE '/operator/(internal/|api/|job$$)'; then \
+	  echo "internal/ holds only leaves: move the package that imports these to the folder of its program" >&2; exit 1; fi
+	@if go list -deps ./cmd/operator ./cmd/workpull | grep workpull/operator/plugin/; then echo "only the plug-in may import plugin/" >&2; exit 1; fi
+	@if go list -deps ./cmd/workpull ./runtime/... ./queue/... | grep workpull/operator/controllers; then echo "the pods' programs must not link the operator" >&2; exit 1; fi
+	@if go list -deps ./workpull/... ./queue/... ./client | grep workpull/operator/runtime/; then echo "the libraries must not link the pods' programs" >&2; exit 1; fi
 	@olric="$$(go list -m -f '{{.Version}}' github.com/tochemey/olric)"; \
 	if [ "$$(printf '%s\n' $(OLRIC_MIN) "$$olric" | sort -V | head -n 1)" != $(OLRIC_MIN) ]; then \
 	  echo "github.com/tochemey/olric is $$olric, want $(OLRIC_MIN) or newer (docs/decisions/001)" >&2; exit 1; fi

@@ -10,7 +10,7 @@ TESTRUN := $(BIN)/testrun
 # The packages of test-real, whose tests use real time, processes or servers. Most of them wait a lot, so
 # several run side by side. A test that fails runs again after them, at most twice. The other packages
 # belong to test-exact. Their tests are deterministic, so a failure is final.
-REAL := /operator/(cmd/.+|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|internal/node|node|producer(/internal/.+)?|worker)|workpull)$$
+REAL := /operator/(cmd/.+|examples/.+|internal/.+|plugin/.+|queue/.+|runtime/(internal/(election|endpoint|node|queueurl)|stock|node|producer(/internal/.+)?|worker)|workpull)$$
 SIDE_BY_SIDE ?= 4
 # The slowest packages start first, so that none of them runs alone at the end.
 SLOWEST := ./runtime/producer ./runtime/worker ./queue/postgres ./workpull ./queue/pebble ./runtime/node ./runtime/internal/node

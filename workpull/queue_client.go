@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/tochemey/goakt/v3/log"
 
 	"github.com/workpull/operator/internal/growstack"
@@ -31,7 +33,7 @@ func (r queueRetry) within(ctx context.Context, timeout time.Duration, operation
 		if err == nil || attempt >= r.Attempts || isFinal(err) {
 			return err
 		}
-		if sleep(ctx, r.Delay) != nil {
+		if sleep.For(ctx, r.Delay) != nil {
 			return err
 		}
 	}

@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/address"
 	gerrors "github.com/tochemey/goakt/v3/errors"
@@ -46,7 +48,7 @@ func (n *node) spawnActor(ctx context.Context, name string, a actor.Actor, optio
 			return pid, err
 		}
 		n.system.Logger().Warnf("spawn %s: %v; retrying", name, err)
-		if late := sleep(ctx, spawnPause); late != nil {
+		if late := sleep.For(ctx, spawnPause); late != nil {
 			return nil, errors.Join(err, late)
 		}
 	}
@@ -69,6 +71,19 @@ func (n *node) trySpawn(ctx, lasting context.Context, name string, a actor.Actor
 		return nil, errors.Join(err, pid.Shutdown(lasting))
 	}
 	return nil, err
+}
+
+// awaitRegistered waits until other members find a name. GoAkt's Spawn returns before it has written the name.
+func (n *node) awaitRegistered(ctx context.Context, name string) error {
+	if !n.system.InCluster() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, registryTimeout)
+	defer cancel()
+	return poll(ctx, func() bool {
+		_, err := n.system.RemoteActor(ctx, name)
+		return err == nil
+	})
 }
 
 // localActor looks up an actor of this system. If the actor leaves the tree during the call, GoAkt returns nil and no error.
@@ -100,17 +115,6 @@ func isTransient(err error) bool {
 		}
 	}
 	return false
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-timer.C:
-		return nil
-	}
 }
 
 // free removes a name from the cluster's registry when its holder is gone.

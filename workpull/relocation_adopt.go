@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"runtime/debug"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/tochemey/goakt/v3/extension"
 
 	"github.com/workpull/operator/workpull/internal/wire"
@@ -94,7 +96,7 @@ func (n *node) raise(d *seed, k kind, encoded []*wire.Dependency) (err error) {
 	defer cancel()
 	for {
 		_, err := n.spawn(context.WithoutCancel(ctx), s)
-		if !errors.Is(err, ErrNameTaken) || sleep(ctx, spawnPause) != nil {
+		if !errors.Is(err, ErrNameTaken) || sleep.For(ctx, spawnPause) != nil {
 			return err
 		}
 	}

@@ -49,6 +49,35 @@ func Spawn(ctx context.Context, system actor.ActorSystem, name string, a actor.A
 	return pid, nil
 }
 
+// SpawnActor spawns an ordinary actor, which is no endpoint. Unlike GoAkt's Spawn, it takes over a name that a crashed
+// member has left in the cluster's registry, and it retries while the registry notices a lost member. When it
+// returns, other members find the actor.
+//
+// Of the options, only WithActorOptions and WithRemotingOptions apply. The error is ErrNameTaken if a live actor has the name.
+func SpawnActor(ctx context.Context, system actor.ActorSystem, name string, a actor.Actor, options ...SpawnOption) (*actor.PID, error) {
+	s := &spec{name: name, inner: a}
+	if err := apply(s, options); err != nil {
+		return nil, fmt.Errorf("spawn %s: %w", name, err)
+	}
+	n, err := nodeOf(ctx, system, s.remotes)
+	if err != nil {
+		return nil, fmt.Errorf("spawn %s: %w", name, err)
+	}
+	if err := n.claim(ctx, name); err != nil {
+		return nil, fmt.Errorf("spawn %s: %w", name, err)
+	}
+	defer n.release(name)
+	pid, err := n.spawnActor(ctx, name, a, s.actor...)
+	if err != nil {
+		return nil, fmt.Errorf("spawn %s: %w", name, err)
+	}
+	if err := n.awaitRegistered(ctx, name); err != nil {
+		n.rollBack(pid)
+		return nil, fmt.Errorf("spawn %s: wait for the cluster's registry: %w", name, err)
+	}
+	return pid, nil
+}
+
 func (s *spec) validate(system actor.ActorSystem) error {
 	_, storesMetadata := s.queue.(MetadataWorkQueue)
 	switch {

@@ -13,8 +13,8 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	"github.com/workpull/operator/client"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/trust"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // These are the variables of a shell command for the files of writeCredentials.

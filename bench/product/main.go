@@ -20,7 +20,7 @@ import (
 
 	"github.com/workpull/operator/bench/internal/load"
 	"github.com/workpull/operator/bench/internal/series"
-	"github.com/workpull/operator/internal/stock"
+	"github.com/workpull/operator/runtime/stock"
 	"github.com/workpull/operator/runtime/worker"
 )
 

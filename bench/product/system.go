@@ -19,7 +19,7 @@ import (
 	"github.com/workpull/operator/bench/internal/series"
 	"github.com/workpull/operator/bench/internal/testbed"
 	"github.com/workpull/operator/client"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 const (

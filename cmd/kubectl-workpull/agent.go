@@ -8,7 +8,7 @@ import (
 	"github.com/caarlos0/env/v11"
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/plugin/dev/process"
+	"github.com/workpull/operator/plugin/dev/process"
 	"github.com/workpull/operator/runtime/agent"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/plugin/site"
 )
 
 // nameWidth is the length of the longest name in Kubernetes.

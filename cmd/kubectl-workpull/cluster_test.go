@@ -25,9 +25,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/yaml"
 
-	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/plugin/site"
 )
 
 // cluster is a real API server. The test writes what the operator and the kubelet would.

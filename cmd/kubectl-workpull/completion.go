@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/plugin/site"
 )
 
 // completionTimeout keeps a shell usable while a cluster does not answer.

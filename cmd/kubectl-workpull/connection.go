@@ -16,7 +16,7 @@ import (
 
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/plugin/site"
 )
 
 // connection has the flags that all commands for a cluster or local mode share, and what they lead to.

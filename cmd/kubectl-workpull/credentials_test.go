@@ -14,10 +14,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/internal/testing/testport"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 // userOf returns an empty folder with a shell, for a producer that is not in local mode.

@@ -13,10 +13,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/plugin/dev"
-	"github.com/workpull/operator/internal/plugin/dev/manifest"
-	"github.com/workpull/operator/internal/plugin/page"
-	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/plugin/dev"
+	"github.com/workpull/operator/plugin/dev/manifest"
+	"github.com/workpull/operator/plugin/page"
+	"github.com/workpull/operator/plugin/site"
 )
 
 const agentCommandName = "dev-agent"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 // budgetProject returns a folder with a budget of two GPUs, the pool mailers with one GPU a worker, and the pool large

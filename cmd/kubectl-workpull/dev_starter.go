@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/workpull/operator/internal/plugin/dev/manifest"
+	"github.com/workpull/operator/plugin/dev/manifest"
 )
 
 // starterFlags describe the Producer and the pool of a run of dev that has no manifest.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
-	"github.com/workpull/operator/internal/plugin/dev/manifest"
 	"github.com/workpull/operator/internal/testing/programs"
+	"github.com/workpull/operator/plugin/dev"
+	"github.com/workpull/operator/plugin/dev/manifest"
 )
 
 // pythonWorker returns a program whose handler returns an expression. A job with a body waits for the file of that name.

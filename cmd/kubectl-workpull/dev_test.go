@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 func TestPoolRisesFromZeroAndKeepsItsBusyWorker(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 func TestAWaitForOneJobStopsAtADistantRetry(t *testing.T) {

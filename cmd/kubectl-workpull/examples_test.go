@@ -15,7 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 func TestExamplesGreetAndFinishTheirJobAfterCtrlC(t *testing.T) {

@@ -16,8 +16,8 @@ import (
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/jobtext"
-	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/plugin/site"
 	"github.com/workpull/operator/runtime/producer"
 )
 

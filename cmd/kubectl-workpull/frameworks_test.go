@@ -19,8 +19,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 var frameworks = flag.String("frameworks", "", "the folder in which make frameworks-setup has installed the frameworks")

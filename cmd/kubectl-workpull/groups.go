@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/plugin/site"
 )
 
 // groupCount is a line of jobs --by group. The jobs without a group have the name "".

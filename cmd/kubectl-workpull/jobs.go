@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/plugin/site"
 )
 
 type jobsFlags struct {

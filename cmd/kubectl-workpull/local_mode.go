@@ -15,8 +15,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/plugin/dev"
-	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/plugin/dev"
+	"github.com/workpull/operator/plugin/site"
 )
 
 // findLocalMode lets a command without --url use a running local mode, but only if it cannot be meant for a cluster.

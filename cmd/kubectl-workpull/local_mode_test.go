@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 const usingLocalMode = "Using local mode"

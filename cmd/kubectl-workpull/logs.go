@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/plugin/site"
 )
 
 type logsFlags struct {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 func TestAnOutageIsShownAndOutlastedInLocalMode(t *testing.T) {

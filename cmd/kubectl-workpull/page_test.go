@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/browser"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 // ui starts kubectl workpull ui, and returns its address and a function that stops it.

@@ -6,10 +6,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/plugin/site"
 )
 
 func pauseCommand() *cobra.Command {
@@ -126,7 +127,7 @@ func poll(ctx context.Context, timeout time.Duration, done func(context.Context)
 	waiting, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	for pause := 100 * time.Millisecond; !done(ctx); pause = min(2*pause, time.Second) {
-		if httpapi.Sleep(waiting, pause) != nil {
+		if sleep.For(waiting, pause) != nil {
 			return false
 		}
 	}

@@ -11,9 +11,9 @@ import (
 
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/plugin/site"
-	"github.com/workpull/operator/internal/plugin/submit"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/plugin/site"
+	"github.com/workpull/operator/plugin/submit"
 )
 
 type resultFlags struct {

@@ -6,12 +6,13 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/plugin/site"
 )
 
 // rolloutInterval is the time between two looks at a rollout.
@@ -205,6 +206,6 @@ func (f *rolloutFlags) await(ctx context.Context, name string, look func(context
 		if last = r; !f.watch {
 			return nil
 		}
-		_ = httpapi.Sleep(ctx, rolloutInterval) // the next look notices the end of ctx
+		_ = sleep.For(ctx, rolloutInterval) // the next look notices the end of ctx
 	}
 }

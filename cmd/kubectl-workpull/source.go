@@ -7,7 +7,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/plugin/site"
 )
 
 // describeSources shows the sources of these Producers in one table, after an empty line. It is "" if they have none.

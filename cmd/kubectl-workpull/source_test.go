@@ -16,8 +16,8 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/plugin/site"
 )
 
 const outbox = `postgres: {urlSecretKeyRef: {name: db, key: url}}`

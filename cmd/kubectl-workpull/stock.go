@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/plugin/site"
 )
 
 func retireCommand() *cobra.Command {

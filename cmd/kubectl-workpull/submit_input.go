@@ -15,8 +15,8 @@ import (
 
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/jobid"
-	"github.com/workpull/operator/internal/plugin/jobfile"
-	"github.com/workpull/operator/internal/plugin/submit"
+	"github.com/workpull/operator/plugin/jobfile"
+	"github.com/workpull/operator/plugin/submit"
 )
 
 // read reads and checks all jobs of -f or -d.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/joboption"
-	"github.com/workpull/operator/internal/plugin/submit"
+	"github.com/workpull/operator/plugin/submit"
 )
 
 // optionFlag is a flag of submit that sets an option of each job.

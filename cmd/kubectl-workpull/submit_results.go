@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/plugin/site"
-	"github.com/workpull/operator/internal/plugin/submit"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/plugin/site"
+	"github.com/workpull/operator/plugin/submit"
 	"github.com/workpull/operator/runtime/producer"
 )
 

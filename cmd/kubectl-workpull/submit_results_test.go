@@ -17,10 +17,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 // lines returns the whole lines of a file, which need not exist.

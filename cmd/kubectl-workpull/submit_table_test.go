@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
-	"github.com/workpull/operator/internal/plugin/jobfile"
+	"github.com/workpull/operator/plugin/dev"
+	"github.com/workpull/operator/plugin/jobfile"
 )
 
 func TestATableOutlivesAKillAndGetsRedrivenRows(t *testing.T) {

@@ -20,7 +20,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 // The producer forgets each finished id at its restart, so only the plug-in's record keeps those jobs from running twice.

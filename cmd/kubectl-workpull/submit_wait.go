@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/plugin/site"
-	"github.com/workpull/operator/internal/plugin/submit"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/plugin/site"
+	"github.com/workpull/operator/plugin/submit"
 	"github.com/workpull/operator/runtime/producer"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 // onTerminal runs a command line on a terminal, types a text, and returns what the terminal has received.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/plugin/dev"
 )
 
 func TestTimeoutsOfAManifestAFlagAndALine(t *testing.T) {

@@ -10,14 +10,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/plugin/dev/console"
-	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/plugin/dev/console"
+	"github.com/workpull/operator/plugin/site"
 	"github.com/workpull/operator/runtime/producer"
 )
 
@@ -95,7 +96,7 @@ func (f *topFlags) run(ctx context.Context, arguments []string) error {
 		if !f.json {
 			screen.Table(strings.Split(display.Lines(text), "\n"))
 		}
-		if err := errors.Join(screen.Err(), f.writeErr(), httpapi.Sleep(ctx, watchInterval)); err != nil {
+		if err := errors.Join(screen.Err(), f.writeErr(), sleep.For(ctx, watchInterval)); err != nil {
 			return err
 		}
 		f.refreshSources(ctx, producers, len(arguments) > 0)

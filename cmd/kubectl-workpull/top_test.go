@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/plugin/site"
 )
 
 func TestTopShowsATemplatesErrorWhileAPoolHasGoneBack(t *testing.T) {

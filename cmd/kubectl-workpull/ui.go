@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/plugin/page"
+	"github.com/workpull/operator/plugin/page"
 )
 
 func uiCommand() *cobra.Command {

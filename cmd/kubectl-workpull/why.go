@@ -9,11 +9,13 @@ import (
 	"sync"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/jobtext"
-	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/plugin/site"
 	"github.com/workpull/operator/runtime/producer"
 )
 
@@ -102,7 +104,7 @@ func tellsMore(j, than *job.Info) bool {
 }
 
 func (e *explainer) run(ctx context.Context) {
-	for httpapi.Sleep(ctx, whyInterval) == nil {
+	for sleep.For(ctx, whyInterval) == nil {
 		select {
 		case <-ctx.Done():
 		case <-e.wake:

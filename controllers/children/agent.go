@@ -11,7 +11,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/mask"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // agentDir is where the agent's container has programVolume, for a file that must outlast the container.

@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 var stock = StockImage{Name: "example.com/workpull:1", PullPolicy: corev1.PullNever}
@@ -59,7 +59,7 @@ func TestProducerWithoutTemplateRunsTheStockImage(t *testing.T) {
 	require.Equal(t, "producer", main.Name)
 	require.Equal(t, stock.Name, main.Image)
 	require.Equal(t, corev1.PullNever, main.ImagePullPolicy)
-	require.Equal(t, []string{"producer", "--callers-file=/var/run/workpull-callers/callers.json"}, main.Args)
+	require.Equal(t, []string{"producer"}, main.Args)
 	require.True(t, *main.SecurityContext.ReadOnlyRootFilesystem)
 	require.Equal(t, "/tmp", main.VolumeMounts[0].MountPath)
 	require.NotNil(t, template.Spec.Volumes[0].EmptyDir)

@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/apitest"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // The tests of the reconcilers cover a cluster with only IPv4.

@@ -10,8 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/relaystatus"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 const (

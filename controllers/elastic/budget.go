@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/internal/workerbudget"
+	"github.com/workpull/operator/controllers/workerbudget"
 	"github.com/workpull/operator/runtime/control"
 )
 

@@ -19,8 +19,8 @@ import (
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/internal/meter"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/control"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // reportInterval is the least time between two reports to the pools of a Producer. With short

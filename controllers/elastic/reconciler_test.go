@@ -20,10 +20,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/control/controltest"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 var jobs = types.NamespacedName{Namespace: "ns", Name: "jobs"}

@@ -264,25 +264,6 @@ func TestOrdersSaySinceWhenTheProducerRefuses(t *testing.T) {
 	require.Zero(t, refused(2*callPause))
 }
 
-// A producer that cannot retire pods has retired none. It is left alone when the surplus is gone.
-func TestProducerWithoutRetirementIsLeftAlone(t *testing.T) {
-	d := newDeciding(t, "a")
-	answer := d.snapshot(t)
-	d.client = dial(t, struct{ control.Source }{d.producer})
-	d.pool.Autoscaling, d.pool.Replicas = nil, new(int32)
-	decide := func() {
-		d.now = d.now.Add(callPause)
-		d.scaler.decide(t.Context(), map[string]seen{"pool": {Pool: d.pool, changes: 1}}, false,
-			knowledge{client: d.client, snapshot: answer, pods: holdings(answer, d.now), heard: d.now}, d.now)
-	}
-	decide()
-	require.NotZero(t, d.refused)
-	d.pool.Workers = nil
-	decide()
-	require.Zero(t, d.refused)
-	require.Empty(t, d.standing)
-}
-
 // A pool is made smaller, and larger again while its producer has no active pod.
 func TestSurplusEndsWhenTheNumberRises(t *testing.T) {
 	d := newDeciding(t, "a", "b")

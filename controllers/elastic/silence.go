@@ -8,8 +8,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/control"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // causeOf returns the likely cause of a silence and its remedy. It does not quote the error, which changes from one

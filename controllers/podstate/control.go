@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // ControlPort returns the port at which a producer's pod serves the control service, and 0 where

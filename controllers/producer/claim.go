@@ -12,7 +12,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/controllers/grace"
+	"github.com/workpull/operator/controllers/internal/grace"
 	"github.com/workpull/operator/controllers/podstate"
 )
 

@@ -5,7 +5,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/internal/apply"
 	"github.com/workpull/operator/internal/display"
 )
 

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/grace"
+	"github.com/workpull/operator/controllers/internal/grace"
 	"github.com/workpull/operator/controllers/podstate"
 )
 

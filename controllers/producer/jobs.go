@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/internal/apply"
 	"github.com/workpull/operator/controllers/podstate"
 )
 

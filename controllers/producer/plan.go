@@ -8,9 +8,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/controllers/internal/apply"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // plan is what to write.

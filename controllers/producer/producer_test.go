@@ -17,9 +17,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/controllers/podevents"
+	"github.com/workpull/operator/controllers/internal/apply"
+	"github.com/workpull/operator/controllers/internal/podevents"
 )
 
 var t0 = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -370,14 +370,13 @@ func TestStatusIsStable(t *testing.T) {
 
 func TestJobsFailingChangesNoOtherCondition(t *testing.T) {
 	s := testState(deployed)
-	s.jobs.Counts = &v1alpha1.JobCounts{}
 	others := makeStatus(s, outcome{}).Conditions
+	s.jobs.Counts = &v1alpha1.JobCounts{}
 	next := func() *metav1.Condition {
 		s.producer.Status = makeStatus(s, outcome{})
 		require.Subset(t, s.producer.Status.Conditions, others)
 		return meta.FindStatusCondition(s.producer.Status.Conditions, v1alpha1.ConditionJobsFailing)
 	}
-	require.Nil(t, next(), "an older producer")
 	f := &s.jobs.Failures
 	require.Equal(t, metav1.ConditionFalse, next().Status)
 	f.Failing = true

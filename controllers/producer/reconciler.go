@@ -20,17 +20,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/apply"
 	"github.com/workpull/operator/controllers/internal/keys"
+	"github.com/workpull/operator/controllers/internal/metrics"
 	"github.com/workpull/operator/controllers/internal/optional"
+	"github.com/workpull/operator/controllers/internal/podevents"
+	"github.com/workpull/operator/controllers/internal/readiness"
 	"github.com/workpull/operator/controllers/internal/sources"
-	"github.com/workpull/operator/controllers/metrics"
-	"github.com/workpull/operator/controllers/podevents"
-	"github.com/workpull/operator/controllers/readiness"
+	"github.com/workpull/operator/controllers/stalled"
 	"github.com/workpull/operator/controllers/untyped"
-	"github.com/workpull/operator/internal/stalled"
 )
 
 // conflictInterval is how often a name that somebody else has is looked at.

@@ -10,7 +10,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // standbyGrace is how long a standby may be unable to take over before that is a fault. NetworkPolicies can take 15 s to

@@ -18,13 +18,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/apply"
+	"github.com/workpull/operator/controllers/internal/podevents"
+	"github.com/workpull/operator/controllers/internal/readiness"
 	"github.com/workpull/operator/controllers/internal/sources"
-	"github.com/workpull/operator/controllers/podevents"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/controllers/readiness"
 )
 
 // state is everything that the plan and the status depend on.

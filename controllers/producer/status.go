@@ -11,12 +11,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/controllers/grace"
+	"github.com/workpull/operator/controllers/internal/apply"
+	"github.com/workpull/operator/controllers/internal/grace"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/internal/stalled"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/controllers/stalled"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // makeStatus is pure: what was observed, and what came of the plan → status.

@@ -249,7 +249,7 @@ func (s *script) decide(a args) string {
 	s.now = s.now.Add(passed)
 	if snapshot := s.producer.Snapshot; snapshot != nil && !s.producer.Stale && !a.has("unheard") {
 		fresh := *snapshot
-		fresh.At = fresh.At.Add(passed)
+		fresh.At, fresh.NextDue, fresh.RateWait = fresh.At.Add(passed), fresh.NextDue-passed, max(0, fresh.RateWait-passed)
 		s.producer.Snapshot = &fresh
 	}
 	decisions, history := Decide(s.producer, s.pools, s.now)

@@ -14,11 +14,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/internal/apply"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/internal/workerbudget"
+	"github.com/workpull/operator/controllers/workerbudget"
 )
 
 // placeKeptFor is how long a pod keeps its place in a budget after its node was lost, or after it should have ended.

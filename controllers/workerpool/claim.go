@@ -15,7 +15,7 @@ import (
 
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/internal/room"
+	"github.com/workpull/operator/controllers/room"
 )
 
 // retryAnnotation is written to a producer's Deployment or StatefulSet so that its controller tries a refused pod again.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // mainContainers names the containers that a pod needs to run jobs: the user's, and the agent if

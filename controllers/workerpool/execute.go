@@ -16,10 +16,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/controllers/grace"
-	"github.com/workpull/operator/internal/room"
+	"github.com/workpull/operator/controllers/internal/apply"
+	"github.com/workpull/operator/controllers/internal/grace"
+	"github.com/workpull/operator/controllers/room"
 )
 
 // outcome is what came of a plan.

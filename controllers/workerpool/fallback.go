@@ -10,8 +10,8 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/internal/compare"
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/controllers/room"
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/internal/room"
 )
 
 // onlyPlaceFor is how long pods of a failing template may hold the only place of a pool. It covers a passing fault, and a

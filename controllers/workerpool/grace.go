@@ -8,8 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/grace"
-	"github.com/workpull/operator/controllers/podevents"
+	"github.com/workpull/operator/controllers/internal/grace"
+	"github.com/workpull/operator/controllers/internal/podevents"
 )
 
 // dueFailure is the condition ReplicaFailure without the causes whose grace lasts. all is the condition with them.

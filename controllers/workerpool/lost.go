@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/internal/apply"
 )
 
 // noteLostFields keeps a warning if a created pod lacks fields that were sent.

@@ -2,7 +2,7 @@ package workerpool
 
 import (
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/metrics"
+	"github.com/workpull/operator/controllers/internal/metrics"
 )
 
 // recordMetrics exports the result of a reconcile, also if the write of the status waits or fails.

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/internal/apply"
 )
 
 // readOrder reads which workers leave, and how many a pool with autoscaling is to have. The decision is

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/internal/apply"
 )
 
 // orphans returns the objects of the pool that have no owner. They count as the pool's before they are adopted, so that it

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // failsOwnProbeFrom returns from when a pod counts as failing a readiness probe of the user, or the zero time. A container

@@ -13,7 +13,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/internal/room"
+	"github.com/workpull/operator/controllers/room"
 )
 
 // A template is proven by its jobs (docs/decisions/042-bad-releases.md). Until then its pods are canaries, and the pool

@@ -18,15 +18,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/controllers/metrics"
-	"github.com/workpull/operator/controllers/nodes"
-	"github.com/workpull/operator/controllers/podevents"
-	"github.com/workpull/operator/controllers/readiness"
+	"github.com/workpull/operator/controllers/internal/apply"
+	"github.com/workpull/operator/controllers/internal/metrics"
+	"github.com/workpull/operator/controllers/internal/nodes"
+	"github.com/workpull/operator/controllers/internal/podevents"
+	"github.com/workpull/operator/controllers/internal/readiness"
+	"github.com/workpull/operator/controllers/room"
 	"github.com/workpull/operator/controllers/untyped"
-	"github.com/workpull/operator/internal/room"
 )
 
 // conflictInterval is how often a name that somebody else has, or a refused child, is tried again.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/internal/apply"
 )
 
 // write names a write to the API server. Without a name, it stands for all objects of its kind.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/apply"
 	"github.com/workpull/operator/internal/display"
 )
 

@@ -9,7 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/workpull/operator/controllers/internal/compare"
-	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/controllers/internal/nodes"
 )
 
 // rollout is how workers are replaced: those of an older template, those that have reached a limit of spec.recycle,

@@ -6,9 +6,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/controllers/internal/nodes"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/internal/room"
+	"github.com/workpull/operator/controllers/room"
 )
 
 // full reports whether new pods wait for something that an older worker may hold. It is false while a pod ends or a

@@ -20,10 +20,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/internal/readiness"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/controllers/readiness"
+	"github.com/workpull/operator/controllers/room"
 	"github.com/workpull/operator/controllers/untyped"
-	"github.com/workpull/operator/internal/room"
 )
 
 // concurrentReconciles is how many pools are reconciled at once. A webhook that hangs holds a reconcile for up to 30 s, and

@@ -8,7 +8,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/internal/stalled"
+	"github.com/workpull/operator/controllers/stalled"
 )
 
 // stalling returns what the condition Stalled depends on, besides the other conditions.

@@ -19,16 +19,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/controllers/nodes"
-	"github.com/workpull/operator/controllers/podevents"
+	"github.com/workpull/operator/controllers/internal/apply"
+	"github.com/workpull/operator/controllers/internal/nodes"
+	"github.com/workpull/operator/controllers/internal/podevents"
+	"github.com/workpull/operator/controllers/internal/readiness"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/controllers/readiness"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/controllers/untyped"
-	"github.com/workpull/operator/internal/workerbudget"
+	"github.com/workpull/operator/controllers/workerbudget"
 )
 
 // expectationTimeout is how long a created pod may be missing from the cache

@@ -15,7 +15,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/controllers/podevents"
+	"github.com/workpull/operator/controllers/internal/podevents"
 )
 
 func TestStatusCounts(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // timedOut reports whether a retired pod is deleted although the producer has not confirmed that it has no job. That is

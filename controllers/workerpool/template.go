@@ -6,9 +6,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/grace"
+	"github.com/workpull/operator/controllers/internal/grace"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/internal/room"
+	"github.com/workpull/operator/controllers/room"
 )
 
 // observeTemplate notes what is known of spec.template now. Pods come and go, so their evidence is kept in

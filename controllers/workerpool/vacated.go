@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/controllers/internal/nodes"
 )
 
 // vacated maps the slots of pods that left a cordoned or ending node to those pods. No new pod gets such a slot until

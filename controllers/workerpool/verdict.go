@@ -6,11 +6,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/workpull/operator/controllers/metrics"
-	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/controllers/internal/metrics"
+	"github.com/workpull/operator/controllers/internal/nodes"
+	"github.com/workpull/operator/controllers/room"
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/internal/room"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // Each pod stays, is retired, or is deleted. rollOut and the scaler retire pods, and the rules of this file delete them.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/controllers/internal/nodes"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // nextView returns the view for the next decision, and updates the memory of the rollout.

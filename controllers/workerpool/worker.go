@@ -10,9 +10,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/controllers/internal/nodes"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/internal/room"
+	"github.com/workpull/operator/controllers/room"
 )
 
 // class is what a pod is worth to its pool. The order is that of scale-down:

@@ -11,10 +11,10 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/controllers/metrics"
+	"github.com/workpull/operator/controllers/internal/metrics"
+	"github.com/workpull/operator/controllers/room"
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/internal/room"
-	"github.com/workpull/operator/internal/workerbudget"
+	"github.com/workpull/operator/controllers/workerbudget"
 )
 
 // yielding is what a pool does for a pod that waits for room.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/jobtext"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // Activity says what state a job is in, as a clause that follows a subject, such as the id. Settings are

@@ -13,6 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/job"
@@ -182,7 +184,7 @@ func (h holding) RoundTrip(r *http.Request) (*http.Response, error) {
 	h(r.URL.Query().Get("wait"))
 	wait, err := time.ParseDuration(r.URL.Query().Get("wait"))
 	if err == nil {
-		err = Sleep(r.Context(), wait)
+		err = sleep.For(r.Context(), wait)
 	}
 	if err != nil {
 		return nil, err
@@ -229,7 +231,7 @@ type slowAnswer time.Duration
 func (d slowAnswer) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, sender := io.Pipe()
 	go func() {
-		_ = Sleep(r.Context(), time.Duration(d))
+		_ = sleep.For(r.Context(), time.Duration(d))
 		sender.CloseWithError(context.Cause(r.Context()))
 	}()
 	return &http.Response{StatusCode: http.StatusOK, ContentLength: 8 << 20, Body: body}, nil

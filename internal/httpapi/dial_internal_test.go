@@ -12,6 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/stretchr/testify/require"
 )
 
@@ -43,7 +45,7 @@ func TestAttemptsToConnectOverlap(t *testing.T) {
 			began := time.Now()
 			connection, err := firstConnection(t.Context(), func(ctx context.Context) (net.Conn, error) {
 				takes := c.takes[min(int(attempts.Add(1)), len(c.takes))-1]
-				if Sleep(ctx, min(takes, connectTimeout)) != nil || takes == lost || takes == refused {
+				if sleep.For(ctx, min(takes, connectTimeout)) != nil || takes == lost || takes == refused {
 					return nil, errors.New("no connection")
 				}
 				open.Add(1)
@@ -69,7 +71,7 @@ func (f *frozen) RoundTrip(r *http.Request) (*http.Response, error) {
 	if f.closed.Load() {
 		takes = 30 * time.Second
 	}
-	if err := Sleep(r.Context(), takes); err != nil {
+	if err := sleep.For(r.Context(), takes); err != nil {
 		return nil, err
 	}
 	return &http.Response{StatusCode: http.StatusAccepted, Body: io.NopCloser(strings.NewReader(`{"id":"a","state":"waiting"}`))}, nil

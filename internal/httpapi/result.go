@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/workpull/operator/internal/jobtext"
 	"github.com/workpull/operator/job"
 )
@@ -62,7 +64,7 @@ func (c *Client) AwaitResult(ctx context.Context, id string, pending func(job.In
 		if early, ok := errors.AsType[*NotEndedError](err); ok {
 			last = early
 			pending(early.Job)
-			if err = Sleep(ctx, min(held, longestPause)-time.Since(asked)); err == nil { // a busy producer answers at once
+			if err = sleep.For(ctx, min(held, longestPause)-time.Since(asked)); err == nil { // a busy producer answers at once
 				continue
 			}
 		}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"time"
+
+	"github.com/workpull/operator/internal/sleep"
 )
 
 // The pause before a request is repeated grows by a fifth from firstPause up to longestPause, so it adds little to a short
@@ -65,7 +67,7 @@ func (c *Client) retry(ctx context.Context, held time.Duration, try func() error
 		}
 		c.wait(err)
 		delay := max(pause, asked)
-		if Sleep(ctx, delay+rand.N(delay/4)) != nil { // at random, so that clients do not return together
+		if sleep.For(ctx, delay+rand.N(delay/4)) != nil { // at random, so that clients do not return together
 			return ended(ctx, last)
 		}
 	}
@@ -82,15 +84,5 @@ func ended(ctx context.Context, last error) error {
 func (c *Client) wait(cause error) {
 	if c.Waiting != nil {
 		c.Waiting(cause)
-	}
-}
-
-// Sleep waits for a time, or returns why ctx has ended.
-func Sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(d):
-		return nil
 	}
 }

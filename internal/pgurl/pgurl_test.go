@@ -11,7 +11,7 @@ import (
 func TestParseSeparatesSettingsFromTheStartupPacket(t *testing.T) {
 	t.Setenv("PGAPPNAME", "")
 	t.Setenv("PGTZ", "")
-	c, err := Parse("URL='postgresql+asyncpg://u:p@db/shop?pgbouncer=true&search_path=a&options=-e%20-c%20lock_timeout%3D1h'\n")
+	c, err := Parse("postgresql+asyncpg://u:p@db/shop?pgbouncer=true&search_path=a&options=-e%20-c%20lock_timeout%3D1h\n")
 	require.NoError(t, err)
 	require.True(t, c.Pooled)
 	require.Equal(t, map[string]string{"search_path": "a", "lock_timeout": "1h"}, c.Settings)

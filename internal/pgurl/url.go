@@ -1,7 +1,6 @@
 package pgurl
 
 import (
-	"encoding/base64"
 	"fmt"
 	"net/netip"
 	"net/url"
@@ -16,8 +15,6 @@ import (
 const form = "wanted postgres://user:password@host:port/database"
 
 var (
-	// label matches what is before the URL in a line of an .env file, of YAML or of a shell.
-	label = regexp.MustCompile(`(?is)^(?:(?:export\s+|\$env:)?[a-z_][a-z0-9_.-]*(?:\s*=|:\s)|psql\s)\s*(["'“‘]?\s*[a-z][a-z0-9+.:-]*://.*)$`)
 	// driver matches the beginning of a URL for SQLAlchemy or JDBC.
 	driver = regexp.MustCompile(`(?i)^(?:jdbc:postgresql|postgres(?:ql)?\+[a-z0-9_]+)://`)
 	// stranger matches the beginning of a URL that is not PostgreSQL's.
@@ -30,9 +27,6 @@ var (
 	badEscape = regexp.MustCompile(`%(?:00|[^0-9a-fA-F]|[0-9a-fA-F][^0-9a-fA-F]|.?$)`)
 )
 
-// quotes are the pairs of marks that may be around a URL.
-var quotes = map[string]string{`"`: `"`, `'`: `'`, "`": "`", "“": "”", "‘": "’", "<": ">"}
-
 // secret are the parameters of a URL that never leave the process.
 var secret = []string{"password", "sslpassword", "oauth_client_secret", "scram_client_key", "scram_server_key"}
 
@@ -42,7 +36,7 @@ func stray(r rune) bool {
 	return unicode.IsSpace(r) || unicode.IsControl(r) || unicode.Is(unicode.Cf, r)
 }
 
-// Find finds the URL in a text from a file, a Secret or a command line. It returns the URL
+// Find checks a URL from a file, a Secret or a command line. It returns the URL
 // with its passwords and without them. If there is no usable URL, the reason says why, and quotes
 // no part of the text that could be a password.
 func Find(text string) (whole, public, reason string) {
@@ -50,7 +44,7 @@ func Find(text string) (whole, public, reason string) {
 	if strings.Contains(text, "\x00") || strings.HasPrefix(text, "\xff\xfe") || strings.HasPrefix(text, "\xfe\xff") {
 		return "", "", "the URL is encoded as UTF-16 (the default of PowerShell and some editors), wanted UTF-8"
 	}
-	text = withoutDriver(tidy(text))
+	text = withoutDriver(text)
 	scheme, rest, found := strings.Cut(text, "://")
 	scheme = strings.ToLower(scheme)
 	if !found || scheme != "postgres" && scheme != "postgresql" {
@@ -68,27 +62,6 @@ func Place(public string) string {
 	return rest
 }
 
-// tidy removes blanks, line breaks, byte-order marks, quotation marks and a
-// variable's name from around a URL.
-func tidy(text string) string {
-	for {
-		before := text
-		text = strings.TrimFunc(text, stray)
-		for opening, closing := range quotes {
-			if inner, ok := strings.CutPrefix(text, opening); ok && strings.HasSuffix(inner, closing) {
-				text = strings.TrimSuffix(inner, closing)
-				break
-			}
-		}
-		if found := label.FindStringSubmatch(text); found != nil {
-			text = found[1]
-		}
-		if text == before {
-			return text
-		}
-	}
-}
-
 // whyNoURL returns the reason for a text that does not begin with postgres://.
 func whyNoURL(text string) string {
 	switch {
@@ -98,32 +71,10 @@ func whyNoURL(text string) string {
 		return "the URL is not a PostgreSQL URL, " + form
 	case keywords.MatchString(text):
 		return "the address has the form host=... dbname=..., " + form
-	case isEncoded(text):
-		return "the URL is still base64-encoded: encode it once in a Secret's data, or not at all in stringData"
 	case strings.ContainsAny(text, "\r\n"):
 		return "the text has several lines and does not begin with a URL, wanted one URL on one line"
 	}
-	for opening := range quotes {
-		if strings.HasPrefix(text, opening) {
-			return "the URL begins with a quotation mark and does not end with one, " + form
-		}
-	}
-	return "the URL does not begin with postgres:// or postgresql://, " + form
-}
-
-// isEncoded reports whether a text is a URL of PostgreSQL in base64.
-func isEncoded(text string) bool {
-	text = strings.TrimRight(strings.Join(strings.Fields(text), ""), "=")
-	if text == "" { // any other text is shorter when decoded, so the recursion ends
-		return false
-	}
-	for _, encoding := range []*base64.Encoding{base64.RawStdEncoding, base64.RawURLEncoding} {
-		if plain, err := encoding.DecodeString(text); err == nil {
-			inner := tidy(strings.ReplaceAll(string(plain), "\x00", "")) // from UTF-16 or not
-			return strings.Contains(inner, "postgres://") || strings.Contains(inner, "postgresql://") || isEncoded(inner)
-		}
-	}
-	return false
+	return "the URL does not begin with postgres:// or postgresql://, " + form + ", without quotes or a variable's name, and not in base64"
 }
 
 // withoutPassword returns the URL without its passwords, or the reason why it is refused.

@@ -142,6 +142,9 @@ func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64, own position
 	if _, err := tx.Exec(ctx, settings, fmt.Sprint(patience.Milliseconds())); err != nil {
 		return state, begun, err
 	}
+	if _, err := checkAccess(ctx, tx); err != nil { // or jobs would run whose outcomes cannot be stored
+		return state, begun, err
+	}
 	if begun, err = beginEpoch(ctx, tx, q.address.flow, writer, own, q.watermark().furthest()); err != nil {
 		return state, begun, err
 	}

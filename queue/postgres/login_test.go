@@ -16,7 +16,7 @@ import (
 func TestEachNewConnectionTakesTheLoginThatWorks(t *testing.T) {
 	server := pgtest.Shared(t)
 	owner := server.Database(t)
-	as, role := restricted(t, owner, 5)
+	as, role := restricted(t, owner, knownVersions())
 	with := func(password string) string { return strings.Replace(as, ":w@", ":"+password+"@", 1) }
 	var text string
 	var log strings.Builder

@@ -112,16 +112,9 @@ func (q *Queue) probeEach(ctx context.Context, p *pool, conn *pgx.Conn) (none si
 	if err := q.checkRestore(ctx, conn); err != nil {
 		return none, err
 	}
-	var readOnly, tables, privileged bool
-	if err := (alone{conn}).QueryRow(ctx, probeCatalog).Scan(&readOnly, &tables, &privileged); err != nil {
+	switch tables, err := checkAccess(ctx, alone{conn}); {
+	case err != nil:
 		return none, err
-	}
-	// These are the errors that a load would get, so they are explained in the same way.
-	switch {
-	case readOnly:
-		return none, &pgconn.PgError{Severity: "ERROR", Code: codeReadOnly, Message: "the session is read-only"}
-	case !privileged:
-		return none, &pgconn.PgError{Severity: "ERROR", Code: codeNoRight, Message: "permission denied"}
 	case !tables:
 		p.ready.Store(false) // the pool may be older than an empty database
 		return none, nil
@@ -134,6 +127,21 @@ func (q *Queue) probeEach(ctx context.Context, p *pool, conn *pgx.Conn) (none si
 		err = checkNumber(ctx, alone{conn}, q.address.flow)
 	}
 	return found, err
+}
+
+// checkAccess returns the error that a write would get if the session is read-only, or if its role lacks a privilege.
+// It also reports whether the tables exist.
+func checkAccess(ctx context.Context, conn querier) (tables bool, _ error) {
+	var readOnly, privileged bool
+	switch err := conn.QueryRow(ctx, probeCatalog).Scan(&readOnly, &tables, &privileged); {
+	case err != nil:
+		return false, err
+	case readOnly:
+		return false, &pgconn.PgError{Severity: "ERROR", Code: codeReadOnly, Message: "the session is read-only"}
+	case !privileged:
+		return false, &pgconn.PgError{Severity: "ERROR", Code: codeNoRight, Message: "permission denied"}
+	}
+	return tables, nil
 }
 
 // knownVersions is the number of this package's migrations.

@@ -49,7 +49,7 @@ func TestProbeFindsWhatALoadWould(t *testing.T) {
 		"no right to the jobs":   {statement: "REVOKE SELECT ON workpull.jobs FROM prober", cause: "workpull migrate --grant prober"},
 		"no right to the schema": {statement: "REVOKE USAGE ON SCHEMA workpull FROM prober", cause: "workpull migrate --grant prober"},
 		"no right to load":       {statement: "REVOKE EXECUTE ON FUNCTION workpull.load_1 FROM prober, PUBLIC", cause: "workpull migrate --grant prober"},
-		"no right to commit":     {statement: "REVOKE EXECUTE ON FUNCTION workpull.commit_2 FROM prober, PUBLIC", cause: "workpull migrate --grant prober"},
+		"no right to commit":     {statement: "REVOKE EXECUTE ON FUNCTION workpull.commit_3 FROM prober, PUBLIC", cause: "workpull migrate --grant prober"},
 		"no right to migrate":    {empty: true, cause: "workpull migrate --grant prober"},
 		"an empty schema":        {empty: true, statement: "CREATE SCHEMA workpull AUTHORIZATION prober"},
 		"a newer schema":         {statement: "INSERT INTO workpull.migrations VALUES (99, 'later')", cause: "migrated by a newer version"},

@@ -90,22 +90,22 @@ func restricted(t *testing.T, url string, version int) (as, role string) {
 	return "postgres://" + role + ":w@" + rest, role
 }
 
-// The role of both programs got its privileges before the migration.
 func TestReleasedProgramsShareTheDatabase(t *testing.T) {
 	for _, version := range []int{2, 3, 4, 5} {
 		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
 			url := pgtest.Shared(t).Database(t)
-			as, _ := restricted(t, url, version)
+			as, role := restricted(t, url, version)
 			old, beside := load(t, as, "f"), load(t, as, "beside")
 			require.NoError(t, old.commit(t, []string{"a", "b"}, nil))
-			require.NoError(t, Migrate(t.Context(), url))
+			_, err := MigrateAndGrant(t.Context(), url, role)
+			require.NoError(t, err)
 			require.NoError(t, old.commit(t, []string{"c"}, []string{"a"}), "it keeps running")
 			require.NoError(t, migrate(t.Context(), old.Conn, first(t, version)), "it starts")
 
 			w := newWriter(t, as, "f")
 			require.NoError(t, w.CheckMetadata())
 			w.must(batchOf(t, "run at", []string{"later", "unaccepted"}, []string{"later"}, nil))
-			_, err := old.load(t)
+			_, err = old.load(t)
 			require.ErrorContains(t, err, "unfinished jobs have options, which this version of Workpull would ignore: upgrade the producer")
 			require.False(t, errors.Is(judged(err), workpull.ErrQueueConflict), "the producer retries, and shows the error")
 			_, err = beside.load(t)
@@ -137,6 +137,10 @@ func TestQueueThatMayNotMigrateWaitsForTheCommand(t *testing.T) {
 			require.NotErrorIs(t, err, workpull.ErrQueueConflict, "the producer retries, and shows the error")
 
 			require.NoError(t, Migrate(t.Context(), url))
+			_, _, err = w.Load(t.Context())
+			require.ErrorContains(t, err, "--grant "+role, "this database lets only granted roles call new functions")
+			_, err = MigrateAndGrant(t.Context(), url, role)
+			require.NoError(t, err)
 			require.Equal(t, []string{"stored"}, w.loadIDs())
 			w.must(batchOf(t, "options", []string{"a"}, []string{"a"}, nil))
 			w.must(withResults(t, batchOf(t, "", nil, nil, []string{"a"}), "result", time.Hour))

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/mask"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/worker"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/worker"
 )
 

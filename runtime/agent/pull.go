@@ -11,9 +11,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/worker"
 	"github.com/workpull/operator/workpull"
 )

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // settings are those that the agent of an HTTP or pull handler has besides the settings of a worker.

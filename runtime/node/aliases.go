@@ -34,21 +34,16 @@ type (
 	Options = node.Options
 	// Peer is [node.Peer].
 	Peer = node.Peer
-	// Peers is [node.Peers].
-	Peers = node.Peers
 	// Role is [node.Role].
 	Role = node.Role
 	// Setting is [node.Setting].
 	Setting = node.Setting
-	// StaticPeers is [node.StaticPeers].
-	StaticPeers = node.StaticPeers
 	// TLS is [node.TLS].
 	TLS = node.TLS
 )
 
 // Roles of a node.
 const (
-	Attached = node.Attached
 	Worker   = node.Worker
 	Producer = node.Producer
 )
@@ -63,9 +58,6 @@ const (
 
 // PIDHeader has the process ID in the answer to a readiness probe.
 const PIDHeader = node.PIDHeader
-
-// ErrNoProducer ends a member that found no producer to join.
-var ErrNoProducer = node.ErrNoProducer
 
 // Describe calls [node.Describe].
 func Describe(settings any) []Setting { return node.Describe(settings) }

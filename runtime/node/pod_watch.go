@@ -8,14 +8,16 @@ import (
 	"sync"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/watch"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/internal/node"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // podPage bounds the pods in one answer of the API server.
@@ -146,7 +148,7 @@ func (p *Pods) follow(ctx context.Context, what string, selector metav1.ListOpti
 		} else if time.Since(begun) > podPauseMax {
 			pause = podPause
 		}
-		if !sleep(ctx, pause) {
+		if sleep.For(ctx, pause) != nil {
 			return
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,8 +17,8 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/internal/pace"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 const (
@@ -92,7 +94,7 @@ func (p *Pods) Deleted(ctx context.Context, name, uid string) bool {
 		if apierrors.IsForbidden(err) {
 			return false // each worker of a large pool would ask again and again
 		}
-		if !sleep(ctx, pause) {
+		if sleep.For(ctx, pause) != nil {
 			return false
 		}
 	}
@@ -113,17 +115,5 @@ func (p *Pods) ProducersDeleted(ctx context.Context, producer string) (bool, err
 func (p *Pods) failed(name string, err error) {
 	if unlogged, ok := p.failures.Pass(""); ok {
 		p.logger.Warn("failed to read a pod from the API server", "pod", name, "error", err, "unlogged", unlogged)
-	}
-}
-
-// sleep returns early, and false, when ctx ends.
-func sleep(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-timer.C:
-		return true
 	}
 }

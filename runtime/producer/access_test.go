@@ -21,12 +21,12 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/runtime/internal/auth"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
 

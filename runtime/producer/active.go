@@ -8,10 +8,12 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/tochemey/goakt/v3/actor"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
@@ -101,7 +103,7 @@ func (p *process) serveActive(ctx context.Context) error {
 		closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
 		p.stopDispatch(closing)
 		cancel()
-		if pause(ctx, wait) != nil {
+		if sleep.For(ctx, wait) != nil {
 			return nil
 		}
 	}
@@ -115,18 +117,6 @@ func (p *process) fence(ctx context.Context) error {
 		return fmt.Errorf("fence the queue: %w", err)
 	}
 	return nil
-}
-
-// pause sleeps for a duration. It returns early with an error when ctx ends.
-func pause(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-timer.C:
-		return nil
-	}
 }
 
 // startActors starts the actor system, and opens the port to which workers connect.

@@ -15,8 +15,8 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/internal/loopback"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer/internal/httpserver"
 	"github.com/workpull/operator/runtime/producer/internal/intake"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"

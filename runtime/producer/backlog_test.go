@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer/internal/intake"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"

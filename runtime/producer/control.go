@@ -9,15 +9,17 @@ import (
 	"sync"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/tochemey/goakt/v3/actor"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
 	"github.com/workpull/operator/internal/canary"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/control"
-	controlendpoint "github.com/workpull/operator/runtime/control/endpoint"
+	controlendpoint "github.com/workpull/operator/runtime/internal/endpoint"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer/internal/intake"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
@@ -152,7 +154,7 @@ func keepServing(ctx context.Context, address string, logger *slog.Logger, warni
 			logger.Warn(warning, "address", address, "error", err)
 			warned = true
 		}
-		if pause(ctx, controlRetry) != nil {
+		if sleep.For(ctx, controlRetry) != nil {
 			return
 		}
 	}

@@ -19,9 +19,9 @@ import (
 	"github.com/workpull/operator/internal/joboption"
 
 	"github.com/workpull/operator/internal/canary"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/control"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 

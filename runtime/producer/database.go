@@ -9,9 +9,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/workpull/operator/internal/queueurl"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/queue/postgres"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/internal/queueurl"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )

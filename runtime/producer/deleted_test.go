@@ -9,9 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // A pod that is deleted while it starts gets its SIGTERM before its process has a

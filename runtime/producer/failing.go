@@ -3,6 +3,8 @@ package producer
 import (
 	"context"
 	"time"
+
+	"github.com/workpull/operator/internal/sleep"
 )
 
 // failingInterval is how often the process looks for failing jobs. It also bounds the rate of the log's lines about them.
@@ -11,7 +13,7 @@ const failingInterval = 5 * time.Second
 // logFailingJobs logs when all jobs begin to fail, when the circuit breaker trips, and when that is over. It returns when ctx ends.
 func (p *process) logFailingJobs(ctx context.Context) {
 	var failing, tripped bool
-	for pause(ctx, failingInterval) == nil {
+	for sleep.For(ctx, failingInterval) == nil {
 		s, err := p.endpoint.Inspect(ctx)
 		if err != nil { // a standby has no jobs, and a failing queue is logged elsewhere
 			continue

@@ -8,8 +8,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/queue/postgres"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -52,7 +54,7 @@ func (f *fitness) keepProbing(ctx context.Context, queue prober) {
 		if f.err() != nil {
 			wait = unfitPause
 		}
-		if pause(ctx, wait) != nil {
+		if sleep.For(ctx, wait) != nil {
 			return
 		}
 		f.probe(ctx, queue)

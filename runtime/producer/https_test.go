@@ -16,9 +16,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testkeys"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 func trusting(authorities ...[]byte) *tls.Config {

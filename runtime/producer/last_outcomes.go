@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -7,8 +7,8 @@ import (
 	"github.com/KimMachineGun/automemlimit/memlimit"
 
 	"github.com/workpull/operator/internal/budget"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // leastMemoryLimit is the lowest limit that can be set, in bytes. It catches a limit that was given in mebibytes by

@@ -17,9 +17,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
 

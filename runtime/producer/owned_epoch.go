@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/workpull/operator/runtime/election"
+	"github.com/workpull/operator/runtime/internal/election"
 	"github.com/workpull/operator/runtime/internal/podnotes"
 	"github.com/workpull/operator/workpull"
 )

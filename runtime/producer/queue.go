@@ -3,7 +3,7 @@ package producer
 import (
 	"io"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/workpull"
 )
 

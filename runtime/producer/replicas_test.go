@@ -13,8 +13,8 @@ import (
 	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/pgtest"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // replicas are the pods of one Producer, with a database and a Lease of their own.

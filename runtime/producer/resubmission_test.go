@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 const taken = "409 known different taken"

@@ -3,10 +3,10 @@ package producer
 import (
 	"time"
 
-	"github.com/workpull/operator/internal/queueurl"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/internal/queueurl"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 

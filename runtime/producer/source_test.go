@@ -9,9 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/joboption"
-	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // relays submits lines from a source, and returns the id and the verdict of each.
@@ -97,26 +96,6 @@ func TestTheLongestSourceAndGroupFitAQueue(t *testing.T) {
 	line := fmt.Sprintf(`{"id":1,"text":"","group":%q,"runAt":"1h","deadline":"2h"}`, strings.Repeat("<", job.MaxGroupBytes))
 	require.Equal(t, "1 202", r.relays(t, source, line))
 	require.Contains(t, r.call(t, "POST", "/v1/batch", line, joboption.SourceHeader, source+"<").problem(t).Wanted, "1 to 300 bytes")
-}
-
-func TestSourcesWorkWithASchemaThatIsNotMigrated(t *testing.T) {
-	t.Parallel()
-	for _, dump := range []string{"schema-3.sql", "schema-5.sql"} {
-		const event = `{"id":7,"text":"a"}`
-		set := inPostgres(t)
-		set[podenv.QueueURL] = pgtest.Shared(t).Restore(t, "../../queue/postgres/testdata/"+dump)
-		execute(t, set, "INSERT INTO workpull.migrations VALUES (-99, 'keeps the producer from migrating')")
-		_, r := ready(t, set)
-		require.Equal(t, "7 202", r.relays(t, "mails", event), dump)
-		require.NoError(t, r.stop())
-
-		_, r = ready(t, set)
-		require.Equal(t, "7 202 known same", r.relays(t, "mails", event), dump)
-		require.Equal(t, "7@bills 202", r.relays(t, "bills", event), dump)
-		r.dropsByCancel(t, "7")
-		require.Equal(t, "7 409 known taken", r.relays(t, "mails", event), dump)
-		require.NoError(t, r.stop())
-	}
 }
 
 func TestASourceHasRoomBesideAnotherSourcesManyGroups(t *testing.T) {

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/workpull/operator/runtime/election"
+	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/runtime/internal/election"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // errStandby is the reason with which a standby refuses jobs.
@@ -151,5 +153,5 @@ func (p *process) stepDown(ctx context.Context, cause error) error {
 	p.release(stopping)
 	// A process that has fenced the queue without holding the Lease may do so again, so this pod pauses before it
 	// campaigns.
-	return pause(ctx, election.Duration)
+	return sleep.For(ctx, election.Duration)
 }

@@ -17,11 +17,11 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/queue/postgres"
-	"github.com/workpull/operator/runtime/election"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/internal/election"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"strconv"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 

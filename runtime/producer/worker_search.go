@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/tochemey/goakt/v3/actor"
 	"golang.org/x/sync/errgroup"
 
@@ -120,7 +122,7 @@ func (ws *workerSearch) run(ctx context.Context) {
 		if left <= 0 {
 			wait = latePause
 		}
-		if left <= 0 && len(earlier) == 0 || pause(ctx, wait) != nil {
+		if left <= 0 && len(earlier) == 0 || sleep.For(ctx, wait) != nil {
 			return
 		}
 	}

@@ -17,9 +17,9 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/worker"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // stopGrace is how long a handler may take to return after its job was canceled or timed out.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"testing"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/reftest"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/worker"
 )
 

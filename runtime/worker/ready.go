@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -3,9 +3,9 @@ package worker
 import (
 	"context"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/attempt"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 

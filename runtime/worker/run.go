@@ -20,8 +20,8 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/internal/mask"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/internal/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -161,6 +161,8 @@ type process struct {
 func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	ctx, leave := context.WithCancelCause(ctx)
 	defer leave(nil)
+	member := new(membership)
+	ctx = context.WithValue(ctx, membershipKey{}, member)
 	// Handlers go on after ctx has ended, for as long as the drain lets them.
 	handlers, interrupt := context.WithCancel(context.WithoutCancel(ctx))
 	defer interrupt()
@@ -188,6 +190,9 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	}
 	if err != nil {
 		return err
+	}
+	if role == node.Worker {
+		member.system = n.System
 	}
 	locator := newLocator(n.System, s)
 	linking, unlink := context.WithCancel(context.WithoutCancel(ctx))

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/internal/node"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // Settings of a worker's process. Run reads them from the environment.

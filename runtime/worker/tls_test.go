@@ -15,11 +15,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/internal/trust"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer"
 	"github.com/workpull/operator/runtime/worker"
 )
@@ -124,7 +124,7 @@ func TestWorkerWithoutTheKeysSaysSoAndGetsJobsWithThem(t *testing.T) {
 	f := newFarm(t, map[string]string{podenv.TLSDir: testkeys.Write(t, t.TempDir(), ours.Producer, ours.Trust)})
 	f.post("a", "")
 	folder := testkeys.Write(t, t.TempDir(), theirs.Worker, theirs.Trust)
-	for keys, want := range map[string]string{"": "rebuild the worker with a newer Workpull SDK", folder: `its CA is "shop/thumbs`} {
+	for keys, want := range map[string]string{"": "this producer requires mutual TLS", folder: `its CA is "shop/thumbs`} {
 		environment := f.worker(map[string]string{podenv.TLSDir: keys})
 		f.run(func(context.Context, *worker.Job) error { return nil }, environment)
 		await.Until(t, want, func() error {

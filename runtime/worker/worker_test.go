@@ -25,12 +25,12 @@ import (
 	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/race"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/runtime/agent"
 	"github.com/workpull/operator/runtime/node"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer"
 	"github.com/workpull/operator/runtime/worker"
 )

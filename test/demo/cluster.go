@@ -16,9 +16,9 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/internal/plugin/page"
-	"github.com/workpull/operator/internal/plugin/site"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/plugin/page"
+	"github.com/workpull/operator/plugin/site"
 )
 
 // cluster runs the example on Kubernetes.

@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/workpull/operator/internal/plugin/dev"
-	"github.com/workpull/operator/internal/plugin/dev/process"
+	"github.com/workpull/operator/plugin/dev"
+	"github.com/workpull/operator/plugin/dev/process"
 )
 
 const (

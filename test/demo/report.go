@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/workpull/operator/internal/plugin/dev/console"
+	"github.com/workpull/operator/plugin/dev/console"
 )
 
 // report writes what happens: on a terminal with a table that is drawn over

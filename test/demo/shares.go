@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/plugin/dev"
 	"github.com/workpull/operator/test/demo/timeline"
 )
 

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // Each node has two GPUs, and a worker of the first pool has one of them. So three are free, and a pod that needs two fits nowhere.

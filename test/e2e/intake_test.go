@@ -84,6 +84,7 @@ type work struct {
 	Hold  string `json:"hold,omitempty"`  // it lasts until release(Hold)
 	Fail  int    `json:"fail,omitempty"`  // attempts that are rejected
 	MiB   int    `json:"mib,omitempty"`   // memory that it fills
+	Actor string `json:"actor,omitempty"` // it asks this actor for its pod, and starts it if need be
 	Pad   string `json:"pad,omitempty"`   // only makes the job larger
 }
 

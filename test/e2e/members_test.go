@@ -4,12 +4,15 @@ package e2e
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/runtime/producer"
 )
@@ -48,4 +51,28 @@ func TestLostMembersAreReplaced(t *testing.T) {
 			t.Logf("all members work %.1f s after the last kill", time.Since(killed).Seconds())
 		})
 	}
+}
+
+func TestHandlerAsksAnActorInAnotherPod(t *testing.T) {
+	needOperator(t)
+	w := newWorld(t, "actors")
+	in := w.start(w.producer("jobs"), w.pool("members", "jobs", 2, asMembers))
+	answerTo := func(id string) string {
+		in.awaitDone(id)
+		return in.call(http.MethodGet, "/v1/jobs/"+id+"/result", nil).body
+	}
+	in.submit("starts", work{Actor: "resident"})
+	home := answerTo("starts")
+	require.Equal(t, w.awaitRun("starts", 1).Pod, home)
+
+	// Two jobs that run at once occupy both pods.
+	in.submit("a", work{Actor: "resident", Hold: "both"})
+	in.submit("b", work{Actor: "resident", Hold: "both"})
+	require.NotEqual(t, w.awaitRun("a", 1).Pod, w.awaitRun("b", 1).Pod)
+	w.release("both")
+	require.Equal(t, []string{home, home}, []string{answerTo("a"), answerTo("b")})
+
+	w.kill(new(w.workers("members")[home]), "SIGKILL")
+	in.submit("restarts", work{Actor: "resident"})
+	require.Contains(t, w.workers("members"), answerTo("restarts"), "the name of a crashed actor is free")
 }

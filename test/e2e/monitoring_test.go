@@ -18,10 +18,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/dashboard"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testport"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // scrapeConfig reaches the operator and a producer through the API server's proxy. The labels are those that the

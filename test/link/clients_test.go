@@ -18,10 +18,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/client"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 const (

@@ -21,12 +21,12 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/scrape"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/control/controltest"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // namespace has all objects, which is the worst case for lists.

@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/room"
+	"github.com/workpull/operator/controllers/room"
 	"github.com/workpull/operator/internal/testing/await"
 )
 

@@ -22,9 +22,9 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/control"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 const (

@@ -18,10 +18,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/queue/pebble"
 	"github.com/workpull/operator/queue/postgres"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer"
 	"github.com/workpull/operator/workpull"
 )

@@ -26,13 +26,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/stock"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/internal/testing/testport"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/stock"
 	"github.com/workpull/operator/runtime/worker"
 )
 

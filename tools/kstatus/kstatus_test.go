@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/stalled"
+	"github.com/workpull/operator/controllers/stalled"
 )
 
 // object stands for all three kinds, because kstatus reads only the fields that they share.

@@ -13,7 +13,7 @@ var (
 	// Test data, copies of checked text, and the evidence, which lists tests by their rules.
 	skipped = regexp.MustCompile(`(^|/)testdata/|\.pb\.go$|_test\.go$|^evidence/|^config/crd/bases/|^charts/workpull-crds/files/`)
 	// The strings of these Go files reach users, unless they belong to a test rig.
-	product = regexp.MustCompile(`^(api|cmd|controllers|runtime|queue|examples|internal/plugin/dev|test/demo|test/cluster/cmd|tools/(mkimage|release|internal/release))/`)
+	product = regexp.MustCompile(`^(api|cmd|controllers|runtime|queue|examples|plugin/dev|test/demo|test/cluster/cmd|tools/(mkimage|release|internal/release))/`)
 	rig     = regexp.MustCompile(`^(queue/(queuetest|internal)|controllers/scaling/sim|runtime/control/controltest)/`)
 	// The comments of these Go files are API descriptions or examples.
 	described = regexp.MustCompile(`^(api|examples)/`)

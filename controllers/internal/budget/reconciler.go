@@ -16,11 +16,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/internal/apply"
 	"github.com/workpull/operator/controllers/internal/optional"
+	"github.com/workpull/operator/controllers/stalled"
 	"github.com/workpull/operator/controllers/untyped"
-	"github.com/workpull/operator/internal/stalled"
-	"github.com/workpull/operator/internal/workerbudget"
+	"github.com/workpull/operator/controllers/workerbudget"
 )
 
 // retryInterval is how soon a budget is read again while it or its pools are not known yet.

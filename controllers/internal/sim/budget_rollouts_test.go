@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/controllers/internal/nodes"
 )
 
 func TestRolloutFinishesInAFullBudget(t *testing.T) {

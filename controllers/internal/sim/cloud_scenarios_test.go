@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/controllers/internal/nodes"
 )
 
 // inCloud runs a test on a cluster that has room only for the producer, and adds nodes for four workers each.

@@ -19,8 +19,8 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/controllers/nodes"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/controllers/internal/nodes"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // fault is what is wrong with a template, a node or one pod.

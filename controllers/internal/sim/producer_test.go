@@ -16,9 +16,9 @@ import (
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/internal/meter"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/runtime/control"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // worker is the program in a worker's pod.

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/workpull/operator/controllers/podevents"
+	"github.com/workpull/operator/controllers/internal/podevents"
 )
 
 // Memory has what is kept of the relays between reconciles. The zero value is ready for use.

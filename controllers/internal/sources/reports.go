@@ -21,8 +21,8 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/relaystatus"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 const (

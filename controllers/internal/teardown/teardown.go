@@ -16,8 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/internal/readiness"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/controllers/readiness"
 )
 
 const (

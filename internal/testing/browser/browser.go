@@ -16,9 +16,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/plugin/dev/process"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/programs"
+	"github.com/workpull/operator/plugin/dev/process"
 )
 
 // Keys for Press.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // variable is an environment variable or a flag. Values, Default and SetBy are Markdown.
@@ -100,7 +100,7 @@ func parseSetting(tag reflect.StructTag, kinds []*kind) (variable, error) {
 // checkComplete fails if the source of a program names a variable that the page lacks.
 func (e *environment) checkComplete(repo fs.FS) error {
 	described := slices.Concat(e.Shared, e.Producer, e.Worker, e.Agent)
-	for _, dir := range []string{"runtime", "controllers", "cmd/operator", "internal/stock"} {
+	for _, dir := range []string{"runtime", "controllers", "cmd/operator", "runtime/stock"} {
 		err := inspect(repo, dir, func(node ast.Node) error {
 			name := value(node)
 			if name == podenv.AgentURL || name == podenv.JobPrefix { // handlers read these, and the template describes them

@@ -27,7 +27,7 @@ func TestIncompleteSourceIsRefused(t *testing.T) {
 	const (
 		crd      = "config/crd/bases/workpull.dev_producers.yaml"
 		settings = "runtime/worker/settings.go"
-		podenv   = "runtime/podenv/podenv.go"
+		podenv   = "internal/podenv/podenv.go"
 		metrics  = "runtime/worker/metrics.go"
 	)
 	for name, tt := range map[string]struct{ path, pattern, replacement, want string }{
@@ -95,7 +95,7 @@ func TestPagesLeaveOutRepeatedTypesAndReservedReasons(t *testing.T) {
 func TestTheTableOfPortsHasEveryDefaultPort(t *testing.T) {
 	page, err := fs.ReadFile(repo, "docs/reference/pods.md")
 	require.NoError(t, err)
-	all, err := constants(repo, "runtime/podenv/podenv.go")
+	all, err := constants(repo, "internal/podenv/podenv.go")
 	require.NoError(t, err)
 	var ports []string
 	for _, c := range all {

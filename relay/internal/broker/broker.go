@@ -11,7 +11,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/workpull/operator/relay/internal/relay"
 )
 
@@ -117,7 +118,7 @@ func (s *Source[R]) Run(ctx context.Context, to *relay.Producer) error {
 			pause = firstPause
 		}
 		if full {
-			_ = httpapi.Sleep(ctx, pause) // the loop ends with ctx
+			_ = sleep.For(ctx, pause) // the loop ends with ctx
 			pause = min(2*pause, longestPause)
 		}
 		s.stored.age(time.Since(start))

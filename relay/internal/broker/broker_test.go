@@ -15,10 +15,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/relay/internal/relay"
 	"github.com/workpull/operator/relay/internal/relaytest"
@@ -60,7 +61,7 @@ func (q *memoryQueue) Receive(ctx context.Context) (batch []*Delivery[*receipt],
 	batch, q.arrived = q.arrived, nil
 	q.Unlock()
 	if len(batch) == 0 {
-		return nil, httpapi.Sleep(ctx, 5*time.Millisecond)
+		return nil, sleep.For(ctx, 5*time.Millisecond)
 	}
 	return batch, nil
 }

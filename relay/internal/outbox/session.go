@@ -11,10 +11,11 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/pgurl"
 	"github.com/workpull/operator/relay/internal/relay"
 )
@@ -157,7 +158,7 @@ func (s *session) forgetNotifications() { s.notified = false }
 // wait sleeps for rest. Then it waits for at most d, until a notification has come since forgetNotifications.
 func (s *session) wait(ctx context.Context, rest, d time.Duration) (notified bool, _ error) {
 	if rest > 0 {
-		if err := httpapi.Sleep(ctx, rest); err != nil {
+		if err := sleep.For(ctx, rest); err != nil {
 			return false, err
 		}
 	}

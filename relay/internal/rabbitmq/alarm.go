@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync/atomic"
 
-	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/sleep"
 )
 
 // maxParked bounds the parked messages. With the window, it must fit into a prefetch count, which has 16 bits.
@@ -70,6 +70,6 @@ func awaitEndOfAlarm(ctx context.Context, config *Config, ended chan<- struct{})
 			close(ended)
 			return
 		}
-		_ = httpapi.Sleep(ctx, idleWait) // the loop ends with ctx
+		_ = sleep.For(ctx, idleWait) // the loop ends with ctx
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/workpull/operator/internal/sleep"
+
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/joboption"
 )
@@ -97,7 +99,7 @@ func (b *backlog) keepCounting(ctx context.Context, from Source, atOnce bool, co
 			}
 			counted(counts, err)
 			next = time.After(shortestCountRest)
-			_ = httpapi.Sleep(ctx, min(countRestFactor*counts.Cost, longestCountRest)) // the loop ends with ctx
+			_ = sleep.For(ctx, min(countRestFactor*counts.Cost, longestCountRest)) // the loop ends with ctx
 		}
 	})
 	return func() {

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/sleep"
 )
 
 const (
@@ -33,7 +33,7 @@ func (p *Producer) check(ctx context.Context) error {
 // would find that out only with the next message.
 func (p *Producer) watch(ctx context.Context) error {
 	for {
-		if err := httpapi.Sleep(ctx, checkInterval); err != nil {
+		if err := sleep.For(ctx, checkInterval); err != nil {
 			return err
 		}
 		if p.used.Swap(false) {

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/sleep"
 )
 
 // The pause after a failure doubles from firstRetry up to longestRetry.
@@ -52,7 +52,7 @@ func Run(ctx context.Context, from Source, to Address, health net.Listener, logg
 			pause = firstRetry
 		}
 		m.failed(err)
-		if httpapi.Sleep(ctx, pause) != nil {
+		if sleep.For(ctx, pause) != nil {
 			return nil
 		}
 	}

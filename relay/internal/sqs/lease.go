@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/sleep"
 )
 
 // leaseTime is the visibility timeout that the relay asks for. The messages of a killed relay come again after it.
@@ -85,7 +85,7 @@ func (l *leases) held() []*Receipt {
 // keepRenewing renews a lease when a third of it has passed, which leaves time for more attempts.
 func (l *leases) keepRenewing(ctx context.Context) {
 	const looksPerLease = 15
-	for httpapi.Sleep(ctx, l.period/looksPerLease) == nil {
+	for sleep.For(ctx, l.period/looksPerLease) == nil {
 		due := slices.DeleteFunc(l.held(), func(r *Receipt) bool { return r.left() > l.period*2/3 })
 		until := time.Now().Add(l.period)
 		err := l.client.hide(ctx, due, l.period, func(r *Receipt) { r.extend(until) })

@@ -11,8 +11,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/internal/node"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 func get(t *testing.T, url string) (int, string) {

@@ -3,7 +3,7 @@ package node
 import (
 	"net/netip"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // IPv4 returns the IPv4 addresses of a list, as GoAkt writes them. Producers and

@@ -15,8 +15,8 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/internal/pace"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // LinkServer is the producer's end of all links.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // Pod has the fields of a pod's JSON that are read. It needs no tags, because encoding/json ignores case.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // Labels by which members of a producer's cluster are found.

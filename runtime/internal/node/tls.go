@@ -11,9 +11,9 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/trust"
 	"github.com/workpull/operator/runtime/internal/pace"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // handshakeTimeout bounds a TLS handshake. The kernel accepts connections also for a process that is frozen.

@@ -7,7 +7,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 
 	"github.com/workpull/operator/internal/goaktcompat"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 )
 
 // The servers of remoting and of the registry have no option that reports a failed handshake. This file gets the reports in other ways. It only

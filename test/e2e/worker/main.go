@@ -22,7 +22,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/worker"
 )
 
@@ -37,6 +37,8 @@ type work struct {
 	Fail int `json:"fail"`
 	// Result is the job's result, if it is not empty.
 	Result string `json:"result"`
+	// Actor names an actor that the job starts unless it runs in some pod. Its answer is the job's result.
+	Actor string `json:"actor"`
 	// MiB is how much memory it fills.
 	MiB int `json:"mib"`
 }
@@ -141,6 +143,12 @@ func (r *recorder) do(ctx context.Context, job *worker.Job) error {
 	}
 	if job.Attempt <= w.Fail {
 		return fmt.Errorf("attempt %d of job %s fails, as told", job.Attempt, job.ID)
+	}
+	if w.Actor != "" {
+		var err error
+		if w.Result, err = askActor(ctx, w.Actor, r.pod); err != nil {
+			return err
+		}
 	}
 	worker.SetResult(ctx, []byte(w.Result), "text/plain")
 	runtime.KeepAlive(bytes.Repeat([]byte{1}, w.MiB<<20))

@@ -3,7 +3,7 @@ package intake
 import (
 	"net/http"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
 

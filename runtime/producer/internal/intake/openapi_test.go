@@ -12,8 +12,8 @@ import (
 
 	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 func TestOpenAPIListsEachRouteWithWhatItReads(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/jobtext"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/workpull/operator/internal/arrival"
 	"github.com/workpull/operator/internal/brake"
 	"github.com/workpull/operator/internal/budget"
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -14,10 +14,10 @@ import (
 	"github.com/tochemey/goakt/v3/log"
 
 	"github.com/workpull/operator/internal/budget"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -1,0 +1,60 @@
+package page
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/plugin/site"
+	"github.com/workpull/operator/runtime/producer"
+)
+
+func TestLinesPutTroubleFirst(t *testing.T) {
+	var lines []line
+	add := func(name string, s producer.Status, pool site.Pool, tones ...string) {
+		v := producerView{summary: summary{Name: name, Status: &s}, Pools: []poolView{{Pool: pool}}}
+		if s.Accepting == "" {
+			s.Accepting = "yes"
+		}
+		for _, tone := range tones {
+			v.Pools[0].Tones = append(v.Pools[0].Tones, toneCount{tone, 1})
+		}
+		lines = append(lines, lineOf(&v))
+	}
+	add("busy", producer.Status{Waiting: 9, OldestSeconds: 900}, site.Pool{}, toneBusy)
+	add("waking", producer.Status{Waiting: 9, OldestSeconds: 5}, site.Pool{}, toneStarting)
+	add("limited", producer.Status{Waiting: 9, OldestSeconds: 900, RateLimit: producer.RateLimitStatus{Jobs: 1, WaitSeconds: 600}}, site.Pool{})
+	add("resting", producer.Status{}, site.Pool{Suspended: true})
+	add("late", producer.Status{Expired: 2}, site.Pool{}, toneIdle)
+	add("degraded", producer.Status{}, site.Pool{Problems: []string{"no image"}}, toneIdle)
+	add("dying", producer.Status{Dead: 1200}, site.Pool{}, toneIdle, toneSick)
+	add("unscheduled", producer.Status{Waiting: 1, OldestSeconds: 61}, site.Pool{}, toneStarting)
+	add("crashing", producer.Status{Waiting: 1}, site.Pool{}, toneSick)
+	add("paused", producer.Status{Waiting: 1}, site.Pool{Suspended: true})
+	add("full", producer.Status{Accepting: "no: the backlog is full"}, site.Pool{}, toneBusy)
+	gpus, old := &site.Budget{Name: "gpus"}, producer.Status{Waiting: 1, OldestSeconds: 900}
+	add("no turn", old, site.Pool{Budget: gpus, LimitedBy: "Budget"})
+	add("no place yet", old, site.Pool{Budget: gpus, Desired: 1})
+	add("no budget", old, site.Pool{Budget: gpus, LimitedBy: "Budget", Problems: []string{"WorkerBudget gpus does not exist"}})
+	add("no node", old, site.Pool{Budget: gpus, Desired: 1}, toneStarting)
+	lines = append(lines, lineOf(&producerView{summary: summary{Name: "gone", Problem: "no answer"}}))
+	slices.SortStableFunc(lines, compareLines)
+
+	var got []string
+	for _, l := range lines {
+		words := []string{l.Name}
+		for _, r := range l.Remarks {
+			words = append(words, r.Text)
+		}
+		got = append(got, strings.Join(words, ", "))
+	}
+	require.Equal(t, []string{
+		"gone, unreachable", "full, accepts no jobs",
+		"unscheduled, backlog without workers", "crashing, backlog without workers, 1 sick pod", "paused, backlog without workers, 1 pool paused",
+		"no budget, backlog without workers, pool has a problem", "no node, backlog without workers",
+		"dying, 1,200 dead jobs, 1 sick pod", "degraded, pool has a problem", "late, 2 expired jobs",
+		"limited, at a limit", "resting, 1 pool paused", "no turn, waits for its budget", "no place yet, waits for its budget", "busy", "waking",
+	}, got)
+}
