@@ -165,7 +165,7 @@ func TestAutoscaledPoolNamesAnUnreachableProducer(t *testing.T) {
 	create(t, newProducer(ns, "jobs"), pool, fixed)
 	closed := activeProducer(t, ns, "jobs-0", testport.Free(t, 1)[0])
 	waitForMessage(t, o, pool, "ProducerUnreachable: the pool cannot scale, because Producer jobs does not report its jobs to the operator: "+
-		"its control port (9004) refuses connections; upgrade the producer, or allow the port in your NetworkPolicy")
+		"its control port (9004) refuses connections; allow the port in your NetworkPolicy")
 	waitForMessage(t, o, fixed, "ScaledToZero: the pool is scaled to zero; no pod has tried the template yet")
 
 	port, _ := controltest.New().Serve(t)

@@ -59,7 +59,7 @@ mails     added    NoStatus      ?        ?          the operator has not seen t
 	c.put(ours, "Producer", "mails", "status: {sources: null, "+conditions(1, "Ready False InvalidSpec")+"}")
 	require.Regexp(c, `orders +NoStatus +\? +\? +the cause\n`, c.do(0, "top -n post --as bob"))
 	c.put(ours, "Producer", "mails", "status: {"+conditions(1, "Ready True Ready")+"}")
-	require.Regexp(c, `orders +NoStatus .* too old to run relays\n`, c.do(0, "top -n post --as bob"))
+	require.Regexp(c, `orders +NoStatus .* see the operator's log\n`, c.do(0, "top -n post --as bob"))
 
 	c.put(ours, "Producer", "mails", "status: {"+conditions(1, "Ready False SourceFailing", "Available True Ready", "Degraded True SourceFailing")+"}")
 	require.Contains(c, c.do(0, "rollout status mails -n post --watch=false"), "the cause (the producer itself is available)")

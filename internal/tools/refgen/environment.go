@@ -100,7 +100,7 @@ func parseSetting(tag reflect.StructTag, kinds []*kind) (variable, error) {
 // checkComplete fails if the source of a program names a variable that the page lacks.
 func (e *environment) checkComplete(repo fs.FS) error {
 	described := slices.Concat(e.Shared, e.Producer, e.Worker, e.Agent)
-	for _, dir := range []string{"runtime", "controllers", "cmd/operator", "runtime/stock"} {
+	for _, dir := range []string{"runtime", "controllers", "cmd/operator", "internal/podenv"} {
 		err := inspect(repo, dir, func(node ast.Node) error {
 			name := value(node)
 			if name == podenv.AgentURL || name == podenv.JobPrefix { // handlers read these, and the template describes them
