@@ -195,9 +195,8 @@ func TestUsersPortsLeaveTheServicesWhole(t *testing.T) {
 	}
 }
 
-// The Services of an earlier release lead to names. They are changed, and the workload
-// is not, so that no pod is replaced.
-func TestServicesOfAnEarlierReleaseAreMended(t *testing.T) {
+// A Service that differs at the operator's start is changed. The workload is not, so that no pod is replaced.
+func TestChangedServiceIsMendedAtTheStart(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	_, stop := operator(t, ns)
