@@ -46,7 +46,7 @@ var scenarios = []scenario{
 		"WORKPULL_GOSSIP_PORT=$member_gossip WORKPULL_PEERS_PORT=$member_peers " + goWorker}},
 	{"local-mode", "worker", "worker producer", []string{localMode}},
 	{"exec-handler", "worker", "worker producer", []string{producer, agent + ` -- sh "$testdata/handler.sh"`}},
-	{"http-handler", "worker", "worker producer", []string{producer, agent, `exec python3 "$testdata/handler.py" http`}},
+	{"http-handler", "worker", "worker producer", []string{producer, "WORKPULL_HANDLER_STOPS_ON_CLOSE=true " + agent, `exec python3 "$testdata/handler.py" http`}},
 	{"pull-handler", "worker", "worker producer", []string{producer, "WORKPULL_HANDLER=pull " + agent, `exec python3 "$testdata/handler.py" pull`}},
 	{"python-serve", "worker", "library worker producer", []string{producer, agent, `exec python3 "$testdata/serve.py"`}},
 	{"typescript-serve", "worker", "library worker producer", []string{producer, agent, `typescript "$testdata/serve.mjs"`}},
