@@ -38,7 +38,7 @@ class MaskTest(unittest.TestCase):
         error.__cause__ = subprocess.CalledProcessError(2, ["psql", "postgres://shop:hunter@db/shop", "from-a-Secret"])
         reason, log = run(error)
         for text in reason, log:
-            self.assertIn("CalledProcessError: Command '['psql', 'postgres://shop:***@db/shop', '***']' returned", text)
+            self.assertRegex(text, r"CalledProcessError: Command '?\['psql', 'postgres://shop:\*\*\*@db/shop', '\*\*\*'\]'? returned")
             self.assertNotRegex(text, "hunter|from-a-Secret")
         self.assertRegex(log, "(?s)subprocess.CalledProcessError.*direct cause.*in handle\n +raise error.*Unprintable")
 
