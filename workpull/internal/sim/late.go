@@ -20,6 +20,7 @@ const (
 type dispatch struct {
 	session, epoch, token uint64
 	attempt               uint32
+	revision              core.Revision
 	at                    time.Duration
 	changed               int // of the job's verdicts by then
 }
@@ -40,7 +41,7 @@ func (j *job) dispatchOf(session, epoch, token uint64) int {
 
 // noteDispatch adds a new attempt to the job's dispatches. Its outcome can count late only with the job's revision.
 func (w *World) noteDispatch(j *job, d *core.Delivery) {
-	j.dispatches = append(j.dispatches, dispatch{session: w.session, epoch: d.Epoch, token: d.Token, attempt: d.Attempt, at: w.now, changed: j.verdicts.changed})
+	j.dispatches = append(j.dispatches, dispatch{session: w.session, epoch: d.Epoch, token: d.Token, attempt: d.Attempt, revision: d.Revision, at: w.now, changed: j.verdicts.changed})
 	if held := w.core.Job(j.id); held != nil && held.Revision() != d.Revision {
 		w.fail(countsLate, "%s has the revision %d, and is dispatched with %d", j.id, held.Revision(), d.Revision)
 	}
@@ -125,7 +126,8 @@ func (w *World) judgeLateDecline(l *lateDecline) {
 	d := j.dispatches[l.dispatch]
 	counted := held.Revision() != l.revision || s.Attempt != l.before.Attempt
 	if !counted {
-		if l.binds && w.undecided(j, d, &s) {
+		// If the queue has missed that a wait was ended early, it has a later revision than the dispatch (decision 7).
+		if l.binds && w.undecided(j, d, &s) && l.revision <= d.revision {
 			w.fail(countsLate, "%s is told %+v of attempt %d, and is %+v", j.id, l.Exception, d.attempt, s)
 		}
 		if slices.Contains(j.verdicts.counted, l.dispatch) {
