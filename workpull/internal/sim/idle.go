@@ -12,7 +12,7 @@ const noSlotIdles = "no slot idles beside a job that it could run"
 // awaited is the wait of a retry for another pod, as the world first saw it.
 type awaited struct {
 	since time.Duration
-	runs  int // of the job by then
+	runs  int // dispatches of the job by then; a redrive does not reset them
 }
 
 // judgeWait checks a waiting job. Beside an idle worker, a new job has a reason to wait. A retry waits only
@@ -29,7 +29,7 @@ func (w *World) judgeWait(j *job, s *core.Explanation) {
 	if detail == "" && w.waitsNew(j) && w.core.Overdrawn() {
 		w.fail(noSlotIdles, "%s does not say that it waits for memory", j.id)
 	}
-	if runs := j.starts + j.announced; detail != described.OtherPod || j.awaited.since == 0 || j.awaited.runs != runs {
+	if runs := len(j.dispatches); detail != described.OtherPod || j.awaited.since == 0 || j.awaited.runs != runs {
 		j.awaited = awaited{runs: runs}
 		if detail == described.OtherPod {
 			j.awaited.since = w.now
