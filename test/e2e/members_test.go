@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -57,9 +56,10 @@ func TestHandlerAsksAnActorInAnotherPod(t *testing.T) {
 	needOperator(t)
 	w := newWorld(t, "actors")
 	in := w.start(w.producer("jobs"), w.pool("members", "jobs", 2, asMembers))
-	answerTo := func(id string) string {
+	answerTo := func(id string) (pod string) {
 		in.awaitDone(id)
-		return in.call(http.MethodGet, "/v1/jobs/"+id+"/result", nil).body
+		w.must(in.ask("/v1/jobs/"+id+"/result", &pod), "read the result")
+		return pod
 	}
 	in.submit("starts", work{Actor: "resident"})
 	home := answerTo("starts")

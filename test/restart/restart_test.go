@@ -180,7 +180,8 @@ func start(t *testing.T, queue, kind string, settings map[string]string) *system
 	}
 	maps.Copy(s.workerEnv, map[string]string{
 		role: kind, podenv.Concurrency: strconv.Itoa(len(jobs)), podenv.HandlerPort: strconv.Itoa(handler.Listener.Addr().(*net.TCPAddr).Port),
-		podenv.ProducerHost: "127.0.0.1", podenv.LinkPort: s.producerEnv[podenv.LinkPort], "WORKPULL_PRODUCER_PORT": s.producerEnv[podenv.RemotingPort],
+		podenv.HandlerStopsOnClose: "true",
+		podenv.ProducerHost:        "127.0.0.1", podenv.LinkPort: s.producerEnv[podenv.LinkPort], "WORKPULL_PRODUCER_PORT": s.producerEnv[podenv.RemotingPort],
 	})
 	s.startProducer(*firstProducer)
 	s.startWorker()

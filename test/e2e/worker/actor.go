@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"strconv"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
@@ -25,7 +26,7 @@ func (r *resident) Receive(ctx *actor.ReceiveContext) {
 	}
 }
 
-// askActor returns the pod of the actor with a name. It starts that actor in this pod if the name is free.
+// askActor returns the pod of the actor with a name, as JSON. It starts that actor in this pod if the name is free.
 func askActor(ctx context.Context, name, pod string) (string, error) {
 	system, err := worker.ActorSystem(ctx)
 	if err != nil {
@@ -36,5 +37,5 @@ func askActor(ctx context.Context, name, pod string) (string, error) {
 	}
 	answer, err := system.NoSender().SendSync(ctx, name, &emptypb.Empty{}, 5*time.Second)
 	text, _ := answer.(*wrapperspb.StringValue)
-	return text.GetValue(), err
+	return strconv.Quote(text.GetValue()), err
 }
