@@ -59,6 +59,8 @@ var accepted = []string{
 	`\.(maxResultBytes|settings\.WORKPULL_(MAX_PENDING|BREAKER_FAILED_JOBS)) was "(262144|10000|0)"`,
 	// The breaker spares no attempts, so it has no time limit.
 	`(WORKPULL_BREAKER_MAX_DURATION|--breaker-max-duration) was `,
+	// A server that stops on a close is declared with stopsOnClose, so its time-outs carry no warning.
+	`reason was "timed out after 1s; the server closed the connection .*", and is "timed out after 1s"`,
 }
 
 func TestReleased(t *testing.T) {
