@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -10,6 +11,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -101,6 +103,11 @@ func (w *world) deleteObjects() {
 		if err := env.api.List(w.ctx, &list, client.InNamespace(w.ns)); err != nil {
 			return err
 		}
+		// A worker whose last outcomes its producer has not acknowledged waits for another, until the namespace is deleted.
+		list.Items = slices.DeleteFunc(list.Items, func(pod corev1.Pod) bool {
+			log, _ := env.pods.CoreV1().Pods(w.ns).GetLogs(pod.Name, &corev1.PodLogOptions{Container: v1alpha1.WorkerContainer}).DoRaw(w.ctx)
+			return pod.DeletionTimestamp != nil && bytes.Contains(log, []byte("waiting for a producer to confirm finished jobs"))
+		})
 		if len(list.Items) > 0 {
 			return fmt.Errorf("%d are left, among them %s", len(list.Items), list.Items[0].Name)
 		}
