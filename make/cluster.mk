@@ -30,7 +30,7 @@ export E2E_RELEASE := $(CURDIR)/build/e2e-release/$(E2E_VERSION)
 
 # The tests of e2e-smoke: installations from the checkout and from a release, jobs, the death and the removal of workers,
 # the plug-in, the plain manifest, NetworkPolicies, authentication and sources.
-SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestSourceFeedsAClosedProducer \
+SMOKE := TestHandlerAsksAnActorInAnotherPod TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestSourceFeedsAClosedProducer \
   TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
   TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob TestRelease TestImageWithoutRegistryIsFound \
   TestDeletedHandlerFinishesItsJob TestCrashedHandlerGetsItsJobAgain TestExitCodesDecideAndOrphansAreReaped \
