@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"container/heap"
 	"time"
 )
@@ -171,7 +172,8 @@ func (bl *backlog) setAside(now time.Duration, j *Job) {
 
 // moveBack moves the head of a line to its end.
 func (l *line) moveBack() {
-	j, s := l.head(), l.turns.first()
+	s := cmp.Or(l.heir, l.turns.first())
+	j := s.first()
 	s.remove(j)
 	s.pushBack(j)
 	s.endTurn()

@@ -207,6 +207,9 @@ func (bl *backlog) groupList(g *group, source string, l *line) *groupList {
 func (bl *backlog) takeTurn(j *Job, token uint64) {
 	from, priority := bl.listOf(j), j.priority()
 	from.line.untilLook--
+	if from == from.line.heir {
+		from.line.endPassedTurns(true)
+	}
 	g := from.group
 	g.lastTurn[priority] = token
 	for _, s := range g.lists {

@@ -13,11 +13,14 @@ type line struct {
 	open   int // jobs in the lists of turns
 	lists  int // lists that have jobs
 	readAhead
+	// heir has the turn in place of the passed groups, which are short of time. It is nil after each change of the line.
+	heir   *groupList
+	passed []*groupList
 }
 
 // head returns the job that has the turn, or nil.
 func (l *line) head() *Job {
-	if s := l.turns.first(); s != nil {
+	if s := cmp.Or(l.heir, l.turns.first()); s != nil {
 		return s.first()
 	}
 	return nil
@@ -28,10 +31,14 @@ func (l *line) head() *Job {
 func (l *line) upcoming(n int) iter.Seq[*Job] {
 	sources := len(l.turns.named) + min(1, l.turns.none.length)
 	return func(yield func(*Job) bool) {
+		head := l.head()
+		if head == nil || !yield(head) {
+			return
+		}
 		for from := l.turns.sources.head; from != nil; from = from.node.next {
 			left := n / 2 / sources
 			for j := range from.upcoming(n / sources) {
-				if !yield(j) {
+				if j != head && !yield(j) {
 					return
 				}
 				if left--; left <= 0 && sources > 1 {
@@ -136,6 +143,7 @@ func (s *groupList) changed() {
 // index updates the line's sums and turns.
 func (s *groupList) index() {
 	l := s.line
+	l.heir = nil
 	if s.length > 0 != (s.counted > 0) {
 		l.lists += sign(s.length > 0)
 	}

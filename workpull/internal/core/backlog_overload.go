@@ -120,34 +120,51 @@ func (bl *backlog) shortOfTime(now time.Duration, clock wallClock, j *Job) bool 
 	return j.deadline() != 0 && clock.timeLeft(now, j) < bl.overload.timeNeeded(now, clock.lifetime(j))
 }
 
-// passOver gives the turn in a line to a job that has time to finish, if there is one. A group loses its turn only to
-// another job with a deadline, so a wrong estimate cannot starve the group.
+// passOver looks for an heir to the turn in a line: a job that has time to finish, while the groups before it have none.
+// A group loses its turn only to another job with a deadline, so a wrong estimate cannot starve the group. A source
+// loses its turn only if all its groups are short of time, and only to a source whose own next job is the heir. So no
+// third group is delayed. The order changes only when the heir is dispatched, because jobs can expire until then.
 func (bl *backlog) passOver(now time.Duration, clock wallClock, l *line) {
-	var short []*groupList
-	s, looked := l.turns.first(), 0
-	for ; s != nil && looked < groupsPerTurn; s, looked = l.turns.after(s), looked+1 {
+	l.heir, l.passed = nil, l.passed[:0]
+	first := l.turns.first()
+	s, looked, sourceHasTime := first, 0, false
+	for ; s != nil && looked < groupsPerTurn; looked++ {
 		if !bl.findInTime(now, clock, s) {
-			short = append(short, s)
-		} else if looked == 0 || s.first().deadline() != 0 {
+			l.passed = append(l.passed, s)
+		} else if s == first || s.first().deadline() != 0 {
 			break
+		} else if s.among == first.among {
+			sourceHasTime = true
+		} else if s == s.among.lists.head {
+			s = s.among.lists.tail
+		}
+		if s = l.turns.after(s); sourceHasTime && s != nil && s.among != first.among {
+			s = nil
 		}
 	}
-	if s != nil { // otherwise no group is better
-		for _, passed := range short {
-			passed.among.lists.move(passed, false)
-		}
-	}
-	if s != nil && looked < groupsPerTurn { // otherwise the source keeps its turn, and the next search looks at other groups
-		for _, passed := range short {
-			if passed.among.lists.head == passed { // all groups of its source are short of time
-				l.turns.sources.move(passed.among, false)
-			}
-		}
-		l.turns.giveTurn(s)
+	switch {
+	case s == nil || s == first: // no group is better
+	case looked < groupsPerTurn:
+		l.heir = s
+	default: // the source keeps its turn, and the next search looks at other groups
+		l.endPassedTurns(false)
 	}
 	if j := l.head(); j != nil && j.deadline() != 0 {
 		need := bl.overload.timeNeeded(now, clock.lifetime(j))
 		bl.overload.nearDeadline = bl.overload.nearDeadline || need > 4*bufferedWork && clock.timeLeft(now, j) < 2*need
+	}
+}
+
+// endPassedTurns moves the groups that passOver has passed behind the others. With ofSources, it also moves each source
+// all of whose groups were passed.
+func (l *line) endPassedTurns(ofSources bool) {
+	for _, s := range l.passed {
+		s.among.lists.move(s, false)
+	}
+	for _, s := range l.passed {
+		if ofSources && s.among.lists.head == s {
+			l.turns.sources.move(s.among, false)
+		}
 	}
 }
 

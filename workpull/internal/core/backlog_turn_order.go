@@ -32,12 +32,6 @@ func (o *turnOrder) after(s *groupList) *groupList {
 	return s.node.next
 }
 
-// giveTurn makes a list the first.
-func (o *turnOrder) giveTurn(s *groupList) {
-	s.among.lists.move(s, true)
-	o.sources.move(s.among, true)
-}
-
 // join adds a list behind the others of its source.
 func (o *turnOrder) join(s *groupList) {
 	s.among = o.source(s.source)
