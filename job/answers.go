@@ -92,6 +92,8 @@ type Status struct {
 	ConfirmedPerSecond *float64 `json:"confirmedPerSecond,omitempty"`
 	// LocalMode is the URL at which local mode serves its pools to the plug-in. It is empty in a cluster.
 	LocalMode string `json:"localMode,omitempty"`
+	// Lanes describes each lane, and counts its jobs by kind. The default lane is among them.
+	Lanes []LaneStatus `json:"lanes"`
 	// Workers lists the registered worker endpoints.
 	Workers []WorkerStatus `json:"workers"`
 }
@@ -112,6 +114,8 @@ type WorkerStatus struct {
 	Identity string `json:"identity"`
 	// Pod is the name of the endpoint's pod, if it is known.
 	Pod string `json:"pod,omitempty"`
+	// Pool is the name of that pod's pool.
+	Pool string `json:"pool,omitempty"`
 	// Host is the host:port of the endpoint's actor system.
 	Host string `json:"host,omitempty"`
 	// Demand is the number of further jobs that the endpoint has asked for.
@@ -121,6 +125,8 @@ type WorkerStatus struct {
 	// Running is the id of the job in the handler, and Attempt is that job's attempt.
 	Running string `json:"running,omitempty"`
 	Attempt int    `json:"attempt,omitempty"`
+	// Kind is that job's kind.
+	Kind string `json:"kind,omitempty"`
 	// Started is when the producer learned that the running job had started.
 	Started time.Time `json:"started,omitzero"`
 	// Progress is the latest report of that job's handler, or nil. Its text is cut after 64 characters.

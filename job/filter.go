@@ -1,6 +1,7 @@
 package job
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -25,6 +26,10 @@ type Filter struct {
 	Prefix string
 	// Group is the whole of Options.Group.
 	Group string
+	// Kind is the whole of Options.Kind.
+	Kind string
+	// Lane is the lane that the job is in.
+	Lane string
 	// Reason is a part of Info.Reason, as it is stored or as a list shows it. A space or " | " can stand for a line break.
 	// Upper and lower case differ.
 	Reason string
@@ -62,6 +67,7 @@ func (f *Filter) Validate() error {
 // Matches reports whether the filter selects a job.
 func (f *Filter) Matches(j *Info) bool {
 	return (f.State == "" || j.State == f.State) && strings.HasPrefix(j.ID, f.Prefix) && (f.Group == "" || j.Group == f.Group) &&
+		(f.Kind == "" || j.Kind == f.Kind) && (f.Lane == "" || cmp.Or(j.Lane, DefaultLane) == f.Lane) &&
 		reasonHas(j.Reason, f.Reason) && (f.Pattern == "" || j.Pattern() == f.Pattern) &&
 		(f.Until.IsZero() || !j.LastFailure().After(f.Until))
 }

@@ -59,6 +59,12 @@ const (
 	ShortOfMemory Detail = "shortOfMemory"
 	// QueueStalled is the detail of a waiting job while the queue stores no outcomes, so that no job is dispatched.
 	QueueStalled Detail = "queueStalled"
+	// LanePaused is the detail of a waiting job whose lane is paused.
+	LanePaused Detail = "lanePaused"
+	// LaneFull is the detail of a waiting job whose lane is at its limit of running jobs.
+	LaneFull Detail = "laneFull"
+	// NoPool is the detail of a waiting job whose lane no pool serves.
+	NoPool Detail = "noPool"
 	// CircuitOpen is the detail of a delayed job whose retry the circuit breaker holds back. It runs at Due at the latest.
 	CircuitOpen Detail = "circuitOpen"
 	// Confirming is the detail of a job that has ended, until the queue has stored that.
@@ -99,6 +105,8 @@ type Info struct {
 	// the last failed attempt. Only the HTTP interface knows pods.
 	Pod string `json:"pod,omitempty"`
 
+	// Lane is the lane that the job is in. It is empty for the default lane.
+	Lane string `json:"lane,omitempty"`
 	// Options are those with which the job was submitted. The producer's defaults are not among them.
 	Options
 

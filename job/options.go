@@ -18,6 +18,8 @@ const (
 	MaxAttempts = 1000
 	// MaxGroupBytes is the greatest length of Options.Group.
 	MaxGroupBytes = 128
+	// MaxKindBytes is the greatest length of Options.Kind.
+	MaxKindBytes = 200
 	// MaxSourceBytes is the greatest length of Options.Source.
 	MaxSourceBytes = 300
 )
@@ -37,6 +39,10 @@ type Options struct {
 	Priority Priority `json:"priority,omitzero"`
 	// Group names a tenant, a customer or a host, in printable UTF-8. Groups take turns within each priority.
 	Group string `json:"group,omitzero"`
+	// Lane names the job's lane. Without it, the job's kind decides.
+	Lane string `json:"lane,omitzero"`
+	// Kind is the job's header "kind", which the producer copies here. Clients set the header.
+	Kind string `json:"kind,omitzero"`
 	// Source identifies the queue or table that the job came from, in printable UTF-8. The jobs of a source that
 	// have no group take turns like one group, which has no limit of running jobs. Clients do not send it.
 	Source string `json:"-"`

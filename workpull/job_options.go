@@ -25,10 +25,10 @@ func (m *Produced) WithOptions(options job.Options) (*Produced, error) {
 	if err != nil {
 		return nil, &MessageError{Message: "Produced", Field: "options", Reason: "are invalid: " + err.Error()}
 	}
-	if err := m.spec.checkMetadata(); err != nil && !onlySource(&options) {
+	if err := m.spec.checkMetadata(); err != nil && !dispensable(&options) {
 		return nil, fmt.Errorf("%w: %w", ErrOptionsUnsupported, err)
 	}
-	with.options = &options
+	with.options = &core.Options{Options: options}
 	return &with, nil
 }
 
@@ -47,7 +47,7 @@ func (s *spec) checkMetadata() error {
 func (s *spec) storeRequest(j *core.StoredJob) (request StoreRequest, err error) {
 	request = StoreRequest{id: j.ID, sequence: j.Sequence, payload: ReliablePayload{j.Payload}}
 	var options []byte
-	if j.Options != nil && (!onlySource(j.Options) || s.checkMetadata() == nil) {
+	if j.Options != nil && (!dispensable(j.Options) || s.checkMetadata() == nil) {
 		if options, err = joboption.Encode(*j.Options); err != nil {
 			return request, err
 		}
@@ -58,27 +58,32 @@ func (s *spec) storeRequest(j *core.StoredJob) (request StoreRequest, err error)
 	return request.WithOptions(options)
 }
 
-// onlySource reports whether a job still runs correctly if the queue loses its options.
-func onlySource(o *job.Options) bool { return *o == job.Options{Source: o.Source} }
+// dispensable reports whether a job still runs correctly if the queue loses its options.
+func dispensable(o *job.Options) bool { return *o == job.Options{Source: o.Source, Kind: o.Kind} }
 
-// loadOptions decodes the options of loaded jobs. Neighbours with the same options share one value.
+// sharedOptions bounds the different options that loadOptions remembers.
+const sharedOptions = 4096
+
+// loadOptions decodes the options of loaded jobs. Jobs with the same options usually share one value.
 func loadOptions(messages []UnconfirmedMessage) ([]*job.Options, error) {
 	all := make([]*job.Options, len(messages))
-	var last string
-	var decoded *job.Options
+	decoded := map[string]*job.Options{}
 	for i, m := range messages {
 		encoded := m.readDetails().options
 		if encoded == "" {
 			continue
 		}
-		if encoded != last {
+		if decoded[encoded] == nil {
 			options, err := joboption.Decode(m.Options())
 			if err != nil {
 				return nil, fmt.Errorf("job %q: %w: %w", m.id, err, ErrQueueConflict)
 			}
-			last, decoded = encoded, &options
+			if len(decoded) == sharedOptions {
+				clear(decoded)
+			}
+			decoded[encoded] = &options
 		}
-		all[i] = decoded
+		all[i] = decoded[encoded]
 	}
 	return all, nil
 }

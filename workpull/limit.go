@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/workpull/operator/internal/admission"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -14,7 +15,7 @@ const (
 	MaxScheduledBytes = core.MaxScheduledBytes
 )
 
-// MaxGroups is the limit of the groups that have waiting, delayed or running jobs.
+// MaxGroups is the limit of a lane's groups that have waiting, delayed or running jobs.
 const MaxGroups = core.MaxGroups
 
 // Full says for which jobs a producer endpoint has no room.
@@ -27,7 +28,7 @@ type Full struct {
 	Memory bool
 
 	large  []string
-	groups *core.GroupNames // nil below MaxGroups
+	groups []*core.GroupNames // of the lanes that have MaxGroups
 }
 
 // HasRoom reports whether the backlog takes a job of a group. If larger groups have filled it, a group
@@ -37,12 +38,15 @@ func (f Full) HasRoom(group string) bool {
 }
 
 // TooManyGroups reports whether a job of a group would exceed MaxGroups.
-func (f Full) TooManyGroups(group string) bool {
-	return f.groups != nil && group != "" && !f.groups.Has(group)
+func (f Full) TooManyGroups(group string) bool { return f.TooManyGroupsIn(job.DefaultLane, group) }
+
+// TooManyGroupsIn is TooManyGroups for a job in any lane.
+func (f Full) TooManyGroupsIn(lane, group string) bool {
+	return group != "" && slices.ContainsFunc(f.groups, func(full *core.GroupNames) bool { return full.Lane == lane && !full.Has(group) })
 }
 
 func (f Full) equal(other Full) bool {
-	return f.Backlog == other.Backlog && f.Schedule == other.Schedule && f.Memory == other.Memory && f.groups == other.groups && slices.Equal(f.large, other.large)
+	return f.Backlog == other.Backlog && f.Schedule == other.Schedule && f.Memory == other.Memory && slices.Equal(f.groups, other.groups) && slices.Equal(f.large, other.large)
 }
 
 // WithReliableBacklogLimit makes the store-ahead a limit of the waiting jobs, and of those that are delayed for at most

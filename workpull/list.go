@@ -143,7 +143,7 @@ func (e *endpoint) completePart(ctx context.Context, producer *actor.PID, p *par
 	}
 }
 
-// part is the jobs with a filter's state, prefix and group that one turn has found.
+// part is the jobs with a filter's state, prefix, group, kind and lane that one turn has found.
 type part struct {
 	descriptions
 	sequences []uint64 // only of unfinished jobs, whose number can exceed the limit
@@ -151,11 +151,7 @@ type part struct {
 }
 
 func examine(p *core.Producer, filter job.Filter, limit int) (part, error) {
-	first := cursor{Span: p.All()}
-	if p.Epoch() == 0 {
-		first.session = p.Session()
-	}
-	at, err := parseCursor(filter, first)
+	at, err := parseCursor(filter, firstCursor(p))
 	if err != nil {
 		return part{}, err
 	}
@@ -163,7 +159,7 @@ func examine(p *core.Producer, filter job.Filter, limit int) (part, error) {
 		limit = core.MaxExamined
 	}
 	var found []*core.Job
-	found, at.Span = p.List(at.Span, filter.State, filter.Prefix, filter.Group, limit)
+	found, at.Span = p.List(at.Span, &filter, limit)
 	result := part{descriptions: descriptions{jobs: make([]job.Info, len(found))}, sequences: make([]uint64, len(found)), rest: at}
 	for i, j := range found {
 		result.jobs[i], result.sequences[i] = p.Describe(j), j.StoreSequence
@@ -180,7 +176,7 @@ func examineHistory(p *core.Producer, now time.Duration, filter job.Filter, limi
 	if found.rest, err = parseCursor(filter, cursor{Span: core.Span{Last: history.Total()}, session: p.Session()}); err != nil {
 		return part{}, err
 	}
-	found.jobs, found.rest.Span = history.List(p.Origin.Add(now), found.rest.Span, filter.State, filter.Prefix, filter.Group, limit)
+	found.jobs, found.rest.Span = history.List(p.Origin.Add(now), found.rest.Span, &filter, limit)
 	return found, nil
 }
 
@@ -201,10 +197,19 @@ func (c cursor) String() string {
 	return fmt.Sprintf(cursorFormat, c.After, c.Last, c.selection, c.session)
 }
 
+// firstCursor returns the place at which a new list of unfinished jobs begins.
+func firstCursor(p *core.Producer) cursor {
+	first := cursor{Span: p.All()}
+	if p.Epoch() == 0 {
+		first.session = p.Session()
+	}
+	return first
+}
+
 // parseCursor returns the place at which a filter begins. First is that of a new list, without its selection.
 func parseCursor(f job.Filter, first cursor) (cursor, error) {
 	hash := fnv.New32a()
-	_, _ = fmt.Fprintf(hash, "%q%q%q%q%q%s", f.State, f.Prefix, f.Group, f.Reason, f.Pattern, f.Until.UTC()) // a hash returns no error
+	_, _ = fmt.Fprintf(hash, "%q%q%q%q%q%q%q%s", f.State, f.Prefix, f.Group, f.Kind, f.Lane, f.Reason, f.Pattern, f.Until.UTC()) // a hash returns no error
 	first.selection = hash.Sum32()
 	if f.After == "" {
 		return first, nil
@@ -215,7 +220,7 @@ func parseCursor(f job.Filter, first cursor) (cursor, error) {
 	case err != nil || c.String() != f.After:
 		return c, &job.FilterError{Problem: fmt.Sprintf("after is %.80q", f.After), Wanted: "the field next of the previous answer"}
 	case c.selection != first.selection:
-		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, group, reason, pattern and until as in the previous request"}
+		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, group, kind, lane, reason, pattern and until as in the previous request"}
 	case c.session != first.session || c.Last > first.Last:
 		return c, &job.FilterError{Problem: "after belongs to another producer, or to jobs that were lost in a restart", Wanted: "a request without after"}
 	}

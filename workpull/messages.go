@@ -57,7 +57,7 @@ type Produced struct {
 	id             string
 	payload        core.Payload
 	note           *note
-	options        *job.Options
+	options        *core.Options
 	spec           *spec // of the endpoint that asked
 }
 

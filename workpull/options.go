@@ -13,6 +13,7 @@ import (
 
 	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/internal/arrival"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -73,6 +74,8 @@ type spec struct {
 	arrivals      *arrival.Gate
 	endWatch      func(messageID string) // nil is none
 
+	poolOf   func(identity string) string                // nil is none
+	classify func(job.Options, core.Payload) job.Options // nil is none
 	// of a worker
 	follows  string
 	consumer core.ConsumerConfig

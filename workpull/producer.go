@@ -61,7 +61,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 		return nil, err
 	}
 	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, Budget: e.spec.budget(), History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil, OneCommit: e.spec.oneCommit}
-	machine.Gate, machine.PagesFailures = e.spec.gate, e.spec.pagesFailures()
+	machine.Gate, machine.PagesFailures, machine.Classify = e.spec.gate, e.spec.pagesFailures(), e.spec.classify
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, actorPeer: cfg.Actor, core: machine}
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here
 	return c, nil
@@ -193,12 +193,12 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 	case *registration:
 		r := m.Registration
 		r.Host = ""
-		c.core.Register(now, c.local(ctx), r)
+		c.core.Register(now, c.local(ctx), c.endpoint.spec.withPool(r))
 	case *control:
 		c.core.Control(now, c.local(ctx), m.Control)
 	case *wire.Register:
 		if peer, r, ok := c.remoteRegistration(ctx, m); ok {
-			c.core.Register(now, peer, r)
+			c.core.Register(now, peer, c.endpoint.spec.withPool(r))
 		}
 	case *wire.Control:
 		if decoded, ok := codec.DecodeControl(m); ok {
@@ -219,7 +219,7 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 	case *seal:
 		c.sealed, c.commands = true, append(c.commands, &m.command)
 	case *verified:
-		c.core.Verified(now, m.from, m.reg, m.ok, randomID())
+		c.core.Verified(now, m.from, c.endpoint.spec.withPool(m.reg), m.ok, randomID())
 	case *probed:
 		c.core.Probed(now, m.binding, m.result)
 	case *sendFailed:

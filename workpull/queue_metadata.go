@@ -11,7 +11,7 @@ import (
 
 // Limits of what a MetadataWorkQueue stores for one job, in bytes.
 const (
-	MaxOptionsBytes = 1 << 10
+	MaxOptionsBytes = 4 << 10
 	MaxResultBytes  = MaxPayloadBytes
 )
 

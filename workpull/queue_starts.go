@@ -11,7 +11,7 @@ import (
 )
 
 // RateLimitWorkQueue is a DurableWorkQueue that stores how many jobs have started lately, so that a
-// rate limit outlives the controller. The count is opaque bytes, usually fewer than 8 KiB.
+// rate limit outlives the controller. The count is opaque bytes, usually fewer than 8 KiB for each limit.
 type RateLimitWorkQueue interface {
 	DurableWorkQueue
 
@@ -31,6 +31,8 @@ type startsValues struct {
 	Epoch uint64 `json:"epoch"`
 	// Each tally has its jobs, its wall time in nanoseconds since 1970, and its interval in nanoseconds.
 	Tallies [][3]int64 `json:"tallies,omitempty"`
+	// Lanes has the tallies of the lanes with limits of their own.
+	Lanes map[string][][3]int64 `json:"lanes,omitempty"`
 }
 
 // loadStarts returns the starts that a loaded queue has, or nil if it stores none. It marks a complete count with
@@ -68,17 +70,27 @@ func (c clock) decodeStarts(data []byte) (*core.StoredStarts, error) {
 	}
 	now, wall := c.now()
 	starts := &core.StoredStarts{Epoch: values.Epoch}
-	for _, t := range values.Tallies {
-		starts.Tallies = append(starts.Tallies, core.Tally{Jobs: int(t[0]), At: now + time.Unix(0, t[1]).Sub(wall), Interval: time.Duration(t[2])})
+	add := func(lane string, tallies [][3]int64) {
+		for _, t := range tallies {
+			starts.Tallies = append(starts.Tallies, core.Tally{Jobs: int(t[0]), At: now + time.Unix(0, t[1]).Sub(wall), Interval: time.Duration(t[2]), Lane: lane})
+		}
+	}
+	add("", values.Tallies)
+	for lane, tallies := range values.Lanes {
+		add(lane, tallies)
 	}
 	return starts, nil
 }
 
 func (q queueClient) saveStarts(ctx context.Context, starts *core.StoredStarts) error {
 	now, wall := q.now()
-	values := startsValues{Epoch: starts.Epoch}
+	values := startsValues{Epoch: starts.Epoch, Lanes: map[string][][3]int64{}}
 	for _, t := range starts.Tallies {
-		values.Tallies = append(values.Tallies, [3]int64{int64(t.Jobs), wall.Add(t.At - now).UnixNano(), int64(t.Interval)})
+		if tally := [3]int64{int64(t.Jobs), wall.Add(t.At - now).UnixNano(), int64(t.Interval)}; t.Lane == "" {
+			values.Tallies = append(values.Tallies, tally)
+		} else {
+			values.Lanes[t.Lane] = append(values.Lanes[t.Lane], tally)
+		}
 	}
 	data, err := json.Marshal(values)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tochemey/goakt/v3/actor"
 
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -29,6 +30,8 @@ type Tuning struct {
 	GroupConcurrency int
 	// CircuitBreaker is that of WithReliableCircuitBreaker. Turning it off closes it.
 	CircuitBreaker CircuitBreaker
+	// Lanes is the table of WithReliableLanes. Unlike the other fields, nil changes nothing.
+	Lanes *lanes.Table
 }
 
 // Tune changes settings of a producer endpoint and returns when they are in force.
@@ -50,7 +53,7 @@ func Tune(ctx context.Context, producer *actor.PID, t Tuning) error {
 		_, err = ask(ctx, producer, producerRole, &tune{done: done, Tuning: core.Tuning{
 			RetryInterval: t.RetryInterval, StoreAhead: t.StoreAhead,
 			MaxAttempts: t.MaxAttempts, FirstBackoff: t.Backoff, LastBackoff: t.MaxBackoff, JobTimeout: t.JobTimeout,
-			RateLimit: t.RateLimit, GroupConcurrency: t.GroupConcurrency, Breaker: s.producer.Breaker,
+			RateLimit: t.RateLimit, GroupConcurrency: t.GroupConcurrency, Breaker: s.producer.Breaker, Lanes: t.Lanes,
 		}}, done)
 	}
 	if err != nil {

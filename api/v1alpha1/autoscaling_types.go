@@ -207,6 +207,7 @@ type ScalingDecision struct {
 	//   - Jobs: More workers would be idle, because the pool can already run all jobs at once.
 	//   - RateLimit: More workers would be idle, because of the Producer's delivery.rateLimit.
 	//   - GroupConcurrency: More workers would be idle, because of the Producer's delivery.groupConcurrency.
+	//   - LaneLimit: More workers would be idle, because of the concurrency or the rateLimit of a lane.
 	//   - CircuitBreaker: The pool does not grow yet, because all jobs fail and the Producer's circuit breaker has tripped.
 	//   - QueueStalled: The pool does not grow, because the Producer's queue is full or too slow to store outcomes, and no job starts.
 	//   - SpareReplicas: The pool keeps additional idle workers, because of autoscaling.spareReplicas.

@@ -45,13 +45,19 @@ const (
 	// WorkerBudget: yes
 	ConditionStalled = "Stalled"
 
-	// ConditionJobsFailing: Several jobs of the Producer have failed, and none has succeeded since. The message names the
+	// ConditionJobsFailing: Several jobs of one lane have failed, and none has succeeded there since. A pool has it for its own lanes. The message names the
 	// command that shows why. It affects neither Ready nor Degraded, so you can roll out a fix. It is absent while the producer
 	// does not answer.
 	//
 	// Producer: yes
 	// WorkerPool: yes
 	ConditionJobsFailing = "JobsFailing"
+
+	// ConditionLanesServed: A pool serves each lane, and the pools' spec.lanes fit together. A fault here leaves the Producer
+	// Ready, because the other lanes work. It is absent unless the Producer or one of its pools has lanes.
+	//
+	// Producer: yes
+	ConditionLanesServed = "LanesServed"
 
 	// ConditionSecured: The pods have mutual TLS, and the intake authenticates its clients. It does not affect Ready.
 	//
@@ -166,7 +172,7 @@ const (
 
 	// ReasonAsExpected: There is no known fault to fix.
 	//
-	// Producer: Degraded=False, JobsFailing=False
+	// Producer: Degraded=False, JobsFailing=False, LanesServed=True
 	// WorkerPool: Degraded=False, JobsFailing=False
 	ReasonAsExpected = "AsExpected"
 
@@ -280,6 +286,31 @@ const (
 	//
 	// Producer: Available=False, Degraded=True, Ready=False
 	ReasonQueueSecretNotFound = "QueueSecretNotFound"
+
+	// ReasonNoPool: No pool serves a lane, so its jobs wait. Name the lane in spec.lanes of a WorkerPool, or add a WorkerPool
+	// without spec.lanes. The lane `default` is reported only while it has jobs.
+	//
+	// Producer: LanesServed=False
+	ReasonNoPool = "NoPool"
+
+	// ReasonLanesOverlap: Two pools name the same lane, and their lists differ. Only the pool with the shorter list serves
+	// that lane. Make the lists equal or disjoint.
+	//
+	// Producer: LanesServed=False
+	// WorkerPool: Degraded=True, Ready=False
+	ReasonLanesOverlap = "LanesOverlap"
+
+	// ReasonUnknownLane: A pool names a lane that its Producer lacks. The message lists the Producer's lanes.
+	//
+	// Producer: LanesServed=False
+	// WorkerPool: Degraded=True, Ready=False
+	ReasonUnknownLane = "UnknownLane"
+
+	// ReasonLanesPending: The lanes or the pools have changed, and the producer has not loaded the change yet. That takes
+	// a few seconds. If it lasts, the Producer's own image needs a release that has lanes.
+	//
+	// Producer: LanesServed=False, Ready=False
+	ReasonLanesPending = "LanesPending"
 
 	// ReasonSourceFailing: The messages of a source do not become jobs, and wait in that source. The message names the source
 	// and the cause, such as a wrong password or a missing table or queue. The Producer is Degraded after 30 s. It still

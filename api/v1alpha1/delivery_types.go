@@ -30,13 +30,14 @@ type Delivery struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="jobTimeout must be a duration between 1s and 168h, such as 30s or 2h"
 	JobTimeout *metav1.Duration `json:"jobTimeout,omitempty"`
 
-	// Limits how many jobs start in an interval, across all workers. A retry counts as a start. Defaults to no limit.
+	// Limits how many jobs start in an interval, across all workers. A retry counts as a start. Lanes with a rateLimit
+	// of their own do not count. Defaults to no limit.
 	//
 	// Pools grow only as far as this rate needs.
 	// +optional
 	RateLimit *RateLimit `json:"rateLimit,omitempty"`
 
-	// Maximum number of jobs of one group that run at once, across all workers. A group is a name, such as a tenant's,
+	// Maximum number of jobs of one group that run at once in a lane, across all workers. A group is a name, such as a tenant's,
 	// that a client gives its jobs. Jobs without a group are not limited. Defaults to no limit.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="groupConcurrency must be between 1 and 1000000; leave it out for no limit"

@@ -37,6 +37,24 @@ type ProducerSpec struct {
 	// +kubebuilder:default={}
 	Delivery Delivery `json:"delivery,omitzero"`
 
+	// Divides the jobs by their kinds, such as `lanes: [{name: pages, kinds: [ocr]}]`. Each lane has its own backlog of up
+	// to intake.maxPending jobs, its own circuit breaker, and optionally its own limits and pools. A job is in the first lane
+	// that takes its kind, or else in the lane `default`. A change also moves waiting jobs, and replaces no pod.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=128
+	Lanes *[]Lane `json:"lanes,omitempty"`
+
+	// Names of the lanes whose jobs do not start. Running jobs finish, and new jobs are still accepted.
+	// `kubectl workpull pause --lane` adds a name, and `kubectl workpull resume --lane` removes it.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=128
+	// +kubebuilder:validation:items:MaxLength=63
+	// +kubebuilder:validation:items:Pattern=`^[a-zA-Z0-9][-a-zA-Z0-9._]*$`
+	PausedLanes *[]string `json:"pausedLanes,omitempty"`
+
 	// Restricts and encrypts connections to the pods of the Producer and of its pools. If unset, they use mutual TLS.
 	// +optional
 	Security Security `json:"security,omitzero"`
@@ -58,7 +76,7 @@ type ProducerSpec struct {
 
 // Intake is the HTTP endpoint to which clients submit jobs.
 type Intake struct {
-	// Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429. Defaults to 1000000.
+	// Maximum number of waiting jobs in each lane. Beyond it, the intake refuses new jobs with status 429. Defaults to 1000000.
 	//
 	// Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake
 	// allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit.
@@ -101,7 +119,7 @@ type ProducerStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// The conditions Ready, Available, Progressing, Degraded, JobsFailing and Secured.
+	// The conditions Ready, Available, Progressing, Degraded, JobsFailing, LanesServed and Secured.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -138,7 +156,7 @@ type JobCounts struct {
 	// +optional
 	Waiting int64 `json:"waiting"`
 
-	// Waiting jobs that cannot start because of delivery.groupConcurrency. Absent if there are none.
+	// Waiting jobs that cannot start because of delivery.groupConcurrency or their lane's concurrency. Absent if there are none.
 	// +optional
 	Blocked int64 `json:"blocked,omitempty"`
 

@@ -41,6 +41,7 @@ func (p *Producer) Validate() field.ErrorList {
 	errs = append(errs, p.Spec.validateAccess(intake)...)
 	errs = append(errs, p.Spec.Security.validate(spec.Child("security"))...)
 	errs = append(errs, p.Spec.validateSources(spec)...)
+	errs = append(errs, p.Spec.validateLanes(spec)...)
 	return append(errs, p.Spec.Delivery.validate(spec.Child("delivery"))...)
 }
 
@@ -114,10 +115,7 @@ func (d *Delivery) validate(path *field.Path) field.ErrorList {
 	if d.JobTimeout != nil {
 		errs = append(errs, within(path.Child("jobTimeout"), d.JobTimeout.Duration, time.Second, 168*time.Hour, "1s and 168h")...)
 	}
-	if r := d.RateLimit; r != nil {
-		errs = append(errs, between(path.Child("rateLimit", "jobs"), r.Jobs, 1, 1_000_000)...)
-		errs = append(errs, within(path.Child("rateLimit", "interval"), r.Interval.Duration, 10*time.Millisecond, 24*time.Hour, "10ms and 24h")...)
-	}
+	errs = append(errs, d.RateLimit.validate(path.Child("rateLimit"))...)
 	if d.GroupConcurrency != nil {
 		errs = append(errs, between(path.Child("groupConcurrency"), *d.GroupConcurrency, 1, 1_000_000)...)
 	}

@@ -78,6 +78,11 @@ func (p *Producer) SetDefaults() {
 	if limit := delivery.RateLimit; limit != nil {
 		fill(&limit.Interval.Duration, DefaultRateInterval)
 	}
+	for _, lane := range spec.LaneList() {
+		if limit := lane.RateLimit; limit != nil {
+			fill(&limit.Interval.Duration, DefaultRateInterval)
+		}
+	}
 	fillPointer(&delivery.CircuitBreaker, CircuitBreaker{})
 	fill(&delivery.CircuitBreaker.FailedJobs, DefaultBreakerFailedJobs)
 	fillPointer(&delivery.Results, Results{})
@@ -167,6 +172,7 @@ func (w *WorkerPool) Validate() field.ErrorList {
 		errs = append(errs, field.NotSupported(spec.Child("eviction", "safe"), w.Spec.Eviction.Safe, all))
 	}
 	errs = append(errs, between(spec.Child("weight"), w.Spec.Weight, 0, 1000)...)
+	errs = append(errs, validateLaneNames(spec.Child("lanes"), w.Spec.Lanes)...)
 	errs = append(errs, validateRollout(spec, &w.Spec)...)
 	errs = append(errs, validateBudget(spec, &w.Spec)...)
 	if w.Spec.Worker.Handler != nil {

@@ -15,10 +15,20 @@ import (
 // +kubebuilder:validation:XValidation:rule="!has(self.budget) || has(self.autoscaling)",message="a pool with a budget needs autoscaling, such as {maxReplicas: 4}"
 type WorkerPoolSpec struct {
 	// The Producer whose jobs the workers run, such as `producerRef: {name: mails}`. It must be in the same namespace,
-	// and cannot be changed later. Any pool of a Producer can get any of its jobs.
+	// and cannot be changed later.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="producerRef is immutable; create another WorkerPool for the other Producer"
 	ProducerRef ProducerReference `json:"producerRef"`
+
+	// Names of the Producer's lanes that this pool serves, such as `[pages]`. The pool gets only their jobs, and scales
+	// on them alone. The lists of two pools must be equal or disjoint. If unset, the pool serves every lane that no pool
+	// names. A change replaces no pod.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=128
+	// +kubebuilder:validation:items:MaxLength=63
+	// +kubebuilder:validation:items:Pattern=`^[a-zA-Z0-9][-a-zA-Z0-9._]*$`
+	Lanes []string `json:"lanes,omitempty"`
 
 	// Number of worker pods. You can also set it with `kubectl scale`, or with an autoscaler that uses the scale
 	// subresource. With spec.autoscaling the operator writes this field, so leave it out of the manifest.
@@ -37,7 +47,7 @@ type WorkerPoolSpec struct {
 	// +optional
 	Budget *BudgetReference `json:"budget,omitempty"`
 
-	// Priority among the pools of one Producer. A pool with a greater weight gets jobs first and grows first.
+	// Priority among the pools that serve the same lanes. A pool with a greater weight gets jobs first and grows first.
 	// A change replaces the pods. Defaults to 0.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="weight must be between 0 and 1000"
@@ -181,7 +191,7 @@ type Drain struct {
 	// How long running jobs may continue after the pod is deleted or evicted, such as `30s` or `10m`. The pod's grace
 	// period is this plus 5 s, or that of the template if it is longer. A longer one in the template is refused if it
 	// exceeds 30 s. A worker exits as soon as its jobs have ended. A change replaces the pods. Defaults to 1h, or to the
-	// Producer's delivery.jobTimeout or the template's grace period if one of those is longer.
+	// jobTimeout of the Producer or of the pool's lanes, or the template's grace period if one of those is longer.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20

@@ -101,7 +101,7 @@ func (r *Rendering) Annotation() (string, error) {
 		return r.text, nil
 	}
 	stored := *r
-	stored.Spec.Sources = nil // they do not show in the producer's pods
+	stored.Spec.Sources, stored.Spec.Lanes, stored.Spec.PausedLanes = nil, nil, nil // they do not show in the producer's pods
 	text, err := json.Marshal(&stored)
 	if err != nil {
 		return "", fmt.Errorf("encode a pod template: %w", err)
@@ -125,6 +125,9 @@ func (r *Rendering) Changes(p *v1alpha1.Producer) (others, settings []string, er
 	before := r.producer(p)
 	// Report these fields by name, and not the volume, mount and variable that each adds.
 	others = accessChanges(&before.Spec.Intake, &p.Spec.Intake, r.lacks(callersVolume))
+	if usesLanes(p) && !r.hasEnv(func(e corev1ac.EnvVarApplyConfiguration) bool { return ptr.Deref(e.Name, "") == podenv.LanesFile }) {
+		others = append(others, "spec.lanes")
+	}
 	if r.madeForAnother(p) {
 		others = append(others, "metadata.namespace or metadata.name")
 	}
@@ -154,11 +157,16 @@ func (r *Rendering) Changes(p *v1alpha1.Producer) (others, settings []string, er
 // madeForAnother reports whether the template names another Producer, as after the restore of a backup into another namespace.
 // This Producer's workers could not register with its pods.
 func (r *Rendering) madeForAnother(p *v1alpha1.Producer) bool {
+	return r.hasEnv(func(e corev1ac.EnvVarApplyConfiguration) bool {
+		system := strings.Replace(ptr.Deref(e.Value, ""), ownNamespace, p.Namespace, 1)
+		return ptr.Deref(e.Name, "") == podenv.System && system != SystemName(p.Namespace, p.Name)
+	})
+}
+
+// hasEnv reports whether the template gives the producer's container such a variable.
+func (r *Rendering) hasEnv(is func(corev1ac.EnvVarApplyConfiguration) bool) bool {
 	return r.Template.Spec != nil && slices.ContainsFunc(r.Template.Spec.Containers, func(c corev1ac.ContainerApplyConfiguration) bool {
-		return ptr.Deref(c.Name, "") == podenv.ProducerContainer && slices.ContainsFunc(c.Env, func(e corev1ac.EnvVarApplyConfiguration) bool {
-			system := strings.Replace(ptr.Deref(e.Value, ""), ownNamespace, p.Namespace, 1)
-			return ptr.Deref(e.Name, "") == podenv.System && system != SystemName(p.Namespace, p.Name)
-		})
+		return ptr.Deref(c.Name, "") == podenv.ProducerContainer && slices.ContainsFunc(c.Env, is)
 	})
 }
 

@@ -1,7 +1,10 @@
 package elastic
 
 import (
+	"strings"
+
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/runtime/control"
 )
 
 // Failures is what a producer says of failing jobs. It has no counts, so it does not change with each failure.
@@ -12,6 +15,8 @@ type Failures struct {
 	Tripped bool
 	// Overdrawn is true while failures have used up the producer's memory.
 	Overdrawn bool
+	// Lanes names the lanes whose jobs fail. It is empty for a producer without lanes.
+	Lanes string
 }
 
 // noteFailures takes the failures from the last answer. The caller holds the mutex.
@@ -21,6 +26,11 @@ func (l *link) noteFailures() (changed bool) {
 		return false // a restart does not end an outage
 	}
 	next := Failures{Failing: s.FailingJobs > 0, Tripped: s.FailingJobs > 0 && s.BreakerTripped, Overdrawn: s.Overdrawn}
+	var lanes []string
+	for i := range s.Sets {
+		lanes = append(lanes, s.Sets[i].Failing...)
+	}
+	next.Lanes = control.Cut(strings.Join(lanes, ", "), longestReason)
 	changed, l.failures = next != l.failures, next
 	return changed
 }

@@ -1,12 +1,14 @@
 package elastic
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control"
 )
 
@@ -53,6 +55,10 @@ type Jobs struct {
 	Failures Failures
 	// Pod is the active pod, if it has answered by the transport that it should have.
 	Pod types.UID
+	// LanesVersion is that of the lanes which the producer has loaded. DefaultStranded is set if the default lane has no
+	// pool, and the lanes without a pool have jobs.
+	LanesVersion    string
+	DefaultStranded bool
 	// Session tells the producer's processes apart.
 	Session uint64
 	// Before is the last answer of the session before, for keptBefore after its end. The kubelet may report the end of a
@@ -65,7 +71,10 @@ const keptBefore = 2 * time.Minute
 func jobsOf(s *control.Snapshot) Jobs {
 	jobs := Jobs{Counts: countsOf(s)}
 	if s != nil {
-		jobs.Session = s.Session
+		jobs.Session, jobs.LanesVersion = s.Session, s.LanesVersion
+		jobs.DefaultStranded = slices.ContainsFunc(s.Sets, func(set control.Set) bool {
+			return set.Pools != nil && len(set.Pools) == 0 && slices.Contains(set.LaneNames, job.DefaultLane) && set.Waiting+set.Scheduled+set.Delayed > 0
+		})
 	}
 	return jobs
 }

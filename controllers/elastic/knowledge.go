@@ -16,10 +16,8 @@ type knowledge struct {
 	snapshot *control.Snapshot // nil before the first answer
 	pods     map[types.UID]*holding
 	heard    time.Time // when that came
-	// since is when the producer began to answer without a pause, and arrival when it last took
-	// a job. Both are zero when that is not known.
-	since, arrival time.Time
-	rejections     *float64 // attempts per second, nil when not known
+	since    time.Time // when the producer began to answer without a pause, or zero
+	demands  demands
 }
 
 // stale reports whether the last answer is too old to go by.
@@ -32,22 +30,25 @@ func (n *knowledge) complete(now time.Time) bool {
 	return !n.stale(now) && !n.since.IsZero() && now.Sub(n.since) >= control.StaleAfter
 }
 
-// jobs is what the producer says of its jobs, with times by the operator's clock.
-func (n *knowledge) jobs() *scaling.Snapshot {
-	s := n.snapshot
+// jobs is what the producer says of a set's jobs, with times by the operator's clock.
+func (d *demand) jobs(heard time.Time) *scaling.Snapshot {
+	s := d.snapshot
 	if s == nil {
 		return nil
 	}
 	out := &scaling.Snapshot{
 		Producer: s.Producer, InSources: s.InSources, Ended: new(s.Confirmed + s.Rejected), Waited: s.OldestAge,
-		ArrivalRate: s.ArrivalRate, ServiceRate: s.ServiceRate, BlockedRate: ptr.Deref(s.BlockedRate, 0), RejectionRate: n.rejections, JobTime: s.JobTime,
+		ArrivalRate: s.ArrivalRate, ServiceRate: s.ServiceRate, BlockedRate: ptr.Deref(s.BlockedRate, 0), JobTime: s.JobTime,
 	}
-	out.At, out.Workers = n.heard, nil
+	out.At, out.Workers = heard, nil
+	if rate, known := d.rejections.PerSecond(); known {
+		out.RejectionRate = &rate
+	}
 	if s.Blocked == 0 { // OldestAge leaves out buffered jobs, and UnstartedAge includes blocked ones
 		out.Waited = s.UnstartedAge
 	}
-	if !n.arrival.IsZero() {
-		out.LastArrival = &n.arrival
+	if !d.arrival.IsZero() {
+		out.LastArrival = &d.arrival
 	}
 	for i := range s.Workers {
 		if w := &s.Workers[i]; w.Running {

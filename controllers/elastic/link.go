@@ -18,7 +18,6 @@ import (
 
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/internal/canary"
-	"github.com/workpull/operator/internal/meter"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/control"
 )
@@ -59,6 +58,8 @@ type Report struct {
 	// JobTime is the mean time of a confirmed job, or 0. JobsArrive is set if a job was accepted within ArrivalsWithin.
 	JobTime    time.Duration
 	JobsArrive bool
+	// OthersFail is set if jobs fail only in lanes that the pool does not serve. The two fields before concern its lanes too.
+	OthersFail bool
 	// Complete reports have all workers. A controller that started less than
 	// control.StaleAfter ago may not have heard from each.
 	Complete bool
@@ -106,8 +107,7 @@ type link struct {
 	steady     time.Time              // since when it has answered without a pause
 	snapshot   *control.Snapshot      // the last answer as a whole
 	holdings   map[types.UID]*holding // of the last answer
-	arrival    time.Time              // when the producer last took a job
-	rejections meter.Rate             // of attempts
+	demands    demands                // of the last answer
 	scales     bool                   // each answer may change the number of workers
 	retired    map[types.UID]bool     // pods that get no more jobs, and are deleted when they have none
 	done       map[types.UID]uint64   // jobs that pods have finished
@@ -201,9 +201,10 @@ func (l *link) hear(from Control, v control.View) {
 	changed := false
 	pause := time.Until(l.reported.Add(reportInterval))
 	if v.Snapshot != nil && v.Heard.After(l.heard) {
-		woken := starved(v.Snapshot) && !starved(l.snapshot)
+		starved := l.demands.starved()
 		recounted := l.snapshot == nil || l.snapshot.Session != v.Snapshot.Session ||
-			*countsOf(l.snapshot) != *countsOf(v.Snapshot) || time.Since(l.heard) >= control.StaleAfter
+			*countsOf(l.snapshot) != *countsOf(v.Snapshot) ||
+			l.snapshot.LanesVersion != v.Snapshot.LanesVersion || time.Since(l.heard) >= control.StaleAfter
 		l.note(v)
 		if l.noteFailures() || recounted {
 			l.announceJobs(time.Now())
@@ -213,7 +214,7 @@ func (l *link) hear(from Control, v control.View) {
 		if l.scales || len(l.retired) > 0 {
 			changed, pause = true, time.Until(l.attended.Add(decisionInterval))
 		}
-		if woken {
+		if l.demands.starved() > starved {
 			pause = 0
 		}
 	}
@@ -221,11 +222,6 @@ func (l *link) hear(from Control, v control.View) {
 	if changed {
 		l.changed(max(pause, 0))
 	}
-}
-
-// starved reports whether jobs wait at a producer that has no worker.
-func starved(s *control.Snapshot) bool {
-	return s != nil && s.Waiting > 0 && len(s.Workers) == 0
 }
 
 // note takes an answer.
@@ -238,10 +234,7 @@ func (l *link) note(v control.View) {
 	if !same {
 		l.session, l.since, l.before = s.Session, v.Heard, jobsOf(l.snapshot)
 	}
-	if l.snapshot != nil && (same && s.Arrived > l.snapshot.Arrived || !same && s.Arrived > 0) {
-		l.arrival = v.Heard
-	}
-	l.rejections.Observe(v.Heard.Sub(l.made), s.Session, s.Rejected)
+	l.demands = l.demands.advance(s, v.Heard, v.Heard.Sub(l.made))
 	pods := holdings(s, v.Heard)
 	if same {
 		keepPauses(l.holdings, pods)
@@ -277,10 +270,7 @@ func (l *link) attend(scales bool) bool {
 func (l *link) knowledge() knowledge {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	n := knowledge{snapshot: l.snapshot, pods: l.holdings, heard: l.heard, since: l.steady, arrival: l.arrival}
-	if rate, known := l.rejections.PerSecond(); known {
-		n.rejections = &rate
-	}
+	n := knowledge{snapshot: l.snapshot, pods: l.holdings, heard: l.heard, since: l.steady, demands: l.demands}
 	if l.connection != nil {
 		n.client = l.connection.client
 	}
@@ -300,14 +290,15 @@ func (l *link) complete(now time.Time) bool {
 
 // report returns what pools go by. It changes only with publish, so that they are told of each
 // change. What it says of jobs changes too often for that, and is always from the last answer.
-func (l *link) report() Report {
+func (l *link) report(pool string) Report {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	r := l.published
 	if r.Pods != nil {
 		r.Done, r.Running, r.Tallies = l.done, l.running, l.canaries.tallies
-		r.JobTime = ptr.Deref(l.snapshot.JobTime, 0)
-		r.JobsArrive = time.Since(l.arrival) < ArrivalsWithin
+		d := l.demands.of(pool)
+		r.JobTime, r.JobsArrive = ptr.Deref(d.snapshot.JobTime, 0), time.Since(d.arrival) < ArrivalsWithin
+		r.OthersFail = l.snapshot.FailingJobs > 0 && d.snapshot.FailingJobs == 0
 	}
 	return r
 }

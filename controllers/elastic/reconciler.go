@@ -50,16 +50,16 @@ type Reconciler struct {
 	producerOf map[types.NamespacedName]types.NamespacedName // by WorkerPool
 }
 
-// Report returns what a Producer last said of its workers. Before it was asked, that is the
+// Report returns what a Producer last said of its workers, and of a pool's jobs. Before it was asked, that is the
 // zero Report.
-func (r *Reconciler) Report(producer types.NamespacedName) Report {
+func (r *Reconciler) Report(producer types.NamespacedName, pool string) Report {
 	r.mu.Lock()
 	l := r.links[producer]
 	r.mu.Unlock()
 	if l == nil {
 		return Report{}
 	}
-	return l.report()
+	return l.report(pool)
 }
 
 // Reconcile listens to the active pod of a Producer and decides how many workers it needs.

@@ -106,7 +106,7 @@ func TestThePoolOfAPodThatAppearsLateReadsTheNewReport(t *testing.T) {
 	w.reconcile(t)
 	require.Equal(t, jobs, await.Value(t, "an answer", w.queues[w.producers]))
 	var seen Report
-	w.cache.list = func() { seen = w.Report(jobs) }
+	w.cache.list = func() { seen = w.Report(jobs, "") }
 	w.reconcile(t)
 	require.Equal(t, Busy, seen.Pods["late"])
 	require.Equal(t, "pool", await.Value(t, "news for the pool", w.queues[w.pools]).Name)

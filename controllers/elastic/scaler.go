@@ -41,7 +41,7 @@ type scaler struct {
 	owes    bool                 // there is something to tell the producer or to note
 
 	// Only Reconcile uses the rest, once at a time for a Producer.
-	history   scaling.History
+	sets      map[string]setMemory // by the key of a demand
 	budgeting budgeting
 	standing  map[types.UID]standing
 	released  map[types.UID]time.Time // when pods were released that the producer may still report as retired
@@ -145,7 +145,7 @@ func (r *Reconciler) scale(ctx context.Context, producer types.NamespacedName, n
 
 // decide makes the orders for the pools.
 func (s *scaler) decide(ctx context.Context, pools map[string]seen, gone bool, n knowledge, now time.Time) map[string]Order {
-	state := scaling.ProducerState{Gone: gone, Stale: n.stale(now), HeardSince: n.since, Snapshot: n.jobs(), History: s.history}
+	state := scaling.ProducerState{Gone: gone, Stale: n.stale(now), HeardSince: n.since}
 	look := survey{scaler: s, now: now, holdings: n.pods, leaves: map[types.UID]intent{}, workers: make(map[types.UID]int, countWorkers(pools))}
 	if n.snapshot != nil {
 		look.session = n.snapshot.Session
@@ -166,8 +166,7 @@ func (s *scaler) decide(ctx context.Context, pools map[string]seen, gone bool, n
 			orders[name] = order
 		}
 	}
-	var decisions []scaling.Decision
-	decisions, s.history = s.budgeting.decide(state, surveyed, n.snapshot, now)
+	decisions := s.decideBySet(state, surveyed, &n, now)
 	for i, name := range names {
 		if order, lasts := orders[name]; lasts {
 			order.Decision, order.Numbers, order.Stale = shown(&decisions[i]), decisions[i].Numbers, state.Stale

@@ -26,6 +26,9 @@ func jobsFailing(s *state) metav1.Condition {
 		Type: v1alpha1.ConditionJobsFailing, Status: metav1.ConditionTrue,
 		Reason: v1alpha1.ReasonNoJobSucceeds, Message: "jobs of Producer " + s.producer.Name + " fail, and none succeeds",
 	}
+	if f.Lanes != "" {
+		c.Message = "jobs in the lane " + f.Lanes + " of Producer " + s.producer.Name + " fail, and none succeeds there"
+	}
 	switch {
 	case !f.Failing:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "the producer reports no series of failed jobs"

@@ -17,16 +17,16 @@ import (
 	"github.com/workpull/operator/controllers/internal/keys"
 )
 
-// ensureKeys creates or rotates the keys, and writes the callers. A failure does not end the reconcile, which may have a standby to activate.
+// ensureKeys creates or rotates the keys, and writes the callers and the lanes. A failure does not end the reconcile, which may have a standby to activate.
 func (r *Reconciler) ensureKeys(ctx context.Context, s *state, pods []corev1.Pod) {
 	if r.Keys == nil {
 		s.transport.keysErr = errors.New("mutual TLS and authentication need a reconciler that was made by controllers.Setup")
 		return
 	}
-	result, err := r.Keys.Ensure(ctx, s.producer, s.now)
+	result, err := r.Keys.Ensure(ctx, s.producer, s.lanes.config, s.now)
 	s.transport.rotation, s.transport.keysErr = result.Rotation, err
-	if result.NewCallers {
-		r.announceCallers(ctx, pods, s.now)
+	if s.transport.newFiles = result.NewFiles; result.NewFiles {
+		r.announceFiles(ctx, pods, s.now)
 	}
 	inUse := slices.ContainsFunc(pods, hasKeys)
 	kind, note := corev1.EventTypeNormal, "created the TLS keys in Secret %s"
@@ -41,17 +41,17 @@ func (r *Reconciler) ensureKeys(ctx context.Context, s *state, pods []corev1.Pod
 	r.Recorder.Eventf(s.producer, nil, kind, result.Event, "WriteKeys", note, children.KeysSecret)
 }
 
-// callersAnnotation has the time of the last change of the callers.
+// callersAnnotation has the time of the last change of the callers or the lanes.
 const callersAnnotation = "workpull.dev/callers-changed"
 
-// announceCallers makes the kubelets update the callers' file now. They do that when a pod changes, and otherwise about once a minute.
-func (r *Reconciler) announceCallers(ctx context.Context, pods []corev1.Pod, now time.Time) {
+// announceFiles makes the kubelets update the files with the callers and the lanes now. They do that when a pod changes, and otherwise about once a minute.
+func (r *Reconciler) announceFiles(ctx context.Context, pods []corev1.Pod, now time.Time) {
 	for i := range pods {
 		if !hasCallers(pods[i]) {
 			continue
 		}
 		if err := r.mark(ctx, &pods[i], metav1.ObjectMeta{Annotations: map[string]string{callersAnnotation: now.UTC().Format(time.RFC3339Nano)}}); err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "cannot annotate a pod, so it gets the new callers later", "pod", pods[i].Name)
+			ctrl.LoggerFrom(ctx).Error(err, "cannot annotate a pod, so it gets the new callers and lanes later", "pod", pods[i].Name)
 		}
 	}
 }

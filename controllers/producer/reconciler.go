@@ -65,13 +65,14 @@ type Reconciler struct {
 	// Keys has the keys for mutual TLS.
 	Keys *keys.Store
 
-	notes    podevents.Notes // about pods
-	refusals podevents.Notes // about StatefulSets
-	unready  readiness.Asker
-	answers  apply.Answers
-	objects  client.Reader   // reads Producers without a type; nil without a manager
-	policies *optional.Watch // of NetworkPolicies; nil without a manager
-	relays   sources.Memory
+	notes        podevents.Notes // about pods
+	refusals     podevents.Notes // about StatefulSets
+	unready      readiness.Asker
+	answers      apply.Answers
+	objects      client.Reader   // reads Producers without a type; nil without a manager
+	policies     *optional.Watch // of NetworkPolicies; nil without a manager
+	relays       sources.Memory
+	laneWarnings sync.Map // by Producer: the last fault of its lanes that an Event has named
 
 	mu        sync.Mutex
 	found     map[client.ObjectKey]found // by Producer
@@ -135,7 +136,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err := errors.Join(executeErr, apply.WarnOfRefusal(r.Recorder, s.producer, err)); err != nil {
 		return ctrl.Result{}, err
 	}
-	times := append(sourceGraceEnds(&s, status.Sources), stalled.Object{}.Due(status.Conditions))
+	times := append(sourceGraceEnds(&s, status.Sources), stalled.Object{}.Due(status.Conditions), r.remindOfLanes(ctx, &s), r.warnOfLanes(&s, status))
 	return ctrl.Result{RequeueAfter: next(s, out, wait, times...)}, nil
 }
 

@@ -59,6 +59,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Owns(&rbacv1.Role{}).
 		Owns(&rbacv1.RoleBinding{}).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.producerOf)).
+		Watches(untyped.Object(v1alpha1.WorkerPoolKind), handler.EnqueueRequestsFromMapFunc(producerOfPool), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WatchesRawSource(&r.unready).
 		WatchesRawSource(&r.relays.Reports).
 		WatchesRawSource(policies).

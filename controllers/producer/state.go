@@ -48,6 +48,7 @@ type state struct {
 
 	transport transport
 	relays    sources.Relays
+	lanes     laneState
 
 	unwanted  []client.Object // NetworkPolicies that the spec no longer asks for
 	forbidden error           // why the wanted NetworkPolicies cannot be read, or nil
@@ -62,6 +63,9 @@ func (r *Reconciler) observe(ctx context.Context, producer *v1alpha1.Producer, u
 	}
 	s.transport.asked = cmp.Or(producer.Spec.Security.Transport, v1alpha1.TransportMutualTLS)
 	if len(s.invalid) == 0 {
+		if err := r.observeLanes(ctx, &s); err != nil {
+			return s, err
+		}
 		if err := r.prepareTransport(ctx, &s); err != nil {
 			return s, err
 		}

@@ -122,6 +122,7 @@ func (r *Reconciler) forget(producer client.ObjectKey) {
 	r.unready.Forget(producer)
 	r.answers.Forget(producer)
 	r.relays.Forget(producer)
+	r.laneWarnings.Delete(producer)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.found, producer)

@@ -33,6 +33,8 @@ const (
 	RateLimit Limit = "RateLimit"
 	// GroupConcurrency: full groups have all the slots that they may use.
 	GroupConcurrency Limit = "GroupConcurrency"
+	// LaneLimit: lanes have all the slots that their own limits let them use.
+	LaneLimit Limit = "LaneLimit"
 	// CircuitBreaker: all jobs fail, so the pool keeps its size.
 	CircuitBreaker Limit = "CircuitBreaker"
 	// QueueStalled: the producer's queue stores no outcomes, so no job starts and the pool keeps its size.

@@ -21,6 +21,9 @@ func (d demand) slotsInGroups(s *Snapshot, p plan) (float64, Limit) {
 		}
 		forFull += slots
 	}
+	if by == GroupConcurrency && s.LimitedLanes > 0 { // the producer describes such a lane as a full group
+		by = LaneLimit
+	}
 	slots, capped := d.slots(p)
 	if capped && by == Unlimited {
 		by = Jobs

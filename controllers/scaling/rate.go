@@ -69,5 +69,5 @@ const manyDeclined = 10
 // limitHidesSickPod reports whether a pool needs one more pod than its limit keeps busy. Without a limit, a
 // growing backlog would start that pod. Only its success shows that the others are sick.
 func (d *deciding) limitHidesSickPod(by Limit) bool {
-	return (by == RateLimit || by == GroupConcurrency) && !d.rateSpent && !d.outage.Tripped && d.producer.Snapshot.DeclinedInARow >= manyDeclined
+	return (by == RateLimit || by == GroupConcurrency || by == LaneLimit) && !d.rateSpent && !d.outage.Tripped && d.producer.Snapshot.DeclinedInARow >= manyDeclined
 }

@@ -182,6 +182,8 @@ func (v *view) demandInWords(n *Numbers, idle, need string) string {
 		need += " under the producer's rate limit"
 	case GroupConcurrency:
 		need += " under the producer's limit for each group"
+	case LaneLimit:
+		need += " under the limits of their lanes"
 	}
 	if v.triesAnother {
 		need += " (one is extra, because the last attempts all failed or were snoozed)"

@@ -23,11 +23,15 @@ func jobsFailingOf(producer *unstructured.Unstructured) *metav1.Condition {
 	return nil
 }
 
-// copyJobsFailing gives the pool the condition JobsFailing of its Producer.
+// copyJobsFailing gives the pool the condition JobsFailing of its Producer, unless only the lanes of other pools fail.
 func (s *state) copyJobsFailing(status *v1alpha1.WorkerPoolStatus) {
 	if s.jobsFailing == nil {
 		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionJobsFailing)
 		return
 	}
-	apply.SetConditions(&status.Conditions, s.pool, s.now, *s.jobsFailing)
+	c := *s.jobsFailing
+	if c.Status == metav1.ConditionTrue && s.report.OthersFail {
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "the producer reports no series of failed jobs in this pool's lanes"
+	}
+	apply.SetConditions(&status.Conditions, s.pool, s.now, c)
 }

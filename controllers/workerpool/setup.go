@@ -9,7 +9,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -150,8 +149,7 @@ func (r *Reconciler) poolsOf(ctx context.Context, producer client.Object) []reco
 	}
 	var requests []reconcile.Request
 	for i := range pools.Items {
-		name, _, _ := unstructured.NestedString(pools.Items[i].Object, "spec", "producerRef", "name")
-		if name == producer.GetName() {
+		if untyped.ProducerOf(&pools.Items[i]) == producer.GetName() {
 			requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&pools.Items[i])})
 		}
 	}

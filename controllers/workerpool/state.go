@@ -55,6 +55,7 @@ type state struct {
 	producer        bool   // exists and is not being deleted
 	// jobsFailing is the Producer's condition of that name, or nil.
 	jobsFailing *metav1.Condition
+	laneFault   laneFault
 	// producerWaits is why the producer is not available, or "".
 	producerWaits string
 	// producerStalled is true if the Producer has the condition Stalled.
@@ -113,7 +114,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	}
 	if pool.Spec.Drain.Timeout == nil {
 		s.emptyGrace = new(max(emptyGrace, ptr.Deref(pool.Spec.Template.Spec.TerminationGracePeriodSeconds, 0)))
-		pool.SetDefaultDrainTimeout(jobTimeoutOf(producer))
+		pool.SetDefaultDrainTimeout(jobTimeoutOf(producer, pool))
 	}
 	setDefaults(pool)
 	if len(unreadable) == 0 {
@@ -128,6 +129,9 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	}
 	s.readAvailability(producer)
 	s.jobsFailing = jobsFailingOf(producer)
+	if err := r.observeLanes(ctx, &s, producer); err != nil {
+		return s, err
+	}
 	if err != nil {
 		s.producerWaits = "it does not exist yet"
 	}
@@ -196,7 +200,7 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger, po
 		s.nodes = r.NodeStates.StateOf
 	}
 	if r.Producers != nil {
-		s.report = r.Producers.Report(s.producerKey())
+		s.report = r.Producers.Report(s.producerKey(), s.pool.Name)
 	}
 	s.setup = r.notes.About(ctx, r.Live, client.ObjectKeyFromObject(s.pool), pods, s.now)
 	s.workers = workersOf(s, pods)
@@ -209,13 +213,6 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger, po
 		s.before(again)
 	}
 	return nil
-}
-
-// jobTimeoutOf returns a Producer's delivery.jobTimeout, or 0 if it has no valid one.
-func jobTimeoutOf(producer *unstructured.Unstructured) time.Duration {
-	text, _, _ := unstructured.NestedString(producer.Object, "spec", "delivery", "jobTimeout")
-	timeout, _ := time.ParseDuration(text)
-	return timeout
 }
 
 // readAvailability notes why a Producer is not available, or since when it is.

@@ -175,6 +175,8 @@ func degraded(s state, out outcome, failure, progressing metav1.Condition) metav
 		c.Message = fmt.Sprintf("Producer %s does not exist or is being deleted", s.pool.Spec.ProducerRef.Name)
 	case s.budget.Reason != "" && !s.within(s.pool.CreationTimestamp.Time, applyGrace):
 		c.Reason, c.Message = s.budget.Reason, s.budget.Message
+	case s.laneFault.reason != "" && !s.within(s.pool.CreationTimestamp.Time, applyGrace):
+		c.Reason, c.Message = s.laneFault.reason, s.laneFault.message
 	case len(out.refused) > 0:
 		c.Reason, c.Message = v1alpha1.ReasonChildFailed, apply.RefusalMessage(out.refused)
 	case failure.Status == metav1.ConditionTrue && slices.Contains(lasting, failure.Reason) && !s.mayBeTheNode(failure.Reason):

@@ -1,11 +1,12 @@
 // Package admission decides for which jobs a producer's backlog has room.
 //
-// A job competes only with the jobs of its own and of higher priorities. It has room while they are fewer than the
+// Each lane has its own backlog. There, a job competes only with the jobs of its own and of higher priorities.
+// It has room while they are fewer than the
 // limit. Beyond that, a small group still has room for a tenth of the limit, until such tenths fill the limit too. So
 // the jobs of each priority stay below twice the limit. Each source has such a tenth too, whatever its groups are.
 //
-// Memory can run out before the limit is reached. Its last eighth is therefore kept from the groups and sources that
-// have a tenth of all jobs.
+// Memory can run out before the limit is reached. Its last eighth is therefore kept from the lanes, groups and sources
+// that have a tenth of all jobs.
 //
 // A child, which a handler submits, has further room. Without it, all slots could wait for room that only they can make.
 package admission
@@ -14,8 +15,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"sync"
 
 	"github.com/workpull/operator/job"
@@ -39,8 +38,9 @@ var (
 
 // Kind is what the room for a job depends on.
 type Kind struct {
-	Group, Source string
-	Priority      job.Priority
+	// Lane is empty for the default lane.
+	Lane, Group, Source string
+	Priority            job.Priority
 }
 
 // The ranks of the priorities.
@@ -60,14 +60,15 @@ func (k Kind) rank() int {
 	return normal
 }
 
-// Normalized returns the kind with the default priority spelled out, so that kinds can be compared.
+// Normalized returns the kind with the default priority spelled out and the default lane left out, so that kinds can
+// be compared.
 func (k Kind) Normalized() Kind {
+	if k.Lane == job.DefaultLane {
+		k.Lane = ""
+	}
 	k.Priority = cmp.Or(k.Priority, job.Normal)
 	return k
 }
-
-// counts has, for each rank, the jobs of that priority and of the higher ones.
-type counts [low + 1]int
 
 // Memory says how much of their memory the jobs have used.
 type Memory uint8
@@ -89,8 +90,6 @@ type State struct {
 	Memory Memory
 	// Squeeze is the number by which the shares of the buffers are divided, because the jobs have borrowed from them.
 	Squeeze int
-	// Overflow admits children beyond their room, because the backlog cannot shrink otherwise.
-	Overflow bool
 }
 
 // place is a reservation.
@@ -99,25 +98,19 @@ type place struct {
 	overflow bool
 }
 
-// Gate counts the jobs of a backlog, and the places that are reserved for jobs on their way to it. The intake
+// Gate counts the jobs of each lane's backlog, and the places that are reserved for jobs on their way to it. The intake
 // reserves places, and the controller reports the jobs. It is safe for concurrent use.
 type Gate struct {
-	mu           sync.Mutex
-	limit, share int
-	state        State
-	total        counts
-	withinShares counts             // as total, but each group counts with at most its share
-	ungrouped    counts             // of the group ""
-	groups       map[string]*counts // the others that have jobs
-	sources      map[string]counts  // those that have jobs
-	large        map[string]bool
-	largeNames   []string         // the sorted keys of large; nil after a change
-	reserved     map[string]place // by id
-	starving     starving
-	changed      chan struct{} // nil while no batch waits
+	mu       sync.Mutex
+	limit    int
+	state    State
+	lanes    map[string]*backlog
+	reserved map[string]place // by id
+	starving starving
+	changed  chan struct{} // nil while no batch waits
 }
 
-// New returns an empty gate with a limit in jobs.
+// New returns an empty gate with a limit in jobs for each lane.
 func New(limit int) *Gate {
 	g := &Gate{}
 	g.Reset()
@@ -129,29 +122,37 @@ func New(limit int) *Gate {
 func (g *Gate) Reset() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.total, g.withinShares, g.ungrouped, g.largeNames = counts{}, counts{}, counts{}, nil
-	g.groups, g.large, g.reserved = map[string]*counts{}, map[string]bool{}, map[string]place{}
-	g.sources, g.starving = map[string]counts{}, starving{}
+	g.lanes, g.reserved, g.starving = map[string]*backlog{}, map[string]place{}, starving{}
 	g.wake()
 }
 
-// SetLimit sets the limit, in jobs.
+// SetLimit sets the limit of each lane, in jobs.
 func (g *Gate) SetLimit(limit int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.limit, g.share, g.withinShares = limit, 1+(limit-1)/shares, counts{}
-	g.addShare("", &g.ungrouped)
-	for name, c := range g.groups {
-		g.addShare(name, c)
+	g.limit = limit
+	for _, b := range g.lanes {
+		b.setLimit(limit)
 	}
 	g.wake()
 }
 
-func (g *Gate) addShare(group string, c *counts) {
-	for r, n := range c {
-		g.withinShares[r] += min(n, g.share)
+// of returns the backlog of a lane.
+func (g *Gate) of(lane string) *backlog {
+	b := g.lanes[lane]
+	if b == nil {
+		b = newBacklog(g.limit)
+		g.lanes[lane] = b
 	}
-	g.noteLarge(group, c[low] >= g.share)
+	return b
+}
+
+// SetLane replaces the state of a lane.
+func (g *Gate) SetLane(lane string, s LaneState) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.of(lane).LaneState = s
+	g.wake()
 }
 
 // SetState replaces the state.
@@ -176,7 +177,7 @@ func (g *Gate) Reserve(id string, k Kind, child bool) error {
 	if _, held := g.reserved[id]; held {
 		return nil
 	}
-	overflow, err := g.room(k, child)
+	overflow, err := g.of(k.Lane).room(k, child, g.state.Memory)
 	if err == nil {
 		g.reserved[id] = place{k, overflow}
 		g.count(k, 1)
@@ -191,43 +192,13 @@ func (g *Gate) Reserve(id string, k Kind, child bool) error {
 func (g *Gate) HasRoom(k Kind, child bool) (has bool, changed <-chan struct{}) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if _, err := g.room(k, child); err == nil {
+	if _, err := g.of(k.Lane).room(k, child, g.state.Memory); err == nil {
 		return true, nil
 	}
 	if g.changed == nil {
 		g.changed = make(chan struct{})
 	}
 	return false, g.changed
-}
-
-// room is the rule of admission.
-func (g *Gate) room(k Kind, child bool) (overflow bool, err error) {
-	switch r := k.rank(); {
-	case g.state.Memory == MemoryExceeded, g.state.Memory == MemoryFull && r != high:
-		return false, ErrNoMemory
-	case g.state.Memory == MemoryTight && r != high && !child && g.dominates(k.Group):
-		return false, ErrNoMemory
-	case g.total[r] < g.limit:
-		return false, nil
-	case g.withinShares[r] < g.limit && (g.of(k.Group) == nil || g.of(k.Group)[r] < g.share):
-		return false, nil
-	case k.Source != "" && len(g.sources) <= maxSources && g.sources[k.Source][r] < g.share:
-		return false, nil
-	case !child:
-		return false, ErrNoRoom
-	case g.total[r] < g.limit+ChildRoom && g.state.Memory == MemoryAmple:
-		return false, nil
-	case g.state.Overflow && g.state.Memory < MemoryTight:
-		return true, nil
-	}
-	return false, ErrNoRoom
-}
-
-// dominates reports whether a group has more than a tenth of all jobs. The jobs without a group never do, because the
-// longest backlog of those just fits into the usual memory limit.
-func (g *Gate) dominates(group string) bool {
-	c := g.groups[group]
-	return c != nil && c[low] > 1+g.total[low]/shares
 }
 
 // Release gives up the place of a job, if it has one.
@@ -263,55 +234,9 @@ func (g *Gate) Count(k Kind, n int) {
 }
 
 func (g *Gate) count(k Kind, n int) {
-	c := g.of(k.Group)
-	if c == nil {
-		c = &counts{}
-		g.groups[k.Group] = c
-	}
-	wasLarge := c[low] >= g.share
-	for r := k.rank(); r <= low; r++ {
-		g.withinShares[r] += min(c[r]+n, g.share) - min(c[r], g.share)
-		g.total[r] += n
-		c[r] += n
-	}
-	if large := c[low] >= g.share; large != wasLarge {
-		g.noteLarge(k.Group, large)
-	}
-	if c[low] == 0 {
-		delete(g.groups, k.Group)
-	}
-	if k.Source != "" {
-		g.countSource(k, n)
-	}
-	if n < 0 {
+	if g.of(k.Lane).count(k, n); n < 0 {
 		g.starving.note(k, false)
 		g.wake()
-	}
-}
-
-func (g *Gate) countSource(k Kind, n int) {
-	c := g.sources[k.Source]
-	for r := k.rank(); r <= low; r++ {
-		c[r] += n
-	}
-	if g.sources[k.Source] = c; c[low] == 0 {
-		delete(g.sources, k.Source)
-	}
-}
-
-// of returns the counts of a group, or nil if it has no jobs.
-func (g *Gate) of(group string) *counts {
-	if group == "" {
-		return &g.ungrouped
-	}
-	return g.groups[group]
-}
-
-func (g *Gate) noteLarge(group string, large bool) {
-	if g.largeNames = nil; large {
-		g.large[group] = true
-	} else {
-		delete(g.large, group)
 	}
 }
 
@@ -329,23 +254,23 @@ func (g *Gate) wake() {
 	}
 }
 
-// Jobs counts the jobs of all priorities, without the reservations.
-func (g *Gate) Jobs() int {
+// Jobs counts a lane's jobs of all priorities, without the reservations. It is for tests.
+func (g *Gate) Jobs(lane string) int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.total[low] - len(g.reserved)
+	jobs := g.of(lane).total[low]
+	for _, p := range g.reserved {
+		if p.Lane == lane {
+			jobs--
+		}
+	}
+	return jobs
 }
 
-// LargeGroups returns the groups that have no room for a low job in a full backlog, in order. It returns nil if no
-// group has room. The result is never changed.
+// LargeGroups returns the groups that have no room for a low job in the full backlog of the default lane, in order. It
+// returns nil if no group has room. The result is never changed.
 func (g *Gate) LargeGroups() []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if len(g.large) == 0 || g.withinShares[low] >= g.limit {
-		return nil
-	}
-	if g.largeNames == nil {
-		g.largeNames = slices.Sorted(maps.Keys(g.large))
-	}
-	return g.largeNames
+	return g.of("").largeGroups()
 }

@@ -63,11 +63,12 @@ func TestChildrenHaveRoomOfTheirOwn(t *testing.T) {
 	require.Equal(t, 100+ChildRoom, fill(g, Kind{}, true))
 	require.False(t, g.Enter("0", Kind{}))
 
-	g.SetState(State{Overflow: true})
+	g.SetState(State{})
+	g.SetLane("", LaneState{Overflow: true})
 	require.ErrorIs(t, g.Reserve("other", Kind{}, false), ErrNoRoom)
 	require.NoError(t, g.Reserve("child", Kind{}, true))
 	require.True(t, g.Enter("child", Kind{}))
-	g.SetState(State{Overflow: true, Memory: MemoryTight})
+	g.SetState(State{Memory: MemoryTight})
 	require.ErrorIs(t, g.Reserve("next", Kind{}, true), ErrNoRoom)
 }
 
@@ -91,8 +92,8 @@ func TestChildrenStarveUntilAJobOfTheirKindLeaves(t *testing.T) {
 	g.Enter("b", other)
 	starved := func(from, to time.Duration) time.Duration {
 		require.Error(t, g.Reserve("child", Kind{Priority: job.Normal}, true))
-		g.Starved(from)
-		return g.Starved(to)
+		g.Starved(from, "")
+		return g.Starved(to, "")
 	}
 	require.Equal(t, time.Second, starved(0, time.Second))
 	g.Count(other, -1)
@@ -100,7 +101,7 @@ func TestChildrenStarveUntilAJobOfTheirKindLeaves(t *testing.T) {
 	require.Zero(t, starved(4*time.Second, 5*time.Second+refusalMemory), "the client has given up")
 	starved(time.Hour, time.Hour)
 	g.Count(Kind{}, -1)
-	require.Zero(t, g.Starved(time.Hour+time.Second))
+	require.Zero(t, g.Starved(time.Hour+time.Second, ""))
 }
 
 func TestAWaiterIsWokenWhenAJobLeaves(t *testing.T) {
@@ -143,5 +144,21 @@ func TestTheBacklogIsBoundedAndForgetsWhatHasLeft(t *testing.T) {
 	for _, k := range entered {
 		g.Count(k, -1)
 	}
-	require.Equal(t, New(limit), g)
+	require.Equal(t, newBacklog(limit), g.of(""))
+	require.Empty(t, g.reserved)
+}
+
+func TestEachLaneHasItsOwnRoom(t *testing.T) {
+	g := New(100)
+	require.Equal(t, 100, fill(g, Kind{Lane: "imports"}, false))
+	require.NoError(t, g.Reserve("mail", Kind{Lane: "mails"}, false))
+
+	g.SetLimit(200)
+	g.SetLane("imports", LaneState{Dominates: true})
+	g.SetState(State{Memory: MemoryTight})
+	require.ErrorIs(t, g.Reserve("import", Kind{Lane: "imports"}, false), ErrNoMemory)
+	require.NoError(t, g.Reserve("another mail", Kind{Lane: "mails"}, false))
+
+	g.Enter("mail", Kind{Lane: "letters"}) // the lanes have changed since the reservation
+	require.Equal(t, [2]int{0, 1}, [2]int{g.Jobs("mails"), g.Jobs("letters")})
 }

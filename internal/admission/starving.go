@@ -32,12 +32,15 @@ func (s starving) note(k Kind, refused bool) {
 	}
 }
 
-// Starved returns for how long children have been refused while no job of their kind has left the backlog. The
+// Starved returns for how long a lane's children have been refused while no job of their kind has left the backlog. The
 // controller calls it at each tick.
-func (g *Gate) Starved(now time.Duration) (longest time.Duration) {
+func (g *Gate) Starved(now time.Duration, lane string) (longest time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for k, r := range g.starving {
+		if k.Lane != lane {
+			continue
+		}
 		if !r.timed {
 			r.first, r.timed = now, true
 		}

@@ -22,3 +22,10 @@ func (all *Classes) Add(group Class, n int) {
 	c.Dispatched += n * group.Dispatched
 	c.Blocked += n * group.Blocked
 }
+
+// AddAll adds the groups of other classes.
+func (all *Classes) AddAll(other *Classes) {
+	for i, c := range other {
+		all[i] = Class{all[i].Slots + c.Slots, all[i].Dispatched + c.Dispatched, all[i].Blocked + c.Blocked}
+	}
+}

@@ -55,6 +55,9 @@ func Normalize(o job.Options, now time.Time) (job.Options, error) {
 	if o.Source != "" && !ValidSource(o.Source) {
 		return o, fmt.Errorf("source is %.64q, wanted %s", o.Source, WantedSource)
 	}
+	if len(o.Kind) > job.MaxKindBytes || strings.ContainsFunc(o.Kind, unprintable) {
+		return o, fmt.Errorf("kind is %.64q, wanted at most %d bytes of printable UTF-8 text", o.Kind, job.MaxKindBytes)
+	}
 	return o, CheckDeadline(o, time.Time{})
 }
 
@@ -77,6 +80,9 @@ const WantedDeadline = "a deadline in the future and after the run-at time; a du
 func Encode(o job.Options) ([]byte, error) {
 	if o == (job.Options{Source: o.Source}) { // as most messages are
 		return []byte("{}" + o.Source), nil
+	}
+	if o == (job.Options{Source: o.Source, Kind: o.Kind}) && !strings.ContainsAny(o.Kind, `"\`) { // as most other jobs are
+		return []byte(`{"kind":"` + o.Kind + `"}` + o.Source), nil
 	}
 	var text bytes.Buffer
 	encoder := json.NewEncoder(&text)

@@ -9,7 +9,7 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-var all = []Option{Timeout(), RunAt(), Deadline(), MaxAttempts(), Priority(), Group()}
+var all = []Option{Timeout(), RunAt(), Deadline(), MaxAttempts(), Priority(), Group(), Lane()}
 
 // All lists the options. The caller must not change the list.
 func All() []Option { return all }
@@ -97,6 +97,18 @@ func Group() Option {
 			return o, text != "" && len(text) <= job.MaxGroupBytes && !strings.ContainsFunc(text, unprintable)
 		},
 		get: func(o job.Options) string { return o.Group },
+	}
+}
+
+// Lane describes job.Options.Lane.
+func Lane() Option {
+	return Option{
+		Field: "lane", Header: "Workpull-Lane", Wanted: "the name of a lane, which has " + job.WantedLane,
+		set: func(o job.Options, text string, _ time.Time) (job.Options, bool) {
+			o.Lane = strings.Clone(text)
+			return o, job.ValidLane(text)
+		},
+		get: func(o job.Options) string { return o.Lane },
 	}
 }
 

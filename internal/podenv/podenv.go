@@ -134,6 +134,8 @@ const (
 	GroupConcurrency = "WORKPULL_GROUP_CONCURRENCY"
 	// BreakerFailedJobs is how many different jobs must fail in a row until the circuit breaker trips.
 	BreakerFailedJobs = "WORKPULL_BREAKER_FAILED_JOBS"
+	// LanesFile has the lanes of a producer and the pools that serve them, as the JSON of a lanes.Config. It may change.
+	LanesFile = "WORKPULL_LANES_FILE"
 	// ResultRetention is how long a job's result is kept, as a Go duration. 0s keeps none.
 	// MaxResultBytes bounds a result.
 	ResultRetention = "WORKPULL_RESULT_RETENTION"
@@ -283,6 +285,16 @@ const (
 	InstallDir       = "/var/run/workpull"
 	InstalledProgram = "workpull"
 )
+
+// PoolOf returns the name of the pool of a worker's pod. The pod's name is that of its pool, a dash and a number.
+func PoolOf(podName string) string {
+	for i := len(podName) - 1; i > 0; i-- {
+		if podName[i] == '-' {
+			return podName[:i]
+		}
+	}
+	return podName
+}
 
 // WorkerSelector is the label selector of the pods of a producer's pools.
 func WorkerSelector(producer string) string {

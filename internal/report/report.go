@@ -96,6 +96,12 @@ type Producer struct {
 	Timed   uint64
 	Worked  time.Duration
 	Workers []Worker
+	// Lanes has each lane, with the default lane among them.
+	Lanes []Lane
+	// LanesVersion identifies the settings of the lanes, and is empty without any. LimitedLanes counts the lanes whose own
+	// limits block jobs.
+	LanesVersion string
+	LimitedLanes int
 }
 
 // Worker is one worker endpoint that is registered with the controller.
@@ -105,6 +111,8 @@ type Worker struct {
 	Identity, Endpoint, Host string
 	// Pod is the name of its pod. Only the control service of a producer's pod knows it.
 	Pod string
+	// Pool is the name of its pool, if the producer knows it.
+	Pool string
 	// Demand is how many more jobs it asks for, InFlight how many it holds. A job
 	// that it still runs from before it registered counts here, and not in the
 	// Producer's InFlight.
@@ -113,6 +121,8 @@ type Worker struct {
 	// none. RunningAttempt counts from 1 how often that one was dispatched.
 	RunningID      string
 	RunningAttempt int
+	// RunningKind is the kind of that job.
+	RunningKind string
 	// Running tells that the worker has said that it runs, and RunningSince when;
 	// a job that outlived a controller runs for longer than the new one knows.
 	Running      bool

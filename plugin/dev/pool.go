@@ -83,7 +83,7 @@ func (p *pool) step(now time.Time) {
 	p.observeBudget()
 	order, decided := p.machine.decisions.Observe(p.key(), p.view())
 	// Stale but not yet Silent: the producer's first answer is on its way, and a decision would report it as missing.
-	awaitingFirstAnswer := order.Stale && !p.machine.decisions.Report(producerOf(p.producer.pod)).Silent
+	awaitingFirstAnswer := order.Stale && !p.machine.decisions.Report(producerOf(p.producer.pod), "").Silent
 	if decided && !awaitingFirstAnswer {
 		p.carryOut(order, now)
 	}

@@ -85,7 +85,7 @@ func producerPod(object *v1alpha1.Producer) *corev1.Pod {
 	template := children.ProducerTemplate(object, children.StockImage{})
 	for i := range template.Spec.Containers { // the intake listens only on loopback, and has no callers
 		c := &template.Spec.Containers[i]
-		c.Env = slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == podenv.CallersFile })
+		c.Env = slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == podenv.CallersFile || e.Name == podenv.LanesFile })
 	}
 	template.Namespace, template.Name = object.Namespace, children.ProducerName(object.Name)
 	return place(&corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec})

@@ -50,6 +50,7 @@ var limits = map[scaling.Limit]string{
 	scaling.Budget:           "its budget",
 	scaling.RateLimit:        "the rate limit",
 	scaling.GroupConcurrency: "the group limit",
+	scaling.LaneLimit:        "the limits of its lanes",
 	scaling.CircuitBreaker:   "the circuit breaker",
 	scaling.QueueStalled:     "a stalled queue",
 	scaling.StuckPods:        "stuck pods",

@@ -39,6 +39,18 @@ func draw(t *rapid.T, name string, v reflect.Value) {
 		v.Set(reflect.ValueOf(n).Convert(v.Type()))
 	case *fullgroups.Classes:
 		p[n] = fullgroups.Class{Slots: n, Dispatched: 2 * n, Blocked: 3 * n}
+	case *[]report.Lane: // clients get the sets instead
+	case *[]string:
+		if n > 0 {
+			*p = []string{"a", "b"}[:n-1]
+		}
+	case *[]Set:
+		for range n / 2 {
+			var set Set
+			draw(t, "set", reflect.ValueOf(&set).Elem())
+			set.Workers, set.Sets = nil, nil
+			*p = append(*p, set)
+		}
 	case *[]Worker:
 		for _, identity := range rapid.SliceOfNDistinct(rapid.IntRange(0, 12), 0, 10, rapid.ID).Draw(t, "identities") {
 			var w Worker

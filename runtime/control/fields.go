@@ -1,10 +1,12 @@
 package control
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
 	"github.com/workpull/operator/internal/fullgroups"
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
@@ -28,6 +30,8 @@ func (c *codec) state(s *Snapshot, m *controlpb.State) {
 	c.millis(&s.UnstartedAge, &m.UnstartedAgeMs)
 	c.millis(&s.RunningAge, &m.RunningAgeMs)
 
+	c.text(&s.LanesVersion, &m.LanesVersion, maxText)
+	c.count(&s.LimitedLanes, &m.LimitedLanes)
 	c.count(&s.Groups, &m.Groups)
 	c.count(&s.FullGroups, &m.FullGroups)
 	c.count(&s.Blocked, &m.Blocked)
@@ -79,6 +83,8 @@ func (c *codec) state(s *Snapshot, m *controlpb.State) {
 func (c *codec) worker(w *Worker, m *controlpb.Worker) {
 	c.text(&w.Endpoint, &m.Endpoint, maxIdentity)
 	c.text(&w.Pod, &m.Pod, maxIdentity)
+	c.text(&w.Pool, &m.Pool, maxIdentity)
+	c.text(&w.RunningKind, &m.RunningKind, maxText)
 	c.text(&w.Host, &m.Host, maxIdentity)
 	c.count(&w.Demand, &m.Demand)
 	c.count(&w.InFlight, &m.InFlight)
@@ -102,6 +108,10 @@ func (c *codec) worker(w *Worker, m *controlpb.Worker) {
 func encodeState(s *Snapshot) *controlpb.State {
 	m := &controlpb.State{}
 	(&codec{encodes: true}).state(s, m)
+	for i := range s.Sets {
+		set := &s.Sets[i]
+		m.Sets = append(m.Sets, &controlpb.Set{State: encodeState(&set.Snapshot), Lanes: set.LaneNames, Failing: set.Failing, Pools: set.Pools, EveryPool: set.Pools == nil})
+	}
 	return m
 }
 
@@ -112,6 +122,16 @@ func decodeState(m *controlpb.State) (s Snapshot, _ error) {
 	}
 	var c codec
 	c.state(&s, m)
+	c.check(len(m.GetSets()) <= lanes.MaxLanes+1, len(m.GetSets()))
+	for i := 0; c.err == nil && i < len(m.GetSets()); i++ {
+		from := m.GetSets()[i]
+		set := Set{LaneNames: from.GetLanes(), Failing: from.GetFailing()}
+		if !from.GetEveryPool() {
+			set.Pools = append([]string{}, from.GetPools()...)
+		}
+		c.state(&set.Snapshot, cmp.Or(from.GetState(), &controlpb.State{}))
+		s.Sets = append(s.Sets, set)
+	}
 	return s, c.err
 }
 

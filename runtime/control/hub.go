@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/workpull/operator/internal/meter"
 	"github.com/workpull/operator/internal/report"
 )
 
@@ -48,9 +47,8 @@ type hub struct {
 	origin  time.Time
 
 	// Of the goroutine of run.
-	arrivals, blocked, services meter.Rate
-	jobTime                     meter.JobTime
-	rates                       Rates
+	meters meters
+	sets   SetMeters
 
 	mu       sync.Mutex
 	stopped  bool
@@ -112,8 +110,7 @@ func (h *hub) round(ctx context.Context) {
 		h.publish(nil, Cut(err.Error(), maxReason))
 		return
 	}
-	h.measure(&report.Totals{Session: s.Session, Arrived: s.Arrived, ArrivedBlocked: s.ArrivedBlocked, Confirmed: s.Confirmed, Timed: s.Timed, Worked: s.Worked})
-	s.Rates = h.rates
+	s.Rates, s.Sets = h.measure(totalsOf(&s.Producer)), h.sets.Sets(time.Since(h.origin), s)
 	for i := range s.Workers {
 		w := &s.Workers[i]
 		w.Identity, w.RunningID = valid(w.Identity), Cut(w.RunningID, maxText)
@@ -123,25 +120,10 @@ func (h *hub) round(ctx context.Context) {
 	h.publish(s, "")
 }
 
-func (h *hub) measure(c *report.Totals) {
-	now := time.Since(h.origin)
-	h.arrivals.Observe(now, c.Session, c.Arrived)
-	h.blocked.Observe(now, c.Session, c.ArrivedBlocked)
-	h.services.Observe(now, c.Session, c.Confirmed)
-	h.jobTime.Observe(now, c.Session, c.Timed, c.Worked)
-	h.rates = Rates{
-		ArrivalRate: measured(h.arrivals.PerSecond()), ServiceRate: measured(h.services.PerSecond()),
-		BlockedRate: measured(h.blocked.PerSecond()), JobTime: measured(h.jobTime.Mean()),
-	}
-	h.source.Measured(h.rates)
-}
-
-// measured is a value that a meter knows, or nil.
-func measured[T any](value T, known bool) *T {
-	if !known {
-		return nil
-	}
-	return &value
+func (h *hub) measure(c *report.Totals) Rates {
+	rates := h.meters.observe(time.Since(h.origin), c)
+	h.source.Measured(rates)
+	return rates
 }
 
 func (h *hub) publish(s *Snapshot, trouble string) {

@@ -14,6 +14,18 @@ type Snapshot struct {
 	Rates
 	// InSources counts the messages that stay in their sources, because waiting jobs fill the backlog.
 	InSources int
+	// Sets describes each set of lanes that the same pools serve. It is nil if the producer has no lanes. Lanes itself
+	// is not sent to clients.
+	Sets []Set
+}
+
+// Set is a report.Demand with its rates.
+type Set struct {
+	// Pools serve the lanes. It is nil if every pool does.
+	Pools              []string
+	LaneNames, Failing []string
+	// Snapshot has no Workers and no Sets.
+	Snapshot
 }
 
 // Rates are moving averages over meter.Window. Each is nil until it was measured.

@@ -29,7 +29,7 @@ func (d *delta) updates(version, base uint64) iter.Seq[*controlpb.Update] {
 			size := 0
 			for len(changed) > 0 && size < updateBytes {
 				w := &changed[0]
-				size += 128 + len(w.Identity) + len(w.Pod) + len(w.Host) + len(w.RunningID) + len(w.Endpoint)
+				size += 128 + len(w.Identity) + len(w.Pod) + len(w.Host) + len(w.RunningID) + len(w.Endpoint) + len(w.Pool) + len(w.RunningKind)
 				if w.Progress != nil {
 					size += len(w.Progress.Text)
 				}

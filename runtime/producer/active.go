@@ -37,6 +37,7 @@ func (p *process) run(ctx context.Context) error {
 		go p.stopIfPodDeleted(ctx, stop, p.settings)
 		p.followSettings(ctx, p.settings)
 	}
+	go p.followLanes(ctx, p.lanes)
 	go p.logFailingJobs(ctx)
 	p.admin.openAfterSidecars(p.pods, p.clock)
 	if p.cluster != nil {
@@ -155,6 +156,11 @@ func (p *process) startDispatch(ctx context.Context) error {
 		p.adopt(s)
 	default:
 	}
+	select {
+	case p.lanes = <-p.pendingLanes:
+	default:
+	}
+	p.jobs.SetLanes(p.lanes)
 	s := p.settings
 	for len(p.failures.C()) > 0 { // discard the failures of an earlier dispatcher
 		<-p.failures.C()
@@ -201,6 +207,8 @@ func (p *process) supervise(ctx context.Context) error {
 		case <-p.failures.DeadLetters(): // an unread event would keep its payload in memory
 		case s := <-p.pendingSettings:
 			p.tune(ctx, s)
+		case table := <-p.pendingLanes:
+			p.tuneLanes(ctx, table)
 		case failure, ok := <-p.failures.C():
 			if !ok {
 				return errors.New("the actor system stopped unexpectedly")

@@ -16,6 +16,7 @@ import (
 type jobMetrics struct {
 	endpoint *jobs.Endpoint
 	pods     *intake.WorkerPods
+	lanes    *laneMetrics
 
 	scheduled, waiting, inFlight, delayed, dead, running, workers, processes, active, unstartedAge, runningAge,
 	blocked, groups, rateWait, jobMemory, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, illegal scraped
@@ -31,15 +32,15 @@ type scraped struct {
 	kind prometheus.ValueType
 }
 
-func (s scraped) sample(value float64) prometheus.Metric {
-	return prometheus.MustNewConstMetric(s.desc, s.kind, value)
+func (s scraped) sample(value float64, labels ...string) prometheus.Metric {
+	return prometheus.MustNewConstMetric(s.desc, s.kind, value, labels...)
 }
 
-func (s scraped) flag(set bool) prometheus.Metric {
+func (s scraped) flag(set bool, labels ...string) prometheus.Metric {
 	if set {
-		return s.sample(1)
+		return s.sample(1, labels...)
 	}
-	return s.sample(0)
+	return s.sample(0, labels...)
 }
 
 // scrapeTimeout is how long a scrape waits for the controller.
@@ -54,11 +55,11 @@ func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics
 	}
 	summary := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, nil) }
 	return &jobMetrics{
-		endpoint: endpoint, pods: pods,
+		endpoint: endpoint, pods: pods, lanes: newLaneMetrics(),
 
 		scheduled: gauge("workpull_jobs_scheduled", "Jobs whose run-at time has not come."),
 		waiting:   gauge("workpull_jobs_waiting", "Jobs that are due and not dispatched to a worker, including blocked jobs."),
-		blocked:   gauge("workpull_jobs_blocked", "Waiting jobs that cannot start because of `delivery.groupConcurrency`."),
+		blocked:   gauge("workpull_jobs_blocked", "Waiting jobs that cannot start because of `delivery.groupConcurrency` or their lane's `concurrency`."),
 		groups:    gauge("workpull_groups", "Groups that have waiting, delayed or dispatched jobs."),
 		rateWait:  gauge("workpull_rate_limit_wait_seconds", "Time until `delivery.rateLimit` allows the next start. 0 if a job may start now."),
 		jobMemory: gauge("workpull_job_memory_ratio", "Part of their share of the memory limit that unfinished and dead jobs use. From 1 on, new jobs get 429."),
@@ -103,6 +104,7 @@ func (m *jobMetrics) Describe(to chan<- *prometheus.Desc) {
 		to <- s.desc
 	}
 	to <- m.jobTime
+	m.lanes.describe(to)
 }
 
 // Collect implements prometheus.Collector. If the controller does not
@@ -150,6 +152,9 @@ func (m *jobMetrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.expired.sample(float64(s.Expired))
 	to <- m.illegal.sample(float64(s.IllegalStateChanges))
 	to <- prometheus.MustNewConstSummary(m.jobTime, s.Timed, s.Worked.Seconds(), nil)
+	for i := range s.Lanes {
+		m.lanes.collect(to, &s.Lanes[i])
+	}
 }
 
 // newQueueErrors registers the counter of the queue's failed operations.

@@ -35,6 +35,7 @@ paths:
         - $ref: "#/components/parameters/Deadline"
         - $ref: "#/components/parameters/Priority"
         - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Lane"
         - $ref: "#/components/parameters/MaxAttempts"
         - $ref: "#/components/parameters/Timeout"
         - $ref: "#/components/parameters/Traceparent"
@@ -77,6 +78,8 @@ paths:
             last 10,000 finished jobs, the latest first. With `reason` or `pattern`, it is `dead`, the default, or `delayed`.
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectKind"
+        - $ref: "#/components/parameters/SelectLane"
         - $ref: "#/components/parameters/SelectReason"
         - $ref: "#/components/parameters/SelectPattern"
         - $ref: "#/components/parameters/SelectUntil"
@@ -102,6 +105,7 @@ paths:
         - $ref: "#/components/parameters/Deadline"
         - $ref: "#/components/parameters/Priority"
         - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Lane"
         - $ref: "#/components/parameters/MaxAttempts"
         - $ref: "#/components/parameters/Timeout"
         - $ref: "#/components/parameters/Traceparent"
@@ -322,6 +326,28 @@ paths:
         "200": {description: This is the active producer.}
         "503": {description: "The producer is starting, stopping, a standby or fenced."}
 
+  /v1/count:
+    get:
+      tags: [jobs]
+      operationId: countJobs
+      summary: Count unfinished and dead jobs
+      description: With `prefix` or `group`, one request examines at most 100,000 jobs. Add the answers until one has no `next`.
+      parameters:
+        - {name: state, in: query, schema: {type: string, enum: [scheduled, waiting, running, delayed, dead]}, description: Jobs in this state.}
+        - $ref: "#/components/parameters/SelectPrefix"
+        - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectKind"
+        - $ref: "#/components/parameters/SelectLane"
+        - $ref: "#/components/parameters/After"
+      responses:
+        "200":
+          description: The numbers of the selected jobs.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Counts"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
   /v1/reasons:
     get:
       tags: [admin]
@@ -331,6 +357,8 @@ paths:
         - {name: state, in: query, schema: {type: string, enum: [dead, delayed]}, description: Jobs in this state. The default is `dead`.}
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectKind"
+        - $ref: "#/components/parameters/SelectLane"
         - $ref: "#/components/parameters/SelectReason"
         - $ref: "#/components/parameters/SelectPattern"
         - $ref: "#/components/parameters/SelectUntil"
@@ -368,12 +396,14 @@ paths:
       tags: [admin]
       operationId: redriveJobs
       summary: Redrive the selected jobs
-      description: The request needs at least one of `state`, `prefix`, `group`, `reason` and `pattern`.
+      description: The request needs at least one of `state`, `prefix`, `group`, `kind`, `lane`, `reason` and `pattern`.
       parameters:
         # With a default in the schema, a generated client would redrive all dead jobs in a call without arguments.
         - {name: state, in: query, schema: {type: string, enum: [dead, delayed, scheduled]}, description: Jobs in this state. The default is `dead`.}
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectKind"
+        - $ref: "#/components/parameters/SelectLane"
         - $ref: "#/components/parameters/SelectReason"
         - $ref: "#/components/parameters/SelectPattern"
         - $ref: "#/components/parameters/SelectUntil"
@@ -391,11 +421,13 @@ paths:
       tags: [admin]
       operationId: cancelJobs
       summary: Cancel the selected jobs
-      description: The request needs at least one of `state`, `prefix`, `group`, `reason` and `pattern`.
+      description: The request needs at least one of `state`, `prefix`, `group`, `kind`, `lane`, `reason` and `pattern`.
       parameters:
         - $ref: "#/components/parameters/SelectState"
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectKind"
+        - $ref: "#/components/parameters/SelectLane"
         - $ref: "#/components/parameters/SelectReason"
         - $ref: "#/components/parameters/SelectPattern"
         - $ref: "#/components/parameters/SelectUntil"
@@ -423,6 +455,7 @@ components:
     Deadline: {name: Workpull-Deadline, in: header, schema: {$ref: "#/components/schemas/TimeOrDuration"}, description: When the job is canceled unless it has ended.}
     Priority: {name: Workpull-Priority, in: header, schema: {$ref: "#/components/schemas/Priority"}}
     Group: {name: Workpull-Group, in: header, schema: {$ref: "#/components/schemas/Group"}}
+    Lane: {name: Workpull-Lane, in: header, schema: {$ref: "#/components/schemas/Lane"}}
     MaxAttempts: {name: Workpull-Max-Attempts, in: header, schema: {$ref: "#/components/schemas/MaxAttempts"}}
     Timeout: {name: Workpull-Timeout, in: header, schema: {$ref: "#/components/schemas/Timeout"}}
     Traceparent: {name: traceparent, in: header, schema: {type: string}, description: The W3C trace context for the handler.}
@@ -434,6 +467,8 @@ components:
       description: Jobs in this state. With `reason` or `pattern`, it is `dead`, the default, or `delayed`.
     SelectPrefix: {name: prefix, in: query, schema: {type: string, minLength: 1}, description: Jobs whose id begins with this text.}
     SelectGroup: {name: group, in: query, schema: {type: string, minLength: 1}, description: Jobs of this group.}
+    SelectKind: {name: kind, in: query, schema: {type: string, minLength: 1}, description: Jobs whose header `kind` has this value.}
+    SelectLane: {name: lane, in: query, schema: {type: string, minLength: 1}, description: "Jobs in this lane, which may be `default`."}
     SelectReason: {name: reason, in: query, schema: {type: string, minLength: 1}, description: Jobs whose last error contains this text.}
     SelectPattern: {name: pattern, in: query, schema: {type: string, minLength: 1}, description: The jobs of one entry of `/v1/reasons`.}
     SelectUntil: {name: until, in: query, schema: {type: string, format: date-time}, description: Jobs that have not failed after this time.}
@@ -501,12 +536,13 @@ components:
     TimeOrDuration: {type: string, example: 90s, description: "An RFC 3339 time, or a duration from now. It is at most 366 days ahead."}
     Priority: {type: string, enum: [high, normal, low], description: Which waiting jobs are dispatched first. The default is `normal`.}
     Group: {type: string, minLength: 1, maxLength: 128, description: "A tenant, customer or host, in up to 128 bytes. Groups take turns."}
+    Lane: {type: string, minLength: 1, maxLength: 63, description: "One of the Producer's lanes. Without it, the job's kind decides. A job in the lane `default` is shown without it."}
     MaxAttempts: {type: integer, minimum: 1, maximum: 1000, description: The job is dead after so many failed attempts.}
     Timeout: {type: string, example: 1h30m, description: "The time limit of each attempt, from `1s` to `168h`."}
     State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
     Detail:
       type: string
-      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, circuitOpen, confirming, backoff, snoozed, expired]
+      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, lanePaused, laneFull, noPool, circuitOpen, confirming, backoff, snoozed, expired]
       description: Why the job is in its state.
     Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
     Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}
@@ -527,6 +563,8 @@ components:
         deadline: {type: string, format: date-time, description: When the job is canceled unless it has ended.}
         priority: {$ref: "#/components/schemas/Priority"}
         group: {$ref: "#/components/schemas/Group"}
+        lane: {$ref: "#/components/schemas/Lane"}
+        kind: {type: string, description: "The first 200 bytes of the job's header `kind`."}
         maxAttempts: {$ref: "#/components/schemas/MaxAttempts"}
         timeout: {$ref: "#/components/schemas/Timeout"}
         received: {type: string, format: date-time, description: When this process received the job.}
@@ -631,6 +669,7 @@ components:
         deadline: {$ref: "#/components/schemas/TimeOrDuration"}
         priority: {$ref: "#/components/schemas/Priority"}
         group: {$ref: "#/components/schemas/Group"}
+        lane: {$ref: "#/components/schemas/Lane"}
         maxAttempts: {$ref: "#/components/schemas/MaxAttempts"}
         timeout: {$ref: "#/components/schemas/Timeout"}
     BatchLineAnswer:
@@ -662,7 +701,7 @@ components:
       description: The totals, except `lost`, start from zero when the producer restarts or reopens its queue.
       type: object
       required: [producer, queue, since, accepting, settings, scheduled, waiting, inFlight, running, delayed, dead, groups, blocked,
-        fullGroups, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, lost, workers]
+        fullGroups, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, lost, lanes, workers]
       properties:
         producer: {type: string, description: The Producer's name.}
         queue: {type: string, description: "`memory`, `embedded` or `postgres`."}
@@ -702,8 +741,55 @@ components:
         acceptedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
         confirmedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
         localMode: {type: string, description: The address at which the plug-in finds the pools of local mode.}
+        lanes: {type: array, items: {$ref: "#/components/schemas/LaneStatus"}}
         workers: {type: array, items: {$ref: "#/components/schemas/Worker"}}
         warnings: {$ref: "#/components/schemas/Warnings"}
+    Counts:
+      description: The numbers of jobs in each state.
+      type: object
+      required: [scheduled, waiting, running, delayed, dead]
+      properties:
+        scheduled: {type: integer}
+        waiting: {type: integer, description: It includes buffered jobs.}
+        running: {type: integer}
+        delayed: {type: integer}
+        dead: {type: integer}
+        next: {$ref: "#/components/schemas/Next"}
+    LaneStatus:
+      description: One lane. Fields that the status has too mean the same.
+      allOf:
+        - $ref: "#/components/schemas/Counts"
+        - type: object
+          required: [name, accepted, confirmed, rejected, kinds]
+          properties:
+            name: {type: string}
+            pools: {type: array, items: {type: string}, description: "The pools that serve the lane, if the Producer or a pool has lanes."}
+            noPool: {type: boolean, description: No pool serves the lane.}
+            paused: {type: boolean, description: The lane is paused.}
+            concurrency: {type: integer, description: The limit of its jobs at workers.}
+            blocked: {type: integer, description: Waiting jobs that `concurrency` or `groupConcurrency` holds back.}
+            rateLimit: {$ref: "#/components/schemas/RateLimit"}
+            oldestSeconds: {type: number, format: double}
+            failingJobs: {type: integer}
+            failingSeconds: {type: number, format: double}
+            failingReason: {type: string}
+            breakerTripped: {type: boolean}
+            breakerOpen: {type: boolean}
+            accepted: {type: integer, format: int64}
+            confirmed: {type: integer, format: int64}
+            rejected: {type: integer, format: int64}
+            kinds: {type: array, items: {$ref: "#/components/schemas/KindStatus"}}
+    KindStatus:
+      description: The jobs of one kind in one lane.
+      allOf:
+        - $ref: "#/components/schemas/Counts"
+        - type: object
+          required: [kind, accepted, confirmed, rejected]
+          properties:
+            kind: {type: string, description: "Empty for jobs without a kind, and `(other)` for all beyond the first 1,000 kinds."}
+            accepted: {type: integer, format: int64}
+            confirmed: {type: integer, format: int64}
+            rejected: {type: integer, format: int64}
     RateLimit:
       type: object
       required: [jobs, interval, waitSeconds]
@@ -718,6 +804,8 @@ components:
       properties:
         identity: {type: string, description: The slot's name.}
         pod: {type: string, description: The slot's pod.}
+        pool: {type: string, description: The pool of that pod.}
+        kind: {type: string, description: The kind of the running job.}
         host: {type: string, description: The host and port of the slot's process.}
         since: {type: string, format: date-time, description: When the slot registered.}
         demand: {type: integer, description: How many more jobs the slot has asked for.}

@@ -4,6 +4,7 @@ import (
 	"io"
 
 	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -41,6 +42,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableRateLimit(s.rateLimit()),
 		workpull.WithReliableGroupConcurrency(s.GroupConcurrency),
 		workpull.WithReliableCircuitBreaker(s.circuitBreaker()),
+		workpull.WithReliableLanes(p.lanes, p.workerPods.PoolOf, jobs.Classify),
 		workpull.WithReliablePackedDispatch(), // surplus pods then hold no jobs
 	}
 	if p.pods != nil {

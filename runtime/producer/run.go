@@ -17,7 +17,9 @@ import (
 	coordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/internal/reread"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/auth"
 	"github.com/workpull/operator/runtime/internal/election"
@@ -109,8 +111,11 @@ type process struct {
 	admin           *adminPort
 	health          *node.Health
 	control         *controlService
-	finish          func()         // calls sealAndRelease, at most once
-	pendingSettings chan *Settings // has the latest settings that are not applied yet
+	finish          func()                      // calls sealAndRelease, at most once
+	pendingSettings chan *Settings              // has the latest settings that are not applied yet
+	lanes           *lanes.Table                // the present ones
+	lanesFile       *reread.Value[*lanes.Table] // nil without a file
+	pendingLanes    chan *lanes.Table           // the latest that are not applied yet
 
 	// These fields are used only if the producer has standbys.
 	standby    atomic.Bool
@@ -131,6 +136,7 @@ type process struct {
 // newProcess returns a process that has no ports yet.
 func newProcess(s *Settings, logger *slog.Logger) *process {
 	p := &process{
+		lanes: lanes.None(), pendingLanes: make(chan *lanes.Table, 1),
 		settings: s, logger: logger, podStarted: time.Now(), clock: clock.RealClock{}, searchTime: searchTime,
 		endpoint: jobs.NewEndpoint(), workerPods: new(intake.WorkerPods), served: make(chan error, 1), pendingSettings: make(chan *Settings, 1),
 	}
@@ -150,6 +156,9 @@ func (p *process) listen() (err error) {
 	}
 	https, err := loadHTTPS(s.IntakeTLSDir, registry, p.logger)
 	if err != nil {
+		return err
+	}
+	if err := p.openLanes(); err != nil {
 		return err
 	}
 	p.admin = &adminPort{settings: s, logger: p.logger}

@@ -205,10 +205,10 @@ spec:
                       not:
                         maximum: 0
                         minimum: 1
-                    description: Maximum number of jobs of one group that run at once,
-                      across all workers. A group is a name, such as a tenant's, that
-                      a client gives its jobs. Jobs without a group are not limited.
-                      Defaults to no limit.
+                    description: Maximum number of jobs of one group that run at once
+                      in a lane, across all workers. A group is a name, such as a
+                      tenant's, that a client gives its jobs. Jobs without a group
+                      are not limited. Defaults to no limit.
                     format: int32
                     nullable: true
                     type: integer
@@ -308,7 +308,7 @@ spec:
                         maxProperties: 0
                         minProperties: 1
                     description: |-
-                      Limits how many jobs start in an interval, across all workers. A retry counts as a start. Defaults to no limit.
+                      Limits how many jobs start in an interval, across all workers. A retry counts as a start. Lanes with a rateLimit of their own do not count. Defaults to no limit.
 
                       Pools grow only as far as this rate needs.
                     nullable: true
@@ -665,7 +665,7 @@ spec:
                         maximum: 0
                         minimum: 1
                     description: |-
-                      Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429. Defaults to 1000000.
+                      Maximum number of waiting jobs in each lane. Beyond it, the intake refuses new jobs with status 429. Defaults to 1000000.
 
                       Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit. It also answers 429 when the jobs have used up their share of the producer's memory.
                     format: int32
@@ -913,6 +913,260 @@ spec:
                     - secretName
                     type: object
                 type: object
+              lanes:
+                anyOf:
+                - enum:
+                  - 'a list, such as lanes: [...]'
+                - not:
+                    maxItems: 0
+                    minItems: 1
+                description: 'Divides the jobs by their kinds, such as `lanes: [{name:
+                  pages, kinds: [ocr]}]`. Each lane has its own backlog of up to intake.maxPending
+                  jobs, its own circuit breaker, and optionally its own limits and
+                  pools. A job is in the first lane that takes its kind, or else in
+                  the lane `default`. A change also moves waiting jobs, and replaces
+                  no pod.'
+                items:
+                  anyOf:
+                  - enum:
+                    - 'a map, such as {name: value}'
+                  - not:
+                      maxProperties: 0
+                      minProperties: 1
+                  description: Lane is a part of a Producer's jobs with its own backlog,
+                    circuit breaker and limits.
+                  properties:
+                    backoff:
+                      anyOf:
+                      - enum:
+                        - 'a map, such as backoff: {name: value}'
+                      - not:
+                          maxProperties: 0
+                          minProperties: 1
+                      description: Delay before a failed job is retried. Defaults
+                        to delivery.backoff.
+                      nullable: true
+                      properties:
+                        initial:
+                          anyOf:
+                          - enum:
+                            - a duration with the unit ms, s, m or h, such as 1s
+                          - not:
+                              maxLength: 0
+                              minLength: 1
+                          description: Delay after the first failed attempt, such
+                            as `10s`. Defaults to delivery.backoff.initial, or to
+                            max if that is shorter.
+                          maxLength: 20
+                          nullable: true
+                          type: string
+                          x-kubernetes-validations:
+                          - message: backoff.initial must be a duration between 1ms
+                              and 24h, such as 1s
+                            rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                              && duration(self) >= duration('1ms') && duration(self)
+                              <= duration('24h')
+                        max:
+                          anyOf:
+                          - enum:
+                            - a duration with the unit ms, s, m or h, such as 1m
+                          - not:
+                              maxLength: 0
+                              minLength: 1
+                          description: Maximum delay, such as `1h`. Defaults to delivery.backoff.max,
+                            or to initial if that is longer.
+                          maxLength: 20
+                          nullable: true
+                          type: string
+                          x-kubernetes-validations:
+                          - message: backoff.max must be a duration between 1ms and
+                              24h, such as 1m
+                            rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                              && duration(self) >= duration('1ms') && duration(self)
+                              <= duration('24h')
+                      type: object
+                      x-kubernetes-validations:
+                      - message: backoff.max must not be less than backoff.initial
+                        rule: '!has(self.initial) || !has(self.max) || !self.initial.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
+                          || !self.max.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
+                          || duration(self.initial) <= duration(self.max)'
+                    concurrency:
+                      anyOf:
+                      - enum:
+                        - a whole number without a unit or quotes, such as 3
+                      - multipleOf: 1
+                        not:
+                          maximum: 0
+                          minimum: 1
+                      description: Maximum number of the lane's jobs that run at once,
+                        across all workers. Defaults to no limit.
+                      format: int32
+                      nullable: true
+                      type: integer
+                      x-kubernetes-validations:
+                      - message: concurrency must be between 1 and 1000000; leave
+                          it out for no limit
+                        rule: self >= 1 && self <= 1000000
+                    jobTimeout:
+                      anyOf:
+                      - enum:
+                        - a duration with the unit ms, s, m or h, such as 30s
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: Time limit of one attempt, such as `30s` or `2h`.
+                        Defaults to delivery.jobTimeout.
+                      maxLength: 20
+                      nullable: true
+                      type: string
+                      x-kubernetes-validations:
+                      - message: jobTimeout must be a duration between 1s and 168h,
+                          such as 30s or 2h
+                        rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                          && duration(self) >= duration('1s') && duration(self) <=
+                          duration('168h')
+                    kinds:
+                      anyOf:
+                      - enum:
+                        - 'a list, such as kinds: [...]'
+                      - not:
+                          maxItems: 0
+                          minItems: 1
+                      description: The kinds of job that the lane takes, such as `[ocr,
+                        "shop.thumbnails.*"]`. A job's kind is its header `kind`,
+                        and `*` stands for any text. Without kinds, the lane has only
+                        the jobs that name it.
+                      items:
+                        anyOf:
+                        - enum:
+                          - 'a string: put it in quotes if it is a number or a word
+                            like true, yes or off'
+                        - not:
+                            maxLength: 0
+                            minLength: 1
+                        maxLength: 200
+                        minLength: 1
+                        type: string
+                      maxItems: 256
+                      nullable: true
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    maxAttempts:
+                      anyOf:
+                      - enum:
+                        - a whole number without a unit or quotes, such as 3
+                      - multipleOf: 1
+                        not:
+                          maximum: 0
+                          minimum: 1
+                      description: Maximum number of attempts of a job. Defaults to
+                        delivery.maxAttempts.
+                      format: int32
+                      nullable: true
+                      type: integer
+                      x-kubernetes-validations:
+                      - message: maxAttempts must be between 1 and 1000
+                        rule: self >= 1 && self <= 1000
+                    name:
+                      anyOf:
+                      - enum:
+                        - 'a string: put it in quotes if it is a number or a word
+                          like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: 'Name of the lane, such as `mails`: letters, digits,
+                        dashes, dots or underscores. List the lane `default` only
+                        to give it settings.'
+                      maxLength: 63
+                      type: string
+                      x-kubernetes-validations:
+                      - message: the name of a lane must be letters, digits, dashes,
+                          dots or underscores, and begin with a letter or digit, such
+                          as mails
+                        rule: self.matches('^[a-zA-Z0-9][-a-zA-Z0-9._]*$')
+                    rateLimit:
+                      anyOf:
+                      - enum:
+                        - 'a map, such as rateLimit: {jobs: 100, interval: 1s}'
+                      - not:
+                          maxProperties: 0
+                          minProperties: 1
+                      description: Limits how many of the lane's jobs start in an
+                        interval. The lanes without this field share delivery.rateLimit.
+                      nullable: true
+                      properties:
+                        interval:
+                          anyOf:
+                          - enum:
+                            - a duration with the unit ms, s, m or h, such as 1s
+                          - not:
+                              maxLength: 0
+                              minLength: 1
+                          default: 1s
+                          description: Length of the interval, such as `1s` or `1h`.
+                          maxLength: 20
+                          type: string
+                          x-kubernetes-validations:
+                          - message: rateLimit.interval must be a duration between
+                              10ms and 24h, such as 1s or 1m
+                            rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                              && duration(self) >= duration('10ms') && duration(self)
+                              <= duration('24h')
+                        jobs:
+                          anyOf:
+                          - enum:
+                            - a whole number without a unit or quotes, such as 100
+                          - multipleOf: 1
+                            not:
+                              maximum: 0
+                              minimum: 1
+                          description: Maximum number of jobs that start in any interval.
+                            They may all start at once.
+                          format: int32
+                          type: integer
+                          x-kubernetes-validations:
+                          - message: rateLimit.jobs must be between 1 and 1000000;
+                              leave out rateLimit for no limit
+                            rule: self >= 1 && self <= 1000000
+                      required:
+                      - jobs
+                      type: object
+                  required:
+                  - name
+                  type: object
+                maxItems: 128
+                nullable: true
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
+              pausedLanes:
+                anyOf:
+                - enum:
+                  - 'a list, such as pausedLanes: [...]'
+                - not:
+                    maxItems: 0
+                    minItems: 1
+                description: Names of the lanes whose jobs do not start. Running jobs
+                  finish, and new jobs are still accepted. `kubectl workpull pause
+                  --lane` adds a name, and `kubectl workpull resume --lane` removes
+                  it.
+                items:
+                  anyOf:
+                  - enum:
+                    - 'a string: put it in quotes if it is a number or a word like
+                      true, yes or off'
+                  - not:
+                      maxLength: 0
+                      minLength: 1
+                  maxLength: 63
+                  pattern: ^[a-zA-Z0-9][-a-zA-Z0-9._]*$
+                  type: string
+                maxItems: 128
+                nullable: true
+                type: array
+                x-kubernetes-list-type: set
               queue:
                 anyOf:
                 - enum:
@@ -12229,7 +12483,7 @@ spec:
                 type: string
               conditions:
                 description: The conditions Ready, Available, Progressing, Degraded,
-                  JobsFailing and Secured.
+                  JobsFailing, LanesServed and Secured.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -12297,8 +12551,8 @@ spec:
                   Absent while the producer does not report them to the operator.
                 properties:
                   blocked:
-                    description: Waiting jobs that cannot start because of delivery.groupConcurrency.
-                      Absent if there are none.
+                    description: Waiting jobs that cannot start because of delivery.groupConcurrency
+                      or their lane's concurrency. Absent if there are none.
                     format: int64
                     type: integer
                   buffered:

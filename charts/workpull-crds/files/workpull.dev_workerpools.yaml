@@ -680,8 +680,9 @@ spec:
                       period is this plus 5 s, or that of the template if it is longer.
                       A longer one in the template is refused if it exceeds 30 s.
                       A worker exits as soon as its jobs have ended. A change replaces
-                      the pods. Defaults to 1h, or to the Producer's delivery.jobTimeout
-                      or the template's grace period if one of those is longer.
+                      the pods. Defaults to 1h, or to the jobTimeout of the Producer
+                      or of the pool's lanes, or the template's grace period if one
+                      of those is longer.
                     maxLength: 20
                     nullable: true
                     type: string
@@ -717,6 +718,33 @@ spec:
                     - Never
                     type: string
                 type: object
+              lanes:
+                anyOf:
+                - enum:
+                  - 'a list, such as lanes: [...]'
+                - not:
+                    maxItems: 0
+                    minItems: 1
+                description: Names of the Producer's lanes that this pool serves,
+                  such as `[pages]`. The pool gets only their jobs, and scales on
+                  them alone. The lists of two pools must be equal or disjoint. If
+                  unset, the pool serves every lane that no pool names. A change replaces
+                  no pod.
+                items:
+                  anyOf:
+                  - enum:
+                    - 'a string: put it in quotes if it is a number or a word like
+                      true, yes or off'
+                  - not:
+                      maxLength: 0
+                      minLength: 1
+                  maxLength: 63
+                  pattern: ^[a-zA-Z0-9][-a-zA-Z0-9._]*$
+                  type: string
+                maxItems: 128
+                nullable: true
+                type: array
+                x-kubernetes-list-type: set
               minReadySeconds:
                 anyOf:
                 - enum:
@@ -755,7 +783,7 @@ spec:
                     minProperties: 1
                 description: 'The Producer whose jobs the workers run, such as `producerRef:
                   {name: mails}`. It must be in the same namespace, and cannot be
-                  changed later. Any pool of a Producer can get any of its jobs.'
+                  changed later.'
                 properties:
                   name:
                     anyOf:
@@ -6805,9 +6833,9 @@ spec:
                   not:
                     maximum: 0
                     minimum: 1
-                description: Priority among the pools of one Producer. A pool with
-                  a greater weight gets jobs first and grows first. A change replaces
-                  the pods. Defaults to 0.
+                description: Priority among the pools that serve the same lanes. A
+                  pool with a greater weight gets jobs first and grows first. A change
+                  replaces the pods. Defaults to 0.
                 format: int32
                 nullable: true
                 type: integer
@@ -7386,6 +7414,7 @@ spec:
                         - Jobs: More workers would be idle, because the pool can already run all jobs at once.
                         - RateLimit: More workers would be idle, because of the Producer's delivery.rateLimit.
                         - GroupConcurrency: More workers would be idle, because of the Producer's delivery.groupConcurrency.
+                        - LaneLimit: More workers would be idle, because of the concurrency or the rateLimit of a lane.
                         - CircuitBreaker: The pool does not grow yet, because all jobs fail and the Producer's circuit breaker has tripped.
                         - QueueStalled: The pool does not grow, because the Producer's queue is full or too slow to store outcomes, and no job starts.
                         - SpareReplicas: The pool keeps additional idle workers, because of autoscaling.spareReplicas.

@@ -21,6 +21,7 @@ const (
 	producerEntry = "." + string(trust.Producer)
 	workerEntry   = "." + string(trust.Worker)
 	callersEntry  = children.CallersEntry
+	lanesEntry    = children.LanesEntry
 	nextEntry     = ".next"
 	rotationEntry = ".rotation"
 )
@@ -52,14 +53,14 @@ func (r Rotation) NextStep() time.Time {
 
 // entries are all that the Secret has of one Producer.
 type entries struct {
-	ring     trust.Ring
-	rotation Rotation
-	callers  []byte
+	ring           trust.Ring
+	rotation       Rotation
+	callers, lanes []byte
 }
 
 func entriesOf(secret *corev1.Secret, producer string) entries {
 	data := secret.Data
-	e := entries{callers: data[producer+callersEntry], ring: trust.Ring{
+	e := entries{callers: data[producer+callersEntry], lanes: data[producer+lanesEntry], ring: trust.Ring{
 		Trust: data[producer+trustEntry], Producer: data[producer+producerEntry], Worker: data[producer+workerEntry], Next: data[producer+nextEntry],
 	}}
 	_ = json.Unmarshal(data[producer+rotationEntry], &e.rotation) // advance repairs it
@@ -70,7 +71,7 @@ func (e entries) data(producer string) (map[string][]byte, error) {
 	rotation, err := json.Marshal(e.rotation)
 	return map[string][]byte{
 		producer + trustEntry: e.ring.Trust, producer + producerEntry: e.ring.Producer, producer + workerEntry: e.ring.Worker,
-		producer + nextEntry: e.ring.Next, producer + rotationEntry: rotation, producer + callersEntry: e.callers,
+		producer + nextEntry: e.ring.Next, producer + rotationEntry: rotation, producer + callersEntry: e.callers, producer + lanesEntry: e.lanes,
 	}, err
 }
 
@@ -103,26 +104,24 @@ func (e entries) advance(p *v1alpha1.Producer, now time.Time) (next entries, eve
 // defaultRole allows all routes but the admin routes. Only the producer knows it, and users cannot write it.
 const defaultRole = "Change"
 
-// nextCallers returns the entry with a Producer's callers, or ErrFull if the Secret has no room for that and the Producer's keys.
-func nextCallers(secret *corev1.Secret, p *v1alpha1.Producer) ([]byte, error) {
-	before, callers := secret.Data[p.Name+callersEntry], []v1alpha1.Caller{{OwnNamespace: true, Roles: []v1alpha1.CallerRole{defaultRole}}}
+// callersOf returns the entry with a Producer's callers.
+func callersOf(p *v1alpha1.Producer) ([]byte, error) {
+	callers := []v1alpha1.Caller{{OwnNamespace: true, Roles: []v1alpha1.CallerRole{defaultRole}}}
 	if auth := p.Spec.Intake.Auth; auth != nil {
 		callers = append(append([]v1alpha1.Caller{}, auth.Callers...), relayCallers(p)...)
 	}
-	after, err := json.Marshal(callers)
-	if err != nil || len(after) <= len(before) {
-		return after, err
-	}
+	return json.Marshal(callers)
+}
+
+// hasRoom reports whether the Secret has room for a Producer's keys, and for so many more bytes of callers and lanes.
+func hasRoom(secret *corev1.Secret, producer string, more int) bool {
 	names := producersIn(secret)
-	names[p.Name] = true
-	total := len(names)*keysBytes + len(after) - len(before)
+	names[producer] = true
+	total := len(names)*keysBytes + more
 	for name := range names {
-		total += len(secret.Data[name+callersEntry])
+		total += len(secret.Data[name+callersEntry]) + len(secret.Data[name+lanesEntry])
 	}
-	if total > corev1.MaxSecretSize {
-		return nil, ErrFull
-	}
-	return after, nil
+	return more <= 0 || total <= corev1.MaxSecretSize
 }
 
 // relayCallers lets the ServiceAccounts of a Producer's relays submit jobs.

@@ -1,4 +1,4 @@
-// Package keys keeps the TLS keys and the callers of all Producers of a namespace in one Secret, and rotates the keys
+// Package keys keeps the TLS keys, the callers and the lanes of all Producers of a namespace in one Secret, and rotates the keys
 // (docs/decisions/031-mutual-tls.md).
 package keys
 
@@ -24,6 +24,7 @@ import (
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/internal/apply"
 	"github.com/workpull/operator/controllers/internal/optional"
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/internal/trust"
 )
 
@@ -40,7 +41,7 @@ const (
 // Errors of Ensure that the user has to fix.
 var (
 	ErrForeign = errors.New("the Secret " + secretName + " exists and does not have the type " + string(secretType) + "; move its data to another Secret, and delete it")
-	ErrFull    = errors.New("the Secret " + secretName + " is full: it holds 180 Producers, or fewer if they have long lists of callers; create this Producer in another namespace")
+	ErrFull    = errors.New("the Secret " + secretName + " is full: it holds 180 Producers, or fewer if they have long lists of callers or lanes; create this Producer in another namespace")
 )
 
 // Store reads and writes the Secrets.
@@ -56,17 +57,17 @@ type Result struct {
 	Rotation
 	// Event is the reason of the Event for keys that were made just now, or "".
 	Event string
-	// NewCallers is set if other callers were written just now.
-	NewCallers bool
+	// NewFiles is set if other callers or lanes were written just now.
+	NewFiles bool
 }
 
-// Ensure gives a Producer keys, writes its callers, and makes a step of the rotation if one is due. It makes no request while nothing is to be done.
-func (s *Store) Ensure(ctx context.Context, p *v1alpha1.Producer, now time.Time) (Result, error) {
+// Ensure gives a Producer keys, writes its callers and lanes, and makes a step of the rotation if one is due. It makes no request while nothing is to be done.
+func (s *Store) Ensure(ctx context.Context, p *v1alpha1.Producer, lanes lanes.Config, now time.Time) (Result, error) {
 	secret, err := get(ctx, s.reader(), p.Namespace)
 	if err != nil {
 		return Result{}, err
 	}
-	if next, result, err := plan(secret, p, now); next == nil {
+	if next, result, err := plan(secret, p, lanes, now); next == nil {
 		return result, err
 	}
 	s.writing.LockKey(p.Namespace)
@@ -78,7 +79,7 @@ func (s *Store) Ensure(ctx context.Context, p *v1alpha1.Producer, now time.Time)
 	if secret, err = s.getOrCreate(ctx, p.Namespace); err != nil {
 		return Result{}, err
 	}
-	next, result, err := plan(secret, p, now)
+	next, result, err := plan(secret, p, lanes, now)
 	if next == nil {
 		return result, err
 	}
@@ -89,18 +90,21 @@ func (s *Store) Ensure(ctx context.Context, p *v1alpha1.Producer, now time.Time)
 }
 
 // plan returns the Secret to write, or nil. It removes no owner: the garbage collector does, and deletes the Secret with the last one.
-func plan(secret *corev1.Secret, p *v1alpha1.Producer, now time.Time) (*corev1.Secret, Result, error) {
+func plan(secret *corev1.Secret, p *v1alpha1.Producer, lanes lanes.Config, now time.Time) (*corev1.Secret, Result, error) {
 	before := entriesOf(secret, p.Name)
 	after, event, err := before.advance(p, now)
 	if err != nil {
 		return nil, Result{}, fmt.Errorf("make the keys of Producer %s: %w", p.Name, err)
 	}
-	if after.callers, err = nextCallers(secret, p); err != nil {
+	if after.callers, err = callersOf(p); err != nil {
 		return nil, Result{}, err
 	}
-	result := Result{after.rotation, event, !bytes.Equal(after.callers, before.callers)}
+	if after.lanes = lanes.JSON(); !hasRoom(secret, p.Name, len(after.callers)+len(after.lanes)-len(before.callers)-len(before.lanes)) {
+		return nil, Result{}, ErrFull
+	}
+	result := Result{after.rotation, event, !bytes.Equal(after.callers, before.callers) || !bytes.Equal(after.lanes, before.lanes)}
 	owns := slices.ContainsFunc(secret.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == p.UID })
-	if owns && event == "" && after.rotation == before.rotation && !result.NewCallers {
+	if owns && event == "" && after.rotation == before.rotation && !result.NewFiles {
 		return nil, result, nil
 	}
 	data, err := after.data(p.Name)

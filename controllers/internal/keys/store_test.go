@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/lanes"
 )
 
 const day = 24 * time.Hour
@@ -45,7 +46,7 @@ func TestRotationMakesOneStepAtATime(t *testing.T) {
 			secret.Data["jobs"+step.damage] = []byte("?")
 		}
 		before := entriesOf(secret, "jobs").ring
-		next, result, err := plan(secret, p, now)
+		next, result, err := plan(secret, p, lanes.Config{}, now)
 		require.NoError(t, err, step.name)
 		if next != nil {
 			secret = next
@@ -53,7 +54,7 @@ func TestRotationMakesOneStepAtATime(t *testing.T) {
 		require.Equal(t, step.event, result.Event, step.name)
 		require.Equal(t, step.pending, result.Pending, step.name)
 		require.Equal(t, step.event == "", string(before.Trust) == string(secret.Data["jobs.trust"]), step.name)
-		next, _, err = plan(secret, p, now)
+		next, _, err = plan(secret, p, lanes.Config{}, now)
 		require.NoError(t, err, step.name)
 		require.Nil(t, next, "%s: a second reconcile writes nothing", step.name)
 	}
@@ -68,10 +69,10 @@ func TestFullSecretStillRotates(t *testing.T) {
 	for _, now := range []time.Time{time.Now(), time.Now().Add(31 * day)} {
 		var err error
 		for i := range maxProducers {
-			secret, _, err = plan(secret, producer(i), now)
+			secret, _, err = plan(secret, producer(i), lanes.Config{}, now)
 			require.NoError(t, err)
 		}
-		_, _, err = plan(secret, producer(maxProducers), now)
+		_, _, err = plan(secret, producer(maxProducers), lanes.Config{}, now)
 		require.ErrorIs(t, err, ErrFull)
 	}
 	size := 0
@@ -89,7 +90,7 @@ func TestFullSecretStillRemovesCallers(t *testing.T) {
 	secret.Data["mail.callers"] = make([]byte, corev1.MaxSecretSize)
 	for callers, want := range map[int]error{1: nil, 3: ErrFull} {
 		p.Spec.Intake.Auth.Callers = make([]v1alpha1.Caller, callers)
-		next, _, err := plan(secret, p, time.Now())
+		next, _, err := plan(secret, p, lanes.Config{}, time.Now())
 		require.ErrorIs(t, err, want)
 		require.Equal(t, want == nil, next != nil)
 	}

@@ -26,7 +26,7 @@ import (
 // than pools are reconciled.
 type Decisions interface {
 	Order(pool types.NamespacedName, uid types.UID) (elastic.Order, bool)
-	Report(producer types.NamespacedName) elastic.Report
+	Report(producer types.NamespacedName, pool string) elastic.Report
 }
 
 // Collector keeps what the reconcilers computed last. A nil Collector records nothing.
@@ -125,7 +125,7 @@ func (c *Collector) Collect(to chan<- prometheus.Metric) {
 	}
 	for key, p := range pools {
 		s := series{to, prometheus.Labels{"namespace": key.Namespace, "producer": p.producer, "pool": key.Name}}
-		s.pool(&p, c.decisions.Report(types.NamespacedName{Namespace: key.Namespace, Name: p.producer}))
+		s.pool(&p, c.decisions.Report(types.NamespacedName{Namespace: key.Namespace, Name: p.producer}, key.Name))
 		if order, decided := c.decisions.Order(key, p.uid); decided && p.autoscaled && !p.invalid() {
 			s.decision(&order)
 		}

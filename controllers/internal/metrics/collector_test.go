@@ -32,7 +32,7 @@ type decided struct {
 }
 
 func (d *decided) Order(types.NamespacedName, types.UID) (elastic.Order, bool) { return d.order, true }
-func (d *decided) Report(types.NamespacedName) elastic.Report                  { return d.report }
+func (d *decided) Report(types.NamespacedName, string) elastic.Report          { return d.report }
 
 func mailers(uid types.UID) *v1alpha1.WorkerPool {
 	return &v1alpha1.WorkerPool{

@@ -225,8 +225,12 @@ type State struct {
 	Canceled            *uint64                `protobuf:"varint,55,opt,name=canceled,proto3,oneof" json:"canceled,omitempty"`
 	Expired             *uint64                `protobuf:"varint,56,opt,name=expired,proto3,oneof" json:"expired,omitempty"`
 	IllegalStateChanges *uint64                `protobuf:"varint,57,opt,name=illegal_state_changes,json=illegalStateChanges,proto3,oneof" json:"illegal_state_changes,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// Empty if the producer has no lanes, and in the state of a set.
+	Sets          []*Set  `protobuf:"bytes,58,rep,name=sets,proto3" json:"sets,omitempty"`
+	LanesVersion  *string `protobuf:"bytes,59,opt,name=lanes_version,json=lanesVersion,proto3,oneof" json:"lanes_version,omitempty"`
+	LimitedLanes  *uint64 `protobuf:"varint,60,opt,name=limited_lanes,json=limitedLanes,proto3,oneof" json:"limited_lanes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *State) Reset() {
@@ -651,6 +655,106 @@ func (x *State) GetIllegalStateChanges() uint64 {
 	return 0
 }
 
+func (x *State) GetSets() []*Set {
+	if x != nil {
+		return x.Sets
+	}
+	return nil
+}
+
+func (x *State) GetLanesVersion() string {
+	if x != nil && x.LanesVersion != nil {
+		return *x.LanesVersion
+	}
+	return ""
+}
+
+func (x *State) GetLimitedLanes() uint64 {
+	if x != nil && x.LimitedLanes != nil {
+		return *x.LimitedLanes
+	}
+	return 0
+}
+
+// Set has the numbers of the lanes that the same pools serve.
+type Set struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	State *State                 `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
+	Lanes []string               `protobuf:"bytes,2,rep,name=lanes,proto3" json:"lanes,omitempty"`
+	Pools []string               `protobuf:"bytes,3,rep,name=pools,proto3" json:"pools,omitempty"`
+	// The producer has no list of pools, so each one serves these lanes.
+	EveryPool bool `protobuf:"varint,4,opt,name=every_pool,json=everyPool,proto3" json:"every_pool,omitempty"`
+	// The lanes whose jobs fail while none succeeds.
+	Failing       []string `protobuf:"bytes,5,rep,name=failing,proto3" json:"failing,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Set) Reset() {
+	*x = Set{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Set) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Set) ProtoMessage() {}
+
+func (x *Set) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Set.ProtoReflect.Descriptor instead.
+func (*Set) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Set) GetState() *State {
+	if x != nil {
+		return x.State
+	}
+	return nil
+}
+
+func (x *Set) GetLanes() []string {
+	if x != nil {
+		return x.Lanes
+	}
+	return nil
+}
+
+func (x *Set) GetPools() []string {
+	if x != nil {
+		return x.Pools
+	}
+	return nil
+}
+
+func (x *Set) GetEveryPool() bool {
+	if x != nil {
+		return x.EveryPool
+	}
+	return false
+}
+
+func (x *Set) GetFailing() []string {
+	if x != nil {
+		return x.Failing
+	}
+	return nil
+}
+
 // FullGroups has sums over some groups that have blocked jobs.
 type FullGroups struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -666,7 +770,7 @@ type FullGroups struct {
 
 func (x *FullGroups) Reset() {
 	*x = FullGroups{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -678,7 +782,7 @@ func (x *FullGroups) String() string {
 func (*FullGroups) ProtoMessage() {}
 
 func (x *FullGroups) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -691,7 +795,7 @@ func (x *FullGroups) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FullGroups.ProtoReflect.Descriptor instead.
 func (*FullGroups) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{3}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *FullGroups) GetSlots() uint32 {
@@ -742,13 +846,15 @@ type Worker struct {
 	ProgressText       *string                `protobuf:"bytes,21,opt,name=progress_text,json=progressText,proto3,oneof" json:"progress_text,omitempty"`
 	Endpoint           *string                `protobuf:"bytes,22,opt,name=endpoint,proto3,oneof" json:"endpoint,omitempty"`
 	PausedUntilUnixMs  *int64                 `protobuf:"varint,23,opt,name=paused_until_unix_ms,json=pausedUntilUnixMs,proto3,oneof" json:"paused_until_unix_ms,omitempty"`
+	Pool               *string                `protobuf:"bytes,24,opt,name=pool,proto3,oneof" json:"pool,omitempty"`
+	RunningKind        *string                `protobuf:"bytes,25,opt,name=running_kind,json=runningKind,proto3,oneof" json:"running_kind,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -760,7 +866,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -773,7 +879,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{4}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Worker) GetIdentity() string {
@@ -937,6 +1043,20 @@ func (x *Worker) GetPausedUntilUnixMs() int64 {
 	return 0
 }
 
+func (x *Worker) GetPool() string {
+	if x != nil && x.Pool != nil {
+		return *x.Pool
+	}
+	return ""
+}
+
+func (x *Worker) GetRunningKind() string {
+	if x != nil && x.RunningKind != nil {
+		return *x.RunningKind
+	}
+	return ""
+}
+
 type RetirePodsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UIDs of 1 to 1,000 pods, each 1 to 256 bytes long, without a slash.
@@ -947,7 +1067,7 @@ type RetirePodsRequest struct {
 
 func (x *RetirePodsRequest) Reset() {
 	*x = RetirePodsRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -959,7 +1079,7 @@ func (x *RetirePodsRequest) String() string {
 func (*RetirePodsRequest) ProtoMessage() {}
 
 func (x *RetirePodsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -972,7 +1092,7 @@ func (x *RetirePodsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetirePodsRequest.ProtoReflect.Descriptor instead.
 func (*RetirePodsRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{5}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *RetirePodsRequest) GetPodUids() []string {
@@ -992,7 +1112,7 @@ type RetirePodsResponse struct {
 
 func (x *RetirePodsResponse) Reset() {
 	*x = RetirePodsResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1004,7 +1124,7 @@ func (x *RetirePodsResponse) String() string {
 func (*RetirePodsResponse) ProtoMessage() {}
 
 func (x *RetirePodsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1017,7 +1137,7 @@ func (x *RetirePodsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetirePodsResponse.ProtoReflect.Descriptor instead.
 func (*RetirePodsResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{6}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RetirePodsResponse) GetPods() []*PodRetirement {
@@ -1046,7 +1166,7 @@ type PodRetirement struct {
 
 func (x *PodRetirement) Reset() {
 	*x = PodRetirement{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1058,7 +1178,7 @@ func (x *PodRetirement) String() string {
 func (*PodRetirement) ProtoMessage() {}
 
 func (x *PodRetirement) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1071,7 +1191,7 @@ func (x *PodRetirement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PodRetirement.ProtoReflect.Descriptor instead.
 func (*PodRetirement) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{7}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *PodRetirement) GetPodUid() string {
@@ -1112,7 +1232,7 @@ type ReleasePodsRequest struct {
 
 func (x *ReleasePodsRequest) Reset() {
 	*x = ReleasePodsRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1124,7 +1244,7 @@ func (x *ReleasePodsRequest) String() string {
 func (*ReleasePodsRequest) ProtoMessage() {}
 
 func (x *ReleasePodsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1137,7 +1257,7 @@ func (x *ReleasePodsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleasePodsRequest.ProtoReflect.Descriptor instead.
 func (*ReleasePodsRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{8}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ReleasePodsRequest) GetPodUids() []string {
@@ -1155,7 +1275,7 @@ type ReleasePodsResponse struct {
 
 func (x *ReleasePodsResponse) Reset() {
 	*x = ReleasePodsResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1167,7 +1287,7 @@ func (x *ReleasePodsResponse) String() string {
 func (*ReleasePodsResponse) ProtoMessage() {}
 
 func (x *ReleasePodsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1180,7 +1300,7 @@ func (x *ReleasePodsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleasePodsResponse.ProtoReflect.Descriptor instead.
 func (*ReleasePodsResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{9}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{10}
 }
 
 type WorkerGoneRequest struct {
@@ -1193,7 +1313,7 @@ type WorkerGoneRequest struct {
 
 func (x *WorkerGoneRequest) Reset() {
 	*x = WorkerGoneRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1205,7 +1325,7 @@ func (x *WorkerGoneRequest) String() string {
 func (*WorkerGoneRequest) ProtoMessage() {}
 
 func (x *WorkerGoneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1218,7 +1338,7 @@ func (x *WorkerGoneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerGoneRequest.ProtoReflect.Descriptor instead.
 func (*WorkerGoneRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{10}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *WorkerGoneRequest) GetPodUid() string {
@@ -1238,7 +1358,7 @@ type WorkerGoneResponse struct {
 
 func (x *WorkerGoneResponse) Reset() {
 	*x = WorkerGoneResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1250,7 +1370,7 @@ func (x *WorkerGoneResponse) String() string {
 func (*WorkerGoneResponse) ProtoMessage() {}
 
 func (x *WorkerGoneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1263,7 +1383,7 @@ func (x *WorkerGoneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerGoneResponse.ProtoReflect.Descriptor instead.
 func (*WorkerGoneResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{11}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *WorkerGoneResponse) GetWorkers() uint64 {
@@ -1284,7 +1404,7 @@ type CheckpointRequest struct {
 
 func (x *CheckpointRequest) Reset() {
 	*x = CheckpointRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1296,7 +1416,7 @@ func (x *CheckpointRequest) String() string {
 func (*CheckpointRequest) ProtoMessage() {}
 
 func (x *CheckpointRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1309,7 +1429,7 @@ func (x *CheckpointRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckpointRequest.ProtoReflect.Descriptor instead.
 func (*CheckpointRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{12}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *CheckpointRequest) GetToken() string {
@@ -1329,7 +1449,7 @@ type CheckpointResponse struct {
 
 func (x *CheckpointResponse) Reset() {
 	*x = CheckpointResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1341,7 +1461,7 @@ func (x *CheckpointResponse) String() string {
 func (*CheckpointResponse) ProtoMessage() {}
 
 func (x *CheckpointResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1354,7 +1474,7 @@ func (x *CheckpointResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckpointResponse.ProtoReflect.Descriptor instead.
 func (*CheckpointResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{13}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *CheckpointResponse) GetJobs() uint64 {
@@ -1374,7 +1494,7 @@ type SetUnreadyRequest struct {
 
 func (x *SetUnreadyRequest) Reset() {
 	*x = SetUnreadyRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1386,7 +1506,7 @@ func (x *SetUnreadyRequest) String() string {
 func (*SetUnreadyRequest) ProtoMessage() {}
 
 func (x *SetUnreadyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1399,7 +1519,7 @@ func (x *SetUnreadyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnreadyRequest.ProtoReflect.Descriptor instead.
 func (*SetUnreadyRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{14}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *SetUnreadyRequest) GetPodUids() []string {
@@ -1417,7 +1537,7 @@ type SetUnreadyResponse struct {
 
 func (x *SetUnreadyResponse) Reset() {
 	*x = SetUnreadyResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1429,7 +1549,7 @@ func (x *SetUnreadyResponse) String() string {
 func (*SetUnreadyResponse) ProtoMessage() {}
 
 func (x *SetUnreadyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1442,7 +1562,7 @@ func (x *SetUnreadyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnreadyResponse.ProtoReflect.Descriptor instead.
 func (*SetUnreadyResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{15}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{16}
 }
 
 type ExplainCrashRequest struct {
@@ -1459,7 +1579,7 @@ type ExplainCrashRequest struct {
 
 func (x *ExplainCrashRequest) Reset() {
 	*x = ExplainCrashRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1471,7 +1591,7 @@ func (x *ExplainCrashRequest) String() string {
 func (*ExplainCrashRequest) ProtoMessage() {}
 
 func (x *ExplainCrashRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1484,7 +1604,7 @@ func (x *ExplainCrashRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainCrashRequest.ProtoReflect.Descriptor instead.
 func (*ExplainCrashRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{16}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ExplainCrashRequest) GetPodUid() string {
@@ -1519,7 +1639,7 @@ type ExplainCrashResponse struct {
 
 func (x *ExplainCrashResponse) Reset() {
 	*x = ExplainCrashResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1531,7 +1651,7 @@ func (x *ExplainCrashResponse) String() string {
 func (*ExplainCrashResponse) ProtoMessage() {}
 
 func (x *ExplainCrashResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1544,7 +1664,7 @@ func (x *ExplainCrashResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainCrashResponse.ProtoReflect.Descriptor instead.
 func (*ExplainCrashResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{17}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ExplainCrashResponse) GetJobIds() []string {
@@ -1563,7 +1683,7 @@ type CompareRequest struct {
 
 func (x *CompareRequest) Reset() {
 	*x = CompareRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1575,7 +1695,7 @@ func (x *CompareRequest) String() string {
 func (*CompareRequest) ProtoMessage() {}
 
 func (x *CompareRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1588,7 +1708,7 @@ func (x *CompareRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompareRequest.ProtoReflect.Descriptor instead.
 func (*CompareRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{18}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *CompareRequest) GetSets() []*CanarySet {
@@ -1615,7 +1735,7 @@ type CanarySet struct {
 
 func (x *CanarySet) Reset() {
 	*x = CanarySet{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1627,7 +1747,7 @@ func (x *CanarySet) String() string {
 func (*CanarySet) ProtoMessage() {}
 
 func (x *CanarySet) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1640,7 +1760,7 @@ func (x *CanarySet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CanarySet.ProtoReflect.Descriptor instead.
 func (*CanarySet) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{19}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *CanarySet) GetName() string {
@@ -1683,7 +1803,7 @@ type CompareResponse struct {
 
 func (x *CompareResponse) Reset() {
 	*x = CompareResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1695,7 +1815,7 @@ func (x *CompareResponse) String() string {
 func (*CompareResponse) ProtoMessage() {}
 
 func (x *CompareResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1708,7 +1828,7 @@ func (x *CompareResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompareResponse.ProtoReflect.Descriptor instead.
 func (*CompareResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{20}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *CompareResponse) GetSession() uint64 {
@@ -1738,7 +1858,7 @@ type CanaryTally struct {
 
 func (x *CanaryTally) Reset() {
 	*x = CanaryTally{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1750,7 +1870,7 @@ func (x *CanaryTally) String() string {
 func (*CanaryTally) ProtoMessage() {}
 
 func (x *CanaryTally) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1763,7 +1883,7 @@ func (x *CanaryTally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CanaryTally.ProtoReflect.Descriptor instead.
 func (*CanaryTally) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{21}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *CanaryTally) GetCounts() []uint64 {
@@ -1795,7 +1915,7 @@ type RetryFailedRequest struct {
 
 func (x *RetryFailedRequest) Reset() {
 	*x = RetryFailedRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1807,7 +1927,7 @@ func (x *RetryFailedRequest) String() string {
 func (*RetryFailedRequest) ProtoMessage() {}
 
 func (x *RetryFailedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1820,7 +1940,7 @@ func (x *RetryFailedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetryFailedRequest.ProtoReflect.Descriptor instead.
 func (*RetryFailedRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{22}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{23}
 }
 
 type RetryFailedResponse struct {
@@ -1831,7 +1951,7 @@ type RetryFailedResponse struct {
 
 func (x *RetryFailedResponse) Reset() {
 	*x = RetryFailedResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1843,7 +1963,7 @@ func (x *RetryFailedResponse) String() string {
 func (*RetryFailedResponse) ProtoMessage() {}
 
 func (x *RetryFailedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1856,7 +1976,7 @@ func (x *RetryFailedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetryFailedResponse.ProtoReflect.Descriptor instead.
 func (*RetryFailedResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{23}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{24}
 }
 
 var File_runtime_control_controlpb_control_proto protoreflect.FileDescriptor
@@ -1877,7 +1997,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xc3\x17\n" +
+	"\b_trouble\"\xe9\x18\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -1941,7 +2061,10 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\asnoozed\x186 \x01(\x04H3R\asnoozed\x88\x01\x01\x12\x1f\n" +
 	"\bcanceled\x187 \x01(\x04H4R\bcanceled\x88\x01\x01\x12\x1d\n" +
 	"\aexpired\x188 \x01(\x04H5R\aexpired\x88\x01\x01\x127\n" +
-	"\x15illegal_state_changes\x189 \x01(\x04H6R\x13illegalStateChanges\x88\x01\x01B\r\n" +
+	"\x15illegal_state_changes\x189 \x01(\x04H6R\x13illegalStateChanges\x88\x01\x01\x12,\n" +
+	"\x04sets\x18: \x03(\v2\x18.workpull.control.v1.SetR\x04sets\x12(\n" +
+	"\rlanes_version\x18; \x01(\tH7R\flanesVersion\x88\x01\x01\x12(\n" +
+	"\rlimited_lanes\x18< \x01(\x04H8R\flimitedLanes\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2010,14 +2133,23 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\t_canceledB\n" +
 	"\n" +
 	"\b_expiredB\x18\n" +
-	"\x16_illegal_state_changesJ\x04\b\x1e\x10\x1f\"\\\n" +
+	"\x16_illegal_state_changesB\x10\n" +
+	"\x0e_lanes_versionB\x10\n" +
+	"\x0e_limited_lanesJ\x04\b\x1e\x10\x1f\"\x9c\x01\n" +
+	"\x03Set\x120\n" +
+	"\x05state\x18\x01 \x01(\v2\x1a.workpull.control.v1.StateR\x05state\x12\x14\n" +
+	"\x05lanes\x18\x02 \x03(\tR\x05lanes\x12\x14\n" +
+	"\x05pools\x18\x03 \x03(\tR\x05pools\x12\x1d\n" +
+	"\n" +
+	"every_pool\x18\x04 \x01(\bR\teveryPool\x12\x18\n" +
+	"\afailing\x18\x05 \x03(\tR\afailing\"\\\n" +
 	"\n" +
 	"FullGroups\x12\x14\n" +
 	"\x05slots\x18\x01 \x01(\rR\x05slots\x12\x1e\n" +
 	"\n" +
 	"dispatched\x18\x02 \x01(\rR\n" +
 	"dispatched\x12\x18\n" +
-	"\ablocked\x18\x03 \x01(\rR\ablocked\"\x89\t\n" +
+	"\ablocked\x18\x03 \x01(\rR\ablocked\"\xe4\t\n" +
 	"\x06Worker\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x15\n" +
 	"\x03pod\x18\x02 \x01(\tH\x00R\x03pod\x88\x01\x01\x12\x17\n" +
@@ -2044,7 +2176,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x11progress_fraction\x18\x14 \x01(\x01H\x12R\x10progressFraction\x88\x01\x01\x12(\n" +
 	"\rprogress_text\x18\x15 \x01(\tH\x13R\fprogressText\x88\x01\x01\x12\x1f\n" +
 	"\bendpoint\x18\x16 \x01(\tH\x14R\bendpoint\x88\x01\x01\x124\n" +
-	"\x14paused_until_unix_ms\x18\x17 \x01(\x03H\x15R\x11pausedUntilUnixMs\x88\x01\x01B\x06\n" +
+	"\x14paused_until_unix_ms\x18\x17 \x01(\x03H\x15R\x11pausedUntilUnixMs\x88\x01\x01\x12\x17\n" +
+	"\x04pool\x18\x18 \x01(\tH\x16R\x04pool\x88\x01\x01\x12&\n" +
+	"\frunning_kind\x18\x19 \x01(\tH\x17R\vrunningKind\x88\x01\x01B\x06\n" +
 	"\x04_podB\a\n" +
 	"\x05_hostB\t\n" +
 	"\a_demandB\f\n" +
@@ -2071,7 +2205,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x12_progress_fractionB\x10\n" +
 	"\x0e_progress_textB\v\n" +
 	"\t_endpointB\x17\n" +
-	"\x15_paused_until_unix_ms\".\n" +
+	"\x15_paused_until_unix_msB\a\n" +
+	"\x05_poolB\x0f\n" +
+	"\r_running_kind\".\n" +
 	"\x11RetirePodsRequest\x12\x19\n" +
 	"\bpod_uids\x18\x01 \x03(\tR\apodUids\"L\n" +
 	"\x12RetirePodsResponse\x126\n" +
@@ -2157,63 +2293,66 @@ func file_runtime_control_controlpb_control_proto_rawDescGZIP() []byte {
 	return file_runtime_control_controlpb_control_proto_rawDescData
 }
 
-var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_runtime_control_controlpb_control_proto_goTypes = []any{
 	(*WatchRequest)(nil),         // 0: workpull.control.v1.WatchRequest
 	(*Update)(nil),               // 1: workpull.control.v1.Update
 	(*State)(nil),                // 2: workpull.control.v1.State
-	(*FullGroups)(nil),           // 3: workpull.control.v1.FullGroups
-	(*Worker)(nil),               // 4: workpull.control.v1.Worker
-	(*RetirePodsRequest)(nil),    // 5: workpull.control.v1.RetirePodsRequest
-	(*RetirePodsResponse)(nil),   // 6: workpull.control.v1.RetirePodsResponse
-	(*PodRetirement)(nil),        // 7: workpull.control.v1.PodRetirement
-	(*ReleasePodsRequest)(nil),   // 8: workpull.control.v1.ReleasePodsRequest
-	(*ReleasePodsResponse)(nil),  // 9: workpull.control.v1.ReleasePodsResponse
-	(*WorkerGoneRequest)(nil),    // 10: workpull.control.v1.WorkerGoneRequest
-	(*WorkerGoneResponse)(nil),   // 11: workpull.control.v1.WorkerGoneResponse
-	(*CheckpointRequest)(nil),    // 12: workpull.control.v1.CheckpointRequest
-	(*CheckpointResponse)(nil),   // 13: workpull.control.v1.CheckpointResponse
-	(*SetUnreadyRequest)(nil),    // 14: workpull.control.v1.SetUnreadyRequest
-	(*SetUnreadyResponse)(nil),   // 15: workpull.control.v1.SetUnreadyResponse
-	(*ExplainCrashRequest)(nil),  // 16: workpull.control.v1.ExplainCrashRequest
-	(*ExplainCrashResponse)(nil), // 17: workpull.control.v1.ExplainCrashResponse
-	(*CompareRequest)(nil),       // 18: workpull.control.v1.CompareRequest
-	(*CanarySet)(nil),            // 19: workpull.control.v1.CanarySet
-	(*CompareResponse)(nil),      // 20: workpull.control.v1.CompareResponse
-	(*CanaryTally)(nil),          // 21: workpull.control.v1.CanaryTally
-	(*RetryFailedRequest)(nil),   // 22: workpull.control.v1.RetryFailedRequest
-	(*RetryFailedResponse)(nil),  // 23: workpull.control.v1.RetryFailedResponse
+	(*Set)(nil),                  // 3: workpull.control.v1.Set
+	(*FullGroups)(nil),           // 4: workpull.control.v1.FullGroups
+	(*Worker)(nil),               // 5: workpull.control.v1.Worker
+	(*RetirePodsRequest)(nil),    // 6: workpull.control.v1.RetirePodsRequest
+	(*RetirePodsResponse)(nil),   // 7: workpull.control.v1.RetirePodsResponse
+	(*PodRetirement)(nil),        // 8: workpull.control.v1.PodRetirement
+	(*ReleasePodsRequest)(nil),   // 9: workpull.control.v1.ReleasePodsRequest
+	(*ReleasePodsResponse)(nil),  // 10: workpull.control.v1.ReleasePodsResponse
+	(*WorkerGoneRequest)(nil),    // 11: workpull.control.v1.WorkerGoneRequest
+	(*WorkerGoneResponse)(nil),   // 12: workpull.control.v1.WorkerGoneResponse
+	(*CheckpointRequest)(nil),    // 13: workpull.control.v1.CheckpointRequest
+	(*CheckpointResponse)(nil),   // 14: workpull.control.v1.CheckpointResponse
+	(*SetUnreadyRequest)(nil),    // 15: workpull.control.v1.SetUnreadyRequest
+	(*SetUnreadyResponse)(nil),   // 16: workpull.control.v1.SetUnreadyResponse
+	(*ExplainCrashRequest)(nil),  // 17: workpull.control.v1.ExplainCrashRequest
+	(*ExplainCrashResponse)(nil), // 18: workpull.control.v1.ExplainCrashResponse
+	(*CompareRequest)(nil),       // 19: workpull.control.v1.CompareRequest
+	(*CanarySet)(nil),            // 20: workpull.control.v1.CanarySet
+	(*CompareResponse)(nil),      // 21: workpull.control.v1.CompareResponse
+	(*CanaryTally)(nil),          // 22: workpull.control.v1.CanaryTally
+	(*RetryFailedRequest)(nil),   // 23: workpull.control.v1.RetryFailedRequest
+	(*RetryFailedResponse)(nil),  // 24: workpull.control.v1.RetryFailedResponse
 }
 var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	2,  // 0: workpull.control.v1.Update.state:type_name -> workpull.control.v1.State
-	4,  // 1: workpull.control.v1.Update.workers:type_name -> workpull.control.v1.Worker
-	3,  // 2: workpull.control.v1.State.full_group_classes:type_name -> workpull.control.v1.FullGroups
-	7,  // 3: workpull.control.v1.RetirePodsResponse.pods:type_name -> workpull.control.v1.PodRetirement
-	19, // 4: workpull.control.v1.CompareRequest.sets:type_name -> workpull.control.v1.CanarySet
-	21, // 5: workpull.control.v1.CompareResponse.tallies:type_name -> workpull.control.v1.CanaryTally
-	0,  // 6: workpull.control.v1.Control.Watch:input_type -> workpull.control.v1.WatchRequest
-	5,  // 7: workpull.control.v1.Control.RetirePods:input_type -> workpull.control.v1.RetirePodsRequest
-	8,  // 8: workpull.control.v1.Control.ReleasePods:input_type -> workpull.control.v1.ReleasePodsRequest
-	10, // 9: workpull.control.v1.Control.WorkerGone:input_type -> workpull.control.v1.WorkerGoneRequest
-	12, // 10: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
-	14, // 11: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
-	16, // 12: workpull.control.v1.Crashes.ExplainCrash:input_type -> workpull.control.v1.ExplainCrashRequest
-	18, // 13: workpull.control.v1.Canaries.Compare:input_type -> workpull.control.v1.CompareRequest
-	22, // 14: workpull.control.v1.Canaries.RetryFailed:input_type -> workpull.control.v1.RetryFailedRequest
-	1,  // 15: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
-	6,  // 16: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
-	9,  // 17: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
-	11, // 18: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
-	13, // 19: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
-	15, // 20: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
-	17, // 21: workpull.control.v1.Crashes.ExplainCrash:output_type -> workpull.control.v1.ExplainCrashResponse
-	20, // 22: workpull.control.v1.Canaries.Compare:output_type -> workpull.control.v1.CompareResponse
-	23, // 23: workpull.control.v1.Canaries.RetryFailed:output_type -> workpull.control.v1.RetryFailedResponse
-	15, // [15:24] is the sub-list for method output_type
-	6,  // [6:15] is the sub-list for method input_type
-	6,  // [6:6] is the sub-list for extension type_name
-	6,  // [6:6] is the sub-list for extension extendee
-	0,  // [0:6] is the sub-list for field type_name
+	5,  // 1: workpull.control.v1.Update.workers:type_name -> workpull.control.v1.Worker
+	4,  // 2: workpull.control.v1.State.full_group_classes:type_name -> workpull.control.v1.FullGroups
+	3,  // 3: workpull.control.v1.State.sets:type_name -> workpull.control.v1.Set
+	2,  // 4: workpull.control.v1.Set.state:type_name -> workpull.control.v1.State
+	8,  // 5: workpull.control.v1.RetirePodsResponse.pods:type_name -> workpull.control.v1.PodRetirement
+	20, // 6: workpull.control.v1.CompareRequest.sets:type_name -> workpull.control.v1.CanarySet
+	22, // 7: workpull.control.v1.CompareResponse.tallies:type_name -> workpull.control.v1.CanaryTally
+	0,  // 8: workpull.control.v1.Control.Watch:input_type -> workpull.control.v1.WatchRequest
+	6,  // 9: workpull.control.v1.Control.RetirePods:input_type -> workpull.control.v1.RetirePodsRequest
+	9,  // 10: workpull.control.v1.Control.ReleasePods:input_type -> workpull.control.v1.ReleasePodsRequest
+	11, // 11: workpull.control.v1.Control.WorkerGone:input_type -> workpull.control.v1.WorkerGoneRequest
+	13, // 12: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
+	15, // 13: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
+	17, // 14: workpull.control.v1.Crashes.ExplainCrash:input_type -> workpull.control.v1.ExplainCrashRequest
+	19, // 15: workpull.control.v1.Canaries.Compare:input_type -> workpull.control.v1.CompareRequest
+	23, // 16: workpull.control.v1.Canaries.RetryFailed:input_type -> workpull.control.v1.RetryFailedRequest
+	1,  // 17: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
+	7,  // 18: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
+	10, // 19: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
+	12, // 20: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
+	14, // 21: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
+	16, // 22: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
+	18, // 23: workpull.control.v1.Crashes.ExplainCrash:output_type -> workpull.control.v1.ExplainCrashResponse
+	21, // 24: workpull.control.v1.Canaries.Compare:output_type -> workpull.control.v1.CompareResponse
+	24, // 25: workpull.control.v1.Canaries.RetryFailed:output_type -> workpull.control.v1.RetryFailedResponse
+	17, // [17:26] is the sub-list for method output_type
+	8,  // [8:17] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_runtime_control_controlpb_control_proto_init() }
@@ -2223,17 +2362,17 @@ func file_runtime_control_controlpb_control_proto_init() {
 	}
 	file_runtime_control_controlpb_control_proto_msgTypes[1].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[2].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[4].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[7].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[11].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[13].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[5].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[8].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[12].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[14].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_runtime_control_controlpb_control_proto_rawDesc), len(file_runtime_control_controlpb_control_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   24,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   5,
 		},

@@ -36,3 +36,25 @@ func (l *LinkServer) FromWorker(address, pod string) bool {
 	return address != "" && l.origins[origin{address: address}] > 0 ||
 		pod != "" && l.origins[origin{pod: pod}]+l.origins[origin{sameMachine: true}] > 0
 }
+
+// podsOfProcesses has the pod of each worker process with an open link. A process has two while it connects again.
+type podsOfProcesses map[string]podLinks
+
+type podLinks struct {
+	pod   string
+	links int
+}
+
+// count adds a worker's link if n is 1, and removes it if n is -1.
+func (p podsOfProcesses) count(worker Hello, n int) {
+	if p[worker.Process] = (podLinks{worker.Pod, p[worker.Process].links + n}); p[worker.Process].links <= 0 {
+		delete(p, worker.Process)
+	}
+}
+
+// PodOf returns the name of the pod of a process whose link is open, or "".
+func (l *LinkServer) PodOf(process string) string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.pods[process].pod
+}

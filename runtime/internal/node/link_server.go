@@ -29,7 +29,8 @@ type LinkServer struct {
 	mu       sync.Mutex
 	closed   bool
 	open     map[net.Conn]Hello
-	origins  origins // of the open links
+	origins  origins         // of the open links
+	pods     podsOfProcesses // the same
 }
 
 // LinkOptions are those of a LinkServer.
@@ -61,7 +62,7 @@ func serveLinks(address string, o LinkOptions, c clock.PassiveClock) (*LinkServe
 	if err != nil {
 		return nil, ExplainPort(fmt.Errorf("listen for worker connections: %w", err))
 	}
-	l := &LinkServer{options: o, refusals: pace.New(c), listener: listener, open: map[net.Conn]Hello{}, origins: origins{}}
+	l := &LinkServer{options: o, refusals: pace.New(c), listener: listener, open: map[net.Conn]Hello{}, origins: origins{}, pods: podsOfProcesses{}}
 	l.group.Go(l.accept)
 	return l, nil
 }
@@ -108,6 +109,7 @@ func (l *LinkServer) serve(connection net.Conn) {
 	l.mu.Lock()
 	l.open[connection] = hello
 	l.origins.count(hello, 1)
+	l.pods.count(hello, 1)
 	l.mu.Unlock()
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -171,6 +173,7 @@ func (l *LinkServer) leave(connection net.Conn) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.origins.count(l.open[connection], -1)
+	l.pods.count(l.open[connection], -1)
 	delete(l.open, connection)
 	return !l.closed
 }

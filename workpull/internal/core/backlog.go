@@ -4,14 +4,17 @@ import (
 	"cmp"
 	"container/heap"
 	"time"
+
+	"github.com/workpull/operator/internal/admission"
 )
 
-// backlog has the jobs that no worker has, and decides which of them is next.
+// backlog has the jobs of one lane that no worker has, and decides which of them is next.
 //
 // Each scheduled, waiting, delayed or dead job is in exactly one of its lists. A waiting job is in the one that
 // listOf returns. The counts by group, age and deadline agree with the states of the jobs, because follow sees each change.
 // So a caller removes a job from its list, changes its state, and then adds it to the list for that state.
 type backlog struct {
+	*common
 	waiting  lines
 	retries  lines // jobs that were set aside, because only pods that had failed them were free
 	loaded   lines // jobs that came from the queue, and are held back until holdBackUntil
@@ -21,37 +24,44 @@ type backlog struct {
 	scheduled timetable
 	delayed   delayHeap
 	withheld  delayHeap // delayed jobs whose backoff is over, and that the circuit breaker keeps back
-	dead      jobList
-
-	holdBackUntil time.Duration // 0 if no job is held back
 
 	groups     groups
 	turns      priorityTurns
 	ages       ages
-	deadlines  deadlines
+	dispatched int
 	overload   overload
 	admissions admissions
 }
 
-// reset empties the backlog. A backlog has pointers to its own lists, so it must not be copied afterwards.
-func (bl *backlog) reset(groupConcurrency int) {
-	*bl = backlog{}
-	bl.groups.start(groupConcurrency)
+// common is what the backlogs of all lanes share.
+type common struct {
+	dead          jobList
+	deadlines     deadlines
+	holdBackUntil time.Duration // 0 if no job is held back
+	allGroups     int
+	gating
 }
 
-// tune applies new limits.
-func (bl *backlog) tune(groupConcurrency, storeAhead int) {
-	bl.groups.tune(groupConcurrency)
-	if gate := bl.admissions.gate; gate != nil {
-		gate.SetLimit(storeAhead)
-	}
+// reset empties the backlog. A backlog has pointers to its own lists, so it must not be copied afterwards.
+func (bl *backlog) reset(shared *common, lane string, groupConcurrency int) {
+	*bl = backlog{common: shared, admissions: admissions{lane: admission.Kind{Lane: lane}.Normalized().Lane}}
+	bl.groups.start(lane, &shared.allGroups, groupConcurrency)
 }
+
+// tune applies a new limit to the groups.
+func (bl *backlog) tune(groupConcurrency int) { bl.groups.tune(groupConcurrency) }
 
 // follow updates the counts by group, age and deadline before a job changes to the state to. The job must be in no
 // list. The argument lastToken is the token of the latest dispatch.
 func (bl *backlog) follow(j *Job, to jobState, lastToken uint64, clock wallClock) {
 	bl.groups.follow(j, to, lastToken)
-	bl.admissions.follow(j, to)
+	bl.followAtGate(j, to)
+	if j.state == jobDispatched {
+		bl.dispatched--
+	}
+	if to == jobDispatched {
+		bl.dispatched++
+	}
 	if (j.state == jobWaiting || to == jobWaiting) && j.deadline() != 0 {
 		bl.overload.count(clock.lifetime(j), sign(to == jobWaiting))
 	}
@@ -124,6 +134,20 @@ func (bl *backlog) remove(j *Job) {
 	}
 }
 
+// insert adds a job from another lane to the list for its state. A dead job stays in the list that all lanes share.
+func (bl *backlog) insert(now time.Duration, j *Job, unstarted bool) {
+	switch {
+	case j.state == jobScheduled:
+		bl.scheduled.add(j)
+	case j.state == jobWaiting:
+		bl.pushFront(now, j)
+	case j.state == jobDelayed:
+		bl.addDelayed(j)
+	case unstarted:
+		bl.ages.add(now, j)
+	}
+}
+
 // heapOf returns the heap of a delayed job.
 func (bl *backlog) heapOf(j *Job) *delayHeap {
 	if j.runs.withheld {
@@ -184,7 +208,7 @@ func (bl *backlog) tick() { bl.overload.nearDeadline = false }
 
 // describe fills in what a snapshot says of the jobs without a worker.
 func (bl *backlog) describe(now time.Duration, clock wallClock, s *Snapshot) {
-	s.Waiting, s.Delayed, s.Dead, s.Scheduled = bl.length(), bl.delayedJobs(), bl.dead.length, bl.scheduled.length
+	s.Waiting, s.Delayed, s.Scheduled = bl.length(), bl.delayedJobs(), bl.scheduled.length
 	s.BreakerOpen = len(bl.withheld) > 0
 	s.Groups, s.FullGroups, s.FullGroupClasses, s.Blocked = bl.groups.named, bl.groups.full, bl.groups.classes, bl.groups.blocked
 	s.DeadlineSlots, s.UnstartedAge = bl.overload.slots(), bl.ages.highest(now)

@@ -6,48 +6,34 @@ import (
 	"iter"
 )
 
-// check compares the lists and the counts with the states of all held jobs, and reports the first that is wrong.
-func (bl *backlog) check(held *heldJobs) error {
-	jobs := held.jobs.All()
-	if gate := bl.admissions.gate; gate != nil && gate.Jobs() != bl.counted() {
-		return fmt.Errorf("the gate has %d jobs, counted %d", gate.Jobs(), bl.counted())
+// check compares the lists and the counts with the states of the lane's jobs, and reports the first that is wrong.
+func (bl *backlog) check(held *heldJobs, jobs iter.Seq[*Job]) error {
+	if gate := bl.gate; gate != nil && gate.Jobs(bl.admissions.lane) != bl.counted() {
+		return fmt.Errorf("the gate has %d jobs, counted %d", gate.Jobs(bl.admissions.lane), bl.counted())
 	}
 	for _, l := range bl.allLines() {
 		if err := l.check(); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(bl.checkLists(held), bl.scheduled.check(jobs), bl.ages.check(jobs), bl.groups.check(jobs))
+	return cmp.Or(bl.checkLists(held, jobs), bl.scheduled.check(jobs), bl.ages.check(jobs), bl.groups.check(jobs))
 }
 
-// checkLists verifies that the lists have exactly the waiting, dead and delayed jobs.
-func (bl *backlog) checkLists(held *heldJobs) error {
+// checkLists verifies that the lists have exactly the waiting and delayed jobs.
+func (bl *backlog) checkLists(held *heldJobs, jobs iter.Seq[*Job]) error {
 	var count [jobFinished + 1]int
-	for j := range held.jobs.All() {
+	for j := range jobs {
 		count[j.state]++
 	}
-	type list struct {
-		name  string
-		list  *jobList
-		state jobState
-		all   int // jobs in the lists of that state
-	}
-	lists := []list{{"dead", &bl.dead, jobDead, bl.dead.length}}
 	for g := bl.groups.all.head; g != nil; g = g.node.next {
 		for _, s := range g.lists {
-			lists = append(lists, list{"backlog", &s.jobList, jobWaiting, bl.length()})
-		}
-	}
-	for _, l := range lists {
-		n := 0
-		for j := l.list.head; j != nil; j = j.next {
-			if n++; j.state != l.state || !held.has(j) || n > l.list.length {
-				return fmt.Errorf("%s: %s is among the %d, in state %d", l.name, j.ID, l.list.length, j.state)
+			if err := s.check(held, jobWaiting); err != nil {
+				return err
 			}
 		}
-		if n != l.list.length || l.all != count[l.state] {
-			return fmt.Errorf("%s: %d jobs, counted %d, %d are in that state", l.name, l.list.length, n, count[l.state])
-		}
+	}
+	if bl.length() != count[jobWaiting] || bl.dispatched != count[jobDispatched] {
+		return fmt.Errorf("%d jobs wait and %d are dispatched, %d and %d are in these states", bl.length(), bl.dispatched, count[jobWaiting], count[jobDispatched])
 	}
 	for _, h := range []*delayHeap{&bl.delayed, &bl.withheld} {
 		for i, j := range *h {
@@ -60,6 +46,34 @@ func (bl *backlog) checkLists(held *heldJobs) error {
 		return fmt.Errorf("%d jobs are delayed, %d are in that state", bl.delayedJobs(), count[jobDelayed])
 	}
 	return nil
+}
+
+// check verifies that a list has only held jobs in one state.
+func (l *jobList) check(held *heldJobs, state jobState) error {
+	n := 0
+	for j := l.head; j != nil; j = j.next {
+		if n++; j.state != state || !held.has(j) || n > l.length {
+			return fmt.Errorf("%s is among %d %s jobs, in the state %s", j.ID, l.length, state, j.state)
+		}
+	}
+	if n != l.length {
+		return fmt.Errorf("a list has %d %s jobs, counted %d", l.length, state, n)
+	}
+	return nil
+}
+
+// check verifies that the list of dead jobs has them all.
+func (c *common) check(held *heldJobs) error {
+	dead := 0
+	for j := range held.jobs.All() {
+		if j.state == jobDead {
+			dead++
+		}
+	}
+	if dead != c.dead.length {
+		return fmt.Errorf("%d jobs are dead, %d are in that state", c.dead.length, dead)
+	}
+	return c.dead.check(held, jobDead)
 }
 
 func (l *line) check() error {

@@ -65,11 +65,11 @@ func (d *deadlines) first(now wallTime) (j *Job, passed bool) {
 // popDeadline removes the first entry, and reports whether its job must be canceled now. A dead job is not canceled,
 // because its failures are worth reading. The deadline of a held-back job is postponed, because a worker may have
 // finished the job in time.
-func (bl *backlog) popDeadline() (cancel bool) {
-	d := &bl.deadlines
+func (c *common) popDeadline() (cancel bool) {
+	d := &c.deadlines
 	j := d.entries[0].job
 	heap.Pop(d)
-	if j.state == jobWaiting && j.loaded && bl.holdsBack() {
+	if j.state == jobWaiting && j.loaded && c.holdsBack() {
 		d.postponed = append(d.postponed, j)
 		return false
 	}

@@ -56,10 +56,12 @@ func (g *group) index() {
 	}
 }
 
-// GroupNames is the set of the groups in a session. The controller is the only writer, so it reads without the lock.
+// GroupNames is the set of the groups in one lane of a session. The controller is the only writer, so it reads without the lock.
 type GroupNames struct {
 	mu     sync.Mutex
 	byName map[string]*group
+	// Lane is the name of that lane.
+	Lane string
 }
 
 // Has reports whether a group exists. Any goroutine may call it.
@@ -72,10 +74,11 @@ func (n *GroupNames) Has(name string) bool {
 // groups has all groups, and sums over them.
 type groups struct {
 	*GroupNames
-	limit int                // of the dispatched jobs of each named group; 0 is none
-	named int                // the groups, without those of sources
-	none  group              // the jobs without a group or a source
-	all   linkedList[*group] // in the order in which they began
+	limit      int                // of the dispatched jobs of each named group; 0 is none
+	named      int                // the groups, without those of sources
+	none       group              // the jobs without a group or a source
+	all        linkedList[*group] // in the order in which they began
+	everywhere *int               // the groups of all lanes
 	groupSums
 }
 
@@ -150,6 +153,7 @@ func (all *groups) begin(g *group) {
 		all.named++
 	}
 	all.all.put(g, false)
+	*all.everywhere++
 }
 
 func (all *groups) end(g *group) {
@@ -159,11 +163,12 @@ func (all *groups) end(g *group) {
 		all.named--
 	}
 	all.all.remove(g)
+	*all.everywhere--
 }
 
 // start discards all groups.
-func (all *groups) start(limit int) {
-	*all = groups{GroupNames: &GroupNames{byName: map[string]*group{}}}
+func (all *groups) start(lane string, everywhere *int, limit int) {
+	*all = groups{GroupNames: &GroupNames{byName: map[string]*group{}, Lane: lane}, everywhere: everywhere}
 	all.all.put(&all.none, false)
 	all.tune(limit)
 }

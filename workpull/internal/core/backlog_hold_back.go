@@ -6,18 +6,23 @@ import "time"
 // loaded jobs are held back for a while, in which the workers register and report them. New jobs are not held back.
 
 // holdsBack reports whether the loaded jobs are held back.
-func (bl *backlog) holdsBack() bool { return bl.holdBackUntil != 0 }
+func (c *common) holdsBack() bool { return c.holdBackUntil != 0 }
 
 // holdBack holds the loaded jobs back until a time. The first call must come before any of them is added.
-func (bl *backlog) holdBack(until time.Duration) { bl.holdBackUntil = until }
+func (c *common) holdBack(until time.Duration) { c.holdBackUntil = until }
 
-// endHoldBack releases the loaded jobs if their time is over. They come before all jobs that have arrived since.
-func (bl *backlog) endHoldBack(now time.Duration) {
-	if !bl.holdsBack() || now < bl.holdBackUntil {
-		return
+// endHoldBack reports whether the time of the loaded jobs has ended now. The caller must then call releaseLoaded for each lane.
+func (c *common) endHoldBack(now time.Duration) bool {
+	if !c.holdsBack() || now < c.holdBackUntil {
+		return false
 	}
-	bl.holdBackUntil = 0
-	bl.deadlines.resume()
+	c.holdBackUntil = 0
+	c.deadlines.resume()
+	return true
+}
+
+// releaseLoaded puts the loaded jobs before all jobs that have arrived since.
+func (bl *backlog) releaseLoaded() {
 	for g := bl.groups.all.head; g != nil; g = g.node.next {
 		for _, s := range g.lists {
 			if s.length > 0 && s.line == &bl.loaded[s.head.priority()] {

@@ -36,14 +36,14 @@ type overflow struct {
 // as a parent unless it has high priority.
 func (o *overflow) isParent(j *Job, shortOfMemory bool) bool {
 	large := o.children.length > admission.ChildRoom || shortOfMemory
-	return o.parents[j.kind()] || large && j.priority() != highLine
+	return o.parents[j.kind("")] || large && j.priority() != highLine
 }
 
 // watchChildren decides at each tick whether the backlog overflows. The argument running yields each running job and
-// how long it has run.
-func (bl *backlog) watchChildren(now time.Duration, atRateLimit, shortOfMemory bool, running iter.Seq2[*Job, time.Duration]) {
-	o, gate := &bl.overflow, bl.admissions.gate
-	starved := gate != nil && gate.Starved(now) >= overflowAfter && !atRateLimit
+// how long it has run. With waitsAnyway, the lane is held up by something that an overflow would not cure.
+func (bl *backlog) watchChildren(now time.Duration, waitsAnyway, shortOfMemory bool, running iter.Seq2[*Job, time.Duration]) {
+	o, gate := &bl.overflow, bl.gate
+	starved := gate != nil && gate.Starved(now, bl.admissions.lane) >= overflowAfter && !waitsAnyway
 	switch {
 	case starved || o.children.length > 0:
 		o.used = now
@@ -59,7 +59,7 @@ func (bl *backlog) watchChildren(now time.Duration, atRateLimit, shortOfMemory b
 	o.open = starved
 	for j, ran := range running {
 		if starved && ran >= overflowAfter {
-			o.parents[j.kind()] = true
+			o.parents[j.kind("")] = true
 		}
 		o.open = o.open || o.isParent(j, shortOfMemory)
 	}

@@ -55,7 +55,7 @@ func TestARunThatItsDeadlineEndsCountsTwice(t *testing.T) {
 	}
 	w.submitMany(2, 0)
 	w.play(61 * time.Second)
-	require.InDelta(t, 25, w.p.backlog.overload.timeNeeded(w.now, time.Minute).Seconds(), 0.1)
+	require.InDelta(t, 25, w.p.onlyLane().backlog.overload.timeNeeded(w.now, time.Minute).Seconds(), 0.1)
 }
 
 func TestTheSnapshotHasTheSlotsThatDeadlinesNeed(t *testing.T) {

@@ -7,7 +7,7 @@ import "time"
 // the lowest priority.
 //
 // A worker runs its buffered jobs in order, so a buffered job would start before a later one of a higher
-// priority. Therefore workers buffer nothing while unstarted jobs differ in priority. The same holds while
+// priority. Therefore workers buffer none of a lane's jobs while its unstarted jobs differ in priority. The same holds while
 // a job of a group waits, under a rate limit, while the backlog overflows, and while deadlines are too near for a wait in a buffer.
 
 const (

@@ -85,7 +85,7 @@ func TestHighJobGoesBeforeLowOnesThatWaitForAnotherPod(t *testing.T) {
 		w.submit(0, n)
 	}
 	w.play(8 * time.Second)
-	require.Greater(t, w.p.backlog.retries.length(), 100)
+	require.Greater(t, w.p.onlyLane().backlog.retries.length(), 100)
 	w.submit(0, -1)
 	w.play(3 * time.Second) // one backoff, and the end of a running job
 	require.Contains(t, healthy, -1)

@@ -8,12 +8,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	table "github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/job"
 )
 
 // shelf is the parts backlog and heldJobs without a Producer.
 type shelf struct {
-	backlog
+	*backlog
+	lanes lanes
 	held  heldJobs
 	last  uint64
 	token uint64
@@ -21,7 +23,8 @@ type shelf struct {
 
 func newShelf() *shelf {
 	s := &shelf{held: newHeldJobs(&effects{}, false)}
-	s.reset(0)
+	s.lanes.restart(&ProducerConfig{Lanes: table.None()}, &rates{})
+	s.backlog = &s.lanes.plain.lane.backlog
 	return s
 }
 
@@ -33,7 +36,7 @@ func (s *shelf) set(j *Job, to jobState) {
 func (s *shelf) put(options job.Options, loaded bool) *Job {
 	s.last++
 	j := &Job{ID: fmt.Sprint(s.last), StoreSequence: s.last, loaded: loaded, receipt: &Receipt{}}
-	s.held.setOptions(j, &options)
+	s.lanes.setOptions(j, &options)
 	s.held.add(j)
 	s.set(j, jobWaiting)
 	s.pushBack(0, j)
@@ -114,6 +117,6 @@ func TestTheListsOfTheBacklogFollowEveryChange(t *testing.T) {
 			s.addDelayed(j)
 		}
 		require.NoError(t, s.held.check())
-		require.NoError(t, s.check(&s.held))
+		require.NoError(t, s.check(&s.held, s.held.jobs.All()))
 	}
 }

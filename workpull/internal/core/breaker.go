@@ -1,6 +1,9 @@
 package core
 
-import "time"
+import (
+	"iter"
+	"time"
+)
 
 // The circuit breaker does for all pods together what a pause does for one (docs/decisions/043-circuit-breaker.md).
 //
@@ -33,7 +36,7 @@ const (
 	manyBad = 10
 )
 
-// breaker follows the failures of all pods.
+// breaker follows the failures of one lane at all pods.
 type breaker struct {
 	cfg Breaker
 	streak
@@ -173,11 +176,11 @@ func (br *breaker) endStreak() {
 }
 
 // tick looks for a promising run, and ends a streak that has run out of jobs.
-func (br *breaker) tick(now time.Duration, w *workers, idle bool) {
+func (br *breaker) tick(now time.Duration, running iter.Seq2[*Job, time.Duration], idle bool) {
 	if br.failures == 0 {
 		return
 	}
-	for j, age := range w.running(now) {
+	for j, age := range running {
 		if j.token > br.promisedBy && br.lengths.outlastedBy(j.token, age) {
 			br.promising, br.promisedBy = true, j.token
 		}

@@ -61,7 +61,7 @@ func tenants(n int) func(int) job.Options {
 // finish plays until each job is confirmed or dead, or for an hour.
 func (w *rig) finish(confirmed, dead int) {
 	w.t.Helper()
-	for end := w.now + time.Hour; w.now < end && int(w.p.Totals().Confirmed)+w.p.backlog.dead.length < confirmed+dead; {
+	for end := w.now + time.Hour; w.now < end && int(w.p.Totals().Confirmed)+w.p.lanes.dead.length < confirmed+dead; {
 		w.play(30 * time.Second)
 	}
 	w.want(uint64(confirmed), dead)
@@ -299,7 +299,7 @@ func TestWithheldJobsLeaveRoomInTheBacklogAndSayWhyTheyWait(t *testing.T) {
 	cfg.StoreAhead = 100
 	w, _ := withheld(t, cfg)
 	require.False(t, w.p.Full())
-	info := w.p.Describe(w.p.backlog.withheld[0])
+	info := w.p.Describe(w.p.onlyLane().backlog.withheld[0])
 	require.Equal(t, []any{job.Delayed, job.CircuitOpen, 4}, []any{info.State, info.Detail, info.Attempt})
 }
 
@@ -398,7 +398,7 @@ func TestASnoozeWithoutATimeLastsAtMostAMinute(t *testing.T) {
 	w.submit(0, 0)
 	w.play(time.Second / 4)
 	j := w.p.Job("0")
-	w.p.backlog.remove(j)
+	w.p.onlyLane().backlog.remove(j)
 	w.p.snooze(w.now, j, 0)
 	require.Equal(t, w.now+time.Minute, j.runs.due)
 }

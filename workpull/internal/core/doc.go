@@ -11,11 +11,12 @@
 //
 //	handshakes*.go  the jobs that the producer actor is submitting
 //	held*.go        every unfinished job by its id, with its state and its payload
-//	backlog*.go     the jobs without a worker, and their order
+//	lanes*.go      the lanes, their turns at the workers, and the counts by kind
+//	backlog*.go     a lane's jobs without a worker, and their order
 //	workers*.go     the bindings, their processes and pods, and the jobs at each
 //	storage*.go     the operations on the durable queue
-//	rate*.go        the starts that count against the rate limit
-//	totals*.go      the counters of a session
+//	rate*.go        the starts that count against a rate limit
+//	totals*.go      the counters of one kind in a session
 //
 // Any code may read a part, but only the part's own files assign to its fields. No part refers to the Producer.
 // A test checks both rules. The parts share one package, because jobs and bindings point to each other.
@@ -46,6 +47,7 @@
 //     dropped. See [Progress]. A worker makes progress when it confirms a job. What a handler reports while it
 //     runs is a job.Progress, which no queue stores.
 //   - A line is an ordered part of the backlog, such as the waiting jobs of one priority. Groups take turns in it.
+//   - A set is the lanes that the same pools serve. Its crew is the workers of those pools.
 //   - A suspect is a job that may have killed its worker's process, but is not charged because the cause is unclear.
 //   - An isolated job is a repeated suspect. It is dispatched only to a process that holds no other job.
 //   - A job is adopted when a restarted producer lets a worker continue an attempt from an earlier epoch.

@@ -2,11 +2,8 @@ package core
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/workpull/operator/internal/idindex"
-	"github.com/workpull/operator/internal/joboption"
-	"github.com/workpull/operator/job"
 )
 
 // heldJobs has every job from its store until it is finished, whether it waits, runs or is dead.
@@ -16,14 +13,14 @@ import (
 type heldJobs struct {
 	out *effects
 
-	jobs          idindex.Index[*Job] // by MessageID
-	bySequence    sequenceIndex
-	payloads      payloads
-	memory        memoryEstimate
-	trials        trials
-	withRunAt     runAtUsage
-	sharedOptions map[string]*Receipt // by group: a receipt with the latest options in that group
-	illegal       illegalChanges
+	jobs       idindex.Index[*Job] // by MessageID
+	bySequence sequenceIndex
+	payloads   payloads
+	memory     memoryEstimate
+	trials     trials
+	withRunAt  runAtUsage
+	unswept    Span // the loaded jobs that may lack their kinds
+	illegal    illegalChanges
 }
 
 // newHeldJobs returns an empty set of jobs. The argument paged is true if the queue can return payloads.
@@ -96,26 +93,4 @@ func (held *heldJobs) setState(j *Job, to jobState) {
 	held.withRunAt.count(j, !held.payloads.cached, -1)
 	j.state = to
 	held.withRunAt.count(j, !held.payloads.cached, 1)
-}
-
-// setOptions gives a new or loaded job its options, which may be nil.
-func (held *heldJobs) setOptions(j *Job, options *job.Options) {
-	if options == nil {
-		return
-	}
-	rest := *options
-	rest.RunAt = time.Time{}
-	shared := held.sharedOptions[joboption.Turn(&rest)]
-	if shared == nil || rest != *shared.Options {
-		shared = &Receipt{Options: new(rest)}
-		if held.sharedOptions == nil || len(held.sharedOptions) > MaxGroups {
-			held.sharedOptions = map[string]*Receipt{}
-		}
-		held.sharedOptions[joboption.Turn(&rest)] = shared
-	}
-	if j.loaded {
-		j.receipt, j.storedOrRunAt = shared, int64(wallTimeOf(options.RunAt))
-		return
-	}
-	j.receipt = &Receipt{Received: j.receipt.Received, Digest: j.receipt.Digest, Options: shared.Options, runAt: wallTimeOf(options.RunAt)}
 }

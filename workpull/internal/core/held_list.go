@@ -36,9 +36,9 @@ func (x *sequenceIndex) countFinished() {
 }
 
 // list does the work of Producer.List.
-func (held *heldJobs) list(in Span, state job.State, prefix, group string, limit int) (found []*Job, rest Span) {
+func (held *heldJobs) list(in Span, f *job.Filter, limit int) (found []*Job, rest Span) {
 	ended := jobEnding
-	if state == "" && prefix == "" && group == "" {
+	if f.State == "" && f.Prefix == "" && f.Group == "" && f.Kind == "" && f.Lane == "" {
 		ended = jobFinished
 	}
 	all := held.bySequence.jobs
@@ -48,7 +48,7 @@ func (held *heldJobs) list(in Span, state job.State, prefix, group string, limit
 			break
 		}
 		is, _ := j.State()
-		selected := j.state < ended && (state == "" || is == state) && j.matches(prefix, group)
+		selected := j.state < ended && (f.State == "" || is == f.State) && j.matches(f)
 		if i == MaxExamined || selected && len(found) == limit {
 			return found, in
 		}
@@ -58,3 +58,36 @@ func (held *heldJobs) list(in Span, state job.State, prefix, group string, limit
 	}
 	return found, Span{After: in.Last, Last: in.Last}
 }
+
+// maxSwept bounds the jobs that one call of sweep looks at.
+const maxSwept = 50_000
+
+// beginSweep lets sweep look at the jobs up to a store sequence.
+func (held *heldJobs) beginSweep(last uint64) { held.unswept = Span{Last: last} }
+
+// sweep returns up to a page of the wanted jobs among those that were not swept. It passes over the jobs before the
+// first of them. The caller reports those that it is done with to swept.
+func (held *heldJobs) sweep(wanted func(*Job) bool) (found []*Job) {
+	if held.unswept.After >= held.unswept.Last {
+		return nil
+	}
+	all := held.bySequence.jobs
+	all = all[sort.Search(len(all), func(i int) bool { return all[i].StoreSequence > held.unswept.After }):]
+	for _, j := range all[:min(len(all), maxSwept)] {
+		if j.StoreSequence > held.unswept.Last || len(found) == maxPage {
+			break
+		}
+		if wanted(j) {
+			found = append(found, j)
+		} else if found == nil {
+			held.swept(j)
+		}
+	}
+	if found == nil && (len(all) <= maxSwept || all[maxSwept].StoreSequence > held.unswept.Last) {
+		held.unswept = Span{}
+	}
+	return found
+}
+
+// swept lets the sweep continue after a job.
+func (held *heldJobs) swept(j *Job) { held.unswept.After = j.StoreSequence }

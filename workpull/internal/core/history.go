@@ -136,13 +136,13 @@ func (h *History) Lookup(now time.Time, id string) (job.Info, bool) {
 	return f.describe(), true
 }
 
-// List describes at most limit jobs of a span that match state, prefix and group, the latest first. It examines at most
+// List describes at most limit jobs of a span that have the state, prefix, group, kind and lane of a filter, the latest first. It examines at most
 // MaxExamined jobs, and also returns the part of the span that it has not examined. The jobs are numbered from 1 to
 // Total.
-func (h *History) List(now time.Time, in Span, state job.State, prefix, group string, limit int) (found []job.Info, rest Span) {
+func (h *History) List(now time.Time, in Span, filter *job.Filter, limit int) (found []job.Info, rest Span) {
 	part, rest := h.latest(now, in)
 	for _, f := range slices.Backward(part) {
-		if is, _ := f.job.State(); is == state && f.job.matches(prefix, group) {
+		if is, _ := f.job.State(); is == filter.State && f.job.matches(filter) {
 			if len(found) == limit {
 				break
 			}

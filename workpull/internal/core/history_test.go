@@ -23,7 +23,7 @@ func TestAListOfAHistoryGoesBackWhileJobsFinishAndAreForgotten(t *testing.T) {
 	rest := Span{Last: h.Total()}
 	list := func(prefix string, limit int) (ids []string) {
 		var found []job.Info
-		found, rest = h.List(now, rest, job.Confirmed, prefix, "", limit)
+		found, rest = h.List(now, rest, &job.Filter{State: job.Confirmed, Prefix: prefix, Group: ""}, limit)
 		for i := range found {
 			ids = append(ids, found[i].ID)
 		}

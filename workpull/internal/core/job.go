@@ -3,6 +3,8 @@ package core
 import (
 	"math"
 	"strings"
+
+	"github.com/workpull/operator/job"
 )
 
 // Job is one accepted job. The caller may read it and must not change it. It is kept small,
@@ -118,8 +120,8 @@ func (j *Job) order() uint64 {
 	return j.StoreSequence
 }
 
-// matches reports whether the job's id begins with prefix and the job belongs to group. An empty argument matches every
-// job.
-func (j *Job) matches(prefix, group string) bool {
-	return strings.HasPrefix(j.ID, prefix) && (group == "" || j.Group() == group)
+// matches reports whether the job has the prefix, group, kind and lane of a filter.
+func (j *Job) matches(f *job.Filter) bool {
+	return strings.HasPrefix(j.ID, f.Prefix) && (f.Group == "" || j.Group() == f.Group) &&
+		(f.Kind == "" || j.kindName() == f.Kind) && (f.Lane == "" || j.laneName() == f.Lane)
 }

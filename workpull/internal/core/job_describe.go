@@ -57,6 +57,9 @@ func (j *Job) describe(origin time.Time) job.Info {
 		info.Options = *o
 		info.RunAt = j.runAt().time()
 	}
+	if lane := j.laneName(); lane != job.DefaultLane {
+		info.Lane = lane
+	}
 	if info.State, info.Detail = j.State(); info.State.Finished() {
 		return info
 	}

@@ -9,21 +9,29 @@ import (
 )
 
 // A million jobs can have options that differ only in the run-at time. A job therefore stores that time separately.
-// Consecutive jobs of a group share one copy of the other options if these are equal.
+// Consecutive jobs of a group and a kind share one copy of the other options if these are equal.
 
 // Receipt holds what the producer actor submitted with a job besides its payload. A loaded job has only the options.
 type Receipt struct {
 	Received time.Duration // 0 is unknown
 	Digest   uint64
-	Options  *job.Options // nil is none; it lacks RunAt once the job is stored
+	Options  *Options // nil is none; it lacks RunAt once the job is stored
 	runAt    wallTime
 }
 
 func (r *Receipt) options() *job.Options {
-	if r == nil {
+	if r == nil || r.Options == nil {
 		return nil
 	}
-	return r.Options
+	return &r.Options.Options
+}
+
+// Options are a job's options. The controller adds what follows from them, and never changes them afterwards.
+type Options struct {
+	job.Options
+	lane  *lane
+	kind  *kind
+	light bool // they have only a lane and a counted kind, so the jobs that share them need no memory for them
 }
 
 func (r *Receipt) digest() uint64 {
@@ -103,9 +111,26 @@ func (j *Job) priority() int {
 	return normalLine
 }
 
-func (j *Job) kind() admission.Kind {
+// kind returns what the job's room in the backlog of a lane depends on.
+func (j *Job) kind(lane string) admission.Kind {
 	if o := j.receipt.options(); o != nil {
-		return admission.Kind{Group: joboption.Turn(o), Source: o.Source, Priority: o.Priority}.Normalized()
+		return admission.Kind{Lane: lane, Group: joboption.Turn(o), Source: o.Source, Priority: o.Priority}.Normalized()
 	}
-	return admission.Kind{Priority: job.Normal}
+	return admission.Kind{Lane: lane, Priority: job.Normal}
+}
+
+// laneName returns the name of the job's lane.
+func (j *Job) laneName() string {
+	if j.receipt != nil && j.receipt.Options != nil {
+		return j.receipt.Options.lane.name
+	}
+	return job.DefaultLane
+}
+
+// kindName returns the job's kind, or "".
+func (j *Job) kindName() string {
+	if o := j.receipt.options(); o != nil {
+		return o.Kind
+	}
+	return ""
 }

@@ -61,6 +61,8 @@ type Registration struct {
 	RunningID string
 	// Weight orders workers for packed dispatch; the greatest comes first.
 	Weight uint32
+	// Pool is the name of the worker's pool, or "" while that is not known. The producer's caller sets it.
+	Pool string
 	// Done counts the jobs that the worker has finished under earlier registrations.
 	Done uint64
 }

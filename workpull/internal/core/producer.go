@@ -1,6 +1,7 @@
 package core
 
 import (
+	"iter"
 	"time"
 
 	"github.com/workpull/operator/internal/admission"
@@ -23,12 +24,10 @@ type Producer struct {
 
 	handshakes handshakes
 	held       heldJobs
-	backlog    backlog
+	lanes      lanes
 	workers    workers
 	storage    storage
-	rate       rateLimiter
-	breaker    breaker
-	totals     totals
+	rates      rates
 
 	history      *History // nil if no finished job is remembered
 	lastCanceled *History
@@ -41,7 +40,7 @@ func NewProducer(cfg ProducerConfig) (*Producer, error) {
 		return nil, err
 	}
 	p := &Producer{cfg: cfg, out: &effects{}, Local: Local{Budget: budget.Of(0)}}
-	p.backlog.reset(cfg.GroupConcurrency) // callers read the groups before Start
+	p.lanes.restart(&p.cfg, &p.rates) // callers read them before Start
 	return p, nil
 }
 
@@ -59,12 +58,11 @@ func (p *Producer) start(now time.Duration, session uint64, queue *LoadedQueue) 
 	p.history, p.lastCanceled = p.sessionHistory(), NewHistory(maxCanceled, 0)
 	p.handshakes = handshakes{out: p.out, session: session}
 	p.held = newHeldJobs(p.out, cfg.Pages)
-	p.backlog.reset(cfg.GroupConcurrency)
-	p.workers.restart(now, p.out, session, workerLimits{lease: cfg.Lease, packed: cfg.Packed, bufferBytes: p.Budget.Slot, sendingBytes: p.Budget.Sending})
+	p.lanes.restart(cfg, &p.rates)
+	p.workers.restart(p.out, session, workerLimits{lease: cfg.Lease, packed: cfg.Packed, bufferBytes: p.Budget.Slot, sendingBytes: p.Budget.Sending})
 	p.storage.restart(p.out, session, abilities{durable: cfg.Durable, batches: cfg.Batches, keeps: cfg.Keeps, reloads: cfg.Reloads, oneCommit: p.OneCommit && cfg.Batches})
-	p.rate.restart()
-	p.totals = totals{}
-	p.breaker = breaker{cfg: cfg.Breaker}
+	p.workers.setCrews(now, p.lanes.crews(), p.lanes.crewOf)
+	p.rates.restart()
 	switch {
 	case !cfg.Durable:
 		p.openGate()
@@ -105,7 +103,7 @@ func (p *Producer) openGate() {
 	if gate == nil {
 		gate = admission.New(p.cfg.StoreAhead)
 	}
-	p.backlog.admissions.start(gate, p.cfg.StoreAhead)
+	p.lanes.openGate(gate, p.cfg.StoreAhead)
 }
 
 // Take returns the pending effects in order, and forgets them. The slice is valid until the next Take.
@@ -121,9 +119,8 @@ func (p *Producer) fail(stage Stage, err error) {
 // caller must restart its timer, because the controller expects the next tick one RetryInterval from now.
 func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.cfg, p.lastTick = t.Over(p.cfg), now
-	p.backlog.tune(t.GroupConcurrency, t.StoreAhead)
-	p.rate.tune(t.RateLimit)
-	p.breaker.tune(t.Breaker)
+	p.lanes.setLimit(t.StoreAhead)
+	p.tuneLanes(now)
 	p.pump(now)
 }
 
@@ -136,34 +133,64 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.workers.pauseLeases(now - p.lastTick - p.cfg.RetryInterval)
 	p.lastTick = now
 	p.storage.tick()
-	p.backlog.tick()
+	p.rates.tick()
 	p.repeatHandshakes(now)
 	if p.history != nil {
 		p.history.expire(p.Origin.Add(now))
 	}
 	p.workers.forgetEnded(now)
 	p.workers.forgetPods(now)
-	p.backlog.endHoldBack(now)
-	p.breaker.tick(now, &p.workers, p.backlog.length()+p.backlog.delayedJobs() == 0)
+	released := p.lanes.endHoldBack(now)
+	for _, l := range p.lanes.all {
+		if l.backlog.tick(); released {
+			l.backlog.releaseLoaded()
+		}
+		l.breaker.tick(now, p.running(now, l), l.backlog.length()+l.backlog.delayedJobs() == 0)
+	}
 	p.retryForLastGood(now)
-	p.endDelays(now)
+	for _, l := range p.lanes.all {
+		p.endDelays(now, l)
+	}
 	for b := range p.workers.all {
 		if p.workers.leaseExpired(now, b) {
 			p.endBinding(now, b, ReasonLease)
 		} else {
-			p.workers.tick(now, b, p.runsCanceled(b))
+			p.workers.tick(now, b, p.runsCanceled(b), p.misplaced(b))
 		}
 	}
-	for i := range p.backlog.retries {
-		p.rotate(now, &p.backlog.retries[i])
+	for _, l := range p.lanes.all {
+		p.tickLane(now, l)
 	}
-	p.rotate(now, &p.backlog.isolated)
-	p.makeRoom(now)
-	p.backlog.watchChildren(now, p.rate.atLimit, p.shortOfMemory(), p.workers.running(now))
-	if p.backlog.length() == 0 {
-		p.backlog.overload.forgetWaiting()
+	for _, s := range p.lanes.sets {
+		p.makeRoom(now, s)
 	}
 	p.pump(now)
+}
+
+// tickLane does the periodic work for a lane's waiting jobs.
+func (p *Producer) tickLane(now time.Duration, l *lane) {
+	bl := &l.backlog
+	for i := range bl.retries {
+		p.rotate(now, &bl.retries[i])
+	}
+	p.rotate(now, &bl.isolated)
+	bl.watchChildren(now, l.parked || l.paused || !l.served, p.shortOfMemory(), p.running(now, l))
+	if bl.length() == 0 {
+		bl.overload.forgetWaiting()
+	}
+	p.lanes.touch(l)
+	p.lanes.index(l)
+}
+
+// running yields the oldest job of each worker if it is in a lane, and the time since that worker last made progress.
+func (p *Producer) running(now time.Duration, l *lane) iter.Seq2[*Job, time.Duration] {
+	return func(yield func(*Job, time.Duration) bool) {
+		for b := range p.workers.all {
+			if b.held > 0 && p.lanes.of(b.first()) == l && !yield(b.first(), now-b.progressedAt) {
+				return
+			}
+		}
+	}
 }
 
 // pump runs at the end of an event, and starts the work that the event has made possible. It dispatches jobs, asks the
@@ -172,25 +199,22 @@ func (p *Producer) pump(now time.Duration) {
 	if p.stopped || p.storage.loading {
 		return
 	}
-	if p.backlog.scheduled.length+p.backlog.deadlines.Len() > 0 || p.expiring {
+	if p.lanes.scheduled+p.lanes.deadlines.Len() > 0 || p.expiring {
 		p.followClock(now)
 	}
-	p.rate.forgetRequest()
+	p.rates.forgetRequests()
 	p.workers.limitSending(p.Budget.Sending / p.squeeze())
 	p.inviteResults()
 	p.forgetStored()
-	if !p.dispatchPaused() {
-		p.dispatch(now)
+	p.indexTouched(now)
+	for s := p.lanes.active.head; s != nil && !p.stopped && !p.dispatchPaused(); s = s.node.next {
+		p.dispatch(now, s)
 	}
 	if p.stopped {
 		return
 	}
-	if p.cfg.rateLimited() {
-		if wait := p.rate.recordStarts(now, p.cfg.RateLimit, p.workers.starting); wait > 0 && p.backlog.length() > 0 {
-			p.setAlarm(now, p.clock.wall(now+wait))
-		}
-	}
-	p.backlog.updateGate(p.JobBytes(), p.Budget.Jobs, p.squeeze())
+	p.lanes.setMemory(p.JobBytes(), p.Budget.Jobs, p.squeeze())
+	p.settleTouched(now)
 	p.handshakes.grantUpTo(min(p.cfg.Credits, p.creditsWanted()))
 	p.prefetch()
 	p.writeNext(now)
@@ -204,6 +228,15 @@ func (p *Producer) dispatchPaused() bool {
 
 // setState changes the state of a job that is in no list of the backlog.
 func (p *Producer) setState(j *Job, to jobState) {
-	p.backlog.follow(j, to, p.workers.lastToken, p.clock)
+	p.lanes.follow(j, to, p.workers.lastToken, p.clock)
 	p.held.setState(j, to)
 }
+
+// totalsOf returns the counters for a job.
+func (p *Producer) totalsOf(j *Job) *totals { return &p.lanes.optionsOf(j).kind.totals }
+
+// backlogOf returns the backlog of a job's lane.
+func (p *Producer) backlogOf(j *Job) *backlog { return &p.lanes.of(j).backlog }
+
+// cfgOf returns the settings of a job's lane.
+func (p *Producer) cfgOf(j *Job) *ProducerConfig { return &p.lanes.of(j).cfg }

@@ -83,7 +83,7 @@ func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what strin
 		return
 	}
 	p.charge(now, b, j, what+" while it ran")
-	if j.runs.deaths > 1 || p.cfg.exhausted(j) {
+	if j.runs.deaths > 1 || p.cfgOf(j).exhausted(j) {
 		p.retry(now, j)
 		return
 	}
@@ -101,12 +101,12 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 		p.workers.crashes.note(now, b, j)
 	}
 	if x.Unanswered && b.sharedProcess(j) {
-		p.totals.count(jobsRequeued)
+		p.totalsOf(j).count(jobsRequeued)
 		j.runs.interruptions++
 		p.suspect(now, b, j)
 		return
 	}
-	p.totals.count(jobsRejected)
+	p.totalsOf(j).count(jobsRejected)
 	if p.spare(now, now, b, j, x.Reason) {
 		return
 	}
@@ -133,12 +133,12 @@ func (p *Producer) recordFailure(now time.Duration, b *binding, j *Job, reason s
 
 // retry delays a charged job for its backoff, or makes it a dead letter if it has no attempt left.
 func (p *Producer) retry(now time.Duration, j *Job) {
-	if p.cfg.exhausted(j) {
+	if p.cfgOf(j).exhausted(j) {
 		p.markDead(j)
 		return
 	}
 	t := j.editRuns()
-	t.due, t.snoozed = now+p.jitter(j, p.cfg.backoff(j.charged())), false
+	t.due, t.snoozed = now+p.jitter(j, p.cfgOf(j).backoff(j.charged())), false
 	p.delay(now, j)
 	p.storage.markUnsaved(j)
 }
@@ -149,9 +149,9 @@ const untimedSnooze = time.Minute
 // snooze delays a job for the time that its worker asked for, or else for the longest backoff up to untimedSnooze.
 // It charges no attempt.
 func (p *Producer) snooze(now time.Duration, j *Job, after time.Duration) {
-	p.totals.count(jobsSnoozed)
+	p.totalsOf(j).count(jobsSnoozed)
 	if after == 0 {
-		after = min(p.cfg.LastBackoff, untimedSnooze)
+		after = min(p.cfgOf(j).LastBackoff, untimedSnooze)
 	}
 	t := j.editRuns()
 	t.spared = false
@@ -165,7 +165,7 @@ func (p *Producer) delay(now time.Duration, j *Job) {
 	j.runs.longDelay = j.runs.due-now > LongDelay
 	p.setState(j, jobDelayed)
 	p.revise(j, j.runs.due)
-	p.backlog.addDelayed(j)
+	p.backlogOf(j).addDelayed(j)
 }
 
 // revise sets the job's revision to the wall time at which the job is due.
@@ -179,8 +179,8 @@ func (p *Producer) jitter(j *Job, backoff time.Duration) time.Duration {
 	if !p.Jitter {
 		return backoff
 	}
-	longest := backoff + min(backoff/4, p.cfg.LastBackoff-backoff)
-	shortest := max(longest-backoff/4, p.cfg.FirstBackoff)
+	longest := backoff + min(backoff/4, p.cfgOf(j).LastBackoff-backoff)
+	shortest := max(longest-backoff/4, p.cfgOf(j).FirstBackoff)
 	return shortest + time.Duration(scramble(p.session+j.token)%uint64(max(0, longest-shortest)+1))
 }
 
@@ -188,7 +188,7 @@ func (p *Producer) jitter(j *Job, backoff time.Duration) time.Duration {
 func (p *Producer) markDead(j *Job) {
 	j.editRuns().podFailures = nil // a redrive forgets them
 	p.setState(j, jobDead)
-	p.backlog.dead.pushBack(j)
+	p.lanes.dead.pushBack(j)
 	p.storage.markUnsaved(j)
 	p.out.add(Effect{Kind: DeadLettered, Session: p.session, Job: j})
 }
@@ -199,7 +199,7 @@ func (p *Producer) Drop(now time.Duration, id string) bool {
 	if p.stopped || j == nil || j.state != jobDead {
 		return false
 	}
-	p.backlog.remove(j)
+	p.backlogOf(j).remove(j)
 	p.drop(now, j)
 	p.writeNext(now)
 	return true

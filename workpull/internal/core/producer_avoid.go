@@ -25,12 +25,13 @@ const failingMemory = time.Minute
 // attempt. The pod may have failed every job there is, and would otherwise get none.
 func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
 	pods := p.workers.podsThatFailed(j)
-	if len(pods) == 0 || len(pods) == 1 && pods[0].trial && !p.cfg.lastAttempt(j) {
+	if len(pods) == 0 || len(pods) == 1 && pods[0].trial && !p.cfgOf(j).lastAttempt(j) {
 		return nil
 	}
-	rest := p.workers.usable
+	c := p.lanes.of(j).set.crew
+	rest := c.usable
 	return slices.DeleteFunc(pods, func(o *pod) bool {
-		if o.usable == rest || !p.stillAvoids(now, j, o) {
+		if len(o.bindings) > 0 && o.bindings[0].crew() != c || o.usable == rest || !p.stillAvoids(now, j, o) {
 			return true
 		}
 		rest -= o.usable
@@ -45,26 +46,27 @@ func (p *Producer) avoids(now time.Duration, j *Job, b *binding) bool {
 // idleFor returns an idle worker for a retry, or nil. It prefers a pod that has not failed the job, even if the job no
 // longer avoids the pods that have.
 func (p *Producer) idleFor(now time.Duration, j *Job) *binding {
-	if b := p.workers.idle.first(p.workers.podsThatFailed(j)); b != nil {
+	idle := p.lanes.of(j).set.crew.idle
+	if b := idle.first(p.workers.podsThatFailed(j)); b != nil {
 		return b
 	}
-	return p.workers.idle.first(p.avoided(now, j))
+	return idle.first(p.avoided(now, j))
 }
 
 // stillAvoids reports whether a job still avoids the pod o, which has failed it. A job with a deadline waits for at most
 // half of its remaining time, and keeps the rest for further attempts. A last attempt would be wasted on a broken pod,
 // so it waits for as long as it could still finish in time.
 func (p *Producer) stillAvoids(now time.Duration, j *Job, o *pod) bool {
-	broken := p.cfg.looksBroken(now, o, j)
+	broken := p.cfgOf(j).looksBroken(now, o, j)
 	switch waited := now - j.runs.waitsSince; {
 	case j.runs.waitsSince == 0:
 		return true
-	case !broken && p.cfg.overdue(now, j):
+	case !broken && p.cfgOf(j).overdue(now, j):
 		return false
 	case j.deadline() == 0:
 		return true
-	case broken && p.cfg.lastAttempt(j):
-		return p.clock.timeLeft(now, j) > max(waited/9, p.backlog.overload.timeNeeded(now, p.clock.lifetime(j))+p.cfg.RetryInterval)
+	case broken && p.cfgOf(j).lastAttempt(j):
+		return p.clock.timeLeft(now, j) > max(waited/9, p.backlogOf(j).overload.timeNeeded(now, p.clock.lifetime(j))+p.cfg.RetryInterval)
 	default:
 		return p.clock.timeLeft(now, j) > waited
 	}
@@ -93,17 +95,17 @@ func (p *Producer) rotate(now time.Duration, l *line) {
 	if j == nil || len(p.avoided(now, j)) == 0 {
 		return
 	}
-	if j.runs.awaitOtherPod(now); p.cfg.overdue(now, j) && l.open > 1 {
+	if j.runs.awaitOtherPod(now); p.cfgOf(j).overdue(now, j) && l.open > 1 {
 		l.moveBack()
 	}
 }
 
 // avoidedSlots counts the idle workers that a retry avoids, if that retry is overdue and is the job's last attempt. It
 // counts for only one such retry, at the head of a line.
-func (p *Producer) avoidedSlots(now time.Duration) (slots int) {
-	for i := range p.backlog.retries {
-		j := p.backlog.retries[i].head()
-		if j == nil || !p.cfg.lastAttempt(j) || !p.cfg.overdue(now, j) {
+func (p *Producer) avoidedSlots(now time.Duration, bl *backlog) (slots int) {
+	for i := range bl.retries {
+		j := bl.retries[i].head()
+		if j == nil || !p.cfgOf(j).lastAttempt(j) || !p.cfgOf(j).overdue(now, j) {
 			continue
 		}
 		for _, o := range p.avoided(now, j) {

@@ -40,7 +40,7 @@ func (p *Producer) cancel(now time.Duration, j *Job) bool {
 		p.storage.markUnsaved(j)
 		p.workers.cancel(j)
 	} else {
-		p.backlog.remove(j)
+		p.backlogOf(j).remove(j)
 		p.drop(now, j)
 	}
 	return true
@@ -49,7 +49,7 @@ func (p *Producer) cancel(now time.Duration, j *Job) bool {
 // dropReturned drops a canceled job that its worker has not completed. No attempt is charged.
 func (p *Producer) dropReturned(now time.Duration, b *binding, x Exception, j *Job) {
 	if x.Kind != Recalled && p.clock.pastDeadline(now, j) {
-		p.backlog.overload.cutOff(now, p.clock.lifetime(j), now-b.progressedAt)
+		p.backlogOf(j).overload.cutOff(now, p.clock.lifetime(j), now-b.progressedAt)
 	}
 	p.workers.endRecalls(b, func(r recall) bool { return r.sequence == x.Sequence })
 	p.drop(now, j)

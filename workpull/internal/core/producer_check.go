@@ -12,19 +12,42 @@ func (p *Producer) Check() error {
 	if err := held.check(); err != nil {
 		return err
 	}
-	if err := cmp.Or(p.backlog.check(held), p.workers.check(held), p.storage.check(held.jobs.All()), p.checkUnstored(), p.handshakes.check(p.cfg.Credits)); err != nil || p.stopped {
+	if err := cmp.Or(p.lanes.check(held), p.workers.check(held), p.storage.check(held.jobs.All()), p.checkUnstored(), p.handshakes.check(p.cfg.Credits)); err != nil || p.stopped {
 		return err
 	}
 	if bytes := held.payloads.needed.bytes + held.payloads.spare.bytes; bytes > p.Budget.Payloads {
 		return fmt.Errorf("%d bytes of payloads are in memory, wanted at most %d", bytes, p.Budget.Payloads)
 	}
-	if p.rate.pending < p.workers.starting {
-		return fmt.Errorf("%d starts are not reported, and %d count against the rate limit", p.workers.starting, p.rate.pending)
+	for _, r := range p.rates.all {
+		starting := 0
+		for b := range p.workers.all {
+			if b.starting == r {
+				starting++
+			}
+		}
+		if starting != r.starting || r.pending < starting {
+			return fmt.Errorf("%d starts are not reported, counted %d, and %d count against the rate limit", r.starting, starting, r.pending)
+		}
 	}
-	w := &p.workers
-	paused := p.dispatchPaused() || p.Overdrawn() || p.rate.atLimit || p.rate.reservation.awaited() || p.storage.fetch.number != 0 || w.sendingFull()
-	if !paused && p.backlog.waiting.open() > 0 && !w.eligible.empty() && (w.buffers() || w.idle.first(nil) != nil) {
-		return fmt.Errorf("%d jobs wait and there is demand for %d", p.backlog.waiting.length(), w.demand)
+	return p.checkDispatch()
+}
+
+// checkDispatch verifies that no job waits without a reason beside a worker that could take it.
+func (p *Producer) checkDispatch() error {
+	if p.dispatchPaused() || p.Overdrawn() || p.storage.fetch.number != 0 || p.workers.sendingFull() {
+		return nil
+	}
+	for _, s := range p.lanes.sets {
+		for l := s.order.head; l != nil; l = l.node.next {
+			if l.rate.reservation.awaited() {
+				break
+			}
+			if open := l.backlog.waiting.open(); open > 0 && p.workers.nextWorker(s.crew, l.buffers()) != nil {
+				return fmt.Errorf("%d jobs wait in the lane %s, and there is demand for %d", open, l.name, p.workers.demand)
+			} else if open > 0 {
+				break
+			}
+		}
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import "time"
 //
 // A job is canceled at its deadline. A canceled job that is dropped after its deadline counts as expired.
 
-// timedPerTurn bounds how many jobs become due in one turn, and how many expire. A million jobs can have the same
+// timedPerTurn bounds how many jobs of a lane become due in one turn, and how many expire. A million jobs can have the same
 // run-at time or deadline.
 const timedPerTurn = 4096
 
@@ -23,32 +23,37 @@ func (p *Producer) SetClock(now time.Duration, wall time.Time) {
 // followClock handles the run-at times and deadlines that have come, and sets the alarm for the next.
 func (p *Producer) followClock(now time.Duration) {
 	p.expiring = p.expire(now)
-	p.enqueueScheduled(now)
-	if p.backlog.deadlines.Len() > 0 {
-		p.setAlarm(now, p.backlog.deadlines.entries[0].at)
+	if p.lanes.scheduled > 0 && p.lanes.nextDue <= p.clock.wall(now) {
+		for _, l := range p.lanes.all {
+			p.enqueueScheduled(now, &l.backlog)
+		}
+		p.lanes.findNextDue()
 	}
-	if j := p.backlog.scheduled.first; j != nil {
-		p.setAlarm(now, j.runAt())
+	if p.lanes.deadlines.Len() > 0 {
+		p.setAlarm(now, p.lanes.deadlines.entries[0].at)
+	}
+	if p.lanes.scheduled > 0 {
+		p.setAlarm(now, p.lanes.nextDue)
 	}
 }
 
 // expire cancels the jobs whose deadline has passed. It reports whether it has left some for a later turn.
 func (p *Producer) expire(now time.Duration) (more bool) {
 	for n := 0; ; n++ {
-		j, passed := p.backlog.deadlines.first(p.clock.wall(now))
+		j, passed := p.lanes.deadlines.first(p.clock.wall(now))
 		if j == nil || n == timedPerTurn {
 			return passed
 		}
-		if p.backlog.popDeadline() {
+		if p.lanes.popDeadline() {
 			p.cancel(now, j)
 		}
 	}
 }
 
 // enqueueScheduled moves scheduled jobs that are due to the backlog.
-func (p *Producer) enqueueScheduled(now time.Duration) {
+func (p *Producer) enqueueScheduled(now time.Duration, bl *backlog) {
 	for range timedPerTurn {
-		j := p.backlog.takeScheduled(p.clock.wall(now))
+		j := bl.takeScheduled(p.clock.wall(now))
 		if j == nil {
 			return
 		}
@@ -79,9 +84,10 @@ func (p *Producer) Reschedule(now time.Duration, id string, runAt time.Time) boo
 	if deadline := j.receipt.Options.Deadline; !deadline.IsZero() && !deadline.After(runAt) {
 		return false
 	}
-	p.backlog.scheduled.remove(j)
+	p.backlogOf(j).scheduled.remove(j)
 	j.setRunAt(at)
-	p.backlog.scheduled.add(j)
+	p.backlogOf(j).scheduled.add(j)
+	p.lanes.expect(at)
 	p.storage.markUnsaved(j)
 	p.pump(now)
 	return true

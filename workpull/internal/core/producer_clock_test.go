@@ -23,7 +23,7 @@ func started(t *testing.T, cfg ProducerConfig, loaded []StoredJob) *Producer {
 // accept gives a job to a controller without a queue.
 func accept(p *Producer, id string, body []byte, options *job.Options) {
 	token := p.handshakes.last()
-	p.Produced(0, self, session1, token, id, Payload{Value: body}, &Receipt{Received: 1, Options: options})
+	p.Produced(0, self, session1, token, id, Payload{Value: body}, &Receipt{Received: 1, Options: wrap(options)})
 	p.StoredAck(0, self, session1, token)
 	p.Take()
 }
@@ -61,16 +61,16 @@ func TestManyJobsWithOneTimeTakeSeveralTurns(t *testing.T) {
 	}
 	require.Equal(t, time.Second, p.Alarm())
 	p.AlarmDue(time.Second)
-	require.Equal(t, 1, p.backlog.scheduled.length)
+	require.Equal(t, 1, p.onlyLane().backlog.scheduled.length)
 	require.Contains(t, p.Take(), Effect{Kind: SetAlarm})
 	p.AlarmDue(time.Second)
-	require.Equal(t, timedPerTurn+1, p.backlog.length())
+	require.Equal(t, timedPerTurn+1, p.onlyLane().backlog.length())
 	require.Equal(t, 2*time.Second, p.Alarm())
 
 	p.Verified(time.Second, "w", Registration{Producer: "jobs", Identity: "w"}, true, 1)
 	p.Control(2*time.Second, "w", &Control{Session: session1, Binding: 1, Number: 1, Kind: Request, RequestedUpTo: 1})
 	require.Equal(t, 1, p.workers.demand)
-	require.Equal(t, 1, p.backlog.length(), "the expired job that is left is not dispatched")
+	require.Equal(t, 1, p.onlyLane().backlog.length(), "the expired job that is left is not dispatched")
 	p.AlarmDue(2 * time.Second)
 	require.Zero(t, p.held.jobs.Len())
 }
@@ -94,9 +94,9 @@ func TestDeadlinesOfFinishedJobsAreForgotten(t *testing.T) {
 		accept(p, "other", nil, &job.Options{Deadline: time.Unix(2, 0)})
 		p.Cancel(0, "other")
 	}
-	require.LessOrEqual(t, p.backlog.deadlines.Len(), 3)
+	require.LessOrEqual(t, p.lanes.deadlines.Len(), 3)
 	p.Cancel(0, "first")
-	require.Zero(t, p.backlog.deadlines.Len())
+	require.Zero(t, p.lanes.deadlines.Len())
 }
 
 func TestJitterSpreadsBackoffsBetweenTheFirstAndTheLongest(t *testing.T) {

@@ -1,11 +1,13 @@
 package core
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/internal/budget"
+	table "github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/job"
 )
 
@@ -61,6 +63,8 @@ type ProducerConfig struct {
 	GroupConcurrency int       `json:",omitempty"`
 	// Breaker is the circuit breaker. The zero value is omitted from the JSON for the same reason as Announces.
 	Breaker Breaker `json:",omitzero"`
+	// Lanes divides the jobs and the workers. Nil is only the default lane. It does not move with a relocated endpoint.
+	Lanes *table.Table `json:"-"`
 }
 
 // Local holds the settings that do not move with a relocated endpoint. Set them before Start.
@@ -83,6 +87,9 @@ type Local struct {
 	PagesFailures bool
 	// ReportsFinished asks for the effect Finished.
 	ReportsFinished bool
+	// Classify returns a job's options with the kind that its payload names. It is for the jobs that were stored without
+	// their kinds, and may be nil.
+	Classify func(job.Options, Payload) job.Options
 	// Jitter varies backoffs.
 	Jitter bool
 
@@ -132,6 +139,9 @@ func withDefaults(cfg ProducerConfig) (ProducerConfig, error) {
 		return cfg, fmt.Errorf("circuit breaker: after %d jobs, wanted zero or more", cfg.Breaker.Jobs)
 	case cfg.Lease < 0:
 		return cfg, fmt.Errorf("lease: is %v, wanted more than zero", cfg.Lease)
+	}
+	if cfg.Lanes == nil {
+		cfg.Lanes = table.None()
 	}
 	if cfg.Credits == 0 {
 		cfg.Credits = 1
@@ -203,6 +213,7 @@ type Tuning struct {
 	RateLimit                 RateLimit
 	GroupConcurrency          int
 	Breaker                   Breaker
+	Lanes                     *table.Table // nil changes nothing
 }
 
 // Over returns a copy of cfg with the settings of t.
@@ -210,6 +221,6 @@ func (t Tuning) Over(cfg ProducerConfig) ProducerConfig {
 	cfg.RetryInterval, cfg.StoreAhead, cfg.MaxAttempts = t.RetryInterval, t.StoreAhead, t.MaxAttempts
 	cfg.FirstBackoff, cfg.LastBackoff, cfg.JobTimeout = t.FirstBackoff, t.LastBackoff, t.JobTimeout
 	cfg.RateLimit, cfg.GroupConcurrency = t.RateLimit, t.GroupConcurrency
-	cfg.Breaker = t.Breaker
+	cfg.Breaker, cfg.Lanes = t.Breaker, cmp.Or(t.Lanes, cfg.Lanes)
 	return cfg
 }

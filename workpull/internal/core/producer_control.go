@@ -58,7 +58,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 func (p *Producer) noteStarted(now time.Duration, b *binding, upTo uint64) {
 	for s := upTo; s > max(b.started, b.confirmed); s-- {
 		if j := b.job(s); j != nil {
-			p.backlog.ages.remove(j)
+			p.backlogOf(j).ages.remove(j)
 		}
 	}
 	b.start(now, upTo)
@@ -70,29 +70,32 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 		j := b.takeReturned(x)
 		if j != nil && x.Kind != Recalled {
 			p.noteOutcome(now, b, j, nil)
+			if took := b.ranFor(now, j); took > 0 {
+				p.lanes.of(j).measure(took)
+			}
 		}
 		switch {
 		case j == nil:
 		case j.canceled:
 			p.dropReturned(now, b, x, j)
 		case x.Kind == Recalled:
-			p.totals.count(jobsRecalled)
+			p.totalsOf(j).count(jobsRecalled)
 			p.requeueRecalled(now, b, x.Sequence, j)
 		case x.Kind == Snoozed:
-			p.totals.countDeclined()
+			p.lanes.of(j).countDeclined()
 			if m.Kind == Drain { // an unavailable handler also pauses its worker
 				p.countUnavailable(now, b, j)
 			}
 			b.process.demote()
 			p.snooze(now, j, x.After)
 		case x.Kind == Dead:
-			p.totals.count(jobsRejected)
+			p.totalsOf(j).count(jobsRejected)
 			if !p.spareDeclared(now, b, j, x.Reason) {
 				p.charge(now, b, j, x.Reason)
 				p.markDead(j)
 			}
 		default:
-			p.totals.countDeclined()
+			p.lanes.of(j).countDeclined()
 			p.reject(now, b, j, x)
 		}
 	}
@@ -104,25 +107,28 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		return
 	}
 	elapsed, held := now-b.progressedAt, b.held
-	adopted := b.adopted != nil && b.confirmed == 0   // it began before this controller did
-	took := elapsed / time.Duration(upTo-b.confirmed) // by each job
+	adopted := b.adopted != nil && b.confirmed == 0            // it began before this controller did
+	took := elapsed / time.Duration(upTo-b.confirmed)          // by each job
+	share := elapsed / time.Duration(max(1, b.heldUpTo(upTo))) // the same, if the returned jobs took no time
 	for b.confirmed < upTo {
 		j := b.confirmNext(now)
 		if j == nil {
 			continue
 		}
-		p.totals.endDeclined()
+		l := p.lanes.of(j)
 		p.held.trials.succeed()
-		p.backlog.overload.completed(now, p.clock.lifetime(j), took)
+		p.backlogOf(j).overload.completed(now, p.clock.lifetime(j), took)
 		p.workers.confirmedAt(now, b.pod, j)
 		b.pod.countConfirmed(now, j)
-		p.breaker.countSuccess(now)
+		if l.countConfirmed(now); !adopted {
+			l.measure(took)
+			p.totalsOf(j).countWork(share)
+		}
 		result := resultOf(results, b.confirmed)
 		p.noteOutcome(now, b, j, result)
 		p.succeed(now, j, result)
 	}
-	if completed := held - b.held; completed > 0 && !adopted {
-		b.measure(elapsed / time.Duration(completed))
-		p.totals.countWork(completed, elapsed)
+	if held > b.held && !adopted {
+		b.measure(share)
 	}
 }

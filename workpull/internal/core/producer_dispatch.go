@@ -7,69 +7,77 @@ import (
 	"time"
 )
 
-// dispatch assigns jobs until none is left, or no worker is free for the next.
-func (p *Producer) dispatch(now time.Duration) {
-	w := &p.workers
-	if w.buffers() && p.choosesEachStart() {
-		w.stopBuffering(now)
+// dispatch assigns the jobs of a set until none is left, or no worker is free for the next.
+func (p *Producer) dispatch(now time.Duration, s *laneSet) {
+	if l := s.order.head; l != nil {
+		p.considerBuffering(now, l)
 	}
-	if p.backlog.isolated.length+w.isolation.emptying > 0 {
-		p.dispatchIsolated(now)
+	if s.sums.isolated+s.crew.isolation.emptying > 0 {
+		p.dispatchIsolated(now, s)
 	}
-	for p.rate.wait(now, p.cfg.RateLimit) == 0 {
-		turns := p.backlog.turns
-		due, b := p.next(now)
-		j, b := p.childOr(now, due, b)
-		if b == nil {
-			return
+	var passed []*lane
+	for l := s.next(); l != nil && !p.stopped; l = s.next() {
+		if p.parkIfLimited(now, l) || p.dispatchNext(now, l) {
+			continue
 		}
-		if !p.sendable(now, j) || p.lacksMemoryFor(now, j) {
-			p.backlog.restoreTurns(turns)
-			return
+		if bl := &l.backlog; bl.waiting.open()+bl.overflow.children.open > 0 { // it keeps its turn until it has a worker
+			break
 		}
-		if len(w.canaries.byName) > 0 {
-			b = w.forComparison(j, b, p.cfg.lastAttempt(j))
-		}
-		if b.dispatched == math.MaxUint64 {
-			p.fail(StageProtocol, fmt.Errorf("worker %s: %w", b.reg.Identity, ErrExhausted))
-			return
-		}
-		w.endTurn(b)
-		order := j.order()
-		if p.backlog.takeTurn(j, w.lastToken+1); due != nil && due != j {
-			p.backlog.listOf(due).endTurn()
-		}
-		if !w.buffers() {
-			w.countUnbuffered(p.choosesEachStart())
-		}
-		p.assign(now, b, j)
-		if !w.stuck.empty() && !p.isolatedJobIsNext(now) {
-			w.recallOlder(now, order)
-		}
+		p.lanes.pass(l)
+		passed = append(passed, l)
 	}
+	p.lanes.restore(passed)
 }
 
-// choosesEachStart reports whether the producer must choose each job at the moment when a worker can start it. Workers
-// then buffer no jobs.
-func (p *Producer) choosesEachStart() bool {
-	return p.cfg.rateLimited() || p.backlog.reorders()
+// dispatchNext assigns the next job of a lane, and reports whether it could.
+func (p *Producer) dispatchNext(now time.Duration, l *lane) bool {
+	w, bl := &p.workers, &l.backlog
+	turns := bl.turns
+	due, b := p.next(now, l)
+	j, b := p.childOr(now, l, due, b)
+	if b == nil {
+		return false
+	}
+	if !p.sendable(now, j) || p.lacksMemoryFor(now, j) {
+		bl.restoreTurns(turns)
+		return false
+	}
+	if len(w.canaries.byName) > 0 {
+		b = w.forComparison(j, b, l.cfg.lastAttempt(j))
+	}
+	if b.dispatched == math.MaxUint64 {
+		p.fail(StageProtocol, fmt.Errorf("worker %s: %w", b.reg.Identity, ErrExhausted))
+		return false
+	}
+	w.endTurn(b)
+	order := j.order()
+	if bl.takeTurn(j, w.lastToken+1); due != nil && due != j {
+		bl.listOf(due).endTurn()
+	}
+	l.countUnbuffered()
+	p.assign(now, b, j)
+	p.lanes.endTurn(l, w.lastToken)
+	if c := l.set.crew; !c.stuck.empty() && !p.isolatedJobIsNext(now, l.set) {
+		w.recallOlder(now, c, order)
+	}
+	return true
 }
 
-// next returns the next job to dispatch and its worker, and counts the turn of the job's priority. The worker is nil if
+// next returns a lane's next job to dispatch and its worker, and counts the turn of the job's priority. The worker is nil if
 // no job can be dispatched. A priority is skipped only if all its jobs wait for another pod.
-func (p *Producer) next(now time.Duration) (*Job, *binding) {
-	due, lower := p.backlog.duePriorities()
+func (p *Producer) next(now time.Duration, l *lane) (*Job, *binding) {
+	due, lower := l.backlog.duePriorities()
 	switch {
 	case due == noLine:
 		return nil, nil
 	case lower == noLine:
-		return p.match(now, due)
+		return p.match(now, l, due)
 	}
 	for _, priority := range [...]int{due, highLine, normalLine, lowLine} {
-		j, b := p.match(now, priority)
+		j, b := p.match(now, l, priority)
 		if b != nil {
-			p.backlog.countTurn(priority, lower)
-		} else if p.backlog.waiting[priority].open == 0 {
+			l.backlog.countTurn(priority, lower)
+		} else if l.backlog.waiting[priority].open == 0 {
 			continue
 		}
 		return j, b
@@ -81,9 +89,9 @@ func (p *Producer) next(now time.Duration) (*Job, *binding) {
 //
 // A retry that was set aside goes to an idle worker, or to the worker that the head of the backlog would get. It goes
 // to no other busy worker, because it would then be recalled for the idle worker that it avoids.
-func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
+func (p *Producer) match(now time.Duration, l *lane, priority int) (*Job, *binding) {
 	for {
-		retry, j := p.backlog.candidates(now, p.clock, priority)
+		retry, j := l.backlog.candidates(now, p.clock, priority)
 		if retry != nil {
 			if b := p.idleFor(now, retry); b != nil {
 				return retry, b
@@ -92,7 +100,7 @@ func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
 		if j == nil {
 			return nil, nil
 		}
-		b := p.workers.nextWorker()
+		b := p.workers.nextWorker(l.set.crew, l.buffers())
 		switch {
 		case b == nil:
 			return nil, nil
@@ -107,19 +115,19 @@ func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
 		if !p.avoids(now, j, b) {
 			return j, b
 		}
-		p.backlog.setAside(now, j)
+		l.backlog.setAside(now, j)
 	}
 }
 
 // childOr returns a child job from the overflow and its worker, if it is the children's turn. Otherwise it returns j
 // and b, which may be nil. A child job is dispatched in place of every parent, and in place of one in ten other jobs.
-func (p *Producer) childOr(now time.Duration, j *Job, b *binding) (*Job, *binding) {
-	o := &p.backlog.overflow
+func (p *Producer) childOr(now time.Duration, l *lane, j *Job, b *binding) (*Job, *binding) {
+	o := &l.backlog.overflow
 	if o.children.open == 0 || j != nil && !o.isParent(j, p.shortOfMemory()) && p.workers.lastToken%(lowerTurn+1) != 0 {
 		return j, b
 	}
-	p.backlog.passOver(now, p.clock, &o.children)
-	return o.children.head(), p.workers.nextWorker()
+	l.backlog.passOver(now, p.clock, &o.children)
+	return o.children.head(), p.workers.nextWorker(l.set.crew, l.buffers())
 }
 
 // shortOfMemory reports whether the held jobs use so much of their budget that child jobs should run first.
@@ -133,20 +141,22 @@ func (p *Producer) lacksMemoryFor(now time.Duration, j *Job) bool {
 // sendable reports whether a line's first job can be dispatched now. Otherwise it asks for what the job
 // lacks: its payload, or a reservation under the rate limit.
 func (p *Producer) sendable(now time.Duration, j *Job) bool {
+	l := p.lanes.of(j)
 	if p.held.payloads.lacks(j) {
-		p.backlog.listOf(j).line.lookNow()
+		p.lanes.touch(l)
+		l.backlog.listOf(j).line.lookNow()
 		return false
 	}
-	return p.workers.admitsSend(j) && p.rate.reserved(now, p.cfg.RateLimit)
+	return p.workers.admitsSend(j) && l.rate.covers(now)
 }
 
 // assign records a job at a binding, and then sends it.
 func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
 	p.setState(j, jobDispatched)
-	p.workers.place(now, b, j)
-	if p.cfg.rateLimited() {
-		p.workers.expectStart(b)
-		p.rate.countDispatch()
+	l := p.lanes.of(j)
+	p.workers.place(now, b, j, l.buffers())
+	if l.cfg.rateLimited() {
+		p.workers.expectStart(b, l.rate)
 	}
 	p.workers.index(b)
 	p.send(b, j)
@@ -156,49 +166,73 @@ func (p *Producer) send(b *binding, j *Job) {
 	e := p.workers.send(Dispatch, b)
 	e.Sequence, e.Delivery = j.sequence, &Delivery{
 		Sequence: j.sequence, ID: j.ID, Attempt: j.Attempt, Token: j.token, Epoch: p.storage.epoch, StoreSequence: j.StoreSequence,
-		Revision: j.Revision(), Payload: j.Body(), Announce: j.isolated, Timeout: p.cfg.timeout(j), ResultLimit: p.cfg.Results.MaxBytes,
-		Last: p.cfg.lastAttempt(j),
+		Revision: j.Revision(), Payload: j.Body(), Announce: j.isolated, Timeout: p.cfgOf(j).timeout(j), ResultLimit: p.cfg.Results.MaxBytes,
+		Last: p.cfgOf(j).lastAttempt(j),
 	}
 	p.workers.beginSend(b, j)
 }
 
-// dispatchIsolated gives each isolated job to a process that holds no job.
-func (p *Producer) dispatchIsolated(now time.Duration) {
-	if p.backlog.holdsBack() {
+// nextIsolated returns the oldest isolated job of a set that its lane allows to start, or nil.
+func (s *laneSet) nextIsolated() (first *Job) {
+	for i := 0; s.sums.openIsolated > 0 && i < len(s.lanes); i++ {
+		if l := s.lanes[i]; l.counted.openIsolated > 0 && !l.parked {
+			if j := l.backlog.isolated.head(); j != nil && (first == nil || j.StoreSequence < first.StoreSequence) {
+				first = j
+			}
+		}
+	}
+	return first
+}
+
+// dispatchIsolated gives each isolated job of a set to a process that holds no job.
+func (p *Producer) dispatchIsolated(now time.Duration, s *laneSet) {
+	if p.lanes.holdsBack() {
 		return
 	}
-	for j := p.backlog.isolated.head(); j != nil && p.rate.wait(now, p.cfg.RateLimit) == 0; j = p.backlog.isolated.head() {
-		b := p.workers.emptyProcessFor(p.avoided(now, j))
+	for j := s.nextIsolated(); j != nil; j = s.nextIsolated() {
+		l := p.lanes.of(j)
+		if p.parkIfLimited(now, l) {
+			continue
+		}
+		b := p.workers.emptyProcessFor(s.crew, p.avoided(now, j))
 		if b == nil || !p.sendable(now, j) {
 			break
 		}
 		p.workers.endTurn(b)
 		p.workers.isolate(now, b)
-		p.backlog.takeTurn(j, p.workers.lastToken+1)
+		l.backlog.takeTurn(j, p.workers.lastToken+1)
 		p.assign(now, b, j)
+		p.lanes.endTurn(l, p.workers.lastToken)
 	}
-	p.workers.limitEmptying(p.backlog.isolated.open)
+	p.workers.limitEmptying(s.crew, s.sums.openIsolated)
 }
 
 // isolatedJobIsNext reports whether an empty process is free for the next isolated job, whose payload
 // is still being fetched. No job is recalled meanwhile, because it could go to that process.
-func (p *Producer) isolatedJobIsNext(now time.Duration) bool {
-	l := &p.backlog.isolated
-	return l.open > 0 && p.workers.emptyProcessFor(p.avoided(now, l.head())) != nil
+func (p *Producer) isolatedJobIsNext(now time.Duration, s *laneSet) bool {
+	j := s.nextIsolated()
+	return j != nil && p.workers.emptyProcessFor(s.crew, p.avoided(now, j)) != nil
 }
 
 // makeRoom stops dispatch to some processes while isolated jobs wait, so that these processes become empty.
-func (p *Producer) makeRoom(now time.Duration) {
-	if l := &p.backlog.isolated; l.open == 0 || p.backlog.holdsBack() {
-		p.workers.resetEmptyTimeout(now)
+func (p *Producer) makeRoom(now time.Duration, s *laneSet) {
+	if j := s.nextIsolated(); j == nil || p.lanes.holdsBack() {
+		s.crew.resetEmptyTimeout(now)
 	} else {
-		p.workers.makeRoom(now, l.open, p.avoided(now, l.head()))
+		p.workers.makeRoom(now, s.crew, s.sums.openIsolated, p.avoided(now, j))
 	}
 }
 
+// considerRecall looks for stuck jobs in the active sets, and lets the others rest.
 func (p *Producer) considerRecall(now time.Duration) {
-	if !p.isolatedJobIsNext(now) {
-		p.workers.recallForIdle(now, p.backlog.waiting.open() > 0)
+	timerSet := p.workers.recallTimerSet
+	for s := p.lanes.active.head; s != nil; {
+		next := s.node.next
+		if !p.isolatedJobIsNext(now, s) {
+			p.workers.recallForIdle(now, s.crew, s.sums.open > 0, timerSet)
+		}
+		p.lanes.rest(s)
+		s = next
 	}
 }
 

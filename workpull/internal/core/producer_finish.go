@@ -46,9 +46,9 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 // finish stops holding a job whose end is final, and reports that end.
 func (p *Producer) finish(now time.Duration, j *Job) {
 	f := finished{job: j, origin: p.Origin, at: now, expired: p.clock.hasExpired(now, j)}
-	p.backlog.follow(j, jobFinished, p.workers.lastToken, p.clock)
+	p.lanes.follow(j, jobFinished, p.workers.lastToken, p.clock)
 	p.held.finish(j)
-	p.totals.countFinished(j, f.expired)
+	p.totalsOf(j).countFinished(j, f.expired)
 	if r := p.storage.results.of[j]; r != nil {
 		p.storage.results.set(j, nil)
 		f.retention = p.cfg.Results.Retention

@@ -6,13 +6,18 @@ import "time"
 // free demand plus the store-ahead. Delayed jobs and retries that wait for another pod count against the store-ahead,
 // because they take memory too.
 func (p *Producer) creditsWanted() int {
-	switch {
-	case p.Gate != nil: // the producer actor has reserved a place for each job
+	if p.Gate != nil { // the producer actor has reserved a place for each job
 		return p.cfg.Credits
-	case p.Limited: // a full backlog keeps one credit open, for scheduled jobs and small groups
-		return max(1, p.cfg.StoreAhead-p.backlog.counted())
 	}
-	return max(0, p.cfg.StoreAhead-p.backlog.delayedJobs()-p.backlog.retries.length()) + p.workers.demand - (p.backlog.length() - p.backlog.retries.length())
+	counted, aside, waiting := 0, 0, 0
+	for _, l := range p.lanes.all {
+		bl := &l.backlog
+		counted, aside, waiting = counted+bl.counted(), aside+bl.delayedJobs()+bl.retries.length(), waiting+bl.length()-bl.retries.length()
+	}
+	if p.Limited { // a full backlog keeps one credit open, for scheduled jobs and small groups
+		return max(1, p.cfg.StoreAhead-counted)
+	}
+	return max(0, p.cfg.StoreAhead-aside) + p.workers.demand - waiting
 }
 
 // gatedRetry is how often a controller with a gate repeats its unanswered credits. Such a controller has all its
@@ -75,7 +80,7 @@ func (p *Producer) heldOrRemembered(now time.Duration, id string) *Job {
 func (p *Producer) holdNew(now time.Duration, h *handshake, sequence uint64, payload Payload) {
 	j := &Job{ID: h.id, StoreSequence: sequence, Attempt: 1, storedOrRunAt: int64(now), receipt: h.receipt}
 	p.held.payloads.set(j, payload)
-	p.held.setOptions(j, h.receipt.options())
+	p.lanes.setOptions(j, h.receipt.options())
 	p.held.add(j)
 	p.handshakes.markStored(h, j, false)
 }
@@ -89,8 +94,8 @@ func (p *Producer) storeCommitted(now time.Duration, h *handshake, s *StoreOutco
 	case s.Already: // it is not held, so it has finished and does not run again
 		_, dropped := p.storage.dropped[h.id]
 		j = &Job{ID: h.id, StoreSequence: s.Sequence, dropped: dropped || s.Dropped, receipt: &Receipt{Digest: s.Digest}}
-		p.held.setOptions(j, s.FirstOptions)
-		p.setState(j, jobFinished)
+		p.lanes.setOptions(j, s.FirstOptions)
+		p.held.setState(j, jobFinished)
 		p.handshakes.markStored(h, j, true)
 	case s.Payload.TypeURL != "":
 		p.holdNew(now, h, s.Sequence, s.Payload)
@@ -174,10 +179,10 @@ func (p *Producer) repeatConfirmation(a acceptance) {
 // admit adds an accepted job to the backlog, or to the timetable if it is not due yet. A second call has no effect.
 func (p *Producer) admit(now time.Duration, j *Job) {
 	if j.state == jobStored && p.held.has(j) {
-		p.totals.count(jobsAccepted)
-		p.backlog.deadlines.watch(j)
+		p.totalsOf(j).count(jobsAccepted)
+		p.lanes.deadlines.watch(j)
 		if p.schedule(now, j) {
-			p.backlog.scheduled.add(j)
+			p.backlogOf(j).scheduled.add(j)
 		} else {
 			p.arrive(now, j)
 		}

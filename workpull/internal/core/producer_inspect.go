@@ -24,30 +24,32 @@ func (p *Producer) RetryInterval() time.Duration { return p.cfg.RetryInterval }
 // Finished returns the history of this session, or nil if it has none.
 func (p *Producer) Finished() *History { return p.history }
 
-// Totals returns the totals in constant time.
-func (p *Producer) Totals() Totals { return p.totals.report(p.session) }
+// Totals returns the totals. It costs time in proportion to the kinds.
+func (p *Producer) Totals() Totals { return p.lanes.totals().report(p.session) }
 
 // Pulse returns the pulse in constant time.
 func (p *Producer) Pulse() Pulse {
-	return Pulse{Waiting: p.backlog.length() > p.backlog.groups.blocked, Idle: p.workers.idle.first(nil) != nil}
+	pulse := Pulse{Waiting: p.lanes.waiting > 0, Idle: p.workers.idle > 0}
+	if len(p.lanes.sets) > 1 {
+		pulse.sets = p.lanes.demand
+	}
+	return pulse
 }
 
-// Snapshot counts the jobs in each state, and describes each worker. It costs time in proportion to the workers.
+// Snapshot counts the jobs in each state, and describes each worker. It costs time in proportion to the workers, the lanes and the kinds.
 func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	s := Snapshot{
-		At: p.Origin.Add(now), Session: p.session, Epoch: p.storage.epoch, IllegalStateChanges: p.held.illegal.count, AvoidedSlots: p.avoidedSlots(now),
-		GroupConcurrency: p.cfg.GroupConcurrency, RateLimit: p.cfg.RateLimit, RateWait: p.rate.wait(now, p.cfg.RateLimit),
+		At: p.Origin.Add(now), Session: p.session, Epoch: p.storage.epoch, IllegalStateChanges: p.held.illegal.count,
+		GroupConcurrency: p.cfg.GroupConcurrency, Overdrawn: p.Overdrawn(), Unstored: p.Unstored(), LanesVersion: p.cfg.Lanes.Version(), Lanes: p.lanes.describe(now, p.clock, &p.workers),
 		JobMemory: float64(p.JobBytes()) / float64(max(1, p.Budget.Jobs)),
 	}
-	if limit := s.RateLimit; limit.Jobs > 0 {
-		s.StartsPerSecond = float64(limit.Jobs) / limit.Interval.Seconds()
+	for i, l := range p.lanes.all {
+		s.Lanes[i].AvoidedSlots = p.avoidedSlots(now, &l.backlog)
+		s.Add(&s.Lanes[i].Producer)
 	}
-	p.totals.describe(&s)
-	p.breaker.describe(now, &s)
-	s.Overdrawn, s.Unstored = p.Overdrawn(), p.Unstored()
-	p.backlog.describe(now, p.clock, &s)
+	p.lanes.totals().describe(&s) // with those of removed lanes
+	p.rates.of("").describe(now, &s)
 	p.workers.describe(now, p.Origin, &s)
-	s.Urgent, s.UrgentLifetime = p.backlog.overload.mostUrgent(p.clock, p.workers.nextJobs)
 	return s
 }
 
@@ -61,25 +63,27 @@ func (p *Producer) Worker(binding uint64) WorkerSnapshot {
 	return WorkerSnapshot{}
 }
 
-// Full reports whether the backlog has reached its limit, StoreAhead. With Local.Limited, the controller keeps a credit
+// Full reports whether the backlog of the default lane has reached its limit, StoreAhead. With Local.Limited, the controller keeps a credit
 // open even then, except while it loads its queue.
-func (p *Producer) Full() bool { return p.backlog.counted() >= p.cfg.StoreAhead }
+func (p *Producer) Full() bool { return p.lanes.plain.lane.backlog.counted() >= p.cfg.StoreAhead }
 
 // LargeGroups returns the groups for whose low-priority jobs a full backlog has no room. It returns nil if there is no
 // such group, if no group has room, or if there is no gate.
 func (p *Producer) LargeGroups() []string {
-	if p.backlog.admissions.gate == nil {
+	if p.lanes.gate == nil {
 		return nil
 	}
-	return p.backlog.admissions.gate.LargeGroups()
+	return p.lanes.gate.LargeGroups()
 }
 
-// GroupsAtLimit returns the names of the groups if their number has reached MaxGroups. Otherwise it returns nil.
-func (p *Producer) GroupsAtLimit() *GroupNames {
-	if len(p.backlog.groups.byName) < MaxGroups {
-		return nil
+// GroupsAtLimit returns the names of the groups in each lane where their number has reached MaxGroups.
+func (p *Producer) GroupsAtLimit() (full []*GroupNames) {
+	for i := 0; p.lanes.allGroups >= MaxGroups && i < len(p.lanes.all); i++ {
+		if groups := &p.lanes.all[i].backlog.groups; len(groups.byName) >= MaxGroups {
+			full = append(full, groups.GroupNames)
+		}
 	}
-	return p.backlog.groups.GroupNames
+	return full
 }
 
 // ScheduleFull reports whether the jobs with a run-at time have reached a limit.
@@ -110,22 +114,28 @@ func (p *Producer) Describe(j *Job) job.Info {
 
 // whyWaiting returns what keeps a waiting job from an idle worker, or lets younger jobs pass it.
 func (p *Producer) whyWaiting(j *Job) job.Detail {
-	switch now := p.lastTick; {
+	switch now, l := p.lastTick, p.lanes.of(j); {
+	case !l.served:
+		return job.NoPool
+	case l.paused:
+		return job.LanePaused
 	case p.Unstored() > 0:
 		return job.QueueStalled
-	case p.backlog.listOf(j).closed:
+	case p.backlogOf(j).listOf(j).closed:
 		return job.GroupFull
-	case p.rate.atLimit || p.rate.reservation.awaited():
+	case l.limit > 0 && l.backlog.dispatched >= l.limit:
+		return job.LaneFull
+	case l.parked || l.rate.reservation.awaited():
 		return job.RateLimited
-	case p.backlog.holdsBack() && (j.loaded || j.isolated):
+	case p.lanes.holdsBack() && (j.loaded || j.isolated):
 		return job.HeldBack
 	case j.isolated:
 		return job.RunsAlone
 	case j.readRuns().setAside && len(p.avoided(now, j)) > 0:
 		return job.OtherPod
-	case p.backlog.overflow.children.open > 0 && !j.readRuns().overflow && p.backlog.overflow.isParent(j, p.shortOfMemory()):
+	case p.backlogOf(j).overflow.children.open > 0 && !j.readRuns().overflow && p.backlogOf(j).overflow.isParent(j, p.shortOfMemory()):
 		return job.ChildrenFirst
-	case p.backlog.shortOfTime(now, p.clock, j):
+	case p.backlogOf(j).shortOfTime(now, p.clock, j):
 		return job.ShortOfTime
 	case j.runs == nil && p.Overdrawn():
 		return job.ShortOfMemory
@@ -137,7 +147,7 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 // Until that wait is over, Cancel cannot tell how the job ends.
 func (p *Producer) HeldBack(now time.Duration, id string) bool {
 	j := p.held.get(id)
-	return j != nil && j.state == jobWaiting && j.loaded && now < p.backlog.holdBackUntil
+	return j != nil && j.state == jobWaiting && j.loaded && now < p.lanes.holdBackUntil
 }
 
 // FindResult looks for a job's result without the queue.
@@ -153,19 +163,25 @@ func (p *Producer) FindResult(now time.Duration, id string) (found Finding) {
 // All returns the span that covers every job stored so far.
 func (p *Producer) All() Span { return Span{Last: p.storage.cursor} }
 
-// List returns at most limit jobs of a span that match state, prefix and group. An empty filter matches every job. List
+// List returns at most limit jobs of a span that have the state, prefix, group, kind and lane of a filter. It
 // also returns the part of the span that it has not examined, which is empty at the end.
 //
 // A filtered list omits the jobs whose end the queue is storing, because nothing can change them. An unfiltered list
 // includes them, so that a job missing from it is known to be finished.
-func (p *Producer) List(in Span, state job.State, prefix, group string, limit int) (found []*Job, rest Span) {
-	return p.held.list(in, state, prefix, group, limit)
+func (p *Producer) List(in Span, f *job.Filter, limit int) (found []*Job, rest Span) {
+	return p.held.list(in, f, limit)
+}
+
+// CountByKind counts the jobs that have the state, kind and lane of a filter, without looking at each. It reports false
+// if that is not possible for this filter. The state must not be one of finished jobs.
+func (p *Producer) CountByKind(f *job.Filter) (n job.Counts, known bool) {
+	return p.lanes.count(f, &p.workers)
 }
 
 // DeadLetters lists up to limit dead letters, the oldest first.
 func (p *Producer) DeadLetters(limit int) []*Job {
 	var out []*Job
-	for j := p.backlog.dead.head; j != nil && len(out) < limit; j = j.next {
+	for j := p.lanes.dead.head; j != nil && len(out) < limit; j = j.next {
 		out = append(out, j)
 	}
 	return out

@@ -58,17 +58,17 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 		return
 	}
 	p.noteLateOutcome(now, b, j, nil)
-	p.backlog.remove(j)
+	p.backlogOf(j).remove(j)
 	p.catchUp(j, &o.HeldAttempt)
 	switch x.Kind {
 	case Snoozed:
 		p.snooze(o.Ended, j, x.After)
 	case Dead:
-		p.totals.count(jobsRejected)
+		p.totalsOf(j).count(jobsRejected)
 		p.charge(o.Ended, b, j, x.Reason)
 		p.markDead(j)
 	default:
-		p.totals.count(jobsRejected)
+		p.totalsOf(j).count(jobsRejected)
 		j.editRuns().notePodFailure(b.pod.name, o.Ended)
 		if !p.spare(now, o.Ended, b, j, x.Reason) {
 			p.charge(o.Ended, b, j, x.Reason)
@@ -78,7 +78,7 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 	if j.state == jobDelayed && j.runs.due <= now {
 		// The job may have run again since this attempt. The smallest possible new revision lets the outcome of that
 		// run count too.
-		p.backlog.remove(j)
+		p.backlogOf(j).remove(j)
 		j.runs.revision = o.Revision + 1
 		p.endDelay(now, j)
 	}
@@ -93,7 +93,7 @@ func (p *Producer) confirmLate(now time.Duration, b *binding, j *Job, result *Re
 	if j.binding != nil {
 		p.workers.withdraw(now, j)
 	} else {
-		p.backlog.remove(j)
+		p.backlogOf(j).remove(j)
 	}
 	if b != nil {
 		p.noteLateOutcome(now, b, j, result)

@@ -4,7 +4,7 @@ import "time"
 
 // heldBytes estimates the memory of the held jobs and their groups.
 func (p *Producer) heldBytes() int {
-	return p.held.memory.bytes + groupBytes*len(p.backlog.groups.byName)
+	return p.held.memory.bytes + groupBytes*p.lanes.allGroups
 }
 
 // JobBytes returns how much of that memory counts against the budget for jobs.
@@ -51,7 +51,7 @@ func (p *Producer) Unread(now time.Duration, host string, late bool) {
 		return
 	}
 	if late {
-		p.Hold(now, max(p.cfg.Settle, p.backlog.holdBackUntil-now))
+		p.Hold(now, max(p.cfg.Settle, p.lanes.holdBackUntil-now))
 	}
 }
 

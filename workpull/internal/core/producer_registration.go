@@ -110,12 +110,12 @@ func (p *Producer) adopt(now time.Duration, b *binding) {
 	if p.cfg.Keeps && h.current(j) {
 		p.catchUp(j, h)
 	}
-	p.backlog.remove(j)
+	p.backlogOf(j).remove(j)
 	p.setState(j, jobDispatched)
 	p.workers.adopt(now, b, j)
 	p.noteStarted(now, b, b.dispatched)
-	p.totals.count(jobsAdopted)
-	p.backlog.deadlines.watch(j) // its deadline may have been postponed while it was held back
+	p.totalsOf(j).count(jobsAdopted)
+	p.lanes.deadlines.watch(j) // its deadline may have been postponed while it was held back
 }
 
 // endBinding removes a binding, and requeues its unconfirmed jobs in order. Their outcomes still count if they

@@ -9,21 +9,23 @@ import (
 // enqueue puts a job at the end of the backlog.
 func (p *Producer) enqueue(now time.Duration, j *Job) {
 	p.setState(j, jobWaiting)
-	p.backlog.pushBack(now, j)
+	p.backlogOf(j).pushBack(now, j)
 	p.held.payloads.freeIfFarBack(j, j.prev, p.payloadsBudget())
 }
 
 // arrive enqueues a job that was accepted or has become due.
 func (p *Producer) arrive(now time.Duration, j *Job) {
-	blocked := p.backlog.groups.blocked
-	p.enqueue(now, j)
-	p.totals.countArrival(p.backlog.groups.blocked > blocked)
+	l := p.lanes.of(j)
+	blocked := l.blocked()
+	if p.enqueue(now, j); !l.paused { // otherwise the job is no reason to keep a worker
+		p.totalsOf(j).countArrival(l.blocked() > blocked || l.parked && l.set.crew.shared)
+	}
 }
 
 // requeue puts a job at the head of the backlog, behind the older jobs there.
 func (p *Producer) requeue(now time.Duration, j *Job) {
 	p.setState(j, jobWaiting)
-	p.backlog.pushFront(now, j)
+	p.backlogOf(j).pushFront(now, j)
 }
 
 // takeLast removes the last sequence from a binding, and returns its job for a requeue. It returns
@@ -37,7 +39,7 @@ func (p *Producer) takeLast(now time.Duration, b *binding) *Job {
 		p.drop(now, j)
 		return nil
 	}
-	p.totals.count(jobsRequeued)
+	p.totalsOf(j).count(jobsRequeued)
 	return j
 }
 
@@ -57,7 +59,7 @@ func (p *Producer) requeueUnstarted(now time.Duration, b *binding, keep uint64) 
 // if the job has expired, cannot be sent now, or avoids the worker's pod.
 func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint64, j *Job) {
 	switch target := p.workers.answerRecall(b, sequence); {
-	case target == nil || p.cfg.Packed || !p.workers.buffers() || target.held > 0 || target.freeDemand() == 0 || p.clock.pastDeadline(now, j):
+	case target == nil || p.cfg.Packed || !p.lanes.of(j).mayBufferAt(target) || target.held > 0 || target.freeDemand() == 0 || p.clock.pastDeadline(now, j):
 		p.requeue(now, j)
 	case p.held.payloads.lacks(j) || !p.workers.admitsSend(j):
 		p.requeue(now, j)
@@ -65,15 +67,15 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 		p.assign(now, target, j)
 	default:
 		p.requeue(now, j)
-		if p.backlog.listOf(j).line == &p.backlog.waiting[j.priority()] { // from there it would return to a busy worker
-			p.backlog.setAside(now, j)
+		if p.backlogOf(j).listOf(j).line == &p.backlogOf(j).waiting[j.priority()] { // from there it would return to a busy worker
+			p.backlogOf(j).setAside(now, j)
 		}
 	}
 }
 
 // endWait takes a dead, delayed or scheduled job out of its list before its time, and has the queue store that.
 func (p *Producer) endWait(now time.Duration, j *Job) {
-	p.backlog.remove(j)
+	p.backlogOf(j).remove(j)
 	p.revise(j, now)
 	p.storage.markUnsaved(j)
 }
@@ -87,7 +89,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 	}
 	p.endWait(now, j)
 	if j.state == jobScheduled {
-		p.totals.countArrival(false)
+		p.totalsOf(j).countArrival(false)
 	}
 	if j.state == jobDead {
 		j.Attempt, j.isolated = 1, false
@@ -95,7 +97,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 		t.failures, t.podFailures, t.deaths = nil, nil, 0
 		t.paged = false
 		t.spared, t.sparedByCanaries, t.outage, t.canary = false, 0, outageMark{}, canary.Mark{}
-		p.backlog.deadlines.watch(j) // the clock may have been set back since its entry was removed
+		p.lanes.deadlines.watch(j) // the clock may have been set back since its entry was removed
 	}
 	p.enqueue(now, j)
 	p.pump(now)

@@ -9,8 +9,8 @@ import (
 // A failed job returns to the backlog when its backoff ends. The circuit breaker can make that later, and new code sooner.
 
 // endDelays returns the delayed jobs that are due to the backlog, unless the breaker withholds them.
-func (p *Producer) endDelays(now time.Duration) {
-	bl := &p.backlog
+func (p *Producer) endDelays(now time.Duration, l *lane) {
+	bl := &l.backlog
 	// All withheld jobs have failed in the same streak, so the breaker releases the first only if it releases all.
 	for len(bl.withheld) > 0 && !p.withholds(now, bl.withheld[0]) {
 		p.release(now, bl.withheld[0])
@@ -20,11 +20,11 @@ func (p *Producer) endDelays(now time.Duration) {
 			p.endDelay(now, j)
 			continue
 		}
-		j.runs.due, j.runs.longDelay = j.runs.outage.holdEnds(p.cfg.LastBackoff), true
+		j.runs.due, j.runs.longDelay = j.runs.outage.holdEnds(p.cfgOf(j).LastBackoff), true
 		p.setState(j, jobDelayed)
 		bl.addWithheld(j)
 	}
-	if n := uint64(len(bl.withheld)); n > 0 && p.breaker.takeProbe(now) {
+	if n := uint64(len(bl.withheld)); n > 0 && l.breaker.takeProbe(now) {
 		p.release(now, bl.withheld[scramble(uint64(now))%n]) // any order could begin with a long run of bad jobs
 	}
 }
@@ -33,17 +33,17 @@ func (p *Producer) endDelays(now time.Duration) {
 // and the next run of one that only a new template has failed decides about that template.
 func (p *Producer) withholds(now time.Duration, j *Job) bool {
 	switch t := j.runs; {
-	case !p.breaker.withholds(now, &t.outage):
+	case !p.lanes.of(j).breaker.withholds(now, &t.outage):
 		return false
 	case t.withheld:
 		return now < t.due
 	default:
-		return now < t.outage.holdEnds(p.cfg.LastBackoff) && !t.snoozed && !t.spared && !t.canary.Pending() && j.deadline() == 0
+		return now < t.outage.holdEnds(p.cfgOf(j).LastBackoff) && !t.snoozed && !t.spared && !t.canary.Pending() && j.deadline() == 0
 	}
 }
 
 func (p *Producer) release(now time.Duration, j *Job) {
-	p.backlog.remove(j)
+	p.backlogOf(j).remove(j)
 	p.endDelay(now, j)
 }
 
@@ -77,7 +77,11 @@ func (p *Producer) retryForLastGood(now time.Duration) {
 
 // retryNow puts the wanted jobs that wait for a retry at the end of the backlog, the oldest first.
 func (p *Producer) retryNow(now time.Duration, wanted func(*Job) bool) {
-	jobs := slices.DeleteFunc(slices.Concat(p.backlog.delayed, p.backlog.withheld), func(j *Job) bool {
+	var jobs []*Job
+	for _, l := range p.lanes.all {
+		jobs = append(append(jobs, l.backlog.delayed...), l.backlog.withheld...)
+	}
+	jobs = slices.DeleteFunc(jobs, func(j *Job) bool {
 		return j.runs.snoozed || !wanted(j) || p.clock.pastDeadline(now, j)
 	})
 	slices.SortFunc(jobs, func(a, b *Job) int { return cmp.Compare(a.StoreSequence, b.StoreSequence) })

@@ -28,9 +28,9 @@ func (p *Producer) Compare(sets []canary.Set) []canary.Tally { return p.workers.
 // spare tells the breaker and the comparisons of a run that failed at the time ended. It reports whether the run is
 // spared, and has then delayed the job.
 func (p *Producer) spare(now, ended time.Duration, b *binding, j *Job, reason string) bool {
-	t, took, last := j.editRuns(), b.ranFor(now, j), p.cfg.lastAttempt(j)
+	t, took, last := j.editRuns(), b.ranFor(now, j), p.cfgOf(j).lastAttempt(j)
 	retried := last && j.Attempt > 1 // a job with one attempt may not be safe to repeat
-	p.breaker.countFailure(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
+	p.lanes.of(j).breaker.countFailure(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
 	unnamed := j.loaded && t.spared && p.workers.canaries.byName == nil && t.sparedByCanaries < sparedUnnamed
 	var wait time.Duration
 	if retried && (b.pod.failsAlone(&t.canary) || unnamed && !t.canary.Cleared) {
@@ -69,8 +69,8 @@ func (p *Producer) delaySpared(ended, wait time.Duration, b *binding, j *Job, re
 // because that is a usual answer to an unknown kind of job.
 func (p *Producer) spareDeclared(now time.Duration, b *binding, j *Job, reason string) bool {
 	t, took, wait := j.editRuns(), b.ranFor(now, j), time.Duration(0)
-	p.breaker.countDeclared(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
-	if onlyAttempt := j.Attempt == 1 && p.cfg.lastAttempt(j); !onlyAttempt && b.pod.canaryIn == nil && b.pod.failsAlone(&t.canary) {
+	p.lanes.of(j).breaker.countDeclared(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
+	if onlyAttempt := j.Attempt == 1 && p.cfgOf(j).lastAttempt(j); !onlyAttempt && b.pod.canaryIn == nil && b.pod.failsAlone(&t.canary) {
 		wait = t.awaitOtherTemplate()
 	}
 	b.pod.countFailed(j, canary.Failure{At: now, Took: took, Reason: reason, Died: wait == 0})
@@ -88,7 +88,7 @@ func (p *Producer) countSuspect(now time.Duration, b *binding, j *Job) {
 	const reason = "the handler or its process ended while it ran"
 	took := b.ranFor(now, j)
 	if j.runs.deaths > 1 {
-		p.breaker.countFailure(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
+		p.lanes.of(j).breaker.countFailure(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
 	}
 	b.pod.countFailed(j, canary.Failure{At: now, Took: took, Reason: reason})
 }
@@ -97,9 +97,9 @@ func (p *Producer) countSuspect(now time.Duration, b *binding, j *Job) {
 // outage only if the pod has confirmed a job before. Otherwise it may be loading a model.
 func (p *Producer) countUnavailable(now time.Duration, b *binding, j *Job) {
 	if run := (failedRun{job: j, reason: "the handler is unavailable", lastToken: p.workers.lastToken}); b.pod.worked {
-		p.breaker.countFailure(now, run)
+		p.lanes.of(j).breaker.countFailure(now, run)
 	} else {
-		p.breaker.countDeclared(now, run)
+		p.lanes.of(j).breaker.countDeclared(now, run)
 	}
 	if c := b.pod.canaryIn; c != nil {
 		c.Refused++

@@ -32,36 +32,43 @@ func (p *Producer) Loaded(now time.Duration, session, number uint64, state Queue
 func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64) {
 	p.openGate()
 	p.storage.loaded(epoch, state.Cursor)
-	p.rate.takeOver(now, p.cfg.RateLimit, state.Starts, epoch, p.storage.ownEpoch)
+	p.rates.takeOver(now, state.Starts, epoch, p.storage.ownEpoch)
 	if p.cfg.Settle > 0 && state.Len > 0 {
-		p.backlog.holdBack(now + p.cfg.Settle)
+		p.lanes.holdBack(now + p.cfg.Settle)
 	}
 	p.held.reserve(state.Len)
-	var scheduled []timedJob
+	scheduled := map[*backlog][]timedJob{}
 	for i := range state.Len {
 		s := state.Job(i)
 		j := &Job{ID: s.ID, StoreSequence: s.Sequence, Attempt: 1, accepted: s.Accepted, loaded: true}
 		if !s.Paged {
 			p.held.payloads.set(j, s.Payload)
 		}
-		p.held.setOptions(j, s.Options)
+		if p.lanes.setOptions(j, s.Options); !s.Paged && p.lacksKind(j) {
+			p.classify(now, j, s.Payload)
+		}
 		if k := s.Progress; k != nil && !k.RunAt.IsZero() {
 			if j.setRunAt(wallTimeOf(k.RunAt)); k.Scheduled {
 				s.Progress = nil
 			}
 		}
 		p.held.add(j)
-		p.backlog.deadlines.watch(j)
+		p.lanes.deadlines.watch(j)
 		if s.Progress == nil && p.schedule(now, j) {
-			scheduled = append(scheduled, timedJob{j.runAt(), j})
+			scheduled[p.backlogOf(j)] = append(scheduled[p.backlogOf(j)], timedJob{j.runAt(), j})
 		} else if s.Progress == nil || !p.restoreProgress(now, j, s.Progress) {
 			p.enqueue(now, j)
 		}
 		if j.FailuresPaged() {
 			p.held.pageFailures(j)
 		}
+		if s.Paged && p.lacksKind(j) {
+			p.held.beginSweep(j.StoreSequence)
+		}
 	}
-	p.backlog.scheduled.addAll(scheduled)
+	for bl, jobs := range scheduled {
+		bl.scheduled.addAll(jobs)
+	}
 }
 
 // restoreProgress restores a job's progress, and reports whether the job is now dead, delayed or ended instead of
@@ -89,7 +96,7 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 		p.complete(now, j)
 	case k.Dead:
 		p.setState(j, jobDead)
-		p.backlog.dead.pushBack(j)
+		p.lanes.dead.pushBack(j)
 	case k.Snoozed && k.Due > now:
 		t.due, t.snoozed = min(k.Due, now+MaxSnooze), true
 		p.delay(now, j)
@@ -97,7 +104,7 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 		t.due = min(k.Due, now+longestSpare)
 		p.delay(now, j)
 	case k.Delayed && k.Due > now:
-		t.due = min(k.Due, now+p.cfg.LastBackoff)
+		t.due = min(k.Due, now+p.cfgOf(j).LastBackoff)
 		p.delay(now, j)
 	}
 	t.revision = k.Revision // undo the revision that delay derived from the present clock
@@ -106,8 +113,8 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 
 // Hold holds the loaded jobs back until d from now. It has no effect once the hold-back has ended.
 func (p *Producer) Hold(now, d time.Duration) {
-	if p.backlog.holdsBack() {
-		p.backlog.holdBack(now + d)
+	if p.lanes.holdsBack() {
+		p.lanes.holdBack(now + d)
 	}
 }
 
@@ -131,8 +138,8 @@ func (p *Producer) writeNext(now time.Duration) {
 		p.setAlarm(now, p.clock.wall(s.delayUntil))
 	}
 	switch {
-	case (!commit || s.lastWasCommit) && p.rate.unsaved(now, p.cfg.RateLimit):
-		s.beginSaveStarts(p.rate.save(now, p.clock, p.cfg.RateLimit))
+	case (!commit || s.lastWasCommit) && p.rates.unsaved(now):
+		s.beginSaveStarts(p.rates.save(now, p.clock))
 	case commit:
 		if err := s.beginCommit(&p.handshakes); err != nil {
 			p.fail(StageProtocol, err)
@@ -167,7 +174,7 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	}
 	c := p.storage.endWrite(now, outcomes)
 	if o.Starts != nil {
-		p.rate.grant()
+		p.rates.grant()
 	}
 	for i, token := range c.stores {
 		p.storeCommitted(now, p.handshakes.find(token), &outcomes[i])
@@ -202,8 +209,10 @@ func (p *Producer) unclear(o *QueueOperation, outcomes []StoreOutcome) bool {
 	return false
 }
 
-// pageBytes returns about how much is fetched at once.
-func (p *Producer) pageBytes() int { return max(1, min(p.cfg.PageBytes, p.payloadsBudget()/8)) }
+// pageBytes returns about how much is fetched at once. The pages of all lanes with waiting jobs must fit into memory.
+func (p *Producer) pageBytes() int {
+	return max(1, min(p.cfg.PageBytes, p.payloadsBudget()/max(8, 4*p.lanes.waiting)))
+}
 
 // prefetch frees the payloads beyond the budget, and begins the next fetch unless one is under way. Payloads that workers lack come first.
 func (p *Producer) prefetch() {
@@ -217,9 +226,13 @@ func (p *Producer) prefetch() {
 	var of *readAhead
 	jobs := p.workers.resendsWithoutPayload()
 	if len(jobs) == 0 {
-		jobs, of = p.backlog.nextPage(p.pageBytes())
+		jobs, of = p.lanes.nextPage(p.pageBytes())
 	}
-	p.storage.beginFetch(jobs, of, p.pageBytes())
+	sweeps := len(jobs) == 0
+	if sweeps {
+		jobs = p.nextSwept()
+	}
+	p.storage.beginFetch(jobs, of, sweeps, p.pageBytes())
 }
 
 // Fetched answers Fetch. The payloads belong to the first of the requested jobs, and there must be at least one. A
@@ -244,7 +257,12 @@ func (p *Producer) Fetched(now time.Duration, session, number uint64, payloads [
 	p.storage.endFetch()
 	bytes := 0
 	for i, payload := range payloads {
-		p.held.payloads.set(f.jobs[i], payload)
+		j := f.jobs[i]
+		if p.classify(now, j, payload); f.sweeps {
+			p.held.swept(j)
+		} else {
+			p.held.payloads.set(j, payload)
+		}
 		bytes += payload.weight()
 	}
 	if f.of != nil {

@@ -23,7 +23,6 @@ const maxRatePause = time.Minute
 type rateLimiter struct {
 	pending int             // dispatched jobs that are not in times yet
 	times   []time.Duration // of the reported starts in the last interval, in order
-	atLimit bool            // no job could start at the last call of recordStarts
 
 	loaded     []Tally // the starts of earlier sessions, in the order in which they stop counting
 	loadedJobs int     // their sum
@@ -34,9 +33,6 @@ type rateLimiter struct {
 	tookOver   bool // the queue came from a controller whose starts are not known
 	tookOverAt time.Duration
 }
-
-// restart begins a session. The starts of the last one still count.
-func (s *rateLimiter) restart() { s.atLimit = false }
 
 // takeOver continues with the starts that a loaded queue has stored, if it stores any. The argument own is this
 // controller's previous epoch. If another controller has used the queue without storing its starts, dispatch pauses for
@@ -58,7 +54,6 @@ func (s *rateLimiter) takeOver(now time.Duration, limit RateLimit, stored *Store
 
 // tune follows a change of the limit.
 func (s *rateLimiter) tune(limit RateLimit) {
-	s.atLimit = false
 	slices.SortFunc(s.loaded, func(a, b Tally) int { return cmp.Compare(a.end(limit), b.end(limit)) })
 }
 
@@ -108,12 +103,9 @@ func (s *rateLimiter) countDispatch() {
 }
 
 // recordStarts records the dispatched jobs as started now, except for the number unreported whose starts are still awaited.
-// It forgets the starts that no longer count, and returns how long the next job must wait.
-func (s *rateLimiter) recordStarts(now time.Duration, limit RateLimit, unreported int) time.Duration {
+// It forgets the starts that no longer count.
+func (s *rateLimiter) recordStarts(now time.Duration, limit RateLimit, unreported int) {
 	for s.forget(now, limit); s.pending > unreported; s.pending-- {
 		s.times = append(s.times, now)
 	}
-	wait := s.wait(now, limit)
-	s.atLimit = wait > 0
-	return wait
 }

@@ -25,6 +25,8 @@ const (
 type Tally struct {
 	Jobs         int
 	At, Interval time.Duration
+	// Lane is the lane whose own limit that is. It is empty for the limit of the producer.
+	Lane string
 }
 
 // end returns when the tally's starts stop counting. If the limit's interval has grown since, the tally keeps its
@@ -106,10 +108,10 @@ func (s *rateLimiter) save(now time.Duration, clock wallClock, limit RateLimit) 
 	all := slices.Clone(s.loaded)
 	for times := s.times; len(times) > 0; {
 		n, _ := slices.BinarySearch(times, endOfPart(times[0], limit.Interval))
-		all, times = append(all, Tally{n, times[n-1], limit.Interval}), times[n:]
+		all, times = append(all, Tally{Jobs: n, At: times[n-1], Interval: limit.Interval}), times[n:]
 	}
 	if open := s.pending + next.jobs; open > 0 {
-		all = append(all, Tally{open, next.until + StartReportTimeout, limit.Interval})
+		all = append(all, Tally{Jobs: open, At: next.until + StartReportTimeout, Interval: limit.Interval})
 	}
 	slices.SortFunc(all, func(a, b Tally) int { return cmp.Or(cmp.Compare(a.Interval, b.Interval), cmp.Compare(a.At, b.At)) })
 	merged := all[:0]

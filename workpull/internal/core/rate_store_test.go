@@ -133,6 +133,6 @@ func TestOnlyAnIncompleteCountCausesAPause(t *testing.T) {
 		p, err := NewProducer(ProducerConfig{Name: "jobs", Actor: self, RetryInterval: time.Second, Durable: true, RateLimit: RateLimit{Jobs: 5, Interval: day}})
 		require.NoError(t, err)
 		p.Start(0, 1, &LoadedQueue{Epoch: 7, State: QueueState{Starts: &StoredStarts{Epoch: counted}}})
-		require.Equal(t, pause, p.rate.wait(0, p.cfg.RateLimit))
+		require.Equal(t, pause, p.onlyLane().rate.untilRoom(0))
 	}
 }

@@ -84,6 +84,8 @@ func (w *rig) restart() {
 	w.settleProducer()
 }
 
+func (p *Producer) onlyLane() *lane { return p.lanes.plain.lane }
+
 // submit submits a job after a while.
 func (w *rig) submit(after time.Duration, job int) {
 	w.after(after, func() { w.backlog = append(w.backlog, job); w.offer() })
@@ -140,7 +142,7 @@ func (w *rig) offer() {
 		id, token := strconv.Itoa(w.backlog[0]), w.open[0]
 		var receipt *Receipt
 		if w.options != nil {
-			receipt = &Receipt{Options: new(w.options(w.backlog[0]))}
+			receipt = &Receipt{Options: &Options{Options: w.options(w.backlog[0])}}
 		}
 		w.backlog, w.open = w.backlog[1:], w.open[1:]
 		w.toProducer(func() { w.p.Produced(w.now, self, w.p.session, token, id, Payload{Value: []byte{1}}, receipt) })

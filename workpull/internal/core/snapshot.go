@@ -18,4 +18,5 @@ type (
 type Pulse struct {
 	// Waiting is set if a job has no worker and is not blocked. Idle is set if a worker holds no job and asks for one.
 	Waiting, Idle bool
+	sets          uint64 // changes when that changes for one of several sets of lanes
 }

@@ -10,16 +10,17 @@ const defaultPageBytes = 4 << 20
 type fetch struct {
 	number uint64
 	jobs   []*Job
-	of     *readAhead // the read-ahead state of the jobs' line; nil if the payloads are for resends
+	of     *readAhead // the read-ahead state of the jobs' line; nil if the payloads are for resends or the sweep
+	sweeps bool
 }
 
 // beginFetch asks the queue for the payloads of some jobs, if there are any. No fetch may be under way.
-func (s *storage) beginFetch(jobs []*Job, of *readAhead, pageBytes int) {
+func (s *storage) beginFetch(jobs []*Job, of *readAhead, sweeps bool, pageBytes int) {
 	if len(jobs) == 0 {
 		return
 	}
 	o := s.newOperation()
-	s.fetch = fetch{number: o.Number, jobs: jobs, of: of}
+	s.fetch = fetch{number: o.Number, jobs: jobs, of: of, sweeps: sweeps}
 	o.Fetches, o.FetchBytes = make([]string, len(jobs)), pageBytes
 	for i, j := range jobs {
 		o.Fetches[i], j.fetching = j.ID, true

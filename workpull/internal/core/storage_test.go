@@ -76,7 +76,7 @@ func TestAFullQueueIsOfferedLessAndLosesNoWrite(t *testing.T) {
 
 func TestAJobIsConfirmedOnlyAfterTheFetchOfItsPayload(t *testing.T) {
 	w, j := newWriter(true), &Job{ID: "a"}
-	w.beginFetch([]*Job{j}, nil, 1)
+	w.beginFetch([]*Job{j}, nil, false, 1)
 	j.state = jobConfirming
 	w.confirm(j)
 	require.False(t, w.commitPending() || w.outcomesStored())

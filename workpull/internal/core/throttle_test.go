@@ -126,7 +126,7 @@ func TestAGroupWithCountlessSourcesKeepsFewLists(t *testing.T) {
 	w.options = func(n int) job.Options { return job.Options{Source: strconv.Itoa(n), Group: "acme"} }
 	w.submitAll(50)
 	w.play(time.Second)
-	require.Len(t, w.p.backlog.groups.byName["acme"].lists, sourcesPerGroup+1)
+	require.Len(t, w.p.onlyLane().backlog.groups.byName["acme"].lists, sourcesPerGroup+1)
 	w.play(2 * time.Minute)
 	require.Len(t, w.started, 50)
 }
@@ -144,7 +144,7 @@ func TestGroupHasItsTurnAmongRetriesThatWaitForAnotherPod(t *testing.T) {
 	w.submitAll(600)
 	for n := -1; n > -9; n-- { // the failing pod is paused for some of them
 		w.play(5 * time.Second)
-		require.Greater(t, w.p.backlog.retries.length(), 50)
+		require.Greater(t, w.p.onlyLane().backlog.retries.length(), 50)
 		w.submit(0, n)
 		w.play(3 * time.Second) // one backoff, and the end of a running job
 		require.Contains(t, healthy, n)
@@ -269,9 +269,9 @@ func TestOnlyTheSuccessorOfAnotherControllerPauses(t *testing.T) {
 	require.NoError(t, err)
 	p.Start(0, 1, &LoadedQueue{Epoch: 2})
 	p.Tune(time.Second, Tuning{RetryInterval: time.Second, RateLimit: RateLimit{Jobs: 5, Interval: time.Minute}})
-	require.Equal(t, 59*time.Second, p.rate.wait(time.Second, p.cfg.RateLimit), "the limit came after the start")
+	require.Equal(t, 59*time.Second, p.onlyLane().rate.untilRoom(time.Second), "the limit came after the start")
 	p.Start(time.Hour, 2, &LoadedQueue{Epoch: 3})
-	require.Zero(t, p.rate.wait(time.Hour, p.cfg.RateLimit))
+	require.Zero(t, p.onlyLane().rate.untilRoom(time.Hour))
 }
 
 func TestOneSickPodDoesNotUseUpALimit(t *testing.T) {
@@ -286,7 +286,7 @@ func TestOneSickPodDoesNotUseUpALimit(t *testing.T) {
 		w.handler = func(pod, _ int) (time.Duration, bool) { return 200 * time.Millisecond, pod == 0 }
 		w.submitAll(1000)
 		w.play(500 * time.Millisecond)
-		require.Equal(t, c.sickPod == "fails" || c.sickPod == "snoozes" && c.cfg == rate, w.p.totals.declinedInARow > 0, c)
+		require.Equal(t, c.sickPod == "fails" || c.sickPod == "snoozes" && c.cfg == rate, w.p.onlyLane().declinedInARow > 0, c)
 		w.play(10 * time.Second)
 		require.Greater(t, int(w.p.Totals().Confirmed), 30, c)
 	}

@@ -2,14 +2,13 @@ package core
 
 import "time"
 
-// totals counts what has happened to jobs in one session. Its counters only rise, except declinedInARow.
+// totals counts what has happened to jobs of one kind in one session. Its counters only rise.
 type totals struct {
 	counts [counters]uint64
 
 	timed  uint64        // confirmed jobs whose time at their worker is known
 	worked time.Duration // the sum of these times
 
-	declinedInARow int // runs that were rejected or snoozed since a worker last confirmed a job
 }
 
 // counter names one of the totals. Snapshot describes them.
@@ -32,7 +31,7 @@ const (
 
 func (t *totals) count(c counter) { t.counts[c]++ }
 
-// countArrival counts a job that was accepted or has become due. It is blocked if its group is full.
+// countArrival counts a job that was accepted or has become due. It is blocked if its group or its lane is full.
 func (t *totals) countArrival(blocked bool) {
 	t.count(jobsArrived)
 	if blocked {
@@ -40,16 +39,17 @@ func (t *totals) countArrival(blocked bool) {
 	}
 }
 
-// countDeclined counts a run that its worker has rejected or snoozed.
-func (t *totals) countDeclined() { t.declinedInARow++ }
-
-// endDeclined notes that a worker has confirmed a job.
-func (t *totals) endDeclined() { t.declinedInARow = 0 }
-
-// countWork counts jobs that one worker has completed one after the other, and the time that they took together.
-func (t *totals) countWork(jobs int, took time.Duration) {
-	t.timed += uint64(jobs)
+// countWork counts a confirmed job, and its time at its worker.
+func (t *totals) countWork(took time.Duration) {
+	t.timed++
 	t.worked += took
+}
+
+func (t *totals) add(other *totals) {
+	for c, n := range other.counts {
+		t.counts[c] += n
+	}
+	t.timed, t.worked = t.timed+other.timed, t.worked+other.worked
 }
 
 // countFinished counts a job that is no longer held. A dead job that was dropped has no counter.
@@ -79,5 +79,5 @@ func (t *totals) describe(s *Snapshot) {
 	s.Accepted, s.Arrived, s.ArrivedBlocked, s.Adopted = n[jobsAccepted], n[jobsArrived], n[jobsArrivedBlocked], n[jobsAdopted]
 	s.Recalled, s.Requeued, s.Rejected, s.Snoozed = n[jobsRecalled], n[jobsRequeued], n[jobsRejected], n[jobsSnoozed]
 	s.Confirmed, s.Canceled, s.Expired = n[jobsConfirmed], n[jobsCanceled], n[jobsExpired]
-	s.Timed, s.Worked, s.DeclinedInARow = t.timed, t.worked, t.declinedInARow
+	s.Timed, s.Worked = t.timed, t.worked
 }

@@ -16,7 +16,14 @@ func (a args) receipt() *Receipt {
 	if !a.has("received") && a.options("") == nil {
 		return nil
 	}
-	return &Receipt{Received: a.duration("received", 0), Options: a.options("")}
+	return &Receipt{Received: a.duration("received", 0), Options: wrap(a.options(""))}
+}
+
+func wrap(o *job.Options) *Options {
+	if o == nil {
+		return nil
+	}
+	return &Options{Options: *o}
 }
 
 // options reads those whose names have a prefix. Times count from the start of the wall clock.
@@ -48,7 +55,7 @@ func (s *producerScript) lookup(a args) string {
 
 func (s *producerScript) list(a args) string {
 	in := Span{After: a.num("after", 0), Last: a.num("last", s.p.All().Last)}
-	found, rest := s.p.List(in, job.State(a.str("state", "")), a.str("prefix", ""), a.str("group", ""), int(a.num("limit", 100)))
+	found, rest := s.p.List(in, &job.Filter{State: job.State(a.str("state", "")), Prefix: a.str("prefix", ""), Group: a.str("group", "")}, int(a.num("limit", 100)))
 	var b strings.Builder
 	for _, j := range found {
 		fmt.Fprintf(&b, "%d:%s %s\n", j.StoreSequence, j.ID, j.Phase())
@@ -65,7 +72,7 @@ func TestAListExaminesABoundedNumberOfJobs(t *testing.T) {
 		p.storage.cursor++
 		p.held.add(&Job{ID: strconv.FormatUint(p.storage.cursor, 10), StoreSequence: p.storage.cursor})
 	}
-	if found, rest := p.List(p.All(), job.Dead, "", "", 1); len(found) > 0 || rest != (Span{After: MaxExamined, Last: MaxExamined + 1}) {
+	if found, rest := p.List(p.All(), &job.Filter{State: job.Dead}, 1); len(found) > 0 || rest != (Span{After: MaxExamined, Last: MaxExamined + 1}) {
 		t.Errorf("found %d jobs, and %+v is left", len(found), rest)
 	}
 }

@@ -194,7 +194,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		b := s.p.workers.bindings[s.worker(a).binding]
 		b.dispatched, b.confirmed, b.requested = ^uint64(0), ^uint64(0), ^uint64(0)
 		s.p.workers.index(b)
-		s.p.workers.eligible.put(b.position, true) // as if it had demand: there is no number for it
+		s.p.onlyLane().set.crew.eligible.put(b.position, true) // as if it had demand: there is no number for it
 	case "register":
 		w := s.worker(a)
 		w.reg.Nonce = a.num("nonce", w.reg.Nonce+1)
@@ -533,7 +533,7 @@ func (s *producerScript) snapshot() string {
 func (s *producerScript) inspect() string {
 	var b strings.Builder
 	sn := s.p.Snapshot(s.now)
-	fmt.Fprintf(&b, "pulse=%+v session=%d epoch=%d waiting=%d buffered=%d running=%d", s.p.Pulse(), sn.Session, sn.Epoch, sn.Waiting, sn.Buffered, sn.Running)
+	fmt.Fprintf(&b, "pulse={Waiting:%v Idle:%v} session=%d epoch=%d waiting=%d buffered=%d running=%d", s.p.Pulse().Waiting, s.p.Pulse().Idle, sn.Session, sn.Epoch, sn.Waiting, sn.Buffered, sn.Running)
 	if sn.Waiting > 0 {
 		fmt.Fprintf(&b, " oldest=%v", sn.OldestAge)
 	}

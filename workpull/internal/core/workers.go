@@ -1,7 +1,6 @@
 package core
 
 import (
-	"iter"
 	"math/bits"
 	"slices"
 	"time"
@@ -10,7 +9,7 @@ import (
 // workers has the registered workers, and the jobs that each of them holds.
 //
 // A worker has at most one binding, which can be found by its id, its address or its identity. Each binding belongs to
-// one process and one pod. A dispatched job belongs to exactly one binding. Sets and sums let dispatch find a worker in
+// one process, one pod and one crew. A dispatched job belongs to exactly one binding. Sets and sums let dispatch find a worker in
 // constant time. Code that changes a binding must call index to update them.
 type workers struct {
 	out     *effects
@@ -25,21 +24,18 @@ type workers struct {
 	retired   retirements
 	canaries  canaries
 
-	positionSets
-	idle     idleRanking
-	demand   int // free demand of all bindings
-	usable   int // the number of bindings for which binding.usable is true
-	starting int // bindings whose job counts against the rate limit and is not known to have started
+	crews      []*crew
+	unassigned *crew                   // of the workers that serve no lane; it is among the crews
+	crewOf     func(pool string) *crew // nil for such workers
+	demand     int                     // free demand of all bindings
+	idle       int                     // bindings that could take a job and hold none
+	lastToken  uint64                  // the token of the latest dispatch
+	leasePause time.Duration           // the total time by which ticks have come late
 
-	lastToken    uint64        // the token of the latest dispatch
-	nextPosition int           // where round-robin dispatch continues in ordered
-	leasePause   time.Duration // the total time by which ticks have come late
-
-	recalls   recallState
-	isolation isolation
-	sending   sending
-	resends   []*Job // jobs that wait to be sent again; an entry counts only while awaitsResend is set
-	crashes   crashes
+	recallTimerSet bool // SetRecall was emitted, and RecallDue has not been called yet
+	sending        sending
+	resends        []*Job // jobs that wait to be sent again; an entry counts only while awaitsResend is set
+	crashes        crashes
 }
 
 // workerLimits are the settings that concern workers. They do not change in a session.
@@ -51,14 +47,14 @@ type workerLimits struct {
 }
 
 // restart begins a session without workers. It keeps only the count of the payloads that are still on their way.
-func (w *workers) restart(now time.Duration, out *effects, session uint64, limits workerLimits) {
+func (w *workers) restart(out *effects, session uint64, limits workerLimits) {
 	*w = workers{
 		out: out, session: session, limits: limits, sending: w.sending,
 		registrations: newRegistrations(),
 		processes:     map[string]*process{},
 		pods:          map[string]*pod{},
 		retired:       retirements{workers: map[string]bool{}, pods: map[string]bool{}},
-		isolation:     isolation{since: now, timeout: firstEmptyTimeout},
+		unassigned:    newCrew(false),
 	}
 }
 
@@ -78,28 +74,29 @@ func (w *workers) send(kind Kind, b *binding) *Effect {
 	return &w.out.pending[len(w.out.pending)-1]
 }
 
-// nextWorker returns the next worker with free demand in registration order, or nil. With packed dispatch, idle
-// workers come first, in the order of the idleRanking. While workers buffer no jobs, it returns only idle ones.
-func (w *workers) nextWorker() *binding {
-	if !w.buffers() {
-		return w.idle.first(nil)
+// nextWorker returns a crew's next worker with free demand in registration order, or nil. With packed dispatch, idle
+// workers come first, in the order of the idleRanking. For a job that may not be buffered, it returns only idle ones.
+func (w *workers) nextWorker(c *crew, buffers bool) *binding {
+	if !buffers {
+		return c.idle.first(nil)
 	}
 	if w.limits.packed {
-		if b := w.idle.first(nil); b != nil {
+		if b := c.idle.first(nil); b != nil {
 			return b
 		}
 	}
-	if position, ok := w.eligible.next(w.nextPosition); ok {
+	if position, ok := c.eligible.next(c.nextPosition); ok {
 		return w.ordered[position]
 	}
 	return nil
 }
 
 // endTurn makes round-robin dispatch continue with the worker after b.
-func (w *workers) endTurn(b *binding) { w.nextPosition = b.position + 1 }
+func (w *workers) endTurn(b *binding) { b.crew().nextPosition = b.position + 1 }
 
-// place gives a dispatched job the next sequence of a binding, and the next token.
-func (w *workers) place(now time.Duration, b *binding, j *Job) {
+// place gives a dispatched job the next sequence of a binding, and the next token. The argument buffers is that of its lane.
+func (w *workers) place(now time.Duration, b *binding, j *Job, buffers bool) {
+	b.unbuffered = !buffers || b.unbuffered && b.held > 0
 	b.dispatched++
 	w.lastToken++
 	b.used, b.process.used, b.pod.trial = true, true, false
@@ -115,20 +112,20 @@ func (w *workers) place(now time.Duration, b *binding, j *Job) {
 
 // adopt lets an attempt that the worker began under an earlier producer continue as its first sequence.
 func (w *workers) adopt(now time.Duration, b *binding, j *Job) {
-	w.place(now, b, j)
+	w.place(now, b, j, false)
 	b.runsIsolated, b.adopted, b.occupied = j.isolated, b.reg.Held, false
 }
 
 // expectStart counts the job of an idle worker as starting, until the worker reports its start.
-func (w *workers) expectStart(b *binding) {
-	b.starting = true
-	w.starting++
+func (w *workers) expectStart(b *binding, r *limiter) {
+	b.starting = r
+	r.expectStart()
 }
 
 // endStartWait stops waiting for the worker to report a start. The rate limit then treats the job as started.
 func (w *workers) endStartWait(b *binding) {
-	b.starting = false
-	w.starting--
+	b.starting.endStartWait()
+	b.starting = nil
 }
 
 // beginControl records the number of a valid control message and its Occupied flag, and notes that the worker is alive.
@@ -189,8 +186,8 @@ func (w *workers) sendCancel(b *binding, sequence uint64) {
 
 // tick does the periodic work for a worker whose lease is valid. It repeats unanswered probes, recalls and
 // cancellations. It also ends a pause, an isolation or the wait for a start report when its time is over. The argument
-// stale is passed to repeatCancels.
-func (w *workers) tick(now time.Duration, b *binding, stale bool) {
+// stale is passed to repeatCancels. With misplaced, the worker must return its buffered jobs.
+func (w *workers) tick(now time.Duration, b *binding, stale, misplaced bool) {
 	b.reach.tick(w.leaseClock(now), w.limits.lease)
 	if b.reach.doubted {
 		w.probe(b)
@@ -198,50 +195,37 @@ func (w *workers) tick(now time.Duration, b *binding, stale bool) {
 	w.expireRecalls(now, b)
 	w.repeatCancels(b, stale)
 	w.expirePause(now, b.pod)
-	if b.retired || b.pod.paused() || !w.buffers() {
+	if b.retired || b.pod.paused() || misplaced {
 		w.recallBuffered(now, b)
 	}
 	w.endIsolation(now, b)
-	if b.starting && now-b.progressedAt >= StartReportTimeout {
+	if b.starting != nil && now-b.progressedAt >= StartReportTimeout {
 		w.endStartWait(b)
 		b.process.demote()
 	}
 }
 
-// running yields the oldest job of each worker, and the time since that worker last made progress.
-func (w *workers) running(now time.Duration) iter.Seq2[*Job, time.Duration] {
-	return func(yield func(*Job, time.Duration) bool) {
-		for b := range w.all {
-			if b.held > 0 && !yield(b.first(), now-b.progressedAt) {
-				return
-			}
-		}
-	}
-}
-
-// describe fills in what a snapshot says of the workers and their jobs.
+// describe fills in what a snapshot says of the workers.
 func (w *workers) describe(now time.Duration, origin time.Time, s *Snapshot) {
 	s.Workers = make([]WorkerSnapshot, 0, len(w.bindings))
 	for b := range w.all {
 		worker := b.describe(origin)
-		if worker.Running {
-			s.Running++
-			s.RunningAge = max(s.RunningAge, now-b.startedAt)
-		}
 		if b.occupied {
 			s.RunningAge = max(s.RunningAge, now-b.since)
 		}
-		s.InFlight += b.held
 		s.Workers = append(s.Workers, worker)
 	}
-	s.Buffered = s.InFlight - s.Running
 }
 
-// nextJobs yields the first job in the buffer of each worker. A worker buffers more only if its jobs take milliseconds.
-func (w *workers) nextJobs(yield func(*Job) bool) {
+// nextJob returns the first job in the worker's buffer, or nil. A worker buffers more only if its jobs take milliseconds.
+func (b *binding) nextJob() *Job { return b.job(max(b.started, b.confirmed+1) + 1) }
+
+// countIn returns the number of a crew's workers.
+func (w *workers) countIn(c *crew) (n int) {
 	for b := range w.all {
-		if j := b.job(max(b.started, b.confirmed+1) + 1); j != nil && !yield(j) {
-			return
+		if b.crew() == c {
+			n++
 		}
 	}
+	return n
 }

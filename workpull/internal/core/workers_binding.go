@@ -43,12 +43,13 @@ type binding struct {
 	stuck          bool     // its running job is slow, so the jobs behind it may be recalled
 	awaitsRecalled bool     // another worker was asked to return a job for this one
 
-	used         bool // it has ever been given a job
-	starting     bool // its job counts against the rate limit, and its start is not reported
-	runsIsolated bool // its job must run alone, so its process takes no other
-	occupied     bool // it still runs a job that this binding does not hold
-	retired      bool // it gets no jobs until it is released
-	unready      bool // its pod fails its readiness probe
+	used         bool     // it has ever been given a job
+	starting     *limiter // at which its job counts, while the start is not reported
+	unbuffered   bool     // it holds a job of a lane that is not buffered
+	runsIsolated bool     // its job must run alone, so its process takes no other
+	occupied     bool     // it still runs a job that this binding does not hold
+	retired      bool     // it gets no jobs until it is released
+	unready      bool     // its pod fails its readiness probe
 	draining     bool
 	ended        bool
 
@@ -201,6 +202,16 @@ func (b *binding) job(sequence uint64) *Job {
 	return *b.jobs.at(int(sequence - b.confirmed - 1))
 }
 
+// heldUpTo counts the jobs that the binding holds up to a sequence.
+func (b *binding) heldUpTo(sequence uint64) (n int) {
+	for s := b.confirmed + 1; s <= sequence; s++ {
+		if b.job(s) != nil {
+			n++
+		}
+	}
+	return n
+}
+
 // first returns the oldest job that the binding holds, or nil.
 func (b *binding) first() *Job {
 	for i := range b.jobs.length {
@@ -229,15 +240,19 @@ func (b *binding) release(j *Job) {
 }
 
 // hasRoom reports whether the worker should get another job. The worker must hold fewer jobs than its depth. If it
-// already holds minDepth jobs, their payloads must also be below limit bytes.
+// already holds minDepth jobs, their payloads must also be below limit bytes. No job is buffered behind one that may
+// be long if other lanes could be delayed by that.
 func (b *binding) hasRoom(limit int) bool {
+	if b.held > 0 && (b.unbuffered || b.stuck) && b.crew().shared {
+		return false
+	}
 	return b.held < b.depth && (b.held < minDepth || b.bytes < limit)
 }
 
 // describe gives times as they are on a clock that was at origin when the controller's time was 0.
 func (b *binding) describe(origin time.Time) WorkerSnapshot {
 	s := WorkerSnapshot{
-		Identity: b.reg.Identity, Endpoint: b.reg.Endpoint, Host: b.reg.Host,
+		Identity: b.reg.Identity, Endpoint: b.reg.Endpoint, Host: b.reg.Host, Pool: b.process.pool,
 		Demand: b.freeDemand(), InFlight: b.holds(), Since: origin.Add(b.since), Done: b.done,
 		Suspended: b.reach.suspended, Draining: b.draining, Retired: b.retired, Uncertain: b.reach.suspended || b.reach.doubted,
 		Failed: b.failed, Pauses: b.pod.pauses, Paused: b.pod.until != 0, Unready: b.unready,
@@ -246,7 +261,7 @@ func (b *binding) describe(origin time.Time) WorkerSnapshot {
 		s.PausedUntil = origin.Add(b.pod.until)
 	}
 	if j := b.first(); j != nil {
-		s.RunningID, s.RunningAttempt = j.ID, int(j.Attempt)
+		s.RunningID, s.RunningAttempt, s.RunningKind = j.ID, int(j.Attempt), j.kindName()
 		if s.Running = j.sequence <= b.started; s.Running {
 			s.RunningSince, s.Progress = origin.Add(b.startedAt), b.reported.of(j)
 		}

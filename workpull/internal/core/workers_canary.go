@@ -107,7 +107,7 @@ func (w *workers) forComparison(j *Job, b *binding, lastAttempt bool) *binding {
 	}
 	for _, name := range pods[:min(len(pods), podsSearched)] {
 		if o := w.pods[name]; o != nil && o.role != b.pod.role && o.usable > 0 {
-			if idle := o.bindings[0].process.idle.head; idle != nil && idle.pod == o {
+			if idle := o.bindings[0].process.idle.head; idle != nil && idle.pod == o && idle.crew() == b.crew() {
 				return idle
 			}
 		}

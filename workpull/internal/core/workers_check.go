@@ -10,26 +10,23 @@ import (
 // check compares the sums and the sets with the bindings, and the bindings with the states of all held jobs. It reports
 // the first that is wrong.
 func (w *workers) check(held *heldJobs) error {
-	demand, starting := 0, 0
+	demand, idle := 0, 0
 	for position, b := range w.ordered {
 		if b == nil {
-			if w.eligible.has(position) || w.recallTargets.has(position) || w.buffering.has(position) || w.stuck.has(position) {
-				return fmt.Errorf("position %d is empty and in a set", position)
-			}
 			continue
 		}
 		if err := w.checkBinding(position, b, held); err != nil {
 			return fmt.Errorf("binding %d of %s: %w", b.id, b.reg.Identity, err)
 		}
-		if demand += b.freeDemand(); b.starting {
-			starting++
+		if demand += b.freeDemand(); b.counted.idle {
+			idle++
 		}
 	}
 	switch {
 	case demand != w.demand:
 		return fmt.Errorf("demand is %d, counted %d", w.demand, demand)
-	case starting != w.starting:
-		return fmt.Errorf("%d starts are not reported, counted %d", w.starting, starting)
+	case idle != w.idle:
+		return fmt.Errorf("%d workers are idle, counted %d", w.idle, idle)
 	case len(w.bindings) != len(w.byPeer) || len(w.bindings) != len(w.byIdentity):
 		return fmt.Errorf("%d bindings, %d peers, %d identities", len(w.bindings), len(w.byPeer), len(w.byIdentity))
 	}
@@ -38,7 +35,36 @@ func (w *workers) check(held *heldJobs) error {
 			return fmt.Errorf("%d bytes are on their way to %s; congested: %v", own, host, h.congested)
 		}
 	}
-	return cmp.Or(w.checkJobs(held.jobs.All()), w.checkProcesses(), w.checkPods(), w.idle.check(w.ordered))
+	for _, c := range w.crews {
+		if err := w.checkCrew(c); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(w.checkJobs(held.jobs.All()), w.checkProcesses(), w.checkPods())
+}
+
+// checkCrew verifies that a crew's sets and sums have only its own workers.
+func (w *workers) checkCrew(c *crew) error {
+	var members []*binding
+	usable, emptying := 0, 0
+	for position, b := range w.ordered {
+		if sets := c.all(); b == nil || b.crew() != c {
+			if slices.ContainsFunc(sets[:], func(s *positionSet) bool { return s.has(position) }) {
+				return fmt.Errorf("position %d is in a set of a crew that has no worker there", position)
+			}
+			continue
+		}
+		if members = append(members, b); b.usable() {
+			usable++
+		}
+		if c.emptying.has(position) {
+			emptying++
+		}
+	}
+	if usable != c.usable || emptying != c.isolation.emptying {
+		return fmt.Errorf("a crew has %d usable workers and empties %d processes, counted %d and %d", c.usable, c.isolation.emptying, usable, emptying)
+	}
+	return c.idle.check(members)
 }
 
 // checkJobs verifies that the workers hold exactly the dispatched jobs, and are told to stop the canceled ones.
@@ -83,17 +109,19 @@ func (w *workers) checkBinding(position int, b *binding, all *heldJobs) error {
 			return fmt.Errorf("%s is in place %d with sequence %d, in state %d", j.ID, i, j.sequence, j.state)
 		}
 	}
-	free := b.freeDemand() > 0
+	c, free := b.crew(), b.freeDemand() > 0
 	switch {
+	case c != w.crewFor(b.process.pool):
+		return fmt.Errorf("is not in the crew of its pool %q", b.process.pool)
 	case held != b.held || bytes != b.bytes:
 		return fmt.Errorf("holds %d jobs of %d bytes, counted %d of %d", b.held, b.bytes, held, bytes)
 	case b.counted.demand != b.freeDemand():
 		return fmt.Errorf("counts for a demand of %d, which is %d", b.counted.demand, b.freeDemand())
 	case b.retired != w.retired.has(b.reg.Identity):
 		return fmt.Errorf("is retired: %v", b.retired)
-	case w.eligible.has(position) != (free && b.hasRoom(w.limits.bufferBytes)) || b.counted.idle != (free && held == 0):
+	case c.eligible.has(position) != (free && b.hasRoom(w.limits.bufferBytes)) || b.counted.idle != (free && held == 0):
 		return fmt.Errorf("is in the wrong sets: demand %d, held %d", b.freeDemand(), held)
-	case w.recallTargets.has(position) != (free && held == 0 && !b.awaitsRecalled) || w.buffering.has(position) != (b.hasRecallable() && !b.stuck) || w.stuck.has(position) != (b.hasRecallable() && b.stuck):
+	case c.recallTargets.has(position) != (free && held == 0 && !b.awaitsRecalled) || c.buffering.has(position) != (b.hasRecallable() && !b.stuck) || c.stuck.has(position) != (b.hasRecallable() && b.stuck):
 		return fmt.Errorf("is in the wrong sets of recall: demand %d, held %d", b.freeDemand(), held)
 	}
 	return nil
@@ -101,10 +129,10 @@ func (w *workers) checkBinding(position int, b *binding, all *heldJobs) error {
 
 // checkProcesses compares the sums of processes with their bindings, and the sets with the sums.
 func (w *workers) checkProcesses() error {
-	emptying, bindings, remote := 0, 0, 0
+	bindings, remote := 0, 0
 	for position, b := range w.ordered {
 		if b == nil || b.process.bindings[0] != b {
-			if w.emptyProcesses.has(position) || w.emptying.has(position) {
+			if b != nil && (b.crew().emptyProcesses.has(position) || b.crew().emptying.has(position)) {
 				return fmt.Errorf("position %d is no process's first, and stands for one", position)
 			}
 			continue
@@ -123,9 +151,6 @@ func (w *workers) checkProcesses() error {
 				isolated++
 			}
 		}
-		if h.emptying {
-			emptying++
-		}
 		if b.reg.Host != "" {
 			remote++
 		}
@@ -133,21 +158,21 @@ func (w *workers) checkProcesses() error {
 		switch {
 		case held != h.held || withDemand != h.withDemand || isolated != h.isolated:
 			return fmt.Errorf("process %q holds %d jobs, %d of them isolated, and %d workers ask for some; counted %d, %d, %d", b.reg.Host, h.held, h.isolated, h.withDemand, held, isolated, withDemand)
-		case w.emptyProcesses.has(position) != (held == 0 && withDemand > 0) || w.emptying.has(position) != h.emptying || h.emptying && held == 0:
+		case h.crew.emptyProcesses.has(position) != (held == 0 && withDemand > 0) || h.crew.emptying.has(position) != h.emptying || h.emptying && held == 0:
 			return fmt.Errorf("process %q is in the wrong sets: it holds %d, is emptied: %v", b.reg.Host, held, h.emptying)
 		case b.reg.Host != "" && w.processes[b.reg.Host] != h || b.reg.Host == "" && len(h.bindings) > 1:
 			return fmt.Errorf("process %q of %d workers is another", b.reg.Host, len(h.bindings))
 		}
 	}
-	if emptying != w.isolation.emptying || bindings != len(w.bindings) || remote != len(w.processes) {
-		return fmt.Errorf("%d processes are emptied, counted %d; %d of %d workers have one; %d are remote, counted %d", w.isolation.emptying, emptying, bindings, len(w.bindings), len(w.processes), remote)
+	if bindings != len(w.bindings) || remote != len(w.processes) {
+		return fmt.Errorf("%d of %d workers have a process; %d are remote, counted %d", bindings, len(w.bindings), len(w.processes), remote)
 	}
 	return nil
 }
 
 // checkPods compares the sums of pods with their bindings.
 func (w *workers) checkPods() error {
-	all, bindings := 0, 0
+	bindings := 0
 	for name, o := range w.pods {
 		usable := 0
 		for _, b := range o.bindings {
@@ -161,10 +186,10 @@ func (w *workers) checkPods() error {
 		if usable != o.usable {
 			return fmt.Errorf("pod %s has %d usable workers, counted %d", name, o.usable, usable)
 		}
-		all, bindings = all+usable, bindings+len(o.bindings)
+		bindings += len(o.bindings)
 	}
-	if all != w.usable || bindings != len(w.bindings) {
-		return fmt.Errorf("%d workers are usable, counted %d; %d of %d have a pod", w.usable, all, bindings, len(w.bindings))
+	if bindings != len(w.bindings) {
+		return fmt.Errorf("%d of %d workers have a pod", bindings, len(w.bindings))
 	}
 	return nil
 }

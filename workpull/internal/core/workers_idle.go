@@ -91,9 +91,6 @@ func (h *process) demote() {
 
 // indexIdle adds a worker to the idle ones of its process, or removes it.
 func (h *process) indexIdle(b *binding, in bool) {
-	if in == b.counted.idle {
-		return
-	}
 	if b.counted.idle = in; in {
 		h.idle.put(b, b.used)
 	} else {

@@ -1,6 +1,6 @@
 package core
 
-// positionSets index the bindings by their state.
+// positionSets index a crew's bindings by their state.
 type positionSets struct {
 	eligible      positionSet // bindings with free demand and room for another job
 	recallTargets positionSet // bindings with free demand that hold no job and await no recalled job
@@ -10,6 +10,17 @@ type positionSets struct {
 	// These are sets of processes, each by the position of its first binding.
 	emptyProcesses positionSet // processes that hold no job and have a worker with free demand
 	emptying       positionSet // processes that get no jobs, so that they become empty
+}
+
+func (s *positionSets) all() [6]*positionSet {
+	return [...]*positionSet{&s.eligible, &s.recallTargets, &s.buffering, &s.stuck, &s.emptyProcesses, &s.emptying}
+}
+
+// remove takes a position out of all sets.
+func (s *positionSets) remove(position int) {
+	for _, set := range s.all() {
+		set.put(position, false)
+	}
 }
 
 // indexed is what a binding contributes to the sums and lists, as of the last call of index.
@@ -24,7 +35,7 @@ func (w *workers) index(b *binding) {
 	if b.held == 0 || b.ended {
 		b.runsIsolated = false
 	}
-	if b.starting && (b.held == 0 || b.started >= b.dispatched) {
+	if b.starting != nil && (b.held == 0 || b.started >= b.dispatched) {
 		w.endStartWait(b)
 	}
 	w.countUsable(b)
@@ -40,18 +51,21 @@ func (w *workers) index(b *binding) {
 
 // indexBinding updates the sets of bindings, and the sums of free demand.
 func (w *workers) indexBinding(b *binding) {
-	free := b.freeDemand()
+	c, free := b.crew(), b.freeDemand()
 	if free > 0 != (b.counted.demand > 0) {
 		b.process.withDemand += sign(free > 0)
 	}
 	w.demand += free - b.counted.demand
 	b.counted.demand = free
-	w.eligible.put(b.position, free > 0 && b.hasRoom(w.limits.bufferBytes))
-	b.process.indexIdle(b, free > 0 && b.held == 0)
-	w.recallTargets.put(b.position, free > 0 && b.held == 0 && !b.awaitsRecalled)
+	c.eligible.put(b.position, free > 0 && b.hasRoom(w.limits.bufferBytes))
+	if idle := free > 0 && b.held == 0; idle != b.counted.idle {
+		w.idle += sign(idle)
+		b.process.indexIdle(b, idle)
+	}
+	c.recallTargets.put(b.position, free > 0 && b.held == 0 && !b.awaitsRecalled)
 	recallable := b.hasRecallable()
-	w.buffering.put(b.position, recallable && !b.stuck)
-	w.stuck.put(b.position, recallable && b.stuck)
+	c.buffering.put(b.position, recallable && !b.stuck)
+	c.stuck.put(b.position, recallable && b.stuck)
 }
 
 // countUsable updates the sums of usable workers.
@@ -59,7 +73,7 @@ func (w *workers) countUsable(b *binding) {
 	if usable := b.usable(); usable != b.counted.usable {
 		b.counted.usable = usable
 		b.pod.usable += sign(usable)
-		w.usable += sign(usable)
+		b.crew().usable += sign(usable)
 	}
 }
 
@@ -74,15 +88,15 @@ func (w *workers) countInProcess(b *binding) bool {
 		h.isolated += sign(b.runsIsolated)
 	}
 	if h.held == 0 {
-		w.markEmptying(h, false)
+		h.crew.markEmptying(h, false)
 	}
 	return h.closed() != closed
 }
 
 // indexProcess updates the sets of processes.
 func (w *workers) indexProcess(h *process) {
-	w.emptyProcesses.put(h.position(), h.held == 0 && h.withDemand > 0)
-	w.emptying.put(h.position(), h.emptying)
+	h.crew.emptyProcesses.put(h.position(), h.held == 0 && h.withDemand > 0)
+	h.crew.emptying.put(h.position(), h.emptying)
 	h.relist()
 }
 
@@ -106,20 +120,24 @@ func (w *workers) compact() {
 	if len(w.ordered) < 64 || len(w.ordered) < 2*len(w.bindings) {
 		return
 	}
-	next := 0
-	w.positionSets = positionSets{}
+	for _, c := range w.crews {
+		before := w.ordered[:min(c.nextPosition, len(w.ordered))]
+		c.positionSets, c.nextPosition, c.nextStuck = positionSets{}, 0, 0
+		for _, b := range before {
+			if b != nil {
+				c.nextPosition++
+			}
+		}
+	}
 	kept := w.ordered[:0]
-	for position, b := range w.ordered {
+	for _, b := range w.ordered {
 		if b == nil {
 			continue
-		}
-		if position < w.nextPosition {
-			next = len(kept) + 1
 		}
 		b.position = len(kept)
 		kept = append(kept, b)
 		w.index(b)
 	}
 	clear(w.ordered[len(kept):])
-	w.ordered, w.nextPosition, w.recalls.nextPosition = kept, next, 0
+	w.ordered = kept
 }

@@ -35,8 +35,8 @@ type isolation struct {
 
 // emptyProcessFor returns a worker in a process that holds no job, or nil. It skips the avoided pods, and chooses a
 // worker in an unready pod only if there is no other.
-func (w *workers) emptyProcessFor(avoided []*pod) (found *binding) {
-	first, ok := w.emptyProcesses.next(w.nextPosition)
+func (w *workers) emptyProcessFor(c *crew, avoided []*pod) (found *binding) {
+	first, ok := c.emptyProcesses.next(c.nextPosition)
 	if !ok {
 		return nil
 	}
@@ -47,7 +47,7 @@ func (w *workers) emptyProcessFor(avoided []*pod) (found *binding) {
 				return found
 			}
 		}
-		if position, _ = w.emptyProcesses.next(position + 1); position == first {
+		if position, _ = c.emptyProcesses.next(position + 1); position == first {
 			return found
 		}
 	}
@@ -55,13 +55,13 @@ func (w *workers) emptyProcessFor(avoided []*pod) (found *binding) {
 
 // isolate reserves a worker's process for the job that it is about to get.
 func (w *workers) isolate(now time.Duration, b *binding) {
-	w.resetEmptyTimeout(now)
+	b.crew().resetEmptyTimeout(now)
 	b.runsIsolated = true
 }
 
 // resetEmptyTimeout restarts the wait for an empty process, with the initial time-out.
-func (w *workers) resetEmptyTimeout(now time.Duration) {
-	w.isolation.since, w.isolation.timeout = now, firstEmptyTimeout
+func (c *crew) resetEmptyTimeout(now time.Duration) {
+	c.isolation.since, c.isolation.timeout = now, firstEmptyTimeout
 }
 
 // endIsolation lets a process take other jobs again, once its isolated job has run far longer than it did in any
@@ -91,7 +91,7 @@ func (w *workers) endIsolation(now time.Duration, b *binding) {
 // the isolated jobs then counts from zero. The job that kept the process busy has exceeded its usual time by more than
 // that wait, so the process is not chosen again before that job ends. The next process gets twice the time-out. An
 // isolated job therefore finds a process, unless no job ever ends.
-func (w *workers) makeRoom(now time.Duration, waiting int, avoided []*pod) {
+func (w *workers) makeRoom(now time.Duration, c *crew, waiting int, avoided []*pod) {
 	type candidate struct {
 		process *process
 		rest    time.Duration
@@ -99,7 +99,7 @@ func (w *workers) makeRoom(now time.Duration, waiting int, avoided []*pod) {
 	var open []candidate
 	processes, closed, longer := 0, 0, time.Duration(0)
 	for b := range w.all {
-		if b.process.bindings[0] != b {
+		if b.process.bindings[0] != b || b.crew() != c {
 			continue
 		}
 		h := b.process
@@ -115,22 +115,22 @@ func (w *workers) makeRoom(now time.Duration, waiting int, avoided []*pod) {
 		}
 	}
 	if longer > 0 { // a process did not become empty in time
-		w.isolation.since, w.isolation.timeout = now, max(w.isolation.timeout, longer)
+		c.isolation.since, c.isolation.timeout = now, max(c.isolation.timeout, longer)
 	}
-	allowed := now - w.isolation.since
-	if w.isolation.timeout == firstEmptyTimeout { // no process has timed out since an isolated job last found one
+	allowed := now - c.isolation.since
+	if c.isolation.timeout == firstEmptyTimeout { // no process has timed out since an isolated job last found one
 		allowed = max(allowed, firstEmptyTimeout)
 	}
 	slices.SortStableFunc(open, func(a, b candidate) int { return cmp.Compare(a.rest, b.rest) })
-	for _, c := range open {
-		if w.emptyProcessFor(avoided) != nil || w.isolation.emptying >= waiting || closed >= max(1, processes/2) || c.rest > allowed {
+	for _, next := range open {
+		if w.emptyProcessFor(c, avoided) != nil || c.isolation.emptying >= waiting || closed >= max(1, processes/2) || next.rest > allowed {
 			break
 		}
-		w.setEmptying(c.process, true)
-		c.process.emptyTimeout, c.process.emptyBy = w.isolation.timeout, now+max(w.isolation.timeout, 2*c.rest)
+		w.setEmptying(next.process, true)
+		next.process.emptyTimeout, next.process.emptyBy = c.isolation.timeout, now+max(c.isolation.timeout, 2*next.rest)
 		closed++
 	}
-	for position, ok := w.emptying.seek(0); ok; position, ok = w.emptying.seek(position + 1) {
+	for position, ok := c.emptying.seek(0); ok; position, ok = c.emptying.seek(position + 1) {
 		for _, b := range w.ordered[position].process.bindings {
 			w.recallBuffered(now, b)
 		}
@@ -150,9 +150,9 @@ func (h *process) timeToEmpty(now time.Duration) time.Duration {
 
 // limitEmptying lets processes take jobs again, until the processes being emptied do not outnumber the isolated jobs
 // that wait.
-func (w *workers) limitEmptying(waiting int) {
-	for w.isolation.emptying > waiting {
-		position, ok := w.emptying.seek(0)
+func (w *workers) limitEmptying(c *crew, waiting int) {
+	for c.isolation.emptying > waiting {
+		position, ok := c.emptying.seek(0)
 		if !ok {
 			return
 		}
@@ -162,14 +162,14 @@ func (w *workers) limitEmptying(waiting int) {
 
 // setEmptying stops dispatch to a process so that it becomes empty, or lets it take jobs again.
 func (w *workers) setEmptying(h *process, on bool) {
-	w.markEmptying(h, on)
+	h.crew.markEmptying(h, on)
 	w.indexAll(h)
 }
 
 // markEmptying is setEmptying without the update of the sets.
-func (w *workers) markEmptying(h *process, on bool) {
+func (c *crew) markEmptying(h *process, on bool) {
 	if h.emptying != on {
 		h.emptying = on
-		w.isolation.emptying += sign(on)
+		c.isolation.emptying += sign(on)
 	}
 }

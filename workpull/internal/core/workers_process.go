@@ -13,8 +13,10 @@ import (
 type process struct {
 	bindings   []*binding // in registration order
 	held       int        // jobs of all its workers, including those of earlier bindings
-	withDemand int        // bindings with free demand
-	isolated   int        // bindings whose job must run alone
+	pool       string
+	crew       *crew
+	withDemand int // bindings with free demand
+	isolated   int // bindings whose job must run alone
 
 	emptying     bool          // it gets no jobs until it holds none, to make room for a job that must run alone
 	emptyBy      time.Duration // when emptying is given up, and the process gets jobs again
@@ -45,12 +47,14 @@ func (h *process) position() int { return h.bindings[0].position }
 func (w *workers) joinProcess(b *binding) {
 	h := w.processes[b.reg.Host]
 	if h == nil {
-		h = &process{rank: w.idle.join(b.weight()), congested: w.sending.congested(b.reg.Host, w.limits.sendingBytes)}
+		c := w.crewFor(b.reg.Pool)
+		h = &process{crew: c, rank: c.idle.join(b.weight()), congested: w.sending.congested(b.reg.Host, w.limits.sendingBytes)}
 		if b.reg.Host != "" {
 			w.processes[b.reg.Host] = h
 		}
 	}
-	w.setRank(h, b.weight()) // the process may have restarted at the same address with another weight
+	w.setPool(h, b.reg.Pool) // another pod may have the address by now
+	w.setRank(h, b.weight())
 	h.bindings = append(h.bindings, b)
 	b.process = h
 }
@@ -58,8 +62,8 @@ func (w *workers) joinProcess(b *binding) {
 // setRank moves a process to the rank of a weight.
 func (w *workers) setRank(h *process, weight int64) {
 	if h.rank.weight != weight {
-		w.idle.leave(h.rank)
-		h.rank = w.idle.join(weight)
+		h.crew.idle.leave(h.rank)
+		h.rank = h.crew.idle.join(weight)
 		h.relist()
 	}
 }
@@ -67,14 +71,14 @@ func (w *workers) setRank(h *process, weight int64) {
 // leaveProcess removes a binding that has ended from its process.
 func (w *workers) leaveProcess(b *binding) {
 	h := b.process
-	w.emptyProcesses.put(h.position(), false)
-	w.emptying.put(h.position(), false)
+	h.crew.emptyProcesses.put(h.position(), false)
+	h.crew.emptying.put(h.position(), false)
 	h.bindings = slices.DeleteFunc(h.bindings, func(o *binding) bool { return o == b })
 	if len(h.bindings) > 0 {
 		w.indexProcess(h)
 		return
 	}
-	w.idle.leave(h.rank)
+	h.crew.idle.leave(h.rank)
 	if b.reg.Host != "" {
 		delete(w.processes, b.reg.Host)
 	}

@@ -17,7 +17,7 @@ const recallsPerTurn = 64
 // recallTimeout is the time after which an unanswered recall is forgotten and may be repeated.
 const recallTimeout = time.Second
 
-// unbufferedRounds sets how long buffering stays off once it has stopped. At least this many jobs are dispatched for
+// unbufferedRounds sets how long a lane's buffering stays off once it has stopped. At least this many jobs are dispatched for
 // each worker, and for each job that the workers held. The recalls that rare urgent jobs cause thus stay a bounded
 // share of all dispatches.
 const unbufferedRounds = 4
@@ -29,34 +29,27 @@ type recall struct {
 	at       time.Duration
 }
 
-// recallState is what the recalls of all workers share.
-type recallState struct {
-	nextPosition int  // at which the search for stuck workers continues
-	timerSet     bool // SetRecall was emitted, and RecallDue has not been called yet
-	unbuffered   int  // dispatches that are left until workers buffer jobs again
-}
-
 // recallForIdle recalls stuck jobs for the idle workers, unless jobs wait in the backlog.
 //
 // If a worker is idle or jobs wait, it also looks for workers that have become stuck. If other workers still buffer
-// jobs, it emits SetRecall to look again later.
-func (w *workers) recallForIdle(now time.Duration, jobsWait bool) {
-	if !jobsWait && w.recallTargets.empty() {
+// jobs, it emits SetRecall to look again later. It does neither if the timer was set before this event.
+func (w *workers) recallForIdle(now time.Duration, c *crew, jobsWait, timerSet bool) {
+	if !jobsWait && c.recallTargets.empty() {
 		return
 	}
-	if !w.recalls.timerSet && !w.buffering.empty() && len(w.bindings) > 1 {
-		w.findStuck(now)
-		if !w.buffering.empty() {
-			w.recalls.timerSet = true
+	if !timerSet && !c.buffering.empty() && len(w.bindings) > 1 {
+		w.findStuck(now, c)
+		if !c.buffering.empty() && !w.recallTimerSet {
+			w.recallTimerSet = true
 			w.out.add(Effect{Kind: SetRecall})
 		}
 	}
 	if jobsWait {
 		return
 	}
-	for looked, position := 0, 0; looked < recallsPerTurn && !w.stuck.empty(); looked++ {
-		next, ok := w.recallTargets.seek(position)
-		if !ok || !w.recallOldest(now, w.ordered[next], math.MaxUint64, 0) {
+	for looked, position := 0, 0; looked < recallsPerTurn && !c.stuck.empty(); looked++ {
+		next, ok := c.recallTargets.seek(position)
+		if !ok || !w.recallOldest(now, c, w.ordered[next], math.MaxUint64, 0) {
 			return
 		}
 		position = next + 1
@@ -64,7 +57,7 @@ func (w *workers) recallForIdle(now time.Duration, jobsWait bool) {
 }
 
 // recallTimerFired notes that RecallDue has come.
-func (w *workers) recallTimerFired() { w.recalls.timerSet = false }
+func (w *workers) recallTimerFired() { w.recallTimerSet = false }
 
 // stuckAfter returns how long a worker may show no progress until it counts as stuck. A worker with short jobs confirms
 // many in one message, so it is silent for FlushDelay, and for longer on a busy machine.
@@ -76,13 +69,13 @@ func (b *binding) stuckAfter() time.Duration {
 }
 
 // findStuck finds the workers that have shown no progress for too long.
-func (w *workers) findStuck(now time.Duration) {
+func (w *workers) findStuck(now time.Duration, c *crew) {
 	for range recallsPerTurn {
-		position, ok := w.buffering.next(w.recalls.nextPosition)
+		position, ok := c.buffering.next(c.nextStuck)
 		if !ok {
 			break
 		}
-		w.recalls.nextPosition = position + 1
+		c.nextStuck = position + 1
 		if b := w.ordered[position]; now-b.progressedAt >= b.stuckAfter() {
 			b.stuck = true
 			w.index(b)
@@ -93,17 +86,22 @@ func (w *workers) findStuck(now time.Duration) {
 // recallOlder recalls one buffered job that is older than the job just dispatched, whose order is than. The buffered
 // job must be behind a job that has run for twice its worker's usual time. The recalled job goes to the head of the
 // backlog.
-func (w *workers) recallOlder(now time.Duration, than uint64) { w.recallOldest(now, nil, than, 2) }
+func (w *workers) recallOlder(now time.Duration, c *crew, than uint64) {
+	if c.shared { // the jobs of different lanes have no order
+		than = math.MaxUint64
+	}
+	w.recallOldest(now, c, nil, than, 2)
+}
 
 // recallOldest recalls the oldest job that is buffered at a stuck worker, and reports whether it found one. The job is
 // meant for the worker target, or for the backlog if target is nil. The job's store sequence must be less than the
 // argument below. The job ahead of it must have run for at least times*serviceTime. A job whose payload is still being
 // sent is not recalled, because the payload would cross the network twice.
-func (w *workers) recallOldest(now time.Duration, target *binding, below uint64, times time.Duration) bool {
+func (w *workers) recallOldest(now time.Duration, c *crew, target *binding, below uint64, times time.Duration) bool {
 	var from *binding
 	var sequence uint64
 	looked := 0
-	for position, ok := w.stuck.seek(0); ok && looked < recallsPerTurn; position, ok = w.stuck.seek(position + 1) {
+	for position, ok := c.stuck.seek(0); ok && looked < recallsPerTurn; position, ok = c.stuck.seek(position + 1) {
 		looked++
 		b := w.ordered[position]
 		if s := b.recallable(); s == 0 {
@@ -215,26 +213,4 @@ func (w *workers) endRecalls(b *binding, over func(recall) bool) bool {
 	ended := len(kept) < len(b.recalls)
 	b.recalls = kept
 	return ended
-}
-
-// buffers reports whether workers may hold jobs behind their running one.
-func (w *workers) buffers() bool { return w.recalls.unbuffered == 0 }
-
-// stopBuffering recalls all buffered jobs. Only idle workers get jobs for a while.
-func (w *workers) stopBuffering(now time.Duration) {
-	w.recalls.unbuffered = 1
-	for b := range w.all {
-		w.recalls.unbuffered += unbufferedRounds * (1 + b.held)
-		for b.hasRecallable() {
-			w.recallBuffered(now, b)
-		}
-	}
-}
-
-// countUnbuffered counts a dispatch while buffering is off. Buffering resumes after the number of dispatches that
-// stopBuffering has set, unless the reason to stop it still holds.
-func (w *workers) countUnbuffered(causeRemains bool) {
-	if w.recalls.unbuffered > 1 || !causeRemains {
-		w.recalls.unbuffered--
-	}
 }

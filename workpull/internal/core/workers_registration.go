@@ -97,6 +97,9 @@ func (w *workers) renew(now time.Duration, b *binding, r *Registration) bool {
 		b.transit.registered()
 	}
 	b.reg.Nonce, b.reg.RunningID = r.Nonce, r.RunningID
+	if r.Pool != "" {
+		w.setPool(b.process, r.Pool)
+	}
 	w.hear(now, b)
 	b.draining = b.draining || r.Draining
 	w.index(b)

@@ -9,21 +9,22 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// crew is the part workers without a Producer.
-type crew struct {
+// roster is the part workers without a Producer.
+type roster struct {
 	workers
 	held heldJobs
 	last uint64 // id of a binding or a job
 }
 
-func newCrew(packed bool) *crew {
-	c := &crew{held: newHeldJobs(&effects{}, false)}
-	c.restart(0, c.held.out, 1, workerLimits{lease: testLease, packed: packed, bufferBytes: 1 << 20, sendingBytes: 1 << 20})
+func newRoster(packed bool) *roster {
+	c := &roster{held: newHeldJobs(&effects{}, false)}
+	c.restart(c.held.out, 1, workerLimits{lease: testLease, packed: packed, bufferBytes: 1 << 20, sendingBytes: 1 << 20})
+	c.setCrews(0, nil, func(string) *crew { return nil })
 	return c
 }
 
 // join binds a worker of a pod with one process, which asks for ten jobs.
-func (c *crew) join(pod int) *binding {
+func (c *roster) join(pod int) *binding {
 	c.last++
 	b := c.add(0, Peer(fmt.Sprint(c.last)), Registration{Identity: fmt.Sprintf("%d/%d", pod, c.last), Host: fmt.Sprint(pod)}, c.last)
 	b.grantDemand(&Control{RequestedUpTo: 10})
@@ -32,20 +33,20 @@ func (c *crew) join(pod int) *binding {
 }
 
 // give dispatches a new job to the next worker, and returns that worker or nil.
-func (c *crew) give() *binding {
-	b := c.nextWorker()
+func (c *roster) give() *binding {
+	b := c.nextWorker(c.unassigned, true)
 	if b != nil {
 		c.last++
 		j := &Job{ID: fmt.Sprint(c.last), StoreSequence: c.last, state: jobDispatched}
 		c.held.add(j)
-		c.place(0, b, j)
+		c.place(0, b, j, true)
 		c.endTurn(b)
 		c.index(b)
 	}
 	return b
 }
 
-func (c *crew) leave(b *binding) {
+func (c *roster) leave(b *binding) {
 	e := c.beginEnd(0, b)
 	for b.jobs.length > 0 {
 		c.held.finish(b.takeLast())
@@ -55,7 +56,7 @@ func (c *crew) leave(b *binding) {
 
 func TestWorkersTakeTurnsUnlessDispatchIsPacked(t *testing.T) {
 	for packed, want := range map[bool][]string{false: {"0", "1", "0", "1"}, true: {"0", "0", "1", "1"}} {
-		c := newCrew(packed)
+		c := newRoster(packed)
 		for i := range 4 {
 			c.join(i % 2)
 		}
@@ -69,7 +70,7 @@ func TestWorkersTakeTurnsUnlessDispatchIsPacked(t *testing.T) {
 
 func TestTheSetsOfWorkersFollowEveryChange(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	c := newCrew(true)
+	c := newRoster(true)
 	for range 3000 {
 		bound := slices.Collect(c.all)
 		if len(bound) < 2 {

@@ -50,7 +50,7 @@ func (j *job) receipt() *core.Receipt {
 	if j.options == (described.Options{}) {
 		return &core.Receipt{}
 	}
-	return &core.Receipt{Options: new(j.options)}
+	return &core.Receipt{Options: &core.Options{Options: j.options}}
 }
 
 func (w *World) attemptsOf(id string) int {

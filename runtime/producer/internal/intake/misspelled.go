@@ -106,7 +106,8 @@ func checkFields(fields map[string]string, options job.Options) *reply {
 
 // nearestOption returns the option that an unknown header or parameter probably means.
 func nearestOption(name string) (joboption.Option, bool) {
-	const shortPart = 3 // letters; such a part occurs in unrelated words, as ttl does in settle
+	const shortPart = 3  // letters; such a part occurs in unrelated words, as ttl does in settle
+	const shortField = 4 // letters; such a name resembles unrelated words, as lane does line
 	words := strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return r == '-' || r == '_' || r == '.' })
 	letters := strings.Join(words, "")
 	if _, tail, ok := strings.Cut(letters, "workpull"); ok {
@@ -116,7 +117,8 @@ func nearestOption(name string) (joboption.Option, bool) {
 		near := slices.ContainsFunc(option.Near, func(part string) bool {
 			return slices.Contains(words, part) || len(part) > shortPart && strings.Contains(letters, part)
 		})
-		if field := strings.ToLower(option.Field); near || strings.Contains(letters, field) || wanted.Similar(field, letters) {
+		field := strings.ToLower(option.Field)
+		if near || letters == field || len(field) > shortField && (strings.Contains(letters, field) || wanted.Similar(field, letters)) {
 			return option, true
 		}
 	}

@@ -45,6 +45,13 @@ func (h *queryHandler) list(w http.ResponseWriter, r *http.Request) {
 	answerWith(w, http.StatusOK, page, warnIfNoMatch(r, len(page.Jobs), page.Next))
 }
 
+// count answers with the numbers of the selected jobs.
+func (h *queryHandler) count(w http.ResponseWriter, r *http.Request) {
+	if counts, ok := querySelection(h.views, w, r, h.jobs.Count); ok {
+		answer(w, http.StatusOK, counts)
+	}
+}
+
 // reasons answers with the most frequent reasons.
 func (h *queryHandler) reasons(w http.ResponseWriter, r *http.Request) {
 	if reasons, ok := querySelection(h.views, w, r, h.jobs.Reasons, requireFailed); ok {

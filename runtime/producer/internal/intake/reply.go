@@ -124,6 +124,9 @@ func (v jobViews) replyTo(receipt jobs.Receipt, err error) *reply {
 		return v.refusalOf(err)
 	}
 	r := &reply{code: http.StatusAccepted, job: &job.Info{ID: receipt.ID, State: receipt.State}, Remarks: remarksOf(receipt.Duplicate)}
+	if receipt.Unserved != "" {
+		r.Warnings.add("no pool serves the lane %s, so the job waits; wanted a WorkerPool with this lane in spec.lanes, or one without spec.lanes", receipt.Unserved)
+	}
 	if receipt.State == job.Confirmed {
 		r.code = http.StatusOK
 	}

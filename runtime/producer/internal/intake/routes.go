@@ -31,6 +31,7 @@ func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandle
 		{"POST", []string{"v1", "jobs", "{id}", "reschedule"}, runAtInput, change.checked(change.reschedule), auth.Change, false},
 		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, change.checked(change.drop), auth.Change, false},
 		{"GET", []string{"v1", "status"}, noInput, status.status, auth.Read, false},
+		{"GET", []string{"v1", "count"}, selectionInput, query.count, auth.Read, false},
 		{"GET", []string{"v1", "openapi.json"}, noInput, openAPI, auth.AnyRole, false},
 		{"GET", []string{"v1", "jobs"}, selectionInput, query.list, auth.Operate, true},
 		{"GET", []string{"v1", "reasons"}, selectionInput, query.reasons, auth.Operate, true},

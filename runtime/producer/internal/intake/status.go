@@ -26,7 +26,8 @@ type rates struct{ accepted, confirmed *float64 }
 
 func (h *statusHandler) status(w http.ResponseWriter, r *http.Request) {
 	status := h.fixed
-	status.Settings, status.Lost, status.Workers = *h.settings.Load(), h.jobs.Lost(), []job.WorkerStatus{}
+	status.Settings, status.Lost = *h.settings.Load(), h.jobs.Lost()
+	status.Lanes, status.Workers = []job.LaneStatus{}, []job.WorkerStatus{}
 	snapshot, err := h.jobs.Inspect(r.Context())
 	if err != nil {
 		status.Accepting = h.jobs.Availability.ReasonOr("no: " + err.Error())
@@ -59,20 +60,37 @@ func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting, from.InFlight, from.Delayed, from.Dead
 	s.Scheduled, s.Expired, s.Unstored = from.Scheduled, from.Expired, from.Unstored
 	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked, from.FullGroups, from.GroupConcurrency
-	s.RateLimit = job.RateLimitStatus{Jobs: from.RateLimit.Jobs, Interval: job.Duration(from.RateLimit.Interval), WaitSeconds: from.RateWait.Seconds()}
+	s.RateLimit = rateLimitOf(&from)
 	s.FailingJobs, s.FailingSeconds, s.FailingReason = from.FailingJobs, from.FailingFor.Seconds(), from.FailingReason
 	s.BreakerTripped, s.BreakerOpen, s.ShortOfMemory = from.BreakerTripped, from.BreakerOpen, from.Overdrawn
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
 	s.Running, s.Snoozed, s.Canceled, s.OldestSeconds = from.Running, from.Snoozed, from.Canceled, from.UnstartedAge.Seconds()
+	for i := range from.Lanes {
+		s.Lanes = append(s.Lanes, laneStatus(&from.Lanes[i]))
+	}
 	for _, w := range from.Workers {
 		worker := job.WorkerStatus{
-			Identity: w.Identity, Pod: podOf(w.Identity, pods), Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,
+			Identity: w.Identity, Pod: podOf(w.Identity, pods), Pool: w.Pool, Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,
 			Since: w.Since.UTC(), Suspended: w.Suspended, Draining: w.Draining, Retired: w.Retired, Paused: w.Paused,
 		}
 		if w.Running { // otherwise RunningID names a buffered job
 			worker.Running, worker.Attempt, worker.Started = w.RunningID, w.RunningAttempt, w.RunningSince.UTC()
-			worker.Progress = w.Progress
+			worker.Kind, worker.Progress = w.RunningKind, w.Progress
 		}
 		s.Workers = append(s.Workers, worker)
+	}
+}
+
+func rateLimitOf(s *workpull.Snapshot) job.RateLimitStatus {
+	return job.RateLimitStatus{Jobs: s.RateLimit.Jobs, Interval: job.Duration(s.RateLimit.Interval), WaitSeconds: s.RateWait.Seconds()}
+}
+
+func laneStatus(l *workpull.LaneSnapshot) job.LaneStatus {
+	return job.LaneStatus{
+		Name: l.Name, Counts: job.Counts{Scheduled: l.Scheduled, Waiting: l.Waiting + l.Buffered, Running: l.Running, Delayed: l.Delayed, Dead: l.Dead},
+		Pools: l.Pools, NoPool: l.NoPool, Paused: l.Paused, Concurrency: l.Concurrency, Blocked: l.Blocked, RateLimit: rateLimitOf(&l.Producer),
+		OldestSeconds: l.UnstartedAge.Seconds(), FailingJobs: l.FailingJobs, FailingSeconds: l.FailingFor.Seconds(), FailingReason: l.FailingReason,
+		BreakerTripped: l.BreakerTripped, BreakerOpen: l.BreakerOpen, Accepted: l.Accepted, Confirmed: l.Confirmed, Rejected: l.Rejected,
+		Kinds: append([]job.KindStatus{}, l.Kinds...),
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
 )
 
@@ -20,6 +21,8 @@ const departedKept = 5000
 type Links interface {
 	// Pods maps the connected worker processes to the names of their pods.
 	Pods() map[string]string
+	// PodOf returns the name of a connected worker process's pod, or "".
+	PodOf(process string) string
 	// FromWorker reports whether an IP address or a pod's name is that of a connected worker.
 	FromWorker(address, pod string) bool
 }
@@ -91,6 +94,15 @@ func (p *WorkerPods) podLookup() func(identity string) string {
 // PodOf returns the name of a worker's pod, or "" for an unknown worker.
 func (p *WorkerPods) PodOf(identity string) string { return p.podLookup()(identity) }
 
+// PoolOf returns the name of a connected worker's pool, or "". The pod's name tells it, so it is known for every
+// program that a pool may run.
+func (p *WorkerPods) PoolOf(identity string) string {
+	if links := p.currentLinks(); links != nil {
+		return podenv.PoolOf(links.PodOf(processOf(identity)))
+	}
+	return ""
+}
+
 // addPodNames adds the names of pods to one job.
 func (p *WorkerPods) addPodNames(j *job.Info) { namePods(j, p.podLookup()) }
 
@@ -105,11 +117,13 @@ func namePods(j *job.Info, podOf func(identity string) string) {
 	}
 }
 
-// podOf finds the pod of a worker's slot. The slot's identity is that of its process, a slash and a number.
-func podOf(identity string, pods map[string]string) string {
-	process := identity
+// podOf finds the pod of a worker's slot.
+func podOf(identity string, pods map[string]string) string { return pods[processOf(identity)] }
+
+// processOf returns the process of a worker's slot. The slot's identity is that of its process, a slash and a number.
+func processOf(identity string) string {
 	if slash := strings.LastIndexByte(identity, '/'); slash >= 0 {
-		process = identity[:slash]
+		return identity[:slash]
 	}
-	return pods[process]
+	return identity
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/internal/jobid"
 	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/workpull"
@@ -37,6 +38,8 @@ type Receipt struct {
 	State job.State
 	// Duplicate is nil if the submission has created the job.
 	Duplicate *Duplicate
+	// Unserved names the lane of a new job if no pool serves that lane.
+	Unserved string
 }
 
 // Submit returns when a job is accepted or refused. It does not wait for room in the backlog.
@@ -66,6 +69,7 @@ type acceptor struct {
 	verifier     *verifier
 	bodies       Downloads
 
+	lanes      atomic.Pointer[lanes.Table]
 	maxPending atomic.Int64
 }
 
@@ -104,13 +108,17 @@ func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error
 	if t.refusal = err; err != nil {
 		return false
 	}
-	if t.submitted = a.newSubmission(t.ID, j); known {
+	t.submitted = a.newSubmission(t.ID, j)
+	unknownLane := a.route(&t.submitted)
+	if known {
 		t.original = new(finished)
 		return false
 	}
 	switch late := joboption.CheckDeadline(j.Options, t.submitted.received); {
 	case batch != nil && batch.halted != nil:
 		t.refusal = batch.halted
+	case unknownLane != nil:
+		t.refusal, t.onlyIfNew = unknownLane, true // the lane may have been removed since an earlier request
 	case late != nil:
 		// The deadline may have passed since an earlier request with this id was accepted.
 		t.refusal, t.onlyIfNew = refuse(Invalid, late.Error(), joboption.WantedDeadline), true
@@ -177,18 +185,22 @@ func (a *acceptor) finish(ctx context.Context, t *ticket, batch *batchState) (Re
 	case t.refusal != nil:
 		return Receipt{}, t.refusal
 	}
-	return Receipt{ID: t.entry.id, State: t.entry.state()}, nil
+	receipt := Receipt{ID: t.entry.id, State: t.entry.state()}
+	if t.entry.noPool {
+		receipt.Unserved = t.entry.lane
+	}
+	return receipt, nil
 }
 
 // noteInboxResult sets the ticket's refusal or original, unless its entry was stored as a new job.
 func (a *acceptor) noteInboxResult(ctx context.Context, t *ticket, batch *batchState) {
 	switch s := t.entry; {
 	case !isClosed(s.settled):
-		t.refusal = a.notStored(s.id, nil)
+		t.refusal = a.notStored(s, nil)
 	case batch != nil && batch.halted != nil && t.noRoom():
 		t.refusal = batch.halted
 	case s.err != nil:
-		t.refusal = a.notStored(s.id, s.err)
+		t.refusal = a.notStored(s, s.err)
 		// A duplicate needs no room, so the id of a job that met a limit is looked up. A combined batch skips that
 		// lookup when the backlog is full, because it would delay the batch's other jobs.
 		t.onlyIfNew = causeOf(t.refusal) == Full && (batch == nil || !batch.combined || !t.noRoom())
@@ -201,12 +213,15 @@ func (a *acceptor) noteInboxResult(ctx context.Context, t *ticket, batch *batchS
 
 // notStored returns the refusal of a job that is not known to be stored. The error is the inbox's reason, or nil if the
 // wait ended before the inbox settled the job.
-func (a *acceptor) notStored(id string, err error) error {
+func (a *acceptor) notStored(s *submission, err error) error {
+	id := s.id
 	_, unencodable := errors.AsType[*workpull.MessageError](err)
 	switch {
 	case errors.Is(err, admission.ErrNoMemory):
 		return refuse(Full, fmt.Sprintf("unfinished and dead jobs have used up their share of the producer's memory limit of %d MiB", a.config.Budget.Limit>>20),
 			"a retry when some have run, fewer dead jobs, or a higher memory limit")
+	case errors.Is(err, admission.ErrNoRoom) && len(a.lanes.Load().Lanes()) > 1:
+		return refuse(Full, fmt.Sprintf("the backlog of the lane %s is at its limit of %d jobs (maxPending)", s.lane, a.maxPending.Load()), TryLater)
 	case errors.Is(err, admission.ErrNoRoom):
 		return refuse(Full, fmt.Sprintf("the backlog is at its limit of %d jobs (maxPending)", a.maxPending.Load()), TryLater)
 	case errors.Is(err, errScheduleFull):

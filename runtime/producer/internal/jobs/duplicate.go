@@ -182,6 +182,9 @@ func (a *acceptor) storedPayload(ctx context.Context, id string) *jobpb.Job {
 }
 
 func differingOptions(a, b job.Options) (differing []joboption.Option) {
+	if a.Kind == "" { // it was stored without what its headers say
+		a.Lane = cmp.Or(a.Lane, b.Lane)
+	}
 	a.Priority, b.Priority = cmp.Or(a.Priority, job.Normal), cmp.Or(b.Priority, job.Normal)
 	for _, option := range joboption.All() {
 		if option.Text(a) != option.Text(b) {

@@ -38,6 +38,7 @@ type Controller interface {
 	Result(ctx context.Context, id string) (job.Result, error)
 	List(ctx context.Context, filter job.Filter) (job.Page, error)
 	CountReasons(ctx context.Context, filter job.Filter) (job.Reasons, error)
+	CountJobs(ctx context.Context, filter job.Filter) (job.Counts, error)
 	AwaitStored(ctx context.Context) error
 	Redrive(ctx context.Context, id string) error
 	Drop(ctx context.Context, id string) error
@@ -166,6 +167,11 @@ func (e *Endpoint) List(ctx context.Context, filter job.Filter) (job.Page, error
 // CountReasons implements Controller.
 func (e *Endpoint) CountReasons(ctx context.Context, filter job.Filter) (job.Reasons, error) {
 	return call(ctx, e, workpull.CountReasons, filter)
+}
+
+// CountJobs implements Controller.
+func (e *Endpoint) CountJobs(ctx context.Context, filter job.Filter) (job.Counts, error) {
+	return call(ctx, e, workpull.CountJobs, filter)
 }
 
 // AwaitStored implements Controller.

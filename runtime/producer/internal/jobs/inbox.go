@@ -40,6 +40,8 @@ type submission struct {
 	id       string
 	digest   uint64 // see digestOf
 	received time.Time
+	lane     string
+	noPool   bool // no pool serves that lane
 
 	// The inbox's mutex guards these two fields.
 	element *list.Element // its element of inbox.unoffered, or nil
@@ -50,12 +52,12 @@ type submission struct {
 	original *job.Info     // the earlier job with the same id, if there is one
 }
 
-// refusedKinds records the pairs of group and priority for which a job of one batch has found no room. The inbox
-// refuses the batch's later jobs with the same pair, so that none of them overtakes the refused job.
+// refusedKinds records the lane, group and priority for which a job of one batch has found no room. The inbox
+// refuses the batch's later jobs with the same three, so that none of them overtakes the refused job.
 type refusedKinds map[admission.Kind]error
 
 func (s *submission) kind() admission.Kind {
-	return admission.Kind{Group: joboption.Turn(&s.Options), Source: s.Options.Source, Priority: s.Options.Priority}.Normalized()
+	return admission.Kind{Lane: s.lane, Group: joboption.Turn(&s.Options), Source: s.Options.Source, Priority: s.Options.Priority}.Normalized()
 }
 
 // scheduled reports whether the job's run-at time was in the future when it was submitted.
@@ -120,7 +122,7 @@ func (b *inbox) admit(s *submission, refused refusedKinds) error {
 		return errScheduleFull
 	case scheduled:
 		return nil
-	case b.full.TooManyGroups(s.Options.Group):
+	case b.full.TooManyGroupsIn(s.lane, s.Options.Group):
 		return errTooManyGroups
 	case refused[s.kind()] != nil:
 		return refused[s.kind()]

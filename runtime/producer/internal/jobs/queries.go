@@ -58,6 +58,11 @@ func (s *Service) Reasons(ctx context.Context, filter job.Filter) (job.Reasons, 
 	return selectJobs(ctx, s, filter, s.config.Controller.CountReasons)
 }
 
+// Count counts the selected jobs by their states. The error is a *job.FilterError for a bad filter.
+func (s *Service) Count(ctx context.Context, filter job.Filter) (job.Counts, error) {
+	return selectJobs(ctx, s, filter, s.config.Controller.CountJobs)
+}
+
 // selectJobs runs a query with a time limit. It turns every failure except a bad filter into Unavailable.
 func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query func(context.Context, job.Filter) (T, error)) (T, error) {
 	s.verifier.noteRead()

@@ -17,6 +17,7 @@ import (
 	"github.com/workpull/operator/internal/arrival"
 	"github.com/workpull/operator/internal/brake"
 	"github.com/workpull/operator/internal/budget"
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/workpull"
 )
@@ -112,6 +113,7 @@ func New(ctx context.Context, c Config) *Service {
 		verifier: s.verifier, bodies: s.Bodies,
 	}
 	s.SetMaxPending(c.MaxPending)
+	s.SetLanes(lanes.None())
 	return s
 }
 

@@ -1,0 +1,102 @@
+package job
+
+import "strings"
+
+// DefaultLane is the lane of the jobs that no other lane takes. Every producer has it.
+const DefaultLane = "default"
+
+// WantedLane describes the names that ValidLane accepts.
+const WantedLane = "1 to 63 letters, digits, dashes, dots or underscores, beginning with a letter or digit"
+
+// ValidLane reports whether a text can be the name of a lane.
+func ValidLane(name string) bool {
+	for i, r := range name {
+		if alphanumeric := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9'; !alphanumeric && (i == 0 || !strings.ContainsRune("-._", r)) {
+			return false
+		}
+	}
+	return name != "" && len(name) <= 63
+}
+
+// OtherKinds stands in a KindStatus for all kinds beyond the first MaxKinds.
+const OtherKinds = "(other)"
+
+// MaxKinds is how many pairs of a lane and a kind a producer counts separately.
+const MaxKinds = 1000
+
+// Counts has the numbers of unfinished and dead jobs in each State. It is the answer of GET /v1/count.
+type Counts struct {
+	Scheduled int `json:"scheduled"`
+	// Waiting includes the jobs that a worker has received and not started.
+	Waiting int `json:"waiting"`
+	Running int `json:"running"`
+	Delayed int `json:"delayed"`
+	Dead    int `json:"dead"`
+	// Next is set if only a part of the jobs was examined. It is the Filter.After of the next part.
+	Next string `json:"next,omitempty"`
+}
+
+// Of returns the number for a state, or nil for a state of finished jobs.
+func (c *Counts) Of(s State) *int {
+	switch s {
+	case Scheduled:
+		return &c.Scheduled
+	case Waiting:
+		return &c.Waiting
+	case Running:
+		return &c.Running
+	case Delayed:
+		return &c.Delayed
+	case Dead:
+		return &c.Dead
+	}
+	return nil
+}
+
+// Add adds the numbers of another count.
+func (c *Counts) Add(other Counts) {
+	c.Scheduled, c.Waiting, c.Running = c.Scheduled+other.Scheduled, c.Waiting+other.Waiting, c.Running+other.Running
+	c.Delayed, c.Dead = c.Delayed+other.Delayed, c.Dead+other.Dead
+}
+
+// Total returns the number of jobs in all states.
+func (c Counts) Total() int { return c.Scheduled + c.Waiting + c.Running + c.Delayed + c.Dead }
+
+// KindStatus counts the jobs of one kind in one lane.
+type KindStatus struct {
+	// Kind is empty for the jobs without a kind.
+	Kind string `json:"kind"`
+	Counts
+	// Accepted, Confirmed and Rejected are counters, like those of Status.
+	Accepted  uint64 `json:"accepted"`
+	Confirmed uint64 `json:"confirmed"`
+	Rejected  uint64 `json:"rejected"`
+}
+
+// LaneStatus describes one lane. Fields that Status has too mean the same, except that Waiting includes buffered jobs.
+type LaneStatus struct {
+	Name string `json:"name"`
+	Counts
+	// Pools are the pools that serve the lane. They are listed only if the Producer or one of its pools has lanes.
+	Pools []string `json:"pools,omitempty"`
+	// NoPool is set if no pool serves the lane, and Paused if it is paused. Its jobs wait in both cases.
+	NoPool bool `json:"noPool,omitempty"`
+	Paused bool `json:"paused,omitempty"`
+	// Concurrency is the limit of its jobs at workers, and 0 without one.
+	Concurrency int `json:"concurrency,omitempty"`
+	// Blocked is the number of waiting jobs that Concurrency or the limit of their groups holds back.
+	Blocked int `json:"blocked,omitempty"`
+	// RateLimit is the lane's own limit, or else the one that it shares with other lanes.
+	RateLimit      RateLimitStatus `json:"rateLimit,omitzero"`
+	OldestSeconds  float64         `json:"oldestSeconds,omitempty"`
+	FailingJobs    int             `json:"failingJobs,omitempty"`
+	FailingSeconds float64         `json:"failingSeconds,omitempty"`
+	FailingReason  string          `json:"failingReason,omitempty"`
+	BreakerTripped bool            `json:"breakerTripped,omitempty"`
+	BreakerOpen    bool            `json:"breakerOpen,omitempty"`
+	Accepted       uint64          `json:"accepted"`
+	Confirmed      uint64          `json:"confirmed"`
+	Rejected       uint64          `json:"rejected"`
+	// Kinds has the kinds that the lane has had since the counters began, in ascending order.
+	Kinds []KindStatus `json:"kinds"`
+}

@@ -1,0 +1,45 @@
+package jobs
+
+import (
+	"fmt"
+	"strings"
+
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/lanes"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/internal/jobpb"
+)
+
+// SetLanes tells the service which lanes exist. The controller must know them already, or it would put a job of a new
+// lane into another one.
+func (s *Service) SetLanes(table *lanes.Table) { s.acceptor.lanes.Store(table) }
+
+// route gives a submission its kind and its lane. It refuses an option that names no lane.
+func (a *acceptor) route(s *submission) error {
+	table, named := a.lanes.Load(), s.Options.Lane
+	s.Options = joboption.WithHeaders(s.Options, s.Payload.GetHeader())
+	lane := table.Of(&s.Options)
+	s.lane, s.noPool = table.Lanes()[lane].Name, !table.Served(lane)
+	if named != "" && named != s.lane {
+		return refuse(Invalid, fmt.Sprintf("the lane %q does not exist", named), "one of the Producer's lanes: "+strings.Join(table.Names(), ", "))
+	}
+	return nil
+}
+
+// bodyField is the number of jobpb.Job.Body.
+const bodyField = 1
+
+// Classify returns a stored job's options with what they take from the headers in its encoded payload.
+func Classify(o job.Options, payload []byte) job.Options {
+	if field, _, size := protowire.ConsumeField(payload); field == bodyField && size > 0 { // the body need not be copied
+		payload = payload[size:]
+	}
+	var j jobpb.Job
+	if proto.Unmarshal(payload, &j) != nil { // its worker will report that
+		return o
+	}
+	return joboption.WithHeaders(o, j.GetHeader())
+}

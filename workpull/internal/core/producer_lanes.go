@@ -1,0 +1,143 @@
+package core
+
+import (
+	"time"
+
+	"github.com/workpull/operator/job"
+)
+
+// indexTouched lets the lanes that an event has changed take their turns.
+func (p *Producer) indexTouched(now time.Duration) {
+	p.lanes.unpark(now)
+	for _, l := range p.lanes.touched {
+		p.lanes.index(l)
+		p.considerBuffering(now, l)
+	}
+}
+
+// settleTouched follows the dispatches of an event with the rate limits and the gate.
+func (p *Producer) settleTouched(now time.Duration) {
+	p.rates.recordStarts(now)
+	for _, l := range p.lanes.touched {
+		if p.lanes.index(l); l.backlog.length() > 0 {
+			p.parkIfLimited(now, l)
+		}
+		l.backlog.updateGate(p.lanes.dominates(l) && p.lanes.state.Memory > 0)
+	}
+	p.lanes.forgetTouched(p.cfg.Pages)
+	if len(p.lanes.parked) > 0 {
+		p.setAlarm(now, p.clock.wall(p.lanes.unparkAt))
+	}
+}
+
+// parkIfLimited parks a lane that is at its rate limit, and reports whether it is.
+func (p *Producer) parkIfLimited(now time.Duration, l *lane) bool {
+	wait := l.rate.untilRoom(now)
+	if wait > 0 {
+		p.lanes.park(l, now+wait)
+	}
+	return wait > 0
+}
+
+// considerBuffering recalls a lane's buffered jobs once the producer must choose each of its starts.
+func (p *Producer) considerBuffering(now time.Duration, l *lane) {
+	if l.unbuffered > 0 || !l.choosesEachStart() {
+		return
+	}
+	l.stopBuffering(1 + unbufferedRounds*(p.workers.countIn(l.set.crew)+l.backlog.dispatched))
+	p.recallMisplaced(now)
+}
+
+// misplaced reports whether a worker has buffered a job that must not start from its buffer.
+func (p *Producer) misplaced(b *binding) bool {
+	for s := b.confirmed + 2; s <= b.dispatched; s++ {
+		if j := b.job(s); j != nil && !p.lanes.of(j).mayBufferAt(b) {
+			return true
+		}
+	}
+	return false
+}
+
+func (l *lane) mayBufferAt(b *binding) bool {
+	return l.buffers() && !l.paused && l.set.crew == b.crew()
+}
+
+// recallMisplaced recalls all buffered jobs of the workers that have a misplaced one.
+func (p *Producer) recallMisplaced(now time.Duration) {
+	for b := range p.workers.all {
+		for misplaced := p.misplaced(b); misplaced && b.hasRecallable(); {
+			p.workers.recallBuffered(now, b)
+		}
+	}
+}
+
+// tuneLanes applies new settings to the lanes, and moves the jobs and workers that belong elsewhere now.
+func (p *Producer) tuneLanes(now time.Duration) {
+	before := p.lanes.table
+	p.lanes.configure(&p.cfg, &p.rates)
+	p.workers.setCrews(now, p.lanes.crews(), p.lanes.crewOf)
+	if !p.cfg.Lanes.RoutesLike(before) {
+		p.lanes.forgetRoutes()
+		for _, j := range p.held.bySequence.jobs {
+			if o := p.lanes.optionsOf(j); j.state != jobFinished && o.lane != p.lanes.all[p.cfg.Lanes.Of(&o.Options)] {
+				p.move(now, j, o.Options)
+			}
+		}
+		p.lanes.forgetRemoved()
+	}
+	p.recallMisplaced(now)
+}
+
+// move gives a held job other options, and with them perhaps another lane. The job keeps its state, and its place
+// by age. A dispatched job stays with its worker.
+func (p *Producer) move(now time.Duration, j *Job, options job.Options) {
+	state, unstarted := j.state, j.cohort != 0
+	options.RunAt = j.runAt().time()
+	if !p.held.has(j) { // it is being loaded
+		p.lanes.setOptions(j, &options)
+		return
+	}
+	if state != jobDead { // all lanes share that list
+		p.backlogOf(j).remove(j)
+	}
+	p.held.count(j, -1)
+	if state != jobStored { // the job leaves its lane as if it had finished, and enters the other from there
+		p.lanes.follow(j, jobFinished, p.workers.lastToken, p.clock)
+		j.state = jobFinished
+	}
+	if p.lanes.setOptions(j, &options); state != jobStored {
+		p.lanes.follow(j, state, p.workers.lastToken, p.clock)
+		j.state = state
+	}
+	p.held.count(j, 1)
+	if j.runs != nil {
+		j.runs.outage = outageMark{} // it belongs to the other lane's breaker
+	}
+	p.backlogOf(j).insert(now, j, unstarted)
+}
+
+// A queue may have stored a job without its kind, which only the payload has then. The controller looks at each such
+// payload when it is fetched, so no job is dispatched from the wrong lane. If kinds matter, it also sweeps the loaded
+// jobs: it fetches those payloads whenever no other is needed.
+
+// lacksKind reports whether a job's payload may say more than its options.
+func (p *Producer) lacksKind(j *Job) bool {
+	return j.loaded && p.Classify != nil && j.state < jobEnding && p.lanes.optionsOf(j).Kind == ""
+}
+
+// classify gives a job the kind that its payload names.
+func (p *Producer) classify(now time.Duration, j *Job, payload Payload) {
+	if p.lacksKind(j) {
+		if options := p.Classify(p.lanes.optionsOf(j).Options, payload); options.Kind != "" {
+			p.move(now, j, options)
+		}
+	}
+}
+
+// nextSwept returns the next jobs whose payloads are fetched only for their kinds.
+func (p *Producer) nextSwept() []*Job {
+	if len(p.lanes.all) == 1 && p.lanes.named == 0 {
+		return nil
+	}
+	return p.held.sweep(func(j *Job) bool { return j.payload == nil && p.lacksKind(j) })
+}

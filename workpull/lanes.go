@@ -1,0 +1,32 @@
+package workpull
+
+import (
+	"github.com/workpull/operator/internal/lanes"
+	"github.com/workpull/operator/internal/report"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// LaneSnapshot is one lane in a Snapshot. [report.Lane] describes its fields.
+type LaneSnapshot = report.Lane
+
+// WithReliableLanes is for the stock producer, whose jobs wait in lanes and whose workers belong to pools.
+//
+// The function poolOf returns the pool of a worker's identity, or "" while that is not known. The function classify
+// completes the options of a job that was stored without its kind, from the encoded payload. Both are called in the
+// controller's turn.
+func WithReliableLanes(table *lanes.Table, poolOf func(identity string) string, classify func(o job.Options, payload []byte) job.Options) ProducerOption {
+	return func(s *spec) error {
+		s.producer.Lanes, s.poolOf = table, poolOf
+		s.classify = func(o job.Options, payload core.Payload) job.Options { return classify(o, payload.Value) }
+		return nil
+	}
+}
+
+// withPool returns a registration with the pool of its worker.
+func (s *spec) withPool(r core.Registration) core.Registration {
+	if s.poolOf != nil {
+		r.Pool = s.poolOf(r.Identity)
+	}
+	return r
+}
