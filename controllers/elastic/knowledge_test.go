@@ -17,18 +17,22 @@ func TestDecisionsGetEveryNumberOfTheProducer(t *testing.T) {
 	want := report.Producer{At: heard, Waiting: 1, Blocked: 1, Confirmed: 20, Rejected: 1, OldestAge: time.Second, UnstartedAge: time.Minute}
 	s := &control.Snapshot{Producer: want, InSources: 4, Rates: control.Rates{ArrivalRate: new(5.0), ServiceRate: new(6.0), BlockedRate: new(0.5), JobTime: new(7 * time.Second)}}
 	s.At, s.Workers = theirs, []control.Worker{{}, {Running: true, RunningSince: theirs.Add(-8 * time.Second)}}
-	n := knowledge{snapshot: s, heard: heard, rejections: new(9.0), arrival: heard.Add(-time.Minute)}
+	n := demand{snapshot: s, arrival: heard.Add(-time.Minute)}
+	n.rejections.Observe(0, 1, 0)
+	n.rejections.Observe(time.Minute, 1, 9*60)
+	rejections, _ := n.rejections.PerSecond()
+	require.InDelta(t, 9, rejections, 0.01)
 	require.Equal(t, &scaling.Snapshot{
-		Producer: want, InSources: 4, ArrivalRate: new(5.0), ServiceRate: new(6.0), BlockedRate: 0.5, JobTime: new(7 * time.Second), RejectionRate: new(9.0),
+		Producer: want, InSources: 4, ArrivalRate: new(5.0), ServiceRate: new(6.0), BlockedRate: 0.5, JobTime: new(7 * time.Second), RejectionRate: &rejections,
 		RunningFor: []time.Duration{8 * time.Second}, LastArrival: new(heard.Add(-time.Minute)), Ended: new(uint64(21)), Waited: time.Second,
-	}, n.jobs())
+	}, n.jobs(heard))
 
 	s.Rates = control.Rates{}
-	require.Nil(t, n.jobs().ArrivalRate, "a rate that was not measured is not zero")
-	require.Nil(t, n.jobs().JobTime)
+	require.Nil(t, n.jobs(heard).ArrivalRate, "a rate that was not measured is not zero")
+	require.Nil(t, n.jobs(heard).JobTime)
 
 	s.Blocked = 0
-	require.Equal(t, time.Minute, n.jobs().Waited, "without blocked jobs, buffered ones count too")
+	require.Equal(t, time.Minute, n.jobs(heard).Waited, "without blocked jobs, buffered ones count too")
 }
 
 // A short job may arrive and end between two answers. Only the count of accepted jobs shows it (S10).

@@ -46,6 +46,7 @@ func (l *lane) listNode() *listNode[*lane] { return &l.node }
 // laneSums counts the lanes of a set, and their jobs.
 type laneSums struct {
 	competing, competingJobs int // the lanes that take turns, and their dispatched jobs
+	unbuffered               int // those of them whose jobs are not buffered
 	open                     int // their waiting jobs that any worker may get
 	waiting                  int // lanes that have waiting jobs which are not blocked
 	dispatched               int
@@ -54,7 +55,7 @@ type laneSums struct {
 
 func (s *laneSums) add(other *laneSums, n int) {
 	s.competing, s.competingJobs, s.open = s.competing+n*other.competing, s.competingJobs+n*other.competingJobs, s.open+n*other.open
-	s.waiting, s.dispatched = s.waiting+n*other.waiting, s.dispatched+n*other.dispatched
+	s.unbuffered, s.waiting, s.dispatched = s.unbuffered+n*other.unbuffered, s.waiting+n*other.waiting, s.dispatched+n*other.dispatched
 	s.isolated, s.openIsolated = s.isolated+n*other.isolated, s.openIsolated+n*other.openIsolated
 }
 
@@ -72,7 +73,9 @@ func (l *lane) sums() laneSums {
 		n.openIsolated = bl.isolated.open
 	}
 	if open := bl.waiting.open(); !l.parked && !l.passed && !l.full(false) && open+bl.retries.open()+bl.overflow.children.open > 0 {
-		n.competing, n.competingJobs, n.open = 1, bl.dispatched, open
+		if n.competing, n.competingJobs, n.open = 1, bl.dispatched, open; !l.buffers() {
+			n.unbuffered = 1
+		}
 	}
 	return n
 }
@@ -117,6 +120,10 @@ func (ls *lanes) rest(s *laneSet) {
 	}
 }
 
+// buffers reports whether a busy worker may get the next job of a set. While a lane waits for an idle worker, no lane's
+// jobs are buffered. Workers then become idle, and each job at a worker stands for one slot.
+func (s *laneSet) buffers() bool { return s.sums.unbuffered == 0 }
+
 // next returns the lane that has the turn, or nil.
 func (s *laneSet) next() *lane {
 	l := s.order.head
@@ -124,6 +131,12 @@ func (s *laneSet) next() *lane {
 		s.order.move(l, false)
 	}
 	return l
+}
+
+// awaitsReservation reports whether a lane keeps its turn until the queue has stored its starts. If it passed that
+// turn, its reservation could expire each time before another worker is free.
+func (s *laneSet) awaitsReservation() bool {
+	return slices.ContainsFunc(s.lanes, func(l *lane) bool { return l.counted.competing > 0 && l.rate.reservation.awaited() })
 }
 
 // endTurn moves a lane behind the others after the dispatch with a token.
@@ -160,21 +173,24 @@ func (ls *lanes) park(l *lane, until time.Duration) {
 }
 
 // unpark lets the lanes whose time has come take turns again. Several of them may share a limit that has room for only
-// one job, so the lane that has waited longest comes first, and so does its set.
+// one job, so they join in the order of their last turns, and their sets come first in that order too.
 func (ls *lanes) unpark(now time.Duration) {
 	if len(ls.parked) == 0 || now < ls.unparkAt {
 		return
 	}
 	all := ls.parked
-	slices.SortStableFunc(all, func(a, b *lane) int { return cmp.Compare(b.lastTurn, a.lastTurn) })
+	slices.SortStableFunc(all, func(a, b *lane) int { return cmp.Compare(a.lastTurn, b.lastTurn) })
 	ls.parked = nil
 	for _, l := range all {
 		if l.parked = false; l.parkedUntil > now {
 			ls.park(l, l.parkedUntil)
-			continue
+		} else {
+			ls.touch(l)
+			ls.index(l)
 		}
-		ls.touch(l)
-		if ls.recount(l, l.sums(), true); l.set.active {
+	}
+	for _, l := range slices.Backward(all) {
+		if !l.parked && l.set.active {
 			ls.active.move(l.set, true)
 		}
 	}

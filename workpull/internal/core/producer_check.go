@@ -38,11 +38,8 @@ func (p *Producer) checkDispatch() error {
 		return nil
 	}
 	for _, s := range p.lanes.sets {
-		for l := s.order.head; l != nil; l = l.node.next {
-			if l.rate.reservation.awaited() {
-				break
-			}
-			if open := l.backlog.waiting.open(); open > 0 && p.workers.nextWorker(s.crew, l.buffers()) != nil {
+		for l := s.order.head; l != nil && !s.awaitsReservation(); l = l.node.next {
+			if open := l.backlog.waiting.open(); open > 0 && p.workers.nextWorker(s.crew, s.buffers()) != nil {
 				return fmt.Errorf("%d jobs wait in the lane %s, and there is demand for %d", open, l.name, p.workers.demand)
 			} else if open > 0 {
 				break

@@ -100,7 +100,7 @@ func (p *Producer) match(now time.Duration, l *lane, priority int) (*Job, *bindi
 		if j == nil {
 			return nil, nil
 		}
-		b := p.workers.nextWorker(l.set.crew, l.buffers())
+		b := p.workers.nextWorker(l.set.crew, l.set.buffers())
 		switch {
 		case b == nil:
 			return nil, nil
@@ -127,7 +127,7 @@ func (p *Producer) childOr(now time.Duration, l *lane, j *Job, b *binding) (*Job
 		return j, b
 	}
 	l.backlog.passOver(now, p.clock, &o.children)
-	return o.children.head(), p.workers.nextWorker(l.set.crew, l.buffers())
+	return o.children.head(), p.workers.nextWorker(l.set.crew, l.set.buffers())
 }
 
 // shortOfMemory reports whether the held jobs use so much of their budget that child jobs should run first.

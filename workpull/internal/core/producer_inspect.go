@@ -123,12 +123,12 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 		return job.QueueStalled
 	case p.backlogOf(j).listOf(j).closed:
 		return job.GroupFull
-	case l.limit > 0 && l.backlog.dispatched >= l.limit:
-		return job.LaneFull
-	case l.parked || l.rate.reservation.awaited():
+	case l.parked || l.rate.reservation.awaited() || l.set.awaitsReservation():
 		return job.RateLimited
 	case p.lanes.holdsBack() && (j.loaded || j.isolated):
 		return job.HeldBack
+	case l.full(j.isolated):
+		return job.LaneFull
 	case j.isolated:
 		return job.RunsAlone
 	case j.readRuns().setAside && len(p.avoided(now, j)) > 0:

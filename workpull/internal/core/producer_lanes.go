@@ -45,6 +45,7 @@ func (p *Producer) considerBuffering(now time.Duration, l *lane) {
 		return
 	}
 	l.stopBuffering(1 + unbufferedRounds*(p.workers.countIn(l.set.crew)+l.backlog.dispatched))
+	p.lanes.index(l)
 	p.recallMisplaced(now)
 }
 
@@ -59,7 +60,7 @@ func (p *Producer) misplaced(b *binding) bool {
 }
 
 func (l *lane) mayBufferAt(b *binding) bool {
-	return l.buffers() && !l.paused && l.set.crew == b.crew()
+	return l.buffers() && !l.paused && l.set.crew == b.crew() && (l.limit == 0 || l.backlog.dispatched <= l.limit)
 }
 
 // recallMisplaced recalls all buffered jobs of the workers that have a misplaced one.

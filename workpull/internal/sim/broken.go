@@ -77,7 +77,7 @@ func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	s, j := w.core.Snapshot(w.now), &w.jobs[jobNumber(d.ID)]
 	elsewhere := func(v *process) bool { return v != nil && podName(w.identities[v.identity].name) != name }
 	other := slices.IndexFunc(s.Workers, func(o core.WorkerSnapshot) bool {
-		return podName(o.Identity) != name && o.Since.Before(s.At) && !o.Suspended && !o.Draining && !o.Retired && !o.Unready && o.Pauses == 0
+		return podName(o.Identity) != name && w.serves(o.Identity, w.laneOf(j)) && o.Since.Before(s.At) && !o.Suspended && !o.Draining && !o.Retired && !o.Unready && o.Pauses == 0
 	})
 	switch {
 	case other < 0, j.last.binding != nil && elsewhere(j.last.binding.process), elsewhere(j.announcedBy):

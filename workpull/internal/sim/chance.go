@@ -183,6 +183,7 @@ const (
 	placeCancel
 	placeManner
 	placeList
+	placeLanes
 	placeSlots = 16
 
 	toWorker    = 0 // within a slot: messages to it

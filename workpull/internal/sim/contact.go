@@ -82,7 +82,7 @@ func (w *World) judgeOrder(d *core.Delivery) {
 	}
 	for i := range w.jobs {
 		j := &w.jobs[i]
-		if s, held := w.core.Explain(j.id); held && s.State == core.StateWaiting && int32(i) < jobNumber(d.ID) {
+		if s, held := w.core.Explain(j.id); held && s.State == core.StateWaiting && int32(i) < jobNumber(d.ID) && w.laneOf(j) == w.laneOf(&w.jobs[jobNumber(d.ID)]) {
 			w.fail("jobs keep their order", "%s is dispatched while %s waits", d.ID, j.id)
 		}
 	}

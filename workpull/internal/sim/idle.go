@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	described "github.com/workpull/operator/job"
@@ -23,7 +24,7 @@ func (w *World) judgeWait(j *job, s *core.Explanation) {
 	}
 	detail := w.core.Describe(w.core.Job(j.id)).Detail
 	transient := w.opt.Pages || w.opt.Sizes || w.opt.Times // a fetch, a send or an expiry may come first
-	if detail == "" && !transient && w.waitsNew(j) && w.core.Pulse().Idle {
+	if detail == "" && !transient && w.waitsNew(j) && w.idleFor(j) {
 		w.fail(noSlotIdles, "%s waits without a reason: %s", j.id, w.backlog())
 	}
 	if detail == "" && w.waitsNew(j) && w.core.Overdrawn() {
@@ -46,4 +47,14 @@ func (w *World) judgeWait(j *job, s *core.Explanation) {
 	if failed == 1 {
 		w.fail(noSlotIdles, "%s has waited for another pod since %s, and its own has failed no other run", j.id, j.awaited.since)
 	}
+}
+
+// idleFor reports whether a worker that may get a job is idle.
+func (w *World) idleFor(j *job) bool {
+	if idle := w.core.Pulse().Idle; !idle || !w.hasPools() {
+		return idle
+	}
+	return slices.ContainsFunc(w.core.Snapshot(w.now).Workers, func(o core.WorkerSnapshot) bool {
+		return o.Demand > 0 && o.InFlight == 0 && w.serves(o.Identity, w.heldIn(j))
+	})
 }

@@ -12,24 +12,18 @@ type manner uint8
 const (
 	obeys   manner = iota // its handler ends soon, with any outcome
 	ignores               // its handler runs on
-	old                   // its controller takes the message for a recall
 )
 
 const toldOnce = "a handler is told once that its job is canceled"
 
 func (w *World) mannerOf(process int32) manner {
 	d := draw(w.opt.Seed, Key{placeManner, uint32(process)})
-	return [...]manner{obeys, obeys, ignores, old}[d.below(4)]
+	return [...]manner{obeys, obeys, ignores, ignores}[d.below(4)]
 }
 
 // takeCancel hands a cancellation to a worker's controller. If the answer says that the worker
 // keeps the job, the handler has to run it and has to know.
 func (w *World) takeCancel(v *process, m *message) {
-	if v.manner == old {
-		w.Seen[CanceledAtOld]++
-		v.consumer.Recall(w.now, m.from, m.session, m.binding, m.number)
-		return
-	}
 	before, told := v.spoken, v.interrupted
 	v.consumer.Cancel(w.now, m.from, m.session, m.binding, m.number)
 	w.settleWorker(v)

@@ -281,7 +281,9 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	w.judgeBackoff(j)
 	w.judgePriority(b, j)
 	w.judgeGroup(j, d.Token)
-	w.judgeRate(&w.dispatchTimes, "dispatches")
+	if w.judgeLane(name, j); !w.hasOwnRate(j) {
+		w.judgeRate(&w.dispatchTimes, w.opt.Rate, "dispatches")
+	}
 	w.judgeDone(j, d)
 	w.judgeStalled(b, j.id)
 	w.judgeRetry(b, d)

@@ -139,7 +139,7 @@ func (w *World) receive(m *message) {
 			w.older(m)
 		}
 		w.noteRegistration(m.to, &m.reg)
-		w.core.Register(w.now, m.from, m.reg)
+		w.core.Register(w.now, m.from, w.withPool(m.reg))
 	case core.SendControl:
 		over, declined := w.noteControl(m)
 		var late []lateDecline
@@ -271,7 +271,7 @@ func (w *World) verified(m *message) {
 		}
 	}
 	w.noteClaim(&m.reg, uint64(len(w.bindings)))
-	w.core.Verified(w.now, m.from, m.reg, m.ok, uint64(len(w.bindings)))
+	w.core.Verified(w.now, m.from, w.withPool(m.reg), m.ok, uint64(len(w.bindings)))
 }
 
 // probe asks whether a worker's controller lives.

@@ -37,6 +37,7 @@ func (w *World) drawOptions(n int32, at time.Duration) (o described.Options) {
 	if w.opt.Times && n%deadlineEvery == 0 {
 		o.Deadline = wall(at + w.opt.Work/2 + time.Duration(n%4*(n%4))*time.Second/2)
 	}
+	w.drawKind(n, &o)
 	if w.opt.OwnAttempts {
 		o.MaxAttempts = int(n % 5)
 	}
@@ -94,9 +95,13 @@ func (w *World) noteExpired() {
 // judgeOptions checks that a held job has its options, and that the last tick has obeyed its times.
 func (w *World) judgeOptions(j *job, s *core.Explanation) {
 	heldBack := j.loaded && w.lastTick < w.loadedAt+w.opt.Settle
+	options := w.core.Describe(w.core.Job(j.id)).Options
+	if j.loaded {
+		options.Kind = cmp.Or(options.Kind, j.options.Kind)
+	}
 	switch {
 	case j.options == described.Options{}:
-	case w.core.Describe(w.core.Job(j.id)).Options != j.options:
+	case options != j.options:
 		w.fail("a job keeps its options", "%s has lost %+v", j.id, j.options)
 	case j.state == jobHeld && j.pastDeadline(w.lastTick) && !s.Canceled && !heldBack:
 		w.fail(expires, "%s is %+v after its deadline", j.id, *s)
@@ -131,12 +136,16 @@ func (j *job) urgency() int {
 // judgePriority checks a job that is dispatched while one of a higher priority waits. Its worker must be idle.
 // Unless it has to run alone, nine jobs must have had their turns since that last happened.
 func (w *World) judgePriority(b *binding, j *job) {
-	if w.turns++; !w.opt.Priorities || w.lastTick < w.loadedAt+w.opt.Settle { // loaded jobs are held back until a tick
+	lane := w.heldIn(j)
+	if w.turns == nil {
+		w.turns = map[string]int{}
+	}
+	if w.turns[lane]++; !w.opt.Priorities || w.lastTick < w.loadedAt+w.opt.Settle { // loaded jobs are held back until a tick
 		return
 	}
 	passes := false
 	for i := range w.jobs {
-		if other := &w.jobs[i]; other.state == jobHeld && other.urgency() > j.urgency() {
+		if other := &w.jobs[i]; other.state == jobHeld && other.urgency() > j.urgency() && w.heldIn(other) == lane {
 			hasPlace := w.opt.GroupConcurrency == 0 || other.options.Group == "" || other.options.Group == j.options.Group
 			passes = passes || hasPlace && w.waitsNew(other)
 		}
@@ -152,8 +161,8 @@ func (w *World) judgePriority(b *binding, j *job) {
 	if s, _ := w.core.Explain(j.id); s.Alone {
 		return
 	}
-	if w.Seen[LowerTurns]++; w.turns < 10 {
-		w.fail(byPriority, "%s passes a higher job after only %d dispatches", j.id, w.turns)
+	if w.Seen[LowerTurns]++; w.turns[lane] < 10 {
+		w.fail(byPriority, "%s passes a higher job after only %d dispatches", j.id, w.turns[lane])
 	}
-	w.turns = 0
+	w.turns[lane] = 0
 }

@@ -19,7 +19,7 @@ const (
 	canarySpares = 35
 )
 
-// Incidents are the outage and the release of a run, and the producer's defenses. The zero value has none.
+// Incidents are the outage, the release and the lanes of a run, and the producer's defenses. The zero value has none.
 type Incidents struct {
 	// Each job fails that starts from DownAt until UpAt. With FailsSlowly, that takes as long as the job.
 	DownAt, UpAt time.Duration
@@ -30,6 +30,7 @@ type Incidents struct {
 	// Compares makes every second process a canary. With BadRelease, canaries fail each job until faults stop.
 	// With Returned, the other processes were started again for the comparison.
 	Compares, BadRelease, Returned bool
+	Lanes
 }
 
 func incidentsFor(seed uint64) (in Incidents) {
@@ -42,6 +43,9 @@ func incidentsFor(seed uint64) (in Incidents) {
 	}
 	if d.below(16) == 0 || in.UpAt > 0 && d.below(4) == 0 {
 		in.Compares, in.BadRelease, in.Returned = true, d.below(2) == 0, d.below(2) == 0
+	}
+	if in == (Incidents{}) && d.below(6) == 0 {
+		in.Lanes = lanesFor(&d)
 	}
 	return in
 }

@@ -30,7 +30,7 @@ type producer struct {
 	claimant    uint64            // if that comes about
 	claimed     int               // in this step
 	handling    event
-	turns       int // dispatches since a job passed one of a higher priority
+	turns       map[string]int // by lane: dispatches since a job passed one of a higher priority
 }
 
 // token is a credit and what the producer actor answered it with.
@@ -147,7 +147,7 @@ func (w *World) producerConfig() core.ProducerConfig {
 		Pages: w.opt.Pages, PageBytes: w.opt.Page, Keeps: w.opt.Keeps, Remembers: w.opt.Remembers, Reloads: w.opt.Reloads,
 		Window: w.opt.Known, Settle: w.opt.Settle,
 		MaxAttempts: w.opt.Attempts, FirstBackoff: firstBackoff, LastBackoff: w.opt.lastBackoff(), JobTimeout: w.opt.JobTimeout, Results: w.results(),
-		RateLimit: w.opt.Rate, GroupConcurrency: w.opt.GroupConcurrency, Breaker: w.opt.Breaker,
+		RateLimit: w.opt.Rate, GroupConcurrency: w.opt.GroupConcurrency, Breaker: w.opt.Breaker, Lanes: w.laneTable(),
 	}
 }
 
@@ -161,7 +161,9 @@ func (w *World) startProducer() error {
 	}
 	w.core, w.session, w.address = p, 1<<40, "controller0"
 	p.Jitter, p.OneCommit, p.Budget = true, w.opt.OneCommit, w.budget()
-	p.PagesFailures = w.opt.PagesFailures
+	if p.PagesFailures = w.opt.PagesFailures; w.opt.HasLanes {
+		p.Classify = w.classify
+	}
 	p.SetClock(0, wall(0))
 	p.Start(0, w.session, w.openQueue())
 	w.settleProducer()
@@ -222,7 +224,7 @@ func (w *World) beginSession(session uint64) {
 			w.again = append(w.again, int32(i))
 		}
 	}
-	w.session, w.unacked, w.outage = session, 0, outageBooks{}
+	w.session, w.unacked, w.outage, w.passedOver = session, 0, outageBooks{}, nil
 	if w.queue == nil { // store sequences begin again
 		w.list.rest = core.Span{}
 	}
@@ -300,6 +302,7 @@ func (w *World) tick(generation uint64) {
 	w.core.Hold(w.now, time.Hour)
 	w.settleProducer()
 	w.compare()
+	w.mayChangeLanes()
 	w.checkLeases()
 	w.judgeReached()
 	w.judgeRepeated()

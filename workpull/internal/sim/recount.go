@@ -77,8 +77,9 @@ func (w *World) recount() {
 	s := w.core.Snapshot(w.now)
 	w.judgePauses(&s)
 	w.judgeBlocked(&s)
+	w.judgeLaneCounts(&s)
 	w.judgePage()
-	if full := s.Waiting+s.Delayed-w.uncounted() >= w.opt.StoreAhead; w.core.Full() != full {
+	if full := s.Waiting+s.Delayed-w.uncounted() >= w.opt.StoreAhead; w.core.Full() != full && !w.opt.HasLanes {
 		w.fail(keepsLimit, "%d jobs wait and %d are delayed, and the backlog is full: %v", s.Waiting, s.Delayed, !full)
 	}
 	if sum := s.Scheduled + s.Waiting + s.InFlight + s.Delayed + s.Dead; sum != held || s.Accepted != w.accepted {

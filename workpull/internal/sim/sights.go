@@ -60,7 +60,6 @@ const (
 	CanceledRunning
 	CanceledEnding
 	CanceledAnnounced
-	CanceledAtOld
 	CanceledUnreceived
 	Interrupts
 	InterruptedAdopted
@@ -104,6 +103,10 @@ const (
 	DeclinesBeforeRedrive
 	ProgressShown
 	AdoptedProgressShown
+	LaneChanges
+	LaneTurns
+	FullLanes
+	Classified
 	Withheld
 	SparedAtCanary
 	sights
@@ -134,7 +137,7 @@ var sightTable = [sights]struct {
 
 	CanceledWaiting: {"canceled while waiting", 800}, CanceledHeldBack: {"canceled while held back", 200}, CanceledDelayed: {"canceled while delayed", 200},
 	CanceledDead: {"canceled while dead", 60}, CanceledBuffered: {"canceled while buffered", 1_000}, CanceledRunning: {"canceled while running", 700},
-	CanceledEnding: {"canceled too late", 100}, CanceledAnnounced: {"canceled while announced", 1}, CanceledAtOld: {"cancellation at an old worker", 700},
+	CanceledEnding: {"canceled too late", 100}, CanceledAnnounced: {"canceled while announced", 1},
 	CanceledUnreceived: {"canceled and not sent again", 5}, Interrupts: {"handler interrupted", 500}, InterruptedAdopted: {"adopted and interrupted", 15},
 	CanceledPanics: {"interrupted handler panicked", 15}, CanceledGivenBack: {"canceled and given back", 500}, CanceledDeclined: {"canceled and declined", 250},
 	CanceledUnbound: {"canceled and its binding ended", 300}, CanceledConfirmed: {"canceled and confirmed", 400},
@@ -164,5 +167,6 @@ var sightTable = [sights]struct {
 
 	ProgressShown: {"progress shown", 4_000}, AdoptedProgressShown: {"progress of an adopted job shown", 150},
 
+	LaneChanges: {"lanes changed", 300}, LaneTurns: {"turn of another lane", 50}, FullLanes: {"lane at its limit", 1_000}, Classified: {"kind read from a payload", 500},
 	Withheld: {"withheld at a tick", 1_000}, SparedAtCanary: {"spared at a canary", 100},
 }

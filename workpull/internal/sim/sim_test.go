@@ -39,6 +39,7 @@ var (
 	seed     = flag.Uint64("seed", 0, "play this seed only, and print what happened")
 	only     = flag.String("only", "", "with -seed: the faults to play, as a report names them")
 	seeds    = flag.Uint64("seeds", 0, "how many seeds to play, in place of the usual number")
+	ofLanes  = flag.Bool("lanes", false, "play only the seeds that have lanes")
 	first    = flag.Uint64("first", 1, "the first seed")
 	duration = flag.Duration("duration", 0, "play for so long, however many seeds that is")
 	parallel = flag.Int("parallel", 1, "how many seeds at once; 0 is one for each processor")
@@ -56,7 +57,7 @@ func TestSeeds(t *testing.T) {
 	}
 	sum := play(t)
 	t.Logf("%d steps in %d seeds\nfaults: %s\nseen: %s", sum.steps, sum.seeds, sum.faults(), sum.sights())
-	if t.Failed() || sum.seeds < 50 {
+	if t.Failed() || sum.seeds < 50 || *ofLanes {
 		return
 	}
 	if least := fullSteps * sum.seeds / fullSeeds; sum.steps < least {
@@ -88,7 +89,9 @@ func TestSeedsThatFoundFaults(t *testing.T) {
 // These have broken an invariant during an outage or another incident, which TestSeedsThatFoundFaults would leave out.
 func TestSeedsWithOutagesThatFoundFaults(t *testing.T) {
 	for _, s := range []uint64{100088, 102205, 107260, 113449, 118932, 136878, 7310512, 7320759, 7333907, 7339860, 7340291} {
-		if _, err := Run(OptionsFor(s)); err != nil {
+		opt := OptionsFor(s)
+		opt.Lanes = Lanes{}
+		if _, err := Run(opt); err != nil {
 			t.Errorf("seed %d: %v", s, err)
 		}
 	}
@@ -187,6 +190,9 @@ func play(t *testing.T) *tally {
 					return
 				}
 				opt := OptionsFor(*first + s)
+				if *ofLanes && !opt.HasLanes {
+					continue
+				}
 				w, err := Run(opt)
 				mu.Lock()
 				sum.add(w)

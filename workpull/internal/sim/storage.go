@@ -264,7 +264,7 @@ func (w *World) load() (core.QueueState, uint64) {
 		if !w.jobs[jobNumber(s.id)].stored {
 			w.fail("no stored job is lost", "%s is loaded, the books do not have it", s.id)
 		}
-		job := core.StoredJob{ID: s.id, Sequence: s.seq, Payload: core.Payload{TypeURL: "job", Value: s.payload}, Accepted: s.accepted, Progress: s.progress, Options: s.options}
+		job := core.StoredJob{ID: s.id, Sequence: s.seq, Payload: core.Payload{TypeURL: "job", Value: s.payload}, Accepted: s.accepted, Progress: s.progress, Options: w.storedOptions(s.id, s.options)}
 		if w.opt.Pages && i >= first {
 			job.Payload, job.Paged = core.Payload{}, true
 		}

@@ -25,10 +25,10 @@ type throttle struct {
 
 // turnKey names a source's jobs of one priority, or those of one of its groups.
 type turnKey struct {
-	session       uint64
-	source, group string
-	wholeSource   bool
-	urgency       int
+	session             uint64
+	lane, source, group string
+	wholeSource         bool
+	urgency             int
 }
 
 // turn is the last dispatch of a source or group, and a new job of another one that waited then.
@@ -39,11 +39,11 @@ type turn struct {
 }
 
 func (w *World) groupKey(j *job) turnKey {
-	return turnKey{session: w.session, source: j.options.Source, group: j.options.Group, urgency: j.urgency()}
+	return turnKey{session: w.session, lane: w.heldIn(j), source: j.options.Source, group: j.options.Group, urgency: j.urgency()}
 }
 
 func (w *World) sourceKey(j *job) turnKey {
-	return turnKey{session: w.session, source: j.options.Source, wholeSource: true, urgency: j.urgency()}
+	return turnKey{session: w.session, lane: w.heldIn(j), source: j.options.Source, wholeSource: true, urgency: j.urgency()}
 }
 
 // drawGroup gives half of the jobs to one group, and a sixth to none.
@@ -60,7 +60,7 @@ func (w *World) drawGroup(n int32) string {
 // forgetStarts replaces the controller with a new one, as a new process has. Only the queue then knows the earlier
 // starts. Histories with sizes keep their controller, because their books follow its sends across restarts.
 func (w *World) forgetStarts() {
-	if w.opt.Rate.Jobs == 0 || w.opt.Sizes {
+	if w.opt.Rate.Jobs+w.opt.LaneRate.Jobs == 0 || w.opt.Sizes {
 		return
 	}
 	p, _ := core.NewProducer(w.producerConfig()) // the first controller had the same configuration
@@ -68,8 +68,7 @@ func (w *World) forgetStarts() {
 }
 
 // judgeRate adds the present to a list of times, and checks that the last interval has room for it.
-func (w *World) judgeRate(times *[]time.Duration, what string) {
-	limit := w.opt.Rate
+func (w *World) judgeRate(times *[]time.Duration, limit core.RateLimit, what string) {
 	if limit.Jobs == 0 {
 		return
 	}
@@ -87,7 +86,8 @@ func (w *World) judgeRate(times *[]time.Duration, what string) {
 // judgeReservation checks that the stored count stays small, and that only a limit causes a write.
 func (w *World) judgeReservation(starts *core.StoredStarts) {
 	const most = 100 + 2 // the parts of an interval, one that it overlaps, and a reservation
-	if w.Seen[SavedStarts]++; !w.opt.Counts || w.opt.Rate.Jobs == 0 || len(starts.Tallies) > most {
+	limits := min(1, w.opt.Rate.Jobs) + min(1, w.opt.LaneRate.Jobs)
+	if w.Seen[SavedStarts]++; !w.opt.Counts || limits == 0 || len(starts.Tallies) > limits*most {
 		w.fail("the queue is asked what there is to ask", "%d tallies are saved for the limit %+v", len(starts.Tallies), w.opt.Rate)
 	}
 }
@@ -98,8 +98,8 @@ func (w *World) judgeStart(b *binding, d *core.Delivery) {
 	if w.opt.Rate.Jobs == 0 || b.ended || d.Announce || w.now-b.entry(d.Sequence).sent >= core.StartReportTimeout {
 		return
 	}
-	if s, _ := w.core.Explain(d.ID); s.Binding == b.id {
-		w.judgeRate(&w.startTimes, "starts")
+	if s, _ := w.core.Explain(d.ID); s.Binding == b.id && !w.hasOwnRate(&w.jobs[jobNumber(d.ID)]) && !w.opt.LanesChange {
+		w.judgeRate(&w.startTimes, w.opt.Rate, "starts")
 	}
 }
 
@@ -112,7 +112,7 @@ func (w *World) judgeGroup(j *job, token uint64) {
 	var passedGroup, passedSource *job
 	for i := range w.jobs {
 		other := &w.jobs[i]
-		if other.state != jobHeld {
+		if other.state != jobHeld || w.heldIn(other) != w.heldIn(j) {
 			continue
 		}
 		if other.options.Group == j.options.Group {
@@ -180,13 +180,16 @@ func (w *World) mayInheritTurn(j *job) bool {
 
 // judgeBlocked recounts the jobs that are no demand.
 func (w *World) judgeBlocked(s *core.Snapshot) {
+	if w.opt.LaneLimit > 0 { // its jobs are blocked too
+		return
+	}
 	waiting, dispatched, blocked := map[string]int{}, map[string]int{}, 0
 	for i := 0; w.opt.GroupConcurrency > 0 && i < len(w.jobs); i++ {
 		j := &w.jobs[i]
 		if e, _ := w.core.Explain(j.id); e.Binding != 0 {
-			dispatched[j.options.Group]++
+			dispatched[w.heldIn(j)+"/"+j.options.Group]++
 		} else if e.State == core.StateWaiting && j.options.Group != "" {
-			waiting[j.options.Group]++
+			waiting[w.heldIn(j)+"/"+j.options.Group]++
 		}
 	}
 	for group, n := range waiting {

@@ -123,6 +123,7 @@ type World struct {
 	producer
 	storage
 	throttle
+	laneBooks
 	outage     outageBooks
 	sends      sends
 	list       listing
@@ -289,7 +290,7 @@ func (w *World) calm() {
 	}
 	w.calmAt = w.now
 	left := w.undone + w.opt.Jobs - w.submitted
-	w.calmDue = w.now + calmLimit + time.Duration(left)*w.opt.Work + w.linkTime(left) + 3*w.opt.Rate.Interval
+	w.calmDue = w.now + calmLimit + time.Duration(left)*w.opt.Work + w.linkTime(left) + 3*w.opt.Rate.Interval + time.Duration(left)*w.opt.LaneRate.Interval
 }
 
 // identity is what tells a worker endpoint from all others.
