@@ -6,6 +6,7 @@
 //
 // rules_test.go has what every run must keep. scenarios_test.go, room_test.go and templates_test.go play one fault at a time.
 // waits_test.go has the rules for how long jobs wait, and for pods that are not needed.
+// lanes_test.go plays pools that serve different lanes.
 // cloud_scenarios_test.go plays nodes that come late and leave.
 // seeds_test.go draws pools, loads and faults at random. The files budget_*_test.go do the same for pools that share a WorkerBudget.
 package sim

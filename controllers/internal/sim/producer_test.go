@@ -72,6 +72,7 @@ type job struct {
 	queued, began time.Time
 	lifetime      time.Duration // until its deadline; zero without one
 	odd           bool          // of the kind that failsKind fails
+	lane          string        // empty for the default lane
 	mark          canary.Mark
 	retryAt       time.Time // until then no pod fails it again
 	alone         bool      // it needs an empty pod, and keeps other jobs out of it
@@ -108,6 +109,7 @@ type producer struct {
 
 	waits
 	comparisons
+	laned
 	watcher *connection
 	pushes  bool // a snapshot is about to be sent
 
@@ -214,7 +216,7 @@ func (pr *producer) register(p *pod) {
 func (pr *producer) stopWorker(p *pod) {
 	pr.repeats += len(p.jobs)
 	for _, j := range p.jobs {
-		pr.waiting = append(pr.waiting, &job{length: j.length, queued: time.Now()})
+		pr.waiting = append(pr.waiting, &job{lane: j.lane, length: j.length, queued: time.Now()})
 	}
 	p.worker = worker{}
 	pr.dispatch()
@@ -229,6 +231,7 @@ func (pr *producer) submitLike(jobs int, j job) {
 	j.queued = time.Now()
 	for range jobs {
 		pr.accepted++
+		pr.totalsOf(j.laneName()).Arrived++
 		pr.waiting = append(pr.waiting, new(j))
 	}
 	pr.dispatch()
@@ -242,11 +245,11 @@ func (pr *producer) dispatch() {
 		j := pr.waiting[next]
 		var best *pod
 		for _, p := range pr.pods() {
-			if p.registered && !p.retired && p.sickness != pauses && !p.fails(j) && p.hasRoomFor(j) && (best == nil || p.rescues(j) || !best.rescues(j) && p.before(best)) {
+			if p.registered && !p.retired && p.sickness != pauses && !p.fails(j) && p.hasRoomFor(j) && pr.laneAllows(p, j) && (best == nil || p.rescues(j) || !best.rescues(j) && p.before(best)) {
 				best = p
 			}
 		}
-		if best == nil && (j.alone || j.odd) {
+		if best == nil && (j.alone || j.odd || pr.table != nil) {
 			next++
 			continue
 		} else if best == nil {
@@ -293,6 +296,8 @@ func (pr *producer) finish(p *pod, j *job) {
 	delete(pr.w.starved, p.Labels[v1alpha1.LabelPool])
 	p.finished++
 	pr.worked += j.length
+	n := pr.totalsOf(j.laneName())
+	n.Confirmed, n.Timed, n.Worked = n.Confirmed+1, n.Timed+1, n.Worked+j.length
 	pr.dispatch()
 }
 
@@ -331,13 +336,14 @@ func (pr *producer) push() {
 		s.NextDue = pr.due[0].Sub(now)
 	}
 	pr.describeWaits(&s.Producer)
+	pr.describeLanes(s)
 	pr.watcher.tell(control.View{Snapshot: s, Heard: now})
 }
 
 func (p *pod) appendSlots(slots []control.Worker) []control.Worker {
 	for i := range p.slots {
 		slot := control.Worker{
-			Identity: string(p.UID), IdleSince: p.used, Since: p.bound,
+			Identity: string(p.UID), Pool: p.Labels[v1alpha1.LabelPool], IdleSince: p.used, Since: p.bound,
 			Retired: p.retired, Pauses: p.reportedPauses(), Paused: p.paused(),
 		}
 		if i == 0 {

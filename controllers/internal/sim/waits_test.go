@@ -62,6 +62,9 @@ func (pr *producer) checkWaits() {
 		start += pr.w.arrival + cloudPoll + pr.w.backoff
 	}
 	for _, j := range pr.waiting {
+		if j.lane != "" { // its lane may have a limit, or no pool
+			continue
+		}
 		bound := target
 		if j.lifetime > 0 {
 			bound = min(bound, j.lifetime/2)

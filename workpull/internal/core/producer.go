@@ -202,7 +202,6 @@ func (p *Producer) pump(now time.Duration) {
 	if p.lanes.scheduled+p.lanes.deadlines.Len() > 0 || p.expiring {
 		p.followClock(now)
 	}
-	p.rates.forgetRequests()
 	p.workers.limitSending(p.Budget.Sending / p.squeeze())
 	p.inviteResults()
 	p.forgetStored()

@@ -57,6 +57,7 @@ func (p *Producer) dispatchNext(now time.Duration, l *lane) bool {
 	l.countUnbuffered()
 	p.assign(now, b, j)
 	p.lanes.endTurn(l, w.lastToken)
+	p.parkIfLimited(now, l)
 	if c := l.set.crew; !c.stuck.empty() && !p.isolatedJobIsNext(now, l.set) {
 		w.recallOlder(now, c, order)
 	}

@@ -8,20 +8,19 @@ import (
 
 // indexTouched lets the lanes that an event has changed take their turns.
 func (p *Producer) indexTouched(now time.Duration) {
+	p.rates.recordStarts(now)
 	p.lanes.unpark(now)
 	for _, l := range p.lanes.touched {
 		p.lanes.index(l)
+		p.parkIfLimited(now, l)
 		p.considerBuffering(now, l)
 	}
 }
 
-// settleTouched follows the dispatches of an event with the rate limits and the gate.
+// settleTouched ends an event for the lanes that it has changed.
 func (p *Producer) settleTouched(now time.Duration) {
-	p.rates.recordStarts(now)
 	for _, l := range p.lanes.touched {
-		if p.lanes.index(l); l.backlog.length() > 0 {
-			p.parkIfLimited(now, l)
-		}
+		p.lanes.index(l)
 		l.backlog.updateGate(p.lanes.dominates(l) && p.lanes.state.Memory > 0)
 	}
 	p.lanes.forgetTouched(p.cfg.Pages)
@@ -30,8 +29,11 @@ func (p *Producer) settleTouched(now time.Duration) {
 	}
 }
 
-// parkIfLimited parks a lane that is at its rate limit, and reports whether it is.
+// parkIfLimited parks a lane whose waiting jobs are at its rate limit, and reports whether it is.
 func (p *Producer) parkIfLimited(now time.Duration, l *lane) bool {
+	if !l.cfg.rateLimited() || l.backlog.length() == 0 {
+		return false
+	}
 	wait := l.rate.untilRoom(now)
 	if wait > 0 {
 		p.lanes.park(l, now+wait)

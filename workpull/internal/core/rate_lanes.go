@@ -70,17 +70,10 @@ func (all *rates) tick() {
 	}
 }
 
-// forgetRequests withdraws the requests for reservations, until jobs ask again.
-func (all *rates) forgetRequests() {
-	for _, r := range all.busy {
-		r.forgetRequest()
-	}
-}
-
-// recordStarts records the starts that workers have reported.
+// recordStarts records the starts that workers have reported. It withdraws the requests for reservations, until jobs ask again.
 func (all *rates) recordStarts(now time.Duration) {
 	all.busy = slices.DeleteFunc(all.busy, func(r *limiter) bool {
-		if r.limit.Jobs > 0 {
+		if r.forgetRequest(); r.limit.Jobs > 0 {
 			r.rateLimiter.recordStarts(now, r.limit, r.starting)
 		}
 		r.busy = r.unsaved(now, r.limit)

@@ -240,7 +240,7 @@ func (w *World) judgeLaneTurn(j *job, starves func(lane string) bool) {
 		w.passedOver = map[string]string{}
 	}
 	switch {
-	case w.opt.Rate.Jobs > 0 || w.opt.GroupConcurrency > 0 || w.opt.Times: // it may have been out of the turns in between
+	case w.opt.Rate.Jobs > 0 || w.opt.GroupConcurrency > 0 || w.opt.Times || w.opt.Settle > 0: // it may have lost its place in between
 	case !starves(free):
 		delete(w.passedOver, lane)
 	case w.passedOver[lane] != "":
