@@ -95,6 +95,8 @@ func (n *node) stayReason(s *spec) string {
 		return "its relocation is disabled"
 	case s.address != nil:
 		return "it finds its producer by address"
+	case s.producer.Lanes != nil:
+		return "it has lanes"
 	case !known:
 		return fmt.Sprintf("its kind %T is not registered", s.inner)
 	case len(s.actor) > 0 && len(k.actor) == 0:

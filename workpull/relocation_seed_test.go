@@ -54,6 +54,9 @@ func TestConfigurationsAreValues(t *testing.T) {
 
 func requireValues(t *testing.T, c reflect.Type) {
 	for f := range c.Fields() {
+		if f.Name == "Lanes" { // an endpoint with lanes is not relocated
+			continue
+		}
 		require.True(t, f.IsExported(), "%s.%s", c, f.Name)
 		require.Contains(t, []string{"", ",omitempty", ",omitzero"}, f.Tag.Get("json"), "%s.%s", c, f.Name)
 		if f.Type.Kind() == reflect.Struct {

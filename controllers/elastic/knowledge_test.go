@@ -57,6 +57,6 @@ func TestRisingCountOfAcceptedJobsIsAnArrival(t *testing.T) {
 		s := &control.Snapshot{}
 		s.Session, s.Arrived = step.session, step.accepted
 		l.hear(nil, control.View{Snapshot: s, Heard: now})
-		require.Equal(t, want, l.knowledge().arrival, step.name)
+		require.Equal(t, want, l.knowledge().demands.of("").arrival, step.name)
 	}
 }

@@ -57,13 +57,13 @@ func podsNamed(names ...string) []*corev1.Pod {
 func TestPoolsGoByWhatTheyWereToldOf(t *testing.T) {
 	start := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	l := newListening(start)
-	require.Zero(t, l.report())
+	require.Zero(t, l.report(""))
 
 	l.says(start.Add(time.Second), "a")
 	require.Equal(t, 1, l.changes)
-	require.Zero(t, l.report(), "no pool was told")
+	require.Zero(t, l.report(""), "no pool was told")
 	before, after, _ := l.publish(start.Add(2 * time.Second))
-	require.Equal(t, after, l.report())
+	require.Equal(t, after, l.report(""))
 	require.Equal(t, map[types.UID]Activity{"a": Busy, "b": Idle}, after.Pods)
 	require.True(t, after.differs(before, podsNamed("a")))
 
@@ -71,7 +71,7 @@ func TestPoolsGoByWhatTheyWereToldOf(t *testing.T) {
 	require.Equal(t, 1, l.changes, "nothing is new")
 	l.says(start.Add(3*time.Second+1), "b")
 	require.Equal(t, 2, l.changes)
-	require.Equal(t, after, l.report())
+	require.Equal(t, after, l.report(""))
 	before, after, _ = l.publish(start.Add(4 * time.Second))
 	require.True(t, after.differs(before, podsNamed("a", "b")), "as many are busy, but others")
 	require.False(t, after.differs(before, podsNamed("c")), "another pool's")
@@ -133,7 +133,7 @@ func TestReportHasTheJobsOfTheLastAnswer(t *testing.T) {
 	l.done = 5
 	l.says(start.Add(2*time.Second), "a")
 	require.Equal(t, 1, l.changes)
-	require.Equal(t, uint64(5), l.report().Done["a"])
+	require.Equal(t, uint64(5), l.report("").Done["a"])
 }
 
 func TestOnlyTheFirstJobAtZeroWorkersSkipsThePause(t *testing.T) {

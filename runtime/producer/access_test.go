@@ -36,6 +36,7 @@ var admitted = map[string]string{
 	"POST /v1/batch":             "submit operate",
 	"GET /v1/jobs/{id}":          "read operate",
 	"GET /v1/jobs/{id}/result":   "read operate",
+	"GET /v1/count":              "read operate",
 	"GET /v1/status":             "read operate",
 	"GET /v1/openapi.json":       "submit read operate",
 	"POST /v1/jobs/{id}/cancel":  "operate",

@@ -32,6 +32,14 @@ type scraped struct {
 	kind prometheus.ValueType
 }
 
+func gauge(name, help string, labels ...string) scraped {
+	return scraped{prometheus.NewDesc(name, help, labels, nil), prometheus.GaugeValue}
+}
+
+func counter(name, help string, labels ...string) scraped {
+	return scraped{prometheus.NewDesc(name, help, labels, nil), prometheus.CounterValue}
+}
+
 func (s scraped) sample(value float64, labels ...string) prometheus.Metric {
 	return prometheus.MustNewConstMetric(s.desc, s.kind, value, labels...)
 }
@@ -47,12 +55,6 @@ func (s scraped) flag(set bool, labels ...string) prometheus.Metric {
 const scrapeTimeout = 2 * time.Second
 
 func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics {
-	gauge := func(name, help string) scraped {
-		return scraped{prometheus.NewDesc(name, help, nil, nil), prometheus.GaugeValue}
-	}
-	counter := func(name, help string) scraped {
-		return scraped{prometheus.NewDesc(name, help, nil, nil), prometheus.CounterValue}
-	}
 	summary := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, nil) }
 	return &jobMetrics{
 		endpoint: endpoint, pods: pods, lanes: newLaneMetrics(),

@@ -15,12 +15,6 @@ type laneMetrics struct {
 }
 
 func newLaneMetrics() *laneMetrics {
-	gauge := func(name, help string, labels ...string) scraped {
-		return scraped{prometheus.NewDesc(name, help, labels, nil), prometheus.GaugeValue}
-	}
-	counter := func(name, help string, labels ...string) scraped {
-		return scraped{prometheus.NewDesc(name, help, labels, nil), prometheus.CounterValue}
-	}
 	return &laneMetrics{
 		jobs: gauge("workpull_kind_jobs",
 			"Jobs of one kind in one lane that are `scheduled`, `waiting`, `running`, `delayed` or `dead`. Beyond 1,000 kinds, further ones have the kind `(other)`.", "lane", "kind", "state"),

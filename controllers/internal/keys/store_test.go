@@ -85,7 +85,7 @@ func TestFullSecretStillRotates(t *testing.T) {
 func TestFullSecretStillRemovesCallers(t *testing.T) {
 	p := &v1alpha1.Producer{ObjectMeta: metav1.ObjectMeta{Name: "jobs"}}
 	p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{Callers: make([]v1alpha1.Caller, 2)}
-	secret, _, err := plan(&corev1.Secret{}, p, time.Now())
+	secret, _, err := plan(&corev1.Secret{}, p, lanes.Config{}, time.Now())
 	require.NoError(t, err)
 	secret.Data["mail.callers"] = make([]byte, corev1.MaxSecretSize)
 	for callers, want := range map[int]error{1: nil, 3: ErrFull} {

@@ -94,7 +94,7 @@ func (pr *producer) describeLanes(s *control.Snapshot) {
 	s.Sets, s.Lanes = pr.setMeters.Sets(time.Since(pr.w.began), s), nil
 }
 
-const gpu = "gpu"
+const gpuLane = "gpu"
 
 func serving(names ...string) func(*v1alpha1.WorkerPoolSpec) {
 	return func(spec *v1alpha1.WorkerPoolSpec) { spec.Lanes = names }
@@ -112,21 +112,21 @@ func (w *world) sendMails(length time.Duration) {
 func TestEachPoolFollowsOnlyItsOwnLanes(t *testing.T) {
 	play(t, 20, func(w *world) {
 		w.addPool(mail, between(0, 6))
-		w.addPool(gpu, between(0, 6), serving("pages"))
+		w.addPool(gpuLane, between(0, 6), serving("pages"))
 		w.setLanes(lanes.Lane{Name: "pages"})
 		w.sendMails(30 * time.Minute)
 		w.run(8 * time.Minute)
-		require.Empty(w.t, w.workers(gpu, anyPod), "it sleeps while mails flow")
+		require.Empty(w.t, w.workers(gpuLane, anyPod), "it sleeps while mails flow")
 		forMails := len(w.workers(mail, anyPod))
 		require.InDelta(w.t, 3, forMails, 1)
 
 		w.submitLike(60, job{lane: "pages", length: 10 * time.Second})
 		w.run(20 * time.Second)
-		require.Len(w.t, w.workers(gpu, anyPod), 6)
+		require.Len(w.t, w.workers(gpuLane, anyPod), 6)
 		require.LessOrEqual(w.t, len(w.workers(mail, anyPod)), forMails, "the pages are no reason for the other pool to grow")
 		w.run(15 * time.Minute)
 		require.EqualValues(w.t, 60, w.totalsOf("pages").Confirmed)
-		require.Empty(w.t, w.workers(gpu, anyPod))
+		require.Empty(w.t, w.workers(gpuLane, anyPod))
 	})
 }
 
@@ -159,11 +159,11 @@ func TestALaneThatMovesToANewPoolTakesItsDemandAlong(t *testing.T) {
 		w.run(time.Minute)
 		require.Len(w.t, w.workers(mail, anyPod), 4)
 
-		w.addPool(gpu, between(0, 4), serving("pages"))
+		w.addPool(gpuLane, between(0, 4), serving("pages"))
 		w.run(5 * time.Second)
-		require.Empty(w.t, w.workers(gpu, anyPod), "the producer does not know the pool yet")
+		require.Empty(w.t, w.workers(gpuLane, anyPod), "the producer does not know the pool yet")
 		w.setLanes(lanes.Lane{Name: "pages"})
 		w.run(10 * time.Minute)
-		require.Equal(w.t, [2]int{0, 4}, [2]int{len(w.workers(mail, anyPod)), len(w.workers(gpu, anyPod))})
+		require.Equal(w.t, [2]int{0, 4}, [2]int{len(w.workers(mail, anyPod)), len(w.workers(gpuLane, anyPod))})
 	})
 }

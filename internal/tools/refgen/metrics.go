@@ -64,13 +64,19 @@ func readMetrics(repo fs.FS) (map[string][]metric, error) {
 }
 
 // declaration returns the metric that a call declares. The name and the help text are arguments, or fields of
-// the client's options. Labels are a list of strings, or come from series.with.
+// the client's options. Labels are a list of strings, follow the help text, or come from series.with.
 func declaration(node ast.Node) (metric, bool) {
 	call, ok := node.(*ast.CallExpr)
 	if !ok || metricTypes[lastName(call.Fun)] == "" || len(call.Args) == 0 {
 		return metric{}, false
 	}
 	m := metric{Type: metricTypes[lastName(call.Fun)], Help: value(call.Args[len(call.Args)-1])}
+	if len(call.Args) > 2 && metricName.MatchString(value(call.Args[0])) && value(call.Args[1]) != "" {
+		m.Help = value(call.Args[1])
+		for _, label := range call.Args[2:] {
+			m.Labels = append(m.Labels, value(label))
+		}
+	}
 	if lastName(call.Fun) == "conditions" {
 		m.Labels = []string{"condition", "reason"}
 	}

@@ -99,7 +99,7 @@ func TestCreditsAtRestAreSeldomRepeated(t *testing.T) {
 func TestOnlyAShortDelayCountsAgainstTheLimit(t *testing.T) {
 	for backoff, full := range map[time.Duration]bool{LongDelay: true, LongDelay + time.Second: false} {
 		w, gate := gated(t, 2, 0)
-		w.p.cfg.FirstBackoff = backoff
+		w.p.onlyLane().cfg.FirstBackoff = backoff
 		w.handler = func(_, _ int) (time.Duration, bool) { return 0, w.now < LongDelay }
 		w.submitMany(2, 0)
 		w.play(time.Second)

@@ -82,10 +82,11 @@ func TestLoadedJobsAreHeldBackAndThenComeFirst(t *testing.T) {
 	s.holdBack(time.Second)
 	s.put(job.Options{}, true)
 	s.put(job.Options{}, false)
-	s.endHoldBack(time.Second - 1)
+	require.False(t, s.endHoldBack(time.Second-1))
 	require.Equal(t, []string{"2"}, s.drain())
 	s.put(job.Options{}, false)
-	s.endHoldBack(time.Second)
+	require.True(t, s.endHoldBack(time.Second))
+	s.releaseLoaded()
 	require.Equal(t, []string{"1", "3"}, s.drain())
 }
 

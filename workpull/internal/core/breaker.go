@@ -108,6 +108,9 @@ func (m *outageMark) holdEnds(longest time.Duration) time.Duration {
 	return m.last + min(max(FirstHold, m.last-m.first), longest)
 }
 
+// forgetFailures lets a job fail as often as a new one before it is withheld again.
+func (m *outageMark) forgetFailures() { m.failures = 0 }
+
 func (br *breaker) tune(cfg Breaker) { br.cfg = cfg }
 
 // tripped reports whether the breaker assumes an outage. It does not after a promising run, or jobs of an hour would

@@ -63,7 +63,7 @@ type ProducerConfig struct {
 	GroupConcurrency int       `json:",omitempty"`
 	// Breaker is the circuit breaker. The zero value is omitted from the JSON for the same reason as Announces.
 	Breaker Breaker `json:",omitzero"`
-	// Lanes divides the jobs and the workers. Nil is only the default lane. It does not move with a relocated endpoint.
+	// Lanes divides the jobs and the workers. Nil is only the default lane. An endpoint with lanes is not relocated.
 	Lanes *table.Table `json:"-"`
 }
 

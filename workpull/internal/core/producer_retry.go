@@ -87,7 +87,7 @@ func (p *Producer) retryNow(now time.Duration, wanted func(*Job) bool) {
 	slices.SortFunc(jobs, func(a, b *Job) int { return cmp.Compare(a.StoreSequence, b.StoreSequence) })
 	for _, j := range jobs {
 		p.endWait(now, j)
-		j.runs.outage.failures = 0
+		j.runs.outage.forgetFailures()
 		p.enqueue(now, j)
 	}
 }

@@ -16,8 +16,8 @@ var jobMutants = []mutant{
 	{"history", "a new session forgets the history", "return p.History", "if p.History == nil {\n\t\treturn nil\n\t}\n\treturn NewHistory(p.History.size, p.History.age)"},
 	{"history", "a job that only the queue remembers is not known", "p.handshakes.markStored(h, j, true)\n\tcase s.Payload.TypeURL", "p.handshakes.markStored(h, j, false)\n\tcase s.Payload.TypeURL"},
 	{"history", "a job that ends during its resubmission is confirmed twice", "a.repeats {", "a.job.state == jobFinished && !a.job.dropped {"},
-	{"limit", "demand opens credits beyond the limit", "p.cfg.StoreAhead-p.backlog.counted())", "p.cfg.StoreAhead-p.backlog.counted()+p.workers.demand)"},
-	{"limit", "delayed jobs do not fill the backlog", "p.backlog.counted() >=", "p.backlog.length() >="},
+	{"limit", "demand opens credits beyond the limit", "max(1, p.cfg.StoreAhead-counted)", "max(1, p.cfg.StoreAhead-counted+p.workers.demand)"},
+	{"limit", "delayed jobs do not fill the backlog", "backlog.counted() >=", "backlog.length() >="},
 	{"redriving", "a delayed job gets its attempts again", "if j.state == jobDead {\n\t\tj.Attempt,", "if true {\n\t\tj.Attempt,"},
 	{"redriving", "the queue keeps the delay of a redriven job", "p.revise(j, now)\n\tp.storage.markUnsaved(j)", "p.revise(j, now)\n\tif j.state == jobDead { p.storage.markUnsaved(j) }"},
 }

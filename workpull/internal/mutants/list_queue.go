@@ -8,7 +8,7 @@ var queueMutants = []mutant{
 	{"B11", "no payload is freed", "p.held.payloads.trim(p.payloadsBudget())", ""},
 	{"B11", "needed payloads are freed before spare ones", "c.spare.empty()", "!c.needed.empty()"},
 	{"B11", "nothing is read ahead", "from.line.untilLook--", ""},
-	{"B11", "a missing payload is not fetched", "p.backlog.listOf(j).line.lookNow()", ""},
+	{"B11", "a missing payload is not fetched", "l.backlog.listOf(j).line.lookNow()", ""},
 	{"B11", "a page keeps its first length", "r.page = max(1, min(maxPage, pageBytes/(bytes/payloads)))", ""},
 	{"B11, 57", "pages are asked for before the last came", "p.storage.fetch.number != 0 {", "p.storage.fetch.number != 0 { jobs, of := p.backlog.nextPage(p.pageBytes()); p.storage.beginFetch(jobs, of, p.pageBytes())"},
 	{"B11, 57", "the payloads of another operation count", "|| number != f.number {", "{"},
@@ -62,7 +62,7 @@ var queueMutants = []mutant{
 	{"B3", "a saved dead letter runs again", "case k.Dead:", "case false:"},
 	{"B3", "a job that was saved as dropped runs again", "k.Dropped:", "false:"},
 	{"B3", "a saved backoff is over", "k.Delayed && k.Due > now:", "false:"},
-	{"B3, S35", "a clock that was set back delays without bound", "min(k.Due, now+p.cfg.LastBackoff)", "k.Due"},
+	{"B3, S35", "a clock that was set back delays without bound", "min(k.Due, now+p.cfgOf(j).LastBackoff)", "k.Due"},
 	{"B3", "a saved job loses its isolation", "j.isolated = k.Deaths >= deathsBeforeIsolation", ""},
 	{"B3", "saves wait for all commits", "!s.lastWasCommit && ", ""},
 	{"B3", "saves go before all commits", "0 || !s.lastWasCommit && s.commitPending()", "0"},
@@ -93,8 +93,8 @@ var queueMutants = []mutant{
 	// Adoption.
 	{"B15", "loaded jobs are dispatched at once", "j.loaded && bl.holdsBack():", "false:"},
 	{"B15", "new jobs are held back too", "case j.loaded && ", "case "},
-	{"B15", "loaded jobs are held back for ever", "!bl.holdsBack() || now < bl.holdBackUntil", "true"},
-	{"B15", "loaded jobs come last", "bl.holdBackUntil = 0", "bl.holdBackUntil = 0; bl.waiting, bl.loaded = bl.loaded, bl.waiting"},
+	{"B15", "loaded jobs are held back for ever", "!c.holdsBack() || now < c.holdBackUntil", "true"},
+	{"B15", "loaded jobs come last", "bl.listOf(s.head).prepend(s)", "for j := s.head; j != nil; j = s.head { s.remove(j); bl.listOf(j).pushBack(j) }"},
 	{"B15", "an attempt of this epoch is adopted", "h.Epoch >=", "h.Epoch >"},
 	{"B15", "an attempt of no epoch is adopted", "|| h.Epoch == 0 ||", "||"},
 	{"B15", "attempts are adopted although adoption is off", "p.cfg.Settle == 0 || h.Epoch", "h.Epoch"},
@@ -131,7 +131,7 @@ var queueMutants = []mutant{
 
 	// Snoozes, jobs that are declared dead, and pauses.
 	{"snoozing", "a snooze is charged", "p.snooze(now,", "p.charge(now, b, j, x.Reason)\n\t\t\tp.snooze(now,"},
-	{"snoozing", "a snooze without a time takes the first backoff", "min(p.cfg.LastBackoff, untimedSnooze)", "p.cfg.FirstBackoff"},
+	{"snoozing", "a snooze without a time takes the first backoff", "min(p.cfgOf(j).LastBackoff, untimedSnooze)", "p.cfgOf(j).FirstBackoff"},
 	{"snoozing", "a snooze has no upper bound", "now+min(max(after, MinSnooze), MaxSnooze),", "now+max(after, MinSnooze),"},
 	{"snoozing", "a snooze has no lower bound", "now+min(max(after, MinSnooze),", "now+min(after,"},
 	{"snoozing", "a stored snooze is cut to the longest backoff", "now+MaxSnooze),", "now+p.cfg.LastBackoff),"},

@@ -2,7 +2,7 @@ package main
 
 // throttleMutants are those of groups and the rate limit.
 var throttleMutants = []mutant{
-	{"groups", "a group keeps its turn", "s.among.lists.move(s, false)", ""},
+	{"groups", "a group keeps its turn", "s.among.lists.move(s, false)\n\t\ts.line.turns", "s.line.turns"},
 	{"groups", "a source keeps its turn", "s.line.turns.sources.move(s.among, false)", ""},
 	{"groups", "one source gets every place of a group", " && !s.yields", ""},
 	{"groups", "a group that joins goes first", "s.among.lists.put(s, false)", "s.among.lists.put(s, true)"},
@@ -14,11 +14,11 @@ var throttleMutants = []mutant{
 	{"groups", "an isolated job takes no place", "g, usesGroupLimit: l == &bl.isolated}", "g}"},
 	{"groups", "an empty group stays", "all.end(g)", ""},
 	{"groups", "jobs with a place are blocked", "g.waiting-max(0, g.limit-g.dispatched))", "g.waiting)"},
-	{"rate", "an isolated job ignores the rate limit", "nil && p.rate.wait(now, p.cfg.RateLimit) == 0;", "nil;"},
+	{"rate", "an isolated job ignores the rate limit", "if p.parkIfLimited(now, l) {\n\t\t\tcontinue", "if false {\n\t\t\tcontinue"},
 	{"rate", "one more job starts", "- limit.Jobs", "- limit.Jobs - 1"},
 	{"rate", "a job counts from its dispatch", " && (b.held == 0 || b.started >= b.dispatched)", ""},
-	{"rate", "a restart forgets the starts", "p.rate.restart()", "p.rate = rateLimiter{}"},
-	{"rate", "jobs are buffered under a rate limit", "p.cfg.rateLimited() || ", ""},
+	{"rate", "a restart forgets the starts", "p.rates.restart()", "p.rates = rates{}"},
+	{"rate", "jobs are buffered under a rate limit", "return l.cfg.rateLimited() || ", "return "},
 	{"rate", "a frozen worker holds the rate limit", "now-b.progressedAt >= StartReportTimeout", "false"},
 	{"rate", "a pod that snoozes gets all jobs", "b.process.demote()\n\t\t\tp.snooze(now,", "\n\t\t\tp.snooze(now,"},
 	{"rate", "a frozen pod gets all jobs", "b.process.demote()\n\t}", "\n\t}"},

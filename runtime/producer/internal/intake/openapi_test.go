@@ -50,7 +50,9 @@ func TestOpenAPIListsEachRouteWithWhatItReads(t *testing.T) {
 func inputsOf(to route) (names []string) {
 	if to.reads == selectionInput {
 		for field := range reflect.TypeFor[job.Filter]().Fields() {
-			names = append(names, "query "+strings.ToLower(field.Name))
+			if to.path[1] != "count" || !slices.Contains([]string{"Reason", "Pattern", "Until", "Limit"}, field.Name) { // a count refuses these
+				names = append(names, "query "+strings.ToLower(field.Name))
+			}
 		}
 		return names
 	}
