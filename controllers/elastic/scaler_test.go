@@ -70,7 +70,7 @@ func (d *deciding) snapshot(t *testing.T) *control.Snapshot {
 // decideBy decides by what the producer said before.
 func (d *deciding) decideBy(t *testing.T, s *control.Snapshot) []types.UID {
 	t.Helper()
-	orders := d.scaler.decide(t.Context(), map[string]seen{"pool": {Pool: d.pool, changes: 1}}, false, knowledge{client: d.client, snapshot: s, pods: holdings(s, d.now), heard: d.now}, d.now)
+	orders := d.scaler.decide(t.Context(), map[string]seen{"pool": {Pool: d.pool, changes: 1}}, false, knowledge{client: d.client, snapshot: s, demands: demands{{snapshot: s}}, pods: holdings(s, d.now), heard: d.now}, d.now)
 	return slices.Sorted(maps.Keys(orders["pool"].Delete))
 }
 
@@ -253,7 +253,7 @@ func TestOrdersSaySinceWhenTheProducerRefuses(t *testing.T) {
 	refused := func(after time.Duration) time.Time {
 		d.now = began.Add(after)
 		orders := d.scaler.decide(t.Context(), map[string]seen{"pool": {Pool: d.pool, changes: 1}}, false,
-			knowledge{client: d.client, snapshot: answer, pods: holdings(answer, d.now), heard: d.now}, d.now)
+			knowledge{client: d.client, snapshot: answer, demands: demands{{snapshot: answer}}, pods: holdings(answer, d.now), heard: d.now}, d.now)
 		return orders["pool"].Refused
 	}
 	d.producer.Fail(errors.New("the queue is loading"))
@@ -277,7 +277,7 @@ func TestSurplusEndsWhenTheNumberRises(t *testing.T) {
 		r.Observe(pool, d.pool)
 		r.scalers[jobs].timeout = await.Patience
 		require.True(t, r.scales(jobs))
-		r.scale(t.Context(), jobs, knowledge{client: producer, snapshot: answer, pods: holdings(answer, time.Now()), heard: time.Now()})
+		r.scale(t.Context(), jobs, knowledge{client: producer, snapshot: answer, demands: demands{{snapshot: answer}}, pods: holdings(answer, time.Now()), heard: time.Now()})
 		order, decided := r.Order(pool, d.pool.UID)
 		require.True(t, decided)
 		return len(order.Surplus)
