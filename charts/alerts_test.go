@@ -33,6 +33,16 @@ const (
 	confirmed    = "jobs_confirmed_total{JOBS}"
 )
 
+// withLanes adds two lanes with a pool each. Jobs wait in the lane pages, which PEAK serves.
+func withLanes(series hour) hour {
+	all := hour{
+		`lane_pool{BASE,lane="default"}`: "1x60", `lane_pool{PEAK,lane="pages"}`: "1x60", "jobs_waiting{JOBS}": "3x60", confirmed: "7x60",
+		`lane_oldest_unstarted_job_age_seconds{JOBS,lane="pages"}`: "60+60x60", "jobs_in_flight{JOBS}": "0x60", "jobs_running{JOBS}": "0x60",
+	}
+	maps.Copy(all, series)
+	return all
+}
+
 var alertCases = []alertCase{
 	{"only a standby operator", hour{"operator_leader": "0x60"}, "OperatorDown"},
 	{"operator gone", hour{"operator_leader": "1x5 stale"}, "OperatorDown"},
@@ -131,6 +141,23 @@ var alertCases = []alertCase{
 	{"old jobs after a schedule has opened the pool", hour{
 		"workers{JOBS}": "0x5 2x55", unstartedAge: "40000x60", "pool_desired_workers{BASE}": "0x5 2x55", "decision_max_workers{BASE}": "0x5 2x55",
 	}, ""},
+	{"a lane's pool has no worker while another lane flows", withLanes(hour{"workers{JOBS}": "2x60", confirmed: "0+60x60"}), "LaneStalled"},
+	{"no lane has a worker", withLanes(hour{"workers{JOBS}": "0x60"}), "LaneStalled"},
+	{"a lane has no pool", withLanes(hour{"workers{JOBS}": "2x60", `lane_pool{PEAK,lane="pages"}`: "_"}), "LaneStalled"},
+	{"a lane is paused", withLanes(hour{"workers{JOBS}": "2x60", unstartedAge: "3000+60x60", `lane_paused{JOBS,lane="pages"}`: "1x60"}), ""},
+	{"a lane's pool is suspended", withLanes(hour{
+		"workers{JOBS}": "2x60", unstartedAge: "3000+60x60", `pool_condition{PEAK,condition="Available",reason="Suspended"}`: "1x60",
+	}), ""},
+	{"a lane's rate limit is spent", withLanes(hour{"workers{JOBS}": "0x60", `lane_rate_limit_wait_seconds{JOBS,lane="pages"}`: "9000-60x60"}), ""},
+	{"a lane's handlers hang", withLanes(hour{"workers{JOBS}": "2x60", `kind_jobs{JOBS,lane="pages",state="running"}`: "2x60"}), "JobsNotFinishing"},
+	{"only the pool of another lane can grow", withLanes(hour{
+		`decision_limited_by{PEAK,limit="MaxReplicas"}`: "1x60", `decision_jobs{PEAK,state="waiting"}`: "90x60", `kind_confirmed_total{JOBS,lane="pages"}`: "0+9x60",
+		"decision_wanted_workers{BASE}": "4x60", "decision_max_workers{BASE}": "5x60",
+	}), "PoolAtMaximum"},
+	{"another pool of the lane can grow", withLanes(hour{
+		`decision_limited_by{PEAK,limit="MaxReplicas"}`: "1x60", `decision_jobs{PEAK,state="waiting"}`: "90x60", `kind_confirmed_total{JOBS,lane="pages"}`: "0+9x60",
+		"decision_wanted_workers{BASE}": "4x60", "decision_max_workers{BASE}": "5x60", `lane_pool{BASE,lane="pages"}`: "1x60",
+	}), ""},
 	{"at zero while the rate limit is spent", hour{"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", rateWait: "9000-60x60"}, ""},
 	{"no worker when the rate limit allows a start", hour{"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", rateWait: "600-60x10 0x50"}, "JobsWithoutWorkers"},
 	{"idle workers while the rate limit is spent", hour{

@@ -12,6 +12,7 @@ import (
 type laneMetrics struct {
 	jobs, accepted, confirmed, rejected                     scraped
 	unstartedAge, blocked, paused, noPool, failing, tripped scraped
+	pool, rateWait                                          scraped
 }
 
 func newLaneMetrics() *laneMetrics {
@@ -25,13 +26,15 @@ func newLaneMetrics() *laneMetrics {
 		blocked:      gauge("workpull_lane_jobs_blocked", "Waiting jobs that cannot start because of the lane's `concurrency` or `delivery.groupConcurrency`.", "lane"),
 		paused:       gauge("workpull_lane_paused", "1 while the lane is paused.", "lane"),
 		noPool:       gauge("workpull_lane_without_pool", "1 while no pool serves the lane.", "lane"),
+		pool:         gauge("workpull_lane_pool", "1 for each pool that serves the lane. Absent unless the Producer or one of its pools has lanes.", "lane", "pool"),
+		rateWait:     gauge("workpull_lane_rate_limit_wait_seconds", "Time until the rate limit lets a job of the lane start. 0 if one can start now.", "lane"),
 		failing:      gauge("workpull_lane_jobs_failing", "`workpull_jobs_failing` for one lane.", "lane"),
 		tripped:      gauge("workpull_lane_circuit_breaker_tripped", "1 while the lane's circuit breaker assumes an outage.", "lane"),
 	}
 }
 
 func (m *laneMetrics) describe(to chan<- *prometheus.Desc) {
-	for _, s := range []scraped{m.jobs, m.accepted, m.confirmed, m.rejected, m.unstartedAge, m.blocked, m.paused, m.noPool, m.failing, m.tripped} {
+	for _, s := range []scraped{m.jobs, m.accepted, m.confirmed, m.rejected, m.unstartedAge, m.blocked, m.paused, m.noPool, m.failing, m.tripped, m.pool, m.rateWait} {
 		to <- s.desc
 	}
 }
@@ -43,6 +46,10 @@ func (m *laneMetrics) collect(to chan<- prometheus.Metric, l *workpull.LaneSnaps
 	to <- m.noPool.flag(l.NoPool, l.Name)
 	to <- m.failing.sample(float64(l.FailingJobs), l.Name)
 	to <- m.tripped.flag(l.BreakerTripped, l.Name)
+	to <- m.rateWait.sample(l.RateWait.Seconds(), l.Name)
+	for _, pool := range l.Pools {
+		to <- m.pool.sample(1, l.Name, pool)
+	}
 	for _, k := range l.Kinds {
 		for _, state := range [...]job.State{job.Scheduled, job.Waiting, job.Running, job.Delayed, job.Dead} {
 			to <- m.jobs.sample(float64(*k.Of(state)), l.Name, k.Kind, string(state))

@@ -129,7 +129,12 @@ groups:
           unless on (namespace, producer) (
             workpull_decision_wanted_workers < workpull_decision_max_workers
             unless on (namespace, pool) workpull_decision_limited_by{limit=~"StuckPods|ScaleUpPolicy"}
+            unless on (namespace, producer) workpull_lane_pool
           )
+          unless on (namespace, pool) (workpull_lane_pool and on (namespace, producer, lane) (
+            workpull_lane_pool and on (namespace, pool) workpull_decision_wanted_workers < workpull_decision_max_workers
+            unless on (namespace, pool) workpull_decision_limited_by{limit=~"StuckPods|ScaleUpPolicy"}
+          ))
           or max by (namespace, producer, pool) (ALERTS{alertname="WorkpullPoolAtMaximum"})
             and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
         for: 30m
@@ -165,11 +170,12 @@ groups:
           description: "To see what it waits for, run: kubectl -n {{ $labels.namespace }} describe workerpool {{ $labels.pool }}"
 
       # Jobs wait on purpose if all pools are suspended, are closed by a schedule, or wait for a place in a budget that
-      # can give them one. Only the operator knows that.
+      # can give them one. Only the operator knows that. A Producer with lanes has the next alert instead.
       - alert: WorkpullJobsWithoutWorkers
         expr: |
           max by (namespace, producer) (workpull_jobs_waiting > 0 and workpull_workers == 0 unless workpull_rate_limit_wait_seconds > 0)
           and on () workpull_operator_leader == 1
+          unless on (namespace, producer) workpull_lane_pool
           unless
           count by (namespace, producer) (workpull_pool_desired_workers) == count by (namespace, producer) (
             (
@@ -187,6 +193,34 @@ groups:
         annotations:
           summary: Jobs are waiting, and no worker is registered.
           description: "To find the cause, run: kubectl -n {{ $labels.namespace }} get workerpools"
+
+      - alert: WorkpullLaneStalled
+        expr: |
+          max by (namespace, producer, lane) (
+            workpull_lane_oldest_unstarted_job_age_seconds > 0 unless workpull_lane_paused == 1 unless workpull_lane_rate_limit_wait_seconds > 0
+          )
+          and on (namespace, producer) workpull_lane_pool
+          and on () workpull_operator_leader == 1
+          unless on (namespace, producer, lane) (
+            workpull_kind_jobs{state="running"} > 0 or rate(workpull_kind_confirmed_total[2m]) > 0 or rate(workpull_kind_rejected_total[2m]) > 0
+          )
+          unless
+          count by (namespace, producer, lane) (workpull_lane_pool) == count by (namespace, producer, lane) (workpull_lane_pool and on (namespace, pool) (
+            (
+              workpull_decision_max_workers == 0
+              or on (namespace, pool) (workpull_budget_pool_need > 0 and workpull_budget_pool_used == 0)
+            )
+            unless on (namespace, pool) workpull_pool_condition{condition=~"Degraded|Ready", reason=~"BudgetUnavailable|ResourceNotRequested|PodExceedsBudget|Starved"}
+            or on (namespace, pool) workpull_pool_condition{condition="Available", reason="Suspended"}
+          ))
+          or max by (namespace, producer, lane) (ALERTS{alertname="WorkpullLaneStalled"})
+            and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: Jobs are waiting in a lane, and none of them starts.
+          description: "To find the cause for the lane {{ $labels.lane }}, run: kubectl workpull top {{ $labels.producer }} -n {{ $labels.namespace }}"
 
       # The producer has already waited for up to 30 s. The range bridges its restart.
       - alert: WorkpullJobsFailing
@@ -216,6 +250,7 @@ groups:
           summary: More than nine in ten attempts are failing.
           description: "To see the reasons, run: kubectl workpull jobs {{ $labels.producer }} -n {{ $labels.namespace }} --state delayed --by reason"
 
+      # With lanes, only those count that have both running and waiting jobs. The others have WorkpullLaneStalled.
       - alert: WorkpullJobsNotFinishing
         expr: |
           max by (namespace, producer) (
@@ -224,6 +259,10 @@ groups:
             and rate(workpull_jobs_confirmed_total[5m]) == 0
             unless workpull_rate_limit_wait_seconds > 300
           )
+          unless on (namespace, producer) (workpull_lane_pool unless on (namespace, producer) (
+            workpull_lane_oldest_unstarted_job_age_seconds > 0 and on (namespace, producer, lane) workpull_kind_jobs{state="running"} > 0
+            unless workpull_lane_paused == 1 unless workpull_lane_rate_limit_wait_seconds > 300
+          ))
         for: 45m
         labels:
           severity: warning
@@ -232,7 +271,7 @@ groups:
           description: The handlers of {{ $labels.namespace }}/{{ $labels.producer }} are stuck or unavailable, or their jobs take very long.
 
       # Jobs grow old on purpose while all pools are suspended, are closed by a schedule or wait for their turn in a
-      # budget, and behind a rate limit or in a full group. The pools then get an hour to catch up.
+      # budget, behind a rate limit, in a full group, or in a lane that is held back. The pools then get an hour to catch up.
       - alert: WorkpullJobWaitingLong
         expr: |
           max by (namespace, producer) (workpull_oldest_unstarted_job_age_seconds > 3600 and workpull_workers > 0)
@@ -245,7 +284,12 @@ groups:
           unless on (namespace, producer) (
             max_over_time(workpull_jobs_blocked[1h]) > 0
             or max_over_time(workpull_rate_limit_wait_seconds[1h]) > 0
-            or max_over_time(workpull_decision_limited_by{limit="RateLimit"}[1h])
+            or max_over_time(workpull_decision_limited_by{limit=~"RateLimit|LaneLimit"}[1h])
+            or max_over_time(workpull_lane_paused[1h]) == 1 or max_over_time(workpull_lane_rate_limit_wait_seconds[1h]) > 0
+            or workpull_lane_pool and on (namespace, pool) (
+              min_over_time(workpull_decision_max_workers[1h]) == 0
+              or max_over_time(workpull_pool_condition{condition="Available", reason="Suspended"}[1h])
+            )
           )
         for: 5m
         labels:

@@ -71,7 +71,7 @@ func declaration(node ast.Node) (metric, bool) {
 		return metric{}, false
 	}
 	m := metric{Type: metricTypes[lastName(call.Fun)], Help: value(call.Args[len(call.Args)-1])}
-	if len(call.Args) > 2 && metricName.MatchString(value(call.Args[0])) && value(call.Args[1]) != "" {
+	if len(call.Args) > 2 && metricName.MatchString(value(call.Args[0])) && strings.Contains(value(call.Args[1]), " ") {
 		m.Help = value(call.Args[1])
 		for _, label := range call.Args[2:] {
 			m.Labels = append(m.Labels, value(label))
