@@ -153,3 +153,22 @@ func (c *Client) Cancel(ctx context.Context, id string) (job.State, error) {
 	j, err := c.api.Change(ctx, httpapi.Cancel, id)
 	return j.State, publicError(withUnknownState(ctx, err, id))
 }
+
+// Reschedule gives a scheduled job another run-at time, and returns the job. A time in the past means now.
+// A job in another state is refused with the status 409.
+func (c *Client) Reschedule(ctx context.Context, id string, runAt time.Time) (job.Info, error) {
+	if err := checkID(id); err != nil {
+		return job.Info{}, err
+	}
+	if runAt.IsZero() {
+		return job.Info{}, errors.New("the run-at time is zero; wanted the job's new time")
+	}
+	j, err := c.api.Reschedule(ctx, id, runAt)
+	return j, publicError(withUnknownState(ctx, err, id))
+}
+
+// Status returns the producer's counts, its lanes with their kinds, and its workers.
+func (c *Client) Status(ctx context.Context) (job.Status, error) {
+	status, err := c.api.Status(ctx)
+	return status, publicError(err)
+}

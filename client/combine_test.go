@@ -81,6 +81,8 @@ func TestCombinedSubmissions(t *testing.T) {
 			"new":           {client.Job{Body: []byte("\xff\x00"), ContentType: "image/png", Header: map[string]string{"To": "Zoë"}}, combinedOnly},
 			"empty":         {client.Job{}, combinedOnly},
 			"scheduled":     {client.Job{Options: job.Options{RunAt: time.Now().Add(time.Hour)}}, combinedOnly},
+			"lane and kind": {client.Job{Options: job.Options{Lane: "default", Kind: "mail"}}, combinedOnly},
+			"unknown lane":  {client.Job{Options: job.Options{Lane: "mails"}}, combinedFirst},
 			"with warnings": {client.Job{ContentType: "application/x-ndjson", Header: map[string]string{"a_b": "c"}}, combinedOnly},
 			"known":         {client.Job{ID: "done", Body: []byte("x")}, combinedOnly},
 			"other work":    {client.Job{ID: "done", Body: []byte("y")}, combinedFirst},

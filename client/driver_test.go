@@ -36,13 +36,25 @@ type call struct {
 	RequestTimeout float64           `json:"requestTimeout,omitempty"`
 	Headers        map[string]string `json:"headers,omitempty"`
 
-	// Method is submit, submitMany, get, result or cancel.
+	// Method is submit, submitMany, get, result, cancel, reschedule, status, count, list or cancelAll.
 	Method string `json:"method"`
 	ID     string `json:"id"`
 	// Jobs has one job for submit.
 	Jobs []newJob `json:"jobs"`
 	// Limit bounds a call of result, in seconds.
 	Limit float64 `json:"limit,omitempty"`
+	// RunAt is the Unix time for reschedule.
+	RunAt     int64     `json:"runAt,omitempty"`
+	Selection selection `json:"selection"`
+}
+
+// selection is a client.Selection with the names of the other clients.
+type selection struct {
+	State  job.State `json:"state,omitempty"`
+	Prefix string    `json:"prefix,omitempty"`
+	Group  string    `json:"group,omitempty"`
+	Kind   string    `json:"kind,omitempty"`
+	Lane   string    `json:"lane,omitempty"`
 }
 
 // newJob has one of JSON, Text and Base64. A driver converts each field to its language's own type.
@@ -60,6 +72,7 @@ type newJob struct {
 	MaxAttempts int     `json:"maxAttempts,omitempty"`
 	Priority    string  `json:"priority,omitempty"`
 	Group       string  `json:"group,omitempty"`
+	Lane        string  `json:"lane,omitempty"`
 }
 
 // outcome is what a call has returned or thrown.
@@ -83,13 +96,21 @@ type outcome struct {
 	// Comparison is that of a receipt or a refusal.
 	Comparison client.Comparison `json:"comparison"`
 
-	// Progress is that of get.
+	// Progress, Kind, Lane and RunAt are those of get, of reschedule, or of a listed job.
 	Progress *job.Progress `json:"progress"`
+	Kind     string        `json:"kind"`
+	Lane     string        `json:"lane"`
+	RunAt    time.Time     `json:"runAt"`
+
+	// Counts, Canceled and Lanes are those of count, cancelAll and status.
+	Counts   job.Counts       `json:"counts"`
+	Canceled int              `json:"canceled"`
+	Lanes    []job.LaneStatus `json:"lanes"`
 
 	// Base64 and ContentType are those of a result.
 	Base64      []byte `json:"base64"`
 	ContentType string `json:"contentType"`
-	// Jobs has an outcome for each job of submitMany, also with the error batch.
+	// Jobs has an outcome for each job of list, and of submitMany also with the error batch.
 	Jobs []outcome `json:"jobs"`
 }
 
@@ -142,8 +163,26 @@ func (c call) run(ctx context.Context, jobs *client.Client) (o outcome) {
 	case "submit":
 		return outcomeOf(jobs.Submit(ctx, c.Jobs[0].inGo()))
 	case "get":
-		j, err := jobs.Get(ctx, c.ID)
-		return outcome{ID: j.ID, State: string(j.State), Reason: j.Reason, Progress: j.Progress}.with(err)
+		return outcomeOfJob(jobs.Get(ctx, c.ID))
+	case "reschedule":
+		return outcomeOfJob(jobs.Reschedule(ctx, c.ID, time.Unix(c.RunAt, 0)))
+	case "status":
+		status, err := jobs.Status(ctx)
+		return outcome{Lanes: status.Lanes}.with(err)
+	case "count":
+		counts, err := jobs.Count(ctx, client.Selection(c.Selection))
+		return outcome{Counts: counts}.with(err)
+	case "list":
+		for j, err := range jobs.List(ctx, client.Selection(c.Selection)) {
+			if err != nil {
+				return o.with(err)
+			}
+			o.Jobs = append(o.Jobs, outcomeOfJob(j, nil))
+		}
+		return o
+	case "cancelAll":
+		canceled, err := jobs.CancelAll(ctx, client.Selection(c.Selection))
+		return outcome{Canceled: canceled}.with(err)
 	case "result":
 		result, err := jobs.Result(ctx, c.ID)
 		return outcome{Base64: result.Body, ContentType: result.ContentType}.with(err)
@@ -166,7 +205,7 @@ func (c call) run(ctx context.Context, jobs *client.Client) (o outcome) {
 
 func (n newJob) inGo() client.Job {
 	j := client.Job{ID: n.ID, JSON: n.JSON, Body: n.Base64, ContentType: n.ContentType, Header: n.Headers, Options: job.Options{
-		Timeout: job.Duration(seconds(n.Timeout)), MaxAttempts: n.MaxAttempts, Priority: job.Priority(n.Priority), Group: n.Group,
+		Timeout: job.Duration(seconds(n.Timeout)), MaxAttempts: n.MaxAttempts, Priority: job.Priority(n.Priority), Group: n.Group, Lane: n.Lane,
 	}}
 	if n.Text != "" {
 		j.Body, j.ContentType = []byte(n.Text), cmp.Or(n.ContentType, "text/plain; charset=utf-8")
@@ -178,6 +217,10 @@ func (n newJob) inGo() client.Job {
 		j.Options.Deadline = time.Unix(n.Deadline, 0)
 	}
 	return j
+}
+
+func outcomeOfJob(j job.Info, err error) outcome {
+	return outcome{ID: j.ID, State: string(j.State), Reason: j.Reason, Progress: j.Progress, Kind: j.Kind, Lane: j.Lane, RunAt: j.RunAt}.with(err)
 }
 
 func outcomeOf(r client.Receipt, err error) outcome {

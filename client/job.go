@@ -14,6 +14,7 @@ import (
 
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/jobid"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
@@ -28,7 +29,7 @@ type Job struct {
 	// ContentType and Header reach the handler, with the names in lower case.
 	ContentType string
 	Header      map[string]string
-	// Options say when and how the job runs.
+	// Options say when and how the job runs. Options.Kind is sent as the header kind, unless Header has that.
 	Options job.Options
 }
 
@@ -50,6 +51,7 @@ func (j Job) complete() (Job, error) {
 		}
 		j.Body, j.ContentType = bytes.TrimSpace(text.Bytes()), cmp.Or(j.ContentType, "application/json")
 	}
+	j.Header, j.Options.Kind = j.headerWithKind(), "" // a producer refuses the kind as an option
 	for name, values := range j.requestHeader() {
 		if len(values) > 1 {
 			return j, fmt.Errorf("the job has the header %.64q twice; wanted names that differ in more than case", name)
@@ -59,6 +61,21 @@ func (j Job) complete() (Job, error) {
 		}
 	}
 	return j, checkID(j.ID)
+}
+
+// headerWithKind does not change Header, which the caller may share among jobs.
+func (j Job) headerWithKind() map[string]string {
+	if j.Options.Kind == "" {
+		return j.Header
+	}
+	header := map[string]string{joboption.KindHeader: j.Options.Kind}
+	for name, value := range j.Header {
+		if strings.EqualFold(name, joboption.KindHeader) {
+			return j.Header
+		}
+		header[name] = value
+	}
+	return header
 }
 
 // requestHeader returns the headers for POST /v1/jobs.

@@ -15,7 +15,7 @@ from typing import Any
 from unittest import mock
 from uuid import UUID
 
-from workpull import BatchError, Dead, IdTakenError, Job, RefusedError, RunningJob, Snooze, Unavailable, current_job, testing
+from workpull import BatchError, Client, Dead, IdTakenError, Job, RefusedError, RunningJob, Snooze, Unavailable, current_job, testing
 
 EMPTY = Job(body="")
 inside = contextvars.ContextVar("inside", default=False)
@@ -210,6 +210,24 @@ class FakeClientTest(unittest.TestCase):
         self.assertEqual(asyncio.run(fake.result(asyncio.run(fake.submit(Job(json=2))).id)).json(), 1)
         self.assertEqual([each.state for each in client.run_all()], ["confirmed", "failed"])
         self.assertRaisesRegex(RefusedError, "is dead.*ZeroDivisionError", client.result, client.jobs[-1].id)
+
+    def test_selections(self) -> None:
+        client = testing.FakeClient()
+        client.submit_many([Job(id="a1", body="", headers={"kind": "mail"}, lane="mails"), Job(id="a2", body=""), Job(id="b", body="")])
+        self.assertEqual(list(client.list(kind="mail")), [{"id": "a1", "state": "waiting", "kind": "mail", "lane": "mails"}])
+        self.assertEqual(client.reschedule("b", timedelta(hours=1))["id"], "b")
+        self.assertEqual(client.cancel_all(lane="default", prefix="a"), 1)
+        self.assertRaisesRegex(RefusedError, "is dropped", client.reschedule, "a2", timedelta(hours=1))
+        self.assertEqual([each["id"] for each in client.list(state="dropped")], ["a2"])
+        counts = asyncio.run(testing.FakeAsyncClient(client).count())
+        self.assertEqual(counts, {"scheduled": 0, "waiting": 2, "running": 0, "delayed": 0, "dead": 0})
+
+    def test_a_selection_never_loses_an_argument(self) -> None:
+        for client in testing.FakeClient(), Client("http://127.0.0.1:1", retry_for=0):
+            self.assertRaisesRegex(TypeError, "group must be a str", client.cancel_all, kind="mail", group=None)
+            self.assertRaisesRegex(ValueError, "group is empty", client.cancel_all, kind="mail", group="")
+            self.assertRaisesRegex(TypeError, "unknown argument 'queue'", client.cancel_all, kind="mail", queue="a")
+            self.assertRaisesRegex(ValueError, "the selection is empty", client.cancel_all)
 
 
 if __name__ == "__main__":

@@ -25,7 +25,7 @@ function receipt(fields) {
 }
 
 /** @param {any} call */
-async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit }) {
+async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit, runAt, selection }) {
   const settings = { retryForMs: retryFor && retryFor * 1000, requestTimeoutMs: requestTimeout && requestTimeout * 1000, headers };
   const key = JSON.stringify([url, token, tokenFile]);
   const client = clients.get(key) ?? new Client(url, { ...settings, token, tokenFile });
@@ -43,6 +43,19 @@ async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, m
     }
     case "cancel":
       return { state: await client.cancel(id) };
+    case "reschedule":
+      return client.reschedule(id, new Date(runAt * 1000));
+    case "status":
+      return { lanes: (await client.status()).lanes };
+    case "count":
+      return { counts: await client.count(selection) };
+    case "list": {
+      const listed = [];
+      for await (const each of client.list(selection)) listed.push(each);
+      return { jobs: listed };
+    }
+    case "cancelAll":
+      return { canceled: await client.cancelAll(selection) };
   }
   throw new Error(`unknown method ${method}`);
 }

@@ -59,6 +59,17 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
             return {"base64": base64.b64encode(result.body).decode(), "contentType": result.content_type}
         case "cancel":
             return {"state": await value(client.cancel(call["id"]))}
+        case "reschedule":
+            return dict(await value(client.reschedule(call["id"], datetime.fromtimestamp(call["runAt"], timezone.utc))))
+        case "status":
+            return {"lanes": (await value(client.status()))["lanes"]}
+        case "count":
+            return {"counts": await value(client.count(**call["selection"]))}
+        case "list":
+            listed = client.list(**call["selection"])
+            return {"jobs": [each async for each in listed] if sys.argv[1:] else list(listed)}
+        case "cancelAll":
+            return {"canceled": await value(client.cancel_all(**call["selection"]))}
     raise NotImplementedError(call["method"])
 
 

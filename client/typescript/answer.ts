@@ -22,6 +22,19 @@ export class Answer {
     return reply;
   }
 
+  /** Returns the body's JSON, whatever the status. It is empty if the body is no JSON. */
+  fields<T>(): Partial<T> {
+    return Object(parse(decode(this.body))) as Partial<T>;
+  }
+
+  /** Returns an object that must have a field. Otherwise the JSON of another server would count as no jobs. */
+  having<T>(field: keyof T): T {
+    const reply = this.fields<T & { accepting: string }>();
+    if (this.status === 503 && reply.accepting) throw new Temporary(new WorkpullError(reply.accepting), this); // a status without counts
+    if (this.status >= 300 || !(field in reply)) throw this.failure();
+    return reply as T;
+  }
+
   /** Returns the replies to the lines that the producer has read, and a cause unless those are all. */
   lines(jobs: Submission[]): { replies: Reply[]; unread?: Error } {
     const replies = decode(this.body).trimEnd().split("\n").map(parse);

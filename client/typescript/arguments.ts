@@ -1,8 +1,9 @@
 // Checks the arguments of calls. An invalid one is a TypeError.
 
-import type { CallOptions } from "./types";
+import type { CallOptions, Selection } from "./types";
 
-export const optionNames = ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group"] as const;
+export const optionNames = ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group", "lane"] as const;
+const selectors = ["state", "prefix", "group", "kind", "lane"];
 
 export function need(condition: boolean, message: string): asserts condition {
   if (!condition) throw new TypeError(message);
@@ -32,6 +33,15 @@ export function checkId(id: string): string {
 
 export const pathOf = (id: string) => `/v1/jobs/${encodeURIComponent(checkId(id))}`;
 
+/** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */
+export function queryOf(selection: Selection, { mayBeEmpty = true } = {}): URLSearchParams {
+  checkFields("a selection", selection, selectors);
+  const fields = Object.entries(selection).map(([name, value]) => [name, checkValue(name, value)]);
+  for (const [name, value] of fields) need(value.trim() !== "", `${name} is empty; wanted a value, or no such field`);
+  need(mayBeEmpty || fields.length > 0, `the selection is empty; wanted at least one of ${selectors.join(", ")}`);
+  return new URLSearchParams(fields);
+}
+
 /** Checks a header's value. The errors do not quote it, because it may be a secret. */
 export function checkValue(name: string, value: unknown): string {
   need(typeof value === "string", `${name} must be a string, not ${typeof value}`);
@@ -51,7 +61,7 @@ export function checkHeaders(headers: Record<string, string> = {}): Record<strin
 }
 
 export function checkOption(name: (typeof optionNames)[number], value: unknown): string | number {
-  if (name === "priority" || name === "group") return checkValue(name, value);
+  if (name === "priority" || name === "group" || name === "lane") return checkValue(name, value);
   if (name === "maxAttempts") {
     need(Number.isInteger(value), "maxAttempts must be an integer");
     return value as number;

@@ -1,7 +1,7 @@
 // Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
 
 import { Temporary, temporary } from "./answer";
-import { pathOf, signalOf } from "./arguments";
+import { checkOption, pathOf, queryOf, signalOf } from "./arguments";
 import { concat, decode } from "./bytes";
 import { BatchError, errorFor, RefusedError, WorkpullError } from "./errors";
 import { describe, type Pending } from "./pending";
@@ -9,12 +9,16 @@ import { refusal } from "./reply";
 import { sleep } from "./signals";
 import { batches, type Line, Submission } from "./submission";
 import { type Retry, slowTransfer, Transport } from "./transport";
-import type { CallOptions, ClientOptions, Job, JobInfo, Receipt, Result, State } from "./types";
+import type { CallOptions, ClientOptions, Counts, Job, JobInfo, Receipt, Result, Selection, State, Status } from "./types";
 
 const resultWaitMs = 20_000;
 const firstWaitMs = 250; // of a call with a signal
 const firstTimeoutMs = 12_000; // a producer answers a small job within 10 s
 const ndjson = "application/x-ndjson";
+const pageJobs = 1000; // a producer allows no more
+
+/** One of the answers to a selection. `next` continues it. */
+type Part<T> = T & { next?: string };
 
 /** Calls one producer. A call rejects with a TypeError before it sends anything, and with a WorkpullError afterwards. */
 export class Client {
@@ -112,6 +116,57 @@ export class Client {
     return this.#transport.retry(signal, () => describe(id), async () => (await this.#transport.send("POST", `${pathOf(id)}/cancel`, signal)).job(id).state);
   }
 
+  /** Gives a scheduled job another time, and returns its fields. A job in another state is a RefusedError with the status 409. */
+  async reschedule(id: string, runAt: Date | string, options?: CallOptions): Promise<JobInfo> {
+    const signal = signalOf(options);
+    const [path, headers] = [`${pathOf(id)}/reschedule`, { "workpull-run-at": String(checkOption("runAt", runAt)) }];
+    return this.#transport.retry(signal, () => describe(id), async () => (await this.#transport.send("POST", path, signal, undefined, headers)).job(id));
+  }
+
+  /** Returns the producer's counts, its lanes with their kinds, and its workers. */
+  async status(options?: CallOptions): Promise<Status> {
+    return this.#read<Status>("/v1/status", "accepting", "the status is unknown", signalOf(options));
+  }
+
+  /** Returns the numbers of the selected jobs in each state. */
+  async count(selection: Selection = {}, options?: CallOptions): Promise<Counts> {
+    const signal = signalOf(options);
+    const counts: Counts = { scheduled: 0, waiting: 0, running: 0, delayed: 0, dead: 0 };
+    const read = (query: string) => this.#read<Part<Counts>>(`/v1/count?${query}`, "waiting", "the jobs are not counted", signal);
+    for await (const part of parts(queryOf(selection), read)) {
+      for (const state of Object.keys(counts) as (keyof Counts)[]) counts[state] += part[state];
+    }
+    return counts;
+  }
+
+  /** Yields the selected jobs, and fetches them in pages as the loop goes on. It needs the role Operate. */
+  async *list(selection: Selection = {}, options?: CallOptions): AsyncGenerator<JobInfo, void> {
+    const signal = signalOf(options);
+    const read = (query: string) => this.#read<Part<{ jobs: JobInfo[] }>>(`/v1/jobs?${query}`, "jobs", "the list is incomplete", signal);
+    const query = queryOf(selection);
+    query.set("limit", String(pageJobs));
+    for await (const { jobs } of parts(query, read)) yield* jobs;
+  }
+
+  /** Cancels the selected jobs, and returns their number. It needs a selection that is not empty, and the role Operate. */
+  async cancelAll(selection: Selection, options?: CallOptions): Promise<number> {
+    type Changes = Part<{ changed: number }>;
+    const signal = signalOf(options);
+    let canceled = 0;
+    const cancel = (query: string) => this.#transport.retry(signal, () => `at least ${canceled} jobs are canceled`, async () => {
+      const answer = await this.#transport.send("POST", `/v1/cancel?${query}`, signal);
+      if (answer.status >= 300) canceled += answer.fields<Changes>().changed ?? 0; // a 503 counts the changes that are certain
+      return answer.having<Changes>("changed");
+    });
+    for await (const { changed } of parts(queryOf(selection, { mayBeEmpty: false }), cancel)) canceled += changed;
+    return canceled;
+  }
+
+  // `known` ends the message of a call that gives up.
+  #read<T>(path: string, field: keyof T, known: string, signal?: AbortSignal): Promise<T> {
+    return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("GET", path, signal)).having<T>(field));
+  }
+
   // Sends the undecided lines once, and notes their outcomes. It throws unless all are then decided.
   async #sendBatch(lines: Line[], retry: Retry, signal?: AbortSignal): Promise<void> {
     const open = lines.filter(({ job }) => !job.outcome);
@@ -142,5 +197,15 @@ export class Client {
       retry.failures = 0;
     }
     if (cause) throw new Temporary(cause, answer);
+  }
+}
+
+/** Yields the answers to a selection, until one has no `next`. */
+async function* parts<T extends Part<object>>(query: URLSearchParams, ask: (query: string) => Promise<T>): AsyncGenerator<T, void> {
+  for (;;) {
+    const part = await ask(query.toString());
+    yield part;
+    if (!part.next) return;
+    query.set("after", part.next);
   }
 }

@@ -171,3 +171,22 @@ test("an AggregateError means what its members agree on", async () => {
   assert.deepEqual(await outcomeOf(new AggregateError([new Dead("a"), new Dead("b")])), ["dead", "a"]);
   for (const members of [[], [new Snooze(1), new Error()], [new Dead(), new Error()]]) assert.equal((await outcomeOf(new AggregateError(members)))[0], "failed");
 });
+
+test("a FakeClient counts, lists and cancels by selection", async () => {
+  const client = new FakeClient();
+  await client.submitMany([{ ...empty, id: "a1", headers: { kind: "mail" }, lane: "mails" }, { ...empty, id: "a2" }]);
+  await client.submit({ ...empty, id: "b", lane: "pages" });
+  assert.deepEqual((await client.list({ kind: "mail" }).next()).value, { id: "a1", state: "waiting", kind: "mail", lane: "mails" });
+  assert.equal((await client.reschedule("b", "1h")).lane, "pages");
+  assert.equal(await client.cancelAll({ lane: "default", prefix: "a" }), 1);
+  await assert.rejects(client.reschedule("a2", "1h"), /is dropped/);
+  assert.deepEqual(await client.count(), { scheduled: 0, waiting: 2, running: 0, delayed: 0, dead: 0 });
+  await assert.rejects(client.status(), /a FakeClient has no status/);
+});
+
+test("a selection never loses a field", async () => {
+  const client = new FakeClient();
+  await assert.rejects(client.cancelAll({ kind: "mail", group: undefined }), /TypeError: group must be a string/);
+  await assert.rejects(client.cancelAll({ kind: "mail", group: "" }), /TypeError: group is empty/);
+  await assert.rejects(client.cancelAll(/** @type {never} */ ({ kind: "mail", queue: "a" })), /TypeError: unknown field "queue"/);
+});

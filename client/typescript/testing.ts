@@ -6,7 +6,7 @@ import type { Handler, Hook } from "./handler";
 import { ReceivedJob } from "./received";
 import { runner } from "./run";
 import type { RunningJob } from "./running";
-import type { Job, Result, State } from "./types";
+import type { Job, JobInfo, Result, State } from "./types";
 
 /** How one attempt has ended. */
 export interface Outcome {
@@ -30,11 +30,21 @@ export interface RunOptions {
 }
 
 type Entry = { fields: Map<string, string>; body: Uint8Array; running?: AbortController; outcome?: Outcome };
-type Line = { id: string; contentType: string; header: Record<string, string>; group?: string; json?: unknown; text?: string; base64?: string };
+type Line = { id: string; contentType: string; header: Record<string, string>; group?: string; lane?: string; json?: unknown; text?: string; base64?: string };
 
 const states: Record<number, Outcome["state"]> = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
 const jobStates = { confirmed: "confirmed", failed: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" } as const;
 const stateOf = ({ outcome, running }: Entry): State => (outcome ? jobStates[outcome.state] : running ? "running" : "waiting");
+
+function infoOf(id: string, entry: Entry): JobInfo {
+  const [kind, group, lane] = ["header-kind", "group", "lane"].map((name) => entry.fields.get(`workpull-${name}`));
+  return { id, state: stateOf(entry), reason: entry.outcome?.reason, kind, group, lane: lane === "default" ? undefined : lane };
+}
+
+function cancel(entry: Entry): void {
+  if (stateOf(entry) === "running") entry.running?.abort();
+  else if (stateOf(entry) !== "confirmed") entry.outcome = { state: "canceled" };
+}
 
 /** Runs one attempt as serve does. */
 export async function runJob(handler: Handler, job: Job, options: RunOptions = {}): Promise<Outcome> {
@@ -45,11 +55,11 @@ export async function runJob(handler: Handler, job: Job, options: RunOptions = {
 
 async function attempt(handler: Handler, { fields, body }: Entry, { around, attempt = 1, lastAttempt, signal }: RunOptions): Promise<Outcome> {
   const job = new ReceivedJob(new Map([...fields, ["workpull-attempt", String(attempt)], ["workpull-last-attempt", String(lastAttempt)]]), body);
-  const [run, cancel] = [await runner(handler, around), () => job.cancel()];
-  signal?.addEventListener("abort", cancel);
-  if (signal?.aborted) cancel();
+  const [run, abort] = [await runner(handler, around), () => job.cancel()];
+  signal?.addEventListener("abort", abort);
+  if (signal?.aborted) abort();
   const { answer, error } = await run(job);
-  signal?.removeEventListener("abort", cancel);
+  signal?.removeEventListener("abort", abort);
   if (!answer.uninterrupted) return { state: "canceled", error };
   const bytes = typeof answer.body === "string" ? encode(answer.body) : (answer.body ?? new Uint8Array());
   const text = () => new TextDecoder().decode(bytes);
@@ -61,6 +71,7 @@ async function attempt(handler: Handler, { fields, body }: Entry, { around, atte
 /**
  * Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
  * A job runs when its result is asked for, or in runAll. Both need the handler.
+ * A job is in the lane that it names, and otherwise in the lane "default".
  */
 export class FakeClient extends Client {
   readonly #producer: FakeProducer;
@@ -102,6 +113,8 @@ class FakeProducer {
     const body = init.body as Uint8Array;
     if (route === "batch") return this.#addLines(new TextDecoder().decode(body).trimEnd().split("\n").map((line) => JSON.parse(line) as Line));
     if (id !== undefined) return this.#about(id, verb);
+    if (route === "status") return Response.json({ error: "a FakeClient has no status", wanted: "count, or a mock of status" }, { status: 501 });
+    if (route !== "jobs" || init.method === "GET") return this.#select(route, searchParams);
     const fromBytes = (text: string) => new TextDecoder().decode(Uint8Array.from(text, (each) => each.charCodeAt(0)));
     const fields = Object.entries(init.headers as Record<string, string>).map(([name, value]): [string, string] => [name, fromBytes(value)]);
     const reply = this.#add(searchParams.get("id") ?? "", fields, body);
@@ -109,10 +122,11 @@ class FakeProducer {
   };
 
   #addLines(lines: Line[]): Response {
-    const replies = lines.map(({ id, contentType, header, group, json, text, base64 }, i) => {
+    const replies = lines.map(({ id, contentType, header, group, lane, json, text, base64 }, i) => {
       const body = base64 === undefined ? encode(text ?? JSON.stringify(json)) : Uint8Array.from(atob(base64), (each) => each.charCodeAt(0));
       const fields = Object.entries(header).map(([name, value]): [string, string] => [`workpull-header-${name}`, value]);
       if (group !== undefined) fields.push(["workpull-group", group]);
+      if (lane !== undefined) fields.push(["workpull-lane", lane]);
       return { line: i + 1, ...this.#add(id, [...fields, ["content-type", contentType]], body) };
     });
     return new Response([...replies, {}].map((reply) => JSON.stringify(reply)).join("\n"), { headers: { "content-type": "application/x-ndjson" } });
@@ -133,16 +147,31 @@ class FakeProducer {
     return state === "dead" || state === "dropped" ? { ...known, status: 409, error: `job "${id}" is ${state}`, wanted: "a new id" } : { ...known, status: 202 };
   }
 
+  #select(route: string, query: URLSearchParams): Response {
+    const selected = [...this.entries].filter(([id, entry]) => {
+      const info = { ...infoOf(id, entry), lane: entry.fields.get("workpull-lane") ?? "default" };
+      const matches = (["state", "group", "kind", "lane"] as const).every((name) => !query.has(name) || query.get(name) === info[name]);
+      return matches && id.startsWith(query.get("prefix") ?? "") && (query.has("state") || !["confirmed", "dropped"].includes(info.state));
+    });
+    if (route === "jobs") return Response.json({ jobs: selected.map(([id, entry]) => infoOf(id, entry)) });
+    if (route === "count") {
+      const count = (state: string) => [state, selected.filter(([, entry]) => stateOf(entry) === state).length];
+      return Response.json(Object.fromEntries(["scheduled", "waiting", "running", "delayed", "dead"].map(count)));
+    }
+    for (const [, entry] of selected) cancel(entry);
+    return Response.json({ changed: selected.length });
+  }
+
   async #about(id: string, verb?: string): Promise<Response> {
     const entry = this.entries.get(id);
     if (!entry) return Response.json({ error: `job "${id}" is unknown`, wanted: "the id of a submitted job" }, { status: 404 });
     if (verb === "result" && stateOf(entry) === "waiting" && this.handler) await this.run(entry);
-    if (verb === "cancel" && stateOf(entry) === "running") entry.running?.abort();
-    else if (verb === "cancel" && stateOf(entry) !== "confirmed") entry.outcome = { state: "canceled" };
-    const info = { id, state: stateOf(entry), reason: entry.outcome?.reason };
+    if (verb === "cancel") cancel(entry);
+    const info = infoOf(id, entry);
     const refusal = (status: number, wanted: string) =>
       Response.json({ ...info, error: [`job "${id}" is ${info.state}`, info.reason].filter(Boolean).join(": "), wanted }, { status });
     if (verb === "cancel" && info.state === "confirmed") return refusal(409, "a job that has not ended");
+    if (verb === "reschedule" && info.state !== "waiting") return refusal(409, "a scheduled job");
     if (verb !== "result" || info.state === "running") return Response.json(info, { status: verb === "result" ? 202 : 200 });
     const { result } = entry.outcome ?? {};
     if (!result) return refusal(410, this.handler ? "a job with a result" : "a FakeClient with a handler");

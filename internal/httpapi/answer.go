@@ -147,3 +147,19 @@ func (a *Answer) job(id string) (j job.Info, err error) {
 	}
 	return j, err
 }
+
+// decodeWith is Decode for an answer that must have a field. Otherwise the JSON of another server would count as no jobs.
+func (a *Answer) decodeWith(field string, into any) error {
+	var status job.Status
+	if a.Status == http.StatusServiceUnavailable && json.Unmarshal(a.Body, &status) == nil && status.Accepting != "" {
+		return &Refusal{Status: a.Status, Problem: status.Accepting, retryAfter: a.retryAfter()} // a status without counts
+	}
+	var fields map[string]json.RawMessage
+	if err := a.Decode(&fields); err != nil {
+		return err
+	}
+	if fields[field] == nil {
+		return a.notOfProducer()
+	}
+	return a.Decode(into)
+}

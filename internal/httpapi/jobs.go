@@ -104,9 +104,18 @@ const (
 )
 
 // Change changes one job, and returns its state afterwards.
-func (c *Client) Change(ctx context.Context, change Change, id string) (j job.Info, err error) {
+func (c *Client) Change(ctx context.Context, change Change, id string) (job.Info, error) {
+	return c.post(ctx, id, string(change), nil)
+}
+
+// Reschedule gives a scheduled job another run-at time, and returns the job.
+func (c *Client) Reschedule(ctx context.Context, id string, runAt time.Time) (job.Info, error) {
+	return c.post(ctx, id, "reschedule", OptionHeader(job.Options{RunAt: runAt}))
+}
+
+func (c *Client) post(ctx context.Context, id, route string, header http.Header) (j job.Info, err error) {
 	err = c.Retry(ctx, func() error {
-		answer, err := c.Send(ctx, http.MethodPost, jobPath(id)+"/"+string(change), nil)
+		answer, err := c.send(ctx, http.MethodPost, jobPath(id)+"/"+route, header, nil)
 		if err == nil {
 			j, err = answer.job(id)
 		}
@@ -117,7 +126,10 @@ func (c *Client) Change(ctx context.Context, change Change, id string) (j job.In
 
 func query(f job.Filter) string {
 	values := url.Values{}
-	for name, value := range map[string]string{"state": string(f.State), "prefix": f.Prefix, "group": f.Group, "reason": f.Reason, "pattern": f.Pattern, "after": f.After} {
+	for name, value := range map[string]string{
+		"state": string(f.State), "prefix": f.Prefix, "group": f.Group, "kind": f.Kind, "lane": f.Lane,
+		"reason": f.Reason, "pattern": f.Pattern, "after": f.After,
+	} {
 		if value != "" {
 			values.Set(name, value)
 		}
@@ -133,8 +145,39 @@ func query(f job.Filter) string {
 
 // List returns one page of a list.
 func (c *Client) List(ctx context.Context, f job.Filter) (page job.Page, err error) {
-	err = c.Call(ctx, http.MethodGet, "/v1/jobs"+query(f), &page)
+	err = c.read(ctx, "/v1/jobs"+query(f), "jobs", &page)
 	return page, err
+}
+
+// Count counts all selected jobs by state.
+func (c *Client) Count(ctx context.Context, f job.Filter) (sum job.Counts, _ error) {
+	for {
+		var part job.Counts
+		if err := c.read(ctx, "/v1/count"+query(f), "waiting", &part); err != nil {
+			return job.Counts{}, err
+		}
+		sum.Add(part)
+		if f.After = part.Next; f.After == "" {
+			return sum, nil
+		}
+	}
+}
+
+// Status returns the producer's status, once that has counts.
+func (c *Client) Status(ctx context.Context) (status job.Status, err error) {
+	err = c.read(ctx, "/v1/status", "accepting", &status)
+	return status, err
+}
+
+// read repeats a GET until it has an answer to decode, which must have the field.
+func (c *Client) read(ctx context.Context, path, field string, into any) error {
+	return c.Retry(ctx, func() error {
+		answer, err := c.Send(ctx, http.MethodGet, path, nil)
+		if err != nil {
+			return err
+		}
+		return answer.decodeWith(field, into)
+	})
 }
 
 // Pages returns the pages of a list, up to the first error.
@@ -225,7 +268,7 @@ func (c *Client) ChangeAll(ctx context.Context, change Change, f job.Filter, pro
 			}
 			var part job.Changes
 			_ = json.Unmarshal(answer.Body, &part) // a 503 counts the changes that are certain
-			if err = answer.Decode(&part); err == nil {
+			if err = answer.decodeWith("changed", &part); err == nil {
 				f.After = part.Next
 			}
 			changed += part.Changed

@@ -31,6 +31,15 @@ class Answer:
             raise self.failure()
         return cast(JobInfo, reply)
 
+    def having(self, field: str) -> dict[str, Any]:
+        """Return an object that must have a field. Otherwise the JSON of another server would count as no jobs."""
+        reply = parse(self.body)
+        if self.status == 503 and reply.get("accepting"):  # a status without counts
+            raise Temporary(WorkpullError(reply["accepting"]), self.retry_after())
+        if self.status >= 300 or field not in reply:
+            raise self.failure()
+        return reply
+
     def is_batch(self) -> bool:
         return self.headers.get("content-type", "").partition(";")[0].strip().lower() == "application/x-ndjson"
 

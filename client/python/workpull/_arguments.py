@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from datetime import datetime, timedelta, timezone
 from urllib.parse import quote
 
+_SELECTORS = ("state", "prefix", "group", "kind", "lane")
+
 
 def check_id(id: str) -> str:
     if not isinstance(id, str):
@@ -35,6 +37,24 @@ def check_headers(headers: Mapping[str, str] | None) -> dict[str, str]:
             raise ValueError("a header name is invalid or repeated; wanted ASCII letters, digits and hyphens")
         checked[name.lower()] = check_value(f"the header {name}", value)
     return checked
+
+
+def check_selection(selection: Mapping[str, str], may_be_empty: bool = True) -> dict[str, str]:
+    """None is refused, because leaving it out would select more jobs than the caller has meant."""
+    for name, value in selection.items():
+        if name not in _SELECTORS:
+            raise TypeError(f"unknown argument {name!r} in a selection; wanted only {', '.join(_SELECTORS)}")
+        if not check_value(name, value):
+            raise ValueError(f"{name} is empty; wanted a value, or no such argument")
+    if not selection and not may_be_empty:
+        raise ValueError(f"the selection is empty; wanted at least one of {', '.join(_SELECTORS)}")
+    return dict(selection)
+
+
+def format_run_at(value: datetime | timedelta) -> str:
+    if not (text := format_time("run_at", value)):
+        raise TypeError("run_at must be a datetime or a timedelta, not None")
+    return text
 
 
 def to_seconds(name: str, value: float | timedelta) -> float:

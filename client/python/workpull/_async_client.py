@@ -1,17 +1,18 @@
 """The client for asyncio."""
 
 import asyncio
+import builtins
 import os
 import ssl
 import time
-from collections.abc import AsyncGenerator, Iterable, Mapping
-from datetime import timedelta
+from collections.abc import AsyncGenerator, AsyncIterator, Iterable, Mapping
+from datetime import datetime, timedelta
 from typing import TypeVar, cast
 
 from ._answer import Answer
 from ._calls import Calls, Pause, Steps, advance
 from ._request import Endpoint
-from ._types import Job, JobInfo, Receipt, Result
+from ._types import Counts, Job, JobInfo, Receipt, Result, Status
 
 try:
     from ._async_pool import Pool
@@ -42,7 +43,7 @@ class AsyncClient:
         """Submit a job, and return when it is accepted."""
         return await self._run(self._calls.submit(job))
 
-    async def submit_many(self, jobs: Iterable[Job]) -> list[Receipt]:
+    async def submit_many(self, jobs: Iterable[Job]) -> builtins.list[Receipt]:
         """Submit jobs in order, and return their receipts. Raise BatchError unless all are accepted."""
         return await self._run(self._calls.submit_many(jobs))
 
@@ -64,6 +65,32 @@ class AsyncClient:
     async def cancel(self, id: str) -> str:
         """Cancel a job. Return its state: "dropped", or "running" until its handler stops."""
         return await self._run(self._calls.cancel(id))
+
+    async def reschedule(self, id: str, run_at: datetime | timedelta) -> JobInfo:
+        """Give a scheduled job another time, and return its fields. A job in another state is a RefusedError with the status 409."""
+        return await self._run(self._calls.reschedule(id, run_at))
+
+    async def status(self) -> Status:
+        """Return the producer's counts, its lanes with their kinds, and its workers."""
+        return await self._run(self._calls.status())
+
+    async def count(self, **selection: str) -> Counts:
+        """Return the numbers of jobs in each state. The arguments state, prefix, group, kind and lane select the jobs."""
+        return await self._run(self._calls.count(selection))
+
+    async def list(self, **selection: str) -> AsyncIterator[JobInfo]:
+        """Yield the jobs that are selected as in count, and fetch them in pages as the loop goes on. It needs the role Operate."""
+        after = ""
+        while True:
+            jobs, after = await self._run(self._calls.page(selection, after))
+            for job in jobs:
+                yield job
+            if not after:
+                return
+
+    async def cancel_all(self, **selection: str) -> int:
+        """Cancel the jobs that are selected as in count, and return their number. It needs a selection, and the role Operate."""
+        return await self._run(self._calls.cancel_all(selection))
 
     async def close(self) -> None:
         """Close the idle connections of the running loop. A later call opens a new one."""

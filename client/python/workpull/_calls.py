@@ -1,4 +1,4 @@
-"""The rules of the five calls, for Client and AsyncClient.
+"""The rules of the calls, for Client and AsyncClient.
 
 A call is a generator that does no I/O. It yields each request and each pause, and its client carries them out.
 """
@@ -8,25 +8,26 @@ import math
 import random
 import ssl
 import time
-from collections.abc import Callable, Generator, Iterable
+from collections.abc import Callable, Generator, Iterable, Mapping
 from dataclasses import dataclass, replace
-from datetime import timedelta
-from typing import Any, TypeVar
-from urllib.parse import quote
+from datetime import datetime, timedelta
+from typing import Any, TypeVar, cast
+from urllib.parse import quote, urlencode
 
-from ._answer import TEMPORARY, Answer, Temporary, refusal_in
-from ._arguments import format_duration, job_path, to_seconds
+from ._answer import TEMPORARY, Answer, Temporary, parse, refusal_in
+from ._arguments import check_selection, format_duration, format_run_at, job_path, to_seconds
 from ._pending import describe
 from ._request import SLOW_TRANSFER, Request
 from ._submission import Submission, batches
 from ._tracing import current_trace
-from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, UnavailableError, WorkpullError
+from ._types import BatchError, Counts, Job, JobInfo, Receipt, RefusedError, Result, Status, UnavailableError, WorkpullError
 
 _RESULT_WAIT = 20  # seconds
 _LAST_LOOK = 1  # seconds before its time limit at which result learns the job's state; at most half of the call's time
 _FIRST_TIMEOUT = 12  # seconds; a producer answers a small job within 10
 _POLL_RATE = 200  # requests a second, for all results that a client cannot wait for
 _TURN = 0.002  # seconds of computing, after which an event loop gets a turn
+_PAGE = "1000"  # jobs; a producer allows no more
 _T = TypeVar("_T")
 
 
@@ -104,6 +105,40 @@ class Calls:
     def cancel(self, id: str) -> Steps[str]:
         return (yield from self._about(id, "POST", "/cancel"))["state"]
 
+    def reschedule(self, id: str, run_at: datetime | timedelta) -> Steps[JobInfo]:
+        return self._about(id, "POST", "/reschedule", {"workpull-run-at": format_run_at(run_at)})
+
+    def status(self) -> Steps[Status]:
+        return cast(Status, (yield from self._read("/v1/status", "accepting")))
+
+    def count(self, selection: Mapping[str, str]) -> Steps[Counts]:
+        query, counts = check_selection(selection), dict.fromkeys(Counts.__annotations__, 0)
+        while True:
+            part = yield from self._read("/v1/count?" + urlencode(query), "waiting")
+            counts = {state: number + part.get(state, 0) for state, number in counts.items()}
+            if not part.get("next"):
+                return cast(Counts, counts)
+            query["after"] = part["next"]
+
+    def page(self, selection: Mapping[str, str], after: str) -> Steps[tuple[list[JobInfo], str]]:
+        """Return a page of a list, and the argument after of the next page. That is empty for the first page, and after the last."""
+        query = check_selection(selection) | {"limit": _PAGE} | ({"after": after} if after else {})
+        page = yield from self._read("/v1/jobs?" + urlencode(query), "jobs")
+        return page["jobs"], page.get("next", "")
+
+    def cancel_all(self, selection: Mapping[str, str]) -> Steps[int]:
+        query, canceled = check_selection(selection, may_be_empty=False), 0
+
+        def attempt() -> Steps[dict[str, Any]]:
+            nonlocal canceled
+            answer = yield from _send(Request("POST", "/v1/cancel?" + urlencode(query)))
+            canceled += parse(answer.body).get("changed", 0)  # a 503 counts the changes that are certain
+            return answer.having("changed")
+
+        while after := (yield from _Retry(self.retry_for).run(attempt)).get("next"):
+            query["after"] = after
+        return canceled
+
     def result(self, id: str, timeout: float | timedelta | None, began: float, pollers: Callable[[], int] = lambda: 0) -> Steps[Result]:
         """pollers is 0 while the call has a connection to wait on. Otherwise it counts the calls that have none."""
         path, wait = job_path(id) + "/result", min(_RESULT_WAIT, self.timeout / 2)
@@ -141,9 +176,15 @@ class Calls:
             _add_text(error, describe(id, pending))
             raise
 
-    def _about(self, id: str, method: str, suffix: str) -> Steps[JobInfo]:
+    def _read(self, path: str, field: str) -> Steps[dict[str, Any]]:
+        def attempt() -> Steps[dict[str, Any]]:
+            return (yield from _send(Request("GET", path))).having(field)
+
+        return _Retry(self.retry_for).run(attempt)
+
+    def _about(self, id: str, method: str, suffix: str, headers: dict[str, str] | None = None) -> Steps[JobInfo]:
         def attempt() -> Steps[JobInfo]:
-            return (yield from _send(Request(method, job_path(id) + suffix))).job(id)
+            return (yield from _send(Request(method, job_path(id) + suffix, headers=headers or {}))).job(id)
 
         try:
             return (yield from _Retry(self.retry_for).run(attempt))

@@ -1,17 +1,18 @@
 """The client whose calls block."""
 
+import builtins
 import os
 import ssl
 import time
-from collections.abc import Iterable, Mapping
-from datetime import timedelta
+from collections.abc import Iterable, Iterator, Mapping
+from datetime import datetime, timedelta
 from typing import TypeVar, cast
 
 from ._answer import Answer
 from ._calls import Calls, Pause, Steps, advance
 from ._request import Endpoint
 from ._transport import Transport
-from ._types import Job, JobInfo, Receipt, Result
+from ._types import Counts, Job, JobInfo, Receipt, Result, Status
 
 _T = TypeVar("_T")
 
@@ -33,7 +34,7 @@ class Client:
         """Submit a job, and return when it is accepted."""
         return self._run(self._calls.submit(job))
 
-    def submit_many(self, jobs: Iterable[Job]) -> list[Receipt]:
+    def submit_many(self, jobs: Iterable[Job]) -> builtins.list[Receipt]:
         """Submit jobs in order, and return their receipts. Raise BatchError unless all are accepted."""
         return self._run(self._calls.submit_many(jobs))
 
@@ -51,6 +52,31 @@ class Client:
     def cancel(self, id: str) -> str:
         """Cancel a job. Return its state: "dropped", or "running" until its handler stops."""
         return self._run(self._calls.cancel(id))
+
+    def reschedule(self, id: str, run_at: datetime | timedelta) -> JobInfo:
+        """Give a scheduled job another time, and return its fields. A job in another state is a RefusedError with the status 409."""
+        return self._run(self._calls.reschedule(id, run_at))
+
+    def status(self) -> Status:
+        """Return the producer's counts, its lanes with their kinds, and its workers."""
+        return self._run(self._calls.status())
+
+    def count(self, **selection: str) -> Counts:
+        """Return the numbers of jobs in each state. The arguments state, prefix, group, kind and lane select the jobs."""
+        return self._run(self._calls.count(selection))
+
+    def list(self, **selection: str) -> Iterator[JobInfo]:
+        """Yield the jobs that are selected as in count, and fetch them in pages as the loop goes on. It needs the role Operate."""
+        after = ""
+        while True:
+            jobs, after = self._run(self._calls.page(selection, after))
+            yield from jobs
+            if not after:
+                return
+
+    def cancel_all(self, **selection: str) -> int:
+        """Cancel the jobs that are selected as in count, and return their number. It needs a selection, and the role Operate."""
+        return self._run(self._calls.cancel_all(selection))
 
     def close(self) -> None:
         """Close the idle connections. A later call opens a new one."""

@@ -43,6 +43,7 @@ class Submission:
             "maxAttempts": job.max_attempts,
             "priority": None if job.priority is None else check_value("priority", job.priority),
             "group": None if job.group is None else check_value("group", job.group),
+            "lane": None if job.lane is None else check_value("lane", job.lane),
         }
         self.options: dict[str, Any] = {name: value for name, value in options.items() if value is not None}
         self.in_doubt = False  # an earlier request may have created the job

@@ -24,6 +24,7 @@ class Job:
     max_attempts: int | None = None
     priority: Literal["high", "normal", "low"] | None = None
     group: str | None = None
+    lane: str | None = None  # without it, the header kind decides
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -85,6 +86,8 @@ class JobInfo(_Named, total=False):
     maxAttempts: int
     priority: str
     group: str
+    kind: str
+    lane: str  # absent for the lane default
     worker: str
     pod: str
     result: str
@@ -93,6 +96,63 @@ class JobInfo(_Named, total=False):
     started: str
     due: str
     confirmed: str
+
+
+class Counts(TypedDict):
+    """The numbers of unfinished and dead jobs in each state."""
+
+    scheduled: int
+    waiting: int
+    running: int
+    delayed: int
+    dead: int
+
+
+class _Totals(Counts):
+    accepted: int
+    confirmed: int
+    rejected: int
+
+
+class KindStatus(_Totals):
+    """Counts the jobs of one kind in one lane. The kind is empty for the jobs without one."""
+
+    kind: str
+
+
+class _Lane(_Totals):
+    name: str
+    kinds: list[KindStatus]
+
+
+class _Health(TypedDict, total=False):
+    blocked: int
+    rateLimit: dict[str, Any]
+    oldestSeconds: float
+    failingJobs: int
+    failingSeconds: float
+    failingReason: str
+    breakerTripped: bool
+    breakerOpen: bool
+
+
+class LaneStatus(_Lane, _Health, total=False):
+    """One lane, as the producer sends it. An optional field is absent while it is false, zero or empty."""
+
+    pools: list[str]
+    noPool: bool
+    paused: bool
+    concurrency: int
+
+
+class Status(_Totals, _Health):
+    """A producer's status, as the producer sends it. /v1/openapi.json describes further fields."""
+
+    producer: str
+    accepting: str  # "yes", or why new jobs are refused
+    inFlight: int
+    lanes: list[LaneStatus]
+    workers: list[dict[str, Any]]
 
 
 class WorkpullError(Exception):
@@ -134,5 +194,6 @@ def refusal(status: int, error: str, wanted: str, job: JobInfo | None = None) ->
 
 
 # Pickles and tracebacks have the public names, which every release knows.
-for _class in Job, Receipt, Result, JobInfo, Progress, WorkpullError, RefusedError, IdTakenError, UnavailableError, BatchError:
+for _class in (Job, Receipt, Result, JobInfo, Progress, Counts, KindStatus, LaneStatus, Status,
+               WorkpullError, RefusedError, IdTakenError, UnavailableError, BatchError):
     _class.__module__ = __package__ or __name__

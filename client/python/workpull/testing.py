@@ -3,21 +3,23 @@
 from __future__ import annotations
 
 import asyncio
+import builtins
 import contextvars
 import dataclasses
 import inspect
-from collections.abc import Callable, Iterable
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from datetime import timedelta
-from typing import Literal
+from datetime import datetime, timedelta
+from typing import Literal, cast
 
+from ._arguments import check_selection, format_run_at
 from ._async_client import AsyncClient
 from ._call import Call, Hook, await_out, in_context, run_out
 from ._client import Client
 from ._handler import CANCELED, Answer, RunningJob
 from ._kinds import as_handler
 from ._submission import Submission
-from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, WorkpullError, refusal
+from ._types import BatchError, Counts, Job, JobInfo, Receipt, RefusedError, Result, Status, WorkpullError, refusal
 
 __all__ = ["FakeAsyncClient", "FakeClient", "Outcome", "cancel", "run", "run_async"]
 
@@ -114,6 +116,7 @@ class FakeClient(Client):
     """Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
 
     A job runs when its result is asked for, or in run_all. Both need the handler.
+    A job is in the lane that it names, and otherwise in the lane default.
     """
 
     def __init__(self, handler: Callable[..., object] | None = None, *, around: Hook | None = None) -> None:
@@ -121,17 +124,17 @@ class FakeClient(Client):
         self.jobs: list[RunningJob] = []  # the same jobs, as a handler gets them
         self._handler, self._around = handler, around
         self._by_id: dict[str, RunningJob] = {}
-        self._groups: dict[str, str | None] = {}
+        self._options: dict[str, dict[str, str]] = {}
         self._outcomes: dict[str, Outcome | None] = {}  # None while the job runs
 
-    def run_all(self) -> list[Outcome]:
+    def run_all(self) -> builtins.list[Outcome]:
         """Run the jobs that have not run, also those that they submit, and return their outcomes."""
         return [self._attempt(job) for job in self.jobs if job.id not in self._outcomes]
 
     def submit(self, job: Job) -> Receipt:
         return self._add(job, Submission(job))
 
-    def submit_many(self, jobs: Iterable[Job]) -> list[Receipt]:
+    def submit_many(self, jobs: Iterable[Job]) -> builtins.list[Receipt]:
         outcomes: list[Receipt | WorkpullError] = []
         for job, new in [(job, Submission(job)) for job in jobs]:
             try:
@@ -145,11 +148,14 @@ class FakeClient(Client):
     def get(self, id: str) -> JobInfo:
         if id not in self._by_id:
             raise refusal(404, f"job {id!r} is unknown", "the id of a submitted job")
-        if not (outcome := self._outcomes.get(id)):
-            return {"id": id, "state": "running" if id in self._outcomes else "waiting"}
-        if outcome.state in ("failed", "dead"):
-            return {"id": id, "state": "dead", "reason": outcome.reason}
-        return {"id": id, "state": {"confirmed": "confirmed", "canceled": "dropped"}.get(outcome.state, "delayed")}
+        options, outcome = self._options[id], self._outcomes.get(id)
+        fields = {"id": id, "state": "running" if id in self._outcomes else "waiting", "kind": self._by_id[id].headers.get("kind"),
+                  "group": options.get("group"), "lane": None if options.get("lane") == "default" else options.get("lane")}
+        if outcome and outcome.state in ("failed", "dead"):
+            fields |= {"state": "dead", "reason": outcome.reason}
+        elif outcome:
+            fields["state"] = {"confirmed": "confirmed", "canceled": "dropped"}.get(outcome.state, "delayed")
+        return cast(JobInfo, {name: value for name, value in fields.items() if value is not None})
 
     def result(self, id: str, timeout: float | timedelta | None = None) -> Result:
         if self.get(id)["state"] == "waiting" and self._handler:
@@ -169,6 +175,30 @@ class FakeClient(Client):
             self._outcomes[id] = Outcome(state="canceled")
         return self.get(id)["state"]
 
+    def reschedule(self, id: str, run_at: datetime | timedelta) -> JobInfo:
+        format_run_at(run_at)
+        if (info := self.get(id))["state"] != "waiting":
+            raise refusal(409, f"job {id!r} is {info['state']}", "a scheduled job", info)
+        return info
+
+    def status(self) -> Status:
+        raise NotImplementedError("a FakeClient has no status; wanted count, or a mock of status")
+
+    def count(self, **selection: str) -> Counts:
+        states = [info["state"] for info in self.list(**selection)]
+        return cast(Counts, {state: states.count(state) for state in Counts.__annotations__})
+
+    def list(self, **selection: str) -> Iterator[JobInfo]:
+        wanted = check_selection(selection)
+        prefix = wanted.pop("prefix", "")
+        for info in [self.get(id) for id in self._by_id if id.startswith(prefix)]:
+            shown = "state" in wanted or info["state"] not in ("confirmed", "dropped")
+            if shown and all(info.get(name, "default" if name == "lane" else None) == value for name, value in wanted.items()):
+                yield info
+
+    def cancel_all(self, **selection: str) -> int:
+        return len([self.cancel(info["id"]) for info in self.list(**check_selection(selection, may_be_empty=False))])
+
     def close(self) -> None:
         pass
 
@@ -177,12 +207,12 @@ class FakeClient(Client):
             raise refusal(400, f"the priority is {job.priority!r}", "high, normal or low")
         if not (first := self._by_id.get(new.id)):
             self._by_id[new.id] = _received(new)
-            self._groups[new.id] = new.options.get("group")
+            self._options[new.id] = new.options
             self.submitted.append(job)
             self.jobs.append(self._by_id[new.id])
             return Receipt(id=new.id, state="waiting")
         info = self.get(new.id)
-        if (first.body, first.headers.get("kind"), self._groups[new.id]) != (new.body, new.header.get("kind"), new.options.get("group")):
+        if (first.body, first.headers.get("kind"), info.get("group")) != (new.body, new.header.get("kind"), new.options.get("group")):
             error = refusal(409, f"the id {new.id!r} belongs to a job with another body, kind or group", "a new id for new work")
         elif info["state"] in ("dead", "dropped"):
             error = refusal(409, f"job {new.id!r} is {info['state']}", "a new id", info)
@@ -213,7 +243,7 @@ class FakeAsyncClient(AsyncClient):
     async def submit(self, job: Job) -> Receipt:
         return self._client.submit(job)
 
-    async def submit_many(self, jobs: Iterable[Job]) -> list[Receipt]:
+    async def submit_many(self, jobs: Iterable[Job]) -> builtins.list[Receipt]:
         return self._client.submit_many(jobs)
 
     async def get(self, id: str) -> JobInfo:
@@ -228,6 +258,22 @@ class FakeAsyncClient(AsyncClient):
 
     async def cancel(self, id: str) -> str:
         return self._client.cancel(id)
+
+    async def reschedule(self, id: str, run_at: datetime | timedelta) -> JobInfo:
+        return self._client.reschedule(id, run_at)
+
+    async def status(self) -> Status:
+        return self._client.status()
+
+    async def count(self, **selection: str) -> Counts:
+        return self._client.count(**selection)
+
+    async def list(self, **selection: str) -> AsyncIterator[JobInfo]:
+        for info in self._client.list(**selection):
+            yield info
+
+    async def cancel_all(self, **selection: str) -> int:
+        return self._client.cancel_all(**selection)
 
     async def close(self) -> None:
         pass

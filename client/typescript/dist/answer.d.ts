@@ -11,6 +11,10 @@ export declare class Answer {
     readonly contentType: string;
     constructor(response: Response, body: Bytes, secrets: string[]);
     job(id: string): Reply;
+    /** Returns the body's JSON, whatever the status. It is empty if the body is no JSON. */
+    fields<T>(): Partial<T>;
+    /** Returns an object that must have a field. Otherwise the JSON of another server would count as no jobs. */
+    having<T>(field: keyof T): T;
     /** Returns the replies to the lines that the producer has read, and a cause unless those are all. */
     lines(jobs: Submission[]): {
         replies: Reply[];

@@ -25,6 +25,19 @@ class Answer {
             throw this.failure();
         return reply;
     }
+    /** Returns the body's JSON, whatever the status. It is empty if the body is no JSON. */
+    fields() {
+        return Object((0, reply_1.parse)((0, bytes_1.decode)(this.body)));
+    }
+    /** Returns an object that must have a field. Otherwise the JSON of another server would count as no jobs. */
+    having(field) {
+        const reply = this.fields();
+        if (this.status === 503 && reply.accepting)
+            throw new Temporary(new errors_1.WorkpullError(reply.accepting), this); // a status without counts
+        if (this.status >= 300 || !(field in reply))
+            throw this.failure();
+        return reply;
+    }
     /** Returns the replies to the lines that the producer has read, and a cause unless those are all. */
     lines(jobs) {
         const replies = (0, bytes_1.decode)(this.body).trimEnd().split("\n").map(reply_1.parse);

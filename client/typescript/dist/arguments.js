@@ -6,10 +6,12 @@ exports.need = need;
 exports.checkFields = checkFields;
 exports.signalOf = signalOf;
 exports.checkId = checkId;
+exports.queryOf = queryOf;
 exports.checkValue = checkValue;
 exports.checkHeaders = checkHeaders;
 exports.checkOption = checkOption;
-exports.optionNames = ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group"];
+exports.optionNames = ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group", "lane"];
+const selectors = ["state", "prefix", "group", "kind", "lane"];
 function need(condition, message) {
     if (!condition)
         throw new TypeError(message);
@@ -35,6 +37,15 @@ function checkId(id) {
 }
 const pathOf = (id) => `/v1/jobs/${encodeURIComponent(checkId(id))}`;
 exports.pathOf = pathOf;
+/** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */
+function queryOf(selection, { mayBeEmpty = true } = {}) {
+    checkFields("a selection", selection, selectors);
+    const fields = Object.entries(selection).map(([name, value]) => [name, checkValue(name, value)]);
+    for (const [name, value] of fields)
+        need(value.trim() !== "", `${name} is empty; wanted a value, or no such field`);
+    need(mayBeEmpty || fields.length > 0, `the selection is empty; wanted at least one of ${selectors.join(", ")}`);
+    return new URLSearchParams(fields);
+}
 /** Checks a header's value. The errors do not quote it, because it may be a secret. */
 function checkValue(name, value) {
     need(typeof value === "string", `${name} must be a string, not ${typeof value}`);
@@ -51,7 +62,7 @@ function checkHeaders(headers = {}) {
     return Object.fromEntries(checked);
 }
 function checkOption(name, value) {
-    if (name === "priority" || name === "group")
+    if (name === "priority" || name === "group" || name === "lane")
         return checkValue(name, value);
     if (name === "maxAttempts") {
         need(Number.isInteger(value), "maxAttempts must be an integer");

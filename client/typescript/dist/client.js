@@ -15,6 +15,7 @@ const resultWaitMs = 20_000;
 const firstWaitMs = 250; // of a call with a signal
 const firstTimeoutMs = 12_000; // a producer answers a small job within 10 s
 const ndjson = "application/x-ndjson";
+const pageJobs = 1000; // a producer allows no more
 /** Calls one producer. A call rejects with a TypeError before it sends anything, and with a WorkpullError afterwards. */
 class Client {
     #transport;
@@ -113,6 +114,54 @@ class Client {
         const signal = (0, arguments_1.signalOf)(options);
         return this.#transport.retry(signal, () => (0, pending_1.describe)(id), async () => (await this.#transport.send("POST", `${(0, arguments_1.pathOf)(id)}/cancel`, signal)).job(id).state);
     }
+    /** Gives a scheduled job another time, and returns its fields. A job in another state is a RefusedError with the status 409. */
+    async reschedule(id, runAt, options) {
+        const signal = (0, arguments_1.signalOf)(options);
+        const [path, headers] = [`${(0, arguments_1.pathOf)(id)}/reschedule`, { "workpull-run-at": String((0, arguments_1.checkOption)("runAt", runAt)) }];
+        return this.#transport.retry(signal, () => (0, pending_1.describe)(id), async () => (await this.#transport.send("POST", path, signal, undefined, headers)).job(id));
+    }
+    /** Returns the producer's counts, its lanes with their kinds, and its workers. */
+    async status(options) {
+        return this.#read("/v1/status", "accepting", "the status is unknown", (0, arguments_1.signalOf)(options));
+    }
+    /** Returns the numbers of the selected jobs in each state. */
+    async count(selection = {}, options) {
+        const signal = (0, arguments_1.signalOf)(options);
+        const counts = { scheduled: 0, waiting: 0, running: 0, delayed: 0, dead: 0 };
+        const read = (query) => this.#read(`/v1/count?${query}`, "waiting", "the jobs are not counted", signal);
+        for await (const part of parts((0, arguments_1.queryOf)(selection), read)) {
+            for (const state of Object.keys(counts))
+                counts[state] += part[state];
+        }
+        return counts;
+    }
+    /** Yields the selected jobs, and fetches them in pages as the loop goes on. It needs the role Operate. */
+    async *list(selection = {}, options) {
+        const signal = (0, arguments_1.signalOf)(options);
+        const read = (query) => this.#read(`/v1/jobs?${query}`, "jobs", "the list is incomplete", signal);
+        const query = (0, arguments_1.queryOf)(selection);
+        query.set("limit", String(pageJobs));
+        for await (const { jobs } of parts(query, read))
+            yield* jobs;
+    }
+    /** Cancels the selected jobs, and returns their number. It needs a selection that is not empty, and the role Operate. */
+    async cancelAll(selection, options) {
+        const signal = (0, arguments_1.signalOf)(options);
+        let canceled = 0;
+        const cancel = (query) => this.#transport.retry(signal, () => `at least ${canceled} jobs are canceled`, async () => {
+            const answer = await this.#transport.send("POST", `/v1/cancel?${query}`, signal);
+            if (answer.status >= 300)
+                canceled += answer.fields().changed ?? 0; // a 503 counts the changes that are certain
+            return answer.having("changed");
+        });
+        for await (const { changed } of parts((0, arguments_1.queryOf)(selection, { mayBeEmpty: false }), cancel))
+            canceled += changed;
+        return canceled;
+    }
+    // `known` ends the message of a call that gives up.
+    #read(path, field, known, signal) {
+        return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("GET", path, signal)).having(field));
+    }
     // Sends the undecided lines once, and notes their outcomes. It throws unless all are then decided.
     async #sendBatch(lines, retry, signal) {
         const open = lines.filter(({ job }) => !job.outcome);
@@ -150,3 +199,13 @@ class Client {
     }
 }
 exports.Client = Client;
+/** Yields the answers to a selection, until one has no `next`. */
+async function* parts(query, ask) {
+    for (;;) {
+        const part = await ask(query.toString());
+        yield part;
+        if (!part.next)
+            return;
+        query.set("after", part.next);
+    }
+}

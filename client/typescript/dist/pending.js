@@ -13,6 +13,9 @@ const whyWaiting = new Map([
     ["shortOfTime", "behind later jobs, because it would probably miss its deadline"],
     ["shortOfMemory", "because failed jobs have used up the producer's memory"],
     ["queueStalled", "because the queue is full or too slow to store outcomes"],
+    ["lanePaused", "because its lane is paused"],
+    ["laneFull", "because its lane is at its limit"],
+    ["noPool", "because no pool serves its lane"],
     ["circuitOpen", "because no job succeeds and the circuit breaker holds back its retry"],
 ]);
 const withText = (start, text) => (text ? `${start}: ${text}` : start);

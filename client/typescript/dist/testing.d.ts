@@ -26,6 +26,7 @@ export declare function runJob(handler: Handler, job: Job, options?: RunOptions)
 /**
  * Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
  * A job runs when its result is asked for, or in runAll. Both need the handler.
+ * A job is in the lane that it names, and otherwise in the lane "default".
  */
 export declare class FakeClient extends Client {
     #private;

@@ -10,6 +10,16 @@ const run_1 = require("./run");
 const states = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
 const jobStates = { confirmed: "confirmed", failed: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" };
 const stateOf = ({ outcome, running }) => (outcome ? jobStates[outcome.state] : running ? "running" : "waiting");
+function infoOf(id, entry) {
+    const [kind, group, lane] = ["header-kind", "group", "lane"].map((name) => entry.fields.get(`workpull-${name}`));
+    return { id, state: stateOf(entry), reason: entry.outcome?.reason, kind, group, lane: lane === "default" ? undefined : lane };
+}
+function cancel(entry) {
+    if (stateOf(entry) === "running")
+        entry.running?.abort();
+    else if (stateOf(entry) !== "confirmed")
+        entry.outcome = { state: "canceled" };
+}
 /** Runs one attempt as serve does. */
 async function runJob(handler, job, options = {}) {
     const producer = new FakeProducer();
@@ -18,12 +28,12 @@ async function runJob(handler, job, options = {}) {
 }
 async function attempt(handler, { fields, body }, { around, attempt = 1, lastAttempt, signal }) {
     const job = new received_1.ReceivedJob(new Map([...fields, ["workpull-attempt", String(attempt)], ["workpull-last-attempt", String(lastAttempt)]]), body);
-    const [run, cancel] = [await (0, run_1.runner)(handler, around), () => job.cancel()];
-    signal?.addEventListener("abort", cancel);
+    const [run, abort] = [await (0, run_1.runner)(handler, around), () => job.cancel()];
+    signal?.addEventListener("abort", abort);
     if (signal?.aborted)
-        cancel();
+        abort();
     const { answer, error } = await run(job);
-    signal?.removeEventListener("abort", cancel);
+    signal?.removeEventListener("abort", abort);
     if (!answer.uninterrupted)
         return { state: "canceled", error };
     const bytes = typeof answer.body === "string" ? (0, bytes_1.encode)(answer.body) : (answer.body ?? new Uint8Array());
@@ -37,6 +47,7 @@ async function attempt(handler, { fields, body }, { around, attempt = 1, lastAtt
 /**
  * Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
  * A job runs when its result is asked for, or in runAll. Both need the handler.
+ * A job is in the lane that it names, and otherwise in the lane "default".
  */
 class FakeClient extends client_1.Client {
     #producer;
@@ -82,17 +93,23 @@ class FakeProducer {
             return this.#addLines(new TextDecoder().decode(body).trimEnd().split("\n").map((line) => JSON.parse(line)));
         if (id !== undefined)
             return this.#about(id, verb);
+        if (route === "status")
+            return Response.json({ error: "a FakeClient has no status", wanted: "count, or a mock of status" }, { status: 501 });
+        if (route !== "jobs" || init.method === "GET")
+            return this.#select(route, searchParams);
         const fromBytes = (text) => new TextDecoder().decode(Uint8Array.from(text, (each) => each.charCodeAt(0)));
         const fields = Object.entries(init.headers).map(([name, value]) => [name, fromBytes(value)]);
         const reply = this.#add(searchParams.get("id") ?? "", fields, body);
         return Response.json(reply, { status: reply.status });
     };
     #addLines(lines) {
-        const replies = lines.map(({ id, contentType, header, group, json, text, base64 }, i) => {
+        const replies = lines.map(({ id, contentType, header, group, lane, json, text, base64 }, i) => {
             const body = base64 === undefined ? (0, bytes_1.encode)(text ?? JSON.stringify(json)) : Uint8Array.from(atob(base64), (each) => each.charCodeAt(0));
             const fields = Object.entries(header).map(([name, value]) => [`workpull-header-${name}`, value]);
             if (group !== undefined)
                 fields.push(["workpull-group", group]);
+            if (lane !== undefined)
+                fields.push(["workpull-lane", lane]);
             return { line: i + 1, ...this.#add(id, [...fields, ["content-type", contentType]], body) };
         });
         return new Response([...replies, {}].map((reply) => JSON.stringify(reply)).join("\n"), { headers: { "content-type": "application/x-ndjson" } });
@@ -113,20 +130,36 @@ class FakeProducer {
         const known = { id, state, known: true, sameBody: true };
         return state === "dead" || state === "dropped" ? { ...known, status: 409, error: `job "${id}" is ${state}`, wanted: "a new id" } : { ...known, status: 202 };
     }
+    #select(route, query) {
+        const selected = [...this.entries].filter(([id, entry]) => {
+            const info = { ...infoOf(id, entry), lane: entry.fields.get("workpull-lane") ?? "default" };
+            const matches = ["state", "group", "kind", "lane"].every((name) => !query.has(name) || query.get(name) === info[name]);
+            return matches && id.startsWith(query.get("prefix") ?? "") && (query.has("state") || !["confirmed", "dropped"].includes(info.state));
+        });
+        if (route === "jobs")
+            return Response.json({ jobs: selected.map(([id, entry]) => infoOf(id, entry)) });
+        if (route === "count") {
+            const count = (state) => [state, selected.filter(([, entry]) => stateOf(entry) === state).length];
+            return Response.json(Object.fromEntries(["scheduled", "waiting", "running", "delayed", "dead"].map(count)));
+        }
+        for (const [, entry] of selected)
+            cancel(entry);
+        return Response.json({ changed: selected.length });
+    }
     async #about(id, verb) {
         const entry = this.entries.get(id);
         if (!entry)
             return Response.json({ error: `job "${id}" is unknown`, wanted: "the id of a submitted job" }, { status: 404 });
         if (verb === "result" && stateOf(entry) === "waiting" && this.handler)
             await this.run(entry);
-        if (verb === "cancel" && stateOf(entry) === "running")
-            entry.running?.abort();
-        else if (verb === "cancel" && stateOf(entry) !== "confirmed")
-            entry.outcome = { state: "canceled" };
-        const info = { id, state: stateOf(entry), reason: entry.outcome?.reason };
+        if (verb === "cancel")
+            cancel(entry);
+        const info = infoOf(id, entry);
         const refusal = (status, wanted) => Response.json({ ...info, error: [`job "${id}" is ${info.state}`, info.reason].filter(Boolean).join(": "), wanted }, { status });
         if (verb === "cancel" && info.state === "confirmed")
             return refusal(409, "a job that has not ended");
+        if (verb === "reschedule" && info.state !== "waiting")
+            return refusal(409, "a scheduled job");
         if (verb !== "result" || info.state === "running")
             return Response.json(info, { status: verb === "result" ? 202 : 200 });
         const { result } = entry.outcome ?? {};

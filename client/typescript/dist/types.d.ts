@@ -20,6 +20,8 @@ export type Job = ({
     maxAttempts?: number;
     priority?: "high" | "normal" | "low";
     group?: string;
+    /** Without it, the header `kind` decides. */
+    lane?: string;
 };
 export type State = "scheduled" | "waiting" | "running" | "delayed" | "dead" | "confirmed" | "dropped";
 /** How a submission compares with the job that had its id already. */
@@ -39,6 +41,9 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
     id: string;
     state: State;
     detail?: string;
+    kind?: string;
+    /** It is absent for the lane "default". */
+    lane?: string;
     canceling?: boolean;
     attempt?: number;
     /** The latest report of a running job's handler. The fraction is from 0 to 1. */
@@ -66,6 +71,59 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
     due?: string;
     confirmed?: string;
 }
+/** Selects the jobs that match each of its fields. A field that is present must have a value. */
+export interface Selection {
+    /** Without it, confirmed and dropped jobs are left out. Only `list` can select those. */
+    state?: State;
+    /** The beginning of the id. */
+    prefix?: string;
+    group?: string;
+    kind?: string;
+    lane?: string;
+}
+/** The numbers of unfinished and dead jobs in each state. */
+export type Counts = Record<Exclude<State, "confirmed" | "dropped">, number>;
+interface Totals extends Counts {
+    accepted: number;
+    confirmed: number;
+    rejected: number;
+}
+/** Counts the jobs of one kind in one lane. The kind is empty for the jobs without one. */
+export interface KindStatus extends Totals {
+    kind: string;
+}
+interface Health {
+    blocked?: number;
+    rateLimit?: {
+        jobs: number;
+        interval: string;
+        waitSeconds: number;
+    };
+    oldestSeconds?: number;
+    failingJobs?: number;
+    failingSeconds?: number;
+    failingReason?: string;
+    breakerTripped?: boolean;
+    breakerOpen?: boolean;
+}
+/** One lane, as the producer sends it. An optional field is absent while it is false, zero or empty. */
+export interface LaneStatus extends Totals, Health {
+    name: string;
+    kinds: KindStatus[];
+    pools?: string[];
+    noPool?: boolean;
+    paused?: boolean;
+    concurrency?: number;
+}
+/** A producer's status, as the producer sends it. /v1/openapi.json describes further fields. */
+export interface Status extends Totals, Health {
+    producer: string;
+    /** It is "yes", or says why new jobs are refused. */
+    accepting: string;
+    inFlight: number;
+    lanes: LaneStatus[];
+    workers: Record<string, unknown>[];
+}
 /** What a handler returned. Both fields are empty if it returned nothing. */
 export interface Result {
     body: Uint8Array;
@@ -92,3 +150,4 @@ export interface CallOptions {
     /** Ends the call with the signal's reason, or submitMany with a BatchError. No job is canceled. The message of a time-out names the job. */
     signal?: AbortSignal;
 }
+export {};
