@@ -6,6 +6,7 @@ import importlib
 import logging
 import sys
 import unittest
+import urllib.request
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
@@ -184,6 +185,27 @@ class MeaningTest(unittest.TestCase):
             self.assertEqual(of(Snooze(9), Unavailable(2)), ("unavailable", 2))
             self.assertEqual(of(Snooze(1), OSError()), ("failed", 0))
             self.assertEqual(of(OSError(), Snooze(1), Dead()), ("dead", 0))
+
+
+class ReasonTest(unittest.TestCase):
+    def test_a_failure_in_the_standard_library_has_the_handlers_line(self) -> None:
+        def fetch(_: RunningJob) -> None:
+            urllib.request.urlopen("nothing://")
+
+        self.assertRegex(testing.run(fetch, EMPTY).reason, rf"^URLError: .*test_testing.py:{fetch.__code__.co_firstlineno + 1}\)$")
+
+    def test_the_innermost_line_of_the_application_counts(self) -> None:
+        shop, requests = "/venv/site-packages/shop/", "/usr/lib/python3/dist-packages/requests/api.py"
+        for want, paths in {
+            "mail.py": ["/app/tasks.py", requests, "/app/mail.py", requests, urllib.request.__file__, "<string>"],
+            "tasks.py": [requests, "/app/tasks.py", testing.__file__],
+            "installed.py": [shop + "tasks.py", shop + "installed.py", requests],
+            "request.py": [urllib.request.__file__],
+        }.items():
+            handler = eval(compile("lambda job: 1 / 0", paths[-1], "eval"))
+            for path in reversed(paths[:-1]):
+                handler = eval(compile("lambda job: inner(job)", path, "eval"), {"inner": handler})
+            self.assertEqual(testing.run(handler, EMPTY).reason, f"ZeroDivisionError: division by zero ({want}:1)")
 
 
 class FakeClientTest(unittest.TestCase):

@@ -190,17 +190,23 @@ function answerToError(job: ReceivedJob, error: unknown): Answer {
 
 const isError = (value: unknown): value is Error => value instanceof Error || typeOf(value) === "Error";
 
-/** Names an exception, the line that threw it, and its causes. */
+/** Names an exception, its line in the application, and its causes. */
 function describe(error: unknown): string {
   if (!isError(error)) return `the handler threw ${show(error)}`;
   const parts: string[] = [];
   for (let cause: unknown = error; cause !== undefined && parts.length < maxCauses; ) {
     if (!isError(cause)) return [...parts, show(cause)].join("; caused by ");
-    const line = /^ +at (?!.*node:).*?([^/\\ (]+:\d+):\d+\)?$/m.exec(String(cause.stack).slice(-maxReason))?.[1];
+    const line = lineOf(cause);
     parts.push([cause.name, messageOf(cause)].filter(Boolean).join(": ") + (line ? ` (${line})` : ""));
     cause = cause.cause ?? (cause as Partial<AggregateError>).errors?.[0];
   }
   return parts.join("; caused by ");
+}
+
+/** Returns the innermost line outside of packages, as in "tasks.js:7". Without one, it returns the innermost outside of Node.js. */
+function lineOf(error: Error): string | undefined {
+  const frames = [...String(error.stack).slice(-maxReason).matchAll(/^ +at (?!.*node:).*?([^/\\ (]+:\d+):\d+\)?$/gm)];
+  return (frames.find(([frame]) => !/[/\\](node_modules|(workpull|typescript)[/\\]dist)[/\\]/.test(frame)) ?? frames[0])?.[1];
 }
 
 const messageOf = (error: unknown) => (isError(error) ? shorten(mask(String(error.message)), maxReason) : show(error));

@@ -190,3 +190,11 @@ test("a selection never loses a field", async () => {
   await assert.rejects(client.cancelAll({ kind: "mail", group: "" }), /TypeError: group is empty/);
   await assert.rejects(client.cancelAll(/** @type {never} */ ({ kind: "mail", queue: "a" })), /TypeError: unknown field "queue"/);
 });
+
+test("a reason has the innermost line of the application", async () => {
+  const library = ["node:net:1:2", "settle (/app/node_modules/axios/settle.js:19:12)", "file:///clone/client/typescript/dist/client.js:3:4"];
+  for (const [want, frames] of Object.entries({ "mail.js:7": [...library, "async send (/app/mail.js:7:1)", "/app/main.js:2:1"], "settle.js:19": library })) {
+    const error = Object.assign(new Error("refused"), { stack: ["Error: refused", ...frames].join("\n    at ") });
+    assert.deepEqual(await outcomeOf(error), ["failed", `Error: refused (${want})`]);
+  }
+});

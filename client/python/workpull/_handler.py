@@ -6,9 +6,7 @@ import dataclasses
 import json
 import logging
 import math
-import os
 import threading
-import traceback
 from collections.abc import Callable
 from contextlib import suppress
 from contextvars import ContextVar
@@ -16,7 +14,7 @@ from datetime import timedelta
 from time import monotonic
 from typing import Any, NamedTuple, SupportsFloat
 
-from . import _json
+from . import _json, _location
 from ._mask import mask, mask_record, members
 from ._types import Result
 
@@ -295,13 +293,11 @@ def _text(error: BaseException) -> str:
 
 
 def _describe(error: BaseException) -> str:
-    """Name an exception, the line that raised it, and its causes."""
+    """Name an exception, its line in the application, and its causes."""
     parts: list[str] = []
     cause: BaseException | None = error
     while cause is not None and len(parts) < _MAX_CAUSES:
         part = f"{type(cause).__name__}: {_text(cause)}".removesuffix(": ")
-        for frame, line in list(traceback.walk_tb(cause.__traceback__))[-1:]:
-            part += f" ({os.path.basename(frame.f_code.co_filename)}:{line})"
-        parts.append(part)
+        parts.append(f"{part} ({line})" if (line := _location.of(cause)) else part)
         cause = next(iter(members(cause)), cause.__cause__)
     return "; caused by ".join(parts)

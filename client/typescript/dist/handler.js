@@ -172,7 +172,7 @@ function answerToError(job, error) {
     }
 }
 const isError = (value) => value instanceof Error || (0, json_1.typeOf)(value) === "Error";
-/** Names an exception, the line that threw it, and its causes. */
+/** Names an exception, its line in the application, and its causes. */
 function describe(error) {
     if (!isError(error))
         return `the handler threw ${show(error)}`;
@@ -180,11 +180,16 @@ function describe(error) {
     for (let cause = error; cause !== undefined && parts.length < maxCauses;) {
         if (!isError(cause))
             return [...parts, show(cause)].join("; caused by ");
-        const line = /^ +at (?!.*node:).*?([^/\\ (]+:\d+):\d+\)?$/m.exec(String(cause.stack).slice(-maxReason))?.[1];
+        const line = lineOf(cause);
         parts.push([cause.name, messageOf(cause)].filter(Boolean).join(": ") + (line ? ` (${line})` : ""));
         cause = cause.cause ?? cause.errors?.[0];
     }
     return parts.join("; caused by ");
+}
+/** Returns the innermost line outside of packages, as in "tasks.js:7". Without one, it returns the innermost outside of Node.js. */
+function lineOf(error) {
+    const frames = [...String(error.stack).slice(-maxReason).matchAll(/^ +at (?!.*node:).*?([^/\\ (]+:\d+):\d+\)?$/gm)];
+    return (frames.find(([frame]) => !/[/\\](node_modules|(workpull|typescript)[/\\]dist)[/\\]/.test(frame)) ?? frames[0])?.[1];
 }
 const messageOf = (error) => (isError(error) ? shorten((0, mask_1.mask)(String(error.message)), maxReason) : show(error));
 const quote = (text) => shorten(JSON.stringify(text), 100);
