@@ -7,6 +7,7 @@ import functools
 from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured
+from django.tasks import DEFAULT_TASK_QUEUE_NAME
 from django.tasks.backends.base import BaseTaskBackend
 from django.tasks.exceptions import TaskResultDoesNotExist
 from django.tasks.signals import task_enqueued
@@ -16,8 +17,8 @@ from .._client import Client
 from .._types import Job, RefusedError
 from . import _declared, _results
 
-_CLIENT_OPTIONS = ("RETRY_FOR", "SSL_CONTEXT", "TOKEN", "TOKEN_FILE")
-_OPTIONS = ("URL", "AROUND", "RETRY", *_CLIENT_OPTIONS)
+_CLIENT_OPTIONS = ("URL", "SSL_CONTEXT", "TOKEN", "TOKEN_FILE")  # each can be a dict with a value for each queue
+_OPTIONS = (*_CLIENT_OPTIONS, "AROUND", "RETRY", "RETRY_FOR")
 _RETRY_FOR = 20  # seconds; web servers often end a request after 30
 _LEAST_TIMEOUT = 5  # seconds for one request
 
@@ -31,17 +32,30 @@ class Backend(BaseTaskBackend):
 
     def __init__(self, alias: str, params: dict[str, Any]) -> None:
         super().__init__(alias, params)
-        where, url = f"TASKS[{alias!r}]['OPTIONS']", self.options.get("URL")
+        where = f"TASKS[{alias!r}]['OPTIONS']"
         if unknown := self.options.keys() - _OPTIONS:
             raise ImproperlyConfigured(f"{where} has the key {min(unknown)!r}; wanted only {', '.join(_OPTIONS)}")
-        if not url or isinstance(url, dict) and (not self.queues or self.queues - url.keys()):
-            raise ImproperlyConfigured(f"{where}['URL'] is {url!r}; wanted a Producer's address, or a dict with one for each of the QUEUES")
-        settings = {"retry_for": _RETRY_FOR} | {name.lower(): self.options[name] for name in _CLIENT_OPTIONS if name in self.options}
         try:
-            settings["request_timeout"] = max(to_seconds("RETRY_FOR", settings["retry_for"]), _LEAST_TIMEOUT)
-            self._clients = {queue: _client(each, **settings) for queue, each in (url if isinstance(url, dict) else {None: url}).items()}
+            self._clients = {queue: self._new_client(queue) for queue in self.queues or [None]}  # without QUEUES, any name is allowed
         except (TypeError, ValueError) as error:
             raise ImproperlyConfigured(f"{where} is invalid: {error}") from None
+
+    def _new_client(self, queue: str | None) -> Client:
+        settings = {name.lower(): self._option(name, queue) for name in _CLIENT_OPTIONS}
+        if not settings["url"]:
+            raise ValueError("a URL is missing; wanted a Producer's address, such as http://tasks")
+        retry_for = to_seconds("RETRY_FOR", self.options.get("RETRY_FOR", _RETRY_FOR))
+        return _client(**settings, retry_for=retry_for, request_timeout=max(retry_for, _LEAST_TIMEOUT))
+
+    def _option(self, name: str, queue: str | None) -> Any:
+        """The errors quote no value, because it may be a token."""
+        if not isinstance(value := self.options.get(name), dict):
+            return value
+        if queue is None:
+            raise ValueError(f"{name} is a dict, but QUEUES is empty; wanted the names of the queues in QUEUES")
+        if queue not in value:
+            raise ValueError(f"{name} lacks the queue {queue!r}; wanted one value, or a dict with one for each of the QUEUES")
+        return value[queue]
 
     def validate_task(self, task: Any) -> None:
         super().validate_task(task)
@@ -53,8 +67,10 @@ class Backend(BaseTaskBackend):
             raise _declared.ambiguous(task.module_path)
         result = _results.new(task, _results.new_id(task), args, kwargs)
         body = {"args": result.args, "kwargs": result.kwargs, **_results.settings_of(task)}
+        # Unlike the option lane, this header may name a lane that the Producer lacks.
+        queue = {} if task.queue_name == DEFAULT_TASK_QUEUE_NAME else {"django-queue": task.queue_name}
         self._client_of(task).submit(Job(
-            id=result.id, json=body, headers={"kind": task.module_path}, run_at=task.run_after and task.run_after.astimezone(),
+            id=result.id, json=body, headers={"kind": task.module_path} | queue, run_at=task.run_after and task.run_after.astimezone(),
             priority="high" if task.priority > 0 else "low" if task.priority < 0 else None))
         task_enqueued.send(type(self), task_result=result)
         return result

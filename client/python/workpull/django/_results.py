@@ -48,7 +48,7 @@ class Result(TaskResult):
 
 
 def new_id(task: Any) -> str:
-    """An id begins with its time, and ends with hashes of the task's path and queue, because a producer does not show a job's kind."""
+    """An id begins with its time, and ends with hashes of the task's path and queue. So the id alone finds the task and its Producer."""
     return f"{new_job_id()}-{_hash(task.module_path)}{_hash(task.queue_name)[:8]}"
 
 
