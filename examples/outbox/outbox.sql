@@ -10,13 +10,14 @@ CREATE TABLE workpull_outbox (
   deadline     timestamptz,
   max_attempts integer,
   timeout      interval,
+  lane         text,                                    -- without it, the job's kind decides
   created_at   timestamptz NOT NULL DEFAULT clock_timestamp(),
   relay_error  text,                                    -- why the row is set aside; NULL submits it again
   seq          bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY
 ) WITH (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000, vacuum_truncate = false);
 
 -- The relay reads the rows in this order.
-CREATE INDEX ON workpull_outbox ((CASE lower(priority) WHEN 'high' THEN 0 WHEN 'low' THEN 2 ELSE 1 END), (left(coalesce(group_name::text, ''), 128) COLLATE "C"), created_at) WHERE coalesce(relay_error, '') = '';
+CREATE INDEX ON workpull_outbox ((CASE lower(priority) WHEN 'high' THEN 0 WHEN 'low' THEN 2 ELSE 1 END), ((left(coalesce(lane::text, ''), 128) || ' ' || left(coalesce(group_name::text, ''), 128)) COLLATE "C"), created_at) WHERE coalesce(relay_error, '') = '';
 CREATE INDEX ON workpull_outbox (created_at) WHERE relay_error <> '';
 
 -- The trigger wakes the relay. Of the transactions that commit together, only one notifies, so none waits for another.

@@ -17,6 +17,7 @@ const (
 	headersColumn  = "headers"
 	priorityColumn = "priority"
 	groupColumn    = "group_name"
+	laneColumn     = "lane"
 	runAtColumn    = "run_at"
 	createdColumn  = "created_at"
 	errorColumn    = "relay_error"
@@ -57,6 +58,7 @@ var jobColumns = []column{
 	{name: "deadline", types: instant, option: joboption.Deadline()},
 	{name: "max_attempts", types: integers, option: joboption.MaxAttempts()},
 	{name: "timeout", types: []string{"interval", "text"}, option: joboption.Timeout()},
+	{name: laneColumn, types: text, option: joboption.Lane()},
 }
 
 var allColumns = append(slices.Clone(jobColumns), column{name: createdColumn}, column{name: errorColumn, types: []string{"text"}}, column{name: keyColumn})

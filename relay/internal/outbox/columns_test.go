@@ -105,6 +105,10 @@ func TestColumns(t *testing.T) {
 		"records with a zone or a skew": {"occurred_at timestamp, order_date date, received_at timestamptz", "timezone('Asia/Tokyo', now()), timezone('Asia/Tokyo', now()), now() + '5 min'", outcome{}},
 		"an exact and a similar name":   {`"groupName" text, group_name text`, "'other', 'acme'", outcome{options: job.Options{Group: "acme"}, logged: `columns: \"groupName`}},
 		"two similar names":             {`"groupName" text, "group" text`, "'a', 'b'", outcome{logged: "could both be group_name"}},
+		"a lane among the headers":      {"headers json", `'{"Workpull-Lane": "mails"}'`, outcome{reason: `the lane \"mails\" does not exist`}},
+		"a number of a lane":            {"lane integer", "5", outcome{logged: "The relay has no lane"}},
+		"a text that names no lane":     {"lane text", "'Oslo to Rome'", outcome{reason: "the name of a lane"}},
+		"a similar name for a lane":     {`"Lane" text`, "'Oslo to Rome'", outcome{logged: "which is left out"}},
 		"a similar name of a bad type":  {`"Priority" integer`, "5", outcome{logged: "has the type integer"}},
 	} {
 		t.Run("a running relay gets "+name, func(t *testing.T) {

@@ -41,6 +41,7 @@ CREATE TABLE %[1]s (
   deadline     timestamptz,
   max_attempts integer,
   timeout      interval,
+  lane         text,                                    -- without it, the job's kind decides
   created_at   timestamptz NOT NULL DEFAULT clock_timestamp(),
   relay_error  text,                                    -- why the row is set aside; NULL submits it again
   seq          bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY

@@ -95,12 +95,12 @@ func (s *Source) follow(ctx context.Context, session *session, to *relay.Produce
 	if err := identify(ctx, session, settler.table, to); err != nil {
 		return err
 	}
-	m, lanes := &mover{settler: settler, producer: to, largestRow: s.largestRow()}, newLanes(len(settler.table.priorities()))
+	m, rotations := &mover{settler: settler, producer: to, largestRow: s.largestRow()}, newRotations(len(settler.table.priorities()))
 	p := pace{first: s.firstPause, pause: s.firstPause, poll: s.config.PollInterval}
 	for ctx.Err() == nil {
 		session.forgetNotifications()
 		to.Awaiting(errLate)
-		r, err := pass(ctx, m, lanes)
+		r, err := pass(ctx, m, rotations)
 		if err != nil {
 			return err
 		}
@@ -144,23 +144,23 @@ func (s *Source) open(ctx context.Context, session *session) (*settler, error) {
 }
 
 // pass gives a turn to each priority that has rows, the highest first.
-func pass(ctx context.Context, m *mover, lanes []lane) (r passResult, err error) {
+func pass(ctx context.Context, m *mover, rotations []rotation) (r passResult, err error) {
 	m.search = 0
 	waiting, err := m.waitingPriorities(ctx)
 	if err != nil {
 		return r, err
 	}
 	for _, priority := range waiting {
-		l := &lanes[priority]
-		midRound := l.from != ""
-		settled, full, err := l.turn(func(from string, limit int) (batchResult, error) {
+		next := &rotations[priority]
+		midRound := next.from != ""
+		settled, full, err := next.turn(func(from string, limit int) (batchResult, error) {
 			return m.move(ctx, priority, from, limit)
 		})
 		if err != nil {
 			return r, err
 		}
 		if r.moved, r.full = r.moved || settled, r.full || full; settled && !full {
-			r.flowing, r.behind = true, r.behind || midRound || l.from != ""
+			r.flowing, r.behind = true, r.behind || midRound || next.from != ""
 		}
 	}
 	r.search = m.search

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/relay/internal/relaytest"
 )
 
 func insert(ids ...string) string {
@@ -200,4 +201,16 @@ func TestAFullBacklog(t *testing.T) {
 	r.producer.Job(t, "flood-21")
 	assert.Equal(t, "0", r.query("SELECT count(relay_error) FROM workpull_outbox"))
 	assert.Zero(t, r.log.Count(failure))
+}
+
+func TestAFullLaneHoldsUpNoOther(t *testing.T) {
+	t.Parallel()
+	r := newSite(t, "--max-pending=20", relaytest.LanesFlag(t, "imports", "mails")).usual(t,
+		"INSERT INTO workpull_outbox (id, body, lane) SELECT 'flood-' || i, '{}', 'imports' FROM generate_series(1, 2000) i")
+	r.start()
+	r.log.Await(t, "until the producer has room")
+	r.exec("INSERT INTO workpull_outbox (id, body, lane) VALUES ('mail', '{}', 'mails'), ('plain', '{}', NULL)")
+	assert.Equal(t, "mails", r.producer.Job(t, "mail").Lane)
+	assert.Empty(t, r.producer.Job(t, "plain").Lane)
+	assert.Zero(t, r.log.Count(advice), "the usual index serves this order")
 }

@@ -9,22 +9,22 @@ const (
 	maxFullGroups = 9
 )
 
-// lane chooses the next batch of one priority. It goes round the groups in the order of their names, and takes at most one
+// rotation chooses the next batch of one priority. It goes round the groups in the order of their names, and takes at most one
 // batch from each. So a group with many rows, or one for which the producer has no room, holds up no other.
-type lane struct {
+type rotation struct {
 	from  string // the next batch begins with the first group at or after this name; empty at the start of a round
 	limit int    // of the next batch's rows; it follows how many the producer takes
 }
 
-func newLanes(n int) []lane {
-	lanes := make([]lane, n)
-	for i := range lanes {
-		lanes[i].limit = minRows
+func newRotations(n int) []rotation {
+	rotations := make([]rotation, n)
+	for i := range rotations {
+		rotations[i].limit = minRows
 	}
-	return lanes
+	return rotations
 }
 
-// batchResult is what a lane needs to know about a batch.
+// batchResult is what a rotation needs to know about a batch.
 type batchResult struct {
 	rows    int
 	settled int  // the rows that were removed or set aside
@@ -36,34 +36,34 @@ type batchResult struct {
 
 // turn moves batches until one has settled a row, or until no group is likely to have room. The result full is that of
 // the batch which has settled rows, and otherwise says whether any row has found no room.
-func (l *lane) turn(move func(from string, limit int) (batchResult, error)) (settled, full bool, err error) {
+func (r *rotation) turn(move func(from string, limit int) (batchResult, error)) (settled, full bool, err error) {
 	wholeRound := false
 	for range maxFullGroups + 2 { // one more for the end of a round
-		wholeRound = wholeRound || l.from == ""
-		b, err := move(l.from, l.limit)
+		wholeRound = wholeRound || r.from == ""
+		b, err := move(r.from, r.limit)
 		if err != nil {
 			return false, false, err
 		}
-		if l.advance(b); b.settled > 0 {
+		if r.advance(b); b.settled > 0 {
 			return true, b.full, nil
 		}
-		if full = full || b.full; wholeRound && l.from == "" {
+		if full = full || b.full; wholeRound && r.from == "" {
 			break
 		}
 	}
 	return false, full, nil
 }
 
-func (l *lane) advance(b batchResult) {
-	l.from = ""
-	if b.full || b.cut || b.rows == l.limit {
-		l.from = b.group + "\x01" // the least text after the group's name, because PostgreSQL's text has no zero byte
+func (r *rotation) advance(b batchResult) {
+	r.from = ""
+	if b.full || b.cut || b.rows == r.limit {
+		r.from = b.group + "\x01" // the least text after the group's name, because PostgreSQL's text has no zero byte
 	}
 	switch {
 	case b.cut:
-		l.limit = 2 * b.rows
+		r.limit = 2 * b.rows
 	case b.rows > 0: // it falls slowly, so that one full group does not slow down the others
-		l.limit = max(2*b.settled, l.limit*3/4)
+		r.limit = max(2*b.settled, r.limit*3/4)
 	}
-	l.limit = min(max(l.limit, minRows), maxRows)
+	r.limit = min(max(r.limit, minRows), maxRows)
 }

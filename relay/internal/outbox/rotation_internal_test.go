@@ -19,7 +19,7 @@ type modelGroup struct {
 	rowBytes   int64
 }
 
-// model stands for the table and the producer in a lane's turn. Its groups are in the order of their names.
+// model stands for the table and the producer in a rotation's turn. Its groups are in the order of their names.
 type model struct {
 	groups               []*modelGroup
 	batches, sent, taken int
@@ -69,7 +69,7 @@ func randomModel(random *rand.Rand, fullGroups int) *model {
 
 func TestATurnMovesARowIfAGroupHasRoom(t *testing.T) {
 	for seed := range uint64(100) {
-		m, l := randomModel(rand.New(rand.NewPCG(seed, 0)), maxFullGroups), newLanes(1)[0]
+		m, l := randomModel(rand.New(rand.NewPCG(seed, 0)), maxFullGroups), newRotations(1)[0]
 		for m.movable() > 0 {
 			settled, _, _ := l.turn(m.move)
 			require.True(t, settled, "seed %d", seed)
@@ -80,7 +80,7 @@ func TestATurnMovesARowIfAGroupHasRoom(t *testing.T) {
 
 func TestTurnsReachEachGroupBehindAnyNumberOfFullOnes(t *testing.T) {
 	for seed := range uint64(100) {
-		m, l := randomModel(rand.New(rand.NewPCG(seed, 0)), 30), newLanes(1)[0]
+		m, l := randomModel(rand.New(rand.NewPCG(seed, 0)), 30), newRotations(1)[0]
 		for idle := 0; m.movable() > 0; idle++ {
 			require.Less(t, idle, 3, "seed %d", seed)
 			if settled, _, _ := l.turn(m.move); settled {
@@ -92,7 +92,7 @@ func TestTurnsReachEachGroupBehindAnyNumberOfFullOnes(t *testing.T) {
 
 func TestAFloodDelaysAnotherGroupByOneBatch(t *testing.T) {
 	flood, before, after := &modelGroup{name: "b", rows: 1 << 20, room: 1 << 20}, &modelGroup{name: "a", room: 9}, &modelGroup{name: "c", room: 9}
-	m, l := &model{groups: []*modelGroup{before, flood, after}}, newLanes(1)[0]
+	m, l := &model{groups: []*modelGroup{before, flood, after}}, newRotations(1)[0]
 	for range 10 {
 		_, _, _ = l.turn(m.move)
 	}
@@ -105,7 +105,7 @@ func TestAFloodDelaysAnotherGroupByOneBatch(t *testing.T) {
 }
 
 func TestAFullProducerGetsOneSmallBatchForEachGroup(t *testing.T) {
-	m, l := &model{groups: []*modelGroup{{name: "a", rows: 1 << 20, room: 5000}, {name: "b", rows: 1 << 20}}}, newLanes(1)[0]
+	m, l := &model{groups: []*modelGroup{{name: "a", rows: 1 << 20, room: 5000}, {name: "b", rows: 1 << 20}}}, newRotations(1)[0]
 	for range 200 {
 		_, _, _ = l.turn(m.move)
 	}
@@ -119,6 +119,6 @@ func TestAFullProducerGetsOneSmallBatchForEachGroup(t *testing.T) {
 
 func TestAFailureEndsATurn(t *testing.T) {
 	failure := errors.New("no answer")
-	_, _, err := newLanes(1)[0].turn(func(string, int) (batchResult, error) { return batchResult{}, failure })
+	_, _, err := newRotations(1)[0].turn(func(string, int) (batchResult, error) { return batchResult{}, failure })
 	assert.ErrorIs(t, err, failure)
 }

@@ -40,12 +40,22 @@ func (t *table) rank() string {
 	return fmt.Sprintf("(CASE lower(%s) WHEN '%s' THEN 0 WHEN '%s' THEN 2 ELSE 1 END)", t.columns[priorityColumn].indexable(), job.High, job.Low)
 }
 
-// group is the SQL for a row's group. It is cut, because an index refuses long values, and would fail the INSERT.
+// group is the SQL for a row's lane and group. Each pair takes turns like a group, so a full lane holds up no other.
+// The values are cut, because an index refuses long values, and would fail the INSERT.
 func (t *table) group() string {
-	if !t.has(groupColumn) {
-		return "''::text"
+	var parts []string
+	for _, name := range []string{laneColumn, groupColumn} {
+		if t.has(name) {
+			parts = append(parts, fmt.Sprintf("left(coalesce(%s::text, ''), %d)", t.columns[name].indexable(), job.MaxGroupBytes))
+		}
 	}
-	return fmt.Sprintf(`(left(coalesce(%s::text, ''), %d) COLLATE "C")`, t.columns[groupColumn].indexable(), job.MaxGroupBytes)
+	switch len(parts) {
+	case 0:
+		return "''::text"
+	case 1:
+		return fmt.Sprintf(`(%s COLLATE "C")`, parts[0])
+	}
+	return fmt.Sprintf(`((%s || ' ' || %s) COLLATE "C")`, parts[0], parts[1])
 }
 
 // kind is the SQL for the values of a row's columns of kinds.
@@ -58,7 +68,7 @@ func (t *table) kind() string {
 
 // order returns the expressions that order the rows of one priority.
 func (t *table) order() (keys []string) {
-	if t.has(groupColumn) {
+	if t.has(laneColumn) || t.has(groupColumn) {
 		keys = append(keys, t.group())
 	}
 	if t.has(createdColumn) {

@@ -74,7 +74,8 @@ func findTable(ctx context.Context, s *session, name string) (*table, error) {
 func (t *table) has(column string) bool { return t.columns[column].Name != "" }
 
 // assign finds the meaning of each attribute. An unusable one is an error only if the relay needs it, or if it has exactly
-// a known name. With a similar name, the application may have it for a purpose of its own.
+// a known name. With a similar name, the application may have it for a purpose of its own. That holds for the name lane
+// too, which many businesses use for numbered things.
 func (t *table) assign(attributes []attribute) error {
 	t.columns = map[string]attribute{}
 	for _, c := range allColumns {
@@ -83,7 +84,7 @@ func (t *table) assign(attributes []attribute) error {
 		case err == nil:
 			t.columns[c.name] = found[0]
 			attributes = slices.DeleteFunc(attributes, func(a attribute) bool { return a.Name == found[0].Name })
-		case c.name == idColumn, c.name == bodyColumn, len(found) == 1 && found[0].Name == c.name:
+		case c.name == idColumn, c.name == bodyColumn, len(found) == 1 && found[0].Name == c.name && c.name != laneColumn:
 			return err
 		case len(found) > 0:
 			t.remark("The relay has no %s, because %s.", c.name, err)

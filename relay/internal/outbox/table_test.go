@@ -68,7 +68,7 @@ func TestTables(t *testing.T) {
 		r.start()
 		r.leaves()
 		assert.Equal(t, job.Options{Timeout: job.Duration(24*time.Hour + 1500*time.Millisecond), RunAt: runAt, Deadline: runAt.Add(time.Hour),
-			MaxAttempts: 3, Priority: job.Low, Group: "42"}, r.producer.Job(t, "options").Options)
+			MaxAttempts: 3, Priority: job.Low, Group: "42", Kind: "mail"}, r.producer.Job(t, "options").Options)
 		answer, err := r.producer.Admin.Send(t.Context(), http.MethodGet, "/v1/jobs/options/body", nil)
 		require.NoError(t, err)
 		for name, value := range map[string]string{"Content-Type": "application/x-mail", "Workpull-Header-Kind": "mail", "Workpull-Header-N": "7"} {

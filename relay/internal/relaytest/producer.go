@@ -4,7 +4,10 @@ package relaytest
 import (
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -44,6 +47,17 @@ func NewProducer(t testing.TB, flags ...string) *Producer {
 	p.remotingPort, p.linkPort = ports[2], ports[5]
 	p.Start(t)
 	return p
+}
+
+// LanesFlag returns the flag that gives a producer these lanes. It skips the test if the producer is that of a release.
+func LanesFlag(t testing.TB, names ...string) string {
+	t.Helper()
+	if os.Getenv(otherWorkpull) != "" {
+		t.Skip("the released producer has no lanes")
+	}
+	path := filepath.Join(t.TempDir(), "lanes.json")
+	require.NoError(t, os.WriteFile(path, []byte(`{"lanes": [{"name": "`+strings.Join(names, `"}, {"name": "`)+`"}]}`), 0o600))
+	return "--lanes-file=" + path
 }
 
 // Start starts a producer that was killed, with the same queue and ports. It returns when the producer accepts jobs.

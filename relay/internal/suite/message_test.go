@@ -63,6 +63,21 @@ func TestAMessageArrivesUnchanged(t *testing.T) {
 	})
 }
 
+func TestAMessageNamesItsLane(t *testing.T) {
+	eachSource(t, func(t *testing.T, open opener) {
+		producer, from := relaytest.NewProducer(t, relaytest.LanesFlag(t, "mails")), open(t, false)
+		from.publish(
+			message{id: "misspelled", body: filler(1), options: map[string]string{"lane": "mials"}},
+			message{id: "mail", body: filler(1), options: map[string]string{"lane": "mails"}},
+		)
+		startRelay(t, from, producer.URL)
+		awaitEmpty(t, from)
+		assert.Equal(t, []string{"mail"}, producer.IDs(t))
+		assert.Equal(t, "mails", producer.Job(t, "mail").Lane)
+		assert.Regexp(t, `the lane "mials" does not exist; wanted .*mails`, from.setAside()["misspelled"])
+	})
+}
+
 func TestABadMessageIsSetAsideAndBlocksNoOther(t *testing.T) {
 	const maxJobBytes = 1000
 	type badMessage struct {
