@@ -133,7 +133,7 @@ var laneCases = []clientCase{
 			podenv.CallersFile: writeFile(t, t.TempDir(), "callers", `[{"apiKey":"reader","roles":["Read"]}]`),
 		})
 		u.settings = call{URL: "http://127.0.0.1:" + r.environment[podenv.IntakePort], Token: readerKey}
-		check("Operate")
+		check("spec.intake.auth.callers")
 	}},
 	{"another server's answer does not count as no jobs", func(t *testing.T, u *user) {
 		for _, f := range []fault{reply(200, "<html>Sign in"), reply(200, "null"), reply(200, "7"), reply(200, `{"ok":true}`)} {

@@ -126,10 +126,7 @@ func (c *Client) post(ctx context.Context, id, route string, header http.Header)
 
 func query(f job.Filter) string {
 	values := url.Values{}
-	for name, value := range map[string]string{
-		"state": string(f.State), "prefix": f.Prefix, "group": f.Group, "kind": f.Kind, "lane": f.Lane,
-		"reason": f.Reason, "pattern": f.Pattern, "after": f.After,
-	} {
+	for name, value := range map[string]string{"state": string(f.State), "prefix": f.Prefix, "group": f.Group, "kind": f.Kind, "lane": f.Lane, "reason": f.Reason, "pattern": f.Pattern, "after": f.After} {
 		if value != "" {
 			values.Set(name, value)
 		}
