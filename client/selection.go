@@ -36,6 +36,9 @@ func (c *Client) List(ctx context.Context, s Selection) iter.Seq2[job.Info, erro
 		filter := s.filter()
 		filter.Limit = job.MaxLimit
 		for page, err := range c.api.Pages(ctx, filter) {
+			if err == nil && page.Jobs == nil {
+				err = errors.New("a server that is no producer answered without a list of jobs")
+			}
 			if err != nil {
 				yield(job.Info{}, publicError(err))
 				return

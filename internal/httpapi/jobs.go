@@ -142,7 +142,7 @@ func query(f job.Filter) string {
 
 // List returns one page of a list.
 func (c *Client) List(ctx context.Context, f job.Filter) (page job.Page, err error) {
-	err = c.read(ctx, "/v1/jobs"+query(f), "jobs", &page)
+	err = c.Call(ctx, http.MethodGet, "/v1/jobs"+query(f), &page)
 	return page, err
 }
 
