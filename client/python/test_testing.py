@@ -6,6 +6,7 @@ import importlib
 import logging
 import sys
 import unittest
+import urllib.request
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
@@ -15,7 +16,7 @@ from typing import Any
 from unittest import mock
 from uuid import UUID
 
-from workpull import BatchError, Dead, IdTakenError, Job, RefusedError, RunningJob, Snooze, Unavailable, current_job, testing
+from workpull import BatchError, Client, Dead, IdTakenError, Job, RefusedError, RunningJob, Snooze, Unavailable, current_job, testing
 
 EMPTY = Job(body="")
 inside = contextvars.ContextVar("inside", default=False)
@@ -186,6 +187,27 @@ class MeaningTest(unittest.TestCase):
             self.assertEqual(of(OSError(), Snooze(1), Dead()), ("dead", 0))
 
 
+class ReasonTest(unittest.TestCase):
+    def test_a_failure_in_the_standard_library_has_the_handlers_line(self) -> None:
+        def fetch(_: RunningJob) -> None:
+            urllib.request.urlopen("nothing://")
+
+        self.assertRegex(testing.run(fetch, EMPTY).reason, rf"^URLError: .*test_testing.py:{fetch.__code__.co_firstlineno + 1}\)$")
+
+    def test_the_innermost_line_of_the_application_counts(self) -> None:
+        shop, requests = "/venv/site-packages/shop/", "/usr/lib/python3/dist-packages/requests/api.py"
+        for want, paths in {
+            "mail.py": ["/app/tasks.py", requests, "/app/mail.py", requests, urllib.request.__file__, "<string>"],
+            "tasks.py": [requests, "/app/tasks.py", testing.__file__],
+            "installed.py": [shop + "tasks.py", shop + "installed.py", requests],
+            "request.py": [urllib.request.__file__],
+        }.items():
+            handler = eval(compile("lambda job: 1 / 0", paths[-1], "eval"))
+            for path in reversed(paths[:-1]):
+                handler = eval(compile("lambda job: inner(job)", path, "eval"), {"inner": handler})
+            self.assertEqual(testing.run(handler, EMPTY).reason, f"ZeroDivisionError: division by zero ({want}:1)")
+
+
 class FakeClientTest(unittest.TestCase):
     def test_without_a_handler(self) -> None:
         client, job = testing.FakeClient(), Job(id="a", json={"at": date.min}, priority="low")
@@ -210,6 +232,24 @@ class FakeClientTest(unittest.TestCase):
         self.assertEqual(asyncio.run(fake.result(asyncio.run(fake.submit(Job(json=2))).id)).json(), 1)
         self.assertEqual([each.state for each in client.run_all()], ["confirmed", "failed"])
         self.assertRaisesRegex(RefusedError, "is dead.*ZeroDivisionError", client.result, client.jobs[-1].id)
+
+    def test_selections(self) -> None:
+        client = testing.FakeClient()
+        client.submit_many([Job(id="a1", body="", headers={"kind": "mail"}, lane="mails"), Job(id="a2", body=""), Job(id="b", body="")])
+        self.assertEqual(list(client.list(kind="mail")), [{"id": "a1", "state": "waiting", "kind": "mail", "lane": "mails"}])
+        self.assertEqual(client.reschedule("b", timedelta(hours=1))["id"], "b")
+        self.assertEqual(client.cancel_all(lane="default", prefix="a"), 1)
+        self.assertRaisesRegex(RefusedError, "is dropped", client.reschedule, "a2", timedelta(hours=1))
+        self.assertEqual([each["id"] for each in client.list(state="dropped")], ["a2"])
+        counts = asyncio.run(testing.FakeAsyncClient(client).count())
+        self.assertEqual(counts, {"scheduled": 0, "waiting": 2, "running": 0, "delayed": 0, "dead": 0})
+
+    def test_a_selection_never_loses_an_argument(self) -> None:
+        for client in testing.FakeClient(), Client("http://127.0.0.1:1", retry_for=0):
+            self.assertRaisesRegex(TypeError, "group must be a str", client.cancel_all, kind="mail", group=None)
+            self.assertRaisesRegex(ValueError, "group is empty", client.cancel_all, kind="mail", group="")
+            self.assertRaisesRegex(TypeError, "unknown argument 'queue'", client.cancel_all, kind="mail", queue="a")
+            self.assertRaisesRegex(ValueError, "the selection is empty", client.cancel_all)
 
 
 if __name__ == "__main__":
