@@ -39,11 +39,19 @@ func (s *system) submit(ctx context.Context, l load.Load, payload func() string)
 	if err != nil {
 		return time.Time{}, err
 	}
-	return load.Submit(l, payload, func(payloads []string) client.Job { return client.Job{Body: []byte(payloads[0])} },
+	return load.Submit(l, payload, s.singleJob,
 		func(_ int, j client.Job) error {
 			_, err := jobs.Submit(ctx, j)
 			return err
 		})
+}
+
+func (s *system) singleJob(payloads []string) client.Job {
+	j := client.Job{Body: []byte(payloads[0])}
+	if s.kinds {
+		j.Options.Kind = randomKind()
+	}
+	return j
 }
 
 // post is like submit, but each client only writes prepared requests to its own connection.
@@ -70,11 +78,14 @@ func (s *system) post(ctx context.Context, path string, l load.Load, payload fun
 		if l.Batch > 1 {
 			body = nil
 			for _, text := range payloads {
-				id := ""
+				fields := ""
 				if s.ownIDs {
-					id = fmt.Sprintf(`"id":%q,`, rand.Text())
+					fields = fmt.Sprintf(`"id":%q,`, rand.Text())
 				}
-				body = fmt.Appendf(body, "{%s\"text\":%q}\n", id, text)
+				if s.kinds {
+					fields += fmt.Sprintf(`"header":{"kind":%q},`, randomKind())
+				}
+				body = fmt.Appendf(body, "{%s\"text\":%q}\n", fields, text)
 			}
 		}
 		return fmt.Appendf(nil, "POST %s HTTP/1.1\r\n%s\r\nContent-Length: %d\r\n\r\n%s", path, header, len(body), body)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/workpull/operator/bench/internal/load"
@@ -29,7 +30,7 @@ func experiments(at folders, backlog int) []series.Experiment {
 	all := append(headlineExperiments(at),
 		single(at, "submit to done, 1 client, PostgreSQL", setup{postgres: true}, submitToDone(oneClient)),
 		listExperiment(at), closedExperiment(at, "batches of 1,000", batches), closedExperiment(at, "64 clients", manyClients))
-	all = append(all, outboxExperiments(at)...)
+	all = slices.Concat(all, outboxExperiments(at), laneExperiments(at))
 	for _, h := range handlers {
 		all = append(all, single(at, "HTTP handler: "+h.name+" example", setup{handler: h.command}, fromBacklog(backlog, `{"name":"Ann"}`)))
 	}

@@ -31,7 +31,7 @@ const manifests = `
 apiVersion: workpull.dev/v1alpha1
 kind: Producer
 metadata: {name: jobs}
-spec: {queue: {embedded: {ephemeral: true}}, intake: {maxPending: %d}}
+spec: {queue: {embedded: {ephemeral: true}}, intake: {maxPending: %d}, %s}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
@@ -50,6 +50,8 @@ type setup struct {
 	outbox   bool   // the clients insert rows, and a relay submits them
 	closed   bool   // mutual TLS, HTTPS and an API key
 	ownIDs   bool   // each line of a batch has a random id
+	lanes    bool   // the Producer has those of laneList
+	kinds    bool   // each job has a random kind
 	waits    bool   // the Go worker records the time from submit to start
 	handler  string // the command of an HTTP handler; empty for the Go SDK
 }
@@ -58,7 +60,7 @@ type setup struct {
 type system struct {
 	dir, address, url string
 	key               string // the API key of a closed producer
-	ownIDs            bool
+	ownIDs, kinds     bool
 	config            client.Config // of the Go client
 	client            *http.Client
 	outbox            *pgxpool.Pool // nil unless the clients insert rows
@@ -68,7 +70,7 @@ type system struct {
 
 // start returns when the producer accepts jobs. The worker waits for startWorker.
 func start(ctx context.Context, at folders, s setup, run *series.Run) (_ *system, err error) {
-	sys := &system{run: run, ownIDs: s.ownIDs, client: &http.Client{Transport: &http.Transport{}}}
+	sys := &system{run: run, ownIDs: s.ownIDs, kinds: s.kinds, client: &http.Client{Transport: &http.Transport{}}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, sys.stop())
@@ -122,11 +124,15 @@ func start(ctx context.Context, at folders, s setup, run *series.Run) (_ *system
 		}
 		producer, worker = closedProducer+producer, "env "+mutualTLS+worker
 	}
+	lanes := ""
+	if s.lanes {
+		lanes = "lanes: " + laneList()
+	}
 	dev := exec.Command(filepath.Join(programs, "kubectl-workpull"), "dev", "-f", "-", "--data-dir", sys.dir, "--port", port,
 		"--run", `producer/jobs=echo $$ >"$BENCH_DIR/pid"; `+producer,
 		"--run", `pool=until [ -e "$BENCH_DIR/work" ]; do sleep 0.1; done; exec `+worker)
 	dev.Dir, dev.Env, dev.Stderr = at.examples, env, os.Stderr
-	dev.Stdin = strings.NewReader(fmt.Sprintf(manifests, maxPending, slots, handler))
+	dev.Stdin = strings.NewReader(fmt.Sprintf(manifests, maxPending, lanes, slots, handler))
 	dev.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGINT}
 	if err := dev.Start(); err != nil {
 		return nil, fmt.Errorf("start local mode (make build writes the programs): %w", err)
