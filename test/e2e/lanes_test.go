@@ -20,7 +20,8 @@ func serves(lanes ...string) func(*v1alpha1.WorkerPool) {
 func (i intake) awaitDetail(id string, want job.Detail) {
 	i.Helper()
 	i.eventually(fmt.Sprintf("the detail %s of job %s", want, id), func() error {
-		j, err := i.job(id)
+		var j job.Info
+		err := i.ask("/v1/jobs/"+id, &j)
 		if err == nil && j.Detail != want {
 			err = fmt.Errorf("it is %+v", j)
 		}
@@ -42,7 +43,7 @@ func TestLanesFeedPoolsWithTwoImages(t *testing.T) {
 	w.awaitProducer("jobs")
 	in, first := w.intake("jobs"), w.producerPod("jobs").UID
 
-	w.awaitReason(v1alpha1.ConditionLanesServed, v1alpha1.ReasonNoPool, "greetings")
+	w.awaitReason(v1alpha1.ConditionLanesServed, v1alpha1.ReasonNoPool, "")
 	in.submit("ann", greeting{Name: "Ann"}, kind, "greet.person")
 	in.awaitDetail("ann", job.NoPool)
 	w.create(w.pool("heavy", "jobs", 0, autoscaled(2, 2), python(""), serves("greetings")))
@@ -81,5 +82,5 @@ func TestLanesFeedPoolsWithTwoImages(t *testing.T) {
 	require.Len(t, w.of("start"), len(mails)+len(imports), "the pool in Go has got no greeting")
 
 	update(w, "light", &v1alpha1.WorkerPool{}, serves(job.DefaultLane, "imports", "greetings"))
-	w.awaitReason(v1alpha1.ConditionLanesServed, v1alpha1.ReasonLanesOverlap, "greetings")
+	w.awaitReason(v1alpha1.ConditionLanesServed, v1alpha1.ReasonLanesOverlap, "")
 }
