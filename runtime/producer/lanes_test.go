@@ -112,7 +112,7 @@ func TestJobsAreCountedAndSelectedByKindAndLane(t *testing.T) {
 	require.Equal(t, 202, r.submitKind(t, "later", "row", "Workpull-Run-At", "1h").code)
 	require.NoError(t, r.stop())
 
-	_, r = ready(t, set)
+	_, r, admin := withAdmin(t, set)
 	for selection, want := range map[string]job.Counts{
 		"": {Waiting: 4, Scheduled: 1}, "kind=row": {Waiting: 2, Scheduled: 1}, "kind=row&state=scheduled": {Scheduled: 1},
 		"lane=default": {Waiting: 1}, "kind=row&prefix=import": {Waiting: 2}, "kind=a+%22mail%22+%3Cb%3E": {Waiting: 1}, "lane=none": {},
@@ -124,8 +124,8 @@ func TestJobsAreCountedAndSelectedByKindAndLane(t *testing.T) {
 	_, metrics := r.get(t, podenv.MetricsPath)
 	require.Contains(t, metrics, `workpull_kind_jobs{kind="row",lane="import",state="waiting"} 2`)
 
-	require.JSONEq(t, `{"changed":1}`, r.answers(t, 200, "POST", "/v1/cancel?kind=sheet", "").body)
-	require.JSONEq(t, `{"changed":3}`, r.answers(t, 200, "POST", "/v1/cancel?lane=import", "").body)
+	require.JSONEq(t, `{"changed":1}`, admin.answers(t, 200, "POST", "/v1/cancel?kind=sheet", "").body)
+	require.JSONEq(t, `{"changed":3}`, admin.answers(t, 200, "POST", "/v1/cancel?lane=import", "").body)
 	require.Equal(t, job.Counts{Waiting: 1}, r.count(t, ""))
 }
 
