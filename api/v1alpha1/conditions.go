@@ -67,8 +67,8 @@ const (
 
 // Reasons for normal states and changes in progress.
 const (
-	// ReasonReady: The producer's active pod is ready, or all desired workers are ready. A pool with spec.autoscaling
-	// needs only its minimum of workers to be Ready. A WorkerBudget has no fault, even if it is full.
+	// ReasonReady: The producer's active pod is ready, or all desired workers are ready. A
+	// WorkerBudget has no fault, even if it is full.
 	//
 	// Producer: Available=True, Ready=True
 	// WorkerPool: Available=True, Ready=True
@@ -91,9 +91,9 @@ const (
 	// Producer: Available=False, Ready=False
 	ReasonPodNotReady = "PodNotReady"
 
-	// ReasonWorkersNotReady: Fewer workers are ready than desired.
+	// ReasonWorkersNotReady: Fewer workers are ready than desired. A pool with spec.autoscaling is still Ready if it has its minimum.
 	//
-	// WorkerPool: Available=False, Ready=False
+	// WorkerPool: Available=False, Ready=False, Ready=True
 	ReasonWorkersNotReady = "WorkersNotReady"
 
 	// ReasonProducerNotReady: The workers wait for their Producer, which is not available.

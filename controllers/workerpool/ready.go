@@ -53,6 +53,13 @@ func (c conditions) ready(s state) metav1.Condition {
 		return because(c.available)
 	case s.hasMinimum() && s.tookTemplate() && !s.nothingWorks():
 		r.Status, r.Reason, r.Message = metav1.ConditionTrue, v1alpha1.ReasonReady, "the minimum number of workers is ready"
+		if !available { // kubectl get shows this reason and message beside the status of Available
+			working, _ := s.working()
+			r.Reason, r.Message = c.available.Reason, fmt.Sprintf("ready workers: %d of %d; the pool's minimum is %d", working, s.desired(), s.order.Numbers.Min)
+			if c.progressing.Reason == v1alpha1.ReasonScaling {
+				r.Reason = v1alpha1.ReasonScaling
+			}
+		}
 		if c.room.Reason != "" {
 			r.Reason, r.Message = c.room.Reason, strings.TrimSuffix(c.room.Message, ".")+"; "+r.Message
 		}

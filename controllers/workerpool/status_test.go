@@ -89,6 +89,10 @@ func TestStatusConditions(t *testing.T) {
 		message: `pods "pool-0" is forbidden: error looking up service account ns/default: serviceaccount "default" not found`}}
 	refused := outcome{refusal: &refusal{reason: v1alpha1.ReasonQuotaExceeded, message: "exceeded quota: q"}}
 	noProducer := func(s *state) { s.producer = false }
+	autoscaled := func(s *state) {
+		s.pool.Spec.Autoscaling, s.decided, s.order.Decision.Desired = &v1alpha1.Autoscaling{MaxReplicas: 3}, true, 1
+		s.template.State = v1alpha1.TemplateProven
+	}
 	away := func(s *state) { s.producerWaits = "the producer has no ready pod" }
 	tests := map[string]struct {
 		replicas int32
@@ -106,6 +110,11 @@ func TestStatusConditions(t *testing.T) {
 		}, want: map[string]string{"Ready": "True ScaledToZero"}, message: [2]string{"Ready", "until WorkerBudget gpus has a place for it"}},
 		"starting": {replicas: 1, pods: pods(testPod(0, isStarting)), want: map[string]string{
 			"Available": "False WorkersNotReady", "Progressing": "True Scaling", "Ready": "False Scaling"}},
+		"starting from zero with autoscaling": {replicas: 1, pods: pods(testPod(0, isStarting)), change: autoscaled,
+			want:    map[string]string{"Available": "False WorkersNotReady", "Ready": "True Scaling"},
+			message: [2]string{"Ready", "ready workers: 0 of 1; the pool's minimum is 0"}},
+		"a worker above the minimum is no longer ready": {replicas: 1, pods: pods(testPod(0, isUnready)), change: autoscaled,
+			want: map[string]string{"Available": "False WorkersNotReady", "Ready": "True WorkersNotReady"}},
 		"leaving": {replicas: 0, pods: pods(testPod(0, isTerminating)), want: map[string]string{"Progressing": "True Scaling", "Ready": "True ScaledToZero"}},
 		"rolling out": {replicas: 1, pods: pods(testPod(0, isReady, isOutdated)), want: map[string]string{
 			"Available": "True Ready", "Progressing": "True RollingOut", "Ready": "False RollingOut"}},
