@@ -217,6 +217,9 @@ var files = []struct {
 		`line 4: the group "1.2E+11" looks rounded by a spreadsheet; want all its digits: export the column as text`,
 	}},
 	{"group by an unknown column", clean, Options{GroupBy: "x"}, []string{`stop: --group-by is "x"; want a column of the header in line 1: order, to`}},
+	{"lane as data beside a text", `{"text":"a","lane":"left"}{"text":"b","lane":2,"speed":3}`, Options{}, []string{plain, `1 <> "json":{"text":"a","lane":"left"}`, `1 <> "json":{"text":"b","lane":2,"speed":3}`}},
+	{"lane as a column", "to,lane\nann,left\n", Options{Format: "csv"}, []string{`CSV with commas, header in line 1: to, lane`, `2 <> "json":{"to":"ann","lane":"left"}`}},
+	{"lane in a batch line", `{"json":1,"lane":"mails"}`, Options{}, []string{"JSON values" + batchLines, `1 <> "json":1,"lane":"mails"`}},
 	{"option without a payload", `{"to":1,"priority":"high"}`, Options{}, []string{plain, `1 <> "json":{"to":1,"priority":"high"}`}},
 	{"options after json", `{"json":1,"runAt":"1h"}{"text":"a","runAt":"1h"}`, Options{}, []string{"JSON values" + batchLines, `1 <> "json":1,"runAt":"1h"`, `1 <> "text":"a","runAt":"1h"`}},
 	{"text among data", `{"to":1,"text":"a"}`, Options{}, []string{plain, `1 <> "json":{"to":1,"text":"a"}`}},
@@ -427,5 +430,13 @@ func BenchmarkNext(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+func TestALaneThatMayBeAnOptionGetsAWarning(t *testing.T) {
+	for file, warnings := range map[string]int{`{"text":"a","lane":"left"}`: 1, `{"text":"a","lane":"left","speed":3}`: 0} {
+		r, err := NewReader(strings.NewReader(file), Options{})
+		require.NoError(t, err)
+		require.Len(t, r.Warnings(), warnings, file)
 	}
 }

@@ -57,6 +57,10 @@ func (r *Reader) openJSON(start []byte, o Options) error {
 		for f := range rawjson.Members(v.value.Bytes()) {
 			r.fields = append(r.fields, f.Name)
 		}
+		if payload, other := batchFields(v.value.Bytes()); v.unsure && payload != "" && other == nil { // only its lane makes it data
+			warning := fmt.Sprintf(`line %d: "lane" is a part of the payload. Add --format batch if it is the job's lane, or --format json if this is right.`, v.line)
+			r.warnings = func() []string { return []string{warning} }
+		}
 		return nil
 	}
 	r.detail = `each is a batch line: only its "json", "text" or "base64" is the payload (--format json submits whole objects)`
@@ -77,7 +81,7 @@ func isSeries(start []byte) bool {
 // detect decides from the first value whether the file has batch lines.
 func (v *values) detect() error {
 	payload, other := batchFields(v.value.Bytes())
-	v.batch = payload != "" && other == nil
+	v.batch = payload != "" && other == nil && (payload != "text" || !hasLane(v.value.Bytes()))
 	v.unsure = payload != "json" && (v.o.ID == "" || v.o.ID == "id") && v.o.GroupBy == ""
 	switch {
 	case payload != "" && payload != "text" && other != nil:
@@ -105,7 +109,7 @@ func (v *values) checkOptions() error {
 	if !v.unsure {
 		return nil
 	}
-	if option := optionField(v.value.Bytes()); option != "" {
+	if option := optionField(v.value.Bytes(), v.batch); option != "" {
 		if payload, _ := batchFields(v.value.Bytes()); payload != "" && (payload != "json" || !v.batch) {
 			return fmt.Errorf("line %d: %.64q beside %q can be an option of the job or data; want --format batch, or --format json to submit whole objects", v.line, option, payload)
 		}

@@ -22,6 +22,16 @@ func batchFields(object []byte) (payload string, other []string) {
 	return payload, other
 }
 
+// hasLane reports whether an object has the field of that option.
+func hasLane(object []byte) bool {
+	for f := range rawjson.Members(object) {
+		if f.Name == joboption.Lane().Field {
+			return true
+		}
+	}
+	return false
+}
+
 // isTooLarge reports whether a field of a batch line is a payload of more than MaxPayloadBytes.
 func isTooLarge(f rawjson.Member) bool {
 	switch {
@@ -37,11 +47,12 @@ func isTooLarge(f rawjson.Member) bool {
 }
 
 // optionField returns the name of an object's first field that may mean an option, such as runAt or run_at, or "".
-func optionField(object []byte) string {
+// A lane counts only among batch lines, because plain data often has one.
+func optionField(object []byte, batch bool) string {
 	for f := range rawjson.Members(object) {
 		letters := strings.ReplaceAll(strings.ReplaceAll(f.Name, "_", ""), "-", "")
 		for _, option := range joboption.All() {
-			if strings.EqualFold(letters, option.Field) {
+			if strings.EqualFold(letters, option.Field) && (batch || option.Field != joboption.Lane().Field) {
 				return f.Name
 			}
 		}
