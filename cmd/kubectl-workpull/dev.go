@@ -59,7 +59,8 @@ listens on $PORT. It gets a queue that keeps results, a pool that follows the
 load, and a dashboard. In another terminal, the other commands find it.
 
 With -f, your manifests describe the Producers and pools. Images are not used:
-a worker runs the command after --, that of --run, or else that of its container.
+a worker runs its pool's command of --run, or else the command after --, or else
+that of its container.
 
 Ctrl-C lets running jobs finish, and a second Ctrl-C kills them. Unfinished jobs
 stay in --data-dir for the next start.
@@ -71,6 +72,9 @@ machine can submit, read and cancel jobs.`,
 
   # The same queue and pool for a cluster
   kubectl workpull dev --print-manifest --image localhost/mailer:1 > workpull.yaml
+
+  # All pools of an application, with one command
+  kubectl workpull dev -f app.yaml -- python3 worker.py
 
   # Your own manifests, with a replacement for an address that exists only in the cluster
   kubectl workpull dev -f manifests/ --run mailers='go run ./mailer' --env SMTP=localhost:1025`,
@@ -163,7 +167,7 @@ func (f *devFlags) options(command *cobra.Command) (*dev.Options, error) {
 	}
 	o.Watch, o.WatchAlso = f.watch || len(f.watchAlso) > 0, f.watchAlso
 	if o.Run, err = pairs("--run", "POOL=COMMAND", f.run); err != nil {
-		return nil, fmt.Errorf("%w, or for a single pool the command after --", err)
+		return nil, fmt.Errorf("%w, or for all pools the command after --", err)
 	}
 	o.Env, err = pairs("--env", "NAME=VALUE", f.env)
 	return o, err

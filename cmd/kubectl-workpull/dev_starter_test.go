@@ -121,7 +121,7 @@ func TestMistakesWithoutAManifestAreNamed(t *testing.T) {
 		"want a folder, or a pattern":             "--watch-also=[.html -- sh",
 		"--concurrency and -f exclude each other": "-f ../../examples/hello --concurrency=2",
 		"the manifests have 3":                    "-f ../../examples/models/workpull.yaml -- sh",
-		"and the command after -- exclude":        "--run=jobs-workers=a -- sh",
+		"would run the command after --":          "--run=jobs-workers=a -- sh",
 	} {
 		var out strings.Builder
 		require.Equal(t, 1, run(t.Context(), strings.Fields(fmt.Sprint("dev --data-dir=", t.TempDir(), " ", arguments)), nil, &out, &out), arguments)

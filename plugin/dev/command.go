@@ -53,7 +53,7 @@ func (m *machine) command(pod *corev1.Pod, p program, settings map[string]string
 }
 
 func (m *machine) arguments(c *corev1.Container, p program, env map[string]string) (words []string, err error) {
-	if m.Command != nil && p.container == v1alpha1.WorkerContainer {
+	if m.Command != nil && p.container == v1alpha1.WorkerContainer && m.Run[p.runName] == "" {
 		return m.Command, nil
 	}
 	words = slices.Concat(c.Command, c.Args)
@@ -69,8 +69,12 @@ func (m *machine) arguments(c *corev1.Container, p program, env map[string]strin
 		return p.stock, nil
 	}
 	hint := fmt.Sprintf("set the command, for example --run %s='go run .'", p.runName)
-	if len(m.Manifests.Pools) == 1 && p.container == v1alpha1.WorkerContainer {
+	switch {
+	case p.container != v1alpha1.WorkerContainer:
+	case len(m.Manifests.Pools) == 1:
 		hint = "add the command after --, for example -- python3 worker.py"
+	default:
+		hint += ", or add one for all pools after --"
 	}
 	if len(c.Command) == 0 {
 		return nil, fmt.Errorf("container %s has no command, and images are not used: %s", c.Name, hint)
@@ -131,10 +135,10 @@ func (m *machine) checkCommand() error {
 	switch {
 	case m.Command == nil:
 		return nil
-	case len(pools) != 1:
-		return fmt.Errorf("the command after -- is for one WorkerPool, and the manifests have %d: want --run POOL=COMMAND for each", len(pools))
-	case m.Run[pools[0].Name] != "":
-		return fmt.Errorf("--run %s and the command after -- exclude each other", pools[0].Name)
+	case len(pools) == 0:
+		return errors.New("the command after -- is for the WorkerPools, and the manifests have none")
+	case !slices.ContainsFunc(pools, func(p *v1alpha1.WorkerPool) bool { return m.Run[p.Name] == "" }):
+		return errors.New("no WorkerPool would run the command after --, because --run names each: leave out one of the two")
 	}
 	program := m.Command[0]
 	_, err := exec.LookPath(program)

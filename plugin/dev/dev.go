@@ -39,7 +39,7 @@ type Options struct {
 	Manifests *manifest.Set
 	// Run has shell commands by the name of a pool, or by "producer/" and the name of a Producer.
 	Run map[string]string
-	// Command is the program of the only pool, with its arguments. It may be nil.
+	// Command is the program of each pool that Run does not name, with its arguments. It may be nil.
 	Command []string
 	// Watch lets a change of source code restart the workers. WatchAlso has further folders and patterns that do.
 	Watch     bool
@@ -104,6 +104,11 @@ func Run(ctx context.Context, o *Options) error {
 	}
 	if err := m.assignProducerPorts(); err != nil {
 		return err
+	}
+	for _, p := range m.producers {
+		if err := p.writeLanes(p.object); err != nil {
+			return err
+		}
 	}
 
 	// Producers are watched during the drain too.

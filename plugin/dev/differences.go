@@ -31,6 +31,7 @@ func differences(o *Options) []string {
 		if !slices.ContainsFunc(o.Manifests.Pools, func(pool *v1alpha1.WorkerPool) bool { return pool.Spec.ProducerRef.Name == p.Name }) {
 			notes = append(notes, fmt.Sprintf("Producer %s has no WorkerPool in the manifests, so its jobs will wait.", p.Name))
 		}
+		notes = append(notes, laneFaults(o.Manifests, p)...)
 		var parts []string
 		if p.Spec.Template != nil {
 			parts = ignoredInPod(&p.Spec.Template.Spec, v1alpha1.ProducerContainer, o.Run[producerRunPrefix+p.Name])

@@ -28,6 +28,7 @@ import (
 type producer struct {
 	*instance
 	name     string
+	object   *v1alpha1.Producer
 	queueDir string
 	sources  []v1alpha1.Source
 	started  bool // it has been ready
@@ -43,7 +44,7 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name, queueDir: filepath.Join(dir, "queue"), sources: object.Spec.SourceList()}
+	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name, object: object, queueDir: filepath.Join(dir, "queue"), sources: object.Spec.SourceList()}
 	p.startupDeadline, p.readyHint = time.Duration(v1alpha1.DefaultStartupDeadlineSeconds)*time.Second, "call producer.Run"+goRunHint
 	if _, err := os.Stat(p.queueDir); err == nil { // the code may have been fixed since the last start
 		p.retryWanted = true
@@ -55,6 +56,7 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 	p.commands = func() (commands, error) {
 		settings := p.ports.environment()
 		settings[podenv.QueueDir], settings[podenv.LocalMode] = p.queueDir, m.serverURL
+		settings[podenv.LanesFile] = p.lanesFile()
 		settings[node.Seeds] = strings.Join(p.members(), ",")
 		if main.stock != nil && m.Run[main.runName] == "" {
 			settings["HOME"] = filepath.Dir(dir) // GoAkt writes files there

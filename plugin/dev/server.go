@@ -15,7 +15,7 @@ import (
 )
 
 // startServer serves to the plug-in's other commands what they get from the API server in a cluster:
-// the Status, changes of spec.suspend, and restarts. They find it in the status of any producer, or with FindRunning.
+// the Status, changes of spec.suspend and spec.pausedLanes, and restarts. They find it in the status of any producer, or with FindRunning.
 // Changes are refused after ctx has ended. It also serves the page. It stops when background ends.
 func (m *machine) startServer(ctx, background context.Context) error {
 	listener, err := m.listen()
@@ -35,6 +35,7 @@ func (m *machine) startServer(ctx, background context.Context) error {
 		p.restart()
 		return nil
 	}))
+	routes.Handle("POST /producers/{name}/lanes", m.changeLane(ctx))
 	server := &http.Server{ReadHeaderTimeout: 5 * time.Second, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if problem, wanted := guard.Check(r); problem != "" {
 			refuse(w, http.StatusForbidden, problem, wanted)
@@ -67,23 +68,44 @@ func (m *machine) changePool(ctx context.Context, change func(*pool, *http.Reque
 			refuse(w, http.StatusConflict, fmt.Sprintf("there is no WorkerPool %q", r.PathValue("name")), "a pool of the manifests")
 			return
 		}
-		done := make(chan error, 1)
-		select {
-		case m.changes <- func() {
-			err := change(m.pools[i], r)
-			m.latest.Store(new(m.status()))
-			done <- err
-		}:
-		case <-ctx.Done():
-			refuse(w, http.StatusConflict, "local mode is stopping", "a new start")
-			return
-		}
-		if err := <-done; err != nil {
-			refuse(w, http.StatusConflict, err.Error(), "a pool that can run")
-			return
-		}
-		answer(w, http.StatusOK, struct{}{})
+		m.change(ctx, w, "a pool that can run", func() (any, error) { return struct{}{}, change(m.pools[i], r) })
 	}
+}
+
+// changeLane returns a handler that pauses or resumes a lane, until ctx ends. It answers whether that was a change.
+func (m *machine) changeLane(ctx context.Context) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		i := slices.IndexFunc(m.producers, func(p *producer) bool { return p.name == r.PathValue("name") })
+		if i < 0 {
+			refuse(w, http.StatusConflict, fmt.Sprintf("there is no Producer %q", r.PathValue("name")), "a Producer of the manifests")
+			return
+		}
+		m.change(ctx, w, "a lane of the manifests", func() (any, error) {
+			return m.producers[i].pauseLane(r.URL.Query().Get("lane"), r.URL.Query().Get("pause") == "true")
+		})
+	}
+}
+
+// change runs a function between two steps, and answers with its result. Wanted is the advice for its error.
+func (m *machine) change(ctx context.Context, w http.ResponseWriter, wanted string, change func() (any, error)) {
+	var result any
+	done := make(chan error, 1)
+	select {
+	case m.changes <- func() {
+		var err error
+		result, err = change()
+		m.latest.Store(new(m.status()))
+		done <- err
+	}:
+	case <-ctx.Done():
+		refuse(w, http.StatusConflict, "local mode is stopping", "a new start")
+		return
+	}
+	if err := <-done; err != nil {
+		refuse(w, http.StatusConflict, err.Error(), wanted)
+		return
+	}
+	answer(w, http.StatusOK, result)
 }
 
 // suspend sets spec.suspend until the end of the run.

@@ -1,0 +1,34 @@
+package dev
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/plugin/dev/manifest"
+)
+
+func TestLanesThatDoNotFitThePoolsAreNamedAtTheStart(t *testing.T) {
+	for name, test := range map[string]struct {
+		paused string
+		pools  []string
+		want   string
+	}{
+		"they fit":       {"a", []string{"a", "a", ""}, `^$`},
+		"no pool":        {"", []string{"a"}, `^No pool of Producer jobs serves the lane b, nor default, so its jobs will wait\. .*$`},
+		"overlap":        {"", []string{"a", "a, b", ""}, `^WorkerPools pool-0 and pool-1 both name the lane a, .*$`},
+		"unknown":        {"", []string{"c", ""}, `^WorkerPool pool-0 names the lane c, .* are a, b, default\.$`},
+		"unknown paused": {"c", []string{""}, `^Ignored in spec.pausedLanes: there is no lane "c" .* a, b, default\.$`},
+	} {
+		text := "---\n{apiVersion: workpull.dev/v1alpha1, kind: Producer, metadata: {name: jobs}, spec: {lanes: [{name: a}, {name: b}], pausedLanes: [" + test.paused + "]}}"
+		for i, lanes := range test.pools {
+			text += fmt.Sprintf("\n---\n{apiVersion: workpull.dev/v1alpha1, kind: WorkerPool, metadata: {name: pool-%d}, "+
+				"spec: {producerRef: {name: jobs}, lanes: [%s], template: {spec: {containers: [{name: worker, image: x}]}}}}", i, lanes)
+		}
+		set, err := manifest.Read([]string{"-"}, strings.NewReader(text))
+		require.NoError(t, err, name)
+		require.Regexp(t, test.want, strings.Join(differences(&Options{Manifests: set}), "\n"), name)
+	}
+}
