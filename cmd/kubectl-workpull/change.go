@@ -41,6 +41,7 @@ deadline stays dead. With --state delayed or scheduled, run those jobs now.
 Give the ids of the jobs, or select them by flags as in kubectl workpull jobs.`,
 		Example: `  kubectl workpull redrive mails --reason smtp
   kubectl workpull redrive mails --state dead
+  kubectl workpull redrive mails --kind welcome
   kubectl workpull redrive mails --state scheduled --prefix offer-
   kubectl workpull redrive mails mail-7 mail-8`,
 		Args: f.takes,
@@ -62,6 +63,7 @@ asks first.`,
 		Example: `  kubectl workpull cancel mails mail-7
   kubectl workpull cancel mails --reason 'no recipient'
   kubectl workpull cancel mails --group acme
+  kubectl workpull cancel mails --lane newsletters --state waiting
   kubectl workpull cancel mails --prefix newsletter- --yes`,
 		Args: f.takes,
 	}
@@ -74,7 +76,7 @@ asks first.`,
 // takes wants either ids or a selection.
 func (f *changeFlags) takes(command *cobra.Command, arguments []string) error {
 	if len(arguments) <= 1 && !f.selection.given() {
-		return errors.New("no job is selected: want the Producer and ids, or --reason, --pattern, --prefix, --group or --state; --state dead selects all dead jobs")
+		return errors.New("no job is selected: want the Producer and ids, or --reason, --pattern, --prefix, --group, --kind, --lane or --state; --state dead selects all dead jobs")
 	}
 	if len(arguments) > 1 && f.selection.given() {
 		return fmt.Errorf("there is a selection and the id %q: want one of the two, and quotes around a text with spaces", arguments[1])

@@ -191,6 +191,7 @@ func TestCommandsForTheObjectsOfACluster(t *testing.T) {
 	require.Contains(t, c.do(0, "rollout status durable"), "successfully")
 
 	c.checkPause()
+	c.checkLanePause()
 }
 
 func TestHowLongTheWaitForARolloutLasts(t *testing.T) {

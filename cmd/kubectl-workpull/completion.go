@@ -39,11 +39,46 @@ func (c *connection) completion(more completer) cobra.CompletionFunc {
 		if more != nil {
 			words = append(words, more(ctx, c, arguments, begun)...)
 		}
-		// The scripts of shells evaluate some of these words.
-		return slices.DeleteFunc(words, func(word string) bool {
-			return !strings.HasPrefix(word, begun) || display.ShellWord(word) != word
-		}), cobra.ShellCompDirectiveNoFileComp
+		return safeWords(words, begun), cobra.ShellCompDirectiveNoFileComp
 	}
+}
+
+// safeWords returns the words with a beginning that need no quotes. The scripts of shells evaluate some of them.
+func safeWords(words []string, begun string) []string {
+	return slices.DeleteFunc(words, func(word string) bool { return !strings.HasPrefix(word, begun) || display.ShellWord(word) != word })
+}
+
+// offerFromStatus completes the values of a flag from the status of the named Producer, or else of the only one.
+func (c *connection) offerFromStatus(command *cobra.Command, flag string, values func(*job.Status) []string) {
+	complete := func(command *cobra.Command, arguments []string, begun string) (words []cobra.Completion, _ cobra.ShellCompDirective) {
+		ctx, cancel := context.WithTimeout(command.Context(), completionTimeout)
+		defer cancel()
+		if c.noteTarget(arguments); c.open(ctx) != nil {
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
+		if len(arguments) == 0 {
+			if producers, _ := c.site.Producers(ctx); len(producers) == 1 {
+				arguments = site.Names(producers)
+			}
+		}
+		words = afterProducer(func(ctx context.Context, p *site.Producer, _ string) []string {
+			if status, err := p.Status(ctx); err == nil {
+				return values(status)
+			}
+			return nil
+		})(ctx, c, arguments, begun)
+		return safeWords(words, begun), cobra.ShellCompDirectiveNoFileComp
+	}
+	_ = command.RegisterFlagCompletionFunc(flag, complete) // most commands lack the flag
+}
+
+func kindNames(s *job.Status) (names []string) {
+	kinds, _ := site.BusiestKinds(s, job.MaxKinds)
+	for _, k := range kinds {
+		names = append(names, k.Kind)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 func nothing(context.Context, *connection, []string, string) []string { return nil }

@@ -58,6 +58,8 @@ func (c *connection) attach(command *cobra.Command, complete completer, work fun
 		c.flags.AddFlag(f)
 	})
 	offer(command, "output", "table", "json")
+	c.offerFromStatus(command, "lane", site.LaneNames)
+	c.offerFromStatus(command, "kind", kindNames)
 
 	command.ValidArgsFunction = c.completion(complete)
 	check := command.Args

@@ -98,7 +98,7 @@ func (f *explainFlags) explainLimits(ctx context.Context, name string) {
 	}
 	p.Patience, p.Waiting = 0, nil
 	status, _ := p.Status(ctx)
-	for _, limit := range append(display.Failing(status), site.Limits(status)...) {
+	for _, limit := range append(display.Failing(status), site.Holds(status)...) {
 		f.text("%s", limit)
 	}
 }
@@ -143,11 +143,11 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	if err != nil {
 		return err
 	}
-	f.text("%s %s", display.Cell(j.ID, idWidth), display.Job(&j, status.Settings))
+	f.text("%s %s", display.Cell(j.ID, idWidth), display.Job(&j, site.JobSettings(status)))
 	if j.Progress != nil {
 		f.text("  progress: %s", display.Progress(j.Progress, math.MaxInt))
 	}
-	if limit := site.Limit(status, j.Detail); limit != "" {
+	if limit := site.Limit(status, &j); limit != "" {
 		f.text("%s", limit)
 	}
 	for _, name := range slices.Sorted(maps.Keys(header)) {
@@ -172,12 +172,30 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.note("Try again: %s", f.jobCommand("redrive", p, id))
 	case j.Detail == job.GroupFull:
 		f.note("See what its group runs: %s", f.command("jobs", p.Name, "--group", j.Group, "--state", "running"))
-	case j.State == job.Waiting && !slices.Contains([]job.Detail{job.Stored, job.Buffered, job.RateLimited, job.Confirming}, j.Detail):
-		f.text("%s has %d waiting and %s.", p.Name, status.Waiting, display.Counted(status.Running, "running job"))
-		f.explainDraining(status.Workers)
-		f.explainPools(ctx, p)
+	case j.Detail == job.LanePaused:
+		f.note("Resume its lane: %s", f.command("resume", p.Name, "--lane", laneOf(&j)))
+	case j.Detail == job.LaneFull:
+		f.note("See what its lane runs: %s", f.command("jobs", p.Name, "--lane", laneOf(&j), "--state", "running"))
+	case j.State == job.Waiting && !slices.Contains([]job.Detail{job.Stored, job.Buffered, job.RateLimited, job.Confirming, job.NoPool}, j.Detail):
+		f.explainBacklog(ctx, p, status, site.Lane(status, j.Lane))
 	}
 	return nil
+}
+
+// explainBacklog describes the jobs and the workers of a lane, or for nil those of the producer.
+func (f *explainFlags) explainBacklog(ctx context.Context, p *site.Producer, status *producer.Status, lane *job.LaneStatus) {
+	subject, waiting, running := p.Name, status.Waiting, status.Running
+	if lane != nil {
+		subject, waiting, running = "The lane "+lane.Name, lane.Waiting, lane.Running
+	}
+	f.text("%s has %d waiting and %s.", subject, waiting, display.Counted(running, "running job"))
+	f.explainDraining(workersOf(status, lane))
+	f.explainPools(ctx, p, lane)
+}
+
+// workersOf returns the slots that serve a lane, or all for nil.
+func workersOf(status *producer.Status, lane *job.LaneStatus) []producer.WorkerStatus {
+	return slices.DeleteFunc(slices.Clone(status.Workers), func(w producer.WorkerStatus) bool { return !site.Serves(w.Pool, lane) })
 }
 
 // header returns a job's headers, or nil if they are not kept or cannot be read.
@@ -212,8 +230,8 @@ func (f *explainFlags) explainDraining(slots []producer.WorkerStatus) {
 }
 
 // explainPools says why a job has no worker. It says nothing if the pools cannot be read.
-func (f *explainFlags) explainPools(ctx context.Context, p *site.Producer) {
-	pools, err := f.poolsOf(ctx, p)
+func (f *explainFlags) explainPools(ctx context.Context, p *site.Producer, lane *job.LaneStatus) {
+	pools, err := f.poolsOf(ctx, p, lane)
 	for _, pool := range pools {
 		f.text("%s", describePool(pool))
 	}
@@ -223,9 +241,10 @@ func (f *explainFlags) explainPools(ctx context.Context, p *site.Producer) {
 	f.explainBudgets(pools)
 }
 
-func (c *connection) poolsOf(ctx context.Context, p *site.Producer) ([]site.Pool, error) {
+// poolsOf returns the pools that serve a lane, or for nil all pools of the Producer.
+func (c *connection) poolsOf(ctx context.Context, p *site.Producer, lane *job.LaneStatus) ([]site.Pool, error) {
 	pools, err := c.site.Pools(ctx)
-	return slices.DeleteFunc(pools, func(pool site.Pool) bool { return pool.Producer != p.Name }), err
+	return slices.DeleteFunc(pools, func(pool site.Pool) bool { return pool.Producer != p.Name || !site.Serves(pool.Name, lane) }), err
 }
 
 func (f *explainFlags) explainBudgets(pools []site.Pool) {

@@ -14,6 +14,9 @@ import (
 	"github.com/workpull/operator/plugin/site"
 )
 
+// patternWidth is the length up to which a line of --by reason is whole, so that --pattern takes it.
+const patternWidth = 160
+
 type jobsFlags struct {
 	connection
 	selection selection
@@ -25,8 +28,9 @@ func jobsCommand() *cobra.Command {
 	f := new(jobsFlags)
 	command := &cobra.Command{
 		Use:   "jobs PRODUCER",
-		Short: "List jobs, or count them by reason or group",
-		Long: `List unfinished and dead jobs, the oldest first, or count them by reason or group.
+		Short: "List jobs, or count them by reason, group, kind or lane",
+		Long: `List unfinished and dead jobs, the oldest first, or count them by reason, group,
+kind or lane.
 
 --state done and --state dropped list finished jobs, the latest first. The HTTP
 API calls a done job confirmed, and --state takes that word too. The producer
@@ -36,21 +40,22 @@ restarts. TOOK is the time from a job's acceptance to its end.`,
   kubectl workpull jobs mails --state dead --by reason
   kubectl workpull jobs mails --state done --prefix offer-
   kubectl workpull jobs mails --by group
+  kubectl workpull jobs mails --lane newsletters --by kind
   kubectl workpull jobs mails --reason smtp --limit 0 -o json | jq -r .id`,
 		Args: takes(1, 1),
 	}
 	f.selection.bind(command, "scheduled", "waiting", "running", "delayed", "dead", "confirmed", "dropped")
-	command.Flags().StringVar(&f.by, "by", "", "count jobs by this `field`: group, or reason for dead or delayed jobs")
+	command.Flags().StringVar(&f.by, "by", "", "count jobs by this `field`: group, kind, lane, or reason for dead or delayed jobs")
 	command.Flags().IntVar(&f.limit, "limit", job.DefaultLimit, "highest number of lines; 0 for all")
-	offer(command, "by", "reason", "group")
+	offer(command, "by", "reason", "group", "kind", "lane")
 	f.bePatient(command)
 	return f.attach(command, nothing, f.run)
 }
 
 func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
 	switch {
-	case f.flags.Changed("by") && f.by != "reason" && f.by != "group":
-		return fmt.Errorf("--by is %q: want reason or group", f.by)
+	case f.flags.Changed("by") && f.by != "reason" && fieldOf(f.by) == nil:
+		return fmt.Errorf("--by is %q: want reason, group, kind or lane", f.by)
 	case f.limit < 0:
 		return fmt.Errorf("--limit is %d: want a number of lines, or 0 for all", f.limit)
 	case f.limit == 0:
@@ -71,10 +76,10 @@ func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
 	switch f.by {
 	case "reason":
 		return f.countReasons(ctx, p, filter)
-	case "group":
-		return f.countGroups(ctx, p, filter)
+	case "":
+		return f.list(ctx, p, filter)
 	}
-	return f.list(ctx, p, filter)
+	return f.countBy(ctx, p, filter)
 }
 
 // list prints each page as it comes, so a million jobs take no more memory than a thousand.
@@ -90,18 +95,17 @@ func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filte
 		if shown == 0 && len(jobs) > 0 {
 			headings = columns
 		}
-		if !slices.Contains(columns, "PRIORITY") && slices.ContainsFunc(jobs, func(j job.Info) bool { return j.Priority != "" }) {
-			columns = slices.Insert(columns, 1, "PRIORITY")
-			headings = columns
+		addIfAny := func(name, after string, has func(job.Info) bool) {
+			if !slices.Contains(columns, name) && slices.ContainsFunc(jobs, has) {
+				columns = slices.Insert(columns, slices.Index(columns, after)+1, name)
+				headings = columns
+			}
 		}
-		if !slices.Contains(columns, "GROUP") && slices.ContainsFunc(jobs, func(j job.Info) bool { return j.Group != "" }) {
-			columns = slices.Insert(columns, 1, "GROUP")
-			headings = columns
-		}
-		if !slices.Contains(columns, "PROGRESS") && slices.ContainsFunc(jobs, func(j job.Info) bool { return j.Progress != nil }) {
-			columns = slices.Insert(columns, slices.Index(columns, "POD")+1, "PROGRESS")
-			headings = columns
-		}
+		addIfAny("PRIORITY", "ID", func(j job.Info) bool { return j.Priority != "" })
+		addIfAny("GROUP", "ID", func(j job.Info) bool { return j.Group != "" })
+		addIfAny("LANE", "ID", func(j job.Info) bool { return j.Lane != "" })
+		addIfAny("KIND", "ID", func(j job.Info) bool { return j.Kind != "" })
+		addIfAny("PROGRESS", "POD", func(j job.Info) bool { return j.Progress != nil })
 		f.table(headings, func(row func(...string)) {
 			for i := range jobs {
 				f.object(&jobs[i])
@@ -152,7 +156,7 @@ func cellsOf(j *job.Info, columns []string) []string {
 		"DUE": display.In(j.Due), "AT": display.Exact(j.Due), "FAILED": display.Ago(j.LastFailure()), "ATTEMPT": strconv.Itoa(j.Attempt),
 		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Brief(j.Reason, reasonWidth), "PRIORITY": display.Cell(string(j.Priority), idWidth),
 		"GROUP": display.Cell(j.Group, idWidth), "ENDED": display.Ago(j.Confirmed), "TOOK": display.Took(j),
-		"PROGRESS": display.Progress(j.Progress, progressWidth),
+		"PROGRESS": display.Progress(j.Progress, progressWidth), "KIND": display.Cell(j.Kind, idWidth), "LANE": display.Cell(laneOf(j), idWidth),
 	}
 	cells := make([]string, len(columns))
 	for i, name := range columns {
@@ -170,12 +174,18 @@ func (f *jobsFlags) countReasons(ctx context.Context, p *site.Producer, filter j
 		f.note("%s", f.selection.noMatch(filter))
 		return nil
 	}
+	shortened := false
 	f.table([]string{"COUNT", "LAST", "EXAMPLE", "REASON"}, func(row func(...string)) {
 		for _, r := range all.Reasons {
 			f.object(r)
-			row(strconv.Itoa(r.Count), display.Ago(r.Last), display.Cell(r.ID, idWidth), display.Cell(r.Pattern, math.MaxInt)) // whole, for --pattern
+			pattern, cut := display.Pattern(r, patternWidth)
+			shortened = shortened || cut
+			row(strconv.Itoa(r.Count), display.Ago(r.Last), display.Cell(r.ID, idWidth), pattern)
 		}
 	})
+	if shortened && !f.json {
+		f.note("Long reasons are shortened. explain shows the whole reason of an example, and -o json has the whole patterns for --pattern.")
+	}
 	if all.Others > 0 {
 		f.note("Other reasons: %s.", display.Counted(all.Others, "job"))
 	}
@@ -197,6 +207,12 @@ func redriveWords(producer string, f job.Filter, pattern string) []string {
 	}
 	if f.Group != "" {
 		words = append(words, "--group", f.Group)
+	}
+	if f.Kind != "" {
+		words = append(words, "--kind", f.Kind)
+	}
+	if f.Lane != "" {
+		words = append(words, "--lane", f.Lane)
 	}
 	if display.Plain(pattern, 2*reasonWidth) != pattern {
 		return append(words, "--reason", "a part of its reason")

@@ -15,20 +15,23 @@ import (
 
 func pauseCommand() *cobra.Command {
 	return suspendCommand(true, "paused", &cobra.Command{
-		Use:   "pause (PRODUCER | pool/POOL)",
-		Short: "Remove the workers of a Producer or of one pool, and keep the jobs",
+		Use:   "pause (PRODUCER [--lane NAME] | pool/POOL)",
+		Short: "Remove the workers of a Producer or of one pool, or hold back one lane",
 		Long: `Set spec.suspend of one pool, or of all pools of a Producer. Running jobs finish,
-and then the pools have no workers. The Producer still accepts jobs.`,
-		Example: "  kubectl workpull pause mails\n  kubectl workpull pause pool/mailers",
+and then the pools have no workers. The Producer still accepts jobs.
+
+With --lane, add that lane to spec.pausedLanes of the Producer instead. Its jobs
+then wait, and the pools go on with the other lanes.`,
+		Example: "  kubectl workpull pause mails\n  kubectl workpull pause pool/mailers\n  kubectl workpull pause mails --lane newsletters",
 	})
 }
 
 func resumeCommand() *cobra.Command {
 	return suspendCommand(false, "resumed", &cobra.Command{
-		Use:     "resume (PRODUCER | pool/POOL)",
+		Use:     "resume (PRODUCER [--lane NAME] | pool/POOL)",
 		Short:   "Undo pause, so that the pools start workers again",
-		Long:    "Remove spec.suspend from one pool, or from all pools of a Producer.",
-		Example: "  kubectl workpull resume mails\n  kubectl workpull resume pool/mailers",
+		Long:    "Remove spec.suspend from one pool, or from all pools of a Producer.\nWith --lane, remove that lane from spec.pausedLanes of the Producer instead.",
+		Example: "  kubectl workpull resume mails\n  kubectl workpull resume pool/mailers\n  kubectl workpull resume mails --lane newsletters",
 	})
 }
 
@@ -36,6 +39,7 @@ type suspendFlags struct {
 	connection
 	suspend bool
 	done    string // "paused" or "resumed"
+	lanes   []string
 	wait    bool
 	timeout time.Duration
 }
@@ -47,6 +51,7 @@ func suspendCommand(suspend bool, done string, command *cobra.Command) *cobra.Co
 
 The command waits until the operator has acted, but not for jobs or new workers.
 After the time-out, its exit status is 1, and the change stays in the spec.`
+	command.Flags().StringArrayVar(&f.lanes, "lane", nil, "`name` of a lane, to change only that; can be repeated")
 	command.Flags().BoolVar(&f.wait, "wait", true, "wait for the operator; --wait=false only changes the spec")
 	command.Flags().DurationVar(&f.timeout, "timeout", 30*time.Second, "how long to wait for the operator")
 	return f.attach(command, poolNames, f.run)
@@ -55,6 +60,9 @@ After the time-out, its exit status is 1, and the change stays in the spec.`
 func (f *suspendFlags) run(ctx context.Context, arguments []string) error {
 	if f.timeout <= 0 {
 		return fmt.Errorf("--timeout is %s: want a duration such as 2m, or --wait=false", f.timeout)
+	}
+	if len(f.lanes) > 0 {
+		return f.changeLanes(ctx, arguments[0])
 	}
 	p, pools, err := f.pools(ctx, arguments[0])
 	if err != nil {
@@ -90,6 +98,63 @@ func (f *suspendFlags) run(ctx context.Context, arguments []string) error {
 		}
 	}
 	return errors.Join(failures...)
+}
+
+// changeLanes stores each lane's change, and waits until the producer follows them.
+func (f *suspendFlags) changeLanes(ctx context.Context, argument string) error {
+	p, err := f.producer(ctx, argument)
+	if err != nil {
+		return err
+	}
+	p.Patience, p.Waiting = 0, nil
+	var failures []error
+	var stored []string
+	changed := map[string]bool{}
+	for _, lane := range f.lanes {
+		change, err := f.site.PauseLane(ctx, p.Name, lane, f.suspend)
+		if err != nil {
+			failures = append(failures, err)
+			continue
+		}
+		if stored, changed[lane] = append(stored, lane), changed[lane] || change.Changed; change.Applier != "" {
+			f.note("Warning: the manifest of %s has pausedLanes, so the next apply by %s undoes this. To prevent that, remove the field from the manifest.", p.Name, change.Applier)
+		}
+	}
+	pending := f.awaitLanes(ctx, p, stored)
+	for _, lane := range stored {
+		if cause := pending[lane]; cause != "" {
+			failures = append(failures, fmt.Errorf("the lane %s is not %s yet, although the change was stored: %s", lane, f.done, cause))
+			continue
+		}
+		if f.object(map[string]any{"producer": p.Name, "lane": lane, "paused": f.suspend, "changed": changed[lane]}); changed[lane] {
+			f.text("lane %s %s", lane, f.done)
+		} else {
+			f.text("lane %s unchanged", lane)
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// awaitLanes is like await, for the lanes of a Producer.
+func (f *suspendFlags) awaitLanes(ctx context.Context, p *site.Producer, lanes []string) (pending map[string]string) {
+	if !f.wait || len(lanes) == 0 {
+		return nil
+	}
+	poll(ctx, f.timeout, func(ctx context.Context) bool {
+		ctx, cancel := context.WithTimeout(ctx, topTimeout)
+		defer cancel()
+		status, err := p.Status(ctx)
+		pending = map[string]string{}
+		for _, name := range lanes {
+			if err != nil {
+				pending[name] = err.Error()
+			} else if lane := site.Lane(status, name); (lane != nil && lane.Paused) != f.suspend {
+				pending[name] = "the producer has not loaded it; kubectl describe producer " + p.Name + " says why"
+			}
+		}
+		return len(pending) == 0
+	})
+	return pending
 }
 
 // await waits until the change is in effect. It returns the cause for each pool in which it is not, by name.

@@ -2,7 +2,10 @@ package main
 
 import (
 	"fmt"
+	"io"
+	"sync"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -42,4 +45,34 @@ func (c cluster) checkPause() {
 
 	require.Contains(c, c.do(0, "restart pool/charted"), "the operator has not seen the restart")
 	upgrade("")
+}
+
+// checkLanePause pauses lanes of a Producer that is applied as Helm 4 does it.
+func (c cluster) checkLanePause() {
+	const ours = "workpull.dev/v1alpha1"
+	producer := &unstructured.Unstructured{Object: map[string]any{"apiVersion": ours, "kind": "Producer", "metadata": map[string]any{"name": "docs", "namespace": c.namespace}}}
+	upgrade := func(fields string) (paused []string) {
+		c.Helper()
+		manifest := fmt.Appendf(nil, `{apiVersion: %s, kind: Producer, metadata: {name: docs}, spec: {%s lanes: [{name: a}, {name: b}, {name: c}]}}`, ours, fields)
+		require.NoError(c, c.api.Patch(c.Context(), producer, client.RawPatch(types.ApplyPatchType, manifest), client.FieldOwner("helm")))
+		paused, _, _ = unstructured.NestedStringSlice(producer.Object, "spec", "pausedLanes")
+		return paused
+	}
+	upgrade("pausedLanes: [gone],")
+	require.Contains(c, c.do(1, "pause docs --lane d"), `there is no lane "d" in Producer docs; it has a, b, c, default`)
+	require.Regexp(c, "the next apply by helm undoes this.*\nlane gone resumed\n$", c.do(0, "resume docs --lane gone --wait=false"))
+
+	lanes := []string{"a", "b", "c", "default"}
+	var commands sync.WaitGroup
+	for _, lane := range lanes {
+		commands.Go(func() {
+			assert.Zero(c, run(c.Context(), []string{"pause", "docs", "--lane", lane, "--wait=false", "--kubeconfig", c.kubeconfig}, nil, io.Discard, io.Discard))
+		})
+	}
+	commands.Wait()
+	require.ElementsMatch(c, lanes, upgrade(""), "no command undoes another, and a manifest without the field keeps the pauses")
+	require.Contains(c, c.do(1, "pause docs --lane a --timeout 1ms"), "the lane a is not paused yet, although the change was stored")
+	c.do(0, "resume docs --lane a --lane b --lane c --lane default --wait=false")
+	upgrade("")
+	require.NotContains(c, producer.Object["spec"], "pausedLanes")
 }

@@ -221,3 +221,53 @@ func TestScreenshotsOfABudget(t *testing.T) {
 	shoot(b, "budget-of-one")
 	t.Log("\n" + p.do("top") + p.do("top transcripts") + p.do("explain pool/summaries"))
 }
+
+// TestScreenshotsOfLanes takes pictures of an application with 40 lanes and 90 kinds.
+func TestScreenshotsOfLanes(t *testing.T) {
+	if *screenshots == "" {
+		t.Skip("it needs -screenshots")
+	}
+	lanes := "{name: pages, kinds: ['shop.tasks.0.*'], concurrency: 2}, {name: partner, kinds: ['shop.tasks.1.*'], rateLimit: {jobs: 5, interval: 1m}}"
+	var served []string
+	for n := 2; n < 39; n++ {
+		lanes += fmt.Sprintf(", {name: ingestion-queue-%d, kinds: ['shop.tasks.%[1]d.*']}", n)
+		served = append(served, fmt.Sprint("ingestion-queue-", n))
+	}
+	dir := projectWith(t, "pausedLanes: [ingestion-queue-7], lanes: ["+lanes+"]",
+		"worker: {concurrency: 4}, drain: {timeout: 1ms}, lanes: [default, partner, "+strings.Join(served[1:], ", ")+"]")
+	withPool(t, dir, "gpus", "worker: {concurrency: 4}, drain: {timeout: 1ms}, lanes: [pages]")
+	p := start(t, dir, "--env=WORKPULL_LOG_LEVEL=error", "--", "sh", "-c", `TEST_ROLE=deliverer exec "$TEST_PROGRAM"`)
+	p.awaitProducer(0)
+	var file strings.Builder
+	for n := range 900 {
+		kind, body := fmt.Sprintf("shop.tasks.%d.send_order_confirmation_%d", n%90%40, n%90), "{}"
+		switch {
+		case n%90%40 == 0:
+			body = `{"seconds":600}`
+		case n%90 == 89:
+			kind, body = "<b>"+strings.Repeat("long", 45), `{"error":"422: no recipient"}`
+		case n%23 == 0:
+			body = `{"error":"smtp: connection refused"}`
+		}
+		fmt.Fprintf(&file, `{"id":"order-%d","json":%s,"header":{"kind":%q}}`+"\n", n, body, kind)
+	}
+	p.write("jobs.jsonl", file.String())
+	p.do("submit jobs -f jobs.jsonl")
+	p.awaitJob("order-899", "dead")
+	t.Log("\n" + p.do("top jobs"))
+	b := browser.Start(t)
+	b.Open(p.status.Load().Page)
+	b.Await(".lanes .more", "32 more lanes")
+	shoot(b, "lanes")
+	b.Resize(1280, 1700)
+	b.Screenshot(filepath.Join(*screenshots, "lanes-whole.png"))
+	b.Resize(380, 2600)
+	b.Screenshot(filepath.Join(*screenshots, "lanes-whole-narrow.png"))
+	b.Resize(1280, 3000)
+	b.Click(".lanes .more")
+	b.Await(".lanes b", "ingestion-queue-38")
+	b.Screenshot(filepath.Join(*screenshots, "lanes-all.png"))
+	b.Click("a.count.dead")
+	b.Await(".list", "refused")
+	shoot(b, "lanes-jobs")
+}

@@ -14,8 +14,8 @@ import (
 
 // selection has the flags that select jobs. They mean the same in jobs, redrive and cancel.
 type selection struct {
-	state, prefix, group, reason, pattern string
-	flags                                 *pflag.FlagSet
+	state, prefix, group, kind, lane, reason, pattern string
+	flags                                             *pflag.FlagSet
 }
 
 func (s *selection) bind(command *cobra.Command, states ...string) {
@@ -23,12 +23,14 @@ func (s *selection) bind(command *cobra.Command, states ...string) {
 	s.flags.StringVar(&s.state, "state", "", "jobs in this `state`: "+strings.Join(states, ", "))
 	s.flags.StringVar(&s.prefix, "prefix", "", "jobs whose id begins with this `text`")
 	s.flags.StringVar(&s.group, "group", "", "jobs of the group with this `name`")
+	s.flags.StringVar(&s.kind, "kind", "", "jobs whose header kind is this `text`")
+	s.flags.StringVar(&s.lane, "lane", "", "jobs in the lane with this `name`")
 	s.flags.StringVar(&s.reason, "reason", "", "jobs whose last error contains this `text`; selects dead jobs, unless --state is delayed")
 	s.flags.StringVar(&s.pattern, "pattern", "", "like --reason, but exactly the jobs of one `line` of jobs --by reason")
 	offer(command, "state", states...)
 }
 
-var selectionFlags = []string{"state", "prefix", "group", "reason", "pattern"}
+var selectionFlags = []string{"state", "prefix", "group", "kind", "lane", "reason", "pattern"}
 
 // filter returns the selection. If only has states, it must have one of them, and dead is the default.
 func (s *selection) filter(only []job.State) (job.Filter, error) {
@@ -37,7 +39,10 @@ func (s *selection) filter(only []job.State) (job.Filter, error) {
 			return job.Filter{}, fmt.Errorf("--%s is empty: want a value, or no such flag", name)
 		}
 	}
-	f := job.Filter{State: job.State(strings.ToLower(s.state)), Prefix: s.prefix, Group: strings.TrimSpace(s.group), Reason: s.reason, Pattern: s.pattern}
+	f := job.Filter{
+		State: job.State(strings.ToLower(s.state)), Prefix: s.prefix, Group: strings.TrimSpace(s.group), Kind: s.kind, Lane: strings.TrimSpace(s.lane),
+		Reason: s.reason, Pattern: s.pattern,
+	}
 	if f.State == "done" { // the word of the plug-in's own output
 		f.State = job.Confirmed
 	}
@@ -59,7 +64,7 @@ func (s *selection) filter(only []job.State) (job.Filter, error) {
 
 func (s *selection) given() bool { return slices.ContainsFunc(selectionFlags, s.flags.Changed) }
 
-func (s *selection) hasText() bool { return s.prefix+s.group+s.reason+s.pattern != "" }
+func (s *selection) hasText() bool { return s.prefix+s.group+s.kind+s.lane+s.reason+s.pattern != "" }
 
 // noMatch says that a filter selects no job, and names likely causes.
 func (s *selection) noMatch(f job.Filter) string {
@@ -75,10 +80,12 @@ func (s *selection) noMatch(f job.Filter) string {
 	}
 	text := "No " + subject + " matches. Upper and lower case differ."
 	switch {
-	case strings.Contains(f.Reason+f.Prefix+f.Group, "*"):
+	case strings.Contains(f.Reason+f.Prefix+f.Group+f.Kind+f.Lane, "*"):
 		text += " * is no wildcard. For a line of jobs --by reason, use --pattern."
 	case strings.Contains(f.Reason, "…"):
 		text += " If the list has shortened the error, give all that it shows, or a part that has no … in it."
+	case strings.Contains(f.Pattern, "…"):
+		text += " If the list has shortened the line, jobs --by reason -o json has the whole pattern."
 	case f.Pattern != "":
 		text += " --pattern wants a whole line of jobs --by reason, and --reason takes a part."
 	}

@@ -208,6 +208,8 @@ func (f *submitFlags) noteStop() {
 func (f *submitFlags) status(ctx context.Context, p *site.Producer) (*producer.Status, error) {
 	status, err := p.Status(ctx)
 	switch {
+	case err == nil:
+		return status, f.checkLane(p, status)
 	case !httpapi.Refused(err, http.StatusForbidden):
 		return status, err
 	case f.wait:
@@ -216,10 +218,11 @@ func (f *submitFlags) status(ctx context.Context, p *site.Producer) (*producer.S
 	return new(producer.Status), nil
 }
 
-// noteRateLimit names the rate limit if some of so many new jobs must wait for it.
+// noteRateLimit names the rate limit if some of so many new jobs must wait for it. With lanes, it is not known here
+// which limit they have.
 func (f *submitFlags) noteRateLimit(s *producer.Status, jobs int) {
-	if limit := s.RateLimit; limit.Jobs > 0 && (limit.WaitSeconds > 0 || s.Waiting-s.Blocked+jobs > limit.Jobs) {
-		f.note("%s", site.Limit(s, job.RateLimited))
+	if limit := s.RateLimit; len(site.Lanes(s)) == 0 && limit.Jobs > 0 && (limit.WaitSeconds > 0 || s.Waiting-s.Blocked+jobs > limit.Jobs) {
+		f.note("%s", site.RateLimit(s, nil))
 	}
 }
 

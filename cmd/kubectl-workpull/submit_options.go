@@ -4,11 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/plugin/dev/manifest"
+	"github.com/workpull/operator/plugin/site"
 	"github.com/workpull/operator/plugin/submit"
 )
 
@@ -24,7 +28,7 @@ var days = regexp.MustCompile(`^\s*\+?(\d{1,4}(?:\.\d+)?)d(\d.*|\s*)$`)
 // inHours turns days into 24 hours each, because a producer knows no longer unit.
 func (o optionFlag) inHours(value string) string {
 	match := days.FindStringSubmatch(value)
-	if match == nil || o.Field == joboption.Group().Field {
+	if match == nil || o.Field == joboption.Group().Field || o.Field == joboption.Lane().Field {
 		return value
 	}
 	n, _ := strconv.ParseFloat(match[1], 64) // the pattern admits only numbers
@@ -38,6 +42,7 @@ var optionFlags = []optionFlag{
 	{joboption.MaxAttempts(), "max-attempts", "`number` of failed attempts after which a job is dead"},
 	{joboption.Priority(), "priority", "`priority` among waiting jobs: high, normal or low"},
 	{joboption.Group(), "group", "`name` of the group, such as a tenant; groups take turns"},
+	{joboption.Lane(), "lane", "`name` of the lane; without it, the header kind decides"},
 }
 
 // parseOptions turns durations into times, so that all requests of a run have the same.
@@ -56,6 +61,14 @@ func (f *submitFlags) parseOptions(now time.Time) error {
 func (f *submitFlags) checkDeadline(now time.Time) error {
 	if err := joboption.CheckDeadline(f.jobOptions, now); err != nil {
 		return fmt.Errorf("%w: want %s", err, joboption.WantedDeadline)
+	}
+	return nil
+}
+
+// checkLane refuses an unknown --lane once, and not for each line of a file.
+func (f *submitFlags) checkLane(p *site.Producer, s *job.Status) error {
+	if lane, known := f.jobOptions.Lane, site.LaneNames(s); lane != "" && len(known) > 0 && !slices.Contains(known, lane) {
+		return manifest.UnknownLane(p.Name, lane, known)
 	}
 	return nil
 }

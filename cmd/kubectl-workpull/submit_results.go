@@ -102,6 +102,9 @@ func (f *submitFlags) collect(ctx context.Context, p *site.Producer) (err error)
 		}
 	}
 	status, err := p.Status(ctx)
+	if err == nil {
+		err = f.checkLane(p, status)
+	}
 	if err != nil {
 		return err
 	}

@@ -42,9 +42,11 @@ func topCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "top [PRODUCER]",
 		Short: "Show the jobs and workers of each Producer",
-		Long: `Show the jobs and workers of each Producer. With a name, also show its pools and
-the jobs that each worker runs, with their progress. OLDEST is the age of the oldest
-waiting job. IN/S and OUT/S are the jobs that are accepted and done per second, over
+		Long: `Show the jobs and workers of each Producer. With a name, also show its lanes, its
+busiest kinds of job, its pools, and the jobs that each worker runs, with their
+progress. OLDEST is the age of the oldest waiting job.
+
+IN/S and OUT/S are the jobs that are accepted and done per second, over
 the last 30 s. If a pool is in a WorkerBudget, also show how much each pool of that
 budget needs, gets as its share, and uses. If a Producer has sources, also show
 the state of each, and how many of its messages wait or were set aside.`,
@@ -219,8 +221,12 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		if s := r.Status; s != nil && s.Expired > 0 {
 			fmt.Fprintf(&b, "%s: %s expired in the last %s\n", name, display.Counted(int(s.Expired), "job"), display.Since(s.Since))
 		}
-		for _, limit := range slices.Concat(display.Failing(r.Status), r.templateError(), site.Limits(r.Status)) {
+		for _, limit := range slices.Concat(display.Failing(r.Status), r.templateError(), site.Holds(r.Status)) {
 			fmt.Fprintf(&b, "%s: %s\n", name, limit)
+		}
+		if details || len(readings) == 1 && len(site.Lanes(r.Status)) > 0 {
+			laneTable(&b, r.Status)
+			kindTable(&b, r.Status)
 		}
 		if !details {
 			for _, pool := range r.Pools {
@@ -267,14 +273,17 @@ func (r *reading) cells() []string {
 	if s == nil {
 		return append([]string{r.Producer}, slices.Repeat([]string{"?"}, 9)...)
 	}
-	oldest := "-"
-	if s.OldestSeconds > 0 {
-		oldest = display.Span(time.Duration(s.OldestSeconds * float64(time.Second)))
-	}
 	return []string{
 		r.Producer, strconv.Itoa(site.Waiting(s)), strconv.Itoa(s.Running), strconv.Itoa(s.Delayed), strconv.Itoa(s.Dead),
-		strconv.Itoa(s.Scheduled), oldest, rate(s.AcceptedPerSecond), rate(s.ConfirmedPerSecond), r.workers(),
+		strconv.Itoa(s.Scheduled), oldest(s.OldestSeconds), rate(s.AcceptedPerSecond), rate(s.ConfirmedPerSecond), r.workers(),
 	}
+}
+
+func oldest(seconds float64) string {
+	if seconds == 0 {
+		return "-"
+	}
+	return display.Span(time.Duration(seconds * float64(time.Second)))
 }
 
 func rate(perSecond *float64) string {
@@ -323,27 +332,48 @@ func (r *reading) workers() string {
 }
 
 // slotTable has the id and the progress last, because their width and direction then move no other column.
-// It has no column for progress unless a job has some.
+// It has no column for progress unless a job has some. The slots of a pod that have no job and the same state share a row below its jobs.
 func slotTable(to *strings.Builder, slots []producer.WorkerStatus) {
 	slices.SortFunc(slots, func(a, b producer.WorkerStatus) int {
-		return cmp.Or(display.ComparePods(a.Pod, b.Pod), cmp.Compare(a.Identity, b.Identity))
+		return cmp.Or(display.ComparePods(a.Pod, b.Pod), min(len(b.Running), 1)-min(len(a.Running), 1), cmp.Compare(a.Identity, b.Identity))
 	})
 	headings := []string{"POD", "STATE", "FOR", "ATTEMPT", "RUNS"}
 	if slices.ContainsFunc(slots, func(w producer.WorkerStatus) bool { return w.Progress != nil }) {
 		headings = append(headings, "PROGRESS")
 	}
+	vacant := map[vacancy]int{}
+	for _, w := range slots {
+		if w.Running == "" {
+			vacant[vacancyOf(&w)]++
+		}
+	}
 	display.Table(to, headings, func(row func(...string)) {
 		for _, w := range slots {
-			attempt := "-"
-			if w.Running != "" {
+			attempt, state := "-", slotState(&w)
+			switch alike := vacant[vacancyOf(&w)]; {
+			case w.Running != "":
 				attempt = strconv.Itoa(w.Attempt)
+			case alike == 0: // it has its row
+				continue
+			default:
+				if delete(vacant, vacancyOf(&w)); alike > 1 {
+					state += fmt.Sprintf(" (%d slots)", alike)
+				}
 			}
 			row([]string{
-				display.Cell(cmp.Or(w.Pod, w.Identity), idWidth), slotState(&w), display.Since(w.Started), attempt,
+				display.Cell(cmp.Or(w.Pod, w.Identity), idWidth), state, display.Since(w.Started), attempt,
 				display.Cell(w.Running, idWidth), display.Progress(w.Progress, progressWidth),
 			}[:len(headings)]...)
 		}
 	})
+}
+
+// vacancy is what the slots without a job have in common if they share a row.
+type vacancy struct{ podUID, state string }
+
+func vacancyOf(w *producer.WorkerStatus) vacancy {
+	uid, _, _ := strings.Cut(w.Identity, "/")
+	return vacancy{uid, slotState(w)}
 }
 
 func slotState(w *producer.WorkerStatus) string {

@@ -121,7 +121,7 @@ func (e *explainer) explain(ctx context.Context) {
 	e.seen, e.full = nil, false
 	e.mu.Unlock()
 	needsWorker := full || j != nil && j.State == job.Waiting && j.Detail != job.Buffered
-	fresh := (needsWorker || e.readAt.IsZero()) && e.read(ctx)
+	fresh := (needsWorker || e.readAt.IsZero()) && e.read(ctx, j)
 
 	var notes []note
 	if j != nil {
@@ -131,7 +131,7 @@ func (e *explainer) explain(ctx context.Context) {
 		notes = append(notes, e.noWorker)
 	}
 	if fresh && full {
-		for _, text := range append(display.Failing(e.status), site.Limits(e.status)...) {
+		for _, text := range append(display.Failing(e.status), site.Holds(e.status)...) {
 			notes = append(notes, note{withoutNumbers(text), text})
 		}
 	}
@@ -148,8 +148,9 @@ func (e *explainer) explain(ctx context.Context) {
 	}
 }
 
-// read reads the status, and the pools if no worker takes jobs. It reports whether that was due and has worked.
-func (e *explainer) read(ctx context.Context) bool {
+// read reads the status, and the pools if no worker takes jobs of the job's lane. The job may be nil. It reports
+// whether that was due and has worked.
+func (e *explainer) read(ctx context.Context, j *job.Info) bool {
 	if time.Since(e.readAt) < e.readPause {
 		return false
 	}
@@ -159,8 +160,13 @@ func (e *explainer) read(ctx context.Context) bool {
 		return false
 	}
 	e.status, e.noWorker = status, note{}
-	if !slices.ContainsFunc(status.Workers, takesJobs) {
-		e.noWorker = e.whyNoWorker(ctx)
+	var lane *job.LaneStatus
+	if j != nil {
+		lane = site.Lane(status, j.Lane)
+	}
+	stopped := lane != nil && (lane.Paused || lane.NoPool) // the job's detail says so
+	if workers := workersOf(status, lane); !stopped && !slices.ContainsFunc(workers, takesJobs) {
+		e.noWorker = e.whyNoWorker(ctx, lane, len(workers))
 	}
 	return true
 }
@@ -169,17 +175,21 @@ func takesJobs(w producer.WorkerStatus) bool {
 	return !w.Draining && !w.Suspended && !w.Retired && !w.Paused
 }
 
-func (e *explainer) whyNoWorker(ctx context.Context) note {
-	text := "No worker is connected to " + e.producer.Name + "."
-	if len(e.status.Workers) > 0 {
-		text = "No worker of " + e.producer.Name + " takes jobs. They are stopping or failing, or their handler is unavailable."
+func (e *explainer) whyNoWorker(ctx context.Context, lane *job.LaneStatus, slots int) note {
+	subject := e.producer.Name
+	if lane != nil {
+		subject += " for the lane " + lane.Name
 	}
-	pools, err := e.poolsOf(ctx, &e.producer)
+	text := "No worker is connected to " + subject + "."
+	if slots > 0 {
+		text = "No worker of " + subject + " takes jobs. They are stopping or failing, or their handler is unavailable."
+	}
+	pools, err := e.poolsOf(ctx, &e.producer, lane)
 	switch {
 	case err != nil: // the user has only the URL, or may not list pools
 	case len(pools) == 0:
 		text += " " + noPools(&e.producer)
-	case len(e.status.Workers) == 0 && time.Since(e.began) < usualStart && slices.ContainsFunc(pools, startsAsUsual):
+	case slots == 0 && time.Since(e.began) < usualStart && slices.ContainsFunc(pools, startsAsUsual):
 		return note{}
 	}
 	for _, pool := range pools[:min(len(pools), mostShown)] {
@@ -208,7 +218,7 @@ func (e *explainer) obstacle(j *job.Info) note {
 	if j.State != job.Scheduled && j.Detail != job.Snoozed && jobtext.WhyWaiting(j.Detail) == "" {
 		return note{}
 	}
-	text := fmt.Sprintf("%s %s. %s", display.Cell(j.ID, idWidth), display.Activity(j, e.settings()), site.Limit(e.status, j.Detail))
+	text := fmt.Sprintf("%s %s. %s", display.Cell(j.ID, idWidth), display.Activity(j, site.JobSettings(e.status)), site.Limit(e.status, j))
 	return note{fmt.Sprint(j.State, " ", j.Detail), strings.TrimSpace(text)}
 }
 
@@ -217,14 +227,7 @@ func (e *explainer) describe(j *job.Info) string {
 	if j.Progress != nil {
 		return "is at " + display.Progress(j.Progress, reasonWidth)
 	}
-	return display.Activity(j, e.settings())
-}
-
-func (e *explainer) settings() map[string]string {
-	if e.status == nil {
-		return nil
-	}
-	return e.status.Settings
+	return display.Activity(j, site.JobSettings(e.status))
 }
 
 // tell prints a note, unless its cause is known or the wait has printed many.

@@ -4,8 +4,10 @@ import (
 	"math"
 	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/workpull/operator/internal/jobtext"
+	"github.com/workpull/operator/job"
 )
 
 // Middle is Cell, but cuts the middle out. It keeps more of the end, where an id has its file name or its number.
@@ -39,4 +41,14 @@ func Brief(reason string, most int) string {
 		}
 	}
 	return cutMiddle(strings.Join(strings.Fields(reason), " "), most, most*3/5)
+}
+
+// Pattern returns a pattern, and shortens it like Brief if it has more than so many characters. It then starts from the
+// example, because a pattern has no lines that tell stack frames apart.
+func Pattern(r job.Reason, most int) (text string, shortened bool) {
+	if utf8.RuneCountInString(r.Pattern) <= most {
+		return Cell(r.Pattern, math.MaxInt), false
+	}
+	example := job.Info{ID: r.ID, State: job.Dead, Reason: Brief(r.Reason, most)}
+	return Cell(example.Pattern(), math.MaxInt), true
 }

@@ -1,7 +1,9 @@
 package display
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/workpull/operator/internal/jobtext"
@@ -27,8 +29,8 @@ func Failing(s *job.Status) (texts []string) {
 			"Keep the workers running meanwhile, because they remember the outcomes.", Counted(s.Unstored, "job")))
 	}
 	if s.FailingJobs > 0 {
-		texts = append(texts, fmt.Sprintf("%s failed in the last %s, and none succeeded.",
-			Counted(s.FailingJobs, "job"), Span(time.Duration(s.FailingSeconds*float64(time.Second)))))
+		texts = append(texts, fmt.Sprintf("%s%s failed in the last %s, and none succeeded.",
+			Counted(s.FailingJobs, "job"), Optional(" of the lane %s", failingLane(s)), Span(time.Duration(s.FailingSeconds*float64(time.Second)))))
 	}
 	switch {
 	case s.BreakerOpen:
@@ -43,4 +45,12 @@ func Failing(s *job.Status) (texts []string) {
 		texts = append(texts, reason) // last, because a reason can look like one of our sentences
 	}
 	return texts
+}
+
+// failingLane returns the lane that has failed longest, whose failures a status describes. It is empty without lanes.
+func failingLane(s *job.Status) string {
+	if len(s.Lanes) < 2 {
+		return ""
+	}
+	return slices.MaxFunc(s.Lanes, func(a, b job.LaneStatus) int { return cmp.Compare(a.FailingSeconds, b.FailingSeconds) }).Name
 }

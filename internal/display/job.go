@@ -55,6 +55,10 @@ func Job(j *job.Info, settings map[string]string) string {
 	if !j.Accepted.IsZero() {
 		text += "."
 	}
+	if j.Kind != "" {
+		text += fmt.Sprintf(" Its kind is %q.", j.Kind)
+	}
+	text += Optional(" It is in the lane %s.", j.Lane)
 	if j.Group != "" {
 		text += fmt.Sprintf(" Its group is %q.", j.Group) // in quotes, because a name can look like a sentence
 	}

@@ -117,7 +117,10 @@ func (c *Client) Change(ctx context.Context, change Change, id string) (j job.In
 
 func query(f job.Filter) string {
 	values := url.Values{}
-	for name, value := range map[string]string{"state": string(f.State), "prefix": f.Prefix, "group": f.Group, "reason": f.Reason, "pattern": f.Pattern, "after": f.After} {
+	for name, value := range map[string]string{
+		"state": string(f.State), "prefix": f.Prefix, "group": f.Group, "kind": f.Kind, "lane": f.Lane,
+		"reason": f.Reason, "pattern": f.Pattern, "after": f.After,
+	} {
 		if value != "" {
 			values.Set(name, value)
 		}

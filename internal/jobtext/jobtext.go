@@ -22,6 +22,9 @@ var whyWaiting = map[job.Detail]string{
 	job.ShortOfTime:   "behind later jobs, because it would probably miss its deadline",
 	job.ShortOfMemory: "because failed jobs have used up the producer's memory",
 	job.QueueStalled:  "because the queue is full or too slow to store outcomes",
+	job.LanePaused:    "because its lane is paused",
+	job.LaneFull:      "because its lane is at its limit",
+	job.NoPool:        "because no pool serves its lane",
 	job.CircuitOpen:   "because no job succeeds and the circuit breaker holds back its retry",
 }
 

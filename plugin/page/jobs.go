@@ -22,6 +22,22 @@ type tabs struct {
 	Summary summary
 }
 
+// States counts the jobs of each state, in the lane and of the kind that the query selects.
+func (t tabs) States() []stateCount {
+	if t.Summary.Status == nil || t.Kind+t.Lane == "" {
+		return t.Summary.States()
+	}
+	var sum job.Counts
+	for _, l := range t.Summary.Status.Lanes {
+		for _, k := range l.Kinds {
+			if (t.Lane == "" || l.Name == t.Lane) && (t.Kind == "" || k.Kind == t.Kind) {
+				sum.Add(k.Counts)
+			}
+		}
+	}
+	return stateCounts(sum)
+}
+
 // Finished returns the states whose tabs have no count.
 func (tabs) Finished() []job.State { return []job.State{job.Confirmed, job.Dropped} }
 
@@ -100,6 +116,16 @@ func (l list) HasGroups() bool {
 	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Group != "" })
 }
 
+// HasKinds reports whether the list needs a column for kinds.
+func (l list) HasKinds() bool {
+	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Kind != "" })
+}
+
+// HasLanes reports whether the list needs a column for lanes.
+func (l list) HasLanes() bool {
+	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Lane != "" })
+}
+
 // HasProgress reports whether a job of the list has progress.
 func (l list) HasProgress() bool {
 	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Progress != nil })
@@ -146,12 +172,9 @@ func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	if v.Info, err = p.Get(ctx, q.ID); err != nil {
 		return nil, ifUnknown(err)
 	}
-	var settings map[string]string
-	if p.status != nil {
-		settings = p.status.Settings
-	}
+	settings := site.JobSettings(p.status)
 	v.Description, v.Attempts, v.PastDeadline = display.Job(&v.Info, settings), display.Attempt(&v.Info, settings), httpapi.PastDeadline(&v.Info)
-	v.Limit = site.Limit(p.status, v.Detail)
+	v.Limit = site.Limit(p.status, &v.Info)
 	slices.Reverse(v.Failures)
 	return v, nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/plugin/site"
 )
 
@@ -57,13 +58,18 @@ type line struct {
 	Workers []toneCount
 }
 
-func lineOf(v *producerView) line {
+func podsByTone(pools []poolView) map[string]int {
 	pods := map[string]int{}
-	for i := range v.Pools {
-		for _, count := range v.Pools[i].Tones {
+	for i := range pools {
+		for _, count := range pools[i].Tones {
 			pods[count.Tone] += count.Pods
 		}
 	}
+	return pods
+}
+
+func lineOf(v *producerView) line {
+	pods := podsByTone(v.Pools)
 	l := line{summary: v.summary, Workers: toneCounts(pods)}
 	l.noteJobs()
 	l.noteSources(v.Sources)
@@ -72,8 +78,9 @@ func lineOf(v *producerView) line {
 	return l
 }
 
+// noteIf adds a remark once, although several lanes can give cause for it.
 func (l *line) noteIf(applies bool, kind trouble, text, cause string) {
-	if applies {
+	if applies && !slices.ContainsFunc(l.Remarks, func(r remark) bool { return r.Text == text }) {
 		l.Remarks = append(l.Remarks, remark{kind, text, cause})
 	}
 }
@@ -92,7 +99,9 @@ func (l *line) noteJobs() {
 	l.noteIf(s.Lost > 0, lostJobs, counted(int(s.Lost), "lost job"), "")
 	l.noteIf(s.Dead > 0, deadJobs, counted(s.Dead, "dead job"), "")
 	l.noteIf(s.Expired > 0, expiredJobs, counted(int(s.Expired), "expired job"), "")
-	if limits := l.Limits(); len(limits) > 0 {
+	l.noteIf(site.Unserved(s) != "", noWorkers, "lane without a pool", site.Unserved(s))
+	l.noteIf(site.Paused(s) != "", heldBack, "lane paused", site.Paused(s))
+	if limits := site.Limits(s); len(limits) > 0 {
 		l.noteIf(true, heldBack, "at a limit", limits[0])
 	}
 }
@@ -113,17 +122,36 @@ func (l *line) noteWorkers(v *producerView, pods map[string]int) {
 	l.noteIf(v.NoPools, heldBack, "no pool", "")
 
 	s := l.Status
-	if s == nil || site.Waiting(s) == 0 || pods[toneBusy]+pods[toneIdle] > 0 {
+	if s == nil {
 		return
 	}
-	oldest := time.Duration(s.OldestSeconds * float64(time.Second))
-	noneComes := pods[toneStarting] == 0 && (v.NoPools || sick > 0 || paused > 0 && paused == len(v.Pools))
-	overdue := oldest >= startTime && s.RateLimit.WaitSeconds == 0 // a pool can go to zero while the limit allows no start
-	if i := slices.IndexFunc(v.Pools, func(p poolView) bool { return p.waitsForBudget() }); i >= 0 {
-		l.noteIf(true, heldBack, "waits for its budget", v.Pools[i].Decision)
+	lanes := site.Lanes(s)
+	if len(lanes) == 0 { // all jobs are like those of one lane
+		lanes = []job.LaneStatus{{Counts: job.Counts{Waiting: site.Waiting(s)}, OldestSeconds: s.OldestSeconds, RateLimit: s.RateLimit}}
+	}
+	for i := range lanes {
+		if lane := &lanes[i]; lane.Waiting > 0 && !lane.Paused && !lane.NoPool {
+			l.noteBacklog(v, lane)
+		}
+	}
+}
+
+// noteBacklog reports a lane whose waiting jobs have no workers.
+func (l *line) noteBacklog(v *producerView, lane *job.LaneStatus) {
+	pools := slices.DeleteFunc(slices.Clone(v.Pools), func(p poolView) bool { return p.Name != "" && !site.Serves(p.Name, lane) })
+	pods := podsByTone(pools)
+	if pods[toneBusy]+pods[toneIdle] > 0 {
 		return
 	}
-	l.noteIf(noneComes || overdue, noWorkers, "backlog without workers", "the oldest job has waited for "+display.Span(oldest))
+	oldest := time.Duration(lane.OldestSeconds * float64(time.Second))
+	allPaused := len(pools) > 0 && !slices.ContainsFunc(pools, func(p poolView) bool { return !p.Suspended })
+	noneComes := pods[toneStarting] == 0 && (v.NoPools || pods[toneSick] > 0 || allPaused)
+	overdue := oldest >= startTime && lane.RateLimit.WaitSeconds == 0 // a pool can go to zero while the limit allows no start
+	if i := slices.IndexFunc(pools, func(p poolView) bool { return p.waitsForBudget() }); i >= 0 {
+		l.noteIf(true, heldBack, "waits for its budget", pools[i].Decision)
+		return
+	}
+	l.noteIf(noneComes || overdue, noWorkers, "backlog without workers", "the oldest job"+display.Optional(" of the lane %s", lane.Name)+" has waited for "+display.Span(oldest))
 }
 
 // worst returns the first remark's trouble.

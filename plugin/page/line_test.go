@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/plugin/site"
 	"github.com/workpull/operator/runtime/producer"
 )
@@ -57,4 +58,24 @@ func TestLinesPutTroubleFirst(t *testing.T) {
 		"dying, 1,200 dead jobs, 1 sick pod", "degraded, pool has a problem", "late, 2 expired jobs",
 		"limited, at a limit", "resting, 1 pool paused", "no turn, waits for its budget", "no place yet, waits for its budget", "busy", "waking",
 	}, got)
+}
+
+func TestALineJudgesEachLaneByItsOwnPools(t *testing.T) {
+	for want, lane := range map[string]job.LaneStatus{
+		"":                        {Pools: []string{"mailers"}},
+		"backlog without workers": {Pools: []string{"gpus"}},
+		"lane paused":             {Pools: []string{"gpus"}, Paused: true},
+		"lane without a pool":     {NoPool: true},
+	} {
+		lane.Name, lane.Waiting, lane.OldestSeconds = "pages", 3, 900
+		status := &job.Status{Accepting: "yes", Waiting: 3, OldestSeconds: 900, Lanes: []job.LaneStatus{lane, {Name: job.DefaultLane, Pools: []string{"mailers"}}}}
+		l := lineOf(&producerView{summary: summary{Status: status}, Pools: []poolView{
+			{Pool: site.Pool{Name: "gpus"}}, {Pool: site.Pool{Name: "mailers"}, Tones: []toneCount{{toneBusy, 1}}},
+		}})
+		var got []string
+		for _, r := range l.Remarks {
+			got = append(got, r.Text)
+		}
+		require.Equal(t, want, strings.Join(got, ", "))
+	}
 }

@@ -43,6 +43,8 @@ type producerView struct {
 	Plots   []plot
 	Pools   []poolView
 	Sources []sourceView
+	Lanes   laneTable
+	Kinds   kindTable
 	// NoPools is set if the site is known to have no pool for it.
 	NoPools bool
 }
@@ -87,7 +89,7 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 		all = append(all, pools...)
 		v := producerView{
 			summary: p.summary(), Pools: poolViews(pools, tilesOf(p.Name, r.pods, p.status), q.Producer != ""), NoPools: r.poolsErr == nil && len(pools) == 0,
-			Sources: sourceViews(p.sources),
+			Sources: sourceViews(p.sources), Lanes: lanesOf(p.Name, p.status, q.Producer != ""), Kinds: kindsOf(p.Name, p.status, q.Producer != ""),
 		}
 		if q.Producer == "" {
 			o.Lines = append(o.Lines, lineOf(&v))
@@ -121,9 +123,11 @@ func (s summary) States() []stateCount {
 	if status == nil {
 		status = new(producer.Status)
 	}
-	return []stateCount{
-		{job.Scheduled, status.Scheduled}, {job.Waiting, site.Waiting(status)}, {job.Running, status.Running}, {job.Delayed, status.Delayed}, {job.Dead, status.Dead},
-	}
+	return stateCounts(job.Counts{Scheduled: status.Scheduled, Waiting: site.Waiting(status), Running: status.Running, Delayed: status.Delayed, Dead: status.Dead})
+}
+
+func stateCounts(c job.Counts) []stateCount {
+	return []stateCount{{job.Scheduled, c.Scheduled}, {job.Waiting, c.Waiting}, {job.Running, c.Running}, {job.Delayed, c.Delayed}, {job.Dead, c.Dead}}
 }
 
 // Expired counts the jobs that have expired since the producer started.
@@ -155,8 +159,8 @@ func (s summary) Rates() [2]string {
 	return rates
 }
 
-// Limits describes the limits that hold jobs back.
-func (s summary) Limits() []string { return site.Limits(s.Status) }
+// Holds describes what holds jobs back.
+func (s summary) Holds() []string { return site.Holds(s.Status) }
 
 // Failing describes the failures while no job succeeds, or returns "".
 func (s summary) Failing() string { return strings.Join(display.Failing(s.Status), " ") }

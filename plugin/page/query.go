@@ -57,6 +57,10 @@ func (q *query) set(name, value string) (err error) {
 		q.Prefix = strings.TrimSpace(value)
 	case "group":
 		q.Group = strings.TrimSpace(value)
+	case "kind":
+		q.Kind = value
+	case "lane":
+		q.Lane = strings.TrimSpace(value)
 	case "reason":
 		q.Reason = strings.TrimSpace(value)
 	case "pattern":
@@ -82,7 +86,7 @@ func (q *query) set(name, value string) (err error) {
 			return fmt.Errorf("skipped is %.64q; wanted a number of jobs", value)
 		}
 	default:
-		return fmt.Errorf("the address has the unknown parameter %.64q; wanted producer, state, prefix, group, reason, pattern or id", name)
+		return fmt.Errorf("the address has the unknown parameter %.64q; wanted producer, state, prefix, group, kind, lane, reason, pattern or id", name)
 	}
 	return nil
 }
@@ -107,12 +111,20 @@ func (q *query) suits(document string) error {
 func (q *query) Failed() bool { return q.State == job.Dead || q.State == job.Delayed }
 
 // Searches reports whether a text narrows the selection.
-func (q *query) Searches() bool { return q.Prefix+q.Group+q.Reason+q.Pattern != "" }
+func (q *query) Searches() bool { return q.Prefix+q.Group+q.Kind+q.Lane+q.Reason+q.Pattern != "" }
 
 // Link returns the address of a document or a part for the same jobs. Names and values in pairs change the query.
 func (q *query) Link(path string, pairs ...any) string {
-	same := []any{"producer", q.Producer, "state", q.State, "prefix", q.Prefix, "group", q.Group, "reason", q.Reason, "pattern", q.Pattern, "id", q.ID}
+	same := []any{
+		"producer", q.Producer, "state", q.State, "prefix", q.Prefix, "group", q.Group, "kind", q.Kind, "lane", q.Lane,
+		"reason", q.Reason, "pattern", q.Pattern, "id", q.ID,
+	}
 	return link(path, append(same, pairs...)...)
+}
+
+// Tab returns the address of the list of another state. It keeps the parts of the search that apply to every state.
+func (q *query) Tab(state job.State) string {
+	return q.Link("jobs", "state", state, "reason", "", "pattern", "", "id", "")
 }
 
 // link returns a relative address. The last value of a name counts, and an empty one removes the name.

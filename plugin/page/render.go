@@ -79,13 +79,9 @@ func sentence(text string) string {
 	return string(unicode.ToUpper(first)) + strings.TrimSuffix(text[size:], ".") + "."
 }
 
-// briefPattern shortens a pattern. It starts from the example, because a pattern has no lines that tell stack frames apart.
 func briefPattern(r job.Reason) string {
-	example := job.Info{ID: r.ID, State: job.Dead, Reason: r.Reason}
-	if utf8.RuneCountInString(r.Pattern) > reasonWidth {
-		example.Reason = display.Brief(r.Reason, reasonWidth)
-	}
-	return display.Cell(jobtext.Reason(example.Pattern()), math.MaxInt)
+	text, _ := display.Pattern(r, reasonWidth)
+	return jobtext.Reason(text)
 }
 
 // moment returns the time that matters in a job's state, if it is known.

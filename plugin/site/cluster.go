@@ -3,6 +3,7 @@ package site
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -14,16 +15,19 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/dynamic"
 	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/client-go/util/retry"
 	"k8s.io/utils/ptr"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/untyped"
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/plugin/dev/manifest"
 )
 
 // fieldManager is the name under which the API server notes changes of the plug-in.
@@ -258,4 +262,26 @@ func (c *cluster) Suspend(ctx context.Context, pool string, suspend bool) error 
 		patch = `{"spec":{"suspend":true}}`
 	}
 	return patchUnowned(ctx, c.pools, pool, []byte(patch))
+}
+
+// PauseLane replaces the whole list, so it begins again if another writer has changed the Producer since it was read.
+func (c *cluster) PauseLane(ctx context.Context, producer, lane string, pause bool) (change LaneChange, err error) {
+	err = retry.RetryOnConflict(wait.Backoff{Steps: 12, Duration: 10 * time.Millisecond, Factor: 1.5, Jitter: 1}, func() error {
+		object, err := c.producers.Get(ctx, producer, metav1.GetOptions{})
+		if err != nil {
+			return c.failed(err)
+		}
+		var p v1alpha1.Producer
+		if _, err := untyped.Decode(object.Object, &p); err != nil {
+			return err
+		}
+		if change.Changed, err = manifest.PauseLane(&p, lane, pause); !change.Changed {
+			return err
+		}
+		change.Applier = laneApplier(object, lane, pause)
+		list, _ := json.Marshal(p.Spec.PausedLanes) // strings cannot fail
+		patch := fmt.Appendf(nil, `{"metadata":{"resourceVersion":%q},"spec":{"pausedLanes":%s}}`, object.GetResourceVersion(), list)
+		return patchUnowned(ctx, c.producers, producer, patch)
+	})
+	return change, err
 }

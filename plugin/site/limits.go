@@ -3,6 +3,7 @@ package site
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,35 +12,72 @@ import (
 	"github.com/workpull/operator/runtime/producer"
 )
 
+// Holds describes the limits, the pauses and the missing pools that hold jobs back now. The status may be nil.
+func Holds(s *producer.Status) []string {
+	return append(slices.DeleteFunc([]string{Unserved(s), Paused(s)}, func(text string) bool { return text == "" }), Limits(s)...)
+}
+
 // Limits describes each limit that holds jobs back now. The status may be nil.
 func Limits(s *producer.Status) (texts []string) {
 	if s == nil {
 		return nil
 	}
-	if ready := s.Waiting - s.Blocked; ready > 0 && s.RateLimit.WaitSeconds > 0 {
-		texts = append(texts, fmt.Sprintf("The rate limit holds back %s. %s", display.Counted(ready, "job"), Limit(s, job.RateLimited)))
+	if ready := s.Waiting - s.Blocked; len(Lanes(s)) == 0 && ready > 0 && s.RateLimit.WaitSeconds > 0 {
+		texts = append(texts, fmt.Sprintf("The rate limit holds back %s. %s", display.Counted(ready, "job"), RateLimit(s, nil)))
 	}
-	if s.Blocked > 0 {
+	if lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) {
+		return l.Waiting - l.Blocked, !l.Paused && !l.NoPool && l.Waiting > l.Blocked && l.RateLimit.WaitSeconds > 0
+	}); lanes != "" {
+		texts = append(texts, fmt.Sprintf("The rate limit holds back %s of %s.", display.Counted(jobs, "job"), lanes))
+	}
+	if lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Blocked, !l.Paused && !l.NoPool && full(l) }); lanes != "" {
+		texts = append(texts, fmt.Sprintf("The concurrency limit holds back %s of %s.", display.Counted(jobs, "job"), lanes))
+	}
+	if _, ofLanes := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Blocked, full(l) }); s.Blocked > ofLanes {
 		texts = append(texts, fmt.Sprintf("The group limit holds back %s of %s. %s",
-			display.Counted(s.Blocked, "job"), display.Counted(s.FullGroups, "group"), Limit(s, job.GroupFull)))
+			display.Counted(s.Blocked-ofLanes, "job"), display.Counted(s.FullGroups, "group"), Limit(s, &job.Info{Detail: job.GroupFull})))
 	}
 	return texts
 }
 
 // Limit returns the field and the numbers of the limit that a job's detail names, or "". The status may be nil.
-func Limit(s *producer.Status, detail job.Detail) string {
-	switch {
+func Limit(s *producer.Status, j *job.Info) string {
+	switch lane := Lane(s, j.Lane); {
+	case j.Detail == job.NoPool:
+		return noPoolRemedy
+	case j.Detail == job.LanePaused:
+		return "The lane is in spec.pausedLanes, until kubectl workpull resume --lane removes it."
 	case s == nil:
-	case detail == job.CircuitOpen:
+	case j.Detail == job.LaneFull && lane != nil:
+		return fmt.Sprintf("The lane may run %s at a time. To run more, raise its concurrency in spec.lanes.", display.Counted(lane.Concurrency, "job"))
+	case j.Detail == job.CircuitOpen && lane != nil:
+		return strings.Join(display.Failing(&job.Status{
+			FailingJobs: lane.FailingJobs, FailingSeconds: lane.FailingSeconds, FailingReason: lane.FailingReason, BreakerOpen: lane.BreakerOpen,
+		}), " ")
+	case j.Detail == job.CircuitOpen:
 		return strings.Join(display.Failing(s), " ")
-	case detail == job.GroupFull && s.GroupConcurrency > 0:
+	case j.Detail == job.GroupFull && s.GroupConcurrency > 0:
 		return fmt.Sprintf("Each group may run %s at a time (spec.delivery.groupConcurrency).", display.Counted(s.GroupConcurrency, "job"))
-	case detail == job.RateLimited && s.RateLimit.Jobs > 0:
-		text := fmt.Sprintf("At most %s may start in %s (spec.delivery.rateLimit)", display.Counted(s.RateLimit.Jobs, "job"), s.RateLimit.Interval)
-		if wait := s.RateLimit.WaitSeconds; wait > 1 {
-			text += ", and the next in " + display.Span(time.Duration(math.Ceil(wait))*time.Second)
-		}
-		return text + "."
+	case j.Detail == job.RateLimited:
+		return RateLimit(s, lane)
 	}
 	return ""
+}
+
+// RateLimit describes the rate limit of a lane, or for nil that of the producer. It is empty if there is none.
+func RateLimit(s *producer.Status, lane *job.LaneStatus) string {
+	limit, field := s.RateLimit, "spec.delivery.rateLimit"
+	if lane != nil {
+		if limit = lane.RateLimit; limit.Jobs != s.RateLimit.Jobs || limit.Interval != s.RateLimit.Interval {
+			field = "the lane's rateLimit in spec.lanes"
+		}
+	}
+	if limit.Jobs == 0 {
+		return ""
+	}
+	text := fmt.Sprintf("At most %s may start in %s (%s)", display.Counted(limit.Jobs, "job"), limit.Interval, field)
+	if wait := limit.WaitSeconds; wait > 1 {
+		text += ", and the next in " + display.Span(time.Duration(math.Ceil(wait))*time.Second)
+	}
+	return text + "."
 }

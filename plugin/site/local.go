@@ -120,6 +120,12 @@ func (l *local) Suspend(ctx context.Context, pool string, suspend bool) error {
 	return l.call(ctx, http.MethodPost, fmt.Sprintf("/pools/%s?suspend=%t", url.PathEscape(pool), suspend), new(struct{}))
 }
 
+func (l *local) PauseLane(ctx context.Context, producer, lane string, pause bool) (change LaneChange, err error) {
+	path := fmt.Sprintf("/producers/%s/lanes?lane=%s&pause=%t", url.PathEscape(producer), url.QueryEscape(lane), pause)
+	err = l.call(ctx, http.MethodPost, path, &change.Changed)
+	return change, err
+}
+
 // IsLocal reports whether a site is local mode.
 func IsLocal(s Site) bool {
 	_, ok := s.(*local)

@@ -59,6 +59,21 @@ func suspendApplier(pool *unstructured.Unstructured) string {
 	return ""
 }
 
+// laneApplier returns the tool whose manifest would undo the pause or the resumption of a lane, or "". A server-side
+// apply restores only the names that it has, and a client-side apply restores its whole list.
+func laneApplier(producer *unstructured.Unstructured, lane string, pause bool) string {
+	for _, e := range producer.GetManagedFields() {
+		if e.Operation == metav1.ManagedFieldsOperationApply && e.FieldsV1 != nil && fieldOf(e.FieldsV1.GetRawBytes(), "f:spec", "f:pausedLanes", fmt.Sprintf("v:%q", lane)) != nil {
+			return e.Manager
+		}
+	}
+	applied, stated := fieldOf([]byte(producer.GetAnnotations()[corev1.LastAppliedConfigAnnotation]), "spec", "pausedLanes").([]any)
+	if stated && slices.Contains(applied, any(lane)) != pause {
+		return "kubectl"
+	}
+	return ""
+}
+
 // fieldOf returns a field of a JSON object, or nil.
 func fieldOf(data []byte, path ...string) any {
 	var object map[string]any

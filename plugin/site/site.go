@@ -34,8 +34,17 @@ type Site interface {
 	WatchPods(ctx context.Context) func(context.Context) ([]Pod, error)
 	// Suspend sets spec.suspend of a pool.
 	Suspend(ctx context.Context, pool string, suspend bool) error
+	// PauseLane adds a lane to spec.pausedLanes of a Producer, or removes it.
+	PauseLane(ctx context.Context, producer, lane string, pause bool) (LaneChange, error)
 	// Run runs a command of the program workpull beside a producer. In may be nil.
 	Run(ctx context.Context, producer string, arguments []string, in io.Reader, out, report io.Writer) error
+}
+
+// LaneChange is the outcome of Site.PauseLane.
+type LaneChange struct {
+	Changed bool
+	// Applier is the tool, such as helm, whose next apply of the manifest is known to undo the change.
+	Applier string
 }
 
 // ErrNoPools is the error of a site that is only the URL of a producer.

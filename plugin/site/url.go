@@ -121,6 +121,10 @@ func (s *single) Producer(ctx context.Context, name string) (*Producer, error) {
 func (*single) Pools(context.Context) ([]Pool, error)       { return nil, ErrNoPools }
 func (*single) Suspend(context.Context, string, bool) error { return ErrNoPools }
 
+func (*single) PauseLane(context.Context, string, string, bool) (LaneChange, error) {
+	return LaneChange{}, ErrNoPools
+}
+
 func (*single) WatchPods(context.Context) func(context.Context) ([]Pod, error) {
 	return func(context.Context) ([]Pod, error) { return nil, ErrNoPools }
 }

@@ -1,0 +1,112 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/plugin/site"
+)
+
+// fieldOf returns the field of a job that a value of --by names, or nil.
+func fieldOf(by string) func(*job.Info) string {
+	return map[string]func(*job.Info) string{
+		"group": func(j *job.Info) string { return j.Group },
+		"kind":  func(j *job.Info) string { return j.Kind },
+		"lane":  laneOf,
+	}[by]
+}
+
+func laneOf(j *job.Info) string { return cmp.Or(j.Lane, job.DefaultLane) }
+
+// count is a line of jobs --by. The jobs without a group or a kind have the name "".
+type count struct {
+	name   string
+	jobs   int
+	states map[job.State]int
+}
+
+// counts has the lines by their names.
+type counts map[string]*count
+
+func (all counts) add(name string, state job.State, jobs int) {
+	if all[name] == nil {
+		all[name] = &count{name: name, states: map[job.State]int{}}
+	}
+	all[name].jobs += jobs
+	all[name].states[state] += jobs
+}
+
+// countBy prints the groups, kinds or lanes that have the most selected jobs.
+func (f *jobsFlags) countBy(ctx context.Context, p *site.Producer, filter job.Filter) error {
+	byName, err := f.countInStatus(ctx, p, filter)
+	if byName == nil && err == nil {
+		byName, err = f.countInList(ctx, p, filter)
+	}
+	if err != nil {
+		return err
+	}
+	if len(byName) == 0 {
+		f.note("%s", f.selection.noMatch(filter))
+		return nil
+	}
+	all := slices.SortedFunc(maps.Values(byName), func(a, b *count) int { return cmp.Or(b.jobs-a.jobs, cmp.Compare(a.name, b.name)) })
+	f.table([]string{"COUNT", "WAITING", "RUNNING", "DELAYED", "DEAD", "SCHEDULED", strings.ToUpper(f.by)}, func(row func(...string)) {
+		for _, c := range all[:min(len(all), f.limit)] {
+			in := func(state job.State) string { return strconv.Itoa(c.states[state]) }
+			f.object(map[string]any{f.by: c.name, "count": c.jobs, "states": c.states})
+			row(strconv.Itoa(c.jobs), in(job.Waiting), in(job.Running), in(job.Delayed), in(job.Dead), in(job.Scheduled), display.Cell(c.name, job.MaxKindBytes))
+		}
+	})
+	if len(all) > f.limit {
+		f.note("These are the largest of %d %ss. --limit 0 lists all.", len(all), f.by)
+	}
+	return nil
+}
+
+// countInStatus needs one request for any number of jobs. It returns nil if the status does not have the answer.
+func (f *jobsFlags) countInStatus(ctx context.Context, p *site.Producer, filter job.Filter) (counts, error) {
+	if f.by == "group" || filter.State.Finished() || filter != (job.Filter{State: filter.State, Kind: filter.Kind, Lane: filter.Lane}) {
+		return nil, nil
+	}
+	status, err := p.Status(ctx)
+	if err != nil || len(status.Lanes) == 0 {
+		return nil, err
+	}
+	all, field := counts{}, fieldOf(f.by)
+	for i := range status.Lanes {
+		for _, k := range status.Lanes[i].Kinds {
+			if k.Kind == job.OtherKinds && (f.by == "kind" || filter.Kind != "") {
+				return nil, nil
+			}
+			for _, state := range []job.State{job.Scheduled, job.Waiting, job.Running, job.Delayed, job.Dead} {
+				like := job.Info{State: state, Lane: status.Lanes[i].Name, Options: job.Options{Kind: k.Kind}}
+				if jobs := *k.Of(state); jobs > 0 && filter.Matches(&like) {
+					all.add(field(&like), state, jobs)
+				}
+			}
+		}
+	}
+	return all, nil
+}
+
+func (f *jobsFlags) countInList(ctx context.Context, p *site.Producer, filter job.Filter) (counts, error) {
+	all, field, counted := counts{}, fieldOf(f.by), 0
+	filter.Limit = job.MaxLimit
+	for page, err := range p.Pages(ctx, filter) {
+		if err != nil {
+			return nil, err
+		}
+		for i := range page.Jobs {
+			all.add(field(&page.Jobs[i]), page.Jobs[i].State, 1)
+		}
+		counted += len(page.Jobs)
+		f.progress(counted, 0, "jobs counted")
+	}
+	return all, nil
+}

@@ -1,0 +1,155 @@
+package site
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/job"
+)
+
+// namedLanes bounds the names in a sentence.
+const namedLanes = 5
+
+// Lanes returns the lanes of a producer, or nil if it has only a default lane like that of every producer. The status may be nil.
+func Lanes(s *job.Status) []job.LaneStatus {
+	if s == nil || len(s.Lanes) == 1 && s.Lanes[0].Pools == nil && !s.Lanes[0].NoPool && !s.Lanes[0].Paused {
+		return nil
+	}
+	return s.Lanes
+}
+
+// LaneNames returns the names of all lanes. It is empty for a producer that knows no lanes.
+func LaneNames(s *job.Status) (names []string) {
+	for i := range s.Lanes {
+		names = append(names, s.Lanes[i].Name)
+	}
+	return names
+}
+
+// Lane returns one of Lanes, or nil. The empty name is that of the default lane, as in job.Info.
+func Lane(s *job.Status, name string) *job.LaneStatus {
+	all := Lanes(s)
+	if i := slices.IndexFunc(all, func(l job.LaneStatus) bool { return l.Name == cmp.Or(name, job.DefaultLane) }); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}
+
+// Serves reports whether a pool serves a lane. Every pool serves the nil lane.
+func Serves(pool string, l *job.LaneStatus) bool {
+	return l == nil || l.Pools == nil && !l.NoPool || slices.Contains(l.Pools, pool)
+}
+
+// JobSettings returns the producer's settings if they are known to apply to its jobs. A lane can have others, which the
+// status lacks. The status may be nil.
+func JobSettings(s *job.Status) map[string]string {
+	if s == nil || len(Lanes(s)) > 0 {
+		return nil
+	}
+	return s.Settings
+}
+
+// full reports whether a lane's concurrency holds back its blocked jobs. Otherwise their groups do.
+func full(l *job.LaneStatus) bool {
+	return l.Concurrency > 0 && l.Blocked > 0 && l.Waiting+l.Running-l.Blocked >= l.Concurrency
+}
+
+// The results of LaneStates that can be faults.
+const (
+	LaneNoPool  = "no pool"
+	LaneFailing = "failing"
+)
+
+// LaneStates returns a word or two for each thing that is unusual about a lane.
+func LaneStates(l *job.LaneStatus) (states []string) {
+	add := func(applies bool, state string) {
+		if applies {
+			states = append(states, state)
+		}
+	}
+	add(l.NoPool, LaneNoPool)
+	add(l.Paused, "paused")
+	add(l.FailingJobs > 0, LaneFailing)
+	add(l.BreakerOpen, "circuit open")
+	add(!l.NoPool && !l.Paused && (full(l) || l.Waiting > 0 && l.RateLimit.WaitSeconds > 0), "at its limit")
+	return states
+}
+
+// LaneLimit describes the limits of a lane, as in "10 at once, 5 in 1s". It is empty if there are none.
+func LaneLimit(l *job.LaneStatus) string {
+	var limits []string
+	if l.Concurrency > 0 {
+		limits = append(limits, fmt.Sprint(l.Concurrency, " at once"))
+	}
+	if l.RateLimit.Jobs > 0 {
+		limits = append(limits, fmt.Sprintf("%d in %s", l.RateLimit.Jobs, l.RateLimit.Interval))
+	}
+	return strings.Join(limits, ", ")
+}
+
+// Unserved says which lanes have waiting jobs and no pool, or returns "".
+func Unserved(s *job.Status) string {
+	lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Waiting, l.NoPool && l.Waiting > 0 })
+	if lanes == "" {
+		return ""
+	}
+	return fmt.Sprintf("No pool serves %s, with %s. %s", lanes, display.Counted(jobs, "waiting job"), noPoolRemedy)
+}
+
+const noPoolRemedy = "Name the lane in spec.lanes of a WorkerPool, or add a WorkerPool without spec.lanes."
+
+// Paused says which lanes are paused, or returns "".
+func Paused(s *job.Status) string {
+	lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Waiting, l.Paused })
+	if lanes == "" {
+		return ""
+	}
+	return fmt.Sprintf("A pause holds back %s of %s (spec.pausedLanes).", display.Counted(jobs, "job"), lanes)
+}
+
+// holding names the lanes that hold jobs back in some way, as in "the lanes a, b", and adds up those jobs.
+func holding(s *job.Status, held func(*job.LaneStatus) (jobs int, holds bool)) (lanes string, jobs int) {
+	var names []string
+	for _, l := range Lanes(s) {
+		if n, holds := held(&l); holds {
+			names, jobs = append(names, display.Cell(l.Name, display.IDWidth)), jobs+n
+		}
+	}
+	switch n := len(names); {
+	case n == 0:
+		return "", 0
+	case n == 1:
+		return "the lane " + names[0], jobs
+	case n > namedLanes:
+		return fmt.Sprintf("the lanes %s and %d more", strings.Join(names[:namedLanes], ", "), n-namedLanes), jobs
+	}
+	return "the lanes " + strings.Join(names, ", "), jobs
+}
+
+// Kind counts the jobs of one kind in one lane.
+type Kind struct {
+	job.KindStatus
+	Lane string
+}
+
+// BusiestKinds returns the kinds with the most unfinished and dead jobs, and then those with the most accepted jobs.
+// Others counts the rest. There are none unless some job had a kind. The status may be nil.
+func BusiestKinds(s *job.Status, most int) (kinds []Kind, others int) {
+	if s == nil {
+		return nil, 0
+	}
+	for i := range s.Lanes {
+		for _, k := range s.Lanes[i].Kinds {
+			kinds = append(kinds, Kind{k, s.Lanes[i].Name})
+		}
+	}
+	if !slices.ContainsFunc(kinds, func(k Kind) bool { return k.Kind != "" }) {
+		return nil, 0
+	}
+	slices.SortStableFunc(kinds, func(a, b Kind) int { return cmp.Or(b.Total()-a.Total(), cmp.Compare(b.Accepted, a.Accepted)) })
+	most = min(most, len(kinds))
+	return kinds[:most], len(kinds) - most
+}
