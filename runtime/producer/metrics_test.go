@@ -19,7 +19,9 @@ import (
 func TestServedMetricsAreDocumented(t *testing.T) {
 	folder := t.TempDir()
 	ca := testkeys.ServerCertificate(t, folder)
-	r := start(t, map[string]string{podenv.IntakeTLSDir: folder})
+	set := map[string]string{podenv.IntakeTLSDir: folder}
+	withLanes(t, set, `{"pools": {"light": []}}`)
+	r := start(t, set)
 	connection, err := tls.Dial("tcp", strings.TrimPrefix(r.base, "http://"), trusting(ca))
 	require.NoError(t, err)
 	defer connection.Close()
