@@ -120,7 +120,7 @@ func TestMistakesWithoutAManifestAreNamed(t *testing.T) {
 		"needs its command":                       "--print-manifest --handler=exec",
 		"want a folder, or a pattern":             "--watch-also=[.html -- sh",
 		"--concurrency and -f exclude each other": "-f ../../examples/hello --concurrency=2",
-		"the manifests have 3":                    "-f ../../examples/models/workpull.yaml -- sh",
+		"the manifests have none":                 "-f ../../examples/queues/embedded.yaml -- sh",
 		"would run the command after --":          "--run=jobs-workers=a -- sh",
 	} {
 		var out strings.Builder
