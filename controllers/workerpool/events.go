@@ -63,7 +63,10 @@ func templateWarnings(pool *v1alpha1.WorkerPool) (warnings []string) {
 			strings.Join(replaced, ", "), v1alpha1.LabelPool, pool.Name))
 	}
 	account := cmp.Or(template.Spec.ServiceAccountName, template.Spec.DeprecatedServiceAccount)
-	if account != "" && template.Spec.AutomountServiceAccountToken == nil && pool.Spec.Worker.Membership != v1alpha1.MembershipMember {
+	projectsToken := slices.ContainsFunc(template.Spec.Volumes, func(v corev1.Volume) bool {
+		return v.Projected != nil && slices.ContainsFunc(v.Projected.Sources, func(s corev1.VolumeProjection) bool { return s.ServiceAccountToken != nil })
+	})
+	if account != "" && !projectsToken && template.Spec.AutomountServiceAccountToken == nil && pool.Spec.Worker.Membership != v1alpha1.MembershipMember {
 		warnings = append(warnings, fmt.Sprintf("the pods get no token of the ServiceAccount %s: set automountServiceAccountToken: true in spec.template.spec if they need it, or false if not", account))
 	}
 	return warnings

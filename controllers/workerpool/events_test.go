@@ -95,6 +95,7 @@ func TestATemplateThatThePodsDoNotFollowGetsOneWarning(t *testing.T) {
 		"account":          {`template: {spec: {serviceAccountName: shop}}`, "automountServiceAccountToken: true"},
 		"deprecated field": {`template: {spec: {serviceAccount: shop}}`, "automountServiceAccountToken: true"},
 		"token declined":   {`template: {spec: {serviceAccountName: shop, automountServiceAccountToken: false}}`, ""},
+		"token projected":  {`template: {spec: {serviceAccountName: shop, volumes: [{name: a, projected: {sources: [{serviceAccountToken: {path: token}}]}}]}}`, ""},
 		"member":           {`{worker: {membership: Member}, template: {spec: {serviceAccountName: shop}}}`, ""},
 	} {
 		recorder, s := events.NewFakeRecorder(5), testState(testPool(1))
