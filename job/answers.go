@@ -46,7 +46,8 @@ type Status struct {
 	Running int `json:"running"`
 	// Groups is the number of groups that have waiting, delayed or in-flight jobs.
 	Groups int `json:"groups"`
-	// Blocked is the number of waiting jobs that GroupConcurrency holds back. FullGroups is the number of their groups.
+	// Blocked is the number of waiting jobs that GroupConcurrency or their lane's limit holds back. FullGroups is the
+	// number of groups at their limit.
 	Blocked    int `json:"blocked"`
 	FullGroups int `json:"fullGroups"`
 	// GroupConcurrency is the limit of each group's in-flight jobs, and 0 without one.

@@ -86,6 +86,9 @@ type LaneStatus struct {
 	Concurrency int `json:"concurrency,omitempty"`
 	// Blocked is the number of waiting jobs that Concurrency or the limit of their groups holds back.
 	Blocked int `json:"blocked,omitempty"`
+	// MaxAttempts and JobTimeout apply to its jobs that have none of their own.
+	MaxAttempts int      `json:"maxAttempts,omitempty"`
+	JobTimeout  Duration `json:"jobTimeout,omitzero"`
 	// RateLimit is the lane's own limit, or else the one that it shares with other lanes.
 	RateLimit      RateLimitStatus `json:"rateLimit,omitzero"`
 	OldestSeconds  float64         `json:"oldestSeconds,omitempty"`

@@ -143,7 +143,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	if err != nil {
 		return err
 	}
-	f.text("%s %s", display.Cell(j.ID, idWidth), display.Job(&j, site.JobSettings(status)))
+	f.text("%s %s", display.Cell(j.ID, idWidth), display.Job(&j, site.JobSettings(status, &j)))
 	if j.Progress != nil {
 		f.text("  progress: %s", display.Progress(j.Progress, math.MaxInt))
 	}

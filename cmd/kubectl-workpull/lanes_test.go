@@ -89,7 +89,7 @@ func TestLanesAndKindsAreShownAndSelected(t *testing.T) {
 		"jobs jobs --by kind --prefix scan":   `^COUNT .* KIND\n2 +1 +1 +0 +0 +0 +ocr\n$`,
 		"jobs --by kind --lane pages -o json": `^{"count":2,"kind":"ocr","states":{"running":1,"waiting":1}}\n$`,
 		"jobs jobs --by reason --kind mail":   ` mail +… KeyError: 'to'\n$`,
-		"explain jobs scan-2":                 `attempt 1, because its lane is at its limit\. .* Its kind is "ocr"\. It is in the lane pages\.\nThe lane may run 1 job at a time\.`,
+		"explain jobs scan-2":                 `attempt 1 of 25, because its lane is at its limit\. .* Its kind is "ocr"\. It is in the lane pages\.\nThe lane may run 1 job at a time\.`,
 		"explain jobs stray":                  `because no pool serves its lane\..*\nName the lane in spec.lanes of a WorkerPool.*\n$`,
 		"explain jobs call-2":                 `At most 1 job may start in 1h \(the lane's rateLimit in spec.lanes\)`,
 		"top jobs": `\njobs: No pool serves the lane lost, with 1 waiting job\..*\njobs: A pause holds back 1 job of the lane later .*\n` +

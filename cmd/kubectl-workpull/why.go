@@ -218,7 +218,7 @@ func (e *explainer) obstacle(j *job.Info) note {
 	if j.State != job.Scheduled && j.Detail != job.Snoozed && jobtext.WhyWaiting(j.Detail) == "" {
 		return note{}
 	}
-	text := fmt.Sprintf("%s %s. %s", display.Cell(j.ID, idWidth), display.Activity(j, site.JobSettings(e.status)), site.Limit(e.status, j))
+	text := fmt.Sprintf("%s %s. %s", display.Cell(j.ID, idWidth), display.Activity(j, site.JobSettings(e.status, j)), site.Limit(e.status, j))
 	return note{fmt.Sprint(j.State, " ", j.Detail), strings.TrimSpace(text)}
 }
 
@@ -227,7 +227,7 @@ func (e *explainer) describe(j *job.Info) string {
 	if j.Progress != nil {
 		return "is at " + display.Progress(j.Progress, reasonWidth)
 	}
-	return display.Activity(j, site.JobSettings(e.status))
+	return display.Activity(j, site.JobSettings(e.status, j))
 }
 
 // tell prints a note, unless its cause is known or the wait has printed many.

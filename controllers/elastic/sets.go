@@ -22,7 +22,7 @@ type demand struct {
 	rejections meter.Rate        // of attempts
 }
 
-// demands has the demand of each set. The link replaces it with each answer, so nobody changes it.
+// demands has the demand of each set. The link replaces it with each answer, and never changes it.
 type demands []demand
 
 // noLanes is the key of the pools that serve no lane.
@@ -41,7 +41,7 @@ func (before demands) advance(s *control.Snapshot, heard time.Time, elapsed time
 			if d.arrival, d.rejections = old.arrival, old.rejections; old.snapshot.Session == s.Session {
 				known = old.snapshot.Arrived
 			}
-		} else if before == nil || before[0].snapshot.Session == s.Session { // nobody saw when its jobs arrived
+		} else if before == nil || before[0].snapshot.Session == s.Session { // the time of its arrivals is unknown
 			known = d.snapshot.Arrived
 		}
 		if d.snapshot.Arrived > known {

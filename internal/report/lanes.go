@@ -20,6 +20,9 @@ type Lane struct {
 	NoPool, Paused bool
 	// Concurrency is the limit of its jobs at workers, or 0. Blocked includes the jobs that it holds back.
 	Concurrency int
+	// MaxAttempts and JobTimeout are its own, or else the producer's.
+	MaxAttempts int
+	JobTimeout  time.Duration
 	// OwnRate is set unless the lane shares the producer's RateLimit.
 	OwnRate bool
 	// JobTime is a moving mean of its runs, or 0 before the first.

@@ -56,6 +56,14 @@ var examples = map[string]string{
 	"retryInterval":                        "500ms",
 	"queueRetry":                           "{attempts: 3, backoff: 100ms}",
 	"queueRetry.backoff":                   "100ms",
+	"lanes":                                "[{name: pages, kinds: [ocr]}] in a Producer, or [pages] in a WorkerPool",
+	"lanes[]":                              "{name: pages, kinds: [ocr]} in a Producer, or pages in a WorkerPool",
+	"lanes[].name":                         "pages",
+	"lanes[].backoff":                      "{initial: 10s, max: 1h}",
+	"kinds":                                "[ocr, 'thumbnails.*']",
+	"kinds[]":                              "ocr",
+	"pausedLanes":                          "[webhooks]",
+	"pausedLanes[]":                        "webhooks",
 
 	// WorkerPool
 	"producerRef":          "{name: jobs}",

@@ -172,7 +172,7 @@ func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	if v.Info, err = p.Get(ctx, q.ID); err != nil {
 		return nil, ifUnknown(err)
 	}
-	settings := site.JobSettings(p.status)
+	settings := site.JobSettings(p.status, &v.Info)
 	v.Description, v.Attempts, v.PastDeadline = display.Job(&v.Info, settings), display.Attempt(&v.Info, settings), httpapi.PastDeadline(&v.Info)
 	v.Limit = site.Limit(p.status, &v.Info)
 	slices.Reverse(v.Failures)

@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
 )
 
@@ -43,11 +46,13 @@ func Serves(pool string, l *job.LaneStatus) bool {
 	return l == nil || l.Pools == nil && !l.NoPool || slices.Contains(l.Pools, pool)
 }
 
-// JobSettings returns the producer's settings if they are known to apply to its jobs. A lane can have others, which the
-// status lacks. The status may be nil.
-func JobSettings(s *job.Status) map[string]string {
-	if s == nil || len(Lanes(s)) > 0 {
+// JobSettings returns the attempts and the time-out that apply to a job without its own. The status may be nil.
+func JobSettings(s *job.Status, j *job.Info) map[string]string {
+	if s == nil {
 		return nil
+	}
+	if l := Lane(s, j.Lane); l != nil {
+		return map[string]string{podenv.MaxAttempts: strconv.Itoa(l.MaxAttempts), podenv.JobTimeout: time.Duration(l.JobTimeout).String()}
 	}
 	return s.Settings
 }

@@ -716,7 +716,7 @@ components:
         dead: {type: integer, description: Dead jobs.}
         groups: {type: integer, description: "Groups that have waiting, delayed or running jobs."}
         groupConcurrency: {type: integer, description: The limit of each group's running jobs.}
-        blocked: {type: integer, description: Waiting jobs that `groupConcurrency` holds back.}
+        blocked: {type: integer, description: Waiting jobs that `groupConcurrency` or their lane's `concurrency` holds back.}
         fullGroups: {type: integer, description: The groups of the blocked jobs.}
         rateLimit: {$ref: "#/components/schemas/RateLimit"}
         failingJobs: {type: integer, description: "Different jobs that have failed since the last success. It is absent until several have failed and 30 s have passed, or 10 s with a tripped circuit breaker."}
@@ -768,6 +768,8 @@ components:
             paused: {type: boolean, description: The lane is paused.}
             concurrency: {type: integer, description: The limit of its jobs at workers.}
             blocked: {type: integer, description: Waiting jobs that `concurrency` or `groupConcurrency` holds back.}
+            maxAttempts: {type: integer}
+            jobTimeout: {type: string, example: 30s}
             rateLimit: {$ref: "#/components/schemas/RateLimit"}
             oldestSeconds: {type: number, format: double}
             failingJobs: {type: integer}

@@ -916,7 +916,8 @@ spec:
               lanes:
                 anyOf:
                 - enum:
-                  - 'a list, such as lanes: [...]'
+                  - 'a list, such as lanes: [{name: pages, kinds: [ocr]}] in a Producer,
+                    or [pages] in a WorkerPool'
                 - not:
                     maxItems: 0
                     minItems: 1
@@ -929,7 +930,8 @@ spec:
                 items:
                   anyOf:
                   - enum:
-                    - 'a map, such as {name: value}'
+                    - 'a map, such as {name: pages, kinds: [ocr]} in a Producer, or
+                      pages in a WorkerPool'
                   - not:
                       maxProperties: 0
                       minProperties: 1
@@ -939,7 +941,7 @@ spec:
                     backoff:
                       anyOf:
                       - enum:
-                        - 'a map, such as backoff: {name: value}'
+                        - 'a map, such as backoff: {initial: 10s, max: 1h}'
                       - not:
                           maxProperties: 0
                           minProperties: 1
@@ -1028,7 +1030,7 @@ spec:
                     kinds:
                       anyOf:
                       - enum:
-                        - 'a list, such as kinds: [...]'
+                        - 'a list, such as kinds: [ocr, ''thumbnails.*'']'
                       - not:
                           maxItems: 0
                           minItems: 1
@@ -1039,8 +1041,8 @@ spec:
                       items:
                         anyOf:
                         - enum:
-                          - 'a string: put it in quotes if it is a number or a word
-                            like true, yes or off'
+                          - 'a string, such as ocr: put it in quotes if it is a number
+                            or a word like true, yes or off'
                         - not:
                             maxLength: 0
                             minLength: 1
@@ -1070,8 +1072,8 @@ spec:
                     name:
                       anyOf:
                       - enum:
-                        - 'a string: put it in quotes if it is a number or a word
-                          like true, yes or off'
+                        - 'a string, such as pages: put it in quotes if it is a number
+                          or a word like true, yes or off'
                       - not:
                           maxLength: 0
                           minLength: 1
@@ -1144,7 +1146,7 @@ spec:
               pausedLanes:
                 anyOf:
                 - enum:
-                  - 'a list, such as pausedLanes: [...]'
+                  - 'a list, such as pausedLanes: [webhooks]'
                 - not:
                     maxItems: 0
                     minItems: 1
@@ -1155,8 +1157,8 @@ spec:
                 items:
                   anyOf:
                   - enum:
-                    - 'a string: put it in quotes if it is a number or a word like
-                      true, yes or off'
+                    - 'a string, such as webhooks: put it in quotes if it is a number
+                      or a word like true, yes or off'
                   - not:
                       maxLength: 0
                       minLength: 1

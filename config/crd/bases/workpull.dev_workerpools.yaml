@@ -721,7 +721,8 @@ spec:
               lanes:
                 anyOf:
                 - enum:
-                  - 'a list, such as lanes: [...]'
+                  - 'a list, such as lanes: [{name: pages, kinds: [ocr]}] in a Producer,
+                    or [pages] in a WorkerPool'
                 - not:
                     maxItems: 0
                     minItems: 1
@@ -733,8 +734,9 @@ spec:
                 items:
                   anyOf:
                   - enum:
-                    - 'a string: put it in quotes if it is a number or a word like
-                      true, yes or off'
+                    - 'a string, such as {name: pages, kinds: [ocr]} in a Producer,
+                      or pages in a WorkerPool: put it in quotes if it is a number
+                      or a word like true, yes or off'
                   - not:
                       maxLength: 0
                       minLength: 1

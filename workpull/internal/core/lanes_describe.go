@@ -16,6 +16,7 @@ func (ls *lanes) describe(now time.Duration, clock wallClock, w *workers) []repo
 	of := make(map[*lane]*report.Lane, len(all))
 	for i, l := range ls.all {
 		all[i] = report.Lane{Name: l.name, Pools: l.set.pools, NoPool: !l.served, Paused: l.paused, Concurrency: l.limit, OwnRate: l.rate.name != "", JobTime: l.jobTime}
+		all[i].MaxAttempts, all[i].JobTimeout = l.cfg.MaxAttempts, l.cfg.JobTimeout
 		of[l] = &all[i]
 	}
 	running, buffered := ls.running(w), map[*lane][]*Job{}
