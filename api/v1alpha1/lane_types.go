@@ -31,7 +31,7 @@ type Lane struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="concurrency must be between 1 and 1000000; leave it out for no limit"
 	Concurrency *int32 `json:"concurrency,omitempty"`
 
-	// Limits how many of the lane's jobs start in an interval. The lanes without this field share delivery.rateLimit.
+	// Limits how many of the lane's jobs start in an interval, which defaults to `1s`. The lanes without this field share delivery.rateLimit.
 	// +optional
 	RateLimit *RateLimit `json:"rateLimit,omitempty"`
 

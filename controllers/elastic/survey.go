@@ -108,7 +108,7 @@ func (l *survey) stand(w *scaling.Worker, h *holding) {
 			delete(s.released, uid)
 		}
 		if s.standing[uid] == retiredByOthers {
-			delete(s.standing, uid) // somebody released it
+			delete(s.standing, uid) // a user released it
 		}
 	}
 	switch {

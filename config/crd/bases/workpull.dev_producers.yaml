@@ -1095,7 +1095,8 @@ spec:
                           maxProperties: 0
                           minProperties: 1
                       description: Limits how many of the lane's jobs start in an
-                        interval. The lanes without this field share delivery.rateLimit.
+                        interval, which defaults to `1s`. The lanes without this field
+                        share delivery.rateLimit.
                       nullable: true
                       properties:
                         interval:
@@ -1105,9 +1106,9 @@ spec:
                           - not:
                               maxLength: 0
                               minLength: 1
-                          default: 1s
                           description: Length of the interval, such as `1s` or `1h`.
                           maxLength: 20
+                          nullable: true
                           type: string
                           x-kubernetes-validations:
                           - message: rateLimit.interval must be a duration between
@@ -4525,88 +4526,26 @@ spec:
                               - name
                               x-kubernetes-list-type: map
                             initContainers:
-                              anyOf:
-                              - enum:
-                                - 'a list, such as initContainers: [{name: ..., image:
-                                  ...}]'
-                              - not:
-                                  maxItems: 0
-                                  minItems: 1
                               items:
-                                anyOf:
-                                - enum:
-                                  - 'a map, such as {name: ..., image: ...}'
-                                - not:
-                                    maxProperties: 0
-                                    minProperties: 1
                                 properties:
                                   args:
-                                    anyOf:
-                                    - enum:
-                                      - 'a list, such as args: [--port, ''8080'']'
-                                    - not:
-                                        maxItems: 0
-                                        minItems: 1
                                     items:
-                                      anyOf:
-                                      - enum:
-                                        - 'a string, such as ''8080'': put it in quotes
-                                          if it is a number or a word like true, yes
-                                          or off'
-                                      - not:
-                                          maxLength: 0
-                                          minLength: 1
                                       type: string
                                     nullable: true
                                     type: array
                                     x-kubernetes-list-type: atomic
                                   command:
-                                    anyOf:
-                                    - enum:
-                                      - 'a list, such as command: [python3, job.py]'
-                                    - not:
-                                        maxItems: 0
-                                        minItems: 1
                                     items:
-                                      anyOf:
-                                      - enum:
-                                        - 'a string, such as ''5'': put it in quotes
-                                          if it is a number or a word like true, yes
-                                          or off'
-                                      - not:
-                                          maxLength: 0
-                                          minLength: 1
                                       type: string
                                     nullable: true
                                     type: array
                                     x-kubernetes-list-type: atomic
                                   env:
-                                    anyOf:
-                                    - enum:
-                                      - 'a list, such as env: [{name: MODE, value:
-                                        fast}]'
-                                    - not:
-                                        maxItems: 0
-                                        minItems: 1
                                     items:
-                                      anyOf:
-                                      - enum:
-                                        - 'a map, such as {name: MODE, value: fast}'
-                                      - not:
-                                          maxProperties: 0
-                                          minProperties: 1
                                       properties:
                                         name:
                                           type: string
                                         value:
-                                          anyOf:
-                                          - enum:
-                                            - 'a string, such as ''8080'': put it
-                                              in quotes if it is a number or a word
-                                              like true, yes or off'
-                                          - not:
-                                              maxLength: 0
-                                              minLength: 1
                                           nullable: true
                                           type: string
                                         valueFrom:
@@ -4650,15 +4589,6 @@ spec:
                                                 path:
                                                   type: string
                                                 volumeName:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as jobs-volume:
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                               required:
                                               - key
@@ -4682,9 +4612,7 @@ spec:
                                                     - true
                                                     - false
                                                   nullable: true
-                                                  pattern: (a quantity such as 512Mi
-                                                    or 2Gi for a size, or 500m or
-                                                    2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                  pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                                   x-kubernetes-preserve-unknown-fields: true
                                                 resource:
                                                   type: string
@@ -4717,29 +4645,9 @@ spec:
                                     - name
                                     x-kubernetes-list-type: map
                                   envFrom:
-                                    anyOf:
-                                    - enum:
-                                      - 'a list, such as envFrom: [{secretRef: {name:
-                                        mail}}]'
-                                    - not:
-                                        maxItems: 0
-                                        minItems: 1
                                     items:
-                                      anyOf:
-                                      - enum:
-                                        - 'a map, such as {secretRef: {name: mail}}'
-                                      - not:
-                                          maxProperties: 0
-                                          minProperties: 1
                                       properties:
                                         configMapRef:
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as configMapRef: {name:
-                                              mail}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             name:
@@ -4754,12 +4662,6 @@ spec:
                                           nullable: true
                                           type: string
                                         secretRef:
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as secretRef: {name: mail}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             name:
@@ -4775,14 +4677,6 @@ spec:
                                     type: array
                                     x-kubernetes-list-type: atomic
                                   image:
-                                    anyOf:
-                                    - enum:
-                                      - 'a string, such as example/mailer:1.0: put
-                                        it in quotes if it is a number or a word like
-                                        true, yes or off'
-                                    - not:
-                                        maxLength: 0
-                                        minLength: 1
                                     nullable: true
                                     type: string
                                   imagePullPolicy:
@@ -4798,23 +4692,7 @@ spec:
                                             nullable: true
                                             properties:
                                               command:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as command: [python3,
-                                                    job.py]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''5'': put
-                                                      it in quotes if it is a number
-                                                      or a word like true, yes or
-                                                      off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -4892,23 +4770,7 @@ spec:
                                             nullable: true
                                             properties:
                                               command:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as command: [python3,
-                                                    job.py]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''5'': put
-                                                      it in quotes if it is a number
-                                                      or a word like true, yes or
-                                                      off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -4990,22 +4852,7 @@ spec:
                                         nullable: true
                                         properties:
                                           command:
-                                            anyOf:
-                                            - enum:
-                                              - 'a list, such as command: [python3,
-                                                job.py]'
-                                            - not:
-                                                maxItems: 0
-                                                minItems: 1
                                             items:
-                                              anyOf:
-                                              - enum:
-                                                - 'a string, such as ''5'': put it
-                                                  in quotes if it is a number or a
-                                                  word like true, yes or off'
-                                              - not:
-                                                  maxLength: 0
-                                                  minLength: 1
                                               type: string
                                             nullable: true
                                             type: array
@@ -5098,14 +4945,6 @@ spec:
                                         - port
                                         type: object
                                       terminationGracePeriodSeconds:
-                                        anyOf:
-                                        - enum:
-                                          - a whole number of seconds without a unit
-                                            or quotes, such as 30
-                                        - multipleOf: 1
-                                          not:
-                                            maximum: 0
-                                            minimum: 1
                                         format: int64
                                         nullable: true
                                         type: integer
@@ -5117,29 +4956,9 @@ spec:
                                   name:
                                     type: string
                                   ports:
-                                    anyOf:
-                                    - enum:
-                                      - 'a list, such as ports: [{containerPort: 8080}]'
-                                    - not:
-                                        maxItems: 0
-                                        minItems: 1
                                     items:
-                                      anyOf:
-                                      - enum:
-                                        - 'a map, such as {containerPort: 8080}'
-                                      - not:
-                                          maxProperties: 0
-                                          minProperties: 1
                                       properties:
                                         containerPort:
-                                          anyOf:
-                                          - enum:
-                                            - a port number without quotes, such as
-                                              8080
-                                          - multipleOf: 1
-                                            not:
-                                              maximum: 0
-                                              minimum: 1
                                           format: int32
                                           type: integer
                                         hostIP:
@@ -5171,22 +4990,7 @@ spec:
                                         nullable: true
                                         properties:
                                           command:
-                                            anyOf:
-                                            - enum:
-                                              - 'a list, such as command: [python3,
-                                                job.py]'
-                                            - not:
-                                                maxItems: 0
-                                                minItems: 1
                                             items:
-                                              anyOf:
-                                              - enum:
-                                                - 'a string, such as ''5'': put it
-                                                  in quotes if it is a number or a
-                                                  word like true, yes or off'
-                                              - not:
-                                                  maxLength: 0
-                                                  minLength: 1
                                               type: string
                                             nullable: true
                                             type: array
@@ -5279,14 +5083,6 @@ spec:
                                         - port
                                         type: object
                                       terminationGracePeriodSeconds:
-                                        anyOf:
-                                        - enum:
-                                          - a whole number of seconds without a unit
-                                            or quotes, such as 30
-                                        - multipleOf: 1
-                                          not:
-                                            maximum: 0
-                                            minimum: 1
                                         format: int64
                                         nullable: true
                                         type: integer
@@ -5310,13 +5106,6 @@ spec:
                                     type: array
                                     x-kubernetes-list-type: atomic
                                   resources:
-                                    anyOf:
-                                    - enum:
-                                      - 'a map, such as resources: {requests: {cpu:
-                                        500m, memory: 512Mi}}'
-                                    - not:
-                                        maxProperties: 0
-                                        minProperties: 1
                                     nullable: true
                                     properties:
                                       claims:
@@ -5345,15 +5134,8 @@ spec:
                                             enum:
                                             - true
                                             - false
-                                          pattern: (a quantity such as 512Mi or 2Gi
-                                            for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                          pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                           x-kubernetes-preserve-unknown-fields: true
-                                        anyOf:
-                                        - enum:
-                                          - 'a map, such as limits: {memory: 512Mi}'
-                                        - not:
-                                            maxProperties: 0
-                                            minProperties: 1
                                         nullable: true
                                         type: object
                                       requests:
@@ -5366,16 +5148,8 @@ spec:
                                             enum:
                                             - true
                                             - false
-                                          pattern: (a quantity such as 512Mi or 2Gi
-                                            for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                          pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                           x-kubernetes-preserve-unknown-fields: true
-                                        anyOf:
-                                        - enum:
-                                          - 'a map, such as requests: {cpu: 500m,
-                                            memory: 512Mi}'
-                                        - not:
-                                            maxProperties: 0
-                                            minProperties: 1
                                         nullable: true
                                         type: object
                                     type: object
@@ -5451,14 +5225,6 @@ spec:
                                         nullable: true
                                         type: boolean
                                       runAsGroup:
-                                        anyOf:
-                                        - enum:
-                                          - a whole number without a unit or quotes,
-                                            such as 1000
-                                        - multipleOf: 1
-                                          not:
-                                            maximum: 0
-                                            minimum: 1
                                         format: int64
                                         nullable: true
                                         type: integer
@@ -5466,14 +5232,6 @@ spec:
                                         nullable: true
                                         type: boolean
                                       runAsUser:
-                                        anyOf:
-                                        - enum:
-                                          - a whole number without a unit or quotes,
-                                            such as 1000
-                                        - multipleOf: 1
-                                          not:
-                                            maximum: 0
-                                            minimum: 1
                                         format: int64
                                         nullable: true
                                         type: integer
@@ -5528,22 +5286,7 @@ spec:
                                         nullable: true
                                         properties:
                                           command:
-                                            anyOf:
-                                            - enum:
-                                              - 'a list, such as command: [python3,
-                                                job.py]'
-                                            - not:
-                                                maxItems: 0
-                                                minItems: 1
                                             items:
-                                              anyOf:
-                                              - enum:
-                                                - 'a string, such as ''5'': put it
-                                                  in quotes if it is a number or a
-                                                  word like true, yes or off'
-                                              - not:
-                                                  maxLength: 0
-                                                  minLength: 1
                                               type: string
                                             nullable: true
                                             type: array
@@ -5636,14 +5379,6 @@ spec:
                                         - port
                                         type: object
                                       terminationGracePeriodSeconds:
-                                        anyOf:
-                                        - enum:
-                                          - a whole number of seconds without a unit
-                                            or quotes, such as 30
-                                        - multipleOf: 1
-                                          not:
-                                            maximum: 0
-                                            minimum: 1
                                         format: int64
                                         nullable: true
                                         type: integer
@@ -5684,21 +5419,7 @@ spec:
                                     - devicePath
                                     x-kubernetes-list-type: map
                                   volumeMounts:
-                                    anyOf:
-                                    - enum:
-                                      - 'a list, such as volumeMounts: [{name: scratch,
-                                        mountPath: /tmp}]'
-                                    - not:
-                                        maxItems: 0
-                                        minItems: 1
                                     items:
-                                      anyOf:
-                                      - enum:
-                                        - 'a map, such as {name: scratch, mountPath:
-                                          /tmp}'
-                                      - not:
-                                          maxProperties: 0
-                                          minProperties: 1
                                       properties:
                                         bindMountOptions:
                                           items:

@@ -49,7 +49,7 @@ func TestUnreadyWorkerGetsOnePodBesideIt(t *testing.T) {
 		w.run(9 * time.Minute)
 		require.Len(w.t, w.created, 3)
 		require.Empty(w.t, w.deleted)
-		w.requireReady("True Ready")
+		w.requireReady("True WorkersNotReady")
 
 		w.run(5 * time.Minute)
 		require.True(w.t, sick.gone, "it had spec.startupDeadlineSeconds to recover")
@@ -326,6 +326,6 @@ func TestFullClusterAfterOneFailureLeavesThePoolReady(t *testing.T) {
 		w.nodes[1].room = 1
 		w.schedule()
 		w.run(10 * time.Second)
-		w.requireReady("True Ready")
+		w.requireReady("True Scaling")
 	})
 }

@@ -36,6 +36,8 @@ func Rewrite(crd []byte) ([]byte, error) {
 			declareCreation(template)
 			dropEmptyNames(template, nil)
 		}
+		lane, _ := property(property(schema, "spec"), "lanes")["items"].(map[string]any)
+		delete(property(property(lane, "rateLimit"), "interval"), "default") // see dropEmptyNames; Go supplies it
 		correctNumbers(schema)
 		allowNull(property(schema, "spec"))
 		expandCron(schema)
