@@ -63,6 +63,9 @@ const (
 	LanePaused Detail = "lanePaused"
 	// LaneFull is the detail of a waiting job whose lane is at its limit of running jobs.
 	LaneFull Detail = "laneFull"
+	// LaneResting is the detail of a waiting job whose lane runs few jobs, because they keep crashing or pausing
+	// workers that other lanes need.
+	LaneResting Detail = "laneResting"
 	// NoPool is the detail of a waiting job whose lane no pool serves.
 	NoPool Detail = "noPool"
 	// CircuitOpen is the detail of a delayed job whose retry the circuit breaker holds back. It runs at Due at the latest.

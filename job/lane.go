@@ -21,8 +21,9 @@ func ValidLane(name string) bool {
 // OtherKinds stands in a KindStatus for all kinds beyond the first MaxKinds.
 const OtherKinds = "(other)"
 
-// MaxKinds is how many pairs of a lane and a kind a producer counts separately.
-const MaxKinds = 1000
+// MaxKinds is how many pairs of a lane and a kind a producer counts separately. Beyond it, each lane still has room
+// for ReservedKinds.
+const MaxKinds, ReservedKinds = 1000, 10
 
 // Counts has the numbers of unfinished and dead jobs in each State. It is the answer of GET /v1/count.
 type Counts struct {
@@ -82,6 +83,8 @@ type LaneStatus struct {
 	// NoPool is set if no pool serves the lane, and Paused if it is paused. Its jobs wait in both cases.
 	NoPool bool `json:"noPool,omitempty"`
 	Paused bool `json:"paused,omitempty"`
+	// Resting is set while its waiting jobs have the detail LaneResting.
+	Resting bool `json:"resting,omitempty"`
 	// Concurrency is the limit of its jobs at workers, and 0 without one.
 	Concurrency int `json:"concurrency,omitempty"`
 	// Blocked is the number of waiting jobs that Concurrency or the limit of their groups holds back.

@@ -1,15 +1,18 @@
 package v1alpha1
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/job"
 )
 
-const maxLanes, maxKinds = 128, 256
+const maxLanes, maxKinds = lanes.MaxLanes, lanes.MaxKinds
 
 func (s *ProducerSpec) validateLanes(spec *field.Path) field.ErrorList {
 	var errs field.ErrorList
@@ -78,4 +81,27 @@ func (r *RateLimit) validate(path *field.Path) field.ErrorList {
 		return nil
 	}
 	return append(between(path.Child("jobs"), r.Jobs, 1, 1_000_000), within(path.Child("interval"), r.Interval.Duration, 10*time.Millisecond, 24*time.Hour, "10ms and 24h")...)
+}
+
+// laneWarnings names the kinds that look like several, and those that an earlier lane takes.
+func (s *ProducerSpec) laneWarnings() (warnings []string) {
+	var c lanes.Config
+	for _, l := range s.LaneList() {
+		c.Lanes = append(c.Lanes, lanes.Lane{Name: l.Name, Kinds: l.Kinds})
+	}
+	table, err := lanes.New(c)
+	for i := 0; err == nil && i < len(c.Lanes); i++ {
+		for _, kind := range c.Lanes[i].Kinds {
+			// An earlier pattern that matches the text of this one matches all that this one does.
+			if first := table.Of(&job.Options{Kind: kind}); first < i {
+				warnings = append(warnings, fmt.Sprintf("the lane %s gets no job of the kind %q, because the lane %s comes first and takes them: change their order or their kinds",
+					c.Lanes[i].Name, kind, c.Lanes[first].Name))
+				break
+			} else if strings.Contains(kind, ",") || strings.TrimSpace(kind) != kind {
+				warnings = append(warnings, fmt.Sprintf("the lane %s takes the one kind %q, with its commas and spaces: write a list, such as kinds: [ocr, scan]", c.Lanes[i].Name, kind))
+				break
+			}
+		}
+	}
+	return warnings
 }

@@ -176,7 +176,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.note("Resume its lane: %s", f.command("resume", p.Name, "--lane", laneOf(&j)))
 	case j.Detail == job.LaneFull:
 		f.note("See what its lane runs: %s", f.command("jobs", p.Name, "--lane", laneOf(&j), "--state", "running"))
-	case j.State == job.Waiting && !slices.Contains([]job.Detail{job.Stored, job.Buffered, job.RateLimited, job.Confirming, job.NoPool}, j.Detail):
+	case j.State == job.Waiting && !slices.Contains([]job.Detail{job.Stored, job.Buffered, job.RateLimited, job.Confirming, job.NoPool, job.LaneResting}, j.Detail):
 		f.explainBacklog(ctx, p, status, site.Lane(status, j.Lane))
 	}
 	return nil

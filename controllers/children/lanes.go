@@ -68,8 +68,9 @@ func (pools PoolLanes) Fault(pool string, existing []string) (reason, message st
 	}
 	for _, other := range slices.Sorted(maps.Keys(pools)) {
 		if shared := lanes.Overlap(pools[pool], pools[other]); len(shared) > 0 {
-			return v1alpha1.ReasonLanesOverlap, fmt.Sprintf("WorkerPools %s and %s both name the lane %s, so only one of them serves it; make their spec.lanes equal or disjoint",
-				min(pool, other), max(pool, other), shared[0])
+			loser := slices.MaxFunc([]string{pool, other}, func(a, b string) int { return lanes.ComparePools(pools, a, b) })
+			return v1alpha1.ReasonLanesOverlap, fmt.Sprintf("WorkerPools %s and %s both name the lane %s, so %s does not serve it; make their spec.lanes equal or disjoint",
+				min(pool, other), max(pool, other), shared[0], loser)
 		}
 	}
 	return "", ""

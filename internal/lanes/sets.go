@@ -19,7 +19,7 @@ func (t *Table) divide(pools map[string][]string) {
 	t.hasPools, t.ofPool, t.setOf = pools != nil, map[string]int{}, make([]int, len(t.lanes))
 	t.sets = []Set{{}} // the first has the lanes that no pool names
 	named := [][]string{nil}
-	for _, pool := range slices.SortedFunc(maps.Keys(pools), func(a, b string) int { return cmp.Or(len(pools[a])-len(pools[b]), cmp.Compare(a, b)) }) {
+	for _, pool := range slices.SortedFunc(maps.Keys(pools), func(a, b string) int { return ComparePools(pools, a, b) }) {
 		list := slices.Sorted(slices.Values(pools[pool]))
 		set := slices.IndexFunc(named, func(other []string) bool { return slices.Equal(other, list) })
 		if set < 0 {
@@ -35,6 +35,11 @@ func (t *Table) divide(pools map[string][]string) {
 	for lane, set := range t.setOf {
 		t.sets[set].Lanes = append(t.sets[set].Lanes, lane)
 	}
+}
+
+// ComparePools orders two pools by their claim to a lane that both name, the stronger first.
+func ComparePools(pools map[string][]string, a, b string) int {
+	return cmp.Or(len(pools[a])-len(pools[b]), cmp.Compare(a, b))
 }
 
 // Sets returns all sets. A set has no lanes if its pools name none that they can get.

@@ -18,6 +18,8 @@ type Lane struct {
 	// Pools serve the lane. NoPool is set if none does. Without either, every worker serves it.
 	Pools          []string
 	NoPool, Paused bool
+	// Resting is set while its jobs keep taking workers away from other lanes. It then has one job at workers at most.
+	Resting bool
 	// Concurrency is the limit of its jobs at workers, or 0. Blocked includes the jobs that it holds back.
 	Concurrency int
 	// MaxAttempts and JobTimeout are its own, or else the producer's.

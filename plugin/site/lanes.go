@@ -59,7 +59,7 @@ func JobSettings(s *job.Status, j *job.Info) map[string]string {
 
 // full reports whether a lane's concurrency holds back its blocked jobs. Otherwise their groups do.
 func full(l *job.LaneStatus) bool {
-	return l.Concurrency > 0 && l.Blocked > 0 && l.Waiting+l.Running-l.Blocked >= l.Concurrency
+	return !l.Resting && l.Concurrency > 0 && l.Blocked > 0 && l.Waiting+l.Running-l.Blocked >= l.Concurrency
 }
 
 // The results of LaneStates that can be faults.
@@ -78,6 +78,7 @@ func LaneStates(l *job.LaneStatus) (states []string) {
 	add(l.NoPool, LaneNoPool)
 	add(l.Paused, "paused")
 	add(l.FailingJobs > 0, LaneFailing)
+	add(l.Resting, "resting")
 	add(l.BreakerOpen, "circuit open")
 	add(!l.NoPool && !l.Paused && (full(l) || l.Waiting > 0 && l.RateLimit.WaitSeconds > 0), "at its limit")
 	return states

@@ -33,7 +33,10 @@ func Limits(s *producer.Status) (texts []string) {
 	if lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Blocked, !l.Paused && !l.NoPool && full(l) }); lanes != "" {
 		texts = append(texts, fmt.Sprintf("The concurrency limit holds back %s of %s.", display.Counted(jobs, "job"), lanes))
 	}
-	if _, ofLanes := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Blocked, full(l) }); s.Blocked > ofLanes {
+	if lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Waiting, l.Resting }); lanes != "" {
+		texts = append(texts, fmt.Sprintf("Jobs keep crashing or pausing workers that other lanes need. That holds back %s of %s.", display.Counted(jobs, "job"), lanes))
+	}
+	if _, ofLanes := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Blocked, l.Resting || full(l) }); s.Blocked > ofLanes {
 		texts = append(texts, fmt.Sprintf("The group limit holds back %s of %s. %s",
 			display.Counted(s.Blocked-ofLanes, "job"), display.Counted(s.FullGroups, "group"), Limit(s, &job.Info{Detail: job.GroupFull})))
 	}
@@ -47,6 +50,8 @@ func Limit(s *producer.Status, j *job.Info) string {
 		return noPoolRemedy
 	case j.Detail == job.LanePaused:
 		return "The lane is in spec.pausedLanes, until kubectl workpull resume --lane removes it."
+	case j.Detail == job.LaneResting:
+		return "The lane runs one job at a time, with pauses, until one succeeds. To postpone only a job, a handler should snooze it."
 	case s == nil:
 	case j.Detail == job.LaneFull && lane != nil:
 		return fmt.Sprintf("The lane may run %s at a time. To run more, raise its concurrency in spec.lanes.", display.Counted(lane.Concurrency, "job"))

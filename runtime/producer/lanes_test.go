@@ -115,11 +115,12 @@ func TestJobsAreCountedAndSelectedByKindAndLane(t *testing.T) {
 	_, r, admin := withAdmin(t, set)
 	for selection, want := range map[string]job.Counts{
 		"": {Waiting: 4, Scheduled: 1}, "kind=row": {Waiting: 2, Scheduled: 1}, "kind=row&state=scheduled": {Scheduled: 1},
-		"lane=default": {Waiting: 1}, "kind=row&prefix=import": {Waiting: 2}, "kind=a+%22mail%22+%3Cb%3E": {Waiting: 1}, "lane=none": {},
+		"lane=default": {Waiting: 1}, "kind=row&prefix=import": {Waiting: 2}, "kind=a+%22mail%22+%3Cb%3E": {Waiting: 1},
 	} {
 		require.Equal(t, want, r.count(t, selection), selection)
 	}
 	r.answers(t, 400, "GET", "/v1/count?reason=secret", "")
+	require.Contains(t, r.answers(t, 400, "GET", "/v1/count?lane=imports", "").problem(t).Wanted, "import, default")
 	require.Equal(t, []job.KindStatus{{Kind: "row", Counts: job.Counts{Waiting: 2, Scheduled: 1}}, {Kind: "sheet", Counts: job.Counts{Waiting: 1}}}, r.status(t).Lanes[0].Kinds)
 	_, metrics := r.get(t, podenv.MetricsPath)
 	require.Contains(t, metrics, `workpull_kind_jobs{kind="row",lane="import",state="waiting"} 2`)

@@ -542,7 +542,7 @@ components:
     State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
     Detail:
       type: string
-      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, lanePaused, laneFull, noPool, circuitOpen, confirming, backoff, snoozed, expired]
+      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, lanePaused, laneFull, laneResting, noPool, circuitOpen, confirming, backoff, snoozed, expired]
       description: Why the job is in its state.
     Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
     Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}
@@ -766,6 +766,7 @@ components:
             pools: {type: array, items: {type: string}, description: "The pools that serve the lane, if the Producer or a pool has lanes."}
             noPool: {type: boolean, description: No pool serves the lane.}
             paused: {type: boolean, description: The lane is paused.}
+            resting: {type: boolean, description: "Its jobs keep crashing or pausing workers that other lanes need, so it runs few of them."}
             concurrency: {type: integer, description: The limit of its jobs at workers.}
             blocked: {type: integer, description: Waiting jobs that `concurrency` or `groupConcurrency` holds back.}
             maxAttempts: {type: integer}

@@ -4526,6 +4526,13 @@ spec:
                               - name
                               x-kubernetes-list-type: map
                             initContainers:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as initContainers: [{name: ..., image:
+                                  ...}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
                                 properties:
                                   args:
@@ -4612,7 +4619,9 @@ spec:
                                                     - true
                                                     - false
                                                   nullable: true
-                                                  pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                  pattern: (a quantity such as 512Mi
+                                                    or 2Gi for a size, or 500m or
+                                                    2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                                   x-kubernetes-preserve-unknown-fields: true
                                                 resource:
                                                   type: string
@@ -5134,7 +5143,8 @@ spec:
                                             enum:
                                             - true
                                             - false
-                                          pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                          pattern: (a quantity such as 512Mi or 2Gi
+                                            for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                           x-kubernetes-preserve-unknown-fields: true
                                         nullable: true
                                         type: object
@@ -5148,7 +5158,8 @@ spec:
                                             enum:
                                             - true
                                             - false
-                                          pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                          pattern: (a quantity such as 512Mi or 2Gi
+                                            for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                           x-kubernetes-preserve-unknown-fields: true
                                         nullable: true
                                         type: object

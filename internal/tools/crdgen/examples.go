@@ -11,7 +11,7 @@ import (
 // describes what is wanted, and a condition that holds for all values of the field's type. A value of another
 // type fails both, and the error quotes the enum. The alternatives accept nothing new, because the type still applies.
 
-const templatePath = ".template."
+const templatePath, relaySidecars = ".template.", "spec.sources[].template.spec.initContainers[]"
 
 // addExamples gives the fields of a spec an example in their type errors. In a pod template, only the usual
 // fields get one, because the size of a CRD is limited.
@@ -30,10 +30,10 @@ func addExamplesBelow(schema map[string]any, path string) {
 	}
 	for path, child := range below {
 		child, ok := child.(map[string]any)
-		if !ok || strings.HasSuffix(path, ".ephemeralContainers") || path == "spec.sources[].template.spec.initContainers" {
+		if !ok || strings.HasSuffix(path, ".ephemeralContainers") {
 			continue
 		}
-		if !strings.Contains(path, templatePath) || wanted.Example(path) != "" {
+		if !strings.Contains(path, templatePath) || wanted.Example(path) != "" && !strings.HasPrefix(path, relaySidecars) {
 			addExample(child, path)
 		}
 		explainQuantity(child, path)

@@ -41,10 +41,14 @@ type lane struct {
 	rate    *limiter // its own, or the producer's
 
 	held           int
+	kinds          int           // that are counted separately
 	declinedInARow int           // runs that were rejected or snoozed since a worker last confirmed a job
 	jobTime        time.Duration // the moving mean of its runs; 0 is unknown
 	unbuffered     int           // dispatches that are left until workers buffer its jobs again
 
+	confirmedAt time.Duration // of its last success
+
+	harm
 	laneTurn
 	touched, paging bool
 }
@@ -212,8 +216,9 @@ func (ls *lanes) dominates(l *lane) bool { return len(ls.all) > 1 && l.held > 1+
 func (l *lane) countDeclined() { l.declinedInARow++ }
 
 // countConfirmed notes that a worker has confirmed a job.
-func (l *lane) countConfirmed(now time.Duration) {
-	l.declinedInARow = 0
+func (ls *lanes) countConfirmed(now time.Duration, l *lane) {
+	l.declinedInARow, l.confirmedAt = 0, now
+	ls.endHarm(now, l)
 	l.breaker.countSuccess(now)
 }
 
@@ -231,7 +236,7 @@ const slowJob = 50 * time.Millisecond
 // choosesEachStart reports whether the producer must choose each of the lane's jobs at the moment when a worker can
 // start it. Workers then buffer none of them.
 func (l *lane) choosesEachStart() bool {
-	return l.cfg.rateLimited() || l.backlog.reorders() || l.set.crew.shared && l.jobTime > slowJob
+	return l.cfg.rateLimited() || l.backlog.reorders() || l.harmful() || l.set.crew.shared && l.jobTime > slowJob
 }
 
 // buffers reports whether workers may hold the lane's jobs behind their running one. Beside other lanes, they may not
@@ -256,7 +261,7 @@ func (l *lane) full(isolated bool) bool {
 	if !isolated {
 		taken += l.backlog.loaded.length() + l.backlog.isolated.length
 	}
-	return l.limit > 0 && taken >= l.limit
+	return l.slots() > 0 && taken >= l.slots()
 }
 
 // blocked counts the waiting jobs that could not start even with enough workers.
@@ -265,8 +270,8 @@ func (l *lane) blocked() int {
 	switch {
 	case l.paused:
 		return bl.length()
-	case l.limit > 0:
-		return max(bl.groups.blocked, bl.length()-max(0, l.limit-bl.dispatched))
+	case l.slots() > 0:
+		return max(bl.groups.blocked, bl.length()-max(0, l.slots()-bl.dispatched))
 	}
 	return bl.groups.blocked
 }

@@ -16,7 +16,7 @@ func (ls *lanes) describe(now time.Duration, clock wallClock, w *workers) []repo
 	of := make(map[*lane]*report.Lane, len(all))
 	for i, l := range ls.all {
 		all[i] = report.Lane{Name: l.name, Pools: l.set.pools, NoPool: !l.served, Paused: l.paused, Concurrency: l.limit, OwnRate: l.rate.name != "", JobTime: l.jobTime}
-		all[i].MaxAttempts, all[i].JobTimeout = l.cfg.MaxAttempts, l.cfg.JobTimeout
+		all[i].MaxAttempts, all[i].JobTimeout, all[i].Resting = l.cfg.MaxAttempts, l.cfg.JobTimeout, l.harmful()
 		of[l] = &all[i]
 	}
 	running, buffered := ls.running(w), map[*lane][]*Job{}
@@ -43,8 +43,8 @@ func (ls *lanes) describe(now time.Duration, clock wallClock, w *workers) []repo
 		slices.SortFunc(s.Kinds, func(a, b job.KindStatus) int { return cmp.Compare(a.Kind, b.Kind) })
 		l.describe(now, clock, &s.Producer)
 		s.Urgent, s.UrgentLifetime = l.backlog.overload.mostUrgent(clock, slices.Values(buffered[l]))
-		if l.limit > 0 {
-			s.Limit(l.limit)
+		if l.slots() > 0 {
+			s.Limit(l.slots())
 		}
 	}
 	return all

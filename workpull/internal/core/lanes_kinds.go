@@ -54,7 +54,7 @@ func (ks *kinds) optionsOf(j *Job) *Options {
 	return ks.plain
 }
 
-// kindIn returns the counts for a kind in a lane. Beyond job.MaxKinds, new kinds share those of job.OtherKinds.
+// kindIn returns the counts for a kind in a lane. Beyond job.MaxKinds and its lane's reserve, new kinds share those of job.OtherKinds.
 func (ks *kinds) kindIn(l *lane, name string) *kind {
 	key := kindKey{l, name}
 	k := ks.byKey[key]
@@ -62,11 +62,11 @@ func (ks *kinds) kindIn(l *lane, name string) *kind {
 	switch {
 	case k != nil:
 		return k
-	case named && ks.named >= job.MaxKinds:
+	case named && ks.named >= job.MaxKinds && l.kinds >= job.ReservedKinds:
 		ks.merged = true
 		return ks.kindIn(l, job.OtherKinds)
 	case named:
-		ks.named++
+		ks.named, l.kinds = ks.named+1, l.kinds+1
 	}
 	k = &kind{kindKey: key}
 	ks.byKey[key], ks.all = k, append(ks.all, k)

@@ -153,3 +153,46 @@ func TestATurnIsPassedOnOnlyAtADispatch(t *testing.T) {
 	s.finish(short)
 	require.Equal(t, []string{"2", "3"}, s.drain())
 }
+
+func TestALaneWhoseJobsCrashSharedWorkersRestsUntilOneSucceeds(t *testing.T) {
+	for _, shared := range []bool{true, false} {
+		w, crashes, mended := newLaneRig(t, ProducerConfig{}, 1, table.Lane{}, table.Lane{}), 0, false
+		w.silent, w.handler = true, func(_, n int) (time.Duration, bool) {
+			if n >= perLane || mended {
+				return 100 * time.Millisecond, false
+			}
+			crashes++
+			return 100 * time.Millisecond, true
+		}
+		if shared {
+			w.submitTo(1, 0, 1)
+		}
+		w.submitTo(0, 0, 100)
+		w.play(10 * time.Second)
+		before := crashes
+		w.play(5 * time.Minute)
+		if !shared {
+			require.Greater(t, crashes-before, 100, "no other lane needs the worker")
+			continue
+		}
+		require.InDelta(t, 10, crashes-before, 1)
+		require.Equal(t, job.LaneResting, w.p.Describe(w.p.Job("99")).Detail)
+		require.Equal(t, w.lane(0).Waiting-1, w.lane(0).Blocked, "the lane asks for one slot")
+
+		mended = true
+		w.play(2*crashRest + 15*time.Second)
+		require.EqualValues(t, 100, w.lane(0).Confirmed)
+	}
+}
+
+func TestEachLaneCountsSomeKindsBeyondTheLimit(t *testing.T) {
+	w := newLaneRig(t, ProducerConfig{}, 1, table.Lane{})
+	w.handler = func(int, int) (time.Duration, bool) { return 0, false }
+	for kind := range job.MaxKinds + 5 {
+		w.submitTo(1+kind, 0, 1)
+	}
+	w.submitTo(0, 0, 1)
+	w.play(time.Minute)
+	require.Len(t, w.lane(1).Kinds, job.MaxKinds+1)
+	require.Equal(t, "0", w.lane(0).Kinds[0].Kind)
+}

@@ -9,7 +9,7 @@ import (
 // The lanes of a set take turns at its workers, as the groups of a lane do. A lane passes its turn while it has more
 // than its share of the jobs at those workers. Otherwise a lane with long jobs would come to occupy every slot.
 //
-// Only lanes that can dispatch a job take turns. A lane at its rate limit is parked until the limit has room.
+// Only lanes that can dispatch a job take turns. A lane is parked while it rests or is at its rate limit.
 
 // turns has the sets in which something may have to be done.
 type turns struct {

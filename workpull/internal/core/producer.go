@@ -178,6 +178,9 @@ func (p *Producer) tickLane(now time.Duration, l *lane) {
 	if bl.length() == 0 {
 		bl.overload.forgetWaiting()
 	}
+	if l.harms > 0 && now > l.restEnd+forgetHarm {
+		p.lanes.endHarm(now, l)
+	}
 	p.lanes.touch(l)
 	p.lanes.index(l)
 }

@@ -68,6 +68,9 @@ func (p *Producer) suspect(now time.Duration, b *binding, j *Job) {
 	j.noteDeath(now, b)
 	if j.sequence <= max(b.started, b.confirmed+1) {
 		p.countSuspect(now, b, j)
+		if l := p.lanes.of(j); l.harmful() { // a suspect of another lane is probably innocent
+			p.lanes.countHarm(now, l, crashRest)
+		}
 	}
 	j.isolated = j.isolated || j.runs.deaths >= deathsBeforeIsolation
 	p.requeue(now, j)
@@ -77,6 +80,7 @@ func (p *Producer) suspect(now time.Duration, b *binding, j *Job) {
 // requeued without a backoff, because most deaths have other causes.
 func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what string) {
 	j.noteDeath(now, b)
+	p.lanes.countHarm(now, p.lanes.of(j), crashRest)
 	p.workers.crashes.note(now, b, j)
 	p.workers.failedAt(now, b.pod, j)
 	if p.spare(now, now, b, j, what+" while it ran") {
@@ -105,6 +109,9 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 		j.runs.interruptions++
 		p.suspect(now, b, j)
 		return
+	}
+	if x.Unanswered {
+		p.lanes.countHarm(now, p.lanes.of(j), crashRest)
 	}
 	p.totalsOf(j).count(jobsRejected)
 	if p.spare(now, now, b, j, x.Reason) {

@@ -85,6 +85,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 			p.lanes.of(j).countDeclined()
 			if m.Kind == Drain { // an unavailable handler also pauses its worker
 				p.countUnavailable(now, b, j)
+				p.lanes.countHarm(now, p.lanes.of(j), x.After)
 			}
 			b.process.demote()
 			p.snooze(now, j, x.After)
@@ -120,7 +121,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		p.backlogOf(j).overload.completed(now, p.clock.lifetime(j), took)
 		p.workers.confirmedAt(now, b.pod, j)
 		b.pod.countConfirmed(now, j)
-		if l.countConfirmed(now); !adopted {
+		if p.lanes.countConfirmed(now, l); !adopted {
 			l.measure(took)
 			p.totalsOf(j).countWork(share)
 		}

@@ -123,6 +123,8 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 		return job.QueueStalled
 	case p.backlogOf(j).listOf(j).closed:
 		return job.GroupFull
+	case l.harmful():
+		return job.LaneResting
 	case l.parked || l.rate.reservation.awaited() || l.set.awaitsReservation():
 		return job.RateLimited
 	case p.lanes.holdsBack() && (j.loaded || j.isolated):

@@ -29,12 +29,15 @@ func (p *Producer) settleTouched(now time.Duration) {
 	}
 }
 
-// parkIfLimited parks a lane whose waiting jobs are at its rate limit, and reports whether it is.
+// parkIfLimited parks a lane that rests, or whose waiting jobs are at its rate limit. It reports whether it has.
 func (p *Producer) parkIfLimited(now time.Duration, l *lane) bool {
-	if !l.cfg.rateLimited() || l.backlog.length() == 0 {
+	if !l.cfg.rateLimited() && !l.harmful() || l.backlog.length() == 0 {
 		return false
 	}
-	wait := l.rate.untilRoom(now)
+	wait := l.resting(now)
+	if l.cfg.rateLimited() {
+		wait = max(wait, l.rate.untilRoom(now))
+	}
 	if wait > 0 {
 		p.lanes.park(l, now+wait)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/lanes"
+	"github.com/workpull/operator/internal/report"
 	described "github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -224,6 +225,9 @@ func (w *World) judgeLane(worker string, j *job) {
 		if w.Seen[FullLanes]++; dispatched[lane] > limit {
 			w.fail(keepsLaneRule, "with %s, %d jobs of its lane may run, wanted at most %d", j.id, dispatched[lane], limit)
 		}
+	}
+	if dispatched[lane] > 1 && slices.ContainsFunc(w.core.Snapshot(w.now).Lanes, func(l report.Lane) bool { return l.Name == lane && l.Resting }) {
+		w.fail("a resting lane runs one job", "with %s, %d jobs of its lane may run", j.id, dispatched[lane])
 	}
 	if lane == described.DefaultLane {
 		clear(w.passedOver)

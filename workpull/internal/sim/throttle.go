@@ -1,9 +1,11 @@
 package sim
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -180,7 +182,7 @@ func (w *World) mayInheritTurn(j *job) bool {
 
 // judgeBlocked recounts the jobs that are no demand.
 func (w *World) judgeBlocked(s *core.Snapshot) {
-	if w.opt.LaneLimit > 0 { // its jobs are blocked too
+	if w.opt.LaneLimit > 0 || slices.ContainsFunc(s.Lanes, func(l report.Lane) bool { return l.Resting }) { // its jobs are blocked too
 		return
 	}
 	waiting, dispatched, blocked := map[string]int{}, map[string]int{}, 0

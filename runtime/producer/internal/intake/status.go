@@ -91,6 +91,6 @@ func laneStatus(l *workpull.LaneSnapshot) job.LaneStatus {
 		Pools: l.Pools, NoPool: l.NoPool, Paused: l.Paused, Concurrency: l.Concurrency, Blocked: l.Blocked, RateLimit: rateLimitOf(&l.Producer),
 		OldestSeconds: l.UnstartedAge.Seconds(), FailingJobs: l.FailingJobs, FailingSeconds: l.FailingFor.Seconds(), FailingReason: l.FailingReason,
 		BreakerTripped: l.BreakerTripped, BreakerOpen: l.BreakerOpen, Accepted: l.Accepted, Confirmed: l.Confirmed, Rejected: l.Rejected,
-		MaxAttempts: l.MaxAttempts, JobTimeout: job.Duration(l.JobTimeout), Kinds: append([]job.KindStatus{}, l.Kinds...),
+		Resting: l.Resting, MaxAttempts: l.MaxAttempts, JobTimeout: job.Duration(l.JobTimeout), Kinds: append([]job.KindStatus{}, l.Kinds...),
 	}
 }

@@ -24,9 +24,21 @@ func (a *acceptor) route(s *submission) error {
 	lane := table.Of(&s.Options)
 	s.lane, s.noPool = table.Lanes()[lane].Name, !table.Served(lane)
 	if named != "" && named != s.lane {
-		return refuse(Invalid, fmt.Sprintf("the lane %q does not exist", named), "one of the Producer's lanes: "+strings.Join(table.Names(), ", "))
+		return refuse(Invalid, fmt.Sprintf("the lane %q does not exist", named), wantedLanes(table))
 	}
 	return nil
+}
+
+// checkLane refuses a selection by a lane that does not exist, which would look like an empty one.
+func (s *Service) checkLane(filter *job.Filter) error {
+	if table := s.acceptor.lanes.Load(); filter.Lane != "" && !table.Has(filter.Lane) {
+		return &job.FilterError{Problem: fmt.Sprintf("the lane %.64q does not exist", filter.Lane), Wanted: wantedLanes(table)}
+	}
+	return nil
+}
+
+func wantedLanes(table *lanes.Table) string {
+	return "one of the Producer's lanes: " + strings.Join(table.Names(), ", ")
 }
 
 // bodyField is the number of jobpb.Job.Body.

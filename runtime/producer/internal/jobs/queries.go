@@ -64,7 +64,10 @@ func (s *Service) Count(ctx context.Context, filter job.Filter) (job.Counts, err
 }
 
 // selectJobs runs a query with a time limit. It turns every failure except a bad filter into Unavailable.
-func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query func(context.Context, job.Filter) (T, error)) (T, error) {
+func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query func(context.Context, job.Filter) (T, error)) (none T, _ error) {
+	if err := s.checkLane(&filter); err != nil {
+		return none, err
+	}
 	s.verifier.noteRead()
 	ctx, release := s.WithTimeout(ctx)
 	defer release()
