@@ -21,9 +21,11 @@ func ValidLane(name string) bool {
 // OtherKinds stands in a KindStatus for all kinds beyond the first MaxKinds.
 const OtherKinds = "(other)"
 
-// MaxKinds is how many pairs of a lane and a kind a producer counts separately. Beyond it, each lane still has room
-// for ReservedKinds.
-const MaxKinds, ReservedKinds = 1000, 10
+// MaxKinds is how many pairs of a lane and a kind a producer counts separately.
+const MaxKinds = 1000
+
+// ReservedKinds is how many kinds each lane may have, even beyond MaxKinds.
+const ReservedKinds = 10
 
 // Counts has the numbers of unfinished and dead jobs in each State. It is the answer of GET /v1/count.
 type Counts struct {

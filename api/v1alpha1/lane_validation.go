@@ -1,18 +1,16 @@
 package v1alpha1
 
 import (
-	"fmt"
+	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
-
-	"github.com/workpull/operator/internal/lanes"
-	"github.com/workpull/operator/job"
 )
 
-const maxLanes, maxKinds = lanes.MaxLanes, lanes.MaxKinds
+const maxLanes, maxKinds, maxKindLength = 128, 256, 200
+
+var laneName = regexp.MustCompile(`^[a-zA-Z0-9][-a-zA-Z0-9._]{0,62}$`)
 
 func (s *ProducerSpec) validateLanes(spec *field.Path) field.ErrorList {
 	var errs field.ErrorList
@@ -28,8 +26,8 @@ func validateLaneNames(path *field.Path, names []string) (errs field.ErrorList) 
 		return field.ErrorList{field.TooMany(path, len(names), maxLanes)}
 	}
 	for i, name := range names {
-		if !job.ValidLane(name) {
-			errs = append(errs, field.Invalid(path.Index(i), name, "the name of a lane must have "+job.WantedLane))
+		if !laneName.MatchString(name) {
+			errs = append(errs, field.Invalid(path.Index(i), name, "the name of a lane must have 1 to 63 letters, digits, dashes, dots or underscores, beginning with a letter or digit"))
 		} else if slices.Contains(names[:i], name) {
 			errs = append(errs, field.Duplicate(path.Index(i), name))
 		}
@@ -42,7 +40,7 @@ func (l *Lane) validate(path *field.Path) (errs field.ErrorList) {
 		return field.ErrorList{field.TooMany(path.Child("kinds"), len(l.Kinds), maxKinds)}
 	}
 	for i, kind := range l.Kinds {
-		if kind == "" || len([]rune(kind)) > job.MaxKindBytes {
+		if kind == "" || len([]rune(kind)) > maxKindLength {
 			errs = append(errs, field.Invalid(path.Child("kinds").Index(i), kind, "must have 1 to 200 characters"))
 		}
 	}
@@ -81,27 +79,4 @@ func (r *RateLimit) validate(path *field.Path) field.ErrorList {
 		return nil
 	}
 	return append(between(path.Child("jobs"), r.Jobs, 1, 1_000_000), within(path.Child("interval"), r.Interval.Duration, 10*time.Millisecond, 24*time.Hour, "10ms and 24h")...)
-}
-
-// laneWarnings names the kinds that look like several, and those that an earlier lane takes.
-func (s *ProducerSpec) laneWarnings() (warnings []string) {
-	var c lanes.Config
-	for _, l := range s.LaneList() {
-		c.Lanes = append(c.Lanes, lanes.Lane{Name: l.Name, Kinds: l.Kinds})
-	}
-	table, err := lanes.New(c)
-	for i := 0; err == nil && i < len(c.Lanes); i++ {
-		for _, kind := range c.Lanes[i].Kinds {
-			// An earlier pattern that matches the text of this one matches all that this one does.
-			if first := table.Of(&job.Options{Kind: kind}); first < i {
-				warnings = append(warnings, fmt.Sprintf("the lane %s gets no job of the kind %q, because the lane %s comes first and takes them: change their order or their kinds",
-					c.Lanes[i].Name, kind, c.Lanes[first].Name))
-				break
-			} else if strings.Contains(kind, ",") || strings.TrimSpace(kind) != kind {
-				warnings = append(warnings, fmt.Sprintf("the lane %s takes the one kind %q, with its commas and spaces: write a list, such as kinds: [ocr, scan]", c.Lanes[i].Name, kind))
-				break
-			}
-		}
-	}
-	return warnings
 }

@@ -23,7 +23,7 @@ const (
 // Warnings returns a sentence for each value that is valid and almost certainly a mistake. Such values are not refused,
 // because stored objects and Deployments may have them.
 func (p *Producer) Warnings() []string {
-	warnings := slices.Concat(p.Spec.networkWarnings(), p.Spec.accessWarnings(), p.Spec.sourceWarnings(), p.Spec.laneWarnings())
+	warnings := slices.Concat(p.Spec.networkWarnings(), p.Spec.accessWarnings(), p.Spec.sourceWarnings())
 	if size := p.Spec.Intake.MaxJobBytes; size > 0 && size < fewestJobBytes {
 		warnings = append(warnings, fmt.Sprintf("spec.intake.maxJobBytes is %d, which counts bytes: write %d for %[1]d MiB", size, size<<20))
 	}

@@ -91,3 +91,27 @@ func Unserved(c lanes.Config, withDefault bool) (names []string) {
 func usesLanes(p *v1alpha1.Producer) bool {
 	return len(p.Spec.LaneList())+len(p.Spec.PausedLaneList()) > 0
 }
+
+// checkedKinds bounds the work of LaneWarnings, which may compare each kind with every pattern.
+const checkedKinds = 1000
+
+// LaneWarnings names the kinds of a Producer that look like several, and those that an earlier lane takes.
+func LaneWarnings(p *v1alpha1.Producer) (warnings []string) {
+	c, checked := Lanes(p, nil), 0
+	table, err := lanes.New(c)
+	for i := 0; err == nil && i < len(c.Lanes) && checked < checkedKinds; i++ {
+		checked += len(c.Lanes[i].Kinds)
+		for _, kind := range c.Lanes[i].Kinds {
+			// An earlier pattern that matches the text of this one matches all that this one does.
+			if first := table.Of(&job.Options{Kind: kind}); first < i {
+				warnings = append(warnings, fmt.Sprintf("the lane %s gets no job of the kind %q, because the lane %s comes first and takes them: change their order or their kinds",
+					c.Lanes[i].Name, kind, c.Lanes[first].Name))
+				break
+			} else if strings.Contains(kind, ",") || strings.TrimSpace(kind) != kind {
+				warnings = append(warnings, fmt.Sprintf("the lane %s takes the one kind %q, with its commas and spaces: write a list, such as kinds: [ocr, scan]", c.Lanes[i].Name, kind))
+				break
+			}
+		}
+	}
+	return warnings
+}

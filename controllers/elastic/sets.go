@@ -29,8 +29,9 @@ type demands []demand
 const noLanes = " "
 
 // advance returns the demands of an answer that came at a time. The argument elapsed is that time on a steady clock.
-func (before demands) advance(s *control.Snapshot, heard time.Time, elapsed time.Duration) demands {
-	all := demands{{snapshot: s}}
+func (all demands) advance(s *control.Snapshot, heard time.Time, elapsed time.Duration) demands {
+	before := all
+	all = demands{{snapshot: s}}
 	if s.Sets != nil {
 		all = setsOf(s)
 	}

@@ -129,7 +129,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.warnOfNoNode(s.producer, status)
 		r.warnOfClaim(&s, status)
 		if status.ObservedGeneration != s.producer.Status.ObservedGeneration {
-			apply.WarnOfValues(r.Recorder, s.producer, s.producer.Warnings())
+			apply.WarnOfValues(r.Recorder, s.producer, append(s.producer.Warnings(), children.LaneWarnings(s.producer)...))
 		}
 	}
 	r.announceWrites(s.producer, out)

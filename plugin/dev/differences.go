@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
 )
 
 // differences returns sentences about the parts of the manifests that are ignored or work differently than in a cluster.
@@ -57,7 +58,7 @@ func differences(o *Options) []string {
 		ignore("Producer "+p.Name, parts)
 		open := *p
 		open.Spec.Intake.Auth = nil // no client sends credentials here, so a warning about them would mislead
-		warn("Producer "+p.Name, open.Warnings())
+		warn("Producer "+p.Name, append(open.Warnings(), children.LaneWarnings(p)...))
 	}
 	for _, p := range o.Manifests.Pools {
 		parts := ignoredInPod(&p.Spec.Template.Spec, v1alpha1.WorkerContainer, o.Run[p.Name])

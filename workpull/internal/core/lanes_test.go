@@ -55,6 +55,18 @@ func TestLongJobsOfOneLaneLeaveAShareOfTheSlotsToAnother(t *testing.T) {
 	require.Equal(t, 8, w.lane(0).Running)
 }
 
+func TestLanesTakeTurnsAtOneSlot(t *testing.T) {
+	w := newLaneRig(t, ProducerConfig{}, 1, table.Lane{}, table.Lane{}, table.Lane{})
+	w.handler = func(int, int) (time.Duration, bool) { return time.Second, false }
+	for lane := range 3 {
+		w.submitTo(lane, 0, 100)
+	}
+	w.play(31 * time.Second)
+	for lane := range 3 {
+		require.InDelta(t, 10, w.lane(lane).Confirmed, 1)
+	}
+}
+
 func TestShortJobsOfManyLanesAreStillBuffered(t *testing.T) {
 	const jobs = 20_000
 	took := func(lanes int) time.Duration {
@@ -182,6 +194,7 @@ func TestALaneWhoseJobsCrashSharedWorkersRestsUntilOneSucceeds(t *testing.T) {
 		mended = true
 		w.play(2*crashRest + 15*time.Second)
 		require.EqualValues(t, 100, w.lane(0).Confirmed)
+		require.False(t, w.lane(0).Resting)
 	}
 }
 

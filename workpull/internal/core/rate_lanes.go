@@ -51,7 +51,7 @@ func (all *rates) takeOver(now time.Duration, stored *StoredStarts, epoch, own u
 	all.loaded.takeOver(now, RateLimit{}, stored.of(func(Tally) bool { return false }), epoch, own)
 	for _, r := range all.all {
 		r.takeOver(now, r.limit, stored.of(func(t Tally) bool { return t.Lane == r.name }), epoch, own)
-		r.saved = slices.Clone(r.rateLimiter.loaded)
+		r.saved = slices.Clone(r.loaded)
 	}
 }
 
@@ -74,7 +74,7 @@ func (all *rates) tick() {
 func (all *rates) recordStarts(now time.Duration) {
 	all.busy = slices.DeleteFunc(all.busy, func(r *limiter) bool {
 		if r.forgetRequest(); r.limit.Jobs > 0 {
-			r.rateLimiter.recordStarts(now, r.limit, r.starting)
+			r.recordStarts(now, r.limit, r.starting)
 		}
 		r.busy = r.unsaved(now, r.limit)
 		return !r.busy

@@ -30,7 +30,7 @@ func (w *workers) setCrews(now time.Duration, crews []*crew, crewOf func(pool st
 			c.resetEmptyTimeout(now)
 		}
 	}
-	w.crews, w.crewOf = append(crews, w.unassigned), crewOf
+	w.crews, w.crewOf = slices.Concat(crews, []*crew{w.unassigned}), crewOf
 	for b := range w.all {
 		w.setPool(b.process, b.process.pool)
 	}
@@ -53,7 +53,7 @@ func (w *workers) setPool(h *process, pool string) {
 	}
 	from.markEmptying(h, false)
 	for _, b := range h.bindings {
-		from.positionSets.remove(b.position)
+		from.remove(b.position)
 		if b.counted.usable {
 			from.usable, to.usable = from.usable-1, to.usable+1
 		}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	described "github.com/workpull/operator/job"
 	public "github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -33,7 +32,7 @@ func (w *World) judgePage() {
 	} else if l.session != w.session {
 		w.Seen[ListsContinued]++
 	}
-	found, rest := w.core.List(l.rest, &described.Filter{State: l.state, Prefix: l.prefix}, l.limit)
+	found, rest := w.core.List(l.rest, &public.Filter{State: l.state, Prefix: l.prefix}, l.limit)
 	var want []*core.Job
 	for i := range w.jobs {
 		j := &w.jobs[i]

@@ -1,10 +1,12 @@
-package v1alpha1
+package children
 
 import (
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/api/v1alpha1"
 )
 
 func TestAKindThatCannotReachItsLaneGetsAWarning(t *testing.T) {
@@ -17,8 +19,8 @@ func TestAKindThatCannotReachItsLaneGetsAWarning(t *testing.T) {
 		{"mail", "ocr, scan"}:   "write a list",
 		{" mail", "ocr"}:        "write a list",
 	} {
-		spec := ProducerSpec{Lanes: &[]Lane{{Name: "first", Kinds: []string{kinds[0]}}, {Name: "second", Kinds: []string{kinds[1]}}}}
-		got := strings.Join((&Producer{Spec: spec}).Warnings(), "; ")
+		spec := v1alpha1.ProducerSpec{Lanes: &[]v1alpha1.Lane{{Name: "first", Kinds: []string{kinds[0]}}, {Name: "second", Kinds: []string{kinds[1]}}}}
+		got := strings.Join(LaneWarnings(&v1alpha1.Producer{Spec: spec}), "; ")
 		require.Contains(t, got, want, kinds)
 		require.Equal(t, want == "", got == "", kinds)
 	}
