@@ -55,16 +55,21 @@ func TestLongJobsOfOneLaneLeaveAShareOfTheSlotsToAnother(t *testing.T) {
 	require.Equal(t, 8, w.lane(0).Running)
 }
 
-func TestLanesTakeTurnsAtOneSlot(t *testing.T) {
-	w := newLaneRig(t, ProducerConfig{}, 1, table.Lane{}, table.Lane{}, table.Lane{})
-	w.handler = func(int, int) (time.Duration, bool) { return time.Second, false }
-	for lane := range 3 {
-		w.submitTo(lane, 0, 100)
+func TestLanesTakeTurnsAtTheSlotThatLongJobsLeave(t *testing.T) {
+	w := newLaneRig(t, ProducerConfig{}, 8, table.Lane{}, table.Lane{}, table.Lane{})
+	w.handler = func(_, n int) (time.Duration, bool) {
+		if n < 7 {
+			return time.Hour, false
+		}
+		return time.Second, false
 	}
-	w.play(31 * time.Second)
-	for lane := range 3 {
-		require.InDelta(t, 10, w.lane(lane).Confirmed, 1)
-	}
+	w.submitTo(0, 0, 100)
+	w.play(time.Second / 2)
+	w.submitTo(1, 0, 100)
+	w.submitTo(2, 0, 100)
+	w.play(21 * time.Second)
+	require.InDelta(t, 10, w.lane(1).Confirmed, 1)
+	require.InDelta(t, 10, w.lane(2).Confirmed, 1)
 }
 
 func TestShortJobsOfManyLanesAreStillBuffered(t *testing.T) {
