@@ -12,19 +12,20 @@ import (
 
 const laneCount, kindCount = 100, 500
 
-// laneExperiments compare a Producer without lanes to one with idle lanes, and to one whose jobs are in all its lanes.
+// laneExperiments compare a Producer without lanes to one with idle lanes, and both with jobs of many kinds.
 func laneExperiments(at folders) (all []series.Experiment) {
 	for _, c := range []struct {
 		name string
 		load load.Load
 	}{{"batches", batches}, {"64 clients", manyClients}, {"1 client", oneClient}} {
 		name := "lanes: " + c.name
-		variants := []setup{{}, {lanes: true}, {lanes: true, kinds: true}}
+		variants := []setup{{}, {lanes: true}, {kinds: true}, {lanes: true, kinds: true}}
 		all = append(all, series.Experiment{
 			Name: name,
 			Measures: []series.Measure{
 				{Name: name + ", without lanes", Unit: "jobs/s", Better: series.Higher},
 				{Name: name + ", beside 100 idle lanes", Unit: "%", Better: series.Higher},
+				{Name: name + ", of 500 kinds without lanes", Unit: "%", Better: series.Higher},
 				{Name: name + ", of 500 kinds in 100 lanes", Unit: "%", Better: series.Higher, Bar: 95},
 			},
 			Once: func(ctx context.Context, r *series.Run) ([]float64, error) {
@@ -36,7 +37,7 @@ func laneExperiments(at folders) (all []series.Experiment) {
 					}
 					rates[i] = values[0]
 				}
-				return []float64{rates[0], 100 * rates[1] / rates[0], 100 * rates[2] / rates[0]}, nil
+				return []float64{rates[0], 100 * rates[1] / rates[0], 100 * rates[2] / rates[0], 100 * rates[3] / rates[0]}, nil
 			},
 		})
 	}

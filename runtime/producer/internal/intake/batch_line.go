@@ -188,15 +188,16 @@ func addHeaders(to http.Header, object []byte) *reply {
 		}
 		value, refused := string(raw), (*reply)(nil) // a number or a boolean stays as it is written
 		if got := jsonTypeOf(raw); got != "a number" && got != "a boolean" {
-			value, refused = headerValue(fmt.Sprintf("the header %.64q", name), raw)
+			value, refused = headerValue(`the header "`+name[:min(len(name), 64)]+`"`, raw)
 		}
 		if refused != nil {
 			return refused
 		}
-		if len(to.Values(FieldPrefix+name)) > 0 {
+		key := http.CanonicalHeaderKey(FieldPrefix + name)
+		if len(to[key]) > 0 {
 			return badInput(fmt.Sprintf("the header %.64q appears twice", name), "each name once, whatever the case of its letters")
 		}
-		to.Set(FieldPrefix+name, value)
+		to[key] = []string{value}
 	}
 	return nil
 }
