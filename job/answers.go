@@ -16,6 +16,8 @@ type Submitted struct {
 	ID string `json:"id"`
 	// State is the job's state.
 	State State `json:"state"`
+	// Replaced is the id of the waiting job with the same unique key that a new job has replaced.
+	Replaced string `json:"replaced,omitempty"`
 }
 
 // Status describes a producer. It is the response of GET /v1/status.
@@ -46,8 +48,8 @@ type Status struct {
 	Running int `json:"running"`
 	// Groups is the number of groups that have waiting, delayed or in-flight jobs.
 	Groups int `json:"groups"`
-	// Blocked is the number of waiting jobs that GroupConcurrency or their lane's limit holds back. FullGroups is the
-	// number of groups at their limit.
+	// Blocked is the number of waiting jobs that GroupConcurrency, their lane's limit, their unique key or a tag holds
+	// back. FullGroups is the number of groups at their limit.
 	Blocked    int `json:"blocked"`
 	FullGroups int `json:"fullGroups"`
 	// GroupConcurrency is the limit of each group's in-flight jobs, and 0 without one.
@@ -91,6 +93,9 @@ type Status struct {
 	// just after the start, and while the control port is off. A scheduled job counts when it is due.
 	AcceptedPerSecond  *float64 `json:"acceptedPerSecond,omitempty"`
 	ConfirmedPerSecond *float64 `json:"confirmedPerSecond,omitempty"`
+	// Periodic is the number of periodic entries, and FailingPeriodic that of those with a Periodic.FailingSince.
+	Periodic        int `json:"periodic,omitempty"`
+	FailingPeriodic int `json:"failingPeriodic,omitempty"`
 	// LocalMode is the URL at which local mode serves its pools to the plug-in. It is empty in a cluster.
 	LocalMode string `json:"localMode,omitempty"`
 	// Lanes describes each lane, and counts its jobs by kind. The default lane is among them.

@@ -30,6 +30,8 @@ type Filter struct {
 	Kind string
 	// Lane is the lane that the job is in.
 	Lane string
+	// Tag is the whole of Options.Tag.
+	Tag string
 	// Reason is a part of Info.Reason, as it is stored or as a list shows it. A space or " | " can stand for a line break.
 	// Upper and lower case differ.
 	Reason string
@@ -67,7 +69,7 @@ func (f *Filter) Validate() error {
 // Matches reports whether the filter selects a job.
 func (f *Filter) Matches(j *Info) bool {
 	return (f.State == "" || j.State == f.State) && strings.HasPrefix(j.ID, f.Prefix) && (f.Group == "" || j.Group == f.Group) &&
-		(f.Kind == "" || j.Kind == f.Kind) && (f.Lane == "" || cmp.Or(j.Lane, DefaultLane) == f.Lane) &&
+		(f.Tag == "" || j.Tag == f.Tag) && (f.Kind == "" || j.Kind == f.Kind) && (f.Lane == "" || cmp.Or(j.Lane, DefaultLane) == f.Lane) &&
 		reasonHas(j.Reason, f.Reason) && (f.Pattern == "" || j.Pattern() == f.Pattern) &&
 		(f.Until.IsZero() || !j.LastFailure().After(f.Until))
 }

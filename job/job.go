@@ -22,7 +22,7 @@ const (
 	Dead State = "dead"
 	// Confirmed jobs were completed by a worker.
 	Confirmed State = "confirmed"
-	// Dropped jobs were canceled, have passed their deadline, or were dead and have been discarded.
+	// Dropped jobs were canceled or replaced, have passed their deadline, or were dead and have been discarded.
 	Dropped State = "dropped"
 )
 
@@ -68,6 +68,12 @@ const (
 	LaneResting Detail = "laneResting"
 	// NoPool is the detail of a waiting job whose lane no pool serves.
 	NoPool Detail = "noPool"
+	// KeyRunning is the detail of a waiting job while an earlier job with its unique key runs.
+	KeyRunning Detail = "keyRunning"
+	// AwaitsTag is the detail of a waiting job while a job with the tag of its Options.After is unfinished.
+	AwaitsTag Detail = "awaitsTag"
+	// Replaced is the detail of a job that was dropped for a later one with its unique key.
+	Replaced Detail = "replaced"
 	// CircuitOpen is the detail of a delayed job whose retry the circuit breaker holds back. It runs at Due at the latest.
 	CircuitOpen Detail = "circuitOpen"
 	// Confirming is the detail of a job that has ended, until the queue has stored that.

@@ -1,7 +1,5 @@
 package job
 
-import "strings"
-
 // DefaultLane is the lane of the jobs that no other lane takes. Every producer has it.
 const DefaultLane = "default"
 
@@ -9,14 +7,7 @@ const DefaultLane = "default"
 const WantedLane = "1 to 63 letters, digits, dashes, dots or underscores, beginning with a letter or digit"
 
 // ValidLane reports whether a text can be the name of a lane.
-func ValidLane(name string) bool {
-	for i, r := range name {
-		if alphanumeric := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9'; !alphanumeric && (i == 0 || !strings.ContainsRune("-._", r)) {
-			return false
-		}
-	}
-	return name != "" && len(name) <= 63
-}
+func ValidLane(name string) bool { return validName(name, "-._", 63) }
 
 // OtherKinds stands in a KindStatus for all kinds beyond the first MaxKinds.
 const OtherKinds = "(other)"
@@ -35,11 +26,14 @@ type Counts struct {
 	Running int `json:"running"`
 	Delayed int `json:"delayed"`
 	Dead    int `json:"dead"`
+	// Confirmed and Dropped are counted only for a selection by tag alone, for as long as the tag's outcomes are kept.
+	Confirmed int `json:"confirmed,omitempty"`
+	Dropped   int `json:"dropped,omitempty"`
 	// Next is set if only a part of the jobs was examined. It is the Filter.After of the next part.
 	Next string `json:"next,omitempty"`
 }
 
-// Of returns the number for a state, or nil for a state of finished jobs.
+// Of returns the number for a state, or nil for an unknown state.
 func (c *Counts) Of(s State) *int {
 	switch s {
 	case Scheduled:
@@ -52,18 +46,34 @@ func (c *Counts) Of(s State) *int {
 		return &c.Delayed
 	case Dead:
 		return &c.Dead
+	case Confirmed:
+		return &c.Confirmed
+	case Dropped:
+		return &c.Dropped
 	}
 	return nil
+}
+
+// Only returns the counts without those of other states than s. For an unknown or empty state, it returns all.
+func (c Counts) Only(s State) (only Counts) {
+	if c.Of(s) == nil {
+		return c
+	}
+	*only.Of(s) = *c.Of(s)
+	return only
 }
 
 // Add adds the numbers of another count.
 func (c *Counts) Add(other Counts) {
 	c.Scheduled, c.Waiting, c.Running = c.Scheduled+other.Scheduled, c.Waiting+other.Waiting, c.Running+other.Running
 	c.Delayed, c.Dead = c.Delayed+other.Delayed, c.Dead+other.Dead
+	c.Confirmed, c.Dropped = c.Confirmed+other.Confirmed, c.Dropped+other.Dropped
 }
 
 // Total returns the number of jobs in all states.
-func (c Counts) Total() int { return c.Scheduled + c.Waiting + c.Running + c.Delayed + c.Dead }
+func (c Counts) Total() int {
+	return c.Scheduled + c.Waiting + c.Running + c.Delayed + c.Dead + c.Confirmed + c.Dropped
+}
 
 // KindStatus counts the jobs of one kind in one lane.
 type KindStatus struct {

@@ -18,6 +18,8 @@ const (
 	MaxAttempts = 1000
 	// MaxGroupBytes is the greatest length of Options.Group.
 	MaxGroupBytes = 128
+	// MaxKeyBytes is the greatest length of Options.UniqueKey, Options.Tag and Options.After.
+	MaxKeyBytes = 128
 	// MaxKindBytes is the greatest length of Options.Kind.
 	MaxKindBytes = 200
 	// MaxSourceBytes is the greatest length of Options.Source.
@@ -41,6 +43,13 @@ type Options struct {
 	Group string `json:"group,omitzero"`
 	// Lane names the job's lane. Without it, the job's kind decides.
 	Lane string `json:"lane,omitzero"`
+	// UniqueKey names work that waits only once. A key has at most one running and one waiting job, and a further job
+	// replaces the waiting one.
+	UniqueKey string `json:"uniqueKey,omitzero"`
+	// Tag names a set of jobs, such as the rows of one import. Lists, counts and cancellations can select by it.
+	Tag string `json:"tag,omitzero"`
+	// After names a tag. The job waits until each job with that tag is confirmed, dropped or dead.
+	After string `json:"after,omitzero"`
 	// Kind is the job's header "kind", which the producer copies here. Clients set the header.
 	Kind string `json:"kind,omitzero"`
 	// Source identifies the queue or table that the job came from, in printable UTF-8. The jobs of a source that

@@ -43,3 +43,6 @@ func WithReliableHistory(history *History) ProducerOption {
 		return nil
 	}
 }
+
+// Runs counts the jobs that periodic entries have made, whether they have finished or not.
+func (h *History) Runs() uint64 { return h.jobs.Runs() }

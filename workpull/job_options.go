@@ -28,7 +28,7 @@ func (m *Produced) WithOptions(options job.Options) (*Produced, error) {
 	if err := m.spec.checkMetadata(); err != nil && !dispensable(&options) {
 		return nil, fmt.Errorf("%w: %w", ErrOptionsUnsupported, err)
 	}
-	with.options = &core.Options{Options: options}
+	with.options = core.NewOptions(options)
 	return &with, nil
 }
 
@@ -61,29 +61,24 @@ func (s *spec) storeRequest(j *core.StoredJob) (request StoreRequest, err error)
 // dispensable reports whether a job still runs correctly if the queue loses its options.
 func dispensable(o *job.Options) bool { return *o == job.Options{Source: o.Source, Kind: o.Kind} }
 
-// sharedOptions bounds the different options that loadOptions remembers.
+// optionsDecoder decodes the options of loaded jobs. Jobs with the same options usually share one value.
+type optionsDecoder map[string]*job.Options
+
+// sharedOptions bounds the different options that an optionsDecoder remembers.
 const sharedOptions = 4096
 
-// loadOptions decodes the options of loaded jobs. Jobs with the same options usually share one value.
-func loadOptions(messages []UnconfirmedMessage) ([]*job.Options, error) {
-	all := make([]*job.Options, len(messages))
-	decoded := map[string]*job.Options{}
-	for i, m := range messages {
-		encoded := m.readDetails().options
-		if encoded == "" {
-			continue
-		}
-		if decoded[encoded] == nil {
-			options, err := joboption.Decode(m.Options())
-			if err != nil {
-				return nil, fmt.Errorf("job %q: %w: %w", m.id, err, ErrQueueConflict)
-			}
-			if len(decoded) == sharedOptions {
-				clear(decoded)
-			}
-			decoded[encoded] = &options
-		}
-		all[i] = decoded[encoded]
+func (decoded optionsDecoder) of(m *UnconfirmedMessage) (*job.Options, error) {
+	encoded := m.readDetails().options
+	if encoded == "" || decoded[encoded] != nil {
+		return decoded[encoded], nil
 	}
-	return all, nil
+	options, err := joboption.Decode(m.Options())
+	if err != nil {
+		return nil, fmt.Errorf("job %q: %w: %w", m.id, err, ErrQueueConflict)
+	}
+	if len(decoded) == sharedOptions {
+		clear(decoded)
+	}
+	decoded[encoded] = &options
+	return &options, nil
 }

@@ -39,11 +39,19 @@ const (
 // that is empty.
 //
 // With the state Confirmed or Dropped, it lists the jobs of the endpoint's history, the latest first.
-// That needs WithReliableHistory. A restart ends such a list.
+// That needs WithReliableHistory. A restart ends such a list. With a Tag too, it lists that tag's jobs in
+// the order in which they were stored, for as long as Outcomes has them.
 //
 // The pages have each job at most once, and no job that was stored after the list began. A
 // DurableWorkQueue keeps Next valid across restarts. The error is a *job.FilterError for a bad filter.
 func List(ctx context.Context, producer *actor.PID, filter job.Filter) (job.Page, error) {
+	if filter.Tag != "" && filter.State.Finished() {
+		page, err := listFinishedMembers(ctx, producer, filter)
+		if err != nil {
+			return job.Page{}, fmt.Errorf("list jobs: %w", err)
+		}
+		return page, nil
+	}
 	jobs := []job.Info{}
 	next, err := scan(ctx, producer, filter, cmp.Or(filter.Limit, job.DefaultLimit), encodeCost, func(j *job.Info) { jobs = append(jobs, *j) })
 	if err != nil {
@@ -143,7 +151,7 @@ func (e *endpoint) completePart(ctx context.Context, producer *actor.PID, p *par
 	}
 }
 
-// part is the jobs with a filter's state, prefix, group, kind and lane that one turn has found.
+// part is the jobs with a filter's state, prefix, group, tag, kind and lane that one turn has found.
 type part struct {
 	descriptions
 	sequences []uint64 // only of unfinished jobs, whose number can exceed the limit
@@ -160,12 +168,18 @@ func examine(p *core.Producer, filter job.Filter, limit int) (part, error) {
 	}
 	var found []*core.Job
 	found, at.Span = p.List(at.Span, &filter, limit)
-	result := part{descriptions: descriptions{jobs: make([]job.Info, len(found))}, sequences: make([]uint64, len(found)), rest: at}
+	result := partOf(p, found)
+	result.rest = at
+	return result, nil
+}
+
+func partOf(p *core.Producer, found []*core.Job) part {
+	result := part{descriptions: descriptions{jobs: make([]job.Info, len(found))}, sequences: make([]uint64, len(found))}
 	for i, j := range found {
 		result.jobs[i], result.sequences[i] = p.Describe(j), j.StoreSequence
 		result.paged.note(i, j)
 	}
-	return result, nil
+	return result
 }
 
 func examineHistory(p *core.Producer, now time.Duration, filter job.Filter, limit int) (found part, err error) {
@@ -209,7 +223,7 @@ func firstCursor(p *core.Producer) cursor {
 // parseCursor returns the place at which a filter begins. First is that of a new list, without its selection.
 func parseCursor(f job.Filter, first cursor) (cursor, error) {
 	hash := fnv.New32a()
-	_, _ = fmt.Fprintf(hash, "%q%q%q%q%q%q%q%s", f.State, f.Prefix, f.Group, f.Kind, f.Lane, f.Reason, f.Pattern, f.Until.UTC()) // a hash returns no error
+	_, _ = fmt.Fprintf(hash, "%q%q%q%q%q%q%q%q%s", f.State, f.Prefix, f.Group, f.Tag, f.Kind, f.Lane, f.Reason, f.Pattern, f.Until.UTC()) // a hash returns no error
 	first.selection = hash.Sum32()
 	if f.After == "" {
 		return first, nil
@@ -220,9 +234,9 @@ func parseCursor(f job.Filter, first cursor) (cursor, error) {
 	case err != nil || c.String() != f.After:
 		return c, &job.FilterError{Problem: fmt.Sprintf("after is %.80q", f.After), Wanted: "the field next of the previous answer"}
 	case c.selection != first.selection:
-		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, group, kind, lane, reason, pattern and until as in the previous request"}
+		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, group, tag, kind, lane, reason, pattern and until as in the previous request"}
 	case c.session != first.session || c.Last > first.Last:
-		return c, &job.FilterError{Problem: "after belongs to another producer, or to jobs that were lost in a restart", Wanted: "a request without after"}
+		return c, &job.FilterError{Problem: "after belongs to another producer, or to jobs that are lost or forgotten", Wanted: "a request without after"}
 	}
 	return c, nil
 }

@@ -85,7 +85,7 @@ func NewProduced(request *RequestNext, messageID string, payload proto.Message) 
 	case len(messageID) > MaxMessageIDBytes:
 		return nil, &MessageError{Message: name, Field: "messageID", Reason: fmt.Sprintf("has %d bytes, wanted at most %d", len(messageID), MaxMessageIDBytes)}
 	}
-	encoded, err := encodePayload(payload)
+	encoded, err := encodePayload(name, payload, false)
 	if err != nil {
 		return nil, err
 	}
@@ -134,6 +134,7 @@ type Stored struct {
 	id       string
 	sequence uint64
 	known    *job.Info
+	replaced string
 }
 
 // MessageID of the job.
@@ -148,6 +149,9 @@ func (m *Stored) Known() (job.Info, bool) {
 	}
 	return *m.known, true
 }
+
+// Replaced returns the MessageID of the waiting job with the same unique key that this job has replaced, or "".
+func (m *Stored) Replaced() string { return m.replaced }
 
 // StoreSequence is the job's place in the order of stored jobs.
 func (m *Stored) StoreSequence() uint64 { return m.sequence }

@@ -72,6 +72,7 @@ func (s *spec) keepIn(queue DurableWorkQueue) {
 	_, s.producer.Keeps = queue.(AttemptWorkQueue)
 	_, s.producer.Remembers = queue.(DeduplicatingWorkQueue)
 	_, s.producer.Reloads = queue.(ConditionalWorkQueue)
+	_, s.producer.Records = queue.(RecordWorkQueue)
 }
 
 // WithReliableDeduplicationWindow keeps the MessageID of a job that is done

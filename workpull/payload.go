@@ -55,8 +55,8 @@ func typeURL(name protoreflect.FullName) string {
 }
 
 // encodePayload copies a message for the controller, so that later changes to the message have no effect.
-func encodePayload(payload proto.Message) (core.Payload, error) {
-	const name, field = "Produced", "payload"
+func encodePayload(name string, payload proto.Message, deterministic bool) (core.Payload, error) {
+	const field = "payload"
 	if payload == nil {
 		return core.Payload{}, &MessageError{Message: name, Field: field, Reason: "is nil"}
 	}
@@ -73,7 +73,7 @@ func encodePayload(payload proto.Message) (core.Payload, error) {
 			Reason: fmt.Sprintf("has %d bytes when encoded, wanted at most %d", size, MaxPayloadBytes),
 		}
 	}
-	value, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(make([]byte, 0, size), payload)
+	value, err := proto.MarshalOptions{UseCachedSize: true, Deterministic: deterministic}.MarshalAppend(make([]byte, 0, size), payload)
 	if err != nil {
 		return core.Payload{}, &MessageError{Message: name, Field: field, Reason: "cannot be encoded", Err: err}
 	}

@@ -382,7 +382,7 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 	case core.Stored:
 		c.tellActor(&Stored{
 			parties: c.parties(), storedAck: storedAck{e.Session, e.Token},
-			id: e.Job.ID, sequence: e.Job.StoreSequence, known: c.known(now, e),
+			id: e.Job.ID, sequence: e.Job.StoreSequence, known: c.known(now, e), replaced: string(e.Reason),
 		})
 	case core.DeliveryConfirmed:
 		c.tellActor(&DeliveryConfirmed{

@@ -258,6 +258,8 @@ type WorkBatch struct {
 	stores            []StoreRequest
 	accepts, confirms []string
 	results           map[string]JobResult
+	sweeps            []Sweep
+	records           []Record
 }
 
 // NewWorkBatch returns a batch of stores, then accepts, then confirmations. The

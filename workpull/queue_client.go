@@ -109,6 +109,9 @@ func (q queueClient) load(ctx context.Context, own uint64) (state core.QueueStat
 	if err == nil {
 		state.Starts, err = q.loadStarts(ctx, epoch)
 	}
+	if err == nil {
+		err = q.loadRecords(ctx, &state)
+	}
 	if err != nil {
 		return state, 0, fmt.Errorf("load the queue %s: %w", q.queue.ID(), err)
 	}
@@ -181,7 +184,11 @@ func (q queueClient) write(ctx context.Context, o *core.QueueOperation, accepts 
 		if err != nil {
 			return nil, err
 		}
-		return batches.Commit(ctx, epoch, WorkBatch{stores: stores, accepts: accepts, confirms: o.Confirms, results: results})
+		changes := encodeRecords(o)
+		if changes.err != nil {
+			return nil, fmt.Errorf("encode a record: %w: %w", changes.err, ErrQueueConflict)
+		}
+		return batches.Commit(ctx, epoch, WorkBatch{stores, accepts, o.Confirms, results, changes.sweeps, changes.records})
 	}
 	switch { // for a queue without batches, an operation has only one change
 	case len(stores) > 0:

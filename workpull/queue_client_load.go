@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -12,37 +11,34 @@ import (
 // the queue's form is freed as it is read. Both forms of a long backlog would not fit in memory together.
 func (q queueClient) stateOf(loaded WorkQueueState) (core.QueueState, error) {
 	now, wall := q.now()
-	for _, m := range loaded.messages {
+	options := optionsDecoder{}
+	for i := range loaded.messages {
+		m := &loaded.messages[i]
 		if m.paged && !q.producer.Pages {
 			return core.QueueState{}, fmt.Errorf("the queue loaded a job without its payload but does not implement PagingWorkQueue: %w", ErrQueueConflict)
 		}
-	}
-	options, err := loadOptions(loaded.messages)
-	if err != nil {
-		return core.QueueState{}, err
+		if _, err := options.of(m); err != nil { // they are decoded again later, because each job can have its own
+			return core.QueueState{}, err
+		}
 	}
 	// The queue may still use its own slice. The copy has parts, because one slice could be freed only after its last job.
 	const partLength = 4096
-	type part struct {
-		messages []UnconfirmedMessage
-		options  []*job.Options
-	}
-	var parts []part
-	for first := 0; first < loaded.Len(); first += partLength {
-		end := min(first+partLength, loaded.Len())
-		parts = append(parts, part{slices.Clone(loaded.messages[first:end]), slices.Clone(options[first:end])})
+	var parts [][]UnconfirmedMessage
+	for part := range slices.Chunk(loaded.messages, partLength) {
+		parts = append(parts, slices.Clone(part))
 	}
 	return core.QueueState{
 		Cursor: loaded.cursor, Len: loaded.Len(), Valid: true, // NewWorkQueueState has checked it
 		Job: func(i int) core.StoredJob {
-			p, at := &parts[i/partLength], i%partLength
-			m := &p.messages[at]
-			j := core.StoredJob{ID: m.id, Sequence: m.sequence, Payload: m.Payload().payload, Accepted: m.accepted, Paged: m.paged, Options: p.options[at]}
+			at := i % partLength
+			m := &parts[i/partLength][at]
+			j := core.StoredJob{ID: m.id, Sequence: m.sequence, Payload: m.Payload().payload, Accepted: m.accepted, Paged: m.paged}
+			j.Options, _ = options.of(m)
 			if kept := m.readDetails().progress; kept != nil && q.producer.Keeps {
 				j.Progress = q.resume(kept, now, wall)
 			}
 			if at == partLength-1 {
-				*p = part{}
+				parts[i/partLength] = nil
 			}
 			return j
 		},

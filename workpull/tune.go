@@ -32,6 +32,8 @@ type Tuning struct {
 	CircuitBreaker CircuitBreaker
 	// Lanes is the table of WithReliableLanes. Unlike the other fields, nil changes nothing.
 	Lanes *lanes.Table
+	// Periodic are the entries of WithReliablePeriodic.
+	Periodic []PeriodicEntry
 }
 
 // Tune changes settings of a producer endpoint and returns when they are in force.
@@ -47,13 +49,17 @@ func Tune(ctx context.Context, producer *actor.PID, t Tuning) error {
 		WithReliableRetryInterval(t.RetryInterval), WithReliableStoreAhead(t.StoreAhead),
 		WithReliableRetryPolicy(t.MaxAttempts, t.Backoff), WithReliableMaxBackoff(t.MaxBackoff), WithReliableJobTimeout(t.JobTimeout),
 		WithReliableRateLimit(t.RateLimit), WithReliableGroupConcurrency(t.GroupConcurrency), WithReliableCircuitBreaker(t.CircuitBreaker),
+		WithReliablePeriodic(t.Periodic...),
 	})
+	if e, ok := endpointOf(producer); err == nil && ok && len(t.Periodic) > 0 && e.spec.producer.Durable && !e.spec.producer.Records {
+		err = ErrPeriodicUnsupported
+	}
 	if err == nil {
 		done := make(chan struct{})
 		_, err = ask(ctx, producer, producerRole, &tune{done: done, Tuning: core.Tuning{
 			RetryInterval: t.RetryInterval, StoreAhead: t.StoreAhead,
 			MaxAttempts: t.MaxAttempts, FirstBackoff: t.Backoff, LastBackoff: t.MaxBackoff, JobTimeout: t.JobTimeout,
-			RateLimit: t.RateLimit, GroupConcurrency: t.GroupConcurrency, Breaker: s.producer.Breaker, Lanes: t.Lanes,
+			RateLimit: t.RateLimit, GroupConcurrency: t.GroupConcurrency, Breaker: s.producer.Breaker, Lanes: t.Lanes, Periodic: s.producer.Periodic,
 		}}, done)
 	}
 	if err != nil {

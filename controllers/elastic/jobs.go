@@ -41,8 +41,8 @@ func countsOf(s *control.Snapshot) *v1alpha1.JobCounts {
 	if s == nil {
 		return nil
 	}
-	return &v1alpha1.JobCounts{Waiting: int64(s.Waiting), Buffered: int64(s.Buffered), Running: int64(s.Running),
-		Delayed: int64(s.Delayed), Scheduled: int64(s.Scheduled), Dead: int64(s.Dead), Blocked: int64(s.Blocked)}
+	return &v1alpha1.JobCounts{Waiting: int64(s.Waiting + s.Dependent), Buffered: int64(s.Buffered), Running: int64(s.Running),
+		Delayed: int64(s.Delayed), Scheduled: int64(s.Scheduled), Dead: int64(s.Dead), Blocked: int64(s.Blocked + s.Dependent)}
 }
 
 // Jobs is what a producer last said of its jobs.

@@ -12,11 +12,11 @@ const (
 	startMargin = 10 * time.Second
 )
 
-// expectScheduled counts the first scheduled job as waiting, if there is no other job and a pod has to start now
-// to be ready for it. So bounds, weights and policies apply as for any job.
+// expectScheduled counts the first scheduled or periodic job as waiting, if there is no other job and a pod has to start
+// now to be ready for it. So bounds, weights and policies apply as for any job.
 func (d *deciding) expectScheduled() {
 	s := d.producer.Snapshot
-	if s == nil || s.Scheduled == 0 || d.demand.jobs > 0 || d.rateSpent || !d.expects(s.At.Add(s.NextDue)) {
+	if s == nil || !s.Expects() || d.demand.jobs > 0 || d.rateSpent || !d.expects(s.At.Add(s.NextDue)) {
 		return
 	}
 	d.dueSoon = true

@@ -3,6 +3,7 @@ package joboption
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -43,8 +44,9 @@ func (p Option) Text(o job.Options) string { return p.get(o) }
 // Normalize returns the options as Parse would give them. It refuses a value that is out of range, and a
 // deadline that is not after the run-at time.
 func Normalize(o job.Options, now time.Time) (job.Options, error) {
-	for _, option := range All() {
-		text, ok := option.Text(o), true
+	for i := range all {
+		option := &all[i]
+		text, ok := option.get(o), true
 		if text != "" {
 			o, ok = option.Parse(o, text, now)
 		}
@@ -58,8 +60,26 @@ func Normalize(o job.Options, now time.Time) (job.Options, error) {
 	if len(o.Kind) > job.MaxKindBytes || strings.ContainsFunc(o.Kind, unprintable) {
 		return o, fmt.Errorf("kind is %.64q, wanted at most %d bytes of printable UTF-8 text", o.Kind, job.MaxKindBytes)
 	}
-	return o, CheckDeadline(o, time.Time{})
+	return o, cmp.Or(CheckAfter(o, now), CheckDeadline(o, time.Time{}))
 }
+
+// CheckAfter refuses a job that would wait for itself. It also refuses a delay or a future time in place of a tag,
+// because no job has that tag, and so the job would run at once.
+func CheckAfter(o job.Options, now time.Time) error {
+	if o.After == "" {
+		return nil
+	}
+	if at, _ := parseTime(o.After, now); at.After(now) {
+		return fmt.Errorf("after is %.64q, which is a time and no tag", o.After)
+	}
+	if o.After == o.Tag {
+		return fmt.Errorf("the job has the tag %.64q that it waits for, so it would never run", o.Tag)
+	}
+	return nil
+}
+
+// WantedAfter is the advice for an error of CheckAfter.
+const WantedAfter = "the tag of earlier jobs in after, or a time in runAt (the header Workpull-Run-At)"
 
 // CheckDeadline refuses a deadline that leaves the job no time to run.
 func CheckDeadline(o job.Options, now time.Time) error {

@@ -9,7 +9,7 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-var all = []Option{Timeout(), RunAt(), Deadline(), MaxAttempts(), Priority(), Group(), Lane()}
+var all = []Option{Timeout(), RunAt(), Deadline(), MaxAttempts(), Priority(), Group(), Lane(), UniqueKey(), Tag(), After()}
 
 // All lists the options. The caller must not change the list.
 func All() []Option { return all }
@@ -110,6 +110,33 @@ func Lane() Option {
 		},
 		get: func(o job.Options) string { return o.Lane },
 	}
+}
+
+// UniqueKey describes job.Options.UniqueKey.
+func UniqueKey() Option {
+	return named(Option{Field: "uniqueKey", Header: "Workpull-Unique-Key", Near: []string{"unique", "debounce", "singleton"}}, "reindex-7",
+		func(o job.Options, text string) job.Options { o.UniqueKey = text; return o }, func(o job.Options) string { return o.UniqueKey })
+}
+
+// Tag describes job.Options.Tag.
+func Tag() Option {
+	return named(Option{Field: "tag", Header: "Workpull-Tag"}, "import-7",
+		func(o job.Options, text string) job.Options { o.Tag = text; return o }, func(o job.Options) string { return o.Tag })
+}
+
+// After describes job.Options.After.
+func After() Option {
+	return named(Option{Field: "after", Header: "Workpull-After", Near: []string{"dependson", "waitfor"}}, "the tag import-7",
+		func(o job.Options, text string) job.Options { o.After = text; return o }, func(o job.Options) string { return o.After })
+}
+
+// named completes an option whose value is a name that the client chooses.
+func named(p Option, example string, set func(job.Options, string) job.Options, get func(job.Options) string) Option {
+	p.Wanted, p.get = "1 to 128 bytes of printable UTF-8 text, such as "+example, get
+	p.set = func(o job.Options, text string, _ time.Time) (job.Options, bool) {
+		return set(o, strings.Clone(text)), text != "" && len(text) <= job.MaxKeyBytes && !strings.ContainsFunc(text, unprintable)
+	}
+	return p
 }
 
 func unprintable(r rune) bool { return !unicode.IsGraphic(r) || r == unicode.ReplacementChar }

@@ -136,6 +136,8 @@ const (
 	BreakerFailedJobs = "WORKPULL_BREAKER_FAILED_JOBS"
 	// LanesFile has the lanes of a producer and the pools that serve them, as the JSON of a lanes.Config. It may change.
 	LanesFile = "WORKPULL_LANES_FILE"
+	// PeriodicFile has the periodic entries of a producer, as a JSON array of what PUT /v1/periodic/{name} takes. It may change.
+	PeriodicFile = "WORKPULL_PERIODIC_FILE"
 	// ResultRetention is how long a job's result is kept, as a Go duration. 0s keeps none.
 	// MaxResultBytes bounds a result.
 	ResultRetention = "WORKPULL_RESULT_RETENTION"

@@ -34,7 +34,7 @@ type Lane struct {
 
 // Add adds the numbers of a lane's jobs. Of the failures, it keeps those that have lasted longest.
 func (p *Producer) Add(l *Producer) {
-	if l.Scheduled > 0 && (p.Scheduled == 0 || l.NextDue < p.NextDue) {
+	if l.Expects() && (!p.Expects() || l.NextDue < p.NextDue) {
 		p.NextDue = l.NextDue
 	}
 	if l.Urgent > 0 && (p.Urgent == 0 || l.UrgentLifetime < p.UrgentLifetime) {
@@ -52,7 +52,8 @@ func (p *Producer) Add(l *Producer) {
 	p.Waiting, p.InFlight, p.Running, p.Buffered = p.Waiting+l.Waiting, p.InFlight+l.InFlight, p.Running+l.Running, p.Buffered+l.Buffered
 	p.Scheduled, p.Delayed, p.Dead, p.Alone = p.Scheduled+l.Scheduled, p.Delayed+l.Delayed, p.Dead+l.Dead, p.Alone+l.Alone
 	p.Groups, p.FullGroups, p.Blocked, p.DeadlineSlots = p.Groups+l.Groups, p.FullGroups+l.FullGroups, p.Blocked+l.Blocked, p.DeadlineSlots+l.DeadlineSlots
-	p.LimitedLanes += l.LimitedLanes
+	p.LimitedLanes, p.Dependent = p.LimitedLanes+l.LimitedLanes, p.Dependent+l.Dependent
+	p.Periodic, p.FailingPeriodic = p.Periodic+l.Periodic, p.FailingPeriodic+l.FailingPeriodic
 	p.FullGroupClasses.AddAll(&l.FullGroupClasses)
 	p.Accepted, p.Arrived, p.ArrivedBlocked, p.Adopted = p.Accepted+l.Accepted, p.Arrived+l.Arrived, p.ArrivedBlocked+l.ArrivedBlocked, p.Adopted+l.Adopted
 	p.Confirmed, p.Requeued, p.Rejected, p.Recalled = p.Confirmed+l.Confirmed, p.Requeued+l.Requeued, p.Rejected+l.Rejected, p.Recalled+l.Recalled
@@ -120,7 +121,7 @@ func (p *Producer) demandOf(set []*Lane) Demand {
 		n := l.Producer
 		if l.Paused {
 			n.holdBack()
-			n.Scheduled, n.Delayed = 0, 0
+			n.Scheduled, n.Periodic, n.Delayed = 0, 0, 0
 		} else if !oneRate {
 			n.limitByRate(l.JobTime)
 		}

@@ -24,9 +24,13 @@ type Producer struct {
 	// Waiting jobs have no worker, InFlight jobs are at one, Delayed jobs
 	// wait for their backoff or snooze, Dead jobs are dead letters.
 	Waiting, InFlight, Delayed, Dead int
-	// Scheduled jobs wait for their run-at time. NextDue is the time until the first of them is due, or 0.
-	Scheduled int
-	NextDue   time.Duration
+	// Dependent jobs wait for a running job with their unique key, or for the jobs of a tag. They are not among Waiting,
+	// because they need no worker.
+	Dependent int
+	// Scheduled jobs wait for their run-at time. Periodic counts the periodic entries, and FailingPeriodic those that no
+	// longer succeed. NextDue is the time until the first scheduled job or entry is due, or 0.
+	Scheduled, Periodic, FailingPeriodic int
+	NextDue                              time.Duration
 	// Groups counts the groups that have waiting, delayed or dispatched jobs. Blocked counts the waiting jobs
 	// that could not start even with enough workers, because of GroupConcurrency. FullGroups are the groups that have such jobs.
 	Groups, FullGroups, Blocked int
@@ -177,3 +181,11 @@ type Totals struct {
 	Worked                  time.Duration
 	Arrived, ArrivedBlocked uint64
 }
+
+// Unfinished counts the jobs that are neither finished nor dead.
+func (p *Producer) Unfinished() int {
+	return p.Scheduled + p.Dependent + p.Waiting + p.InFlight + p.Delayed
+}
+
+// Expects reports whether a job is due after NextDue.
+func (p *Producer) Expects() bool { return p.Scheduled+p.Periodic > 0 }

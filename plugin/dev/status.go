@@ -141,7 +141,7 @@ func (p *producer) status() ProducerStatus {
 	status := ProducerStatus{ProcessStatus: p.processStatus(p.name), URL: p.url(), QueueDir: p.queueDir, ControlPort: p.ports[podenv.ControlPort]}
 	if s := p.snapshot(); s != nil {
 		status.Jobs = &Jobs{
-			Waiting: s.Waiting + s.Buffered, Running: s.Running, Delayed: s.Delayed, Scheduled: s.Scheduled,
+			Waiting: s.Waiting + s.Dependent + s.Buffered, Running: s.Running, Delayed: s.Delayed, Scheduled: s.Scheduled,
 			Dead: s.Dead, Done: s.Confirmed,
 		}
 	}

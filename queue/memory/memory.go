@@ -13,7 +13,7 @@
 //			workpull.WithReliableDurableWorkQueue(queue)))
 //
 // The queue supports every optional feature: batches, paging, attempts,
-// deduplication, conditional reload, options and results. It keeps the ids and
+// deduplication, conditional reload, options, results and records. It keeps the ids and
 // results of all completed jobs in memory until the next Load, or for the window
 // set with [Queue.KeepCompleted].
 // That memory use makes it unsuitable for production.

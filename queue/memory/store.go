@@ -23,7 +23,7 @@ func find(name string) *store {
 	defer stores.Unlock()
 	s := stores.named[name]
 	if s == nil {
-		s = &store{jobs: map[string]*job{}, now: time.Now}
+		s = &store{jobs: map[string]*job{}, records: map[string][]byte{}, now: time.Now}
 		stores.named[name] = s
 	}
 	return s
@@ -39,6 +39,8 @@ type store struct {
 	window time.Duration
 	now    func() time.Time
 	starts []byte
+
+	records map[string][]byte
 }
 
 // job is a stored one.
@@ -193,6 +195,7 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 		}
 	}
 	s.cursor = cursor
+	s.changeRecords(batch)
 	for id, j := range added {
 		s.jobs[id] = j
 	}

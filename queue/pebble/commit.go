@@ -48,6 +48,7 @@ type change struct {
 	bytes   int // of new payloads and options
 	options []newOptions
 	results []newResult
+	records []workpull.Record
 	// noneCompleted is a range of MessageIDs in which the disk has no completed job.
 	noneCompleted idRange
 }
@@ -104,7 +105,7 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 			return nil, err
 		}
 	}
-	if err := c.fitResults(); err != nil {
+	if err := cmp.Or(c.fitResults(), c.addRecords(batch), c.fitRecords()); err != nil {
 		return nil, err
 	}
 	if err := c.apply(now); err != nil {
@@ -234,16 +235,20 @@ func (c *change) apply(now uint64) error {
 	for _, r := range c.results {
 		size += r.Size() + 128
 	}
+	for _, r := range c.records {
+		size += len(r.Key) + len(r.Value) + 16
+	}
 	b := c.newBatch(size)
 	defer b.Close()
 	w := c.newWriter(b)
 	c.writeOptions(&w)
 	c.writeResults(&w)
+	c.writeRecords(&w)
 	finished := 0
 	c.live.mu.Lock()
 	for _, t := range c.bySequence() {
 		if t.digest != "" {
-			w.needs = digestFormat
+			w.needs = max(w.needs, digestFormat)
 		}
 		if t.stale && t.knowledge == fresh {
 			w.remove(idKey(tagDone, t.id))

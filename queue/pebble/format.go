@@ -29,6 +29,9 @@ const metadataFormat = 2
 // digestFormat is the format of a store that has had a digest. The number is raised in the same way.
 const digestFormat = 3
 
+// recordFormat is the format of a store that has had a record. The number is raised in the same way.
+const recordFormat = 4
+
 func (s *store) hasMetadata() bool { return s.storedFormat >= metadataFormat }
 
 // raised notes that a commit has raised the store's format.
@@ -56,7 +59,7 @@ func (s *store) upgrade() error {
 	if !found {
 		return s.begin()
 	}
-	newest := max(s.format.number, digestFormat)
+	newest := max(s.format.number, recordFormat)
 	for have < s.format.number || have > newest {
 		step := s.format.steps[have]
 		if have > newest || step == nil {

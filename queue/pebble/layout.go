@@ -8,7 +8,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// Keys of the store. All rows but those of 'm', 'b' and 'g' are
+// Keys of the store. All rows but those of 'm', 'b', 'g' and 'x' are
 // written once and then removed: that is what allows SingleDelete, with which a
 // job that is stored and done within one memtable leaves nothing in a table.
 //
@@ -31,6 +31,10 @@ import (
 // Format 3 adds a job's digest to its rows. In 'p', a zero, the digest's length and the digest come first. In 'f' and
 // 'd', the digest follows the expiry.
 //
+// Format 4 adds the rows of a workpull.RecordWorkQueue:
+//
+//	x + key                  a record's value
+//
 // A job that is stored, accepted and confirmed costs four rows and its share of
 // the marks. Sequences and times are big endian in keys, so that they ascend.
 const (
@@ -44,6 +48,7 @@ const (
 	tagExpiry   = 'c'
 	tagOptions  = 'o'
 	tagResult   = 'r'
+	tagRecord   = 'x'
 )
 
 var (

@@ -51,8 +51,8 @@ func (m *Maintenance) BackupDamaged(ctx context.Context, out io.Writer, source s
 	if err := r.each(ctx, found.note); err != nil {
 		return Salvage{}, err
 	}
-	if found.format > digestFormat {
-		return Salvage{}, fmt.Errorf("%w: got %d, wanted at most %d", ErrFormat, found.format, digestFormat)
+	if found.format > recordFormat {
+		return Salvage{}, fmt.Errorf("%w: got %d, wanted at most %d", ErrFormat, found.format, recordFormat)
 	}
 	unfinished := found.keepWholeJobs()
 	if unfinished += len(found.jobs); sealed.Jobs != nil {

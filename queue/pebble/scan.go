@@ -10,11 +10,16 @@ import (
 
 // each calls with for the rows of a tag, from a key on or from the first, until
 // it returns false. The slices are gone afterwards.
-func (s *store) each(tag byte, from []byte, with func(key, value []byte) (bool, error)) (err error) {
+func (s *store) each(tag byte, from []byte, with func(key, value []byte) (bool, error)) error {
 	if from == nil {
 		from = []byte{tag}
 	}
-	rows, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: after(tag)})
+	return s.between(from, after(tag), with)
+}
+
+// between is like each, for the rows from a key up to before another.
+func (s *store) between(from, to []byte, with func(key, value []byte) (bool, error)) (err error) {
+	rows, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
 	if err != nil {
 		return fmt.Errorf("read: %w", corrupt(err))
 	}

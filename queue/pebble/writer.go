@@ -43,7 +43,7 @@ func (w *writer) failed(err error) {
 }
 
 func (w *writer) rowsOf(tag byte) *pebble.Batch {
-	if tag == tagPayload || tag == tagResult { // they are too large to copy
+	if tag == tagPayload || tag == tagResult || tag == tagRecord { // they are too large to copy
 		return w.batch
 	}
 	rows := &w.byTag[tag-'a']

@@ -59,12 +59,12 @@ func (q *Queue) commit(ctx context.Context, epoch workpull.QueueEpoch, batch wor
 		return nil, err
 	}
 	var done progress
-	own := q.watermark().at(epoch)
+	own, records := q.watermark().at(epoch), recordChangesOf(batch)
 	err = q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		done = progress{}
 		failpoint.Hit("postgres-before-commit")
 		defer failpoint.Hit("postgres-after-commit")
-		if len(p.statements) == 1 {
+		if len(p.statements) == 1 && records == nil {
 			return q.execute(ctx, alone{conn}, own, p.statements[0], proposed, &done)
 		}
 		return transact(ctx, conn, "", func(tx pgx.Tx) error {
@@ -74,7 +74,7 @@ func (q *Queue) commit(ctx context.Context, epoch workpull.QueueEpoch, batch wor
 				}
 				failpoint.Hit("postgres-between-statements")
 			}
-			return nil
+			return records.execute(ctx, tx, q.address.flow)
 		})
 	})
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 const grants = `
 	GRANT USAGE ON SCHEMA workpull TO %[1]s;
 	GRANT SELECT ON workpull.migrations TO %[1]s;
-	GRANT SELECT, INSERT, UPDATE, DELETE ON workpull.flows, workpull.jobs, workpull.completed TO %[1]s;
+	GRANT SELECT, INSERT, UPDATE, DELETE ON workpull.flows, workpull.jobs, workpull.completed, workpull.records TO %[1]s;
 	GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA workpull TO %[1]s`
 
 // granted reports whether the role $1 has them.
@@ -23,7 +23,7 @@ const granted = `
 		AND has_schema_privilege($1::name, 'workpull', 'USAGE')
 		AND has_table_privilege($1::name, 'workpull.migrations', 'SELECT')
 		AND (SELECT bool_and(has_table_privilege($1::name, t, p))
-			FROM unnest('{workpull.flows,workpull.jobs,workpull.completed}'::text[]) t, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p)
+			FROM unnest('{workpull.flows,workpull.jobs,workpull.completed,workpull.records}'::text[]) t, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p)
 		AND (SELECT bool_and(has_function_privilege($1::name, oid, 'EXECUTE')) FROM pg_proc WHERE pronamespace = 'workpull'::regnamespace)`
 
 // checkRoles returns an error for the first role that does not exist.

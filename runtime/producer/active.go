@@ -37,7 +37,8 @@ func (p *process) run(ctx context.Context) error {
 		go p.stopIfPodDeleted(ctx, stop, p.settings)
 		p.followSettings(ctx, p.settings)
 	}
-	go p.followLanes(ctx, p.lanes)
+	p.lanes.follow(ctx)
+	p.periodic.follow(ctx)
 	go p.logFailingJobs(ctx)
 	p.admin.openAfterSidecars(p.pods, p.clock)
 	if p.cluster != nil {
@@ -156,11 +157,9 @@ func (p *process) startDispatch(ctx context.Context) error {
 		p.adopt(s)
 	default:
 	}
-	select {
-	case p.lanes = <-p.pendingLanes:
-	default:
-	}
-	p.jobs.SetLanes(p.lanes)
+	p.lanes.catchUp()
+	p.periodic.catchUp()
+	p.jobs.SetLanes(p.lanes.now)
 	s := p.settings
 	for len(p.failures.C()) > 0 { // discard the failures of an earlier dispatcher
 		<-p.failures.C()
@@ -191,7 +190,7 @@ func (p *process) startDispatch(ctx context.Context) error {
 	if s.Queue == podenv.QueueMemory {
 		message = "accepting jobs; the queue is in memory, so a restart loses all unfinished jobs"
 	}
-	p.logger.Info(message, "producer", s.Producer, "queue", s.Queue, "backlog", held.Scheduled+held.Waiting+held.Delayed+held.Dead,
+	p.logger.Info(message, "producer", s.Producer, "queue", s.Queue, "backlog", held.Unfinished()+held.Dead,
 		"intake", p.listener.Addr().String(), "maxPending", s.MaxPending, "maxJobBytes", s.MaxJobBytes, "memoryLimit", s.MemoryLimit)
 	return nil
 }
@@ -207,8 +206,10 @@ func (p *process) supervise(ctx context.Context) error {
 		case <-p.failures.DeadLetters(): // an unread event would keep its payload in memory
 		case s := <-p.pendingSettings:
 			p.tune(ctx, s)
-		case table := <-p.pendingLanes:
+		case table := <-p.lanes.pending:
 			p.tuneLanes(ctx, table)
+		case entries := <-p.periodic.pending:
+			p.tunePeriodic(ctx, entries)
 		case failure, ok := <-p.failures.C():
 			if !ok {
 				return errors.New("the actor system stopped unexpectedly")

@@ -17,11 +17,12 @@ type jobMetrics struct {
 	endpoint *jobs.Endpoint
 	pods     *intake.WorkerPods
 	lanes    *laneMetrics
+	periodic *periodicMetrics
 
 	scheduled, waiting, inFlight, delayed, dead, running, workers, processes, active, unstartedAge, runningAge,
 	blocked, groups, rateWait, jobMemory, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, illegal scraped
 
-	failing, failingFor, tripped, open, shortOfMemory, unstored scraped
+	failing, failingFor, tripped, open, shortOfMemory, unstored, dependent scraped
 
 	jobTime *prometheus.Desc
 }
@@ -57,11 +58,12 @@ const scrapeTimeout = 2 * time.Second
 func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics {
 	summary := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, nil) }
 	return &jobMetrics{
-		endpoint: endpoint, pods: pods, lanes: newLaneMetrics(),
+		endpoint: endpoint, pods: pods, lanes: newLaneMetrics(), periodic: newPeriodicMetrics(),
 
 		scheduled: gauge("workpull_jobs_scheduled", "Jobs whose run-at time has not come."),
 		waiting:   gauge("workpull_jobs_waiting", "Jobs that are due and not dispatched to a worker, including blocked jobs."),
 		blocked:   gauge("workpull_jobs_blocked", "Waiting jobs that cannot start because of `delivery.groupConcurrency` or their lane's `concurrency`."),
+		dependent: gauge("workpull_jobs_dependent", "Jobs that wait for the jobs of a tag, or for a running job with their unique key. They are not in `workpull_jobs_waiting`."),
 		groups:    gauge("workpull_groups", "Groups that have waiting, delayed or dispatched jobs."),
 		rateWait:  gauge("workpull_rate_limit_wait_seconds", "Time until `delivery.rateLimit` allows the next start. 0 if a job may start now."),
 		jobMemory: gauge("workpull_job_memory_ratio", "Part of their share of the memory limit that unfinished and dead jobs use. From 1 on, new jobs get 429."),
@@ -77,7 +79,7 @@ func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics
 		requeued:  counter("workpull_jobs_requeued_total", "Jobs that were requeued because their worker ended or paused."),
 		rejected:  counter("workpull_jobs_rejected_total", "Runs that a worker rejected, including those that it declared dead and those that used no attempt."),
 		snoozed:   counter("workpull_jobs_snoozed_total", "Runs that ended with a snooze, also because the handler was unavailable."),
-		canceled:  counter("workpull_jobs_canceled_total", "Jobs that were dropped because a client canceled them."),
+		canceled:  counter("workpull_jobs_canceled_total", "Jobs that were dropped because a client canceled them, or a later job with their unique key replaced them."),
 		expired:   counter("workpull_jobs_expired_total", "Jobs that were dropped because their deadline had passed."),
 		illegal: counter("workpull_job_illegal_state_changes_total",
 			"Changes of a job's state that the protocol does not allow. Any value above 0 is a bug in Workpull. The producer logs the first change of each kind."),
@@ -107,6 +109,8 @@ func (m *jobMetrics) Describe(to chan<- *prometheus.Desc) {
 	}
 	to <- m.jobTime
 	m.lanes.describe(to)
+	m.periodic.describe(to)
+	to <- m.dependent.desc
 }
 
 // Collect implements prometheus.Collector. If the controller does not
@@ -129,6 +133,7 @@ func (m *jobMetrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.scheduled.sample(float64(s.Scheduled))
 	to <- m.waiting.sample(float64(s.Waiting))
 	to <- m.blocked.sample(float64(s.Blocked))
+	to <- m.dependent.sample(float64(s.Dependent))
 	to <- m.groups.sample(float64(s.Groups))
 	to <- m.rateWait.sample(s.RateWait.Seconds())
 	to <- m.failing.sample(float64(s.FailingJobs))
@@ -154,6 +159,7 @@ func (m *jobMetrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.expired.sample(float64(s.Expired))
 	to <- m.illegal.sample(float64(s.IllegalStateChanges))
 	to <- prometheus.MustNewConstSummary(m.jobTime, s.Timed, s.Worked.Seconds(), nil)
+	m.periodic.collect(ctx, to, m.endpoint, &s)
 	for i := range s.Lanes {
 		m.lanes.collect(to, &s.Lanes[i])
 	}

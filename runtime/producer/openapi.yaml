@@ -13,8 +13,9 @@ servers:
 security: [{}, {bearer: []}]
 tags:
   - {name: jobs, description: Submit jobs. Read or change one job.}
+  - {name: periodic, description: Entries that make a job at each time of a schedule.}
   - {name: producer, description: The producer itself.}
-  - {name: admin, description: An intake without authentication refuses these routes. A selected job matches every query parameter.}
+  - {name: admin, description: An intake without authentication refuses these routes unless they select by `tag`. A selected job matches every query parameter.}
 
 paths:
   /v1/jobs:
@@ -36,6 +37,9 @@ paths:
         - $ref: "#/components/parameters/Priority"
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Lane"
+        - $ref: "#/components/parameters/UniqueKey"
+        - $ref: "#/components/parameters/Tag"
+        - $ref: "#/components/parameters/AfterTag"
         - $ref: "#/components/parameters/MaxAttempts"
         - $ref: "#/components/parameters/Timeout"
         - $ref: "#/components/parameters/Traceparent"
@@ -78,6 +82,7 @@ paths:
             last 10,000 finished jobs, the latest first. With `reason` or `pattern`, it is `dead`, the default, or `delayed`.
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectTag"
         - $ref: "#/components/parameters/SelectKind"
         - $ref: "#/components/parameters/SelectLane"
         - $ref: "#/components/parameters/SelectReason"
@@ -106,6 +111,9 @@ paths:
         - $ref: "#/components/parameters/Priority"
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Lane"
+        - $ref: "#/components/parameters/UniqueKey"
+        - $ref: "#/components/parameters/Tag"
+        - $ref: "#/components/parameters/AfterTag"
         - $ref: "#/components/parameters/MaxAttempts"
         - $ref: "#/components/parameters/Timeout"
         - $ref: "#/components/parameters/Traceparent"
@@ -330,22 +338,136 @@ paths:
     get:
       tags: [jobs]
       operationId: countJobs
-      summary: Count unfinished and dead jobs
-      description: With `prefix` or `group`, one request examines at most 100,000 jobs. Add the answers until one has no `next`.
+      summary: Count jobs by their states
+      description: >-
+        Only a selection by `tag` alone, or by `tag` and `state`, counts confirmed and dropped jobs too.
+        With `prefix`, `group`, or `tag` beside other parameters, one request examines at most 100,000 jobs. Add the answers until one has no `next`.
       parameters:
-        - {name: state, in: query, schema: {type: string, enum: [scheduled, waiting, running, delayed, dead]}, description: Jobs in this state.}
+        - {name: state, in: query, schema: {$ref: "#/components/schemas/State"}, description: Jobs in this state.}
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectTag"
         - $ref: "#/components/parameters/SelectKind"
         - $ref: "#/components/parameters/SelectLane"
         - $ref: "#/components/parameters/After"
       responses:
         "200":
           description: The numbers of the selected jobs.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Counts"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/SelectedCounts"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/outcomes:
+    get:
+      tags: [jobs]
+      operationId: listOutcomes
+      summary: List the jobs of a tag with their results
+      description: >-
+        The list has every job with the tag, in any state, in the order of their acceptance. A page ends after about 1 MiB of results.
+        Outcomes are kept while a job has the tag or waits for it, and for an hour afterwards or for the retention of results.
+      parameters:
+        - {name: tag, in: query, required: true, schema: {$ref: "#/components/schemas/Tag"}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: "At most so many. The default is 1,000."}
+        - $ref: "#/components/parameters/After"
+      responses:
+        "200":
+          description: A page of outcomes.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Outcomes"}}}
+        "410":
+          description: The tag was in use for so long without a job that waits for it that some outcomes were forgotten.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/periodic:
+    get:
+      tags: [periodic]
+      operationId: listPeriodic
+      summary: List the periodic entries
+      parameters:
+        - {name: prefix, in: query, schema: {type: string, minLength: 1}, description: Entries whose name begins with this text.}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: "At most so many. The default is 1,000."}
+        - $ref: "#/components/parameters/After"
+      responses:
+        "200":
+          description: A page of entries in the order of their names.
+          content: {application/json: {schema: {$ref: "#/components/schemas/PeriodicPage"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/periodic/{name}:
+    get:
+      tags: [periodic]
+      operationId: getPeriodic
+      summary: Read a periodic entry
+      parameters:
+        - $ref: "#/components/parameters/PeriodicName"
+      responses:
+        "200":
+          description: The entry.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Periodic"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/UnknownPeriodic"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    put:
+      tags: [periodic]
+      operationId: putPeriodic
+      summary: Create or replace a periodic entry
+      description: A new entry does not run at once. A replaced one keeps its next time if its schedule stays, so the request is safe to repeat.
+      parameters:
+        - $ref: "#/components/parameters/PeriodicName"
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/PeriodicRequest"}}}
+      responses:
+        "200":
+          description: The queue has stored the entry.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Periodic"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/RefusedPeriodic"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    delete:
+      tags: [periodic]
+      operationId: deletePeriodic
+      summary: Remove a periodic entry
+      description: Its waiting run is canceled, and a running one goes on. The request also succeeds if there is no such entry.
+      parameters:
+        - $ref: "#/components/parameters/PeriodicName"
+      responses:
+        "200":
+          description: The entry is gone.
+          content: {application/json: {schema: {$ref: "#/components/schemas/PeriodicRemoved"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/RefusedPeriodic"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/periodic/{name}/run:
+    post:
+      tags: [periodic]
+      operationId: runPeriodic
+      summary: Run a periodic entry now
+      description: The run replaces a waiting one, and waits for a running one. The entry's next time stays.
+      parameters:
+        - $ref: "#/components/parameters/PeriodicName"
+      responses:
+        "202":
+          description: The queue has stored the run.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/UnknownPeriodic"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
   /v1/reasons:
@@ -357,6 +479,7 @@ paths:
         - {name: state, in: query, schema: {type: string, enum: [dead, delayed]}, description: Jobs in this state. The default is `dead`.}
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectTag"
         - $ref: "#/components/parameters/SelectKind"
         - $ref: "#/components/parameters/SelectLane"
         - $ref: "#/components/parameters/SelectReason"
@@ -396,12 +519,13 @@ paths:
       tags: [admin]
       operationId: redriveJobs
       summary: Redrive the selected jobs
-      description: The request needs at least one of `state`, `prefix`, `group`, `kind`, `lane`, `reason` and `pattern`.
+      description: The request needs at least one of `state`, `prefix`, `group`, `tag`, `kind`, `lane`, `reason` and `pattern`.
       parameters:
         # With a default in the schema, a generated client would redrive all dead jobs in a call without arguments.
         - {name: state, in: query, schema: {type: string, enum: [dead, delayed, scheduled]}, description: Jobs in this state. The default is `dead`.}
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectTag"
         - $ref: "#/components/parameters/SelectKind"
         - $ref: "#/components/parameters/SelectLane"
         - $ref: "#/components/parameters/SelectReason"
@@ -421,11 +545,12 @@ paths:
       tags: [admin]
       operationId: cancelJobs
       summary: Cancel the selected jobs
-      description: The request needs at least one of `state`, `prefix`, `group`, `kind`, `lane`, `reason` and `pattern`.
+      description: The request needs at least one of `state`, `prefix`, `group`, `tag`, `kind`, `lane`, `reason` and `pattern`.
       parameters:
         - $ref: "#/components/parameters/SelectState"
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectTag"
         - $ref: "#/components/parameters/SelectKind"
         - $ref: "#/components/parameters/SelectLane"
         - $ref: "#/components/parameters/SelectReason"
@@ -446,6 +571,7 @@ components:
 
   parameters:
     Id: {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/JobId"}, description: "The job's id, with `%2F` for a slash."}
+    PeriodicName: {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/PeriodicName"}}
     Wait:
       name: wait
       in: query
@@ -456,6 +582,9 @@ components:
     Priority: {name: Workpull-Priority, in: header, schema: {$ref: "#/components/schemas/Priority"}}
     Group: {name: Workpull-Group, in: header, schema: {$ref: "#/components/schemas/Group"}}
     Lane: {name: Workpull-Lane, in: header, schema: {$ref: "#/components/schemas/Lane"}}
+    UniqueKey: {name: Workpull-Unique-Key, in: header, schema: {$ref: "#/components/schemas/UniqueKey"}}
+    Tag: {name: Workpull-Tag, in: header, schema: {$ref: "#/components/schemas/Tag"}}
+    AfterTag: {name: Workpull-After, in: header, schema: {$ref: "#/components/schemas/AfterTag"}}
     MaxAttempts: {name: Workpull-Max-Attempts, in: header, schema: {$ref: "#/components/schemas/MaxAttempts"}}
     Timeout: {name: Workpull-Timeout, in: header, schema: {$ref: "#/components/schemas/Timeout"}}
     Traceparent: {name: traceparent, in: header, schema: {type: string}, description: The W3C trace context for the handler.}
@@ -467,6 +596,7 @@ components:
       description: Jobs in this state. With `reason` or `pattern`, it is `dead`, the default, or `delayed`.
     SelectPrefix: {name: prefix, in: query, schema: {type: string, minLength: 1}, description: Jobs whose id begins with this text.}
     SelectGroup: {name: group, in: query, schema: {type: string, minLength: 1}, description: Jobs of this group.}
+    SelectTag: {name: tag, in: query, schema: {type: string, minLength: 1}, description: "Jobs with this tag. With it, reading needs only the role `Read`, and a change as much as that of one job."}
     SelectKind: {name: kind, in: query, schema: {type: string, minLength: 1}, description: Jobs whose header `kind` has this value.}
     SelectLane: {name: lane, in: query, schema: {type: string, minLength: 1}, description: "Jobs in this lane, which may be `default`."}
     SelectReason: {name: reason, in: query, schema: {type: string, minLength: 1}, description: Jobs whose last error contains this text.}
@@ -512,6 +642,12 @@ components:
     NotFound:
       description: The id is not known. A finished job is known only for a limited time.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    UnknownPeriodic:
+      description: There is no periodic entry with this name.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    RefusedPeriodic:
+      description: The entry belongs to the Producer's manifest, or the entries are at their limit.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     WrongState:
       description: The job's state does not allow the change.
       content: {application/json: {schema: {$ref: "#/components/schemas/Conflict"}}}
@@ -537,12 +673,16 @@ components:
     Priority: {type: string, enum: [high, normal, low], description: Which waiting jobs are dispatched first. The default is `normal`.}
     Group: {type: string, minLength: 1, maxLength: 128, description: "A tenant, customer or host, in up to 128 bytes. Groups take turns."}
     Lane: {type: string, minLength: 1, maxLength: 63, description: "One of the Producer's lanes. Without it, the job's kind decides. A job in the lane `default` is shown without it."}
+    UniqueKey: {type: string, minLength: 1, maxLength: 128, description: "Work that waits only once, in up to 128 bytes. A key has at most one running and one waiting job. A further job replaces the waiting one."}
+    Tag: {type: string, minLength: 1, maxLength: 128, description: "The name of a set of jobs, in up to 128 bytes."}
+    AfterTag: {type: string, minLength: 1, maxLength: 128, description: "A tag. The job waits until each job with that tag is confirmed, dropped or dead."}
+    PeriodicName: {type: string, minLength: 1, maxLength: 100, example: digest, description: "Letters, digits, dashes, dots, colons and underscores, beginning with a letter or digit."}
     MaxAttempts: {type: integer, minimum: 1, maximum: 1000, description: The job is dead after so many failed attempts.}
     Timeout: {type: string, example: 1h30m, description: "The time limit of each attempt, from `1s` to `168h`."}
     State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
     Detail:
       type: string
-      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, lanePaused, laneFull, laneResting, noPool, circuitOpen, confirming, backoff, snoozed, expired]
+      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, lanePaused, laneFull, laneResting, noPool, keyRunning, awaitsTag, replaced, circuitOpen, confirming, backoff, snoozed, expired]
       description: Why the job is in its state.
     Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
     Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}
@@ -564,6 +704,9 @@ components:
         priority: {$ref: "#/components/schemas/Priority"}
         group: {$ref: "#/components/schemas/Group"}
         lane: {$ref: "#/components/schemas/Lane"}
+        uniqueKey: {$ref: "#/components/schemas/UniqueKey"}
+        tag: {$ref: "#/components/schemas/Tag"}
+        after: {$ref: "#/components/schemas/AfterTag"}
         kind: {type: string, description: "The first 200 bytes of the job's header `kind`."}
         maxAttempts: {$ref: "#/components/schemas/MaxAttempts"}
         timeout: {$ref: "#/components/schemas/Timeout"}
@@ -608,8 +751,9 @@ components:
       type: object
       properties:
         known: {type: boolean, description: The id already has a job. It is absent if the request created the job.}
-        idTaken: {type: boolean, description: "The request is refused, because that job has another body, kind or group, or cannot be compared."}
+        idTaken: {type: boolean, description: "The request is refused, because that job has another body, kind, group, `uniqueKey`, `tag` or `after`, or cannot be compared."}
         sameBody: {type: boolean, description: Whether that job has the same body and kind. It is absent if they were not compared.}
+        replaced: {type: string, description: The id of the waiting job with the same unique key that the new job has replaced.}
     Submission:
       allOf:
         - $ref: "#/components/schemas/JobAnswer"
@@ -670,6 +814,9 @@ components:
         priority: {$ref: "#/components/schemas/Priority"}
         group: {$ref: "#/components/schemas/Group"}
         lane: {$ref: "#/components/schemas/Lane"}
+        uniqueKey: {$ref: "#/components/schemas/UniqueKey"}
+        tag: {$ref: "#/components/schemas/Tag"}
+        after: {$ref: "#/components/schemas/AfterTag"}
         maxAttempts: {$ref: "#/components/schemas/MaxAttempts"}
         timeout: {$ref: "#/components/schemas/Timeout"}
     BatchLineAnswer:
@@ -716,7 +863,7 @@ components:
         dead: {type: integer, description: Dead jobs.}
         groups: {type: integer, description: "Groups that have waiting, delayed or running jobs."}
         groupConcurrency: {type: integer, description: The limit of each group's running jobs.}
-        blocked: {type: integer, description: Waiting jobs that `groupConcurrency` or their lane's `concurrency` holds back.}
+        blocked: {type: integer, description: "Waiting jobs that `groupConcurrency`, their lane's `concurrency`, their unique key or a tag holds back."}
         fullGroups: {type: integer, description: The groups of the blocked jobs.}
         rateLimit: {$ref: "#/components/schemas/RateLimit"}
         failingJobs: {type: integer, description: "Different jobs that have failed since the last success. It is absent until several have failed and 30 s have passed, or 10 s with a tripped circuit breaker."}
@@ -734,12 +881,14 @@ components:
         requeued: {type: integer, format: int64, description: Total of jobs that returned from a worker that ended or paused.}
         rejected: {type: integer, format: int64, description: Total of runs that ended with an error.}
         snoozed: {type: integer, format: int64, description: Total of runs that ended with a snooze.}
-        canceled: {type: integer, format: int64, description: Total of jobs that were dropped because a client canceled them.}
+        canceled: {type: integer, format: int64, description: "Total of jobs that were dropped because a client canceled them, or a later job with their unique key replaced them."}
         expired: {type: integer, format: int64, description: Total of jobs that were dropped at their deadline.}
         lost: {type: integer, format: int64, description: Total of jobs that this process has accepted and that its memory queue or its database has lost.}
         oldestSeconds: {type: number, format: double, description: The age of the oldest waiting or buffered job.}
         acceptedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
         confirmedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
+        periodic: {type: integer, description: Periodic entries.}
+        failingPeriodic: {type: integer, description: Periodic entries that have a `failingSince`.}
         localMode: {type: string, description: The address at which the plug-in finds the pools of local mode.}
         lanes: {type: array, items: {$ref: "#/components/schemas/LaneStatus"}}
         workers: {type: array, items: {$ref: "#/components/schemas/Worker"}}
@@ -755,6 +904,13 @@ components:
         delayed: {type: integer}
         dead: {type: integer}
         next: {$ref: "#/components/schemas/Next"}
+    SelectedCounts:
+      allOf:
+        - $ref: "#/components/schemas/Counts"
+        - type: object
+          properties:
+            confirmed: {type: integer, description: The confirmed jobs of a tag. It is absent if it is 0.}
+            dropped: {type: integer, description: "The canceled, replaced and expired jobs of a tag. It is absent if it is 0."}
     LaneStatus:
       description: One lane. Fields that the status has too mean the same.
       allOf:
@@ -768,7 +924,7 @@ components:
             paused: {type: boolean, description: The lane is paused.}
             resting: {type: boolean, description: "Its jobs keep crashing or pausing workers that other lanes need, so it runs few of them."}
             concurrency: {type: integer, description: The limit of its jobs at workers.}
-            blocked: {type: integer, description: Waiting jobs that `concurrency` or `groupConcurrency` holds back.}
+            blocked: {type: integer, description: "Waiting jobs that `concurrency`, `groupConcurrency`, their unique key or a tag holds back."}
             maxAttempts: {type: integer}
             jobTimeout: {type: string, example: 30s}
             rateLimit: {$ref: "#/components/schemas/RateLimit"}
@@ -828,6 +984,90 @@ components:
       properties:
         jobs: {type: array, items: {$ref: "#/components/schemas/Job"}, description: The oldest is first. An empty page can still have `next`.}
         next: {$ref: "#/components/schemas/Next"}
+        warnings: {$ref: "#/components/schemas/Warnings"}
+    Outcomes:
+      type: object
+      required: [outcomes]
+      properties:
+        outcomes: {type: array, items: {$ref: "#/components/schemas/Outcome"}, description: An empty page can still have `next`.}
+        next: {$ref: "#/components/schemas/Next"}
+    Outcome:
+      type: object
+      required: [id, state]
+      properties:
+        id: {type: string}
+        state: {$ref: "#/components/schemas/State"}
+        detail: {$ref: "#/components/schemas/Detail"}
+        kind: {type: string, description: The job's kind.}
+        reason: {type: string, description: The last error of a delayed or dead job.}
+        base64: {type: string, format: byte, description: The result of a confirmed job. It is absent if the job has none.}
+        contentType: {type: string, description: The type of that result.}
+        resultError: {type: string, description: "Why the result is missing, although the handler returned one."}
+    Schedule:
+      description: Either `cron` or `every`.
+      type: object
+      properties:
+        cron: {type: string, maxLength: 256, example: 0 2 * * *, description: "Five fields, or a name such as `@daily`."}
+        timeZone: {type: string, example: Europe/Berlin, description: The IANA zone of `cron`. The default is UTC.}
+        every: {type: string, example: 15s, description: "The time between two runs, from `1s` to 366 days."}
+    PeriodicRequest:
+      description: An entry. Its job has at most one of `json`, `text` and `base64`, and at most 64 KiB with its headers.
+      allOf:
+        - $ref: "#/components/schemas/Schedule"
+        - type: object
+          properties:
+            kind: {type: string, description: The header `kind` of each run.}
+            json: {description: The payload as any JSON value.}
+            text: {type: string, description: The payload as a string.}
+            base64: {type: string, description: The payload in standard or URL-safe base64.}
+            contentType: {type: string, description: As in a `BatchLine`.}
+            header: {type: object, additionalProperties: {type: string}, description: Headers for the handler.}
+            deadline: {type: string, example: 30m, description: A run is canceled this long after its due time unless it has ended.}
+            priority: {$ref: "#/components/schemas/Priority"}
+            group: {$ref: "#/components/schemas/Group"}
+            lane: {$ref: "#/components/schemas/Lane"}
+            tag: {$ref: "#/components/schemas/Tag"}
+            after: {$ref: "#/components/schemas/AfterTag"}
+            maxAttempts: {$ref: "#/components/schemas/MaxAttempts"}
+            timeout: {$ref: "#/components/schemas/Timeout"}
+    Periodic:
+      description: "A periodic entry. The id of a run is its name and due time, such as `digest@2027-03-01T01:00:00Z`."
+      allOf:
+        - $ref: "#/components/schemas/Schedule"
+        - type: object
+          required: [name, lane, skipped]
+          properties:
+            name: {type: string}
+            manifest: {type: boolean, description: "The entry is in the Producer's `spec.periodic`, so clients cannot replace or remove it."}
+            kind: {type: string, description: The kind of its runs.}
+            lane: {type: string, description: The lane of its runs.}
+            next: {type: string, format: date-time, description: The next due time. It is in the past while the producer cannot store that run.}
+            running: {type: string, description: The id of the run that a worker has.}
+            waiting: {type: string, description: The id of the run that waits for a worker or for a retry.}
+            lastOutcome: {$ref: "#/components/schemas/RunOutcome"}
+            lastSuccess: {type: string, format: date-time, description: When a run was last confirmed.}
+            failingSince: {type: string, format: date-time, description: "When a run first failed, expired or was skipped after the last success. A skip does not count while the running job has taken less than twice as long as the last successful one."}
+            skipped: {type: integer, format: int64, description: Total of runs that the next one replaced before they started.}
+            warnings: {$ref: "#/components/schemas/Warnings"}
+    RunOutcome:
+      type: object
+      required: [id, outcome, time]
+      properties:
+        id: {type: string, description: The run's id.}
+        outcome: {type: string, enum: [succeeded, failed, dead, expired, canceled], description: "A failed run is retried, unless the next one replaces it."}
+        time: {type: string, format: date-time}
+        reason: {type: string, description: At most 256 bytes of the error.}
+    PeriodicPage:
+      type: object
+      required: [entries]
+      properties:
+        entries: {type: array, items: {$ref: "#/components/schemas/Periodic"}}
+        next: {$ref: "#/components/schemas/Next"}
+    PeriodicRemoved:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
         warnings: {$ref: "#/components/schemas/Warnings"}
     Reasons:
       type: object

@@ -16,6 +16,7 @@ type durable interface {
 	workpull.ConditionalWorkQueue
 	workpull.RateLimitWorkQueue
 	workpull.DigestWorkQueue
+	workpull.RecordWorkQueue
 	io.Closer
 }
 
@@ -42,7 +43,8 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableRateLimit(s.rateLimit()),
 		workpull.WithReliableGroupConcurrency(s.GroupConcurrency),
 		workpull.WithReliableCircuitBreaker(s.circuitBreaker()),
-		workpull.WithReliableLanes(p.lanes, p.workerPods.PoolOf, jobs.Classify),
+		workpull.WithReliableLanes(p.lanes.now, p.workerPods.PoolOf, jobs.Classify),
+		workpull.WithReliablePeriodic(p.periodic.now.all...),
 		workpull.WithReliablePackedDispatch(), // surplus pods then hold no jobs
 	}
 	if p.pods != nil {

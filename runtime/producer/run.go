@@ -19,7 +19,6 @@ import (
 
 	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/internal/podenv"
-	"github.com/workpull/operator/internal/reread"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/auth"
 	"github.com/workpull/operator/runtime/internal/election"
@@ -111,11 +110,10 @@ type process struct {
 	admin           *adminPort
 	health          *node.Health
 	control         *controlService
-	finish          func()                      // calls sealAndRelease, at most once
-	pendingSettings chan *Settings              // has the latest settings that are not applied yet
-	lanes           *lanes.Table                // the present ones
-	lanesFile       *reread.Value[*lanes.Table] // nil without a file
-	pendingLanes    chan *lanes.Table           // the latest that are not applied yet
+	finish          func()         // calls sealAndRelease, at most once
+	pendingSettings chan *Settings // has the latest settings that are not applied yet
+	lanes           followed[lanes.Table]
+	periodic        followed[manifestEntries]
 
 	// These fields are used only if the producer has standbys.
 	standby    atomic.Bool
@@ -136,7 +134,7 @@ type process struct {
 // newProcess returns a process that has no ports yet.
 func newProcess(s *Settings, logger *slog.Logger) *process {
 	p := &process{
-		lanes: lanes.None(), pendingLanes: make(chan *lanes.Table, 1),
+		lanes: newFollowed(lanes.None()), periodic: newFollowed(&manifestEntries{}),
 		settings: s, logger: logger, podStarted: time.Now(), clock: clock.RealClock{}, searchTime: searchTime,
 		endpoint: jobs.NewEndpoint(), workerPods: new(intake.WorkerPods), served: make(chan error, 1), pendingSettings: make(chan *Settings, 1),
 	}
@@ -158,7 +156,7 @@ func (p *process) listen() (err error) {
 	if err != nil {
 		return err
 	}
-	if err := p.openLanes(); err != nil {
+	if err := errors.Join(p.openLanes(), p.openPeriodic()); err != nil {
 		return err
 	}
 	p.admin = &adminPort{settings: s, logger: p.logger}
@@ -273,7 +271,7 @@ func (p *process) sealAndRelease() {
 		p.logger.Info("producer stopped; unfinished jobs remain in the queue", "queue", p.settings.Queue)
 	case p.settings.Queue != podenv.QueueMemory:
 		p.logger.Info("producer stopped; unfinished jobs remain in the queue", "queue", p.settings.Queue,
-			"kept", kept.Scheduled+kept.Waiting+kept.InFlight+kept.Delayed+kept.Dead)
+			"kept", kept.Unfinished()+kept.Dead)
 	case lost > 0:
 		p.logger.Error("producer stopped; unfinished jobs are lost because the queue is in memory", "queue", p.settings.Queue, "lost", lost)
 	default:

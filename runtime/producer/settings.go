@@ -37,6 +37,7 @@ type Settings struct {
 
 	BreakerFailedJobs int    `env:"WORKPULL_BREAKER_FAILED_JOBS" envDefault:"10" min:"2" max:"1000000" from:"spec.delivery.circuitBreaker.failedJobs" usage:"number of different jobs that must fail in a row until the circuit breaker trips"`
 	LanesFile         string `env:"WORKPULL_LANES_FILE" from:"spec.lanes" usage:"file with the lanes and the pools that serve them, as JSON; a change applies within two seconds"`
+	PeriodicFile      string `env:"WORKPULL_PERIODIC_FILE" from:"spec.periodic" usage:"file with the periodic entries, as a JSON array; a change applies within two seconds"`
 
 	ResultRetention time.Duration `env:"WORKPULL_RESULT_RETENTION" envDefault:"1h" min:"0s" max:"168h" from:"spec.delivery.results.retention" usage:"how long the result of a job is kept; 0s keeps none"`
 	MaxResultBytes  int           `env:"WORKPULL_MAX_RESULT_BYTES" envDefault:"8388608" min:"1" max:"8388608" from:"spec.delivery.results.maxBytes" usage:"maximum size of a result in bytes; a larger one is not kept, and its job is still confirmed"`

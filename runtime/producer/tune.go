@@ -125,14 +125,15 @@ func (p *process) tune(ctx context.Context, s *Settings) {
 	p.logger.Info("settings updated", "changed", after)
 }
 
-// tuneDispatcher gives the dispatcher some settings, and the present lanes.
+// tuneDispatcher gives the dispatcher some settings, and the present lanes and periodic entries.
 func (p *process) tuneDispatcher(ctx context.Context, s *Settings) {
 	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
 	err := workpull.Tune(ctx, p.endpoint.PID(), workpull.Tuning{
 		RetryInterval: s.RetryInterval, StoreAhead: s.MaxPending,
 		MaxAttempts: s.MaxAttempts, Backoff: s.Backoff, MaxBackoff: s.BackoffMax, JobTimeout: s.JobTimeout,
-		RateLimit: s.rateLimit(), GroupConcurrency: s.GroupConcurrency, CircuitBreaker: s.circuitBreaker(), Lanes: p.lanes,
+		RateLimit: s.rateLimit(), GroupConcurrency: s.GroupConcurrency, CircuitBreaker: s.circuitBreaker(), Lanes: p.lanes.now,
+		Periodic: p.periodic.now.all,
 	})
 	if err != nil { // the dispatcher is stopping, and the next one starts with the new settings
 		p.logger.Warn("failed to update the dispatcher's settings; they apply when it restarts", "error", err)

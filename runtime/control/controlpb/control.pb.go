@@ -226,11 +226,14 @@ type State struct {
 	Expired             *uint64                `protobuf:"varint,56,opt,name=expired,proto3,oneof" json:"expired,omitempty"`
 	IllegalStateChanges *uint64                `protobuf:"varint,57,opt,name=illegal_state_changes,json=illegalStateChanges,proto3,oneof" json:"illegal_state_changes,omitempty"`
 	// Empty if the producer has no lanes, and in the state of a set.
-	Sets          []*Set  `protobuf:"bytes,58,rep,name=sets,proto3" json:"sets,omitempty"`
-	LanesVersion  *string `protobuf:"bytes,59,opt,name=lanes_version,json=lanesVersion,proto3,oneof" json:"lanes_version,omitempty"`
-	LimitedLanes  *uint64 `protobuf:"varint,60,opt,name=limited_lanes,json=limitedLanes,proto3,oneof" json:"limited_lanes,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Sets            []*Set  `protobuf:"bytes,58,rep,name=sets,proto3" json:"sets,omitempty"`
+	LanesVersion    *string `protobuf:"bytes,59,opt,name=lanes_version,json=lanesVersion,proto3,oneof" json:"lanes_version,omitempty"`
+	LimitedLanes    *uint64 `protobuf:"varint,60,opt,name=limited_lanes,json=limitedLanes,proto3,oneof" json:"limited_lanes,omitempty"`
+	Dependent       *uint64 `protobuf:"varint,61,opt,name=dependent,proto3,oneof" json:"dependent,omitempty"`
+	Periodic        *uint64 `protobuf:"varint,62,opt,name=periodic,proto3,oneof" json:"periodic,omitempty"`
+	FailingPeriodic *uint64 `protobuf:"varint,63,opt,name=failing_periodic,json=failingPeriodic,proto3,oneof" json:"failing_periodic,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *State) Reset() {
@@ -672,6 +675,27 @@ func (x *State) GetLanesVersion() string {
 func (x *State) GetLimitedLanes() uint64 {
 	if x != nil && x.LimitedLanes != nil {
 		return *x.LimitedLanes
+	}
+	return 0
+}
+
+func (x *State) GetDependent() uint64 {
+	if x != nil && x.Dependent != nil {
+		return *x.Dependent
+	}
+	return 0
+}
+
+func (x *State) GetPeriodic() uint64 {
+	if x != nil && x.Periodic != nil {
+		return *x.Periodic
+	}
+	return 0
+}
+
+func (x *State) GetFailingPeriodic() uint64 {
+	if x != nil && x.FailingPeriodic != nil {
+		return *x.FailingPeriodic
 	}
 	return 0
 }
@@ -1997,7 +2021,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xe9\x18\n" +
+	"\b_trouble\"\x8d\x1a\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2064,7 +2088,10 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x15illegal_state_changes\x189 \x01(\x04H6R\x13illegalStateChanges\x88\x01\x01\x12,\n" +
 	"\x04sets\x18: \x03(\v2\x18.workpull.control.v1.SetR\x04sets\x12(\n" +
 	"\rlanes_version\x18; \x01(\tH7R\flanesVersion\x88\x01\x01\x12(\n" +
-	"\rlimited_lanes\x18< \x01(\x04H8R\flimitedLanes\x88\x01\x01B\r\n" +
+	"\rlimited_lanes\x18< \x01(\x04H8R\flimitedLanes\x88\x01\x01\x12!\n" +
+	"\tdependent\x18= \x01(\x04H9R\tdependent\x88\x01\x01\x12\x1f\n" +
+	"\bperiodic\x18> \x01(\x04H:R\bperiodic\x88\x01\x01\x12.\n" +
+	"\x10failing_periodic\x18? \x01(\x04H;R\x0ffailingPeriodic\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2135,7 +2162,11 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_expiredB\x18\n" +
 	"\x16_illegal_state_changesB\x10\n" +
 	"\x0e_lanes_versionB\x10\n" +
-	"\x0e_limited_lanesJ\x04\b\x1e\x10\x1f\"\x9c\x01\n" +
+	"\x0e_limited_lanesB\f\n" +
+	"\n" +
+	"_dependentB\v\n" +
+	"\t_periodicB\x13\n" +
+	"\x11_failing_periodicJ\x04\b\x1e\x10\x1f\"\x9c\x01\n" +
 	"\x03Set\x120\n" +
 	"\x05state\x18\x01 \x01(\v2\x1a.workpull.control.v1.StateR\x05state\x12\x14\n" +
 	"\x05lanes\x18\x02 \x03(\tR\x05lanes\x12\x14\n" +

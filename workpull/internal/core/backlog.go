@@ -112,6 +112,16 @@ func (bl *backlog) pushFront(now time.Duration, j *Job) {
 	bl.listOf(j).pushFront(j)
 }
 
+// pushBehind adds a waiting job behind another, and with its age, if they belong in one list. Otherwise it is pushBack.
+func (bl *backlog) pushBehind(now time.Duration, j, other *Job) {
+	if l := bl.listOf(j); l == bl.listOf(other) {
+		bl.ages.addLike(j, other)
+		l.pushBehind(j, other)
+	} else {
+		bl.pushBack(now, j)
+	}
+}
+
 func (bl *backlog) beginWait(now time.Duration, j *Job) {
 	bl.ages.add(now, j)
 	if j.runs != nil {

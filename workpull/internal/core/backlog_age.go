@@ -52,6 +52,13 @@ func (a *ages) add(now time.Duration, j *Job) {
 	j.cohort = 1 + (a.removed+uint16(last))%maxCohorts
 }
 
+// addLike puts a job without an age into the cohort of another.
+func (a *ages) addLike(j, other *Job) {
+	j.cohort = other.cohort
+	a.cohorts[a.index(j)].jobs++
+	a.byPriority[j.priority()]++
+}
+
 // remove takes a job out of its cohort, if it is in one.
 func (a *ages) remove(j *Job) {
 	if j.cohort == 0 {

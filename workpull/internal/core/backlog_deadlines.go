@@ -69,7 +69,7 @@ func (c *common) popDeadline() (cancel bool) {
 	d := &c.deadlines
 	j := d.entries[0].job
 	heap.Pop(d)
-	if j.state == jobWaiting && j.loaded && c.holdsBack() {
+	if j.mayBeAdopted() && c.holdsBack() {
 		d.postponed = append(d.postponed, j)
 		return false
 	}

@@ -64,7 +64,7 @@ func (bl *backlog) followAtGate(j *Job, to jobState) {
 		if a.gate.Enter(j.ID, j.kind(lane.lane)) {
 			j.editRuns().overflow = true
 		}
-	case j.state == jobStored && to == jobScheduled: // the intake may have taken the job to be due, and reserved a place
+	case j.state == jobStored && (to == jobScheduled || to == jobBlocked): // the intake may have reserved a place
 		a.gate.Release(j.ID)
 	case before != after:
 		a.gate.Count(j.kind(lane.lane), sign(after))

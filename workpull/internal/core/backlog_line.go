@@ -123,6 +123,8 @@ func (s *groupList) pushBack(j *Job) { s.jobList.pushBack(j); s.changed() }
 
 func (s *groupList) pushFront(j *Job) { s.jobList.pushFront(j); s.changed() }
 
+func (s *groupList) pushBehind(j, other *Job) { s.jobList.pushBehind(j, other); s.changed() }
+
 func (s *groupList) remove(j *Job) {
 	if s.skipping = false; j == s.firstInTime {
 		s.firstInTime = cmp.Or(j.next, j.prev)

@@ -19,6 +19,16 @@ func (l *jobList) pushBack(j *Job) {
 	l.length++
 }
 
+func (l *jobList) pushBehind(j, other *Job) {
+	if other == l.tail {
+		l.pushBack(j)
+		return
+	}
+	j.prev, j.next = other, other.next
+	other.next.prev, other.next = j, j
+	l.length++
+}
+
 // maxPassed bounds the jobs that pushFront looks at.
 const maxPassed = 1024
 

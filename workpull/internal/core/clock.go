@@ -40,7 +40,7 @@ func (c wallClock) pastDeadline(now time.Duration, j *Job) bool {
 
 // hasExpired reports whether the deadline is the cause of a job's end.
 func (c wallClock) hasExpired(now time.Duration, j *Job) bool {
-	return j.canceled && c.pastDeadline(now, j) && !j.readRuns().canceledDead
+	return j.canceled && !j.replaced() && c.pastDeadline(now, j) && !j.readRuns().canceledDead
 }
 
 // lifetime returns the time from a job's arrival to its deadline, or 0 if it has no deadline. A job arrives when it is

@@ -14,6 +14,9 @@
 //	lanes*.go      the lanes, their turns at the workers, and the counts by kind
 //	backlog*.go     a lane's jobs without a worker, and their order
 //	workers*.go     the bindings, their processes and pods, and the jobs at each
+//	keys*.go        the jobs of each unique key
+//	tags*.go        the jobs of each tag, those that wait for it, and its outcomes
+//	periodic*.go    the periodic entries
 //	storage*.go     the operations on the durable queue
 //	rate*.go        the starts that count against a rate limit
 //	totals*.go      the counters of one kind in a session

@@ -27,7 +27,7 @@ const (
 	// (Session, Token).
 	RequestNext Kind = iota + 1
 	// Stored: tell the producer actor that its job is stored
-	// (Session, Token, Job, Known).
+	// (Session, Token, Job, Known). Reason is the id of the job that it has replaced, if any.
 	Stored
 	// DeliveryConfirmed: tell the producer actor that a worker did Job.
 	DeliveryConfirmed

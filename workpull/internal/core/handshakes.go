@@ -23,11 +23,12 @@ type handshakes struct {
 
 // handshake is the state of one credit, from RequestNext to StoredAck.
 type handshake struct {
-	token uint64
-	state handshakeState
-	id    string // once the producer actor has answered
-	job   *Job   // once stored
-	known bool   // the job existed before
+	token    uint64
+	state    handshakeState
+	id       string // once the producer actor has answered
+	job      *Job   // once stored
+	known    bool   // the job existed before
+	replaced string // the id of the job that it has replaced
 	// repeats is set if the job was already done when Stored was sent. The producer actor then gets DeliveryConfirmed
 	// again.
 	repeats bool
@@ -50,6 +51,8 @@ const (
 func (h *handshake) produced(id string, payload Payload, receipt *Receipt) {
 	h.state, h.id, h.payload, h.receipt = storing, id, payload, receipt
 }
+
+func (h *handshake) noteReplaced(id string) { h.replaced = id }
 
 // awaitAccept keeps the handshake open until the queue has stored its acknowledgement.
 func (h *handshake) awaitAccept() { h.state = accepting }
@@ -122,7 +125,7 @@ func (h *handshakes) send(at *handshake) {
 	case granted:
 		h.out.add(Effect{Kind: RequestNext, Session: h.session, Token: at.token})
 	case stored:
-		h.out.add(Effect{Kind: Stored, Session: h.session, Token: at.token, Job: at.job, Known: at.known})
+		h.out.add(Effect{Kind: Stored, Session: h.session, Token: at.token, Job: at.job, Known: at.known, Reason: Reason(at.replaced)})
 	}
 }
 

@@ -35,12 +35,8 @@ func (x *sequenceIndex) countFinished() {
 	}
 }
 
-// list does the work of Producer.List.
-func (held *heldJobs) list(in Span, f *job.Filter, limit int) (found []*Job, rest Span) {
-	ended := jobEnding
-	if f.State == "" && f.Prefix == "" && f.Group == "" && f.Kind == "" && f.Lane == "" {
-		ended = jobFinished
-	}
+// list does the work of Producer.List, for the jobs in the states before ended.
+func (held *heldJobs) list(in Span, f *job.Filter, ended jobState, limit int) (found []*Job, rest Span) {
 	all := held.bySequence.jobs
 	first := sort.Search(len(all), func(i int) bool { return all[i].StoreSequence > in.After })
 	for i, j := range all[first:] {

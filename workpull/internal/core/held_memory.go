@@ -15,6 +15,7 @@ const (
 	jobBytes        = 256 // beside its id
 	optionsBytes    = 160
 	ownOptionsBytes = 64
+	keyBytes        = 16 // beside the key
 	groupBytes      = 640
 	historyBytes    = 384 // of a job that has run without success
 	failureBytes    = 192 // beside its reason
@@ -25,15 +26,19 @@ const (
 type memoryEstimate struct {
 	bytes    int
 	failures int // the part that failures take
-	plain    int // the part that the jobs with no option but a kind or lane take, apart from their histories and payloads
+	plain    int // the part that the jobs with light options take, apart from their histories and payloads
 }
 
 // count adds a job without its history if n is 1, and removes it if n is -1.
 func (m *memoryEstimate) count(j *Job, withPayload bool, n int) {
-	m.bytes += n * (jobBytes + len(j.ID))
+	own, key := jobBytes+len(j.ID), j.uniqueKey()
+	if key != "" {
+		own += keyBytes + len(key)
+	}
+	m.bytes += n * own
 	switch {
-	case j.receipt.options() == nil || j.receipt.Options.light && j.runAt() == 0:
-		m.plain += n * (jobBytes + len(j.ID))
+	case j.receipt.options() == nil || j.receipt.Options.light && (j.runAt() == 0 || key != ""):
+		m.plain += n * own
 	case j.deadline() != 0 || j.receipt.Options.kind.name != j.kindName(): // hardly any other job shares its options
 		m.bytes += n * (optionsBytes + ownOptionsBytes + len(j.kindName()))
 	default:

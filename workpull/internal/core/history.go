@@ -25,6 +25,7 @@ type History struct {
 	byID  map[string]*finished
 	order []*finished // the oldest first
 	total uint64
+	runs  uint64
 
 	withResults []*finished // the oldest first
 	bytes       int         // of these jobs
@@ -178,4 +179,17 @@ func (h *History) Total() uint64 {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.total
+}
+
+func (h *History) countRun() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.runs++
+}
+
+// Runs counts the jobs that periodic entries have made, whether they have finished or not.
+func (h *History) Runs() uint64 {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.runs
 }

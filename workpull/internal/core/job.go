@@ -35,7 +35,7 @@ type Job struct {
 	storedOrRunAt int64    // when it was stored; for a loaded job, which shares its receipt, the run-at time
 	receipt       *Receipt
 	runs          *runHistory
-	prev, next    *Job // while scheduled, waiting or dead
+	prev, next    *Job // while scheduled, waiting or dead, or blocked by a tag
 }
 
 // Key implements idindex.Keyed.
@@ -49,6 +49,8 @@ const (
 	jobStored jobState = iota
 	// jobScheduled means that the job waits for its run-at time.
 	jobScheduled
+	// jobBlocked means that the job waits for the jobs of a tag, or for a running job with its unique key.
+	jobBlocked
 	// jobWaiting means that the job waits for a worker, in the list that backlog.listOf returns.
 	jobWaiting
 	// jobDispatched means that the job is buffered or running at a worker.
@@ -67,7 +69,7 @@ const (
 )
 
 func (s jobState) String() string {
-	return [len(transitions)]string{"stored", "scheduled", "waiting", "dispatched", "delayed", "dead", "ending", "confirming", "finished"}[s]
+	return [len(transitions)]string{"stored", "scheduled", "blocked", "waiting", "dispatched", "delayed", "dead", "ending", "confirming", "finished"}[s]
 }
 
 // ends has a bit for each state through which a job passes as it ends. A job skips the states that its queue does not
@@ -77,12 +79,13 @@ const ends = 1<<jobEnding | 1<<jobConfirming | 1<<jobFinished
 // transitions has a bit for each state that can follow a state. A late confirmation or a
 // cancellation can end a job wherever it is. Other late outcomes apply to a waiting or delayed job.
 var transitions = [...]uint16{
-	jobStored:     1<<jobScheduled | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
-	jobScheduled:  1<<jobWaiting | ends,
-	jobWaiting:    1<<jobDispatched | 1<<jobDelayed | 1<<jobDead | ends,
+	jobStored:     1<<jobScheduled | 1<<jobBlocked | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
+	jobScheduled:  1<<jobBlocked | 1<<jobWaiting | ends,
+	jobBlocked:    1<<jobWaiting | 1<<jobDispatched | 1<<jobDelayed | 1<<jobDead | ends,
+	jobWaiting:    1<<jobBlocked | 1<<jobDispatched | 1<<jobDelayed | 1<<jobDead | ends,
 	jobDispatched: 1<<jobDispatched | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
 	jobDelayed:    1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
-	jobDead:       1<<jobWaiting | ends,
+	jobDead:       1<<jobBlocked | 1<<jobWaiting | ends,
 	jobEnding:     1 << jobConfirming,
 	jobConfirming: 1 << jobFinished,
 	jobFinished:   0,
@@ -120,8 +123,13 @@ func (j *Job) order() uint64 {
 	return j.StoreSequence
 }
 
-// matches reports whether the job has the prefix, group, kind and lane of a filter.
+// matches reports whether the job has the prefix, group, tag, kind and lane of a filter.
 func (j *Job) matches(f *job.Filter) bool {
 	return strings.HasPrefix(j.ID, f.Prefix) && (f.Group == "" || j.Group() == f.Group) &&
-		(f.Kind == "" || j.kindName() == f.Kind) && (f.Lane == "" || j.laneName() == f.Lane)
+		(f.Tag == "" || j.tag() == f.Tag) && (f.Kind == "" || j.kindName() == f.Kind) && (f.Lane == "" || j.laneName() == f.Lane)
+}
+
+// mayBeAdopted reports whether a worker may still run the job from before the load.
+func (j *Job) mayBeAdopted() bool {
+	return j.loaded && (j.state == jobWaiting || j.state == jobBlocked)
 }

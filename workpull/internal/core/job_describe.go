@@ -13,7 +13,7 @@ func (j *Job) State() (job.State, job.Detail) {
 		return job.Scheduled, ""
 	case jobStored:
 		return job.Waiting, job.Stored
-	case jobWaiting:
+	case jobBlocked, jobWaiting:
 		return job.Waiting, ""
 	case jobDispatched:
 		if j.sequence > j.binding.started {
@@ -36,6 +36,9 @@ func (j *Job) State() (job.State, job.Detail) {
 		}
 		return job.Running, job.Confirming
 	}
+	if j.replaced() {
+		return job.Dropped, job.Replaced
+	}
 	if j.dropped {
 		return job.Dropped, ""
 	}
@@ -53,13 +56,7 @@ func (j *Job) describe(origin time.Time) job.Info {
 	if r := j.receipt; r != nil && r.Received != 0 {
 		info.Received = at(r.Received)
 	}
-	if o := j.receipt.options(); o != nil {
-		info.Options = *o
-		info.RunAt = j.runAt().time()
-	}
-	if lane := j.laneName(); lane != job.DefaultLane {
-		info.Lane = lane
-	}
+	info.Options, info.Lane = j.options(), j.shownLane()
 	if info.State, info.Detail = j.State(); info.State.Finished() {
 		return info
 	}
@@ -108,6 +105,8 @@ type Explanation struct {
 	// Due is when a delayed job is due.
 	Due             time.Duration
 	Alone, Canceled bool
+	// Blocked is set if the job waits for a tag or for its unique key.
+	Blocked bool
 	// Spared is set if the latest failure was not charged, and Withheld if the circuit breaker delays the job.
 	Spared, Withheld bool
 	// LongDelay is set if the job is delayed, and does not count against the limit of the backlog.

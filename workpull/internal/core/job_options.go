@@ -15,7 +15,7 @@ import (
 type Receipt struct {
 	Received time.Duration // 0 is unknown
 	Digest   uint64
-	Options  *Options // nil is none; it lacks RunAt once the job is stored
+	Options  *Options // nil is none; once the job is stored, its job.Options lack RunAt and UniqueKey
 	runAt    wallTime
 }
 
@@ -26,12 +26,71 @@ func (r *Receipt) options() *job.Options {
 	return &r.Options.Options
 }
 
-// Options are a job's options. The controller adds what follows from them, and never changes them afterwards.
+// Options are a job's options. A job with a unique key has its own, and still shares all but that key.
 type Options struct {
+	*sharedOptions
+	key      string
+	replaced bool // the job is dropped for a later one with its key
+}
+
+// sharedOptions never change once the controller has added what follows from them.
+type sharedOptions struct {
 	job.Options
-	lane  *lane
-	kind  *kind
-	light bool // they have only a lane and a counted kind, so the jobs that share them need no memory for them
+	lane   *lane
+	kind   *kind
+	light  bool // they have only a lane, tags and a counted kind, so the jobs that share them need no memory for them
+	tagged bool // they have a tag, or wait for one
+}
+
+// NewOptions returns the options for a Receipt.
+func NewOptions(o job.Options) *Options {
+	both := &struct {
+		own    Options
+		shared sharedOptions
+	}{shared: sharedOptions{Options: o}}
+	both.own.sharedOptions = &both.shared
+	return &both.own
+}
+
+// options returns the options with which the job was submitted, and its present run-at time.
+func (j *Job) options() (o job.Options) {
+	if shared := j.receipt.options(); shared != nil {
+		o = *shared
+		o.RunAt, o.UniqueKey = j.runAt().time(), j.uniqueKey()
+	}
+	return o
+}
+
+// linked reports whether the job has a unique key or a tag, or waits for a tag.
+func (j *Job) linked() bool {
+	return j.receipt != nil && j.receipt.Options != nil && (j.receipt.Options.key != "" || j.receipt.Options.tagged)
+}
+
+func (j *Job) uniqueKey() string {
+	if j.receipt != nil && j.receipt.Options != nil {
+		return j.receipt.Options.key
+	}
+	return ""
+}
+
+// replaced reports whether the job was dropped for a later one with its unique key.
+func (j *Job) replaced() bool { return j.dropped && j.uniqueKey() != "" && j.receipt.Options.replaced }
+
+func (j *Job) markReplaced() { j.receipt.Options.replaced = true }
+
+func (j *Job) tag() string {
+	if o := j.receipt.options(); o != nil {
+		return o.Tag
+	}
+	return ""
+}
+
+// after returns the tag that the job waits for, or "".
+func (j *Job) after() string {
+	if o := j.receipt.options(); o != nil {
+		return o.After
+	}
+	return ""
 }
 
 func (r *Receipt) digest() uint64 {
@@ -125,6 +184,14 @@ func (j *Job) laneName() string {
 		return j.receipt.Options.lane.name
 	}
 	return job.DefaultLane
+}
+
+// shownLane returns job.Info.Lane.
+func (j *Job) shownLane() string {
+	if lane := j.laneName(); lane != job.DefaultLane {
+		return lane
+	}
+	return ""
 }
 
 // kindName returns the job's kind, or "".

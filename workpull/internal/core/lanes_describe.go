@@ -33,7 +33,7 @@ func (ls *lanes) describe(now time.Duration, clock wallClock, w *workers) []repo
 		s := of[k.lane]
 		var n Snapshot
 		k.describe(&n)
-		n.Running, n.Dead = running[k], k.inState[jobDead]
+		n.Running, n.Dead, n.Dependent = running[k], k.inState[jobDead], k.inState[jobBlocked]
 		if s.Add(&n); k.name != "" || n.Accepted+n.Confirmed+n.Rejected > 0 || k.byState(0).Total() > 0 {
 			s.Kinds = append(s.Kinds, job.KindStatus{Kind: k.name, Counts: k.byState(n.Running), Accepted: n.Accepted, Confirmed: n.Confirmed, Rejected: n.Rejected})
 		}
@@ -63,7 +63,7 @@ func (ls *lanes) running(w *workers) map[*kind]int {
 
 // count does the work of Producer.CountByKind.
 func (ls *lanes) count(f *job.Filter, w *workers) (sum job.Counts, known bool) {
-	if f.Prefix != "" || f.Group != "" || f.Kind != "" && ls.merged {
+	if f.Prefix != "" || f.Group != "" || f.Tag != "" || f.Kind != "" && ls.merged {
 		return sum, false
 	}
 	running := ls.running(w)
@@ -72,12 +72,7 @@ func (ls *lanes) count(f *job.Filter, w *workers) (sum job.Counts, known bool) {
 			sum.Add(k.byState(running[k]))
 		}
 	}
-	if f.State != "" {
-		only := job.Counts{}
-		*only.Of(f.State) = *sum.Of(f.State)
-		return only, true
-	}
-	return sum, true
+	return sum.Only(f.State), true
 }
 
 func (l *lane) describe(now time.Duration, clock wallClock, s *Snapshot) {
@@ -90,7 +85,7 @@ func (l *lane) describe(now time.Duration, clock wallClock, s *Snapshot) {
 // byState returns the kind's jobs by the states that users see, given how many of the dispatched ones run.
 func (k *kind) byState(running int) job.Counts {
 	n := &k.inState
-	return job.Counts{Scheduled: n[jobScheduled], Waiting: n[jobWaiting] + n[jobDispatched] - running, Running: running, Delayed: n[jobDelayed], Dead: n[jobDead]}
+	return job.Counts{Scheduled: n[jobScheduled], Waiting: n[jobBlocked] + n[jobWaiting] + n[jobDispatched] - running, Running: running, Delayed: n[jobDelayed], Dead: n[jobDead]}
 }
 
 // check compares each lane with its jobs, and each set with its lanes. It reports the first that is wrong.

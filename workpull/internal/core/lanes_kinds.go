@@ -42,8 +42,8 @@ func (k *kind) follow(from, to jobState) {
 }
 
 type optionsKey struct {
-	turn, kind, lane string
-	others           bool // there are further options
+	turn, kind, lane, tag, after string
+	others                       bool // there are further options
 }
 
 // optionsOf returns the options of a job, also if it has none.
@@ -75,10 +75,19 @@ func (ks *kinds) kindIn(l *lane, name string) *kind {
 
 // newOptions returns options with the lane and the counts that they lead to.
 func (ls *lanes) newOptions(o job.Options) *Options {
-	l := ls.all[ls.table.Of(&o)]
-	k := ls.kindIn(l, o.Kind)
-	return &Options{Options: o, lane: l, kind: k, light: o == job.Options{Kind: o.Kind, Lane: o.Lane} && k.name == o.Kind}
+	made := NewOptions(o)
+	made.lane, made.tagged = ls.route(&o), o.Tag != "" || o.After != ""
+	made.kind = ls.kindIn(made.lane, o.Kind)
+	made.light = isLight(&o) && made.kind.name == o.Kind
+	return made
 }
+
+func isLight(o *job.Options) bool {
+	return *o == job.Options{Kind: o.Kind, Lane: o.Lane, Tag: o.Tag, After: o.After}
+}
+
+// route returns the lane of the jobs with some options.
+func (ls *lanes) route(o *job.Options) *lane { return ls.all[ls.table.Of(o)] }
 
 // setOptions gives a job its options, which may be nil, and so its lane. The job must not be counted.
 func (ls *lanes) setOptions(j *Job, options *job.Options) {
@@ -86,8 +95,8 @@ func (ls *lanes) setOptions(j *Job, options *job.Options) {
 		return
 	}
 	rest := *options
-	rest.RunAt = wallTime(0).time()
-	key := optionsKey{joboption.Turn(&rest), rest.Kind, rest.Lane, rest != job.Options{Kind: rest.Kind, Lane: rest.Lane}}
+	rest.RunAt, rest.UniqueKey = wallTime(0).time(), ""
+	key := optionsKey{joboption.Turn(&rest), rest.Kind, rest.Lane, rest.Tag, rest.After, !isLight(&rest)}
 	shared := ls.shared[key]
 	if shared == nil || rest != shared.Options.Options {
 		shared = &Receipt{Options: ls.newOptions(rest)}
@@ -96,11 +105,17 @@ func (ls *lanes) setOptions(j *Job, options *job.Options) {
 		}
 		ls.shared[key] = shared
 	}
+	own := shared.Options
+	if options.UniqueKey != "" {
+		own = &Options{sharedOptions: own.sharedOptions, key: options.UniqueKey, replaced: j.replaced()}
+	}
 	if j.loaded {
-		j.receipt, j.storedOrRunAt = shared, int64(wallTimeOf(options.RunAt))
+		if j.receipt, j.storedOrRunAt = shared, int64(wallTimeOf(options.RunAt)); own != shared.Options {
+			j.receipt = &Receipt{Options: own}
+		}
 		return
 	}
-	j.receipt = &Receipt{Received: j.receipt.Received, Digest: j.receipt.Digest, Options: shared.Options, runAt: wallTimeOf(options.RunAt)}
+	j.receipt = &Receipt{Received: j.receipt.Received, Digest: j.receipt.Digest, Options: own, runAt: wallTimeOf(options.RunAt)}
 }
 
 // forgetRoutes makes setOptions ask the table again.

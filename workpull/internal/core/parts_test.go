@@ -16,7 +16,7 @@ import (
 // partOf returns the part that a file belongs to, or "" if the file has types that all parts share.
 func partOf(file string) string {
 	name, _, _ := strings.Cut(strings.TrimSuffix(file, ".go"), "_")
-	if slices.Contains([]string{"producer", "consumer", "handshakes", "held", "backlog", "lanes", "workers", "storage", "rate", "breaker", "totals"}, name) {
+	if slices.Contains([]string{"producer", "consumer", "handshakes", "held", "backlog", "lanes", "workers", "storage", "rate", "breaker", "totals", "keys", "tags", "periodic"}, name) {
 		return name
 	}
 	return ""

@@ -28,6 +28,9 @@ type Producer struct {
 	workers    workers
 	storage    storage
 	rates      rates
+	keys       keys
+	tags       tags
+	periodic   periodic
 
 	history      *History // nil if no finished job is remembered
 	lastCanceled *History
@@ -58,6 +61,7 @@ func (p *Producer) start(now time.Duration, session uint64, queue *LoadedQueue) 
 	p.history, p.lastCanceled = p.sessionHistory(), NewHistory(maxCanceled, 0)
 	p.handshakes = handshakes{out: p.out, session: session}
 	p.held = newHeldJobs(p.out, cfg.Pages)
+	p.keys, p.tags, p.periodic = keys{}, tags{}, periodic{}
 	p.lanes.restart(cfg, &p.rates)
 	p.workers.restart(p.out, session, workerLimits{lease: cfg.Lease, packed: cfg.Packed, bufferBytes: p.Budget.Slot, sendingBytes: p.Budget.Sending})
 	p.storage.restart(p.out, session, abilities{durable: cfg.Durable, batches: cfg.Batches, keeps: cfg.Keeps, reloads: cfg.Reloads, oneCommit: p.OneCommit && cfg.Batches})
@@ -66,6 +70,7 @@ func (p *Producer) start(now time.Duration, session uint64, queue *LoadedQueue) 
 	switch {
 	case !cfg.Durable:
 		p.openGate()
+		p.followManifest(now)
 	case queue == nil:
 		p.storage.load()
 	default:
@@ -120,7 +125,9 @@ func (p *Producer) fail(stage Stage, err error) {
 func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.cfg, p.lastTick = t.Over(p.cfg), now
 	p.lanes.setLimit(t.StoreAhead)
-	p.tuneLanes(now)
+	if p.tuneLanes(now); !p.storage.loading {
+		p.followManifest(now)
+	}
 	p.pump(now)
 }
 
@@ -140,7 +147,12 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	}
 	p.workers.forgetEnded(now)
 	p.workers.forgetPods(now)
+	p.periodic.retry()
+	p.expireTags(now)
 	released := p.lanes.endHoldBack(now)
+	if released {
+		p.keys.unsettleAll()
+	}
 	for _, l := range p.lanes.all {
 		if l.backlog.tick(); released {
 			l.backlog.releaseLoaded()
@@ -205,6 +217,9 @@ func (p *Producer) pump(now time.Duration) {
 	if p.lanes.scheduled+p.lanes.deadlines.Len() > 0 || p.expiring {
 		p.followClock(now)
 	}
+	if len(p.periodic.byName)+len(p.tags.byName)+len(p.keys.unsettled) > 0 {
+		p.followLinks(now)
+	}
 	p.workers.limitSending(p.Budget.Sending / p.squeeze())
 	p.inviteResults()
 	p.forgetStored()
@@ -223,6 +238,22 @@ func (p *Producer) pump(now time.Duration) {
 	p.considerRecall(now)
 }
 
+// followLinks makes the runs that are due, and releases the jobs that no tag and no key blocks any more.
+func (p *Producer) followLinks(now time.Duration) {
+	if next := p.periodic.followClock(p.clock.wall(now)); next != 0 {
+		p.setAlarm(now, next)
+	}
+	if !p.cfg.Records {
+		p.changeEntriesInMemory(now)
+		for len(p.tags.unwritten) > 0 {
+			p.tags.apply(p.planTags(now, nil), true)
+		}
+	}
+	p.settleKeys(now)
+	p.releaseJoins(now)
+	p.settleKeys(now)
+}
+
 // dispatchPaused reports whether every job has to wait, whichever workers are free.
 func (p *Producer) dispatchPaused() bool {
 	return p.expiring || p.storage.results.full(p.resultsBudget()) || p.Unstored() > 0
@@ -230,8 +261,18 @@ func (p *Producer) dispatchPaused() bool {
 
 // setState changes the state of a job that is in no list of the backlog.
 func (p *Producer) setState(j *Job, to jobState) {
-	p.lanes.follow(j, to, p.workers.lastToken, p.clock)
+	p.follow(j, to)
 	p.held.setState(j, to)
+}
+
+// follow tells the parts that count jobs of a change to the state to.
+func (p *Producer) follow(j *Job, to jobState) {
+	if p.lanes.follow(j, to, p.workers.lastToken, p.clock); !j.linked() {
+		return
+	}
+	if p.tags.follow(j, to); j.uniqueKey() != "" {
+		p.keys.follow(j, to)
+	}
 }
 
 // totalsOf returns the counters for a job.

@@ -3,6 +3,8 @@ package core
 import (
 	"slices"
 	"time"
+
+	"github.com/workpull/operator/job"
 )
 
 // A job is charged an attempt when its worker rejects it, or dies while it is the only job of that process.
@@ -135,13 +137,14 @@ func (p *Producer) recordFailure(now time.Duration, b *binding, j *Job, reason s
 		t.failures = t.failures[:last]
 	}
 	p.addFailure(j, Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason})
+	p.noteRun(now, j, job.RunFailed, reason)
 	b.countFailure()
 }
 
 // retry delays a charged job for its backoff, or makes it a dead letter if it has no attempt left.
 func (p *Producer) retry(now time.Duration, j *Job) {
 	if p.cfgOf(j).exhausted(j) {
-		p.markDead(j)
+		p.markDead(now, j)
 		return
 	}
 	t := j.editRuns()
@@ -192,11 +195,13 @@ func (p *Producer) jitter(j *Job, backoff time.Duration) time.Duration {
 }
 
 // markDead makes a job a dead letter.
-func (p *Producer) markDead(j *Job) {
+func (p *Producer) markDead(now time.Duration, j *Job) {
 	j.editRuns().podFailures = nil // a redrive forgets them
 	p.setState(j, jobDead)
 	p.lanes.dead.pushBack(j)
 	p.storage.markUnsaved(j)
+	p.tags.noteDeath(j, p.storage.savesMarked)
+	p.noteRun(now, j, job.RunDead, "")
 	p.out.add(Effect{Kind: DeadLettered, Session: p.session, Job: j})
 }
 
@@ -208,7 +213,7 @@ func (p *Producer) Drop(now time.Duration, id string) bool {
 	}
 	p.backlogOf(j).remove(j)
 	p.drop(now, j)
-	p.writeNext(now)
+	p.pump(now)
 	return true
 }
 

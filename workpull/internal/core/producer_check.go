@@ -12,7 +12,8 @@ func (p *Producer) Check() error {
 	if err := held.check(); err != nil {
 		return err
 	}
-	if err := cmp.Or(p.lanes.check(held), p.workers.check(held), p.storage.check(held.jobs.All()), p.checkUnstored(), p.handshakes.check(p.cfg.Credits)); err != nil || p.stopped {
+	if err := cmp.Or(p.lanes.check(held), p.workers.check(held), p.storage.check(held.jobs.All()), p.checkUnstored(), p.keys.check(held.jobs.All()), p.tags.check(held, held.jobs.All()),
+		p.periodic.check(), p.handshakes.check(p.cfg.Credits)); err != nil || p.stopped {
 		return err
 	}
 	if bytes := held.payloads.needed.bytes + held.payloads.spare.bytes; bytes > p.Budget.Payloads {
@@ -29,7 +30,7 @@ func (p *Producer) Check() error {
 			return fmt.Errorf("%d starts are not reported, counted %d, and %d count against the rate limit", r.starting, starting, r.pending)
 		}
 	}
-	return p.checkDispatch()
+	return cmp.Or(p.checkBlocked(), p.checkDispatch())
 }
 
 // checkDispatch verifies that no job waits without a reason beside a worker that could take it.
@@ -39,7 +40,7 @@ func (p *Producer) checkDispatch() error {
 	}
 	for _, s := range p.lanes.sets {
 		for l := s.order.head; l != nil && !s.awaitsReservation(); l = l.node.next {
-			if open := l.backlog.waiting.open(); open > 0 && p.workers.nextWorker(s.crew, s.buffers()) != nil {
+			if open := l.backlog.waiting.open(); open > 0 && p.workers.nextWorker(s.crew, s.buffers() && p.keys.newest.Len() == 0) != nil {
 				return fmt.Errorf("%d jobs wait in the lane %s, and there is demand for %d", open, l.name, p.workers.demand)
 			} else if open > 0 {
 				break
@@ -56,7 +57,7 @@ func (p *Producer) Explain(id string) (Explanation, bool) {
 		return Explanation{}, false
 	}
 	s := Explanation{State: j.Phase(), Worker: j.Worker(), Attempt: j.Attempt, Interruptions: j.Interruptions(), Failures: j.Failures(), Alone: j.isolated, Canceled: j.canceled}
-	s.Spared, s.Withheld = j.readRuns().spared, j.readRuns().withheld
+	s.Spared, s.Withheld, s.Blocked = j.readRuns().spared, j.readRuns().withheld, j.state == jobBlocked
 	if j.state == jobDelayed {
 		s.Due, s.LongDelay = j.runs.due, j.runs.longDelay
 	}

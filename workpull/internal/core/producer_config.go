@@ -33,6 +33,8 @@ type ProducerConfig struct {
 	// Remembers is set if it remembers finished jobs. Reloads is set if it can refuse a load when its epoch has
 	// changed.
 	Pages, Keeps, Remembers, Reloads bool
+	// Records is set if its commits store periodic entries and the outcomes of tags.
+	Records bool `json:"-"`
 	// PageBytes is about how many bytes of payloads are fetched at once; 0 is 4 MiB.
 	PageBytes int
 	// Window is how long the MessageID of a finished job stays known. With 0, the queue decides.
@@ -65,6 +67,8 @@ type ProducerConfig struct {
 	Breaker Breaker `json:",omitzero"`
 	// Lanes divides the jobs and the workers. Nil is only the default lane. An endpoint with lanes is not relocated.
 	Lanes *table.Table `json:"-"`
+	// Periodic are the periodic entries of the manifest.
+	Periodic []*Entry `json:"-"`
 }
 
 // Local holds the settings that do not move with a relocated endpoint. Set them before Start.
@@ -121,6 +125,8 @@ func withDefaults(cfg ProducerConfig) (ProducerConfig, error) {
 		return cfg, fmt.Errorf("backoff: from %v to %v, wanted more than zero", cfg.FirstBackoff, cfg.LastBackoff)
 	case cfg.Batches && !cfg.Durable:
 		return cfg, fmt.Errorf("batches: there is no queue that takes them")
+	case cfg.Records && !cfg.Batches || cfg.Durable && !cfg.Records && len(cfg.Periodic) > 0:
+		return cfg, fmt.Errorf("records: the queue does not store them in its commits")
 	case (cfg.Pages || cfg.Keeps || cfg.Remembers || cfg.Reloads || cfg.Settle != 0) && !cfg.Durable:
 		return cfg, fmt.Errorf("a queue's abilities: there is no queue")
 	case cfg.PageBytes < 0:
@@ -214,6 +220,7 @@ type Tuning struct {
 	GroupConcurrency          int
 	Breaker                   Breaker
 	Lanes                     *table.Table // nil changes nothing
+	Periodic                  []*Entry
 }
 
 // Over returns a copy of cfg with the settings of t.
@@ -221,6 +228,6 @@ func (t Tuning) Over(cfg ProducerConfig) ProducerConfig {
 	cfg.RetryInterval, cfg.StoreAhead, cfg.MaxAttempts = t.RetryInterval, t.StoreAhead, t.MaxAttempts
 	cfg.FirstBackoff, cfg.LastBackoff, cfg.JobTimeout = t.FirstBackoff, t.LastBackoff, t.JobTimeout
 	cfg.RateLimit, cfg.GroupConcurrency = t.RateLimit, t.GroupConcurrency
-	cfg.Breaker, cfg.Lanes = t.Breaker, cmp.Or(t.Lanes, cfg.Lanes)
+	cfg.Breaker, cfg.Lanes, cfg.Periodic = t.Breaker, cmp.Or(t.Lanes, cfg.Lanes), t.Periodic
 	return cfg
 }

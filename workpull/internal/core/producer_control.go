@@ -93,7 +93,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 			p.totalsOf(j).count(jobsRejected)
 			if !p.spareDeclared(now, b, j, x.Reason) {
 				p.charge(now, b, j, x.Reason)
-				p.markDead(j)
+				p.markDead(now, j)
 			}
 		default:
 			p.lanes.of(j).countDeclined()

@@ -43,7 +43,9 @@ func (p *Producer) dispatchNext(now time.Duration, l *lane) bool {
 		return false
 	}
 	if len(w.canaries.byName) > 0 {
-		b = w.forComparison(j, b, l.cfg.lastAttempt(j))
+		if other := w.forComparison(j, b, l.cfg.lastAttempt(j)); other.held == 0 || j.uniqueKey() == "" {
+			b = other
+		}
 	}
 	if b.dispatched == math.MaxUint64 {
 		p.fail(StageProtocol, fmt.Errorf("worker %s: %w", b.reg.Identity, ErrExhausted))
@@ -101,11 +103,11 @@ func (p *Producer) match(now time.Duration, l *lane, priority int) (*Job, *bindi
 		if j == nil {
 			return nil, nil
 		}
-		b := p.workers.nextWorker(l.set.crew, l.set.buffers())
+		b := p.workers.nextWorker(l.set.crew, l.set.buffersLike(j))
 		switch {
 		case b == nil:
 			return nil, nil
-		case retry != nil && !p.avoids(now, retry, b):
+		case retry != nil && (b.held == 0 || retry.uniqueKey() == "") && !p.avoids(now, retry, b):
 			return retry, b
 		case !slices.Contains(p.workers.podsThatFailed(j), b.pod):
 			return j, b
@@ -128,7 +130,8 @@ func (p *Producer) childOr(now time.Duration, l *lane, j *Job, b *binding) (*Job
 		return j, b
 	}
 	l.backlog.passOver(now, p.clock, &o.children)
-	return o.children.head(), p.workers.nextWorker(l.set.crew, l.set.buffers())
+	j = o.children.head()
+	return j, p.workers.nextWorker(l.set.crew, l.set.buffersLike(j))
 }
 
 // shortOfMemory reports whether the held jobs use so much of their budget that child jobs should run first.
@@ -155,7 +158,7 @@ func (p *Producer) sendable(now time.Duration, j *Job) bool {
 func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
 	p.setState(j, jobDispatched)
 	l := p.lanes.of(j)
-	p.workers.place(now, b, j, l.buffers())
+	p.workers.place(now, b, j, l.buffers() && j.uniqueKey() == "")
 	if l.cfg.rateLimited() {
 		p.workers.expectStart(b, l.rate)
 	}

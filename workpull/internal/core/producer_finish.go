@@ -8,7 +8,7 @@ func (p *Producer) succeed(now time.Duration, j *Job, result *Result) {
 	if result = result.Within(p.cfg.Results.MaxBytes); result != nil {
 		p.storage.results.set(j, result)
 	}
-	if !j.canceled {
+	if p.noteRunEnd(now, j); !j.canceled {
 		p.complete(now, j)
 		return
 	}
@@ -30,6 +30,7 @@ func (p *Producer) completeOnceSaved(now time.Duration, j *Job) {
 // drop gives up a job that is in no list and at no worker.
 func (p *Producer) drop(now time.Duration, j *Job) {
 	j.dropped = true
+	p.noteRunEnd(now, j)
 	p.completeOnceSaved(now, j)
 }
 
@@ -46,7 +47,10 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 // finish stops holding a job whose end is final, and reports that end.
 func (p *Producer) finish(now time.Duration, j *Job) {
 	f := finished{job: j, origin: p.Origin, at: now, expired: p.clock.hasExpired(now, j)}
-	p.lanes.follow(j, jobFinished, p.workers.lastToken, p.clock)
+	if j.linked() && !p.cfg.Records {
+		p.tags.apply(p.planTags(now, []*Job{j}), true)
+	}
+	p.follow(j, jobFinished)
 	p.held.finish(j)
 	p.totalsOf(j).countFinished(j, f.expired)
 	if r := p.storage.results.of[j]; r != nil {

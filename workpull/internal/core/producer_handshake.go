@@ -1,6 +1,10 @@
 package core
 
-import "time"
+import (
+	"time"
+
+	"github.com/workpull/operator/job"
+)
 
 // creditsWanted returns how many credits may be open. Unless Local.Limited is set, the backlog may grow to the workers'
 // free demand plus the store-ahead. Delayed jobs and retries that wait for another pod count against the store-ahead,
@@ -59,7 +63,9 @@ func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64,
 		p.storage.store(token)
 		p.writeNext(now)
 	} else if sequence, ok := p.storage.nextSequence(); ok {
-		p.holdNew(now, h, sequence, payload)
+		if p.holdNew(now, h, sequence, payload) {
+			p.pump(now)
+		}
 	} else {
 		p.fail(StageProtocol, ErrExhausted)
 	}
@@ -76,13 +82,24 @@ func (p *Producer) heldOrRemembered(now time.Duration, id string) *Job {
 	return nil
 }
 
-// holdNew holds the job that a handshake has stored, and tells the producer actor.
-func (p *Producer) holdNew(now time.Duration, h *handshake, sequence uint64, payload Payload) {
+// holdNew holds the job that a handshake has stored, and tells the producer actor. It reports whether it has admitted the job.
+func (p *Producer) holdNew(now time.Duration, h *handshake, sequence uint64, payload Payload) (admitted bool) {
 	j := &Job{ID: h.id, StoreSequence: sequence, Attempt: 1, storedOrRunAt: int64(now), receipt: h.receipt}
-	p.held.payloads.set(j, payload)
-	p.lanes.setOptions(j, h.receipt.options())
-	p.held.add(j)
+	p.hold(j, payload, h.receipt.options())
+	if admitted = j.uniqueKey() != ""; admitted {
+		h.noteReplaced(p.admitKeyed(now, j))
+	}
 	p.handshakes.markStored(h, j, false)
+	return admitted
+}
+
+// hold holds a job that was just stored.
+func (p *Producer) hold(j *Job, payload Payload, options *job.Options) {
+	p.held.payloads.set(j, payload)
+	p.lanes.setOptions(j, options)
+	if p.held.add(j); j.linked() {
+		p.tags.add(j)
+	}
 }
 
 // storeCommitted continues a handshake after the queue has stored its job. It uses the store sequence and any payload

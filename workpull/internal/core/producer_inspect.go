@@ -36,12 +36,20 @@ func (p *Producer) Pulse() Pulse {
 	return pulse
 }
 
-// Snapshot counts the jobs in each state, and describes each worker. It costs time in proportion to the workers, the lanes and the kinds.
+// Snapshot counts the jobs in each state, and describes each worker. It costs time in proportion to the workers, the lanes,
+// the kinds and the periodic entries.
 func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	s := Snapshot{
 		At: p.Origin.Add(now), Session: p.session, Epoch: p.storage.epoch, IllegalStateChanges: p.held.illegal.count,
 		GroupConcurrency: p.cfg.GroupConcurrency, Overdrawn: p.Overdrawn(), Unstored: p.Unstored(), LanesVersion: p.cfg.Lanes.Version(), Lanes: p.lanes.describe(now, p.clock, &p.workers),
 		JobMemory: float64(p.JobBytes()) / float64(max(1, p.Budget.Jobs)),
+	}
+	if len(p.periodic.byName) > 0 {
+		of := make(map[*lane]*Snapshot, len(s.Lanes))
+		for i, l := range p.lanes.all {
+			of[l] = &s.Lanes[i].Producer
+		}
+		p.periodic.describe(p.clock.wall(now), of)
 	}
 	for i, l := range p.lanes.all {
 		s.Lanes[i].AvoidedSlots = p.avoidedSlots(now, &l.backlog)
@@ -106,8 +114,15 @@ func (p *Producer) Lookup(now time.Duration, id string) (job.Info, bool) {
 // Describe returns the description of a job.
 func (p *Producer) Describe(j *Job) job.Info {
 	info := j.describe(p.Origin)
-	if j.state == jobWaiting {
+	switch {
+	case j.state == jobWaiting:
 		info.Detail = p.whyWaiting(j)
+	case j.replaced():
+		info.Detail = job.Replaced
+	case j.state == jobBlocked && p.tags.isWaiter(j):
+		info.Detail = job.AwaitsTag
+	case j.state == jobBlocked:
+		info.Detail = job.KeyRunning
 	}
 	return info
 }
@@ -149,7 +164,7 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 // Until that wait is over, Cancel cannot tell how the job ends.
 func (p *Producer) HeldBack(now time.Duration, id string) bool {
 	j := p.held.get(id)
-	return j != nil && j.state == jobWaiting && j.loaded && now < p.lanes.holdBackUntil
+	return j != nil && j.mayBeAdopted() && now < p.lanes.holdBackUntil
 }
 
 // FindResult looks for a job's result without the queue.
@@ -165,13 +180,20 @@ func (p *Producer) FindResult(now time.Duration, id string) (found Finding) {
 // All returns the span that covers every job stored so far.
 func (p *Producer) All() Span { return Span{Last: p.storage.cursor} }
 
-// List returns at most limit jobs of a span that have the state, prefix, group, kind and lane of a filter. It
+// List returns at most limit jobs of a span that have the state, prefix, group, tag, kind and lane of a filter. It
 // also returns the part of the span that it has not examined, which is empty at the end.
 //
 // A filtered list omits the jobs whose end the queue is storing, because nothing can change them. An unfiltered list
 // includes them, so that a job missing from it is known to be finished.
 func (p *Producer) List(in Span, f *job.Filter, limit int) (found []*Job, rest Span) {
-	return p.held.list(in, f, limit)
+	ended := jobEnding
+	if f.State == "" && f.Prefix == "" && f.Group == "" && f.Tag == "" && f.Kind == "" && f.Lane == "" {
+		ended = jobFinished
+	}
+	if f.Tag != "" {
+		in = p.tags.narrow(f.Tag, in)
+	}
+	return p.held.list(in, f, ended, limit)
 }
 
 // CountByKind counts the jobs that have the state, kind and lane of a filter, without looking at each. It reports false
@@ -208,4 +230,4 @@ func (p *Producer) Unsaved() []string { return p.storage.unsavedIDs() }
 func (p *Producer) OutcomesStored() bool { return p.storage.outcomesStored() }
 
 // QueueSettled reports whether no load or write is pending.
-func (p *Producer) QueueSettled() bool { return p.storage.idle() }
+func (p *Producer) QueueSettled() bool { return p.storage.idle() && !p.recordsPending() }

@@ -86,9 +86,10 @@ func (p *Producer) tuneLanes(now time.Duration) {
 		p.lanes.forgetRoutes()
 		for _, j := range p.held.bySequence.jobs {
 			if o := p.lanes.optionsOf(j); j.state != jobFinished && o.lane != p.lanes.all[p.cfg.Lanes.Of(&o.Options)] {
-				p.move(now, j, o.Options)
+				p.move(now, j, j.options())
 			}
 		}
+		p.periodic.route(p.lanes.route)
 		p.lanes.forgetRemoved()
 	}
 	p.recallMisplaced(now)
@@ -98,7 +99,6 @@ func (p *Producer) tuneLanes(now time.Duration) {
 // by age. A dispatched job stays with its worker.
 func (p *Producer) move(now time.Duration, j *Job, options job.Options) {
 	state, unstarted := j.state, j.cohort != 0
-	options.RunAt = j.runAt().time()
 	if !p.held.has(j) { // it is being loaded
 		p.lanes.setOptions(j, &options)
 		return
@@ -134,7 +134,7 @@ func (p *Producer) lacksKind(j *Job) bool {
 // classify gives a job the kind that its payload names.
 func (p *Producer) classify(now time.Duration, j *Job, payload Payload) {
 	if p.lacksKind(j) {
-		if options := p.Classify(p.lanes.optionsOf(j).Options, payload); options.Kind != "" {
+		if options := p.Classify(j.options(), payload); options.Kind != "" {
 			p.move(now, j, options)
 		}
 	}

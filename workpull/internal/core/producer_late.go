@@ -54,7 +54,7 @@ func (p *Producer) fromEarlierEpoch(from Peer, epoch uint64) bool {
 // unknown.
 func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome) {
 	x := o.Declined
-	if j.state != jobWaiting && j.state != jobDelayed || !o.current(j) || x.Kind == Recalled || x.Unanswered {
+	if j.state != jobWaiting && j.state != jobBlocked && j.state != jobDelayed || !o.current(j) || x.Kind == Recalled || x.Unanswered {
 		return
 	}
 	p.noteLateOutcome(now, b, j, nil)
@@ -66,7 +66,7 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 	case Dead:
 		p.totalsOf(j).count(jobsRejected)
 		p.charge(o.Ended, b, j, x.Reason)
-		p.markDead(j)
+		p.markDead(now, j)
 	default:
 		p.totalsOf(j).count(jobsRejected)
 		j.editRuns().notePodFailure(b.pod.name, o.Ended)

@@ -2,9 +2,13 @@ package core
 
 import "time"
 
-// heldBytes estimates the memory of the held jobs and their groups.
+// heldBytes estimates the memory of the held jobs, their groups and tags, and the periodic entries.
 func (p *Producer) heldBytes() int {
-	return p.held.memory.bytes + groupBytes*p.lanes.allGroups
+	bytes := p.held.memory.bytes + groupBytes*p.lanes.allGroups + tagBytes*len(p.tags.byName) + p.periodic.bytes
+	if !p.cfg.Records {
+		bytes += p.tags.outcomeBytes
+	}
+	return bytes
 }
 
 // JobBytes returns how much of that memory counts against the budget for jobs.

@@ -104,7 +104,7 @@ func (p *Producer) adopt(now time.Duration, b *binding) {
 		return
 	}
 	j := p.held.get(h.ID)
-	if j == nil || j.state != jobWaiting || !h.of(j) {
+	if j == nil || j.state != jobWaiting && j.state != jobBlocked || !h.of(j) {
 		return
 	}
 	if p.cfg.Keeps && h.current(j) {

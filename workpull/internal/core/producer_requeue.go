@@ -13,8 +13,11 @@ func (p *Producer) enqueue(now time.Duration, j *Job) {
 	p.held.payloads.freeIfFarBack(j, j.prev, p.payloadsBudget())
 }
 
-// arrive enqueues a job that was accepted or has become due.
+// arrive enqueues a job that was accepted or has become due, unless a tag or its unique key blocks it.
 func (p *Producer) arrive(now time.Duration, j *Job) {
+	if j.linked() && (p.block(j) || p.takePlace(now, j)) {
+		return
+	}
 	l := p.lanes.of(j)
 	blocked := l.blocked()
 	if p.enqueue(now, j); !l.paused { // otherwise the job is no reason to keep a worker
@@ -91,6 +94,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 	if j.state == jobScheduled {
 		p.totalsOf(j).countArrival(false)
 	}
+	started := j.state == jobDelayed
 	if j.state == jobDead {
 		j.Attempt, j.isolated = 1, false
 		t := j.editRuns()
@@ -99,7 +103,9 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 		t.spared, t.sparedByCanaries, t.outage, t.canary = false, 0, outageMark{}, canary.Mark{}
 		p.lanes.deadlines.watch(j) // the clock may have been set back since its entry was removed
 	}
-	p.enqueue(now, j)
+	if started || !p.block(j) {
+		p.enqueue(now, j)
+	}
 	p.pump(now)
 	return true
 }

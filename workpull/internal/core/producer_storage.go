@@ -37,6 +37,8 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 		p.lanes.holdBack(now + p.cfg.Settle)
 	}
 	p.held.reserve(state.Len)
+	p.tags.load(state.Tags)
+	p.loadEntries(now, state.Entries)
 	scheduled := map[*backlog][]timedJob{}
 	for i := range state.Len {
 		s := state.Job(i)
@@ -52,12 +54,14 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 				s.Progress = nil
 			}
 		}
-		p.held.add(j)
+		if p.held.add(j); j.linked() {
+			p.tags.add(j)
+		}
 		p.lanes.deadlines.watch(j)
 		if s.Progress == nil && p.schedule(now, j) {
 			scheduled[p.backlogOf(j)] = append(scheduled[p.backlogOf(j)], timedJob{j.runAt(), j})
 		} else if s.Progress == nil || !p.restoreProgress(now, j, s.Progress) {
-			p.enqueue(now, j)
+			p.enqueueLoaded(now, j)
 		}
 		if j.FailuresPaged() {
 			p.held.pageFailures(j)
@@ -69,6 +73,17 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 	for bl, jobs := range scheduled {
 		bl.scheduled.addAll(jobs)
 	}
+	p.followManifest(now)
+}
+
+// enqueueLoaded blocks each join at first, because a member of its tag may be loaded after it.
+func (p *Producer) enqueueLoaded(now time.Duration, j *Job) {
+	if j.after() == "" {
+		p.enqueue(now, j)
+		return
+	}
+	p.setState(j, jobBlocked)
+	p.tags.wait(j)
 }
 
 // restoreProgress restores a job's progress, and reports whether the job is now dead, delayed or ended instead of
@@ -129,10 +144,13 @@ func (p *Producer) Reload(now time.Duration, epoch, fresh uint64) {
 // writeNext begins the next write to the queue, unless one is under way.
 func (p *Producer) writeNext(now time.Duration) {
 	s := &p.storage
-	if p.stopped || !s.canWrite() || s.beginSave() {
+	if p.stopped || !s.canWrite() {
 		return
 	}
-	commit := s.commitPending()
+	commit := s.commitPending() || p.recordsPending()
+	if s.beginSave(commit) {
+		return
+	}
 	if commit && s.delaysCommit(now, p.resultsBudget()) {
 		commit = false
 		p.setAlarm(now, p.clock.wall(s.delayUntil))
@@ -141,8 +159,41 @@ func (p *Producer) writeNext(now time.Duration) {
 	case (!commit || s.lastWasCommit) && p.rates.unsaved(now):
 		s.beginSaveStarts(p.rates.save(now, p.clock))
 	case commit:
-		if err := s.beginCommit(&p.handshakes); err != nil {
-			p.fail(StageProtocol, err)
+		p.beginCommit(now)
+	}
+}
+
+// recordsPending reports whether the queue lacks changes of tags or of periodic entries.
+func (p *Producer) recordsPending() bool {
+	return p.cfg.Records && len(p.tags.unwritten)+len(p.periodic.unwritten) > 0
+}
+
+func (p *Producer) beginCommit(now time.Duration) {
+	s := &p.storage
+	entries := p.takeEntries(now, s.roomForJobs())
+	if len(entries) == 0 && !s.commitPending() && !p.recordsPending() { // the entries have no room
+		return
+	}
+	err := s.beginCommit(&p.handshakes, entries, func(confirms []*Job) []*TagChange {
+		if !p.cfg.Records {
+			return nil
+		}
+		return p.planTags(now, confirms)
+	})
+	if err != nil {
+		p.fail(StageProtocol, err)
+	}
+}
+
+// runsCommitted continues after the queue has stored the changes of entries. The outcomes are those of their runs.
+func (p *Producer) runsCommitted(now time.Duration, changes []*EntryChange, outcomes []StoreOutcome) {
+	for _, c := range changes {
+		p.periodic.apply(c)
+		if run, ok := c.run(); ok {
+			if run.Sequence = outcomes[0].Sequence; !outcomes[0].Already {
+				p.holdRun(now, c, &run)
+			}
+			outcomes = outcomes[1:]
 		}
 	}
 }
@@ -165,6 +216,7 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	}
 	if errors.Is(err, ErrQueueFull) {
 		p.storage.retrySmaller()
+		p.periodic.refuse(o.Entries)
 		p.pump(now)
 		return
 	}
@@ -176,9 +228,11 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	if o.Starts != nil {
 		p.rates.grant()
 	}
+	p.tags.apply(o.Tags, false)
 	for i, token := range c.stores {
 		p.storeCommitted(now, p.handshakes.find(token), &outcomes[i])
 	}
+	p.runsCommitted(now, o.Entries, outcomes[len(c.stores):])
 	for _, a := range c.accepts {
 		p.acceptCommitted(now, a)
 	}

@@ -78,6 +78,9 @@ type QueueState struct {
 	Cursor uint64
 	// Starts is nil if the queue does not store the starts that count against the rate limit.
 	Starts *StoredStarts
+	// Tags and Entries are what a queue with records has of them.
+	Tags    []StoredTag
+	Entries []StoredEntry
 	// Valid is set if the state has passed Validate, so that the check is not repeated. It takes a while for a long
 	// backlog.
 	Valid bool
@@ -168,6 +171,9 @@ type QueueOperation struct {
 	Finished []string
 	// Results are those of the Confirms, by MessageID.
 	Results map[string]*Result
+	// Tags and Entries are the changes of the queue's records. The last Stores are the runs of Entries.
+	Tags    []*TagChange
+	Entries []*EntryChange
 	// Saves are the progress of jobs.
 	Saves []SavedProgress
 	// Starts replaces the stored starts of the rate limit. An operation with Starts changes nothing else.

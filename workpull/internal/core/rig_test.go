@@ -142,7 +142,7 @@ func (w *rig) offer() {
 		id, token := strconv.Itoa(w.backlog[0]), w.open[0]
 		var receipt *Receipt
 		if w.options != nil {
-			receipt = &Receipt{Options: &Options{Options: w.options(w.backlog[0])}}
+			receipt = &Receipt{Options: NewOptions(w.options(w.backlog[0]))}
 		}
 		w.backlog, w.open = w.backlog[1:], w.open[1:]
 		w.toProducer(func() { w.p.Produced(w.now, self, w.p.session, token, id, Payload{Value: []byte{1}}, receipt) })

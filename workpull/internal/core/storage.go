@@ -34,6 +34,10 @@ type storage struct {
 	room     queueRoom
 	unstored []unstoredOutcome // in the order of their arrival
 
+	// savesMarked counts the jobs that were added to the pending saves, and savesStored those of them that the queue has.
+	// No commit begins until it has savesFirst of them.
+	savesMarked, savesStored, savesFirst uint64
+
 	lastWasCommit bool          // the last write was a commit, so a save goes next
 	delayUntil    time.Duration // until then, confirmations wait to share a commit
 	urgent        bool          // they do not wait, because a worker would soon get no more jobs

@@ -45,14 +45,27 @@ func (s *storage) delaysCommit(now time.Duration, resultBudget int) bool {
 	return now < s.delayUntil && !s.urgent && len(n.stores)+len(n.saves) == 0 && len(n.confirms) < maxBatch && !s.results.full(resultBudget)
 }
 
-// beginCommit gives the queue as many pending stores, accepts and confirmations as it takes at once.
-func (s *storage) beginCommit(handshakes *handshakes) error {
+// roomForJobs returns how many new jobs the next commit may have.
+func (s *storage) roomForJobs() int {
+	switch {
+	case s.room.full:
+		return 0
+	case !s.queue.batches:
+		return 1
+	}
+	return cmp.Or(s.room.limit, maxBatch)
+}
+
+// beginCommit gives the queue the changes of some periodic entries, and as many pending stores, accepts and
+// confirmations as it takes at once. The function tags returns the changes that go with those confirmations.
+func (s *storage) beginCommit(handshakes *handshakes, entries []*EntryChange, tags func([]*Job) []*TagChange) error {
 	s.lastWasCommit, s.urgent = true, false
-	c := s.takeBatch()
-	if uint64(len(c.stores)) > math.MaxUint64-s.cursor {
+	c := s.takeBatch(s.roomForJobs() - needingRoom(entries))
+	if uint64(len(c.stores)+len(entries)) > math.MaxUint64-s.cursor {
 		return ErrExhausted
 	}
 	o := s.newOperation()
+	o.Entries, o.Tags = entries, tags(c.confirms)
 	o.Stores, o.Accepts, o.Confirms = slices.Grow(o.Stores, len(c.stores)), slices.Grow(o.Accepts, len(c.accepts)), slices.Grow(o.Confirms, len(c.confirms))
 	for i, token := range c.stores {
 		h := handshakes.find(token)
@@ -73,6 +86,11 @@ func (s *storage) beginCommit(handshakes *handshakes) error {
 			o.Accepts = append(o.Accepts, o.Stores[i].ID)
 		}
 	}
+	for _, e := range entries {
+		if run, ok := e.run(); ok {
+			o.Stores, o.Accepts = append(o.Stores, run), append(o.Accepts, run.ID)
+		}
+	}
 	for _, j := range c.confirms {
 		o.Confirms = append(o.Confirms, j.ID)
 	}
@@ -83,13 +101,13 @@ func (s *storage) beginCommit(handshakes *handshakes) error {
 }
 
 // takeBatch removes the changes of the next commit from the pending ones. A queue without batches gets one change.
-func (s *storage) takeBatch() (c batch) {
+func (s *storage) takeBatch(stores int) (c batch) {
 	n, pending := 1, &s.pending
 	if s.queue.batches {
 		n = maxBatch
 	}
-	if !s.room.full {
-		c.stores, pending.stores = split(pending.stores, min(n, cmp.Or(s.room.limit, n)))
+	if stores > 0 {
+		c.stores, pending.stores = split(pending.stores, stores)
 	}
 	if s.queue.batches || len(c.stores) == 0 {
 		c.accepts, pending.accepts = split(pending.accepts, n)
@@ -110,12 +128,13 @@ func split[T any](from []T, n int) (front, rest []T) {
 
 // endWrite notes that the write under way has succeeded, and returns its changes.
 func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
-	c := s.underWay.batch
+	c, added := s.underWay.batch, s.underWay.added()
 	s.underWay = write{}
+	s.countStoredSaves()
 	for i := range outcomes {
 		s.cursor = max(s.cursor, outcomes[i].Sequence)
 	}
-	if r := &s.room; r.limit > 0 && len(c.stores) > 0 {
+	if r := &s.room; r.limit > 0 && added > 0 {
 		if r.limit *= 2; r.limit > maxBatch {
 			r.limit = 0
 		}
@@ -136,13 +155,17 @@ func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
 // new jobs. If the queue refused a single new job, the other changes are tried without new jobs, because confirmations
 // make room.
 func (s *storage) retrySmaller() {
-	c, pending := s.underWay.batch, &s.pending
-	s.underWay = write{}
-	s.room = queueRoom{limit: max(1, len(c.stores)/2), full: len(c.stores) <= 1, blocked: len(c.stores) == 0}
+	c, added, pending := s.underWay.batch, s.underWay.added(), &s.pending
+	s.underWay, s.savesFirst = write{}, 0
+	s.room = queueRoom{limit: max(1, added/2), full: added <= 1, blocked: added == 0}
 	pending.stores = append(c.stores, pending.stores...)
 	pending.accepts = append(c.accepts, pending.accepts...)
 	pending.confirms = append(c.confirms, pending.confirms...)
 	for _, j := range c.saves {
-		s.markUnsaved(j)
+		j.unsaved = true // if it has changed again, it is listed twice
 	}
+	pending.saves = append(c.saves, pending.saves...)
 }
+
+// added counts what a write adds to the queue, and so needs room for.
+func (w *write) added() int { return len(w.stores) + needingRoom(w.operation.Entries) }

@@ -9,19 +9,26 @@ import "slices"
 // markUnsaved notes that the queue has to store the job's progress.
 func (s *storage) markUnsaved(j *Job) {
 	if s.queue.keeps && !j.unsaved {
-		j.unsaved = true
+		j.unsaved, s.savesMarked = true, s.savesMarked+1
 		s.pending.saves = append(s.pending.saves, j)
 	}
 }
 
-// beginSave begins to store the unsaved progress, and reports whether it did. Saves and commits take turns.
-func (s *storage) beginSave() bool {
-	if len(s.pending.saves) == 0 || !s.lastWasCommit && s.commitPending() {
+// saveFirst has the queue store all pending progress before the next commit.
+func (s *storage) saveFirst() { s.savesFirst = s.savesMarked }
+
+// countStoredSaves must be called while no save is under way.
+func (s *storage) countStoredSaves() { s.savesStored = s.savesMarked - uint64(len(s.pending.saves)) }
+
+// beginSave begins to store the unsaved progress, and reports whether it did. Saves take turns with commits, if one is pending.
+func (s *storage) beginSave(commit bool) bool {
+	if len(s.pending.saves) == 0 || !s.lastWasCommit && commit && s.savesStored >= s.savesFirst {
 		return false
 	}
 	s.lastWasCommit = false
 	jobs := s.takeSaves()
 	if len(jobs) == 0 {
+		s.countStoredSaves()
 		return false
 	}
 	o := s.newOperation()
@@ -41,9 +48,10 @@ func (s *storage) takeSaves() (jobs []*Job) {
 	paged := 0
 	for pending := &s.pending; len(pending.saves) > 0 && len(jobs) < maxBatch && paged < maxPagedFailures; pending.saves = pending.saves[1:] {
 		j := pending.saves[0]
-		if j.unsaved = false; j.state != jobConfirming && j.state != jobFinished {
+		if j.unsaved && j.state != jobConfirming && j.state != jobFinished {
 			jobs = append(jobs, j)
 		}
+		j.unsaved = false
 		if j.FailuresPaged() {
 			paged += min(j.charged(), maxHistory)
 		}

@@ -28,10 +28,10 @@ func newWriter(batches bool, stores ...string) *writer {
 // next begins the next write, and describes it.
 func (w *writer) next(t *testing.T) string {
 	require.True(t, w.canWrite())
-	if w.beginSave() {
+	if w.beginSave(w.commitPending()) {
 		return fmt.Sprint("save ", w.underWay.operation.Saves[0].ID)
 	}
-	require.NoError(t, w.beginCommit(&w.handshakes))
+	require.NoError(t, w.beginCommit(&w.handshakes, nil, func([]*Job) []*TagChange { return nil }))
 	require.False(t, w.canWrite(), "two writes at once")
 	o, stores := w.underWay.operation, []string{}
 	for _, j := range o.Stores {

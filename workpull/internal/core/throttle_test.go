@@ -286,7 +286,7 @@ func TestOneSickPodDoesNotUseUpALimit(t *testing.T) {
 		w.handler = func(pod, _ int) (time.Duration, bool) { return 200 * time.Millisecond, pod == 0 }
 		w.submitAll(1000)
 		w.play(500 * time.Millisecond)
-		require.Equal(t, c.sickPod == "fails" || c.sickPod == "snoozes" && c.cfg == rate, w.p.onlyLane().declinedInARow > 0, c)
+		require.Equal(t, c.sickPod == "fails" || c.sickPod == "snoozes" && c.cfg.RateLimit == rate.RateLimit, w.p.onlyLane().declinedInARow > 0, c)
 		w.play(10 * time.Second)
 		require.Greater(t, int(w.p.Totals().Confirmed), 30, c)
 	}

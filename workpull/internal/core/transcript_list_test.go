@@ -23,7 +23,7 @@ func wrap(o *job.Options) *Options {
 	if o == nil {
 		return nil
 	}
-	return &Options{Options: *o}
+	return NewOptions(*o)
 }
 
 // options reads those whose names have a prefix. Times count from the start of the wall clock.

@@ -51,7 +51,7 @@ func (j *job) receipt() *core.Receipt {
 	if j.options == (described.Options{}) {
 		return &core.Receipt{}
 	}
-	return &core.Receipt{Options: &core.Options{Options: j.options}}
+	return &core.Receipt{Options: core.NewOptions(j.options)}
 }
 
 func (w *World) attemptsOf(id string) int {

@@ -165,7 +165,7 @@ type batchRequest struct {
 // pipeline is a jobs.Batch or a jobs.SourceBatch.
 type pipeline interface {
 	Add(ctx context.Context, r jobs.Request, size int, read func() (jobs.Job, error)) bool
-	AddRefused(err error)
+	AddRefused(err error, tag string)
 	Due() bool
 	Next(ctx context.Context) jobs.Outcome
 }
@@ -230,7 +230,7 @@ func (b *batchRequest) add(ctx context.Context, text inputLine) {
 		return jobs.Job{Payload: payload, Options: parsed.options, Child: b.children}, refused.asError()
 	}
 	if refused != nil {
-		b.batch.AddRefused(refused.asError())
+		b.batch.AddRefused(refused.asError(), parsed.options.Tag)
 	} else if b.batch.Add(ctx, jobs.Request{ID: parsed.id, Arrived: text.arrived}, len(text.text), read) {
 		line.notes = b.checkHeaders(payload)
 	}

@@ -37,10 +37,11 @@ type LineAnswer struct {
 
 // createdAnswer encodes to the same JSON as the LineAnswer of a new job, but is much cheaper to encode.
 type createdAnswer struct {
-	Line   int       `json:"line"`
-	Status int       `json:"status"`
-	ID     string    `json:"id"`
-	State  job.State `json:"state"`
+	Line     int       `json:"line"`
+	Status   int       `json:"status"`
+	ID       string    `json:"id"`
+	State    job.State `json:"state"`
+	Replaced string    `json:"replaced,omitempty"`
 }
 
 // BatchTotals is the last line of the answer to a batch.
@@ -94,7 +95,7 @@ func (a *batchAnswers) addCreated(line batchLine, receipt jobs.Receipt) {
 	}
 	a.totals.Accepted++
 	a.counted.WithLabelValues("202").Inc()
-	_ = a.encoder.Encode(createdAnswer{line.number, http.StatusAccepted, receipt.ID, receipt.State})
+	_ = a.encoder.Encode(createdAnswer{line.number, http.StatusAccepted, receipt.ID, receipt.State, receipt.Replaced})
 }
 
 // add records the answer to a line. The argument generatedID is the GeneratedID of the line's outcome.

@@ -2,6 +2,7 @@ package intake
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"net/http"
@@ -46,6 +47,7 @@ type parsedLine struct {
 // parseLine parses one line of a batch, or refuses it. The result has the line's id even after a refusal, if that id is
 // valid.
 func parseLine(line inputLine, defaults job.Options) (p parsedLine, refused *reply) {
+	p.options = defaults
 	if refused = checkSyntax(line); refused != nil {
 		return p, refused
 	}
@@ -54,28 +56,28 @@ func parseLine(line inputLine, defaults job.Options) (p parsedLine, refused *rep
 	if raw, ok := fields["id"]; ok {
 		p.id, refused = idOf(raw)
 	}
-	if misnamed != nil {
-		return p, misnamed
-	}
-	if refused != nil {
-		return p, refused
-	}
+	invalid := p.parseJob(fields, defaults)
+	return p, cmp.Or(misnamed, refused, invalid)
+}
+
+// parseJob sets all but the id. The valid options are set even after a refusal.
+func (p *parsedLine) parseJob(fields map[string][]byte, defaults job.Options) (refused *reply) {
 	if p.options, refused = optionsOfLine(fields, defaults); refused != nil {
-		return p, refused
+		return refused
 	}
 	if p.body, p.contentType, refused = bodyOf(fields); refused != nil {
-		return p, refused
+		return refused
 	}
 	if raw := fields["contentType"]; present(raw) {
 		if p.contentType, refused = headerValue(`"contentType"`, raw); refused != nil {
-			return p, refused
+			return refused
 		}
 	}
 	if raw := fields["header"]; present(raw) {
 		p.header = http.Header{}
 		refused = addHeaders(p.header, raw)
 	}
-	return p, refused
+	return refused
 }
 
 // checkSyntax refuses a line that is not one JSON object in UTF-8.

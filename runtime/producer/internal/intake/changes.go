@@ -29,32 +29,23 @@ func (h *changeHandler) checked(serve http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// respond writes the answer to a change, or the refusal if there is an error.
-func (h *changeHandler) respond(w http.ResponseWriter, err error, code int, body any) {
-	if err != nil {
-		h.views.refusalOf(err).write(w)
-		return
-	}
-	answer(w, code, body)
-}
-
 func (h *changeHandler) cancel(w http.ResponseWriter, r *http.Request) {
 	id := r.PathValue("id")
 	if running, err := h.jobs.Cancel(r.Context(), id); running {
-		h.respond(w, err, http.StatusAccepted, job.Info{ID: id, State: job.Running, Canceling: true})
+		h.views.respond(w, err, http.StatusAccepted, job.Info{ID: id, State: job.Running, Canceling: true})
 	} else {
-		h.respond(w, err, http.StatusOK, job.Submitted{ID: id, State: job.Dropped})
+		h.views.respond(w, err, http.StatusOK, job.Submitted{ID: id, State: job.Dropped})
 	}
 }
 
 func (h *changeHandler) redrive(w http.ResponseWriter, r *http.Request) {
 	id := r.PathValue("id")
-	h.respond(w, h.jobs.Redrive(r.Context(), id), http.StatusAccepted, job.Submitted{ID: id, State: job.Waiting})
+	h.views.respond(w, h.jobs.Redrive(r.Context(), id), http.StatusAccepted, job.Submitted{ID: id, State: job.Waiting})
 }
 
 func (h *changeHandler) drop(w http.ResponseWriter, r *http.Request) {
 	id := r.PathValue("id")
-	h.respond(w, h.jobs.Drop(r.Context(), id), http.StatusOK, job.Submitted{ID: id, State: job.Dropped})
+	h.views.respond(w, h.jobs.Drop(r.Context(), id), http.StatusOK, job.Submitted{ID: id, State: job.Dropped})
 }
 
 // reschedule gives a scheduled job a new run-at time. A repeated submission cannot do that, because a client that
@@ -70,7 +61,7 @@ func (h *changeHandler) reschedule(w http.ResponseWriter, r *http.Request) {
 	}
 	j, err := h.jobs.Reschedule(r.Context(), r.PathValue("id"), options.RunAt)
 	h.views.pods.addPodNames(&j)
-	h.respond(w, err, http.StatusOK, j)
+	h.views.respond(w, err, http.StatusOK, j)
 }
 
 func (h *changeHandler) redriveAll(w http.ResponseWriter, r *http.Request) {

@@ -66,7 +66,7 @@ func New(c Config) *Intake {
 		backlogs: i.Sources,
 	}
 	i.routes = newRoutes(i.submissions, &queryHandler{jobs: c.Jobs, views: views}, newResultHandler(c.Jobs, views, c.Budget, c.Status.MaxResultBytes),
-		&changeHandler{jobs: c.Jobs, views: views, logger: c.Logger}, i.status, serveOpenAPI(c.OpenAPI))
+		&changeHandler{jobs: c.Jobs, views: views, logger: c.Logger}, &periodicHandler{jobs: c.Jobs, views: views}, i.status, serveOpenAPI(c.OpenAPI))
 	return i
 }
 

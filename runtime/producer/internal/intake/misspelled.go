@@ -31,10 +31,10 @@ func (in input) meantParameter(name, value string) string {
 	option, isOption := nearestOption(name)
 	isID, isKind := idName.MatchString(name), strings.EqualFold(name, "kind")
 	switch {
-	case isOption:
-		return "the header " + option.Header
 	case timeWord.MatchString(name) && timeValue.MatchString(value):
 		return "the header " + runAtHeader
+	case isOption:
+		return "the header " + option.Header
 	case in == batchInput && (isID || isKind):
 		return wantedInLines
 	case isID:
@@ -118,7 +118,7 @@ func nearestOption(name string) (joboption.Option, bool) {
 			return slices.Contains(words, part) || len(part) > shortPart && strings.Contains(letters, part)
 		})
 		field := strings.ToLower(option.Field)
-		if near || letters == field || len(field) > shortField && (strings.Contains(letters, field) || wanted.Similar(field, letters)) {
+		if near || letters == field || len(field) > shortField && field != "after" && (strings.Contains(letters, field) || wanted.Similar(field, letters)) {
 			return option, true
 		}
 	}

@@ -32,7 +32,7 @@ func optionsOf(header http.Header) (job.Options, *reply) {
 
 // optionsOfLine returns the options of one line of a batch, or refuses them. The line's fields override the given
 // options of the batch.
-func optionsOfLine(fields map[string][]byte, options job.Options) (job.Options, *reply) {
+func optionsOfLine(fields map[string][]byte, options job.Options) (_ job.Options, first *reply) {
 	now := time.Now()
 	for _, option := range joboption.All() {
 		raw := fields[option.Field]
@@ -45,11 +45,11 @@ func optionsOfLine(fields map[string][]byte, options job.Options) (job.Options, 
 		}
 		var ok bool
 		scalar := strings.IndexByte(`"-0123456789`, raw[0]) >= 0 // a string or a number
-		if options, ok = option.Parse(options, text, now); refused != nil || !ok || !scalar {
-			return options, badInput(fmt.Sprintf("%q is %.64s", option.Field, raw), option.Wanted)
+		if options, ok = option.Parse(options, text, now); first == nil && (refused != nil || !ok || !scalar) {
+			first = badInput(fmt.Sprintf("%q is %.64s", option.Field, raw), option.Wanted)
 		}
 	}
-	return options, nil
+	return options, first
 }
 
 // optionFields returns the names of the options' fields for an error message. Each name is quoted and follows a comma.

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
+	"github.com/workpull/operator/workpull"
 )
 
 // queryHandler serves the routes that read jobs.
@@ -43,6 +44,24 @@ func (h *queryHandler) list(w http.ResponseWriter, r *http.Request) {
 		h.views.addResultPath(&page.Jobs[n])
 	}
 	answerWith(w, http.StatusOK, page, warnIfNoMatch(r, len(page.Jobs), page.Next))
+}
+
+// outcomes answers with a page of the jobs of a tag, and their results.
+func (h *queryHandler) outcomes(w http.ResponseWriter, r *http.Request) {
+	ctx, release := h.jobs.WithTimeout(r.Context())
+	defer release()
+	err := h.jobs.AwaitMemory(ctx, workpull.OutcomesBytes)
+	if err == nil {
+		err = h.jobs.Bodies.Begin(ctx)
+	}
+	if err != nil {
+		h.views.refusalOf(err).write(w)
+		return
+	}
+	defer h.jobs.Bodies.End()
+	if page, ok := querySelection(h.views, w, r, h.jobs.Outcomes); ok {
+		answer(w, http.StatusOK, page)
+	}
 }
 
 // count answers with the numbers of the selected jobs.

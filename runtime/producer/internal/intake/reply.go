@@ -30,7 +30,7 @@ type reply struct {
 	Remarks
 }
 
-// Remarks are the fields of an answer about a known id, and about what the producer ignored.
+// Remarks are the fields of an answer about a known id or key, and about what the producer ignored.
 type Remarks struct {
 	// Known is true if the submission created no job, because a job with its id already exists.
 	Known bool `json:"known,omitempty"`
@@ -38,6 +38,8 @@ type Remarks struct {
 	IDTaken bool `json:"idTaken,omitempty"`
 	// SameBody reports whether that job has the same body and kind. It is nil if they were not compared.
 	SameBody *bool `json:"sameBody,omitempty"`
+	// Replaced is the id of the waiting job with the same unique key that a new job has replaced.
+	Replaced string `json:"replaced,omitempty"`
 	// Warnings name what was ignored.
 	Warnings warnings `json:"warnings,omitempty"`
 }
@@ -118,13 +120,22 @@ func (v jobViews) refusalOf(err error) *reply {
 	return r
 }
 
+// respond writes an answer, or the refusal if there is an error.
+func (v jobViews) respond(w http.ResponseWriter, err error, code int, body any) {
+	if err != nil {
+		v.refusalOf(err).write(w)
+		return
+	}
+	answer(w, code, body)
+}
+
 // replyTo returns the answer to a submission.
 func (v jobViews) replyTo(receipt jobs.Receipt, err error) *reply {
 	if err != nil {
 		return v.refusalOf(err)
 	}
 	r := &reply{code: http.StatusAccepted, job: &job.Info{ID: receipt.ID, State: receipt.State}, Remarks: remarksOf(receipt.Duplicate)}
-	if receipt.Unserved != "" {
+	if r.Replaced = receipt.Replaced; receipt.Unserved != "" {
 		r.Warnings.add("no pool serves the lane %s, so the job waits; wanted a WorkerPool with this lane in spec.lanes, or one without spec.lanes", receipt.Unserved)
 	}
 	if receipt.State == job.Confirmed {
@@ -189,7 +200,7 @@ func answerWith(w http.ResponseWriter, code int, body any, more Remarks) {
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	_ = encoder.Encode(body) // every answer can be encoded
-	if more.Warnings = warningsOf(w, more.Warnings); more.Known || len(more.Warnings) > 0 {
+	if more.Warnings = warningsOf(w, more.Warnings); more.Known || more.Replaced != "" || len(more.Warnings) > 0 {
 		end := text.Len() - len("}\n")
 		text.Truncate(end)
 		_ = encoder.Encode(more)

@@ -20,7 +20,7 @@ type route struct {
 	admin  bool // an admin route: it returns job bodies, or lists or changes many jobs
 }
 
-func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandler, change *changeHandler, status *statusHandler, openAPI http.HandlerFunc) []route {
+func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandler, change *changeHandler, periodic *periodicHandler, status *statusHandler, openAPI http.HandlerFunc) []route {
 	return []route{
 		{"POST", []string{"v1", "jobs"}, jobInput, submit.single, auth.Submit, false},
 		{"POST", []string{"v1", "batch"}, batchInput, submit.batch, auth.Submit, false},
@@ -32,6 +32,12 @@ func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandle
 		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, change.checked(change.drop), auth.Change, false},
 		{"GET", []string{"v1", "status"}, noInput, status.status, auth.Read, false},
 		{"GET", []string{"v1", "count"}, selectionInput, query.count, auth.Read, false},
+		{"GET", []string{"v1", "outcomes"}, selectionInput, query.outcomes, auth.Read, false},
+		{"GET", []string{"v1", "periodic"}, selectionInput, periodic.list, auth.Read, false},
+		{"GET", []string{"v1", "periodic", "{name}"}, noInput, periodic.get, auth.Read, false},
+		{"PUT", []string{"v1", "periodic", "{name}"}, entryInput, change.checked(periodic.put), auth.Submit, false},
+		{"DELETE", []string{"v1", "periodic", "{name}"}, noInput, change.checked(periodic.remove), auth.Submit, false},
+		{"POST", []string{"v1", "periodic", "{name}", "run"}, noInput, change.checked(periodic.run), auth.Submit, false},
 		{"GET", []string{"v1", "openapi.json"}, noInput, openAPI, auth.AnyRole, false},
 		{"GET", []string{"v1", "jobs"}, selectionInput, query.list, auth.Operate, true},
 		{"GET", []string{"v1", "reasons"}, selectionInput, query.reasons, auth.Operate, true},
@@ -39,6 +45,19 @@ func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandle
 		{"POST", []string{"v1", "redrive"}, selectionInput, change.checked(change.redriveAll), auth.Operate, true},
 		{"POST", []string{"v1", "cancel"}, selectionInput, change.checked(change.cancelAll), auth.Operate, true},
 	}
+}
+
+// of returns the route with the rights that a request needs. The jobs of a tag are the caller's own, like those whose
+// ids it knows. So listing or canceling them takes no more than for one job.
+func (to *route) of(r *http.Request) *route {
+	if !to.admin || to.reads != selectionInput || r.URL.Query().Get("tag") == "" {
+		return to
+	}
+	tagged := *to
+	if tagged.admin, tagged.role = false, auth.Change; to.method == http.MethodGet {
+		tagged.role = auth.Read
+	}
+	return &tagged
 }
 
 // router returns the handler that passes each request to its route, if the policy admits the request.
@@ -58,7 +77,7 @@ func (i *Intake) router(policy Access) http.Handler {
 			}
 			return
 		}
-		to := &routes[at]
+		to := routes[at].of(r)
 		if !policy.admit(w, r, to) {
 			return
 		}
@@ -101,7 +120,7 @@ func denyRoute(w http.ResponseWriter, r *http.Request, routes []route, path []st
 }
 
 func (to route) matches(path []string) bool {
-	return slices.EqualFunc(to.path, path, func(want, got string) bool { return got == want || want == "{id}" && got != "" })
+	return slices.EqualFunc(to.path, path, func(want, got string) bool { return got == want || want[0] == '{' && got != "" })
 }
 
 // AppendSegments appends the decoded segments of a path. It resolves the segments "", "." and "..", except below

@@ -30,13 +30,13 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 	}
 	var limit, until string
 	fields := map[string]*string{
-		"state": (*string)(&f.State), "prefix": &f.Prefix, "group": &f.Group, "kind": &f.Kind, "lane": &f.Lane, "reason": &f.Reason, "pattern": &f.Pattern,
+		"state": (*string)(&f.State), "prefix": &f.Prefix, "group": &f.Group, "tag": &f.Tag, "kind": &f.Kind, "lane": &f.Lane, "reason": &f.Reason, "pattern": &f.Pattern,
 		"until": &until, "limit": &limit, "after": &f.After,
 	}
 	for _, name := range slices.Sorted(maps.Keys(query)) {
 		switch values := query[name]; {
 		case fields[name] == nil:
-			return f, badInput(fmt.Sprintf("the query parameter %.64q is unknown", name), "state, prefix, group, kind, lane, reason, pattern, until, limit or after, with %26 for an & in a value")
+			return f, badInput(fmt.Sprintf("the query parameter %.64q is unknown", name), "state, prefix, group, tag, kind, lane, reason, pattern, until, limit or after, with %26 for an & in a value")
 		case len(values) > 1:
 			return f, badInput(fmt.Sprintf("the query parameter %s appears %d times", name, len(values)), "each parameter once")
 		case strings.TrimSpace(values[0]) == "" && name != "after": // probably a variable that is not set
@@ -47,6 +47,12 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 		*fields[name] = query.Get(name)
 	}
 	f.Kind = joboption.Kind(f.Kind)
+	if f.Tag != "" {
+		tagged, ok := joboption.Tag().Parse(job.Options{}, f.Tag, time.Time{})
+		if f.Tag = tagged.Tag; !ok {
+			return f, badInput(fmt.Sprintf("the tag is %.64q", f.Tag), joboption.Tag().Wanted)
+		}
+	}
 	if f.Reason != "" || f.Pattern != "" {
 		// The default state is that of /v1/reasons, so that a pattern selects the jobs that were counted there.
 		f.State = cmp.Or(f.State, job.Dead)
@@ -64,9 +70,9 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 	return f, nil
 }
 
-// warnIfNoMatch returns a warning if a request selects by prefix, group, kind, lane, reason or pattern, and no job matches.
+// warnIfNoMatch returns a warning if a request selects by prefix, group, tag, kind, lane, reason or pattern, and no job matches.
 func warnIfNoMatch(r *http.Request, jobs int, next string) (more Remarks) {
-	if q := r.URL.Query(); jobs == 0 && next == "" && q.Get("after") == "" && (q.Has("prefix") || q.Has("group") || q.Has("kind") || q.Has("lane") || q.Has("reason") || q.Has("pattern")) {
+	if q := r.URL.Query(); jobs == 0 && next == "" && q.Get("after") == "" && (q.Has("prefix") || q.Has("group") || q.Has("tag") || q.Has("kind") || q.Has("lane") || q.Has("reason") || q.Has("pattern")) {
 		more.Warnings.add("no job matches; upper and lower case differ, * is no wildcard, a pattern must be a whole entry of /v1/reasons, and delayed jobs may need state=delayed")
 	}
 	return more
@@ -94,8 +100,8 @@ func requireRedrivable(f *job.Filter) *reply {
 // requireSelection is the rule of a route that changes jobs. It refuses an empty selection, so that no request changes
 // all jobs by accident.
 func requireSelection(f *job.Filter) *reply {
-	if f.State == "" && f.Prefix == "" && f.Group == "" && f.Kind == "" && f.Lane == "" {
-		return badInput("the request selects no jobs", "at least one of state, prefix, group, kind, lane, reason and pattern; ?state=dead selects all dead jobs")
+	if f.State == "" && f.Prefix == "" && f.Group == "" && f.Tag == "" && f.Kind == "" && f.Lane == "" {
+		return badInput("the request selects no jobs", "at least one of state, prefix, group, tag, kind, lane, reason and pattern; ?state=dead selects all dead jobs")
 	}
 	if f.State.Finished() {
 		return badInput(fmt.Sprintf("a %s job cannot be changed", f.State), "scheduled, waiting, running, delayed or dead")

@@ -52,15 +52,15 @@ func (h *statusHandler) summary(w http.ResponseWriter, r *http.Request) {
 		code = http.StatusServiceUnavailable
 	}
 	answer(w, code, map[string]any{
-		"settings": *h.settings.Load(), "scheduled": s.Scheduled, "waiting": s.Waiting, "inFlight": s.InFlight, "delayed": s.Delayed, "dead": s.Dead,
+		"settings": *h.settings.Load(), "scheduled": s.Scheduled, "waiting": s.Waiting + s.Dependent, "inFlight": s.InFlight, "delayed": s.Delayed, "dead": s.Dead,
 	})
 }
 
 func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
-	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting, from.InFlight, from.Delayed, from.Dead
+	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting+from.Dependent, from.InFlight, from.Delayed, from.Dead
 	s.Scheduled, s.Expired, s.Unstored = from.Scheduled, from.Expired, from.Unstored
-	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked, from.FullGroups, from.GroupConcurrency
-	s.RateLimit = rateLimitOf(&from)
+	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked+from.Dependent, from.FullGroups, from.GroupConcurrency
+	s.RateLimit, s.Periodic, s.FailingPeriodic = rateLimitOf(&from), from.Periodic, from.FailingPeriodic
 	s.FailingJobs, s.FailingSeconds, s.FailingReason = from.FailingJobs, from.FailingFor.Seconds(), from.FailingReason
 	s.BreakerTripped, s.BreakerOpen, s.ShortOfMemory = from.BreakerTripped, from.BreakerOpen, from.Overdrawn
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
@@ -87,8 +87,8 @@ func rateLimitOf(s *workpull.Snapshot) job.RateLimitStatus {
 
 func laneStatus(l *workpull.LaneSnapshot) job.LaneStatus {
 	return job.LaneStatus{
-		Name: l.Name, Counts: job.Counts{Scheduled: l.Scheduled, Waiting: l.Waiting + l.Buffered, Running: l.Running, Delayed: l.Delayed, Dead: l.Dead},
-		Pools: l.Pools, NoPool: l.NoPool, Paused: l.Paused, Concurrency: l.Concurrency, Blocked: l.Blocked, RateLimit: rateLimitOf(&l.Producer),
+		Name: l.Name, Counts: job.Counts{Scheduled: l.Scheduled, Waiting: l.Waiting + l.Dependent + l.Buffered, Running: l.Running, Delayed: l.Delayed, Dead: l.Dead},
+		Pools: l.Pools, NoPool: l.NoPool, Paused: l.Paused, Concurrency: l.Concurrency, Blocked: l.Blocked + l.Dependent, RateLimit: rateLimitOf(&l.Producer),
 		OldestSeconds: l.UnstartedAge.Seconds(), FailingJobs: l.FailingJobs, FailingSeconds: l.FailingFor.Seconds(), FailingReason: l.FailingReason,
 		BreakerTripped: l.BreakerTripped, BreakerOpen: l.BreakerOpen, Accepted: l.Accepted, Confirmed: l.Confirmed, Rejected: l.Rejected,
 		Resting: l.Resting, MaxAttempts: l.MaxAttempts, JobTimeout: job.Duration(l.JobTimeout), Kinds: append([]job.KindStatus{}, l.Kinds...),

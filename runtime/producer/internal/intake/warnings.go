@@ -73,6 +73,7 @@ const (
 	jobInput             // the body, the parameters id and wait, and the headers of a job
 	batchInput           // the body, the options and the trace context
 	runAtInput           // the header of the run-at time
+	entryInput           // the body
 	selectionInput       // the parameters of a selection; it refuses all others
 )
 
@@ -124,7 +125,7 @@ func (in input) ignored(r *http.Request) (notes warnings, refused *reply) {
 			}
 		}
 	}
-	if !in.submits() && r.ContentLength != 0 {
+	if !in.submits() && in != entryInput && r.ContentLength != 0 {
 		notes.add("the body was ignored; wanted none on this route")
 	}
 	slices.Sort(notes) // headers have no order
@@ -157,6 +158,8 @@ func (in input) wantedHeader() string {
 	switch in {
 	case batchInput:
 		return wantedInLines
+	case entryInput:
+		return "all that the entry has in its JSON"
 	case runAtInput:
 		return "only " + runAtHeader
 	}

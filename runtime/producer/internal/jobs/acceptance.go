@@ -38,6 +38,8 @@ type Receipt struct {
 	State job.State
 	// Duplicate is nil if the submission has created the job.
 	Duplicate *Duplicate
+	// Replaced is the id of the waiting job with the same unique key that a new job has replaced.
+	Replaced string
 	// Unserved names the lane of a new job if no pool serves that lane.
 	Unserved string
 }
@@ -106,6 +108,7 @@ func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error
 	}
 	j, err := read()
 	if t.refusal = err; err != nil {
+		batch.noteInvalid(j.Options.Tag)
 		return false
 	}
 	t.submitted = a.newSubmission(t.ID, j)
@@ -114,9 +117,11 @@ func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error
 		t.original = new(finished)
 		return false
 	}
-	switch late := joboption.CheckDeadline(j.Options, t.submitted.received); {
+	switch late, badAfter := joboption.CheckDeadline(j.Options, t.submitted.received), joboption.CheckAfter(j.Options, t.submitted.received); {
 	case batch != nil && batch.halted != nil:
 		t.refusal = batch.halted
+	case badAfter != nil:
+		t.refusal = refuse(Invalid, badAfter.Error(), joboption.WantedAfter)
 	case unknownLane != nil:
 		t.refusal, t.onlyIfNew = unknownLane, true // the lane may have been removed since an earlier request
 	case late != nil:
@@ -124,6 +129,9 @@ func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error
 		t.refusal, t.onlyIfNew = refuse(Invalid, late.Error(), joboption.WantedDeadline), true
 	default:
 		a.enqueue(ctx, t, batch)
+	}
+	if causeOf(t.refusal) == Invalid {
+		batch.noteInvalid(j.Options.Tag)
 	}
 	return true
 }
@@ -140,7 +148,7 @@ func (a *acceptor) newSubmission(id string, j Job) submission {
 // enqueue gives a job to the inbox, and wakes the dispatcher if necessary. A batch calls it again for a job that found
 // no room.
 func (a *acceptor) enqueue(ctx context.Context, t *ticket, batch *batchState) {
-	var refused refusedKinds
+	var refused *refusals
 	if batch != nil {
 		refused = batch.refused
 	}
@@ -185,7 +193,7 @@ func (a *acceptor) finish(ctx context.Context, t *ticket, batch *batchState) (Re
 	case t.refusal != nil:
 		return Receipt{}, t.refusal
 	}
-	receipt := Receipt{ID: t.entry.id, State: t.entry.state()}
+	receipt := Receipt{ID: t.entry.id, State: t.entry.state(), Replaced: t.entry.replaced}
 	if t.entry.noPool {
 		receipt.Unserved = t.entry.lane
 	}
@@ -217,6 +225,8 @@ func (a *acceptor) notStored(s *submission, err error) error {
 	id := s.id
 	_, unencodable := errors.AsType[*workpull.MessageError](err)
 	switch {
+	case causeOf(err) == Invalid:
+		return err
 	case errors.Is(err, admission.ErrNoMemory):
 		return refuse(Full, fmt.Sprintf("unfinished and dead jobs have used up their share of the producer's memory limit of %d MiB", a.config.Budget.Limit>>20),
 			"a retry when some have run, fewer dead jobs, or a higher memory limit")

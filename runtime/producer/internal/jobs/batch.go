@@ -48,7 +48,7 @@ type Batch struct {
 // batchState has the effects of a batch's earlier jobs on the acceptance of its later ones.
 type batchState struct {
 	combined bool
-	refused  refusedKinds
+	refused  *refusals
 	// halted is nil until the producer is unavailable for a job of the batch. It is then the refusal of all later new
 	// jobs. So the jobs do not wait for a stalled queue one after the other, and no later job overtakes the refused
 	// one. Jobs that are already in the pipeline may still be accepted.
@@ -74,6 +74,13 @@ func (s *batchState) limitLookup(ctx context.Context) (_ context.Context, done f
 func (s *batchState) creditLookup() {
 	if s != nil {
 		s.lookupTime += answeredLookupTime
+	}
+}
+
+// noteInvalid records the tag of a job that can never be accepted as it is. The jobs of a combined batch do not depend on each other.
+func (s *batchState) noteInvalid(tag string) {
+	if s != nil && !s.combined {
+		s.refused.noteInvalid(tag)
 	}
 }
 
@@ -117,7 +124,7 @@ func (s *Service) BeginBatch(ctx context.Context, combined bool) (*Batch, error)
 	}
 	return &Batch{maxBytes: pipelineBytes / s.Brake.Squeeze(),
 		acceptor: s.acceptor, slots: s.batches, clientGone: ctx.Done(), began: time.Now(), doneWaiting: combined,
-		state: batchState{combined: combined, refused: refusedKinds{}, lookupTime: batchLookupTime},
+		state: batchState{combined: combined, refused: newRefusals(), lookupTime: batchLookupTime},
 	}, nil
 }
 
@@ -142,8 +149,10 @@ func (b *Batch) Add(ctx context.Context, r Request, size int, read func() (Job, 
 	return isNew
 }
 
-// AddRefused adds a job that the caller has refused, so that its outcome keeps its place in the order.
-func (b *Batch) AddRefused(err error) {
+// AddRefused adds a job that the caller has refused, so that its outcome keeps its place in the order. The tag is that
+// of the job, if it is known.
+func (b *Batch) AddRefused(err error, tag string) {
+	b.state.noteInvalid(tag)
 	b.pipeline = append(b.pipeline, &batchJob{outcome: Outcome{Err: err}})
 }
 
@@ -235,7 +244,7 @@ func (b *Batch) waitForRoom(ctx context.Context, oldest *ticket) {
 		if b.state.halted = a.availability.Check(); b.state.halted != nil || b.doneWaiting {
 			return
 		}
-		clear(b.state.refused)
+		b.state.refused.forgetNoRoom()
 		for _, j := range b.pipeline {
 			if j.ticket.noRoom() {
 				a.enqueue(ctx, &j.ticket, &b.state)

@@ -76,7 +76,11 @@ func (a *acceptor) answerDuplicate(ctx context.Context, t *ticket, batch *batchS
 	if !a.verifier.verified(ctx, t.Arrived) {
 		return Receipt{}, undecided(id, fmt.Sprintf("job %q may not be stored: %s", id, a.availability.ReasonOr(unverified)))
 	}
-	if refusal := cmp.Or(checkSameWork(id, duplicate, t.submitted.Options), checkRunnable(t.original)); refusal != nil {
+	refusal := checkSameWork(id, duplicate, t.submitted.Options)
+	if refusal == nil && !mayBeReplaced(t.original) {
+		refusal = checkRunnable(t.original)
+	}
+	if refusal != nil {
 		refusal.Duplicate = duplicate
 		return Receipt{}, refusal
 	}
@@ -94,6 +98,8 @@ func checkSameWork(id string, d *Duplicate, submitted job.Options) *Error {
 		owner, wanted = "a job with another body or kind", wanted+", or exactly the first body and kind to repeat a submission"
 	case d.options.Group != submitted.Group:
 		owner = "a job of another group"
+	case d.options.UniqueKey != submitted.UniqueKey || d.options.Tag != submitted.Tag || d.options.After != submitted.After:
+		owner = "a job with another uniqueKey, tag or after"
 	case onlyOneIsForLater(d.options.RunAt, submitted.RunAt):
 		owner, wanted = "a job with the same body, but "+joboption.OnlyOneForLater, wanted+", or the first run-at time to repeat a submission"
 	default:
@@ -108,10 +114,23 @@ func onlyOneIsForLater(a, b time.Time) bool {
 	return a.IsZero() != b.IsZero() && cmp.Or(a, b).After(time.Now())
 }
 
+// mayBeReplaced reports whether a later job with its unique key has taken a job's place. The repetition of its
+// submission then succeeds, as the first did. Of a job that only the queue remembers, nobody knows why it was dropped.
+func mayBeReplaced(j *job.Info) bool {
+	return j.Detail == job.Replaced || j.State == job.Dropped && j.UniqueKey != "" && j.Attempt == 0
+}
+
+// wasReplaced is the refusal of a request for the outcome of a replaced job.
+func wasReplaced(j *job.Info, cause Cause) *Error {
+	return refuseFor(*j, cause, fmt.Sprintf("job %q was replaced by a later job with the unique key %q", j.ID, j.UniqueKey), "the outcome of that job")
+}
+
 // checkRunnable refuses the submission of a job that is dead, canceled or dropped, because nothing will run it.
 func checkRunnable(j *job.Info) *Error {
 	const newID = "a new id: the producer still remembers this one and will not run it again"
 	switch {
+	case j.Detail == job.Replaced:
+		return wasReplaced(j, Conflict)
 	case j.Canceling:
 		return refuseFor(*j, Conflict, fmt.Sprintf("job %q is being canceled", j.ID), newID)
 	case j.State == job.Dead:

@@ -39,11 +39,18 @@ type Controller interface {
 	List(ctx context.Context, filter job.Filter) (job.Page, error)
 	CountReasons(ctx context.Context, filter job.Filter) (job.Reasons, error)
 	CountJobs(ctx context.Context, filter job.Filter) (job.Counts, error)
+	Outcomes(ctx context.Context, filter job.Filter) (job.Outcomes, error)
 	AwaitStored(ctx context.Context) error
 	Redrive(ctx context.Context, id string) error
 	Drop(ctx context.Context, id string) error
 	Reschedule(ctx context.Context, id string, runAt time.Time) error
 	Cancel(ctx context.Context, id string) (running bool, err error)
+
+	Schedule(ctx context.Context, entry workpull.PeriodicEntry) error
+	Unschedule(ctx context.Context, name string) error
+	RunPeriodic(ctx context.Context, name string) (string, error)
+	LookupPeriodic(ctx context.Context, name string) (job.Periodic, error)
+	ListPeriodic(ctx context.Context, filter job.Filter) (job.PeriodicPage, error)
 }
 
 // Endpoint implements Controller by calling the controller of the current dispatcher. A producer starts a new
@@ -201,6 +208,39 @@ func (e *Endpoint) Reschedule(ctx context.Context, id string, runAt time.Time) e
 func (e *Endpoint) Cancel(ctx context.Context, id string) (running bool, err error) {
 	defer e.expire()
 	return call(ctx, e, workpull.Cancel, id)
+}
+
+// Outcomes implements Controller.
+func (e *Endpoint) Outcomes(ctx context.Context, filter job.Filter) (job.Outcomes, error) {
+	return call(ctx, e, workpull.Outcomes, filter)
+}
+
+// Schedule implements Controller.
+func (e *Endpoint) Schedule(ctx context.Context, entry workpull.PeriodicEntry) error {
+	defer e.expire()
+	return e.do(func(pid *actor.PID) error { return workpull.Schedule(ctx, pid, entry) })
+}
+
+// Unschedule implements Controller.
+func (e *Endpoint) Unschedule(ctx context.Context, name string) error {
+	defer e.expire()
+	return e.do(func(pid *actor.PID) error { return workpull.Unschedule(ctx, pid, name) })
+}
+
+// RunPeriodic implements Controller.
+func (e *Endpoint) RunPeriodic(ctx context.Context, name string) (string, error) {
+	defer e.expire()
+	return call(ctx, e, workpull.RunPeriodic, name)
+}
+
+// LookupPeriodic implements Controller.
+func (e *Endpoint) LookupPeriodic(ctx context.Context, name string) (job.Periodic, error) {
+	return call(ctx, e, workpull.LookupPeriodic, name)
+}
+
+// ListPeriodic implements Controller.
+func (e *Endpoint) ListPeriodic(ctx context.Context, filter job.Filter) (job.PeriodicPage, error) {
+	return call(ctx, e, workpull.ListPeriodic, filter)
 }
 
 // Seal calls workpull.Seal, after which the next snapshot has the final counts. It does nothing without a dispatcher.

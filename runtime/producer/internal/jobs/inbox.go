@@ -50,11 +50,8 @@ type submission struct {
 	settled  chan struct{} // closed when it is stored or refused; the fields below are final then
 	err      error         // why it is refused
 	original *job.Info     // the earlier job with the same id, if there is one
+	replaced string        // the id of the waiting job with the same unique key that it has replaced
 }
-
-// refusedKinds records the lane, group and priority for which a job of one batch has found no room. The inbox
-// refuses the batch's later jobs with the same three, so that none of them overtakes the refused job.
-type refusedKinds map[admission.Kind]error
 
 func (s *submission) kind() admission.Kind {
 	return admission.Kind{Lane: s.lane, Group: joboption.Turn(&s.Options), Source: s.Options.Source, Priority: s.Options.Priority}.Normalized()
@@ -114,7 +111,18 @@ func (b *inbox) setFull(full workpull.Full) {
 }
 
 // admit reserves room for a job, or returns why there is none. The caller holds mu.
-func (b *inbox) admit(s *submission, refused refusedKinds) error {
+func (b *inbox) admit(s *submission, refused *refusals) error {
+	err := refused.of(&s.Options)
+	if err == nil {
+		err = b.reserve(s, refused)
+	}
+	if err != nil {
+		refused.note(&s.Options, err)
+	}
+	return err
+}
+
+func (b *inbox) reserve(s *submission, refused *refusals) error {
 	switch scheduled := s.scheduled(); {
 	case scheduled && b.full.Memory:
 		return admission.ErrNoMemory
@@ -124,20 +132,20 @@ func (b *inbox) admit(s *submission, refused refusedKinds) error {
 		return nil
 	case b.full.TooManyGroupsIn(s.lane, s.Options.Group):
 		return errTooManyGroups
-	case refused[s.kind()] != nil:
-		return refused[s.kind()]
+	case refused != nil && refused.byKind[s.kind()] != nil:
+		return refused.byKind[s.kind()]
 	}
 	err := b.gate.Reserve(s.id, s.kind(), s.Child)
 	if err != nil && refused != nil {
-		refused[s.kind()] = err
+		refused.byKind[s.kind()] = err
 	}
 	return err
 }
 
 // submit adds a submission to the inbox and returns it. If the inbox already has a submission with the same id, submit
-// returns that one instead. A job for which there is no room is settled at once, with the reason. The map refused is
+// returns that one instead. A job for which there is no room is settled at once, with the reason. The argument refused is
 // nil for a single job.
-func (b *inbox) submit(s *submission, refused refusedKinds) *submission {
+func (b *inbox) submit(s *submission, refused *refusals) *submission {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if earlier := b.byID[s.id]; earlier != nil {
@@ -273,7 +281,7 @@ func (b *inbox) offer(token uint64) *submission {
 // endOffer settles the submission that is on offer for a credit. A nil error means that the controller has stored the
 // job, and original is then the earlier job with the same id, or nil. An error means that the job was never sent, so
 // the credit can get another job. A repeated call changes nothing.
-func (b *inbox) endOffer(token uint64, original *job.Info, err error) {
+func (b *inbox) endOffer(token uint64, original *job.Info, replaced string, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s := b.offers[token]
@@ -287,6 +295,6 @@ func (b *inbox) endOffer(token uint64, original *job.Info, err error) {
 	}
 	delete(b.offers, token)
 	b.bytes -= len(s.Payload.GetBody())
-	s.original = original
+	s.original, s.replaced = original, replaced
 	b.settle(s, err)
 }

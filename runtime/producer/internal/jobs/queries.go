@@ -63,7 +63,13 @@ func (s *Service) Count(ctx context.Context, filter job.Filter) (job.Counts, err
 	return selectJobs(ctx, s, filter, s.config.Controller.CountJobs)
 }
 
-// selectJobs runs a query with a time limit. It turns every failure except a bad filter into Unavailable.
+// Outcomes returns a page of the jobs of a tag with their results. The error is a *job.FilterError for a bad filter.
+func (s *Service) Outcomes(ctx context.Context, filter job.Filter) (job.Outcomes, error) {
+	return selectJobs(ctx, s, filter, s.config.Controller.Outcomes)
+}
+
+// selectJobs runs a query with a time limit. It turns every failure except a bad filter and forgotten outcomes into
+// Unavailable.
 func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query func(context.Context, job.Filter) (T, error)) (none T, _ error) {
 	if err := s.checkLane(&filter); err != nil {
 		return none, err
@@ -72,7 +78,10 @@ func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query
 	ctx, release := s.WithTimeout(ctx)
 	defer release()
 	result, err := query(ctx, filter)
-	if _, badFilter := errors.AsType[*job.FilterError](err); err != nil && !badFilter {
+	if errors.Is(err, workpull.ErrOutcomesGone) {
+		err = refuse(Gone, fmt.Sprintf("the tag %q was in use for so long without a job that waits for it that some of its outcomes were forgotten", filter.Tag),
+			"a new tag for each set of jobs, and the job with after as soon as they are submitted")
+	} else if _, badFilter := errors.AsType[*job.FilterError](err); err != nil && !badFilter {
 		err = unavailable("the jobs are temporarily unavailable: " + s.Availability.ReasonOr("the queue has not answered, or too many lists run at once"))
 	}
 	return result, err
@@ -107,6 +116,8 @@ func (s *Service) AwaitResult(ctx context.Context, id string, wait time.Duration
 	case err != nil, j.State == job.Confirmed:
 	case j.State == job.Dead:
 		err = refuseFor(j, Gone, fmt.Sprintf("job %q is dead: %s", j.ID, jobtext.Reason(j.Reason)), "a confirmed job; a redrive runs this one again")
+	case j.State == job.Dropped && j.Detail == job.Replaced:
+		err = wasReplaced(&j, Gone)
 	case j.Detail == job.Expired:
 		err = refuseFor(j, Gone, fmt.Sprintf("job %q was dropped at its deadline", j.ID), "a confirmed job")
 	case j.State == job.Dropped:

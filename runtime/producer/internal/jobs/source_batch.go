@@ -65,7 +65,7 @@ func scopedID(id, source string) string {
 func (s *SourceBatch) Add(_ context.Context, r Request, size int, read func() (Job, error)) bool {
 	j, err := read()
 	if err != nil {
-		s.AddRefused(err)
+		s.AddRefused(err, "")
 		return false
 	}
 	if j.Payload.Header == nil {
@@ -80,8 +80,8 @@ func (s *SourceBatch) Add(_ context.Context, r Request, size int, read func() (J
 	return true
 }
 
-// AddRefused is like [Batch.AddRefused].
-func (s *SourceBatch) AddRefused(err error) {
+// AddRefused is like [Batch.AddRefused], but the messages of a source do not depend on each other.
+func (s *SourceBatch) AddRefused(err error, _ string) {
 	s.staged = append(s.staged, &message{outcome: Outcome{Err: err}})
 }
 

@@ -67,7 +67,7 @@ func (s *Service) WatchDatabase(ctx context.Context, letSleep bool) {
 	}
 }
 
-func hasWork(s workpull.Snapshot) bool { return s.Waiting+s.InFlight+s.Delayed+s.Scheduled > 0 }
+func hasWork(s workpull.Snapshot) bool { return s.Unfinished()+s.Periodic > 0 }
 
 // noteRead has the database verified within verifyInterval, because a client has read jobs from the producer's memory.
 func (v *verifier) noteRead() {

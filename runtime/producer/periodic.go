@@ -1,0 +1,63 @@
+package producer
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"k8s.io/utils/clock"
+
+	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/internal/reread"
+	"github.com/workpull/operator/runtime/internal/node"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
+	"github.com/workpull/operator/workpull"
+)
+
+// manifestEntries are the periodic entries of the Producer's spec.
+type manifestEntries struct{ all []workpull.PeriodicEntry }
+
+// openPeriodic reads the file with the periodic entries, if there is one.
+func (p *process) openPeriodic() (err error) {
+	path := p.settings.PeriodicFile
+	if path == "" {
+		return nil
+	}
+	p.periodic.file, err = reread.Open("the periodic entries", func(read reread.ReadFile) (*manifestEntries, error) {
+		text, err := read(path)
+		if err != nil {
+			return nil, err
+		}
+		var listed []json.RawMessage
+		if err := json.Unmarshal(text, &listed); err != nil {
+			return nil, fmt.Errorf(`%s must be a JSON array such as [{"name": "sync", "every": "15s", "kind": "sync"}]: %w`, path, err)
+		}
+		return p.parseEntries(listed), nil
+	}, p.logger, clock.RealClock{})
+	if err != nil {
+		return &node.SettingError{Setting: podenv.PeriodicFile, Cause: err.Error()}
+	}
+	p.periodic.now = p.periodic.file.Get()
+	return nil
+}
+
+// parseEntries logs each invalid entry, and lets it keep its last valid form.
+func (p *process) parseEntries(listed []json.RawMessage) *manifestEntries {
+	entries := &manifestEntries{}
+	for _, text := range listed {
+		name, e, err := intake.ParsePeriodic(text)
+		if err != nil {
+			p.logger.Error("invalid periodic entry; keeping its last valid form, if it has had one", "name", name, "error", err)
+			e = workpull.UnchangedPeriodicEntry(name)
+		}
+		entries.all = append(entries.all, e)
+	}
+	return entries
+}
+
+// tunePeriodic applies other entries to the running producer.
+func (p *process) tunePeriodic(ctx context.Context, entries *manifestEntries) {
+	p.periodic.now = entries
+	p.tuneDispatcher(ctx, p.settings)
+	p.logger.Info("periodic entries updated", "entries", len(entries.all))
+}

@@ -1,0 +1,222 @@
+package core
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/internal/admission"
+	"github.com/workpull/operator/internal/recurrence"
+	"github.com/workpull/operator/job"
+)
+
+// The runs of a periodic entry are ordinary jobs with one unique key. So they never overlap, and at most one waits.
+
+// These errors refuse a change of a periodic entry.
+var (
+	ErrUnknownEntry   = errors.New("there is no periodic entry with that name")
+	ErrManifestEntry  = errors.New("the periodic entry belongs to the manifest")
+	ErrTooManyEntries = errors.New("the periodic entries are at their limit")
+)
+
+// PutEntry makes a periodic entry, or replaces the one with its name. The entry must not be changed afterwards.
+// A durable controller needs ProducerConfig.Records for this.
+func (p *Producer) PutEntry(now time.Duration, e *Entry) error {
+	if old := p.periodic.get(e.Name); old != nil && old.Manifest {
+		return ErrManifestEntry
+	}
+	err := p.putEntry(now, e)
+	p.pump(now)
+	return err
+}
+
+func (p *Producer) putEntry(now time.Duration, e *Entry) error {
+	series, err := recurrence.Parse(e.Schedule)
+	if err != nil {
+		return err
+	}
+	entries, grows := len(p.periodic.byName)+1, e.size()
+	if old := p.periodic.get(e.Name); old != nil {
+		entries, grows = entries-1, grows-old.size()
+	}
+	if !e.Manifest && grows > 0 && (entries > job.MaxPeriodic || p.periodic.bytes+grows > p.Budget.Jobs/4) {
+		return ErrTooManyEntries
+	}
+	p.periodic.put(p.clock.wall(now), e, series, p.lanes.route(&e.Options))
+	return nil
+}
+
+// RemoveEntry removes a periodic entry if there is one, and cancels its waiting run. A running one goes on.
+func (p *Producer) RemoveEntry(now time.Duration, name string) error {
+	switch e := p.periodic.get(name); {
+	case e == nil:
+	case e.Manifest:
+		return ErrManifestEntry
+	default:
+		p.removeEntry(now, e)
+	}
+	p.pump(now)
+	return nil
+}
+
+func (p *Producer) removeEntry(now time.Duration, e *entry) {
+	p.periodic.remove(e)
+	p.cancelWaitingRun(now, e.Name)
+}
+
+// cancelWaitingRun has the queue store the cancellation before the removal of the entry.
+func (p *Producer) cancelWaitingRun(now time.Duration, name string) {
+	if j := p.keys.newestOf(job.PeriodicKeyPrefix + name); j != nil && j.state != jobDispatched {
+		p.cancel(now, j)
+		p.storage.saveFirst()
+	}
+}
+
+// RunEntry makes a run of a periodic entry now, and returns its id. The entry's next time stays.
+func (p *Producer) RunEntry(now time.Duration, name string) (id string, err error) {
+	e := p.periodic.get(name)
+	if e == nil {
+		return "", ErrUnknownEntry
+	}
+	id = job.RunID(name, p.periodic.ask(p.clock.wall(now), e))
+	p.pump(now)
+	return id, nil
+}
+
+// EntryVersion returns the number of the changes of an entry in this session, and of those that the queue has. Both are 0
+// once the queue has removed it.
+func (p *Producer) EntryVersion(name string) (changes, written uint64) {
+	if e := p.periodic.byName[name]; e != nil {
+		return e.version, e.written
+	}
+	return 0, 0
+}
+
+// followManifest makes the entries of the manifest equal to ProducerConfig.Periodic. An entry with an invalid schedule
+// stays as it was.
+func (p *Producer) followManifest(now time.Duration) {
+	listed := map[string]bool{}
+	for _, e := range p.cfg.Periodic {
+		listed[e.Name] = true
+		_ = p.putEntry(now, e)
+	}
+	for _, name := range p.periodic.names() {
+		if e := p.periodic.get(name); e != nil && e.Manifest && !listed[name] {
+			p.removeEntry(now, e)
+		}
+	}
+}
+
+// loadEntries takes on the stored entries.
+func (p *Producer) loadEntries(now time.Duration, stored []StoredEntry) {
+	for _, e := range stored {
+		series, err := recurrence.Parse(e.Schedule)
+		if err != nil {
+			p.fail(StageLoad, fmt.Errorf("the periodic entry %s, which may need a later release: %w: %w", e.Name, err, ErrQueueConflict))
+			return
+		}
+		p.periodic.load(p.clock.wall(now), e, series, p.lanes.route(&e.Options))
+	}
+}
+
+// takeEntries returns the changes of entries for the next commit. A full backlog refuses no run, but runs wait once
+// the jobs have used even the memory for high priority.
+func (p *Producer) takeEntries(now time.Duration, room int) []*EntryChange {
+	if memoryLevel(p.JobBytes(), p.Budget.Jobs) == admission.MemoryExceeded {
+		room = 0
+	}
+	return p.periodic.take(p.clock.wall(now), room)
+}
+
+// holdRun holds the run that a change has stored.
+func (p *Producer) holdRun(now time.Duration, c *EntryChange, run *StoredJob) {
+	j := &Job{ID: run.ID, StoreSequence: run.Sequence, Attempt: 1, storedOrRunAt: int64(now), receipt: &Receipt{}, accepted: p.cfg.Durable}
+	p.hold(j, run.Payload, run.Options)
+	if p.history != nil {
+		p.history.countRun()
+	}
+	if p.admitKeyed(now, j); c.entry.removed {
+		p.cancelWaitingRun(now, c.Name)
+	}
+}
+
+// changeEntriesInMemory carries out the changes of entries if there is no queue.
+func (p *Producer) changeEntriesInMemory(now time.Duration) {
+	for _, c := range p.takeEntries(now, maxBatch) {
+		p.periodic.apply(c)
+		if run, ok := c.run(); ok && p.heldOrRemembered(now, run.ID) == nil {
+			if run.Sequence, ok = p.storage.nextSequence(); ok {
+				p.holdRun(now, c, &run)
+			}
+		}
+	}
+	if len(p.periodic.unwritten) > 0 {
+		p.setAlarm(now, p.clock.wall(now))
+	}
+}
+
+// noteRun records an outcome if the job is a run.
+func (p *Producer) noteRun(now time.Duration, j *Job, outcome, reason string) {
+	if e := p.periodic.of(j); e != nil {
+		p.periodic.note(p.clock.wall(now), e, j, outcome, reason)
+	}
+}
+
+// noteRunEnd records the end of a job if it is a run. An end from before the load is recorded already, or lost.
+func (p *Producer) noteRunEnd(now time.Duration, j *Job) {
+	e, wall := p.periodic.of(j), p.clock.wall(now)
+	switch {
+	case e == nil || j.state == jobStored:
+	case !j.dropped:
+		p.periodic.noteSuccess(wall, e, j, now-j.storedAt())
+	case j.replaced() && j.token == 0 && j.runs == nil:
+		p.periodic.noteSkip(wall, e, slices.ContainsFunc(p.keys.elders[j.uniqueKey()], func(running *Job) bool {
+			return now-running.storedAt() < 2*e.state.Took
+		}))
+	case j.replaced() || !j.canceled || j.readRuns().canceledDead: // its last failure is its outcome
+	case p.clock.hasExpired(now, j):
+		p.noteRun(now, j, job.RunExpired, "")
+	default:
+		p.noteRun(now, j, job.RunCanceled, "")
+	}
+}
+
+// Entries describes at most limit periodic entries in the order of their names. It leaves out the names that lack a
+// prefix, and those up to after.
+func (p *Producer) Entries(now time.Duration, prefix, after string, limit int) []job.Periodic {
+	all, names := []job.Periodic{}, p.periodic.names()
+	first, _ := slices.BinarySearch(names, max(prefix, after+"\x00"))
+	for _, name := range names[first:] {
+		if len(all) == limit || !strings.HasPrefix(name, prefix) {
+			break
+		}
+		if described, ok := p.Entry(now, name); ok {
+			all = append(all, described)
+		}
+	}
+	return all
+}
+
+// Entry describes a periodic entry, and reports whether there is one with that name.
+func (p *Producer) Entry(now time.Duration, name string) (job.Periodic, bool) {
+	e := p.periodic.get(name)
+	if e == nil {
+		return job.Periodic{}, false
+	}
+	s := &e.state
+	described := job.Periodic{
+		Name: name, Schedule: e.Schedule, Manifest: e.Manifest, Kind: e.Options.Kind, Lane: e.lane.name, Next: e.next,
+		LastOutcome: s.LastOutcome, LastSuccess: s.LastSuccess, FailingSince: e.failingSince(p.clock.wall(now)), Skipped: s.Skipped,
+	}
+	key := job.PeriodicKeyPrefix + name
+	for _, j := range append(slices.Clone(p.keys.elders[key]), p.keys.newestOf(key)) {
+		if j != nil && j.state == jobDispatched {
+			described.Running = j.ID
+		} else if j != nil {
+			described.Waiting = j.ID
+		}
+	}
+	return described, true
+}
