@@ -78,7 +78,7 @@ func TestAListOutlivesARestartOnlyWithAQueue(t *testing.T) {
 	pid = again(t, pid, newDispatcher(jobNames(3)...), workpull.WithReliableStoreAhead(3))
 	awaitProducer(t, pid, "as many jobs wait", func(s workpull.Snapshot) bool { return s.Waiting == 3 })
 	_, err := workpull.List(t.Context(), pid, job.Filter{After: next})
-	require.ErrorContains(t, err, "lost in a restart")
+	require.ErrorContains(t, err, "jobs that are lost")
 }
 
 // Reasons are compared after the controller's turn, so the limit can cut a turn's jobs anywhere.

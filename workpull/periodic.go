@@ -70,8 +70,8 @@ func NewPeriodicEntry(name string, schedule job.Schedule, payload proto.Message,
 func UnchangedPeriodicEntry(name string) PeriodicEntry { return PeriodicEntry{&core.Entry{Name: name}} }
 
 // WithReliablePeriodic gives a producer endpoint fixed periodic entries, which Schedule and Unschedule cannot change.
-// A stored entry of an earlier list is removed if this list lacks its name. A queue must be a RecordWorkQueue. The option
-// does not move with a relocated endpoint.
+// A stored entry of an earlier list is removed if this list lacks its name. A queue must be a RecordWorkQueue. An
+// endpoint with such entries is not relocated.
 func WithReliablePeriodic(entries ...PeriodicEntry) ProducerOption {
 	return func(s *spec) error {
 		s.producer.Periodic = nil

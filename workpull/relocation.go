@@ -97,6 +97,8 @@ func (n *node) stayReason(s *spec) string {
 		return "it finds its producer by address"
 	case s.producer.Lanes != nil:
 		return "it has lanes"
+	case len(s.producer.Periodic) > 0:
+		return "it has fixed periodic entries"
 	case !known:
 		return fmt.Sprintf("its kind %T is not registered", s.inner)
 	case len(s.actor) > 0 && len(k.actor) == 0:

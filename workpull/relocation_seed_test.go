@@ -54,7 +54,7 @@ func TestConfigurationsAreValues(t *testing.T) {
 
 func requireValues(t *testing.T, c reflect.Type) {
 	for f := range c.Fields() {
-		if f.Name == "Lanes" { // an endpoint with lanes is not relocated
+		if f.Name == "Lanes" || f.Name == "Periodic" { // an endpoint with these is not relocated
 			continue
 		}
 		require.True(t, f.IsExported(), "%s.%s", c, f.Name)

@@ -33,23 +33,23 @@ func eachQueue(t *testing.T, test func(t *testing.T, set map[string]string, dura
 	}
 }
 
-func decoded[T any](t *testing.T, a answered) (value T) {
+func answerAs[T any](t *testing.T, a answered) (value T) {
 	t.Helper()
 	require.NoError(t, json.Unmarshal([]byte(a.body), &value), a.body)
 	return value
 }
 
-// scripted is a handler that follows a job's body: it fails, dies, waits for release, or returns the body as its result.
-type scripted struct {
+// bodyHandler is a handler that follows a job's body: it fails, dies, waits for release, or returns the body as its result.
+type bodyHandler struct {
 	release chan error
 
 	mu      sync.Mutex
 	started []string
 }
 
-func newScripted() *scripted { return &scripted{release: make(chan error)} }
+func newBodyHandler() *bodyHandler { return &bodyHandler{release: make(chan error)} }
 
-func (s *scripted) handle(ctx context.Context, j *worker.Job) error {
+func (s *bodyHandler) handle(ctx context.Context, j *worker.Job) error {
 	s.mu.Lock()
 	s.started = append(s.started, j.ID)
 	s.mu.Unlock()
@@ -70,7 +70,7 @@ func (s *scripted) handle(ctx context.Context, j *worker.Job) error {
 	return nil
 }
 
-func (s *scripted) ran() []string {
+func (s *bodyHandler) ran() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return append([]string(nil), s.started...)
@@ -80,13 +80,13 @@ func (r *running) submitKeyed(t *testing.T, id, body string, header ...string) j
 	t.Helper()
 	a := r.call(t, "POST", "/v1/jobs?id="+id, body, append(header, uniqueKeyHeader, "reindex")...)
 	require.Equal(t, 202, a.code, a.body)
-	return decoded[job.Submitted](t, a)
+	return answerAs[job.Submitted](t, a)
 }
 
 func TestAKeyHasOneRunningAndOneWaitingJob(t *testing.T) {
 	eachQueue(t, func(t *testing.T, set map[string]string, _ bool) {
 		_, r := ready(t, set)
-		s := newScripted()
+		s := newBodyHandler()
 		require.Empty(t, r.submitKeyed(t, "a", "x", "Workpull-Run-At", "1h").Replaced)
 		require.Equal(t, "a", r.submitKeyed(t, "b", "wait").Replaced)
 		r.becomes(t, "a", job.Dropped)
@@ -120,7 +120,7 @@ func TestAKeyHasOneRunningAndOneWaitingJob(t *testing.T) {
 func TestAReplacementKeepsThePlaceOfTheWaitingJob(t *testing.T) {
 	eachQueue(t, func(t *testing.T, set map[string]string, _ bool) {
 		_, r := ready(t, set)
-		s := newScripted()
+		s := newBodyHandler()
 		answer := r.answers(t, 200, "POST", "/v1/batch", `{"id":"old","text":"1","uniqueKey":"k"}
 {"id":"plain","text":"x"}
 {"id":"new","text":"2","uniqueKey":"k"}`)
@@ -134,7 +134,7 @@ func TestAReplacementKeepsThePlaceOfTheWaitingJob(t *testing.T) {
 func TestAJobWithAKeyIsNotBufferedBehindARunningJob(t *testing.T) {
 	eachQueue(t, func(t *testing.T, set map[string]string, _ bool) {
 		_, r := ready(t, set)
-		s := newScripted()
+		s := newBodyHandler()
 		workerPod(t, set, "one", s.handle)
 		for i := range 20 { // short jobs make the worker buffer
 			r.answers(t, 200, "POST", fmt.Sprintf("/v1/jobs?id=short-%d&wait=30s", i), "x")

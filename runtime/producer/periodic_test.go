@@ -16,18 +16,18 @@ import (
 
 func (r *running) putEntry(t *testing.T, name, entry string) job.Periodic {
 	t.Helper()
-	return decoded[job.Periodic](t, r.answers(t, 200, "PUT", "/v1/periodic/"+name, entry))
+	return answerAs[job.Periodic](t, r.answers(t, 200, "PUT", "/v1/periodic/"+name, entry))
 }
 
 func (r *running) entries(t *testing.T) []job.Periodic {
 	t.Helper()
-	return decoded[job.PeriodicPage](t, r.answers(t, 200, "GET", "/v1/periodic", "")).Entries
+	return answerAs[job.PeriodicPage](t, r.answers(t, 200, "GET", "/v1/periodic", "")).Entries
 }
 
 func (r *running) untilEntry(t *testing.T, name, what string, wanted func(job.Periodic) bool) (e job.Periodic) {
 	t.Helper()
 	await.Until(t, what, func() error {
-		if e = decoded[job.Periodic](t, r.call(t, "GET", "/v1/periodic/"+name, "")); !wanted(e) {
+		if e = answerAs[job.Periodic](t, r.call(t, "GET", "/v1/periodic/"+name, "")); !wanted(e) {
 			return fmt.Errorf("the entry is %+v", e)
 		}
 		return nil
@@ -38,7 +38,7 @@ func (r *running) untilEntry(t *testing.T, name, what string, wanted func(job.Pe
 func TestAnEntryMakesRunsThatDoNotOverlap(t *testing.T) {
 	eachQueue(t, func(t *testing.T, set map[string]string, _ bool) {
 		_, r := ready(t, set)
-		s := newScripted()
+		s := newBodyHandler()
 		workerPod(t, set, "one", s.handle)
 		workerPod(t, set, "two", s.handle)
 		r.putEntry(t, "sync", `{"every":"1s","kind":"sync","text":"wait"}`)
@@ -54,7 +54,7 @@ func TestAnEntryMakesRunsThatDoNotOverlap(t *testing.T) {
 		e = r.untilEntry(t, "sync", "both runs succeed", func(e job.Periodic) bool { return e.Running+e.Waiting == "" })
 		require.True(t, e.LastOutcome.Outcome == job.RunSucceeded && !e.LastSuccess.IsZero() && e.FailingSince.IsZero(), e)
 
-		id := decoded[job.Submitted](t, r.answers(t, 202, "POST", "/v1/periodic/sync/run", "")).ID
+		id := answerAs[job.Submitted](t, r.answers(t, 202, "POST", "/v1/periodic/sync/run", "")).ID
 		r.becomes(t, id, job.Dead)
 		dead := r.entries(t)[0]
 		require.Equal(t, job.RunOutcome{ID: id, Outcome: job.RunDead, Time: dead.LastOutcome.Time, Reason: "it died"}, dead.LastOutcome)
@@ -69,7 +69,7 @@ func TestRemovingAnEntryCancelsItsWaitingRun(t *testing.T) {
 	eachQueue(t, func(t *testing.T, set map[string]string, _ bool) {
 		_, r := ready(t, set)
 		r.putEntry(t, "tenant:7", `{"every":"24h"}`)
-		id := decoded[job.Submitted](t, r.answers(t, 202, "POST", "/v1/periodic/tenant:7/run", "")).ID
+		id := answerAs[job.Submitted](t, r.answers(t, 202, "POST", "/v1/periodic/tenant:7/run", "")).ID
 		require.Equal(t, job.Waiting, r.job(t, id).State)
 		for range 2 {
 			r.answers(t, 200, "DELETE", "/v1/periodic/tenant:7", "")
@@ -97,7 +97,7 @@ func TestEntriesOutlastARestartAndFollowTheManifest(t *testing.T) {
 		require.Equal(t, []job.Periodic{before[0], own}, r.entries(t), "an invalid entry keeps its last form")
 		r.logged(t, "invalid periodic entry")
 		require.Equal(t, own, r.putEntry(t, "report", `{"every":"6h","json":{"full":false},"deadline":"1h"}`), "its next time stays")
-		id := decoded[job.Submitted](t, r.answers(t, 202, "POST", "/v1/periodic/report/run", "")).ID
+		id := answerAs[job.Submitted](t, r.answers(t, 202, "POST", "/v1/periodic/report/run", "")).ID
 		due, err := time.Parse("report@"+time.RFC3339, id)
 		require.NoError(t, err)
 		require.Equal(t, due.Add(time.Hour), r.job(t, id).Deadline)

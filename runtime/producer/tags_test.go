@@ -17,7 +17,7 @@ const tagHeader, afterHeader = "Workpull-Tag", "Workpull-After"
 func (r *running) outcomes(t *testing.T, tag string) (all []job.Outcome) {
 	t.Helper()
 	for next := ""; ; {
-		page := decoded[job.Outcomes](t, r.answers(t, 200, "GET", "/v1/outcomes?tag="+url.QueryEscape(tag)+"&after="+next, ""))
+		page := answerAs[job.Outcomes](t, r.answers(t, 200, "GET", "/v1/outcomes?tag="+url.QueryEscape(tag)+"&after="+next, ""))
 		if all, next = append(all, page.Outcomes...), page.Next; next == "" {
 			return all
 		}
@@ -28,7 +28,7 @@ func TestAJoinRunsAfterItsTagAndReadsTheOutcomes(t *testing.T) {
 	eachQueue(t, func(t *testing.T, set map[string]string, durable bool) {
 		set[podenv.ResultRetention], set[podenv.MaxResultBytes] = "1ms", "10"
 		_, r := ready(t, set)
-		s := newScripted()
+		s := newBodyHandler()
 		r.answers(t, 200, "POST", "/v1/batch", `{"id":"good","text":"page 1","tag":"scan 7","header":{"kind":"ocr"}}
 {"id":"dead","text":"die","tag":"scan 7"}
 {"id":"other","text":"x","runAt":"1h","tag":"scan 8"}
@@ -45,7 +45,7 @@ func TestAJoinRunsAfterItsTagAndReadsTheOutcomes(t *testing.T) {
 		}
 		require.Equal(t, job.AwaitsTag, r.job(t, "join").Detail)
 		require.Equal(t, job.Counts{Scheduled: 1, Dead: 1, Confirmed: 2}, r.count(t, "tag=scan+7"))
-		require.Equal(t, 1, decoded[job.Changes](t, r.answers(t, 200, "POST", "/v1/cancel?tag=scan+7&state=scheduled", "")).Changed)
+		require.Equal(t, 1, answerAs[job.Changes](t, r.answers(t, 200, "POST", "/v1/cancel?tag=scan+7&state=scheduled", "")).Changed)
 		r.becomes(t, "join", job.Running)
 		require.Equal(t, []job.Outcome{
 			{ID: "good", State: job.Confirmed, Kind: "ocr", Body: []byte("page 1"), ContentType: "text/plain"},
@@ -53,7 +53,7 @@ func TestAJoinRunsAfterItsTagAndReadsTheOutcomes(t *testing.T) {
 			{ID: "large", State: job.Confirmed, ResultError: "the result had more than 10 bytes, so it was not kept"},
 			{ID: "late", State: job.Dropped},
 		}, r.outcomes(t, "scan 7"))
-		require.Len(t, decoded[job.Page](t, r.answers(t, 200, "GET", "/v1/jobs?tag=scan+7&state=confirmed", "")).Jobs, 2)
+		require.Len(t, answerAs[job.Page](t, r.answers(t, 200, "GET", "/v1/jobs?tag=scan+7&state=confirmed", "")).Jobs, 2)
 		s.release <- nil
 		r.becomes(t, "join", job.Confirmed)
 		require.Equal(t, job.Counts{Dead: 1, Confirmed: 2, Dropped: 1}, r.count(t, "tag=scan+7"))
@@ -68,7 +68,7 @@ func TestAJoinRunsAfterItsTagAndReadsTheOutcomes(t *testing.T) {
 func TestOutcomesComeInPages(t *testing.T) {
 	eachQueue(t, func(t *testing.T, set map[string]string, _ bool) {
 		_, r := ready(t, set)
-		workerPod(t, set, "one", newScripted().handle)
+		workerPod(t, set, "one", newBodyHandler().handle)
 		var lines strings.Builder
 		bodies := make([]string, 2500)
 		for i := range bodies {

@@ -34,7 +34,7 @@ type ProducerConfig struct {
 	// changed.
 	Pages, Keeps, Remembers, Reloads bool
 	// Records is set if its commits store periodic entries and the outcomes of tags.
-	Records bool `json:"-"`
+	Records bool `json:",omitempty"`
 	// PageBytes is about how many bytes of payloads are fetched at once; 0 is 4 MiB.
 	PageBytes int
 	// Window is how long the MessageID of a finished job stays known. With 0, the queue decides.

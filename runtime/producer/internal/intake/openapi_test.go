@@ -49,15 +49,23 @@ func TestOpenAPIListsEachRouteWithWhatItReads(t *testing.T) {
 // inputsOf returns the parts of a request that a route reads.
 func inputsOf(to route) (names []string) {
 	if to.reads == selectionInput {
+		only := map[string][]string{ // these routes refuse the other parameters
+			"count":    {"State", "Prefix", "Group", "Tag", "Kind", "Lane", "After"},
+			"outcomes": {"Tag", "After", "Limit"},
+			"periodic": {"Prefix", "After", "Limit"},
+		}[to.path[1]]
 		for field := range reflect.TypeFor[job.Filter]().Fields() {
-			if to.path[1] != "count" || !slices.Contains([]string{"Reason", "Pattern", "Until", "Limit"}, field.Name) { // a count refuses these
+			if only == nil || slices.Contains(only, field.Name) {
 				names = append(names, "query "+strings.ToLower(field.Name))
 			}
 		}
 		return names
 	}
-	if slices.Contains(to.path, "{id}") {
-		names = append(names, "path id")
+	if len(to.path) > 2 {
+		names = append(names, "path "+strings.Trim(to.path[2], "{}"))
+	}
+	if to.reads == entryInput {
+		names = append(names, "body")
 	}
 	if to.reads.submits() {
 		names = append(names, "body", "header traceparent", "header tracestate")
