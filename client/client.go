@@ -134,7 +134,7 @@ func (c *Client) Get(ctx context.Context, id string) (job.Info, error) {
 }
 
 // Result waits for a job's end, as long as ctx lasts, and returns what its handler returned. The body is
-// empty if that was nothing. A job that is dead or dropped, or whose result is not kept, is refused with the status 410.
+// empty if that was nothing. A job that is dead, dropped or replaced, or whose result is not kept, is refused with the status 410.
 // At the deadline of ctx, the error has the job's state, and its latest failure, its progress or why it waits.
 func (c *Client) Result(ctx context.Context, id string) (job.Result, error) {
 	if err := checkID(id); err != nil {

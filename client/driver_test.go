@@ -36,16 +36,26 @@ type call struct {
 	RequestTimeout float64           `json:"requestTimeout,omitempty"`
 	Headers        map[string]string `json:"headers,omitempty"`
 
-	// Method is submit, submitMany, get, result, cancel, reschedule, status, count, list or cancelAll.
+	// Method is the call's name in TypeScript.
 	Method string `json:"method"`
-	ID     string `json:"id"`
-	// Jobs has one job for submit.
+	// ID is a job's id, an entry's name, the prefix of listPeriodic or the tag of outcomes.
+	ID string `json:"id"`
+	// Jobs has one job for submit and schedule.
 	Jobs []newJob `json:"jobs"`
 	// Limit bounds a call of result, in seconds.
 	Limit float64 `json:"limit,omitempty"`
 	// RunAt is the Unix time for reschedule.
 	RunAt     int64     `json:"runAt,omitempty"`
 	Selection selection `json:"selection"`
+	Schedule  schedule  `json:"schedule"`
+}
+
+// schedule is a client.Schedule with its durations in seconds.
+type schedule struct {
+	Cron     string  `json:"cron,omitempty"`
+	TimeZone string  `json:"timeZone,omitempty"`
+	Every    float64 `json:"every,omitempty"`
+	Deadline float64 `json:"deadline,omitempty"`
 }
 
 // selection is a client.Selection with the names of the other clients.
@@ -55,6 +65,7 @@ type selection struct {
 	Group  string    `json:"group,omitempty"`
 	Kind   string    `json:"kind,omitempty"`
 	Lane   string    `json:"lane,omitempty"`
+	Tag    string    `json:"tag,omitempty"`
 }
 
 // newJob has one of JSON, Text and Base64. A driver converts each field to its language's own type.
@@ -73,6 +84,9 @@ type newJob struct {
 	Priority    string  `json:"priority,omitempty"`
 	Group       string  `json:"group,omitempty"`
 	Lane        string  `json:"lane,omitempty"`
+	UniqueKey   string  `json:"uniqueKey,omitempty"`
+	Tag         string  `json:"tag,omitempty"`
+	After       string  `json:"after,omitempty"`
 }
 
 // outcome is what a call has returned or thrown.
@@ -92,25 +106,29 @@ type outcome struct {
 	State    string   `json:"state"`
 	Reason   string   `json:"reason"`
 	Known    bool     `json:"known"`
+	Replaced string   `json:"replaced"`
 	Warnings []string `json:"warnings"`
 	// Comparison is that of a receipt or a refusal.
 	Comparison client.Comparison `json:"comparison"`
 
-	// Progress, Kind, Lane and RunAt are those of get, of reschedule, or of a listed job.
+	// Detail, Progress, Kind, Lane and RunAt are those of get, of reschedule, or of a listed job.
+	Detail   job.Detail    `json:"detail"`
 	Progress *job.Progress `json:"progress"`
 	Kind     string        `json:"kind"`
 	Lane     string        `json:"lane"`
 	RunAt    time.Time     `json:"runAt"`
 
-	// Counts, Canceled and Lanes are those of count, cancelAll and status.
-	Counts   job.Counts       `json:"counts"`
-	Canceled int              `json:"canceled"`
-	Lanes    []job.LaneStatus `json:"lanes"`
+	// Counts, Changed and Lanes are those of count, of cancelAll and redriveAll, and of status.
+	Counts  job.Counts       `json:"counts"`
+	Changed int              `json:"changed"`
+	Lanes   []job.LaneStatus `json:"lanes"`
 
 	// Base64 and ContentType are those of a result.
 	Base64      []byte `json:"base64"`
 	ContentType string `json:"contentType"`
-	// Jobs has an outcome for each job of list, and of submitMany also with the error batch.
+	// Entries has the entry of schedule or periodic, or those of listPeriodic.
+	Entries []job.Periodic `json:"entries"`
+	// Jobs has an outcome for each job of list and outcomes, and of submitMany also with the error batch.
 	Jobs []outcome `json:"jobs"`
 }
 
@@ -182,7 +200,39 @@ func (c call) run(ctx context.Context, jobs *client.Client) (o outcome) {
 		return o
 	case "cancelAll":
 		canceled, err := jobs.CancelAll(ctx, client.Selection(c.Selection))
-		return outcome{Canceled: canceled}.with(err)
+		return outcome{Changed: canceled}.with(err)
+	case "redriveAll":
+		redriven, err := jobs.RedriveAll(ctx, client.Selection(c.Selection))
+		return outcome{Changed: redriven}.with(err)
+	case "outcomes":
+		for j, err := range jobs.Outcomes(ctx, c.ID) {
+			if err != nil {
+				return o.with(err)
+			}
+			o.Jobs = append(o.Jobs, outcome{
+				ID: j.ID, State: string(j.State), Detail: j.Detail, Kind: j.Kind, Reason: j.Reason, Base64: j.Body, ContentType: j.ContentType,
+			})
+		}
+		return o
+	case "schedule":
+		s := c.Schedule
+		return outcomeOfEntry(jobs.Schedule(ctx, c.ID, c.Jobs[0].inGo(),
+			client.Schedule{Cron: s.Cron, TimeZone: s.TimeZone, Every: seconds(s.Every), Deadline: seconds(s.Deadline)}))
+	case "periodic":
+		return outcomeOfEntry(jobs.Periodic(ctx, c.ID))
+	case "unschedule":
+		return o.with(jobs.Unschedule(ctx, c.ID))
+	case "runPeriodic":
+		id, err := jobs.RunPeriodic(ctx, c.ID)
+		return outcome{ID: id}.with(err)
+	case "listPeriodic":
+		for entry, err := range jobs.ListPeriodic(ctx, c.ID) {
+			if err != nil {
+				return o.with(err)
+			}
+			o.Entries = append(o.Entries, entry)
+		}
+		return o
 	case "result":
 		result, err := jobs.Result(ctx, c.ID)
 		return outcome{Base64: result.Body, ContentType: result.ContentType}.with(err)
@@ -206,6 +256,7 @@ func (c call) run(ctx context.Context, jobs *client.Client) (o outcome) {
 func (n newJob) inGo() client.Job {
 	j := client.Job{ID: n.ID, JSON: n.JSON, Body: n.Base64, ContentType: n.ContentType, Header: n.Headers, Options: job.Options{
 		Timeout: job.Duration(seconds(n.Timeout)), MaxAttempts: n.MaxAttempts, Priority: job.Priority(n.Priority), Group: n.Group, Lane: n.Lane,
+		UniqueKey: n.UniqueKey, Tag: n.Tag, After: n.After,
 	}}
 	if n.Text != "" {
 		j.Body, j.ContentType = []byte(n.Text), cmp.Or(n.ContentType, "text/plain; charset=utf-8")
@@ -220,11 +271,15 @@ func (n newJob) inGo() client.Job {
 }
 
 func outcomeOfJob(j job.Info, err error) outcome {
-	return outcome{ID: j.ID, State: string(j.State), Reason: j.Reason, Progress: j.Progress, Kind: j.Kind, Lane: j.Lane, RunAt: j.RunAt}.with(err)
+	return outcome{ID: j.ID, State: string(j.State), Detail: j.Detail, Reason: j.Reason, Progress: j.Progress, Kind: j.Kind, Lane: j.Lane, RunAt: j.RunAt}.with(err)
+}
+
+func outcomeOfEntry(entry job.Periodic, err error) outcome {
+	return outcome{Entries: []job.Periodic{entry}}.with(err)
 }
 
 func outcomeOf(r client.Receipt, err error) outcome {
-	return outcome{ID: r.ID, State: string(r.State), Known: r.Known, Warnings: r.Warnings, Comparison: r.Comparison()}.with(err)
+	return outcome{ID: r.ID, State: string(r.State), Known: r.Known, Replaced: r.Replaced, Warnings: r.Warnings, Comparison: r.Comparison()}.with(err)
 }
 
 func (o outcome) with(err error) outcome {

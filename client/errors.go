@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"net/http"
 
 	"github.com/workpull/operator/internal/httpapi"
@@ -14,8 +15,8 @@ import (
 // be accepted, so submit it again with the id of its Receipt.
 var ErrUnavailable = httpapi.ErrUnavailable
 
-// ErrIDTaken matches the [*RefusedError] of a submission whose id belongs to other work: a job with another body, kind
-// or group. The submitted job does not run, so give it a new id.
+// ErrIDTaken matches the [*RefusedError] of a submission whose id belongs to other work: a job with another body, kind,
+// group, unique key, tag or awaited tag. The submitted job does not run, so give it a new id.
 var ErrIDTaken = errors.New("the id belongs to other work")
 
 // RefusedError is a producer's answer that the same request would get again.
@@ -26,13 +27,15 @@ type RefusedError struct {
 	Problem, Wanted string
 	// Job is set if the job's state is the cause. After SubmitMany it has only ID and State.
 	Job *job.Info
+
+	aboutEntry bool // the call was about a periodic entry
 }
 
 func (e *RefusedError) Error() string { return e.Problem + "; wanted " + e.Wanted }
 
-// Is matches ErrIDTaken, which is the only conflict that shows no job.
+// Is matches ErrIDTaken, which is the only conflict of a job that shows none.
 func (e *RefusedError) Is(target error) bool {
-	return target == ErrIDTaken && e.Status == http.StatusConflict && e.Job == nil
+	return target == ErrIDTaken && e.Status == http.StatusConflict && e.Job == nil && !e.aboutEntry
 }
 
 // BatchError says for which jobs SubmitMany has failed. Such a job may still be accepted, so keep
@@ -70,6 +73,13 @@ func withUnknownState(ctx context.Context, err error, id string) error {
 // withDoubt names the job in the time-out of its submission.
 func withDoubt(ctx context.Context, err error, id string) error {
 	return httpapi.ExplainTimeout(ctx, err, func() string { return fmt.Sprintf("job %q may or may not be accepted", id) })
+}
+
+// withPublicErrors applies publicError to the errors of a sequence.
+func withPublicErrors[T any](items iter.Seq2[T, error]) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		items(func(item T, err error) bool { return yield(item, publicError(err)) })
+	}
 }
 
 // publicError converts a producer's final refusal to a RefusedError.

@@ -90,16 +90,25 @@ func (j Job) requestHeader() http.Header {
 	return header
 }
 
+// content has the fields that a line of a batch and a periodic entry share.
+type content struct {
+	Base64      string            `json:"base64"`
+	ContentType string            `json:"contentType,omitempty"`
+	Header      map[string]string `json:"header,omitempty"`
+	job.Options
+}
+
+func (j Job) content() content {
+	j.Options.RunAt, j.Options.Deadline = j.Options.RunAt.UTC(), j.Options.Deadline.UTC() // JSON drops the seconds of a zone's offset
+	return content{base64.StdEncoding.EncodeToString(j.Body), j.ContentType, j.Header, j.Options}
+}
+
 // line returns the job as a line of POST /v1/batch.
 func (j Job) line() ([]byte, error) {
-	j.Options.RunAt, j.Options.Deadline = j.Options.RunAt.UTC(), j.Options.Deadline.UTC() // JSON drops the seconds of a zone's offset
 	return json.Marshal(struct {
-		ID          string            `json:"id"`
-		Base64      string            `json:"base64"`
-		ContentType string            `json:"contentType,omitempty"`
-		Header      map[string]string `json:"header,omitempty"`
-		job.Options
-	}{j.ID, base64.StdEncoding.EncodeToString(j.Body), j.ContentType, j.Header, j.Options})
+		ID string `json:"id"`
+		content
+	}{j.ID, j.content()})
 }
 
 // checkID refuses an id that would name another job or another route, once a gateway has cleaned the path.

@@ -80,7 +80,7 @@ var laneCases = []clientCase{
 		u.spoil()
 		u.selected("cancelAll", selection{}).fails(t, "other", "the selection is empty; wanted")
 		require.Empty(t, u.seen())
-		require.Equal(t, 2, u.selected("cancelAll", selection{Lane: "mails"}).ok(t).Canceled)
+		require.Equal(t, 2, u.selected("cancelAll", selection{Lane: "mails"}).ok(t).Changed)
 		require.Equal(t, []string{"b", "c"}, u.selected("list", selection{}).ok(t).ids())
 	}},
 	{"a selection goes on after its first page", func(t *testing.T, u *user) {
@@ -93,7 +93,7 @@ var laneCases = []clientCase{
 		u.spoil(pass, loseAnswer, pass)
 		require.Equal(t, ids, u.selected("list", selection{Prefix: "many-"}).ok(t).ids())
 		u.spoil(reply(503, `{"error":"the queue is slow","wanted":"later","changed":7}`), pass)
-		require.Equal(t, 7+len(ids), u.selected("cancelAll", selection{Prefix: "many-"}).ok(t).Canceled)
+		require.Equal(t, 7+len(ids), u.selected("cancelAll", selection{Prefix: "many-"}).ok(t).Changed)
 		require.Equal(t, []string{"other"}, u.selected("list", selection{}).ok(t).ids())
 
 		// A producer divides only the count of more than 100,000 jobs.

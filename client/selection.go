@@ -11,53 +11,55 @@ import (
 
 // Selection selects the jobs that match each of its fields. An empty field matches every job.
 type Selection struct {
-	// State is one state. Without it, confirmed and dropped jobs are left out. Only List can select those.
+	// State is one state. Without it, confirmed and dropped jobs are left out, except in the count of a Tag.
 	State job.State
 	// Prefix is the beginning of the id.
 	Prefix string
-	// Group, Kind and Lane must match exactly.
-	Group, Kind, Lane string
+	// Group, Kind, Lane and Tag must match exactly.
+	Group, Kind, Lane, Tag string
 }
 
 func (s Selection) filter() job.Filter {
-	return job.Filter{State: s.State, Prefix: s.Prefix, Group: s.Group, Kind: s.Kind, Lane: s.Lane}
+	return job.Filter{State: s.State, Prefix: s.Prefix, Group: s.Group, Kind: s.Kind, Lane: s.Lane, Tag: s.Tag}
 }
 
-// Count returns the numbers of the selected jobs in each state.
+// Count returns the numbers of the selected jobs in each state. A selection of only a Tag, with or without a State, also
+// counts confirmed and dropped jobs.
 func (c *Client) Count(ctx context.Context, s Selection) (job.Counts, error) {
 	counts, err := c.api.Count(ctx, s.filter())
 	return counts, publicError(err)
 }
 
 // List yields the selected jobs, and fetches them in pages as the loop goes on. It ends after an error.
-// It needs the role Operate.
+// Without a Tag, it needs the role Operate.
 func (c *Client) List(ctx context.Context, s Selection) iter.Seq2[job.Info, error] {
-	return func(yield func(job.Info, error) bool) {
-		filter := s.filter()
-		filter.Limit = job.MaxLimit
-		for page, err := range c.api.Pages(ctx, filter) {
-			if err == nil && page.Jobs == nil {
-				err = errors.New("a server that is no producer answered without a list of jobs")
-			}
-			if err != nil {
-				yield(job.Info{}, publicError(err))
-				return
-			}
-			for i := range page.Jobs {
-				if !yield(page.Jobs[i], nil) {
-					return
-				}
-			}
-		}
-	}
+	filter := s.filter()
+	filter.Limit = job.MaxLimit
+	return withPublicErrors(c.api.Jobs(ctx, filter))
+}
+
+// Outcomes yields each job of a tag with its state and its result, in the order in which they were accepted. It fetches
+// them in pages as the loop goes on, and ends after an error. It does not wait for unfinished jobs.
+func (c *Client) Outcomes(ctx context.Context, tag string) iter.Seq2[job.Outcome, error] {
+	return withPublicErrors(c.api.Outcomes(ctx, tag))
 }
 
 // CancelAll cancels the selected jobs, and returns how many it has certainly canceled, also with an error.
-// It refuses an empty selection, and needs the role Operate.
+// It refuses an empty selection. Without a Tag, it needs the role Operate.
 func (c *Client) CancelAll(ctx context.Context, s Selection) (int, error) {
+	return c.changeAll(ctx, httpapi.Cancel, s)
+}
+
+// RedriveAll runs the selected dead jobs again, and is otherwise like CancelAll. With the State job.Delayed or
+// job.Scheduled, it runs those jobs now.
+func (c *Client) RedriveAll(ctx context.Context, s Selection) (int, error) {
+	return c.changeAll(ctx, httpapi.Redrive, s)
+}
+
+func (c *Client) changeAll(ctx context.Context, change httpapi.Change, s Selection) (int, error) {
 	if s == (Selection{}) {
-		return 0, errors.New("the selection is empty; wanted at least one of State, Prefix, Group, Kind and Lane")
+		return 0, errors.New("the selection is empty; wanted at least one of State, Prefix, Group, Kind, Lane and Tag")
 	}
-	canceled, err := c.api.ChangeAll(ctx, httpapi.Cancel, s.filter(), func(int) {})
-	return canceled, publicError(err)
+	changed, err := c.api.ChangeAll(ctx, change, s.filter(), func(int) {})
+	return changed, publicError(err)
 }

@@ -18,6 +18,9 @@ type Receipt struct {
 	// Known is set if the id had the same job before the call, so that the call created none. It is not set
 	// if an unanswered request of the same call may have created the job.
 	Known bool
+	// Replaced is the id of the waiting job with the same unique key that this job has replaced. Only the answer to the
+	// request that created the job has it.
+	Replaced string
 	// Warnings name what the producer has ignored or doubts.
 	Warnings []string
 }
@@ -35,6 +38,9 @@ func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
 
 // SubmitMany submits any number of jobs in batches, and returns a receipt for each. If that fails for
 // any job, it also returns a [*BatchError]. Any other error means that nothing was sent.
+//
+// Of several jobs with one unique key, the last wins. A job with Options.After is sent when the earlier jobs with
+// that tag are accepted, and is refused if one of them is.
 func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) {
 	receipts, lines, errs := make([]Receipt, len(jobs)), make([]httpapi.Line, len(jobs)), make([]error, len(jobs))
 	for i := range jobs {
@@ -46,11 +52,13 @@ func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) 
 			return nil, fmt.Errorf("the job at index %d: %w", i, err)
 		}
 		lines[i].ID, receipts[i].ID = j.ID, j.ID
+		lines[i].UniqueKey, lines[i].Tag, lines[i].After = j.Options.UniqueKey, j.Options.Tag, j.Options.After
 	}
 	var err error
+	refusedTags := map[string]bool{}
 	for first := 0; first < len(lines) && err == nil; {
 		end := first + nextBatch(lines[first:])
-		err = c.submitBatch(ctx, lines[first:end], receipts[first:end], errs[first:end])
+		err = c.submitBatch(ctx, httpapi.Batch{Lines: lines[first:end], RefusedTags: refusedTags}, receipts[first:end], errs[first:end])
 		first = end
 	}
 	failUndecided(ctx, receipts, errs, err)
@@ -65,7 +73,7 @@ func publicAnswer(answer httpapi.Receipt, err error) (Receipt, error) {
 	if err != nil {
 		return Receipt{ID: answer.ID}, publicError(err)
 	}
-	return Receipt{ID: answer.ID, State: answer.State, Known: answer.Known, Warnings: answer.Warnings}, nil
+	return Receipt{ID: answer.ID, State: answer.State, Known: answer.Known, Replaced: answer.Replaced, Warnings: answer.Warnings}, nil
 }
 
 // nextBatch returns how many of the first lines make one batch.
@@ -80,17 +88,18 @@ func nextBatch(lines []httpapi.Line) int {
 }
 
 // submitBatch sets the receipt or the error of each decided line. It returns an error if later batches would fail too.
-func (c *Client) submitBatch(ctx context.Context, lines []httpapi.Line, receipts []Receipt, errs []error) error {
-	err := c.api.SubmitBatch(ctx, httpapi.Batch{Lines: lines, Decided: func(outcomes []httpapi.Outcome) error {
+func (c *Client) submitBatch(ctx context.Context, b httpapi.Batch, receipts []Receipt, errs []error) error {
+	b.Decided = func(outcomes []httpapi.Outcome) error {
 		for _, o := range outcomes {
 			var refusal error
 			if o.Problem != "" {
-				o.ID, refusal = lines[o.Index].ID, &o.Refusal
+				o.ID, refusal = b.Lines[o.Index].ID, &o.Refusal
 			}
 			receipts[o.Index], errs[o.Index] = publicAnswer(o.Receipt, refusal)
 		}
 		return nil
-	}})
+	}
+	err := c.api.SubmitBatch(ctx, b)
 	if refusal, ok := errors.AsType[*httpapi.Refusal](err); ok && refusal.Status == http.StatusRequestEntityTooLarge {
 		failUndecided(ctx, receipts, errs, err)
 		return nil

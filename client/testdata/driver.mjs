@@ -55,7 +55,7 @@ async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, m
       return { jobs: listed };
     }
     case "cancelAll":
-      return { canceled: await client.cancelAll(selection) };
+      return { changed: await client.cancelAll(selection) };
   }
   throw new Error(`unknown method ${method}`);
 }

@@ -69,7 +69,7 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
             listed = client.list(**call["selection"])
             return {"jobs": [each async for each in listed] if sys.argv[1:] else list(listed)}
         case "cancelAll":
-            return {"canceled": await value(client.cancel_all(**call["selection"]))}
+            return {"changed": await value(client.cancel_all(**call["selection"]))}
     raise NotImplementedError(call["method"])
 
 

@@ -31,6 +31,8 @@ type Line struct {
 	Text []byte
 	// MayBeRenamed is set for the line of a source, whose job gets another id if its own is taken.
 	MayBeRenamed bool
+	// UniqueKey, Tag and After repeat those options of the text, so that SubmitBatch can keep the order that they need.
+	UniqueKey, Tag, After string
 }
 
 // Batch is the work of SubmitBatch.
@@ -44,6 +46,8 @@ type Batch struct {
 	WaitForRoom bool
 	// FinishRequest lets the request in progress get its answer when the context ends.
 	FinishRequest bool
+	// RefusedTags gets the tags of the lines that have not become jobs. The batches of one submission share it.
+	RefusedTags map[string]bool
 }
 
 // Outcome is the producer's last answer to one line of a batch.
@@ -63,16 +67,33 @@ func (o *Outcome) answers(line Line) bool {
 	return o.Problem != ""
 }
 
-// SubmitBatch submits lines, and sends only the undecided ones again. Each decision renews the patience.
+// SubmitBatch submits lines. A line is sent only when the earlier ones with its unique key, or with the tag that it waits
+// for, are decided. Otherwise their repetition could come after it. It is not sent at all if one with that tag is refused.
 func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
-	if len(b.Lines) == 0 {
-		return nil
+	if b.RefusedTags == nil {
+		b.RefusedTags = map[string]bool{}
 	}
-	open := make([]int, len(b.Lines))
-	for i := range open {
-		open[i] = i
+	inDoubt := make([]bool, len(b.Lines))
+	for first := 0; first < len(b.Lines); {
+		open, withheld, end := b.nextRequest(first)
+		err := b.decide(withheld)
+		if err == nil && len(open) > 0 {
+			err = c.submitLines(ctx, &b, open, inDoubt)
+		}
+		if err != nil {
+			for i := first; i < len(b.Lines); i++ {
+				b.noteRefused(i)
+			}
+			return err
+		}
+		first = end
 	}
-	inDoubt, requestCtx := make([]bool, len(b.Lines)), ctx
+	return nil
+}
+
+// submitLines submits the open lines, and sends only the undecided ones again. Each decision renews the patience.
+func (c *Client) submitLines(ctx context.Context, b *Batch, open []int, inDoubt []bool) error {
+	requestCtx := ctx
 	if b.FinishRequest {
 		requestCtx = context.WithoutCancel(ctx)
 	}
@@ -94,10 +115,9 @@ func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
 				final = append(final, o)
 			}
 		}
-		if open = append(again, open[len(outcomes):]...); len(final) > 0 {
-			if err := b.Decided(final); err != nil {
-				return Final{err}
-			}
+		open = append(again, open[len(outcomes):]...)
+		if err := b.decide(final); err != nil {
+			return err
 		}
 		if endless := b.WaitForRoom && Refused(err, http.StatusTooManyRequests); endless || err != nil && len(final) > 0 {
 			return renewal{err, endless}

@@ -128,7 +128,7 @@ func query(f job.Filter) string {
 	values := url.Values{}
 	for name, value := range map[string]string{
 		"state": string(f.State), "prefix": f.Prefix, "group": f.Group, "kind": f.Kind, "lane": f.Lane,
-		"reason": f.Reason, "pattern": f.Pattern, "after": f.After,
+		"tag": f.Tag, "reason": f.Reason, "pattern": f.Pattern, "after": f.After,
 	} {
 		if value != "" {
 			values.Set(name, value)
@@ -169,10 +169,18 @@ func (c *Client) Status(ctx context.Context) (status job.Status, err error) {
 	return status, err
 }
 
-// read repeats a GET until it has an answer to decode, which must have the field.
 func (c *Client) read(ctx context.Context, path, field string, into any) error {
+	return c.exchange(ctx, http.MethodGet, path, nil, field, into)
+}
+
+// exchange repeats a request until it has an answer to decode, which must have the field. A body is JSON.
+func (c *Client) exchange(ctx context.Context, method, path string, body []byte, field string, into any) error {
+	var header http.Header
+	if body != nil {
+		header = http.Header{"Content-Type": {"application/json"}}
+	}
 	return c.Retry(ctx, func() error {
-		answer, err := c.Send(ctx, http.MethodGet, path, nil)
+		answer, err := c.send(ctx, method, path, header, body)
 		if err != nil {
 			return err
 		}
@@ -188,6 +196,45 @@ func (c *Client) Pages(ctx context.Context, f job.Filter) iter.Seq2[job.Page, er
 			if f.After = page.Next; !yield(page, err) || err != nil || f.After == "" {
 				return
 			}
+		}
+	}
+}
+
+// Outcomes yields the jobs of a tag with their results, up to the first error.
+func (c *Client) Outcomes(ctx context.Context, tag string) iter.Seq2[job.Outcome, error] {
+	return items(func(after string) ([]job.Outcome, string, error) {
+		var page job.Outcomes
+		err := c.read(ctx, "/v1/outcomes"+query(job.Filter{Tag: tag, After: after}), "outcomes", &page)
+		return page.Outcomes, page.Next, err
+	})
+}
+
+// Jobs yields the selected jobs, up to the first error. f.Limit is the size of a page.
+func (c *Client) Jobs(ctx context.Context, f job.Filter) iter.Seq2[job.Info, error] {
+	return items(func(after string) ([]job.Info, string, error) {
+		var page job.Page
+		part := f
+		part.After = cmp.Or(after, f.After)
+		err := c.read(ctx, "/v1/jobs"+query(part), "jobs", &page)
+		return page.Jobs, page.Next, err
+	})
+}
+
+// items yields the items of pages, and fetches each page when the loop gets to it.
+func items[T any](fetch func(after string) (page []T, next string, err error)) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		for after, more := "", true; more; more = after != "" {
+			page, next, err := fetch(after)
+			if err != nil {
+				yield(*new(T), err)
+				return
+			}
+			for i := range page {
+				if !yield(page[i], nil) {
+					return
+				}
+			}
+			after = next
 		}
 	}
 }

@@ -19,6 +19,8 @@ type Receipt struct {
 	// Known is set if the id had a job before the call. It is not set if an earlier request of the call may have made that job.
 	Known    bool     `json:"known"`
 	Warnings []string `json:"warnings"`
+	// Replaced is the id of the waiting job with the same unique key that the job has replaced.
+	Replaced string `json:"replaced"`
 	// SameBody is nil unless the producer has compared the body with that of a known id.
 	SameBody *bool `json:"sameBody"`
 }
