@@ -123,7 +123,7 @@ func references(schema *apiextensionsv1.JSONSchemaProps, path string) string {
 	var fields []string
 	for name := range schema.Properties {
 		// No pod is created with ephemeral containers.
-		if value := references(new(schema.Properties[name]), path+"."+name); value != "" && name != "ephemeralContainers" {
+		if value := references(new(schema.Properties[name]), path+"."+name); value != "" {
 			fields = append(fields, name+": "+value)
 		}
 	}

@@ -55,6 +55,15 @@ type ProducerSpec struct {
 	// +kubebuilder:validation:items:Pattern=`^[a-zA-Z0-9][-a-zA-Z0-9._]*$`
 	PausedLanes *[]string `json:"pausedLanes,omitempty"`
 
+	// Jobs that recur, such as `periodic: [{name: digest, cron: "0 2 * * *", kind: digest}]`. The runs of an entry never
+	// overlap, and only the latest missed run is made up after an outage. A change replaces no pod. The condition
+	// PeriodicLoaded names an entry that the producer cannot use.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=256
+	Periodic *[]PeriodicEntry `json:"periodic,omitempty"`
+
 	// Restricts and encrypts connections to the pods of the Producer and of its pools. If unset, they use mutual TLS.
 	// +optional
 	Security Security `json:"security,omitzero"`
@@ -119,7 +128,7 @@ type ProducerStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// The conditions Ready, Available, Progressing, Degraded, JobsFailing, LanesServed and Secured.
+	// The conditions Ready, Available, Progressing, Degraded, JobsFailing, LanesServed, PeriodicLoaded and Secured.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -42,6 +42,7 @@ func (p *Producer) Validate() field.ErrorList {
 	errs = append(errs, p.Spec.Security.validate(spec.Child("security"))...)
 	errs = append(errs, p.Spec.validateSources(spec)...)
 	errs = append(errs, p.Spec.validateLanes(spec)...)
+	errs = append(errs, p.Spec.validatePeriodic(spec.Child("periodic"))...)
 	return append(errs, p.Spec.Delivery.validate(spec.Child("delivery"))...)
 }
 

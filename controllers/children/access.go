@@ -26,7 +26,7 @@ func HasCallers(pod *corev1.PodSpec) bool { return secretOf(pod, callersVolume) 
 // HasHTTPS reports whether the operator gave a producer's pod a certificate for the intake.
 func HasHTTPS(pod *corev1.PodSpec) bool { return secretOf(pod, httpsVolume) != "" }
 
-// mountAccess gives the producer's container its callers and its lanes, and what intake.tls and intake.auth need.
+// mountAccess gives the producer's container its callers, its lanes and its periodic entries, and what intake.tls and intake.auth need.
 func mountAccess(p *v1alpha1.Producer, pod *corev1.PodSpec, main *corev1.Container) {
 	if tls := p.Spec.Intake.TLS; tls != nil {
 		folder := mountSecret(pod, main, httpsVolume, tls.SecretName,
@@ -34,8 +34,11 @@ func mountAccess(p *v1alpha1.Producer, pod *corev1.PodSpec, main *corev1.Contain
 		setEnv(main, []corev1.EnvVar{{Name: podenv.IntakeTLSDir, Value: folder}})
 	}
 	folder := mountSecret(pod, main, callersVolume, KeysSecret, corev1.KeyToPath{Key: p.Name + CallersEntry, Path: callersFile},
-		corev1.KeyToPath{Key: p.Name + LanesEntry, Path: lanesFile})
-	setEnv(main, []corev1.EnvVar{{Name: podenv.CallersFile, Value: folder + "/" + callersFile}, {Name: podenv.LanesFile, Value: folder + "/" + lanesFile}})
+		corev1.KeyToPath{Key: p.Name + LanesEntry, Path: lanesFile}, corev1.KeyToPath{Key: p.Name + PeriodicEntry, Path: periodicFile})
+	setEnv(main, []corev1.EnvVar{
+		{Name: podenv.CallersFile, Value: folder + "/" + callersFile}, {Name: podenv.LanesFile, Value: folder + "/" + lanesFile},
+		{Name: podenv.PeriodicFile, Value: folder + "/" + periodicFile},
+	})
 	if secret := apiKeysSecret(&p.Spec.Intake); secret != "" { // with all entries, so that a new caller replaces no pod
 		setEnv(main, []corev1.EnvVar{{Name: podenv.APIKeysDir, Value: mountSecret(pod, main, apiKeysVolume, secret)}})
 	}

@@ -101,7 +101,7 @@ func (r *Rendering) Annotation() (string, error) {
 		return r.text, nil
 	}
 	stored := *r
-	stored.Spec.Sources, stored.Spec.Lanes, stored.Spec.PausedLanes = nil, nil, nil // they do not show in the producer's pods
+	stored.Spec.Sources, stored.Spec.Lanes, stored.Spec.PausedLanes, stored.Spec.Periodic = nil, nil, nil, nil // they do not show in the producer's pods
 	text, err := json.Marshal(&stored)
 	if err != nil {
 		return "", fmt.Errorf("encode a pod template: %w", err)
@@ -125,8 +125,11 @@ func (r *Rendering) Changes(p *v1alpha1.Producer) (others, settings []string, er
 	before := r.producer(p)
 	// Report these fields by name, and not the volume, mount and variable that each adds.
 	others = accessChanges(&before.Spec.Intake, &p.Spec.Intake, r.lacks(callersVolume))
-	if usesLanes(p) && !r.hasEnv(func(e corev1ac.EnvVarApplyConfiguration) bool { return ptr.Deref(e.Name, "") == podenv.LanesFile }) {
+	if usesLanes(p) && r.lacksVariable(podenv.LanesFile) {
 		others = append(others, "spec.lanes")
+	}
+	if len(p.Spec.PeriodicList()) > 0 && r.lacksVariable(podenv.PeriodicFile) {
+		others = append(others, "spec.periodic")
 	}
 	if r.madeForAnother(p) {
 		others = append(others, "metadata.namespace or metadata.name")
@@ -161,6 +164,11 @@ func (r *Rendering) madeForAnother(p *v1alpha1.Producer) bool {
 		system := strings.Replace(ptr.Deref(e.Value, ""), ownNamespace, p.Namespace, 1)
 		return ptr.Deref(e.Name, "") == podenv.System && system != SystemName(p.Namespace, p.Name)
 	})
+}
+
+// lacksVariable reports whether the template gives the producer's container no variable of a name.
+func (r *Rendering) lacksVariable(name string) bool {
+	return !r.hasEnv(func(e corev1ac.EnvVarApplyConfiguration) bool { return ptr.Deref(e.Name, "") == name })
 }
 
 // hasEnv reports whether the template gives the producer's container such a variable.

@@ -65,6 +65,27 @@ var examples = map[string]string{
 	"pausedLanes":                          "[webhooks]",
 	"pausedLanes[]":                        "webhooks",
 
+	// Periodic entries
+	"periodic":               "[{name: sync, every: 15s, kind: sync}]",
+	"periodic[]":             "{name: sync, every: 15s, kind: sync}",
+	"periodic[].name":        "digest",
+	"periodic[].cron":        "'0 2 * * *'",
+	"periodic[].timeZone":    "Europe/Berlin",
+	"periodic[].every":       "15s",
+	"periodic[].kind":        "digest",
+	"periodic[].text":        "'7'",
+	"periodic[].base64":      "aGVsbG8=",
+	"periodic[].contentType": "text/csv",
+	"periodic[].header":      "{language: en}",
+	"periodic[].header[]":    "'1'",
+	"periodic[].deadline":    "30m",
+	"periodic[].priority":    "high, normal or low",
+	"periodic[].group":       "'7'",
+	"periodic[].lane":        "pages",
+	"periodic[].tag":         "nightly",
+	"periodic[].after":       "nightly",
+	"periodic[].timeout":     "30s",
+
 	// WorkerPool
 	"producerRef":          "{name: jobs}",
 	"producerRef.name":     "jobs",

@@ -106,7 +106,7 @@ func Run(ctx context.Context, o *Options) error {
 		return err
 	}
 	for _, p := range m.producers {
-		if err := p.writeLanes(p.object); err != nil {
+		if err := p.writeFiles(); err != nil {
 			return err
 		}
 	}

@@ -3,8 +3,6 @@ package dev
 import (
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -44,22 +42,8 @@ func laneFaults(set *manifest.Set, p *v1alpha1.Producer) (notes []string) {
 	return notes
 }
 
-func (p *producer) lanesFile() string { return filepath.Join(filepath.Dir(p.queueDir), "lanes.json") }
-
-// writeLanes replaces the file that the producer follows. A rename does that, so the producer never reads half of it.
 func (p *producer) writeLanes(object *v1alpha1.Producer) error {
-	path := p.lanesFile()
-	err := os.MkdirAll(filepath.Dir(path), 0o700)
-	if err == nil {
-		err = os.WriteFile(path+".new", children.Lanes(object, poolLanes(p.machine.Manifests, p.name)).JSON(), 0o600)
-	}
-	if err == nil {
-		err = os.Rename(path+".new", path)
-	}
-	if err != nil {
-		return fmt.Errorf("write the lanes of Producer %s: %w", p.name, err)
-	}
-	return nil
+	return p.writeFile(lanesFile, children.Lanes(object, poolLanes(p.machine.Manifests, p.name)).JSON())
 }
 
 // pauseLane changes spec.pausedLanes until the end of the run.

@@ -56,7 +56,7 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 	p.commands = func() (commands, error) {
 		settings := p.ports.environment()
 		settings[podenv.QueueDir], settings[podenv.LocalMode] = p.queueDir, m.serverURL
-		settings[podenv.LanesFile] = p.lanesFile()
+		settings[podenv.LanesFile], settings[podenv.PeriodicFile] = p.path(lanesFile), p.path(periodicFile)
 		settings[node.Seeds] = strings.Join(p.members(), ",")
 		if main.stock != nil && m.Run[main.runName] == "" {
 			settings["HOME"] = filepath.Dir(dir) // GoAkt writes files there
@@ -67,6 +67,35 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 	m.console.Reserve(p.pod.Name)
 	_, err = p.commands() // report mistakes before anything starts
 	return p, err
+}
+
+// The files that a producer follows. In a cluster, they come from a Secret.
+const lanesFile, periodicFile = "lanes.json", "periodic.json"
+
+func (p *producer) path(file string) string { return filepath.Join(filepath.Dir(p.queueDir), file) }
+
+// writeFiles gives the producer its lanes and its periodic entries.
+func (p *producer) writeFiles() error {
+	if err := p.writeLanes(p.object); err != nil {
+		return err
+	}
+	return p.writeFile(periodicFile, children.Periodic(p.object))
+}
+
+// writeFile replaces a file that the producer follows. A rename does that, so the producer never reads half of it.
+func (p *producer) writeFile(file string, text []byte) error {
+	path := p.path(file)
+	err := os.MkdirAll(filepath.Dir(path), 0o700)
+	if err == nil {
+		err = os.WriteFile(path+".new", text, 0o600)
+	}
+	if err == nil {
+		err = os.Rename(path+".new", path)
+	}
+	if err != nil {
+		return fmt.Errorf("write %s of Producer %s: %w", file, p.name, err)
+	}
+	return nil
 }
 
 // members returns the gossip addresses of the workers whose cluster a restarted producer joins.
@@ -87,7 +116,9 @@ func producerPod(object *v1alpha1.Producer) *corev1.Pod {
 	template := children.ProducerTemplate(object, children.StockImage{})
 	for i := range template.Spec.Containers { // the intake listens only on loopback, and has no callers
 		c := &template.Spec.Containers[i]
-		c.Env = slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == podenv.CallersFile || e.Name == podenv.LanesFile })
+		c.Env = slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool {
+			return e.Name == podenv.CallersFile || e.Name == podenv.LanesFile || e.Name == podenv.PeriodicFile
+		})
 	}
 	template.Namespace, template.Name = object.Namespace, children.ProducerName(object.Name)
 	return place(&corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec})

@@ -1170,6 +1170,289 @@ spec:
                 nullable: true
                 type: array
                 x-kubernetes-list-type: set
+              periodic:
+                anyOf:
+                - enum:
+                  - 'a list, such as periodic: [{name: sync, every: 15s, kind: sync}]'
+                - not:
+                    maxItems: 0
+                    minItems: 1
+                description: 'Jobs that recur, such as `periodic: [{name: digest,
+                  cron: "0 2 * * *", kind: digest}]`. The runs of an entry never overlap,
+                  and only the latest missed run is made up after an outage. A change
+                  replaces no pod. The condition PeriodicLoaded names an entry that
+                  the producer cannot use.'
+                items:
+                  anyOf:
+                  - enum:
+                    - 'a map, such as {name: sync, every: 15s, kind: sync}'
+                  - not:
+                      maxProperties: 0
+                      minProperties: 1
+                  description: PeriodicEntry makes a job at each time of a schedule.
+                    Its JSON is also what PUT /v1/periodic/{name} takes.
+                  properties:
+                    after:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as nightly: put it in quotes if it is a
+                          number or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: A tag. Each run waits until no job with that tag
+                        is unfinished.
+                      nullable: true
+                      type: string
+                    base64:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as aGVsbG8=: put it in quotes if it is a
+                          number or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: The payload in base64.
+                      nullable: true
+                      type: string
+                    contentType:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as text/csv: put it in quotes if it is a
+                          number or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: Media type of the payload. Defaults to `application/json`
+                        for json, and to `text/plain` for text.
+                      nullable: true
+                      type: string
+                    cron:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as ''0 2 * * *'': put it in quotes if it
+                          is a number or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: The due times as a cron expression of five fields,
+                        such as `"0 2 * * *"`, or as a name such as `"@daily"`. Set
+                        either cron or every.
+                      nullable: true
+                      type: string
+                    deadline:
+                      anyOf:
+                      - enum:
+                        - a duration with the unit ms, s, m or h, such as 30m
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: A run is canceled this long after its due time
+                        unless it has ended, such as `30m`. Defaults to no deadline.
+                      maxLength: 20
+                      nullable: true
+                      type: string
+                      x-kubernetes-validations:
+                      - message: deadline must be a duration between 1s and 8784h,
+                          such as 30m
+                        rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                          && duration(self) >= duration('1s') && duration(self) <=
+                          duration('8784h')
+                    every:
+                      anyOf:
+                      - enum:
+                        - a duration with the unit ms, s, m or h, such as 15s
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: Time between two runs, such as `15s` or `6h`. The
+                        first run is due that long after the entry was added.
+                      maxLength: 20
+                      nullable: true
+                      type: string
+                      x-kubernetes-validations:
+                      - message: every must be a duration between 1s and 8784h, such
+                          as 15s, or 24h for a day
+                        rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                          && duration(self) >= duration('1s') && duration(self) <=
+                          duration('8784h')
+                    group:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as ''7'': put it in quotes if it is a number
+                          or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: Group of each run, such as a tenant's name.
+                      nullable: true
+                      type: string
+                    header:
+                      additionalProperties:
+                        anyOf:
+                        - enum:
+                          - 'a string, such as ''1'': put it in quotes if it is a
+                            number or a word like true, yes or off'
+                        - not:
+                            maxLength: 0
+                            minLength: 1
+                        type: string
+                      anyOf:
+                      - enum:
+                        - 'a map, such as header: {language: en}'
+                      - not:
+                          maxProperties: 0
+                          minProperties: 1
+                      description: 'Headers for the handler, such as `{language: en}`.'
+                      nullable: true
+                      type: object
+                    json:
+                      description: 'The payload as any JSON value, such as `{full:
+                        false}`. Set at most one of json, text and base64. Without
+                        them, the payload is empty. It may have 64 KiB together with
+                        the headers.'
+                      nullable: true
+                      x-kubernetes-preserve-unknown-fields: true
+                    kind:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as digest: put it in quotes if it is a number
+                          or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: The header `kind` of each run, which selects its
+                        handler and its lane.
+                      nullable: true
+                      type: string
+                    lane:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as pages: put it in quotes if it is a number
+                          or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: Lane of each run. Defaults to the lane that takes
+                        its kind.
+                      nullable: true
+                      type: string
+                    maxAttempts:
+                      anyOf:
+                      - enum:
+                        - a whole number without a unit or quotes, such as 3
+                      - multipleOf: 1
+                        not:
+                          maximum: 0
+                          minimum: 1
+                      description: Maximum number of attempts of a run. Defaults to
+                        that of its lane.
+                      format: int32
+                      nullable: true
+                      type: integer
+                      x-kubernetes-validations:
+                      - message: maxAttempts must be between 1 and 1000
+                        rule: self >= 1 && self <= 1000
+                    name:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as digest: put it in quotes if it is a number
+                          or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: Name of the entry, such as `digest`. The id of
+                        a run is this name and its due time, such as `digest@2027-03-01T01:00:00Z`.
+                      maxLength: 100
+                      type: string
+                      x-kubernetes-validations:
+                      - message: the name of an entry must be letters, digits, dashes,
+                          dots, colons or underscores, and begin with a letter or
+                          digit, such as digest
+                        rule: self.matches('^[a-zA-Z0-9][-a-zA-Z0-9._:]*$')
+                    priority:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as high, normal or low: put it in quotes
+                          if it is a number or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: 'Priority of each run: `high`, `normal` or `low`.
+                        Defaults to `normal`.'
+                      nullable: true
+                      type: string
+                    tag:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as nightly: put it in quotes if it is a
+                          number or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: Tag of each run.
+                      nullable: true
+                      type: string
+                    text:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as ''7'': put it in quotes if it is a number
+                          or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: The payload as a string.
+                      nullable: true
+                      type: string
+                    timeZone:
+                      anyOf:
+                      - enum:
+                        - 'a string, such as Europe/Berlin: put it in quotes if it
+                          is a number or a word like true, yes or off'
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: IANA time zone of cron, such as `Europe/Berlin`.
+                        Defaults to UTC.
+                      nullable: true
+                      type: string
+                    timeout:
+                      anyOf:
+                      - enum:
+                        - a duration with the unit ms, s, m or h, such as 30s
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: Time limit of one attempt, such as `30s` or `2h`.
+                        Defaults to the jobTimeout of its lane.
+                      maxLength: 20
+                      nullable: true
+                      type: string
+                      x-kubernetes-validations:
+                      - message: timeout must be a duration between 1s and 168h, such
+                          as 30s or 2h
+                        rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                          && duration(self) >= duration('1s') && duration(self) <=
+                          duration('168h')
+                  required:
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - message: 'set exactly one of cron and every, such as cron: ''0
+                      2 * * *'' or every: 15s'
+                    rule: has(self.cron) != has(self.every)
+                  - message: timeZone is only for cron, because every follows real
+                      time
+                    rule: '!has(self.timeZone) || !has(self.every)'
+                  - message: set at most one of json, text and base64
+                    rule: '(has(dyn(self).json) ? 1 : 0) + (has(self.text) ? 1 : 0)
+                      + (has(self.base64) ? 1 : 0) <= 1'
+                maxItems: 256
+                nullable: true
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               queue:
                 anyOf:
                 - enum:
@@ -1651,8 +1934,6 @@ spec:
                           - not:
                               maxProperties: 0
                               minProperties: 1
-                          description: NetworkPeer has the fields of Kubernetes' NetworkPolicyPeer,
-                            with the bounds that validation rules need.
                           properties:
                             ipBlock:
                               anyOf:
@@ -1661,8 +1942,6 @@ spec:
                               - not:
                                   maxProperties: 0
                                   minProperties: 1
-                              description: Selects clients outside the cluster by
-                                their addresses.
                               nullable: true
                               properties:
                                 cidr:
@@ -1674,7 +1953,6 @@ spec:
                                   - not:
                                       maxLength: 0
                                       minLength: 1
-                                  description: The network, such as 10.0.0.0/8.
                                   maxLength: 49
                                   type: string
                                   x-kubernetes-validations:
@@ -1690,8 +1968,6 @@ spec:
                                   - not:
                                       maxItems: 0
                                       minItems: 1
-                                  description: Smaller networks inside cidr that are
-                                    not selected.
                                   items:
                                     anyOf:
                                     - enum:
@@ -1724,8 +2000,6 @@ spec:
                               - not:
                                   maxProperties: 0
                                   minProperties: 1
-                              description: Selects namespaces by their labels, such
-                                as kubernetes.io/metadata.name. `{}` selects all namespaces.
                               nullable: true
                               properties:
                                 matchExpressions:
@@ -1736,8 +2010,6 @@ spec:
                                   - not:
                                       maxItems: 0
                                       minItems: 1
-                                  description: matchExpressions is a list of label
-                                    selector requirements. The requirements are ANDed.
                                   items:
                                     anyOf:
                                     - enum:
@@ -1745,9 +2017,6 @@ spec:
                                     - not:
                                         maxProperties: 0
                                         minProperties: 1
-                                    description: A label selector requirement is a
-                                      selector that contains values, a key, and an
-                                      operator that relates the key and values.
                                     properties:
                                       key:
                                         anyOf:
@@ -1758,8 +2027,6 @@ spec:
                                         - not:
                                             maxLength: 0
                                             minLength: 1
-                                        description: key is the label key that the
-                                          selector applies to.
                                         type: string
                                       operator:
                                         anyOf:
@@ -1770,9 +2037,6 @@ spec:
                                         - not:
                                             maxLength: 0
                                             minLength: 1
-                                        description: operator represents a key's relationship
-                                          to a set of values. Valid operators are
-                                          In, NotIn, Exists and DoesNotExist.
                                         type: string
                                       values:
                                         anyOf:
@@ -1781,12 +2045,6 @@ spec:
                                         - not:
                                             maxItems: 0
                                             minItems: 1
-                                        description: values is an array of string
-                                          values. If the operator is In or NotIn,
-                                          the values array must be non-empty. If the
-                                          operator is Exists or DoesNotExist, the
-                                          values array must be empty. This array is
-                                          replaced during a strategic merge patch.
                                         items:
                                           anyOf:
                                           - enum:
@@ -1824,12 +2082,6 @@ spec:
                                   - not:
                                       maxProperties: 0
                                       minProperties: 1
-                                  description: matchLabels is a map of {key,value}
-                                    pairs. A single {key,value} in the matchLabels
-                                    map is equivalent to an element of matchExpressions,
-                                    whose key field is "key", the operator is "In",
-                                    and the values array contains only "value". The
-                                    requirements are ANDed.
                                   nullable: true
                                   type: object
                               type: object
@@ -1849,8 +2101,6 @@ spec:
                               - not:
                                   maxProperties: 0
                                   minProperties: 1
-                              description: Selects pods by their labels. Without namespaceSelector,
-                                it selects in the Producer's namespace.
                               nullable: true
                               properties:
                                 matchExpressions:
@@ -1861,8 +2111,6 @@ spec:
                                   - not:
                                       maxItems: 0
                                       minItems: 1
-                                  description: matchExpressions is a list of label
-                                    selector requirements. The requirements are ANDed.
                                   items:
                                     anyOf:
                                     - enum:
@@ -1870,9 +2118,6 @@ spec:
                                     - not:
                                         maxProperties: 0
                                         minProperties: 1
-                                    description: A label selector requirement is a
-                                      selector that contains values, a key, and an
-                                      operator that relates the key and values.
                                     properties:
                                       key:
                                         anyOf:
@@ -1883,8 +2128,6 @@ spec:
                                         - not:
                                             maxLength: 0
                                             minLength: 1
-                                        description: key is the label key that the
-                                          selector applies to.
                                         type: string
                                       operator:
                                         anyOf:
@@ -1895,9 +2138,6 @@ spec:
                                         - not:
                                             maxLength: 0
                                             minLength: 1
-                                        description: operator represents a key's relationship
-                                          to a set of values. Valid operators are
-                                          In, NotIn, Exists and DoesNotExist.
                                         type: string
                                       values:
                                         anyOf:
@@ -1906,12 +2146,6 @@ spec:
                                         - not:
                                             maxItems: 0
                                             minItems: 1
-                                        description: values is an array of string
-                                          values. If the operator is In or NotIn,
-                                          the values array must be non-empty. If the
-                                          operator is Exists or DoesNotExist, the
-                                          values array must be empty. This array is
-                                          replaced during a strategic merge patch.
                                         items:
                                           anyOf:
                                           - enum:
@@ -1949,12 +2183,6 @@ spec:
                                   - not:
                                       maxProperties: 0
                                       minProperties: 1
-                                  description: matchLabels is a map of {key,value}
-                                    pairs. A single {key,value} in the matchLabels
-                                    map is equivalent to an element of matchExpressions,
-                                    whose key field is "key", the operator is "In",
-                                    and the values array contains only "value". The
-                                    requirements are ANDed.
                                   nullable: true
                                   type: object
                               type: object
@@ -2000,8 +2228,6 @@ spec:
                           - not:
                               maxProperties: 0
                               minProperties: 1
-                          description: NetworkPeer has the fields of Kubernetes' NetworkPolicyPeer,
-                            with the bounds that validation rules need.
                           properties:
                             ipBlock:
                               anyOf:
@@ -2010,8 +2236,6 @@ spec:
                               - not:
                                   maxProperties: 0
                                   minProperties: 1
-                              description: Selects clients outside the cluster by
-                                their addresses.
                               nullable: true
                               properties:
                                 cidr:
@@ -2023,7 +2247,6 @@ spec:
                                   - not:
                                       maxLength: 0
                                       minLength: 1
-                                  description: The network, such as 10.0.0.0/8.
                                   maxLength: 49
                                   type: string
                                   x-kubernetes-validations:
@@ -2039,8 +2262,6 @@ spec:
                                   - not:
                                       maxItems: 0
                                       minItems: 1
-                                  description: Smaller networks inside cidr that are
-                                    not selected.
                                   items:
                                     anyOf:
                                     - enum:
@@ -2073,8 +2294,6 @@ spec:
                               - not:
                                   maxProperties: 0
                                   minProperties: 1
-                              description: Selects namespaces by their labels, such
-                                as kubernetes.io/metadata.name. `{}` selects all namespaces.
                               nullable: true
                               properties:
                                 matchExpressions:
@@ -2085,8 +2304,6 @@ spec:
                                   - not:
                                       maxItems: 0
                                       minItems: 1
-                                  description: matchExpressions is a list of label
-                                    selector requirements. The requirements are ANDed.
                                   items:
                                     anyOf:
                                     - enum:
@@ -2094,9 +2311,6 @@ spec:
                                     - not:
                                         maxProperties: 0
                                         minProperties: 1
-                                    description: A label selector requirement is a
-                                      selector that contains values, a key, and an
-                                      operator that relates the key and values.
                                     properties:
                                       key:
                                         anyOf:
@@ -2107,8 +2321,6 @@ spec:
                                         - not:
                                             maxLength: 0
                                             minLength: 1
-                                        description: key is the label key that the
-                                          selector applies to.
                                         type: string
                                       operator:
                                         anyOf:
@@ -2119,9 +2331,6 @@ spec:
                                         - not:
                                             maxLength: 0
                                             minLength: 1
-                                        description: operator represents a key's relationship
-                                          to a set of values. Valid operators are
-                                          In, NotIn, Exists and DoesNotExist.
                                         type: string
                                       values:
                                         anyOf:
@@ -2130,12 +2339,6 @@ spec:
                                         - not:
                                             maxItems: 0
                                             minItems: 1
-                                        description: values is an array of string
-                                          values. If the operator is In or NotIn,
-                                          the values array must be non-empty. If the
-                                          operator is Exists or DoesNotExist, the
-                                          values array must be empty. This array is
-                                          replaced during a strategic merge patch.
                                         items:
                                           anyOf:
                                           - enum:
@@ -2173,12 +2376,6 @@ spec:
                                   - not:
                                       maxProperties: 0
                                       minProperties: 1
-                                  description: matchLabels is a map of {key,value}
-                                    pairs. A single {key,value} in the matchLabels
-                                    map is equivalent to an element of matchExpressions,
-                                    whose key field is "key", the operator is "In",
-                                    and the values array contains only "value". The
-                                    requirements are ANDed.
                                   nullable: true
                                   type: object
                               type: object
@@ -2198,8 +2395,6 @@ spec:
                               - not:
                                   maxProperties: 0
                                   minProperties: 1
-                              description: Selects pods by their labels. Without namespaceSelector,
-                                it selects in the Producer's namespace.
                               nullable: true
                               properties:
                                 matchExpressions:
@@ -2210,8 +2405,6 @@ spec:
                                   - not:
                                       maxItems: 0
                                       minItems: 1
-                                  description: matchExpressions is a list of label
-                                    selector requirements. The requirements are ANDed.
                                   items:
                                     anyOf:
                                     - enum:
@@ -2219,9 +2412,6 @@ spec:
                                     - not:
                                         maxProperties: 0
                                         minProperties: 1
-                                    description: A label selector requirement is a
-                                      selector that contains values, a key, and an
-                                      operator that relates the key and values.
                                     properties:
                                       key:
                                         anyOf:
@@ -2232,8 +2422,6 @@ spec:
                                         - not:
                                             maxLength: 0
                                             minLength: 1
-                                        description: key is the label key that the
-                                          selector applies to.
                                         type: string
                                       operator:
                                         anyOf:
@@ -2244,9 +2432,6 @@ spec:
                                         - not:
                                             maxLength: 0
                                             minLength: 1
-                                        description: operator represents a key's relationship
-                                          to a set of values. Valid operators are
-                                          In, NotIn, Exists and DoesNotExist.
                                         type: string
                                       values:
                                         anyOf:
@@ -2255,12 +2440,6 @@ spec:
                                         - not:
                                             maxItems: 0
                                             minItems: 1
-                                        description: values is an array of string
-                                          values. If the operator is In or NotIn,
-                                          the values array must be non-empty. If the
-                                          operator is Exists or DoesNotExist, the
-                                          values array must be empty. This array is
-                                          replaced during a strategic merge patch.
                                         items:
                                           anyOf:
                                           - enum:
@@ -2298,12 +2477,6 @@ spec:
                                   - not:
                                       maxProperties: 0
                                       minProperties: 1
-                                  description: matchLabels is a map of {key,value}
-                                    pairs. A single {key,value} in the matchLabels
-                                    map is equivalent to an element of matchExpressions,
-                                    whose key field is "key", the operator is "In",
-                                    and the values array contains only "value". The
-                                    requirements are ANDed.
                                   nullable: true
                                   type: object
                               type: object
@@ -8257,948 +8430,11 @@ spec:
                         type: boolean
                       ephemeralContainers:
                         items:
-                          properties:
-                            args:
-                              items:
-                                type: string
-                              nullable: true
-                              type: array
-                              x-kubernetes-list-type: atomic
-                            command:
-                              items:
-                                type: string
-                              nullable: true
-                              type: array
-                              x-kubernetes-list-type: atomic
-                            env:
-                              items:
-                                properties:
-                                  name:
-                                    type: string
-                                  value:
-                                    nullable: true
-                                    type: string
-                                  valueFrom:
-                                    nullable: true
-                                    properties:
-                                      configMapKeyRef:
-                                        nullable: true
-                                        properties:
-                                          key:
-                                            type: string
-                                          name:
-                                            nullable: true
-                                            type: string
-                                          optional:
-                                            nullable: true
-                                            type: boolean
-                                        required:
-                                        - key
-                                        type: object
-                                        x-kubernetes-map-type: atomic
-                                      fieldRef:
-                                        nullable: true
-                                        properties:
-                                          apiVersion:
-                                            nullable: true
-                                            type: string
-                                          fieldPath:
-                                            type: string
-                                        required:
-                                        - fieldPath
-                                        type: object
-                                        x-kubernetes-map-type: atomic
-                                      fileKeyRef:
-                                        nullable: true
-                                        properties:
-                                          key:
-                                            type: string
-                                          optional:
-                                            default: false
-                                            type: boolean
-                                          path:
-                                            type: string
-                                          volumeName:
-                                            type: string
-                                        required:
-                                        - key
-                                        - path
-                                        - volumeName
-                                        type: object
-                                        x-kubernetes-map-type: atomic
-                                      resourceFieldRef:
-                                        nullable: true
-                                        properties:
-                                          containerName:
-                                            nullable: true
-                                            type: string
-                                          divisor:
-                                            maxItems: 0
-                                            maxProperties: 0
-                                            minItems: 1
-                                            minProperties: 1
-                                            not:
-                                              enum:
-                                              - true
-                                              - false
-                                            nullable: true
-                                            pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
-                                            x-kubernetes-preserve-unknown-fields: true
-                                          resource:
-                                            type: string
-                                        required:
-                                        - resource
-                                        type: object
-                                        x-kubernetes-map-type: atomic
-                                      secretKeyRef:
-                                        nullable: true
-                                        properties:
-                                          key:
-                                            type: string
-                                          name:
-                                            nullable: true
-                                            type: string
-                                          optional:
-                                            nullable: true
-                                            type: boolean
-                                        required:
-                                        - key
-                                        type: object
-                                        x-kubernetes-map-type: atomic
-                                    type: object
-                                required:
-                                - name
-                                type: object
-                              nullable: true
-                              type: array
-                              x-kubernetes-list-map-keys:
-                              - name
-                              x-kubernetes-list-type: map
-                            envFrom:
-                              items:
-                                properties:
-                                  configMapRef:
-                                    nullable: true
-                                    properties:
-                                      name:
-                                        nullable: true
-                                        type: string
-                                      optional:
-                                        nullable: true
-                                        type: boolean
-                                    type: object
-                                    x-kubernetes-map-type: atomic
-                                  prefix:
-                                    nullable: true
-                                    type: string
-                                  secretRef:
-                                    nullable: true
-                                    properties:
-                                      name:
-                                        nullable: true
-                                        type: string
-                                      optional:
-                                        nullable: true
-                                        type: boolean
-                                    type: object
-                                    x-kubernetes-map-type: atomic
-                                type: object
-                              nullable: true
-                              type: array
-                              x-kubernetes-list-type: atomic
-                            image:
-                              nullable: true
-                              type: string
-                            imagePullPolicy:
-                              nullable: true
-                              type: string
-                            lifecycle:
-                              nullable: true
-                              properties:
-                                postStart:
-                                  nullable: true
-                                  properties:
-                                    exec:
-                                      nullable: true
-                                      properties:
-                                        command:
-                                          items:
-                                            type: string
-                                          nullable: true
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                      type: object
-                                    httpGet:
-                                      nullable: true
-                                      properties:
-                                        host:
-                                          nullable: true
-                                          type: string
-                                        httpHeaders:
-                                          items:
-                                            properties:
-                                              name:
-                                                type: string
-                                              value:
-                                                type: string
-                                            required:
-                                            - name
-                                            - value
-                                            type: object
-                                          nullable: true
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        path:
-                                          nullable: true
-                                          type: string
-                                        port:
-                                          anyOf:
-                                          - type: integer
-                                          - type: string
-                                          maximum: 2147483647
-                                          minimum: -2147483648
-                                          x-kubernetes-int-or-string: true
-                                        protocol:
-                                          nullable: true
-                                          type: string
-                                        scheme:
-                                          nullable: true
-                                          type: string
-                                      required:
-                                      - port
-                                      type: object
-                                    sleep:
-                                      nullable: true
-                                      properties:
-                                        seconds:
-                                          format: int64
-                                          type: integer
-                                      required:
-                                      - seconds
-                                      type: object
-                                    tcpSocket:
-                                      nullable: true
-                                      properties:
-                                        host:
-                                          nullable: true
-                                          type: string
-                                        port:
-                                          anyOf:
-                                          - type: integer
-                                          - type: string
-                                          maximum: 2147483647
-                                          minimum: -2147483648
-                                          x-kubernetes-int-or-string: true
-                                      required:
-                                      - port
-                                      type: object
-                                  type: object
-                                preStop:
-                                  nullable: true
-                                  properties:
-                                    exec:
-                                      nullable: true
-                                      properties:
-                                        command:
-                                          items:
-                                            type: string
-                                          nullable: true
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                      type: object
-                                    httpGet:
-                                      nullable: true
-                                      properties:
-                                        host:
-                                          nullable: true
-                                          type: string
-                                        httpHeaders:
-                                          items:
-                                            properties:
-                                              name:
-                                                type: string
-                                              value:
-                                                type: string
-                                            required:
-                                            - name
-                                            - value
-                                            type: object
-                                          nullable: true
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        path:
-                                          nullable: true
-                                          type: string
-                                        port:
-                                          anyOf:
-                                          - type: integer
-                                          - type: string
-                                          maximum: 2147483647
-                                          minimum: -2147483648
-                                          x-kubernetes-int-or-string: true
-                                        protocol:
-                                          nullable: true
-                                          type: string
-                                        scheme:
-                                          nullable: true
-                                          type: string
-                                      required:
-                                      - port
-                                      type: object
-                                    sleep:
-                                      nullable: true
-                                      properties:
-                                        seconds:
-                                          format: int64
-                                          type: integer
-                                      required:
-                                      - seconds
-                                      type: object
-                                    tcpSocket:
-                                      nullable: true
-                                      properties:
-                                        host:
-                                          nullable: true
-                                          type: string
-                                        port:
-                                          anyOf:
-                                          - type: integer
-                                          - type: string
-                                          maximum: 2147483647
-                                          minimum: -2147483648
-                                          x-kubernetes-int-or-string: true
-                                      required:
-                                      - port
-                                      type: object
-                                  type: object
-                                stopSignal:
-                                  nullable: true
-                                  type: string
-                              type: object
-                            livenessProbe:
-                              nullable: true
-                              properties:
-                                exec:
-                                  nullable: true
-                                  properties:
-                                    command:
-                                      items:
-                                        type: string
-                                      nullable: true
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                  type: object
-                                failureThreshold:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                grpc:
-                                  nullable: true
-                                  properties:
-                                    mode:
-                                      nullable: true
-                                      type: string
-                                    port:
-                                      format: int32
-                                      type: integer
-                                    service:
-                                      default: ""
-                                      type: string
-                                  required:
-                                  - port
-                                  type: object
-                                httpGet:
-                                  nullable: true
-                                  properties:
-                                    host:
-                                      nullable: true
-                                      type: string
-                                    httpHeaders:
-                                      items:
-                                        properties:
-                                          name:
-                                            type: string
-                                          value:
-                                            type: string
-                                        required:
-                                        - name
-                                        - value
-                                        type: object
-                                      nullable: true
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    path:
-                                      nullable: true
-                                      type: string
-                                    port:
-                                      anyOf:
-                                      - type: integer
-                                      - type: string
-                                      maximum: 2147483647
-                                      minimum: -2147483648
-                                      x-kubernetes-int-or-string: true
-                                    protocol:
-                                      nullable: true
-                                      type: string
-                                    scheme:
-                                      nullable: true
-                                      type: string
-                                  required:
-                                  - port
-                                  type: object
-                                initialDelaySeconds:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                periodSeconds:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                successThreshold:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                tcpSocket:
-                                  nullable: true
-                                  properties:
-                                    host:
-                                      nullable: true
-                                      type: string
-                                    port:
-                                      anyOf:
-                                      - type: integer
-                                      - type: string
-                                      maximum: 2147483647
-                                      minimum: -2147483648
-                                      x-kubernetes-int-or-string: true
-                                  required:
-                                  - port
-                                  type: object
-                                terminationGracePeriodSeconds:
-                                  format: int64
-                                  nullable: true
-                                  type: integer
-                                timeoutSeconds:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                              type: object
-                            name:
-                              type: string
-                            ports:
-                              items:
-                                properties:
-                                  containerPort:
-                                    format: int32
-                                    type: integer
-                                  hostIP:
-                                    nullable: true
-                                    type: string
-                                  hostPort:
-                                    format: int32
-                                    nullable: true
-                                    type: integer
-                                  name:
-                                    nullable: true
-                                    type: string
-                                  protocol:
-                                    default: TCP
-                                    type: string
-                                required:
-                                - containerPort
-                                type: object
-                              nullable: true
-                              type: array
-                              x-kubernetes-list-map-keys:
-                              - containerPort
-                              - protocol
-                              x-kubernetes-list-type: map
-                            readinessProbe:
-                              nullable: true
-                              properties:
-                                exec:
-                                  nullable: true
-                                  properties:
-                                    command:
-                                      items:
-                                        type: string
-                                      nullable: true
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                  type: object
-                                failureThreshold:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                grpc:
-                                  nullable: true
-                                  properties:
-                                    mode:
-                                      nullable: true
-                                      type: string
-                                    port:
-                                      format: int32
-                                      type: integer
-                                    service:
-                                      default: ""
-                                      type: string
-                                  required:
-                                  - port
-                                  type: object
-                                httpGet:
-                                  nullable: true
-                                  properties:
-                                    host:
-                                      nullable: true
-                                      type: string
-                                    httpHeaders:
-                                      items:
-                                        properties:
-                                          name:
-                                            type: string
-                                          value:
-                                            type: string
-                                        required:
-                                        - name
-                                        - value
-                                        type: object
-                                      nullable: true
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    path:
-                                      nullable: true
-                                      type: string
-                                    port:
-                                      anyOf:
-                                      - type: integer
-                                      - type: string
-                                      maximum: 2147483647
-                                      minimum: -2147483648
-                                      x-kubernetes-int-or-string: true
-                                    protocol:
-                                      nullable: true
-                                      type: string
-                                    scheme:
-                                      nullable: true
-                                      type: string
-                                  required:
-                                  - port
-                                  type: object
-                                initialDelaySeconds:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                periodSeconds:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                successThreshold:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                tcpSocket:
-                                  nullable: true
-                                  properties:
-                                    host:
-                                      nullable: true
-                                      type: string
-                                    port:
-                                      anyOf:
-                                      - type: integer
-                                      - type: string
-                                      maximum: 2147483647
-                                      minimum: -2147483648
-                                      x-kubernetes-int-or-string: true
-                                  required:
-                                  - port
-                                  type: object
-                                terminationGracePeriodSeconds:
-                                  format: int64
-                                  nullable: true
-                                  type: integer
-                                timeoutSeconds:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                              type: object
-                            resizePolicy:
-                              items:
-                                properties:
-                                  resourceName:
-                                    type: string
-                                  restartPolicy:
-                                    type: string
-                                required:
-                                - resourceName
-                                - restartPolicy
-                                type: object
-                              nullable: true
-                              type: array
-                              x-kubernetes-list-type: atomic
-                            resources:
-                              nullable: true
-                              properties:
-                                claims:
-                                  items:
-                                    properties:
-                                      name:
-                                        type: string
-                                      request:
-                                        nullable: true
-                                        type: string
-                                    required:
-                                    - name
-                                    type: object
-                                  nullable: true
-                                  type: array
-                                  x-kubernetes-list-map-keys:
-                                  - name
-                                  x-kubernetes-list-type: map
-                                limits:
-                                  additionalProperties:
-                                    maxItems: 0
-                                    maxProperties: 0
-                                    minItems: 1
-                                    minProperties: 1
-                                    not:
-                                      enum:
-                                      - true
-                                      - false
-                                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
-                                    x-kubernetes-preserve-unknown-fields: true
-                                  nullable: true
-                                  type: object
-                                requests:
-                                  additionalProperties:
-                                    maxItems: 0
-                                    maxProperties: 0
-                                    minItems: 1
-                                    minProperties: 1
-                                    not:
-                                      enum:
-                                      - true
-                                      - false
-                                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
-                                    x-kubernetes-preserve-unknown-fields: true
-                                  nullable: true
-                                  type: object
-                              type: object
-                            restartPolicy:
-                              nullable: true
-                              type: string
-                            restartPolicyRules:
-                              items:
-                                properties:
-                                  action:
-                                    type: string
-                                  exitCodes:
-                                    nullable: true
-                                    properties:
-                                      operator:
-                                        type: string
-                                      values:
-                                        items:
-                                          format: int32
-                                          type: integer
-                                        nullable: true
-                                        type: array
-                                        x-kubernetes-list-type: set
-                                    required:
-                                    - operator
-                                    type: object
-                                required:
-                                - action
-                                type: object
-                              nullable: true
-                              type: array
-                              x-kubernetes-list-type: atomic
-                            securityContext:
-                              nullable: true
-                              properties:
-                                allowPrivilegeEscalation:
-                                  nullable: true
-                                  type: boolean
-                                appArmorProfile:
-                                  nullable: true
-                                  properties:
-                                    localhostProfile:
-                                      nullable: true
-                                      type: string
-                                    type:
-                                      type: string
-                                  required:
-                                  - type
-                                  type: object
-                                capabilities:
-                                  nullable: true
-                                  properties:
-                                    add:
-                                      items:
-                                        type: string
-                                      nullable: true
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    drop:
-                                      items:
-                                        type: string
-                                      nullable: true
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                  type: object
-                                privileged:
-                                  nullable: true
-                                  type: boolean
-                                procMount:
-                                  nullable: true
-                                  type: string
-                                readOnlyRootFilesystem:
-                                  nullable: true
-                                  type: boolean
-                                runAsGroup:
-                                  format: int64
-                                  nullable: true
-                                  type: integer
-                                runAsNonRoot:
-                                  nullable: true
-                                  type: boolean
-                                runAsUser:
-                                  format: int64
-                                  nullable: true
-                                  type: integer
-                                seLinuxOptions:
-                                  nullable: true
-                                  properties:
-                                    level:
-                                      nullable: true
-                                      type: string
-                                    role:
-                                      nullable: true
-                                      type: string
-                                    type:
-                                      nullable: true
-                                      type: string
-                                    user:
-                                      nullable: true
-                                      type: string
-                                  type: object
-                                seccompProfile:
-                                  nullable: true
-                                  properties:
-                                    localhostProfile:
-                                      nullable: true
-                                      type: string
-                                    type:
-                                      type: string
-                                  required:
-                                  - type
-                                  type: object
-                                windowsOptions:
-                                  nullable: true
-                                  properties:
-                                    gmsaCredentialSpec:
-                                      nullable: true
-                                      type: string
-                                    gmsaCredentialSpecName:
-                                      nullable: true
-                                      type: string
-                                    hostProcess:
-                                      nullable: true
-                                      type: boolean
-                                    runAsUserName:
-                                      nullable: true
-                                      type: string
-                                  type: object
-                              type: object
-                            startupProbe:
-                              nullable: true
-                              properties:
-                                exec:
-                                  nullable: true
-                                  properties:
-                                    command:
-                                      items:
-                                        type: string
-                                      nullable: true
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                  type: object
-                                failureThreshold:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                grpc:
-                                  nullable: true
-                                  properties:
-                                    mode:
-                                      nullable: true
-                                      type: string
-                                    port:
-                                      format: int32
-                                      type: integer
-                                    service:
-                                      default: ""
-                                      type: string
-                                  required:
-                                  - port
-                                  type: object
-                                httpGet:
-                                  nullable: true
-                                  properties:
-                                    host:
-                                      nullable: true
-                                      type: string
-                                    httpHeaders:
-                                      items:
-                                        properties:
-                                          name:
-                                            type: string
-                                          value:
-                                            type: string
-                                        required:
-                                        - name
-                                        - value
-                                        type: object
-                                      nullable: true
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    path:
-                                      nullable: true
-                                      type: string
-                                    port:
-                                      anyOf:
-                                      - type: integer
-                                      - type: string
-                                      maximum: 2147483647
-                                      minimum: -2147483648
-                                      x-kubernetes-int-or-string: true
-                                    protocol:
-                                      nullable: true
-                                      type: string
-                                    scheme:
-                                      nullable: true
-                                      type: string
-                                  required:
-                                  - port
-                                  type: object
-                                initialDelaySeconds:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                periodSeconds:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                successThreshold:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                                tcpSocket:
-                                  nullable: true
-                                  properties:
-                                    host:
-                                      nullable: true
-                                      type: string
-                                    port:
-                                      anyOf:
-                                      - type: integer
-                                      - type: string
-                                      maximum: 2147483647
-                                      minimum: -2147483648
-                                      x-kubernetes-int-or-string: true
-                                  required:
-                                  - port
-                                  type: object
-                                terminationGracePeriodSeconds:
-                                  format: int64
-                                  nullable: true
-                                  type: integer
-                                timeoutSeconds:
-                                  format: int32
-                                  nullable: true
-                                  type: integer
-                              type: object
-                            stdin:
-                              nullable: true
-                              type: boolean
-                            stdinOnce:
-                              nullable: true
-                              type: boolean
-                            targetContainerName:
-                              nullable: true
-                              type: string
-                            terminationMessagePath:
-                              nullable: true
-                              type: string
-                            terminationMessagePolicy:
-                              nullable: true
-                              type: string
-                            tty:
-                              nullable: true
-                              type: boolean
-                            volumeDevices:
-                              items:
-                                properties:
-                                  devicePath:
-                                    type: string
-                                  name:
-                                    type: string
-                                required:
-                                - devicePath
-                                - name
-                                type: object
-                              nullable: true
-                              type: array
-                              x-kubernetes-list-map-keys:
-                              - devicePath
-                              x-kubernetes-list-type: map
-                            volumeMounts:
-                              items:
-                                properties:
-                                  bindMountOptions:
-                                    items:
-                                      type: string
-                                    nullable: true
-                                    type: array
-                                    x-kubernetes-list-type: set
-                                  mountPath:
-                                    type: string
-                                  mountPropagation:
-                                    nullable: true
-                                    type: string
-                                  name:
-                                    type: string
-                                  readOnly:
-                                    nullable: true
-                                    type: boolean
-                                  recursiveReadOnly:
-                                    nullable: true
-                                    type: string
-                                  subPath:
-                                    nullable: true
-                                    type: string
-                                  subPathExpr:
-                                    nullable: true
-                                    type: string
-                                required:
-                                - mountPath
-                                - name
-                                type: object
-                              nullable: true
-                              type: array
-                              x-kubernetes-list-map-keys:
-                              - mountPath
-                              x-kubernetes-list-type: map
-                            workingDir:
-                              nullable: true
-                              type: string
-                          required:
-                          - name
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        maxItems: 0
                         nullable: true
                         type: array
-                        x-kubernetes-list-map-keys:
-                        - name
-                        x-kubernetes-list-type: map
                       evictionResponders:
                         items:
                           properties:
@@ -12217,52 +11453,31 @@ spec:
                 type: string
               conditions:
                 description: The conditions Ready, Available, Progressing, Degraded,
-                  JobsFailing, LanesServed and Secured.
+                  JobsFailing, LanesServed, PeriodicLoaded and Secured.
                 items:
-                  description: Condition contains details for one aspect of the current
-                    state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: lastTransitionTime is the last time the condition
-                        transitioned from one status to another. This should be when
-                        the underlying condition changed.  If that is not known, then
-                        using the time when the API field changed is acceptable.
                       format: date-time
                       type: string
                     message:
-                      description: message is a human readable message indicating
-                        details about the transition. This may be an empty string.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: observedGeneration represents the .metadata.generation
-                        that the condition was set based upon. For instance, if .metadata.generation
-                        is currently 12, but the .status.conditions[x].observedGeneration
-                        is 9, the condition is out of date with respect to the current
-                        state of the instance.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: reason contains a programmatic identifier indicating
-                        the reason for the condition's last transition. Producers
-                        of specific condition types may define expected values and
-                        meanings for this field, and whether the values are considered
-                        a guaranteed API. The value should be a CamelCase string.
-                        This field may not be empty.
                       maxLength: 1024
                       minLength: 1
                       pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
                       type: string
                     status:
-                      description: status of the condition, one of True, False, Unknown.
                       enum:
                       - "True"
                       - "False"
                       - Unknown
                       type: string
                     type:
-                      description: type of condition in CamelCase or in foo.example.com/CamelCase.
                       maxLength: 316
                       pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
                       type: string

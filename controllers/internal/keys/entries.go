@@ -22,6 +22,7 @@ const (
 	workerEntry   = "." + string(trust.Worker)
 	callersEntry  = children.CallersEntry
 	lanesEntry    = children.LanesEntry
+	periodicEntry = children.PeriodicEntry
 	nextEntry     = ".next"
 	rotationEntry = ".rotation"
 )
@@ -53,25 +54,29 @@ func (r Rotation) NextStep() time.Time {
 
 // entries are all that the Secret has of one Producer.
 type entries struct {
-	ring           trust.Ring
-	rotation       Rotation
-	callers, lanes []byte
+	ring                     trust.Ring
+	rotation                 Rotation
+	callers, lanes, periodic []byte
 }
 
 func entriesOf(secret *corev1.Secret, producer string) entries {
 	data := secret.Data
-	e := entries{callers: data[producer+callersEntry], lanes: data[producer+lanesEntry], ring: trust.Ring{
+	e := entries{callers: data[producer+callersEntry], lanes: data[producer+lanesEntry], periodic: data[producer+periodicEntry], ring: trust.Ring{
 		Trust: data[producer+trustEntry], Producer: data[producer+producerEntry], Worker: data[producer+workerEntry], Next: data[producer+nextEntry],
 	}}
 	_ = json.Unmarshal(data[producer+rotationEntry], &e.rotation) // advance repairs it
 	return e
 }
 
+// fileBytes is the size of all but the keys.
+func (e entries) fileBytes() int { return len(e.callers) + len(e.lanes) + len(e.periodic) }
+
 func (e entries) data(producer string) (map[string][]byte, error) {
 	rotation, err := json.Marshal(e.rotation)
 	return map[string][]byte{
 		producer + trustEntry: e.ring.Trust, producer + producerEntry: e.ring.Producer, producer + workerEntry: e.ring.Worker,
 		producer + nextEntry: e.ring.Next, producer + rotationEntry: rotation, producer + callersEntry: e.callers, producer + lanesEntry: e.lanes,
+		producer + periodicEntry: e.periodic,
 	}, err
 }
 
@@ -113,13 +118,13 @@ func callersOf(p *v1alpha1.Producer) ([]byte, error) {
 	return json.Marshal(callers)
 }
 
-// hasRoom reports whether the Secret has room for a Producer's keys, and for so many more bytes of callers and lanes.
+// hasRoom reports whether the Secret has room for a Producer's keys, and for so many more bytes of its other files.
 func hasRoom(secret *corev1.Secret, producer string, more int) bool {
 	names := producersIn(secret)
 	names[producer] = true
 	total := len(names)*keysBytes + more
 	for name := range names {
-		total += len(secret.Data[name+callersEntry]) + len(secret.Data[name+lanesEntry])
+		total += len(secret.Data[name+callersEntry]) + len(secret.Data[name+lanesEntry]) + len(secret.Data[name+periodicEntry])
 	}
 	return more <= 0 || total <= corev1.MaxSecretSize
 }

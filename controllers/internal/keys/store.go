@@ -1,4 +1,4 @@
-// Package keys keeps the TLS keys, the callers and the lanes of all Producers of a namespace in one Secret, and rotates the keys
+// Package keys keeps the TLS keys, the callers, the lanes and the periodic entries of all Producers of a namespace in one Secret, and rotates the keys
 // (docs/decisions/031-mutual-tls.md).
 package keys
 
@@ -41,7 +41,7 @@ const (
 // Errors of Ensure that the user has to fix.
 var (
 	ErrForeign = errors.New("the Secret " + secretName + " exists and does not have the type " + string(secretType) + "; move its data to another Secret, and delete it")
-	ErrFull    = errors.New("the Secret " + secretName + " is full: it holds 180 Producers, or fewer if they have long lists of callers or lanes; create this Producer in another namespace")
+	ErrFull    = errors.New("the Secret " + secretName + " is full: it holds 180 Producers, or fewer if they have long lists of callers, lanes or periodic entries; shorten those, or create this Producer in another namespace")
 )
 
 // Store reads and writes the Secrets.
@@ -57,11 +57,11 @@ type Result struct {
 	Rotation
 	// Event is the reason of the Event for keys that were made just now, or "".
 	Event string
-	// NewFiles is set if other callers or lanes were written just now.
+	// NewFiles is set if other callers, lanes or periodic entries were written just now.
 	NewFiles bool
 }
 
-// Ensure gives a Producer keys, writes its callers and lanes, and makes a step of the rotation if one is due. It makes no request while nothing is to be done.
+// Ensure gives a Producer keys, writes its other files, and makes a step of the rotation if one is due. It makes no request while nothing is to be done.
 func (s *Store) Ensure(ctx context.Context, p *v1alpha1.Producer, lanes lanes.Config, now time.Time) (Result, error) {
 	secret, err := get(ctx, s.reader(), p.Namespace)
 	if err != nil {
@@ -99,10 +99,10 @@ func plan(secret *corev1.Secret, p *v1alpha1.Producer, lanes lanes.Config, now t
 	if after.callers, err = callersOf(p); err != nil {
 		return nil, Result{}, err
 	}
-	if after.lanes = lanes.JSON(); !hasRoom(secret, p.Name, len(after.callers)+len(after.lanes)-len(before.callers)-len(before.lanes)) {
+	if after.lanes, after.periodic = lanes.JSON(), children.Periodic(p); !hasRoom(secret, p.Name, after.fileBytes()-before.fileBytes()) {
 		return nil, Result{}, ErrFull
 	}
-	result := Result{after.rotation, event, !bytes.Equal(after.callers, before.callers) || !bytes.Equal(after.lanes, before.lanes)}
+	result := Result{after.rotation, event, !bytes.Equal(after.callers, before.callers) || !bytes.Equal(after.lanes, before.lanes) || !bytes.Equal(after.periodic, before.periodic)}
 	owns := slices.ContainsFunc(secret.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == p.UID })
 	if owns && event == "" && after.rotation == before.rotation && !result.NewFiles {
 		return nil, result, nil

@@ -30,7 +30,7 @@ func addExamplesBelow(schema map[string]any, path string) {
 	}
 	for path, child := range below {
 		child, ok := child.(map[string]any)
-		if !ok || strings.HasSuffix(path, ".ephemeralContainers") {
+		if !ok {
 			continue
 		}
 		if !strings.Contains(path, templatePath) || wanted.Example(path) != "" && !strings.HasPrefix(path, relaySidecars) {

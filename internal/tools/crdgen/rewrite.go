@@ -11,7 +11,7 @@ import (
 )
 
 // Rewrite takes a CustomResourceDefinition as YAML and returns it without the
-// descriptions below the pod templates of its objects, with schemas of numbers that accept
+// descriptions below the pod templates and other types of Kubernetes in its objects, with schemas of numbers that accept
 // what Go parses, with templates that accept what kubectl prints, with rules for cron
 // expressions, without needless defaults, with descriptions that have one line for each paragraph, and with
 // examples for type errors.
@@ -33,8 +33,13 @@ func Rewrite(crd []byte) ([]byte, error) {
 		abridge(relay)
 		for _, template := range []map[string]any{property(property(schema, "spec"), "template"), relay} {
 			stripBelow(template)
+			forbidEphemeral(template)
 			declareCreation(template)
 			dropEmptyNames(template, nil)
+		}
+		policy := property(property(property(schema, "spec"), "security"), "networkPolicy")
+		for _, list := range []map[string]any{property(policy, "intakeFrom"), property(policy, "metricsFrom"), property(property(schema, "status"), "conditions")} {
+			stripBelow(list) // the items have types of Kubernetes
 		}
 		lane, _ := property(property(schema, "spec"), "lanes")["items"].(map[string]any)
 		delete(property(property(lane, "rateLimit"), "interval"), "default") // see dropEmptyNames; Go supplies it
@@ -71,6 +76,16 @@ func stripBelow(schema map[string]any) {
 	for _, child := range children(schema) {
 		delete(child, "description")
 		stripBelow(child)
+	}
+}
+
+// forbidEphemeral lets a template have only an empty list of ephemeral containers. No pod can be created with one, and
+// their schema has 15 KB.
+func forbidEphemeral(template map[string]any) {
+	if list := property(property(template, "spec"), "ephemeralContainers"); list != nil {
+		clear(list)
+		list["type"], list["maxItems"] = "array", int64(0)
+		list["items"] = map[string]any{"type": "object", "x-kubernetes-preserve-unknown-fields": true}
 	}
 }
 
