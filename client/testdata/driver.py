@@ -7,7 +7,7 @@ import re
 import ssl
 import sys
 from collections.abc import Callable
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
@@ -37,6 +37,14 @@ async def value(returned: Any) -> Any:
     return await returned if asyncio.iscoroutine(returned) else returned
 
 
+async def items(listed: Any) -> list[Any]:
+    return [each async for each in listed] if sys.argv[1:] else list(listed)
+
+
+def content(result: workpull.Result) -> Object:
+    return {"base64": base64.b64encode(result.body).decode(), "contentType": result.content_type}
+
+
 async def run(clients: dict[str, Any], call: Object) -> Object:
     key = repr([call.get(name) for name in ("url", "token", "tokenFile")])
     if key not in clients:
@@ -48,15 +56,15 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
     match call["method"]:
         case "submit":
             got = await value(client.submit(next(jobs)))
-            assert got == workpull.Receipt(id=got.id, state=got.state, known=got.known, warnings=got.warnings)  # as a released program may
+            plain = workpull.Receipt(id=got.id, state=got.state, known=got.known, warnings=got.warnings)
+            assert got == plain or got.replaced  # as a released program may
             return asdict(got)
         case "submitMany":
             return {"jobs": [asdict(receipt) for receipt in await value(client.submit_many(jobs))]}
         case "get":
             return dict(await value(client.get(call["id"])))
         case "result":
-            result = await value(client.result(call["id"], call.get("limit")))
-            return {"base64": base64.b64encode(result.body).decode(), "contentType": result.content_type}
+            return content(await value(client.result(call["id"], call.get("limit"))))
         case "cancel":
             return {"state": await value(client.cancel(call["id"]))}
         case "reschedule":
@@ -66,8 +74,26 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
         case "count":
             return {"counts": await value(client.count(**call["selection"]))}
         case "list":
-            listed = client.list(**call["selection"])
-            return {"jobs": [each async for each in listed] if sys.argv[1:] else list(listed)}
+            return {"jobs": await items(client.list(**call["selection"]))}
+        case "outcomes":
+            return {"jobs": [{"id": each.id, "state": each.state, "detail": each.detail, "kind": each.kind, "reason": each.reason}
+                             | content(each) for each in await items(client.outcomes(call["id"]))]}
+        case "redriveAll":
+            return {"changed": await value(client.redrive_all(**call["selection"]))}
+        case "schedule":
+            periodic, schedule = next(jobs), {snake(name): each for name, each in call["schedule"].items()}
+            if "deadline" in schedule:
+                periodic = replace(periodic, deadline=timedelta(seconds=schedule.pop("deadline")))
+            return {"entries": [await value(client.schedule(call["id"], periodic, **schedule))]}
+        case "periodic":
+            return {"entries": [await value(client.periodic(call["id"]))]}
+        case "listPeriodic":
+            return {"entries": await items(client.list_periodic(call["id"]))}
+        case "unschedule":
+            await value(client.unschedule(call["id"]))
+            return {}
+        case "runPeriodic":
+            return {"id": await value(client.run_periodic(call["id"]))}
         case "cancelAll":
             return {"changed": await value(client.cancel_all(**call["selection"]))}
     raise NotImplementedError(call["method"])

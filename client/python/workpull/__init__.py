@@ -5,12 +5,12 @@ from typing import TYPE_CHECKING
 
 from ._client import Client
 from ._handler import Canceled, Dead, RunningJob, Snooze, Unavailable, current_job
-from ._types import (BatchError, Counts, IdTakenError, Job, JobInfo, KindStatus, LaneStatus, Progress, Receipt, RefusedError, Result,
-                     Status, UnavailableError, WorkpullError)
+from ._types import (BatchError, Counts, IdTakenError, Job, JobInfo, JobOutcome, KindStatus, LaneStatus, Periodic, Progress, Receipt,
+                     RefusedError, Result, RunOutcome, Status, UnavailableError, WorkpullError)
 
-__all__ = ["AsyncClient", "BatchError", "Canceled", "Client", "Counts", "Dead", "IdTakenError", "Job", "JobInfo", "KindStatus",
-           "LaneStatus", "Progress", "Receipt", "RefusedError", "Result", "RunningJob", "Snooze", "Status", "Unavailable",
-           "UnavailableError", "WorkpullError", "by_kind", "current_job", "outside_job", "serve", "serve_async"]
+__all__ = ["AsyncClient", "BatchError", "Canceled", "Client", "Counts", "Dead", "IdTakenError", "Job", "JobInfo", "JobOutcome",
+           "KindStatus", "LaneStatus", "Periodic", "Progress", "Receipt", "RefusedError", "Result", "RunOutcome", "RunningJob", "Snooze",
+           "Status", "Unavailable", "UnavailableError", "WorkpullError", "by_kind", "current_job", "outside_job", "serve", "serve_async"]
 
 # These modules need asyncio, which takes longer to import than all the rest.
 _LAZY = {"AsyncClient": "_async_client", "by_kind": "_kinds", "outside_job": "_spawning", "serve": "_serve", "serve_async": "_serve"}

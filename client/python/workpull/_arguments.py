@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime, timedelta, timezone
 from urllib.parse import quote
 
-_SELECTORS = ("state", "prefix", "group", "kind", "lane")
+_SELECTORS = ("state", "prefix", "group", "kind", "lane", "tag")
 
 
 def check_id(id: str) -> str:
@@ -19,6 +19,15 @@ def check_id(id: str) -> str:
 
 def job_path(id: str) -> str:
     return "/v1/jobs/" + quote(check_id(id), safe="")
+
+
+def entry_path(name: str) -> str:
+    if not isinstance(name, str):
+        raise TypeError(f"the name of a periodic entry must be a str, not {type(name).__name__}")
+    if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9._:-]{0,99}", name):
+        raise ValueError(f"the name of the periodic entry is {name!r:.110}; "
+                         "wanted 1 to 100 letters, digits, dashes, dots, colons or underscores, beginning with a letter or digit")
+    return "/v1/periodic/" + name
 
 
 def check_value(name: str, value: str) -> str:

@@ -5,14 +5,15 @@ import builtins
 import os
 import ssl
 import time
-from collections.abc import AsyncGenerator, AsyncIterator, Iterable, Mapping
+from collections.abc import AsyncGenerator, AsyncIterator, Callable, Iterable, Mapping
 from datetime import datetime, timedelta
+from functools import partial
 from typing import TypeVar, cast
 
 from ._answer import Answer
-from ._calls import Calls, Pause, Steps, advance
+from ._calls import Calls, Page, Pause, Steps, advance
 from ._request import Endpoint
-from ._types import Counts, Job, JobInfo, Receipt, Result, Status
+from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Status
 
 try:
     from ._async_pool import Pool
@@ -44,7 +45,11 @@ class AsyncClient:
         return await self._run(self._calls.submit(job))
 
     async def submit_many(self, jobs: Iterable[Job]) -> builtins.list[Receipt]:
-        """Submit jobs in order, and return their receipts. Raise BatchError unless all are accepted."""
+        """Submit jobs in order, and return their receipts. Raise BatchError unless all are accepted.
+
+        Of several jobs with one unique key, the last wins. A job with after is sent when the earlier jobs with that tag are
+        accepted, and is refused if one of them is.
+        """
         return await self._run(self._calls.submit_many(jobs))
 
     async def get(self, id: str) -> JobInfo:
@@ -52,7 +57,7 @@ class AsyncClient:
         return await self._run(self._calls.get(id))
 
     async def result(self, id: str, timeout: float | timedelta | None = None) -> Result:
-        """Wait for a job's end, and return its result. A dead or dropped job is a RefusedError with the status 410.
+        """Wait for a job's end, and return its result. A dead, dropped or replaced job is a RefusedError with the status 410.
 
         timeout bounds the whole call, which then raises a TimeoutError that says what the job waits for. The job is not canceled.
         Any number of results can be awaited, and no other call waits for them.
@@ -75,22 +80,49 @@ class AsyncClient:
         return await self._run(self._calls.status())
 
     async def count(self, **selection: str) -> Counts:
-        """Return the numbers of jobs in each state. The arguments state, prefix, group, kind and lane select the jobs."""
+        """Return the numbers of jobs in each state. The arguments state, prefix, group, kind, lane and tag select the jobs."""
         return await self._run(self._calls.count(selection))
 
-    async def list(self, **selection: str) -> AsyncIterator[JobInfo]:
-        """Yield the jobs that are selected as in count, and fetch them in pages as the loop goes on. It needs the role Operate."""
-        after = ""
-        while True:
-            jobs, after = await self._run(self._calls.page(selection, after))
-            for job in jobs:
-                yield job
-            if not after:
-                return
+    def list(self, **selection: str) -> AsyncIterator[JobInfo]:
+        """Yield the jobs that are selected as in count, and fetch them in pages. Without a tag, it needs the role Operate."""
+        return self._items(partial(self._calls.jobs, selection))
+
+    def outcomes(self, tag: str) -> AsyncIterator[JobOutcome]:
+        """Yield each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs."""
+        return self._items(partial(self._calls.outcomes, tag))
 
     async def cancel_all(self, **selection: str) -> int:
-        """Cancel the jobs that are selected as in count, and return their number. It needs a selection, and the role Operate."""
-        return await self._run(self._calls.cancel_all(selection))
+        """Cancel the jobs that are selected as in count, and return their number. Without a tag, it needs the role Operate."""
+        return await self._run(self._calls.change_all("cancel", selection))
+
+    async def redrive_all(self, **selection: str) -> int:
+        """Like cancel_all, but run the selected dead jobs again. With the state delayed or scheduled, run those jobs now."""
+        return await self._run(self._calls.change_all("redrive", selection))
+
+    async def schedule(self, name: str, job: Job, *, cron: str | None = None, every: float | timedelta | None = None,
+                       time_zone: str | None = None) -> Periodic:
+        """Create or replace the periodic entry with a name, and return it. It needs either cron or every. The zone of cron defaults to UTC.
+
+        An entry keeps its next time while its schedule stays, so a program can call this at each start.
+        The job must have no id, run_at or unique_key. An entry of the Producer's manifest is a RefusedError with the status 409.
+        """
+        return await self._run(self._calls.schedule(name, job, cron, every, time_zone))
+
+    async def unschedule(self, name: str) -> None:
+        """Remove a periodic entry and its waiting run. It also succeeds if there is no such entry."""
+        await self._run(self._calls.unschedule(name))
+
+    async def periodic(self, name: str) -> Periodic:
+        """Return a periodic entry. An unknown name is a RefusedError with the status 404."""
+        return await self._run(self._calls.periodic(name))
+
+    def list_periodic(self, prefix: str = "") -> AsyncIterator[Periodic]:
+        """Yield the periodic entries whose names begin with a prefix."""
+        return self._items(partial(self._calls.entries, prefix))
+
+    async def run_periodic(self, name: str) -> str:
+        """Make a run of a periodic entry now, and return the id of that job. The entry's next time stays."""
+        return await self._run(self._calls.run_periodic(name))
 
     async def close(self) -> None:
         """Close the idle connections of the running loop. A later call opens a new one."""
@@ -112,6 +144,15 @@ class AsyncClient:
             self._pools[loop] = pool, (life := _life(pool))
             await anext(life)
         return self._pools[loop][0]
+
+    async def _items(self, page: Callable[[str], Page[_T]]) -> AsyncIterator[_T]:
+        after = ""
+        while True:
+            items, after = await self._run(page(after))
+            for item in items:
+                yield item
+            if not after:
+                return
 
     async def _run(self, steps: Steps[_T], seat: "asyncio.Future[bool] | None" = None) -> _T:
         pool = await self._pool()

@@ -3,6 +3,7 @@
 A call is a generator that does no I/O. It yields each request and each pause, and its client carries them out.
 """
 
+import base64
 import http.client
 import math
 import random
@@ -15,12 +16,13 @@ from typing import Any, TypeVar, cast
 from urllib.parse import quote, urlencode
 
 from ._answer import TEMPORARY, Answer, Temporary, parse, refusal_in
-from ._arguments import check_selection, format_duration, format_run_at, job_path, to_seconds
+from ._arguments import check_selection, check_value, entry_path, format_duration, format_run_at, job_path, to_seconds
 from ._pending import describe
 from ._request import SLOW_TRANSFER, Request
-from ._submission import Submission, batches
+from ._submission import Submission, batches, entry_of
 from ._tracing import current_trace
-from ._types import BatchError, Counts, Job, JobInfo, Receipt, RefusedError, Result, Status, UnavailableError, WorkpullError
+from ._types import (BatchError, Counts, Held, IdTakenError, Job, JobInfo, JobOutcome, Periodic, Receipt, RefusedError, Result, Status,
+                     UnavailableError, WorkpullError)
 
 _RESULT_WAIT = 20  # seconds
 _LAST_LOOK = 1  # seconds before its time limit at which result learns the job's state; at most half of the call's time
@@ -38,6 +40,12 @@ class Pause:
 
 
 Steps = Generator[Request | Pause, Any, _T]
+# The items of a page, and the argument after of the next page. That is empty for the first page, and after the last.
+Page = Steps[tuple[list[_T], str]]
+
+
+def counted_states(selection: Mapping[str, str]) -> list[str]:
+    return list((Counts if selection.keys() - {"state"} == {"tag"} else Held).__annotations__)
 
 
 def advance(steps: Steps[Any], outcome: Answer | Exception | None) -> Request | Pause:
@@ -112,7 +120,7 @@ class Calls:
         return cast(Status, (yield from self._read("/v1/status", "accepting")))
 
     def count(self, selection: Mapping[str, str]) -> Steps[Counts]:
-        query, counts = check_selection(selection), dict.fromkeys(Counts.__annotations__, 0)
+        query, counts = check_selection(selection), dict.fromkeys(counted_states(selection), 0)
         while True:
             part = yield from self._read("/v1/count?" + urlencode(query), "waiting")
             counts = {state: number + part.get(state, 0) for state, number in counts.items()}
@@ -120,24 +128,43 @@ class Calls:
                 return cast(Counts, counts)
             query["after"] = part["next"]
 
-    def page(self, selection: Mapping[str, str], after: str) -> Steps[tuple[list[JobInfo], str]]:
-        """Return a page of a list, and the argument after of the next page. That is empty for the first page, and after the last."""
-        query = check_selection(selection) | {"limit": _PAGE} | ({"after": after} if after else {})
-        page = yield from self._read("/v1/jobs?" + urlencode(query), "jobs")
-        return page["jobs"], page.get("next", "")
+    def jobs(self, selection: Mapping[str, str], after: str) -> Page[JobInfo]:
+        return self._page("/v1/jobs", "jobs", check_selection(selection), after)
 
-    def cancel_all(self, selection: Mapping[str, str]) -> Steps[int]:
-        query, canceled = check_selection(selection, may_be_empty=False), 0
+    def outcomes(self, tag: str, after: str) -> Page[JobOutcome]:
+        page, after = yield from self._page("/v1/outcomes", "outcomes", check_selection({"tag": tag}), after)
+        return [JobOutcome(id=each["id"], state=each["state"], detail=each.get("detail", ""), kind=each.get("kind", ""),
+                           reason=each.get("reason", ""), result_error=each.get("resultError", ""),
+                           body=base64.b64decode(each.get("base64", "")), content_type=each.get("contentType", "")) for each in page], after
+
+    def entries(self, prefix: str, after: str) -> Page[Periodic]:
+        return self._page("/v1/periodic", "entries", {"prefix": prefix} if check_value("prefix", prefix) else {}, after)
+
+    def schedule(self, name: str, job: Job, cron: str | None, every: float | timedelta | None, time_zone: str | None) -> Steps[Periodic]:
+        return cast(Periodic, (yield from self._about_entry("PUT", entry_path(name), "name", entry_of(job, cron, every, time_zone))))
+
+    def unschedule(self, name: str) -> Steps[None]:
+        yield from self._about_entry("DELETE", entry_path(name), "name")
+
+    def periodic(self, name: str) -> Steps[Periodic]:
+        return cast(Periodic, (yield from self._about_entry("GET", entry_path(name), "name")))
+
+    def run_periodic(self, name: str) -> Steps[str]:
+        return str((yield from self._about_entry("POST", entry_path(name) + "/run", "id"))["id"])
+
+    def change_all(self, change: str, selection: Mapping[str, str]) -> Steps[int]:
+        """change is cancel or redrive."""
+        query, changed = check_selection(selection, may_be_empty=False), 0
 
         def attempt() -> Steps[dict[str, Any]]:
-            nonlocal canceled
-            answer = yield from _send(Request("POST", "/v1/cancel?" + urlencode(query)))
-            canceled += parse(answer.body).get("changed", 0)  # a 503 counts the changes that are certain
+            nonlocal changed
+            answer = yield from _send(Request("POST", f"/v1/{change}?{urlencode(query)}"))
+            changed += parse(answer.body).get("changed", 0)  # a 503 counts the changes that are certain
             return answer.having("changed")
 
         while after := (yield from _Retry(self.retry_for).run(attempt)).get("next"):
             query["after"] = after
-        return canceled
+        return changed
 
     def result(self, id: str, timeout: float | timedelta | None, began: float, pollers: Callable[[], int] = lambda: 0) -> Steps[Result]:
         """pollers is 0 while the call has a connection to wait on. Otherwise it counts the calls that have none."""
@@ -176,11 +203,23 @@ class Calls:
             _add_text(error, describe(id, pending))
             raise
 
-    def _read(self, path: str, field: str) -> Steps[dict[str, Any]]:
+    def _read(self, path: str, field: str, method: str = "GET", body: bytes = b"") -> Steps[dict[str, Any]]:
         def attempt() -> Steps[dict[str, Any]]:
-            return (yield from _send(Request("GET", path))).having(field)
+            return (yield from _send(Request(method, path, body, {"content-type": "application/json"} if body else {}))).having(field)
 
         return _Retry(self.retry_for).run(attempt)
+
+    def _page(self, path: str, field: str, query: dict[str, str], after: str) -> Page[Any]:
+        page = yield from self._read(path + "?" + urlencode(query | {"limit": _PAGE} | ({"after": after} if after else {})), field)
+        return page[field], page.get("next", "")
+
+    def _about_entry(self, method: str, path: str, field: str, body: bytes = b"") -> Steps[dict[str, Any]]:
+        try:
+            return (yield from self._read(path, field, method, body))
+        except IdTakenError as conflict:  # it is about no id
+            refused = RefusedError(str(conflict), status=conflict.status, error=conflict.error, wanted=conflict.wanted)
+            refused.comparison = None
+            raise refused from None
 
     def _about(self, id: str, method: str, suffix: str, headers: dict[str, str] | None = None) -> Steps[JobInfo]:
         def attempt() -> Steps[JobInfo]:

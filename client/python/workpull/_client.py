@@ -4,15 +4,16 @@ import builtins
 import os
 import ssl
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from datetime import datetime, timedelta
+from functools import partial
 from typing import TypeVar, cast
 
 from ._answer import Answer
-from ._calls import Calls, Pause, Steps, advance
+from ._calls import Calls, Page, Pause, Steps, advance
 from ._request import Endpoint
 from ._transport import Transport
-from ._types import Counts, Job, JobInfo, Receipt, Result, Status
+from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Status
 
 _T = TypeVar("_T")
 
@@ -35,7 +36,11 @@ class Client:
         return self._run(self._calls.submit(job))
 
     def submit_many(self, jobs: Iterable[Job]) -> builtins.list[Receipt]:
-        """Submit jobs in order, and return their receipts. Raise BatchError unless all are accepted."""
+        """Submit jobs in order, and return their receipts. Raise BatchError unless all are accepted.
+
+        Of several jobs with one unique key, the last wins. A job with after is sent when the earlier jobs with that tag are
+        accepted, and is refused if one of them is.
+        """
         return self._run(self._calls.submit_many(jobs))
 
     def get(self, id: str) -> JobInfo:
@@ -43,7 +48,7 @@ class Client:
         return self._run(self._calls.get(id))
 
     def result(self, id: str, timeout: float | timedelta | None = None) -> Result:
-        """Wait for a job's end, and return its result. A dead or dropped job is a RefusedError with the status 410.
+        """Wait for a job's end, and return its result. A dead, dropped or replaced job is a RefusedError with the status 410.
 
         timeout bounds the whole call, which then raises a TimeoutError that says what the job waits for. The job is not canceled.
         """
@@ -62,21 +67,49 @@ class Client:
         return self._run(self._calls.status())
 
     def count(self, **selection: str) -> Counts:
-        """Return the numbers of jobs in each state. The arguments state, prefix, group, kind and lane select the jobs."""
+        """Return the numbers of jobs in each state. The arguments state, prefix, group, kind, lane and tag select the jobs."""
         return self._run(self._calls.count(selection))
 
     def list(self, **selection: str) -> Iterator[JobInfo]:
-        """Yield the jobs that are selected as in count, and fetch them in pages as the loop goes on. It needs the role Operate."""
-        after = ""
-        while True:
-            jobs, after = self._run(self._calls.page(selection, after))
-            yield from jobs
-            if not after:
-                return
+        """Yield the jobs that are selected as in count, and fetch them in pages. Without a tag, it needs the role Operate."""
+        return self._items(partial(self._calls.jobs, selection))
+
+    def outcomes(self, tag: str) -> Iterator[JobOutcome]:
+        """Yield each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs."""
+        return self._items(partial(self._calls.outcomes, tag))
 
     def cancel_all(self, **selection: str) -> int:
-        """Cancel the jobs that are selected as in count, and return their number. It needs a selection, and the role Operate."""
-        return self._run(self._calls.cancel_all(selection))
+        """Cancel the jobs that are selected as in count, and return their number. Without a tag, it needs the role Operate."""
+        return self._run(self._calls.change_all("cancel", selection))
+
+    def redrive_all(self, **selection: str) -> int:
+        """Like cancel_all, but run the selected dead jobs again. With the state delayed or scheduled, run those jobs now."""
+        return self._run(self._calls.change_all("redrive", selection))
+
+    def schedule(self, name: str, job: Job, *, cron: str | None = None, every: float | timedelta | None = None,
+                 time_zone: str | None = None) -> Periodic:
+        """Create or replace the periodic entry with a name, and return it. It needs either cron or every. The zone of cron defaults to UTC.
+
+        An entry keeps its next time while its schedule stays, so a program can call this at each start.
+        The job must have no id, run_at or unique_key. An entry of the Producer's manifest is a RefusedError with the status 409.
+        """
+        return self._run(self._calls.schedule(name, job, cron, every, time_zone))
+
+    def unschedule(self, name: str) -> None:
+        """Remove a periodic entry and its waiting run. It also succeeds if there is no such entry."""
+        self._run(self._calls.unschedule(name))
+
+    def periodic(self, name: str) -> Periodic:
+        """Return a periodic entry. An unknown name is a RefusedError with the status 404."""
+        return self._run(self._calls.periodic(name))
+
+    def list_periodic(self, prefix: str = "") -> Iterator[Periodic]:
+        """Yield the periodic entries whose names begin with a prefix."""
+        return self._items(partial(self._calls.entries, prefix))
+
+    def run_periodic(self, name: str) -> str:
+        """Make a run of a periodic entry now, and return the id of that job. The entry's next time stays."""
+        return self._run(self._calls.run_periodic(name))
 
     def close(self) -> None:
         """Close the idle connections. A later call opens a new one."""
@@ -87,6 +120,14 @@ class Client:
 
     def __exit__(self, *_: object) -> None:
         self.close()
+
+    def _items(self, page: Callable[[str], Page[_T]]) -> Iterator[_T]:
+        after = ""
+        while True:
+            items, after = self._run(page(after))
+            yield from items
+            if not after:
+                return
 
     def _run(self, steps: Steps[_T]) -> _T:
         outcome: Answer | Exception | None = None

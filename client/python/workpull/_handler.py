@@ -6,11 +6,12 @@ import dataclasses
 import json
 import logging
 import math
+import re
 import threading
 from collections.abc import Callable
 from contextlib import suppress
 from contextvars import ContextVar
-from datetime import timedelta
+from datetime import datetime, timedelta, timezone
 from time import monotonic
 from typing import Any, NamedTuple, SupportsFloat
 
@@ -26,6 +27,14 @@ _MAX_CAUSES = 4
 _MAX_SNOOZE = 10**9  # seconds; the agent warns of more than a day
 
 DEAD, SNOOZED, UNAVAILABLE = 422, 429, 503
+
+
+def due_time(id: str) -> datetime | None:
+    """Read the time from an id such as digest@2027-03-01T01:00:00Z."""
+    if match := re.fullmatch(r"(?a)[\w.:-]+@(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?Z", id):
+        with suppress(ValueError):
+            return datetime.fromisoformat(f"{match[1]}.{match[2] or '':0<6.6}").replace(tzinfo=timezone.utc)
+    return None
 
 
 class Dead(Exception):
@@ -101,6 +110,7 @@ class RunningJob:
     trace: dict[str, str] = dataclasses.field(default_factory=dict)  # traceparent and tracestate, if the client sent them
     body: bytes = dataclasses.field(default=b"", repr=False)
     last_attempt: bool = False  # a failure leaves the job no attempt
+    after: str = ""  # the tag that the job has waited for
 
     def __post_init__(self) -> None:
         self._cancellation = _Cancellation()
@@ -116,6 +126,11 @@ class RunningJob:
     def __reduce__(self) -> tuple[Any, ...]:
         """A copy in another process has the fields. It is never canceled, and its progress is not sent."""
         return RunningJob, (), {field.name: getattr(self, field.name) for field in dataclasses.fields(self)}
+
+    @property
+    def due(self) -> datetime | None:
+        """The time in UTC for which this run of a periodic entry was due. It is None for other jobs."""
+        return due_time(self.id)
 
     @property
     def text(self) -> str:

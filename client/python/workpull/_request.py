@@ -97,7 +97,8 @@ class Endpoint:
 
     def fields(self, request: Request, token: str | None) -> tuple[dict[str, str], list[str]]:
         """Return all headers of a request, and the secrets that its answer may repeat."""
-        fields = {**self.headers, **request.headers} | ({"content-length": str(len(request.body))} if request.method == "POST" else {})
+        length = {"content-length": str(len(request.body))} if request.method in ("POST", "PUT") else {}
+        fields = {**self.headers, **request.headers, **length}
         if token:
             return fields | {"authorization": "Bearer " + token}, [token, *self.secrets]
         return fields, self.secrets

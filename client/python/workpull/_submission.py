@@ -2,17 +2,20 @@
 
 import base64
 import copy
+import dataclasses
 import re
 import time
 import uuid
 from collections.abc import Iterator, Mapping
+from datetime import datetime, timedelta
 from typing import Any
 
 from ._arguments import check_headers, check_id, check_value, format_duration, format_time, to_seconds
 from ._json import encode
-from ._types import Job, Receipt, WorkpullError, refusal
+from ._types import Job, Receipt, RefusedError, WorkpullError, refusal
 
 _BATCH_JOBS, _BATCH_BYTES = 1000, 512 << 10
+_NOT_IN_ENTRY = {"id": "each run gets its own", "run_at": "cron or every gives the times", "unique_key": "its runs have one already"}
 
 
 class Submission:
@@ -44,6 +47,9 @@ class Submission:
             "priority": None if job.priority is None else check_value("priority", job.priority),
             "group": None if job.group is None else check_value("group", job.group),
             "lane": None if job.lane is None else check_value("lane", job.lane),
+            "uniqueKey": None if job.unique_key is None else check_value("unique_key", job.unique_key),
+            "tag": None if job.tag is None else check_value("tag", job.tag),
+            "after": None if job.after is None else check_value("after", job.after),
         }
         self.options: dict[str, Any] = {name: value for name, value in options.items() if value is not None}
         self.in_doubt = False  # an earlier request may have created the job
@@ -55,15 +61,25 @@ class Submission:
         return headers | ({"content-type": self.content_type} if self.content_type else {})
 
     def line(self) -> bytes:
+        return self.encoded({"id": self.id})
+
+    def encoded(self, own: Mapping[str, str]) -> bytes:
+        """Return one line of JSON with the job's body, headers and options, and with some further fields."""
         body = base64.b64encode(self.body) if self.kind == "base64" else self.body
-        fields = encode({"id": self.id, "contentType": self.content_type, "header": self.header, **self.options})
+        fields = encode({**own, "contentType": self.content_type, "header": self.header, **self.options})
         return b'%s,"%s":%s}\n' % (fields[:-1], self.kind.encode(), body if self.kind == "json" else encode(body.decode()))
 
     def receipt(self, reply: Mapping[str, Any]) -> Receipt:
         if reply.get("known") and not reply.get("sameBody"):  # a producer accepts other work until it is upgraded
             raise refusal(409, f"the id {self.id!r} belongs to a job that is not shown to be the same work", "a new id for new work")
         known, warnings = bool(reply.get("known")) and not self.in_doubt, tuple(reply.get("warnings") or ())
-        return Receipt(id=self.id, state=reply["state"], known=known, warnings=warnings, comparison="same" if known else None)
+        return Receipt(id=self.id, state=reply["state"], known=known, warnings=warnings, replaced=reply.get("replaced"),
+                       comparison="same" if known else None)
+
+    @property
+    def missing(self) -> bool:
+        """Whether the job is refused. A refusal that shows the job does not count, because that job exists and has ended."""
+        return isinstance(self.outcome, WorkpullError) and not (isinstance(self.outcome, RefusedError) and self.outcome.job)
 
     def fail(self, error: WorkpullError) -> None:
         """Give the job a copy of the error, with its own id, unless it is decided."""
@@ -73,16 +89,69 @@ class Submission:
 
 
 def batches(jobs: list[Submission]) -> Iterator[dict[Submission, bytes]]:
-    lines: dict[Submission, bytes] = {}
-    size = 0
+    """Divide jobs into batches. The caller decides all jobs of a batch before it takes the next.
+
+    A job shares no batch with an earlier one that has its unique key or the tag that it waits for, because that one may have to be
+    sent again. A job that waits for the tag of a refused one is refused here.
+    """
+    batch, refused_tags = _Batch(), set[str]()
     for new in jobs:
         line = new.line()
-        if lines and (len(lines) == _BATCH_JOBS or size + len(line) > _BATCH_BYTES):
-            yield lines
-            lines, size = {}, 0
-        lines[new], size = line, size + len(line)
-    if lines:
-        yield lines
+        if not batch.takes(new, line):
+            yield batch.lines
+            refused_tags |= {each.options["tag"] for each in batch.lines if each.missing and "tag" in each.options}
+            batch = _Batch()
+        if (after := new.options.get("after")) not in refused_tags:
+            batch.add(new, line)
+            continue
+        new.fail(join_refusal(after))
+        if "tag" in new.options:
+            refused_tags.add(new.options["tag"])
+    if batch.lines:
+        yield batch.lines
+
+
+def join_refusal(tag: str | None) -> RefusedError:
+    return refusal(400, f"the job waits for the tag {tag!r}, and an earlier job with that tag was refused",
+                   "this job again, after all jobs with that tag are accepted")
+
+
+class _Batch:
+    def __init__(self) -> None:
+        self.lines: dict[Submission, bytes] = {}
+        self._size = 0
+        self._keys: set[str | None] = set()
+        self._tags: set[str | None] = set()
+
+    def takes(self, new: Submission, line: bytes) -> bool:
+        depends = new.options.get("uniqueKey", "") in self._keys or new.options.get("after", "") in self._tags
+        return not self.lines or not depends and len(self.lines) < _BATCH_JOBS and self._size + len(line) <= _BATCH_BYTES
+
+    def add(self, new: Submission, line: bytes) -> None:
+        self.lines[new], self._size = line, self._size + len(line)
+        self._keys.add(new.options.get("uniqueKey"))
+        self._tags.add(new.options.get("tag"))
+
+
+def entry_of(job: Job, cron: str | None, every: float | timedelta | None, time_zone: str | None) -> bytes:
+    """Return the body of the request that stores a periodic entry."""
+    new = Submission(with_body(job))
+    if (cron is None) == (every is None):
+        raise ValueError("a periodic entry needs exactly one of cron and every")
+    for name, why in _NOT_IN_ENTRY.items():
+        if getattr(job, name) is not None:
+            raise ValueError(f"the job of a periodic entry has the option {name}; wanted none, because {why}")
+    if isinstance(job.deadline, datetime):
+        raise ValueError("the deadline of a periodic entry is a datetime; wanted a timedelta, which counts from each due time")
+    schedule = {"cron": None if cron is None else check_value("cron", cron),
+                "every": None if every is None else format_duration(to_seconds("every", every)),
+                "timeZone": None if time_zone is None else check_value("time_zone", time_zone)}
+    return new.encoded({name: value for name, value in schedule.items() if value is not None})
+
+
+def with_body(job: Job) -> Job:
+    """Give the job of a periodic entry an empty body if it has none."""
+    return dataclasses.replace(job, body=b"") if isinstance(job, Job) and job.json is ... and job.body is None else job
 
 
 def new_job_id() -> str:

@@ -11,7 +11,10 @@ Comparison = Literal["same", "different", "notCompared"]
 
 @dataclass(frozen=True, kw_only=True)
 class Job:
-    """A job to submit, with either json or body. A datetime needs a zone. A timedelta counts from the job's arrival."""
+    """A job to submit, with either json or body. A datetime needs a zone. A timedelta counts from the job's arrival.
+
+    The job of a periodic entry needs no body. Its deadline is a timedelta that counts from each due time.
+    """
 
     json: Any = ...  # None is JSON's null
     body: str | bytes | None = None
@@ -25,6 +28,9 @@ class Job:
     priority: Literal["high", "normal", "low"] | None = None
     group: str | None = None
     lane: str | None = None  # without it, the header kind decides
+    unique_key: str | None = None  # the job replaces a waiting one with this key, and waits for a running one
+    tag: str | None = None  # names a set of jobs
+    after: str | None = None  # a tag; the job waits until all jobs with it have ended
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -35,6 +41,7 @@ class Receipt:
     state: str
     known: bool = False
     warnings: tuple[str, ...] = ()
+    replaced: str | None = None  # the id of the waiting job with the same unique key, if this job has taken its place
     comparison: Comparison | None = field(default=None, compare=False)  # "same" if known, and no part of ==
 
 
@@ -53,6 +60,24 @@ class Result:
     def json(self) -> Any:
         """Parse the body as JSON."""
         return json.loads(self.body)
+
+
+@dataclass(frozen=True, kw_only=True)
+class JobOutcome(Result):
+    """One job of a tag, with its result. The body is empty unless the job is confirmed, and its handler returned something."""
+
+    id: str
+    state: str
+    detail: str = ""
+    kind: str = ""
+    reason: str = ""  # the last error of a dead or delayed job
+    result_error: str = ""  # why the result of a confirmed job is missing, although its handler returned one
+
+    def json(self) -> Any:
+        """Parse the body as JSON. Raise a ValueError that names the job if it has no result."""
+        if not self.body:
+            raise ValueError(f"job {self.id!r} is {self.state}, and has no result: {self.result_error or self.reason}".removesuffix(": "))
+        return super().json()
 
 
 class _Named(TypedDict):
@@ -88,6 +113,9 @@ class JobInfo(_Named, total=False):
     group: str
     kind: str
     lane: str  # absent for the lane default
+    uniqueKey: str
+    tag: str
+    after: str
     worker: str
     pod: str
     result: str
@@ -98,7 +126,41 @@ class JobInfo(_Named, total=False):
     confirmed: str
 
 
-class Counts(TypedDict):
+class _Entry(TypedDict):
+    name: str
+    lane: str
+    skipped: int
+
+
+class _Run(TypedDict):
+    id: str
+    outcome: str  # succeeded, failed, dead, expired or canceled
+    time: str
+
+
+class RunOutcome(_Run, total=False):
+    """What last happened to a run of a periodic entry."""
+
+    reason: str
+
+
+class Periodic(_Entry, total=False):
+    """A periodic entry, as the producer sends it. running and waiting are the ids of its unfinished runs. Times are in RFC 3339."""
+
+    cron: str
+    timeZone: str
+    every: str
+    manifest: bool
+    kind: str
+    next: str
+    running: str
+    waiting: str
+    lastOutcome: RunOutcome
+    lastSuccess: str
+    failingSince: str
+
+
+class Held(TypedDict):
     """The numbers of unfinished and dead jobs in each state."""
 
     scheduled: int
@@ -108,7 +170,14 @@ class Counts(TypedDict):
     dead: int
 
 
-class _Totals(Counts):
+class Counts(Held, total=False):
+    """The numbers of jobs in each state. Only a selection by tag alone, or by tag and state, has confirmed and dropped."""
+
+    confirmed: int
+    dropped: int
+
+
+class _Totals(Held):
     accepted: int
     confirmed: int
     rejected: int
@@ -172,7 +241,10 @@ class RefusedError(WorkpullError):
 
 
 class IdTakenError(RefusedError):
-    """The id belongs to other work: a job with another body, kind or group. The submitted job does not run, so give it a new id."""
+    """The id belongs to other work: a job with another body, kind, group, unique_key, tag or after.
+
+    The submitted job does not run, so give it a new id.
+    """
 
 
 class UnavailableError(WorkpullError):
@@ -194,6 +266,6 @@ def refusal(status: int, error: str, wanted: str, job: JobInfo | None = None) ->
 
 
 # Pickles and tracebacks have the public names, which every release knows.
-for _class in (Job, Receipt, Result, JobInfo, Progress, Counts, KindStatus, LaneStatus, Status,
+for _class in (Job, Receipt, Result, JobOutcome, JobInfo, Progress, Periodic, RunOutcome, Counts, KindStatus, LaneStatus, Status,
                WorkpullError, RefusedError, IdTakenError, UnavailableError, BatchError):
     _class.__module__ = __package__ or __name__

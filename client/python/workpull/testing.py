@@ -7,24 +7,27 @@ import builtins
 import contextvars
 import dataclasses
 import inspect
+import json
 from collections.abc import AsyncIterator, Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from datetime import datetime, timedelta
+from datetime import datetime, timedelta, timezone
 from typing import Literal, cast
 
-from ._arguments import check_selection, format_run_at
+from ._arguments import check_selection, entry_path, format_run_at
 from ._async_client import AsyncClient
 from ._call import Call, Hook, await_out, in_context, run_out
+from ._calls import counted_states
 from ._client import Client
 from ._handler import CANCELED, Answer, RunningJob
 from ._kinds import as_handler
-from ._submission import Submission
-from ._types import BatchError, Counts, Job, JobInfo, Receipt, RefusedError, Result, Status, WorkpullError, refusal
+from ._submission import Submission, entry_of, join_refusal, with_body
+from ._types import BatchError, Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, RefusedError, Result, Status, WorkpullError, refusal
 
 __all__ = ["FakeAsyncClient", "FakeClient", "Outcome", "cancel", "run", "run_async"]
 
 _State = Literal["confirmed", "failed", "dead", "snoozed", "unavailable", "canceled"]
 _PRIORITIES = ("high", "normal", "low")
+_COMPARED = ("group", "uniqueKey", "tag", "after")  # a known id must repeat these options
 _STATES: dict[int, _State] = {200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable"}
 
 
@@ -109,13 +112,14 @@ class _Attempt:
 def _received(new: Submission) -> RunningJob:
     return RunningJob(id=new.id, body=new.body, content_type=new.content_type, headers=dict(new.header),
                       trace={name: new.header[name] for name in ("traceparent", "tracestate") if name in new.header},
-                      last_attempt=new.options.get("maxAttempts") == 1)
+                      last_attempt=new.options.get("maxAttempts") == 1, after=new.options.get("after", ""))
 
 
 class FakeClient(Client):
     """Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
 
-    A job runs when its result is asked for, or in run_all. Both need the handler.
+    A job runs when its result is asked for, or in run_all. Both need the handler. A job with after lets the other jobs run
+    until its tag has ended. A periodic entry makes a run only in run_periodic.
     A job is in the lane that it names, and otherwise in the lane default.
     """
 
@@ -126,21 +130,30 @@ class FakeClient(Client):
         self._by_id: dict[str, RunningJob] = {}
         self._options: dict[str, dict[str, str]] = {}
         self._outcomes: dict[str, Outcome | None] = {}  # None while the job runs
+        self._replaced: set[str] = set()
+        self._latest: dict[str, str] = {}  # the id of the last job with each unique key
+        self._entries: dict[str, tuple[Job, Periodic]] = {}
 
     def run_all(self) -> builtins.list[Outcome]:
         """Run the jobs that have not run, also those that they submit, and return their outcomes."""
-        return [self._attempt(job) for job in self.jobs if job.id not in self._outcomes]
+        return [self._attempt(job) for job in self._ready_jobs()]
 
     def submit(self, job: Job) -> Receipt:
         return self._add(job, Submission(job))
 
     def submit_many(self, jobs: Iterable[Job]) -> builtins.list[Receipt]:
         outcomes: list[Receipt | WorkpullError] = []
+        refused_tags: set[str] = set()
         for job, new in [(job, Submission(job)) for job in jobs]:
             try:
+                if job.after in refused_tags:
+                    raise join_refusal(job.after)
                 outcomes.append(self._add(job, new))
             except RefusedError as error:
+                error.id = new.id
                 outcomes.append(error)
+                if job.tag and not error.job:
+                    refused_tags.add(job.tag)
         if len(receipts := [each for each in outcomes if isinstance(each, Receipt)]) < len(outcomes):
             raise BatchError(f"the submission of {len(outcomes) - len(receipts)} of {len(outcomes)} jobs failed", outcomes=outcomes)
         return receipts
@@ -150,7 +163,8 @@ class FakeClient(Client):
             raise refusal(404, f"job {id!r} is unknown", "the id of a submitted job")
         options, outcome = self._options[id], self._outcomes.get(id)
         fields = {"id": id, "state": "running" if id in self._outcomes else "waiting", "kind": self._by_id[id].headers.get("kind"),
-                  "group": options.get("group"), "lane": None if options.get("lane") == "default" else options.get("lane")}
+                  "lane": None if options.get("lane") == "default" else options.get("lane"),
+                  "detail": "replaced" if id in self._replaced else None} | {name: options.get(name) for name in _COMPARED}
         if outcome and outcome.state in ("failed", "dead"):
             fields |= {"state": "dead", "reason": outcome.reason}
         elif outcome:
@@ -158,9 +172,11 @@ class FakeClient(Client):
         return cast(JobInfo, {name: value for name, value in fields.items() if value is not None})
 
     def result(self, id: str, timeout: float | timedelta | None = None) -> Result:
-        if self.get(id)["state"] == "waiting" and self._handler:
-            self._attempt(self._by_id[id])
+        for job in self._jobs_for(id):
+            self._attempt(job)
         info, outcome = self.get(id), self._outcomes.get(id)
+        if id in self._replaced:
+            raise refusal(410, f"job {id!r} was replaced by a later job with its unique key", "the outcome of that job", info)
         if not outcome or info["state"] == "delayed":
             raise TimeoutError(f"job {id!r} is {info['state']}" + ("" if self._handler else "; wanted a FakeClient with a handler"))
         if not outcome.result:
@@ -185,36 +201,110 @@ class FakeClient(Client):
         raise NotImplementedError("a FakeClient has no status; wanted count, or a mock of status")
 
     def count(self, **selection: str) -> Counts:
-        states = [info["state"] for info in self.list(**selection)]
-        return cast(Counts, {state: states.count(state) for state in Counts.__annotations__})
+        states = [info["state"] for info in self._selected(selection)]
+        return cast(Counts, {state: states.count(state) for state in counted_states(selection)})
 
     def list(self, **selection: str) -> Iterator[JobInfo]:
-        wanted = check_selection(selection)
-        prefix = wanted.pop("prefix", "")
-        for info in [self.get(id) for id in self._by_id if id.startswith(prefix)]:
-            shown = "state" in wanted or info["state"] not in ("confirmed", "dropped")
-            if shown and all(info.get(name, "default" if name == "lane" else None) == value for name, value in wanted.items()):
-                yield info
+        return (info for info in self._selected(selection) if "state" in selection or info["state"] not in ("confirmed", "dropped"))
+
+    def outcomes(self, tag: str) -> Iterator[JobOutcome]:
+        for info in self._selected({"tag": tag}):
+            outcome = self._outcomes.get(info["id"]) or Outcome(state="canceled")
+            result = outcome.result or Result(body=b"", content_type="")
+            yield JobOutcome(id=info["id"], state=info["state"], detail=info.get("detail", ""), kind=info.get("kind", ""),
+                             reason=info.get("reason", ""), result_error=outcome.reason if outcome.state == "confirmed" else "",
+                             body=result.body, content_type=result.content_type)
 
     def cancel_all(self, **selection: str) -> int:
         return len([self.cancel(info["id"]) for info in self.list(**check_selection(selection, may_be_empty=False))])
 
+    def redrive_all(self, **selection: str) -> int:
+        selected = self._selected({"state": "dead"} | check_selection(selection, may_be_empty=False))
+        return len([self._outcomes.pop(info["id"]) for info in selected if info["state"] in ("dead", "delayed")])
+
+    def schedule(self, name: str, job: Job, *, cron: str | None = None, every: float | timedelta | None = None,
+                 time_zone: str | None = None) -> Periodic:
+        entry_path(name)
+        sent = json.loads(entry_of(job, cron, every, time_zone))
+        fields = {name: value for name, value in (sent["header"] | sent).items() if name in ("cron", "every", "timeZone", "kind", "lane")}
+        self._entries[name] = job, cast(Periodic, {"name": name, "lane": "default", "skipped": 0} | fields)
+        return self.periodic(name)
+
+    def unschedule(self, name: str) -> None:
+        entry_path(name)
+        self._entries.pop(name, None)
+        if run := self._waiting_with("periodic:" + name):
+            self.cancel(run)
+
+    def periodic(self, name: str) -> Periodic:
+        if name not in self._entries:
+            raise refusal(404, f"the periodic entry {name!r} is unknown", "the name of an entry")
+        return self._entries[name][1].copy()
+
+    def list_periodic(self, prefix: str = "") -> Iterator[Periodic]:
+        return (self.periodic(name) for name in sorted(self._entries) if name.startswith(prefix))
+
+    def run_periodic(self, name: str) -> str:
+        self.periodic(name)
+        due = datetime.now(timezone.utc)
+        while (id := f"{name}@{due:%Y-%m-%dT%H:%M:%S.%f}Z") in self._by_id:
+            due += timedelta(microseconds=1)
+        return self.submit(dataclasses.replace(with_body(self._entries[name][0]), id=id, unique_key="periodic:" + name)).id
+
     def close(self) -> None:
         pass
+
+    def _selected(self, selection: dict[str, str]) -> builtins.list[JobInfo]:
+        wanted = check_selection(selection)
+        prefix = wanted.pop("prefix", "")
+        return [info for info in map(self.get, self._by_id) if info["id"].startswith(prefix)
+                and all(info.get(name, "default" if name == "lane" else None) == value for name, value in wanted.items())]
+
+    def _waiting_with(self, key: str | None) -> str | None:
+        id = self._latest.get(key or "")
+        return id if id and self.get(id)["state"] in ("waiting", "delayed") else None
+
+    def _is_ready(self, id: str) -> bool:
+        after = self._by_id[id].after
+        return id not in self._outcomes and not (after and any(info["state"] != "dead" for info in self.list(tag=after)))
+
+    def _ready_jobs(self) -> Iterator[RunningJob]:
+        """Yield each job when it can run. The caller runs it before it takes the next."""
+        while any(map(self._is_ready, self._by_id)):
+            yield from (job for job in self.jobs if self._is_ready(job.id))
+
+    def _jobs_for(self, id: str) -> Iterator[RunningJob]:
+        """Like _ready_jobs, up to one job."""
+        others = self._ready_jobs()
+        while self.get(id)["state"] == "waiting" and self._handler:
+            if self._is_ready(id):
+                yield self._by_id[id]
+            elif other := next(others, None):
+                yield other
+            else:
+                return
 
     def _add(self, job: Job, new: Submission) -> Receipt:
         if new.options.get("priority", "normal").lower() not in _PRIORITIES:
             raise refusal(400, f"the priority is {job.priority!r}", "high, normal or low")
+        if job.after and job.after == job.tag:
+            raise refusal(400, f"the job has the tag {job.tag!r} that it waits for, so it would never run", "another tag")
         if not (first := self._by_id.get(new.id)):
+            if replaced := self._waiting_with(job.unique_key):
+                self.cancel(replaced)
+                self._replaced.add(replaced)
+            if job.unique_key:
+                self._latest[job.unique_key] = new.id
             self._by_id[new.id] = _received(new)
             self._options[new.id] = new.options
             self.submitted.append(job)
             self.jobs.append(self._by_id[new.id])
-            return Receipt(id=new.id, state="waiting")
+            return Receipt(id=new.id, state="waiting", replaced=replaced)
         info = self.get(new.id)
-        if (first.body, first.headers.get("kind"), info.get("group")) != (new.body, new.header.get("kind"), new.options.get("group")):
-            error = refusal(409, f"the id {new.id!r} belongs to a job with another body, kind or group", "a new id for new work")
-        elif info["state"] in ("dead", "dropped"):
+        same_options = all(info.get(name) == new.options.get(name) for name in _COMPARED)
+        if (first.body, first.headers.get("kind")) != (new.body, new.header.get("kind")) or not same_options:
+            error = refusal(409, f"the id {new.id!r} belongs to a job with another body, kind, group, key or tag", "a new id for new work")
+        elif info["state"] in ("dead", "dropped") and new.id not in self._replaced:
             error = refusal(409, f"job {new.id!r} is {info['state']}", "a new id", info)
             error.comparison = "same"
         else:
@@ -251,9 +341,8 @@ class FakeAsyncClient(AsyncClient):
 
     async def result(self, id: str, timeout: float | timedelta | None = None) -> Result:
         client = self._client
-        if client.get(id)["state"] == "waiting" and client._handler:
-            job = client._by_id[id]
-            client._outcomes[id] = await run_async(client._begin(job), job, around=client._around)
+        for job in client._jobs_for(id):
+            client._outcomes[job.id] = await run_async(client._begin(job), job, around=client._around)
         return client.result(id)
 
     async def cancel(self, id: str) -> str:
@@ -274,6 +363,30 @@ class FakeAsyncClient(AsyncClient):
 
     async def cancel_all(self, **selection: str) -> int:
         return self._client.cancel_all(**selection)
+
+    async def redrive_all(self, **selection: str) -> int:
+        return self._client.redrive_all(**selection)
+
+    async def outcomes(self, tag: str) -> AsyncIterator[JobOutcome]:
+        for outcome in self._client.outcomes(tag):
+            yield outcome
+
+    async def schedule(self, name: str, job: Job, *, cron: str | None = None, every: float | timedelta | None = None,
+                       time_zone: str | None = None) -> Periodic:
+        return self._client.schedule(name, job, cron=cron, every=every, time_zone=time_zone)
+
+    async def unschedule(self, name: str) -> None:
+        self._client.unschedule(name)
+
+    async def periodic(self, name: str) -> Periodic:
+        return self._client.periodic(name)
+
+    async def list_periodic(self, prefix: str = "") -> AsyncIterator[Periodic]:
+        for entry in self._client.list_periodic(prefix):
+            yield entry
+
+    async def run_periodic(self, name: str) -> str:
+        return self._client.run_periodic(name)
 
     async def close(self) -> None:
         pass
