@@ -99,8 +99,10 @@ type LaneStatus struct {
 	Resting bool `json:"resting,omitempty"`
 	// Concurrency is the limit of its jobs at workers, and 0 without one.
 	Concurrency int `json:"concurrency,omitempty"`
-	// Blocked is the number of waiting jobs that Concurrency or the limit of their groups holds back.
-	Blocked int `json:"blocked,omitempty"`
+	// Blocked is the number of waiting jobs that Concurrency, the limit of their groups, their unique key or a tag holds back.
+	// Dependent is the number of those that wait for a key or a tag.
+	Blocked   int `json:"blocked,omitempty"`
+	Dependent int `json:"dependent,omitempty"`
 	// MaxAttempts and JobTimeout apply to its jobs that have none of their own.
 	MaxAttempts int      `json:"maxAttempts,omitempty"`
 	JobTimeout  Duration `json:"jobTimeout,omitzero"`

@@ -864,6 +864,7 @@ components:
         groups: {type: integer, description: "Groups that have waiting, delayed or running jobs."}
         groupConcurrency: {type: integer, description: The limit of each group's running jobs.}
         blocked: {type: integer, description: "Waiting jobs that `groupConcurrency`, their lane's `concurrency`, their unique key or a tag holds back."}
+        dependent: {type: integer, description: The blocked jobs that wait for their unique key or for a tag.}
         fullGroups: {type: integer, description: The groups of the blocked jobs.}
         rateLimit: {$ref: "#/components/schemas/RateLimit"}
         failingJobs: {type: integer, description: "Different jobs that have failed since the last success. It is absent until several have failed and 30 s have passed, or 10 s with a tripped circuit breaker."}
@@ -925,6 +926,7 @@ components:
             resting: {type: boolean, description: "Its jobs keep crashing or pausing workers that other lanes need, so it runs few of them."}
             concurrency: {type: integer, description: The limit of its jobs at workers.}
             blocked: {type: integer, description: "Waiting jobs that `concurrency`, `groupConcurrency`, their unique key or a tag holds back."}
+            dependent: {type: integer, description: The blocked jobs that wait for their unique key or for a tag.}
             maxAttempts: {type: integer}
             jobTimeout: {type: string, example: 30s}
             rateLimit: {$ref: "#/components/schemas/RateLimit"}

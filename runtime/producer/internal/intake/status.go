@@ -60,7 +60,7 @@ func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting+from.Dependent, from.InFlight, from.Delayed, from.Dead
 	s.Scheduled, s.Expired, s.Unstored = from.Scheduled, from.Expired, from.Unstored
 	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked+from.Dependent, from.FullGroups, from.GroupConcurrency
-	s.RateLimit, s.Periodic, s.FailingPeriodic = rateLimitOf(&from), from.Periodic, from.FailingPeriodic
+	s.RateLimit, s.Dependent, s.Periodic, s.FailingPeriodic = rateLimitOf(&from), from.Dependent, from.Periodic, from.FailingPeriodic
 	s.FailingJobs, s.FailingSeconds, s.FailingReason = from.FailingJobs, from.FailingFor.Seconds(), from.FailingReason
 	s.BreakerTripped, s.BreakerOpen, s.ShortOfMemory = from.BreakerTripped, from.BreakerOpen, from.Overdrawn
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
@@ -91,6 +91,6 @@ func laneStatus(l *workpull.LaneSnapshot) job.LaneStatus {
 		Pools: l.Pools, NoPool: l.NoPool, Paused: l.Paused, Concurrency: l.Concurrency, Blocked: l.Blocked + l.Dependent, RateLimit: rateLimitOf(&l.Producer),
 		OldestSeconds: l.UnstartedAge.Seconds(), FailingJobs: l.FailingJobs, FailingSeconds: l.FailingFor.Seconds(), FailingReason: l.FailingReason,
 		BreakerTripped: l.BreakerTripped, BreakerOpen: l.BreakerOpen, Accepted: l.Accepted, Confirmed: l.Confirmed, Rejected: l.Rejected,
-		Resting: l.Resting, MaxAttempts: l.MaxAttempts, JobTimeout: job.Duration(l.JobTimeout), Kinds: append([]job.KindStatus{}, l.Kinds...),
+		Dependent: l.Dependent, Resting: l.Resting, MaxAttempts: l.MaxAttempts, JobTimeout: job.Duration(l.JobTimeout), Kinds: append([]job.KindStatus{}, l.Kinds...),
 	}
 }
