@@ -25,8 +25,10 @@ const MaxRecordKeyBytes = 256
 type Record struct {
 	Key   string
 	Value []byte
-	// Dispensable lets a queue that has no room for the record commit the batch without it. Records does not return it.
-	Dispensable bool
+	// A queue that lacks room may commit the batch without a Dispensable record. It may refuse a batch with a Refusable
+	// one, as it refuses new jobs. It should take the other records, because they come with the confirmations that make
+	// room. Records returns neither flag.
+	Dispensable, Refusable bool
 }
 
 // Sweep removes the first Limit records whose keys are at least From and below To, or all of them if there are fewer.

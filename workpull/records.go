@@ -85,7 +85,8 @@ func (w *recordWriter) entry(c *core.EntryChange) {
 	}
 	if w.put(stateRecord+c.Name, c.State); c.Defined {
 		options, _ := joboption.Encode(c.Options) // without a time, options can always be encoded
-		w.put(entryRecord+c.Name, storedEntry{c.Schedule, c.Manifest, c.Payload.TypeURL, c.Payload.Value, options, c.Lifetime})
+		text, err := json.Marshal(storedEntry{c.Schedule, c.Manifest, c.Payload.TypeURL, c.Payload.Value, options, c.Lifetime})
+		w.add(Record{Key: entryRecord + c.Name, Value: text, Refusable: true}, err)
 	}
 }
 

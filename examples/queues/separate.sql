@@ -1,8 +1,9 @@
 -- Gives a queue that shares its number with another a new number, and moves its jobs there. It deletes no job.
 -- docs/operate/queues.md has the command. It takes these variables of psql:
---   queue  the queue that moves, as namespace/name
---   jobs   a condition on workpull.jobs that is true for the jobs of that queue
---   apply  yes to keep the changes; without it, the script only shows what it would do
+--   queue    the queue that moves, as namespace/name
+--   jobs     a condition on workpull.jobs that is true for the jobs of that queue
+--   records  yes if the periodic entries and the outcomes of tags belong to that queue, else no; needed only if there are any
+--   apply    yes to keep the changes; without it, the script only shows what it would do
 \set ON_ERROR_STOP on
 \set QUIET on
 BEGIN ISOLATION LEVEL READ COMMITTED;
@@ -15,11 +16,27 @@ WHERE number = (SELECT number FROM workpull.flows WHERE flow = :'queue') \gset
     DO $$ BEGIN RAISE 'the variable queue must name a queue that shares its number with another'; END $$;
 \endif
 
+-- From version 8 of the schema on, a queue has records. Only one of the queues can have written them, because a producer
+-- that knows records loads no queue with a shared number.
+SELECT to_regclass('workpull.records') IS NOT NULL AS recent, 0 AS recorded, false AS has_records \gset
+\if :recent
+    SELECT coalesce(max(flow), 0) AS recorded, EXISTS (SELECT FROM workpull.records WHERE flow = :old) AS has_records FROM workpull.records \gset
+\endif
+
 SELECT setval(pg_get_serial_sequence('workpull.flows', 'number'),
-    greatest(max(number), (SELECT max(flow) FROM workpull.jobs), (SELECT max(flow) FROM workpull.completed)))
+    greatest(max(number), :recorded, (SELECT max(flow) FROM workpull.jobs), (SELECT max(flow) FROM workpull.completed)))
 FROM workpull.flows \gset
 UPDATE workpull.flows SET number = DEFAULT WHERE flow = :'queue' RETURNING number AS new \gset
 UPDATE workpull.jobs SET flow = :new WHERE flow = :old AND (:jobs);
+\if :has_records
+    \if :{?records}
+        UPDATE workpull.records SET flow = :new WHERE flow = :old AND :'records'::boolean;
+    \else
+        SELECT encode(substr(key, 2), 'escape') AS "periodic entry or tag" FROM workpull.records
+        WHERE flow = :old AND substr(key, 1, 1) IN ('e', 'g') ORDER BY key LIMIT 20;
+        DO $$ BEGIN RAISE 'one of the queues has periodic entries or tags: add -v records=yes if it is the queue that moves, or else -v records=no'; END $$;
+    \endif
+\endif
 
 -- Each queue keeps a list of its own finished jobs, by which it deletes them later.
 INSERT INTO workpull.completed

@@ -4,14 +4,13 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/workpull/operator/workpull"
 )
 
 var _ workpull.RecordWorkQueue = (*Queue)(nil)
 
-// Records implements workpull.RecordWorkQueue. It looks at every record of the store.
+// Records implements workpull.RecordWorkQueue.
 func (q *Queue) Records(ctx context.Context, from, to string) (page []workpull.Record, _ error) {
 	s, err := q.lock(ctx)
 	if err != nil {
@@ -19,34 +18,37 @@ func (q *Queue) Records(ctx context.Context, from, to string) (page []workpull.R
 	}
 	defer s.Unlock()
 	left := workpull.PayloadsLimit(ctx)
-	for _, key := range s.firstKeys(from, to, workpull.MaxPage) {
-		page = append(page, workpull.Record{Key: key, Value: bytes.Clone(s.records[key])})
-		if left -= len(s.records[key]); left <= 0 {
+	for _, r := range s.firstRecords(from, to, workpull.MaxPage) {
+		page = append(page, workpull.Record{Key: r.Key, Value: bytes.Clone(r.Value)})
+		if left -= len(r.Value); left <= 0 {
 			break
 		}
 	}
 	return page, nil
 }
 
-func (s *store) firstKeys(from, to string, limit int) (keys []string) {
-	for key := range s.records {
-		if from <= key && key < to {
-			keys = append(keys, key)
+func (s *store) firstRecords(from, to string, limit int) (records []workpull.Record) {
+	s.records.Ascend(from, func(key string, value []byte) bool {
+		if key >= to || len(records) >= limit {
+			return false
 		}
-	}
-	slices.Sort(keys)
-	return keys[:min(limit, len(keys))]
+		records = append(records, workpull.Record{Key: key, Value: value})
+		return true
+	})
+	return records
 }
 
 func (s *store) changeRecords(batch workpull.WorkBatch) {
 	for _, sweep := range batch.Sweeps() {
-		for _, key := range s.firstKeys(sweep.From, sweep.To, sweep.Limit) {
-			delete(s.records, key)
+		for _, r := range s.firstRecords(sweep.From, sweep.To, sweep.Limit) {
+			s.records.Delete(r.Key)
 		}
 	}
 	for _, r := range batch.Records() {
-		if s.records[r.Key] = r.Value; len(r.Value) == 0 {
-			delete(s.records, r.Key)
+		if len(r.Value) == 0 {
+			s.records.Delete(r.Key)
+		} else {
+			s.records.Set(r.Key, r.Value)
 		}
 	}
 }

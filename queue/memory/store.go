@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tidwall/btree"
+
 	"github.com/workpull/operator/workpull"
 )
 
@@ -23,7 +25,7 @@ func find(name string) *store {
 	defer stores.Unlock()
 	s := stores.named[name]
 	if s == nil {
-		s = &store{jobs: map[string]*job{}, records: map[string][]byte{}, now: time.Now}
+		s = &store{jobs: map[string]*job{}, now: time.Now}
 		stores.named[name] = s
 	}
 	return s
@@ -40,7 +42,7 @@ type store struct {
 	now    func() time.Time
 	starts []byte
 
-	records map[string][]byte
+	records btree.Map[string, []byte]
 }
 
 // job is a stored one.

@@ -86,7 +86,7 @@ func TestRestoreRefusesBadInputAndLeavesNothing(t *testing.T) {
 	flipped[bytes.Index(good, largest(t, files, ".sst").content[:64])+100] ^= 1
 	rotten := untar(t, good)
 	largest(t, rotten, ".sst").content[100] ^= 1
-	future, _ := backupOf(t, 1, 1, pebble.WithFormat(4, nil))
+	future, _ := backupOf(t, 1, 1, pebble.WithFormat(5, nil))
 	compressed := gzipped(t, good)
 
 	for name, test := range map[string]struct {
@@ -120,7 +120,7 @@ func TestRestoreRefusesBadInputAndLeavesNothing(t *testing.T) {
 		"more than promised": {after(plainFile("extra", "x")), pebble.ErrDamagedArchive, "holds more"},
 		"broken index":       {signed(t, plainFile(index.Name, "{")), pebble.ErrDamagedArchive, "not valid"},
 		"later archive":      {signed(t, plainFile(index.Name, `{"version":2}`)), pebble.ErrFormat, "version 2, want 1"},
-		"later store":        {future, pebble.ErrFormat, "got 4"},
+		"later store":        {future, pebble.ErrFormat, "got 5"},
 		"corrupt table":      {signed(t, rotten[:len(rotten)-1]...), pebble.ErrCorrupt, "check the queue in the backup"},
 		"too large":          {signed(t, plainFile(index.Name, `{"version":1,"bytes":1000000000000000000}`)), pebble.ErrNoSpace, "MiB are free"},
 	} {

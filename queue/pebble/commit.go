@@ -45,10 +45,10 @@ type change struct {
 	cursor  uint64
 	jobs    []touched
 	byID    map[string]int
-	bytes   int // of new payloads and options
+	bytes   int // of new payloads, options and refusable records
 	options []newOptions
 	results []newResult
-	records []workpull.Record
+	records recordChanges
 	// noneCompleted is a range of MessageIDs in which the disk has no completed job.
 	noneCompleted idRange
 }
@@ -100,12 +100,21 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 			c.results = append(c.results, newResult{job: c.byID[id], JobResult: result})
 		}
 	}
+	c.records.written = batch.Records()
+	for _, r := range c.records.written {
+		if r.Refusable {
+			c.bytes += recordSize(r)
+		}
+	}
 	if c.bytes > 0 {
 		if err := s.room(uint64(c.bytes)); err != nil {
 			return nil, err
 		}
 	}
-	if err := cmp.Or(c.fitResults(), c.addRecords(batch), c.fitRecords()); err != nil {
+	if err := c.fitResults(); err != nil {
+		return nil, err
+	}
+	if err := c.findRecords(batch.Sweeps()); err != nil {
 		return nil, err
 	}
 	if err := c.apply(now); err != nil {
@@ -231,14 +240,7 @@ func (c *change) confirm(t *touched, now uint64) (err error) {
 // apply writes what the commit changes, and takes it into memory. Nothing is
 // refused any more: after an error the store is broken.
 func (c *change) apply(now uint64) error {
-	size := c.bytes + 64*len(c.jobs) + 1024
-	for _, r := range c.results {
-		size += r.Size() + 128
-	}
-	for _, r := range c.records {
-		size += len(r.Key) + len(r.Value) + 16
-	}
-	b := c.newBatch(size)
+	b := c.newBatch(c.bytes + c.unrefusedBytes() + 64*len(c.jobs) + 128*len(c.results) + 16*len(c.records.written) + 1024)
 	defer b.Close()
 	w := c.newWriter(b)
 	c.writeOptions(&w)
@@ -286,7 +288,7 @@ func (c *change) apply(now uint64) error {
 	if raises {
 		c.raised(w.needs)
 	}
-	c.finished(finished)
+	c.finished(finished, c.records.freed)
 	return nil
 }
 

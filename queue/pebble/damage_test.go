@@ -77,6 +77,7 @@ func salvaged(t *testing.T, dir string) (pebble.Salvage, []workpull.UnconfirmedM
 	state, epoch, err := q.Load(within(t))
 	require.NoError(t, err)
 	require.Equal(t, found.Jobs, state.Len())
+	require.Len(t, recordsOf(t, q), found.Records)
 	var ids []string
 	for _, job := range state.Messages() {
 		ids = append(ids, job.MessageID())
@@ -141,9 +142,13 @@ func TestADamagedFileIsNoticedAndTheOtherJobsAreSaved(t *testing.T) {
 
 					found, jobs := salvaged(t, dir)
 					require.Equal(t, []string{name}, found.Damaged)
+					records := l.states[l.done()].records
+					require.GreaterOrEqual(t, found.Records+found.LostRecords, len(records))
 					if !strings.HasSuffix(name, ".sst") && !strings.HasSuffix(name, ".log") {
 						require.ElementsMatch(t, l.unfinished(), idsOf(jobs))
 						require.Zero(t, found.Lost)
+						require.Equal(t, records, recordsIn(t, dir))
+						require.Zero(t, found.LostRecords)
 					}
 					require.Subset(t, l.unfinished(), idsOf(jobs))
 					require.Equal(t, len(l.unfinished())-len(jobs), found.Lost)
@@ -166,6 +171,8 @@ func TestASalvageOfAWholeStoreHasExactlyItsJobs(t *testing.T) {
 		require.ElementsMatch(t, l.unfinished(), idsOf(jobs))
 		require.Zero(t, found.Lost)
 		require.Empty(t, found.Damaged)
+		require.Equal(t, l.states[l.done()].records, recordsIn(t, dir))
+		require.Zero(t, found.LostRecords)
 		for _, job := range jobs {
 			require.Equal(t, optionsFor(job.MessageID()), job.Options())
 		}

@@ -1,6 +1,7 @@
 package pebble
 
 import (
+	"context"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -55,6 +56,21 @@ func Format(q *Queue) (n uint64, err error) {
 
 // Flush writes the memtables of the queue's open store to tables, and waits for that.
 func Flush(q *Queue) error { return q.store.db.Flush() }
+
+// Merge merges all tables of the queue's open store, and waits for that.
+func Merge(q *Queue) error {
+	return q.store.db.Compact(context.Background(), []byte{0}, []byte{0xff}, false)
+}
+
+// StepsToFirst returns how many rows Pebble passes to find the first of a tag.
+func StepsToFirst(q *Queue, tag byte) (int, error) {
+	rows, err := q.store.db.NewIter(&pebble.IterOptions{LowerBound: []byte{tag}, UpperBound: after(tag)})
+	if err != nil {
+		return 0, err
+	}
+	rows.First()
+	return int(rows.Stats().InternalStats.PointCount), rows.Close()
+}
 
 // Break breaks the queue's open store.
 func Break(q *Queue, err error) { _ = q.store.disk.freeze("test", err) }

@@ -123,11 +123,11 @@ func TestUpgrade(t *testing.T) {
 		closeQueue(t, q)
 	}
 	future := t.TempDir()
-	oldFormat(t, future, 1, 4)
+	oldFormat(t, future, 1, 5)
 	q := pebble.New(future, append([]pebble.Option{pebble.WithFormat(pebble.Current, steps)}, small...)...)
 	if _, _, err := q.Load(within(t)); !errors.Is(err, pebble.ErrFormat) {
 		t.Errorf("a format of the future: %v", err)
-	} else if want := "got 4, wanted 1 to 3"; !strings.Contains(err.Error(), want) {
+	} else if want := "got 5, wanted 1 to 4"; !strings.Contains(err.Error(), want) {
 		t.Errorf("%v, wanted %q in it", err, want)
 	}
 	closeQueue(t, q)

@@ -18,11 +18,13 @@ type giveBack struct {
 	counted bool      // the spans have all jobs: they were loaded since the store was opened
 	next    time.Time // not before then
 
-	untold   int // jobs that were done since Pebble was told of gaps
-	unmerged int // jobs that were done since all tables were merged
+	untold   int    // jobs that were done since Pebble was told of gaps
+	unmerged int    // jobs that were done since all tables were merged
+	freed    uint64 // bytes of records that were removed or replaced since their tables were merged
 
 	merge   chan error // nil, or what tells how the merge under way ended
 	merging int        // jobs that it counts as merged then
+	freeing uint64     // bytes of records that it counts as merged then
 	cancel  context.CancelFunc
 }
 
@@ -33,6 +35,8 @@ const (
 	toldShare = 8
 	// mostGaps bounds what Pebble is told at once.
 	mostGaps = 1024
+	// leastFreed is how many bytes of records have to be gone before their tables are merged.
+	leastFreed = 1 << 20
 )
 
 // makeRoom has Pebble remove tables whose jobs are all done, which writes nothing but
@@ -60,22 +64,36 @@ func (s *store) makeRoom() {
 			g.next = now.Add(mergePause)
 			return
 		}
-		g.unmerged -= g.merging
+		g.unmerged, g.freed = g.unmerged-g.merging, g.freed-g.freeing
 	default:
 	}
-	if g.merge == nil && g.unmerged > s.live.jobs.Len() && !s.mostlyResults() {
-		g.merging = g.unmerged
-		s.beginMerge()
+	switch {
+	case g.merge != nil:
+	case g.unmerged > s.live.jobs.Len() && !s.mostlyResults():
+		g.merging, g.freeing = g.unmerged, g.freed
+		s.beginMerge([]byte{0}, []byte{0xff})
+	case s.manyRecordsGone():
+		g.merging, g.freeing = 0, g.freed
+		s.beginMerge([]byte{tagRecord}, after(tagRecord))
 	}
 }
 
-// mostlyResults reports whether results take more than half of the tables. A merge would then
+// manyRecordsGone reports whether a merge of the records' tables pays.
+func (s *store) manyRecordsGone() bool {
+	if s.giveBack.freed < leastFreed {
+		return false
+	}
+	all, err := s.tableBytes([]byte{tagRecord}, after(tagRecord))
+	return err == nil && s.giveBack.freed*toldShare > all
+}
+
+// mostlyResults reports whether results and records take more than half of the tables. A merge would then
 // copy more than it frees, and its copy would take the room of new results.
 func (s *store) mostlyResults() bool {
 	if !s.hasMetadata() {
 		return false
 	}
-	results, err := s.tableBytes([]byte{tagResult}, after(tagResult))
+	results, err := s.tableBytes([]byte{tagResult}, after(tagRecord)) // no tag lies between them
 	if err != nil {
 		return false
 	}
@@ -119,14 +137,14 @@ func (s *store) tellGaps() error {
 	return err
 }
 
-// beginMerge has Pebble merge all tables, beside what else there is to do.
-func (s *store) beginMerge() {
+// beginMerge has Pebble merge the tables of a range of keys, beside what else there is to do.
+func (s *store) beginMerge(from, to []byte) {
 	ctx, cancel := context.WithCancel(context.Background())
 	over := make(chan error, 1)
 	s.giveBack.merge, s.giveBack.cancel = over, cancel
 	go func() {
 		defer cancel()
-		over <- s.db.Compact(ctx, []byte{0}, []byte{0xff}, false)
+		over <- s.db.Compact(ctx, from, to, false)
 	}()
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// Keys of the store. All rows but those of 'm', 'b', 'g' and 'x' are
+// Keys of the store. All rows but those of 'm', 'b', 'g', 'x' and 'y' are
 // written once and then removed: that is what allows SingleDelete, with which a
 // job that is stored and done within one memtable leaves nothing in a table.
 //
@@ -34,6 +34,7 @@ import (
 // Format 4 adds the rows of a workpull.RecordWorkQueue:
 //
 //	x + key                  a record's value
+//	y                        number of the records, and of the commits that changed any
 //
 // A job that is stored, accepted and confirmed costs four rows and its share of
 // the marks. Sequences and times are big endian in keys, so that they ascend.
@@ -49,12 +50,14 @@ const (
 	tagOptions  = 'o'
 	tagResult   = 'r'
 	tagRecord   = 'x'
+	tagTally    = 'y'
 )
 
 var (
 	keyFormat = []byte("m/format")
 	keyState  = []byte("m/state")
 	keyStarts = []byte("m/starts")
+	keyTally  = []byte{tagTally}
 )
 
 func idKey(tag byte, id string) []byte {
@@ -92,6 +95,18 @@ func decodeHeader(b []byte) (header, error) {
 	r := reader{b: b}
 	h := header{epoch: r.number(), cursor: r.number(), window: time.Duration(r.number())}
 	return h, r.end("state")
+}
+
+// tally is the row that counts the records, for a salvage. It comes first in each commit that changes a record. Its key
+// follows theirs, so a flush writes it to a table after them.
+type tally struct{ records, commits uint64 }
+
+func (t tally) encode() []byte { return appendNumber(appendNumber(nil, t.records), t.commits) }
+
+func decodeTally(b []byte) (tally, error) {
+	r := reader{b: b}
+	t := tally{records: r.number(), commits: r.number()}
+	return t, r.end("count of the records")
 }
 
 // completed is the row of a job that is both accepted and confirmed.

@@ -24,10 +24,11 @@ type noted struct {
 	accepted, confirmed bool
 }
 
-// held are the jobs that are not compacted, by MessageID, and the cursor.
+// held are the jobs that are not compacted, by MessageID, the cursor and the records.
 type held struct {
-	cursor uint64
-	jobs   map[string]noted
+	cursor  uint64
+	jobs    map[string]noted
+	records map[string]string
 }
 
 // ledger writes down what a queue was told to do, batch by batch, apart from the
@@ -44,7 +45,7 @@ type ledger struct {
 }
 
 func newLedger(seed uint64, size int) *ledger {
-	return &ledger{states: []held{{jobs: map[string]noted{}}}, dice: rand.New(rand.NewPCG(seed, 1)), size: size}
+	return &ledger{states: []held{{jobs: map[string]noted{}, records: map[string]string{}}}, dice: rand.New(rand.NewPCG(seed, 1)), size: size}
 }
 
 // payloadFor is a payload that tells whose it is and can hardly be compressed.
@@ -63,7 +64,7 @@ func payloadFor(id string, size int) workpull.ReliablePayload {
 // batch makes up the next batch and notes the state that it leads to.
 func (l *ledger) batch() workpull.WorkBatch {
 	now := l.states[len(l.states)-1]
-	then := held{now.cursor, maps.Clone(now.jobs)}
+	then := held{now.cursor, maps.Clone(now.jobs), maps.Clone(now.records)}
 	var stores []workpull.StoreRequest
 	var accepts, confirms []string
 	for range 1 + l.dice.IntN(8) {
@@ -109,7 +110,29 @@ func (l *ledger) batch() workpull.WorkBatch {
 	for _, id := range confirms {
 		results[id] = resultFor(id)
 	}
-	return withResults(workpull.NewWorkBatch(stores, accepts, confirms), forever, results)
+	return withResults(workpull.NewWorkBatch(stores, accepts, confirms), forever, results).WithRecords(changeRecords(then.records, l.done()))
+}
+
+// changeRecords applies the changes of a ledger's nth batch, and returns them. The first batch has none.
+func changeRecords(records map[string]string, n int) (sweeps []workpull.Sweep, changes []workpull.Record) {
+	if n == 1 {
+		return nil, nil
+	}
+	if n%10 == 0 {
+		sweeps = append(sweeps, workpull.Sweep{From: "added", To: "b", Limit: 4})
+		for _, key := range slices.Sorted(maps.Keys(records))[:4] {
+			delete(records, key)
+		}
+	}
+	for _, key := range []string{fmt.Sprintf("added %04d", n), "replaced"} {
+		records[key] = fmt.Sprint("batch ", n)
+		changes = append(changes, workpull.Record{Key: key, Value: []byte(records[key])})
+	}
+	if key := fmt.Sprintf("added %04d", n-2); n%7 == 0 {
+		delete(records, key)
+		changes = append(changes, workpull.Record{Key: key})
+	}
+	return sweeps, changes
 }
 
 // optionsFor returns the options of a ledger's job. Two jobs in five have options.
@@ -189,8 +212,8 @@ func (l *ledger) check(t *testing.T, q *pebble.Queue, from, to int, afterEpoch u
 	l.checkMetadata(t, q, l.states[n])
 }
 
-// checkMetadata checks that exactly the confirmed jobs have their results, and that a store with
-// options or results has format 2. Without a window, a compacted job's result is only a row.
+// checkMetadata checks that exactly the confirmed jobs have their results, and that the store has its records
+// and its format. Without a window, a compacted job's result is only a row.
 func (l *ledger) checkMetadata(t *testing.T, q *pebble.Queue, state held) {
 	t.Helper()
 	options, results := 0, 0
@@ -213,7 +236,10 @@ func (l *ledger) checkMetadata(t *testing.T, q *pebble.Queue, state held) {
 	}
 	require.Equal(t, options, rowsOf(t, q, 'o'), "rows of options")
 	require.Equal(t, results, rowsOf(t, q, 'r'), "rows of results")
-	if options+results > 0 {
+	require.Equal(t, state.records, recordsOf(t, q))
+	if len(state.records) > 0 {
+		requireFormat(t, q, 4)
+	} else if options+results > 0 {
 		requireFormat(t, q, 2)
 	}
 }
@@ -266,6 +292,7 @@ func refused(t *testing.T, q *pebble.Queue, epoch workpull.QueueEpoch, want erro
 		"progress": func() error { return q.SaveProgress(ctx, epoch, []workpull.JobProgress{progress}) },
 		"window":   func() error { return q.KeepCompleted(ctx, epoch, time.Hour) },
 		"result":   func() error { _, _, err := q.Result(ctx, "refused"); return err },
+		"records":  func() error { _, err := q.Records(ctx, "a", "b"); return err },
 		"look up":  func() error { _, _, err := q.Completed(ctx, "refused"); return err },
 	} {
 		if err := do(); !errors.Is(err, want) {

@@ -2,6 +2,7 @@ package pebble
 
 import (
 	"bytes"
+	"slices"
 	"time"
 
 	"github.com/workpull/operator/workpull"
@@ -42,28 +43,44 @@ type newResult struct {
 	omitted bool // for lack of room
 }
 
-// fitResults leaves out the results for which the volume has no room. Their jobs are still
+// unrefusedBytes returns the size of the results and the records for which no commit is refused.
+func (c *change) unrefusedBytes() (sum int) {
+	for _, r := range c.results {
+		sum += r.Size()
+	}
+	for _, r := range c.records.written {
+		if !r.Refusable {
+			sum += recordSize(r)
+		}
+	}
+	return sum
+}
+
+// fitResults leaves out the results and the dispensable records for which the volume has no room. Their jobs are still
 // confirmed, because confirmations make room. Results may use a quarter of the reserve. Merges
 // need the second quarter, and the log needs the rest.
 func (c *change) fitResults() error {
-	if len(c.results) == 0 {
+	size := c.unrefusedBytes()
+	if size == 0 {
 		return nil
 	}
-	for _, r := range c.results {
-		c.free.written += uint64(r.Size())
-	}
+	c.free.written += uint64(size)
 	if err := c.store.look(); err != nil {
 		return err
 	}
 	lost, needed := 0, c.free.reserve-c.free.reserve/4+uint64(c.bytes)
-	for i, r := range c.results {
-		if needed+uint64(r.Size()) > c.free.left {
-			c.results[i].omitted = true
+	omits := func(size int) bool {
+		if needed+uint64(size) > c.free.left {
 			lost++
-			continue
+			return true
 		}
-		needed += uint64(r.Size())
+		needed += uint64(size)
+		return false
 	}
+	for i, r := range c.results {
+		c.results[i].omitted = omits(r.Size())
+	}
+	c.records.written = slices.DeleteFunc(c.records.written, func(r workpull.Record) bool { return r.Dispensable && omits(recordSize(r)) })
 	if lost > 0 {
 		c.reportLost(lost)
 	}
@@ -106,8 +123,8 @@ func (s *store) result(job completed) (value []byte, err error) {
 	return value, err
 }
 
-// sweep removes expired results until the store closes or breaks, so that an idle queue frees
-// them too.
+// sweep frees the room of expired results and of removed records until the store closes or breaks, so that an idle
+// queue frees it too.
 func (s *store) sweep() {
 	ticker := time.NewTicker(s.sweeps)
 	defer ticker.Stop()
@@ -119,6 +136,9 @@ func (s *store) sweep() {
 		case turn <- struct{}{}:
 			_, _ = guarded(s, func() (none, error) { // a broken store has logged why
 				s.expireResults()
+				if s.giveBack.freed >= leastFreed { // the last sweep may have come while no merge could begin
+					s.makeRoomIfLow()
+				}
 				return none{}, nil
 			})
 			<-turn

@@ -109,6 +109,12 @@ func (s *store) read() error {
 	}); err != nil {
 		return err
 	}
+	if _, err := s.get(keyTally, func(v []byte) (err error) {
+		s.tally, err = decodeTally(v)
+		return err
+	}); err != nil {
+		return err
+	}
 	s.epochs.Store(s.epoch)
 	clear(s.spans)
 	if err := s.each(tagMarks, nil, func(key, value []byte) (bool, error) {

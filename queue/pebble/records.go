@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/workpull/operator/workpull"
 )
@@ -12,7 +11,7 @@ import (
 var _ workpull.RecordWorkQueue = (*Queue)(nil)
 
 // Records implements workpull.RecordWorkQueue. It waits for no other operation. The first commit with a record raises
-// the store to format 4. A dispensable record is left out if less than three quarters of the reserve are free.
+// the store to format 4. A refusable record needs room as a job does, and a dispensable one as a result does.
 func (q *Queue) Records(ctx context.Context, from, to string) (page []workpull.Record, _ error) {
 	s, err := q.use(ctx)
 	if err == nil {
@@ -39,55 +38,82 @@ func (s *store) eachRecord(from, to string, with func(key, value []byte) (more b
 	return s.between(idKey(tagRecord, from), idKey(tagRecord, to), func(key, value []byte) (bool, error) { return with(key, value), nil })
 }
 
-// addRecords takes a batch's changes of records into the commit.
-func (c *change) addRecords(batch workpull.WorkBatch) error {
-	for _, sweep := range batch.Sweeps() {
-		left := sweep.Limit
-		if err := c.eachRecord(sweep.From, sweep.To, func(key, _ []byte) bool {
-			if left--; left >= 0 {
-				c.records = append(c.records, workpull.Record{Key: string(key[1:])})
+// longSweep is the number of records from which a sweep removes them with one row. The next sweep of the range then
+// need not pass a tombstone for each. Short sweeps do not, because many such rows slow down every read.
+const longSweep = 256
+
+// recordChanges is what a commit does to the records.
+type recordChanges struct {
+	swept   [][]string // the keys that each sweep removes, in order
+	written []workpull.Record
+	added   int // records, or below zero if there are fewer afterwards
+	freed   int // bytes of the rows that are removed or replaced
+}
+
+func recordSize(r workpull.Record) int { return len(r.Key) + len(r.Value) }
+
+// findRecords looks up the records that the commit removes or replaces.
+func (c *change) findRecords(sweeps []workpull.Sweep) error {
+	changes, swept := &c.records, map[string]bool{}
+	for _, sweep := range sweeps {
+		var keys []string
+		if err := c.eachRecord(sweep.From, sweep.To, func(row, value []byte) bool {
+			if len(keys) >= sweep.Limit {
+				return false
 			}
-			return left > 0
+			key := string(row[1:])
+			keys, swept[key] = append(keys, key), true
+			changes.note(key, value)
+			return true
+		}); err != nil {
+			return err
+		}
+		changes.swept = append(changes.swept, keys)
+	}
+	for _, r := range changes.written {
+		if len(r.Value) > 0 {
+			changes.added++
+		}
+		if swept[r.Key] {
+			continue
+		}
+		if _, err := c.get(idKey(tagRecord, r.Key), func(value []byte) error {
+			changes.note(r.Key, value)
+			return nil
 		}); err != nil {
 			return err
 		}
 	}
-	c.records = append(c.records, batch.Records()...)
 	return nil
 }
 
-// fitRecords leaves out the dispensable records for which the volume has no room, as fitResults does with results.
-func (c *change) fitRecords() error {
-	if len(c.records) == 0 {
-		return nil
-	}
-	for _, r := range c.records {
-		c.free.written += uint64(len(r.Key) + len(r.Value))
-	}
-	if err := c.store.look(); err != nil {
-		return err
-	}
-	before, needed := len(c.records), c.free.reserve-c.free.reserve/4+uint64(c.bytes)
-	c.records = slices.DeleteFunc(c.records, func(r workpull.Record) bool {
-		if r.Dispensable && needed+uint64(len(r.Value)) > c.free.left {
-			return true
-		}
-		needed += uint64(len(r.Value))
-		return false
-	})
-	if lost := before - len(c.records); lost > 0 {
-		c.reportLost(lost)
-	}
-	return nil
+// note counts a stored record that goes.
+func (r *recordChanges) note(key string, value []byte) {
+	r.added, r.freed = r.added-1, r.freed+len(key)+len(value)
 }
 
+// writeRecords writes nothing unless a record changes.
 func (c *change) writeRecords(w *writer) {
-	for _, r := range c.records {
+	if c.records.added == 0 && c.records.freed == 0 {
+		return
+	}
+	c.tally = tally{records: c.tally.records + uint64(c.records.added), commits: c.tally.commits + 1}
+	w.failed(w.batch.Set(keyTally, c.tally.encode(), nil))
+	w.needs = recordFormat
+	for _, keys := range c.records.swept {
+		if len(keys) >= longSweep {
+			w.failed(w.batch.DeleteRange(idKey(tagRecord, keys[0]), idKey(tagRecord, keys[len(keys)-1]+"\x00"), nil))
+			continue
+		}
+		for _, key := range keys {
+			w.removeRewritten(idKey(tagRecord, key))
+		}
+	}
+	for _, r := range c.records.written {
 		if len(r.Value) == 0 {
 			w.removeRewritten(idKey(tagRecord, r.Key))
 		} else {
 			w.set(idKey(tagRecord, r.Key), r.Value)
-			w.needs = recordFormat
 		}
 	}
 }

@@ -200,6 +200,13 @@ func TestStoresOfReleases(t *testing.T) {
 			s.load(t, q, 3)
 			requireResult(t, q, "ends", []byte("result"))
 			requireFormat(t, q, max(2, s.format))
+
+			commit(t, q, s.load(t, q, 4), writing("key", "value"))
+			closeQueue(t, q)
+			q = pebble.New(dir, s.clock())
+			s.load(t, q, 5)
+			require.Equal(t, map[string]string{"key": "value"}, recordsOf(t, q))
+			requireFormat(t, q, 4)
 		})
 	}
 }

@@ -103,7 +103,7 @@ func (m *Maintenance) inStore(ctx context.Context, dir string, do func(*store) (
 // readAll reads every row, so that Pebble verifies its checksums, and returns the number of jobs.
 func (s *store) readAll(ctx context.Context) (int, error) {
 	rows := map[byte]int{}
-	for _, tag := range []byte{tagIndex, tagPayload, tagMarks, tagFinish, tagProgress, tagDone, tagExpiry, tagOptions, tagResult} {
+	for _, tag := range []byte{tagIndex, tagPayload, tagMarks, tagFinish, tagProgress, tagDone, tagExpiry, tagOptions, tagResult, tagRecord} {
 		if err := s.each(tag, nil, func(_, _ []byte) (bool, error) {
 			rows[tag]++
 			return true, ctx.Err()

@@ -18,6 +18,8 @@ type Salvage struct {
 	// Lost is the number of unfinished jobs that are known to be missing from the backup. After a crash there can be
 	// more, because a job whose commit is unreadable leaves no trace.
 	Lost int
+	// Records is the number of records in the backup, and LostRecords that of those which are known to be missing.
+	Records, LostRecords int
 	// Damaged has the names of the files that are missing, changed or not readable to their end.
 	Damaged []string
 }
@@ -25,8 +27,13 @@ type Salvage struct {
 // salvageBatch is how many bytes of rows a salvage writes at once.
 const salvageBatch = 1 << 20
 
-// BackupDamaged writes an archive with the readable jobs of a queue that may be corrupt, and does not change the queue.
-// The archive has no results, and no ids of finished jobs. After a crash, a job whose outcome is unreadable is unfinished in it.
+// lostSequences is how far a salvage moves the cursor if it saves records. They may name the sequences of finished jobs,
+// of which the damage has left no other trace.
+const lostSequences = 1 << 32
+
+// BackupDamaged writes an archive with the readable jobs and records of a queue that may be corrupt, and does not change
+// the queue. The archive has no results, and no ids of finished jobs. After a crash, a job whose outcome is unreadable is
+// unfinished in it. A record whose latest change is unreadable may be as it was before.
 func (m *Maintenance) BackupDamaged(ctx context.Context, out io.Writer, source string) (_ Salvage, err error) {
 	fs, staging := m.settings.fs, m.dir+backupSuffix
 	names, err := fs.List(m.dir)
@@ -58,7 +65,14 @@ func (m *Maintenance) BackupDamaged(ctx context.Context, out io.Writer, source s
 	if unfinished += len(found.jobs); sealed.Jobs != nil {
 		unfinished = found.keepOnly(sealed.unfinished())
 	}
-	if err := m.settings.fits(fs.PathDir(m.dir), found.bytes()); err != nil {
+	records, hadRecords := found.records.keepStored(), int(found.records.latest.records)
+	if sealed.Files != nil {
+		hadRecords = int(sealed.Records)
+	}
+	if records > 0 && len(r.damaged) > 0 {
+		found.cursor += lostSequences
+	}
+	if err := m.settings.fits(fs.PathDir(m.dir), found.bytes()+found.records.bytes()); err != nil {
 		return Salvage{}, err
 	}
 	saved, err := m.inStore(ctx, staging, func(s *store) (int, error) { return found.copy(ctx, r, s) })
@@ -66,7 +80,7 @@ func (m *Maintenance) BackupDamaged(ctx context.Context, out io.Writer, source s
 		return Salvage{}, fmt.Errorf("copy the readable jobs: %w", err)
 	}
 	info, err := m.archive(out, staging, source, saved)
-	return Salvage{info, unfinished - saved, slices.Sorted(maps.Keys(r.damaged))}, err
+	return Salvage{info, unfinished - saved, records, max(0, hadRecords-records), slices.Sorted(maps.Keys(r.damaged))}, err
 }
 
 // inventory finds the unfinished jobs among the writes of a store. No sequence is used twice, so one that was deleted
@@ -81,6 +95,8 @@ type inventory struct {
 	cleared  uint64
 	// flushed is the highest sequence in the tables. Pebble keeps old logs for reuse, whose jobs have long finished.
 	flushed, cursor, format uint64
+
+	records recordInventory
 }
 
 // trace is what is left of a job.
@@ -92,7 +108,8 @@ type trace struct {
 }
 
 func newInventory() *inventory {
-	return &inventory{jobs: map[uint64]*trace{}, finished: map[uint64]*bitset{}, options: map[uint64]*bitset{}, unlisted: map[string]uint64{}}
+	return &inventory{jobs: map[uint64]*trace{}, finished: map[uint64]*bitset{}, options: map[uint64]*bitset{}, unlisted: map[string]uint64{},
+		records: recordInventory{byKey: map[string]recordTrace{}}}
 }
 
 func bitsOf(sets map[uint64]*bitset, n uint64) *bitset {
@@ -122,6 +139,8 @@ func (v *inventory) note(w *write) {
 	}
 	n, _ := number(w.key) // zero for the other keys
 	switch tag := w.key[0]; {
+	case tag == tagRecord, tag == tagTally:
+		v.records.note(w)
 	case w.kind == pebble.InternalKeyKindRangeDelete:
 		v.noteRange(w)
 	case tag == tagMeta:
@@ -224,7 +243,7 @@ func (v *inventory) bytes() (sum uint64) {
 	return sum
 }
 
-// copy writes the jobs to an empty store, and returns their number.
+// copy writes the jobs and the records to an empty store, and returns the number of jobs.
 func (v *inventory) copy(ctx context.Context, r *remains, s *store) (saved int, err error) {
 	b, spans := s.db.NewBatch(), map[uint64]*marks{}
 	defer func() { err = errors.Join(err, b.Close()) }()
@@ -237,7 +256,13 @@ func (v *inventory) copy(ctx context.Context, r *remains, s *store) (saved int, 
 			b.Reset()
 		}
 	}
+	var records tally
 	readErr := r.each(ctx, func(w *write) {
+		if v.records.take(w) {
+			records.records++
+			set(w.key, w.value)
+			return
+		}
 		n, _ := number(w.key)
 		j := v.jobs[n]
 		if j == nil || !w.sets() {
@@ -264,8 +289,13 @@ func (v *inventory) copy(ctx context.Context, r *remains, s *store) (saved int, 
 	for n, m := range spans {
 		set(numberKey(tagMarks, n), m.encode())
 	}
+	format := uint64(digestFormat)
+	if records.records > 0 {
+		format = recordFormat
+		set(keyTally, records.encode())
+	}
 	if err = errors.Join(err, readErr); err != nil {
 		return 0, err
 	}
-	return saved, errors.Join(s.setFormat(b, digestFormat), s.setHeader(b, header{cursor: v.cursor}), s.write(b))
+	return saved, errors.Join(s.setFormat(b, format), s.setHeader(b, header{cursor: v.cursor}), s.write(b))
 }

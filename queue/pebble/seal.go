@@ -29,6 +29,8 @@ type seal struct {
 	// Jobs has the sequences of the unfinished jobs, for a salvage: ascending, and each as a varint of its distance to the
 	// one before. It is nil if they are not known.
 	Jobs []byte `json:"jobs"`
+	// Records is the number of the records, for a salvage.
+	Records uint64 `json:"records,omitempty"`
 }
 
 type sealedFile struct {
@@ -40,12 +42,12 @@ func isTable(name string) bool { return strings.HasSuffix(name, ".sst") }
 func isLog(name string) bool   { return strings.HasSuffix(name, ".log") }
 
 // writeSeal seals a store that Pebble has closed without an error.
-func (s settings) writeSeal(dir string, jobs []byte) error {
+func (s settings) writeSeal(dir string, jobs []byte, records uint64) error {
 	entries, err := listStore(s.fs, dir)
 	if err != nil {
 		return err
 	}
-	all, budget := seal{map[string]sealedFile{}, jobs}, int64(summedTables)
+	all, budget := seal{map[string]sealedFile{}, jobs, records}, int64(summedTables)
 	for _, e := range entries {
 		file := sealedFile{Size: e.size}
 		if isTable(e.name) {
@@ -82,7 +84,7 @@ func (s *store) seal() {
 			}
 		}
 	}
-	if err := s.writeSeal(s.disk.dir, jobs); err != nil {
+	if err := s.writeSeal(s.disk.dir, jobs, s.tally.records); err != nil {
 		s.log.Error(err, "Cannot note the sizes of the queue's files, so the next start may not notice a truncated one", "directory", s.dir)
 	}
 }

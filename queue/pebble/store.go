@@ -58,6 +58,7 @@ type store struct {
 	due       uint64
 	// storedFormat is the number in the row m/format.
 	storedFormat uint64
+	tally        tally
 	digests      digestCache
 	free         free
 	giveBack     giveBack

@@ -93,13 +93,19 @@ func (s *store) room(bytes uint64) error {
 	return nil
 }
 
-// finished notes jobs that are done, and has their room given back before it is needed.
-func (s *store) finished(jobs int) {
-	if jobs == 0 {
+// finished notes jobs that are done and the bytes of records that are gone.
+func (s *store) finished(jobs, recordBytes int) {
+	if jobs+recordBytes == 0 {
 		return
 	}
 	s.giveBack.untold += jobs
 	s.giveBack.unmerged += jobs
+	s.giveBack.freed += uint64(recordBytes)
+	s.makeRoomIfLow()
+}
+
+// makeRoomIfLow has room given back before it is needed.
+func (s *store) makeRoomIfLow() {
 	if err := s.look(); err == nil && s.free.left < 2*s.free.reserve {
 		s.makeRoom()
 	}

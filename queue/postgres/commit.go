@@ -59,13 +59,17 @@ func (q *Queue) commit(ctx context.Context, epoch workpull.QueueEpoch, batch wor
 		return nil, err
 	}
 	var done progress
-	own, records := q.watermark().at(epoch), recordChangesOf(batch)
+	own := q.watermark().at(epoch)
 	err = q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		done = progress{}
 		failpoint.Hit("postgres-before-commit")
 		defer failpoint.Hit("postgres-after-commit")
-		if len(p.statements) == 1 && records == nil {
-			return q.execute(ctx, alone{conn}, own, p.statements[0], proposed, &done)
+		switch s := p.statements[0]; {
+		case len(p.statements) > 1:
+		case s.records != nil:
+			return q.execute(ctx, overwriting{conn}, own, s, proposed, &done)
+		default:
+			return q.execute(ctx, alone{conn}, own, s, proposed, &done)
 		}
 		return transact(ctx, conn, "", func(tx pgx.Tx) error {
 			for _, s := range p.statements {
@@ -74,7 +78,7 @@ func (q *Queue) commit(ctx context.Context, epoch workpull.QueueEpoch, batch wor
 				}
 				failpoint.Hit("postgres-between-statements")
 			}
-			return records.execute(ctx, tx, q.address.flow)
+			return nil
 		})
 	})
 	if err != nil {
@@ -95,7 +99,11 @@ type querier interface {
 	QueryRow(context.Context, string, ...any) pgx.Row
 }
 
-const commitSQL = "SELECT before, known, sequences, states, types, payloads, digests FROM workpull.commit_3($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)"
+const (
+	commitSQL = "SELECT before, known, sequences, states, types, payloads, digests FROM workpull.commit_3($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)"
+	// The server evaluates the list of a SELECT after its FROM, so the records change under the flow's lock.
+	commitRecordsSQL = "SELECT c.*, workpull.change_records_1($1, $15, $16, $17, $18, $19) FROM (" + commitSQL + ") c"
+)
 
 // execute does one statement, and appends what became of its stores.
 func (q *Queue) execute(ctx context.Context, conn querier, own position, s *statement, proposed *int64, done *progress) error {
@@ -104,9 +112,12 @@ func (q *Queue) execute(ctx context.Context, conn querier, own position, s *stat
 	var sequences []int64
 	var states []int16
 	var types, payloads, digests [][]byte
-	err := conn.QueryRow(ctx, commitSQL, q.address.flow, own.argument(), proposed, s.keys, s.ids, s.types, s.payloads, s.marked, s.bits,
-		s.accepted, s.options, s.results, s.retentions, s.digests).Scan(&before, &known, &sequences, &states, &types, &payloads, &digests)
-	if err != nil {
+	query, into := commitSQL, []any{&before, &known, &sequences, &states, &types, &payloads, &digests}
+	arguments := []any{q.address.flow, own.argument(), proposed, s.keys, s.ids, s.types, s.payloads, s.marked, s.bits, s.accepted, s.options, s.results, s.retentions, s.digests}
+	if r := s.records; r != nil {
+		query, into, arguments = commitRecordsSQL, append(into, nil), append(arguments, r.from, r.to, r.limits, r.keys, r.values)
+	}
+	if err := conn.QueryRow(ctx, query, arguments...).Scan(into...); err != nil {
 		return naming(err, s.named)
 	}
 	if digests == nil {

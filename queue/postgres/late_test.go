@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/internal/testing/testport"
@@ -85,6 +87,22 @@ func (r *relay) pass(client net.Conn, target string) {
 	}
 }
 
+// overtake cuts the write "older" off at some bytes, and delivers them when the write "newer" is done or waits.
+func (r *relay) overtake(t *testing.T, url, at string, write func(which string) error) {
+	t.Helper()
+	r.at.Store(&at)
+	if err := write("older"); err == nil || len(r.held) == 0 {
+		t.Fatalf("the write was not cut off: %v", err)
+	}
+	saved := make(chan error, 1)
+	go func() { saved <- write("newer") }()
+	await.True(t, "the newer write is done or waits", func() bool {
+		return len(saved) > 0 || ask[bool](t, url, "SELECT count(*) > 0 FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")
+	})
+	(<-r.held)()
+	require.NoError(t, await.Value(t, "the newer write", saved))
+}
+
 func TestLateProgressDoesNotReplaceNewerProgress(t *testing.T) {
 	server := pgtest.Shared(t)
 	for name, at := range map[string]string{"the statement is late": "THE JOB", "the commit is late": "COMMIT\x00"} {
@@ -96,20 +114,8 @@ func TestLateProgressDoesNotReplaceNewerProgress(t *testing.T) {
 			if _, err := q.Commit(t.Context(), epoch, workpull.NewWorkBatch(requests(t, payload(t, "x"), "the job"), nil, nil)); err != nil {
 				t.Fatal(err)
 			}
-			network.at.Store(&at)
-			ctx := await.Context(t)
-			if err := q.SaveProgress(ctx, epoch, attempt(t, "the job", 2)); err == nil || ctx.Err() != nil || len(network.held) == 0 {
-				t.Fatalf("the write was not cut off: %v", err)
-			}
-			newer, saved := attempt(t, "the job", 3), make(chan error, 1)
-			go func() { saved <- q.SaveProgress(t.Context(), epoch, newer) }()
-			await.True(t, "the newer progress is saved or waits", func() bool {
-				return len(saved) > 0 || ask[bool](t, url, "SELECT count(*) > 0 FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")
-			})
-			(<-network.held)()
-			if err := await.Value(t, "the newer progress", saved); err != nil {
-				t.Fatal(err)
-			}
+			progress := map[string][]workpull.JobProgress{"older": attempt(t, "the job", 2), "newer": attempt(t, "the job", 3)}
+			network.overtake(t, url, at, func(which string) error { return q.SaveProgress(await.Context(t), epoch, progress[which]) })
 			state, _, err := q.Load(t.Context())
 			if err != nil {
 				t.Fatal(err)
@@ -117,6 +123,30 @@ func TestLateProgressDoesNotReplaceNewerProgress(t *testing.T) {
 			if p, _ := state.Messages()[0].Progress(); p.Counts().Attempt != 3 {
 				t.Errorf("the job has attempt %d, wanted 3", p.Counts().Attempt)
 			}
+		})
+	}
+}
+
+func TestALateRecordDoesNotReplaceANewerOne(t *testing.T) {
+	server := pgtest.Shared(t)
+	write := func(value string) workpull.WorkBatch {
+		return workpull.WorkBatch{}.WithRecords(nil, []workpull.Record{{Key: "the key", Value: []byte(value)}})
+	}
+	for name, at := range map[string]string{"the statement is late": "THE KEY", "the commit is late": "COMMIT\x00"} {
+		t.Run(name, func(t *testing.T) {
+			url := server.Database(t)
+			network := newRelay(t, server, url)
+			q := open(t, network.url+"&idle_in_transaction_session_timeout=0", "late")
+			epoch := holds(t, q)
+			_, err := q.Commit(t.Context(), epoch, write("first")) // which prepares the statements
+			require.NoError(t, err)
+			network.overtake(t, url, at, func(value string) error {
+				_, err := q.Commit(await.Context(t), epoch, write(value))
+				return err
+			})
+			records, err := q.Records(t.Context(), "", "z")
+			require.NoError(t, err)
+			require.Equal(t, write("newer").Records(), records)
 		})
 	}
 }

@@ -235,7 +235,7 @@ func TestGrants(t *testing.T) {
 	server.Exec(t, name, `
 		GRANT USAGE ON SCHEMA workpull TO writer;
 		GRANT SELECT ON workpull.migrations TO writer;
-		GRANT SELECT, INSERT, UPDATE, DELETE ON workpull.flows, workpull.jobs, workpull.completed TO writer`)
+		GRANT SELECT, INSERT, UPDATE, DELETE ON workpull.flows, workpull.jobs, workpull.completed, workpull.records TO writer`)
 	_, epoch, err := q.Load(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -270,6 +270,7 @@ func TestGrants(t *testing.T) {
 	if _, known, err := q.Completed(t.Context(), "a"); err != nil || !known {
 		t.Errorf("completed %t: %v", known, err)
 	}
+	(&writer{q, t, epoch}).requireTakesRecords()
 	if _, _, err := q.Reload(t.Context(), epoch); err != nil { // and forgets
 		t.Error(err)
 	}

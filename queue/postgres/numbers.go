@@ -31,7 +31,7 @@ func checkNumber(ctx context.Context, conn querier, flow string) error {
 
 // createFlow creates a flow unless it exists, with a number that no row has. The sequence repeats numbers in a
 // database that was copied without it. The unique index is not enough: a role that may not migrate works
-// without it, and a flow that was deleted by hand may have left its jobs.
+// without it, and a flow that was deleted by hand may have left its jobs and records.
 func createFlow(ctx context.Context, tx pgx.Tx, flow string) error {
 	const (
 		find   = "SELECT EXISTS (SELECT FROM workpull.flows WHERE flow = $1)"
@@ -39,7 +39,8 @@ func createFlow(ctx context.Context, tx pgx.Tx, flow string) error {
 			INSERT INTO workpull.flows AS f (flow) VALUES ($1) ON CONFLICT DO NOTHING
 			RETURNING EXISTS (SELECT FROM workpull.flows WHERE number = f.number)
 				OR (SELECT true FROM workpull.jobs WHERE flow = f.number ORDER BY key LIMIT 1) IS TRUE
-				OR (SELECT max(last) FROM workpull.completed WHERE flow = f.number) IS NOT NULL`
+				OR (SELECT max(last) FROM workpull.completed WHERE flow = f.number) IS NOT NULL
+				OR (SELECT true FROM workpull.records WHERE flow = f.number ORDER BY key LIMIT 1) IS TRUE`
 	)
 	for {
 		var exists, taken bool

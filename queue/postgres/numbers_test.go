@@ -34,12 +34,14 @@ func TestANewFlowInAMovedDatabaseGetsNoJobsOfAnother(t *testing.T) {
 	mails.must(batchOf(t, "", []string{"mail"}, nil, nil))
 	empty := newWriter(t, as, "empty")
 	newWriter(t, as, "deleted").must(batchOf(t, "", []string{"orphan"}, nil, nil))
+	newWriter(t, as, "deleted with records").must(recordBatch("orphan"))
 	owner := &program{Conn: connect(t, url)}
-	owner.must(t, "DELETE FROM workpull.flows WHERE flow = 'deleted'; "+resetSequence)
+	owner.must(t, "DELETE FROM workpull.flows WHERE flow LIKE 'deleted%'; "+resetSequence)
 
 	exports := newWriter(t, as, "exports")
 	exports.must(batchOf(t, "", []string{"export"}, nil, nil))
 	require.Equal(t, []string{"export"}, exports.loadIDs())
+	require.Empty(t, exports.recordKeys())
 	require.Equal(t, []string{"mail"}, mails.loadIDs())
 	require.Empty(t, empty.loadIDs())
 }
@@ -66,10 +68,41 @@ func TestAllSharedNumbersAreReportedWithoutTheIndex(t *testing.T) {
 	require.ErrorContains(t, err, `"a" and "c" have the same number 1 in`)
 }
 
-func TestFlowsWithOneNumberAreRefusedUntilTheyAreSeparated(t *testing.T) {
-	psql := filepath.Join(filepath.Dir(programs.Path(t, programs.Postgres)), "psql")
+// client runs one of PostgreSQL's programs, and returns its output.
+func client(t *testing.T, input []byte, program string, arguments ...string) (string, error) {
+	command := exec.CommandContext(t.Context(), filepath.Join(filepath.Dir(programs.Path(t, programs.Postgres)), program), arguments...)
+	command.Stdin = bytes.NewReader(input)
+	out, err := command.CombinedOutput()
+	return string(out), err
+}
+
+// separate runs the script for the queue "exports".
+func separate(t *testing.T, url string, flags ...string) (string, error) {
+	t.Helper()
 	script, err := os.ReadFile("../../examples/queues/separate.sql")
 	require.NoError(t, err)
+	return client(t, script, "psql", append([]string{url, "-X", "-v", "queue=exports", "-v", "jobs=key LIKE 'export-%'"}, flags...)...)
+}
+
+func TestRecordsGoToTheSeparatedQueueThatTheUserNames(t *testing.T) {
+	for answer, names := range map[string][2]string{"yes": {"exports", "mails"}, "no": {"mails", "exports"}} {
+		url := pgtest.Shared(t).Database(t)
+		newWriter(t, url, names[0]).must(recordBatch("enightly"))
+		(&program{Conn: connect(t, url)}).must(t, "DROP INDEX workpull.flows_number_idx; "+resetSequence)
+		load(t, url, names[1])
+
+		out, err := separate(t, url, "-v", "apply=yes")
+		require.Error(t, err)
+		require.Contains(t, out, " nightly\n")
+		require.Contains(t, out, "add -v records=yes")
+		out, err = separate(t, url, "-v", "apply=yes", "-v", "records="+answer)
+		require.NoError(t, err, out)
+		require.Equal(t, []string{"enightly"}, newWriter(t, url, names[0]).recordKeys())
+		require.Empty(t, newWriter(t, url, names[1]).recordKeys())
+	}
+}
+
+func TestFlowsWithOneNumberAreRefusedUntilTheyAreSeparated(t *testing.T) {
 	for _, version := range []int{2, 5} {
 		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
 			url := pgtest.Shared(t).Database(t)
@@ -94,20 +127,13 @@ func TestFlowsWithOneNumberAreRefusedUntilTheyAreSeparated(t *testing.T) {
 			}
 			require.ErrorContains(t, Migrate(t.Context(), url), message)
 
-			separate := func(flags ...string) (string, error) {
-				command := exec.CommandContext(t.Context(), psql, url, "-X", "-v", "queue=exports", "-v", "jobs=key LIKE 'export-%'")
-				command.Args = append(command.Args, flags...)
-				command.Stdin = bytes.NewReader(script)
-				out, err := command.CombinedOutput()
-				return string(out), err
-			}
-			out, err := separate()
+			out, err := separate(t, url)
 			require.NoError(t, err, out)
 			require.Regexp(t, `exports +\| +1 \| +1\n`, out)
 			require.ErrorContains(t, Migrate(t.Context(), url), message, "that was a preview")
-			out, err = separate("-v", "apply=yes")
+			out, err = separate(t, url, "-v", "apply=yes")
 			require.NoError(t, err, out)
-			out, err = separate("-v", "apply=yes")
+			out, err = separate(t, url, "-v", "apply=yes")
 			require.Error(t, err)
 			require.Contains(t, out, "must name a queue that shares its number")
 			require.Equal(t, codeFenced, code(old.commit(t, nil, []string{"mail-1"})))

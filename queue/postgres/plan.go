@@ -9,7 +9,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// statementBytes is how many bytes of jobs and results go into one statement. The server holds
+// statementBytes is how many bytes of jobs, results and records go into one statement. The server holds
 // several copies of it, and takes at most a GiB. A larger batch has several statements in one transaction.
 const statementBytes = 32 << 20
 
@@ -28,6 +28,8 @@ type statement struct {
 	results    [][]byte   // by marked
 	retentions []*int64   // by marked, in microseconds
 	digests    byteaArray // by keys
+
+	records *recordChanges // nil if it changes none
 
 	named []string // the MessageIDs of keys, then those of marked
 	size  int      // in bytes
@@ -84,6 +86,7 @@ func plan(batch workpull.WorkBatch) (*planned, error) {
 			p.roomFor(result.Size()).mark(m, result)
 		}
 	}
+	p.addRecords(batch)
 	return p, nil
 }
 

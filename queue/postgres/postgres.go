@@ -10,8 +10,8 @@
 // independent flows. The tables are in the schema workpull. They are created and
 // migrated when a queue is first used, or by [Migrate].
 //
-// Each operation is one transaction, and a commit is one round trip. The transaction locks the
-// flow's row, and writes only if that row has the writer's epoch. The writer that
+// Each operation is one transaction, and a commit is one round trip, or two with records. The transaction
+// locks the flow's row, and writes only if that row has the writer's epoch. The writer that
 // loaded the queue last therefore wins, even if an earlier writer still has
 // requests in flight.
 //

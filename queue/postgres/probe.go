@@ -24,11 +24,13 @@ const probeCatalog = `
 	FROM (SELECT) one LEFT JOIN pg_namespace n ON n.nspname = 'workpull',
 	LATERAL (
 		SELECT bool_and(has_table_privilege(c.oid, privilege)) AS privileged
-		FROM (VALUES ('migrations', 'SELECT'), ('flows', 'SELECT,UPDATE'), ('jobs', 'SELECT,INSERT,UPDATE,DELETE'), ('completed', 'SELECT,INSERT,DELETE')) need (name, list)
+		FROM (VALUES ('migrations', 'SELECT'), ('flows', 'SELECT,UPDATE'), ('jobs', 'SELECT,INSERT,UPDATE,DELETE'), ('completed', 'SELECT,INSERT,DELETE'),
+			('records', 'SELECT,INSERT,UPDATE,DELETE')) need (name, list)
 		JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = need.name::name, unnest(string_to_array(list, ',')) privilege) t,
 	LATERAL (
 		SELECT bool_and(has_function_privilege(p.oid, 'EXECUTE')) AS privileged
-		FROM pg_proc p WHERE p.pronamespace = n.oid AND p.proname IN ('load_1', 'forget_1', 'keep_1', 'commit_1', 'commit_3', 'completed_2', 'expire_1', 'result_1', 'progress_1', 'payloads_1')) f`
+		FROM pg_proc p WHERE p.pronamespace = n.oid AND p.proname IN ('load_1', 'forget_1', 'keep_1', 'commit_1', 'commit_3', 'completed_2', 'expire_1', 'result_1', 'progress_1', 'payloads_1',
+			'records_1', 'change_records_1')) f`
 
 // probeAll makes all checks of a probe in one statement. It has a row only if they pass, and cannot say which has failed.
 const probeAll = sightSQL + `

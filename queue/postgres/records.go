@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"context"
+	"math"
 
 	"github.com/jackc/pgx/v5"
 
@@ -37,29 +38,25 @@ type recordChanges struct {
 	limits                 []int32
 }
 
-// recordChangesOf returns nil for a batch that changes no record.
-func recordChangesOf(batch workpull.WorkBatch) *recordChanges {
-	sweeps, records := batch.Sweeps(), batch.Records()
-	if len(sweeps)+len(records) == 0 {
-		return nil
+// addRecords lays a batch's sweeps and records out after its jobs.
+func (p *planned) addRecords(batch workpull.WorkBatch) {
+	roomFor := func(bytes int) *recordChanges {
+		s := p.roomFor(bytes)
+		if s.records == nil {
+			s.records = &recordChanges{}
+		}
+		return s.records
 	}
-	c := &recordChanges{}
-	for _, s := range sweeps {
-		c.from, c.to, c.limits = append(c.from, []byte(s.From)), append(c.to, []byte(s.To)), append(c.limits, int32(s.Limit))
+	for _, s := range batch.Sweeps() {
+		c := roomFor(len(s.From) + len(s.To))
+		c.from, c.to = append(c.from, []byte(s.From)), append(c.to, []byte(s.To))
+		c.limits = append(c.limits, int32(min(max(s.Limit, 0), math.MaxInt32)))
 	}
-	for _, r := range records {
+	for _, r := range batch.Records() {
 		if r.Value == nil { // which would be NULL
 			r.Value = []byte{}
 		}
+		c := roomFor(len(r.Key) + len(r.Value))
 		c.keys, c.values = append(c.keys, []byte(r.Key)), append(c.values, r.Value)
 	}
-	return c
-}
-
-func (c *recordChanges) execute(ctx context.Context, tx pgx.Tx, flow string) error {
-	if c == nil {
-		return nil
-	}
-	_, err := tx.Exec(ctx, "SELECT workpull.change_records_1($1, $2, $3, $4, $5, $6)", flow, c.from, c.to, c.limits, c.keys, c.values)
-	return err
 }

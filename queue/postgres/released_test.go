@@ -85,13 +85,18 @@ func restricted(t *testing.T, url string, version int) (as, role string) {
 	_, err := conn.Exec(t.Context(), "CREATE ROLE "+pgurl.Identifier(role)+" LOGIN PASSWORD 'w'; ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC")
 	require.NoError(t, err)
 	require.NoError(t, migrate(t.Context(), conn, first(t, version)))
-	require.NoError(t, grant(t.Context(), conn, []string{role}))
+	statements := fmt.Sprintf(grants, pgurl.Identifier(role))
+	if version < 8 {
+		statements = strings.Replace(statements, ", workpull.records", "", 1)
+	}
+	_, err = conn.Exec(t.Context(), statements)
+	require.NoError(t, err)
 	_, rest, _ := strings.Cut(url, "@")
 	return "postgres://" + role + ":w@" + rest, role
 }
 
 func TestReleasedProgramsShareTheDatabase(t *testing.T) {
-	for _, version := range []int{2, 3, 4, 5} {
+	for _, version := range []int{2, 3, 4, 5, 7} {
 		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
 			url := pgtest.Shared(t).Database(t)
 			as, role := restricted(t, url, version)
@@ -145,6 +150,7 @@ func TestQueueThatMayNotMigrateWaitsForTheCommand(t *testing.T) {
 			w.must(batchOf(t, "options", []string{"a"}, []string{"a"}, nil))
 			w.must(withResults(t, batchOf(t, "", nil, nil, []string{"a"}), "result", time.Hour))
 			require.Equal(t, "result", w.result("a"))
+			w.requireTakesRecords()
 		})
 	}
 }

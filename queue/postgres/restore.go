@@ -28,12 +28,12 @@ const (
 	schemaComplete
 )
 
-// schemaStateSQL reads whether the schema is begun, and whether it is complete.
+// schemaStateSQL reads whether the schema is begun, and whether it is complete. Before version 8, it has four tables.
 const schemaStateSQL = `
 	SELECT count(c.oid) > 0 OR EXISTS (SELECT FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace WHERE n.nspname = 'workpull' AND p.proname = 'load_1'),
-		count(i.indrelid) = 4
+		count(i.indrelid) = greatest(count(c.oid), 4)
 	FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_index i ON i.indrelid = c.oid AND i.indisprimary
-	WHERE n.nspname = 'workpull' AND c.relname IN ('migrations', 'flows', 'jobs', 'completed')`
+	WHERE n.nspname = 'workpull' AND c.relname IN ('migrations', 'flows', 'jobs', 'completed', 'records')`
 
 func readSchemaState(ctx context.Context, conn querier) (schemaState, error) {
 	var begun, complete bool

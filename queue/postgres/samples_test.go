@@ -117,6 +117,7 @@ func TestStoresOfReleasesOpenWhole(t *testing.T) {
 			w.must(withResults(t, batchOf(t, "", nil, nil, ids), "result", time.Hour))
 			require.Equal(t, want.jobs, sampleJobs(t, w.load()))
 			require.Equal(t, "result", w.result("new"))
+			w.requireTakesRecords()
 		})
 	}
 }

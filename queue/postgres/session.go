@@ -158,22 +158,31 @@ func (a alone) query(ctx context.Context, read func(pgx.Rows) error, sql string,
 
 // QueryRow implements querier. The statement runs when the row is scanned.
 func (a alone) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
-	return lazyRow(func(into ...any) error {
-		missing := pgx.ErrNoRows // as the error of a batch, it would make pgx describe all statements again
-		err := a.query(ctx, func(rows pgx.Rows) error {
-			if !rows.Next() {
-				return rows.Err()
-			}
-			missing = nil
-			return rows.Scan(into...)
-		}, sql, args...)
-		return cmp.Or(err, missing)
-	})
+	return firstRow(func(read func(pgx.Rows) error) error { return a.query(ctx, read, sql, args...) })
 }
 
-type lazyRow func(into ...any) error
+// overwriting runs each statement as alone.overwrite does.
+type overwriting alone
 
-func (r lazyRow) Scan(into ...any) error { return r(into...) }
+// QueryRow implements querier. The statement runs when the row is scanned.
+func (o overwriting) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
+	return firstRow(func(read func(pgx.Rows) error) error { return alone(o).pipeline(ctx, false, read, sql, args) })
+}
+
+// firstRow is the first row of a query that has not run yet.
+type firstRow func(read func(pgx.Rows) error) error
+
+func (query firstRow) Scan(into ...any) error {
+	missing := pgx.ErrNoRows // as the error of a batch, it would make pgx describe all statements again
+	err := query(func(rows pgx.Rows) error {
+		if !rows.Next() {
+			return rows.Err()
+		}
+		missing = nil
+		return rows.Scan(into...)
+	})
+	return cmp.Or(err, missing)
+}
 
 // overwrite runs a statement that locks the flow and replaces a value. It takes a second round
 // trip, so that a write which was given up cannot replace a later one. If the network delays the

@@ -112,6 +112,12 @@ var flaws = map[string]struct {
 	"a digest is lost":      {open: named[undigested], noticed: "digests stay"},
 	"the first starts stay": {open: named[stale], noticed: "starts are kept"},
 	"starts are not fenced": {open: named[unfenced], noticed: "starts are fenced"},
+
+	"no record is removed":   {open: named[unremoving], noticed: "records are kept"},
+	"records come first":     {open: named[recordsFirst], noticed: "records are written"},
+	"sweeps come last":       {open: named[recordsFirst], noticed: "records are swept"},
+	"records are not fenced": {open: named[unfenced], noticed: "records are fenced"},
+	"pages have no limit":    {open: named[unlimited], noticed: "records come in order"},
 }
 
 // crossing keeps the answer to a store where another finds it.

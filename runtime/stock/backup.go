@@ -26,7 +26,8 @@ func backupCommand(environment map[string]string, out io.Writer) *cobra.Command 
 		Use:   "backup",
 		Short: "Write a backup of the embedded queue to standard output",
 		Long: `Write a backup of the embedded queue to standard output, as a tar file. The producer keeps
-running. The backup holds every unfinished job that was accepted before the command started.
+running. The backup holds every unfinished job that was accepted before the command started,
+the periodic entries, and the outcomes of tagged jobs.
 
 Run it in the producer's pod, without -t. For the Producer NAME:
 
@@ -79,6 +80,9 @@ workpull restore reads the file.`,
 
 func describeLoss(found pebble.Salvage) string {
 	text := fmt.Sprintf("Readable jobs: %d. Lost jobs: at least %d.", found.Jobs, found.Lost)
+	if found.Records+found.LostRecords > 0 {
+		text += fmt.Sprintf(" Readable records of periodic entries and tags: %d. Lost records: at least %d.", found.Records, found.LostRecords)
+	}
 	if len(found.Damaged) > 0 {
 		text += " Damaged files: " + display.Plain(strings.Join(found.Damaged, ", "), 2*shownText) + "."
 	}

@@ -12,6 +12,22 @@ CREATE TABLE workpull.records (
 );
 ALTER TABLE workpull.records ALTER value SET STORAGE EXTERNAL;
 
+-- Each role gets the privileges that it has for the jobs. So a producer's role needs no new grant, whoever migrates,
+-- and a role that makes backups can still read the whole schema.
+DO $$
+DECLARE
+    has record;
+BEGIN
+    FOR has IN
+        SELECT a.privilege_type, CASE a.grantee WHEN 0 THEN 'PUBLIC' ELSE a.grantee::regrole::text END AS grantee,
+            CASE WHEN a.grantee <> 0 AND (a.is_grantable OR a.grantee = c.relowner) THEN 'WITH GRANT OPTION' END AS passes
+        FROM pg_class c, aclexplode(coalesce(c.relacl, acldefault('r', c.relowner))) a
+        WHERE c.oid = 'workpull.jobs'::regclass AND a.grantee <> (SELECT relowner FROM pg_class WHERE oid = 'workpull.records'::regclass)
+    LOOP
+        EXECUTE format('GRANT %s ON workpull.records TO %s %s', has.privilege_type, has.grantee, has.passes);
+    END LOOP;
+END $$;
+
 -- change_records_1 carries out sweeps, and then writes records. An empty value removes its record. It must follow a
 -- commit in the same transaction, which has locked the flow and checked the epoch.
 CREATE FUNCTION workpull.change_records_1(
