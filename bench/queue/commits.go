@@ -11,7 +11,7 @@ import (
 
 // wholeQueue is what the queues of the project offer.
 type wholeQueue interface {
-	workpull.BatchWorkQueue
+	workpull.RecordWorkQueue
 	workpull.PagingWorkQueue
 	workpull.AttemptWorkQueue
 	workpull.DeduplicatingWorkQueue

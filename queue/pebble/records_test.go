@@ -86,24 +86,20 @@ func TestAFullVolumeTakesOnlyTheRecordsThatMustBeWritten(t *testing.T) {
 // No job finishes here, so only the removal of the records can make Pebble give their room back.
 func TestSweptRecordsMakeRoomForJobs(t *testing.T) {
 	t.Parallel()
-	const size = 100_000
+	const size, count = 100_000, 170 // these and the reserve leave no room for the job
 	q := pebble.New(storeDir, pebble.WithFS(newVolume(32<<20)))
 	defer closeQueue(t, q)
-	epoch, written := loadNew(t, q), 0
-	for ; ; written++ {
-		record := numbered("result ", written, written+1, size).Records()[0]
-		record.Refusable = true
-		if _, err := q.Commit(within(t), epoch, changing(record)); err != nil {
-			require.ErrorIs(t, err, workpull.ErrQueueFull)
-			break
-		}
+	epoch := loadNew(t, q)
+	for n := range count {
+		commit(t, q, epoch, numbered("result ", n, n+1, size))
 	}
-	for range written {
+	require.NoError(t, pebble.Flush(q))
+	for range count {
 		commit(t, q, epoch, sweeping("result ", 1))
 	}
-	request, err := workpull.NewStoreRequest("large", 0, payloadFor("large", 4<<20))
+	request, err := workpull.NewStoreRequest("large", 0, payloadFor("large", 8<<20))
 	require.NoError(t, err)
-	await.Until(t, "there is room for a large job", func() error {
+	await.Until(t, "there is room for the job", func() error {
 		_, err := q.Commit(within(t), epoch, workpull.NewWorkBatch([]workpull.StoreRequest{request}, nil, nil))
 		return err
 	})
@@ -142,9 +138,13 @@ func withRecords(t *testing.T) (dir string, records map[string]string) {
 	commit(t, q, epoch, sweeping("swept ", 300), sweeping("swept ", 10), numbered("swept ", 400, 401, 20), writing("logged", "x"))
 	records = recordsOf(t, q)
 	closeQueue(t, q)
-	late := contents(t, dir)
+	logs, err := filepath.Glob(filepath.Join(dir, "*.log"))
+	require.NoError(t, err)
+	for _, name := range logs[:len(logs)-1] {
+		require.NoError(t, os.Remove(name))
+	}
 	for name, content := range early {
-		if strings.HasSuffix(name, ".log") && late[name] == nil {
+		if strings.HasSuffix(name, ".log") {
 			require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 		}
 	}
