@@ -19,8 +19,9 @@ func backupCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "backup PRODUCER FILE",
 		Short: "Save the embedded queue in a file",
-		Long: `Save the unfinished and dead jobs of an embedded queue in a tar file. The producer
-keeps running. The file is written only when the backup is complete and checked.`,
+		Long: `Save the unfinished and dead jobs and the periodic entries of an embedded queue in
+a tar file. The producer keeps running. The file is written only when the backup is
+complete and checked.`,
 		Example: "  kubectl workpull backup mails mails.tar",
 		Args:    takes(2, 2),
 	}

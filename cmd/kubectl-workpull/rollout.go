@@ -38,14 +38,15 @@ finish their jobs first. New pods get the operator's current default images for
 producers, relays and agents.
 
 A memory or ephemeral queue is lost with its pod. The command refuses to restart
-such a producer while it has jobs, unless you add --yes.
+such a producer while it has jobs, or periodic entries that clients have made,
+unless you add --yes.
 
 In local mode, the command replaces only workers, so that they load your changed
 code. A Producer stands for all its pools there.`,
 		Example: "  kubectl workpull restart pool/mailers\n  kubectl workpull restart mails && kubectl workpull rollout status mails",
 		Args:    takes(1, 1),
 	}
-	command.Flags().BoolVarP(&f.yes, "yes", "y", false, "restart a producer even if that loses jobs")
+	command.Flags().BoolVarP(&f.yes, "yes", "y", false, "restart a producer even if that loses jobs or periodic entries")
 	return f.attach(command, poolNames, f.run)
 }
 
@@ -64,12 +65,8 @@ func (f *restartFlags) run(ctx context.Context, arguments []string) error {
 		return fmt.Errorf("%s has spec.paused, so no worker would be replaced: remove that first", o)
 	}
 	if place := volatileQueue(o); place != "" {
-		loss := "its unfinished jobs, which cannot be counted now"
-		n, known := f.unfinished(ctx, o)
-		if known {
-			loss = display.Counted(n, "unfinished or dead job")
-		}
-		if !f.yes && (n > 0 || !known) {
+		loss, harmless := lossOf(ctx, f.site, o.Name)
+		if !f.yes && !harmless {
 			return fmt.Errorf("the queue of %s is %s, so a restart would lose %s: add --yes to do it", o, place, loss)
 		}
 		f.note("Warning: the queue is %s, so the restart loses %s, and any that arrive until the pod ends.", place, loss)
@@ -116,16 +113,33 @@ func volatileQueue(o *site.Object) string {
 	return ""
 }
 
-// unfinished asks the producer itself, because the counts in the Producer's status are some seconds old.
-func (f *restartFlags) unfinished(ctx context.Context, o *site.Object) (jobs int, known bool) {
+// lossOf describes what a Producer would lose with its queue. It asks the producer itself, because the counts in the
+// Producer's status are some seconds old.
+func lossOf(ctx context.Context, where site.Site, producer string) (loss string, harmless bool) {
+	const unknown = "its unfinished jobs, which cannot be counted now"
 	ctx, cancel := context.WithTimeout(ctx, topTimeout)
 	defer cancel()
-	if p, err := f.site.Producer(ctx, o.Name); err == nil {
-		if s, err := p.Status(ctx); err == nil {
-			return s.Waiting + s.InFlight + s.Delayed + s.Scheduled + s.Dead, true
+	p, err := where.Producer(ctx, producer)
+	if err != nil {
+		return unknown, false
+	}
+	s, err := p.Status(ctx)
+	if err != nil {
+		return unknown, false
+	}
+	jobs := s.Waiting + s.InFlight + s.Delayed + s.Scheduled + s.Dead
+	if loss = display.Counted(jobs, "unfinished or dead job"); s.Periodic == 0 {
+		return loss, jobs == 0
+	}
+	for entry, err := range p.ListPeriodic(ctx, "") {
+		if err != nil {
+			return loss + " and any periodic entries that clients have made", false
+		}
+		if !entry.Manifest {
+			return fmt.Sprintf("%s and the periodic entries that clients have made, such as %q", loss, entry.Name), false
 		}
 	}
-	return 0, false
+	return loss, jobs == 0
 }
 
 type rolloutFlags struct {
