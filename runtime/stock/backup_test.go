@@ -129,6 +129,18 @@ func (c *container) knows(id string) bool {
 	return c.ask("GET", podenv.IntakePort, "/v1/jobs/"+id, nil, http.StatusOK) == nil
 }
 
+// schedule makes a periodic entry, as a client does.
+func (c *container) schedule() {
+	c.Helper()
+	require.NoError(c, c.ask("PUT", podenv.IntakePort, "/v1/periodic/report", strings.NewReader(`{"every": "24h"}`), http.StatusOK))
+}
+
+// runEntry requires that the entry exists, and that the queue takes a run of it.
+func (c *container) runEntry() {
+	c.Helper()
+	require.NoError(c, c.ask("POST", podenv.IntakePort, "/v1/periodic/report/run", nil, http.StatusAccepted))
+}
+
 // awaitFiles waits until that many paths of the volume match a pattern.
 func (c *container) awaitFiles(pattern string, want int) {
 	c.Helper()
@@ -145,6 +157,7 @@ func TestBackupAndRestoreIntoAnotherProducer(t *testing.T) {
 	from, to := newContainer(t, "jobs"), newContainer(t, "copy")
 	from.start()
 	from.submit("a", "b")
+	from.schedule()
 	archive, message := from.exec(0, nil, "backup")
 	require.Regexp(t, `^Wrote a backup of shop/jobs from \S+Z \(2 jobs, \d\.\d MiB\)\.\n$`, message)
 	from.awaitFiles("queue.backup*", 0)
@@ -174,6 +187,7 @@ func TestBackupAndRestoreIntoAnotherProducer(t *testing.T) {
 	kill()
 	kill = to.start()
 	require.Equal(t, []bool{true, true, false}, []bool{to.knows("a"), to.knows("b"), to.knows("own")})
+	to.runEntry()
 
 	_, message = to.exec(0, archive, "restore", "--queue-dir", to.environment[podenv.QueueDir]+"/")
 	require.Regexp(t, `(?s)Warning: the restart deletes the queue that the last restore replaced.*kubectl delete pod`, message)
@@ -196,6 +210,7 @@ func TestATruncatedLogIsReportedAndItsReadableJobsAreRestored(t *testing.T) {
 	producer := c.command("producer")
 	require.NoError(t, producer.Start())
 	awaitReadiness(http.StatusOK)
+	c.schedule()
 	c.submit("a", "b")
 	require.NoError(t, producer.Process.Signal(syscall.SIGTERM))
 	require.NoError(t, producer.Wait())
@@ -218,11 +233,13 @@ func TestATruncatedLogIsReportedAndItsReadableJobsAreRestored(t *testing.T) {
 	require.Regexp(t, filepath.Base(newest)+" has .* bytes.*backup --damaged", lines.Text())
 	awaitReadiness(http.StatusServiceUnavailable)
 	archive, message := c.exec(0, nil, "backup", "--damaged")
-	require.Contains(t, message, "Readable jobs: 1. Lost jobs: at least 1. Damaged files: "+filepath.Base(newest))
+	require.Contains(t, message, "Readable jobs: 1. Lost jobs: at least 1. Readable records of periodic entries and tags: 2. Lost records: at least 0. Damaged files: "+filepath.Base(newest))
 	c.exec(0, archive, "restore")
 	c.end(producer, syscall.SIGKILL)
 	c.start()
 	require.Equal(t, []bool{true, false}, []bool{c.knows("a"), c.knows("b")})
+	c.runEntry()
+	c.submit("b")
 }
 
 func TestInterruptedCommandsLeaveNothing(t *testing.T) {
