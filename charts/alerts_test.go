@@ -30,6 +30,8 @@ const (
 	unknown      = `source_state{SHOP,state="Unknown"}`
 	setAside     = "source_messages_set_aside{SHOP}"
 	rejected     = "jobs_rejected_total{JOBS}"
+	entryFailing = `periodic_failing_seconds{JOBS,name="sync",lane="pages"}`
+	entryRetried = `periodic_retrying{JOBS,name="sync",lane="pages"}`
 	confirmed    = "jobs_confirmed_total{JOBS}"
 )
 
@@ -168,6 +170,23 @@ var alertCases = []alertCase{
 	{"old jobs in a full group", hour{"workers{JOBS}": "2x60", unstartedAge: "9000x60", "jobs_blocked{JOBS}": "9x60"}, ""},
 	{"old jobs without a limit", hour{"workers{JOBS}": "2x60", unstartedAge: "9000x60", "jobs_blocked{JOBS}": "0x60", rateWait: "0x60"}, "JobWaitingLong"},
 	{"one job hangs while others finish", hour{"workers{JOBS}": "2x60", "jobs_confirmed_total{JOBS}": "0+9x60", runningAge: "3000+60x60"}, "JobRunningLong"},
+	{"each run of a frequent entry fails", hour{entryFailing: "0+60x60", entryRetried: "1 stale"}, "PeriodicFailing"},
+	{"a frequent entry fails now and then", hour{entryFailing: strings.Repeat("20 80 10 ", 20)}, ""},
+	{"a nightly run expires after its retries", hour{entryFailing: "0+60x60", entryRetried: "1x30 stale"}, "PeriodicFailing"},
+	{"the long retry of a nightly run succeeds", hour{entryFailing: "0+60x49 0x10", entryRetried: "1x49 stale"}, ""},
+	{"a failing entry is removed", hour{entryFailing: "0+60x6 stale"}, ""},
+	{"runs are skipped in a paused lane", withLanes(hour{entryFailing: "0+60x60", `lane_paused{JOBS,lane="pages"}`: "1x60"}), ""},
+	{"runs are skipped while their lane's pool is suspended", withLanes(hour{
+		entryFailing: "0+60x60", `pool_condition{PEAK,condition="Available",reason="Suspended"}`: "1x60",
+	}), ""},
+	{"runs are skipped while a schedule closes the only pool", hour{
+		entryFailing: "0+60x60", "pool_desired_workers{BASE}": "0x60", "decision_max_workers{BASE}": "0x60",
+	}, ""},
+	{"an entry fails while another lane's pool is suspended", withLanes(hour{
+		entryFailing: "0+60x60", `kind_rejected_total{JOBS,lane="pages"}`: "0+4x60", "pool_desired_workers{BASE}": "0x60", "pool_desired_workers{PEAK}": "1x60",
+		`pool_condition{BASE,condition="Available",reason="Suspended"}`: "1x60",
+	}), "PeriodicFailing"},
+	{"an entry of the manifest is invalid", hour{available: "1x60", `producer_condition{JOBS,condition="Degraded",reason="InvalidPeriodicEntry"}`: "1x60"}, "ProducerDegraded"},
 	{"dead letter", hour{"jobs_dead{JOBS}": "0 1x60"}, "DeadJobs"},
 	{"database down", hour{"queue_errors_total{JOBS}": "0+9x60"}, "QueueErrors"},
 	{"database fails over", hour{"queue_errors_total{JOBS}": "0 0 9x60"}, ""},

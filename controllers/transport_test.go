@@ -42,7 +42,7 @@ func waitForKeys(t *testing.T, ns string, producers ...string) (secret *corev1.S
 	t.Helper()
 	var want []string
 	for _, name := range producers {
-		want = append(want, name+".callers", name+".lanes", name+".next", name+".producer", name+".rotation", name+".trust", name+".worker")
+		want = append(want, name+".callers", name+".lanes", name+".next", name+".periodic", name+".producer", name+".rotation", name+".trust", name+".worker")
 	}
 	eventually(t, "the keys of "+strings.Join(producers, " "), func(c *complaints) {
 		secret = &corev1.Secret{}

@@ -301,7 +301,7 @@ func TestExamplesAreAccepted(t *testing.T) {
 	files, err := filepath.Glob("../examples/queues/*.yaml")
 	require.NoError(t, err)
 	require.Len(t, files, 4)
-	for _, file := range append(files, "../examples/cron/cronjob.yaml", "../examples/models/workpull.yaml", "../examples/outbox/workpull.yaml",
+	for _, file := range append(files, "../examples/models/workpull.yaml", "../examples/outbox/workpull.yaml",
 		"../examples/brokers/rabbitmq.yaml", "../examples/brokers/sqs.yaml") {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)

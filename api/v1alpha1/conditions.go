@@ -288,7 +288,7 @@ const (
 	ReasonQueueSecretNotFound = "QueueSecretNotFound"
 
 	// ReasonNoPool: No pool serves a lane, so its jobs wait. Name the lane in spec.lanes of a WorkerPool, or add a WorkerPool
-	// without spec.lanes. The lane `default` is reported only while it has jobs.
+	// without spec.lanes. The lane `default` is reported only while it has jobs or periodic entries.
 	//
 	// Producer: LanesServed=False
 	ReasonNoPool = "NoPool"
@@ -311,6 +311,18 @@ const (
 	//
 	// Producer: LanesServed=False, Ready=False
 	ReasonLanesPending = "LanesPending"
+
+	// ReasonInvalidPeriodicEntry: An entry of spec.periodic has a mistake, such as a bad cron expression, an unknown time
+	// zone or lane, or too large a payload. The message names the entry and the mistake. The other entries and all jobs still run.
+	//
+	// Producer: Degraded=True, Ready=False
+	ReasonInvalidPeriodicEntry = "InvalidPeriodicEntry"
+
+	// ReasonPeriodicPending: The producer has not loaded a change of spec.periodic yet. That takes a few seconds. If it
+	// lasts, the Producer's own image needs a release that has periodic jobs.
+	//
+	// Producer: Ready=False
+	ReasonPeriodicPending = "PeriodicPending"
 
 	// ReasonSourceFailing: The messages of a source do not become jobs, and wait in that source. The message names the source
 	// and the cause, such as a wrong password or a missing table or queue. The Producer is Degraded after 30 s. It still

@@ -40,7 +40,7 @@ type PeriodicEntry struct {
 	Kind string `json:"kind,omitempty"`
 
 	// The payload as any JSON value, such as `{full: false}`. Set at most one of json, text and base64. Without them, the
-	// payload is empty. It may have 64 KiB together with the headers.
+	// payload is empty. It may have 64 KiB together with the headers. A patch by kubectl removes the fields that are null.
 	// +optional
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:pruning:PreserveUnknownFields
@@ -69,7 +69,7 @@ type PeriodicEntry struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('8784h')",message="deadline must be a duration between 1s and 8784h, such as 30m"
 	Deadline *metav1.Duration `json:"deadline,omitempty"`
 
-	// Priority of each run: `high`, `normal` or `low`. Defaults to `normal`.
+	// Priority of each run: `high`, `normal` or `low`. Defaults to normal.
 	// +optional
 	Priority string `json:"priority,omitempty"`
 

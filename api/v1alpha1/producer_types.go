@@ -56,8 +56,8 @@ type ProducerSpec struct {
 	PausedLanes *[]string `json:"pausedLanes,omitempty"`
 
 	// Jobs that recur, such as `periodic: [{name: digest, cron: "0 2 * * *", kind: digest}]`. The runs of an entry never
-	// overlap, and only the latest missed run is made up after an outage. A change replaces no pod. The condition
-	// PeriodicLoaded names an entry that the producer cannot use.
+	// overlap, and only the latest missed run is made up after an outage. A change replaces no pod. An invalid entry makes
+	// the Producer Degraded, and does not stop the others.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
@@ -128,7 +128,7 @@ type ProducerStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// The conditions Ready, Available, Progressing, Degraded, JobsFailing, LanesServed, PeriodicLoaded and Secured.
+	// The conditions Ready, Available, Progressing, Degraded, JobsFailing, LanesServed and Secured.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -1,13 +1,19 @@
 package main
 
-import "testing"
+import (
+	"testing"
 
-func TestLocalModeRunsThePeriodicEntriesOfAManifest(t *testing.T) {
+	"github.com/stretchr/testify/require"
+)
+
+func TestLocalModeRunsPeriodicEntriesAndNamesTheirMistakes(t *testing.T) {
 	t.Parallel()
-	dir := projectWith(t, "periodic: [{name: sync, every: 1s, text: now}, {name: digest, cron: '0 2 * * *', timeZone: Europe/Berlin, json: {full: false}}]",
+	dir := projectWith(t, "periodic: [{name: digest, cron: '0 2 * * *', timeZone: Europe/Berlim, json: {full: false}}, {name: sync, every: 1s, text: now, lane: mails}]",
 		"autoscaling: {maxReplicas: 1, idleTimeoutSeconds: 3600}")
 	p := start(t, dir, "--", "sh", "-c", `TEST_ROLE=worker exec "$TEST_PROGRAM"`)
 	p.awaitProducer(0)
 	p.finish("now")
 	p.awaitLog("done sync@")
+	require.Regexp(t, `invalid periodic entry.*digest.*Europe/Berlim`, p.log())
+	require.Contains(t, p.log(), `periodic entry sync: the lane "mails" does not exist`)
 }

@@ -42,6 +42,17 @@ func Lanes(p *v1alpha1.Producer, pools PoolLanes) (c lanes.Config) {
 	return c
 }
 
+// LaneNames returns the names of a Producer's lanes, including the default lane.
+func LaneNames(p *v1alpha1.Producer) (names []string) {
+	for _, l := range p.Spec.LaneList() {
+		names = append(names, l.Name)
+	}
+	if !slices.Contains(names, job.DefaultLane) {
+		names = append(names, job.DefaultLane)
+	}
+	return names
+}
+
 func laneOf(l *v1alpha1.Lane, paused bool) lanes.Lane {
 	duration := func(d *metav1.Duration) job.Duration { return job.Duration(ptr.Deref(d, metav1.Duration{}).Duration) }
 	out := lanes.Lane{

@@ -56,9 +56,11 @@ type Jobs struct {
 	// Pod is the active pod, if it has answered by the transport that it should have.
 	Pod types.UID
 	// LanesVersion is that of the lanes which the producer has loaded. DefaultStranded is set if the default lane has no
-	// pool, and the lanes without a pool have jobs.
+	// pool, and the lanes without a pool have jobs or periodic entries.
 	LanesVersion    string
 	DefaultStranded bool
+	// Manifest is what the producer says of spec.periodic.
+	Manifest control.ManifestEntries
 	// Session tells the producer's processes apart.
 	Session uint64
 	// Before is the last answer of the session before, for keptBefore after its end. The kubelet may report the end of a
@@ -71,9 +73,9 @@ const keptBefore = 2 * time.Minute
 func jobsOf(s *control.Snapshot) Jobs {
 	jobs := Jobs{Counts: countsOf(s)}
 	if s != nil {
-		jobs.Session, jobs.LanesVersion = s.Session, s.LanesVersion
+		jobs.Session, jobs.LanesVersion, jobs.Manifest = s.Session, s.LanesVersion, s.Manifest
 		jobs.DefaultStranded = slices.ContainsFunc(s.Sets, func(set control.Set) bool {
-			return set.Pools != nil && len(set.Pools) == 0 && slices.Contains(set.LaneNames, job.DefaultLane) && set.Waiting+set.Scheduled+set.Delayed > 0
+			return set.Pools != nil && len(set.Pools) == 0 && slices.Contains(set.LaneNames, job.DefaultLane) && set.Unfinished()+set.Periodic > set.InFlight
 		})
 	}
 	return jobs

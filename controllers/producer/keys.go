@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -17,7 +18,7 @@ import (
 	"github.com/workpull/operator/controllers/internal/keys"
 )
 
-// ensureKeys creates or rotates the keys, and writes the callers and the lanes. A failure does not end the reconcile, which may have a standby to activate.
+// ensureKeys creates or rotates the keys, and writes the files that the pods follow. A failure does not end the reconcile, which may have a standby to activate.
 func (r *Reconciler) ensureKeys(ctx context.Context, s *state, pods []corev1.Pod) {
 	if r.Keys == nil {
 		s.transport.keysErr = errors.New("mutual TLS and authentication need a reconciler that was made by controllers.Setup")
@@ -41,19 +42,46 @@ func (r *Reconciler) ensureKeys(ctx context.Context, s *state, pods []corev1.Pod
 	r.Recorder.Eventf(s.producer, nil, kind, result.Event, "WriteKeys", note, children.KeysSecret)
 }
 
-// callersAnnotation has the time of the last change of the callers or the lanes.
+// callersAnnotation has the time of the last change of the callers, the lanes or the periodic entries.
 const callersAnnotation = "workpull.dev/callers-changed"
 
-// announceFiles makes the kubelets update the files with the callers and the lanes now. They do that when a pod changes, and otherwise about once a minute.
+// announceFiles makes the kubelets update these files now. They do that when a pod changes, and otherwise about once a minute.
 func (r *Reconciler) announceFiles(ctx context.Context, pods []corev1.Pod, now time.Time) {
 	for i := range pods {
 		if !hasCallers(pods[i]) {
 			continue
 		}
 		if err := r.mark(ctx, &pods[i], metav1.ObjectMeta{Annotations: map[string]string{callersAnnotation: now.UTC().Format(time.RFC3339Nano)}}); err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "cannot annotate a pod, so it gets the new callers and lanes later", "pod", pods[i].Name)
+			ctrl.LoggerFrom(ctx).Error(err, "cannot annotate a pod, so it gets the new callers, lanes and periodic entries later", "pod", pods[i].Name)
 		}
 	}
+}
+
+// filesRetry is how often the kubelet is asked again for the files, while the producer has other ones.
+const filesRetry = 3 * time.Second
+
+// answers reports whether the active pod of a valid Producer says which files it has.
+func (s *state) answers() bool { return len(s.invalid) == 0 && s.jobs.Pod != "" && !s.jobs.Silent }
+
+// remindOfFiles announces the files again, because a kubelet may have heard of the pod's change before the Secret's.
+// It returns when to do that next, or zero.
+func (r *Reconciler) remindOfFiles(ctx context.Context, s *state) time.Time {
+	i := slices.IndexFunc(s.pods, func(pod corev1.Pod) bool { return pod.UID == s.jobs.Pod })
+	if i < 0 || !s.lanesBehind() && !s.periodicBehind() {
+		return time.Time{}
+	}
+	last, _ := time.Parse(time.RFC3339Nano, s.pods[i].Annotations[callersAnnotation])
+	pause := filesRetry
+	if c := meta.FindStatusCondition(s.producer.Status.Conditions, v1alpha1.ConditionReady); c != nil && c.Status == metav1.ConditionFalse {
+		pause = min(max(pause, s.now.Sub(c.LastTransitionTime.Time)/2), time.Hour) // its program may not read the file
+	}
+	if s.now.Sub(last) < pause {
+		return last.Add(pause)
+	}
+	if !s.transport.newFiles {
+		r.announceFiles(ctx, s.pods, s.now)
+	}
+	return s.now.Add(pause)
 }
 
 // removeKeysOfDeleted removes the keys and callers of a Producer that is gone, unless one of its pods still has them.

@@ -22,12 +22,8 @@ import (
 	"github.com/workpull/operator/internal/lanes"
 )
 
-const (
-	// lanesRetry is how often the kubelet is asked again for the lanes' file, while the producer has other lanes.
-	lanesRetry = 3 * time.Second
-	// lanesGrace is how long a fault of the lanes lasts until an Event says so. The objects of a manifest come one by one.
-	lanesGrace = 10 * time.Second
-)
+// lanesGrace is how long a fault of the lanes lasts until an Event says so. The objects of a manifest come one by one.
+const lanesGrace = 10 * time.Second
 
 // laneState is what a Producer and its pools say of lanes.
 type laneState struct {
@@ -48,28 +44,7 @@ func producerOfPool(_ context.Context, pool client.Object) []ctrl.Request {
 
 // lanesBehind reports whether the active pod answers with other lanes than it should have.
 func (s *state) lanesBehind() bool {
-	return len(s.invalid) == 0 && s.jobs.Pod != "" && !s.jobs.Silent && s.jobs.LanesVersion != s.lanes.config.Version()
-}
-
-// remindOfLanes announces the files again, because a kubelet may have heard of the pod's change before the Secret's.
-// It returns when to do that next, or zero.
-func (r *Reconciler) remindOfLanes(ctx context.Context, s *state) time.Time {
-	i := slices.IndexFunc(s.pods, func(pod corev1.Pod) bool { return pod.UID == s.jobs.Pod })
-	if i < 0 || !s.lanesBehind() {
-		return time.Time{}
-	}
-	last, _ := time.Parse(time.RFC3339Nano, s.pods[i].Annotations[callersAnnotation])
-	pause := lanesRetry
-	if c := meta.FindStatusCondition(s.producer.Status.Conditions, v1alpha1.ConditionLanesServed); c != nil && c.Reason == v1alpha1.ReasonLanesPending {
-		pause = min(max(pause, s.now.Sub(c.LastTransitionTime.Time)/2), time.Hour) // its program may know no lanes
-	}
-	if s.now.Sub(last) < pause {
-		return last.Add(pause)
-	}
-	if !s.transport.newFiles {
-		r.announceFiles(ctx, s.pods, s.now)
-	}
-	return s.now.Add(pause)
+	return s.answers() && s.jobs.LanesVersion != s.lanes.config.Version()
 }
 
 // lanesServed returns the condition LanesServed.

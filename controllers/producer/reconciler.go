@@ -136,7 +136,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err := errors.Join(executeErr, apply.WarnOfRefusal(r.Recorder, s.producer, err)); err != nil {
 		return ctrl.Result{}, err
 	}
-	times := append(sourceGraceEnds(&s, status.Sources), stalled.Object{}.Due(status.Conditions), r.remindOfLanes(ctx, &s), r.warnOfLanes(&s, status))
+	times := append(sourceGraceEnds(&s, status.Sources), stalled.Object{}.Due(status.Conditions), r.remindOfFiles(ctx, &s), r.warnOfLanes(&s, status))
 	return ctrl.Result{RequeueAfter: next(s, out, wait, times...)}, nil
 }
 

@@ -39,7 +39,7 @@ type transport struct {
 	volatile bool          // the queue loses its jobs with the pod, so a switch does not wait for the workers
 	rotation keys.Rotation // zero without keys
 	keysErr  error         // why the keys cannot be read or written, or nil
-	newFiles bool          // other callers or lanes were written just now
+	newFiles bool          // other callers, lanes or periodic entries were written just now
 }
 
 // prepareTransport decides on the transport of the workload, and sets it in the spec that is rendered. It writes the keys first,

@@ -201,7 +201,9 @@ func (d *deciding) noDemand() string {
 	switch s := d.producer.Snapshot; {
 	case d.dueSoon:
 		return "A scheduled job is due soon."
-	case s != nil && s.Scheduled > 0:
+	case s != nil && s.Dependent > 0:
+		return "Jobs that wait for other jobs need no worker yet."
+	case s != nil && s.Expects():
 		return "No jobs are waiting or running. Scheduled jobs need no worker yet."
 	case s != nil && s.Delayed > 0:
 		return "Only delayed jobs are left; they need no worker until their next attempt."

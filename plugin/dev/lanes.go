@@ -22,9 +22,9 @@ func poolLanes(set *manifest.Set, producer string) children.PoolLanes {
 	return pools
 }
 
-// laneFaults returns sentences about the lanes of a Producer that do not fit its pools. The other lanes work, as in a cluster.
+// laneFaults returns sentences about the lanes of a Producer that do not fit its pools or its periodic entries. The other lanes work, as in a cluster.
 func laneFaults(set *manifest.Set, p *v1alpha1.Producer) (notes []string) {
-	pools, names := poolLanes(set, p.Name), manifest.LaneNames(p)
+	pools, names := poolLanes(set, p.Name), children.LaneNames(p)
 	for _, pool := range slices.Sorted(maps.Keys(pools)) {
 		if _, message := pools.Fault(pool, names); message != "" && !slices.Contains(notes, message+".") {
 			notes = append(notes, message+".")
@@ -38,6 +38,9 @@ func laneFaults(set *manifest.Set, p *v1alpha1.Producer) (notes []string) {
 		if !slices.Contains(names, name) {
 			notes = append(notes, fmt.Sprintf("Ignored in spec.pausedLanes: %v.", manifest.UnknownLane(p.Name, name, names)))
 		}
+	}
+	if fault := children.PeriodicLaneFault(p); fault != "" {
+		notes = append(notes, fmt.Sprintf("Producer %s: %s.", p.Name, fault))
 	}
 	return notes
 }

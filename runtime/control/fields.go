@@ -34,6 +34,8 @@ func (c *codec) state(s *Snapshot, m *controlpb.State) {
 	c.millis(&s.RunningAge, &m.RunningAgeMs)
 
 	c.text(&s.LanesVersion, &m.LanesVersion, maxText)
+	c.text(&s.Manifest.Version, &m.PeriodicVersion, maxText)
+	c.text(&s.Manifest.Fault, &m.PeriodicFault, maxFault)
 	c.count(&s.LimitedLanes, &m.LimitedLanes)
 	c.count(&s.Groups, &m.Groups)
 	c.count(&s.FullGroups, &m.FullGroups)

@@ -14,6 +14,8 @@ type Snapshot struct {
 	Rates
 	// InSources counts the messages that stay in their sources, because waiting jobs fill the backlog.
 	InSources int
+	// Manifest describes the periodic entries of the Producer's spec.
+	Manifest ManifestEntries
 	// Sets describes each set of lanes that the same pools serve. It is nil if the producer has no lanes. Lanes itself
 	// is not sent to clients.
 	Sets []Set

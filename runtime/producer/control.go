@@ -7,6 +7,7 @@ import (
 	"net"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/workpull/operator/internal/sleep"
@@ -35,6 +36,8 @@ type controlService struct {
 	logger *slog.Logger
 	intake *intake.Intake // its status shows the rates, and it knows the backlogs of the sources
 	stop   func()
+
+	manifest atomic.Pointer[manifestEntries] // those that the dispatcher has
 
 	mu     sync.Mutex
 	queue  durable        // nil with the memory queue, and while there is no dispatcher
@@ -71,7 +74,7 @@ func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error)
 	if err != nil {
 		return nil, err
 	}
-	s.InSources = c.intake.Sources.Behind(s.Waiting, time.Now())
+	s.InSources, s.Manifest = c.intake.Sources.Behind(s.Waiting, time.Now()), c.manifest.Load().ManifestEntries
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	pauses := map[string]int{}
@@ -99,6 +102,7 @@ func (c *controlService) Measured(rates control.Rates) {
 func (p *process) startControl() *controlService {
 	whyAbsent := func() string { return p.jobs.Availability.ReasonOr(jobs.ErrNoDispatcher.Error()) }
 	c := &controlService{Current: controlendpoint.NewCurrent(p.workerPods.Connected, whyAbsent), health: p.queueHealth, logger: p.logger, intake: p.intake}
+	c.manifest.Store(p.periodic.now)
 	ctx, cancel := context.WithCancel(context.Background())
 	var serving sync.WaitGroup
 	switch s, port := p.settings, p.settings.ControlPort; port {

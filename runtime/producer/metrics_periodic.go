@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -18,7 +19,7 @@ const labeledEntries = 200
 
 // periodicMetrics are the metrics of the periodic entries. docs/reference/metrics.md is generated from the names and
 // help texts.
-type periodicMetrics struct{ entries, failing, failingFor, lastSuccess, next, skipped scraped }
+type periodicMetrics struct{ entries, failing, failingFor, retrying, lastSuccess, next, skipped scraped }
 
 func newPeriodicMetrics() *periodicMetrics {
 	return &periodicMetrics{
@@ -26,6 +27,7 @@ func newPeriodicMetrics() *periodicMetrics {
 		failing: gauge("workpull_periodic_entries_failing", "Periodic entries whose runs have failed, expired or been skipped since their last success."),
 		failingFor: gauge("workpull_periodic_failing_seconds",
 			"Time since a run of the entry first failed, expired or was skipped after its last success. 0 if none has.", "name", "lane"),
+		retrying:    gauge("workpull_periodic_retrying", "1 while only one run of the entry has failed since its last success, and is still being retried. Absent otherwise.", "name", "lane"),
 		lastSuccess: gauge("workpull_periodic_last_success_timestamp_seconds", "When a run of the entry was last confirmed, in seconds since 1970. Absent before the first.", "name", "lane"),
 		next:        gauge("workpull_periodic_next_timestamp_seconds", "When the entry is next due, in seconds since 1970.", "name", "lane"),
 		skipped:     counter("workpull_periodic_skipped_total", "Runs of the entry that the next one replaced before they started.", "name", "lane"),
@@ -33,7 +35,7 @@ func newPeriodicMetrics() *periodicMetrics {
 }
 
 func (m *periodicMetrics) describe(to chan<- *prometheus.Desc) {
-	for _, s := range []scraped{m.entries, m.failing, m.failingFor, m.lastSuccess, m.next, m.skipped} {
+	for _, s := range []scraped{m.entries, m.failing, m.failingFor, m.retrying, m.lastSuccess, m.next, m.skipped} {
 		to <- s.desc
 	}
 }
@@ -52,10 +54,21 @@ func (m *periodicMetrics) collect(ctx context.Context, to chan<- prometheus.Metr
 		to <- m.failingFor.sample(failingFor, e.Name, e.Lane)
 		to <- m.skipped.sample(float64(e.Skipped), e.Name, e.Lane)
 		to <- m.next.sample(float64(e.Next.Unix()), e.Name, e.Lane)
+		if retriesFirstFailure(&e) {
+			to <- m.retrying.sample(1, e.Name, e.Lane)
+		}
 		if !e.LastSuccess.IsZero() {
 			to <- m.lastSuccess.sample(float64(e.LastSuccess.Unix()), e.Name, e.Lane)
 		}
 	}
+}
+
+// retriesFirstFailure reports whether an entry's failures began with its only unfinished run. That run may still succeed,
+// however long its backoff and its next attempt take.
+func retriesFirstFailure(e *job.Periodic) bool {
+	last := e.LastOutcome
+	due, err := time.Parse(time.RFC3339Nano, strings.TrimPrefix(last.ID, e.Name+"@"))
+	return err == nil && last.Outcome == job.RunFailed && last.ID == e.Running+e.Waiting && !e.FailingSince.Before(due)
 }
 
 // notableEntries returns the entries that get series: those that have failed longest, then those of the manifest.

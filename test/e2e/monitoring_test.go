@@ -78,7 +78,7 @@ func TestDashboardAndAlertsHaveData(t *testing.T) {
 	pool.Spec.Budget = &v1alpha1.BudgetReference{Name: "pods"}
 	w.outbox()
 	w.insert("row")
-	w.create(w.producer("jobs", onVolume(w.volume()), withSource("orders", "")), pool)
+	w.create(w.producer("jobs", onVolume(w.volume()), withSource("orders", ""), periodic(every(24*time.Hour, "digest"))), pool)
 	w.awaitProducer("jobs")
 	in := w.intake("jobs")
 	prometheus := w.prometheus()

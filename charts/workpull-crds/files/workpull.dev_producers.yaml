@@ -1180,8 +1180,8 @@ spec:
                 description: 'Jobs that recur, such as `periodic: [{name: digest,
                   cron: "0 2 * * *", kind: digest}]`. The runs of an entry never overlap,
                   and only the latest missed run is made up after an outage. A change
-                  replaces no pod. The condition PeriodicLoaded names an entry that
-                  the producer cannot use.'
+                  replaces no pod. An invalid entry makes the Producer Degraded, and
+                  does not stop the others.'
                 items:
                   anyOf:
                   - enum:
@@ -1310,7 +1310,8 @@ spec:
                       description: 'The payload as any JSON value, such as `{full:
                         false}`. Set at most one of json, text and base64. Without
                         them, the payload is empty. It may have 64 KiB together with
-                        the headers.'
+                        the headers. A patch by kubectl removes the fields that are
+                        null.'
                       nullable: true
                       x-kubernetes-preserve-unknown-fields: true
                     kind:
@@ -1379,7 +1380,7 @@ spec:
                           maxLength: 0
                           minLength: 1
                       description: 'Priority of each run: `high`, `normal` or `low`.
-                        Defaults to `normal`.'
+                        Defaults to normal.'
                       nullable: true
                       type: string
                     tag:
@@ -11453,7 +11454,7 @@ spec:
                 type: string
               conditions:
                 description: The conditions Ready, Available, Progressing, Degraded,
-                  JobsFailing, LanesServed, PeriodicLoaded and Secured.
+                  JobsFailing, LanesServed and Secured.
                 items:
                   properties:
                     lastTransitionTime:

@@ -307,6 +307,31 @@ groups:
           summary: A job has run for more than an hour, and may be stuck.
           description: "To find the job, read the column FOR of: kubectl -n {{ $labels.namespace }} exec service/{{ $labels.producer }} -- /workpull top"
 
+      # A nightly run may take hours for its retry, so an entry fails only once a run has ended badly or was skipped.
+      # Runs are skipped on purpose in a paused lane, and while its pools are suspended or are closed by a schedule.
+      # The ranges bridge a restart of the producer.
+      - alert: WorkpullPeriodicFailing
+        expr: |
+          max by (namespace, producer, name, lane) (last_over_time(workpull_periodic_failing_seconds[3m])) > 300
+          unless on (namespace, producer, name) last_over_time(workpull_periodic_retrying[3m])
+          unless on (namespace, producer, lane) last_over_time(workpull_lane_paused[3m]) == 1
+          unless on (namespace, producer)
+          count by (namespace, producer) (workpull_pool_desired_workers) == count by (namespace, producer) (
+            workpull_decision_max_workers == 0
+            or on (namespace, pool) workpull_pool_condition{condition="Available", reason="Suspended"}
+          )
+          unless on (namespace, producer, lane)
+          count by (namespace, producer, lane) (workpull_lane_pool) == count by (namespace, producer, lane) (workpull_lane_pool and on (namespace, pool) (
+            workpull_decision_max_workers == 0
+            or on (namespace, pool) workpull_pool_condition{condition="Available", reason="Suspended"}
+          ))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A periodic entry no longer succeeds.
+          description: "To see the last outcome of the entry {{ $labels.name }}, run: kubectl workpull periodic {{ $labels.producer }} -n {{ $labels.namespace }}"
+
       - alert: WorkpullDeadJobs
         expr: max by (namespace, producer) (workpull_jobs_dead) > 0
         for: 5m

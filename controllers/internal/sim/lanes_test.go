@@ -19,6 +19,7 @@ type laned struct {
 	table      *lanes.Table
 	laneTotals map[string]*report.Producer
 	setMeters  control.SetMeters
+	foreseen
 }
 
 // setLanes gives the producer some lanes, and the lanes of the pools that exist now.
@@ -87,6 +88,9 @@ func (pr *producer) describeLanes(s *control.Snapshot) {
 			}
 			if l.Running, l.InFlight = pr.runningIn(l.Name), pr.runningIn(l.Name); settings.Concurrency > 0 {
 				l.Limit(settings.Concurrency)
+			}
+			if l.Name == "pages" {
+				pr.describeForeseen(&l.Producer)
 			}
 			s.Lanes = append(s.Lanes, l)
 		}

@@ -196,6 +196,8 @@ func typeOf(s *schema) string {
 	switch {
 	case s.Type == "" && s.Pattern != "":
 		return "quantity"
+	case s.Type == "" && !s.XIntOrString:
+		return "any JSON value"
 	case s.XIntOrString:
 		return "integer or percentage"
 	case s.Items != nil:

@@ -6,19 +6,8 @@ import (
 	"strings"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/controllers/children"
 )
-
-// LaneNames returns the names of a Producer's lanes, including the default lane.
-func LaneNames(p *v1alpha1.Producer) (names []string) {
-	for _, l := range p.Spec.LaneList() {
-		names = append(names, l.Name)
-	}
-	if !slices.Contains(names, job.DefaultLane) {
-		names = append(names, job.DefaultLane)
-	}
-	return names
-}
 
 // UnknownLane returns the error for a lane that a Producer lacks.
 func UnknownLane(producer, lane string, known []string) error {
@@ -28,7 +17,7 @@ func UnknownLane(producer, lane string, known []string) error {
 // PauseLane adds a lane to spec.pausedLanes, or removes it. It removes the field with its last name, so that a manifest
 // without it is in sync again. A lane that no longer exists can still be removed.
 func PauseLane(p *v1alpha1.Producer, lane string, pause bool) (changed bool, _ error) {
-	list, known := slices.Clone(p.Spec.PausedLaneList()), LaneNames(p)
+	list, known := slices.Clone(p.Spec.PausedLaneList()), children.LaneNames(p)
 	switch paused := slices.Contains(list, lane); {
 	case paused && !pause:
 		list = slices.DeleteFunc(list, func(name string) bool { return name == lane })

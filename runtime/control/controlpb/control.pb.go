@@ -232,6 +232,8 @@ type State struct {
 	Dependent       *uint64 `protobuf:"varint,61,opt,name=dependent,proto3,oneof" json:"dependent,omitempty"`
 	Periodic        *uint64 `protobuf:"varint,62,opt,name=periodic,proto3,oneof" json:"periodic,omitempty"`
 	FailingPeriodic *uint64 `protobuf:"varint,63,opt,name=failing_periodic,json=failingPeriodic,proto3,oneof" json:"failing_periodic,omitempty"`
+	PeriodicVersion *string `protobuf:"bytes,64,opt,name=periodic_version,json=periodicVersion,proto3,oneof" json:"periodic_version,omitempty"`
+	PeriodicFault   *string `protobuf:"bytes,65,opt,name=periodic_fault,json=periodicFault,proto3,oneof" json:"periodic_fault,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -698,6 +700,20 @@ func (x *State) GetFailingPeriodic() uint64 {
 		return *x.FailingPeriodic
 	}
 	return 0
+}
+
+func (x *State) GetPeriodicVersion() string {
+	if x != nil && x.PeriodicVersion != nil {
+		return *x.PeriodicVersion
+	}
+	return ""
+}
+
+func (x *State) GetPeriodicFault() string {
+	if x != nil && x.PeriodicFault != nil {
+		return *x.PeriodicFault
+	}
+	return ""
 }
 
 // Set has the numbers of the lanes that the same pools serve.
@@ -2021,7 +2037,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\x8d\x1a\n" +
+	"\b_trouble\"\x91\x1b\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2091,7 +2107,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\rlimited_lanes\x18< \x01(\x04H8R\flimitedLanes\x88\x01\x01\x12!\n" +
 	"\tdependent\x18= \x01(\x04H9R\tdependent\x88\x01\x01\x12\x1f\n" +
 	"\bperiodic\x18> \x01(\x04H:R\bperiodic\x88\x01\x01\x12.\n" +
-	"\x10failing_periodic\x18? \x01(\x04H;R\x0ffailingPeriodic\x88\x01\x01B\r\n" +
+	"\x10failing_periodic\x18? \x01(\x04H;R\x0ffailingPeriodic\x88\x01\x01\x12.\n" +
+	"\x10periodic_version\x18@ \x01(\tH<R\x0fperiodicVersion\x88\x01\x01\x12*\n" +
+	"\x0eperiodic_fault\x18A \x01(\tH=R\rperiodicFault\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2166,7 +2184,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\n" +
 	"_dependentB\v\n" +
 	"\t_periodicB\x13\n" +
-	"\x11_failing_periodicJ\x04\b\x1e\x10\x1f\"\x9c\x01\n" +
+	"\x11_failing_periodicB\x13\n" +
+	"\x11_periodic_versionB\x11\n" +
+	"\x0f_periodic_faultJ\x04\b\x1e\x10\x1f\"\x9c\x01\n" +
 	"\x03Set\x120\n" +
 	"\x05state\x18\x01 \x01(\v2\x1a.workpull.control.v1.StateR\x05state\x12\x14\n" +
 	"\x05lanes\x18\x02 \x03(\tR\x05lanes\x12\x14\n" +

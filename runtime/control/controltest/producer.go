@@ -41,6 +41,7 @@ type Producer struct {
 	failure error
 	changes chan<- struct{}
 	asked   int
+	entries control.ManifestEntries
 }
 
 // job is a running job that a test has named.
@@ -82,6 +83,11 @@ func (p *Producer) Wait(jobs int) { p.change(func() { p.waiting = jobs }) }
 
 // SetScheduled sets the number of scheduled jobs.
 func (p *Producer) SetScheduled(jobs int) { p.change(func() { p.later = jobs }) }
+
+// SetManifest sets what the producer says of its manifest's periodic entries.
+func (p *Producer) SetManifest(entries control.ManifestEntries) {
+	p.change(func() { p.entries = entries })
+}
 
 // SetDead sets the number of dead jobs.
 func (p *Producer) SetDead(jobs int) { p.change(func() { p.dead = jobs }) }
@@ -169,7 +175,7 @@ func (p *Producer) Inspect(context.Context) (*control.Snapshot, error) {
 	if p.failure != nil {
 		return nil, p.failure
 	}
-	s := &control.Snapshot{Producer: report.Producer{At: time.Now(), Session: p.session}}
+	s := &control.Snapshot{Producer: report.Producer{At: time.Now(), Session: p.session}, Manifest: p.entries}
 	running := 0
 	for pod, held := range p.held {
 		w := control.Worker{
