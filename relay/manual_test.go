@@ -92,5 +92,5 @@ func TestStatementsOfTheGuideCreateItsJobs(t *testing.T) {
 			assert.NotContains(t, producer.IDs(t), "greeting-3")
 		}
 	}
-	assert.ElementsMatch(t, []string{"greeting-2", "reminder-1", "greeting-3"}, producer.IDs(t))
+	assert.ElementsMatch(t, []string{"greeting-2", "reminder-1", "page-1", "page-2", "scan-7", "greeting-3"}, producer.IDs(t))
 }

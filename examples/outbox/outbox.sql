@@ -11,6 +11,9 @@ CREATE TABLE workpull_outbox (
   max_attempts integer,
   timeout      interval,
   lane         text,                                    -- without it, the job's kind decides
+  workpull_unique_key text,                             -- the job replaces a waiting one with this key
+  workpull_tag        text,
+  workpull_after      text,                             -- the job waits for all jobs with this tag
   created_at   timestamptz NOT NULL DEFAULT clock_timestamp(),
   relay_error  text,                                    -- why the row is set aside; NULL submits it again
   seq          bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY
@@ -19,6 +22,10 @@ CREATE TABLE workpull_outbox (
 -- The relay reads the rows in this order.
 CREATE INDEX ON workpull_outbox ((CASE lower(priority) WHEN 'high' THEN 0 WHEN 'low' THEN 2 ELSE 1 END), ((left(coalesce(lane::text, ''), 128) || ' ' || left(coalesce(group_name::text, ''), 128)) COLLATE "C"), created_at) WHERE coalesce(relay_error, '') = '';
 CREATE INDEX ON workpull_outbox (created_at) WHERE relay_error <> '';
+
+-- With these, the relay finds the rows that another row must not overtake.
+CREATE INDEX ON workpull_outbox ((left(btrim(workpull_unique_key::text), 128) COLLATE "C"), created_at) WHERE workpull_unique_key IS NOT NULL;
+CREATE INDEX ON workpull_outbox ((left(btrim(workpull_tag::text), 128) COLLATE "C")) WHERE workpull_tag IS NOT NULL;
 
 -- The trigger wakes the relay. Of the transactions that commit together, only one notifies, so none waits for another.
 CREATE OR REPLACE FUNCTION workpull_notify() RETURNS trigger LANGUAGE plpgsql AS $$

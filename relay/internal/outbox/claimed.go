@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -23,9 +24,10 @@ type claimed struct {
 
 // row says where a message is in the table.
 type row struct {
-	place string // the ctid
-	key   string // see rowKey
-	group string
+	place       string // the ctid
+	key         string // see rowKey
+	predecessor string // see table.predecessor
+	group       string
 }
 
 // read takes the result of table.claim.
@@ -36,7 +38,7 @@ func (c *claimed) read(rows pgx.Rows, t *table, largest int64) error {
 	var finished bool
 	columns := t.present()
 	values := make([][]byte, len(columns)+len(t.times))
-	targets := []any{&r.place, &r.key, &r.group, &size, &localNow, &kind, &finished}
+	targets := []any{&r.place, &r.key, &r.predecessor, &r.group, &size, &localNow, &kind, &finished}
 	for i := range values {
 		targets = append(targets, &values[i])
 	}
@@ -107,7 +109,27 @@ func (c column) allows(value string) bool {
 	return valid
 }
 
-// result sums up a batch whose rows were all decided, or found no room.
+// submit submits the rows that follow their predecessors in the batch. The others are kept, because another relay has an
+// older row with their unique key, or that row has another priority or group.
+func (c *claimed) submit(ctx context.Context, to *relay.Producer) ([]relay.Outcome, error) {
+	var messages []relay.Message
+	offered := map[string]int{} // the index in messages, by the key of the row
+	for i, r := range c.rows {
+		if _, follows := offered[r.predecessor]; follows || r.predecessor == "" {
+			offered[r.key], messages = len(messages), append(messages, c.messages[i])
+		}
+	}
+	answers, err := to.Submit(ctx, messages)
+	outcomes := make([]relay.Outcome, len(c.rows))
+	for i, r := range c.rows {
+		if at, ok := offered[r.key]; ok {
+			outcomes[i] = answers[at]
+		}
+	}
+	return outcomes, err
+}
+
+// result sums up a batch whose rows were all decided, or must wait for room or for a predecessor.
 func (c *claimed) result(outcomes []relay.Outcome) batchResult {
 	b := batchResult{rows: len(c.rows), cut: c.bytes >= maxBytes}
 	for i, o := range outcomes {

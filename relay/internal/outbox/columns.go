@@ -21,9 +21,16 @@ const (
 	runAtColumn    = "run_at"
 	createdColumn  = "created_at"
 	errorColumn    = "relay_error"
+	// These have a prefix, because applications have columns unique_key, tag and after for purposes of their own.
+	uniqueKeyColumn = ownPrefix + "unique_key"
+	tagColumn       = ownPrefix + "tag"
+	afterColumn     = ownPrefix + "after"
 	// keyColumn is the primary key of the usual definition. The relay does not read it.
 	keyColumn = "seq"
 )
+
+// ownPrefix begins the name of a column that has no shorter spelling.
+const ownPrefix = "workpull_"
 
 // kindName matches the folded names of columns that usually say what work a body is for.
 var kindName = regexp.MustCompile(`^(kind|type|name|(event|job|task|message|aggregate|queue|topic|handler|worker)(kind|type|name|class)` +
@@ -43,6 +50,7 @@ const zonedTime, localTime = "timestamp with time zone", "timestamp without time
 var (
 	integers = []string{"integer", "smallint", "bigint"}
 	text     = []string{"text", "enum"}
+	names    = slices.Concat(text, integers, []string{"uuid"})
 	instant  = []string{zonedTime} // without a zone, a job could run hours early
 )
 
@@ -53,25 +61,28 @@ var jobColumns = []column{
 	{name: typeColumn, types: text},
 	{name: headersColumn, types: []string{"jsonb", "json", "text"}},
 	{name: priorityColumn, types: text, option: joboption.Priority()},
-	{name: groupColumn, types: slices.Concat(text, integers, []string{"uuid"}), option: joboption.Group()},
+	{name: groupColumn, types: names, option: joboption.Group()},
 	{name: runAtColumn, types: instant, option: joboption.RunAt()},
 	{name: "deadline", types: instant, option: joboption.Deadline()},
 	{name: "max_attempts", types: integers, option: joboption.MaxAttempts()},
 	{name: "timeout", types: []string{"interval", "text"}, option: joboption.Timeout()},
 	{name: laneColumn, types: text, option: joboption.Lane()},
+	{name: uniqueKeyColumn, types: names, option: joboption.UniqueKey()},
+	{name: tagColumn, types: names, option: joboption.Tag()},
+	{name: afterColumn, types: names, option: joboption.After()},
 }
 
 var allColumns = append(slices.Clone(jobColumns), column{name: createdColumn}, column{name: errorColumn, types: []string{"text"}}, column{name: keyColumn})
 
 // find returns the attribute that has the column's name. Without one, it returns those that spell the name in another way,
-// or have the name of the column's field in a batch line. The other spellings of run_at are each a timeColumn.
+// or have the name of the column's field in a batch line, unless the column has ownPrefix. The other spellings of run_at are each a timeColumn.
 func (c column) find(attributes []attribute) (found []attribute) {
 	for _, a := range attributes {
 		switch name := fold(a.Name); {
 		case a.Name == c.name:
 			return []attribute{a}
 		case c.name == runAtColumn, name == "":
-		case name == fold(c.name), name == fold(c.option.Field), c.name == headersColumn && name == "header" && a.Type != "text":
+		case name == fold(c.name), name == fold(c.option.Field) && !strings.HasPrefix(c.name, ownPrefix), c.name == headersColumn && name == "header" && a.Type != "text":
 			found = append(found, a)
 		}
 	}

@@ -42,6 +42,9 @@ CREATE TABLE %[1]s (
   max_attempts integer,
   timeout      interval,
   lane         text,                                    -- without it, the job's kind decides
+  workpull_unique_key text,                             -- the job replaces a waiting one with this key
+  workpull_tag        text,
+  workpull_after      text,                             -- the job waits for all jobs with this tag
   created_at   timestamptz NOT NULL DEFAULT clock_timestamp(),
   relay_error  text,                                    -- why the row is set aside; NULL submits it again
   seq          bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY
@@ -50,6 +53,10 @@ CREATE TABLE %[1]s (
 -- The relay reads the rows in this order.
 %[3]s
 CREATE INDEX ON %[1]s (created_at) WHERE relay_error <> '';
+
+-- With these, the relay finds the rows that another row must not overtake.
+%[4]s
+%[5]s
 
 -- The trigger wakes the relay. Of the transactions that commit together, only one notifies, so none waits for another.
 CREATE OR REPLACE FUNCTION %[2]sworkpull_notify() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -74,5 +81,5 @@ func Definition(name string) (string, error) {
 	for _, c := range allColumns {
 		t.columns[c.name] = attribute{Name: c.name}
 	}
-	return fmt.Sprintf(definition, name, schema, t.createIndex()), nil
+	return fmt.Sprintf(definition, name, schema, t.createIndex(), t.createKeyIndex(), t.createTagIndex()), nil
 }

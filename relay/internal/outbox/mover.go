@@ -48,7 +48,7 @@ func (m *mover) move(ctx context.Context, priority int, from string, limit int) 
 	if err != nil {
 		return batchResult{}, err
 	}
-	outcomes, failure := m.producer.Submit(ctx, c.messages)
+	outcomes, failure := c.submit(ctx, m.producer)
 	// A relay that is stopping still removes the rows. It may stay away for longer than the producer knows their ids.
 	if err := m.settle(context.WithoutCancel(ctx), c, outcomes); err != nil {
 		return batchResult{}, err

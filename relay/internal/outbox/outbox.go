@@ -127,11 +127,11 @@ func (s *Source) open(ctx context.Context, session *session) (*settler, error) {
 		s.shape = t.shape
 		s.ledger.skipped.Store(nil) // the rows may be valid now, or the table may take their reasons
 	}
-	indexed, err := t.check(ctx, session)
+	missingIndexes, err := t.check(ctx, session)
 	if err != nil {
 		return nil, err
 	}
-	if advice := t.advice(indexed); advice != s.advice {
+	if advice := t.advice(missingIndexes); advice != s.advice {
 		if s.advice = advice; advice != "" {
 			s.config.Logger.Warn("the outbox differs from the usual definition", "table", t.name, "advice", advice)
 		}

@@ -77,13 +77,25 @@ func (t *table) order() (keys []string) {
 	return keys
 }
 
-// waiting returns the end of a query for the rows of one priority that are not set aside, in their order. Its parameters
-// are the first group and the keys of the rows that the ledger sets aside.
-func (t *table) waiting(priority int) string {
-	query := fmt.Sprintf("FROM %s WHERE %s AND %s >= $1::text AND %s <> ALL ($2::text[])", t.name, t.priorities()[priority], t.group(), rowKey)
+// eligible returns the condition for a row that is not set aside. Its second parameter has the keys of the rows that the
+// ledger sets aside.
+func (t *table) eligible() string {
+	condition := rowKey + " <> ALL ($2::text[])"
 	if t.has(errorColumn) {
-		query += " AND " + t.unmarked()
+		condition += " AND " + t.unmarked()
 	}
+	return condition
+}
+
+// waiting returns the end of a query for the rows of one priority whose turn may come, in their order. Its parameters
+// are the first group and the one of eligible.
+func (t *table) waiting(priority int) string {
+	return t.ordered(priority, t.tagHasLeft()+" AND "+t.besideOldestOfKey())
+}
+
+// ordered is waiting with another condition for the row, which has the alias this.
+func (t *table) ordered(priority int, condition string) string {
+	query := fmt.Sprintf("FROM %s this WHERE %s AND %s >= $1::text AND %s AND %s", t.name, t.priorities()[priority], t.group(), t.eligible(), condition)
 	if keys := t.order(); len(keys) > 0 {
 		query += " ORDER BY " + strings.Join(keys, ", ")
 	}
@@ -105,7 +117,7 @@ func (t *table) present() []column {
 }
 
 // claim returns the query that locks and reads a batch. It has the parameters of waiting. Each row has its ctid, its
-// key, its group, its size, its localNow, its kind, whether it is finished, and the values of present and of times.
+// key, its predecessor, its group, its size, its localNow, its kind, whether it is finished, and the values of present and of times.
 // The server leaves out the values of a row
 // above largest, and the rows after maxBytes, so the relay's memory does not depend on what the table holds.
 func (t *table) claim(priority, limit int, largest int64) string {
@@ -123,11 +135,11 @@ func (t *table) claim(priority, limit int, largest int64) string {
 		values = append(values, fmt.Sprintf("left(%s, %d) AS time_%d", c.text(), longestTime, i))
 		results = append(results, fmt.Sprint("time_", i))
 	}
-	locked := fmt.Sprintf("SELECT ctid::text AS place, %s AS row_key, %s AS row_group, %s AS local_now, %s AS row_kind, %s AS row_finished, %s %s LIMIT %d FOR UPDATE SKIP LOCKED",
-		rowKey, t.group(), t.localNow(), t.kind(), t.finished(), strings.Join(values, ", "), t.waiting(priority), limit)
+	locked := fmt.Sprintf("SELECT ctid::text AS place, %s AS row_key, %s AS predecessor, %s AS row_group, %s AS local_now, %s AS row_kind, %s AS row_finished, %s %s LIMIT %d FOR UPDATE SKIP LOCKED",
+		rowKey, t.predecessor(), t.group(), t.localNow(), t.kind(), t.finished(), strings.Join(values, ", "), t.waiting(priority), limit)
 	sized := fmt.Sprintf("SELECT *, %s AS size FROM (%s) locked", strings.Join(sizes, " + "), locked)
 	summed := fmt.Sprintf("SELECT *, sum(size) OVER (ROWS UNBOUNDED PRECEDING) AS total FROM (%s) sized", sized)
-	return fmt.Sprintf("SELECT place, row_key, row_group, size, local_now, row_kind, row_finished, %s FROM (%s) summed WHERE total - size < %d", strings.Join(results, ", "), summed, maxBytes)
+	return fmt.Sprintf("SELECT place, row_key, predecessor, row_group, size, local_now, row_kind, row_finished, %s FROM (%s) summed WHERE total - size < %d", strings.Join(results, ", "), summed, maxBytes)
 }
 
 // countUnmarked returns the query for the number of rows without a reason, and of those among them that the ledger sets

@@ -90,6 +90,9 @@ func (t *table) assign(attributes []attribute) error {
 			t.remark("The relay has no %s, because %s.", c.name, err)
 		}
 	}
+	if t.has(uniqueKeyColumn) && !t.has(createdColumn) {
+		t.remark("Rows with the same %s have no order, unless the table has a column %s.", uniqueKeyColumn, createdColumn)
+	}
 	hasRunAt := t.has(runAtColumn) || slices.ContainsFunc(attributes, func(a attribute) bool { return fold(a.Name) == fold(runAtColumn) })
 	for _, a := range attributes {
 		t.assignOther(a, hasRunAt)
@@ -144,23 +147,36 @@ func (t *table) compare(b *pgx.Batch, changed *bool) {
 }
 
 // check tries the relay's statements on no row. A relay that could submit rows but not delete them would run their jobs
-// repeatedly. The result says whether the table has the index for the order of its rows.
-func (t *table) check(ctx context.Context, s *session) (indexed bool, _ error) {
-	indexed = true
+// repeatedly. It returns the statements for the indexes that the table lacks.
+func (t *table) check(ctx context.Context, s *session) (missing []string, _ error) {
 	b := s.begin()
 	b.Queue(t.remove(), []string{}, []string{}, []string{})
 	if t.has(errorColumn) {
 		b.Queue(t.setAside(), "(0,0)", "", "")
 	}
-	b.Queue("EXPLAIN "+t.claim(t.normalPriority(), minRows, 0), "", []string{}).Query(func(rows pgx.Rows) error {
-		plan, err := pgx.CollectRows(rows, pgx.RowTo[string])
-		indexed = !strings.Contains(strings.Join(plan, "\n"), "Sort  (") // not "Sort Key", which partitions have too
-		return err
-	})
-	if err := s.commit(ctx, b); err != nil {
-		return false, t.explain(err, s)
+	needs := func(index string, lacks func(plan string) bool, query string, arguments ...any) {
+		b.Queue("EXPLAIN "+query, arguments...).Query(func(rows pgx.Rows) error {
+			plan, err := pgx.CollectRows(rows, pgx.RowTo[string])
+			if lacks(strings.Join(plan, "\n")) {
+				missing = append(missing, index)
+			}
+			return err
+		})
 	}
-	return indexed, nil
+	sorts := func(plan string) bool { return strings.Contains(plan, "Sort  (") } // not "Sort Key", which partitions have too
+	scans := func(plan string) bool { return !strings.Contains(plan, "Index Cond") }
+	b.Queue("EXPLAIN "+t.claim(t.normalPriority(), minRows, 0), "", []string{})
+	needs(t.createIndex(), sorts, "SELECT "+t.ordered(t.normalPriority(), "true")+" LIMIT 1", "", []string{})
+	if t.ordersKeys() {
+		needs(t.createKeyIndex(), scans, "SELECT "+t.withValue(uniqueKeyColumn, "'x'"))
+	}
+	if t.ordersJoins() {
+		needs(t.createTagIndex(), scans, "SELECT "+t.withValue(tagColumn, "'x'"))
+	}
+	if err := s.commit(ctx, b); err != nil {
+		return nil, t.explain(err, s)
+	}
+	return missing, nil
 }
 
 // explain adds the remedy to the error of a statement on the table.
@@ -181,7 +197,7 @@ func (t *table) explain(err error, s *session) error {
 }
 
 // advice returns what the owner of the table should know, or "".
-func (t *table) advice(indexed bool) string {
+func (t *table) advice(missingIndexes []string) string {
 	advice := slices.Clone(t.remarks)
 	if len(t.ignored) > 0 {
 		advice = append(advice, "The relay ignores these columns: "+strings.Join(t.ignored, ", ")+".")
@@ -192,8 +208,8 @@ func (t *table) advice(indexed bool) string {
 	if t.secured {
 		advice = append(advice, "Row security hides each row from the relay, unless policies let its role select, update and delete that row.")
 	}
-	if !indexed {
-		advice = append(advice, "The relay sorts all rows for each batch, until you run: "+t.createIndex())
+	if len(missingIndexes) > 0 {
+		advice = append(advice, "The relay reads all rows for each batch, until you run: "+strings.Join(missingIndexes, " "))
 	}
 	return strings.Join(advice, " ")
 }

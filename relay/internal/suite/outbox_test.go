@@ -57,9 +57,11 @@ func (o *outbox) publish(messages ...message) {
 	var transaction pgx.Batch
 	for _, m := range messages {
 		transaction.Queue(`
-			INSERT INTO workpull_outbox (id, body, content_type, headers, priority, group_name, run_at, deadline, max_attempts, timeout, lane)
+			INSERT INTO workpull_outbox (id, body, content_type, headers, priority, group_name, run_at, deadline, max_attempts, timeout, lane,
+				workpull_unique_key, workpull_tag, workpull_after)
 			SELECT $1, coalesce($2, ''::bytea), nullif($3, ''), $4, o.* FROM jsonb_to_record(coalesce($5, '{}'::jsonb))
-			AS o(priority text, "group" text, "runAt" timestamptz, deadline timestamptz, "maxAttempts" integer, timeout interval, lane text)`,
+			AS o(priority text, "group" text, "runAt" timestamptz, deadline timestamptz, "maxAttempts" integer, timeout interval, lane text,
+				"uniqueKey" text, tag text, after text)`,
 			m.id, m.body, m.contentType, m.headers, m.options)
 	}
 	require.NoError(o.t, o.conn.SendBatch(await.Context(o.t), &transaction).Close())
