@@ -290,7 +290,7 @@ func TestFrameworksSubmitFollowUpJobs(t *testing.T) {
 func TestFrameworksCallAWebhookAtEachEnd(t *testing.T) {
 	eachLanguage(t, 4, func(t *testing.T, a application, l language) {
 		hook := newCollector(t)
-		a.write("webhook"+l.extension, printed(t, "submit-jobs.md", "Call a webhook when a job ends", l.fence))
+		a.write("webhook"+l.extension, printed(t, "joins.md", "Call a webhook when a job ends", l.fence))
 		a.write("worker.py", `import jobs, webhook, workpull
 workpull.serve(workpull.by_kind({**jobs.kinds, "webhook": webhook.call_webhook}))`)
 		a.write("submit.py", `import sys, webhook
@@ -303,7 +303,7 @@ for (const kind of ["done", "fail", "hang"]) await submitWithWebhook({ id: kind,
 		p := start(t, a.dir, `--run=mailers=until [ -s url ]; do sleep 0.1; done; JOBS_URL=$(cat url) exec `+l.program+" worker"+l.extension)
 		a.write("url", p.url())
 		a.run(fmt.Sprintf("JOBS_URL=%s %s submit%s %s", p.url(), l.program, l.extension, hook.URL))
-		p.awaitJob("hang/ended", "delayed")
+		p.awaitJob("hang", "running")
 		p.do("cancel jobs hang")
 		for id, want := range map[string]string{"done": "confirmed", "fail": "dead", "hang": "dropped"} {
 			p.awaitJob(id+"/ended", "confirmed")

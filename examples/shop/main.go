@@ -1,9 +1,9 @@
-// Command shop is a whole application that makes invoices in the background. "shop web" is its web
-// service, and "shop worker" is its worker. The web service reads these environment variables:
+// Command shop is a whole application with background jobs. "shop web" is its web service, and "shop worker" is its
+// worker. They read these environment variables:
 //
-//	LISTEN                the address to listen on (127.0.0.1:8000)
-//	INVOICES_URL          the URL of the Producer (http://127.0.0.1:8080)
-//	INVOICES_TOKEN_FILE   the file with the token for the Producer (none)
+//	JOBS_URL   the URL of the Producer (http://127.0.0.1:8080)
+//	LISTEN     the address of the web service (127.0.0.1:8000)
+//	MAIL_URL   the URL to which the worker posts each mail (none: it prints the mails)
 package main
 
 import (
@@ -23,9 +23,10 @@ import (
 func main() {
 	switch {
 	case len(os.Args) == 2 && os.Args[1] == "worker":
-		worker.Main(worker.JSON(makeInvoice))
+		worker.Main(handlers{connect(client.Config{}), os.Getenv("MAIL_URL")}.byKind())
 	case len(os.Args) == 2 && os.Args[1] == "web":
-		if err := serve(); err != nil {
+		// A person waits for the answer, so give up much sooner than by default.
+		if err := serve(connect(client.Config{RetryFor: 2 * time.Second, RequestTimeout: 3 * time.Second})); err != nil {
 			log.Fatal(err)
 		}
 	default:
@@ -33,20 +34,19 @@ func main() {
 	}
 }
 
-// serve runs the web service until SIGTERM or Ctrl-C, and then completes the open requests.
-func serve() error {
-	invoices, err := client.New(cmp.Or(os.Getenv("INVOICES_URL"), "http://127.0.0.1:8080"), client.Config{
-		TokenFile: os.Getenv("INVOICES_TOKEN_FILE"),
-		// A person waits for the answer, so give up much sooner than by default.
-		RetryFor:       2 * time.Second,
-		RequestTimeout: 3 * time.Second,
-	})
+func connect(config client.Config) *client.Client {
+	jobs, err := client.New(cmp.Or(os.Getenv("JOBS_URL"), "http://127.0.0.1:8080"), config)
 	if err != nil {
-		return err
+		log.Fatal(err)
 	}
+	return jobs
+}
+
+// serve runs the web service until SIGTERM or Ctrl-C, and then completes the open requests.
+func serve(jobs *client.Client) error {
 	server := &http.Server{
 		Addr:         cmp.Or(os.Getenv("LISTEN"), "127.0.0.1:8000"),
-		Handler:      web{invoices}.routes(),
+		Handler:      web{jobs}.routes(),
 		ReadTimeout:  10 * time.Second,
 		WriteTimeout: 20 * time.Second,
 		IdleTimeout:  2 * time.Minute,

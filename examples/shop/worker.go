@@ -1,52 +1,21 @@
 package main
 
 import (
-	"bytes"
-	"context"
-	"fmt"
-	"html/template"
-
+	"github.com/workpull/operator/client"
 	"github.com/workpull/operator/runtime/worker"
 )
 
-var taxPercent = map[string]int64{"DE": 19, "FR": 20, "NL": 21}
+// handlers run the jobs. Both pools run all of them, and the lanes decide which pool gets which kind.
+type handlers struct {
+	jobs    *client.Client
+	mailURL string
+}
 
-// Package html/template escapes the customer's text.
-var invoicePage = template.Must(template.New("").Funcs(template.FuncMap{"euros": euros}).Parse(`<!doctype html>
-<meta charset="utf-8">
-<title>Invoice {{.Order.Number}}</title>
-<h1>Invoice {{.Order.Number}} for {{.Order.Customer}}</h1>
-<ul>
-{{- range .Order.Items}}
-<li>{{.Quantity}} × {{.Name}} at {{euros .Cents}}</li>
-{{- end}}
-</ul>
-<p>Net {{euros .Net}}, tax {{euros .Tax}}, total {{euros .Total}}</p>
-`))
-
-func euros(cents int64) string { return fmt.Sprintf("€%d.%02d", cents/100, cents%100) }
-
-// makeInvoice is the handler. Its only effect is its result, so a job can safely run twice.
-func makeInvoice(ctx context.Context, _ *worker.Job, o order) error {
-	// A retry cannot repair a bad order, so these jobs are dead at once.
-	if err := o.check(); err != nil {
-		return worker.Dead(err)
-	}
-	percent, ok := taxPercent[o.Country]
-	if !ok {
-		return worker.Dead(fmt.Errorf("no tax rate for the country %.20q", o.Country))
-	}
-
-	var net int64
-	for _, i := range o.Items {
-		net += i.Quantity * i.Cents
-	}
-	tax := (net*percent + 50) / 100 // rounded to whole cents
-
-	var page bytes.Buffer
-	if err := invoicePage.Execute(&page, map[string]any{"Order": o, "Net": net, "Tax": tax, "Total": net + tax}); err != nil {
-		return err // the job is retried later
-	}
-	worker.SetResult(ctx, page.Bytes(), "text/html; charset=utf-8")
-	return nil
+func (h handlers) byKind() worker.Handler {
+	return worker.Kinds{
+		"invoice": worker.JSON(h.makeInvoice),
+		"mail":    worker.JSON(h.sendMail),
+		"digest":  worker.JSON(h.sendDigest),
+		"summary": worker.JSONWithResult(h.summarizeImport),
+	}.Handle
 }

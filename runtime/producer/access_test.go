@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -49,6 +50,12 @@ var admitted = map[string]string{
 	"POST /v1/cancel":            "operate",
 
 	"POST /v1/jobs/{id}/reschedule": "operate",
+	"GET /v1/outcomes":              "read operate",
+	"GET /v1/periodic":              "read operate",
+	"GET /v1/periodic/{name}":       "read operate",
+	"PUT /v1/periodic/{name}":       "submit operate",
+	"DELETE /v1/periodic/{name}":    "submit operate",
+	"POST /v1/periodic/{name}/run":  "submit operate",
 }
 
 func keyOf(caller string) string { return caller + "-0123456789abcdefghijklmnopqrstuvwxyz" }
@@ -72,11 +79,13 @@ func (r *running) eachRoute(t *testing.T, credential string, check func(route, c
 	for _, to := range documentedRoutes() {
 		path, route := to.Path, to.Method+" "+to.Path
 		require.Contains(t, admitted, route)
-		body := ""
-		if to.Operation.RequestBody != nil {
+		body, query := "", cmp.Or(map[string]string{"/v1/outcomes": "?tag=a", "/v1/periodic": "?prefix=a"}[path], "?state=dead")
+		if to.Method == "PUT" {
+			body = `{"every":"24h"}`
+		} else if to.Operation.RequestBody != nil {
 			body = `{"text":"x"}`
 		}
-		a := r.call(t, to.Method, strings.Replace(path, "{id}", "a", 1)+"?state=dead", body, "Authorization", "Bearer "+credential, runAt, "1h")
+		a := r.call(t, to.Method, strings.NewReplacer("{id}", "a", "{name}", to.Method).Replace(path)+query, body, "Authorization", "Bearer "+credential, runAt, "1h")
 		check(route, admitted[route], a)
 		require.NotContains(t, a.body+r.logs.String(), credential)
 	}
@@ -87,7 +96,7 @@ func (r *running) checkRoles(t *testing.T, caller, credential string) {
 	r.eachRoute(t, credential, func(route, callers string, a answered) {
 		if strings.Contains(callers, caller) {
 			served := []int{200, 202}
-			if strings.Contains(route, "{id}") { // the job is unknown, and no results are kept
+			if strings.Contains(route, "{id}") || route == "GET /v1/periodic/{name}" || strings.HasSuffix(route, "/run") { // it is unknown
 				served = []int{404, 410}
 			}
 			require.Contains(t, served, a.code, "%s of %s: %s", route, caller, a.body)

@@ -353,7 +353,7 @@ paths:
       responses:
         "200":
           description: The numbers of the selected jobs.
-          content: {application/json: {schema: {$ref: "#/components/schemas/SelectedCounts"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Counts"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -904,14 +904,9 @@ components:
         running: {type: integer}
         delayed: {type: integer}
         dead: {type: integer}
+        confirmed: {type: integer, description: "The confirmed jobs. Only a count that selects by `tag` alone has it, and only if it is above 0."}
+        dropped: {type: integer, description: "The same for canceled, replaced and expired jobs."}
         next: {$ref: "#/components/schemas/Next"}
-    SelectedCounts:
-      allOf:
-        - $ref: "#/components/schemas/Counts"
-        - type: object
-          properties:
-            confirmed: {type: integer, description: The confirmed jobs of a tag. It is absent if it is 0.}
-            dropped: {type: integer, description: "The canceled, replaced and expired jobs of a tag. It is absent if it is 0."}
     LaneStatus:
       description: One lane. Fields that the status has too mean the same.
       allOf:

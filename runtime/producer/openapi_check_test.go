@@ -71,7 +71,7 @@ var operations = sync.OnceValue(func() (routes []*routers.Route) {
 // documented returns the operation of a request, or nil.
 func documented(method, escapedPath string) *routers.Route {
 	segments := intake.AppendSegments(nil, escapedPath)
-	matches := func(want, got string) bool { return got == want || want == "{id}" && got != "" }
+	matches := func(want, got string) bool { return got == want || want[0] == '{' && got != "" }
 	for _, to := range operations() {
 		if to.Method == method && slices.EqualFunc(strings.Split(to.Path[1:], "/"), segments, matches) {
 			return to

@@ -49,6 +49,7 @@ func TestOpenAPISchemasHaveTheFieldsOfTheGoTypes(t *testing.T) {
 	for name, value := range map[string]any{
 		"Job": job.Info{}, "Page": job.Page{}, "Reasons": job.Reasons{}, "Changes": job.Changes{}, "Problem": Problem{},
 		"Status": Status{}, "Resubmission": intake.Remarks{}, "BatchLineAnswer": intake.LineAnswer{}, "BatchTotals": intake.BatchTotals{},
+		"PeriodicPage": job.PeriodicPage{}, "Outcomes": job.Outcomes{},
 	} {
 		requireSameShape(t, name, reflect.TypeOf(value), strictSchema(name))
 	}
@@ -75,6 +76,8 @@ func requireSameShape(t *testing.T, path string, typ reflect.Type, schema *opena
 		want = "string date-time"
 	case typ == reflect.TypeFor[job.Duration]():
 		want = "string"
+	case typ == reflect.TypeFor[[]byte]():
+		want = "string byte"
 	case typ.Kind() == reflect.Slice:
 		requireSameShape(t, path+"[]", typ.Elem(), schema.Items.Value)
 	case typ.Kind() == reflect.Struct:

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -18,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/workpull/operator/internal/testing/guide"
 	"github.com/workpull/operator/internal/testing/testchild"
 )
 
@@ -26,7 +26,7 @@ import (
 func TestShopRunsAsItsReadmeSays(t *testing.T) {
 	shareOperator(t)
 	w := newWorldIn(t, "shop")
-	w.volumeFor("workpull-queue-invoices-producer-0")
+	w.volumeFor("workpull-queue-app-producer-0")
 	t.Cleanup(func() { w.clean(func() { w.kubectl("delete", "deployment/web", "--ignore-not-found") }) })
 
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -44,60 +44,24 @@ func TestShopRunsAsItsReadmeSays(t *testing.T) {
 	shell := fmt.Sprintf(`set -e -o pipefail; cd %q; export PATH=%q:"$PATH"; unset IMAGE_PREFIX IMAGE_TAG MAKEFLAGS; `, env.root, bin)
 
 	var deleted bool
-	for _, step := range shopSteps(t) {
-		command := strings.ReplaceAll(step.command, "8000", port)
+	for _, step := range guide.Steps(t, filepath.Join(env.root, "examples/shop/README.md"), "Run it on a cluster", "Use the shop", "Delete the producer's pod") {
+		command := strings.ReplaceAll(step.Command, "8000", port)
 		t.Log("$", command)
 		if archive, ok := strings.CutPrefix(command, "make local-install LOAD="); ok {
 			command = fmt.Sprintf("%q load-image %s", env.cluster, archive)
 		}
 		if strings.Contains(command, " port-forward ") {
-			w.kubectl("wait", "producer/invoices", "--for=condition=Secured", patience)
+			w.kubectl("wait", "producer/app", "--for=condition=Secured", patience)
 			w.forward(shell+"exec "+command, port)
 			continue
 		}
-		deleted = deleted || strings.Contains(command, "delete pod invoices-producer-0")
-
-		// The README says to ask again while a job has not ended. Any other answer must be right at once.
-		var out string
-		w.eventually("the job has ended", func() error {
-			out = succeed(w.ctx, t, "bash", "-c", shell+command)
-			if strings.HasPrefix(out, `{"state":`) && !step.output.MatchString(out) {
-				return fmt.Errorf("the web service says %s", out)
-			}
-			return nil
-		})
-		t.Log(out)
-		require.Regexp(t, step.output, out)
+		deleted = deleted || strings.Contains(command, "delete pod app-producer-0")
+		if step.Heading == "Use the shop" && strings.HasPrefix(command, "kubectl workpull") {
+			command += " -n shop"
+		}
+		step.Check(t, func() string { return succeed(w.ctx, t, "bash", "-c", shell+command) })
 	}
 	require.True(t, deleted, "the README does not delete the producer's pod")
-}
-
-// shopStep is a command of the README, and a pattern for the output that the README shows.
-type shopStep struct {
-	command string
-	output  *regexp.Regexp
-}
-
-func shopSteps(t *testing.T) []shopStep {
-	t.Helper()
-	readme, err := os.ReadFile(filepath.Join(env.root, "examples/shop/README.md"))
-	require.NoError(t, err)
-	_, section, _ := strings.Cut(string(readme), "\n## Run it on a cluster\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-
-	var steps []shopStep
-	for _, block := range regexp.MustCompile("(?ms)^```(sh|console)(\n.*?)\n```$").FindAllStringSubmatch(section, -1) {
-		prompt := map[string]string{"sh": "\n", "console": "\n$ "}[block[1]]
-		for _, text := range strings.Split(block[2], prompt)[1:] {
-			command, output, _ := strings.Cut(text, "\n")
-			pattern := ""
-			if output != "" { // "..." stands for any text
-				pattern = `(?s)^` + strings.ReplaceAll(regexp.QuoteMeta(output), `\.\.\.`, ".*") + `\n$`
-			}
-			steps = append(steps, shopStep{command, regexp.MustCompile(pattern)})
-		}
-	}
-	return steps
 }
 
 // forward starts a script that forwards a local port until the test ends.
