@@ -59,10 +59,12 @@ func cancelCommand() *cobra.Command {
 		Long: `Delete jobs that are not running, and tell the handlers of running jobs to stop.
 This cannot be undone. Give the ids of the jobs, or select them by flags as in
 kubectl workpull jobs. For a selection, the command shows the number of jobs and
-asks first.`,
+asks first. A job that waits for a tag runs when the jobs of that tag are
+canceled, so cancel it first if it must not.`,
 		Example: `  kubectl workpull cancel mails mail-7
   kubectl workpull cancel mails --reason 'no recipient'
   kubectl workpull cancel mails --group acme
+  kubectl workpull cancel scans --tag scan-7
   kubectl workpull cancel mails --lane newsletters --state waiting
   kubectl workpull cancel mails --prefix newsletter- --yes`,
 		Args: f.takes,
@@ -76,7 +78,7 @@ asks first.`,
 // takes wants either ids or a selection.
 func (f *changeFlags) takes(command *cobra.Command, arguments []string) error {
 	if len(arguments) <= 1 && !f.selection.given() {
-		return errors.New("no job is selected: want the Producer and ids, or --reason, --pattern, --prefix, --group, --kind, --lane or --state; --state dead selects all dead jobs")
+		return errors.New("no job is selected: want the Producer and ids, or --reason, --pattern, --prefix, --group, --tag, --kind, --lane or --state; --state dead selects all dead jobs")
 	}
 	if len(arguments) > 1 && f.selection.given() {
 		return fmt.Errorf("there is a selection and the id %q: want one of the two, and quotes around a text with spaces", arguments[1])

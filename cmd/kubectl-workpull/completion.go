@@ -48,8 +48,18 @@ func safeWords(words []string, begun string) []string {
 	return slices.DeleteFunc(words, func(word string) bool { return !strings.HasPrefix(word, begun) || display.ShellWord(word) != word })
 }
 
-// offerFromStatus completes the values of a flag from the status of the named Producer, or else of the only one.
+// offerFromStatus completes the values of a flag from the Producer's status.
 func (c *connection) offerFromStatus(command *cobra.Command, flag string, values func(*job.Status) []string) {
+	c.offerOfProducer(command, flag, func(ctx context.Context, p *site.Producer, _ string) []string {
+		if status, err := p.Status(ctx); err == nil {
+			return values(status)
+		}
+		return nil
+	})
+}
+
+// offerOfProducer completes the values of a flag from the named Producer, or else from the only one.
+func (c *connection) offerOfProducer(command *cobra.Command, flag string, values func(ctx context.Context, p *site.Producer, begun string) []string) {
 	complete := func(command *cobra.Command, arguments []string, begun string) (words []cobra.Completion, _ cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(command.Context(), completionTimeout)
 		defer cancel()
@@ -61,12 +71,7 @@ func (c *connection) offerFromStatus(command *cobra.Command, flag string, values
 				arguments = site.Names(producers)
 			}
 		}
-		words = afterProducer(func(ctx context.Context, p *site.Producer, _ string) []string {
-			if status, err := p.Status(ctx); err == nil {
-				return values(status)
-			}
-			return nil
-		})(ctx, c, arguments, begun)
+		words = afterProducer(values)(ctx, c, arguments, begun)
 		return safeWords(words, begun), cobra.ShellCompDirectiveNoFileComp
 	}
 	_ = command.RegisterFlagCompletionFunc(flag, complete) // most commands lack the flag

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -27,6 +28,7 @@ type connection struct {
 	retryFor                time.Duration
 	flags, kubectl          *pflag.FlagSet
 
+	in   func() io.Reader
 	site site.Site
 	// target is the first argument, which may name a Producer or a pool.
 	target string
@@ -40,7 +42,7 @@ type connection struct {
 // help then lists first. Complete returns the names that can follow some arguments, and may be nil.
 func (c *connection) attach(command *cobra.Command, complete completer, work func(ctx context.Context, arguments []string) error) *cobra.Command {
 	c.flags, c.kubectl = command.Flags(), pflag.NewFlagSet("kubectl", pflag.ContinueOnError)
-	c.flags.SortFlags = false
+	c.flags.SortFlags, c.in = false, command.InOrStdin
 	c.flags.StringVarP(&c.output, "output", "o", "table", "`format`: table, or json for one object a line")
 	c.flags.StringVar(&c.url, "url", "", "`URL` or port of local mode or of a producer's HTTP API, to use in place of a cluster; with one Producer there, you can leave out its name, and then need no --url in local mode's folder")
 	c.flags.StringVar(&c.tokenFile, "token-file", "", "`path` of a file with the token or API key for --url; --token takes the value itself")

@@ -17,6 +17,7 @@ import (
 func fieldOf(by string) func(*job.Info) string {
 	return map[string]func(*job.Info) string{
 		"group": func(j *job.Info) string { return j.Group },
+		"tag":   func(j *job.Info) string { return j.Tag },
 		"kind":  func(j *job.Info) string { return j.Kind },
 		"lane":  laneOf,
 	}[by]
@@ -24,7 +25,7 @@ func fieldOf(by string) func(*job.Info) string {
 
 func laneOf(j *job.Info) string { return cmp.Or(j.Lane, job.DefaultLane) }
 
-// count is a line of jobs --by. The jobs without a group or a kind have the name "".
+// count is a line of jobs --by. The jobs without a group, a tag or a kind have the name "".
 type count struct {
 	name   string
 	jobs   int
@@ -42,9 +43,14 @@ func (all counts) add(name string, state job.State, jobs int) {
 	all[name].states[state] += jobs
 }
 
-// countBy prints the groups, kinds or lanes that have the most selected jobs.
+// countBy prints the groups, tags, kinds or lanes that have the most selected jobs.
 func (f *jobsFlags) countBy(ctx context.Context, p *site.Producer, filter job.Filter) error {
-	byName, err := f.countInStatus(ctx, p, filter)
+	states := []job.State{job.Waiting, job.Running, job.Delayed, job.Dead, job.Scheduled}
+	headings, atOnce := []string{"COUNT", "WAITING", "RUNNING", "DELAYED", "DEAD", "SCHEDULED"}, f.countInStatus
+	if f.by == "tag" && onlyTag(filter) {
+		states, headings, atOnce = append(states, job.Confirmed, job.Dropped), append(headings, "DONE", "DROPPED"), countTag
+	}
+	byName, err := atOnce(ctx, p, filter)
 	if byName == nil && err == nil {
 		byName, err = f.countInList(ctx, p, filter)
 	}
@@ -56,11 +62,14 @@ func (f *jobsFlags) countBy(ctx context.Context, p *site.Producer, filter job.Fi
 		return nil
 	}
 	all := slices.SortedFunc(maps.Values(byName), func(a, b *count) int { return cmp.Or(b.jobs-a.jobs, cmp.Compare(a.name, b.name)) })
-	f.table([]string{"COUNT", "WAITING", "RUNNING", "DELAYED", "DEAD", "SCHEDULED", strings.ToUpper(f.by)}, func(row func(...string)) {
+	f.table(append(headings, strings.ToUpper(f.by)), func(row func(...string)) {
 		for _, c := range all[:min(len(all), f.limit)] {
-			in := func(state job.State) string { return strconv.Itoa(c.states[state]) }
+			cells := []string{strconv.Itoa(c.jobs)}
+			for _, state := range states {
+				cells = append(cells, strconv.Itoa(c.states[state]))
+			}
 			f.object(map[string]any{f.by: c.name, "count": c.jobs, "states": c.states})
-			row(strconv.Itoa(c.jobs), in(job.Waiting), in(job.Running), in(job.Delayed), in(job.Dead), in(job.Scheduled), display.Cell(c.name, job.MaxKindBytes))
+			row(append(cells, display.Cell(c.name, job.MaxKindBytes))...)
 		}
 	})
 	if len(all) > f.limit {
@@ -71,7 +80,7 @@ func (f *jobsFlags) countBy(ctx context.Context, p *site.Producer, filter job.Fi
 
 // countInStatus needs one request for any number of jobs. It returns nil if the status does not have the answer.
 func (f *jobsFlags) countInStatus(ctx context.Context, p *site.Producer, filter job.Filter) (counts, error) {
-	if f.by == "group" || filter.State.Finished() || filter != (job.Filter{State: filter.State, Kind: filter.Kind, Lane: filter.Lane}) {
+	if f.by == "group" || f.by == "tag" || filter.State.Finished() || filter != (job.Filter{State: filter.State, Kind: filter.Kind, Lane: filter.Lane}) {
 		return nil, nil
 	}
 	status, err := p.Status(ctx)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -98,7 +99,7 @@ func (f *explainFlags) explainLimits(ctx context.Context, name string) {
 	}
 	p.Patience, p.Waiting = 0, nil
 	status, _ := p.Status(ctx)
-	for _, limit := range append(display.Failing(status), site.Holds(status)...) {
+	for _, limit := range slices.Concat(display.Failing(status), site.FailingEntries(status), site.Holds(status)) {
 		f.text("%s", limit)
 	}
 }
@@ -147,7 +148,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	if j.Progress != nil {
 		f.text("  progress: %s", display.Progress(j.Progress, math.MaxInt))
 	}
-	if limit := site.Limit(status, &j); limit != "" {
+	if limit := cmp.Or(site.Limit(status, &j), site.Awaited(ctx, p, &j)); limit != "" {
 		f.text("%s", limit)
 	}
 	for _, name := range slices.Sorted(maps.Keys(header)) {
@@ -170,6 +171,10 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.note("Drop it: %s", f.jobCommand("cancel", p, id))
 	case j.State == job.Dead:
 		f.note("Try again: %s", f.jobCommand("redrive", p, id))
+	case j.Detail == job.AwaitsTag:
+		f.note("See those jobs: %s", f.command("jobs", p.Name, "--tag", j.After))
+	case j.Detail == job.KeyRunning:
+		f.note("See what runs: %s", f.command("jobs", p.Name, "--state", "running"))
 	case j.Detail == job.GroupFull:
 		f.note("See what its group runs: %s", f.command("jobs", p.Name, "--group", j.Group, "--state", "running"))
 	case j.Detail == job.LanePaused:

@@ -67,6 +67,15 @@ func TestREADMELeadsToAResultInTwoCommands(t *testing.T) {
 	require.Contains(t, report, session[3]+"\n")
 }
 
+func TestGuideOfJoinsLeadsToTheTotal(t *testing.T) {
+	t.Parallel()
+	blocks := slices.DeleteFunc(guide.Read(t, "../../docs/guides/joins.md"), func(b guide.Block) bool { return !strings.HasPrefix(b.Heading, "Fan out") })
+	reader := newReader(t)
+	reader.Provide("python3", "exec "+guide.Quote(programs.Path(t, programs.Python))+` "$@"`)
+	enter := guide.Block{Language: "sh", Code: `export PYTHONPATH="$PWD/client/python"; cd`}
+	require.Len(t, reader.Follow(append([]guide.Block{enter}, blocks...)), 1)
+}
+
 func newReader(t *testing.T) *guide.Reader {
 	t.Helper()
 	self, err := os.Executable()

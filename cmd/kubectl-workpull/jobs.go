@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -22,32 +23,40 @@ type jobsFlags struct {
 	selection selection
 	by        string
 	limit     int
+	outcomes  bool
 }
 
 func jobsCommand() *cobra.Command {
 	f := new(jobsFlags)
 	command := &cobra.Command{
 		Use:   "jobs PRODUCER",
-		Short: "List jobs, or count them by reason, group, kind or lane",
+		Short: "List jobs, or count them by reason, group, tag, kind or lane",
 		Long: `List unfinished and dead jobs, the oldest first, or count them by reason, group,
-kind or lane.
+tag, kind or lane.
 
 --state done and --state dropped list finished jobs, the latest first. The HTTP
 API calls a done job confirmed, and --state takes that word too. The producer
 remembers the last 10,000 finished jobs for at least an hour, unless it
-restarts. TOOK is the time from a job's acceptance to its end.`,
+restarts. TOOK is the time from a job's acceptance to its end.
+
+With --tag, the command also says how far the jobs of that tag have come, and
+--by tag prints these numbers, including the done and dropped jobs. --outcomes
+lists every job of the tag with its result or its last error.`,
 		Example: `  kubectl workpull jobs mails --state running
   kubectl workpull jobs mails --state dead --by reason
   kubectl workpull jobs mails --state done --prefix offer-
   kubectl workpull jobs mails --by group
   kubectl workpull jobs mails --lane newsletters --by kind
+  kubectl workpull jobs scans --tag scan-7 --by tag
+  kubectl workpull jobs scans --tag scan-7 --outcomes
   kubectl workpull jobs mails --reason smtp --limit 0 -o json | jq -r .id`,
 		Args: takes(1, 1),
 	}
 	f.selection.bind(command, "scheduled", "waiting", "running", "delayed", "dead", "confirmed", "dropped")
-	command.Flags().StringVar(&f.by, "by", "", "count jobs by this `field`: group, kind, lane, or reason for dead or delayed jobs")
+	command.Flags().StringVar(&f.by, "by", "", "count jobs by this `field`: group, tag, kind, lane, or reason for dead or delayed jobs")
+	command.Flags().BoolVar(&f.outcomes, "outcomes", false, "with --tag, list all its jobs with their results, in the order of their acceptance")
 	command.Flags().IntVar(&f.limit, "limit", job.DefaultLimit, "highest number of lines; 0 for all")
-	offer(command, "by", "reason", "group", "kind", "lane")
+	offer(command, "by", "reason", "group", "tag", "kind", "lane")
 	f.bePatient(command)
 	return f.attach(command, nothing, f.run)
 }
@@ -55,7 +64,7 @@ restarts. TOOK is the time from a job's acceptance to its end.`,
 func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
 	switch {
 	case f.flags.Changed("by") && f.by != "reason" && fieldOf(f.by) == nil:
-		return fmt.Errorf("--by is %q: want reason, group, kind or lane", f.by)
+		return fmt.Errorf("--by is %q: want reason, group, tag, kind or lane", f.by)
 	case f.limit < 0:
 		return fmt.Errorf("--limit is %d: want a number of lines, or 0 for all", f.limit)
 	case f.limit == 0:
@@ -69,17 +78,27 @@ func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
+	if f.outcomes && (f.by != "" || !onlyTag(filter)) {
+		return errors.New("--outcomes lists the jobs of one tag: want --tag with it, and otherwise at most --state and --limit")
+	}
 	p, err := f.producer(ctx, arguments[0])
 	if err != nil {
 		return err
 	}
-	switch f.by {
-	case "reason":
+	switch {
+	case f.by == "reason":
 		return f.countReasons(ctx, p, filter)
-	case "":
-		return f.list(ctx, p, filter)
+	case f.by != "":
+		return f.countBy(ctx, p, filter)
+	case f.outcomes:
+		err = f.listOutcomes(ctx, p, filter)
+	default:
+		err = f.list(ctx, p, filter)
 	}
-	return f.countBy(ctx, p, filter)
+	if err != nil || filter.Tag == "" {
+		return err
+	}
+	return f.noteTag(ctx, p, filter.Tag)
 }
 
 // list prints each page as it comes, so a million jobs take no more memory than a thousand.
@@ -102,6 +121,9 @@ func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filte
 			}
 		}
 		addIfAny("PRIORITY", "ID", func(j job.Info) bool { return j.Priority != "" })
+		addIfAny("KEY", "ID", func(j job.Info) bool { return j.UniqueKey != "" })
+		addIfAny("AFTER", "ID", func(j job.Info) bool { return j.After != "" })
+		addIfAny("TAG", "ID", func(j job.Info) bool { return j.Tag != "" })
 		addIfAny("GROUP", "ID", func(j job.Info) bool { return j.Group != "" })
 		addIfAny("LANE", "ID", func(j job.Info) bool { return j.Lane != "" })
 		addIfAny("KIND", "ID", func(j job.Info) bool { return j.Kind != "" })
@@ -157,6 +179,7 @@ func cellsOf(j *job.Info, columns []string) []string {
 		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Brief(j.Reason, reasonWidth), "PRIORITY": display.Cell(string(j.Priority), idWidth),
 		"GROUP": display.Cell(j.Group, idWidth), "ENDED": display.Ago(j.Confirmed), "TOOK": display.Took(j),
 		"PROGRESS": display.Progress(j.Progress, progressWidth), "KIND": display.Cell(j.Kind, idWidth), "LANE": display.Cell(laneOf(j), idWidth),
+		"TAG": display.Cell(j.Tag, idWidth), "AFTER": display.Cell(j.After, idWidth), "KEY": display.Cell(j.UniqueKey, idWidth),
 	}
 	cells := make([]string, len(columns))
 	for i, name := range columns {
@@ -207,6 +230,9 @@ func redriveWords(producer string, f job.Filter, pattern string) []string {
 	}
 	if f.Group != "" {
 		words = append(words, "--group", f.Group)
+	}
+	if f.Tag != "" {
+		words = append(words, "--tag", f.Tag)
 	}
 	if f.Kind != "" {
 		words = append(words, "--kind", f.Kind)

@@ -24,6 +24,7 @@ const (
 	// repeatInterval is the time after which a log gets an unchanged line again, so that the command is seen to be alive.
 	repeatInterval = 5 * time.Minute
 	barWidth       = 24
+	tableRows      = 1000
 	// idWidth and reasonWidth bound cells, in characters.
 	idWidth, reasonWidth = display.IDWidth, 120
 )
@@ -68,6 +69,36 @@ func (p *printer) table(headings []string, rows func(row func(cells ...string)))
 	if display.Table(&b, headings, rows); b.Len() > 0 {
 		p.text("%s", b.String())
 	}
+}
+
+// longTable is a table of any length. It prints and aligns tableRows rows at a time, which bounds its memory.
+type longTable struct {
+	*printer
+	headings []string // nil once they are printed
+	rows     [][]string
+	count    int
+}
+
+func (p *printer) longTable(headings ...string) *longTable {
+	return &longTable{printer: p, headings: headings}
+}
+
+func (t *longTable) add(cells ...string) {
+	if t.rows, t.count = append(t.rows, cells), t.count+1; len(t.rows) == tableRows {
+		t.flush()
+	}
+}
+
+func (t *longTable) flush() {
+	if len(t.rows) == 0 {
+		return
+	}
+	t.table(t.headings, func(row func(...string)) {
+		for _, cells := range t.rows {
+			row(cells...)
+		}
+	})
+	t.headings, t.rows = nil, nil
 }
 
 // object prints a result as a line of JSON. It does nothing without -o json.

@@ -222,6 +222,42 @@ func TestScreenshotsOfABudget(t *testing.T) {
 	t.Log("\n" + p.do("top") + p.do("top transcripts") + p.do("explain pool/summaries"))
 }
 
+// TestScreenshotsOfPeriodicJobsAndTags has an entry in each state, and a join that waits.
+func TestScreenshotsOfPeriodicJobsAndTags(t *testing.T) {
+	if *screenshots == "" {
+		t.Skip("it needs -screenshots")
+	}
+	p := startMailers(t, "periodic: [{name: digest, cron: '0 2 * * *', timeZone: Europe/Berlin, kind: digest}]", "worker: {concurrency: 4}, drain: {timeout: 1ms}")
+	p.do("periodic jobs --set sync --every 2s")
+	p.do(`periodic jobs --set export:tenant-4711 --every 2s -d '{"error":"s3: the bucket exports does not exist"}'`)
+	p.do(`periodic jobs --set reindex --every 1s -d '{"hold":"x"}'`)
+	p.write("pages.jsonl", strings.Repeat(`{"q":"text"}`+"\n", 30)+`{"error":"422: the page is blank"}{"hold":"x"}{"snooze":"x"}`)
+	p.do("submit jobs -f pages.jsonl --tag scan-7 --header kind=ocr")
+	p.do("submit jobs -d '{}' --id assemble-7 --after scan-7 --unique-key scan-7 --header kind=assemble")
+	b := browser.Start(t)
+	b.Open(p.status.Load().Page)
+	b.Await(".producer .note", "no longer succeed")
+	shoot(b, "periodic-overview")
+	b.Click(`[data-key="periodic"]`)
+	b.Await(".entries", "(?s)bucket.*waiting.*succeeded")
+	shoot(b, "periodic")
+	t.Log("\n" + p.do("periodic jobs") + p.do("top jobs") + p.do("jobs jobs") + p.do("explain jobs assemble-7"))
+	b.Click(".entries .main")
+	b.Await("h1", "Run digest")
+	shoot(b, "periodic-run")
+	b.Click(".confirm button")
+	b.Await("h1", "digest@")
+	b.Open(p.status.Load().Page + "/jobs?producer=jobs")
+	b.Await(".list", "after scan-7")
+	shoot(b, "tags")
+	b.Click(".list a.chip")
+	b.Await(".tag", "30 done")
+	shoot(b, "tag")
+	b.Open(p.status.Load().Page + "/job?producer=jobs&id=assemble-7")
+	b.Await(".job", "unfinished")
+	shoot(b, "join")
+}
+
 // TestScreenshotsOfLanes takes pictures of an application with 40 lanes and 90 kinds.
 func TestScreenshotsOfLanes(t *testing.T) {
 	if *screenshots == "" {

@@ -14,8 +14,8 @@ import (
 
 // selection has the flags that select jobs. They mean the same in jobs, redrive and cancel.
 type selection struct {
-	state, prefix, group, kind, lane, reason, pattern string
-	flags                                             *pflag.FlagSet
+	state, prefix, group, tag, kind, lane, reason, pattern string
+	flags                                                  *pflag.FlagSet
 }
 
 func (s *selection) bind(command *cobra.Command, states ...string) {
@@ -23,6 +23,7 @@ func (s *selection) bind(command *cobra.Command, states ...string) {
 	s.flags.StringVar(&s.state, "state", "", "jobs in this `state`: "+strings.Join(states, ", "))
 	s.flags.StringVar(&s.prefix, "prefix", "", "jobs whose id begins with this `text`")
 	s.flags.StringVar(&s.group, "group", "", "jobs of the group with this `name`")
+	s.flags.StringVar(&s.tag, "tag", "", "jobs with this `tag`")
 	s.flags.StringVar(&s.kind, "kind", "", "jobs whose header kind is this `text`")
 	s.flags.StringVar(&s.lane, "lane", "", "jobs in the lane with this `name`")
 	s.flags.StringVar(&s.reason, "reason", "", "jobs whose last error contains this `text`; selects dead jobs, unless --state is delayed")
@@ -30,7 +31,7 @@ func (s *selection) bind(command *cobra.Command, states ...string) {
 	offer(command, "state", states...)
 }
 
-var selectionFlags = []string{"state", "prefix", "group", "kind", "lane", "reason", "pattern"}
+var selectionFlags = []string{"state", "prefix", "group", "tag", "kind", "lane", "reason", "pattern"}
 
 // filter returns the selection. If only has states, it must have one of them, and dead is the default.
 func (s *selection) filter(only []job.State) (job.Filter, error) {
@@ -41,7 +42,7 @@ func (s *selection) filter(only []job.State) (job.Filter, error) {
 	}
 	f := job.Filter{
 		State: job.State(strings.ToLower(s.state)), Prefix: s.prefix, Group: strings.TrimSpace(s.group), Kind: s.kind, Lane: strings.TrimSpace(s.lane),
-		Reason: s.reason, Pattern: s.pattern,
+		Tag: strings.TrimSpace(s.tag), Reason: s.reason, Pattern: s.pattern,
 	}
 	if f.State == "done" { // the word of the plug-in's own output
 		f.State = job.Confirmed
@@ -64,7 +65,9 @@ func (s *selection) filter(only []job.State) (job.Filter, error) {
 
 func (s *selection) given() bool { return slices.ContainsFunc(selectionFlags, s.flags.Changed) }
 
-func (s *selection) hasText() bool { return s.prefix+s.group+s.kind+s.lane+s.reason+s.pattern != "" }
+func (s *selection) hasText() bool {
+	return s.prefix+s.group+s.tag+s.kind+s.lane+s.reason+s.pattern != ""
+}
 
 // noMatch says that a filter selects no job, and names likely causes.
 func (s *selection) noMatch(f job.Filter) string {
@@ -80,7 +83,7 @@ func (s *selection) noMatch(f job.Filter) string {
 	}
 	text := "No " + subject + " matches. Upper and lower case differ."
 	switch {
-	case strings.Contains(f.Reason+f.Prefix+f.Group+f.Kind+f.Lane, "*"):
+	case strings.Contains(f.Reason+f.Prefix+f.Group+f.Tag+f.Kind+f.Lane, "*"):
 		text += " * is no wildcard. For a line of jobs --by reason, use --pattern."
 	case strings.Contains(f.Reason, "…"):
 		text += " If the list has shortened the error, give all that it shows, or a part that has no … in it."

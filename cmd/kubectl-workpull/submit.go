@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -38,7 +37,6 @@ type submitFlags struct {
 	mediaType, results                string
 	jobOptions                        job.Options
 	wait, resume, restart             bool
-	in                                func() io.Reader
 	warnings                          int // of the producer, so far
 }
 
@@ -65,13 +63,19 @@ its result and the reason of a failure. With another name, such as out.jsonl,
 it writes a line of JSON for each job that ends. The same command then skips the
 rows that have ended, runs the failed rows that you have corrected, and gets the
 results of those that you have redriven.
---dry-run shows how a file is read, and needs no PRODUCER.`,
+--dry-run shows how a file is read, and needs no PRODUCER.
+
+A job with --after waits only for the jobs that have that tag already, so submit
+it last. A job with --unique-key replaces the waiting job with the same key.`,
 		Example: `  kubectl workpull submit mails -d '{"to":"ann"}' --wait
   kubectl workpull submit -f prompts.csv --dry-run
   kubectl workpull submit pictures -f prompts.csv --results out.csv
   kubectl workpull submit mails -f mails.csv --header kind=welcome --id order --id-prefix mail-
   kubectl workpull submit mails -f offers.csv --run-at 8h --deadline 12h --priority low
   kubectl workpull submit mails -f invoices.csv --group-by tenant
+  kubectl workpull submit scans -f pages.csv --tag scan-7
+  kubectl workpull submit scans -d '{"scan":7}' --header kind=assemble --after scan-7
+  kubectl workpull submit search -d '{"doc":7}' --unique-key reindex-7 --run-at 10s
   ls photos | kubectl workpull submit thumbnails -f - --format lines`,
 		Args: func(command *cobra.Command, arguments []string) error {
 			if f.dryRun {
@@ -80,7 +84,6 @@ results of those that you have redriven.
 			return takes(1, 1)(command, arguments)
 		},
 	}
-	f.in = command.InOrStdin
 	flags := command.Flags()
 	flags.StringArrayVarP(&f.files, "filename", "f", nil, "`path` of a file with jobs, plain or gzipped, or - for stdin")
 	flags.StringArrayVarP(&f.data, "data", "d", nil, "`payload` of one job, or @PATH for the bytes of a file, or @- for stdin")
@@ -143,7 +146,10 @@ func (f *submitFlags) check() (err error) {
 	if err := f.checkResultsPath(); err != nil {
 		return err
 	}
-	return f.parseOptions(time.Now())
+	if f.jobOptions, err = parseOptions(f.flags, optionFlags, time.Now()); err != nil {
+		return err
+	}
+	return f.checkDeadline(time.Time{})
 }
 
 func (f *submitFlags) run(ctx context.Context, arguments []string) error {
@@ -341,6 +347,9 @@ func (f *submitFlags) send(ctx context.Context, p *site.Producer, run *submit.Ru
 		case line == 0 && t.Known > 0:
 			f.object(map[string]any{"id": id, "known": true})
 			f.text("%s is known already, so there is no new job", where)
+		case line == 0 && o.Replaced != "":
+			f.object(map[string]any{"id": id, "replaced": o.Replaced})
+			f.text("%s accepted, and has replaced the waiting job %s", where, display.Cell(o.Replaced, idWidth))
 		case line == 0:
 			f.object(map[string]any{"id": id})
 			f.text("%s accepted", where)
@@ -373,6 +382,12 @@ func (f *submitFlags) noteNotCompared(t *submit.Totals) {
 	}
 }
 
+func (f *submitFlags) noteReplacing(t *submit.Totals) {
+	if t.Replacing > 0 {
+		f.note("%d of them replaced a waiting job with the same unique key.", t.Replacing)
+	}
+}
+
 func (f *submitFlags) summarize(t *submit.Totals, complete bool) {
 	text := fmt.Sprint(t.Accepted, " accepted")
 	if t.Refused > 0 {
@@ -388,6 +403,7 @@ func (f *submitFlags) summarize(t *submit.Totals, complete bool) {
 	if t.Known > 0 {
 		f.note("%d of them had an id that the producer knew, and made no new job. Another --id-prefix makes new jobs.", t.Known)
 	}
+	f.noteReplacing(t)
 	f.noteNotCompared(t)
 	if complete && t.Refused > 0 && t.Accepted > 0 {
 		f.note("Submit only the refused lines again, because the producer forgets the ids of finished jobs.")

@@ -22,6 +22,7 @@ import (
 // read reads and checks all jobs of -f or -d.
 func (f *submitFlags) read() (*submit.Spool, error) {
 	f.naming.Group, f.naming.GroupBy = f.jobOptions.Group, f.options.GroupBy
+	f.naming.Ties = jobfile.Ties{UniqueKey: f.jobOptions.UniqueKey, Tag: f.jobOptions.Tag, After: f.jobOptions.After}
 	if len(f.data) > 0 {
 		return f.readOne(f.data[0])
 	}
@@ -85,22 +86,22 @@ func limitGarbage() (end func()) {
 }
 
 // openInput opens a file, or stdin for "-".
-func (f *submitFlags) openInput(path string) (_ io.ReadCloser, name string, _ error) {
+func (c *connection) openInput(path string) (_ io.ReadCloser, name string, _ error) {
 	if path == "-" {
-		if isTerminal(f.in()) {
-			f.note("Reading from the terminal. End with Ctrl-D.")
+		if isTerminal(c.in()) {
+			c.note("Reading from the terminal. End with Ctrl-D.")
 		}
-		return io.NopCloser(f.in()), "stdin", nil
+		return io.NopCloser(c.in()), "stdin", nil
 	}
 	file, err := os.Open(path)
 	return file, path, err
 }
 
-// readOne returns the job of -d. Without --id its id is random, so that each command makes a job.
-func (f *submitFlags) readOne(data string) (*submit.Spool, error) {
+// readData returns the value of -d as the members of a batch line. An empty media type is detected.
+func (c *connection) readData(data, mediaType string) ([]byte, error) {
 	payload := []byte(data)
 	if path, ok := strings.CutPrefix(data, "@"); ok {
-		in, name, err := f.openInput(path)
+		in, name, err := c.openInput(path)
 		if err != nil {
 			return nil, err
 		}
@@ -112,16 +113,22 @@ func (f *submitFlags) readOne(data string) (*submit.Spool, error) {
 			return nil, fmt.Errorf("%s has more than %d bytes, which no producer accepts as one job: for a file with many jobs, use -f", name, jobfile.MaxPayloadBytes)
 		}
 	}
-	mediaType, _ := json.Marshal(cmp.Or(f.mediaType, mediaTypeOf(payload))) // a string has a JSON form
+	quoted, _ := json.Marshal(cmp.Or(mediaType, mediaTypeOf(payload))) // a string has a JSON form
+	return fmt.Appendf(nil, `"contentType":%s,"base64":%q`, quoted, base64.StdEncoding.EncodeToString(payload)), nil
+}
+
+// readOne returns the job of -d. Without --id its id is random, so that each command makes a job.
+func (f *submitFlags) readOne(data string) (*submit.Spool, error) {
+	members, err := f.readData(data, f.mediaType)
+	if err != nil {
+		return nil, err
+	}
 	f.naming.Random = f.options.ID == ""
 	f.options.ID = cmp.Or(f.options.ID, strings.ToLower(jobid.New(time.Now())))
 	if id := f.naming.Prefix + f.options.ID; !utf8.ValidString(id) {
 		return nil, fmt.Errorf("the id %q is not UTF-8", id)
 	}
-	return f.spoolOf(jobfile.Job{
-		ID:      f.options.ID,
-		Members: fmt.Appendf(nil, `"contentType":%s,"base64":%q`, mediaType, base64.StdEncoding.EncodeToString(payload)),
-	})
+	return f.spoolOf(jobfile.Job{ID: f.options.ID, Members: members})
 }
 
 func (f *submitFlags) spoolOf(jobs ...jobfile.Job) (*submit.Spool, error) {

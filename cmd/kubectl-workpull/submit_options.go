@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/plugin/dev/manifest"
@@ -16,7 +18,7 @@ import (
 	"github.com/workpull/operator/plugin/submit"
 )
 
-// optionFlag is a flag of submit that sets an option of each job.
+// optionFlag is a flag that sets an option of each job.
 type optionFlag struct {
 	joboption.Option
 	name, usage string
@@ -26,9 +28,9 @@ type optionFlag struct {
 var days = regexp.MustCompile(`^\s*\+?(\d{1,4}(?:\.\d+)?)d(\d.*|\s*)$`)
 
 // inHours turns days into 24 hours each, because a producer knows no longer unit.
-func (o optionFlag) inHours(value string) string {
+func inHours(value string) string {
 	match := days.FindStringSubmatch(value)
-	if match == nil || o.Field == joboption.Group().Field || o.Field == joboption.Lane().Field {
+	if match == nil {
 		return value
 	}
 	n, _ := strconv.ParseFloat(match[1], 64) // the pattern admits only numbers
@@ -43,19 +45,28 @@ var optionFlags = []optionFlag{
 	{joboption.Priority(), "priority", "`priority` among waiting jobs: high, normal or low"},
 	{joboption.Group(), "group", "`name` of the group, such as a tenant; groups take turns"},
 	{joboption.Lane(), "lane", "`name` of the lane; without it, the header kind decides"},
+	{joboption.UniqueKey(), "unique-key", "`key` of which at most one job runs and one waits; a new job replaces the waiting one"},
+	{joboption.Tag(), "tag", "`tag` by which jobs are listed, counted, canceled and waited for"},
+	{joboption.After(), "after", "run only when no job with this `tag` is unfinished"},
 }
 
 // parseOptions turns durations into times, so that all requests of a run have the same.
-func (f *submitFlags) parseOptions(now time.Time) error {
-	for _, option := range optionFlags {
-		if flag := f.flags.Lookup(option.name); flag.Changed {
-			var ok bool
-			if f.jobOptions, ok = option.Parse(f.jobOptions, option.inHours(flag.Value.String()), now); !ok {
-				return fmt.Errorf("--%s is %.64q: want %s", option.name, flag.Value, strings.Replace(option.Wanted, "s, m or h", "s, m, h or d", 1))
+func parseOptions(flags *pflag.FlagSet, options []optionFlag, now time.Time) (o job.Options, _ error) {
+	for _, option := range options {
+		if flag := flags.Lookup(option.name); flag.Changed {
+			text, ok := flag.Value.String(), false
+			if slices.Contains([]string{"job-timeout", "run-at", "deadline"}, option.name) {
+				text = inHours(text)
+			}
+			if o, ok = option.Parse(o, text, now); !ok {
+				return o, fmt.Errorf("--%s is %.64q: want %s", option.name, flag.Value, strings.Replace(option.Wanted, "s, m or h", "s, m, h or d", 1))
 			}
 		}
 	}
-	return f.checkDeadline(time.Time{})
+	if err := joboption.CheckAfter(o, now); err != nil {
+		return o, fmt.Errorf("%w: want the tag of other, earlier jobs in --after; submit takes a delay in --run-at", err)
+	}
+	return o, nil
 }
 
 func (f *submitFlags) checkDeadline(now time.Time) error {

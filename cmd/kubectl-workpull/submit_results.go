@@ -96,6 +96,9 @@ func (f *submitFlags) collect(ctx context.Context, p *site.Producer) (err error)
 		return err
 	}
 	defer spool.Close()
+	if err := spool.CheckKeysDiffer(); err != nil {
+		return fmt.Errorf("nothing was submitted, because a row that a later one replaces has no result:\n%w", err)
+	}
 	if table != nil {
 		if err := table.Complete(f.shape); err != nil {
 			return fmt.Errorf("nothing was submitted: %w", err)
@@ -241,6 +244,7 @@ func (f *submitFlags) summarizeResults(p *site.Producer, t *submit.Totals, dead 
 	if t.Known > 0 && t.Earlier == 0 {
 		f.note("%d of them had an id that the producer knew, and made no new job. Another --id-prefix makes new jobs.", t.Known)
 	}
+	f.noteReplacing(t)
 	if f.noteNotCompared(t); t.Renamed > 0 {
 		f.note(`%s ran under another id, which is in the field "job" of %s. --refuse-changed refuses such rows.`, display.Counted(t.Renamed, "row"), f.describeJournal())
 	}

@@ -20,10 +20,12 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 	run.Ended = func(j job.Info) {
 		if j.State == job.Confirmed {
 			confirmed = j
-		} else if f.object(j); t.Dead+t.Dropped+t.Expired <= mostShown {
+		} else if f.object(j); t.Dead+t.Dropped+t.Expired+t.Replaced <= mostShown {
 			reason := ""
 			if j.State == job.Dead {
 				reason = "  " + display.Brief(j.Reason, reasonWidth)
+			} else if j.Detail == job.Replaced {
+				reason = fmt.Sprintf(" by a later job with the unique key %q", j.UniqueKey)
 			}
 			f.text("  %s  %s%s", display.Cell(j.ID, idWidth), display.State(j), reason)
 		}
@@ -89,8 +91,9 @@ func (f *submitFlags) adviseDelayed(p *site.Producer, t *submit.Totals) {
 
 // ends says how the jobs have ended.
 func ends(t *submit.Totals, began time.Time) string {
-	return fmt.Sprintf("%d done in %s%s%s%s%s%s", t.Done, display.Since(began),
-		ifAny(t.Dead, "dead"), ifAny(t.Dropped, "dropped"), ifAny(t.Expired, "expired"), ifAny(t.Unknown, "unknown"), ifAny(t.Delayed, "delayed"))
+	return fmt.Sprintf("%d done in %s%s%s%s%s%s%s", t.Done, display.Since(began),
+		ifAny(t.Dead, "dead"), ifAny(t.Dropped, "dropped"), ifAny(t.Expired, "expired"), ifAny(t.Replaced, "replaced"),
+		ifAny(t.Unknown, "unknown"), ifAny(t.Delayed, "delayed"))
 }
 
 func disruptions(run *submit.Run, s *producer.Status) string {
@@ -114,7 +117,7 @@ func settleUnknown(ctx context.Context, p *site.Producer, before *producer.Statu
 		return "", err
 	}
 	t := &run.Totals
-	dropped, seen := drops(run, after), uint64(t.Dropped+t.Expired)
+	dropped, seen := drops(run, after), uint64(t.Dropped+t.Expired+t.Replaced)
 	restarted := !after.Since.Equal(before.Since) || after.Accepted < before.Accepted || dropped < drops(run, before)
 	if !restarted {
 		dropped -= drops(run, before)
@@ -125,7 +128,7 @@ func settleUnknown(ctx context.Context, p *site.Producer, before *producer.Statu
 	case run.HasDeadlines() && (restarted || t.Earlier > 0):
 		return "jobs may have expired before this command or the producer started, and the producer no longer knows them", nil
 	case dropped > seen:
-		return fmt.Sprintf("jobs were canceled or have expired meanwhile, and the producer no longer knows which; at most %d of them are from this run", dropped-seen), nil
+		return fmt.Sprintf("jobs were canceled, were replaced or have expired meanwhile, and the producer no longer knows which; at most %d of them are from this run", dropped-seen), nil
 	}
 	t.Done, t.Unknown = t.Done+t.Unknown, 0
 	return "", nil

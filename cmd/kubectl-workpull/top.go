@@ -221,7 +221,7 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		if s := r.Status; s != nil && s.Expired > 0 {
 			fmt.Fprintf(&b, "%s: %s expired in the last %s\n", name, display.Counted(int(s.Expired), "job"), display.Since(s.Since))
 		}
-		for _, limit := range slices.Concat(display.Failing(r.Status), r.templateError(), site.Holds(r.Status)) {
+		for _, limit := range slices.Concat(display.Failing(r.Status), r.templateError(), site.FailingEntries(r.Status), site.Holds(r.Status)) {
 			fmt.Fprintf(&b, "%s: %s\n", name, limit)
 		}
 		if details || len(readings) == 1 && len(site.Lanes(r.Status)) > 0 {

@@ -27,6 +27,8 @@ func otherWords() (commands []*cobra.Command) {
 		"run start serve up local":                "dev for local mode, submit for a job, or resume for a paused pool",
 		"drain cordon evict":                      "retire for some pods, or pause for a pool",
 		"wait output":                             "result --wait, which prints a job's result",
+		"cron schedule schedules unschedule":      "periodic for periodic jobs, or submit --run-at for one job",
+		"tag tags outcomes progress":              "jobs --by tag, or jobs --tag TAG with or without --outcomes",
 		"tail":                                    "logs --follow",
 		"dashboard web page open":                 "ui, which serves the dashboard",
 	} {

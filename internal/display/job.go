@@ -21,6 +21,10 @@ func Activity(j *job.Info, settings map[string]string) (text string) {
 		text = "is scheduled" + Optional(" for %s", Exact(j.Due)) + Optional(", %s", In(j.Due))
 	case j.State == job.Waiting && j.Detail == job.Buffered:
 		text = "is buffered at a worker, and waits for " + attempt
+	case j.Detail == job.AwaitsTag:
+		text = fmt.Sprintf("waits until no job with the tag %q is unfinished", j.After)
+	case j.Detail == job.KeyRunning:
+		text = fmt.Sprintf("waits for the end of the running job with the unique key %q", j.UniqueKey)
 	case jobtext.WhyWaiting(j.Detail) != "":
 		text = "waits for " + attempt + ", " + jobtext.WhyWaiting(j.Detail)
 	case j.State == job.Waiting:
@@ -37,6 +41,8 @@ func Activity(j *job.Info, settings map[string]string) (text string) {
 		text = "was done" + Optional(" %s", Ago(j.Confirmed))
 	case j.Detail == job.Expired:
 		text = "has expired: it was dropped at its deadline" + Optional(", %s", Ago(j.Deadline))
+	case j.Detail == job.Replaced:
+		text = fmt.Sprintf("was replaced%s by a later job with the unique key %q", Optional(" %s", Ago(j.Confirmed)), j.UniqueKey)
 	case j.State == job.Dropped:
 		text = "was canceled or dropped" + Optional(" %s", Ago(j.Confirmed))
 	default: // a later release
@@ -62,6 +68,7 @@ func Job(j *job.Info, settings map[string]string) string {
 	if j.Group != "" {
 		text += fmt.Sprintf(" Its group is %q.", j.Group) // in quotes, because a name can look like a sentence
 	}
+	text += ties(j)
 	if text += Optional(" Its priority is %s.", string(j.Priority)); !j.State.Finished() {
 		text += deadline(j)
 	}
@@ -84,6 +91,20 @@ func Job(j *job.Info, settings map[string]string) string {
 	return text
 }
 
+// ties returns sentences on the job's tag, unique key and awaited tag, unless its Activity names them.
+func ties(j *job.Info) (text string) {
+	if j.Tag != "" {
+		text += fmt.Sprintf(" Its tag is %q.", j.Tag)
+	}
+	if j.UniqueKey != "" && j.Detail != job.KeyRunning && j.Detail != job.Replaced {
+		text += fmt.Sprintf(" Its unique key is %q.", j.UniqueKey)
+	}
+	if j.After != "" && j.Detail != job.AwaitsTag {
+		text += fmt.Sprintf(" It comes after the jobs with the tag %q.", j.After)
+	}
+	return text
+}
+
 // Took returns the time from a finished job's acceptance to its end, or a dash if that is unknown.
 func Took(j *job.Info) string {
 	switch d := max(0, j.Confirmed.Sub(j.Accepted)).Round(time.Millisecond); {
@@ -98,10 +119,10 @@ func Took(j *job.Info) string {
 	}
 }
 
-// State returns a job's state in one word, which tells an expired job from other dropped ones.
+// State returns a job's state in one word, which tells an expired or replaced job from other dropped ones.
 func State(j job.Info) string {
-	if j.Detail == job.Expired {
-		return string(job.Expired)
+	if j.Detail == job.Expired || j.Detail == job.Replaced {
+		return string(j.Detail)
 	}
 	return Cell(string(j.State), IDWidth)
 }

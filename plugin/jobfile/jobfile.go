@@ -66,6 +66,8 @@ type Job struct {
 	// Members are the members of the job's batch line other than "id", on one line and without braces.
 	// They are valid until the next call of Next.
 	Members []byte
+	// Ties repeats those options of a batch line.
+	Ties Ties
 	// HasDeadline is set for a batch line with that field.
 	HasDeadline bool
 	// EmptyAbove counts the rows of empty cells above the job that have made no job. A blank line is no such row.
@@ -73,6 +75,9 @@ type Job struct {
 	// TooLarge is set if the payload has more than MaxPayloadBytes, so that no producer accepts it.
 	TooLarge bool
 }
+
+// Ties are the options that make a job depend on other jobs.
+type Ties struct{ UniqueKey, Tag, After string }
 
 // LineError is a problem of one job. The jobs after it can still be read.
 type LineError struct {

@@ -220,6 +220,10 @@ var files = []struct {
 	{"lane as data beside a text", `{"text":"a","lane":"left"}{"text":"b","lane":2,"speed":3}`, Options{}, []string{plain, `1 <> "json":{"text":"a","lane":"left"}`, `1 <> "json":{"text":"b","lane":2,"speed":3}`}},
 	{"lane as a column", "to,lane\nann,left\n", Options{Format: "csv"}, []string{`CSV with commas, header in line 1: to, lane`, `2 <> "json":{"to":"ann","lane":"left"}`}},
 	{"lane in a batch line", `{"json":1,"lane":"mails"}`, Options{}, []string{"JSON values" + batchLines, `1 <> "json":1,"lane":"mails"`}},
+	{"a tag as data beside a text", `{"text":"a","tag":"noun"}{"text":"b","after":1,"unique_key":2}`, Options{}, []string{plain, `1 <> "json":{"text":"a","tag":"noun"}`, `1 <> "json":{"text":"b","after":1,"unique_key":2}`}},
+	{"a tag as data beside an id", `{"id":1,"text":"a","after":"b","uniqueKey":"c"}`, Options{ID: "id"}, []string{plain, `1 <1> "json":{"id":1,"text":"a","after":"b","uniqueKey":"c"}`}},
+	{"a tag as a column", "tag,after,uniqueKey\na,b,c\n", Options{Format: "csv"}, []string{commas + `tag, after, uniqueKey`, `2 <> "json":{"tag":"a","after":"b","uniqueKey":"c"}`}},
+	{"a tag in a batch line", `{"json":1,"tag":"a"}`, Options{}, []string{"JSON values" + batchLines, `1 <> "json":1,"tag":"a"`}},
 	{"option without a payload", `{"to":1,"priority":"high"}`, Options{}, []string{plain, `1 <> "json":{"to":1,"priority":"high"}`}},
 	{"options after json", `{"json":1,"runAt":"1h"}{"text":"a","runAt":"1h"}`, Options{}, []string{"JSON values" + batchLines, `1 <> "json":1,"runAt":"1h"`, `1 <> "text":"a","runAt":"1h"`}},
 	{"text among data", `{"to":1,"text":"a"}`, Options{}, []string{plain, `1 <> "json":{"to":1,"text":"a"}`}},
@@ -433,8 +437,8 @@ func BenchmarkNext(b *testing.B) {
 	}
 }
 
-func TestALaneThatMayBeAnOptionGetsAWarning(t *testing.T) {
-	for file, warnings := range map[string]int{`{"text":"a","lane":"left"}`: 1, `{"text":"a","lane":"left","speed":3}`: 0} {
+func TestDataThatMayBeAnOptionGetsAWarning(t *testing.T) {
+	for file, warnings := range map[string]int{`{"text":"a","lane":"left"}`: 1, `{"text":"a","tag":"noun"}`: 1, `{"text":"a","lane":"left","speed":3}`: 0} {
 		r, err := NewReader(strings.NewReader(file), Options{})
 		require.NoError(t, err)
 		require.Len(t, r.Warnings(), warnings, file)

@@ -57,8 +57,9 @@ func (r *Reader) openJSON(start []byte, o Options) error {
 		for f := range rawjson.Members(v.value.Bytes()) {
 			r.fields = append(r.fields, f.Name)
 		}
-		if payload, other := batchFields(v.value.Bytes()); v.unsure && payload != "" && other == nil { // only its lane makes it data
-			warning := fmt.Sprintf(`line %d: "lane" is a part of the payload. Add --format batch if it is the job's lane, or --format json if this is right.`, v.line)
+		if payload, other := batchFields(v.value.Bytes()); v.unsure && payload != "" && other == nil { // only an everyday field makes it data
+			warning := fmt.Sprintf("line %d: %q is a part of the payload. Add --format batch if it is an option of the job, or --format json if this is right.",
+				v.line, everydayField(v.value.Bytes()))
 			r.warnings = func() []string { return []string{warning} }
 		}
 		return nil
@@ -81,7 +82,7 @@ func isSeries(start []byte) bool {
 // detect decides from the first value whether the file has batch lines.
 func (v *values) detect() error {
 	payload, other := batchFields(v.value.Bytes())
-	v.batch = payload != "" && other == nil && (payload != "text" || !hasLane(v.value.Bytes()))
+	v.batch = payload != "" && other == nil && (payload != "text" || everydayField(v.value.Bytes()) == "")
 	v.unsure = payload != "json" && (v.o.ID == "" || v.o.ID == "id") && v.o.GroupBy == ""
 	switch {
 	case payload != "" && payload != "text" && other != nil:
@@ -205,7 +206,7 @@ func (v *values) batchLine() (Job, error) {
 		return Job{}, err
 	}
 	v.out.Reset()
-	deadline, tooLarge := false, false
+	deadline, tooLarge, ties := false, false, Ties{}
 	for f := range rawjson.Members(v.value.Bytes()) {
 		// The producer checks batch lines. This checks only that the guess from the first object holds.
 		if v.o.Format == "" && !joboption.IsBatchField(f.Name) {
@@ -213,7 +214,7 @@ func (v *values) batchLine() (Job, error) {
 		}
 		deadline = deadline || f.Name == joboption.Deadline().Field
 		tooLarge = tooLarge || isTooLarge(f)
-		if f.Name != "id" {
+		if ties.set(f); f.Name != "id" {
 			v.out.Write(f.Text)
 			v.out.WriteByte(',')
 		}
@@ -221,7 +222,7 @@ func (v *values) batchLine() (Job, error) {
 	if v.out.Len() == 0 {
 		return Job{}, &LineError{v.line, `the object has no payload; want "json", "text" or "base64"`}
 	}
-	return Job{Line: v.line, ID: id, Members: v.out.Bytes()[:v.out.Len()-1], HasDeadline: deadline, TooLarge: tooLarge}, nil
+	return Job{Line: v.line, ID: id, Members: v.out.Bytes()[:v.out.Len()-1], Ties: ties, HasDeadline: deadline, TooLarge: tooLarge}, nil
 }
 
 // name returns the id or the group in a field of the current value, which must be an object. Kind and flag are for errors.

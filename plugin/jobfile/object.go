@@ -3,6 +3,7 @@ package jobfile
 import (
 	"bytes"
 	"encoding/base64"
+	"slices"
 	"strings"
 
 	"github.com/workpull/operator/internal/joboption"
@@ -22,14 +23,37 @@ func batchFields(object []byte) (payload string, other []string) {
 	return payload, other
 }
 
-// hasLane reports whether an object has the field of that option.
-func hasLane(object []byte) bool {
+// everydayFields are the options whose names plain data often has. They do not make an object a batch line.
+var everydayFields = []string{joboption.Lane().Field, joboption.UniqueKey().Field, joboption.Tag().Field, joboption.After().Field}
+
+// everydayField returns the first of everydayFields in an object, or "".
+func everydayField(object []byte) string {
 	for f := range rawjson.Members(object) {
-		if f.Name == joboption.Lane().Field {
-			return true
+		if slices.Contains(everydayFields, f.Name) {
+			return f.Name
 		}
 	}
-	return false
+	return ""
+}
+
+// set takes a field of a batch line, if that is one of the ties. The producer checks the value.
+func (t *Ties) set(f rawjson.Member) {
+	var tie *string
+	switch f.Name {
+	case "uniqueKey":
+		tie = &t.UniqueKey
+	case "tag":
+		tie = &t.Tag
+	case "after":
+		tie = &t.After
+	}
+	switch {
+	case tie == nil, string(f.Value) == "null":
+	case f.Value[0] == '"':
+		*tie = strings.TrimSpace(rawjson.Unquote(f.Value))
+	default:
+		*tie = string(f.Value)
+	}
 }
 
 // isTooLarge reports whether a field of a batch line is a payload of more than MaxPayloadBytes.
@@ -47,12 +71,12 @@ func isTooLarge(f rawjson.Member) bool {
 }
 
 // optionField returns the name of an object's first field that may mean an option, such as runAt or run_at, or "".
-// A lane counts only among batch lines, because plain data often has one.
+// The everydayFields count only among batch lines.
 func optionField(object []byte, batch bool) string {
 	for f := range rawjson.Members(object) {
 		letters := strings.ReplaceAll(strings.ReplaceAll(f.Name, "_", ""), "-", "")
 		for _, option := range joboption.All() {
-			if strings.EqualFold(letters, option.Field) && (batch || option.Field != joboption.Lane().Field) {
+			if strings.EqualFold(letters, option.Field) && (batch || !slices.Contains(everydayFields, option.Field)) {
 				return f.Name
 			}
 		}

@@ -73,7 +73,12 @@ func (s *server) change(w http.ResponseWriter, r *http.Request) {
 	if q.ID == "" {
 		outcome = q.Link("jobs", "change", q.Change, "count", changed, "done", 1, "pattern", "", "skipped", q.Skipped)
 	}
-	w.Header().Set("Location", outcome) // http.Redirect would make it absolute, without the secret
+	seeOther(w, outcome)
+}
+
+// seeOther redirects to a relative address. http.Redirect would make it absolute, without the secret.
+func seeOther(w http.ResponseWriter, address string) {
+	w.Header().Set("Location", address)
 	w.WriteHeader(http.StatusSeeOther)
 }
 

@@ -20,10 +20,14 @@ const listedJobs, listedReasons = 50, 20
 type tabs struct {
 	*query
 	Summary summary
+	tagged  *job.Counts // of the query's tag, if the producer has counted them
 }
 
-// States counts the jobs of each state, in the lane and of the kind that the query selects.
+// States counts the jobs of each state. They have the tag that the query selects, or else its lane and its kind.
 func (t tabs) States() []stateCount {
+	if n := t.tagged; n != nil {
+		return append(stateCounts(*n), stateCount{job.Confirmed, n.Confirmed}, stateCount{job.Dropped, n.Dropped})
+	}
 	if t.Summary.Status == nil || t.Kind+t.Lane == "" {
 		return t.Summary.States()
 	}
@@ -39,14 +43,42 @@ func (t tabs) States() []stateCount {
 }
 
 // Finished returns the states whose tabs have no count.
-func (tabs) Finished() []job.State { return []job.State{job.Confirmed, job.Dropped} }
+func (t tabs) Finished() []job.State {
+	if t.tagged != nil {
+		return nil
+	}
+	return []job.State{job.Confirmed, job.Dropped}
+}
 
 func (s *server) tabs(ctx context.Context, q *query) (any, error) {
 	p, err := s.watches.producer(ctx, q.Producer)
 	if err != nil {
 		return tabs{query: q}, nil // the list has the error
 	}
-	return tabs{q, p.summary()}, nil
+	t := tabs{query: q, Summary: p.summary()}
+	if q.Tag == "" {
+		return t, nil
+	}
+	if progress, err := s.asking(loadTag)(ctx, q); err == nil {
+		t.tagged = new(progress.(tagProgress).Counts)
+	} else {
+		t.Summary.Status = nil // its counts are not those of the tag
+	}
+	return t, nil
+}
+
+// tagProgress says how far the jobs of a tag have come.
+type tagProgress struct {
+	job.Counts
+	Text string
+}
+
+// Ended counts the jobs that no join waits for.
+func (p tagProgress) Ended() int { return p.Total() - site.Unfinished(p.Counts) }
+
+func loadTag(ctx context.Context, p *reading, q *query) (any, error) {
+	n, err := p.Count(ctx, job.Filter{Tag: q.Tag})
+	return tagProgress{n, site.TagProgress(q.Tag, n)}, err
 }
 
 // loader returns the value of a part that asks one producer.
@@ -116,6 +148,11 @@ func (l list) HasGroups() bool {
 	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Group != "" })
 }
 
+// HasTags reports whether the list needs a column for tags.
+func (l list) HasTags() bool {
+	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Tag != "" })
+}
+
 // HasKinds reports whether the list needs a column for kinds.
 func (l list) HasKinds() bool {
 	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Kind != "" })
@@ -162,7 +199,7 @@ type jobView struct {
 	Producer string
 	job.Info
 	Description, Attempts string
-	// Limit describes the limit that the job waits for, if any.
+	// Limit describes the limit or the tag that the job waits for, if any.
 	Limit        string
 	PastDeadline bool
 }
@@ -174,7 +211,7 @@ func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	}
 	settings := site.JobSettings(p.status, &v.Info)
 	v.Description, v.Attempts, v.PastDeadline = display.Job(&v.Info, settings), display.Attempt(&v.Info, settings), httpapi.PastDeadline(&v.Info)
-	v.Limit = site.Limit(p.status, &v.Info)
+	v.Limit = cmp.Or(site.Limit(p.status, &v.Info), site.Awaited(ctx, p.Producer, &v.Info))
 	slices.Reverse(v.Failures)
 	return v, nil
 }

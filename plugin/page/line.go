@@ -94,6 +94,7 @@ func (l *line) noteJobs() {
 	l.noteIf(l.Refusal() != "", refusing, "accepts no jobs", l.Refusal())
 	l.noteIf(s.Unstored > 0, refusing, "queue stalled", l.Failing())
 	l.noteIf(s.FailingJobs > 0, failingJobs, "jobs failing", l.Failing())
+	l.noteIf(s.FailingPeriodic > 0, failingJobs, counted(s.FailingPeriodic, "periodic job")+" failing", "")
 	l.noteIf(s.ShortOfMemory, failingJobs, "short of memory", "")
 	l.noteIf(s.BreakerOpen, heldBack, "circuit open", "")
 	l.noteIf(s.Lost > 0, lostJobs, counted(int(s.Lost), "lost job"), "")
@@ -127,10 +128,10 @@ func (l *line) noteWorkers(v *producerView, pods map[string]int) {
 	}
 	lanes := site.Lanes(s)
 	if len(lanes) == 0 { // all jobs are like those of one lane
-		lanes = []job.LaneStatus{{Counts: job.Counts{Waiting: site.Waiting(s)}, OldestSeconds: s.OldestSeconds, RateLimit: s.RateLimit}}
+		lanes = []job.LaneStatus{{Counts: job.Counts{Waiting: site.Waiting(s)}, Dependent: s.Dependent, OldestSeconds: s.OldestSeconds, RateLimit: s.RateLimit}}
 	}
 	for i := range lanes {
-		if lane := &lanes[i]; lane.Waiting > 0 && !lane.Paused && !lane.NoPool {
+		if lane := &lanes[i]; lane.Waiting > lane.Dependent && !lane.Paused && !lane.NoPool {
 			l.noteBacklog(v, lane)
 		}
 	}

@@ -19,6 +19,9 @@ type query struct {
 	job.Filter
 	ID     string
 	Change httpapi.Change
+	// Entry names a periodic entry. Failing selects the entries that no longer succeed.
+	Entry   string
+	Failing bool
 	// Count is the number of jobs that a change may reach. After a change, Done is set, and Count is the number that it has reached.
 	Count int
 	Done  bool
@@ -57,6 +60,12 @@ func (q *query) set(name, value string) (err error) {
 		q.Prefix = strings.TrimSpace(value)
 	case "group":
 		q.Group = strings.TrimSpace(value)
+	case "tag":
+		q.Tag = strings.TrimSpace(value)
+	case "entry":
+		q.Entry = value
+	case "failing":
+		q.Failing = true
 	case "kind":
 		q.Kind = value
 	case "lane":
@@ -86,7 +95,7 @@ func (q *query) set(name, value string) (err error) {
 			return fmt.Errorf("skipped is %.64q; wanted a number of jobs", value)
 		}
 	default:
-		return fmt.Errorf("the address has the unknown parameter %.64q; wanted producer, state, prefix, group, kind, lane, reason, pattern or id", name)
+		return fmt.Errorf("the address has the unknown parameter %.64q; wanted producer, state, prefix, group, tag, kind, lane, reason, pattern or id", name)
 	}
 	return nil
 }
@@ -99,6 +108,8 @@ func (q *query) suits(document string) error {
 		return errors.New("the address names no Producer")
 	case document == "job" && q.ID == "":
 		return errors.New("the address names no job")
+	case document == "run" && !job.ValidPeriodicName(q.Entry):
+		return errors.New("the address names no periodic entry")
 	case document == "confirm" && q.State.Finished():
 		return fmt.Errorf("a %s job cannot be changed", q.State)
 	case document == "confirm" && (q.Change == "" || q.ID == "" && !q.Failed()):
@@ -111,12 +122,12 @@ func (q *query) suits(document string) error {
 func (q *query) Failed() bool { return q.State == job.Dead || q.State == job.Delayed }
 
 // Searches reports whether a text narrows the selection.
-func (q *query) Searches() bool { return q.Prefix+q.Group+q.Kind+q.Lane+q.Reason+q.Pattern != "" }
+func (q *query) Searches() bool { return q.Prefix+q.Group+q.Tag+q.Kind+q.Lane+q.Reason+q.Pattern != "" }
 
 // Link returns the address of a document or a part for the same jobs. Names and values in pairs change the query.
 func (q *query) Link(path string, pairs ...any) string {
 	same := []any{
-		"producer", q.Producer, "state", q.State, "prefix", q.Prefix, "group", q.Group, "kind", q.Kind, "lane", q.Lane,
+		"producer", q.Producer, "state", q.State, "prefix", q.Prefix, "group", q.Group, "tag", q.Tag, "kind", q.Kind, "lane", q.Lane,
 		"reason", q.Reason, "pattern", q.Pattern, "id", q.ID,
 	}
 	return link(path, append(same, pairs...)...)

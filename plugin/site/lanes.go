@@ -57,9 +57,12 @@ func JobSettings(s *job.Status, j *job.Info) map[string]string {
 	return s.Settings
 }
 
-// full reports whether a lane's concurrency holds back its blocked jobs. Otherwise their groups do.
+// limited counts the waiting jobs of a lane that its concurrency or their groups hold back.
+func limited(l *job.LaneStatus) int { return l.Blocked - l.Dependent }
+
+// full reports whether a lane's concurrency holds back its limited jobs. Otherwise their groups do.
 func full(l *job.LaneStatus) bool {
-	return !l.Resting && l.Concurrency > 0 && l.Blocked > 0 && l.Waiting+l.Running-l.Blocked >= l.Concurrency
+	return !l.Resting && l.Concurrency > 0 && limited(l) > 0 && l.Waiting+l.Running-l.Blocked >= l.Concurrency
 }
 
 // The results of LaneStates that can be faults.
@@ -80,7 +83,7 @@ func LaneStates(l *job.LaneStatus) (states []string) {
 	add(l.FailingJobs > 0, LaneFailing)
 	add(l.Resting, "resting")
 	add(l.BreakerOpen, "circuit open")
-	add(!l.NoPool && !l.Paused && (full(l) || l.Waiting > 0 && l.RateLimit.WaitSeconds > 0), "at its limit")
+	add(!l.NoPool && !l.Paused && (full(l) || l.Waiting > l.Dependent && l.RateLimit.WaitSeconds > 0), "at its limit")
 	return states
 }
 

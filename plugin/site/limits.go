@@ -12,9 +12,9 @@ import (
 	"github.com/workpull/operator/runtime/producer"
 )
 
-// Holds describes the limits, the pauses and the missing pools that hold jobs back now. The status may be nil.
+// Holds describes the limits, the pauses, the missing pools, and the tags and keys that hold jobs back now. The status may be nil.
 func Holds(s *producer.Status) []string {
-	return append(slices.DeleteFunc([]string{Unserved(s), Paused(s)}, func(text string) bool { return text == "" }), Limits(s)...)
+	return append(slices.DeleteFunc([]string{Unserved(s), Paused(s), dependent(s)}, func(text string) bool { return text == "" }), Limits(s)...)
 }
 
 // Limits describes each limit that holds jobs back now. The status may be nil.
@@ -30,15 +30,15 @@ func Limits(s *producer.Status) (texts []string) {
 	}); lanes != "" {
 		texts = append(texts, fmt.Sprintf("The rate limit holds back %s of %s.", display.Counted(jobs, "job"), lanes))
 	}
-	if lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Blocked, !l.Paused && !l.NoPool && full(l) }); lanes != "" {
+	if lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return limited(l), !l.Paused && !l.NoPool && full(l) }); lanes != "" {
 		texts = append(texts, fmt.Sprintf("The concurrency limit holds back %s of %s.", display.Counted(jobs, "job"), lanes))
 	}
-	if lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Waiting, l.Resting }); lanes != "" {
+	if lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Waiting - l.Dependent, l.Resting }); lanes != "" {
 		texts = append(texts, fmt.Sprintf("Jobs keep crashing or pausing workers that other lanes need. That holds back %s of %s.", display.Counted(jobs, "job"), lanes))
 	}
-	if _, ofLanes := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Blocked, l.Resting || full(l) }); s.Blocked > ofLanes {
+	if _, ofLanes := holding(s, func(l *job.LaneStatus) (int, bool) { return limited(l), l.Resting || full(l) }); s.Blocked-s.Dependent > ofLanes {
 		texts = append(texts, fmt.Sprintf("The group limit holds back %s of %s. %s",
-			display.Counted(s.Blocked-ofLanes, "job"), display.Counted(s.FullGroups, "group"), Limit(s, &job.Info{Detail: job.GroupFull})))
+			display.Counted(s.Blocked-s.Dependent-ofLanes, "job"), display.Counted(s.FullGroups, "group"), Limit(s, &job.Info{Detail: job.GroupFull})))
 	}
 	return texts
 }

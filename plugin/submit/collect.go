@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"net/http"
 	"slices"
 	"strings"
@@ -77,6 +76,7 @@ type openJob struct {
 	index     int
 	inputRow  int // as in End
 	id, input string
+	tag       string
 	rowID     string // empty unless the row is renamed
 	isNew     bool   // this run has made the job
 	rested    bool   // it has shown a distant attempt, and takes no room in the window
@@ -101,7 +101,10 @@ func (c *Collection) Run(ctx context.Context) error {
 		}
 	}()
 	c.pace, c.losses = newPace(c.Keeping), map[int]int{}
-	c.rows = backlog{spool: c.Spool, taken: slices.Clone(c.Results.has), renamed: make([]bool, c.Spool.Jobs), again: true}
+	c.rows = backlog{
+		spool: c.Spool, taken: slices.Clone(c.Results.has), renamed: make([]bool, c.Spool.Jobs), again: true,
+		refused: c.Results.refused, refusedTags: map[string]bool{}, lateTags: map[string]bool{},
+	}
 	defer c.rows.close()
 	for i, changed := range c.Results.changed {
 		if changed {
@@ -200,6 +203,12 @@ func (c *Collection) submit(ctx context.Context) error {
 	if len(part) == 0 || err != nil {
 		return err
 	}
+	refusedTags := map[string]bool{} // a copy, because the batch runs beside this goroutine
+	for i := range part {
+		if after := part[i].Ties.After; c.rows.refusedTags[after] {
+			refusedTags[after] = true
+		}
+	}
 	to := make(chan answers, 2) // most batches have one answer
 	c.answers = to
 	go func() {
@@ -210,7 +219,7 @@ func (c *Collection) submit(ctx context.Context) error {
 			}
 			return err
 		}
-		to <- answers{err: submitPart(ctx, c.Client, part, c.Options, decided)}
+		to <- answers{err: submitPart(ctx, c.Client, part, c.Options, refusedTags, decided)}
 	}()
 	return nil
 }
@@ -222,7 +231,7 @@ func (c *Collection) receive(a answers) error {
 	}
 	for _, o := range a.outcomes {
 		j := a.part[o.Index]
-		open := &openJob{index: j.index, id: j.ID, input: j.input(), rowID: j.rowID, isNew: !o.Known, watch: watch{asked: time.Now()}}
+		open := &openJob{index: j.index, id: j.ID, input: j.input(), tag: j.Ties.Tag, rowID: j.rowID, isNew: !o.Known, watch: watch{asked: time.Now()}}
 		if j.EmptyAbove > 0 {
 			open.inputRow = j.index + 1 + j.EmptyAbove
 		}
@@ -239,14 +248,17 @@ func (c *Collection) receive(a answers) error {
 			o.refuse()
 		default:
 			c.rows.renamed[j.index] = true
-			c.rows.putBack(j.index)
+			c.rows.retry(j.index, j.Ties.Tag)
 			c.Renamed(j.Line, j.ID, o)
 			continue
 		}
 		c.Answered(j.Line, j.ID, o)
 		if o.Problem == "" || o.Job != nil { // the latter is known, and dead or dropped
 			c.open = append(c.open, open)
-		} else if err := c.end(open, Refused, o.Error(), job.Result{}); err != nil {
+			continue
+		}
+		o.noteRefusal(&j, c.rows.refusedTags)
+		if err := c.end(open, Refused, o.Error(), job.Result{}); err != nil {
 			return err
 		}
 	}
@@ -347,21 +359,21 @@ func (c *Collection) settle(j *openJob, result job.Result, err error) error {
 		if c.losses[j.index]++; c.losses[j.index] == mostLosses {
 			return fmt.Errorf("the producer has lost job %q %d times: %w", j.id, mostLosses, err)
 		}
-		c.rows.putBack(j.index)
+		c.rows.retry(j.index, j.tag)
 		c.Lost(j.id)
 		return nil
 	case !httpapi.Refused(err, http.StatusGone) || refusal.Job == nil:
 		return err
 	case refusal.Job.State == job.Dead && refusal.Job.Reason != "":
 		return c.end(j, job.Dead, refusal.Job.Reason, result)
-	case refusal.Job.Detail == job.Expired:
-		return c.end(j, job.Dropped, string(job.Expired), result)
+	case refusal.Job.Detail == job.Expired, refusal.Job.Detail == job.Replaced:
+		return c.end(j, job.Dropped, string(refusal.Job.Detail), result)
 	case refusal.Job.State != job.Confirmed:
 		return c.end(j, refusal.Job.State, refusal.Problem, result)
 	case c.Keeping.InMemory && j.isNew && j.rowID == "" && !c.RefuseChanged && strings.Contains(refusal.Problem, evicted):
 		// The results have grown faster than the window could shrink. The producer still knows the id.
 		c.rows.renamed[j.index] = true
-		c.rows.putBack(j.index)
+		c.rows.retry(j.index, j.tag)
 		c.Lost(j.id)
 		return nil
 	}
@@ -379,57 +391,4 @@ func (c *Collection) end(j *openJob, state job.State, reason string, result job.
 	delete(c.losses, j.index)
 	c.Ended(end)
 	return nil
-}
-
-// backlog has the rows that are still to be submitted. It passes over the spool again for those that were put back.
-type backlog struct {
-	spool          *Spool
-	taken, renamed []bool
-	again          bool // another pass is needed
-	next           func() (spooled, error, bool)
-	stop           func()
-	held           *spooled // it did not fit the last batch
-}
-
-func (b *backlog) putBack(index int) { b.taken[index], b.again = false, true }
-
-// take returns up to so many rows, as far as one batch holds them.
-func (b *backlog) take(most int) (part []spooled, _ error) {
-	for size := 0; len(part) < most; b.held = nil {
-		if err := b.advance(); err != nil || b.held == nil {
-			return part, err
-		}
-		if size += b.held.size(); !httpapi.FitsBatch(len(part)+1, size) {
-			break
-		}
-		part, b.taken[b.held.index] = append(part, *b.held), true
-	}
-	return part, nil
-}
-
-// advance holds the next row, if there is one.
-func (b *backlog) advance() error {
-	for b.held == nil && (b.next != nil || b.again) {
-		if b.next == nil {
-			b.next, b.stop = iter.Pull2(b.spool.all())
-			b.again = false
-		}
-		switch j, err, ok := b.next(); {
-		case err != nil:
-			return err
-		case !ok:
-			b.next = nil
-		case !b.taken[j.index]:
-			if b.held = &j; b.renamed[j.index] {
-				j.rename(b.spool.group)
-			}
-		}
-	}
-	return nil
-}
-
-func (b *backlog) close() {
-	if b.stop != nil {
-		b.stop()
-	}
 }

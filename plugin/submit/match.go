@@ -58,6 +58,14 @@ func (a *Answer) refuse() {
 	}
 }
 
+// noteRefusal adds the tag of a refused row to those for which no job may wait. A refusal that shows a job does not count,
+// because that job exists and has ended.
+func (a *Answer) noteRefusal(j *spooled, refusedTags map[string]bool) {
+	if j.Ties.Tag != "" && a.Job == nil {
+		refusedTags[j.Ties.Tag] = true
+	}
+}
+
 // work has hashes of what a job asks its handler to do.
 type work struct {
 	body    uint64

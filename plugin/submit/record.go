@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/workpull/operator/plugin/jobfile"
 )
 
 // accepted marks a job in a Record.
@@ -27,7 +29,7 @@ type Record struct {
 func NewRecord(s *Spool) *Record { return &Record{marks: make([]byte, s.Jobs)} }
 
 // Open stores the record in a folder from now on. It loads the record of an earlier run with the same
-// jobs, group and queue, unless fresh is set. After an error, the record still works.
+// jobs, group, ties and queue, unless fresh is set. After an error, the record still works.
 func (r *Record) Open(s *Spool, dir, queue string, fresh bool) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -46,8 +48,11 @@ func (r *Record) Open(s *Spool, dir, queue string, fresh bool) error {
 	if err != nil {
 		return err
 	}
-	// The group follows the marks. The jobs of another group are other work.
+	// The group and the ties follow the marks. Jobs with other ones are other work.
 	group := []byte(s.group + "\n")
+	if s.ties != (jobfile.Ties{}) {
+		group = fmt.Appendf(group, "%q\n", s.ties)
+	}
 	if len(stored) > s.Jobs && bytes.Equal(stored[s.Jobs:], group) {
 		copy(r.marks, stored)
 		return nil

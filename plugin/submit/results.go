@@ -21,6 +21,10 @@ import (
 // Refused is the state of a row that has made no job.
 const Refused job.State = "refused"
 
+// withheld begins the reason of a row that was not sent, because a row with the tag that it waits for was refused.
+// The next run tries it again, because that row may have been corrected.
+const withheld = "the job waits for the tag"
+
 // maxLine is more than the line of the largest result, in which each byte may need an escape.
 const maxLine = 7 * job.MaxResultBytes
 
@@ -69,7 +73,8 @@ type Results struct {
 	has     []bool       // for each job of the spool, when the file was opened
 	changed []bool       // the line is for an earlier version of the row
 	dead    []deadRow    // among the unchanged rows, in the order of the spool
-	delayed map[int]bool // the unchanged rows whose job had not ended, by index; true for a renamed row
+	delayed map[int]bool // the unchanged rows whose job had not ended or was withheld, by index; true for a renamed row
+	refused map[int]bool // the indexes of the unchanged rows that have made no job
 	later   replacements
 	line    bytes.Buffer
 	err     error // of a write, after which the last line may be torn
@@ -85,7 +90,7 @@ func OpenResults(path string, s *Spool, earlier func(End)) (*Results, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Results{file: file, spool: s, has: make([]bool, s.Jobs), changed: make([]bool, s.Jobs), delayed: map[int]bool{}}
+	r := &Results{file: file, spool: s, has: make([]bool, s.Jobs), changed: make([]bool, s.Jobs), delayed: map[int]bool{}, refused: map[int]bool{}}
 	if err := r.load(earlier); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), file.Close())
 	}
@@ -189,9 +194,12 @@ func (r *Results) load(earlier func(End)) error {
 
 // keep takes the line of an unchanged row.
 func (r *Results) keep(e End, earlier func(End)) {
-	if r.has[e.Row-1] = true; e.State == job.Delayed {
+	if r.has[e.Row-1] = true; e.State == job.Delayed || e.State == Refused && strings.HasPrefix(e.Reason, withheld) {
 		r.delayed[e.Row-1] = e.Job != ""
 		return
+	}
+	if e.State == Refused {
+		r.refused[e.Row-1] = true
 	}
 	if earlier(e); e.State == job.Dead {
 		r.dead = append(r.dead, deadRow{index: int32(e.Row - 1), renamed: e.Job != "", reason: r.spool.hash(e.Reason)})

@@ -20,13 +20,16 @@ type Totals struct {
 	NotCompared int `json:"notCompared,omitempty"`
 	// Renamed jobs have got another id from a Collection, because their own had a job that was not shown to be the same work.
 	Renamed int `json:"renamed,omitempty"`
-	Refused int `json:"refused"`
+	// Replacing jobs are among the accepted ones. Each has replaced a waiting job with its unique key.
+	Replacing int `json:"replacing,omitempty"`
+	Refused   int `json:"refused"`
 	// Wait counts the rest. The producer has forgotten an unknown job, which may be done, dropped, expired or lost.
-	Done    int `json:"done,omitempty"`
-	Dead    int `json:"dead,omitempty"`
-	Dropped int `json:"dropped,omitempty"`
-	Expired int `json:"expired,omitempty"`
-	Unknown int `json:"unknown,omitempty"`
+	Done     int `json:"done,omitempty"`
+	Dead     int `json:"dead,omitempty"`
+	Dropped  int `json:"dropped,omitempty"`
+	Expired  int `json:"expired,omitempty"`
+	Replaced int `json:"replaced,omitempty"`
+	Unknown  int `json:"unknown,omitempty"`
 	// Delayed jobs have not ended. The command has stopped waiting, because their next attempt is distant.
 	Delayed int `json:"delayed,omitempty"`
 	// Missing jobs are among the done ones. The command could not get their result.
@@ -34,7 +37,7 @@ type Totals struct {
 }
 
 // Ended is the number of jobs that Wait has counted.
-func (t *Totals) Ended() int { return t.Done + t.Dead + t.Dropped + t.Expired + t.Unknown }
+func (t *Totals) Ended() int { return t.Done + t.Dead + t.Dropped + t.Expired + t.Replaced + t.Unknown }
 
 // CountAnswer counts what an answer says about an earlier job with the id.
 func (t *Totals) CountAnswer(a Answer) {
@@ -43,6 +46,9 @@ func (t *Totals) CountAnswer(a Answer) {
 	}
 	if a.Problem == "" && a.Known {
 		t.Known++
+	}
+	if a.Replaced != "" {
+		t.Replacing++
 	}
 }
 
@@ -58,6 +64,8 @@ func (t *Totals) Count(e End) {
 		t.Delayed++
 	case e.State == job.Dropped && e.Reason == string(job.Expired):
 		t.Expired++
+	case e.State == job.Dropped && e.Reason == string(job.Replaced):
+		t.Replaced++
 	case e.State != job.Confirmed:
 		t.Dropped++
 	default:
@@ -90,8 +98,9 @@ type Run struct {
 
 	Totals Totals
 
-	postponed int  // jobs with that mark
-	lastPass  bool // Wait postpones no more jobs
+	refusedTags map[string]bool // see httpapi.Batch
+	postponed   int             // jobs with that mark
+	lastPass    bool            // Wait postpones no more jobs
 }
 
 // HasDeadlines reports whether the run gives any job a deadline.
@@ -99,7 +108,7 @@ func (r *Run) HasDeadlines() bool { return r.Spool.deadlines || !r.Options.Deadl
 
 // Send submits the jobs that the record does not have, in order.
 func (r *Run) Send(ctx context.Context) error {
-	r.Totals.Jobs = r.Spool.Jobs
+	r.Totals.Jobs, r.refusedTags = r.Spool.Jobs, map[string]bool{}
 	var part []spooled
 	size := 0
 	for j, err := range r.Spool.all() {
@@ -131,15 +140,15 @@ func tooLarge() httpapi.Refusal {
 }
 
 // submitPart submits the jobs of one batch. It lets the last request get its answer, which the ledger needs.
-func submitPart(ctx context.Context, c *httpapi.Client, part []spooled, o job.Options, decided func([]httpapi.Outcome) error) error {
+func submitPart(ctx context.Context, c *httpapi.Client, part []spooled, o job.Options, refusedTags map[string]bool, decided func([]httpapi.Outcome) error) error {
 	if len(part) == 1 && part[0].TooLarge {
 		return decided([]httpapi.Outcome{{Refusal: tooLarge()}})
 	}
 	lines := make([]httpapi.Line, len(part))
 	for i, j := range part {
-		lines[i] = httpapi.Line{ID: j.ID, Text: j.BatchLine()}
+		lines[i] = httpapi.Line{ID: j.ID, Text: j.BatchLine(), UniqueKey: j.Ties.UniqueKey, Tag: j.Ties.Tag, After: j.Ties.After}
 	}
-	return c.SubmitBatch(ctx, httpapi.Batch{Lines: lines, Options: o, Decided: decided, WaitForRoom: true, FinishRequest: true})
+	return c.SubmitBatch(ctx, httpapi.Batch{Lines: lines, Options: o, Decided: decided, WaitForRoom: true, FinishRequest: true, RefusedTags: refusedTags})
 }
 
 func (r *Run) sendPart(ctx context.Context, part []spooled) error {
@@ -155,6 +164,7 @@ func (r *Run) sendPart(ctx context.Context, part []spooled) error {
 			}
 			if r.Totals.CountAnswer(a); a.Problem != "" {
 				r.Totals.Refused++
+				a.noteRefusal(j, r.refusedTags)
 			} else {
 				r.Totals.Accepted++
 				r.Record.marks[j.index] = accepted
@@ -164,5 +174,5 @@ func (r *Run) sendPart(ctx context.Context, part []spooled) error {
 		r.Progress()
 		return r.Record.store(part[0].index, part[len(part)-1].index)
 	}
-	return submitPart(ctx, r.Client, part, r.Options, decided)
+	return submitPart(ctx, r.Client, part, r.Options, r.refusedTags, decided)
 }

@@ -6,6 +6,7 @@ package submit
 
 import (
 	"bufio"
+	"cmp"
 	"crypto/sha256"
 	"encoding/gob"
 	"errors"
@@ -40,7 +41,9 @@ type Spool struct {
 	seed      maphash.Seed
 	group     string // of each job without its own
 	groupBy   string
-	deadlines bool // a job has its own
+	ties      jobfile.Ties // of each job without its own
+	keyed     bool         // a job has a unique key
+	deadlines bool         // a job has its own
 }
 
 // Naming says how jobs get their ids. A job without one gets it from its number and its payload, so
@@ -56,6 +59,8 @@ type Naming struct {
 	Group string
 	// GroupBy is the column or field that has each job's group.
 	GroupBy string
+	// Ties are those of each job without its own. They are in no id.
+	Ties jobfile.Ties
 }
 
 // NewSpool reads jobs until io.EOF, and gives each its id. The error names the first bad lines.
@@ -64,7 +69,7 @@ func NewSpool(next func() (jobfile.Job, error), naming Naming) (*Spool, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create a temporary file: %w", err)
 	}
-	s := &Spool{file: file, digest: sha256.New(), seed: maphash.MakeSeed(), group: naming.Group, groupBy: naming.GroupBy}
+	s := &Spool{file: file, digest: sha256.New(), seed: maphash.MakeSeed(), group: naming.Group, groupBy: naming.GroupBy, ties: naming.Ties}
 	if err := s.fill(next, naming); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
@@ -80,6 +85,7 @@ func (s *Spool) fill(next func() (jobfile.Job, error), naming Naming) error {
 	var problems []error
 	var chosen []uint64            // hashes of the ids that the file has
 	equal := map[[12]byte]uint32{} // counts the jobs of each payload
+	joins := joinCheck{}
 	for len(problems) < maxProblems {
 		j, err := next()
 		if errors.Is(err, io.EOF) {
@@ -108,7 +114,9 @@ func (s *Spool) fill(next func() (jobfile.Job, error), naming Naming) error {
 			s.Numbered++
 			j.ID = fmt.Sprintf("%s%d-%s", naming.Prefix, s.Jobs, inputOf(j))
 		}
-		s.deadlines = s.deadlines || j.HasDeadline
+		j.Ties = jobfile.Ties{UniqueKey: cmp.Or(j.Ties.UniqueKey, s.ties.UniqueKey), Tag: cmp.Or(j.Ties.Tag, s.ties.Tag), After: cmp.Or(j.Ties.After, s.ties.After)}
+		joins.add(&j)
+		s.deadlines, s.keyed = s.deadlines || j.HasDeadline, s.keyed || j.Ties.UniqueKey != ""
 		for _, part := range [][]byte{[]byte(j.ID), j.Members} {
 			s.digest.Write(part)
 			s.digest.Write([]byte("\n"))
@@ -124,19 +132,37 @@ func (s *Spool) fill(next func() (jobfile.Job, error), naming Naming) error {
 			return fmt.Errorf(full, err)
 		}
 	}
-	if len(problems) > 0 {
+	if problems = append(problems, joins.problems()...); len(problems) > 0 {
 		return errors.Join(problems...)
 	}
 	if err := buffer.Flush(); err != nil {
 		return fmt.Errorf(full, err)
 	}
-	return s.checkUnique(chosen)
+	// The producer would run only the first of two jobs with one id.
+	return s.checkUnique(chosen, "id", "an id that differs for each job", func(j *spooled) string { return j.ID })
+}
+
+// CheckKeysDiffer refuses a unique key that two jobs have.
+func (s *Spool) CheckKeysDiffer() error {
+	if !s.keyed {
+		return nil
+	}
+	var hashes []uint64
+	for j, err := range s.all() {
+		if err != nil {
+			return err
+		}
+		if key := j.Ties.UniqueKey; key != "" {
+			hashes = append(hashes, s.hash(key))
+		}
+	}
+	return s.checkUnique(hashes, "unique key", "only the last job of each key, or no --results", func(j *spooled) string { return j.Ties.UniqueKey })
 }
 
 func (s *Spool) hash(id string) uint64 { return maphash.String(s.seed, id) }
 
-// checkUnique refuses an id that two jobs have. The producer would run only the first of them.
-func (s *Spool) checkUnique(hashes []uint64) error {
+// checkUnique refuses a name that two jobs have. It gets the hashes of the names, and for errors what they are and what is wanted.
+func (s *Spool) checkUnique(hashes []uint64, kind, wanted string, nameOf func(*spooled) string) error {
 	slices.Sort(hashes)
 	repeated := map[uint64]bool{}
 	for i := 1; i < len(hashes) && len(repeated) < maxProblems; i++ {
@@ -150,14 +176,15 @@ func (s *Spool) checkUnique(hashes []uint64) error {
 	var problems []error
 	first := map[string]spooled{}
 	for j, err := range s.all() {
-		switch before, seen := first[j.ID]; {
+		name := nameOf(&j)
+		switch before, seen := first[name]; {
 		case err != nil:
 			return err
 		case seen:
 			problems = append(problems, &jobfile.LineError{Line: j.Line, Problem: fmt.Sprintf(
-				"job %d has the id %.64q, as job %d in line %d has; want an id that differs for each job", j.index+1, j.ID, before.index+1, before.Line)})
-		case repeated[s.hash(j.ID)]:
-			first[j.ID] = j
+				"job %d has the %s %.64q, as job %d in line %d has; want %s", j.index+1, kind, name, before.index+1, before.Line, wanted)})
+		case repeated[s.hash(name)]:
+			first[name] = j
 		}
 		if len(problems) == maxProblems {
 			break

@@ -84,6 +84,8 @@ func (r *Run) count(j job.Info) {
 		r.Totals.Dead++
 	case j.Detail == job.Expired:
 		r.Totals.Expired++
+	case j.Detail == job.Replaced:
+		r.Totals.Replaced++
 	case j.State == job.Dropped:
 		r.Totals.Dropped++
 	default:

@@ -1,0 +1,65 @@
+package site
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/job"
+)
+
+// lateAfter is how long a due time may have passed before an entry counts as overdue. The clocks of two machines differ.
+const lateAfter = 10 * time.Second
+
+// EntryFailing is the result of EntryStates for an entry that no longer succeeds.
+const EntryFailing = "failing"
+
+// Schedule describes a schedule, as in "every 15s" or "0 2 * * * UTC".
+func Schedule(s job.Schedule) string {
+	if s.Cron == "" {
+		return "every " + s.Every.String()
+	}
+	return s.Cron + " " + cmp.Or(s.TimeZone, "UTC")
+}
+
+// NextRun says when an entry is due, as in "in 5m".
+func NextRun(e *job.Periodic) string {
+	switch {
+	case e.Next.IsZero():
+		return "never"
+	case time.Since(e.Next) > lateAfter:
+		return "overdue by " + display.Since(e.Next)
+	}
+	return display.In(e.Next)
+}
+
+// LastOutcome says what last happened to a run, as in "dead 5m ago". It is empty until a run has failed or ended.
+func LastOutcome(e *job.Periodic) string {
+	if e.LastOutcome.Outcome == "" {
+		return ""
+	}
+	return e.LastOutcome.Outcome + " " + display.Ago(e.LastOutcome.Time)
+}
+
+// EntryStates returns a word for an entry that no longer succeeds, and one for each of its unfinished runs.
+func EntryStates(e *job.Periodic) (states []string) {
+	if !e.FailingSince.IsZero() {
+		states = append(states, EntryFailing)
+	}
+	if e.Running != "" {
+		states = append(states, string(job.Running))
+	}
+	if e.Waiting != "" {
+		states = append(states, string(job.Waiting))
+	}
+	return states
+}
+
+// FailingEntries returns a sentence on the periodic entries that no longer succeed, or none. The status may be nil.
+func FailingEntries(s *job.Status) []string {
+	if s == nil || s.FailingPeriodic == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("Periodic entries are failing: %d of %d. kubectl workpull periodic --failing lists them.", s.FailingPeriodic, s.Periodic)}
+}
