@@ -37,8 +37,11 @@ func exercise(t *testing.T, q *postgres.Queue) {
 	must("make a result", err)
 	batch, err := workpull.NewWorkBatch(nil, ids, ids).WithResults(map[string]workpull.JobResult{"a": result})
 	must("add the result", err)
-	_, err = q.Commit(ctx, epoch, batch)
+	_, err = q.Commit(ctx, epoch, batch.WithRecords(nil, []workpull.Record{{Key: "a", Value: []byte("outcome")}}))
 	must("confirm", err)
+	if records, err := q.Records(ctx, "a", "b"); err != nil || len(records) != 1 {
+		t.Fatalf("%d records: %v", len(records), err)
+	}
 	if value, _, err := q.Result(ctx, "a"); err != nil || string(value) != "result" {
 		t.Fatalf("result %q: %v", value, err)
 	}
