@@ -38,6 +38,15 @@ func validName(name, marks string, maxBytes int) bool {
 // RunID returns the id of the job that a periodic entry makes for a due time, such as digest@2027-03-01T01:00:00Z.
 func RunID(name string, due time.Time) string { return name + "@" + due.UTC().Format(time.RFC3339Nano) }
 
+// DueTime returns the due time in a result of RunID, and the zero time for any other id.
+func DueTime(id string) time.Time {
+	name, text, _ := strings.Cut(id, "@")
+	if due, err := time.Parse(time.RFC3339Nano, text); err == nil && ValidPeriodicName(name) && strings.HasSuffix(text, "Z") {
+		return due
+	}
+	return time.Time{}
+}
+
 // Schedule says when a periodic entry is due. It has either Cron or Every.
 type Schedule struct {
 	// Cron has five fields, or is a name such as @daily.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/attempt"
 )
 
@@ -23,7 +25,12 @@ type Job struct {
 	// Header holds the request's Workpull-Header-<name> headers, keyed by <name>
 	// in lower case. It may be nil.
 	Header map[string]string
+	// After is the tag that the job has waited for, or empty. A client's Outcomes returns the jobs with that tag.
+	After string
 }
+
+// Due returns the time for which this run of a periodic entry was due, in UTC. It is zero for other jobs.
+func (j *Job) Due() time.Time { return job.DueTime(j.ID) }
 
 // Handler runs one job. It returns nil when the job is done, and an error when
 // the attempt failed. [Snooze], [Dead] and [Unavailable] return errors with other
