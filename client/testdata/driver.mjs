@@ -19,13 +19,28 @@ function job({ text, base64, runAt, deadline, timeout, ...same }) {
 
 /** @param {import("workpull").Receipt} fields */
 function receipt(fields) {
-  const { id, state, known, warnings, comparison } = fields;
-  deepStrictEqual(fields, { id, state, known, warnings }); // as a released program may
+  const { id, state, known, warnings, replaced, comparison } = fields;
+  deepStrictEqual(fields, { id, state, known, warnings, ...(replaced && { replaced }) }); // as a released program may
   return { ...fields, comparison };
 }
 
+/** @param {import("workpull").Result} result */
+function withBase64({ body, ...fields }) {
+  return { ...fields, base64: Buffer.from(body).toString("base64") };
+}
+
+/**
+ * @template T
+ * @param {AsyncIterable<T>} listed
+ */
+async function items(listed) {
+  const all = [];
+  for await (const each of listed) all.push(each);
+  return all;
+}
+
 /** @param {any} call */
-async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit, runAt, selection }) {
+async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit, runAt, selection, schedule }) {
   const settings = { retryForMs: retryFor && retryFor * 1000, requestTimeoutMs: requestTimeout && requestTimeout * 1000, headers };
   const key = JSON.stringify([url, token, tokenFile]);
   const client = clients.get(key) ?? new Client(url, { ...settings, token, tokenFile });
@@ -37,10 +52,8 @@ async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, m
       return { jobs: (await client.submitMany((jobs ?? []).map(job))).map(receipt) };
     case "get":
       return client.get(id);
-    case "result": {
-      const { body, contentType } = await client.result(id, { signal: limit && AbortSignal.timeout(Math.ceil(limit * 1000)) });
-      return { base64: Buffer.from(body).toString("base64"), contentType };
-    }
+    case "result":
+      return withBase64(await client.result(id, { signal: limit && AbortSignal.timeout(Math.ceil(limit * 1000)) }));
     case "cancel":
       return { state: await client.cancel(id) };
     case "reschedule":
@@ -49,11 +62,26 @@ async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, m
       return { lanes: (await client.status()).lanes };
     case "count":
       return { counts: await client.count(selection) };
-    case "list": {
-      const listed = [];
-      for await (const each of client.list(selection)) listed.push(each);
-      return { jobs: listed };
+    case "list":
+      return { jobs: await items(client.list(selection)) };
+    case "outcomes":
+      return { jobs: (await items(client.outcomes(id))).map(withBase64) };
+    case "redriveAll":
+      return { changed: await client.redriveAll(selection) };
+    case "schedule": {
+      const { every, deadline, ...cron } = schedule;
+      const periodic = { ...job(jobs[0]), ...(deadline && { deadline: `${deadline}s` }) };
+      return { entries: [await client.schedule(id, periodic, { ...cron, every: every && `${every}s` })] };
     }
+    case "periodic":
+      return { entries: [await client.periodic(id)] };
+    case "listPeriodic":
+      return { entries: await items(client.listPeriodic(id)) };
+    case "unschedule":
+      await client.unschedule(id);
+      return {};
+    case "runPeriodic":
+      return { id: await client.runPeriodic(id) };
     case "cancelAll":
       return { changed: await client.cancelAll(selection) };
   }

@@ -2,8 +2,9 @@
 
 import type { CallOptions, Selection } from "./types";
 
-export const optionNames = ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group", "lane"] as const;
-const selectors = ["state", "prefix", "group", "kind", "lane"];
+const textOptions = ["priority", "group", "lane", "uniqueKey", "tag", "after"] as const;
+export const optionNames = ["runAt", "deadline", "timeout", "maxAttempts", ...textOptions] as const;
+const selectors = ["state", "prefix", "group", "kind", "lane", "tag"];
 
 export function need(condition: boolean, message: string): asserts condition {
   if (!condition) throw new TypeError(message);
@@ -33,6 +34,13 @@ export function checkId(id: string): string {
 
 export const pathOf = (id: string) => `/v1/jobs/${encodeURIComponent(checkId(id))}`;
 
+export function entryPath(name: string): string {
+  need(typeof name === "string", `the name of a periodic entry must be a string, not ${typeof name}`);
+  need(/^[A-Za-z\d][\w.:-]{0,99}$/.test(name), `the name of the periodic entry is ${JSON.stringify(name.slice(0, 110))}; ` +
+    "wanted 1 to 100 letters, digits, dashes, dots, colons or underscores, beginning with a letter or digit");
+  return `/v1/periodic/${name}`;
+}
+
 /** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */
 export function queryOf(selection: Selection, { mayBeEmpty = true } = {}): URLSearchParams {
   checkFields("a selection", selection, selectors);
@@ -60,17 +68,18 @@ export function checkHeaders(headers: Record<string, string> = {}): Record<strin
   return Object.fromEntries(checked);
 }
 
-export function checkOption(name: (typeof optionNames)[number], value: unknown): string | number {
-  if (name === "priority" || name === "group" || name === "lane") return checkValue(name, value);
+export function checkOption(name: (typeof optionNames)[number] | "every", value: unknown): string | number {
+  if (textOptions.some((option) => option === name)) return checkValue(name, value);
   if (name === "maxAttempts") {
     need(Number.isInteger(value), "maxAttempts must be an integer");
     return value as number;
   }
-  if (name !== "timeout" && is(value, "Date")) {
+  const isTime = name === "runAt" || name === "deadline";
+  if (isTime && is(value, "Date")) {
     need(!Number.isNaN(Number(value)), `${name} is an Invalid Date`);
     return (value as Date).toISOString();
   }
   need(typeof value === "string" && /^-?(\d+(\.\d+)?([nuµm]?s|m|h))+$/.test(value),
-    `${name} must be ${name === "timeout" ? "" : "a Date or "}a duration such as "90s" or "1h30m"`);
+    `${name} must be ${isTime ? "a Date or " : ""}a duration such as "90s" or "1h30m"`);
   return value;
 }

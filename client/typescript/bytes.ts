@@ -20,3 +20,6 @@ export function concat(chunks: Uint8Array[]): Bytes {
   }
   return all;
 }
+
+/** Undoes latin1. */
+export const fromLatin1 = (text: string): Bytes => Uint8Array.from(text, (each) => each.charCodeAt(0));

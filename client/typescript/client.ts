@@ -1,15 +1,17 @@
 // Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
 
 import { Temporary, temporary } from "./answer";
-import { checkOption, pathOf, queryOf, signalOf } from "./arguments";
-import { concat, decode } from "./bytes";
-import { BatchError, errorFor, RefusedError, WorkpullError } from "./errors";
+import { checkOption, entryPath, pathOf, queryOf, signalOf } from "./arguments";
+import { type Bytes, concat, decode, fromLatin1 } from "./bytes";
+import { BatchError, errorFor, IdTakenError, RefusedError, WorkpullError } from "./errors";
 import { describe, type Pending } from "./pending";
 import { refusal } from "./reply";
 import { sleep } from "./signals";
-import { batches, type Line, Submission } from "./submission";
+import { batches, entryOf, type Line, Submission } from "./submission";
 import { type Retry, slowTransfer, Transport } from "./transport";
-import type { CallOptions, ClientOptions, Counts, Job, JobInfo, Receipt, Result, Selection, State, Status } from "./types";
+import type {
+  CallOptions, ClientOptions, Counts, Job, JobInfo, JobOutcome, Periodic, PeriodicJob, Receipt, Result, Schedule, Selection, State, Status,
+} from "./types";
 
 const resultWaitMs = 20_000;
 const firstWaitMs = 250; // of a call with a signal
@@ -50,7 +52,11 @@ export class Client {
     }
   }
 
-  /** Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted. */
+  /**
+   * Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted.
+   * Of several jobs with one unique key, the last wins. A job with `after` is sent when the earlier jobs with that tag are
+   * accepted, and is refused if one of them is.
+   */
   async submitMany(jobs: Iterable<Job>, options?: CallOptions): Promise<Receipt[]> {
     const signal = signalOf(options);
     const all = [...jobs].map((job, index) => {
@@ -80,7 +86,7 @@ export class Client {
     return this.#transport.retry(signal, () => describe(id), async () => (await this.#transport.send("GET", pathOf(id), signal)).job(id));
   }
 
-  /** Waits for a job's end, and returns its result. A dead or dropped job is a RefusedError with the status 410. */
+  /** Waits for a job's end, and returns its result. A dead, dropped or replaced job is a RefusedError with the status 410. */
   async result(id: string, options?: CallOptions): Promise<Result> {
     const signal = signalOf(options);
     const path = `${pathOf(id)}/result`;
@@ -99,10 +105,7 @@ export class Client {
         });
         const tooManyWait = answer?.status === 429 && answer.error() instanceof RefusedError;
         if (!answer || tooManyWait) answer = await this.#transport.send("GET", path, signal);
-        const { status, body, contentType } = answer;
-        if (status === 200 || status === 204) {
-          return { body, contentType, text: () => decode(body), json: (): unknown => JSON.parse(decode(body)) };
-        }
+        if (answer.status === 200 || answer.status === 204) return resultOf(answer.body, answer.contentType);
         pending = answer.job(id);
       });
       if (result) return result;
@@ -131,40 +134,100 @@ export class Client {
   /** Returns the numbers of the selected jobs in each state. */
   async count(selection: Selection = {}, options?: CallOptions): Promise<Counts> {
     const signal = signalOf(options);
-    const counts: Counts = { scheduled: 0, waiting: 0, running: 0, delayed: 0, dead: 0 };
+    const query = queryOf(selection);
+    const byTagAlone = Object.keys(selection).filter((name) => name !== "state").join() === "tag";
+    const counts = { scheduled: 0, waiting: 0, running: 0, delayed: 0, dead: 0, ...(byTagAlone && { confirmed: 0, dropped: 0 }) };
     const read = (query: string) => this.#read<Part<Counts>>(`/v1/count?${query}`, "waiting", "the jobs are not counted", signal);
-    for await (const part of parts(queryOf(selection), read)) {
-      for (const state of Object.keys(counts) as (keyof Counts)[]) counts[state] += part[state];
+    for await (const part of parts(query, read)) {
+      for (const state of Object.keys(counts) as State[]) counts[state] = (counts[state] ?? 0) + (part[state] ?? 0);
     }
     return counts;
   }
 
-  /** Yields the selected jobs, and fetches them in pages as the loop goes on. It needs the role Operate. */
+  /** Yields the selected jobs, and fetches them in pages as the loop goes on. Without a tag, it needs the role Operate. */
   async *list(selection: Selection = {}, options?: CallOptions): AsyncGenerator<JobInfo, void> {
-    const signal = signalOf(options);
-    const read = (query: string) => this.#read<Part<{ jobs: JobInfo[] }>>(`/v1/jobs?${query}`, "jobs", "the list is incomplete", signal);
-    const query = queryOf(selection);
-    query.set("limit", String(pageJobs));
-    for await (const { jobs } of parts(query, read)) yield* jobs;
+    yield* this.#items<JobInfo>("/v1/jobs", "jobs", queryOf(selection), options);
   }
 
-  /** Cancels the selected jobs, and returns their number. It needs a selection that is not empty, and the role Operate. */
+  /** Yields each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs. */
+  async *outcomes(tag: string, options?: CallOptions): AsyncGenerator<JobOutcome, void> {
+    type Sent = Omit<JobOutcome, keyof Result> & { base64?: string; contentType?: string };
+    for await (const { base64, contentType, ...job } of this.#items<Sent>("/v1/outcomes", "outcomes", queryOf({ tag }), options)) {
+      yield { ...job, ...resultOf(fromLatin1(atob(base64 ?? "")), contentType ?? "") };
+    }
+  }
+
+  /** Cancels the selected jobs, and returns their number. The selection must not be empty. Without a tag, it needs the role Operate. */
   async cancelAll(selection: Selection, options?: CallOptions): Promise<number> {
-    type Changes = Part<{ changed: number }>;
-    const signal = signalOf(options);
-    let canceled = 0;
-    const cancel = (query: string) => this.#transport.retry(signal, () => `at least ${canceled} jobs are canceled`, async () => {
-      const answer = await this.#transport.send("POST", `/v1/cancel?${query}`, signal);
-      if (answer.status >= 300) canceled += answer.fields<Changes>().changed ?? 0; // a 503 counts the changes that are certain
-      return answer.having<Changes>("changed");
-    });
-    for await (const { changed } of parts(queryOf(selection, { mayBeEmpty: false }), cancel)) canceled += changed;
-    return canceled;
+    return this.#changeAll("cancel", "canceled", selection, options);
+  }
+
+  /** Like cancelAll, but runs the selected dead jobs again. With the state "delayed" or "scheduled", it runs those jobs now. */
+  async redriveAll(selection: Selection, options?: CallOptions): Promise<number> {
+    return this.#changeAll("redrive", "redriven", selection, options);
+  }
+
+  /**
+   * Creates or replaces the periodic entry with a name, and returns it. An entry keeps its next time while its schedule stays, so a
+   * program can call this at each start. An entry of the Producer's manifest is a RefusedError with the status 409.
+   */
+  async schedule(name: string, job: PeriodicJob, schedule: Schedule, options?: CallOptions): Promise<Periodic> {
+    return this.#aboutEntry<Periodic>("PUT", entryPath(name), "name", options, entryOf(job, schedule));
+  }
+
+  /** Removes a periodic entry and its waiting run. It also succeeds if there is no such entry. */
+  async unschedule(name: string, options?: CallOptions): Promise<void> {
+    await this.#aboutEntry<Periodic>("DELETE", entryPath(name), "name", options);
+  }
+
+  /** Returns a periodic entry. An unknown name is a RefusedError with the status 404. */
+  async periodic(name: string, options?: CallOptions): Promise<Periodic> {
+    return this.#aboutEntry<Periodic>("GET", entryPath(name), "name", options);
+  }
+
+  /** Yields the periodic entries whose names begin with a prefix. */
+  async *listPeriodic(prefix = "", options?: CallOptions): AsyncGenerator<Periodic, void> {
+    yield* this.#items<Periodic>("/v1/periodic", "entries", queryOf(prefix === "" ? {} : { prefix }), options);
+  }
+
+  /** Makes a run of a periodic entry now, and returns the id of that job. The entry's next time stays. */
+  async runPeriodic(name: string, options?: CallOptions): Promise<string> {
+    return (await this.#aboutEntry<JobInfo>("POST", `${entryPath(name)}/run`, "id", options)).id;
   }
 
   // `known` ends the message of a call that gives up.
   #read<T>(path: string, field: keyof T, known: string, signal?: AbortSignal): Promise<T> {
     return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("GET", path, signal)).having<T>(field));
+  }
+
+  async *#items<T>(path: string, field: "jobs" | "outcomes" | "entries", query: URLSearchParams, options?: CallOptions): AsyncGenerator<T, void> {
+    const signal = signalOf(options);
+    const read = (query: string) => this.#read<Part<Record<typeof field, T[]>>>(`${path}?${query}`, field, "the list is incomplete", signal);
+    query.set("limit", String(pageJobs));
+    for await (const part of parts(query, read)) yield* part[field];
+  }
+
+  async #changeAll(route: string, done: string, selection: Selection, options?: CallOptions): Promise<number> {
+    type Changes = Part<{ changed: number }>;
+    const signal = signalOf(options);
+    let certain = 0;
+    const change = (query: string) => this.#transport.retry(signal, () => `at least ${certain} jobs are ${done}`, async () => {
+      const answer = await this.#transport.send("POST", `/v1/${route}?${query}`, signal);
+      if (answer.status >= 300) certain += answer.fields<Changes>().changed ?? 0; // a 503 counts the changes that are certain
+      return answer.having<Changes>("changed");
+    });
+    for await (const { changed } of parts(queryOf(selection, { mayBeEmpty: false }), change)) certain += changed;
+    return certain;
+  }
+
+  async #aboutEntry<T>(method: string, path: string, field: keyof T, options?: CallOptions, body?: Bytes): Promise<T> {
+    const signal = signalOf(options);
+    const send = () => this.#transport.send(method, path, signal, body, body && { "content-type": "application/json" });
+    try {
+      return await this.#transport.retry(signal, () => "the state of the periodic entry is unknown", async () => (await send()).having<T>(field));
+    } catch (error) {
+      throw error instanceof IdTakenError ? new RefusedError(error.status, error.error, error.wanted) : error; // it is about no id
+    }
   }
 
   // Sends the undecided lines once, and notes their outcomes. It throws unless all are then decided.
@@ -198,6 +261,10 @@ export class Client {
     }
     if (cause) throw new Temporary(cause, answer);
   }
+}
+
+function resultOf(body: Bytes, contentType: string): Result {
+  return { body, contentType, text: () => decode(body), json: (): unknown => JSON.parse(decode(body)) };
 }
 
 /** Yields the answers to a selection, until one has no `next`. */

@@ -14,6 +14,7 @@ export class ReceivedJob implements RunningJob {
   readonly id: string;
   readonly attempt: number;
   readonly lastAttempt: boolean;
+  readonly after?: string;
   readonly token: string;
   readonly contentType: string;
   readonly headers = Object.create(null) as Record<string, string>; // a header can have the name "constructor"
@@ -32,12 +33,19 @@ export class ReceivedJob implements RunningJob {
     this.attempt = Number(fields.get("workpull-attempt") ?? 1);
     this.lastAttempt = fields.get("workpull-last-attempt") === "true";
     this.#timeoutAt = Number(fields.get("workpull-timeout-at")) || Infinity;
+    this.after = fields.get("workpull-after");
     this.token = fields.get("workpull-token") ?? "";
     this.contentType = fields.get("content-type") ?? "";
     for (const [name, value] of fields) {
       if (name.startsWith(prefix)) this.headers[name.slice(prefix.length)] = value;
       else if (name === "traceparent" || name === "tracestate") this.trace[name] = value;
     }
+  }
+
+  /** It is read from an id such as digest@2027-03-01T01:00:00Z. */
+  get due(): Date | undefined {
+    const time = Date.parse(/^[\w.:-]+@(\d{4}-\d\d-\d\dT[\d:.]+Z)$/.exec(this.id)?.[1] ?? "");
+    return Number.isNaN(time) ? undefined : new Date(time);
   }
 
   get signal(): AbortSignal {

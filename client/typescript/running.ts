@@ -7,6 +7,10 @@ export interface RunningJob {
   readonly attempt: number;
   /** A failure leaves the job no attempt. serve always sets it. */
   readonly lastAttempt?: boolean;
+  /** The tag that the job has waited for. */
+  readonly after?: string;
+  /** The time for which this run of a periodic entry was due. Other jobs have none. */
+  readonly due?: Date;
   /** A later run has the greater token. */
   readonly token: string;
   readonly contentType: string;

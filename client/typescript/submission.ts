@@ -2,15 +2,17 @@
 
 import { checkFields, checkHeaders, checkId, checkOption, checkValue, is, need, optionNames } from "./arguments";
 import { type Bytes, encode, latin1 } from "./bytes";
-import { IdTakenError, type RefusedError, type WorkpullError } from "./errors";
+import { IdTakenError, RefusedError, WorkpullError } from "./errors";
 import { toJson } from "./json";
 import type { Reply } from "./reply";
 import { currentTrace } from "./tracing";
-import type { Job, Receipt } from "./types";
+import type { Job, PeriodicJob, Receipt, Schedule } from "./types";
 
 const batchJobs = 1000;
 const batchBytes = 512 << 10;
 const maxHeaders = 64;
+const jobFields = ["json", "body", "id", "contentType", "headers", ...optionNames];
+const notInEntry = { id: "each run gets its own", runAt: "cron or every gives the times", uniqueKey: "its runs have one already" };
 
 export type Line = { job: Submission; bytes: Bytes };
 
@@ -22,11 +24,15 @@ export class Submission {
   readonly contentType: string;
   readonly header: Record<string, string>;
   readonly options: Record<string, string | number> = {};
+  // These three options are as the producer reads them, or empty.
+  readonly uniqueKey: string;
+  readonly tag: string;
+  readonly after: string;
   inDoubt = false; // an earlier request may have created the job
   outcome?: Receipt | WorkpullError;
 
-  constructor(job: Job) {
-    checkFields("a job", job, ["json", "body", "id", "contentType", "headers", ...optionNames]);
+  constructor(job: Job, { traced = true } = {}) {
+    checkFields("a job", job, jobFields);
     job = Object.fromEntries(Object.entries(job).filter(([name, value]) => value !== null || name === "json")) as Job; // null is absent
     need((job.json === undefined) !== (job.body === undefined), "a job needs exactly one of json and body");
     const body = job.body === undefined ? toJson(job.json, "body") : job.body;
@@ -38,10 +44,16 @@ export class Submission {
     this.contentType = checkValue("contentType", job.contentType || usual);
     this.header = checkHeaders(job.headers);
     // As a header of the request, it would be doubled by the instrumentation of fetch, and a producer would ignore both.
-    if (!this.header.traceparent && Object.keys(this.header).length <= maxHeaders - 2) Object.assign(this.header, currentTrace());
+    if (traced && !this.header.traceparent && Object.keys(this.header).length <= maxHeaders - 2) Object.assign(this.header, currentTrace());
     for (const name of optionNames) {
       if (job[name] !== undefined) this.options[name] = checkOption(name, job[name]);
     }
+    [this.uniqueKey, this.tag, this.after] = [job.uniqueKey, job.tag, job.after].map((text) => text?.trim() ?? "");
+  }
+
+  /** Whether the job is refused. A refusal that shows the job does not count, because that job exists and has ended. */
+  get missing(): boolean {
+    return this.outcome instanceof WorkpullError && !(this.outcome instanceof RefusedError && this.outcome.job);
   }
 
   headers(): Record<string, string> {
@@ -52,37 +64,88 @@ export class Submission {
   }
 
   line(): Bytes {
+    return this.encoded({ id: this.id });
+  }
+
+  /** Returns one line of JSON with the job's body, headers and options, and with some further fields. */
+  encoded(own: object): Bytes {
     const body = this.kind === "base64" ? btoa(latin1(this.body)) : new TextDecoder("utf-8", { ignoreBOM: true }).decode(this.body);
-    const fields = JSON.stringify({ id: this.id, contentType: this.contentType, header: this.header, ...this.options });
+    const fields = JSON.stringify({ ...own, contentType: this.contentType, header: this.header, ...this.options });
     return encode(`${fields.slice(0, -1)},"${this.kind}":${this.kind === "json" ? body : JSON.stringify(body)}}\n`);
   }
 
   /** Reads an answer that accepts the job. A producer also accepts other work under a known id, until it is upgraded. */
-  outcomeOf({ state, known, sameBody, warnings }: Reply): Receipt | RefusedError {
+  outcomeOf({ state, known, sameBody, warnings, replaced }: Reply): Receipt | RefusedError {
     const { id } = this;
     if (known && !sameBody) {
       const error = `the id ${JSON.stringify(id)} belongs to a job that is not shown to be the same work`;
       return Object.assign(new IdTakenError(409, error, "a new id for new work"), { id });
     }
-    const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
+    const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [], ...(replaced && { replaced }) };
     // The property is not enumerable, because programs compare receipts with objects that they build.
     return receipt.known ? Object.defineProperty(receipt, "comparison", { value: "same" }) : receipt;
   }
 }
 
+/**
+ * Divides jobs into batches. The caller decides all jobs of a batch before it takes the next.
+ * A job shares no batch with an earlier one that has its unique key or the tag that it waits for, because that one may have to be
+ * sent again. A job that waits for the tag of a refused one is refused here.
+ */
 export function* batches(jobs: Submission[]): Generator<Line[]> {
-  let lines: Line[] = [];
-  let size = 0;
+  const refusedTags = new Set<string>();
+  let batch = new Batch();
   for (const job of jobs) {
-    const bytes = job.line();
-    if (lines.length === batchJobs || (size > 0 && size + bytes.length > batchBytes)) {
-      yield lines;
-      [lines, size] = [[], 0];
+    const line = { job, bytes: job.line() };
+    if (!batch.takes(line)) {
+      yield batch.lines;
+      for (const { job: sent } of batch.lines) if (sent.missing && sent.tag) refusedTags.add(sent.tag);
+      batch = new Batch();
     }
-    lines.push({ job, bytes });
-    size += bytes.length;
+    if (!refusedTags.has(job.after)) {
+      batch.add(line);
+      continue;
+    }
+    const error = `the job waits for the tag ${JSON.stringify(job.after)}, and an earlier job with that tag was refused`;
+    job.outcome = Object.assign(new RefusedError(400, error, "this job again, after all jobs with that tag are accepted"), { id: job.id });
+    if (job.tag) refusedTags.add(job.tag);
   }
-  if (size > 0) yield lines;
+  if (batch.lines.length > 0) yield batch.lines;
+}
+
+class Batch {
+  readonly lines: Line[] = [];
+  readonly #keys = new Set<string>();
+  readonly #tags = new Set<string>();
+  #size = 0;
+
+  takes({ job, bytes }: Line): boolean {
+    const depends = this.#keys.has(job.uniqueKey) || this.#tags.has(job.after);
+    return this.lines.length === 0 || (!depends && this.lines.length < batchJobs && this.#size + bytes.length <= batchBytes);
+  }
+
+  add(line: Line): void {
+    this.lines.push(line);
+    this.#size += line.bytes.length;
+    if (line.job.uniqueKey) this.#keys.add(line.job.uniqueKey);
+    if (line.job.tag) this.#tags.add(line.job.tag);
+  }
+}
+
+/** Returns the body of the request that stores a periodic entry. */
+export function entryOf(job: PeriodicJob, schedule: Schedule): Bytes {
+  checkFields("a job", job, jobFields);
+  checkFields("a schedule", schedule, ["cron", "timeZone", "every"]);
+  const { cron, timeZone, every } = schedule;
+  need((cron === undefined) !== (every === undefined), "a periodic entry needs exactly one of cron and every");
+  for (const [name, why] of Object.entries(notInEntry)) {
+    need((job as Record<string, unknown>)[name] == null, `the job of a periodic entry has the option ${name}; wanted none, because ${why}`);
+  }
+  need(!is(job.deadline, "Date"), 'the deadline of a periodic entry is a Date; wanted a duration from each due time, such as "30m"');
+  const withBody = job.json === undefined ? { ...job, body: job.body ?? new Uint8Array() } : job;
+  return new Submission(withBody as Job, { traced: false }).encoded({
+    cron: cron && checkValue("cron", cron), timeZone: timeZone && checkValue("timeZone", timeZone), every: every && checkOption("every", every),
+  });
 }
 
 /** Returns a UUID of version 7. It begins with the time, which keeps the queue's index fast. */

@@ -18,7 +18,43 @@ export type Job = ({ json: unknown; body?: undefined } | { body: string | Uint8A
   group?: string;
   /** Without it, the header `kind` decides. */
   lane?: string;
+  /** The job replaces a waiting one with this key, and waits for a running one. */
+  uniqueKey?: string;
+  /** Names a set of jobs. */
+  tag?: string;
+  /** A tag. The job waits until all jobs with it have ended. */
+  after?: string;
 };
+
+/** The job of a periodic entry. It needs no body. */
+export interface PeriodicJob extends Omit<Job, "id" | "runAt" | "deadline" | "uniqueKey"> {
+  /** A duration from each due time, such as "30m". */
+  deadline?: string;
+}
+
+/** When a periodic entry is due. `cron` has five fields, and its zone defaults to UTC. `every` is a duration, such as "15m". */
+export type Schedule = { cron: string; timeZone?: string; every?: undefined } | { every: string; cron?: undefined; timeZone?: undefined };
+
+/** A periodic entry, as the producer sends it. Times are in RFC 3339. */
+export interface Periodic {
+  name: string;
+  cron?: string;
+  timeZone?: string;
+  every?: string;
+  /** It is in the Producer's manifest, so clients cannot replace or remove it. */
+  manifest?: boolean;
+  kind?: string;
+  lane: string;
+  next?: string;
+  /** The id of the run that a worker has. */
+  running?: string;
+  /** The id of the run that waits. */
+  waiting?: string;
+  lastOutcome?: { id: string; outcome: "succeeded" | "failed" | "dead" | "expired" | "canceled"; time: string; reason?: string };
+  lastSuccess?: string;
+  failingSince?: string;
+  skipped: number;
+}
 
 export type State = "scheduled" | "waiting" | "running" | "delayed" | "dead" | "confirmed" | "dropped";
 
@@ -32,12 +68,14 @@ export interface Receipt {
   /** The id had the same job before the call. */
   known: boolean;
   warnings: string[];
+  /** The id of the waiting job with the same unique key, if this job has taken its place. */
+  replaced?: string;
   /** It is "same" if the id was known. It is not enumerable. */
   readonly comparison?: Comparison;
 }
 
 /** A job's fields, as the producer sends them. Times are in RFC 3339. */
-export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority" | "group"> {
+export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority" | "group" | "uniqueKey" | "tag" | "after"> {
   id: string;
   state: State;
   detail?: string;
@@ -65,19 +103,22 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
 
 /** Selects the jobs that match each of its fields. A field that is present must have a value. */
 export interface Selection {
-  /** Without it, confirmed and dropped jobs are left out. Only `list` can select those. */
+  /** Without it, confirmed and dropped jobs are left out, except in the count of a tag. */
   state?: State;
   /** The beginning of the id. */
   prefix?: string;
   group?: string;
   kind?: string;
   lane?: string;
+  tag?: string;
 }
 
-/** The numbers of unfinished and dead jobs in each state. */
-export type Counts = Record<Exclude<State, "confirmed" | "dropped">, number>;
+type Held = Record<Exclude<State, "confirmed" | "dropped">, number>;
 
-interface Totals extends Counts {
+/** The numbers of jobs in each state. Only a selection by tag alone, or by tag and state, has `confirmed` and `dropped`. */
+export type Counts = Held & { confirmed?: number; dropped?: number };
+
+interface Totals extends Held {
   accepted: number;
   confirmed: number;
   rejected: number;
@@ -126,6 +167,18 @@ export interface Result {
   /** Decodes the body as UTF-8. */
   text(): string;
   json(): unknown;
+}
+
+/** One job of a tag, with its result. The body is empty unless the job is confirmed, and its handler returned something. */
+export interface JobOutcome extends Result {
+  id: string;
+  state: State;
+  detail?: string;
+  kind?: string;
+  /** The last error of a dead or delayed job. */
+  reason?: string;
+  /** Why the result of a confirmed job is missing, although its handler returned one. */
+  resultError?: string;
 }
 
 export interface ClientOptions {

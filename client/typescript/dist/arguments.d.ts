@@ -1,5 +1,5 @@
 import type { CallOptions, Selection } from "./types";
-export declare const optionNames: readonly ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group", "lane"];
+export declare const optionNames: readonly ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group", "lane", "uniqueKey", "tag", "after"];
 export declare function need(condition: boolean, message: string): asserts condition;
 /** Unlike instanceof, it also knows the values of another realm, such as Jest's. */
 export declare const is: (value: unknown, type: string) => boolean;
@@ -7,6 +7,7 @@ export declare function checkFields(what: string, value: object, known: string[]
 export declare function signalOf(options?: CallOptions): AbortSignal | undefined;
 export declare function checkId(id: string): string;
 export declare const pathOf: (id: string) => string;
+export declare function entryPath(name: string): string;
 /** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */
 export declare function queryOf(selection: Selection, { mayBeEmpty }?: {
     mayBeEmpty?: boolean | undefined;
@@ -14,4 +15,4 @@ export declare function queryOf(selection: Selection, { mayBeEmpty }?: {
 /** Checks a header's value. The errors do not quote it, because it may be a secret. */
 export declare function checkValue(name: string, value: unknown): string;
 export declare function checkHeaders(headers?: Record<string, string>): Record<string, string>;
-export declare function checkOption(name: (typeof optionNames)[number], value: unknown): string | number;
+export declare function checkOption(name: (typeof optionNames)[number] | "every", value: unknown): string | number;

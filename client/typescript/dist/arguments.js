@@ -6,12 +6,14 @@ exports.need = need;
 exports.checkFields = checkFields;
 exports.signalOf = signalOf;
 exports.checkId = checkId;
+exports.entryPath = entryPath;
 exports.queryOf = queryOf;
 exports.checkValue = checkValue;
 exports.checkHeaders = checkHeaders;
 exports.checkOption = checkOption;
-exports.optionNames = ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group", "lane"];
-const selectors = ["state", "prefix", "group", "kind", "lane"];
+const textOptions = ["priority", "group", "lane", "uniqueKey", "tag", "after"];
+exports.optionNames = ["runAt", "deadline", "timeout", "maxAttempts", ...textOptions];
+const selectors = ["state", "prefix", "group", "kind", "lane", "tag"];
 function need(condition, message) {
     if (!condition)
         throw new TypeError(message);
@@ -37,6 +39,12 @@ function checkId(id) {
 }
 const pathOf = (id) => `/v1/jobs/${encodeURIComponent(checkId(id))}`;
 exports.pathOf = pathOf;
+function entryPath(name) {
+    need(typeof name === "string", `the name of a periodic entry must be a string, not ${typeof name}`);
+    need(/^[A-Za-z\d][\w.:-]{0,99}$/.test(name), `the name of the periodic entry is ${JSON.stringify(name.slice(0, 110))}; ` +
+        "wanted 1 to 100 letters, digits, dashes, dots, colons or underscores, beginning with a letter or digit");
+    return `/v1/periodic/${name}`;
+}
 /** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */
 function queryOf(selection, { mayBeEmpty = true } = {}) {
     checkFields("a selection", selection, selectors);
@@ -62,16 +70,17 @@ function checkHeaders(headers = {}) {
     return Object.fromEntries(checked);
 }
 function checkOption(name, value) {
-    if (name === "priority" || name === "group" || name === "lane")
+    if (textOptions.some((option) => option === name))
         return checkValue(name, value);
     if (name === "maxAttempts") {
         need(Number.isInteger(value), "maxAttempts must be an integer");
         return value;
     }
-    if (name !== "timeout" && (0, exports.is)(value, "Date")) {
+    const isTime = name === "runAt" || name === "deadline";
+    if (isTime && (0, exports.is)(value, "Date")) {
         need(!Number.isNaN(Number(value)), `${name} is an Invalid Date`);
         return value.toISOString();
     }
-    need(typeof value === "string" && /^-?(\d+(\.\d+)?([nuµm]?s|m|h))+$/.test(value), `${name} must be ${name === "timeout" ? "" : "a Date or "}a duration such as "90s" or "1h30m"`);
+    need(typeof value === "string" && /^-?(\d+(\.\d+)?([nuµm]?s|m|h))+$/.test(value), `${name} must be ${isTime ? "a Date or " : ""}a duration such as "90s" or "1h30m"`);
     return value;
 }

@@ -3,3 +3,5 @@ export declare const encode: (text: string) => Uint8Array<ArrayBuffer>;
 export declare const decode: (bytes: Uint8Array) => string;
 export declare function latin1(bytes: Uint8Array): string;
 export declare function concat(chunks: Uint8Array[]): Bytes;
+/** Undoes latin1. */
+export declare const fromLatin1: (text: string) => Bytes;

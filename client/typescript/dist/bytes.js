@@ -1,7 +1,7 @@
 "use strict";
 // Converts between text and bytes, and joins bytes.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.decode = exports.encode = void 0;
+exports.fromLatin1 = exports.decode = exports.encode = void 0;
 exports.latin1 = latin1;
 exports.concat = concat;
 const encode = (text) => new TextEncoder().encode(text);
@@ -23,3 +23,6 @@ function concat(chunks) {
     }
     return all;
 }
+/** Undoes latin1. */
+const fromLatin1 = (text) => Uint8Array.from(text, (each) => each.charCodeAt(0));
+exports.fromLatin1 = fromLatin1;

@@ -1,15 +1,19 @@
-import type { CallOptions, ClientOptions, Counts, Job, JobInfo, Receipt, Result, Selection, State, Status } from "./types";
+import type { CallOptions, ClientOptions, Counts, Job, JobInfo, JobOutcome, Periodic, PeriodicJob, Receipt, Result, Schedule, Selection, State, Status } from "./types";
 /** Calls one producer. A call rejects with a TypeError before it sends anything, and with a WorkpullError afterwards. */
 export declare class Client {
     #private;
     constructor(url: string | URL, options?: ClientOptions);
     /** Submits a job, and resolves when it is accepted. */
     submit(job: Job, options?: CallOptions): Promise<Receipt>;
-    /** Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted. */
+    /**
+     * Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted.
+     * Of several jobs with one unique key, the last wins. A job with `after` is sent when the earlier jobs with that tag are
+     * accepted, and is refused if one of them is.
+     */
     submitMany(jobs: Iterable<Job>, options?: CallOptions): Promise<Receipt[]>;
     /** Returns a job's fields. An unknown id is a RefusedError with the status 404. */
     get(id: string, options?: CallOptions): Promise<JobInfo>;
-    /** Waits for a job's end, and returns its result. A dead or dropped job is a RefusedError with the status 410. */
+    /** Waits for a job's end, and returns its result. A dead, dropped or replaced job is a RefusedError with the status 410. */
     result(id: string, options?: CallOptions): Promise<Result>;
     /** Cancels a job. It returns the state: "dropped", or "running" until the handler stops. */
     cancel(id: string, options?: CallOptions): Promise<State>;
@@ -19,8 +23,25 @@ export declare class Client {
     status(options?: CallOptions): Promise<Status>;
     /** Returns the numbers of the selected jobs in each state. */
     count(selection?: Selection, options?: CallOptions): Promise<Counts>;
-    /** Yields the selected jobs, and fetches them in pages as the loop goes on. It needs the role Operate. */
+    /** Yields the selected jobs, and fetches them in pages as the loop goes on. Without a tag, it needs the role Operate. */
     list(selection?: Selection, options?: CallOptions): AsyncGenerator<JobInfo, void>;
-    /** Cancels the selected jobs, and returns their number. It needs a selection that is not empty, and the role Operate. */
+    /** Yields each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs. */
+    outcomes(tag: string, options?: CallOptions): AsyncGenerator<JobOutcome, void>;
+    /** Cancels the selected jobs, and returns their number. The selection must not be empty. Without a tag, it needs the role Operate. */
     cancelAll(selection: Selection, options?: CallOptions): Promise<number>;
+    /** Like cancelAll, but runs the selected dead jobs again. With the state "delayed" or "scheduled", it runs those jobs now. */
+    redriveAll(selection: Selection, options?: CallOptions): Promise<number>;
+    /**
+     * Creates or replaces the periodic entry with a name, and returns it. An entry keeps its next time while its schedule stays, so a
+     * program can call this at each start. An entry of the Producer's manifest is a RefusedError with the status 409.
+     */
+    schedule(name: string, job: PeriodicJob, schedule: Schedule, options?: CallOptions): Promise<Periodic>;
+    /** Removes a periodic entry and its waiting run. It also succeeds if there is no such entry. */
+    unschedule(name: string, options?: CallOptions): Promise<void>;
+    /** Returns a periodic entry. An unknown name is a RefusedError with the status 404. */
+    periodic(name: string, options?: CallOptions): Promise<Periodic>;
+    /** Yields the periodic entries whose names begin with a prefix. */
+    listPeriodic(prefix?: string, options?: CallOptions): AsyncGenerator<Periodic, void>;
+    /** Makes a run of a periodic entry now, and returns the id of that job. The entry's next time stays. */
+    runPeriodic(name: string, options?: CallOptions): Promise<string>;
 }

@@ -46,7 +46,11 @@ class Client {
             throw error;
         }
     }
-    /** Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted. */
+    /**
+     * Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted.
+     * Of several jobs with one unique key, the last wins. A job with `after` is sent when the earlier jobs with that tag are
+     * accepted, and is refused if one of them is.
+     */
     async submitMany(jobs, options) {
         const signal = (0, arguments_1.signalOf)(options);
         const all = [...jobs].map((job, index) => {
@@ -78,7 +82,7 @@ class Client {
         const signal = (0, arguments_1.signalOf)(options);
         return this.#transport.retry(signal, () => (0, pending_1.describe)(id), async () => (await this.#transport.send("GET", (0, arguments_1.pathOf)(id), signal)).job(id));
     }
-    /** Waits for a job's end, and returns its result. A dead or dropped job is a RefusedError with the status 410. */
+    /** Waits for a job's end, and returns its result. A dead, dropped or replaced job is a RefusedError with the status 410. */
     async result(id, options) {
         const signal = (0, arguments_1.signalOf)(options);
         const path = `${(0, arguments_1.pathOf)(id)}/result`;
@@ -98,10 +102,8 @@ class Client {
                 const tooManyWait = answer?.status === 429 && answer.error() instanceof errors_1.RefusedError;
                 if (!answer || tooManyWait)
                     answer = await this.#transport.send("GET", path, signal);
-                const { status, body, contentType } = answer;
-                if (status === 200 || status === 204) {
-                    return { body, contentType, text: () => (0, bytes_1.decode)(body), json: () => JSON.parse((0, bytes_1.decode)(body)) };
-                }
+                if (answer.status === 200 || answer.status === 204)
+                    return resultOf(answer.body, answer.contentType);
                 pending = answer.job(id);
             });
             if (result)
@@ -127,40 +129,90 @@ class Client {
     /** Returns the numbers of the selected jobs in each state. */
     async count(selection = {}, options) {
         const signal = (0, arguments_1.signalOf)(options);
-        const counts = { scheduled: 0, waiting: 0, running: 0, delayed: 0, dead: 0 };
+        const query = (0, arguments_1.queryOf)(selection);
+        const byTagAlone = Object.keys(selection).filter((name) => name !== "state").join() === "tag";
+        const counts = { scheduled: 0, waiting: 0, running: 0, delayed: 0, dead: 0, ...(byTagAlone && { confirmed: 0, dropped: 0 }) };
         const read = (query) => this.#read(`/v1/count?${query}`, "waiting", "the jobs are not counted", signal);
-        for await (const part of parts((0, arguments_1.queryOf)(selection), read)) {
+        for await (const part of parts(query, read)) {
             for (const state of Object.keys(counts))
-                counts[state] += part[state];
+                counts[state] = (counts[state] ?? 0) + (part[state] ?? 0);
         }
         return counts;
     }
-    /** Yields the selected jobs, and fetches them in pages as the loop goes on. It needs the role Operate. */
+    /** Yields the selected jobs, and fetches them in pages as the loop goes on. Without a tag, it needs the role Operate. */
     async *list(selection = {}, options) {
-        const signal = (0, arguments_1.signalOf)(options);
-        const read = (query) => this.#read(`/v1/jobs?${query}`, "jobs", "the list is incomplete", signal);
-        const query = (0, arguments_1.queryOf)(selection);
-        query.set("limit", String(pageJobs));
-        for await (const { jobs } of parts(query, read))
-            yield* jobs;
+        yield* this.#items("/v1/jobs", "jobs", (0, arguments_1.queryOf)(selection), options);
     }
-    /** Cancels the selected jobs, and returns their number. It needs a selection that is not empty, and the role Operate. */
+    /** Yields each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs. */
+    async *outcomes(tag, options) {
+        for await (const { base64, contentType, ...job } of this.#items("/v1/outcomes", "outcomes", (0, arguments_1.queryOf)({ tag }), options)) {
+            yield { ...job, ...resultOf((0, bytes_1.fromLatin1)(atob(base64 ?? "")), contentType ?? "") };
+        }
+    }
+    /** Cancels the selected jobs, and returns their number. The selection must not be empty. Without a tag, it needs the role Operate. */
     async cancelAll(selection, options) {
-        const signal = (0, arguments_1.signalOf)(options);
-        let canceled = 0;
-        const cancel = (query) => this.#transport.retry(signal, () => `at least ${canceled} jobs are canceled`, async () => {
-            const answer = await this.#transport.send("POST", `/v1/cancel?${query}`, signal);
-            if (answer.status >= 300)
-                canceled += answer.fields().changed ?? 0; // a 503 counts the changes that are certain
-            return answer.having("changed");
-        });
-        for await (const { changed } of parts((0, arguments_1.queryOf)(selection, { mayBeEmpty: false }), cancel))
-            canceled += changed;
-        return canceled;
+        return this.#changeAll("cancel", "canceled", selection, options);
+    }
+    /** Like cancelAll, but runs the selected dead jobs again. With the state "delayed" or "scheduled", it runs those jobs now. */
+    async redriveAll(selection, options) {
+        return this.#changeAll("redrive", "redriven", selection, options);
+    }
+    /**
+     * Creates or replaces the periodic entry with a name, and returns it. An entry keeps its next time while its schedule stays, so a
+     * program can call this at each start. An entry of the Producer's manifest is a RefusedError with the status 409.
+     */
+    async schedule(name, job, schedule, options) {
+        return this.#aboutEntry("PUT", (0, arguments_1.entryPath)(name), "name", options, (0, submission_1.entryOf)(job, schedule));
+    }
+    /** Removes a periodic entry and its waiting run. It also succeeds if there is no such entry. */
+    async unschedule(name, options) {
+        await this.#aboutEntry("DELETE", (0, arguments_1.entryPath)(name), "name", options);
+    }
+    /** Returns a periodic entry. An unknown name is a RefusedError with the status 404. */
+    async periodic(name, options) {
+        return this.#aboutEntry("GET", (0, arguments_1.entryPath)(name), "name", options);
+    }
+    /** Yields the periodic entries whose names begin with a prefix. */
+    async *listPeriodic(prefix = "", options) {
+        yield* this.#items("/v1/periodic", "entries", (0, arguments_1.queryOf)(prefix === "" ? {} : { prefix }), options);
+    }
+    /** Makes a run of a periodic entry now, and returns the id of that job. The entry's next time stays. */
+    async runPeriodic(name, options) {
+        return (await this.#aboutEntry("POST", `${(0, arguments_1.entryPath)(name)}/run`, "id", options)).id;
     }
     // `known` ends the message of a call that gives up.
     #read(path, field, known, signal) {
         return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("GET", path, signal)).having(field));
+    }
+    async *#items(path, field, query, options) {
+        const signal = (0, arguments_1.signalOf)(options);
+        const read = (query) => this.#read(`${path}?${query}`, field, "the list is incomplete", signal);
+        query.set("limit", String(pageJobs));
+        for await (const part of parts(query, read))
+            yield* part[field];
+    }
+    async #changeAll(route, done, selection, options) {
+        const signal = (0, arguments_1.signalOf)(options);
+        let certain = 0;
+        const change = (query) => this.#transport.retry(signal, () => `at least ${certain} jobs are ${done}`, async () => {
+            const answer = await this.#transport.send("POST", `/v1/${route}?${query}`, signal);
+            if (answer.status >= 300)
+                certain += answer.fields().changed ?? 0; // a 503 counts the changes that are certain
+            return answer.having("changed");
+        });
+        for await (const { changed } of parts((0, arguments_1.queryOf)(selection, { mayBeEmpty: false }), change))
+            certain += changed;
+        return certain;
+    }
+    async #aboutEntry(method, path, field, options, body) {
+        const signal = (0, arguments_1.signalOf)(options);
+        const send = () => this.#transport.send(method, path, signal, body, body && { "content-type": "application/json" });
+        try {
+            return await this.#transport.retry(signal, () => "the state of the periodic entry is unknown", async () => (await send()).having(field));
+        }
+        catch (error) {
+            throw error instanceof errors_1.IdTakenError ? new errors_1.RefusedError(error.status, error.error, error.wanted) : error; // it is about no id
+        }
     }
     // Sends the undecided lines once, and notes their outcomes. It throws unless all are then decided.
     async #sendBatch(lines, retry, signal) {
@@ -199,6 +251,9 @@ class Client {
     }
 }
 exports.Client = Client;
+function resultOf(body, contentType) {
+    return { body, contentType, text: () => (0, bytes_1.decode)(body), json: () => JSON.parse((0, bytes_1.decode)(body)) };
+}
 /** Yields the answers to a selection, until one has no `next`. */
 async function* parts(query, ask) {
     for (;;) {

@@ -16,7 +16,10 @@ export declare class RefusedError extends WorkpullError {
     /** It is "different" for an IdTakenError, and "same" for the submission of a dead or dropped job. */
     get comparison(): Comparison | undefined;
 }
-/** The id belongs to other work: a job with another body, kind or group. The submitted job does not run, so give it a new id. */
+/**
+ * The id belongs to other work: a job with another body, kind, group, uniqueKey, tag or after.
+ * The submitted job does not run, so give it a new id.
+ */
 export declare class IdTakenError extends RefusedError {
     name: string;
 }

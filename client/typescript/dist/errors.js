@@ -24,11 +24,14 @@ class RefusedError extends WorkpullError {
     }
     /** It is "different" for an IdTakenError, and "same" for the submission of a dead or dropped job. */
     get comparison() {
-        return this.status !== 409 ? undefined : !this.job ? "different" : "known" in this.job ? "same" : undefined;
+        return this instanceof IdTakenError ? "different" : this.status === 409 && this.job && "known" in this.job ? "same" : undefined;
     }
 }
 exports.RefusedError = RefusedError;
-/** The id belongs to other work: a job with another body, kind or group. The submitted job does not run, so give it a new id. */
+/**
+ * The id belongs to other work: a job with another body, kind, group, uniqueKey, tag or after.
+ * The submitted job does not run, so give it a new id.
+ */
 class IdTakenError extends RefusedError {
     name = "IdTakenError";
 }

@@ -7,12 +7,15 @@ export declare class ReceivedJob implements RunningJob {
     readonly id: string;
     readonly attempt: number;
     readonly lastAttempt: boolean;
+    readonly after?: string;
     readonly token: string;
     readonly contentType: string;
     readonly headers: Record<string, string>;
     readonly trace: RunningJob["trace"];
     [progressKey]?: ProgressBuffer;
     constructor(fields: Map<string, string>, body: Uint8Array);
+    /** It is read from an id such as digest@2027-03-01T01:00:00Z. */
+    get due(): Date | undefined;
     get signal(): AbortSignal;
     /** In milliseconds since 1970, or Infinity. */
     get timeoutAt(): number;

@@ -13,6 +13,7 @@ class ReceivedJob {
     id;
     attempt;
     lastAttempt;
+    after;
     token;
     contentType;
     headers = Object.create(null); // a header can have the name "constructor"
@@ -31,6 +32,7 @@ class ReceivedJob {
         this.attempt = Number(fields.get("workpull-attempt") ?? 1);
         this.lastAttempt = fields.get("workpull-last-attempt") === "true";
         this.#timeoutAt = Number(fields.get("workpull-timeout-at")) || Infinity;
+        this.after = fields.get("workpull-after");
         this.token = fields.get("workpull-token") ?? "";
         this.contentType = fields.get("content-type") ?? "";
         for (const [name, value] of fields) {
@@ -39,6 +41,11 @@ class ReceivedJob {
             else if (name === "traceparent" || name === "tracestate")
                 this.trace[name] = value;
         }
+    }
+    /** It is read from an id such as digest@2027-03-01T01:00:00Z. */
+    get due() {
+        const time = Date.parse(/^[\w.:-]+@(\d{4}-\d\d-\d\dT[\d:.]+Z)$/.exec(this.id)?.[1] ?? "");
+        return Number.isNaN(time) ? undefined : new Date(time);
     }
     get signal() {
         this.#cancellation ??= new AbortController();

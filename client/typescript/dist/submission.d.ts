@@ -1,7 +1,7 @@
 import { type Bytes } from "./bytes";
-import { type RefusedError, type WorkpullError } from "./errors";
+import { RefusedError, WorkpullError } from "./errors";
 import type { Reply } from "./reply";
-import type { Job, Receipt } from "./types";
+import type { Job, PeriodicJob, Receipt, Schedule } from "./types";
 export type Line = {
     job: Submission;
     bytes: Bytes;
@@ -14,12 +14,28 @@ export declare class Submission {
     readonly contentType: string;
     readonly header: Record<string, string>;
     readonly options: Record<string, string | number>;
+    readonly uniqueKey: string;
+    readonly tag: string;
+    readonly after: string;
     inDoubt: boolean;
     outcome?: Receipt | WorkpullError;
-    constructor(job: Job);
+    constructor(job: Job, { traced }?: {
+        traced?: boolean | undefined;
+    });
+    /** Whether the job is refused. A refusal that shows the job does not count, because that job exists and has ended. */
+    get missing(): boolean;
     headers(): Record<string, string>;
     line(): Bytes;
+    /** Returns one line of JSON with the job's body, headers and options, and with some further fields. */
+    encoded(own: object): Bytes;
     /** Reads an answer that accepts the job. A producer also accepts other work under a known id, until it is upgraded. */
-    outcomeOf({ state, known, sameBody, warnings }: Reply): Receipt | RefusedError;
+    outcomeOf({ state, known, sameBody, warnings, replaced }: Reply): Receipt | RefusedError;
 }
+/**
+ * Divides jobs into batches. The caller decides all jobs of a batch before it takes the next.
+ * A job shares no batch with an earlier one that has its unique key or the tag that it waits for, because that one may have to be
+ * sent again. A job that waits for the tag of a refused one is refused here.
+ */
 export declare function batches(jobs: Submission[]): Generator<Line[]>;
+/** Returns the body of the request that stores a periodic entry. */
+export declare function entryOf(job: PeriodicJob, schedule: Schedule): Bytes;

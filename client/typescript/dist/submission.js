@@ -3,6 +3,7 @@
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.Submission = void 0;
 exports.batches = batches;
+exports.entryOf = entryOf;
 const arguments_1 = require("./arguments");
 const bytes_1 = require("./bytes");
 const errors_1 = require("./errors");
@@ -11,6 +12,8 @@ const tracing_1 = require("./tracing");
 const batchJobs = 1000;
 const batchBytes = 512 << 10;
 const maxHeaders = 64;
+const jobFields = ["json", "body", "id", "contentType", "headers", ...arguments_1.optionNames];
+const notInEntry = { id: "each run gets its own", runAt: "cron or every gives the times", uniqueKey: "its runs have one already" };
 /** A checked and encoded job, and what a call has learned about it. */
 class Submission {
     id;
@@ -19,10 +22,14 @@ class Submission {
     contentType;
     header;
     options = {};
+    // These three options are as the producer reads them, or empty.
+    uniqueKey;
+    tag;
+    after;
     inDoubt = false; // an earlier request may have created the job
     outcome;
-    constructor(job) {
-        (0, arguments_1.checkFields)("a job", job, ["json", "body", "id", "contentType", "headers", ...arguments_1.optionNames]);
+    constructor(job, { traced = true } = {}) {
+        (0, arguments_1.checkFields)("a job", job, jobFields);
         job = Object.fromEntries(Object.entries(job).filter(([name, value]) => value !== null || name === "json")); // null is absent
         (0, arguments_1.need)((job.json === undefined) !== (job.body === undefined), "a job needs exactly one of json and body");
         const body = job.body === undefined ? (0, json_1.toJson)(job.json, "body") : job.body;
@@ -34,12 +41,17 @@ class Submission {
         this.contentType = (0, arguments_1.checkValue)("contentType", job.contentType || usual);
         this.header = (0, arguments_1.checkHeaders)(job.headers);
         // As a header of the request, it would be doubled by the instrumentation of fetch, and a producer would ignore both.
-        if (!this.header.traceparent && Object.keys(this.header).length <= maxHeaders - 2)
+        if (traced && !this.header.traceparent && Object.keys(this.header).length <= maxHeaders - 2)
             Object.assign(this.header, (0, tracing_1.currentTrace)());
         for (const name of arguments_1.optionNames) {
             if (job[name] !== undefined)
                 this.options[name] = (0, arguments_1.checkOption)(name, job[name]);
         }
+        [this.uniqueKey, this.tag, this.after] = [job.uniqueKey, job.tag, job.after].map((text) => text?.trim() ?? "");
+    }
+    /** Whether the job is refused. A refusal that shows the job does not count, because that job exists and has ended. */
+    get missing() {
+        return this.outcome instanceof errors_1.WorkpullError && !(this.outcome instanceof errors_1.RefusedError && this.outcome.job);
     }
     headers() {
         const headers = this.contentType ? { "content-type": this.contentType } : {};
@@ -50,37 +62,88 @@ class Submission {
         return headers;
     }
     line() {
+        return this.encoded({ id: this.id });
+    }
+    /** Returns one line of JSON with the job's body, headers and options, and with some further fields. */
+    encoded(own) {
         const body = this.kind === "base64" ? btoa((0, bytes_1.latin1)(this.body)) : new TextDecoder("utf-8", { ignoreBOM: true }).decode(this.body);
-        const fields = JSON.stringify({ id: this.id, contentType: this.contentType, header: this.header, ...this.options });
+        const fields = JSON.stringify({ ...own, contentType: this.contentType, header: this.header, ...this.options });
         return (0, bytes_1.encode)(`${fields.slice(0, -1)},"${this.kind}":${this.kind === "json" ? body : JSON.stringify(body)}}\n`);
     }
     /** Reads an answer that accepts the job. A producer also accepts other work under a known id, until it is upgraded. */
-    outcomeOf({ state, known, sameBody, warnings }) {
+    outcomeOf({ state, known, sameBody, warnings, replaced }) {
         const { id } = this;
         if (known && !sameBody) {
             const error = `the id ${JSON.stringify(id)} belongs to a job that is not shown to be the same work`;
             return Object.assign(new errors_1.IdTakenError(409, error, "a new id for new work"), { id });
         }
-        const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
+        const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [], ...(replaced && { replaced }) };
         // The property is not enumerable, because programs compare receipts with objects that they build.
         return receipt.known ? Object.defineProperty(receipt, "comparison", { value: "same" }) : receipt;
     }
 }
 exports.Submission = Submission;
+/**
+ * Divides jobs into batches. The caller decides all jobs of a batch before it takes the next.
+ * A job shares no batch with an earlier one that has its unique key or the tag that it waits for, because that one may have to be
+ * sent again. A job that waits for the tag of a refused one is refused here.
+ */
 function* batches(jobs) {
-    let lines = [];
-    let size = 0;
+    const refusedTags = new Set();
+    let batch = new Batch();
     for (const job of jobs) {
-        const bytes = job.line();
-        if (lines.length === batchJobs || (size > 0 && size + bytes.length > batchBytes)) {
-            yield lines;
-            [lines, size] = [[], 0];
+        const line = { job, bytes: job.line() };
+        if (!batch.takes(line)) {
+            yield batch.lines;
+            for (const { job: sent } of batch.lines)
+                if (sent.missing && sent.tag)
+                    refusedTags.add(sent.tag);
+            batch = new Batch();
         }
-        lines.push({ job, bytes });
-        size += bytes.length;
+        if (!refusedTags.has(job.after)) {
+            batch.add(line);
+            continue;
+        }
+        const error = `the job waits for the tag ${JSON.stringify(job.after)}, and an earlier job with that tag was refused`;
+        job.outcome = Object.assign(new errors_1.RefusedError(400, error, "this job again, after all jobs with that tag are accepted"), { id: job.id });
+        if (job.tag)
+            refusedTags.add(job.tag);
     }
-    if (size > 0)
-        yield lines;
+    if (batch.lines.length > 0)
+        yield batch.lines;
+}
+class Batch {
+    lines = [];
+    #keys = new Set();
+    #tags = new Set();
+    #size = 0;
+    takes({ job, bytes }) {
+        const depends = this.#keys.has(job.uniqueKey) || this.#tags.has(job.after);
+        return this.lines.length === 0 || (!depends && this.lines.length < batchJobs && this.#size + bytes.length <= batchBytes);
+    }
+    add(line) {
+        this.lines.push(line);
+        this.#size += line.bytes.length;
+        if (line.job.uniqueKey)
+            this.#keys.add(line.job.uniqueKey);
+        if (line.job.tag)
+            this.#tags.add(line.job.tag);
+    }
+}
+/** Returns the body of the request that stores a periodic entry. */
+function entryOf(job, schedule) {
+    (0, arguments_1.checkFields)("a job", job, jobFields);
+    (0, arguments_1.checkFields)("a schedule", schedule, ["cron", "timeZone", "every"]);
+    const { cron, timeZone, every } = schedule;
+    (0, arguments_1.need)((cron === undefined) !== (every === undefined), "a periodic entry needs exactly one of cron and every");
+    for (const [name, why] of Object.entries(notInEntry)) {
+        (0, arguments_1.need)(job[name] == null, `the job of a periodic entry has the option ${name}; wanted none, because ${why}`);
+    }
+    (0, arguments_1.need)(!(0, arguments_1.is)(job.deadline, "Date"), 'the deadline of a periodic entry is a Date; wanted a duration from each due time, such as "30m"');
+    const withBody = job.json === undefined ? { ...job, body: job.body ?? new Uint8Array() } : job;
+    return new Submission(withBody, { traced: false }).encoded({
+        cron: cron && (0, arguments_1.checkValue)("cron", cron), timeZone: timeZone && (0, arguments_1.checkValue)("timeZone", timeZone), every: every && (0, arguments_1.checkOption)("every", every),
+    });
 }
 /** Returns a UUID of version 7. It begins with the time, which keeps the queue's index fast. */
 function newId() {

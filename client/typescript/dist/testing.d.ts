@@ -25,7 +25,8 @@ export interface RunOptions {
 export declare function runJob(handler: Handler, job: Job, options?: RunOptions): Promise<Outcome>;
 /**
  * Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
- * A job runs when its result is asked for, or in runAll. Both need the handler.
+ * A job runs when its result is asked for, or in runAll. Both need the handler. A job with `after` lets the other jobs run
+ * until its tag has ended. A periodic entry makes a run only in runPeriodic.
  * A job is in the lane that it names, and otherwise in the lane "default".
  */
 export declare class FakeClient extends Client {

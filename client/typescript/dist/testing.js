@@ -7,12 +7,23 @@ const bytes_1 = require("./bytes");
 const client_1 = require("./client");
 const received_1 = require("./received");
 const run_1 = require("./run");
+/** The options that a FakeClient keeps, and their headers. */
+const keptOptions = { group: "workpull-group", lane: "workpull-lane", uniqueKey: "workpull-unique-key", tag: "workpull-tag", after: "workpull-after" };
 const states = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
 const jobStates = { confirmed: "confirmed", failed: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" };
 const stateOf = ({ outcome, running }) => (outcome ? jobStates[outcome.state] : running ? "running" : "waiting");
 function infoOf(id, entry) {
-    const [kind, group, lane] = ["header-kind", "group", "lane"].map((name) => entry.fields.get(`workpull-${name}`));
-    return { id, state: stateOf(entry), reason: entry.outcome?.reason, kind, group, lane: lane === "default" ? undefined : lane };
+    const kept = Object.fromEntries(Object.entries(keptOptions).map(([name, header]) => [name, entry.fields.get(header)]));
+    const [kind, detail] = [entry.fields.get("workpull-header-kind"), entry.replaced ? "replaced" : undefined];
+    return { id, state: stateOf(entry), detail, reason: entry.outcome?.reason, kind, ...kept, lane: kept.lane === "default" ? undefined : kept.lane };
+}
+function outcomeOf(id, entry) {
+    const [{ state, detail, kind, reason }, result] = [infoOf(id, entry), entry.outcome?.result];
+    const why = state === "confirmed" ? { resultError: reason } : { reason };
+    return { id, state, detail, kind, ...why, base64: result && btoa((0, bytes_1.latin1)(new Uint8Array(result.body))), contentType: result?.contentType };
+}
+function periodicOf(name, { cron, timeZone, every, header, lane = "default" }) {
+    return { name, cron, timeZone, every, kind: header.kind, lane, skipped: 0 };
 }
 function cancel(entry) {
     if (stateOf(entry) === "running")
@@ -46,7 +57,8 @@ async function attempt(handler, { fields, body }, { around, attempt = 1, lastAtt
 }
 /**
  * Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
- * A job runs when its result is asked for, or in runAll. Both need the handler.
+ * A job runs when its result is asked for, or in runAll. Both need the handler. A job with `after` lets the other jobs run
+ * until its tag has ended. A periodic entry makes a run only in runPeriodic.
  * A job is in the lane that it names, and otherwise in the lane "default".
  */
 class FakeClient extends client_1.Client {
@@ -63,9 +75,8 @@ class FakeClient extends client_1.Client {
     /** Runs the jobs that have not run, also those that they submit, and returns their outcomes. */
     async runAll() {
         const outcomes = [];
-        for (const entry of this.#producer.entries.values())
-            if (stateOf(entry) === "waiting")
-                outcomes.push(await this.#producer.run(entry));
+        for (const entry of this.#producer.ready())
+            outcomes.push(await this.#producer.run(entry));
         return outcomes;
     }
 }
@@ -75,6 +86,8 @@ class FakeProducer {
     handler;
     around;
     entries = new Map();
+    #latest = new Map(); // the id of the last job with each unique key
+    #periodic = new Map();
     constructor(handler, around) {
         this.handler = handler;
         this.around = around;
@@ -85,77 +98,150 @@ class FakeProducer {
         entry.running = new AbortController();
         return (entry.outcome = await attempt(this.handler, entry, { around: this.around, lastAttempt: true, signal: entry.running.signal }));
     }
+    /** Yields each job when it can run. The caller runs it before it takes the next. */
+    *ready() {
+        while ([...this.entries.values()].some((entry) => this.#isReady(entry))) {
+            for (const entry of this.entries.values())
+                if (this.#isReady(entry))
+                    yield entry;
+        }
+    }
     fetch = async (url, init) => {
         const { pathname, searchParams } = new URL(url);
         const [, , route, id, verb] = pathname.split("/").map(decodeURIComponent);
         const body = init.body;
         if (route === "batch")
             return this.#addLines(new TextDecoder().decode(body).trimEnd().split("\n").map((line) => JSON.parse(line)));
+        if (route === "periodic" && id === undefined)
+            return this.#listPeriodic(searchParams.get("prefix") ?? "");
+        if (route === "periodic")
+            return this.#aboutPeriodic(init.method, id, body);
         if (id !== undefined)
             return this.#about(id, verb);
         if (route === "status")
             return Response.json({ error: "a FakeClient has no status", wanted: "count, or a mock of status" }, { status: 501 });
         if (route !== "jobs" || init.method === "GET")
             return this.#select(route, searchParams);
-        const fromBytes = (text) => new TextDecoder().decode(Uint8Array.from(text, (each) => each.charCodeAt(0)));
+        const fromBytes = (text) => new TextDecoder().decode((0, bytes_1.fromLatin1)(text));
         const fields = Object.entries(init.headers).map(([name, value]) => [name, fromBytes(value)]);
         const reply = this.#add(searchParams.get("id") ?? "", fields, body);
         return Response.json(reply, { status: reply.status });
     };
+    #isReady(entry) {
+        const after = entry.fields.get(keptOptions.after);
+        const holdsBack = (other) => other.fields.get(keptOptions.tag) === after && ["waiting", "running", "delayed"].includes(stateOf(other));
+        return stateOf(entry) === "waiting" && !(after && [...this.entries.values()].some(holdsBack));
+    }
     #addLines(lines) {
-        const replies = lines.map(({ id, contentType, header, group, lane, json, text, base64 }, i) => {
-            const body = base64 === undefined ? (0, bytes_1.encode)(text ?? JSON.stringify(json)) : Uint8Array.from(atob(base64), (each) => each.charCodeAt(0));
-            const fields = Object.entries(header).map(([name, value]) => [`workpull-header-${name}`, value]);
-            if (group !== undefined)
-                fields.push(["workpull-group", group]);
-            if (lane !== undefined)
-                fields.push(["workpull-lane", lane]);
-            return { line: i + 1, ...this.#add(id, [...fields, ["content-type", contentType]], body) };
-        });
+        const replies = lines.map((line, i) => ({ line: i + 1, ...this.#addLine(line) }));
         return new Response([...replies, {}].map((reply) => JSON.stringify(reply)).join("\n"), { headers: { "content-type": "application/x-ndjson" } });
+    }
+    #addLine(line) {
+        const { id, contentType, header, json, text, base64 } = line;
+        const fields = Object.entries(header).map(([name, value]) => [`workpull-header-${name}`, value]);
+        for (const [name, optionHeader] of Object.entries(keptOptions)) {
+            const value = line[name];
+            if (value !== undefined)
+                fields.push([optionHeader, value]);
+        }
+        return this.#add(id, [...fields, ["content-type", contentType]], base64 === undefined ? (0, bytes_1.encode)(text ?? JSON.stringify(json)) : (0, bytes_1.fromLatin1)(atob(base64)));
     }
     #add(id, headers, body) {
         const [first, fields] = [this.entries.get(id), new Map([...headers, ["workpull-id", id]])];
+        const [key, tag, after] = [keptOptions.uniqueKey, keptOptions.tag, keptOptions.after].map((name) => fields.get(name));
+        if (after && after === tag)
+            return { status: 400, error: `the job has the tag "${tag}" that it waits for, so it would never run`, wanted: "another tag" };
         if (!first) {
             for (const [name, value] of headers)
                 if (/^workpull-header-trace(parent|state)$/.test(name))
                     fields.set(name.replace(/.*-/, ""), value);
+            const replaced = this.#dropWaiting(key, { replaced: true });
             this.entries.set(id, { fields, body });
-            return { status: 202, id, state: "waiting" };
+            if (key)
+                this.#latest.set(key, id);
+            return { status: 202, id, state: "waiting", replaced };
         }
-        if (String(first.body) !== String(body) || ["workpull-header-kind", "workpull-group"].some((name) => first.fields.get(name) !== fields.get(name))) {
-            return { status: 409, error: `the id "${id}" belongs to a job with another body, kind or group`, wanted: "a new id for new work" };
+        const compared = ["workpull-header-kind", ...Object.values(keptOptions).filter((name) => name !== keptOptions.lane)];
+        if (String(first.body) !== String(body) || compared.some((name) => first.fields.get(name) !== fields.get(name))) {
+            return { status: 409, error: `the id "${id}" belongs to a job with another body, kind, group, key or tag`, wanted: "a new id for new work" };
         }
         const state = stateOf(first);
         const known = { id, state, known: true, sameBody: true };
-        return state === "dead" || state === "dropped" ? { ...known, status: 409, error: `job "${id}" is ${state}`, wanted: "a new id" } : { ...known, status: 202 };
+        const ended = state === "dead" || (state === "dropped" && !first.replaced);
+        return ended ? { ...known, status: 409, error: `job "${id}" is ${state}`, wanted: "a new id" } : { ...known, status: 202 };
+    }
+    /** Drops the waiting job with a unique key, if there is one, and returns its id. */
+    #dropWaiting(key, { replaced = false } = {}) {
+        const id = this.#latest.get(key);
+        const entry = this.entries.get(id ?? "");
+        if (!entry || !["waiting", "delayed"].includes(stateOf(entry)))
+            return undefined;
+        cancel(Object.assign(entry, { replaced }));
+        return id;
     }
     #select(route, query) {
+        if (route === "redrive" && !query.has("state"))
+            query.set("state", "dead");
+        const withEnded = query.has("state") || route === "count" || route === "outcomes";
         const selected = [...this.entries].filter(([id, entry]) => {
-            const info = { ...infoOf(id, entry), lane: entry.fields.get("workpull-lane") ?? "default" };
-            const matches = ["state", "group", "kind", "lane"].every((name) => !query.has(name) || query.get(name) === info[name]);
-            return matches && id.startsWith(query.get("prefix") ?? "") && (query.has("state") || !["confirmed", "dropped"].includes(info.state));
+            const info = { ...infoOf(id, entry), lane: entry.fields.get(keptOptions.lane) ?? "default" };
+            const matches = ["state", "group", "kind", "lane", "tag"].every((name) => !query.has(name) || query.get(name) === info[name]);
+            return matches && id.startsWith(query.get("prefix") ?? "") && (withEnded || !["confirmed", "dropped"].includes(info.state));
         });
         if (route === "jobs")
             return Response.json({ jobs: selected.map(([id, entry]) => infoOf(id, entry)) });
+        if (route === "outcomes")
+            return Response.json({ outcomes: selected.map(([id, entry]) => outcomeOf(id, entry)) });
         if (route === "count") {
             const count = (state) => [state, selected.filter(([, entry]) => stateOf(entry) === state).length];
-            return Response.json(Object.fromEntries(["scheduled", "waiting", "running", "delayed", "dead"].map(count)));
+            return Response.json(Object.fromEntries(["scheduled", "waiting", "running", "delayed", "dead", "confirmed", "dropped"].map(count)));
         }
-        for (const [, entry] of selected)
-            cancel(entry);
+        for (const [, entry] of selected) {
+            if (route === "cancel")
+                cancel(entry);
+            else
+                entry.outcome = entry.running = undefined;
+        }
         return Response.json({ changed: selected.length });
+    }
+    #listPeriodic(prefix) {
+        const selected = [...this.#periodic].filter(([name]) => name.startsWith(prefix)).sort(([a], [b]) => (a < b ? -1 : 1));
+        return Response.json({ entries: selected.map(([name, line]) => periodicOf(name, line)) });
+    }
+    #aboutPeriodic(method, name, body) {
+        const uniqueKey = `periodic:${name}`;
+        if (method === "DELETE") {
+            this.#periodic.delete(name);
+            this.#dropWaiting(uniqueKey);
+            return Response.json({ name });
+        }
+        if (method === "PUT")
+            this.#periodic.set(name, JSON.parse(new TextDecoder().decode(body)));
+        const line = this.#periodic.get(name);
+        if (!line)
+            return Response.json({ error: `the periodic entry "${name}" is unknown`, wanted: "the name of an entry" }, { status: 404 });
+        if (method !== "POST")
+            return Response.json(periodicOf(name, line));
+        for (let due = Date.now();; due++) {
+            const id = `${name}@${new Date(due).toISOString()}`;
+            if (!this.entries.has(id))
+                return Response.json(this.#addLine({ ...line, id, uniqueKey }));
+        }
     }
     async #about(id, verb) {
         const entry = this.entries.get(id);
         if (!entry)
             return Response.json({ error: `job "${id}" is unknown`, wanted: "the id of a submitted job" }, { status: 404 });
-        if (verb === "result" && stateOf(entry) === "waiting" && this.handler)
-            await this.run(entry);
+        for (const others = this.ready(); verb === "result" && stateOf(entry) === "waiting" && this.handler;) {
+            const next = this.#isReady(entry) ? entry : others.next().value;
+            if (!next)
+                break;
+            await this.run(next);
+        }
         if (verb === "cancel")
             cancel(entry);
         const info = infoOf(id, entry);
-        const refusal = (status, wanted) => Response.json({ ...info, error: [`job "${id}" is ${info.state}`, info.reason].filter(Boolean).join(": "), wanted }, { status });
+        const refusal = (status, wanted) => Response.json({ ...info, error: [`job "${id}" ${entry.replaced ? "was replaced by a later job" : `is ${info.state}`}`, info.reason].filter(Boolean).join(": "), wanted }, { status });
         if (verb === "cancel" && info.state === "confirmed")
             return refusal(409, "a job that has not ended");
         if (verb === "reschedule" && info.state !== "waiting")
