@@ -137,7 +137,7 @@ soak-pools: ## Simulate the operator with new seeds, for DURATION=1h
 
 .PHONY: soak
 soak: ## Simulate the work-pulling protocol with new seeds, for DURATION=1h or SEEDS=100000
-	go test -count 1 -timeout 0 ./workpull/internal/sim -run TestSeeds -v -args -parallel 0 -first $(or $(FIRST),100000) \
+	go test -count 1 -timeout 0 ./workpull/internal/sim -run 'TestSeeds|TestApplication' -v -args -parallel 0 -first $(or $(FIRST),100000) \
 	  $(if $(SEEDS),-seeds $(SEEDS),-duration $(or $(DURATION),10m))
 
 # The same seeds give the same figures, so the results are committed.

@@ -29,8 +29,8 @@ func (r *Receipt) options() *job.Options {
 // Options are a job's options. A job with a unique key has its own, and still shares all but that key.
 type Options struct {
 	*sharedOptions
-	key      string
-	replaced bool // the job is dropped for a later one with its key
+	key        string
+	superseded bool // the job is or will be dropped for a later one with its key
 }
 
 // sharedOptions never change once the controller has added what follows from them.
@@ -74,9 +74,11 @@ func (j *Job) uniqueKey() string {
 }
 
 // replaced reports whether the job was dropped for a later one with its unique key.
-func (j *Job) replaced() bool { return j.dropped && j.uniqueKey() != "" && j.receipt.Options.replaced }
+func (j *Job) replaced() bool { return j.dropped && j.superseded() }
 
-func (j *Job) markReplaced() { j.receipt.Options.replaced = true }
+func (j *Job) superseded() bool { return j.uniqueKey() != "" && j.receipt.Options.superseded }
+
+func (j *Job) markSuperseded() { j.receipt.Options.superseded = true }
 
 func (j *Job) tag() string {
 	if o := j.receipt.options(); o != nil {

@@ -30,12 +30,24 @@ const contending = 1<<jobScheduled | 1<<jobBlocked | 1<<jobWaiting | 1<<jobDispa
 // newestOf returns the newest job of a key, or nil.
 func (ks *keys) newestOf(key string) *Job { return (*Job)(ks.newest.Get(key)) }
 
+// contenders returns a new list of the jobs of a key, the oldest first.
+func (ks *keys) contenders(key string) []*Job {
+	if newest := ks.newestOf(key); newest != nil {
+		return append(slices.Clone(ks.elders[key]), newest)
+	}
+	return nil
+}
+
 // follow is called before a job with a unique key changes to the state to.
 func (ks *keys) follow(j *Job, to jobState) {
 	key := j.uniqueKey()
 	elders := ks.elders[key]
 	contested := len(elders) > 0
-	switch was, is := 1<<j.state&contending != 0, 1<<to&contending != 0; {
+	was, is := 1<<j.state&contending != 0, 1<<to&contending != 0
+	if j.loaded && was && to != jobWaiting && to != jobBlocked {
+		supersede(elders, j)
+	}
+	switch {
 	case is && !was:
 		elders = ks.join(elders, j)
 	case was && !is:
@@ -52,6 +64,16 @@ func (ks *keys) follow(j *Job, to jobState) {
 		return
 	}
 	ks.unsettled = append(ks.unsettled, key)
+}
+
+// supersede marks the elders of a loaded job that has run or ends. The job may have replaced them before the restart,
+// so they must not take its place.
+func supersede(elders []*Job, j *Job) {
+	for _, elder := range elders {
+		if elder.StoreSequence < j.StoreSequence && elder.state != jobDispatched {
+			elder.markSuperseded()
+		}
+	}
 }
 
 // join adds a contender, and returns the key's elders. A redriven job can be older than others.

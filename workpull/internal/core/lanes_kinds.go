@@ -107,7 +107,7 @@ func (ls *lanes) setOptions(j *Job, options *job.Options) {
 	}
 	own := shared.Options
 	if options.UniqueKey != "" {
-		own = &Options{sharedOptions: own.sharedOptions, key: options.UniqueKey, replaced: j.replaced()}
+		own = &Options{sharedOptions: own.sharedOptions, key: options.UniqueKey, superseded: j.superseded()}
 	}
 	if j.loaded {
 		if j.receipt, j.storedOrRunAt = shared, int64(wallTimeOf(options.RunAt)); own != shared.Options {

@@ -212,8 +212,8 @@ func (ps *periodic) correct(now wallTime, e *entry) {
 	}
 }
 
-// followClock notes the entries that are due, and returns the time of the next, or 0.
-func (ps *periodic) followClock(now wallTime) wallTime {
+// followClock notes the entries that are due.
+func (ps *periodic) followClock(now wallTime) {
 	if now < ps.lastWall-wallTime(time.Minute) {
 		for _, name := range ps.names() {
 			ps.correct(now, ps.byName[name])
@@ -221,13 +221,9 @@ func (ps *periodic) followClock(now wallTime) wallTime {
 		ps.lastWall = now
 	}
 	ps.lastWall = max(ps.lastWall, now)
-	for len(ps.timetable) > 0 {
-		if next := wallTimeOf(ps.timetable[0].next); next > now {
-			return next
-		}
+	for len(ps.timetable) > 0 && wallTimeOf(ps.timetable[0].next) <= now {
 		ps.markUnwritten(heap.Pop(&ps.timetable).(*entry))
 	}
-	return 0
 }
 
 // isDue reports whether an entry's next time has come, and its run is not stored.

@@ -214,10 +214,13 @@ func (p *Producer) pump(now time.Duration) {
 	if p.stopped || p.storage.loading {
 		return
 	}
+	if len(p.periodic.byName) > 0 { // first, because a late run may be past its deadline
+		p.followEntries(now)
+	}
 	if p.lanes.scheduled+p.lanes.deadlines.Len() > 0 || p.expiring {
 		p.followClock(now)
 	}
-	if len(p.periodic.byName)+len(p.tags.byName)+len(p.keys.unsettled) > 0 {
+	if len(p.tags.byName)+len(p.keys.unsettled) > 0 {
 		p.followLinks(now)
 	}
 	p.workers.limitSending(p.Budget.Sending / p.squeeze())
@@ -238,16 +241,10 @@ func (p *Producer) pump(now time.Duration) {
 	p.considerRecall(now)
 }
 
-// followLinks makes the runs that are due, and releases the jobs that no tag and no key blocks any more.
+// followLinks releases the jobs that no tag and no key blocks any more.
 func (p *Producer) followLinks(now time.Duration) {
-	if next := p.periodic.followClock(p.clock.wall(now)); next != 0 {
-		p.setAlarm(now, next)
-	}
-	if !p.cfg.Records {
-		p.changeEntriesInMemory(now)
-		for len(p.tags.unwritten) > 0 {
-			p.tags.apply(p.planTags(now, nil), true)
-		}
+	for !p.cfg.Records && len(p.tags.unwritten) > 0 {
+		p.tags.apply(p.planTags(now, nil), true)
 	}
 	p.settleKeys(now)
 	p.releaseJoins(now)

@@ -36,11 +36,13 @@ func (p *Producer) drop(now time.Duration, j *Job) {
 
 // complete finishes a job. With a queue, it first has the queue store the confirmation.
 func (p *Producer) complete(now time.Duration, j *Job) {
+	if p.cfg.Durable || j.state == jobDead { // a tag's change counts an ending job as unfinished
+		p.setState(j, jobConfirming)
+	}
 	if !p.cfg.Durable {
 		p.finish(now, j)
 		return
 	}
-	p.setState(j, jobConfirming)
 	p.storage.confirm(j)
 }
 

@@ -25,7 +25,7 @@ func (p *Producer) admitKeyed(now time.Duration, j *Job) (replaced string) {
 
 // mayRun reports whether a worker has a job, or may still report that it has.
 func (p *Producer) mayRun(j *Job) bool {
-	return j.state == jobDispatched || j.mayBeAdopted() && p.lanes.holdsBack()
+	return j.state == jobDispatched || j.mayBeAdopted() && p.lanes.holdsBack() && !j.superseded()
 }
 
 // awaitsKey reports whether another job with the unique key of j may be running.
@@ -49,6 +49,8 @@ func (p *Producer) settleKeys(now time.Duration) {
 		}
 		switch j, contested := p.keys.newestOf(key), len(p.keys.elders[key]) > 0; {
 		case j == nil:
+		case j.superseded():
+			p.replace(now, j)
 		case contested && j.state == jobWaiting:
 			p.backlogOf(j).remove(j)
 			p.setState(j, jobBlocked)
@@ -61,7 +63,7 @@ func (p *Producer) settleKeys(now time.Duration) {
 // replace drops a job for a later one. The queue stores that before any further confirmation. Otherwise the later job
 // could be gone after a restart, and this one would run after it.
 func (p *Producer) replace(now time.Duration, j *Job) {
-	j.markReplaced()
+	j.markSuperseded()
 	p.cancel(now, j)
 	p.storage.saveFirst()
 }

@@ -66,12 +66,15 @@ func (p *Producer) removeEntry(now time.Duration, e *entry) {
 	p.cancelWaitingRun(now, e.Name)
 }
 
-// cancelWaitingRun has the queue store the cancellation before the removal of the entry.
+// cancelWaitingRun has the queue store the cancellation before the removal of the entry. Several runs can wait while
+// the loaded jobs are held back.
 func (p *Producer) cancelWaitingRun(now time.Duration, name string) {
-	if j := p.keys.newestOf(job.PeriodicKeyPrefix + name); j != nil && j.state != jobDispatched {
-		p.cancel(now, j)
-		p.storage.saveFirst()
+	for _, j := range p.keys.contenders(job.PeriodicKeyPrefix + name) {
+		if j.state != jobDispatched {
+			p.cancel(now, j)
+		}
 	}
+	p.storage.saveFirst() // also for a run that was dropped just before
 }
 
 // RunEntry makes a run of a periodic entry now, and returns its id. The entry's next time stays.
@@ -142,6 +145,17 @@ func (p *Producer) holdRun(now time.Duration, c *EntryChange, run *StoredJob) {
 	}
 }
 
+// followEntries notes the entries that are due, and sets the alarm for the next.
+func (p *Producer) followEntries(now time.Duration) {
+	p.periodic.followClock(p.clock.wall(now))
+	if !p.cfg.Records {
+		p.changeEntriesInMemory(now)
+	}
+	if len(p.periodic.timetable) > 0 {
+		p.setAlarm(now, wallTimeOf(p.periodic.timetable[0].next))
+	}
+}
+
 // changeEntriesInMemory carries out the changes of entries if there is no queue.
 func (p *Producer) changeEntriesInMemory(now time.Duration) {
 	for _, c := range p.takeEntries(now, maxBatch) {
@@ -172,8 +186,8 @@ func (p *Producer) noteRunEnd(now time.Duration, j *Job) {
 	case !j.dropped:
 		p.periodic.noteSuccess(wall, e, j, now-j.storedAt())
 	case j.replaced() && j.token == 0 && j.runs == nil:
-		p.periodic.noteSkip(wall, e, slices.ContainsFunc(p.keys.elders[j.uniqueKey()], func(running *Job) bool {
-			return now-running.storedAt() < 2*e.state.Took
+		p.periodic.noteSkip(wall, e, slices.ContainsFunc(p.keys.elders[j.uniqueKey()], func(elder *Job) bool {
+			return p.mayRun(elder) && now-elder.storedAt() < 2*e.state.Took
 		}))
 	case j.replaced() || !j.canceled || j.readRuns().canceledDead: // its last failure is its outcome
 	case p.clock.hasExpired(now, j):
@@ -210,11 +224,10 @@ func (p *Producer) Entry(now time.Duration, name string) (job.Periodic, bool) {
 		Name: name, Schedule: e.Schedule, Manifest: e.Manifest, Kind: e.Options.Kind, Lane: e.lane.name, Next: e.next,
 		LastOutcome: s.LastOutcome, LastSuccess: s.LastSuccess, FailingSince: e.failingSince(p.clock.wall(now)), Skipped: s.Skipped,
 	}
-	key := job.PeriodicKeyPrefix + name
-	for _, j := range append(slices.Clone(p.keys.elders[key]), p.keys.newestOf(key)) {
-		if j != nil && j.state == jobDispatched {
+	for _, j := range p.keys.contenders(job.PeriodicKeyPrefix + name) {
+		if j.state == jobDispatched {
 			described.Running = j.ID
-		} else if j != nil {
+		} else {
 			described.Waiting = j.ID
 		}
 	}

@@ -171,7 +171,8 @@ func (p *Producer) recordsPending() bool {
 func (p *Producer) beginCommit(now time.Duration) {
 	s := &p.storage
 	entries := p.takeEntries(now, s.roomForJobs())
-	if len(entries) == 0 && !s.commitPending() && !p.recordsPending() { // the entries have no room
+	if len(entries) == 0 && !s.commitPending() && !p.recordsPending() { // the entries have no room, so other writes have the turn
+		p.writeNext(now)
 		return
 	}
 	err := s.beginCommit(&p.handshakes, entries, func(confirms []*Job) []*TagChange {

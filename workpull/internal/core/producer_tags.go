@@ -39,14 +39,14 @@ func (p *Producer) releaseJoins(now time.Duration) {
 }
 
 func (p *Producer) tagRules(now time.Duration) tagRules {
-	r := tagRules{
+	room := storedOutcomesRoom
+	if !p.cfg.Records {
+		room = min(room, p.Budget.Jobs/4)
+	}
+	return tagRules{
 		now: p.clock.wall(now).time(), cursor: p.storage.cursor, retention: max(leastTagRetention, p.cfg.Results.Retention),
-		room: storedOutcomesRoom, inMemory: !p.cfg.Records,
+		room: room, inMemory: !p.cfg.Records,
 	}
-	if r.inMemory {
-		r.room = min(r.room, p.Budget.Jobs/4)
-	}
-	return r
 }
 
 // planTags returns the changes of the tags that go with the end of some jobs.

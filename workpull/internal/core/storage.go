@@ -124,11 +124,20 @@ func (s *storage) accept(a acceptance) {
 }
 
 // confirm adds a pending write that removes an ended job from the queue. If the job's payload is being fetched,
-// endFetch adds that write later.
+// that write waits for the end of the fetch.
 func (s *storage) confirm(j *Job) {
-	if !j.fetching {
-		s.pending.confirms = append(s.pending.confirms, j)
+	if j.fetching && s.keepsPlace(j) {
+		s.fetch.holdsWrites = true
+	} else if j.fetching {
+		return
 	}
+	s.pending.confirms = append(s.pending.confirms, j)
+}
+
+// keepsPlace reports whether no later confirmation may pass that of a job. After a restart, the job could otherwise run
+// after a later one with its unique key.
+func (s *storage) keepsPlace(j *Job) bool {
+	return j.uniqueKey() != "" && (!j.dropped || !s.queue.keeps)
 }
 
 // rememberDrop notes that the queue has removed a dropped job, unless the queue remembers that itself.

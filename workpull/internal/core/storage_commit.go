@@ -31,7 +31,7 @@ type queueRoom struct {
 
 // canWrite reports whether a write may begin now.
 func (s *storage) canWrite() bool {
-	return s.queue.durable && !s.loading && !s.room.blocked && s.underWay.operation == nil
+	return s.queue.durable && !s.loading && !s.fetch.holdsWrites && !s.room.blocked && s.underWay.operation == nil
 }
 
 // commitPending reports whether a commit would have anything to write.
@@ -129,8 +129,9 @@ func split[T any](from []T, n int) (front, rest []T) {
 // endWrite notes that the write under way has succeeded, and returns its changes.
 func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
 	c, added := s.underWay.batch, s.underWay.added()
-	s.underWay = write{}
-	s.countStoredSaves()
+	if s.underWay = (write{}); len(c.saves) > 0 {
+		s.countStoredSaves()
+	}
 	for i := range outcomes {
 		s.cursor = max(s.cursor, outcomes[i].Sequence)
 	}
@@ -156,7 +157,7 @@ func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
 // make room.
 func (s *storage) retrySmaller() {
 	c, added, pending := s.underWay.batch, s.underWay.added(), &s.pending
-	s.underWay, s.savesFirst = write{}, 0
+	s.underWay = write{}
 	s.room = queueRoom{limit: max(1, added/2), full: added <= 1, blocked: added == 0}
 	pending.stores = append(c.stores, pending.stores...)
 	pending.accepts = append(c.accepts, pending.accepts...)

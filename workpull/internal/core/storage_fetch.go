@@ -8,10 +8,11 @@ const defaultPageBytes = 4 << 20
 
 // fetch is the fetch under way. Its number is 0 if there is none.
 type fetch struct {
-	number uint64
-	jobs   []*Job
-	of     *readAhead // the read-ahead state of the jobs' line; nil if the payloads are for resends or the sweep
-	sweeps bool
+	number      uint64
+	jobs        []*Job
+	of          *readAhead // the read-ahead state of the jobs' line; nil if the payloads are for resends or the sweep
+	sweeps      bool
+	holdsWrites bool // no write may begin until it has ended
 }
 
 // beginFetch asks the queue for the payloads of some jobs, if there are any. No fetch may be under way.
@@ -31,7 +32,7 @@ func (s *storage) beginFetch(jobs []*Job, of *readAhead, sweeps bool, pageBytes 
 // endFetch notes that the fetch under way has succeeded. Jobs that have ended meanwhile are confirmed now.
 func (s *storage) endFetch() {
 	for _, j := range s.fetch.jobs {
-		if j.fetching = false; j.state == jobConfirming {
+		if j.fetching = false; j.state == jobConfirming && !s.keepsPlace(j) {
 			s.confirm(j)
 		}
 	}

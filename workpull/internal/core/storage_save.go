@@ -17,7 +17,7 @@ func (s *storage) markUnsaved(j *Job) {
 // saveFirst has the queue store all pending progress before the next commit.
 func (s *storage) saveFirst() { s.savesFirst = s.savesMarked }
 
-// countStoredSaves must be called while no save is under way.
+// countStoredSaves must be called when the queue has all the saves that takeSaves has removed.
 func (s *storage) countStoredSaves() { s.savesStored = s.savesMarked - uint64(len(s.pending.saves)) }
 
 // beginSave begins to store the unsaved progress, and reports whether it did. Saves take turns with commits, if one is pending.

@@ -31,6 +31,7 @@ type tag struct {
 
 	members, joins int // held jobs
 	unfinished     int // members that are not dead
+	liveJoins      int // joins that are not dead
 	inState        [jobDead + 1]int
 	span           Span // covers the members' store sequences
 
@@ -95,7 +96,8 @@ func (ts *tags) add(j *Job) {
 		t.members, t.unfinished, t.span.Last = t.members+1, t.unfinished+1, j.StoreSequence
 	}
 	if name := j.after(); name != "" {
-		ts.enter(name, j, join).joins++
+		t := ts.enter(name, j, join)
+		t.joins, t.liveJoins = t.joins+1, t.liveJoins+1
 	}
 }
 
@@ -116,9 +118,15 @@ func (ts *tags) follow(j *Job, to jobState) {
 	if j.state == jobBlocked && ts.isWaiter(j) {
 		ts.byName[j.after()].waiters.remove(j)
 	}
-	if t := ts.byName[j.after()]; t != nil && to == jobFinished {
-		t.joins--
-		ts.rest(t)
+	was, is := j.state != jobDead, to != jobDead && to != jobFinished
+	if t := ts.byName[j.after()]; t != nil {
+		if was != is {
+			t.liveJoins += sign(is)
+		}
+		if to == jobFinished {
+			t.joins--
+			ts.rest(t)
+		}
 	}
 	t := ts.byName[j.tag()]
 	if t == nil {
@@ -130,7 +138,7 @@ func (ts *tags) follow(j *Job, to jobState) {
 	if to <= jobDead {
 		t.inState[to]++
 	}
-	if was, is := j.state != jobDead, to != jobDead && to != jobFinished; was != is {
+	if was != is {
 		t.unfinished += sign(is)
 		ts.markRipe(t)
 	}
@@ -241,7 +249,9 @@ func (ts *tags) narrow(name string, in Span) Span {
 func (ts *tags) check(held *heldJobs, jobs iter.Seq[*Job]) error {
 	var recount tags
 	for j := range jobs {
-		recount.add(j)
+		if recount.add(j); j.after() != "" && j.state == jobDead {
+			recount.byName[j.after()].liveJoins--
+		}
 		if t := recount.byName[j.tag()]; t != nil && j.state <= jobDead {
 			t.inState[j.state]++
 			if own := ts.byName[j.tag()]; own == nil || j.StoreSequence <= own.span.After || j.StoreSequence > own.span.Last {
@@ -258,7 +268,7 @@ func (ts *tags) check(held *heldJobs, jobs iter.Seq[*Job]) error {
 	for name, t := range ts.byName {
 		r := cmp.Or(recount.byName[name], &tag{})
 		switch {
-		case t.members != r.members || t.joins != r.joins || t.unfinished != r.members-r.inState[jobDead] || !slices.Equal(t.inState[jobScheduled:], r.inState[jobScheduled:]):
+		case t.members != r.members || t.joins != r.joins || t.liveJoins != r.liveJoins || t.unfinished != r.members-r.inState[jobDead] || !slices.Equal(t.inState[jobScheduled:], r.inState[jobScheduled:]):
 			return fmt.Errorf("the tag %q has %d members (%v) and %d joins, counted %d (%v) and %d", name, t.members, t.inState, t.joins, r.members, r.inState, r.joins)
 		case (t.members+t.joins == 0) != (t.isIdle || t.expiring):
 			return fmt.Errorf("the tag %q has %d jobs; idle: %v, expiring: %v", name, t.members+t.joins, t.isIdle, t.expiring)

@@ -15,8 +15,10 @@ import (
 //
 //   - The tag has been idle for that while.
 //   - A join was confirmed as the tag's last unfinished job, and then a new member arrives. A tag can thus be used again.
-//   - No join is held, and the first outcome is a week old. If all tags' outcomes exceed their room, that while is enough.
+//   - No join waits or runs, and the first outcome is a week old. If all tags' outcomes exceed their room, that while is enough.
 //     Otherwise a tag that always has a job would fill the queue.
+//
+// A dead job counts as finished in the last two cases. Otherwise one dead join would keep all later outcomes of its tag.
 
 const (
 	// leastTagRetention is how long an idle tag's outcomes are kept, unless results are kept for longer.
@@ -94,7 +96,7 @@ func (o *TagOutcome) Describe() job.Info {
 	switch {
 	case o.expired:
 		info.State, info.Detail = job.Dropped, job.Expired
-	case o.dropped && o.options.replaced:
+	case o.dropped && o.options.superseded:
 		info.State, info.Detail = job.Dropped, job.Replaced
 	case o.dropped:
 		info.State = job.Dropped
@@ -165,7 +167,7 @@ func (ts *tags) plan(r tagRules, ended iter.Seq[TagOutcome]) []*TagChange {
 	for _, c := range all {
 		if t := c.tag; t.expiring {
 			c.TagSummary = c.forget(r.cursor)
-		} else if c.joined && t.joins == c.joins && t.unfinished == c.members {
+		} else if c.joined && t.liveJoins == c.joins && t.unfinished == c.members {
 			c.Closed = r.cursor
 		}
 		if c.Sweep = min(c.Garbage, sweeps); r.inMemory {
@@ -180,7 +182,7 @@ func (ts *tags) plan(r tagRules, ended iter.Seq[TagOutcome]) []*TagChange {
 // add adds the outcome of a member.
 func (c *TagChange) add(r tagRules, o TagOutcome, crowded bool) {
 	age := r.now.Sub(c.Began)
-	if c.members == 0 && c.tag.joins == 0 && c.Outcomes > 0 && (age > longestUnjoined || crowded && (age > r.retention || r.inMemory)) {
+	if c.members == 0 && c.tag.liveJoins == 0 && c.Outcomes > 0 && (age > longestUnjoined || crowded && (age > r.retention || r.inMemory)) {
 		counted := c.TagSummary
 		c.TagSummary = c.forget(r.cursor)
 		c.Confirmed, c.Dropped, c.Cut = counted.Confirmed, counted.Dropped, true

@@ -12,7 +12,7 @@ func describe(e Effect) string {
 	case RequestNext:
 		return fmt.Sprintf("RequestNext token=%d", e.Token)
 	case Stored:
-		return fmt.Sprintf("Stored token=%d id=%s sequence=%d", e.Token, e.Job.ID, e.Job.StoreSequence)
+		return strings.TrimSuffix(fmt.Sprintf("Stored token=%d id=%s sequence=%d replaced=%s", e.Token, e.Job.ID, e.Job.StoreSequence, e.Reason), " replaced=")
 	case DeliveryConfirmed:
 		return fmt.Sprintf("DeliveryConfirmed id=%s sequence=%d", e.Job.ID, e.Job.StoreSequence)
 	case DeliveryCanceled:
@@ -142,7 +142,7 @@ func describeOperation(o *QueueOperation) string {
 	for _, id := range o.Confirms {
 		s += " confirm=" + id + describeResult(o.Results[id])
 	}
-	return s
+	return s + describeRecords(o)
 }
 
 func describeControl(m *Control) string {

@@ -139,6 +139,7 @@ type producerScript struct {
 	workers map[string]*worker
 	next    uint64 // binding id
 	pending []Effect
+	records scriptRecords
 }
 
 func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
@@ -151,7 +152,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			Credits:       int(a.num("credits", 0)), StoreAhead: int(a.num("store-ahead", 0)),
 			Packed: a.has("packed"), Lease: a.duration("lease", 0), Confirmations: a.has("confirmations"),
 			MaxAttempts: int(a.num("attempts", 0)), Durable: a.has("durable"), Batches: a.has("batches"),
-			Pages: a.has("pages"), PageBytes: int(a.num("page-bytes", 0)), Keeps: a.has("keeps"), Remembers: a.has("remembers"), Reloads: a.has("reloads"),
+			Pages: a.has("pages"), PageBytes: int(a.num("page-bytes", 0)), Keeps: a.has("keeps"), Remembers: a.has("remembers"), Reloads: a.has("reloads"), Records: a.has("records"),
 			Window: a.duration("window", 0), Settle: a.duration("settle", 0), FirstBackoff: a.duration("first-backoff", 0), LastBackoff: a.duration("last-backoff", 0),
 			Results:   Results{Retention: a.duration("retention", 0), MaxBytes: int(a.num("max-result", 0))},
 			RateLimit: RateLimit{Jobs: int(a.num("rate", 0)), Interval: a.duration("interval", 0)}, GroupConcurrency: int(a.num("group-concurrency", 0)),
@@ -173,8 +174,11 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "reload":
 		s.p.Reload(s.now, a.num("epoch", 1), 777)
 	case "loaded":
-		s.p.Loaded(s.now, a.num("session", s.p.session), a.num("operation", s.p.storage.lastNumber), a.state(), a.num("epoch", 1), a.err())
+		s.p.Loaded(s.now, a.num("session", s.p.session), a.num("operation", s.p.storage.lastNumber), s.records.addTo(a.state()), a.num("epoch", 1), a.err())
 	case "committed":
+		if a.err() == nil {
+			s.records.write(s.p.storage.underWay.operation)
+		}
 		s.p.Committed(s.now, a.num("session", s.p.session), a.num("operation", s.under()), a.outcomes(), a.err(), 777)
 	case "fetched":
 		payloads := make([]Payload, a.num("payloads", uint64(len(s.p.storage.fetch.jobs))))
@@ -291,6 +295,17 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		if s.p.Cancel(s.now, a.first()) == nil {
 			return "no such job"
 		}
+	case "schedule", "unschedule", "run-now", "manifest":
+		if answer := s.changeEntry(a); answer != "" {
+			s.note()
+			return answer + "\n" + s.text(d)
+		}
+	case "entries":
+		return s.entries()
+	case "outcomes":
+		return s.outcomes(a.first())
+	case "held-back":
+		return strconv.FormatBool(s.p.HeldBack(s.now, a.first()))
 	case "lookup":
 		return s.lookup(a)
 	case "list":
@@ -495,7 +510,7 @@ func (s *producerScript) note() {
 func (s *producerScript) text(d *datadriven.TestData) string {
 	var b strings.Builder
 	for _, e := range s.pending {
-		if d.Cmd == "submit" && e.Kind == Stored {
+		if d.Cmd == "submit" && e.Kind == Stored && e.Reason == "" {
 			continue
 		}
 		if e.Kind == Stored && d.HasArg("show-known") {

@@ -7,7 +7,7 @@ var jobMutants = []mutant{
 	{"listing", "a list has jobs that were stored after it began", "j.StoreSequence > in.Last", "false"},
 	{"listing", "a job that is ending is selected", "< ended &&", "< max(ended, jobFinished) &&"},
 	{"listing", "a list of all jobs lacks one that is ending", "ended = jobFinished", ""},
-	{"listing", "one turn examines every job", "== MaxExamined", "< 0"},
+	{"listing", "one turn examines every job", "i == MaxExamined", "i < 0"},
 	{"listing", "finished jobs stay in the sequence index", "len(x.jobs)/2", "len(x.jobs)"},
 	{"listing", "one turn examines the whole history", "len(part)-MaxExamined):]),", "0):]),"},
 	{"describing", "a dead job shows an attempt that never ran", "info.Attempt--", "info.Attempt += 0"},

@@ -18,7 +18,7 @@ var queueMutants = []mutant{
 	{"B11", "a job is dispatched before its payload is there", "if !p.sendable(now, j)", "if !l.rate.covers(now)"},
 	{"B11", "an isolated job is dispatched before its payload is there", "|| !p.sendable(now, j)", "|| !l.rate.covers(now)"},
 	{"B11", "a recalled job is dispatched without its payload", "p.held.payloads.lacks(j) || ", ""},
-	{"B11", "a job is confirmed while its payload is asked for", "!j.fetching", "true"},
+	{"B11", "a job is confirmed while its payload is asked for", "else if j.fetching {", "else if false {"},
 	{"B11", "a job that was done while its payload was asked for is never confirmed", "s.confirm(j)", ""},
 	{"B11", "a lost job's payload is not fetched", "jobs := p.workers.resendsWithoutPayload()", "var jobs []*Job"},
 
@@ -44,10 +44,10 @@ var queueMutants = []mutant{
 	{"memory", "late results have no bound", "if result != nil", "if false"},
 
 	// A queue without room, and one whose answer was lost.
-	{"B8", "a full queue is asked for the same again", "len(c.stores) <= 1,", "s.room.full,"},
-	{"B8", "a queue that takes nothing is asked again at once", "len(c.stores) == 0}", "false}"},
+	{"B8", "a full queue is asked for the same again", "added <= 1,", "s.room.full,"},
+	{"B8", "a queue that takes nothing is asked again at once", "added == 0}", "false}"},
 	{"B8", "the stores that a full queue refused are forgotten", "pending.stores = append(c.stores, pending.stores...)", ""},
-	{"B8", "a full queue is asked for as many jobs again", "max(1, len(c.stores)/2),", "s.room.limit,"},
+	{"B8", "a full queue is asked for as many jobs again", "max(1, added/2),", "s.room.limit,"},
 	{"B8", "a queue that was full stores few jobs at a time for ever", "r.limit *= 2; r.limit > maxBatch", "false"},
 	{"B8", "a full queue is full for ever", "s.room.full, s.room.blocked = false, false", ""},
 	{"62", "a store whose answer was lost counts as done before", "nil || p.unclear(o, outcomes)", "nil"},
@@ -65,7 +65,7 @@ var queueMutants = []mutant{
 	{"B3, S35", "a clock that was set back delays without bound", "min(k.Due, now+p.cfgOf(j).LastBackoff)", "k.Due"},
 	{"B3", "a saved job loses its isolation", "j.isolated = k.Deaths >= deathsBeforeIsolation", ""},
 	{"B3", "saves wait for all commits", "!s.lastWasCommit && ", ""},
-	{"B3", "saves go before all commits", "0 || !s.lastWasCommit && s.commitPending()", "0"},
+	{"B3", "saves go before all commits", "!s.lastWasCommit && commit &&", "false &&"},
 	{"B3", "a redrive is not saved", "p.revise(j, now)\n\tp.storage.markUnsaved(j)", "p.revise(j, now)\n\tif j.state != jobDead { p.storage.markUnsaved(j) }"},
 	{"B3, 16", "a job that the queue knows as dropped is reported as confirmed", "dropped || s.Dropped,", "dropped,"},
 

@@ -14,7 +14,7 @@ var retryMutants = []mutant{
 	{"retries", "a last attempt blocks the other isolated jobs", "p.rotate(now, &bl.isolated)", ""},
 	{"retries", "waiting retries use up the demand", "waiting+bl.length()-bl.retries.length()", "waiting+bl.length()"},
 	{"retries", "a retry passes an idle unready pod by", "idle.first(p.workers.podsThatFailed(j));", "idle.first(p.avoided(now, j));"},
-	{"retries", "the backlog takes every place before a retry", "retry != nil && !p.avoids(now, retry, b):", "false:"},
+	{"retries", "the backlog takes every place before a retry", "!p.avoids(now, retry, b):", "false:"},
 	{"retries", "a recalled retry goes to the pod that failed it", "!p.avoids(now, j, target):", "true:"},
 	{"retries", "a worker counts as suspended while it returns a retry", "b.reach.suspended != was {", "b.reach.suspended != was && false {"},
 	{"retries", "an isolated job returns to the pod that failed it", "!slices.Contains(avoided, b.pod) });", "len(avoided) >= 0 });"},

@@ -64,7 +64,8 @@ func (st stage) runs(seeds int) ([][]string, error) {
 	if st.suite == "sim" {
 		play := func(n int) []string { return []string{"-test.run=^TestSeeds$", "-minimise=0", "-seeds", fmt.Sprint(n)} }
 		// A few seeds kill most of the mutants that all seeds kill, so short runs come before the slow tests of core.
-		return [][]string{play(min(seeds, 4)), play(min(seeds, 20)), {"-test.run=^TestSeedsThatFoundFaults$"}, play(seeds)}, nil
+		return [][]string{play(min(seeds, 4)), play(min(seeds, 20)), {"-test.run=^TestSeedsThatFoundFaults$"}, play(seeds),
+			{"-test.run=^TestApplication", "-seeds", fmt.Sprint(seeds)}}, nil
 	}
 	names, err := exec.Command(st.program, "-test.list=^(Test|Fuzz|Example)").Output()
 	if err != nil {

@@ -6,6 +6,8 @@
 // The world keeps books of its own on what the controllers said and were told,
 // and holds them to the invariants after every step (judge.go); the
 // controllers' own sums are counted again every few steps (core's Check).
+//
+// The files app*.go have a second kind of history, for unique keys, tags and periodic entries.
 package sim
 
 import (

@@ -1,0 +1,46 @@
+package sim
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+)
+
+// appSights are the situations that the histories of applications must reach.
+var appSights = []string{
+	"a job is replaced", "a job with a key is held back", "a join runs beside a dead job", "a join reads a confirmed job", "a join reads a dropped job",
+	"a tag is joined again", "outcomes are cut", "a sweep takes several commits", "an entry is loaded", "a run is asked for", "a late run is made up",
+}
+
+// TestApplicationSeeds plays histories with unique keys, tags and periodic entries (B17, B18, B19). It takes the
+// flags -seed, -seeds and -first, and plays for a quarter of -duration.
+func TestApplicationSeeds(t *testing.T) {
+	if *seed != 0 {
+		t.Logf("%+v", appOptionsFor(*seed))
+		playApp(t, *seed, func(line string) { fmt.Fprintln(t.Output(), line) })
+		return
+	}
+	sum, played := map[string]int{}, uint64(0)
+	for began := time.Now(); *duration == 0 && played < cmp.Or(*seeds, defaultSeeds()) || time.Since(began) < *duration/4; played++ {
+		for sight, n := range playApp(t, *first+played, nil) {
+			sum[sight] += n
+		}
+	}
+	t.Logf("%d seeds: %v", played, sum)
+	for _, sight := range appSights {
+		if sum[sight] == 0 && played >= fullSeeds/4 {
+			t.Errorf("broken invariant: it happens that %s", sight)
+		}
+	}
+}
+
+func playApp(t *testing.T, seed uint64, trace func(string)) map[string]int {
+	t.Helper()
+	seen, err := runApp(appOptionsFor(seed), trace)
+	if broken, ok := errors.AsType[*Broken](err); ok {
+		t.Errorf("seed %d: %v\nbroken invariant: %s\nreplay: go test ./workpull/internal/sim -run TestApplicationSeeds -args -seed %d", seed, broken, broken.Invariant, seed)
+	}
+	return seen
+}
