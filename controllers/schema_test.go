@@ -139,7 +139,7 @@ func placesOf(kind reflect.Type, spec object) []place {
 		for name, child := range properties {
 			walk(fieldOf(t, name), child.(object), append(slices.Clone(path), name))
 		}
-		if items, ok := schema["items"].(object); ok {
+		if items, ok := schema["items"].(object); ok && schema["maxItems"] != 0.0 { // a list that must be empty has no item to read
 			walk(t.Elem(), items, append(slices.Clone(path), "[]"))
 		}
 		if values, ok := schema["additionalProperties"].(object); ok {
@@ -208,6 +208,7 @@ func objectWith(t *testing.T, spec object, at place, value string) []byte {
 	}
 	body := build(spec, at.path[1:]).(object)
 	completeSources(body)
+	completePeriodic(body)
 	completeQueue(body)
 	completeService(body)
 	completeCallers(body)
@@ -219,6 +220,16 @@ func objectWith(t *testing.T, spec object, at place, value string) []byte {
 	})
 	require.NoError(t, err)
 	return data
+}
+
+// completePeriodic gives each periodic entry a schedule.
+func completePeriodic(spec object) {
+	entries, _ := spec["periodic"].([]any)
+	for _, item := range entries {
+		if entry, ok := item.(object); ok && entry["every"] == nil && entry["cron"] == nil {
+			entry["cron"] = "@daily"
+		}
+	}
 }
 
 // completeSources gives each source its kind, and the sources a queue that keeps its jobs.
