@@ -174,7 +174,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	case j.Detail == job.AwaitsTag:
 		f.note("See those jobs: %s", f.command("jobs", p.Name, "--tag", j.After))
 	case j.Detail == job.KeyRunning:
-		f.note("See what runs: %s", f.command("jobs", p.Name, "--state", "running"))
+		f.note("See the running jobs: %s", f.command("jobs", p.Name, "--state", "running"))
 	case j.Detail == job.GroupFull:
 		f.note("See what its group runs: %s", f.command("jobs", p.Name, "--group", j.Group, "--state", "running"))
 	case j.Detail == job.LanePaused:

@@ -121,7 +121,7 @@ func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filte
 			}
 		}
 		addIfAny("PRIORITY", "ID", func(j job.Info) bool { return j.Priority != "" })
-		addIfAny("KEY", "ID", func(j job.Info) bool { return j.UniqueKey != "" })
+		addIfAny("KEY", "ID", func(j job.Info) bool { return site.ShownKey(j) != "" })
 		addIfAny("AFTER", "ID", func(j job.Info) bool { return j.After != "" })
 		addIfAny("TAG", "ID", func(j job.Info) bool { return j.Tag != "" })
 		addIfAny("GROUP", "ID", func(j job.Info) bool { return j.Group != "" })
@@ -179,7 +179,7 @@ func cellsOf(j *job.Info, columns []string) []string {
 		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Brief(j.Reason, reasonWidth), "PRIORITY": display.Cell(string(j.Priority), idWidth),
 		"GROUP": display.Cell(j.Group, idWidth), "ENDED": display.Ago(j.Confirmed), "TOOK": display.Took(j),
 		"PROGRESS": display.Progress(j.Progress, progressWidth), "KIND": display.Cell(j.Kind, idWidth), "LANE": display.Cell(laneOf(j), idWidth),
-		"TAG": display.Cell(j.Tag, idWidth), "AFTER": display.Cell(j.After, idWidth), "KEY": display.Cell(j.UniqueKey, idWidth),
+		"TAG": display.Cell(j.Tag, idWidth), "AFTER": display.Cell(j.After, idWidth), "KEY": display.Cell(site.ShownKey(*j), idWidth),
 	}
 	cells := make([]string, len(columns))
 	for i, name := range columns {

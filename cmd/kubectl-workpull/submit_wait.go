@@ -128,7 +128,7 @@ func settleUnknown(ctx context.Context, p *site.Producer, before *producer.Statu
 	case run.HasDeadlines() && (restarted || t.Earlier > 0):
 		return "jobs may have expired before this command or the producer started, and the producer no longer knows them", nil
 	case dropped > seen:
-		return fmt.Sprintf("jobs were canceled, were replaced or have expired meanwhile, and the producer no longer knows which; at most %d of them are from this run", dropped-seen), nil
+		return fmt.Sprintf("jobs were canceled or have expired meanwhile, or were replaced, and the producer no longer knows which; at most %d of them are from this run", dropped-seen), nil
 	}
 	t.Done, t.Unknown = t.Done+t.Unknown, 0
 	return "", nil

@@ -26,6 +26,8 @@ func TestLinesPutTroubleFirst(t *testing.T) {
 	}
 	add("busy", producer.Status{Waiting: 9, OldestSeconds: 900}, site.Pool{}, toneBusy)
 	add("waking", producer.Status{Waiting: 9, OldestSeconds: 5}, site.Pool{}, toneStarting)
+	add("joining", producer.Status{Waiting: 9, Blocked: 9, Dependent: 9}, site.Pool{}, toneSick)
+	add("overdue", producer.Status{Periodic: 3, FailingPeriodic: 2}, site.Pool{}, toneIdle)
 	add("limited", producer.Status{Waiting: 9, OldestSeconds: 900, RateLimit: producer.RateLimitStatus{Jobs: 1, WaitSeconds: 600}}, site.Pool{})
 	add("resting", producer.Status{}, site.Pool{Suspended: true})
 	add("late", producer.Status{Expired: 2}, site.Pool{}, toneIdle)
@@ -55,7 +57,7 @@ func TestLinesPutTroubleFirst(t *testing.T) {
 		"gone, unreachable", "full, accepts no jobs",
 		"unscheduled, backlog without workers", "crashing, backlog without workers, 1 sick pod", "paused, backlog without workers, 1 pool paused",
 		"no budget, backlog without workers, pool has a problem", "no node, backlog without workers",
-		"dying, 1,200 dead jobs, 1 sick pod", "degraded, pool has a problem", "late, 2 expired jobs",
+		"overdue, 2 periodic jobs failing", "dying, 1,200 dead jobs, 1 sick pod", "joining, 1 sick pod", "degraded, pool has a problem", "late, 2 expired jobs",
 		"limited, at a limit", "resting, 1 pool paused", "no turn, waits for its budget", "no place yet, waits for its budget", "busy", "waking",
 	}, got)
 }

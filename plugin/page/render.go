@@ -15,6 +15,7 @@ import (
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/jobtext"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/plugin/site"
 )
 
 // idWidth and reasonWidth bound the cells of a list, in characters.
@@ -40,6 +41,7 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"exact":    display.Exact,
 	"state":    display.State,
 	"percent":  jobtext.Percent,
+	"key":      site.ShownKey,
 	"link":     link,
 }).ParseFS(files, "templates/*.html"))
 

@@ -3,6 +3,7 @@ package site
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/workpull/operator/internal/display"
@@ -11,9 +12,6 @@ import (
 
 // lateAfter is how long a due time may have passed before an entry counts as overdue. The clocks of two machines differ.
 const lateAfter = 10 * time.Second
-
-// EntryFailing is the result of EntryStates for an entry that no longer succeeds.
-const EntryFailing = "failing"
 
 // Schedule describes a schedule, as in "every 15s" or "0 2 * * * UTC".
 func Schedule(s job.Schedule) string {
@@ -34,6 +32,14 @@ func NextRun(e *job.Periodic) string {
 	return display.In(e.Next)
 }
 
+// ShownKey returns a job's unique key for a list. It is empty for a run of a periodic entry, whose id has the same name.
+func ShownKey(j job.Info) string {
+	if name, ok := strings.CutPrefix(j.UniqueKey, job.PeriodicKeyPrefix); ok && strings.HasPrefix(j.ID, name+"@") {
+		return ""
+	}
+	return j.UniqueKey
+}
+
 // LastOutcome says what last happened to a run, as in "dead 5m ago". It is empty until a run has failed or ended.
 func LastOutcome(e *job.Periodic) string {
 	if e.LastOutcome.Outcome == "" {
@@ -45,7 +51,7 @@ func LastOutcome(e *job.Periodic) string {
 // EntryStates returns a word for an entry that no longer succeeds, and one for each of its unfinished runs.
 func EntryStates(e *job.Periodic) (states []string) {
 	if !e.FailingSince.IsZero() {
-		states = append(states, EntryFailing)
+		states = append(states, "failing")
 	}
 	if e.Running != "" {
 		states = append(states, string(job.Running))
