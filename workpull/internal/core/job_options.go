@@ -38,7 +38,7 @@ type sharedOptions struct {
 	job.Options
 	lane   *lane
 	kind   *kind
-	light  bool // they have only a lane, tags and a counted kind, so the jobs that share them need no memory for them
+	light  bool // they have only a lane, a tag and a counted kind, so the jobs that share them need no memory for them
 	tagged bool // they have a tag, or wait for one
 }
 

@@ -83,7 +83,7 @@ func (ls *lanes) newOptions(o job.Options) *Options {
 }
 
 func isLight(o *job.Options) bool {
-	return *o == job.Options{Kind: o.Kind, Lane: o.Lane, Tag: o.Tag, After: o.After}
+	return *o == job.Options{Kind: o.Kind, Lane: o.Lane, Tag: o.Tag}
 }
 
 // route returns the lane of the jobs with some options.

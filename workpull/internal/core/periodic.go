@@ -93,6 +93,7 @@ type entry struct {
 	version, written, definedIn uint64
 	rescheds                    uint64 // counts the changes of state.Last that no run has made
 	removed, isUnwritten        bool
+	removalHeld                 bool // the queue must not remove it yet
 }
 
 // get returns the entry with a name, or nil.
@@ -162,6 +163,8 @@ func (ps *periodic) remove(e *entry) {
 	e.removed, e.asked, ps.bytes = true, time.Time{}, ps.bytes-e.size()
 	ps.change(e)
 }
+
+func (e *entry) holdRemoval(held bool) { e.removalHeld = held }
 
 // ask asks for a run at once, and returns its time.
 func (ps *periodic) ask(now wallTime, e *entry) time.Time {
@@ -233,7 +236,7 @@ func (e *entry) isDue() bool { return !e.removed && e.heapIndex < 0 && !e.next.I
 const maxEntryBytes = 1 << 20
 
 // take returns the changes for the next commit. At most room of them store a run or an Entry, which need room in the
-// queue. The entries that wanted more are looked at again after retry.
+// queue. The entries that wanted more, and those whose removal is held, are looked at again after retry.
 func (ps *periodic) take(now wallTime, room int) (all []*EntryChange) {
 	for bytes := 0; len(ps.unwritten) > 0 && len(all) < maxBatch && bytes < maxEntryBytes; {
 		e := ps.unwritten[0]
@@ -250,7 +253,7 @@ func (ps *periodic) take(now wallTime, room int) (all []*EntryChange) {
 		}
 		ps.unwritten[0], ps.unwritten, e.isUnwritten = nil, ps.unwritten[1:], false
 		switch {
-		case needsRoom && room == 0:
+		case needsRoom && room == 0, e.removed && e.removalHeld:
 			ps.passed = true
 			continue
 		case needsRoom:

@@ -150,9 +150,6 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.periodic.retry()
 	p.expireTags(now)
 	released := p.lanes.endHoldBack(now)
-	if released {
-		p.keys.unsettleAll()
-	}
 	for _, l := range p.lanes.all {
 		if l.backlog.tick(); released {
 			l.backlog.releaseLoaded()
@@ -162,6 +159,10 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.retryForLastGood(now)
 	for _, l := range p.lanes.all {
 		p.endDelays(now, l)
+	}
+	if released {
+		p.keys.unsettleAll()
+		p.resumeRemovals(now)
 	}
 	for b := range p.workers.all {
 		if p.workers.leaseExpired(now, b) {

@@ -63,18 +63,31 @@ func (p *Producer) RemoveEntry(now time.Duration, name string) error {
 
 func (p *Producer) removeEntry(now time.Duration, e *entry) {
 	p.periodic.remove(e)
-	p.cancelWaitingRun(now, e.Name)
+	p.cancelWaitingRun(now, e)
 }
 
-// cancelWaitingRun has the queue store the cancellation before the removal of the entry. Several runs can wait while
-// the loaded jobs are held back.
-func (p *Producer) cancelWaitingRun(now time.Duration, name string) {
-	for _, j := range p.keys.contenders(job.PeriodicKeyPrefix + name) {
-		if j.state != jobDispatched {
+// cancelWaitingRun has the queue store the cancellation before the removal of the entry. If a run is held back, it may
+// be running, so both wait for the end of the hold-back.
+func (p *Producer) cancelWaitingRun(now time.Duration, e *entry) {
+	heldBack := false
+	for _, j := range p.keys.contenders(job.PeriodicKeyPrefix + e.Name) {
+		if !p.mayRun(j) {
 			p.cancel(now, j)
+		} else if j.state != jobDispatched {
+			heldBack = true
 		}
 	}
+	e.holdRemoval(heldBack)
 	p.storage.saveFirst() // also for a run that was dropped just before
+}
+
+// resumeRemovals continues the removals that have waited for the end of the hold-back.
+func (p *Producer) resumeRemovals(now time.Duration) {
+	for _, name := range p.periodic.names() {
+		if e := p.periodic.byName[name]; e.removed {
+			p.cancelWaitingRun(now, e)
+		}
+	}
 }
 
 // RunEntry makes a run of a periodic entry now, and returns its id. The entry's next time stays.
@@ -141,7 +154,7 @@ func (p *Producer) holdRun(now time.Duration, c *EntryChange, run *StoredJob) {
 		p.history.countRun()
 	}
 	if p.admitKeyed(now, j); c.entry.removed {
-		p.cancelWaitingRun(now, c.Name)
+		p.cancelWaitingRun(now, c.entry)
 	}
 }
 

@@ -59,7 +59,7 @@ const (
 )
 
 // tagBytes is about the memory of a tag, with the options that its members share.
-const tagBytes = 704
+const tagBytes = 832
 
 // ensure returns a tag, and makes it if it does not exist.
 func (ts *tags) ensure(name string) *tag {

@@ -23,16 +23,23 @@ func TestApplicationSeeds(t *testing.T) {
 		return
 	}
 	sum, played := map[string]int{}, uint64(0)
-	for began := time.Now(); *duration == 0 && played < cmp.Or(*seeds, defaultSeeds()) || time.Since(began) < *duration/4; played++ {
+	for began := time.Now(); !t.Failed() && (*duration == 0 && played < cmp.Or(*seeds, defaultSeeds()) || time.Since(began) < *duration/4); played++ {
 		for sight, n := range playApp(t, *first+played, nil) {
 			sum[sight] += n
 		}
 	}
 	t.Logf("%d seeds: %v", played, sum)
 	for _, sight := range appSights {
-		if sum[sight] == 0 && played >= fullSeeds/4 {
+		if sum[sight] == 0 && !t.Failed() && played >= fullSeeds/4 {
 			t.Errorf("broken invariant: it happens that %s", sight)
 		}
+	}
+}
+
+// In these histories a replaced job ran after a restart.
+func TestApplicationsThatFoundFaults(t *testing.T) {
+	for _, s := range []uint64{421, 425} {
+		playApp(t, s, nil)
 	}
 }
 
