@@ -99,13 +99,13 @@ var tagCases = []clientCase{
 		require.NotEmpty(t, u.call("outcomes", "").Error)
 	}},
 	{"outcomes go on after their first page", func(t *testing.T, u *user) {
-		jobs := tagged("many", strings.Fields(strings.Repeat("x ", job.MaxLimit+5))...)
+		jobs := tagged("paged", strings.Fields(strings.Repeat("x ", job.MaxLimit+5))...)
 		for i := range jobs {
 			jobs[i].RunAt = tomorrow()
 		}
 		ids := u.submitMany(jobs...).ok(t).ids()
 		u.spoil(pass, loseAnswer, pass)
-		require.Equal(t, ids, u.call("outcomes", "many").ok(t).ids())
+		require.Equal(t, ids, u.call("outcomes", "paged").ok(t).ids())
 	}},
 	{"a join is sent when the jobs of its tag are accepted", func(t *testing.T, u *user) {
 		u.spoil(busyFor("slow-0"), pass)

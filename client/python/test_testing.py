@@ -244,6 +244,53 @@ class FakeClientTest(unittest.TestCase):
         counts = asyncio.run(testing.FakeAsyncClient(client).count())
         self.assertEqual(counts, {"scheduled": 0, "waiting": 2, "running": 0, "delayed": 0, "dead": 0})
 
+    def test_unique_keys(self) -> None:
+        client, first = testing.FakeClient(lambda job: job.json()), Job(id="a", json=1, unique_key="k")
+        receipts = client.submit_many([first, Job(id="b", json=2, unique_key="k"), first])
+        self.assertEqual([each.replaced for each in receipts], [None, "a", None])
+        self.assertRaisesRegex(RefusedError, "was replaced", client.result, "a")
+        self.assertEqual(client.result("b").json(), 2)
+        self.assertIsNone(client.submit(Job(json=3, unique_key="k")).replaced)
+
+    def test_joins(self) -> None:
+        def handle(job: RunningJob) -> object:
+            if job.after:
+                return [each.json() if each.state == "confirmed" else each.state for each in client.outcomes(job.after)]
+            if job.json():
+                client.submit(Job(json=job.json() - 1, tag="t"))
+            return 2 / job.json()
+
+        def jobs() -> testing.FakeClient:
+            new = testing.FakeClient(handle)
+            new.submit_many([Job(json=2, tag="t"), Job(id="join", body="", after="t")])
+            return new
+
+        client = jobs()
+        self.assertEqual(asyncio.run(testing.FakeAsyncClient(client).result("join")).json(), [1, 2, "dead"])
+        client = jobs()
+        self.assertEqual([each.state for each in client.run_all()], ["confirmed", "confirmed", "failed", "confirmed"])
+        self.assertEqual([client.count(tag="t").get(state) for state in ("confirmed", "dead", "dropped")], [2, 1, 0])
+        self.assertRaisesRegex(ValueError, "is dead, and has no result: ZeroDivisionError", list(client.outcomes("t"))[-1].json)
+        self.assertEqual((client.redrive_all(tag="t"), len(client.run_all())), (1, 1))
+        self.assertRaisesRegex(BatchError, "2 of 2", client.submit_many, [Job(id="join", json=1, tag="u"), Job(json=1, after="u")])
+
+    def test_periodic_entries(self) -> None:
+        client = testing.FakeClient(lambda job: job.due and job.due.tzname())
+        entry = client.schedule("sync", Job(headers={"kind": "sync"}), every=15)
+        self.assertEqual(entry, {"name": "sync", "every": "15s", "kind": "sync", "lane": "default", "skipped": 0})
+        self.assertEqual((list(client.list_periodic()), client.run_all()), ([entry], []))
+        self.assertEqual(client.result(client.run_periodic("sync")).text, "UTC")
+        waiting = client.run_periodic("sync")
+        client.unschedule("sync")
+        self.assertEqual(client.get(waiting)["state"], "dropped")
+        self.assertRaisesRegex(RefusedError, "unknown", client.run_periodic, "sync")
+
+    def test_the_due_time_is_in_the_id(self) -> None:
+        for fraction, want in ("", 0), (".5", 500000), (".123456789", 123456):
+            self.assertEqual(RunningJob(id=f"a:b@2027-03-01T01:00:00{fraction}Z").due, datetime(2027, 3, 1, 1, 0, 0, want, timezone.utc))
+        for id in "", "ann@example.com", "a@2027-13-01T01:00:00Z", "2027-03-01T01:00:00Z":
+            self.assertIsNone(RunningJob(id=id).due)
+
     def test_a_selection_never_loses_an_argument(self) -> None:
         for client in testing.FakeClient(), Client("http://127.0.0.1:1", retry_for=0):
             self.assertRaisesRegex(TypeError, "group must be a str", client.cancel_all, kind="mail", group=None)

@@ -184,6 +184,55 @@ test("a FakeClient counts, lists and cancels by selection", async () => {
   await assert.rejects(client.status(), /a FakeClient has no status/);
 });
 
+test("a FakeClient replaces the waiting job of a unique key", async () => {
+  const [client, first] = [new FakeClient((job) => job.json()), { id: "a", json: 1, uniqueKey: "k" }];
+  const receipts = await client.submitMany([first, { id: "b", json: 2, uniqueKey: "k" }, first]);
+  assert.deepEqual(receipts.map((each) => each.replaced), [undefined, "a", undefined]);
+  await assert.rejects(client.result("a"), /was replaced/);
+  assert.equal((await client.result("b")).json(), 2);
+  assert.equal((await client.submit({ json: 3, uniqueKey: "k" })).replaced, undefined);
+});
+
+test("a FakeClient runs a join after its tag", async () => {
+  for (const runAll of [false, true]) {
+    /** @type {FakeClient} */
+    const client = new FakeClient(async (job) => {
+      if (job.after) {
+        const seen = [];
+        for await (const each of client.outcomes(job.after)) seen.push(each.state === "confirmed" ? each.json() : each.reason);
+        return seen;
+      }
+      if (job.json() === 0) throw new Dead("zero");
+      await client.submit({ json: job.json() - 1, tag: "t" });
+      return job.json();
+    });
+    await client.submitMany([{ json: 2, tag: "t" }, { ...empty, id: "join", after: "t" }]);
+    if (runAll) assert.equal((await client.runAll()).length, 4);
+    assert.deepEqual((await client.result("join")).json(), [2, 1, "zero"]);
+    assert.deepEqual(await client.count({ tag: "t" }), { scheduled: 0, waiting: 0, running: 0, delayed: 0, dead: 1, confirmed: 2, dropped: 0 });
+    assert.deepEqual([await client.redriveAll({ tag: "t" }), (await client.runAll()).length], [1, 1]);
+  }
+});
+
+test("a FakeClient keeps periodic entries", async () => {
+  const client = new FakeClient((job) => `sync@${job.due?.toISOString()}`);
+  const entry = await client.schedule("sync", { headers: { kind: "sync" } }, { every: "15s" });
+  assert.deepEqual(entry, { name: "sync", every: "15s", kind: "sync", lane: "default", skipped: 0 });
+  assert.deepEqual([(await client.listPeriodic().next()).value, await client.runAll()], [entry, []]);
+  const id = await client.runPeriodic("sync");
+  assert.equal((await client.result(id)).text(), id);
+  const waiting = await client.runPeriodic("sync");
+  await client.unschedule("sync");
+  assert.equal((await client.get(waiting)).state, "dropped");
+  await assert.rejects(client.runPeriodic("sync"), /unknown/);
+});
+
+test("the due time is in the id", async () => {
+  const dueOf = async (/** @type {string} */ id) => (await runJob((job) => [job.due], { ...empty, id })).result?.json();
+  assert.deepEqual(await dueOf("a:b@2027-03-01T01:00:00.123456789Z"), ["2027-03-01T01:00:00.123Z"]);
+  for (const id of ["ann@example.com", "a@2027-13-01T01:00:00Z", "2027-03-01T01:00:00Z"]) assert.deepEqual(await dueOf(id), [null]);
+});
+
 test("a selection never loses a field", async () => {
   const client = new FakeClient();
   await assert.rejects(client.cancelAll({ kind: "mail", group: undefined }), /TypeError: group must be a string/);

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -46,15 +47,34 @@ func TestFrameworksRunDjangosTasksAsTheGuideSays(t *testing.T) {
 			require.NoError(t, err)
 			a.write("manage.py", c.prefix+string(manage))
 			a.withDatabase("")
-			const page, heading = "django.md", "Set up the backend"
-			settings, err := os.ReadFile(filepath.Join(a.dir, "shop/settings.py"))
-			require.NoError(t, err)
-			a.write("shop/settings.py", string(settings)+printed(t, page, heading, "python")+c.options)
-			p := a.serve(firstMatch(t, printed(t, page, heading, "sh"), " -- (.*)"))
+			p := a.serve(a.withBackend(c.options))
 			a.run("TASKS_URL=" + p.url() + " python3 check_tasks.py " + c.class)
 			require.NotContains(t, p.log(), "hunter")
 		})
 	}
+}
+
+// withBackend sets the backend up as the guide says, with further lines for settings.py, and returns the worker's command.
+func (a application) withBackend(options string) string {
+	const page, heading = "django.md", "Set up the backend"
+	settings, err := os.ReadFile(filepath.Join(a.dir, "shop/settings.py"))
+	require.NoError(a.t, err)
+	a.write("shop/settings.py", string(settings)+printed(a.t, page, heading, "python")+options)
+	return firstMatch(a.t, printed(a.t, page, heading, "sh"), " -- (.*)")
+}
+
+func TestFrameworksRunPeriodicAndJoinedTasksAsTheGuideSays(t *testing.T) {
+	a := newApplication(t, 1)
+	a.withDatabase("")
+	a.write("shop/counting.py", printed(t, "django.md", "Debounce and join tasks", "python"))
+	manifest, err := os.ReadFile(filepath.Join(a.dir, "all.yaml"))
+	require.NoError(t, err)
+	_, entries, _ := strings.Cut(printed(t, "django.md", "Run a task periodically", "yaml"), "- ")
+	periodic := "spec: {periodic: [" + strings.ReplaceAll(strings.TrimSpace(entries), "\n    - ", ", ") + "], "
+	a.write("all.yaml", strings.Replace(string(manifest), "spec: {", periodic, 1))
+	p := start(t, a.dir, "--run=mailers=until [ -s url ]; do sleep 0.1; done; TASKS_URL=$(cat url) exec "+a.withBackend(""))
+	a.write("url", p.url())
+	a.run("TASKS_URL=" + p.url() + " python3 check_tasks.py Recipes")
 }
 
 func TestFrameworksKeepDjangosConnectionsUsable(t *testing.T) {

@@ -3,19 +3,25 @@
 
 from __future__ import annotations
 
+import dataclasses
 import functools
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import timedelta
 from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured
 from django.tasks import DEFAULT_TASK_QUEUE_NAME
 from django.tasks.backends.base import BaseTaskBackend
-from django.tasks.exceptions import TaskResultDoesNotExist
+from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist
 from django.tasks.signals import task_enqueued
+from django.utils.json import normalize_json
 
 from .._arguments import to_seconds
 from .._client import Client
-from .._types import Job, RefusedError
+from .._handler import due_time
+from .._types import Job, Periodic, RefusedError
 from . import _declared, _results
+from ._options import options_of
 
 _CLIENT_OPTIONS = ("URL", "SSL_CONTEXT", "TOKEN", "TOKEN_FILE")  # each can be a dict with a value for each queue
 _OPTIONS = (*_CLIENT_OPTIONS, "AROUND", "RETRY", "RETRY_FOR")
@@ -39,6 +45,7 @@ class Backend(BaseTaskBackend):
             self._clients = {queue: self._new_client(queue) for queue in self.queues or [None]}  # without QUEUES, any name is allowed
         except (TypeError, ValueError) as error:
             raise ImproperlyConfigured(f"{where} is invalid: {error}") from None
+        self._producers = list({self._option("URL", queue): client for queue, client in self._clients.items()}.values())
 
     def _new_client(self, queue: str | None) -> Client:
         settings = {name.lower(): self._option(name, queue) for name in _CLIENT_OPTIONS}
@@ -62,28 +69,65 @@ class Backend(BaseTaskBackend):
         _declared.note(task)
 
     def enqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
-        self.validate_task(task)
-        if _declared.find(task.module_path).func is not task.func:
-            raise _declared.ambiguous(task.module_path)
         result = _results.new(task, _results.new_id(task), args, kwargs)
-        body = {"args": result.args, "kwargs": result.kwargs, **_results.settings_of(task)}
-        # Unlike the option lane, this header may name a lane that the Producer lacks.
-        queue = {} if task.queue_name == DEFAULT_TASK_QUEUE_NAME else {"django-queue": task.queue_name}
-        self._client_of(task).submit(Job(
-            id=result.id, json=body, headers={"kind": task.module_path} | queue, run_at=task.run_after and task.run_after.astimezone(),
-            priority="high" if task.priority > 0 else "low" if task.priority < 0 else None))
+        job = self._job_of(task, result.args, result.kwargs)
+        self.client(task.queue_name).submit(dataclasses.replace(job, id=result.id))
         task_enqueued.send(type(self), task_result=result)
         return result
 
+    def schedule(self, name: str, task: Any, args: Sequence[Any] = (), kwargs: Mapping[str, Any] | None = None, *, cron: str | None = None,
+                 every: float | timedelta | None = None, time_zone: str | None = None, deadline: timedelta | None = None) -> Periodic:
+        """Run a task periodically, as Client.schedule does with a job."""
+        job = dataclasses.replace(self._job_of(task, normalize_json(list(args)), normalize_json(dict(kwargs or {}))), deadline=deadline)
+        return self.client(task.queue_name).schedule(name, job, cron=cron, every=every, time_zone=time_zone)
+
+    def unschedule(self, name: str) -> None:
+        """Remove a periodic entry, if there is one."""
+        for client in self._producers:
+            client.unschedule(name)
+
     def get_result(self, result_id: str) -> Any:
-        if not (task := _results.task_of(result_id, self)):
+        if isinstance(result_id, str) and due_time(result_id):
+            clients, task = self._producers, None
+        elif task := _results.task_of(result_id, self):
+            clients = [self.client(task.queue_name)]
+        else:
             raise TaskResultDoesNotExist(f"{result_id!r:.100} is not the id of a task that this process has imported, in one of its QUEUES")
-        try:
-            return _results.of_job(task, self._client_of(task).get(result_id), self._client_of(task))
-        except RefusedError as error:
-            if error.status != 404:
-                raise
+        for client in clients:
+            try:
+                info = client.get(result_id)
+                return _results.of_job(task or self._task_of(client, result_id, info.get("kind")), info, client)
+            except RefusedError as error:
+                if error.status != 404:
+                    raise
         raise TaskResultDoesNotExist(f"the task {result_id} is unknown, or its result has expired")
 
-    def _client_of(self, task: Any) -> Client:
-        return self._clients[None if None in self._clients else task.queue_name]
+    def get_results(self, tag: str) -> Iterator[Any]:
+        """Yield the result of each task with a tag. They are kept while a task waits for that tag, however long that takes."""
+        for client in self._producers:
+            for outcome in client.outcomes(tag):
+                yield _results.of_outcome(self._task_of(client, outcome.id, outcome.kind), outcome)
+
+    def client(self, queue_name: str = DEFAULT_TASK_QUEUE_NAME) -> Client:
+        """Return the client of a queue's Producer, for calls such as count and run_periodic."""
+        return self._clients[None if None in self._clients else queue_name]
+
+    def _job_of(self, task: Any, args: Any, kwargs: Any) -> Job:
+        self.validate_task(task)
+        if _declared.find(task.module_path).func is not task.func:
+            raise _declared.ambiguous(task.module_path)
+        # Unlike the option lane, this header may name a lane that the Producer lacks.
+        queue = {} if task.queue_name == DEFAULT_TASK_QUEUE_NAME else {"django-queue": task.queue_name}
+        return Job(json={"args": args, "kwargs": kwargs, **_results.settings_of(task)}, headers={"kind": task.module_path} | queue,
+                   run_at=task.run_after and task.run_after.astimezone(),
+                   priority="high" if task.priority > 0 else "low" if task.priority < 0 else None, **options_of(task))
+
+    def _task_of(self, client: Client, id: str, kind: str | None) -> Any:
+        """Find a task by its job's kind. After a restart, a producer knows the kind of a finished run only from its entry."""
+        if not kind and due_time(id):
+            kind = client.periodic(id.partition("@")[0]).get("kind")
+        _declared.discover()
+        try:
+            return _declared.find(kind or "").using(backend=self.alias)
+        except InvalidTask as error:
+            raise TaskResultDoesNotExist(f"the job {id} is no task of this process: {error}") from None

@@ -16,14 +16,16 @@ from django.tasks.base import TaskError
 
 from .. import _json
 from .._client import Client
+from .._handler import due_time
 from .._mask import mask
 from .._submission import new_job_id
-from .._types import JobInfo, RefusedError
+from .._types import JobInfo, JobOutcome, RefusedError
 from . import _declared
 
 _ID = re.compile(r"([0-9a-f]{8})-([0-9a-f]{4})-[0-9a-f-]{22}-([0-9a-f]{16})([0-9a-f]{8})")
 _REASON = re.compile(r"\d{3}: (\w+(?:\.[\w<>]+)+):[^\n]*\n(.*)", re.DOTALL)  # as reason_of writes it, after the agent's status
 _MAX_WITH_ARGUMENTS = 32 << 10  # bytes; a larger result lacks the arguments, so that they never displace the return value
+_NOT_KEPT = "the Producer kept no results when the task ended"
 _STATUSES = {"running": TaskResultStatus.RUNNING, "confirmed": TaskResultStatus.SUCCESSFUL, "dead": TaskResultStatus.FAILED,
              "dropped": TaskResultStatus.FAILED}
 
@@ -67,7 +69,8 @@ def _hash(path: str) -> str:
 
 def new(task: Any, id: str, args: Any, kwargs: Any) -> Any:
     match = _ID.fullmatch(id)
-    enqueued_at = match and _as_in_django(datetime.fromtimestamp(int(match[1] + match[2], 16) / 1000, timezone.utc))
+    time = datetime.fromtimestamp(int(match[1] + match[2], 16) / 1000, timezone.utc) if match else due_time(id)
+    enqueued_at = time and _as_in_django(time)
     return Result(task=task, id=id, status=TaskResultStatus.READY, enqueued_at=enqueued_at, started_at=None, finished_at=None,
                   last_attempted_at=None, args=args, kwargs=kwargs, backend=task.backend, errors=[], worker_ids=[])
 
@@ -118,7 +121,7 @@ def of_job(task: Any, info: JobInfo, client: Client) -> Any:
            last_attempted_at=_time(info.get("started") or last_failed),
            finished_at=_time(last_failed if state == "dead" else info.get("confirmed")))
     if state == "dropped":
-        result.errors.append(_error("the job was canceled or dropped"))
+        result.errors.append(_dropped(info.get("detail")))
     if state == "confirmed":
         try:
             _restore(result, client.result(result.id).json())
@@ -127,8 +130,24 @@ def of_job(task: Any, info: JobInfo, client: Client) -> Any:
                 raise
             update(result, _return_value=_Missing(str(error)))
         except ValueError:  # the body is empty
-            update(result, _return_value=_Missing("the Producer kept no results when the task ended"))
+            update(result, _return_value=_Missing(_NOT_KEPT))
     return result
+
+
+def of_outcome(task: Any, outcome: JobOutcome) -> Any:
+    result = new(task, outcome.id, [], {})
+    update(result, status=_STATUSES.get(outcome.state, TaskResultStatus.READY), errors=[_error(outcome.reason)] if outcome.reason else [])
+    if outcome.state == "dropped":
+        result.errors.append(_dropped(outcome.detail))
+    elif outcome.body:
+        _restore(result, outcome.json())
+    elif outcome.state == "confirmed":
+        update(result, _return_value=_Missing(outcome.result_error or _NOT_KEPT))
+    return result
+
+
+def _dropped(detail: str | None) -> Any:
+    return _error("the job was replaced by a later one with its unique key" if detail == "replaced" else "the job was canceled or dropped")
 
 
 def _restore(result: Any, kept: dict[str, Any]) -> None:

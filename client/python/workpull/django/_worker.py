@@ -35,14 +35,25 @@ def handle(backend: Any, around: Hook | None, job: RunningJob) -> object:
     except InvalidTask as error:  # a rollout may bring it
         raise Failure(str(error)) from None
     try:
-        body = job.json()
-        result = _results.new(_results.with_settings(task, body, backend.alias), job.id, list(body["args"]), dict(body["kwargs"]))
+        body = _body_of(job)
+        result = _results.new(_results.with_settings(task, body, backend.alias), job.id, body["args"], body["kwargs"])
     except InvalidTask as error:  # a rollout may bring its queue
         raise Failure(f"the task is invalid in this worker: {error}") from None
     except (AttributeError, KeyError, TypeError, ValueError) as error:
-        raise Dead(f"the body is invalid: {error!r}; wanted an object with args and kwargs, as enqueue sends it") from None
+        raise Dead(f"the body is invalid: {error!r}; wanted none, or an object with the array args and the object kwargs") from None
     run = _Attempt(backend, around, job, result).run
     return sync_to_async(run)() if iscoroutinefunction(task.func) else run()
+
+
+def _body_of(job: RunningJob) -> dict[str, Any]:
+    """A person who writes a periodic entry may leave out args, kwargs or the whole body. Other names are then probably arguments."""
+    given = job.json() if job.body else {}
+    body: dict[str, Any] = {"args": [], "kwargs": {}, **given}
+    if not {"args", "kwargs"} <= given.keys() and (unknown := given.keys() - {"args", "kwargs"}):
+        raise ValueError(f"unknown field {min(unknown)!r:.100}")
+    if not isinstance(body["args"], list) or not isinstance(body["kwargs"], dict):
+        raise TypeError("args is no array, or kwargs is no object")
+    return body
 
 
 def _lost_connection(error: BaseException | None) -> bool:

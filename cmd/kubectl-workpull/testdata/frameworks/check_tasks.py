@@ -23,7 +23,7 @@ django.setup()
 
 from shop import elsewhere, tasks  # noqa: E402
 from shop.models import Order  # noqa: E402
-from workpull.django import Backend, _declared  # noqa: E402
+from workpull.django import Backend, _declared, with_options  # noqa: E402
 
 client = workpull.Client(os.environ["TASKS_URL"])
 
@@ -201,6 +201,58 @@ class Threads(unittest.TestCase):
         results = [tasks.use_loops.enqueue() for _ in range(8)]
         self.assertEqual([until(each).return_value for each in results], [[0, 0, 0]] * 8)
         self.assertEqual(until(tasks.order_async.enqueue("async")).return_value, "async")
+
+
+class Recipes(unittest.TestCase):
+    """The Producer has the guide's periodic entries, and shop.counting has the guide's tasks."""
+
+    def run_now(self, name):
+        return until(default_task_backend.get_result(default_task_backend.client().run_periodic(name)))
+
+    def test_the_entries_of_the_manifest(self):
+        first, second = self.run_now("cleanup"), self.run_now("cleanup")
+        self.assertNotEqual(first.id, second.id)
+        self.assertEqual((first.return_value, self.run_now("deep-cleanup").return_value), (30, 1))
+        self.assertEqual(first.enqueued_at, workpull.RunningJob(id=first.id).due)
+        self.assertEqual(signals_of(first), ["started RUNNING None", "finished SUCCESSFUL None"])
+        self.assertEqual(tasks.cleanup.get_result(first.id), first)
+        self.assertRaises(TaskResultMismatch, tasks.add.get_result, first.id)
+        self.assertRaises(TaskResultDoesNotExist, default_task_backend.get_result, "cleanup@2020-01-01T00:00:00Z")
+        with mock.patch.object(workpull.Client, "get", return_value={"id": first.id, "state": "confirmed"}):  # as after a restart
+            self.assertEqual(tasks.cleanup.get_result(first.id).return_value, 30)
+
+    def test_an_entry_from_code(self):
+        default_task_backend.schedule("described", tasks.describe, args=(1,), kwargs={"a": b"b"}, every=1)
+        while not (run := client.periodic("described").get("lastOutcome")):
+            time.sleep(0.05)
+        default_task_backend.unschedule("described")
+        self.assertEqual(tasks.describe.get_result(run["id"]).return_value, [1, run["id"], "RUNNING", 7, [1], {"a": "b"}])
+        self.assertEqual(list(client.list_periodic("described")), [])
+        for invalid in tasks.add.using(run_after=timezone.now()), with_options(tasks.add, unique_key="a"):
+            self.assertRaisesRegex(ValueError, "periodic entry", default_task_backend.schedule, "invalid", invalid, every=60)
+
+    def test_arguments_in_the_wrong_place(self):
+        for body in {"days": 1}, {"args": "1"}, {"kwargs": [1]}, None:
+            job = workpull.Job(json=body, headers={"kind": "shop.tasks.cleanup"})
+            self.assertRaisesRegex(workpull.RefusedError, "422: the body is invalid", client.result, client.submit(job).id)
+
+    def test_a_join(self):
+        counting = importlib.import_module("shop.counting")
+        self.assertEqual(until(counting.count_document("doc", ["one two", None, "three"])).return_value, 3)
+        counted, failed, _ = default_task_backend.get_results("doc")
+        self.assertEqual((counted.task.func, counted.args, counted.return_value), (counting.count_words.func, ["one two"], 2))
+        self.assertEqual((failed.status, failed.errors[0].exception_class), (TaskResultStatus.FAILED, AttributeError))
+
+    def test_a_unique_key(self):
+        later = with_options(tasks.add, unique_key="sum").using(run_after=timezone.now() + timedelta(hours=1))
+        first, second = later.enqueue(1), with_options(later, tag="sums").enqueue(2)
+        self.assertIn("was replaced", until(first).errors[0].traceback)
+        self.assertEqual([(each.id, each.status) for each in default_task_backend.get_results("sums")], [(second.id, "READY")])
+        self.assertEqual(client.get(importlib.import_module("shop.counting").count_soon(7, "a").id)["uniqueKey"], "count-7")
+
+    def test_another_backend_ignores_the_options(self):
+        with override_settings(TASKS={"default": {"BACKEND": "django.tasks.backends.immediate.ImmediateBackend"}}):
+            self.assertEqual(with_options(tasks.add, unique_key="sum").enqueue(1, 2).return_value, 3)
 
 
 unittest.main()

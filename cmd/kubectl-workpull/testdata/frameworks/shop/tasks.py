@@ -31,6 +31,11 @@ def describe(context, *args, **kwargs):
 
 
 @task
+def cleanup(days=30):
+    return days
+
+
+@task
 async def order_async(name):
     await asyncio.sleep(0)
     return (await Order.objects.acreate(name=name)).name
