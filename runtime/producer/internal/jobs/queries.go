@@ -120,6 +120,8 @@ func (s *Service) AwaitResult(ctx context.Context, id string, wait time.Duration
 		err = wasReplaced(&j, Gone)
 	case j.Detail == job.Expired:
 		err = refuseFor(j, Gone, fmt.Sprintf("job %q was dropped at its deadline", j.ID), "a confirmed job")
+	case j.State == job.Dropped && j.Attempt == 0: // only the queue remembers the job, and not why it was dropped
+		err = refuseFor(j, Gone, fmt.Sprintf("job %q was canceled or dropped, or a later job with its unique key has replaced it", j.ID), "a confirmed job")
 	case j.State == job.Dropped:
 		err = refuseFor(j, Gone, fmt.Sprintf("job %q was canceled or dropped", j.ID), "a confirmed job")
 	}
