@@ -44,6 +44,7 @@ func (a *app) judgeKey(j *appJob) {
 }
 
 // judgeOverlap checks a job that starts, in the histories in which the producer learns of each running job.
+// A canceled or expired job can outlast a restart, because it is not adopted.
 func (a *app) judgeOverlap(j *appJob) {
 	if r := &a.opt.rates; j.options.UniqueKey == "" || r[lostMessage]+r[partition]+r[clockJump] > 0 || a.opt.queue != inMemory && a.opt.settle == 0 {
 		return
@@ -53,7 +54,7 @@ func (a *app) judgeOverlap(j *appJob) {
 			continue
 		}
 		other := a.jobs[v.running.Delivery.ID]
-		if other.options.UniqueKey == j.options.UniqueKey && (v.running.Session == a.session || other.adopted) && !other.ended {
+		if other.options.UniqueKey == j.options.UniqueKey && !other.givenUp && other.options.Deadline.IsZero() {
 			a.fail(oneRuns, "%s starts while %s runs %s", j.id, v.peer, other.id)
 		}
 	}

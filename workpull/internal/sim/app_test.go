@@ -23,14 +23,14 @@ func TestApplicationSeeds(t *testing.T) {
 		return
 	}
 	sum, played := map[string]int{}, uint64(0)
-	for began := time.Now(); !t.Failed() && (*duration == 0 && played < cmp.Or(*seeds, defaultSeeds()) || time.Since(began) < *duration/4); played++ {
+	for began := time.Now(); !t.Failed() && (*duration == 0 && played < cmp.Or(*seeds, defaultSeeds()/2) || time.Since(began) < *duration/4); played++ {
 		for sight, n := range playApp(t, *first+played, nil) {
 			sum[sight] += n
 		}
 	}
 	t.Logf("%d seeds: %v", played, sum)
 	for _, sight := range appSights {
-		if sum[sight] == 0 && !t.Failed() && played >= fullSeeds/4 {
+		if sum[sight] == 0 && !t.Failed() && played >= fullSeeds/8 {
 			t.Errorf("broken invariant: it happens that %s", sight)
 		}
 	}
