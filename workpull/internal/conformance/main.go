@@ -81,7 +81,7 @@ func run(recorded string, check bool) error {
 }
 
 var (
-	// mention is "rule 47", "rules 1, 73 and 89", "rules 22-24".
+	// mention matches the word rule with a number, a list of numbers or a range.
 	mention   = regexp.MustCompile(`\brules?((?:[ ,]|and|to|-|–)*\d+)+`)
 	numbers   = regexp.MustCompile(`(\d+)(?:\s*(?:-|–|to)\s*(\d+))?`)
 	extension = regexp.MustCompile(`\bB(\d+)\b`)

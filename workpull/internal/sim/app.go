@@ -44,7 +44,7 @@ const (
 	slowWrite
 	fullQueue
 	clockJump
-	intervention // somebody cancels, redrives, reschedules or drops a job
+	intervention // a user cancels, redrives, reschedules or drops a job
 	appFaults
 )
 

@@ -29,7 +29,7 @@ type appJob struct {
 	dispatched bool
 	adopted    bool // in this session
 	done       bool // a handler has finished it
-	givenUp    bool // somebody has canceled or dropped it, or has removed its entry
+	givenUp    bool // a user has canceled or dropped it, or has removed its entry
 	ended      bool // the queue has removed it
 	verdict    described.State
 	barred     string // the invariant that another dispatch would break
