@@ -243,6 +243,8 @@ func (ps *periodic) take(now wallTime, room int) (all []*EntryChange) {
 		c := &EntryChange{StoredEntry: StoredEntry{e.Entry, e.state}, Defined: !e.removed && e.definedIn > e.written, Removed: e.removed, entry: e, version: e.version, rescheds: e.rescheds}
 		if c.asked = !e.asked.IsZero(); c.asked {
 			c.due = e.asked
+		} else if e.isDue() && wallTimeOf(e.next) > now { // the clock was set back while the run waited for the queue
+			ps.plan(e)
 		} else if e.isDue() {
 			c.due = e.series.Latest(e.next, now.time())
 			c.State.Last = c.due
@@ -285,7 +287,7 @@ func (ps *periodic) retry() {
 }
 
 // apply notes that the queue has a change.
-func (ps *periodic) apply(c *EntryChange) {
+func (ps *periodic) apply(now wallTime, c *EntryChange) {
 	e := c.entry
 	e.written = c.version
 	switch {
@@ -299,6 +301,7 @@ func (ps *periodic) apply(c *EntryChange) {
 	case !c.asked && !c.due.IsZero() && !e.removed && e.rescheds == c.rescheds:
 		e.state.Last = c.due
 		ps.plan(e)
+		ps.correct(now, e) // the clock may have been set back during the commit
 	}
 }
 

@@ -172,7 +172,7 @@ func (p *Producer) followEntries(now time.Duration) {
 // changeEntriesInMemory carries out the changes of entries if there is no queue.
 func (p *Producer) changeEntriesInMemory(now time.Duration) {
 	for _, c := range p.takeEntries(now, maxBatch) {
-		p.periodic.apply(c)
+		p.periodic.apply(p.clock.wall(now), c)
 		if run, ok := c.run(); ok && p.heldOrRemembered(now, run.ID) == nil {
 			if run.Sequence, ok = p.storage.nextSequence(); ok {
 				p.holdRun(now, c, &run)

@@ -189,7 +189,7 @@ func (p *Producer) beginCommit(now time.Duration) {
 // runsCommitted continues after the queue has stored the changes of entries. The outcomes are those of their runs.
 func (p *Producer) runsCommitted(now time.Duration, changes []*EntryChange, outcomes []StoreOutcome) {
 	for _, c := range changes {
-		p.periodic.apply(c)
+		p.periodic.apply(p.clock.wall(now), c)
 		if run, ok := c.run(); ok {
 			if run.Sequence = outcomes[0].Sequence; !outcomes[0].Already {
 				p.holdRun(now, c, &run)

@@ -80,7 +80,7 @@ func (s *producerScript) changeEntry(a args) (answer string) {
 		answer, err = s.p.RunEntry(s.now, a.first())
 	default:
 		c := s.p.cfg
-		t := Tuning{RetryInterval: c.RetryInterval, StoreAhead: c.StoreAhead, FirstBackoff: c.FirstBackoff, LastBackoff: c.LastBackoff}
+		t := Tuning{RetryInterval: c.RetryInterval, StoreAhead: c.StoreAhead, FirstBackoff: c.FirstBackoff, LastBackoff: c.LastBackoff, Periodic: []*Entry{}}
 		if len(a.keys()) > 0 {
 			e.Name, t.Periodic = a.first(), []*Entry{e}
 		}

@@ -45,6 +45,8 @@ var linkedMutants = []mutant{
 	{"periodic", "a run outlasts the removal during its commit", "p.cancelWaitingRun(now, c.entry)", ""},
 	{"periodic", "an entry is removed before the end of its run is stored", "p.storage.saveFirst() // also", "// also"},
 	{"periodic", "an entry waits for a clock that was set back far", "ps.correct(now, ps.byName[name])", "_ = name"},
+	{"periodic", "the clock is not set back during a commit", "ps.correct(now, e) // the", "// the"},
+	{"periodic", "a run is made early after the clock was set back", "wallTimeOf(e.next) > now {", "false {"},
 	{"periodic", "a restart forgets the manifest", "bl.scheduled.addAll(jobs)\n\t}\n\tp.followManifest(now)", "bl.scheduled.addAll(jobs)\n\t}"},
 	{"periodic", "a run has no deadline", "c.Lifetime > 0", "false"},
 	{"periodic", "a skipped run excuses itself", "p.mayRun(elder) && now-", "now-"},

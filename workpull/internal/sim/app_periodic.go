@@ -68,7 +68,7 @@ func (a *app) changeManifest() {
 	if a.opt.entries == 0 || !a.calm && len(a.manifest) > 0 && !a.oneIn(3) {
 		return
 	}
-	if a.manifest = nil; !a.calm && !a.oneIn(3) {
+	if a.manifest = []*core.Entry{}; !a.calm && !a.oneIn(3) {
 		a.manifest = []*core.Entry{a.drawEntry("fixed")}
 		a.manifest[0].Manifest = true
 	}
@@ -228,7 +228,7 @@ func (a *app) judgeDue(id string, s described.Schedule) {
 	case e.asked[id]:
 	case a.jobs[id] != nil && !e.rewound:
 		a.fail(oneRunEach, "%s is made again", id)
-	case due.After(a.latest):
+	case due.After(now):
 		a.fail(neverEarly, "%s is made at %s", id, now)
 	case !due.Add(period).After(now):
 		a.fail(onlyLatest, "%s is made at %s", id, now)

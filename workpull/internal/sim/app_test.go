@@ -36,9 +36,9 @@ func TestApplicationSeeds(t *testing.T) {
 	}
 }
 
-// In these histories a replaced job ran after a restart.
+// In these histories a replaced job ran after a restart, or an entry missed that the clock was set back.
 func TestApplicationsThatFoundFaults(t *testing.T) {
-	for _, s := range []uint64{421, 425} {
+	for _, s := range []uint64{421, 425, 106426} {
 		playApp(t, s, nil)
 	}
 }
