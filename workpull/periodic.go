@@ -74,7 +74,7 @@ func UnchangedPeriodicEntry(name string) PeriodicEntry { return PeriodicEntry{&c
 // endpoint with such entries is not relocated.
 func WithReliablePeriodic(entries ...PeriodicEntry) ProducerOption {
 	return func(s *spec) error {
-		s.producer.Periodic = nil
+		s.producer.Periodic = []*core.Entry{}
 		for _, e := range entries {
 			if e.entry == nil {
 				return &OptionError{Option: "WithReliablePeriodic", Got: "the zero value", Want: "results of NewPeriodicEntry"}

@@ -30,10 +30,10 @@ type Tuning struct {
 	GroupConcurrency int
 	// CircuitBreaker is that of WithReliableCircuitBreaker. Turning it off closes it.
 	CircuitBreaker CircuitBreaker
-	// Lanes is the table of WithReliableLanes. Unlike the other fields, nil changes nothing.
+	// Lanes is the table of WithReliableLanes. Nil changes nothing.
 	Lanes *lanes.Table
-	// Periodic are the entries of WithReliablePeriodic.
-	Periodic []PeriodicEntry
+	// Periodic has the entries of WithReliablePeriodic. Nil changes nothing.
+	Periodic *[]PeriodicEntry
 }
 
 // Tune changes settings of a producer endpoint and returns when they are in force.
@@ -49,9 +49,11 @@ func Tune(ctx context.Context, producer *actor.PID, t Tuning) error {
 		WithReliableRetryInterval(t.RetryInterval), WithReliableStoreAhead(t.StoreAhead),
 		WithReliableRetryPolicy(t.MaxAttempts, t.Backoff), WithReliableMaxBackoff(t.MaxBackoff), WithReliableJobTimeout(t.JobTimeout),
 		WithReliableRateLimit(t.RateLimit), WithReliableGroupConcurrency(t.GroupConcurrency), WithReliableCircuitBreaker(t.CircuitBreaker),
-		WithReliablePeriodic(t.Periodic...),
 	})
-	if e, ok := endpointOf(producer); err == nil && ok && len(t.Periodic) > 0 && e.spec.producer.Durable && !e.spec.producer.Records {
+	if err == nil && t.Periodic != nil {
+		err = WithReliablePeriodic(*t.Periodic...)(&s)
+	}
+	if e, ok := endpointOf(producer); err == nil && ok && len(s.producer.Periodic) > 0 && e.spec.producer.Durable && !e.spec.producer.Records {
 		err = ErrPeriodicUnsupported
 	}
 	if err == nil {

@@ -133,7 +133,7 @@ func (p *process) tuneDispatcher(ctx context.Context, s *Settings) {
 		RetryInterval: s.RetryInterval, StoreAhead: s.MaxPending,
 		MaxAttempts: s.MaxAttempts, Backoff: s.Backoff, MaxBackoff: s.BackoffMax, JobTimeout: s.JobTimeout,
 		RateLimit: s.rateLimit(), GroupConcurrency: s.GroupConcurrency, CircuitBreaker: s.circuitBreaker(), Lanes: p.lanes.now,
-		Periodic: p.periodic.now.all,
+		Periodic: &p.periodic.now.all,
 	})
 	if err != nil { // the dispatcher is stopping, and the next one starts with the new settings
 		p.logger.Warn("failed to update the dispatcher's settings; they apply when it restarts", "error", err)

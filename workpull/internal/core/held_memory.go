@@ -15,7 +15,7 @@ const (
 	jobBytes        = 256 // beside its id
 	optionsBytes    = 160
 	ownOptionsBytes = 64
-	keyBytes        = 16 // beside the key
+	keyBytes        = 32 // beside the key
 	groupBytes      = 640
 	historyBytes    = 384 // of a job that has run without success
 	failureBytes    = 192 // beside its reason

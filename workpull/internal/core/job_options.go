@@ -2,6 +2,7 @@ package core
 
 import (
 	"time"
+	"unsafe"
 
 	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/internal/joboption"
@@ -26,31 +27,40 @@ func (r *Receipt) options() *job.Options {
 	return &r.Options.Options
 }
 
-// Options are a job's options. A job with a unique key has its own, and still shares all but that key.
-type Options struct {
-	*sharedOptions
-	key        string
+// keyedReceipt is the receipt of a job with a unique key. A pointer from the receipt to the key, or a key in each
+// receipt, would take 16 more bytes for each of a million jobs.
+type keyedReceipt struct {
+	Receipt
+	key        *byte
+	keyLength  int32
 	superseded bool // the job is or will be dropped for a later one with its key
 }
 
-// sharedOptions never change once the controller has added what follows from them.
-type sharedOptions struct {
+// withKey returns a copy of a receipt that has a unique key. Only such a receipt may have keyed options.
+func (r Receipt) withKey(key string, superseded bool) *Receipt {
+	return &(&keyedReceipt{r, unsafe.StringData(key), int32(len(key)), superseded}).Receipt
+}
+
+// keyed returns the result of withKey of which the receipt is a part, or nil.
+func (r *Receipt) keyed() *keyedReceipt {
+	if r == nil || r.Options == nil || !r.Options.keyed {
+		return nil
+	}
+	return (*keyedReceipt)(unsafe.Pointer(r))
+}
+
+// Options never change once the controller has added what follows from them.
+type Options struct {
 	job.Options
 	lane   *lane
 	kind   *kind
 	light  bool // they have only a lane, a tag and a counted kind, so the jobs that share them need no memory for them
 	tagged bool // they have a tag, or wait for one
+	keyed  bool // each job that shares them has a unique key
 }
 
 // NewOptions returns the options for a Receipt.
-func NewOptions(o job.Options) *Options {
-	both := &struct {
-		own    Options
-		shared sharedOptions
-	}{shared: sharedOptions{Options: o}}
-	both.own.sharedOptions = &both.shared
-	return &both.own
-}
+func NewOptions(o job.Options) *Options { return &Options{Options: o} }
 
 // options returns the options with which the job was submitted, and its present run-at time.
 func (j *Job) options() (o job.Options) {
@@ -63,12 +73,12 @@ func (j *Job) options() (o job.Options) {
 
 // linked reports whether the job has a unique key or a tag, or waits for a tag.
 func (j *Job) linked() bool {
-	return j.receipt != nil && j.receipt.Options != nil && (j.receipt.Options.key != "" || j.receipt.Options.tagged)
+	return j.receipt != nil && j.receipt.Options != nil && (j.receipt.Options.keyed || j.receipt.Options.tagged)
 }
 
 func (j *Job) uniqueKey() string {
-	if j.receipt != nil && j.receipt.Options != nil {
-		return j.receipt.Options.key
+	if k := j.receipt.keyed(); k != nil {
+		return unsafe.String(k.key, k.keyLength)
 	}
 	return ""
 }
@@ -76,9 +86,9 @@ func (j *Job) uniqueKey() string {
 // replaced reports whether the job was dropped for a later one with its unique key.
 func (j *Job) replaced() bool { return j.dropped && j.superseded() }
 
-func (j *Job) superseded() bool { return j.uniqueKey() != "" && j.receipt.Options.superseded }
+func (j *Job) superseded() bool { return j.receipt.keyed() != nil && j.receipt.keyed().superseded }
 
-func (j *Job) markSuperseded() { j.receipt.Options.superseded = true }
+func (j *Job) markSuperseded() { j.receipt.keyed().superseded = true }
 
 func (j *Job) tag() string {
 	if o := j.receipt.options(); o != nil {

@@ -43,6 +43,7 @@ func (k *kind) follow(from, to jobState) {
 
 type optionsKey struct {
 	turn, kind, lane, tag, after string
+	keyed                        bool
 	others                       bool // there are further options
 }
 
@@ -96,26 +97,29 @@ func (ls *lanes) setOptions(j *Job, options *job.Options) {
 	}
 	rest := *options
 	rest.RunAt, rest.UniqueKey = wallTime(0).time(), ""
-	key := optionsKey{joboption.Turn(&rest), rest.Kind, rest.Lane, rest.Tag, rest.After, !isLight(&rest)}
+	key := optionsKey{joboption.Turn(&rest), rest.Kind, rest.Lane, rest.Tag, rest.After, options.UniqueKey != "", !isLight(&rest)}
 	shared := ls.shared[key]
 	if shared == nil || rest != shared.Options.Options {
 		shared = &Receipt{Options: ls.newOptions(rest)}
-		if ls.shared == nil || len(ls.shared) > MaxGroups {
+		if shared.Options.keyed = key.keyed; ls.shared == nil || len(ls.shared) > MaxGroups {
 			ls.shared = map[optionsKey]*Receipt{}
 		}
 		ls.shared[key] = shared
 	}
-	own := shared.Options
-	if options.UniqueKey != "" {
-		own = &Options{sharedOptions: own.sharedOptions, key: options.UniqueKey, superseded: j.superseded()}
-	}
+	own := *shared
 	if j.loaded {
-		if j.receipt, j.storedOrRunAt = shared, int64(wallTimeOf(options.RunAt)); own != shared.Options {
-			j.receipt = &Receipt{Options: own}
-		}
-		return
+		j.storedOrRunAt = int64(wallTimeOf(options.RunAt))
+	} else {
+		own.Received, own.Digest, own.runAt = j.receipt.Received, j.receipt.Digest, wallTimeOf(options.RunAt)
 	}
-	j.receipt = &Receipt{Received: j.receipt.Received, Digest: j.receipt.Digest, Options: own, runAt: wallTimeOf(options.RunAt)}
+	switch {
+	case key.keyed:
+		j.receipt = own.withKey(options.UniqueKey, j.superseded())
+	case j.loaded:
+		j.receipt = shared
+	default:
+		j.receipt = new(own)
+	}
 }
 
 // forgetRoutes makes setOptions ask the table again.

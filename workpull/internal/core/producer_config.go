@@ -220,7 +220,7 @@ type Tuning struct {
 	GroupConcurrency          int
 	Breaker                   Breaker
 	Lanes                     *table.Table // nil changes nothing
-	Periodic                  []*Entry
+	Periodic                  []*Entry     // nil changes nothing
 }
 
 // Over returns a copy of cfg with the settings of t.
@@ -228,6 +228,9 @@ func (t Tuning) Over(cfg ProducerConfig) ProducerConfig {
 	cfg.RetryInterval, cfg.StoreAhead, cfg.MaxAttempts = t.RetryInterval, t.StoreAhead, t.MaxAttempts
 	cfg.FirstBackoff, cfg.LastBackoff, cfg.JobTimeout = t.FirstBackoff, t.LastBackoff, t.JobTimeout
 	cfg.RateLimit, cfg.GroupConcurrency = t.RateLimit, t.GroupConcurrency
-	cfg.Breaker, cfg.Lanes, cfg.Periodic = t.Breaker, cmp.Or(t.Lanes, cfg.Lanes), t.Periodic
+	cfg.Breaker, cfg.Lanes = t.Breaker, cmp.Or(t.Lanes, cfg.Lanes)
+	if t.Periodic != nil {
+		cfg.Periodic = t.Periodic
+	}
 	return cfg
 }

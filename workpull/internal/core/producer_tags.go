@@ -58,7 +58,8 @@ func (p *Producer) planTags(now time.Duration, ending []*Job) []*TagChange {
 		for _, j := range ending {
 			if j.linked() && !yield(TagOutcome{
 				ID: j.ID, Sequence: j.StoreSequence, Result: p.storage.results.of[j],
-				options: j.receipt.Options, at: p.clock.wall(now), attempt: j.Attempt, dropped: j.dropped, expired: p.clock.hasExpired(now, j),
+				options: j.receipt.Options, key: j.uniqueKey(), at: p.clock.wall(now), attempt: j.Attempt,
+				dropped: j.dropped, expired: p.clock.hasExpired(now, j), replaced: j.replaced(),
 			}) {
 				return
 			}

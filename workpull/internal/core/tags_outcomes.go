@@ -81,22 +81,23 @@ type TagOutcome struct {
 	Sequence uint64
 	Result   *Result // nil if it has none
 
-	options          *Options
-	at               wallTime
-	attempt          uint32
-	dropped, expired bool
+	options                    *Options
+	key                        string
+	at                         wallTime
+	attempt                    uint32
+	dropped, expired, replaced bool
 }
 
 // Describe returns the description of the job.
 func (o *TagOutcome) Describe() job.Info {
 	info := job.Info{ID: o.ID, State: job.Confirmed, Attempt: int(o.attempt), Options: o.options.Options, Confirmed: o.at.time()}
-	if info.UniqueKey = o.options.key; o.options.lane.name != job.DefaultLane {
+	if info.UniqueKey = o.key; o.options.lane.name != job.DefaultLane {
 		info.Lane = o.options.lane.name
 	}
 	switch {
 	case o.expired:
 		info.State, info.Detail = job.Dropped, job.Expired
-	case o.dropped && o.options.superseded:
+	case o.replaced:
 		info.State, info.Detail = job.Dropped, job.Replaced
 	case o.dropped:
 		info.State = job.Dropped

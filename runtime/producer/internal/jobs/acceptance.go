@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/admission"
+	"github.com/workpull/operator/internal/brake"
 	"github.com/workpull/operator/internal/jobid"
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/lanes"
@@ -56,6 +57,9 @@ func (s *Service) Submit(ctx context.Context, r Request, read func() (Job, error
 	return s.acceptor.finish(ctx, &t, nil)
 }
 
+// jobsBetweenBrakes is how many submissions leave as much garbage as one large transfer.
+const jobsBetweenBrakes = 2048
+
 // acceptor applies the rules of acceptance, which are the same for single jobs and for batches. A job gets a receipt
 // only if it is stored. A job gets a final refusal only if it will not run.
 //
@@ -63,6 +67,8 @@ func (s *Service) Submit(ctx context.Context, r Request, read func() (Job, error
 // and finish returns its outcome. A job that did not enter the inbox skips wait. The batchState that these methods take
 // is nil for a single job.
 type acceptor struct {
+	brake        *brake.Brake
+	begun        atomic.Uint64 // counts the submissions
 	config       *Config
 	timeouts     *Timeouts
 	availability *Availability
@@ -100,6 +106,9 @@ func (t *ticket) noRoom() bool {
 // begin checks a job, and gives it to the inbox if it passes. The result is true if the producer accepts jobs, the job
 // could be read, and its id is not in the history.
 func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error), batch *batchState) (isNew bool) {
+	if a.begun.Add(1)%jobsBetweenBrakes == 0 {
+		_ = a.brake.Await(ctx, 0) // the next steps notice the end of ctx
+	}
 	finished, known := a.history.Lookup(t.ID)
 	if !known {
 		if t.refusal = a.availability.Check(); t.refusal != nil {

@@ -110,7 +110,7 @@ func New(ctx context.Context, c Config) *Service {
 	s.losses = &lossCounter{inMemory: c.inMemory(), inbox: s.inbox, history: s.history, logger: c.Logger}
 	s.acceptor = &acceptor{
 		config: s.config, timeouts: s.Timeouts, availability: s.Availability, inbox: s.inbox, history: s.history,
-		verifier: s.verifier, bodies: s.Bodies,
+		verifier: s.verifier, bodies: s.Bodies, brake: s.Brake,
 	}
 	s.SetMaxPending(c.MaxPending)
 	s.SetLanes(lanes.None())
