@@ -2,6 +2,7 @@ package controllers_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -36,6 +37,7 @@ func TestLanesReachTheProducerAndTheirFaultsAreReported(t *testing.T) {
 	waitForFile(`{"pools": {"gpu": ["pages"], "other": []}, "lanes": [
 		{"name": "pages", "kinds": ["ocr"], "rateLimit": {"jobs": 5, "interval": "1s"}, "backoff": {"max": "10s"}}, {"name": "default", "paused": true}]}`)
 
+	o.pass(time.Hour) // a new pool reports no fault, and the API server's clock has run on
 	change(t, other, func(w *v1alpha1.WorkerPool) { w.Spec.Lanes = []string{"default", "pages"} })
 	require.Contains(t, waitForCondition(t, p, v1alpha1.ConditionLanesServed, "False LanesOverlap"), "gpu and other both name the lane pages")
 	waitForCondition(t, gpu, v1alpha1.ConditionDegraded, "True LanesOverlap")

@@ -74,6 +74,10 @@ func Tune(ctx context.Context, producer *actor.PID, t Tuning) error {
 // controller that follows.
 func (c *producerController) tune(now time.Duration, m *tune) {
 	c.endpoint.mu.Lock()
+	if earlier := c.endpoint.tuned; earlier != nil { // nil in this one must not undo it
+		kept := m.Over(earlier.Over(core.ProducerConfig{}))
+		m.Lanes, m.Periodic = kept.Lanes, kept.Periodic
+	}
 	c.endpoint.tuned = &m.Tuning
 	c.endpoint.mu.Unlock()
 	c.core.Tune(now, m.Tuning)

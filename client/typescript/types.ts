@@ -131,6 +131,7 @@ export interface KindStatus extends Totals {
 
 interface Health {
   blocked?: number;
+  dependent?: number;
   rateLimit?: { jobs: number; interval: string; waitSeconds: number };
   oldestSeconds?: number;
   failingJobs?: number;

@@ -1,4 +1,4 @@
-// Package brake slows down a producer's large transfers while its jobs have borrowed the memory of the buffers.
+// Package brake slows down a producer's large transfers and fast submissions while its jobs have borrowed the memory of the buffers.
 //
 // Smaller buffers are not enough then. Each large job or result leaves several copies as garbage, and a collection takes
 // long with a million jobs. Go lets the heap pass GOMEMLIMIT rather than stop the program, so the transfers have to wait.

@@ -114,8 +114,15 @@ func Lane() Option {
 
 // UniqueKey describes job.Options.UniqueKey.
 func UniqueKey() Option {
-	return named(Option{Field: "uniqueKey", Header: "Workpull-Unique-Key", Near: []string{"unique", "debounce", "singleton"}}, "reindex-7",
+	p := named(Option{Field: "uniqueKey", Header: "Workpull-Unique-Key", Near: []string{"unique", "debounce", "singleton"}}, "reindex-7",
 		func(o job.Options, text string) job.Options { o.UniqueKey = text; return o }, func(o job.Options) string { return o.UniqueKey })
+	p.Wanted += `, that does not begin with "` + job.PeriodicKeyPrefix + `"`
+	set := p.set
+	p.set = func(o job.Options, text string, now time.Time) (job.Options, bool) {
+		o, ok := set(o, text, now)
+		return o, ok && !strings.HasPrefix(text, job.PeriodicKeyPrefix)
+	}
+	return p
 }
 
 // Tag describes job.Options.Tag.

@@ -94,6 +94,7 @@ func TestAKeyHasOneRunningAndOneWaitingJob(t *testing.T) {
 		require.Equal(t, job.Dropped, r.submitKeyed(t, "a", "x", "Workpull-Run-At", "1h").State, "a repeated request changes nothing")
 		require.Contains(t, r.answers(t, 410, "GET", "/v1/jobs/a/result", "").body, "was replaced")
 		require.Equal(t, 409, r.call(t, "POST", "/v1/jobs?id=b", "wait", uniqueKeyHeader, "other").code)
+		require.Equal(t, 400, r.call(t, "POST", "/v1/jobs", "x", uniqueKeyHeader, "periodic:sync").code, "only an entry makes its runs")
 
 		workerPod(t, set, "one", s.handle)
 		workerPod(t, set, "two", s.handle)

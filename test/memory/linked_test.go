@@ -47,7 +47,10 @@ func TestAMillionKeys(t *testing.T) {
 				status, err := s.status()
 				require.NoError(s, err)
 				require.Equal(s, keys, c.held(status))
-				s.submitPlain(10_000, keyed(0), kind)
+				if s.submitPlain(10_000, keyed(0), kind); c.runAt == "" {
+					s.addWorkers(1, 8)
+					s.timed("runs", 50_000, func() { s.awaitCount("jobs end", 50_000, confirmed) })
+				}
 			})
 		})
 	}

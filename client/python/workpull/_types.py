@@ -196,6 +196,7 @@ class _Lane(_Totals):
 
 class _Health(TypedDict, total=False):
     blocked: int
+    dependent: int
     rateLimit: dict[str, Any]
     oldestSeconds: float
     failingJobs: int

@@ -147,6 +147,7 @@ export interface KindStatus extends Totals {
 }
 interface Health {
     blocked?: number;
+    dependent?: number;
     rateLimit?: {
         jobs: number;
         interval: string;

@@ -10,7 +10,7 @@ spec:
     - {name: mails, kinds: [mail], rateLimit: {jobs: 5, interval: 1s}} # the provider's limit
   periodic:
     - {name: digest, cron: "0 7 * * *", timeZone: Europe/Berlin, kind: digest, json: {to: owner@example.com}}
-    - name: canary # shows that invoices can be made, also while nobody orders
+    - name: canary # shows that invoices can be made, also on a day without orders
       every: 6h
       kind: invoice
       json: {number: canary, customer: Canary, country: DE, items: [{name: Seed, quantity: 1, cents: 100}]}

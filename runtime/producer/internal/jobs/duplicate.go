@@ -115,7 +115,7 @@ func onlyOneIsForLater(a, b time.Time) bool {
 }
 
 // mayBeReplaced reports whether a later job with its unique key has taken a job's place. The repetition of its
-// submission then succeeds, as the first did. Of a job that only the queue remembers, nobody knows why it was dropped.
+// submission then succeeds, as the first did. The queue does not remember why a job was dropped.
 func mayBeReplaced(j *job.Info) bool {
 	return j.Detail == job.Replaced || j.State == job.Dropped && j.UniqueKey != "" && j.Attempt == 0
 }
