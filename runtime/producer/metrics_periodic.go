@@ -27,7 +27,7 @@ func newPeriodicMetrics() *periodicMetrics {
 		failing: gauge("workpull_periodic_entries_failing", "Periodic entries whose runs have failed, expired or been skipped since their last success."),
 		failingFor: gauge("workpull_periodic_failing_seconds",
 			"Time since a run of the entry first failed, expired or was skipped after its last success. 0 if none has.", "name", "lane"),
-		retrying:    gauge("workpull_periodic_retrying", "1 while only one run of the entry has failed since its last success, and is still being retried. Absent otherwise.", "name", "lane"),
+		retrying:    gauge("workpull_periodic_retrying", "1 while only one run of the entry has failed since its last success, and is still being retried, and otherwise 0.", "name", "lane"),
 		lastSuccess: gauge("workpull_periodic_last_success_timestamp_seconds", "When a run of the entry was last confirmed, in seconds since 1970. Absent before the first.", "name", "lane"),
 		next:        gauge("workpull_periodic_next_timestamp_seconds", "When the entry is next due, in seconds since 1970.", "name", "lane"),
 		skipped:     counter("workpull_periodic_skipped_total", "Runs of the entry that the next one replaced before they started.", "name", "lane"),
@@ -54,9 +54,11 @@ func (m *periodicMetrics) collect(ctx context.Context, to chan<- prometheus.Metr
 		to <- m.failingFor.sample(failingFor, e.Name, e.Lane)
 		to <- m.skipped.sample(float64(e.Skipped), e.Name, e.Lane)
 		to <- m.next.sample(float64(e.Next.Unix()), e.Name, e.Lane)
+		retrying := 0.0
 		if retriesFirstFailure(&e) {
-			to <- m.retrying.sample(1, e.Name, e.Lane)
+			retrying = 1
 		}
+		to <- m.retrying.sample(retrying, e.Name, e.Lane)
 		if !e.LastSuccess.IsZero() {
 			to <- m.lastSuccess.sample(float64(e.LastSuccess.Unix()), e.Name, e.Lane)
 		}

@@ -19,17 +19,20 @@ import (
 func TestServedMetricsAreDocumented(t *testing.T) {
 	folder := t.TempDir()
 	ca := testkeys.ServerCertificate(t, folder)
-	set := map[string]string{podenv.IntakeTLSDir: folder}
+	set := map[string]string{
+		podenv.IntakeTLSDir: folder, podenv.PeriodicFile: testkeys.Replace(t, t.TempDir(), "periodic", []byte(`[{"name":"sync","every":"1s"}]`)),
+	}
 	withLanes(t, set, `{"pools": {"light": []}}`)
 	r := start(t, set)
+	workerPod(t, set, "light-abcde", newBodyHandler().handle)
 	connection, err := tls.Dial("tcp", strings.TrimPrefix(r.base, "http://"), trusting(ca))
 	require.NoError(t, err)
 	defer connection.Close()
 	require.NoError(t, postOverTLS(connection, "ignored", 1, http.StatusAccepted))
 	var metrics string
-	await.True(t, "the request and the job are counted", func() bool {
+	await.True(t, "the request is counted, and a run has succeeded", func() bool {
 		_, metrics = r.get(t, podenv.MetricsPath)
-		return strings.Contains(metrics, "workpull_intake_requests_total{") && strings.Contains(metrics, "workpull_jobs_accepted_total 1")
+		return strings.Contains(metrics, "workpull_intake_requests_total{") && strings.Contains(metrics, "workpull_periodic_last_success_timestamp_seconds{")
 	})
 	reftest.RequireMetrics(t, "../../docs/reference/metrics.md", metrics, "Producer")
 }

@@ -313,7 +313,7 @@ groups:
       - alert: WorkpullPeriodicFailing
         expr: |
           max by (namespace, producer, name, lane) (last_over_time(workpull_periodic_failing_seconds[3m])) > 300
-          unless on (namespace, producer, name) last_over_time(workpull_periodic_retrying[3m])
+          unless on (namespace, producer, name) last_over_time(workpull_periodic_retrying[3m]) == 1
           unless on (namespace, producer, lane) last_over_time(workpull_lane_paused[3m]) == 1
           unless on (namespace, producer)
           count by (namespace, producer) (workpull_pool_desired_workers) == count by (namespace, producer) (

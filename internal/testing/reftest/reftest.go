@@ -45,7 +45,7 @@ func RequireMetrics(t testing.TB, page, response string, sections ...string) {
 				continue
 			}
 			require.Contains(t, rows[name].labels, "`"+pair[1]+"`", "labels of %s", name)
-			if !slices.Contains([]string{"code", "lane", "kind"}, pair[1]) && !strings.HasSuffix(name, "_condition") { // conditions.md has those
+			if !slices.Contains([]string{"code", "lane", "kind", "name"}, pair[1]) && !strings.HasSuffix(name, "_condition") { // conditions.md has those
 				require.Regexp(t, `\b`+regexp.QuoteMeta(pair[2])+`\b`, rows[name].meaning, "the help text of %s lacks a value of %s", name, pair[1])
 			}
 		}

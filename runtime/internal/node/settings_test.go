@@ -170,7 +170,7 @@ func TestTagsMatchPodenv(t *testing.T) {
 		podenv.QueueDir, podenv.QueueURL, podenv.QueueURLFile, podenv.QueueAttempts, podenv.QueueBackoff, podenv.MaxAttempts, podenv.Backoff,
 		podenv.BackoffMax, podenv.JobTimeout, podenv.DeduplicationWindow, podenv.Lease, podenv.PodIPs, podenv.ResultRetention, podenv.MaxResultBytes,
 		podenv.RateLimitJobs, podenv.RateLimitInterval, podenv.GroupConcurrency, podenv.BreakerFailedJobs, podenv.TLSDir,
-		podenv.IntakeTLSDir, podenv.CallersFile, podenv.LanesFile, podenv.APIKeysDir, podenv.EphemeralStorage,
+		podenv.IntakeTLSDir, podenv.CallersFile, podenv.LanesFile, podenv.PeriodicFile, podenv.APIKeysDir, podenv.EphemeralStorage,
 	}
 	own := []string{node.Seeds, node.LogLevel, node.ProducerPort, node.ListenIP, podenv.LocalMode, podenv.MemoryLimit}
 	read := map[string]string{}
