@@ -153,7 +153,10 @@ export class Client {
   async *outcomes(tag: string, options?: CallOptions): AsyncGenerator<JobOutcome, void> {
     type Sent = Omit<JobOutcome, keyof Result> & { base64?: string; contentType?: string };
     for await (const { base64, contentType, ...job } of this.#items<Sent>("/v1/outcomes", "outcomes", queryOf({ tag }), options)) {
-      yield { ...job, ...resultOf(fromLatin1(atob(base64 ?? "")), contentType ?? "") };
+      const noResult = (): never => {
+        throw new SyntaxError([`job ${JSON.stringify(job.id)} is ${job.state}, and has no result`, job.resultError ?? job.reason].filter(Boolean).join(": "));
+      };
+      yield { ...job, ...resultOf(fromLatin1(atob(base64 ?? "")), contentType ?? ""), ...(base64 ? {} : { json: noResult }) };
     }
   }
 

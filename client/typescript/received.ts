@@ -15,6 +15,7 @@ export class ReceivedJob implements RunningJob {
   readonly attempt: number;
   readonly lastAttempt: boolean;
   readonly after?: string;
+  readonly tag?: string;
   readonly token: string;
   readonly contentType: string;
   readonly headers = Object.create(null) as Record<string, string>; // a header can have the name "constructor"
@@ -34,6 +35,7 @@ export class ReceivedJob implements RunningJob {
     this.lastAttempt = fields.get("workpull-last-attempt") === "true";
     this.#timeoutAt = Number(fields.get("workpull-timeout-at")) || Infinity;
     this.after = fields.get("workpull-after");
+    this.tag = fields.get("workpull-tag");
     this.token = fields.get("workpull-token") ?? "";
     this.contentType = fields.get("content-type") ?? "";
     for (const [name, value] of fields) {

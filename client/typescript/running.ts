@@ -9,6 +9,8 @@ export interface RunningJob {
   readonly lastAttempt?: boolean;
   /** The tag that the job has waited for. */
   readonly after?: string;
+  /** The job's own tag. */
+  readonly tag?: string;
   /** The time for which this run of a periodic entry was due. Other jobs have none. */
   readonly due?: Date;
   /** A later run has the greater token. */

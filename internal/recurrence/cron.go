@@ -37,7 +37,7 @@ func ParseCron(expression string) (Cron, error) {
 	}
 	parsed, err := cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow).Parse(expression)
 	if err != nil {
-		return Cron{}, fmt.Errorf("%.100q is not a five-field cron expression: %.200s", expression, err.Error())
+		return Cron{}, fmt.Errorf("%.100q is not a five-field cron expression, in which Sunday is 0 or SUN: %.200s", expression, err.Error())
 	}
 	c := Cron{parsed.(*cron.SpecSchedule)}
 	if c.Next(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)).IsZero() {

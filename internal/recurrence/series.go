@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -26,6 +27,9 @@ var macros = map[string]string{
 	"@monthly": "0 0 1 * *", "@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *",
 }
 
+// longStep matches a step that its field cannot have. Cron would run */90 each hour.
+var longStep = regexp.MustCompile(`^\s*(\S*/(6[1-9]|[7-9]\d|\d{3,})\b|\S+\s+\S*/(2[5-9]|[3-9]\d|\d{3,})\b)`)
+
 // Wanted describes the schedules that Parse accepts.
 const Wanted = `either cron, such as "0 2 * * *", with an optional timeZone such as Europe/Berlin, or every, such as 15s or 6h`
 
@@ -47,6 +51,9 @@ func Parse(s job.Schedule) (series Series, err error) {
 	}
 	if series.zone, err = Zone(s.TimeZone); err != nil {
 		return series, err
+	}
+	if longStep.MatchString(s.Cron) {
+		return series, fmt.Errorf("cron %.100q has a step of more than an hour in its minutes, or of more than a day in its hours; use every", s.Cron)
 	}
 	if series.cron, err = ParseCron(cmp.Or(macros[strings.TrimSpace(s.Cron)], s.Cron)); err != nil {
 		return series, fmt.Errorf("cron: %w", err)

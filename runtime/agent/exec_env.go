@@ -33,6 +33,9 @@ func jobEnv(inherited []string, job *worker.Job, d worker.Delivery, last bool) (
 		podenv.JobPrefix + "TOKEN=" + d.Token,
 		podenv.JobPrefix + "CONTENT_TYPE=" + job.ContentType,
 	}
+	if job.Tag != "" {
+		own = append(own, podenv.JobPrefix+"TAG="+job.Tag)
+	}
 	if job.After != "" {
 		own = append(own, podenv.JobPrefix+"AFTER="+job.After)
 	}

@@ -243,12 +243,12 @@ func TestCanceledJobThatIgnoresSIGTERMIsKilled(t *testing.T) {
 
 func TestJobEnv(t *testing.T) {
 	inherited := inheritedEnv(map[string]string{"HOME": "/app", "TRACEPARENT": "of the pod", "TRACESTATE": "x", "WORKPULL_JOB_HEADER_A": "old"})
-	job := &worker.Job{ID: "a=b $(c)", Attempt: 3, After: "scan 7", Header: map[string]string{"ld-preload": "x.so", "v1.2": "Zürich", "empty": ""}}
+	job := &worker.Job{ID: "a=b $(c)", Attempt: 3, After: "scan 7", Tag: "scans", Header: map[string]string{"ld-preload": "x.so", "v1.2": "Zürich", "empty": ""}}
 	env, err := jobEnv(inherited, job, worker.Delivery{Token: "1-2", TraceParent: "00-a-b-01"}, true)
 	require.NoError(t, err)
 	require.Equal(t, []string{
 		"HOME=/app", "WORKPULL_JOB_ID=a=b $(c)", "WORKPULL_JOB_ATTEMPT=3", "WORKPULL_JOB_LAST_ATTEMPT=true", "WORKPULL_JOB_TOKEN=1-2",
-		"WORKPULL_JOB_CONTENT_TYPE=", "WORKPULL_JOB_AFTER=scan 7", "TRACEPARENT=00-a-b-01",
+		"WORKPULL_JOB_CONTENT_TYPE=", "WORKPULL_JOB_TAG=scans", "WORKPULL_JOB_AFTER=scan 7", "TRACEPARENT=00-a-b-01",
 		"WORKPULL_JOB_HEADER_EMPTY=", "WORKPULL_JOB_HEADER_LD_PRELOAD=x.so", "WORKPULL_JOB_HEADER_V1_2=Zürich",
 	}, env)
 

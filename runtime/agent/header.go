@@ -25,6 +25,7 @@ func headerOf(ctx context.Context, job *worker.Job, d worker.Delivery) http.Head
 	}
 	optional("Content-Type", job.ContentType)
 	optional("Workpull-After", job.After)
+	optional("Workpull-Tag", job.Tag)
 	optional("Traceparent", d.TraceParent)
 	optional("Tracestate", d.TraceState)
 	// Without the prefix, a client could set Host or Authorization inside the pod.

@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -80,6 +81,33 @@ func TestRemovingAnEntryCancelsItsWaitingRun(t *testing.T) {
 	})
 }
 
+func TestFailedRunsDoNotPileUpOrOutliveTheirEntry(t *testing.T) {
+	eachQueue(t, func(t *testing.T, set map[string]string, _ bool) {
+		_, r := ready(t, set)
+		s := newBodyHandler()
+		workerPod(t, set, "one", s.handle)
+		run := func(state job.State) string {
+			id := answerAs[job.Submitted](t, r.answers(t, 202, "POST", "/v1/periodic/report/run", "")).ID
+			r.becomes(t, id, state)
+			return id
+		}
+		r.putEntry(t, "report", `{"every":"24h","text":"die"}`)
+		first := run(job.Dead)
+		for len(s.ran()) < 11 {
+			run(job.Dead)
+		}
+		r.becomes(t, first, job.Dropped)
+		require.Equal(t, 10, r.count(t, "state=dead").Dead)
+		require.Equal(t, job.RunDead, r.entries(t)[0].LastOutcome.Outcome)
+
+		r.putEntry(t, "report", `{"every":"24h","text":"wait"}`)
+		last := run(job.Running)
+		r.answers(t, 200, "DELETE", "/v1/periodic/report", "")
+		s.release <- errors.New("it failed")
+		r.becomes(t, last, job.Dropped)
+	})
+}
+
 func TestEntriesOutlastARestartAndFollowTheManifest(t *testing.T) {
 	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
 		folder := t.TempDir()
@@ -116,6 +144,9 @@ func TestABadEntryIsRefusedWithItsCause(t *testing.T) {
 		`[]`:                                   "not one JSON object",
 		`{"kind":"a"}`:                         "neither cron nor every",
 		`{"every":"1d"}`:                       "a day is 24h",
+		`{"cron":"*/90 * * * *"}`:              "use every",
+		`{"cron":"0 */36 * * *"}`:              "use every",
+		`{"cron":"0 8 * * 7"}`:                 "Sunday is 0",
 		`{"every":15}`:                         "is a number",
 		`{"schedule":"@daily"}`:                "unknown field",
 		`{"cron":"@daily","timeZone":"CET+1"}`: "IANA",

@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"context"
 	"fmt"
 	"net/url"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/worker"
 )
 
 const tagHeader, afterHeader = "Workpull-Tag", "Workpull-After"
@@ -63,6 +65,37 @@ func TestAJoinRunsAfterItsTagAndReadsTheOutcomes(t *testing.T) {
 			"a tag begins again after its join")
 		require.Equal(t, []string{"good", "dead", "large", "join", "again"}, s.ran())
 	})
+}
+
+func TestCancelingATagStopsJobsThatAddOthers(t *testing.T) {
+	t.Parallel()
+	set := map[string]string{podenv.RemotingPort: free(t), podenv.LinkPort: free(t)}
+	_, r := ready(t, set)
+	workerPod(t, set, "one", func(ctx context.Context, j *worker.Job) error {
+		<-ctx.Done() // so its child comes after the cancellation has selected its jobs
+		r.call(t, "POST", "/v1/jobs", "x", tagHeader, j.Tag, "Workpull-Run-At", "1h")
+		return ctx.Err()
+	})
+	r.answers(t, 200, "POST", "/v1/batch", `{"id":"root","text":"x","tag":"crawl"}`)
+	r.becomes(t, "root", job.Running)
+	r.answers(t, 200, "POST", "/v1/cancel?tag=crawl", "")
+	require.Equal(t, job.Counts{Dropped: 2}, r.count(t, "tag=crawl"))
+}
+
+func TestAParentCanRepeatTaggedChildrenThatAreDeadOrCanceled(t *testing.T) {
+	t.Parallel()
+	set := map[string]string{podenv.RemotingPort: free(t), podenv.LinkPort: free(t)}
+	_, r := ready(t, set)
+	workerPod(t, set, "one", newBodyHandler().handle)
+	const lines = `{"id":"dead","text":"die","tag":"a"}
+{"id":"canceled","text":"x","tag":"a","runAt":"1h"}
+{"id":"join","text":"die","after":"a"}`
+	r.answers(t, 200, "POST", "/v1/batch", lines)
+	r.answers(t, 200, "POST", "/v1/jobs/canceled/cancel", "")
+	r.becomes(t, "join", job.Dead)
+	require.Equal(t, 422, r.call(t, "POST", "/v1/batch", lines).code)
+	answer := r.call(t, "POST", "/v1/batch", lines, "Worker-Pod", "one")
+	require.Equal(t, 200, answer.code, answer.body)
 }
 
 func TestOutcomesComeInPages(t *testing.T) {

@@ -164,7 +164,7 @@ func (e *endpoint) call(ctx context.Context, r *task, d delivery) (err error) {
 	}
 	job := &Job{
 		ID: d.MessageID(), Attempt: d.Attempt(),
-		Body: payload.GetBody(), ContentType: payload.GetContentType(), Header: payload.GetHeader(), After: payload.GetAfter(),
+		Body: payload.GetBody(), ContentType: payload.GetContentType(), Header: payload.GetHeader(), After: payload.GetAfter(), Tag: payload.GetTag(),
 	}
 	r.result, err = c.Call(e.logger, e.secrets, job.ID, job.Attempt, func() error { return e.handler(c, job) })
 	return err

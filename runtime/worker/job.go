@@ -27,6 +27,8 @@ type Job struct {
 	Header map[string]string
 	// After is the tag that the job has waited for, or empty. A client's Outcomes returns the jobs with that tag.
 	After string
+	// Tag is the job's own tag, or empty.
+	Tag string
 }
 
 // Due returns the time for which this run of a periodic entry was due, in UTC. It is zero for other jobs.

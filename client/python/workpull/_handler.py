@@ -111,6 +111,7 @@ class RunningJob:
     body: bytes = dataclasses.field(default=b"", repr=False)
     last_attempt: bool = False  # a failure leaves the job no attempt
     after: str = ""  # the tag that the job has waited for
+    tag: str = ""  # its own tag
 
     def __post_init__(self) -> None:
         self._cancellation = _Cancellation()

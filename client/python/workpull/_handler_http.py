@@ -146,7 +146,7 @@ class _Head:
         job = RunningJob(
             id=fields.get("workpull-id", ""), attempt=self.attempt, token=fields.get("workpull-token", ""),
             content_type=fields.get("content-type", ""), body=body, last_attempt=fields.get("workpull-last-attempt") == "true",
-            after=fields.get("workpull-after", ""),
+            after=fields.get("workpull-after", ""), tag=fields.get("workpull-tag", ""),
             headers={name[len(_PREFIX):]: value for name, value in fields.items() if name.startswith(_PREFIX)},
             trace={name: fields[name] for name in ("traceparent", "tracestate") if name in fields})
         if (timeout_at := fields.get("workpull-timeout-at", "")).isdecimal():

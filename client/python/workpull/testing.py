@@ -112,7 +112,8 @@ class _Attempt:
 def _received(new: Submission) -> RunningJob:
     return RunningJob(id=new.id, body=new.body, content_type=new.content_type, headers=dict(new.header),
                       trace={name: new.header[name] for name in ("traceparent", "tracestate") if name in new.header},
-                      last_attempt=new.options.get("maxAttempts") == 1, after=new.options.get("after", ""))
+                      last_attempt=new.options.get("maxAttempts") == 1, after=new.options.get("after", ""),
+                      tag=new.options.get("tag", ""))
 
 
 class FakeClient(Client):

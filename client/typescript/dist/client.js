@@ -146,7 +146,10 @@ class Client {
     /** Yields each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs. */
     async *outcomes(tag, options) {
         for await (const { base64, contentType, ...job } of this.#items("/v1/outcomes", "outcomes", (0, arguments_1.queryOf)({ tag }), options)) {
-            yield { ...job, ...resultOf((0, bytes_1.fromLatin1)(atob(base64 ?? "")), contentType ?? "") };
+            const noResult = () => {
+                throw new SyntaxError([`job ${JSON.stringify(job.id)} is ${job.state}, and has no result`, job.resultError ?? job.reason].filter(Boolean).join(": "));
+            };
+            yield { ...job, ...resultOf((0, bytes_1.fromLatin1)(atob(base64 ?? "")), contentType ?? ""), ...(base64 ? {} : { json: noResult }) };
         }
     }
     /** Cancels the selected jobs, and returns their number. The selection must not be empty. Without a tag, it needs the role Operate. */

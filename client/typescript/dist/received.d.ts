@@ -8,6 +8,7 @@ export declare class ReceivedJob implements RunningJob {
     readonly attempt: number;
     readonly lastAttempt: boolean;
     readonly after?: string;
+    readonly tag?: string;
     readonly token: string;
     readonly contentType: string;
     readonly headers: Record<string, string>;

@@ -14,6 +14,7 @@ class ReceivedJob {
     attempt;
     lastAttempt;
     after;
+    tag;
     token;
     contentType;
     headers = Object.create(null); // a header can have the name "constructor"
@@ -33,6 +34,7 @@ class ReceivedJob {
         this.lastAttempt = fields.get("workpull-last-attempt") === "true";
         this.#timeoutAt = Number(fields.get("workpull-timeout-at")) || Infinity;
         this.after = fields.get("workpull-after");
+        this.tag = fields.get("workpull-tag");
         this.token = fields.get("workpull-token") ?? "";
         this.contentType = fields.get("content-type") ?? "";
         for (const [name, value] of fields) {

@@ -34,8 +34,9 @@ type Job struct {
 	// The request's W3C trace context.
 	TraceParent string `protobuf:"bytes,4,opt,name=trace_parent,json=traceParent,proto3" json:"trace_parent,omitempty"`
 	TraceState  string `protobuf:"bytes,5,opt,name=trace_state,json=traceState,proto3" json:"trace_state,omitempty"`
-	// The tag that the job waits for. Workers do not get a job's options.
+	// The tag that the job waits for, and its own. Workers do not get a job's options.
 	After         string `protobuf:"bytes,6,opt,name=after,proto3" json:"after,omitempty"`
+	Tag           string `protobuf:"bytes,7,opt,name=tag,proto3" json:"tag,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -108,6 +109,13 @@ func (x *Job) GetTraceState() string {
 func (x *Job) GetAfter() string {
 	if x != nil {
 		return x.After
+	}
+	return ""
+}
+
+func (x *Job) GetTag() string {
+	if x != nil {
+		return x.Tag
 	}
 	return ""
 }
@@ -199,7 +207,7 @@ var File_runtime_internal_jobpb_job_proto protoreflect.FileDescriptor
 
 const file_runtime_internal_jobpb_job_proto_rawDesc = "" +
 	"\n" +
-	" runtime/internal/jobpb/job.proto\x12\x0fworkpull.job.v1\"\x8b\x02\n" +
+	" runtime/internal/jobpb/job.proto\x12\x0fworkpull.job.v1\"\x9d\x02\n" +
 	"\x03Job\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12!\n" +
 	"\fcontent_type\x18\x02 \x01(\tR\vcontentType\x128\n" +
@@ -207,7 +215,8 @@ const file_runtime_internal_jobpb_job_proto_rawDesc = "" +
 	"\ftrace_parent\x18\x04 \x01(\tR\vtraceParent\x12\x1f\n" +
 	"\vtrace_state\x18\x05 \x01(\tR\n" +
 	"traceState\x12\x14\n" +
-	"\x05after\x18\x06 \x01(\tR\x05after\x1a9\n" +
+	"\x05after\x18\x06 \x01(\tR\x05after\x12\x10\n" +
+	"\x03tag\x18\a \x01(\tR\x03tag\x1a9\n" +
 	"\vHeaderEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x06\n" +

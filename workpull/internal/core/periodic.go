@@ -21,6 +21,7 @@ type periodic struct {
 	sorted    []string          // the names, or nil if they have changed
 	timetable entryHeap         // the entries that are not due
 	unwritten []*entry
+	failed    []*Job // the runs that were delayed or have died since the last takeUseless
 	bytes     int
 	passed    bool     // take has passed over an entry
 	lastWall  wallTime // when the clock was last looked at
@@ -84,6 +85,7 @@ type entry struct {
 	state  EntryState
 	series recurrence.Series
 	lane   *lane
+	dead   []*Job // its latest runs that have died, the oldest first
 
 	next      time.Time // zero if it is never due again
 	heapIndex int       // -1 while it is due, removed or never due
@@ -110,6 +112,34 @@ func (ps *periodic) of(j *Job) *entry {
 		return ps.get(name)
 	}
 	return nil
+}
+
+// follow is called before a job with a unique key changes to the state to.
+func (ps *periodic) follow(j *Job, to jobState) {
+	if (to == jobDelayed || to == jobDead) && strings.HasPrefix(j.uniqueKey(), job.PeriodicKeyPrefix) {
+		ps.failed = append(ps.failed, j)
+	}
+}
+
+// keptDeadRuns bounds the dead runs of an entry. One that keeps failing would otherwise fill the producer.
+const keptDeadRuns = 10
+
+// takeUseless returns the delayed runs of removed entries, and the dead runs beyond keptDeadRuns.
+func (ps *periodic) takeUseless() (useless []*Job) {
+	for _, j := range ps.failed {
+		switch e := ps.of(j); {
+		case e == nil && j.state == jobDelayed:
+			useless = append(useless, j)
+		case e != nil && j.state == jobDead:
+			e.dead = append(slices.DeleteFunc(e.dead, func(other *Job) bool { return other == j || other.state != jobDead }), j)
+			if len(e.dead) > keptDeadRuns {
+				useless = append(useless, e.dead[0])
+				e.dead = slices.Delete(e.dead, 0, 1)
+			}
+		}
+	}
+	ps.failed = nil
+	return useless
 }
 
 // load takes on a stored entry.

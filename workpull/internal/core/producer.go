@@ -218,6 +218,9 @@ func (p *Producer) pump(now time.Duration) {
 	if len(p.periodic.byName) > 0 { // first, because a late run may be past its deadline
 		p.followEntries(now)
 	}
+	if len(p.periodic.failed) > 0 {
+		p.dropUselessRuns(now)
+	}
 	if p.lanes.scheduled+p.lanes.deadlines.Len() > 0 || p.expiring {
 		p.followClock(now)
 	}
@@ -270,6 +273,7 @@ func (p *Producer) follow(j *Job, to jobState) {
 	}
 	if p.tags.follow(j, to); j.uniqueKey() != "" {
 		p.keys.follow(j, to)
+		p.periodic.follow(j, to)
 	}
 }
 

@@ -48,7 +48,7 @@ func (p *Producer) putEntry(now time.Duration, e *Entry) error {
 	return nil
 }
 
-// RemoveEntry removes a periodic entry if there is one, and cancels its waiting run. A running one goes on.
+// RemoveEntry removes a periodic entry if there is one, and cancels its waiting run. A running one goes on, but is not retried.
 func (p *Producer) RemoveEntry(now time.Duration, name string) error {
 	switch e := p.periodic.get(name); {
 	case e == nil:
@@ -86,6 +86,14 @@ func (p *Producer) resumeRemovals(now time.Duration) {
 	for _, name := range p.periodic.names() {
 		if e := p.periodic.byName[name]; e.removed {
 			p.cancelWaitingRun(now, e)
+		}
+	}
+}
+
+func (p *Producer) dropUselessRuns(now time.Duration) {
+	for _, j := range p.periodic.takeUseless() {
+		if !p.mayRun(j) {
+			p.cancel(now, j)
 		}
 	}
 }

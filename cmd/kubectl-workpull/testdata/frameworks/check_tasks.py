@@ -238,8 +238,10 @@ class Recipes(unittest.TestCase):
 
     def test_a_join(self):
         counting = importlib.import_module("shop.counting")
-        self.assertEqual(until(counting.count_document("doc", ["one two", None, "three"])).return_value, 3)
-        counted, failed, _ = default_task_backend.get_results("doc")
+        join = counting.count_document(["one two", None, "three"])
+        tag = join.args[0]
+        self.assertEqual(until(join).return_value, 3)
+        counted, failed, _ = default_task_backend.get_results(tag)
         self.assertEqual((counted.task.func, counted.args, counted.return_value), (counting.count_words.func, ["one two"], 2))
         self.assertEqual((failed.status, failed.errors[0].exception_class), (TaskResultStatus.FAILED, AttributeError))
 

@@ -1,7 +1,6 @@
 package intake
 
 import (
-	"context"
 	"log/slog"
 	"net/http"
 
@@ -65,20 +64,28 @@ func (h *changeHandler) reschedule(w http.ResponseWriter, r *http.Request) {
 }
 
 func (h *changeHandler) redriveAll(w http.ResponseWriter, r *http.Request) {
-	h.changeAll(w, r, "redriven", h.jobs.RedriveAll, requireSelection, requireRedrivable)
+	h.changeAll(w, r, "redriven", func(page job.Page) (int, error) { return h.jobs.RedriveAll(r.Context(), page.Jobs) }, requireSelection, requireRedrivable)
 }
 
 func (h *changeHandler) cancelAll(w http.ResponseWriter, r *http.Request) {
-	h.changeAll(w, r, "canceled", h.jobs.CancelAll, requireSelection)
+	h.changeAll(w, r, "canceled", func(page job.Page) (int, error) {
+		changed, err := h.jobs.CancelAll(r.Context(), page.Jobs)
+		if err != nil || page.Next != "" {
+			return changed, err
+		}
+		filter, _ := parseFilter(r) // it has selected the page
+		added, err := h.jobs.CancelAdded(r.Context(), filter)
+		return changed + added, err
+	}, requireSelection)
 }
 
 // changeAll changes one page of the selected jobs. The argument done names the change in the log, such as "canceled".
-func (h *changeHandler) changeAll(w http.ResponseWriter, r *http.Request, done string, change func(context.Context, []job.Info) (int, error), rules ...filterRule) {
+func (h *changeHandler) changeAll(w http.ResponseWriter, r *http.Request, done string, change func(job.Page) (int, error), rules ...filterRule) {
 	page, ok := querySelection(h.views, w, r, h.jobs.ListStored, rules...)
 	if !ok {
 		return
 	}
-	changed, err := change(r.Context(), page.Jobs)
+	changed, err := change(page)
 	h.logger.Info("jobs were "+done+" by selection", "selection", r.URL.RawQuery, "changed", changed, "complete", err == nil)
 	if err == nil {
 		answerWith(w, http.StatusOK, job.Changes{Changed: changed, Next: page.Next}, warnIfNoMatch(r, len(page.Jobs), page.Next))

@@ -166,7 +166,7 @@ func payloadFromHeaders(contentType string, header http.Header, options job.Opti
 		return nil, refused
 	}
 	parent, state := traceOf(header)
-	return &jobpb.Job{ContentType: contentType, Header: fields, TraceParent: parent, TraceState: state, After: options.After}, nil
+	return &jobpb.Job{ContentType: contentType, Header: fields, TraceParent: parent, TraceState: state, After: options.After, Tag: options.Tag}, nil
 }
 
 // checkMediaType returns an error whose text can follow the quoted value in a message.

@@ -190,3 +190,34 @@ func (s *Service) changeAll(ctx context.Context, selected []job.Info, done strin
 	}
 	return int(changed.Load()), err
 }
+
+// windDown is how long the cancellation of a tag waits for its running jobs to stop, and windDownPause how often it looks.
+const windDown, windDownPause = 2 * time.Second, 20 * time.Millisecond
+
+// CancelAdded completes the cancellation of a whole tag, whose running jobs may have added others meanwhile. It cancels
+// those too, until the tag has no job, or only canceled ones that do not stop. It does nothing for another selection.
+func (s *Service) CancelAdded(ctx context.Context, selection job.Filter) (changed int, err error) {
+	filter := job.Filter{Tag: selection.Tag, Limit: job.MaxLimit}
+	if selection.Tag == "" || selection != (job.Filter{Tag: selection.Tag, After: selection.After}) {
+		return 0, nil
+	}
+	for end := time.Now().Add(windDown); ; time.Sleep(windDownPause) {
+		left, before := 0, changed
+		for more := true; more; more = filter.After != "" {
+			page, err := s.ListStored(ctx, filter)
+			if err != nil {
+				return changed, err
+			}
+			n, err := s.CancelAll(ctx, page.Jobs)
+			if changed, left, filter.After = changed+n, left+len(page.Jobs), page.Next; err != nil {
+				return changed, err
+			}
+		}
+		switch late := time.Now().After(end); {
+		case left == 0, late && changed == before:
+			return changed, nil
+		case late:
+			return changed, refuse(Unavailable, fmt.Sprintf("jobs with the tag %q still arrive", filter.Tag), "the same request again")
+		}
+	}
+}

@@ -77,7 +77,7 @@ func (a *acceptor) answerDuplicate(ctx context.Context, t *ticket, batch *batchS
 		return Receipt{}, undecided(id, fmt.Sprintf("job %q may not be stored: %s", id, a.availability.ReasonOr(unverified)))
 	}
 	refusal := checkSameWork(id, duplicate, t.submitted.Options)
-	if refusal == nil && !mayBeReplaced(t.original) {
+	if refusal == nil && !mayBeReplaced(t.original) && !isOfFanOut(&t.submitted.Job) {
 		refusal = checkRunnable(t.original)
 	}
 	if refusal != nil {
@@ -119,6 +119,10 @@ func onlyOneIsForLater(a, b time.Time) bool {
 func mayBeReplaced(j *job.Info) bool {
 	return j.Detail == job.Replaced || j.State == job.Dropped && j.UniqueKey != "" && j.Attempt == 0
 }
+
+// isOfFanOut reports whether a handler submits a job with a tag, or its join. Its repetition succeeds however the job
+// has ended, because that is for the join to judge. Otherwise one dead child would fail each retry of its parent.
+func isOfFanOut(j *Job) bool { return j.Child && (j.Options.Tag != "" || j.Options.After != "") }
 
 // wasReplaced is the refusal of a request for the outcome of a replaced job.
 func wasReplaced(j *job.Info, cause Cause) *Error {
