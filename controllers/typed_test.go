@@ -168,6 +168,9 @@ func TestAWrongTypeGetsAnExampleInEveryField(t *testing.T) {
 		spec := schemaOf(t, kind)
 		eachField(spec, []string{"spec"}, func(schema object, path []string) {
 			at := place{kind: kind, path: path}
+			if path[len(path)-1] == "json" { // a job's body may have any type
+				return
+			}
 			t.Run(at.String(), func(t *testing.T) {
 				t.Parallel()
 				wrong := map[any][]string{

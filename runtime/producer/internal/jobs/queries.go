@@ -27,7 +27,11 @@ func (s *Service) find(ctx context.Context, id string) (job.Info, error) {
 	case !errors.Is(err, workpull.ErrUnknownJob):
 		return job.Info{}, stateUnavailable(id)
 	case unstored != nil:
-		return job.Info{ID: id, State: unstored.state(), Received: unstored.received.UTC(), Options: unstored.Options}, nil
+		j = job.Info{ID: id, State: unstored.state(), Received: unstored.received.UTC(), Options: unstored.Options}
+		if unstored.lane != job.DefaultLane {
+			j.Lane = unstored.lane
+		}
+		return j, nil
 	}
 	return job.Info{}, &Error{Cause: NotFound, Problem: fmt.Sprintf("job %q not found", id), Wanted: s.config.rememberedJobs(), ID: id}
 }
