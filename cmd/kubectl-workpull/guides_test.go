@@ -73,7 +73,7 @@ func TestGuideOfJoinsLeadsToTheTotal(t *testing.T) {
 	reader := newReader(t)
 	reader.Provide("python3", "exec "+guide.Quote(programs.Path(t, programs.Python))+` "$@"`)
 	enter := guide.Block{Language: "sh", Code: `export PYTHONPATH="$PWD/client/python"; cd`}
-	require.Len(t, reader.Follow(append([]guide.Block{enter}, blocks...)), 1)
+	require.Contains(t, reader.Follow(append([]guide.Block{enter}, blocks...)), `{"words":3,"failed":["doc-7-1"]}`)
 }
 
 func newReader(t *testing.T) *guide.Reader {

@@ -50,8 +50,8 @@ func (b *Brake) Await(ctx context.Context, bytes int) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	// A later collection frees only what others have finished with, so each one halves the demand.
-	for n := 0; n < collections && !b.fits(need(bytes)>>n); n++ {
+	// A later collection frees only what others have finished with, so each one halves the demand. A small transfer has none.
+	for n := 0; n < collections && (n == 0 || need(bytes) > 0) && !b.fits(need(bytes)>>n); n++ {
 		debug.FreeOSMemory()
 	}
 	b.expect(need(bytes))

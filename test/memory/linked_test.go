@@ -11,6 +11,7 @@ import (
 
 	"github.com/workpull/operator/client"
 	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer"
 )
@@ -43,10 +44,10 @@ func TestAMillionKeys(t *testing.T) {
 				s.timed("the other keys", keys-100_000, func() { s.submitPlain(keys-100_000, keyed(100_000), kind) })
 				s.timed("replacements", 100_000, func() { s.submitPlain(100_000, keyed(400_000), kind) })
 				s.restartProducer()
-				s.awaitCount("all jobs are loaded", keys, c.held)
-				status, err := s.status()
-				require.NoError(s, err)
-				require.Equal(s, keys, c.held(status))
+				await.True(s, "each key has one job", func() bool { // a replaced job may be held back with the others at first
+					status, err := s.status()
+					return err == nil && c.held(status) == keys
+				})
 				if s.submitPlain(10_000, keyed(0), kind); c.runAt == "" {
 					s.addWorkers(1, 8)
 					s.timed("runs", 50_000, func() { s.awaitCount("jobs end", 50_000, confirmed) })

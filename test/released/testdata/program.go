@@ -15,9 +15,6 @@ import (
 	"github.com/workpull/operator/runtime/worker"
 )
 
-// A program may build these values without field names.
-var _, _ = client.Receipt{"a", job.Waiting, false, nil}, client.RefusedError{409, "dead", "a new id", nil}
-
 func main() {
 	if os.Args[1] == "worker" {
 		worker.Main(handle)
