@@ -8,9 +8,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
@@ -260,5 +262,63 @@ func TestGarbageInTheLog(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// starts is a disk that is cloned before each of its changes. It is slow to create a log, so that the removal of the
+// replayed log comes first if nothing prevents that.
+type starts struct {
+	disk *vfs.MemFS
+
+	mu      sync.Mutex
+	crashes []*vfs.MemFS
+}
+
+func (s *starts) String() string { return "starts" }
+
+func (s *starts) MaybeError(op errorfs.Op) error {
+	if op.Kind == errorfs.OpCreate && strings.HasSuffix(op.Path, ".log") {
+		time.Sleep(50 * time.Millisecond)
+	}
+	if op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		killed := vfs.NewMem() // unlike a loss of power, a kill also keeps the removals that were not synced
+		if _, err := vfs.Clone(s.disk, killed, storeDir, storeDir); err == nil {
+			s.crashes = append(s.crashes, killed)
+		}
+		s.crashes = append(s.crashes, clone(s.disk, 0, 1))
+	}
+	return nil
+}
+
+func TestACrashAtAnyMomentOfAStart(t *testing.T) {
+	on := func(fs vfs.FS) *pebble.Queue {
+		return pebble.New(storeDir, append([]pebble.Option{pebble.WithFS(fs)}, small...)...)
+	}
+	for _, after := range []string{"nothing", "a crash", "a stop"} {
+		t.Run("after "+after, func(t *testing.T) {
+			t.Parallel()
+			s, l, epoch := &starts{disk: vfs.NewCrashableMem()}, newLedger(1, 3000), uint64(0)
+			if after != "nothing" {
+				q := on(s.disk)
+				first := loadNew(t, q)
+				if _, err := q.Commit(within(t), first, l.batch()); err != nil {
+					t.Fatal(err)
+				}
+				if epoch = first.Value(); after == "a crash" {
+					s.disk = clone(s.disk, 100, 1)
+				}
+				closeQueue(t, q)
+			}
+			q := on(errorfs.Wrap(s.disk, s))
+			loadNew(t, q)
+			closeQueue(t, q)
+			for _, fs := range s.crashes {
+				again := on(fs)
+				l.check(t, again, l.done(), l.done(), epoch)
+				closeQueue(t, again)
+			}
+		})
 	}
 }

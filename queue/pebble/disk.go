@@ -35,6 +35,8 @@ type disk struct {
 	largestLog int64                         // that is reused, in bytes
 	ephemeral  bool
 
+	keptLogs keptLogs
+
 	frozen atomic.Bool
 	ice    chan struct{} // closed when it is frozen
 	mu     sync.Mutex
@@ -257,6 +259,9 @@ func (d *disk) Link(old, name string) error {
 }
 
 func (d *disk) Remove(name string) error {
+	if isLog(name) && d.keptLogs.keep(name) {
+		return nil
+	}
 	return d.change("remove", name, func() error { return d.FS.Remove(name) })
 }
 

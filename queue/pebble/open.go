@@ -94,7 +94,12 @@ func (s *store) start(dir string) (db *pebble.DB, err error) {
 			err = fmt.Errorf("panic: %v", r)
 		}
 	}()
-	return pebble.Open(dir, s.options())
+	if db, err = pebble.Open(dir, s.options()); err == nil {
+		for _, log := range s.disk.keptLogs.release() {
+			_ = s.disk.Remove(log) // the disk notes an error
+		}
+	}
+	return db, err
 }
 
 // read takes what is in the store into memory: that is little, the jobs are
