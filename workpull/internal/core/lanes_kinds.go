@@ -122,6 +122,13 @@ func (ls *lanes) setOptions(j *Job, options *job.Options) {
 	}
 }
 
+// changeKind gives a counted job options that differ only in the kind, and lead to the same lane.
+func (ls *lanes) changeKind(j *Job, options *job.Options) {
+	ls.optionsOf(j).kind.follow(j.state, jobFinished)
+	ls.setOptions(j, options)
+	ls.optionsOf(j).kind.follow(jobFinished, j.state)
+}
+
 // forgetRoutes makes setOptions ask the table again.
 func (ks *kinds) forgetRoutes() { ks.shared = nil }
 

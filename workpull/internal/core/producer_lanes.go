@@ -103,6 +103,12 @@ func (p *Producer) move(now time.Duration, j *Job, options job.Options) {
 		p.lanes.setOptions(j, &options)
 		return
 	}
+	if state != jobStored && p.lanes.route(&options) == p.lanes.of(j) { // leaving the backlog could cost its group a turn
+		p.held.count(j, -1)
+		p.lanes.changeKind(j, &options)
+		p.held.count(j, 1)
+		return
+	}
 	if state != jobDead { // all lanes share that list
 		p.backlogOf(j).remove(j)
 	}

@@ -86,6 +86,13 @@ func TestSeedsThatFoundFaults(t *testing.T) {
 	}
 }
 
+// A loaded job got its kind from its payload, and its group lost a turn.
+func TestASeedWithLanesThatFoundAFault(t *testing.T) {
+	if _, err := Run(OptionsFor(101556)); err != nil {
+		t.Error(err)
+	}
+}
+
 // These have broken an invariant during an outage or another incident, which TestSeedsThatFoundFaults would leave out.
 func TestSeedsWithOutagesThatFoundFaults(t *testing.T) {
 	for _, s := range []uint64{100088, 102205, 107260, 113449, 118932, 136878, 7310512, 7320759, 7333907, 7339860, 7340291} {

@@ -153,9 +153,10 @@ func (w *World) waitsNew(j *job) bool {
 	return j.seq == 0 && s.State == core.StateWaiting
 }
 
-// judgeTurn checks that a source or group with a new job has a turn between two turns of another one.
+// judgeTurn checks that a source or group with a new job has a turn between two turns of another one. A job that has
+// moved to another lane waits for its turn there.
 func (w *World) judgeTurn(j *job, key func(*job) turnKey, now turn) {
-	if last := w.lastTurns[key(j)]; j.seq == 0 && last.passed != nil && w.waitsNew(last.passed) {
+	if last := w.lastTurns[key(j)]; j.seq == 0 && last.passed != nil && w.waitsNew(last.passed) && w.heldIn(last.passed) == w.heldIn(j) {
 		gaveTurnAway := !last.passed.options.Deadline.IsZero() && w.lastInherited >= last.at
 		if w.Seen[GroupTurns]++; w.lastTurns[key(last.passed)].token < last.token && !gaveTurnAway && !w.mayInheritTurn(j) {
 			w.fail("groups take turns", "%s is the second job of %+v that passes %s", j.id, key(j), last.passed.id)
