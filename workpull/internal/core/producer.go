@@ -125,7 +125,7 @@ func (p *Producer) fail(stage Stage, err error) {
 func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.cfg, p.lastTick = t.Over(p.cfg), now
 	p.lanes.setLimit(t.StoreAhead)
-	if p.tuneLanes(now); !p.storage.loading {
+	if p.tuneLanes(now); !p.storage.loading && !p.stopped {
 		p.followManifest(now)
 	}
 	p.pump(now)

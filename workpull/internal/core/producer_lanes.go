@@ -92,7 +92,9 @@ func (p *Producer) tuneLanes(now time.Duration) {
 		p.periodic.route(p.lanes.route)
 		p.lanes.forgetRemoved()
 	}
-	p.recallMisplaced(now)
+	if !p.stopped {
+		p.recallMisplaced(now)
+	}
 }
 
 // move gives a held job other options, and with them perhaps another lane. The job keeps its state, and its place

@@ -86,10 +86,11 @@ func TestSeedsThatFoundFaults(t *testing.T) {
 	}
 }
 
-// A loaded job got its kind from its payload, and its group lost a turn.
-func TestASeedWithLanesThatFoundAFault(t *testing.T) {
-	if _, err := Run(OptionsFor(101556)); err != nil {
-		t.Error(err)
+func TestSeedsWithLanesThatFoundFaults(t *testing.T) {
+	for _, s := range []uint64{101556, 103943} {
+		if _, err := Run(OptionsFor(s)); err != nil {
+			t.Errorf("seed %d: %v", s, err)
+		}
 	}
 }
 
