@@ -118,6 +118,7 @@ func (p *Producer) match(now time.Duration, l *lane, priority int) (*Job, *bindi
 		if !p.avoids(now, j, b) {
 			return j, b
 		}
+		p.lanes.touch(l)
 		l.backlog.setAside(now, j)
 	}
 }

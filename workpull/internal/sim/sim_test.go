@@ -87,7 +87,7 @@ func TestSeedsThatFoundFaults(t *testing.T) {
 }
 
 func TestSeedsWithLanesThatFoundFaults(t *testing.T) {
-	for _, s := range []uint64{101556, 103943} {
+	for _, s := range []uint64{101556, 103943, 107196} {
 		if _, err := Run(OptionsFor(s)); err != nil {
 			t.Errorf("seed %d: %v", s, err)
 		}
