@@ -141,6 +141,14 @@ func (p *Producer) Reload(now time.Duration, epoch, fresh uint64) {
 	}
 }
 
+// Await notes that a caller wants to see the end of a job. Its confirmation then does not wait to share a commit.
+func (p *Producer) Await(now time.Duration, id string) {
+	if j := p.held.get(id); j != nil && p.storage.queue.oneCommit {
+		p.storage.await(j)
+		p.writeNext(now)
+	}
+}
+
 // writeNext begins the next write to the queue, unless one is under way.
 func (p *Producer) writeNext(now time.Duration) {
 	s := &p.storage

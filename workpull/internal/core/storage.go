@@ -40,7 +40,8 @@ type storage struct {
 
 	lastWasCommit bool          // the last write was a commit, so a save goes next
 	delayUntil    time.Duration // until then, confirmations wait to share a commit
-	urgent        bool          // they do not wait, because a worker would soon get no more jobs
+	urgent        bool          // they do not wait, because a caller awaits one, or a worker would soon get no more jobs
+	awaited       map[*Job]bool // the jobs that were looked up before they ended; at most maxAwaited
 
 	// dropped has the MessageIDs of dropped jobs if the queue keeps no progress. Such a queue records these jobs as
 	// confirmed, but a resubmission of one must not get DeliveryConfirmed.
@@ -79,7 +80,7 @@ func (s *storage) restart(out *effects, session uint64, queue abilities) {
 	}
 	*s = storage{
 		out: out, session: session, queue: queue, ownEpoch: own,
-		results: pendingResults{of: map[*Job]*Result{}}, dropped: map[string]struct{}{},
+		results: pendingResults{of: map[*Job]*Result{}}, dropped: map[string]struct{}{}, awaited: map[*Job]bool{},
 	}
 }
 
@@ -126,6 +127,10 @@ func (s *storage) accept(a acceptance) {
 // confirm adds a pending write that removes an ended job from the queue. If the job's payload is being fetched,
 // that write waits for the end of the fetch.
 func (s *storage) confirm(j *Job) {
+	if s.awaited[j] {
+		delete(s.awaited, j)
+		s.urgent = true
+	}
 	if j.fetching && s.keepsPlace(j) {
 		s.fetch.holdsWrites = true
 	} else if j.fetching {

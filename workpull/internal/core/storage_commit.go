@@ -22,6 +22,21 @@ const (
 	confirmWait = 10 * time.Millisecond
 )
 
+// maxAwaited bounds the jobs whose confirmations are known to be awaited. A forgotten one only waits like any other.
+const maxAwaited = 16 << 10
+
+// await has the confirmation of a job committed as soon as there is one.
+func (s *storage) await(j *Job) {
+	if j.state == jobConfirming {
+		s.urgent = s.urgent || !slices.Contains(s.underWay.confirms, j)
+		return
+	}
+	if len(s.awaited) == maxAwaited {
+		clear(s.awaited)
+	}
+	s.awaited[j] = true
+}
+
 // queueRoom limits the writes to a queue that has answered ErrQueueFull.
 type queueRoom struct {
 	full    bool // it has refused a single new job, so it is offered none until the next tick

@@ -306,6 +306,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		return s.outcomes(a.first())
 	case "held-back":
 		return strconv.FormatBool(s.p.HeldBack(s.now, a.first()))
+	case "await":
+		s.p.Await(s.now, a.first())
 	case "lookup":
 		return s.lookup(a)
 	case "list":

@@ -82,6 +82,8 @@ var queueMutants = []mutant{
 	{"one commit", "an accepted job is not admitted", "j.accepted {", "false {"},
 	{"one commit", "a store waits too", "len(n.stores)+len(n.saves)", "len(n.saves)"},
 	{"one commit", "no alarm ends the wait", "p.setAlarm(now, p.clock.wall(s.delayUntil))", ""},
+	{"one commit", "an awaited confirmation waits", "delete(s.awaited, j)\n\t\ts.urgent = true", "delete(s.awaited, j)"},
+	{"one commit", "a confirmation waits although it is awaited now", "s.urgent || !slices.Contains(s.underWay.confirms, j)", "s.urgent"},
 	{"one commit", "a drop waits after its save", "s.delayUntil = now\n\tdefault:", "s.delayUntil = now + confirmWait\n\tdefault:"},
 	{"B9", "a finished job keeps its payload", "c.cached || state == jobFinished", "c.cached"},
 
