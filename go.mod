@@ -54,6 +54,8 @@ require (
 	golang.org/x/net v0.61.0
 )
 
+require github.com/go-json-experiment/json v1.27.2
+
 require (
 	github.com/DataDog/zstd v1.5.7 // indirect
 	github.com/RaduBerinde/axisds v0.1.0 // indirect

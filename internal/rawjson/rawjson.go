@@ -4,12 +4,18 @@ package rawjson
 
 import (
 	"bytes"
-	"encoding/json"
 	"iter"
+
+	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Space has the characters that JSON allows between its tokens.
 const Space = " \t\r\n"
+
+// Valid answers as json.Valid does, in a fraction of its time.
+func Valid(text []byte) bool {
+	return jsontext.Value(text).IsValid(jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+}
 
 // Member is one name and value of an object. Value and Text share their memory with the object.
 type Member struct {
@@ -77,10 +83,10 @@ func ClosingQuote(text []byte, at int) int {
 }
 
 // Unquote decodes a valid JSON string.
-func Unquote(raw []byte) (text string) {
+func Unquote(raw []byte) string {
 	if bytes.IndexByte(raw, '\\') < 0 {
 		return string(raw[1 : len(raw)-1])
 	}
-	_ = json.Unmarshal(raw, &text) // it is a valid string
-	return text
+	text, _ := jsontext.AppendUnquote(nil, raw) // the only error is half of a surrogate pair, which becomes U+FFFD
+	return string(text)
 }

@@ -13,6 +13,9 @@ func FuzzMembers(f *testing.F) {
 	f.Add([]byte(`{ }`))
 	f.Add([]byte(`[{"a":1}]`))
 	f.Fuzz(func(t *testing.T, text []byte) {
+		if Valid(text) != json.Valid(text) {
+			t.Fatalf("Valid answers %t", Valid(text))
+		}
 		if text = bytes.Trim(bytes.ToValidUTF8(text, nil), Space); !json.Valid(text) {
 			return
 		}
@@ -24,6 +27,9 @@ func FuzzMembers(f *testing.F) {
 		}
 		for m := range Members(text) {
 			values[m.Name] = m.Value
+			if s := ""; m.Value[0] == '"' && (json.Unmarshal(m.Value, &s) != nil || Unquote(m.Value) != s) {
+				t.Errorf("got the string %q, want %q", Unquote(m.Value), s)
+			}
 			if err := json.Unmarshal([]byte("{"+string(m.Text)+"}"), &texts); err != nil {
 				t.Fatal(err)
 			}

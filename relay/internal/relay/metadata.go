@@ -71,7 +71,7 @@ func validPartOf(contentType string) string {
 
 // DefaultType returns application/json for a JSON object or array, and otherwise "".
 func DefaultType(body []byte) string {
-	if text := bytes.TrimLeft(body, " \t\r\n"); len(text) > 0 && (text[0] == '{' || text[0] == '[') && json.Valid(text) && utf8.Valid(text) {
+	if text := bytes.TrimLeft(body, " \t\r\n"); len(text) > 0 && (text[0] == '{' || text[0] == '[') && rawjson.Valid(text) && utf8.Valid(text) {
 		return "application/json"
 	}
 	return ""
@@ -79,12 +79,12 @@ func DefaultType(body []byte) string {
 
 func (m *Message) mendHeader() {
 	object := bytes.TrimSpace([]byte(m.Header))
-	if bytes.HasPrefix(object, []byte(`"`)) && json.Valid(object) { // the writer has encoded it twice
+	if bytes.HasPrefix(object, []byte(`"`)) && rawjson.Valid(object) { // the writer has encoded it twice
 		object = bytes.TrimSpace([]byte(rawjson.Unquote(object)))
 	}
 	fields := map[string]string{}
 	switch {
-	case json.Valid(object) && object[0] == '{':
+	case rawjson.Valid(object) && object[0] == '{':
 		fields = m.fieldsOf(object)
 	case bytes.Contains(bytes.ToLower(object), []byte("kind")): // without its kind, the job would reach the wrong handler
 		m.Flaw = errors.New(`the headers seem to name a kind, but are not a JSON object; wanted one such as {"kind":"mail"}`)

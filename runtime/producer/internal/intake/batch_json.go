@@ -17,7 +17,7 @@ import (
 // checkJSON refuses a line that is not exactly one JSON value, and names the likely cause.
 // The other functions of this file need valid JSON.
 func checkJSON(line []byte) *reply {
-	if json.Valid(line) {
+	if rawjson.Valid(line) {
 		return nil
 	}
 	decoder := json.NewDecoder(bytes.NewReader(line))
