@@ -3,9 +3,9 @@
 ##@ Benchmarks
 
 .PHONY: bench
-bench: bench-product bench-workpull bench-queue ## All benchmarks that need no root, one after the other
+bench: bench-product bench-languages bench-workpull bench-queue ## All benchmarks that need no root, one after the other
 
-# BENCH selects rows by a regular expression. bench-product also takes BENCH_FLAGS, such as '-runs 1'.
+# BENCH selects rows by a regular expression. bench-product and bench-languages also take BENCH_FLAGS, such as '-runs 1'.
 BENCH ?= .
 
 BULLMQ := $(BIN)/bench-js-$(firstword $(shell cksum bench/peers/package-lock.json))/node_modules
@@ -20,6 +20,26 @@ bench-product: build postgres-setup languages-setup redis-setup $(BULLMQ) ## Mea
 .PHONY: bench-headline
 bench-headline: ## Measure only the headline rows of bench-product, and plot the ratios in docs/benchmarks.svg
 	$(MAKE) bench-product BENCH=headline BENCH_FLAGS='-plot ../docs/benchmarks.svg $(BENCH_FLAGS)'
+
+# arq needs a redis-py before 6. hiredis is its fast parser.
+PEER_PACKAGES := python=3.13 aiohttp=3.14.3 celery=5.6.3 kombu=5.6.2 rq=2.4.1 huey=2.6.0 arq=0.26.1 redis-py=5.3.0 hiredis=3.3.1 \
+  django=6.0.3 django-tasks=0.11.0 psycopg=3.2.3
+PEERS := $(BIN)/bench-python-$(firstword $(shell echo $(PEER_PACKAGES) | cksum))
+
+.PHONY: peers-setup
+peers-setup: postgres-setup redis-setup $(BULLMQ) $(PEERS)/complete ## Install Celery, RQ, Huey, arq, django-tasks and BullMQ for bench-languages (needs micromamba or conda)
+
+.PHONY: bench-languages
+bench-languages: build peers-setup ## Measure the Python and TypeScript packages beside other job queues: tables in Markdown, and .bench/languages.jsonl
+	mkdir -p .bench
+	cd bench && NODE_PATH=$(BULLMQ) go run ./languages -python $(PEERS)/bin/python -dir $(ROOT)/.bench -run $(call quoted,$(value BENCH)) \
+	  -out $(ROOT)/.bench/languages.jsonl $(BENCH_FLAGS)
+
+$(PEERS)/complete:
+	@[ -n "$(CONDA)" ] || { echo "Celery and the other peers in Python come from conda-forge: install micromamba or conda" >&2; exit 1; }
+	@rm -rf $(@D)
+	$(CONDA) create --yes --quiet --prefix $(@D) --override-channels --channel conda-forge $(PEER_PACKAGES)
+	@touch $@
 
 $(BULLMQ): | languages-setup
 	mkdir -p $(@D) && cp bench/peers/package*.json $(@D) && cd $(@D) && { npm ci --ignore-scripts --no-audit --no-fund || { rm -rf $@; exit 1; }; }

@@ -76,13 +76,13 @@ lint-go: $(GOLANGCI_LINT) ## Run golangci-lint
 
 .PHONY: lint-js
 lint-js: $(JS_TOOLS) ## Run ESLint and tsc
-	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs plugin/page/static tools/mkdocs client bench/peers examples/node cmd/kubectl-workpull/testdata test/released/testdata
+	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs plugin/page/static tools/mkdocs client bench/peers bench/languages examples/node cmd/kubectl-workpull/testdata test/released/testdata
 	$(JS_TOOLS)/.bin/tsc --project tools/js
 	$(JS_TOOLS)/.bin/tsc --project client/typescript --noEmit
 	$(JS_TOOLS)/.bin/tsc --project tools/js/tsconfig.node.json --typeRoots $(JS_TOOLS)/@types
 
 PYTHON_CLIENT := client/python/workpull $(wildcard client/python/*.py client/testdata/*.py) test/e2e/caller.py
-PYTHON_CLIENT += examples/python/worker.py examples/models/models.py $(wildcard cmd/kubectl-workpull/testdata/serve/*.py test/released/testdata/*.py)
+PYTHON_CLIENT += bench/languages/queues examples/python/worker.py examples/models/models.py $(wildcard cmd/kubectl-workpull/testdata/serve/*.py test/released/testdata/*.py)
 
 # All clones share mypy's cache, so that it checks the types of the standard library and aiohttp only once.
 .PHONY: lint-python

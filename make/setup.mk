@@ -163,7 +163,7 @@ python-linters-setup:
 .PHONY: redis-setup
 redis-setup:
 	@if ! command -v redis-server > /dev/null; then \
-	  echo "asynq and BullMQ need Redis: installing Debian's, without its service"; \
+	  echo "the peers of the benchmarks need Redis: installing Debian's, without its service"; \
 	  [ "$$(id -u)" = 0 ] || { echo "not root: install redis-server yourself" >&2; exit 1; }; \
 	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends redis-tools; \
 	  ln -sf /usr/bin/redis-check-rdb /usr/local/bin/redis-server; \

@@ -4,18 +4,16 @@ import (
 	"context"
 	_ "embed" // for the script
 	"fmt"
-	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/hibiken/asynq"
 
 	"github.com/workpull/operator/bench/internal/load"
+	"github.com/workpull/operator/bench/internal/servers"
 )
 
 // slots is the number of jobs that a worker of asynq runs at once, as Workpull's does.
@@ -26,35 +24,12 @@ var bullMQScript []byte
 
 // withRedis runs a peer beside a Redis server that syncs its log each second.
 func (r *run) withRedis(ctx context.Context, peer func(ctx context.Context, port string) (time.Duration, error)) (time.Duration, error) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	port, stop, err := servers.Redis(ctx, r.dir, "everysec")
 	if err != nil {
 		return 0, err
 	}
-	port := strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)
-	if err := listener.Close(); err != nil {
-		return 0, err
-	}
-	redis := command(ctx, "redis-server", "--bind", "127.0.0.1", "--port", port, "--dir", r.dir,
-		"--appendonly", "yes", "--appendfsync", "everysec", "--save", "")
-	if err := redis.Start(); err != nil {
-		return 0, err
-	}
-	defer func() { _, _ = redis.Process.Kill(), redis.Wait() }()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
-		if connection, err := net.Dial("tcp", "127.0.0.1:"+port); err == nil {
-			defer connection.Close()
-			return peer(ctx, port)
-		} else if time.Now().After(deadline) {
-			return 0, fmt.Errorf("wait for Redis: %w", err)
-		}
-	}
-}
-
-// command ends with this process.
-func command(ctx context.Context, name string, args ...string) *exec.Cmd {
-	c := exec.CommandContext(ctx, name, args...)
-	c.Stderr, c.SysProcAttr = os.Stderr, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	return c
+	defer stop()
+	return peer(ctx, port)
 }
 
 // asynq has no batches. By default its server would sleep for a second whenever the queue is empty.
@@ -97,7 +72,7 @@ func (r *run) bullMQ(ctx context.Context, port string) (time.Duration, error) {
 	if err := os.WriteFile(script, bullMQScript, 0o600); err != nil {
 		return 0, err
 	}
-	node := command(ctx, "node", script, port, strconv.Itoa(r.Jobs), strconv.Itoa(r.Batch))
+	node := servers.Command(ctx, "node", script, port, strconv.Itoa(r.Jobs), strconv.Itoa(r.Batch))
 	node.Stdin = strings.NewReader(lines.String())
 	took, err := node.Output()
 	if err != nil {

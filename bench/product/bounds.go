@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -13,7 +12,9 @@ import (
 	"time"
 
 	"github.com/workpull/operator/bench/internal/load"
+	"github.com/workpull/operator/bench/internal/local"
 	"github.com/workpull/operator/bench/internal/series"
+	"github.com/workpull/operator/bench/internal/servers"
 )
 
 // syncRole is the argument with which this program is an HTTP server that only appends each body to a file, and syncs it.
@@ -29,7 +30,7 @@ type bound struct {
 // measure returns the rate at which the server answers the load.
 func (b *bound) measure(ctx context.Context, at folders) ([]float64, error) {
 	self, err1 := os.Executable()
-	port, err2 := freePort()
+	port, err2 := servers.FreePort()
 	file, err3 := filepath.Abs(filepath.Join(at.stores, "bound-"+port))
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return nil, err
@@ -42,12 +43,9 @@ func (b *bound) measure(ctx context.Context, at folders) ([]float64, error) {
 		return nil, fmt.Errorf("start %s: %w", b.name, err)
 	}
 	defer func() { _, _ = server.Process.Kill(), server.Wait() }()
-	s := &system{address: "127.0.0.1:" + port}
-	for ; ctx.Err() == nil; time.Sleep(poll) {
-		if connection, err := net.Dial("tcp", s.address); err == nil {
-			_ = connection.Close()
-			break
-		}
+	s := &system{Mode: &local.Mode{Address: "127.0.0.1:" + port}}
+	if err := servers.Await(ctx, s.Address); err != nil {
+		return nil, err
 	}
 	begun, err := s.post(ctx, "/", b.load, b.load.Payloads())
 	return []float64{float64(b.load.Jobs) / time.Since(begun).Seconds()}, err

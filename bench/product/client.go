@@ -5,8 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/tls"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -17,15 +15,6 @@ import (
 	"github.com/workpull/operator/client"
 )
 
-// poll is longer than the time for which the producer reuses a status.
-const poll = 55 * time.Millisecond
-
-type status struct {
-	Accepting                    string
-	Waiting, Confirmed, Rejected int
-	Workers                      []struct{}
-}
-
 // submit returns the time of the first request, when the producer has accepted all jobs of a load.
 // The callers of single jobs share one Go client, as those of the peers do.
 func (s *system) submit(ctx context.Context, l load.Load, payload func() string) (time.Time, error) {
@@ -35,7 +24,7 @@ func (s *system) submit(ctx context.Context, l load.Load, payload func() string)
 	if l.Batch > 1 {
 		return s.post(ctx, "/v1/batch", l, payload)
 	}
-	jobs, err := client.New(s.url, s.config)
+	jobs, err := client.New(s.URL, s.config)
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -58,7 +47,7 @@ func (s *system) singleJob(payloads []string) client.Job {
 func (s *system) post(ctx context.Context, path string, l load.Load, payload func() string) (time.Time, error) {
 	connections, answers := make([]net.Conn, l.Clients), make([]*bufio.Reader, l.Clients)
 	for i := range connections {
-		connection, err := net.Dial("tcp", s.address)
+		connection, err := net.Dial("tcp", s.Address)
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -69,7 +58,7 @@ func (s *system) post(ctx context.Context, path string, l load.Load, payload fun
 		}
 		answers[i] = bufio.NewReader(connections[i])
 	}
-	header := "Host: " + s.address
+	header := "Host: " + s.Address
 	if s.key != "" {
 		header += "\r\nAuthorization: Bearer " + s.key
 	}
@@ -110,24 +99,4 @@ func expect(response *http.Response, want int) error {
 	}
 	_, err := io.Copy(io.Discard, response.Body)
 	return err
-}
-
-// await returns the first status that meets a condition. A failed attempt is an error.
-func (s *system) await(ctx context.Context, what string, condition func(status) bool) (status, error) {
-	for ; ctx.Err() == nil; time.Sleep(poll) {
-		response, err := s.client.Get(s.url + "/v1/status")
-		if err != nil {
-			continue // it is starting
-		}
-		var now status
-		switch err := errors.Join(json.NewDecoder(response.Body).Decode(&now), response.Body.Close()); {
-		case err != nil:
-			return now, err
-		case now.Rejected > 0:
-			return now, fmt.Errorf("%d attempts failed", now.Rejected)
-		case condition(now):
-			return now, nil
-		}
-	}
-	return status{}, fmt.Errorf("wait until %s: %w", what, ctx.Err())
 }

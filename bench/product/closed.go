@@ -38,14 +38,14 @@ func (s *system) writeCredentials() error {
 		trust.IdentityFile: ring.Producer, trust.CAFile: ring.Trust, "tls.crt": certificate, "tls.key": key,
 		"key": []byte(s.key), "callers": []byte(`[{"apiKey": "key", "roles": ["Submit", "Read"]}]`),
 	} {
-		if err := os.WriteFile(filepath.Join(s.dir, name), content, 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(s.Dir, name), content, 0o600); err != nil {
 			return err
 		}
 	}
-	s.url = strings.Replace(s.url, "http:", "https:", 1)
-	s.client.Transport.(*http.Transport).TLSClientConfig = anyCertificate()
-	s.config = client.Config{Token: s.key, CAFile: filepath.Join(s.dir, "tls.crt")}
-	s.client.Transport = transport.NewBearerAuthRoundTripper(s.key, s.client.Transport)
+	s.URL = strings.Replace(s.URL, "http:", "https:", 1)
+	s.Client.Transport.(*http.Transport).TLSClientConfig = anyCertificate()
+	s.config = client.Config{Token: s.key, CAFile: filepath.Join(s.Dir, "tls.crt")}
+	s.Client.Transport = transport.NewBearerAuthRoundTripper(s.key, s.Client.Transport)
 	return nil
 }
 

@@ -7,11 +7,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/workpull/operator/bench/internal/costs"
 	"github.com/workpull/operator/bench/internal/load"
+	"github.com/workpull/operator/bench/internal/local"
 	"github.com/workpull/operator/bench/internal/series"
 )
 
-// Each load lasts several seconds, so that the error of poll is about a hundredth.
+// Each load lasts several seconds, so that the error of polling is about a hundredth.
 var (
 	batches     = load.Load{Jobs: 200_000, Clients: 1, Batch: 1000}
 	manyClients = load.Load{Jobs: 64_000, Clients: 64, Batch: 1}
@@ -89,7 +91,7 @@ func submitToDone(l load.Load) measurement {
 		if err := s.startWorker(ctx); err != nil {
 			return nil, err
 		}
-		before, err := readCosts()
+		before, err := costs.Read()
 		if err != nil {
 			return nil, err
 		}
@@ -97,10 +99,10 @@ func submitToDone(l load.Load) measurement {
 		if err != nil {
 			return nil, err
 		}
-		_, err = s.await(ctx, "all jobs are confirmed", func(now status) bool { return now.Confirmed >= l.Jobs })
+		_, err = s.Await(ctx, "all jobs are confirmed", func(now local.Status) bool { return now.Confirmed >= l.Jobs })
 		perSecond := float64(l.Jobs) / time.Since(begun).Seconds()
-		after, unread := readCosts()
-		s.run.Note("%s", after.perJob(before, l.Jobs))
+		after, unread := costs.Read()
+		s.run.Note("%s", after.PerJob(before, l.Jobs))
 		return []float64{perSecond}, errors.Join(err, unread)
 	}
 }
@@ -124,19 +126,19 @@ func fromBacklog(jobs int, body string) measurement {
 		if err := s.startWorker(ctx); err != nil {
 			return nil, err
 		}
-		first, err := s.await(ctx, "a job is confirmed", func(now status) bool { return now.Confirmed > 0 })
+		first, err := s.Await(ctx, "a job is confirmed", func(now local.Status) bool { return now.Confirmed > 0 })
 		if err != nil {
 			return nil, err
 		}
-		before, err := readCosts()
+		before, err := costs.Read()
 		if err != nil {
 			return nil, err
 		}
 		begun := time.Now()
-		_, err = s.await(ctx, fmt.Sprint(l.Jobs, " jobs are confirmed"), func(now status) bool { return now.Confirmed >= l.Jobs })
+		_, err = s.Await(ctx, fmt.Sprint(l.Jobs, " jobs are confirmed"), func(now local.Status) bool { return now.Confirmed >= l.Jobs })
 		perSecond := float64(l.Jobs-first.Confirmed) / time.Since(begun).Seconds()
-		after, unread := readCosts()
-		s.run.Note("%s", after.perJob(before, l.Jobs-first.Confirmed))
+		after, unread := costs.Read()
+		s.run.Note("%s", after.PerJob(before, l.Jobs-first.Confirmed))
 		return []float64{perSecond}, errors.Join(err, unread)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/bench/internal/load"
+	"github.com/workpull/operator/bench/internal/local"
 	"github.com/workpull/operator/bench/internal/series"
 	"github.com/workpull/operator/bench/internal/stats"
 	"github.com/workpull/operator/bench/internal/testbed"
@@ -166,7 +167,7 @@ func submitToStart(ctx context.Context, s *system) ([]float64, error) {
 	if _, err := submitToDone(lowLoad)(ctx, s); err != nil {
 		return nil, err
 	}
-	return percentiles(s.dir)
+	return percentiles(s.Dir)
 }
 
 // percentiles returns p50 and p99 of the waits of lowLoad.
@@ -196,16 +197,16 @@ func millionWaiting(ctx context.Context, s *system) ([]float64, error) {
 		return nil, err
 	}
 	for payload := batches.Payloads()(); ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
-		if response, err := s.client.Post(s.url+"/v1/jobs", "", strings.NewReader(payload)); err == nil && expect(response, http.StatusAccepted) == nil {
+		if response, err := s.Client.Post(s.URL+"/v1/jobs", "", strings.NewReader(payload)); err == nil && expect(response, http.StatusAccepted) == nil {
 			break
 		}
 	}
 	ready := time.Now()
-	started, err := os.Stat(filepath.Join(s.dir, "pid")) // written after local mode's pause, just before the producer starts
+	started, err := os.Stat(filepath.Join(s.Dir, "pid")) // written after local mode's pause, just before the producer starts
 	if err != nil {
 		return nil, err
 	}
-	if _, err := s.await(ctx, "all jobs wait again", func(now status) bool { return now.Waiting == maxPending }); err != nil {
+	if _, err := s.Await(ctx, "all jobs wait again", func(now local.Status) bool { return now.Waiting == maxPending }); err != nil {
 		return nil, err
 	}
 	_, after, err := s.producer()

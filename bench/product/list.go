@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/bench/internal/load"
+	"github.com/workpull/operator/bench/internal/local"
 	"github.com/workpull/operator/bench/internal/series"
 	"github.com/workpull/operator/job"
 )
@@ -58,7 +59,7 @@ func dispatchDuringLists(ctx context.Context, s *system) ([]float64, error) {
 				return nil, err
 			}
 		}
-		now, err := s.await(ctx, "there is a status", func(status) bool { return true })
+		now, err := s.Await(ctx, "there is a status", func(local.Status) bool { return true })
 		if err != nil {
 			return nil, err
 		}
@@ -76,7 +77,7 @@ func dispatchDuringLists(ctx context.Context, s *system) ([]float64, error) {
 
 // page reads one page of a list, and returns its next.
 func (s *system) page(query string) (string, error) {
-	response, err := s.client.Get(s.url + "/v1/jobs?" + query)
+	response, err := s.Client.Get(s.URL + "/v1/jobs?" + query)
 	if err != nil {
 		return "", err
 	}

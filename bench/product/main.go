@@ -4,7 +4,7 @@
 //
 //	go run ./product -programs ../build/bin -peers ../build/bench/peers -run headline
 //
-// Producers and workers have their default settings, except for concurrency and maxPending.
+// Producers and workers have their default settings, except for concurrency.
 package main
 
 import (

@@ -54,12 +54,12 @@ func (s *system) startRelay(ctx context.Context, program, url string) error {
 	if _, err := s.outbox.Exec(ctx, string(definition)); err != nil {
 		return fmt.Errorf("create the outbox: %w", err)
 	}
-	log, err := os.Create(filepath.Join(s.dir, "relay.log"))
+	log, err := os.Create(filepath.Join(s.Dir, "relay.log"))
 	if err != nil {
 		return err
 	}
 	defer log.Close()
-	relay := exec.Command(program, "postgres", "--database-url", url, "--producer", s.url)
+	relay := exec.Command(program, "postgres", "--database-url", url, "--producer", s.URL)
 	relay.Stderr, relay.SysProcAttr = log, series.Orphaned
 	if err := relay.Start(); err != nil {
 		return err

@@ -4,18 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/workpull/operator/bench/internal/local"
 	"github.com/workpull/operator/bench/internal/series"
 	"github.com/workpull/operator/bench/internal/testbed"
 	"github.com/workpull/operator/client"
@@ -24,23 +21,8 @@ import (
 
 const (
 	slots      = 8
-	maxPending = 1_000_000
+	maxPending = 1_000_000 // the default
 )
-
-const manifests = `
-apiVersion: workpull.dev/v1alpha1
-kind: Producer
-metadata: {name: jobs}
-spec: {queue: {embedded: {ephemeral: true}}, intake: {maxPending: %d}, %s}
----
-apiVersion: workpull.dev/v1alpha1
-kind: WorkerPool
-metadata: {name: pool}
-spec:
-  producerRef: {name: jobs}
-  worker: {concurrency: %d, %s}
-  template: {spec: {containers: [{name: worker, image: unused}]}}
-`
 
 type folders struct{ programs, examples, stores, peers string }
 
@@ -58,19 +40,18 @@ type setup struct {
 
 // system is a producer and one worker in local mode.
 type system struct {
-	dir, address, url string
-	key               string // the API key of a closed producer
-	ownIDs, kinds     bool
-	config            client.Config // of the Go client
-	client            *http.Client
-	outbox            *pgxpool.Pool // nil unless the clients insert rows
-	run               *series.Run
-	cleanups          []func() error
+	*local.Mode
+	key           string // the API key of a closed producer
+	ownIDs, kinds bool
+	config        client.Config // of the Go client
+	outbox        *pgxpool.Pool // nil unless the clients insert rows
+	run           *series.Run
+	cleanups      []func() error
 }
 
 // start returns when the producer accepts jobs. The worker waits for startWorker.
 func start(ctx context.Context, at folders, s setup, run *series.Run) (_ *system, err error) {
-	sys := &system{run: run, ownIDs: s.ownIDs, kinds: s.kinds, client: &http.Client{Transport: &http.Transport{}}}
+	sys := &system{run: run, ownIDs: s.ownIDs, kinds: s.kinds}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, sys.stop())
@@ -79,18 +60,19 @@ func start(ctx context.Context, at folders, s setup, run *series.Run) (_ *system
 	programs, err1 := filepath.Abs(at.programs)
 	stores, err2 := filepath.Abs(at.stores)
 	self, err3 := os.Executable()
-	port, err4 := freePort()
-	if err := errors.Join(err1, err2, err3, err4); err != nil {
+	if err := errors.Join(err1, err2, err3); err != nil {
 		return nil, err
 	}
-	if sys.dir, err = os.MkdirTemp(stores, "product-"); err != nil {
+	dir, err := os.MkdirTemp(stores, "product-")
+	if err != nil {
 		return nil, err
 	}
-	sys.address = "127.0.0.1:" + port
-	sys.url = "http://" + sys.address
-	sys.cleanups = append(sys.cleanups, func() error { return os.RemoveAll(sys.dir) })
+	sys.cleanups = append(sys.cleanups, func() error { return os.RemoveAll(dir) })
+	if sys.Mode, err = local.New(dir); err != nil {
+		return nil, err
+	}
 
-	env := append(os.Environ(), "BENCH_DIR="+sys.dir, "BENCH_PROGRAMS="+programs, "BENCH_SELF="+self)
+	env := append(os.Environ(), "BENCH_DIR="+dir, "BENCH_PROGRAMS="+programs, "BENCH_SELF="+self)
 	producer := `exec "$BENCH_PROGRAMS/workpull" producer`
 	if run.Profile != "" {
 		profile, err := filepath.Abs(run.Profile)
@@ -128,29 +110,15 @@ func start(ctx context.Context, at folders, s setup, run *series.Run) (_ *system
 	if s.lanes {
 		lanes = "lanes: " + laneList()
 	}
-	dev := exec.Command(filepath.Join(programs, "kubectl-workpull"), "dev", "-f", "-", "--data-dir", sys.dir, "--port", port,
-		"--run", `producer/jobs=echo $$ >"$BENCH_DIR/pid"; `+producer,
-		"--run", `pool=until [ -e "$BENCH_DIR/work" ]; do sleep 0.1; done; exec `+worker)
-	dev.Dir, dev.Env, dev.Stderr = at.examples, env, os.Stderr
-	dev.Stdin = strings.NewReader(fmt.Sprintf(manifests, maxPending, lanes, slots, handler))
-	dev.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGINT}
-	if err := dev.Start(); err != nil {
-		return nil, fmt.Errorf("start local mode (make build writes the programs): %w", err)
-	}
-	sys.cleanups = append(sys.cleanups, func() error { return errors.Join(dev.Process.Signal(os.Interrupt), dev.Wait()) })
-	_, err = sys.await(ctx, "the producer accepts jobs", func(now status) bool { return now.Accepting == "yes" })
+	sys.cleanups = append(sys.cleanups, sys.Stop)
+	err = sys.Start(ctx, local.Setup{
+		Programs: programs, Folder: at.examples, Env: env, Slots: slots, ProducerFields: lanes, WorkerFields: handler,
+		Producer: `echo $$ >"$BENCH_DIR/pid"; ` + producer, Worker: worker,
+	})
 	if err == nil && s.outbox {
 		err = sys.startRelay(ctx, filepath.Join(programs, "workpull-relay"), database)
 	}
 	return sys, err
-}
-
-func freePort() (string, error) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
-	}
-	return strconv.Itoa(listener.Addr().(*net.TCPAddr).Port), listener.Close()
 }
 
 func (s *system) stop() error {
@@ -163,16 +131,16 @@ func (s *system) stop() error {
 
 // startWorker returns when the worker's slots are registered.
 func (s *system) startWorker(ctx context.Context) error {
-	if err := os.WriteFile(filepath.Join(s.dir, "work"), nil, 0o600); err != nil {
+	if err := s.StartWorker(); err != nil {
 		return err
 	}
-	_, err := s.await(ctx, "the worker is registered", func(now status) bool { return len(now.Workers) == slots })
+	_, err := s.Await(ctx, "the worker is registered", func(now local.Status) bool { return len(now.Workers) == slots })
 	return err
 }
 
 // producer returns the id of the producer's process, and the most megabytes that it has had resident.
 func (s *system) producer() (pid int, peak float64, err error) {
-	text, err := os.ReadFile(filepath.Join(s.dir, "pid"))
+	text, err := os.ReadFile(filepath.Join(s.Dir, "pid"))
 	if err != nil {
 		return 0, 0, err
 	}

@@ -27,6 +27,8 @@ type Command struct {
 	Flags func(flags *flag.FlagSet)
 	// Experiments lists them all, once the flags are read.
 	Experiments func() []Experiment
+	// Table formats the rows, if the program has a table of its own.
+	Table func([]Row) string
 	// Report gets the rows after a series in which no run failed, if it is set.
 	Report func([]Row) error
 	// Roles are what else the program starts itself for, by its first argument.
@@ -99,10 +101,18 @@ func (c *Command) Start(ctx context.Context, args []string) error {
 	}
 	failed := s.Run(ctx)
 	rows := s.Rows(wanted)
-	if err := errors.Join(failed, Publish(rows, s.Notes(), *out)); err != nil || c.Report == nil {
+	if err := errors.Join(failed, c.publish(rows, s.Notes(), *out)); err != nil || c.Report == nil {
 		return err
 	}
 	return c.Report(rows)
+}
+
+func (c *Command) publish(rows []Row, notes []string, path string) error {
+	if c.Table == nil {
+		return Publish(rows, notes, path)
+	}
+	fmt.Print(c.Table(rows))
+	return write(path, rows)
 }
 
 // own are the program's own flags.

@@ -63,7 +63,7 @@ func (r *Row) verdict() (bar, met string) {
 
 // Publish prints the table, and writes the rows to a file unless path is empty.
 func Publish(rows []Row, notes []string, path string) error {
-	if err := report(os.Stdout, rows, notes); err != nil || path == "" {
+	if err := report(os.Stdout, rows, notes); err != nil {
 		return err
 	}
 	return write(path, rows)
@@ -102,6 +102,9 @@ func figure(v float64) string {
 }
 
 func write(path string, rows []Row) (err error) {
+	if path == "" {
+		return nil
+	}
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("write the rows: %w", err)

@@ -1,4 +1,5 @@
-package main
+// Package costs reads the processor time of a run's processes.
+package costs
 
 import (
 	"fmt"
@@ -10,11 +11,15 @@ import (
 	"github.com/prometheus/procfs"
 )
 
-// costs are the seconds of processor time that the parts of a system have used.
-type costs map[string]float64
+// Costs are the seconds of processor time that the parts of a system have used.
+type Costs map[string]float64
 
-// readCosts reads the times of this process, which has the clients, and of its descendants.
-func readCosts() (costs, error) {
+// userHZ is the number of ticks in a second, in /proc.
+const userHZ = 100
+
+// Read reads the times of this process, which has the clients, and of its descendants.
+// The time of a process includes that of its children that have ended.
+func Read() (Costs, error) {
 	processes, err := procfs.AllProcs()
 	if err != nil {
 		return nil, err
@@ -25,11 +30,12 @@ func readCosts() (costs, error) {
 			stats[p.PID] = stat
 		}
 	}
-	all := costs{}
+	all := Costs{}
 	for _, p := range processes {
 		for above := p.PID; above != 0; above = stats[above].PPID {
 			if above == os.Getpid() {
-				all[partOf(p, stats[p.PID].Comm)] += stats[p.PID].CPUTime()
+				stat := stats[p.PID]
+				all[partOf(p, stat.Comm)] += stat.CPUTime() + float64(stat.CUTime+stat.CSTime)/userHZ
 			}
 		}
 	}
@@ -38,7 +44,7 @@ func readCosts() (costs, error) {
 
 func partOf(p procfs.Proc, program string) string {
 	args, _ := p.CmdLine() // none if it has ended
-	for _, role := range []string{producerRole, workerRole, "dev-agent"} {
+	for _, role := range []string{"producer", "worker", "dev-agent"} {
 		if slices.Contains(args, role) {
 			return role
 		}
@@ -49,8 +55,16 @@ func partOf(p procfs.Proc, program string) string {
 	return program
 }
 
-// perJob describes the time that each part has used since an earlier reading. It leaves out parts below a microsecond.
-func (c costs) perJob(earlier costs, jobs int) string {
+// Total is the time of all parts.
+func (c Costs) Total() (seconds float64) {
+	for _, part := range c {
+		seconds += part
+	}
+	return seconds
+}
+
+// PerJob describes the time that each part has used since an earlier reading. It leaves out parts below a microsecond.
+func (c Costs) PerJob(earlier Costs, jobs int) string {
 	var parts []string
 	for _, part := range slices.Sorted(maps.Keys(c)) {
 		if micros := 1e6 * (c[part] - earlier[part]) / float64(jobs); micros >= 1 {
