@@ -87,7 +87,7 @@ e2e-shell-image:
 	  --out $(ROOT)/build/images/e2e-shell.tar --entrypoint /bin/sh
 
 .PHONY: e2e-run
-e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS) guides-setup brokers-setup ## Run end-to-end tests on the cluster of e2e-up: make e2e-run RUN=TestScale
+e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS) assets guides-setup brokers-setup ## Run end-to-end tests on the cluster of e2e-up: make e2e-run RUN=TestScale
 	E2E_CLUSTER=$(CLUSTER_PROGRAM) WORKPULL_CLUSTER=e2e go test -tags e2e -count 1 -timeout 3h -v -run '$(RUN)' ./test/e2e
 
 .PHONY: e2e-down
