@@ -2,6 +2,7 @@
 
 import { type Bytes, decode } from "./bytes";
 import { RefusedError, WorkpullError } from "./errors";
+import type { Head } from "./exchange";
 import { names, parse, refusal, refuses, type Reply } from "./reply";
 import type { Submission } from "./submission";
 
@@ -11,9 +12,9 @@ export class Answer {
   readonly status: number;
   readonly contentType: string;
 
-  constructor(readonly response: Response, readonly body: Bytes, readonly secrets: string[]) {
-    this.status = response.status;
-    this.contentType = response.headers.get("content-type") ?? "";
+  constructor(readonly head: Head, readonly body: Bytes, readonly secrets: string[]) {
+    this.status = head.status;
+    this.contentType = head.header("content-type") ?? "";
   }
 
   job(id: string): Reply {
@@ -67,7 +68,7 @@ export class Answer {
   }
 
   excerpt(): string {
-    let text = this.response.headers.get("location")?.split("?")[0] || decode(this.body);
+    let text = this.head.header("location")?.split("?")[0] || decode(this.body);
     for (const secret of this.secrets) text = text.replaceAll(secret, "***"); // an error page can repeat the request's path and headers
     return JSON.stringify(text.slice(0, 1000).replace(/\s+/g, " ").trim().slice(0, 100));
   }
@@ -80,12 +81,11 @@ export class Answer {
 
 /** A failure after which the request is repeated. */
 export class Temporary extends Error {
-  readonly status?: number;
   readonly retryAfterMs: number;
 
-  constructor(cause: Error & { code?: string }, answer?: Answer) {
+  /** `began` is the time of the request, which leaves out its wait for a place. */
+  constructor(cause: Error & { code?: string }, answer?: Answer, readonly status = answer?.status, public began = 0) {
     super(cause instanceof RefusedError ? cause.error : cause.message || cause.code, { cause });
-    this.status = answer?.status;
-    this.retryAfterMs = 1000 * Number(answer?.response.headers.get("retry-after")?.match(/^\d+$/)?.[0] ?? 0);
+    this.retryAfterMs = 1000 * Number(answer?.head.header("retry-after")?.match(/^\d+$/)?.[0] ?? 0);
   }
 }

@@ -1,6 +1,6 @@
 // Follows promises. JavaScript has no stack for a function that waits, and no way to ask whether any code still waits.
 
-import { builtin } from "./exchange";
+import { builtin } from "./builtin";
 
 type Hooks = { init?(promise: object, parent?: object): void; before?(promise: object): void; after?(): void; settled?(promise: object): void };
 type V8 = { promiseHooks?: { createHook(hooks: Hooks): () => void } };

@@ -2,8 +2,18 @@
 
 export type Bytes = Uint8Array<ArrayBuffer>;
 
+declare const Buffer: { byteLength(text: string): number } | undefined;
+
+let decoder: TextDecoder | undefined;
+
 export const encode = (text: string) => new TextEncoder().encode(text);
-export const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
+export const decode = (bytes: Uint8Array) => (decoder ??= new TextDecoder()).decode(bytes);
+
+/** Returns the number of bytes, which for a text are those of UTF-8. */
+export function byteLength(body: string | Uint8Array): number {
+  if (typeof body !== "string") return body.length;
+  return typeof Buffer === "undefined" ? encode(body).length : Buffer.byteLength(body);
+}
 
 export function latin1(bytes: Uint8Array): string {
   let text = "";

@@ -1,22 +1,25 @@
 // Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
 
-import { Temporary, temporary } from "./answer";
+import { type Answer, Temporary, temporary } from "./answer";
 import { checkOption, entryPath, pathOf, queryOf, signalOf } from "./arguments";
-import { type Bytes, concat, decode, fromLatin1 } from "./bytes";
+import { type Bytes, decode, fromLatin1 } from "./bytes";
+import { Combiner } from "./combiner";
 import { BatchError, errorFor, IdTakenError, RefusedError, WorkpullError } from "./errors";
+import { Joins } from "./joins";
 import { describe, type Pending } from "./pending";
-import { refusal } from "./reply";
+import { Places } from "./places";
+import { refusal, type Reply } from "./reply";
 import { sleep } from "./signals";
 import { batches, entryOf, type Line, Submission } from "./submission";
-import { type Retry, slowTransfer, Transport } from "./transport";
+import { type Retry, Transport } from "./transport";
 import type {
   CallOptions, ClientOptions, Counts, Job, JobInfo, JobOutcome, Periodic, PeriodicJob, Receipt, Result, Schedule, Selection, State, Status,
 } from "./types";
 
 const resultWaitMs = 20_000;
 const firstWaitMs = 250; // of a call with a signal
-const firstTimeoutMs = 12_000; // a producer answers a small job within 10 s
-const ndjson = "application/x-ndjson";
+const pollSpacingMs = 2; // between the polls of all calls of result that have no seat
+const minPollMs = 100;
 const pageJobs = 1000; // a producer allows no more
 
 /** One of the answers to a selection. `next` continues it. */
@@ -25,27 +28,26 @@ type Part<T> = T & { next?: string };
 /** Calls one producer. A call rejects with a TypeError before it sends anything, and with a WorkpullError afterwards. */
 export class Client {
   readonly #transport: Transport;
+  readonly #combiner: Combiner;
+  readonly #joins = new Joins();
+  // The producer holds the requests of a call of result that has a seat. The other calls poll, so that a short job does not
+  // wait behind long ones.
+  readonly #seats = new Places(256);
+  readonly #polls: Places;
 
   constructor(url: string | URL, options: ClientOptions = {}) {
     this.#transport = new Transport(url, options);
+    this.#combiner = new Combiner(this.#transport);
+    this.#polls = this.#transport.newPlaces(8);
   }
 
-  /** Submits a job, and resolves when it is accepted. */
+  /** Submits a job, and resolves when it is accepted. Concurrent calls share requests. */
   async submit(job: Job, options?: CallOptions): Promise<Receipt> {
     const signal = signalOf(options);
     const sent = new Submission(job);
     const known = () => `job ${JSON.stringify(sent.id)} may or may not be accepted`;
     try {
-      return await this.#transport.retry(signal, known, async ({ last }) => {
-        sent.inDoubt ||= last !== undefined && last.status !== 429;
-        // A frozen process, or a proxy before a lost pod, keeps its connection alive.
-        const early = !sent.inDoubt && sent.body.length < slowTransfer && this.#transport.retryForMs > firstTimeoutMs;
-        const path = `/v1/jobs?id=${encodeURIComponent(sent.id)}`;
-        const answer = await this.#transport.send("POST", path, signal, sent.body, sent.headers(), early ? firstTimeoutMs : Infinity);
-        const outcome = sent.outcomeOf(answer.job(sent.id));
-        if (outcome instanceof RefusedError) throw outcome;
-        return outcome;
-      });
+      return await this.#joins.inTurn(sent, signal, () => this.#transport.repeat(signal, known, (retry) => this.#submitOnce(sent, retry, signal)));
     } catch (error) {
       if (error instanceof WorkpullError && error !== signal?.reason) error.id = sent.id;
       throw error;
@@ -93,23 +95,34 @@ export class Client {
     const began = performance.now();
     let pending: Pending | undefined;
     const known = () => describe(id, pending);
-    for (;;) {
-      const asked = performance.now();
-      // A signal does not tell when it times out. So the waits grow with the call's time, and the last answer is recent.
-      const freshMs = signal ? Math.max(firstWaitMs, (asked - began) / 2) : Infinity;
-      const waitMs = Math.floor(Math.min(resultWaitMs, this.#transport.requestTimeoutMs / 2, freshMs));
-      const result = await this.#transport.retry(signal, known, async (retry): Promise<Result | undefined> => {
-        // A repeated request is not held, so all its time counts.
-        let answer = retry.last ? undefined : await this.#transport.send("GET", `${path}?wait=${waitMs / 1000}s`, signal).finally(() => {
-          retry.since = Math.min(performance.now(), asked + waitMs);
+    const read = (answer: Answer): Result | undefined => {
+      if (answer.status === 200 || answer.status === 204) return resultOf(answer.body, answer.contentType);
+      pending = answer.job(id);
+    };
+    const poll = async () => read(await this.#transport.send("GET", path, signal));
+    const seat = this.#seats.claim();
+    try {
+      for (;;) {
+        const asked = performance.now();
+        // A signal does not tell when it times out. So the waits grow with the call's time, and the last answer is recent.
+        const freshMs = signal ? Math.max(firstWaitMs, (asked - began) / 2) : Infinity;
+        const waitMs = Math.floor(Math.min(resultWaitMs, this.#transport.requestTimeoutMs / 2, freshMs));
+        const seated = seat.granted;
+        const result = await this.#transport.repeat(signal, known, async (retry) => {
+          if (!seated) return this.#polls.use(signal, poll);
+          if (retry.last) return poll(); // a repeated request is not held, so all its time counts
+          const answer = await this.#transport.send("GET", `${path}?wait=${waitMs / 1000}s`, signal).finally(() => {
+            retry.since = Math.min(performance.now(), asked + waitMs);
+          });
+          const tooManyWait = answer.status === 429 && answer.error() instanceof RefusedError;
+          return tooManyWait ? poll() : read(answer);
         });
-        const tooManyWait = answer?.status === 429 && answer.error() instanceof RefusedError;
-        if (!answer || tooManyWait) answer = await this.#transport.send("GET", path, signal);
-        if (answer.status === 200 || answer.status === 204) return resultOf(answer.body, answer.contentType);
-        pending = answer.job(id);
-      });
-      if (result) return result;
-      await sleep(asked + Math.min(waitMs, 1000) - performance.now(), signal);
+        if (result) return result;
+        if (seated) await sleep(asked + Math.min(waitMs, 1000) - performance.now(), signal);
+        else if (!seat.granted) await sleep(Math.max(minPollMs, this.#seats.waiting * pollSpacingMs), signal, seat);
+      }
+    } finally {
+      this.#seats.release(seat);
     }
   }
 
@@ -223,9 +236,9 @@ export class Client {
     return certain;
   }
 
-  async #aboutEntry<T>(method: string, path: string, field: keyof T, options?: CallOptions, body?: Bytes): Promise<T> {
+  async #aboutEntry<T>(method: string, path: string, field: keyof T, options?: CallOptions, body?: string): Promise<T> {
     const signal = signalOf(options);
-    const send = () => this.#transport.send(method, path, signal, body, body && { "content-type": "application/json" });
+    const send = () => this.#transport.send(method, path, signal, body, body ? { "content-type": "application/json" } : {});
     try {
       return await this.#transport.retry(signal, () => "the state of the periodic entry is unknown", async () => (await send()).having<T>(field));
     } catch (error) {
@@ -233,27 +246,37 @@ export class Client {
     }
   }
 
+  async #submitOnce(job: Submission, retry: Retry, signal?: AbortSignal): Promise<Receipt> {
+    job.inDoubt ||= retry.last !== undefined && retry.last.status !== 429;
+    const [combiner, places] = [this.#combiner, this.#transport.placesFor(retry)];
+    // While the calls of a new client wait for their places, it learns whether it may combine them.
+    let reply = combiner.takes(job) ? undefined : await places.use(signal, () => (combiner.takes(job) ? undefined : this.#sendAlone(job, signal)));
+    reply ??= await combiner.send(job, retry, signal);
+    reply ??= await places.use(signal, () => this.#sendAlone(job, signal));
+    const outcome = job.outcomeOf(reply);
+    if (outcome instanceof RefusedError) throw outcome;
+    return outcome;
+  }
+
+  async #sendAlone(job: Submission, signal?: AbortSignal): Promise<Reply> {
+    const { answer, reply } = await this.#transport.sendJob(job, signal);
+    this.#combiner.noteOffer(answer);
+    return reply;
+  }
+
   // Sends the undecided lines once, and notes their outcomes. It throws unless all are then decided.
   async #sendBatch(lines: Line[], retry: Retry, signal?: AbortSignal): Promise<void> {
     const open = lines.filter(({ job }) => !job.outcome);
     const jobs = open.map(({ job }) => job);
-    const doubted = jobs.map((job) => job.inDoubt);
-    for (const job of jobs) job.inDoubt = true; // until its line has a reply
-    const answer = await this.#transport.send("POST", "/v1/batch", signal, concat(open.map(({ bytes }) => bytes)), { "content-type": ndjson });
+    const { answer, replies, unread } = await this.#transport.sendLines(jobs, open.map(({ text }) => text), signal);
     if (answer.status === 413) {
       const error = answer.error();
       for (const job of jobs) job.outcome = errorFor(job.id, error);
       return;
     }
-    if (!answer.contentType.startsWith(ndjson)) {
-      if (answer.status === 429) jobs.forEach((job, i) => (job.inDoubt = doubted[i]));
-      throw answer.failure();
-    }
-    const { replies, unread } = answer.lines(jobs);
     let cause = unread;
     for (const [i, reply] of replies.entries()) {
       const job = jobs[i];
-      job.inDoubt = doubted[i] || reply.status >= 500;
       if (temporary.includes(reply.status)) {
         cause ??= refusal(reply.status, reply);
         continue;

@@ -1,139 +1,72 @@
-// Makes a request fail within seconds when its peer is lost. fetch has no setting for that, so this file follows the
-// request through the diagnostics channels of Node.js. Without them, a request is a plain call of fetch.
+// What a request is, whichever library makes it, and when that library must be fetch.
 
-type Init = RequestInit & { headers: Record<string, string>; body?: Uint8Array<ArrayBuffer> };
-type Socket = { localPort?: number; remotePort?: number; setKeepAlive?(on: boolean, idleMs?: number): void };
-type Message = { request: { headers: unknown }; socket: Socket };
-type Channels = { subscribe(name: string, listener: (message: Message) => void): void };
-type Files = { readFile(path: string, encoding: "latin1"): Promise<string> };
-type Timer = ReturnType<typeof setTimeout>;
+import { type Bytes, encode } from "./bytes";
+import type { ClientOptions } from "./types";
 
-declare const process: { getBuiltinModule?(name: string): unknown };
+/** Each character of a header's value stands for one byte. */
+export type Request = { method: string; path: string; headers: Record<string, string>; body?: string | Bytes };
 
-/** Returns a module of Node.js. Bundlers must not see its name. Jest lacks import, and Node before 20.16 getBuiltinModule. */
-export async function builtin(name: string): Promise<unknown> {
-  return process.getBuiltinModule?.(name) ?? (await import(/* webpackIgnore: true */ name));
+/** The beginning of an answer. */
+export interface Head {
+  status: number;
+  /** Takes a name in lower case. */
+  header(name: string): string | undefined;
+  /** Whether the client knows all that the request carried. A wrapper may add something of the caller, such as its trace. */
+  wrapper: "none" | "tracing" | "unknown";
 }
 
-const intervalMs = 1000; // between two attempts to connect, and between two looks at a connection
-const maxAttempts = 10; // fetch gives the first one up after 10 s
-const keepAliveIdleMs = 2000; // Node.js then sends a probe each second, and gives up after ten
-const lostAfter = 4; // looks without progress, or unanswered probes
-
-/** The attempts that have not been sent yet, by their header Client-Attempt. Nothing else tells the channels' messages apart. */
-const unsent = new Map<string, { queued(): void; sent(socket: Socket): void }>();
-const namePrefix = `workpull-attempt-${Math.random().toString(36).slice(2, 8)}`; // a program can have two copies of this file
-let attemptCount = 0;
-let subscribed: Promise<boolean> | undefined;
-
-async function subscribe(): Promise<boolean> {
-  const channels = (await builtin("node:diagnostics_channel")) as Channels;
-  const attemptOf = ({ request }: Message) => unsent.get(/workpull-attempt-[\w-]+/.exec(String(request.headers))?.[0] ?? "");
-  channels.subscribe("undici:request:create", (message) => attemptOf(message)?.queued());
-  channels.subscribe("undici:client:sendHeaders", (message) => attemptOf(message)?.sent(message.socket));
-  channels.subscribe("undici:request:bodySent", (message) => attemptOf(message)?.sent({})); // some versions report no headers of HTTP/2
-  return true;
+/** One request. Its answer resolves when `received` has got the whole body. */
+export interface Exchange {
+  answer: Promise<Head>;
+  abort(reason: Error): void;
 }
 
-/** One request, until its answer is read. It aborts itself when the peer is lost. */
-export class Exchange {
-  readonly #attempts = new Map<string, AbortController>();
-  #timer?: Timer;
-  #ended = false;
-  /** Why the request was aborted. */
-  reason?: Error;
-
-  abort(reason: Error): void {
-    this.reason ??= reason;
-    for (const attempt of this.#attempts.values()) attempt.abort(this.reason);
-  }
-
-  /**
-   * Begins an attempt each second until one has a connection, and sends only that one. A Service chooses a pod for each
-   * attempt, so only a new one reaches the successor of a lost pod. The earlier ones go on, because the network may just be slow.
-   */
-  async fetch(url: string, init: Init, custom?: (url: string, init: RequestInit) => Promise<Response>): Promise<Response> {
-    const followed = !custom && (await (subscribed ??= subscribe().catch(() => false)));
-    if (this.reason) throw this.reason;
-    if (!followed) return (custom ?? fetch)(url, { ...init, signal: this.#newAttempt("") });
-    return new Promise((resolve, reject) => {
-      let deciding: string | undefined; // the first attempt, and later the one that is sent
-      let shared: Blob | undefined; // fetch would copy the bytes for each attempt
-      const begin = (body?: BodyInit) => {
-        const name = `${namePrefix}-${++attemptCount}`;
-        deciding ??= name;
-        unsent.set(name, {
-          queued: () => this.#later(() => this.#attempts.size < maxAttempts && begin(init.body && (shared ??= new Blob([init.body])))),
-          sent: (socket) => {
-            deciding = name;
-            this.#keepOnly(name);
-            this.#later(() => this.#watch(socket));
-          },
-        });
-        const headers = { ...init.headers, "client-attempt": name };
-        fetch(url, { ...init, body, headers, signal: this.#newAttempt(name) }).then(resolve, (error: Error) => deciding === name && reject(error));
-      };
-      begin(init.body);
-    });
-  }
-
-  end(): void {
-    this.#ended = true;
-    clearTimeout(this.#timer);
-    this.#keepOnly();
-  }
-
-  #newAttempt(name: string): AbortSignal {
-    const attempt = new AbortController();
-    this.#attempts.set(name, attempt);
-    return attempt.signal;
-  }
-
-  #later(step: () => void): void {
-    clearTimeout(this.#timer);
-    if (!this.#ended && !this.reason) this.#timer = setTimeout(step, intervalMs);
-  }
-
-  // Aborts the unsent attempts but one.
-  #keepOnly(sent?: string): void {
-    for (const [name, attempt] of this.#attempts) {
-      if (unsent.delete(name) && name !== sent) attempt.abort();
+export function withFetch(call: NonNullable<ClientOptions["fetch"]>, url: string, request: Request, received: (chunk: Uint8Array) => void): Exchange {
+  const { method, path, headers, body } = request;
+  const stop = new AbortController();
+  async function exchange(): Promise<Head> {
+    const response = await call(url + path, { method, headers, body: typeof body === "string" ? encode(body) : body, redirect: "manual", signal: stop.signal });
+    for await (const chunk of response.body ?? []) {
+      received(chunk);
+      stop.signal.throwIfAborted();
     }
+    return { status: response.status, header: (name) => response.headers.get(name) ?? undefined, wrapper: "unknown" };
   }
-
-  #watch(socket: Socket): void {
-    socket.setKeepAlive?.(false); // Node.js 20 ignores a new time while keepalives are on
-    socket.setKeepAlive?.(true, keepAliveIdleMs);
-    let [before, stuck] = [0, 0];
-    const look = async () => {
-      const { bytes = 0, unanswered = 0 } = (await connections()).get(`${socket.localPort} ${socket.remotePort}`) ?? {};
-      // A busy producer that leaves an upload unread still answers the kernel's probes.
-      [before, stuck] = [bytes, bytes > 0 && unanswered > 0 ? (bytes === before ? stuck + 1 : 1) : 0];
-      if (!this.#ended && (bytes > 0 ? stuck > lostAfter : unanswered >= lostAfter)) this.abort(new Error("the connection has timed out"));
-      else this.#later(() => void look());
-    };
-    void look();
-  }
+  const answer = exchange().catch((error: Error | undefined) => {
+    stop.signal.throwIfAborted();
+    throw error?.cause ?? error; // the error of fetch itself says only "fetch failed"
+  });
+  return { answer, abort: (reason) => stop.abort(reason) };
 }
 
-/** What the peer of each connection owes: bytes, and answers to retransmissions and probes. The key has both ports. */
-type Connections = Map<string, { bytes: number; unanswered: number }>;
+type Dispatcher = Record<symbol, unknown> & { dispatch: unknown };
 
-let lastRead: { at: number; table: Promise<Connections> } | undefined;
+const dispatcherKeys = [1, 2, 3].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+const verdicts = new WeakMap<object, boolean>();
 
-/** Returns the kernel's table, which all requests share for a while. It is empty except on Linux. */
-function connections(): Promise<Connections> {
-  if (!lastRead || performance.now() - lastRead.at > intervalMs / 2) lastRead = { at: performance.now(), table: readConnections() };
-  return lastRead.table;
+/**
+ * Whether the global fetch would just connect to the URL, so that node:http can take its place. That is not so if the program
+ * has a proxy, certificates, a mock or a wrapper for fetch, or if the runtime is not Node.js. Whatever is unknown counts as such.
+ */
+export function fetchIsPlain(): boolean {
+  const dispatchers = dispatcherKeys.map((key) => (globalThis as Record<symbol, Dispatcher | undefined>)[key]);
+  // undici puts a wrapper of its dispatcher under the key of its earlier versions.
+  const wrapsNext = (each: Dispatcher, i: number) => dispatchers[i + 1] !== undefined && /^Dispatcher\dWrapper$/.test(each.constructor?.name);
+  return once(fetch, isFromNode) && dispatchers.every((each, i) => !each || wrapsNext(each, i) || once(each, isDefaultAgent));
 }
 
-async function readConnections(): Promise<Connections> {
-  const read = async (path: string) => ((await builtin("node:fs/promises")) as Files).readFile(path, "latin1");
-  const texts = await Promise.all(["/proc/net/tcp", "/proc/net/tcp6"].map((path) => read(path).catch(() => "")));
-  const established = /:(\w{4}) \w+:(\w{4}) 01 (\w{8}):\w{8} \w\w:\w+ (\w{8}) +\d+ +(\d+)/g;
-  const table: Connections = new Map();
-  for (const [, local, remote, bytes, retransmits, probes] of texts.join("").matchAll(established)) {
-    table.set(`${parseInt(local, 16)} ${parseInt(remote, 16)}`, { bytes: parseInt(bytes, 16), unanswered: parseInt(retransmits, 16) + Number(probes) });
-  }
-  return table;
+function once<T extends object>(value: T, test: (value: T) => boolean): boolean {
+  if (!verdicts.has(value)) verdicts.set(value, test(value));
+  return verdicts.get(value) === true;
+}
+
+// A sandbox such as Jest's gets the fetch of another realm, and cannot see that realm's dispatcher.
+const isFromNode = (call: object) => call instanceof Function && /internal\/deps\/undici|lazyUndici\(\)/.test(String(call));
+
+function isDefaultAgent(agent: Dispatcher): boolean {
+  const field = (name: string) => Object.getOwnPropertySymbols(agent).filter((key) => key.description === name).map((key) => agent[key])[0];
+  const [options, factory] = [field("options"), field("factory") as { name: string } | undefined];
+  const intercepted = agent.dispatch !== (Object.getPrototypeOf(agent) as Dispatcher | null)?.dispatch;
+  return agent.constructor?.name === "Agent" && !intercepted && factory?.name === "defaultFactory" &&
+    options instanceof Object && Object.values(options).every((value) => value === undefined || value === Infinity);
 }

@@ -1,6 +1,6 @@
 // Hides the secrets in errors. The Go package internal/mask explains the rules, and has the cases that test them.
 
-import { builtin } from "./exchange";
+import { builtin } from "./builtin";
 
 declare const process: { env: Record<string, string | undefined> };
 

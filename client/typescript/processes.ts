@@ -1,6 +1,6 @@
 // Finds and ends the processes that a job has started, and theirs.
 
-import { builtin } from "./exchange";
+import { builtin } from "./builtin";
 
 declare const process: { platform: string; kill(pid: number, signal: string): void };
 

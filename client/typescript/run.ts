@@ -1,7 +1,7 @@
 // Runs a job in a context of its own, and ends its processes after a cancellation.
 
 import { type Awaits, followAwaits } from "./awaits";
-import { builtin } from "./exchange";
+import { builtin } from "./builtin";
 import { call, type Ending, type Handler, type Hook, quote } from "./handler";
 import { loadInspect } from "./mask";
 import { type Child, Family } from "./processes";

@@ -2,7 +2,7 @@
 
 import { type Cleanup, newCleanup } from "./awaits";
 import { Connection, type Socket } from "./connection";
-import { builtin } from "./exchange";
+import { builtin } from "./builtin";
 import { type Ending, type Handler, type Hook, textAnswer } from "./handler";
 import type { ReceivedJob } from "./received";
 import { runner } from "./run";

@@ -5,10 +5,11 @@ export const maxTimerMs = 2 ** 31 - 1; // a longer timer fires at once
 // All calls with one signal share a listener, because Node warns about more than ten.
 const listeners = new WeakMap<AbortSignal, Set<() => void>>();
 const notify = (event: Event) => listeners.get(event.target as AbortSignal)?.forEach((listener) => listener());
+const nothing = () => {};
 
 /** Adds a listener, and returns a function that removes it. */
 export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
-  if (!signal) return () => {};
+  if (!signal) return nothing;
   const all = listeners.get(signal) ?? new Set();
   listeners.set(signal, all.add(listener));
   signal.addEventListener("abort", notify);
@@ -18,15 +19,17 @@ export function onAbort(signal: AbortSignal | undefined, listener: () => void): 
   };
 }
 
-/** Waits for a time, or until the signal is aborted. */
-export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
+/** Waits for a time, until the signal is aborted, or until `waker.wake` is called. */
+export function sleep(ms: number, signal?: AbortSignal, waker: { wake?(): void } = {}): Promise<void> {
   return new Promise((resolve) => {
-    const wake = () => {
+    if (signal?.aborted) return resolve();
+    const wake = (waker.wake = () => {
+      waker.wake = undefined;
       clearTimeout(timer);
       forget();
       resolve();
-    };
-    const timer = setTimeout(wake, signal?.aborted ? 0 : Math.min(Math.max(ms, 0), maxTimerMs));
+    });
+    const timer = ms === Infinity ? undefined : setTimeout(wake, Math.min(Math.max(ms, 0), maxTimerMs));
     const forget = onAbort(signal, wake);
   });
 }

@@ -1,7 +1,7 @@
 // Encodes jobs, alone and as the lines of batches.
 
 import { checkFields, checkHeaders, checkId, checkOption, checkValue, is, need, optionNames } from "./arguments";
-import { type Bytes, encode, latin1 } from "./bytes";
+import { byteLength, type Bytes, latin1 } from "./bytes";
 import { IdTakenError, RefusedError, WorkpullError } from "./errors";
 import { toJson } from "./json";
 import type { Reply } from "./reply";
@@ -12,17 +12,20 @@ const batchJobs = 1000;
 const batchBytes = 512 << 10;
 const maxHeaders = 64;
 const jobFields = ["json", "body", "id", "contentType", "headers", ...optionNames];
+/** A line without a content type has that of its kind. */
+export const usualTypes = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" };
+const noHeaders = {};
 const notInEntry = { id: "each run gets its own", runAt: "cron or every gives the times", uniqueKey: "its runs have one already" };
 
-export type Line = { job: Submission; bytes: Bytes };
+export type Line = { job: Submission; text: string; bytes: number };
 
 /** A checked and encoded job, and what a call has learned about it. */
 export class Submission {
   readonly id: string;
   readonly kind: "json" | "text" | "base64";
-  readonly body: Bytes;
+  readonly body: string | Bytes; // a string needs no copy, and is encoded when it is sent
   readonly contentType: string;
-  readonly header: Record<string, string>;
+  readonly header: Readonly<Record<string, string>>;
   readonly options: Record<string, string | number> = {};
   // These three options are as the producer reads them, or empty.
   readonly uniqueKey: string;
@@ -33,22 +36,25 @@ export class Submission {
 
   constructor(job: Job, { traced = true } = {}) {
     checkFields("a job", job, jobFields);
-    job = Object.fromEntries(Object.entries(job).filter(([name, value]) => value !== null || name === "json")) as Job; // null is absent
+    job = { ...job };
+    for (const name in job) if (job[name as keyof Job] === null && name !== "json") delete job[name as keyof Job]; // null is absent
     need((job.json === undefined) !== (job.body === undefined), "a job needs exactly one of json and body");
     const body = job.body === undefined ? toJson(job.json, "body") : job.body;
     need(typeof body === "string" || is(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
     this.id = job.id === undefined ? newId() : checkId(job.id);
     this.kind = job.body === undefined ? "json" : typeof body === "string" ? "text" : "base64";
-    this.body = typeof body === "string" ? encode(body) : new Uint8Array(body);
-    const usual = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" }[this.kind];
-    this.contentType = checkValue("contentType", job.contentType || usual);
-    this.header = checkHeaders(job.headers);
-    // As a header of the request, it would be doubled by the instrumentation of fetch, and a producer would ignore both.
-    if (traced && !this.header.traceparent && Object.keys(this.header).length <= maxHeaders - 2) Object.assign(this.header, currentTrace());
+    this.body = typeof body === "string" ? body : new Uint8Array(body);
+    this.contentType = job.contentType ? checkValue("contentType", job.contentType) : usualTypes[this.kind];
+    this.header = job.headers === undefined ? noHeaders : checkHeaders(job.headers);
+    // As a header of the request, it would be doubled by the instrumentation of HTTP, and a producer would ignore both.
+    const trace = traced && !this.header.traceparent ? currentTrace() : undefined;
+    if (trace && Object.keys(this.header).length <= maxHeaders - 2) this.header = { ...this.header, ...trace };
     for (const name of optionNames) {
       if (job[name] !== undefined) this.options[name] = checkOption(name, job[name]);
     }
-    [this.uniqueKey, this.tag, this.after] = [job.uniqueKey, job.tag, job.after].map((text) => text?.trim() ?? "");
+    this.uniqueKey = job.uniqueKey?.trim() ?? "";
+    this.tag = job.tag?.trim() ?? "";
+    this.after = job.after?.trim() ?? "";
   }
 
   /** Whether the job is refused. A refusal that shows the job does not count, because that job exists and has ended. */
@@ -63,15 +69,19 @@ export class Submission {
     return headers;
   }
 
-  line(): Bytes {
-    return this.encoded({ id: this.id });
+  line(): string {
+    return this.encoded(`"id":${JSON.stringify(this.id)}`);
   }
 
-  /** Returns one line of JSON with the job's body, headers and options, and with some further fields. */
-  encoded(own: object): Bytes {
-    const body = this.kind === "base64" ? btoa(latin1(this.body)) : new TextDecoder("utf-8", { ignoreBOM: true }).decode(this.body);
-    const fields = JSON.stringify({ ...own, contentType: this.contentType, header: this.header, ...this.options });
-    return encode(`${fields.slice(0, -1)},"${this.kind}":${this.kind === "json" ? body : JSON.stringify(body)}}\n`);
+  /** Returns one line of JSON: some fields that are encoded already, and the job's options, headers and body. */
+  encoded(fields: string): string {
+    const { body, kind } = this;
+    // UTF-8 has no lone surrogates, so the body of a request has the same replacement for them.
+    const value = typeof body !== "string" ? `"${btoa(latin1(body))}"` : kind === "json" ? body : JSON.stringify(body.replace(/\p{Surrogate}/gu, "\ufffd"));
+    if (this.contentType !== usualTypes[kind]) fields += `,"contentType":${JSON.stringify(this.contentType)}`;
+    for (const name in this.options) fields += `,"${name}":${JSON.stringify(this.options[name])}`;
+    if (this.header !== noHeaders) fields += `,"header":${JSON.stringify(this.header)}`;
+    return `{${fields},"${kind}":${value}}\n`;
   }
 
   /** Reads an answer that accepts the job. A producer also accepts other work under a known id, until it is upgraded. */
@@ -81,7 +91,8 @@ export class Submission {
       const error = `the id ${JSON.stringify(id)} belongs to a job that is not shown to be the same work`;
       return Object.assign(new IdTakenError(409, error, "a new id for new work"), { id });
     }
-    const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [], ...(replaced && { replaced }) };
+    const receipt: Receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
+    if (replaced) receipt.replaced = replaced;
     // The property is not enumerable, because programs compare receipts with objects that they build.
     return receipt.known ? Object.defineProperty(receipt, "comparison", { value: "same" }) : receipt;
   }
@@ -96,7 +107,8 @@ export function* batches(jobs: Submission[]): Generator<Line[]> {
   const refusedTags = new Set<string>();
   let batch = new Batch();
   for (const job of jobs) {
-    const line = { job, bytes: job.line() };
+    const text = job.line();
+    const line = { job, text, bytes: byteLength(text) };
     if (!batch.takes(line)) {
       yield batch.lines;
       for (const { job: sent } of batch.lines) if (sent.missing && sent.tag) refusedTags.add(sent.tag);
@@ -121,19 +133,19 @@ class Batch {
 
   takes({ job, bytes }: Line): boolean {
     const depends = this.#keys.has(job.uniqueKey) || this.#tags.has(job.after);
-    return this.lines.length === 0 || (!depends && this.lines.length < batchJobs && this.#size + bytes.length <= batchBytes);
+    return this.lines.length === 0 || (!depends && this.lines.length < batchJobs && this.#size + bytes <= batchBytes);
   }
 
   add(line: Line): void {
     this.lines.push(line);
-    this.#size += line.bytes.length;
+    this.#size += line.bytes;
     if (line.job.uniqueKey) this.#keys.add(line.job.uniqueKey);
     if (line.job.tag) this.#tags.add(line.job.tag);
   }
 }
 
 /** Returns the body of the request that stores a periodic entry. */
-export function entryOf(job: PeriodicJob, schedule: Schedule): Bytes {
+export function entryOf(job: PeriodicJob, schedule: Schedule): string {
   checkFields("a job", job, jobFields);
   checkFields("a schedule", schedule, ["cron", "timeZone", "every"]);
   const { cron, timeZone, every } = schedule;
@@ -143,13 +155,16 @@ export function entryOf(job: PeriodicJob, schedule: Schedule): Bytes {
   }
   need(!is(job.deadline, "Date"), 'the deadline of a periodic entry is a Date; wanted a duration from each due time, such as "30m"');
   const withBody = job.json === undefined ? { ...job, body: job.body ?? new Uint8Array() } : job;
-  return new Submission(withBody as Job, { traced: false }).encoded({
-    cron: cron && checkValue("cron", cron), timeZone: timeZone && checkValue("timeZone", timeZone), every: every && checkOption("every", every),
-  });
+  const submission = new Submission(withBody as Job, { traced: false });
+  const times = { cron: cron && checkValue("cron", cron), timeZone: timeZone && checkValue("timeZone", timeZone), every: every && checkOption("every", every) };
+  return submission.encoded(JSON.stringify(times).slice(1, -1));
 }
+
+let lastTime = { ms: NaN, digits: "" };
 
 /** Returns a UUID of version 7. It begins with the time, which keeps the queue's index fast. */
 function newId(): string {
-  const now = Date.now().toString(16).padStart(12, "0");
-  return `${now.slice(0, 8)}-${now.slice(8)}-7${crypto.randomUUID().slice(15)}`;
+  const ms = Date.now();
+  if (ms !== lastTime.ms) lastTime = { ms, digits: ms.toString(16).padStart(12, "0").replace(/^.{8}/, "$&-") };
+  return `${lastTime.digits}-7${crypto.randomUUID().slice(15)}`;
 }

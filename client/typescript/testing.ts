@@ -5,6 +5,7 @@ import { Client } from "./client";
 import type { Handler, Hook } from "./handler";
 import { ReceivedJob } from "./received";
 import { runner } from "./run";
+import { usualTypes } from "./submission";
 import type { RunningJob } from "./running";
 import type { Job, JobInfo, Periodic, Result, State } from "./types";
 
@@ -31,7 +32,7 @@ export interface RunOptions {
 
 type Entry = { fields: Map<string, string>; body: Uint8Array; running?: AbortController; outcome?: Outcome; replaced?: boolean };
 type Line = Pick<Job, keyof typeof keptOptions> & Pick<Periodic, "cron" | "timeZone" | "every"> & {
-  id: string; contentType: string; header: Record<string, string>; json?: unknown; text?: string; base64?: string;
+  id: string; contentType?: string; header?: Record<string, string>; json?: unknown; text?: string; base64?: string;
 };
 type Reply = { status: number; [field: string]: unknown };
 
@@ -54,7 +55,7 @@ function outcomeOf(id: string, entry: Entry): object {
   return { id, state, detail, kind, ...why, base64: result && btoa(latin1(new Uint8Array(result.body))), contentType: result?.contentType };
 }
 
-function periodicOf(name: string, { cron, timeZone, every, header, lane = "default" }: Line): Periodic {
+function periodicOf(name: string, { cron, timeZone, every, header = {}, lane = "default" }: Line): Periodic {
   return { name, cron, timeZone, every, kind: header.kind, lane, skipped: 0 };
 }
 
@@ -141,7 +142,7 @@ class FakeProducer {
     if (route === "batch") return this.#addLines(new TextDecoder().decode(body).trimEnd().split("\n").map((line) => JSON.parse(line) as Line));
     if (route === "periodic" && id === undefined) return this.#listPeriodic(searchParams.get("prefix") ?? "");
     if (route === "periodic") return this.#aboutPeriodic(init.method, id, body);
-    if (id !== undefined) return this.#about(id, verb);
+    if (id !== undefined) return this.#about(id, verb, searchParams.has("wait"));
     if (route === "status") return Response.json({ error: "a FakeClient has no status", wanted: "count, or a mock of status" }, { status: 501 });
     if (route !== "jobs" || init.method === "GET") return this.#select(route, searchParams);
     const fromBytes = (text: string) => new TextDecoder().decode(fromLatin1(text));
@@ -162,7 +163,8 @@ class FakeProducer {
   }
 
   #addLine(line: Line): Reply {
-    const { id, contentType, header, json, text, base64 } = line;
+    const { id, header = {}, json, text, base64 } = line;
+    const contentType = line.contentType ?? usualTypes[base64 !== undefined ? "base64" : text !== undefined ? "text" : "json"];
     const fields = Object.entries(header).map(([name, value]): [string, string] => [`workpull-header-${name}`, value]);
     for (const [name, optionHeader] of Object.entries(keptOptions)) {
       const value = line[name as keyof typeof keptOptions];
@@ -244,13 +246,22 @@ class FakeProducer {
     }
   }
 
-  async #about(id: string, verb?: string): Promise<Response> {
-    const entry = this.entries.get(id);
-    if (!entry) return Response.json({ error: `job "${id}" is unknown`, wanted: "the id of a submitted job" }, { status: 404 });
-    for (const others = this.ready(); verb === "result" && stateOf(entry) === "waiting" && this.handler; ) {
+  /** Runs a job, and before it the others that it waits for. */
+  async #runThrough(entry: Entry): Promise<void> {
+    for (const others = this.ready(); stateOf(entry) === "waiting"; ) {
       const next = this.#isReady(entry) ? entry : (others.next().value as Entry | undefined);
       if (!next) break;
       await this.run(next);
+    }
+  }
+
+  async #about(id: string, verb: string | undefined, held: boolean): Promise<Response> {
+    const entry = this.entries.get(id);
+    if (!entry) return Response.json({ error: `job "${id}" is unknown`, wanted: "the id of a submitted job" }, { status: 404 });
+    if (verb === "result" && stateOf(entry) === "waiting" && this.handler) {
+      const ran = this.#runThrough(entry);
+      if (!held) return Response.json(infoOf(id, entry), { status: 202 }); // the handler may need this poll's place for its own calls
+      await ran;
     }
     if (verb === "cancel") cancel(entry);
     const info = infoOf(id, entry);

@@ -3,7 +3,7 @@
 import { need } from "./arguments";
 import { decode } from "./bytes";
 import { WorkpullError } from "./errors";
-import { builtin } from "./exchange";
+import { builtin } from "./builtin";
 
 const maxToken = 8 << 10;
 const maxTokenFile = 64 << 10;

@@ -20,10 +20,10 @@ const errorStatus = 2;
 const registered = () => (globalThis as { [apiKey]?: Registered })[apiKey];
 
 /** Returns traceparent and tracestate of the active span, or nothing. */
-export function currentTrace(): Record<string, string> {
+export function currentTrace(): Record<string, string> | undefined {
   const { context, propagation } = registered() ?? {};
+  if (!context || !propagation) return undefined;
   const trace: Record<string, string> = {};
-  if (!context || !propagation) return trace;
   propagation.inject(context.active(), trace, {
     set: (_: unknown, name: string, value: string) => /^trace(parent|state)$/.test(name) && (trace[name] = value),
   });

@@ -2,18 +2,27 @@
 
 import { Answer, Temporary } from "./answer";
 import { checkFields, checkHeaders, need } from "./arguments";
-import { type Bytes, concat, encode, latin1 } from "./bytes";
+import { byteLength, type Bytes, concat, encode, latin1 } from "./bytes";
+import { type Direct, directTo } from "./direct";
 import { UnavailableError, WorkpullError } from "./errors";
-import { Exchange } from "./exchange";
+import { fetchIsPlain, withFetch } from "./exchange";
 import { explainTimeout } from "./pending";
+import { Places } from "./places";
+import type { Reply } from "./reply";
 import { maxTimerMs, onAbort, sleep } from "./signals";
+import type { Submission } from "./submission";
 import { parseToken, readToken } from "./token";
 import type { ClientOptions } from "./types";
 
 const maxAnswer = 64 << 20;
-export const slowTransfer = 32 << 10; // bytes that add a second to a request's time
+const slowTransfer = 32 << 10; // bytes that add a second to a request's time
+const firstTimeoutMs = 12_000; // a producer answers a small job within 10 s
+const slowFailureMs = 1000;
+const ndjson = "application/x-ndjson";
 
 export type Retry = { since: number; failures: number; last?: Temporary };
+
+type Lines = { answer: Answer; replies: Reply[]; unread?: Error };
 
 export class Transport {
   readonly #url: string;
@@ -25,6 +34,9 @@ export class Transport {
   readonly #tokenFile?: string;
   readonly #secrets: string[];
   readonly #fetch: ClientOptions["fetch"];
+  #direct?: Direct;
+  readonly calls: Places;
+  readonly #repeats: Places; // calls that keep failing must not be ahead of new ones
 
   constructor(url: string | URL, options: ClientOptions) {
     checkFields("the options", options, ["retryForMs", "requestTimeoutMs", "headers", "token", "tokenFile", "fetch"]);
@@ -46,13 +58,28 @@ export class Transport {
     const words = [new URL(url).pathname, ...Object.values(this.#headers)].join(" ").match(/[\p{L}\w.~-]{4,}/gu) ?? [];
     this.#secrets = [...words].sort((a, b) => b.length - a.length);
     this.#fetch = options.fetch;
+    this.calls = this.newPlaces(64);
+    this.#repeats = this.newPlaces(16);
     for (const name of ["connection", "content-length", "content-type", "host", "transfer-encoding"]) {
       need(!(name in this.#headers), `the client itself sets the header ${name}`);
     }
   }
 
-  // Repeats an attempt. `known` says for the error of a time-out what is known of the job.
-  async retry<T>(signal: AbortSignal | undefined, known: () => string, attempt: (retry: Retry) => Promise<T>): Promise<T> {
+  newPlaces(count: number): Places {
+    return new Places(count, Math.min(slowFailureMs, this.requestTimeoutMs));
+  }
+
+  placesFor(retry: Retry): Places {
+    return retry.last ? this.#repeats : this.calls;
+  }
+
+  // Repeats an attempt, each time in a place.
+  retry<T>(signal: AbortSignal | undefined, known: () => string, attempt: (retry: Retry) => Promise<T>): Promise<T> {
+    return this.repeat(signal, known, (retry) => this.placesFor(retry).use(signal, () => attempt(retry)));
+  }
+
+  // Repeats an attempt that takes its own place. `known` says for the error of a time-out what is known of the job.
+  async repeat<T>(signal: AbortSignal | undefined, known: () => string, attempt: (retry: Retry) => Promise<T>): Promise<T> {
     for (const retry: Retry = { since: performance.now(), failures: 0 }; ; retry.failures++) {
       try {
         return await attempt(retry);
@@ -61,6 +88,7 @@ export class Transport {
           explainTimeout(failure, () => (retry.last ? `the last request failed: ${retry.last.message}; ${known()}` : known()));
         }
         if (!(failure instanceof Temporary)) throw failure;
+        if (!retry.last) retry.since = Math.max(retry.since, failure.began);
         if (performance.now() - retry.since >= this.retryForMs || failure.retryAfterMs > this.retryForMs) {
           throw new UnavailableError(`the producer is unavailable: ${failure.message}; ${known()}`, { cause: failure.cause });
         }
@@ -70,49 +98,73 @@ export class Transport {
     }
   }
 
-  // Makes one request, and reads its whole answer.
-  async send(method: string, path: string, signal?: AbortSignal, body?: Bytes, own?: Record<string, string>, timeoutMs = Infinity): Promise<Answer> {
-    const token = this.#tokenFile === undefined ? this.#token : await readToken(this.#tokenFile);
+  // Makes one request, and reads its whole answer. A small request that is `prompt` is given up early, if there is time to
+  // repeat it, because a frozen process, or a proxy before a lost pod, keeps its connection alive.
+  async send(method: string, path: string, signal?: AbortSignal, body?: string | Bytes, own?: Record<string, string>, prompt = false): Promise<Answer> {
+    const direct = this.#fetch || !fetchIsPlain() ? undefined : (this.#direct ??= await directTo(this.#url));
+    // The await also lets a long loop of calls end before the time of its first request begins.
+    const token = await (this.#tokenFile === undefined ? this.#token : readToken(this.#tokenFile));
     signal?.throwIfAborted();
     const headers = { ...this.#workerPod, ...this.#headers, ...own };
     if (token) headers.authorization = `Bearer ${token}`;
-    for (const name of Object.keys(headers)) headers[name] = latin1(encode(headers[name])); // fetch sends a byte for each character
-    const request = new Exchange();
-    const began = performance.now();
+    for (const name in headers) if (/[^\t -~]/.test(headers[name])) headers[name] = latin1(encode(headers[name]));
+    const request = { method, path, headers, body };
+    const chunks: Uint8Array[] = [];
     let received = 0;
+    const receive = (chunk: Uint8Array) => {
+      if ((received += chunk.length) <= maxAnswer) chunks.push(chunk);
+      else exchange.abort(new WorkpullError(`the answer has more than ${maxAnswer} bytes, so it is not from a producer`));
+    };
+    const exchange = direct ? direct(request, receive) : withFetch(this.#fetch ?? fetch, this.#url, request, receive);
+    const [began, sent] = [performance.now(), byteLength(body ?? "")];
+    const timeoutMs = Math.min(this.requestTimeoutMs, prompt && this.retryForMs > firstTimeoutMs ? firstTimeoutMs : Infinity);
     let timer: ReturnType<typeof setTimeout> | undefined;
     const watch = () => {
-      const limitMs = Math.min(this.requestTimeoutMs, timeoutMs) + 1000 * Math.floor(((body?.length ?? 0) + received) / slowTransfer);
-      const leftMs = began + limitMs - performance.now();
+      const limitMs = timeoutMs + 1000 * Math.floor((sent + received) / slowTransfer);
+      const leftMs = Math.ceil(began + limitMs - performance.now());
       if (leftMs > 0) timer = setTimeout(watch, Math.min(leftMs, maxTimerMs));
-      else request.abort(new Error(`no answer within ${limitMs / 1000}s`));
+      else exchange.abort(new Error(`no answer within ${limitMs / 1000}s`));
     };
     watch();
-    const forget = onAbort(signal, () => request.abort(new Error("aborted")));
+    const forget = onAbort(signal, () => exchange.abort(new Error("aborted")));
+    if (signal?.aborted) exchange.abort(new Error("aborted")); // by the program's fetch
     try {
-      const response = await request.fetch(this.#url + path, { method, headers, body, redirect: "manual" }, this.#fetch);
-      const chunks: Uint8Array[] = [];
-      for await (const chunk of response.body ?? []) {
-        received += chunk.length;
-        if (received > maxAnswer) throw new WorkpullError(`the answer has more than ${maxAnswer} bytes, so it is not from a producer`);
-        chunks.push(chunk);
-      }
-      return new Answer(response, concat(chunks), token ? [token, ...this.#secrets] : this.#secrets);
+      return new Answer(await exchange.answer, concat(chunks), token ? [token, ...this.#secrets] : this.#secrets);
     } catch (error) {
       signal?.throwIfAborted();
-      throw error instanceof WorkpullError ? error : networkFailure(request.reason ?? error);
+      throw error instanceof WorkpullError ? error : networkFailure((error ?? {}) as Error);
     } finally {
       clearTimeout(timer);
       forget();
-      request.end();
     }
+  }
+
+  // Sends one job. It throws unless the answer shows the job.
+  async sendJob(job: Submission, signal?: AbortSignal): Promise<{ answer: Answer; reply: Reply }> {
+    const prompt = !job.inDoubt && job.body.length < slowTransfer && byteLength(job.body) < slowTransfer;
+    const answer = await this.send("POST", `/v1/jobs?id=${encodeURIComponent(job.id)}`, signal, job.body, job.headers(), prompt);
+    return { answer, reply: answer.job(job.id) };
+  }
+
+  // Sends the lines of jobs as a batch, and notes which jobs are in doubt. `unread` says why some have no reply.
+  async sendLines(jobs: Submission[], lines: string[], signal?: AbortSignal, combined?: Record<string, string>): Promise<Lines> {
+    const doubted = jobs.map((job) => job.inDoubt);
+    for (const job of jobs) job.inDoubt = true; // until its line has a reply
+    const prompt = combined !== undefined && !doubted.includes(true);
+    const answer = await this.send("POST", "/v1/batch", signal, lines.join(""), { ...combined, "content-type": ndjson }, prompt);
+    if (!answer.contentType.startsWith(ndjson)) {
+      if (answer.status >= 300 && answer.status < 500) jobs.forEach((job, i) => (job.inDoubt = doubted[i]));
+      if (answer.status === 413) return { answer, replies: [] };
+      throw answer.failure();
+    }
+    const { replies, unread } = answer.lines(jobs);
+    replies.forEach((reply, i) => (jobs[i].inDoubt = doubted[i] || reply.status >= 500));
+    return { answer, replies, unread };
   }
 }
 
-function networkFailure(error: unknown): Error {
-  // The error of fetch itself says only "fetch failed".
-  const cause = ((error as Error | undefined)?.cause ?? error ?? {}) as Error & { code?: string };
-  if (/^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/.test(cause.code ?? "")) {
+function networkFailure(cause: Error & { code?: string }): Error {
+  if (/wrong.version.number|packet.length.too.long/i.test(`${cause.code} ${cause.message}`)) {
     return new WorkpullError("the server does not speak HTTPS; wanted a URL with http://", { cause });
   }
   if (!/CERT(?!IFICATE)|^UNABLE_TO_VERIFY|^INVALID_(CA|PURPOSE)$/.test(cause.code ?? "")) return new Temporary(cause);

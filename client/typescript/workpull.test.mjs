@@ -87,12 +87,15 @@ test("a null field is absent, except for json", async () => {
 
 test("a signal ends many requests with its reason", async (t) => {
   const stop = new AbortController();
-  const client = new Client(await serve(t, () => stop.abort("enough")), patient);
+  let listeners = 0;
+  const client = new Client(await serve(t, () => {
+    listeners ||= getEventListeners(stop.signal, "abort").length;
+    stop.abort("enough");
+  }), patient);
   const options = { signal: stop.signal };
   const calls = [client.submit({ json: 1 }, options), client.get("a", options), client.result("a", options), client.cancel("a", options)];
-  assert.equal(getEventListeners(stop.signal, "abort").length, 1);
   for (const call of await Promise.allSettled(calls)) assert.deepEqual(call, { status: "rejected", reason: "enough" });
-  assert.equal(getEventListeners(stop.signal, "abort").length, 0);
+  assert.deepEqual([listeners, getEventListeners(stop.signal, "abort").length], [1, 0]);
 });
 
 test("a time-out stays the signal's reason, and names the first calls that share it", async (t) => {

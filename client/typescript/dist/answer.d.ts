@@ -1,15 +1,16 @@
 import { type Bytes } from "./bytes";
 import { RefusedError, WorkpullError } from "./errors";
+import type { Head } from "./exchange";
 import { type Reply } from "./reply";
 import type { Submission } from "./submission";
 export declare const temporary: number[];
 export declare class Answer {
-    readonly response: Response;
+    readonly head: Head;
     readonly body: Bytes;
     readonly secrets: string[];
     readonly status: number;
     readonly contentType: string;
-    constructor(response: Response, body: Bytes, secrets: string[]);
+    constructor(head: Head, body: Bytes, secrets: string[]);
     job(id: string): Reply;
     /** Returns the body's JSON, whatever the status. It is empty if the body is no JSON. */
     fields<T>(): Partial<T>;
@@ -29,9 +30,11 @@ export declare class Answer {
 }
 /** A failure after which the request is repeated. */
 export declare class Temporary extends Error {
-    readonly status?: number;
+    readonly status: number | undefined;
+    began: number;
     readonly retryAfterMs: number;
+    /** `began` is the time of the request, which leaves out its wait for a place. */
     constructor(cause: Error & {
         code?: string;
-    }, answer?: Answer);
+    }, answer?: Answer, status?: number | undefined, began?: number);
 }

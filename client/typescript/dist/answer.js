@@ -7,17 +7,17 @@ const errors_1 = require("./errors");
 const reply_1 = require("./reply");
 exports.temporary = [429, 502, 503, 504];
 class Answer {
-    response;
+    head;
     body;
     secrets;
     status;
     contentType;
-    constructor(response, body, secrets) {
-        this.response = response;
+    constructor(head, body, secrets) {
+        this.head = head;
         this.body = body;
         this.secrets = secrets;
-        this.status = response.status;
-        this.contentType = response.headers.get("content-type") ?? "";
+        this.status = head.status;
+        this.contentType = head.header("content-type") ?? "";
     }
     job(id) {
         const reply = (0, reply_1.parse)((0, bytes_1.decode)(this.body));
@@ -69,7 +69,7 @@ class Answer {
         return this.refusal() ?? new errors_1.WorkpullError(`a server that is no producer answered ${this.status}: ${this.excerpt()}`);
     }
     excerpt() {
-        let text = this.response.headers.get("location")?.split("?")[0] || (0, bytes_1.decode)(this.body);
+        let text = this.head.header("location")?.split("?")[0] || (0, bytes_1.decode)(this.body);
         for (const secret of this.secrets)
             text = text.replaceAll(secret, "***"); // an error page can repeat the request's path and headers
         return JSON.stringify(text.slice(0, 1000).replace(/\s+/g, " ").trim().slice(0, 100));
@@ -83,11 +83,14 @@ exports.Answer = Answer;
 /** A failure after which the request is repeated. */
 class Temporary extends Error {
     status;
+    began;
     retryAfterMs;
-    constructor(cause, answer) {
+    /** `began` is the time of the request, which leaves out its wait for a place. */
+    constructor(cause, answer, status = answer?.status, began = 0) {
         super(cause instanceof errors_1.RefusedError ? cause.error : cause.message || cause.code, { cause });
-        this.status = answer?.status;
-        this.retryAfterMs = 1000 * Number(answer?.response.headers.get("retry-after")?.match(/^\d+$/)?.[0] ?? 0);
+        this.status = status;
+        this.began = began;
+        this.retryAfterMs = 1000 * Number(answer?.head.header("retry-after")?.match(/^\d+$/)?.[0] ?? 0);
     }
 }
 exports.Temporary = Temporary;

@@ -3,7 +3,7 @@
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.newCleanup = exports.Cleanup = exports.Awaits = void 0;
 exports.followAwaits = followAwaits;
-const exchange_1 = require("./exchange");
+const builtin_1 = require("./builtin");
 const errors = Error;
 const placesPerMs = 0.5; // noting one takes about 20 µs, so this bounds the cost to 1%
 const maxCredit = 10_000; // places at once
@@ -31,7 +31,7 @@ exports.Awaits = Awaits;
  * that `current` returns. While no job has any, promises are not followed, and cost nothing more.
  */
 async function followAwaits(current) {
-    const { promiseHooks } = (await (0, exchange_1.builtin)("node:v8"));
+    const { promiseHooks } = (await (0, builtin_1.builtin)("node:v8"));
     const owners = new WeakMap();
     const numbers = new WeakMap();
     let [credit, creditedAt, count, followed] = [maxCredit, 0, 0, 0];
@@ -103,5 +103,5 @@ class Cleanup {
     }
 }
 exports.Cleanup = Cleanup;
-const newCleanup = async () => new Cleanup((await (0, exchange_1.builtin)("node:v8")));
+const newCleanup = async () => new Cleanup((await (0, builtin_1.builtin)("node:v8")));
 exports.newCleanup = newCleanup;

@@ -3,7 +3,7 @@ import type { CallOptions, ClientOptions, Counts, Job, JobInfo, JobOutcome, Peri
 export declare class Client {
     #private;
     constructor(url: string | URL, options?: ClientOptions);
-    /** Submits a job, and resolves when it is accepted. */
+    /** Submits a job, and resolves when it is accepted. Concurrent calls share requests. */
     submit(job: Job, options?: CallOptions): Promise<Receipt>;
     /**
      * Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted.

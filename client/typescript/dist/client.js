@@ -5,40 +5,41 @@ exports.Client = void 0;
 const answer_1 = require("./answer");
 const arguments_1 = require("./arguments");
 const bytes_1 = require("./bytes");
+const combiner_1 = require("./combiner");
 const errors_1 = require("./errors");
+const joins_1 = require("./joins");
 const pending_1 = require("./pending");
+const places_1 = require("./places");
 const reply_1 = require("./reply");
 const signals_1 = require("./signals");
 const submission_1 = require("./submission");
 const transport_1 = require("./transport");
 const resultWaitMs = 20_000;
 const firstWaitMs = 250; // of a call with a signal
-const firstTimeoutMs = 12_000; // a producer answers a small job within 10 s
-const ndjson = "application/x-ndjson";
+const pollSpacingMs = 2; // between the polls of all calls of result that have no seat
+const minPollMs = 100;
 const pageJobs = 1000; // a producer allows no more
 /** Calls one producer. A call rejects with a TypeError before it sends anything, and with a WorkpullError afterwards. */
 class Client {
     #transport;
+    #combiner;
+    #joins = new joins_1.Joins();
+    // The producer holds the requests of a call of result that has a seat. The other calls poll, so that a short job does not
+    // wait behind long ones.
+    #seats = new places_1.Places(256);
+    #polls;
     constructor(url, options = {}) {
         this.#transport = new transport_1.Transport(url, options);
+        this.#combiner = new combiner_1.Combiner(this.#transport);
+        this.#polls = this.#transport.newPlaces(8);
     }
-    /** Submits a job, and resolves when it is accepted. */
+    /** Submits a job, and resolves when it is accepted. Concurrent calls share requests. */
     async submit(job, options) {
         const signal = (0, arguments_1.signalOf)(options);
         const sent = new submission_1.Submission(job);
         const known = () => `job ${JSON.stringify(sent.id)} may or may not be accepted`;
         try {
-            return await this.#transport.retry(signal, known, async ({ last }) => {
-                sent.inDoubt ||= last !== undefined && last.status !== 429;
-                // A frozen process, or a proxy before a lost pod, keeps its connection alive.
-                const early = !sent.inDoubt && sent.body.length < transport_1.slowTransfer && this.#transport.retryForMs > firstTimeoutMs;
-                const path = `/v1/jobs?id=${encodeURIComponent(sent.id)}`;
-                const answer = await this.#transport.send("POST", path, signal, sent.body, sent.headers(), early ? firstTimeoutMs : Infinity);
-                const outcome = sent.outcomeOf(answer.job(sent.id));
-                if (outcome instanceof errors_1.RefusedError)
-                    throw outcome;
-                return outcome;
-            });
+            return await this.#joins.inTurn(sent, signal, () => this.#transport.repeat(signal, known, (retry) => this.#submitOnce(sent, retry, signal)));
         }
         catch (error) {
             if (error instanceof errors_1.WorkpullError && error !== signal?.reason)
@@ -89,26 +90,41 @@ class Client {
         const began = performance.now();
         let pending;
         const known = () => (0, pending_1.describe)(id, pending);
-        for (;;) {
-            const asked = performance.now();
-            // A signal does not tell when it times out. So the waits grow with the call's time, and the last answer is recent.
-            const freshMs = signal ? Math.max(firstWaitMs, (asked - began) / 2) : Infinity;
-            const waitMs = Math.floor(Math.min(resultWaitMs, this.#transport.requestTimeoutMs / 2, freshMs));
-            const result = await this.#transport.retry(signal, known, async (retry) => {
-                // A repeated request is not held, so all its time counts.
-                let answer = retry.last ? undefined : await this.#transport.send("GET", `${path}?wait=${waitMs / 1000}s`, signal).finally(() => {
-                    retry.since = Math.min(performance.now(), asked + waitMs);
+        const read = (answer) => {
+            if (answer.status === 200 || answer.status === 204)
+                return resultOf(answer.body, answer.contentType);
+            pending = answer.job(id);
+        };
+        const poll = async () => read(await this.#transport.send("GET", path, signal));
+        const seat = this.#seats.claim();
+        try {
+            for (;;) {
+                const asked = performance.now();
+                // A signal does not tell when it times out. So the waits grow with the call's time, and the last answer is recent.
+                const freshMs = signal ? Math.max(firstWaitMs, (asked - began) / 2) : Infinity;
+                const waitMs = Math.floor(Math.min(resultWaitMs, this.#transport.requestTimeoutMs / 2, freshMs));
+                const seated = seat.granted;
+                const result = await this.#transport.repeat(signal, known, async (retry) => {
+                    if (!seated)
+                        return this.#polls.use(signal, poll);
+                    if (retry.last)
+                        return poll(); // a repeated request is not held, so all its time counts
+                    const answer = await this.#transport.send("GET", `${path}?wait=${waitMs / 1000}s`, signal).finally(() => {
+                        retry.since = Math.min(performance.now(), asked + waitMs);
+                    });
+                    const tooManyWait = answer.status === 429 && answer.error() instanceof errors_1.RefusedError;
+                    return tooManyWait ? poll() : read(answer);
                 });
-                const tooManyWait = answer?.status === 429 && answer.error() instanceof errors_1.RefusedError;
-                if (!answer || tooManyWait)
-                    answer = await this.#transport.send("GET", path, signal);
-                if (answer.status === 200 || answer.status === 204)
-                    return resultOf(answer.body, answer.contentType);
-                pending = answer.job(id);
-            });
-            if (result)
-                return result;
-            await (0, signals_1.sleep)(asked + Math.min(waitMs, 1000) - performance.now(), signal);
+                if (result)
+                    return result;
+                if (seated)
+                    await (0, signals_1.sleep)(asked + Math.min(waitMs, 1000) - performance.now(), signal);
+                else if (!seat.granted)
+                    await (0, signals_1.sleep)(Math.max(minPollMs, this.#seats.waiting * pollSpacingMs), signal, seat);
+            }
+        }
+        finally {
+            this.#seats.release(seat);
         }
     }
     /** Cancels a job. It returns the state: "dropped", or "running" until the handler stops. */
@@ -209,7 +225,7 @@ class Client {
     }
     async #aboutEntry(method, path, field, options, body) {
         const signal = (0, arguments_1.signalOf)(options);
-        const send = () => this.#transport.send(method, path, signal, body, body && { "content-type": "application/json" });
+        const send = () => this.#transport.send(method, path, signal, body, body ? { "content-type": "application/json" } : {});
         try {
             return await this.#transport.retry(signal, () => "the state of the periodic entry is unknown", async () => (await send()).having(field));
         }
@@ -217,30 +233,37 @@ class Client {
             throw error instanceof errors_1.IdTakenError ? new errors_1.RefusedError(error.status, error.error, error.wanted) : error; // it is about no id
         }
     }
+    async #submitOnce(job, retry, signal) {
+        job.inDoubt ||= retry.last !== undefined && retry.last.status !== 429;
+        const [combiner, places] = [this.#combiner, this.#transport.placesFor(retry)];
+        // While the calls of a new client wait for their places, it learns whether it may combine them.
+        let reply = combiner.takes(job) ? undefined : await places.use(signal, () => (combiner.takes(job) ? undefined : this.#sendAlone(job, signal)));
+        reply ??= await combiner.send(job, retry, signal);
+        reply ??= await places.use(signal, () => this.#sendAlone(job, signal));
+        const outcome = job.outcomeOf(reply);
+        if (outcome instanceof errors_1.RefusedError)
+            throw outcome;
+        return outcome;
+    }
+    async #sendAlone(job, signal) {
+        const { answer, reply } = await this.#transport.sendJob(job, signal);
+        this.#combiner.noteOffer(answer);
+        return reply;
+    }
     // Sends the undecided lines once, and notes their outcomes. It throws unless all are then decided.
     async #sendBatch(lines, retry, signal) {
         const open = lines.filter(({ job }) => !job.outcome);
         const jobs = open.map(({ job }) => job);
-        const doubted = jobs.map((job) => job.inDoubt);
-        for (const job of jobs)
-            job.inDoubt = true; // until its line has a reply
-        const answer = await this.#transport.send("POST", "/v1/batch", signal, (0, bytes_1.concat)(open.map(({ bytes }) => bytes)), { "content-type": ndjson });
+        const { answer, replies, unread } = await this.#transport.sendLines(jobs, open.map(({ text }) => text), signal);
         if (answer.status === 413) {
             const error = answer.error();
             for (const job of jobs)
                 job.outcome = (0, errors_1.errorFor)(job.id, error);
             return;
         }
-        if (!answer.contentType.startsWith(ndjson)) {
-            if (answer.status === 429)
-                jobs.forEach((job, i) => (job.inDoubt = doubted[i]));
-            throw answer.failure();
-        }
-        const { replies, unread } = answer.lines(jobs);
         let cause = unread;
         for (const [i, reply] of replies.entries()) {
             const job = jobs[i];
-            job.inDoubt = doubted[i] || reply.status >= 500;
             if (answer_1.temporary.includes(reply.status)) {
                 cause ??= (0, reply_1.refusal)(reply.status, reply);
                 continue;

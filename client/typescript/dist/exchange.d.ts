@@ -1,20 +1,28 @@
-type Init = RequestInit & {
+import { type Bytes } from "./bytes";
+import type { ClientOptions } from "./types";
+/** Each character of a header's value stands for one byte. */
+export type Request = {
+    method: string;
+    path: string;
     headers: Record<string, string>;
-    body?: Uint8Array<ArrayBuffer>;
+    body?: string | Bytes;
 };
-/** Returns a module of Node.js. Bundlers must not see its name. Jest lacks import, and Node before 20.16 getBuiltinModule. */
-export declare function builtin(name: string): Promise<unknown>;
-/** One request, until its answer is read. It aborts itself when the peer is lost. */
-export declare class Exchange {
-    #private;
-    /** Why the request was aborted. */
-    reason?: Error;
-    abort(reason: Error): void;
-    /**
-     * Begins an attempt each second until one has a connection, and sends only that one. A Service chooses a pod for each
-     * attempt, so only a new one reaches the successor of a lost pod. The earlier ones go on, because the network may just be slow.
-     */
-    fetch(url: string, init: Init, custom?: (url: string, init: RequestInit) => Promise<Response>): Promise<Response>;
-    end(): void;
+/** The beginning of an answer. */
+export interface Head {
+    status: number;
+    /** Takes a name in lower case. */
+    header(name: string): string | undefined;
+    /** Whether the client knows all that the request carried. A wrapper may add something of the caller, such as its trace. */
+    wrapper: "none" | "tracing" | "unknown";
 }
-export {};
+/** One request. Its answer resolves when `received` has got the whole body. */
+export interface Exchange {
+    answer: Promise<Head>;
+    abort(reason: Error): void;
+}
+export declare function withFetch(call: NonNullable<ClientOptions["fetch"]>, url: string, request: Request, received: (chunk: Uint8Array) => void): Exchange;
+/**
+ * Whether the global fetch would just connect to the URL, so that node:http can take its place. That is not so if the program
+ * has a proxy, certificates, a mock or a wrapper for fetch, or if the runtime is not Node.js. Whatever is unknown counts as such.
+ */
+export declare function fetchIsPlain(): boolean;

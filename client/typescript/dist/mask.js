@@ -4,7 +4,7 @@ Object.defineProperty(exports, "__esModule", { value: true });
 exports.mask = mask;
 exports.loadInspect = loadInspect;
 exports.withoutSecrets = withoutSecrets;
-const exchange_1 = require("./exchange");
+const builtin_1 = require("./builtin");
 const shortest = 6; // characters of a known secret
 const raw = String.raw;
 const name = raw `(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|auth|private|secret|subscription)[_-]?key)`;
@@ -66,7 +66,7 @@ function mask(text) {
 /** Shows a value as console.error does, once loadInspect has ended. */
 let inspect = String;
 async function loadInspect() {
-    ({ inspect } = (await (0, exchange_1.builtin)("node:util")));
+    ({ inspect } = (await (0, builtin_1.builtin)("node:util")));
 }
 /** Returns the exception, or a masked copy if it shows a secret, also in a property or a cause. */
 function withoutSecrets(error) {

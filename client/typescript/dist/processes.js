@@ -2,7 +2,7 @@
 // Finds and ends the processes that a job has started, and theirs.
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.Family = void 0;
-const exchange_1 = require("./exchange");
+const builtin_1 = require("./builtin");
 const markName = "STARTED_BY_WORKPULL_JOB"; // a variable, by which a process is still known after its parent has ended
 const killAfterMs = 5000; // from SIGTERM to SIGKILL
 /** Some processes and their descendants. */
@@ -41,8 +41,8 @@ class Family {
     }
     /** Returns the running members, parents first. They are remembered, because their parents may end before them. */
     async find() {
-        const files = (await (0, exchange_1.builtin)("node:fs"));
-        const table = process.platform === "linux" ? readProc(files) : readPs((await (0, exchange_1.builtin)("node:child_process")));
+        const files = (await (0, builtin_1.builtin)("node:fs"));
+        const table = process.platform === "linux" ? readProc(files) : readPs((await (0, builtin_1.builtin)("node:child_process")));
         const own = new Set([...this.#children].map((child) => child.pid));
         const isMarked = (pid) => read(files, pid, "environ").split("\0").some((each) => each.startsWith(this.#mark) && !this.#services.has(each));
         const isMember = (pid, start) => own.has(pid) || this.#known.get(pid) === start || isMarked(pid);
@@ -60,7 +60,7 @@ class Family {
     }
     /** Sends SIGTERM, and SIGKILL in a later call. It returns the ids and names of the members that were still running. If there is one, it first calls before. */
     async end(before) {
-        const files = (await (0, exchange_1.builtin)("node:fs"));
+        const files = (await (0, builtin_1.builtin)("node:fs"));
         const found = await this.find();
         const names = found.map((pid) => `${pid} ${read(files, pid, "comm")}`.trim());
         if (found.length === 0)

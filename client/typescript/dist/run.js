@@ -4,7 +4,7 @@ Object.defineProperty(exports, "__esModule", { value: true });
 exports.outsideJob = exports.currentJob = void 0;
 exports.runner = runner;
 const awaits_1 = require("./awaits");
-const exchange_1 = require("./exchange");
+const builtin_1 = require("./builtin");
 const handler_1 = require("./handler");
 const mask_1 = require("./mask");
 const processes_1 = require("./processes");
@@ -42,9 +42,9 @@ async function runner(handler, around) {
 }
 async function prepare() {
     await (0, mask_1.loadInspect)();
-    const hooks = (await (0, exchange_1.builtin)("node:async_hooks"));
+    const hooks = (await (0, builtin_1.builtin)("node:async_hooks"));
     const runs = (shared.storage = new hooks.AsyncLocalStorage());
-    (await (0, exchange_1.builtin)("node:diagnostics_channel")).subscribe("child_process", (message) => runs.getStore()?.adopt(message.process));
+    (await (0, builtin_1.builtin)("node:diagnostics_channel")).subscribe("child_process", (message) => runs.getStore()?.adopt(message.process));
     return { hooks, newAwaits: await (0, awaits_1.followAwaits)(() => runs.getStore()?.awaits) };
 }
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));

@@ -4,7 +4,7 @@ Object.defineProperty(exports, "__esModule", { value: true });
 exports.serve = serve;
 const awaits_1 = require("./awaits");
 const connection_1 = require("./connection");
-const exchange_1 = require("./exchange");
+const builtin_1 = require("./builtin");
 const handler_1 = require("./handler");
 const run_1 = require("./run");
 const exitGraceMs = 3000; // for canceled handlers and the program's own end, after SIGTERM
@@ -28,7 +28,7 @@ async function serve(handler, options = {}) {
     }
     const server = new Server(await (0, run_1.runner)(handler, around), Number(WORKPULL_CONCURRENCY) || Infinity);
     const cleanup = await (0, awaits_1.newCleanup)();
-    const listener = (await (0, exchange_1.builtin)("node:net")).createServer({ allowHalfOpen: true, noDelay: true }, (socket) => server.accept(socket));
+    const listener = (await (0, builtin_1.builtin)("node:net")).createServer({ allowHalfOpen: true, noDelay: true }, (socket) => server.accept(socket));
     await new Promise((resolve, reject) => {
         listener.on("error", (cause) => reject(new Error(`cannot listen on port ${PORT}: ${cause.message}; wanted a free port in handler.http.port`)));
         listener.listen({ port: Number(PORT), host: "127.0.0.1", backlog }, resolve);

@@ -8,10 +8,11 @@ exports.maxTimerMs = 2 ** 31 - 1; // a longer timer fires at once
 // All calls with one signal share a listener, because Node warns about more than ten.
 const listeners = new WeakMap();
 const notify = (event) => listeners.get(event.target)?.forEach((listener) => listener());
+const nothing = () => { };
 /** Adds a listener, and returns a function that removes it. */
 function onAbort(signal, listener) {
     if (!signal)
-        return () => { };
+        return nothing;
     const all = listeners.get(signal) ?? new Set();
     listeners.set(signal, all.add(listener));
     signal.addEventListener("abort", notify);
@@ -21,15 +22,18 @@ function onAbort(signal, listener) {
             signal.removeEventListener("abort", notify);
     };
 }
-/** Waits for a time, or until the signal is aborted. */
-function sleep(ms, signal) {
+/** Waits for a time, until the signal is aborted, or until `waker.wake` is called. */
+function sleep(ms, signal, waker = {}) {
     return new Promise((resolve) => {
-        const wake = () => {
+        if (signal?.aborted)
+            return resolve();
+        const wake = (waker.wake = () => {
+            waker.wake = undefined;
             clearTimeout(timer);
             forget();
             resolve();
-        };
-        const timer = setTimeout(wake, signal?.aborted ? 0 : Math.min(Math.max(ms, 0), exports.maxTimerMs));
+        });
+        const timer = ms === Infinity ? undefined : setTimeout(wake, Math.min(Math.max(ms, 0), exports.maxTimerMs));
         const forget = onAbort(signal, wake);
     });
 }

@@ -2,17 +2,24 @@ import { type Bytes } from "./bytes";
 import { RefusedError, WorkpullError } from "./errors";
 import type { Reply } from "./reply";
 import type { Job, PeriodicJob, Receipt, Schedule } from "./types";
+/** A line without a content type has that of its kind. */
+export declare const usualTypes: {
+    json: string;
+    text: string;
+    base64: string;
+};
 export type Line = {
     job: Submission;
-    bytes: Bytes;
+    text: string;
+    bytes: number;
 };
 /** A checked and encoded job, and what a call has learned about it. */
 export declare class Submission {
     readonly id: string;
     readonly kind: "json" | "text" | "base64";
-    readonly body: Bytes;
+    readonly body: string | Bytes;
     readonly contentType: string;
-    readonly header: Record<string, string>;
+    readonly header: Readonly<Record<string, string>>;
     readonly options: Record<string, string | number>;
     readonly uniqueKey: string;
     readonly tag: string;
@@ -25,9 +32,9 @@ export declare class Submission {
     /** Whether the job is refused. A refusal that shows the job does not count, because that job exists and has ended. */
     get missing(): boolean;
     headers(): Record<string, string>;
-    line(): Bytes;
-    /** Returns one line of JSON with the job's body, headers and options, and with some further fields. */
-    encoded(own: object): Bytes;
+    line(): string;
+    /** Returns one line of JSON: some fields that are encoded already, and the job's options, headers and body. */
+    encoded(fields: string): string;
     /** Reads an answer that accepts the job. A producer also accepts other work under a known id, until it is upgraded. */
     outcomeOf({ state, known, sameBody, warnings, replaced }: Reply): Receipt | RefusedError;
 }
@@ -38,4 +45,4 @@ export declare class Submission {
  */
 export declare function batches(jobs: Submission[]): Generator<Line[]>;
 /** Returns the body of the request that stores a periodic entry. */
-export declare function entryOf(job: PeriodicJob, schedule: Schedule): Bytes;
+export declare function entryOf(job: PeriodicJob, schedule: Schedule): string;

@@ -1,7 +1,7 @@
 "use strict";
 // Encodes jobs, alone and as the lines of batches.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.Submission = void 0;
+exports.Submission = exports.usualTypes = void 0;
 exports.batches = batches;
 exports.entryOf = entryOf;
 const arguments_1 = require("./arguments");
@@ -13,12 +13,15 @@ const batchJobs = 1000;
 const batchBytes = 512 << 10;
 const maxHeaders = 64;
 const jobFields = ["json", "body", "id", "contentType", "headers", ...arguments_1.optionNames];
+/** A line without a content type has that of its kind. */
+exports.usualTypes = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" };
+const noHeaders = {};
 const notInEntry = { id: "each run gets its own", runAt: "cron or every gives the times", uniqueKey: "its runs have one already" };
 /** A checked and encoded job, and what a call has learned about it. */
 class Submission {
     id;
     kind;
-    body;
+    body; // a string needs no copy, and is encoded when it is sent
     contentType;
     header;
     options = {};
@@ -30,24 +33,29 @@ class Submission {
     outcome;
     constructor(job, { traced = true } = {}) {
         (0, arguments_1.checkFields)("a job", job, jobFields);
-        job = Object.fromEntries(Object.entries(job).filter(([name, value]) => value !== null || name === "json")); // null is absent
+        job = { ...job };
+        for (const name in job)
+            if (job[name] === null && name !== "json")
+                delete job[name]; // null is absent
         (0, arguments_1.need)((job.json === undefined) !== (job.body === undefined), "a job needs exactly one of json and body");
         const body = job.body === undefined ? (0, json_1.toJson)(job.json, "body") : job.body;
         (0, arguments_1.need)(typeof body === "string" || (0, arguments_1.is)(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
         this.id = job.id === undefined ? newId() : (0, arguments_1.checkId)(job.id);
         this.kind = job.body === undefined ? "json" : typeof body === "string" ? "text" : "base64";
-        this.body = typeof body === "string" ? (0, bytes_1.encode)(body) : new Uint8Array(body);
-        const usual = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" }[this.kind];
-        this.contentType = (0, arguments_1.checkValue)("contentType", job.contentType || usual);
-        this.header = (0, arguments_1.checkHeaders)(job.headers);
-        // As a header of the request, it would be doubled by the instrumentation of fetch, and a producer would ignore both.
-        if (traced && !this.header.traceparent && Object.keys(this.header).length <= maxHeaders - 2)
-            Object.assign(this.header, (0, tracing_1.currentTrace)());
+        this.body = typeof body === "string" ? body : new Uint8Array(body);
+        this.contentType = job.contentType ? (0, arguments_1.checkValue)("contentType", job.contentType) : exports.usualTypes[this.kind];
+        this.header = job.headers === undefined ? noHeaders : (0, arguments_1.checkHeaders)(job.headers);
+        // As a header of the request, it would be doubled by the instrumentation of HTTP, and a producer would ignore both.
+        const trace = traced && !this.header.traceparent ? (0, tracing_1.currentTrace)() : undefined;
+        if (trace && Object.keys(this.header).length <= maxHeaders - 2)
+            this.header = { ...this.header, ...trace };
         for (const name of arguments_1.optionNames) {
             if (job[name] !== undefined)
                 this.options[name] = (0, arguments_1.checkOption)(name, job[name]);
         }
-        [this.uniqueKey, this.tag, this.after] = [job.uniqueKey, job.tag, job.after].map((text) => text?.trim() ?? "");
+        this.uniqueKey = job.uniqueKey?.trim() ?? "";
+        this.tag = job.tag?.trim() ?? "";
+        this.after = job.after?.trim() ?? "";
     }
     /** Whether the job is refused. A refusal that shows the job does not count, because that job exists and has ended. */
     get missing() {
@@ -62,13 +70,20 @@ class Submission {
         return headers;
     }
     line() {
-        return this.encoded({ id: this.id });
+        return this.encoded(`"id":${JSON.stringify(this.id)}`);
     }
-    /** Returns one line of JSON with the job's body, headers and options, and with some further fields. */
-    encoded(own) {
-        const body = this.kind === "base64" ? btoa((0, bytes_1.latin1)(this.body)) : new TextDecoder("utf-8", { ignoreBOM: true }).decode(this.body);
-        const fields = JSON.stringify({ ...own, contentType: this.contentType, header: this.header, ...this.options });
-        return (0, bytes_1.encode)(`${fields.slice(0, -1)},"${this.kind}":${this.kind === "json" ? body : JSON.stringify(body)}}\n`);
+    /** Returns one line of JSON: some fields that are encoded already, and the job's options, headers and body. */
+    encoded(fields) {
+        const { body, kind } = this;
+        // UTF-8 has no lone surrogates, so the body of a request has the same replacement for them.
+        const value = typeof body !== "string" ? `"${btoa((0, bytes_1.latin1)(body))}"` : kind === "json" ? body : JSON.stringify(body.replace(/\p{Surrogate}/gu, "\ufffd"));
+        if (this.contentType !== exports.usualTypes[kind])
+            fields += `,"contentType":${JSON.stringify(this.contentType)}`;
+        for (const name in this.options)
+            fields += `,"${name}":${JSON.stringify(this.options[name])}`;
+        if (this.header !== noHeaders)
+            fields += `,"header":${JSON.stringify(this.header)}`;
+        return `{${fields},"${kind}":${value}}\n`;
     }
     /** Reads an answer that accepts the job. A producer also accepts other work under a known id, until it is upgraded. */
     outcomeOf({ state, known, sameBody, warnings, replaced }) {
@@ -77,7 +92,9 @@ class Submission {
             const error = `the id ${JSON.stringify(id)} belongs to a job that is not shown to be the same work`;
             return Object.assign(new errors_1.IdTakenError(409, error, "a new id for new work"), { id });
         }
-        const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [], ...(replaced && { replaced }) };
+        const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
+        if (replaced)
+            receipt.replaced = replaced;
         // The property is not enumerable, because programs compare receipts with objects that they build.
         return receipt.known ? Object.defineProperty(receipt, "comparison", { value: "same" }) : receipt;
     }
@@ -92,7 +109,8 @@ function* batches(jobs) {
     const refusedTags = new Set();
     let batch = new Batch();
     for (const job of jobs) {
-        const line = { job, bytes: job.line() };
+        const text = job.line();
+        const line = { job, text, bytes: (0, bytes_1.byteLength)(text) };
         if (!batch.takes(line)) {
             yield batch.lines;
             for (const { job: sent } of batch.lines)
@@ -119,11 +137,11 @@ class Batch {
     #size = 0;
     takes({ job, bytes }) {
         const depends = this.#keys.has(job.uniqueKey) || this.#tags.has(job.after);
-        return this.lines.length === 0 || (!depends && this.lines.length < batchJobs && this.#size + bytes.length <= batchBytes);
+        return this.lines.length === 0 || (!depends && this.lines.length < batchJobs && this.#size + bytes <= batchBytes);
     }
     add(line) {
         this.lines.push(line);
-        this.#size += line.bytes.length;
+        this.#size += line.bytes;
         if (line.job.uniqueKey)
             this.#keys.add(line.job.uniqueKey);
         if (line.job.tag)
@@ -141,12 +159,15 @@ function entryOf(job, schedule) {
     }
     (0, arguments_1.need)(!(0, arguments_1.is)(job.deadline, "Date"), 'the deadline of a periodic entry is a Date; wanted a duration from each due time, such as "30m"');
     const withBody = job.json === undefined ? { ...job, body: job.body ?? new Uint8Array() } : job;
-    return new Submission(withBody, { traced: false }).encoded({
-        cron: cron && (0, arguments_1.checkValue)("cron", cron), timeZone: timeZone && (0, arguments_1.checkValue)("timeZone", timeZone), every: every && (0, arguments_1.checkOption)("every", every),
-    });
+    const submission = new Submission(withBody, { traced: false });
+    const times = { cron: cron && (0, arguments_1.checkValue)("cron", cron), timeZone: timeZone && (0, arguments_1.checkValue)("timeZone", timeZone), every: every && (0, arguments_1.checkOption)("every", every) };
+    return submission.encoded(JSON.stringify(times).slice(1, -1));
 }
+let lastTime = { ms: NaN, digits: "" };
 /** Returns a UUID of version 7. It begins with the time, which keeps the queue's index fast. */
 function newId() {
-    const now = Date.now().toString(16).padStart(12, "0");
-    return `${now.slice(0, 8)}-${now.slice(8)}-7${crypto.randomUUID().slice(15)}`;
+    const ms = Date.now();
+    if (ms !== lastTime.ms)
+        lastTime = { ms, digits: ms.toString(16).padStart(12, "0").replace(/^.{8}/, "$&-") };
+    return `${lastTime.digits}-7${crypto.randomUUID().slice(15)}`;
 }

@@ -7,6 +7,7 @@ const bytes_1 = require("./bytes");
 const client_1 = require("./client");
 const received_1 = require("./received");
 const run_1 = require("./run");
+const submission_1 = require("./submission");
 /** The options that a FakeClient keeps, and their headers. */
 const keptOptions = { group: "workpull-group", lane: "workpull-lane", uniqueKey: "workpull-unique-key", tag: "workpull-tag", after: "workpull-after" };
 const states = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
@@ -22,7 +23,7 @@ function outcomeOf(id, entry) {
     const why = state === "confirmed" ? { resultError: reason } : { reason };
     return { id, state, detail, kind, ...why, base64: result && btoa((0, bytes_1.latin1)(new Uint8Array(result.body))), contentType: result?.contentType };
 }
-function periodicOf(name, { cron, timeZone, every, header, lane = "default" }) {
+function periodicOf(name, { cron, timeZone, every, header = {}, lane = "default" }) {
     return { name, cron, timeZone, every, kind: header.kind, lane, skipped: 0 };
 }
 function cancel(entry) {
@@ -117,7 +118,7 @@ class FakeProducer {
         if (route === "periodic")
             return this.#aboutPeriodic(init.method, id, body);
         if (id !== undefined)
-            return this.#about(id, verb);
+            return this.#about(id, verb, searchParams.has("wait"));
         if (route === "status")
             return Response.json({ error: "a FakeClient has no status", wanted: "count, or a mock of status" }, { status: 501 });
         if (route !== "jobs" || init.method === "GET")
@@ -137,7 +138,8 @@ class FakeProducer {
         return new Response([...replies, {}].map((reply) => JSON.stringify(reply)).join("\n"), { headers: { "content-type": "application/x-ndjson" } });
     }
     #addLine(line) {
-        const { id, contentType, header, json, text, base64 } = line;
+        const { id, header = {}, json, text, base64 } = line;
+        const contentType = line.contentType ?? submission_1.usualTypes[base64 !== undefined ? "base64" : text !== undefined ? "text" : "json"];
         const fields = Object.entries(header).map(([name, value]) => [`workpull-header-${name}`, value]);
         for (const [name, optionHeader] of Object.entries(keptOptions)) {
             const value = line[name];
@@ -228,15 +230,24 @@ class FakeProducer {
                 return Response.json(this.#addLine({ ...line, id, uniqueKey }));
         }
     }
-    async #about(id, verb) {
-        const entry = this.entries.get(id);
-        if (!entry)
-            return Response.json({ error: `job "${id}" is unknown`, wanted: "the id of a submitted job" }, { status: 404 });
-        for (const others = this.ready(); verb === "result" && stateOf(entry) === "waiting" && this.handler;) {
+    /** Runs a job, and before it the others that it waits for. */
+    async #runThrough(entry) {
+        for (const others = this.ready(); stateOf(entry) === "waiting";) {
             const next = this.#isReady(entry) ? entry : others.next().value;
             if (!next)
                 break;
             await this.run(next);
+        }
+    }
+    async #about(id, verb, held) {
+        const entry = this.entries.get(id);
+        if (!entry)
+            return Response.json({ error: `job "${id}" is unknown`, wanted: "the id of a submitted job" }, { status: 404 });
+        if (verb === "result" && stateOf(entry) === "waiting" && this.handler) {
+            const ran = this.#runThrough(entry);
+            if (!held)
+                return Response.json(infoOf(id, entry), { status: 202 }); // the handler may need this poll's place for its own calls
+            await ran;
         }
         if (verb === "cancel")
             cancel(entry);

@@ -6,7 +6,7 @@ exports.readToken = readToken;
 const arguments_1 = require("./arguments");
 const bytes_1 = require("./bytes");
 const errors_1 = require("./errors");
-const exchange_1 = require("./exchange");
+const builtin_1 = require("./builtin");
 const maxToken = 8 << 10;
 const maxTokenFile = 64 << 10;
 /** Returns the first line that is neither empty nor a comment. */
@@ -18,7 +18,7 @@ function parseToken(source, text) {
 }
 async function readToken(path) {
     try {
-        const files = (await (0, exchange_1.builtin)("node:fs/promises"));
+        const files = (await (0, builtin_1.builtin)("node:fs/promises"));
         const info = await files.stat(path);
         (0, arguments_1.need)(info.isFile() && info.size <= maxTokenFile, "the token file is invalid; wanted a regular file of at most 64 KiB");
         return parseToken("the token file", (0, bytes_1.decode)(await files.readFile(path)));

@@ -13,9 +13,9 @@ const registered = () => globalThis[apiKey];
 /** Returns traceparent and tracestate of the active span, or nothing. */
 function currentTrace() {
     const { context, propagation } = registered() ?? {};
-    const trace = {};
     if (!context || !propagation)
-        return trace;
+        return undefined;
+    const trace = {};
     propagation.inject(context.active(), trace, {
         set: (_, name, value) => /^trace(parent|state)$/.test(name) && (trace[name] = value),
     });

@@ -1,17 +1,22 @@
 "use strict";
 // Sends the requests of a Client, and repeats those that fail for a while.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.Transport = exports.slowTransfer = void 0;
+exports.Transport = void 0;
 const answer_1 = require("./answer");
 const arguments_1 = require("./arguments");
 const bytes_1 = require("./bytes");
+const direct_1 = require("./direct");
 const errors_1 = require("./errors");
 const exchange_1 = require("./exchange");
 const pending_1 = require("./pending");
+const places_1 = require("./places");
 const signals_1 = require("./signals");
 const token_1 = require("./token");
 const maxAnswer = 64 << 20;
-exports.slowTransfer = 32 << 10; // bytes that add a second to a request's time
+const slowTransfer = 32 << 10; // bytes that add a second to a request's time
+const firstTimeoutMs = 12_000; // a producer answers a small job within 10 s
+const slowFailureMs = 1000;
+const ndjson = "application/x-ndjson";
 class Transport {
     #url;
     retryForMs;
@@ -22,6 +27,9 @@ class Transport {
     #tokenFile;
     #secrets;
     #fetch;
+    #direct;
+    calls;
+    #repeats; // calls that keep failing must not be ahead of new ones
     constructor(url, options) {
         (0, arguments_1.checkFields)("the options", options, ["retryForMs", "requestTimeoutMs", "headers", "token", "tokenFile", "fetch"]);
         const { retryForMs = 120_000, requestTimeoutMs = 60_000, token, tokenFile } = options;
@@ -40,12 +48,24 @@ class Transport {
         const words = [new URL(url).pathname, ...Object.values(this.#headers)].join(" ").match(/[\p{L}\w.~-]{4,}/gu) ?? [];
         this.#secrets = [...words].sort((a, b) => b.length - a.length);
         this.#fetch = options.fetch;
+        this.calls = this.newPlaces(64);
+        this.#repeats = this.newPlaces(16);
         for (const name of ["connection", "content-length", "content-type", "host", "transfer-encoding"]) {
             (0, arguments_1.need)(!(name in this.#headers), `the client itself sets the header ${name}`);
         }
     }
-    // Repeats an attempt. `known` says for the error of a time-out what is known of the job.
-    async retry(signal, known, attempt) {
+    newPlaces(count) {
+        return new places_1.Places(count, Math.min(slowFailureMs, this.requestTimeoutMs));
+    }
+    placesFor(retry) {
+        return retry.last ? this.#repeats : this.calls;
+    }
+    // Repeats an attempt, each time in a place.
+    retry(signal, known, attempt) {
+        return this.repeat(signal, known, (retry) => this.placesFor(retry).use(signal, () => attempt(retry)));
+    }
+    // Repeats an attempt that takes its own place. `known` says for the error of a time-out what is known of the job.
+    async repeat(signal, known, attempt) {
         for (const retry = { since: performance.now(), failures: 0 };; retry.failures++) {
             try {
                 return await attempt(retry);
@@ -56,6 +76,8 @@ class Transport {
                 }
                 if (!(failure instanceof answer_1.Temporary))
                     throw failure;
+                if (!retry.last)
+                    retry.since = Math.max(retry.since, failure.began);
                 if (performance.now() - retry.since >= this.retryForMs || failure.retryAfterMs > this.retryForMs) {
                     throw new errors_1.UnavailableError(`the producer is unavailable: ${failure.message}; ${known()}`, { cause: failure.cause });
                 }
@@ -64,56 +86,84 @@ class Transport {
             }
         }
     }
-    // Makes one request, and reads its whole answer.
-    async send(method, path, signal, body, own, timeoutMs = Infinity) {
-        const token = this.#tokenFile === undefined ? this.#token : await (0, token_1.readToken)(this.#tokenFile);
+    // Makes one request, and reads its whole answer. A small request that is `prompt` is given up early, if there is time to
+    // repeat it, because a frozen process, or a proxy before a lost pod, keeps its connection alive.
+    async send(method, path, signal, body, own, prompt = false) {
+        const direct = this.#fetch || !(0, exchange_1.fetchIsPlain)() ? undefined : (this.#direct ??= await (0, direct_1.directTo)(this.#url));
+        // The await also lets a long loop of calls end before the time of its first request begins.
+        const token = await (this.#tokenFile === undefined ? this.#token : (0, token_1.readToken)(this.#tokenFile));
         signal?.throwIfAborted();
         const headers = { ...this.#workerPod, ...this.#headers, ...own };
         if (token)
             headers.authorization = `Bearer ${token}`;
-        for (const name of Object.keys(headers))
-            headers[name] = (0, bytes_1.latin1)((0, bytes_1.encode)(headers[name])); // fetch sends a byte for each character
-        const request = new exchange_1.Exchange();
-        const began = performance.now();
+        for (const name in headers)
+            if (/[^\t -~]/.test(headers[name]))
+                headers[name] = (0, bytes_1.latin1)((0, bytes_1.encode)(headers[name]));
+        const request = { method, path, headers, body };
+        const chunks = [];
         let received = 0;
+        const receive = (chunk) => {
+            if ((received += chunk.length) <= maxAnswer)
+                chunks.push(chunk);
+            else
+                exchange.abort(new errors_1.WorkpullError(`the answer has more than ${maxAnswer} bytes, so it is not from a producer`));
+        };
+        const exchange = direct ? direct(request, receive) : (0, exchange_1.withFetch)(this.#fetch ?? fetch, this.#url, request, receive);
+        const [began, sent] = [performance.now(), (0, bytes_1.byteLength)(body ?? "")];
+        const timeoutMs = Math.min(this.requestTimeoutMs, prompt && this.retryForMs > firstTimeoutMs ? firstTimeoutMs : Infinity);
         let timer;
         const watch = () => {
-            const limitMs = Math.min(this.requestTimeoutMs, timeoutMs) + 1000 * Math.floor(((body?.length ?? 0) + received) / exports.slowTransfer);
-            const leftMs = began + limitMs - performance.now();
+            const limitMs = timeoutMs + 1000 * Math.floor((sent + received) / slowTransfer);
+            const leftMs = Math.ceil(began + limitMs - performance.now());
             if (leftMs > 0)
                 timer = setTimeout(watch, Math.min(leftMs, signals_1.maxTimerMs));
             else
-                request.abort(new Error(`no answer within ${limitMs / 1000}s`));
+                exchange.abort(new Error(`no answer within ${limitMs / 1000}s`));
         };
         watch();
-        const forget = (0, signals_1.onAbort)(signal, () => request.abort(new Error("aborted")));
+        const forget = (0, signals_1.onAbort)(signal, () => exchange.abort(new Error("aborted")));
+        if (signal?.aborted)
+            exchange.abort(new Error("aborted")); // by the program's fetch
         try {
-            const response = await request.fetch(this.#url + path, { method, headers, body, redirect: "manual" }, this.#fetch);
-            const chunks = [];
-            for await (const chunk of response.body ?? []) {
-                received += chunk.length;
-                if (received > maxAnswer)
-                    throw new errors_1.WorkpullError(`the answer has more than ${maxAnswer} bytes, so it is not from a producer`);
-                chunks.push(chunk);
-            }
-            return new answer_1.Answer(response, (0, bytes_1.concat)(chunks), token ? [token, ...this.#secrets] : this.#secrets);
+            return new answer_1.Answer(await exchange.answer, (0, bytes_1.concat)(chunks), token ? [token, ...this.#secrets] : this.#secrets);
         }
         catch (error) {
             signal?.throwIfAborted();
-            throw error instanceof errors_1.WorkpullError ? error : networkFailure(request.reason ?? error);
+            throw error instanceof errors_1.WorkpullError ? error : networkFailure((error ?? {}));
         }
         finally {
             clearTimeout(timer);
             forget();
-            request.end();
         }
+    }
+    // Sends one job. It throws unless the answer shows the job.
+    async sendJob(job, signal) {
+        const prompt = !job.inDoubt && job.body.length < slowTransfer && (0, bytes_1.byteLength)(job.body) < slowTransfer;
+        const answer = await this.send("POST", `/v1/jobs?id=${encodeURIComponent(job.id)}`, signal, job.body, job.headers(), prompt);
+        return { answer, reply: answer.job(job.id) };
+    }
+    // Sends the lines of jobs as a batch, and notes which jobs are in doubt. `unread` says why some have no reply.
+    async sendLines(jobs, lines, signal, combined) {
+        const doubted = jobs.map((job) => job.inDoubt);
+        for (const job of jobs)
+            job.inDoubt = true; // until its line has a reply
+        const prompt = combined !== undefined && !doubted.includes(true);
+        const answer = await this.send("POST", "/v1/batch", signal, lines.join(""), { ...combined, "content-type": ndjson }, prompt);
+        if (!answer.contentType.startsWith(ndjson)) {
+            if (answer.status >= 300 && answer.status < 500)
+                jobs.forEach((job, i) => (job.inDoubt = doubted[i]));
+            if (answer.status === 413)
+                return { answer, replies: [] };
+            throw answer.failure();
+        }
+        const { replies, unread } = answer.lines(jobs);
+        replies.forEach((reply, i) => (jobs[i].inDoubt = doubted[i] || reply.status >= 500));
+        return { answer, replies, unread };
     }
 }
 exports.Transport = Transport;
-function networkFailure(error) {
-    // The error of fetch itself says only "fetch failed".
-    const cause = (error?.cause ?? error ?? {});
-    if (/^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/.test(cause.code ?? "")) {
+function networkFailure(cause) {
+    if (/wrong.version.number|packet.length.too.long/i.test(`${cause.code} ${cause.message}`)) {
         return new errors_1.WorkpullError("the server does not speak HTTPS; wanted a URL with http://", { cause });
     }
     if (!/CERT(?!IFICATE)|^UNABLE_TO_VERIFY|^INVALID_(CA|PURPOSE)$/.test(cause.code ?? ""))

@@ -208,7 +208,7 @@ export interface ClientOptions {
     token?: string;
     /** The path of a file with the token. It is read for each request, so the token can be rotated. */
     tokenFile?: string;
-    /** Replaces the global fetch. The client cannot watch its connections, so only time-outs find a lost producer. */
+    /** Makes all requests. The client then combines no submissions, and only time-outs find a lost producer. */
     fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }
 export interface CallOptions {

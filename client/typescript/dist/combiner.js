@@ -1,0 +1,139 @@
+"use strict";
+// Sends the concurrent submissions of a client as batches. Most of a small job's cost is its request.
+Object.defineProperty(exports, "__esModule", { value: true });
+exports.Combiner = void 0;
+const answer_1 = require("./answer");
+const bytes_1 = require("./bytes");
+const reply_1 = require("./reply");
+const signals_1 = require("./signals");
+const combineHeader = "workpull-combine";
+const maxLines = 128; // this limit and the next are the producer's
+const maxBytes = 64 << 10;
+const maxLineBytes = 8 << 10; // a larger job gains little
+const firstLines = 32; // of the first two batches under way, so that the producer can work on one while the client fills the other
+const busyCalls = 8; // with fewer requests under way, a job that finds no company gets its own
+const failurePauseMs = 60_000; // in which nothing is combined after a whole batch has failed, as at a gateway without its route
+const { setImmediate } = globalThis; // before a test can fake it
+/** The submissions that share a request. Further ones join until it is sent. */
+class Batch {
+    lines;
+    members = new Set(); // whose callers still wait
+    abandoned = new AbortController();
+    bytes = 0;
+    open = true;
+    constructor(lines) {
+        this.lines = lines;
+    }
+    takes(bytes) {
+        return this.open && this.members.size < this.lines && this.bytes + bytes <= maxBytes;
+    }
+    join(job, line, bytes, signal) {
+        this.bytes += bytes;
+        let forget;
+        const replied = new Promise((resolve, reject) => {
+            const member = { job, line, resolve, reject };
+            this.members.add(member);
+            forget = signal && (0, signals_1.onAbort)(signal, () => this.#withdraw(member, signal.reason));
+        });
+        return forget ? replied.finally(forget) : replied;
+    }
+    #withdraw(member, reason) {
+        this.members.delete(member);
+        member.reject(reason);
+        if (this.members.size > 0)
+            return;
+        this.open = false;
+        this.abandoned.abort();
+    }
+}
+class Combiner {
+    #transport;
+    #first;
+    #repeated; // the jobs of a full lane must not be ahead of new ones
+    #offered = "none"; // the jobs that may be combined
+    #pausedUntil = 0;
+    constructor(transport) {
+        this.#transport = transport;
+        this.#first = { places: transport.newPlaces(8), unfinished: 0 };
+        this.#repeated = { places: transport.newPlaces(2), unfinished: 0 };
+    }
+    /**
+     * Reads from a successful answer whether the producer takes combined batches. A batch's request can carry only one caller's
+     * context. So if a tracer adds that to requests, a job needs a trace of its own, and with an unknown wrapper nothing is combined.
+     */
+    noteOffer({ head }) {
+        this.#offered = !head.header(combineHeader) || head.wrapper === "unknown" ? "none" : head.wrapper === "tracing" ? "traced" : "all";
+    }
+    takes(job) {
+        const allowed = this.#offered === "all" || (this.#offered === "traced" && Boolean(job.header.traceparent));
+        return allowed && job.body.length < maxLineBytes && !this.#paused;
+    }
+    /**
+     * Returns the reply that accepts a job, or throws a Temporary. Without a reply, the caller sends the job alone: it has found no
+     * company, or is refused. Only a request of its own gets the exact refusal.
+     */
+    send(job, retry, signal) {
+        signal?.throwIfAborted();
+        const line = job.line();
+        const bytes = (0, bytes_1.byteLength)(line);
+        if (bytes > maxLineBytes)
+            return undefined;
+        const stream = retry.last ? this.#repeated : this.#first;
+        if (!stream.last?.takes(bytes))
+            void this.#run(stream, (stream.last = new Batch(stream.unfinished < 2 ? firstLines : maxLines)));
+        return stream.last.join(job, line, bytes, signal);
+    }
+    get #paused() {
+        return this.#pausedUntil > 0 && performance.now() < this.#pausedUntil;
+    }
+    async #run(stream, batch) {
+        const { calls } = this.#transport;
+        const busy = stream.unfinished++ + calls.taken > 0;
+        await Promise.resolve(); // the callers that run together join
+        if (busy && batch.takes(0))
+            await new Promise((resolve) => setImmediate(resolve)); // and those of this turn of the event loop
+        try {
+            if (batch.members.size === 1 && calls.taken < busyCalls)
+                return;
+            await stream.places.use(batch.abandoned.signal, () => this.#exchange(batch));
+        }
+        catch (failure) {
+            if (batch.members.size === 0)
+                return;
+            const status = failure instanceof answer_1.Temporary ? failure.status : 0;
+            if (status !== 429)
+                this.#pausedUntil = performance.now() + failurePauseMs;
+            // A request without an answer would have failed alone too, so it counts as each job's attempt.
+            if (status === undefined)
+                for (const member of batch.members)
+                    member.reject(failure);
+        }
+        finally {
+            batch.open = false;
+            stream.unfinished--;
+            for (const member of batch.members)
+                member.resolve();
+        }
+    }
+    async #exchange(batch) {
+        batch.open = false;
+        if (this.#paused)
+            return;
+        const members = [...batch.members];
+        const jobs = members.map(({ job }) => job);
+        const began = performance.now();
+        const { answer, replies } = await this.#transport.sendLines(jobs, members.map(({ line }) => line), batch.abandoned.signal, { [combineHeader]: "true" });
+        if (replies.length === 0)
+            throw answer.failure();
+        this.noteOffer(answer);
+        for (const [i, reply] of replies.entries()) {
+            if (reply.status < 300)
+                members[i].resolve(reply);
+            else if (answer_1.temporary.includes(reply.status))
+                members[i].reject(new answer_1.Temporary((0, reply_1.refusal)(reply.status, reply), answer, reply.status, began));
+        }
+        if (answer.status === 503)
+            throw answer.failure(); // so that the waiting batches learn of a stalled queue
+    }
+}
+exports.Combiner = Combiner;

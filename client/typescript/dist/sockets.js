@@ -1,0 +1,79 @@
+"use strict";
+// Makes a connection fail within seconds when its peer is lost.
+Object.defineProperty(exports, "__esModule", { value: true });
+exports.keepAliveIdleMs = void 0;
+exports.connect = connect;
+exports.watch = watch;
+const builtin_1 = require("./builtin");
+const intervalMs = 1000; // between two attempts to connect, and between two looks at a connection
+const maxAttempts = 10;
+const openAttempts = 3;
+const lostAfter = 4; // looks without progress, or unanswered probes
+exports.keepAliveIdleMs = 2000; // Node.js then sends a probe each second, and gives up after ten
+/**
+ * Begins an attempt each second until one has a connection. A Service chooses a pod for each attempt, so only a new one reaches
+ * the successor of a lost pod. The first one goes on, because the network may just be slow. It returns a function that gives up.
+ */
+function connect(open, done) {
+    const attempts = [];
+    let timer;
+    function end(error, chosen) {
+        if (attempts.length === 0)
+            return;
+        clearTimeout(timer);
+        for (const socket of attempts.splice(0))
+            if (socket !== chosen)
+                socket.destroy();
+        chosen?.setKeepAlive(true, exports.keepAliveIdleMs);
+        done(error, chosen);
+    }
+    function attempt(number) {
+        if (number > maxAttempts)
+            return end(new Error(`no connection within ${(maxAttempts * intervalMs) / 1000}s`));
+        if (attempts.length === openAttempts)
+            attempts.splice(1, 1)[0].destroy();
+        const socket = open();
+        attempts.push(socket.on("connect", () => end(null, socket)).on("error", (error) => number === 1 && end(error)));
+        timer = setTimeout(attempt, intervalMs, number + 1);
+    }
+    attempt(1);
+    return end;
+}
+/** Calls `lost` when the peer of a request's socket no longer acknowledges. It returns a function that ends the watch. */
+function watch(request, lost) {
+    let [before, stuck, ended] = [0, 0, false];
+    async function look() {
+        const { bytes = 0, unanswered = 0 } = (await connections()).get(`${request.socket?.localPort} ${request.socket?.remotePort}`) ?? {};
+        if (ended)
+            return;
+        // A busy producer that leaves an upload unread still answers the kernel's probes.
+        [before, stuck] = [bytes, bytes > 0 && unanswered > 0 ? (bytes === before ? stuck + 1 : 1) : 0];
+        if (bytes > 0 ? stuck > lostAfter : unanswered >= lostAfter)
+            lost(new Error("the connection has timed out"));
+        else
+            timer = later();
+    }
+    const later = () => setTimeout(() => void look(), intervalMs);
+    let timer = later();
+    return () => {
+        ended = true;
+        clearTimeout(timer);
+    };
+}
+let lastRead;
+/** Returns the kernel's table, which all requests share for a while. It is empty except on Linux. */
+function connections() {
+    if (!lastRead || performance.now() - lastRead.at > intervalMs / 2)
+        lastRead = { at: performance.now(), table: readConnections() };
+    return lastRead.table;
+}
+async function readConnections() {
+    const read = async (path) => (await (0, builtin_1.builtin)("node:fs/promises")).readFile(path, "latin1");
+    const texts = await Promise.all(["/proc/net/tcp", "/proc/net/tcp6"].map((path) => read(path).catch(() => "")));
+    const established = /:(\w{4}) \w+:(\w{4}) 01 (\w{8}):\w{8} \w\w:\w+ (\w{8}) +\d+ +(\d+)/g;
+    const table = new Map();
+    for (const [, local, remote, bytes, retransmits, probes] of texts.join("").matchAll(established)) {
+        table.set(`${parseInt(local, 16)} ${parseInt(remote, 16)}`, { bytes: parseInt(bytes, 16), unanswered: parseInt(retransmits, 16) + Number(probes) });
+    }
+    return table;
+}
