@@ -9,13 +9,13 @@ const [url, option, lanes] = [setting("URL"), setting("OPTION"), (setting("LANES
 const [callers, batch, keys, seconds] = ["CALLERS", "BATCH", "KEYS", "SECONDS"].map(setting).map(Number);
 
 /**
- * @typedef {object} Queue
+ * @typedef {object} Driver
  * @property {(n: number, text: string) => Promise<unknown>} submit submits job number n.
  * @property {(first: number, texts: string[]) => Promise<unknown>} submitMany submits jobs with the numbers from first on.
  * @property {() => Promise<number>} [held] returns the number of jobs that have arrived and are not replaced.
  */
 
-/** @returns {Queue} */
+/** @returns {Driver} */
 function workpull() {
   const client = new (require("../../client/typescript").Client)(url);
   /** @type {Record<string, (n: number) => object>} */
@@ -32,7 +32,7 @@ function workpull() {
   };
 }
 
-/** @returns {Queue} */
+/** @returns {Driver} */
 function bullmq() {
   // @ts-expect-error Only the benchmark installs it.
   const { FlowProducer, Queue } = require("bullmq");
@@ -51,8 +51,9 @@ function bullmq() {
       return flows ? flows.add({ ...jobs[0], children: jobs.slice(1) }) : queues[0].addBulk(jobs);
     },
     async held() {
-      const counts = await Promise.all(queues.map((queue) => queue.getJobCountByTypes("waiting", "delayed", "waiting-children")));
-      return counts.reduce((sum, each) => sum + each);
+      let sum = 0;
+      for (const queue of queues) sum += await queue.getJobCountByTypes("waiting", "delayed", "waiting-children");
+      return sum;
     },
   };
 }

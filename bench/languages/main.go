@@ -36,7 +36,7 @@ func (d *duration) Set(text string) error {
 }
 
 func main() {
-	s := settings{seconds: 1}
+	s := settings{seconds: 0.8}
 	(&series.Command{
 		Name: "languages",
 		Runs: 3,

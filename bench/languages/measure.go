@@ -11,10 +11,9 @@ import (
 	"github.com/workpull/operator/bench/internal/local"
 )
 
-// These numbers of jobs are for each second of a measurement.
 const (
-	besideSlowWorker = 100_000 // at least
-	heavyBacklog     = 2000    // at most, of large jobs or of commands
+	besideSlowWorker = 100_000 // the least number of jobs
+	heavyBacklog     = 2000    // the most large jobs or commands for each second of a measurement
 )
 
 // figures are what a run has measured.
@@ -46,7 +45,7 @@ func measure(ctx context.Context, with settings, q queue, w workload) (f figures
 func (s *stage) submissions(ctx context.Context) (figures, error) {
 	least := 0
 	if s.load.handler == slow {
-		least = s.scaled(besideSlowWorker)
+		least = besideSlowWorker
 		if err := s.startWorker(ctx); err != nil {
 			return figures{}, err
 		}

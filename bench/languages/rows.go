@@ -30,7 +30,7 @@ var (
 
 	celery      = onRedis(queue{name: "Celery", driver: "celery", rate: 1000, bulk: true})
 	rq          = onRedis(queue{name: "RQ", driver: "rq", rate: 1000, bulk: true})
-	huey        = onRedis(queue{name: "Huey", driver: "huey", rate: 4000, bulk: true})
+	huey        = onRedis(queue{name: "Huey", driver: "huey", rate: 5000, bulk: true})
 	arq         = onRedis(queue{name: "arq", driver: "arq", rate: 1000})
 	bullMQ      = onRedis(queue{name: "BullMQ", driver: "bullmq", node: true})
 	djangoTasks = []queue{{name: "django-tasks", driver: "django_tasks", store: postgres, rate: 300}}
