@@ -5,6 +5,7 @@ import gc
 import json
 import logging
 import os
+import re
 import socket
 import ssl
 import sys
@@ -16,6 +17,7 @@ import warnings
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import asynccontextmanager, suppress
+from contextvars import ContextVar
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from unittest import mock
@@ -256,6 +258,117 @@ class AsyncClientTest(unittest.TestCase):
     async def test_a_huge_answer_is_not_read(self) -> None:
         with self.assertRaisesRegex(WorkpullError, "more than"):
             await self.client.get("huge")
+
+
+class Held:
+    """A request that a test answers when it likes."""
+
+    def __init__(self, head: str, body: bytes, writer: asyncio.StreamWriter, reader: asyncio.StreamReader) -> None:
+        self.head, self.writer, self.reader, self.is_batch = head, writer, reader, head.startswith("POST /v1/batch")
+        self.ids = [json.loads(line)["id"] for line in body.splitlines()] if self.is_batch else re.findall(r"id=(\S+)", head)
+
+    def accept(self) -> None:
+        lines = [{"line": number, "status": 202, "id": id, "state": "waiting"} for number, id in enumerate(self.ids, 1)]
+        body = "\n".join(map(json.dumps, [*lines, {"accepted": len(lines)}] if self.is_batch else lines))
+        self.writer.write("HTTP/1.1 202 X\r\nWorkpull-Combine: true\r\nConnection: close\r\nContent-Type: application/x-ndjson\r\n"
+                          f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
+
+
+class Holder:
+    """A server that offers to combine, and a client of it. combine_python_test.go has the tests with a producer."""
+
+    async def __aenter__(self) -> "Holder":
+        self.requests: asyncio.Queue[Held] = asyncio.Queue()
+        self.writers: list[asyncio.StreamWriter] = []
+        self.calls: dict[str, asyncio.Task[Any]] = {}
+        self.server = await asyncio.start_server(self.read, "127.0.0.1", 0, backlog=256)
+        self.client = AsyncClient(f"http://127.0.0.1:{self.server.sockets[0].getsockname()[1]}", retry_for=0, request_timeout=60)
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        for call in self.calls.values():
+            call.cancel()
+        await asyncio.gather(*self.calls.values(), return_exceptions=True)
+        self.server.close()
+        for writer in self.writers:
+            writer.close()
+
+    async def read(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        self.writers.append(writer)
+        head = (await reader.readuntil(b"\r\n\r\n")).decode()
+        body = await reader.readexactly(int(re.findall(r"(?i)content-length: (\d+)", head)[0]))
+        self.requests.put_nowait(Held(head, body, writer, reader))
+
+    def submit(self, *ids: str) -> None:
+        self.calls |= {id: asyncio.create_task(self.client.submit(Job(id=id, body=""))) for id in ids}
+
+    async def become_busy(self) -> None:
+        """Give the client the offer, and a request that gets no answer."""
+        self.submit("first")
+        (await self.requests.get()).accept()
+        await self.calls.pop("first")
+        self.submit("unanswered")
+        await self.requests.get()
+
+
+class CombinerTest(unittest.TestCase):
+    @in_loop
+    async def test_a_canceled_call_ends_alone(self) -> None:
+        async with Holder() as holder:
+            await holder.become_busy()
+            holder.submit(*"abcd")
+            asyncio.get_running_loop().call_soon(holder.calls["a"].cancel)
+            batch = await holder.requests.get()
+            self.assertEqual(batch.ids, list("bcd"))
+            holder.calls["b"].cancel()
+            await asyncio.wait([holder.calls["b"]])
+            batch.accept()
+            self.assertEqual([(await holder.calls[id]).id for id in "cd"], list("cd"))
+
+            holder.submit(*"ef")
+            batch = await holder.requests.get()
+            for id in "ef":
+                holder.calls[id].cancel()
+            self.assertEqual(await batch.reader.read(), b"", "the last caller ends the request")
+
+    @in_loop
+    async def test_a_batch_has_one_trace(self) -> None:
+        trace: ContextVar[dict[str, str]] = ContextVar("trace", default={})
+        async with Holder() as holder:
+            await holder.become_busy()
+            with mock.patch("workpull._calls.current_trace", trace.get):
+                for name, ids in ("one", "abc"), ("two", "d"), ("", "efg"), ("one", "hij"):
+                    trace.set({"traceparent": name} if name else {})
+                    holder.submit(*ids)
+                requests = [await holder.requests.get() for _ in range(7)]
+        traces = {"".join(each.ids): "".join(re.findall(r"traceparent: (\w+)", each.head)) for each in requests}
+        self.assertEqual(traces, {"a": "one", "bc": "one", "d": "two", "e": "", "fg": "", "h": "one", "ij": "one"})
+
+    @in_loop
+    async def test_a_new_client_combines_the_calls_that_wait_for_its_first_answer(self) -> None:
+        async with Holder() as holder:
+            holder.submit(*map(str, range(264)))
+            alone = [await holder.requests.get() for _ in range(64)]
+            for _ in range(264):  # each call begins
+                await asyncio.sleep(0)
+            for request in alone:
+                request.accept()
+            self.assertEqual(sorted([len((await holder.requests.get()).ids) for _ in range(2)]), [72, 128])
+
+    @in_loop
+    async def test_calls_that_wait_for_a_batch_fail_with_those_before_them(self) -> None:
+        async with Holder() as holder:
+            await holder.become_busy()
+            holder.submit(*map(str, range(1200)))
+            for _ in range(8):
+                await holder.requests.get()
+            for _ in range(1200):  # each call begins
+                await asyncio.sleep(0)
+            clock = time.monotonic
+            with mock.patch.object(time, "monotonic", lambda: clock() + 62):
+                errors: Any = await asyncio.gather(*holder.calls.values(), return_exceptions=True)
+            self.assertEqual({(type(error), error.id) for error in errors}, {(UnavailableError, id) for id in holder.calls})
+            self.assertTrue(holder.requests.empty())
 
 
 if __name__ == "__main__":

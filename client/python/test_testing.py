@@ -171,9 +171,9 @@ class MeaningTest(unittest.TestCase):
             for name in [each for each in sys.modules if each.startswith("workpull")]:
                 del sys.modules[name]
             other = importlib.import_module("workpull")
+            errors = other.Dead(), other.Snooze(1), other.Unavailable()
         self.assertIsNot(other.Dead, Dead)
-        self.assertEqual([raising(each).state for each in (other.Dead(), other.Snooze(1), other.Unavailable())],
-                         ["dead", "snoozed", "unavailable"])
+        self.assertEqual([raising(each).state for each in errors], ["dead", "snoozed", "unavailable"])
 
     if sys.version_info >= (3, 11):
         def test_a_group(self) -> None:

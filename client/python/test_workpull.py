@@ -1,6 +1,7 @@
 """Tests what only the Python client has. ../cases_test.go has the cases of all clients."""
 
 import ast
+import http.client
 import json
 import os
 import pickle
@@ -20,6 +21,8 @@ from importlib.resources import files
 from importlib.util import resolve_name
 from pathlib import Path
 from typing import Any, get_type_hints
+from unittest import mock
+from uuid import UUID
 
 from workpull import BatchError, Client, Job, RefusedError, WorkpullError
 
@@ -48,6 +51,14 @@ class Handler(BaseHTTPRequestHandler):
             self.close_connection = True
         elif id == "huge":
             self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 67108865\r\n\r\n")
+        elif id.startswith(("whole", "split")):
+            body = json.dumps({"id": id, "state": "waiting"}).encode()
+            answer = b"HTTP/1.1 200 X\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body)
+            if id.startswith("split"):
+                self.wfile.write(answer[:-9])
+                select.select([self.connection], [], [], 0.02)  # so that the client probably reads the parts one by one
+                answer = answer[-9:]
+            self.wfile.write(answer)
         elif id == "echo":
             self.reply(401, [self.path, self.headers["Authorization"]])
         elif id == "batch":
@@ -123,6 +134,18 @@ class ClientTest(unittest.TestCase):
         self.assertEqual([job["id"] for job in jobs], ids)
         self.assertLessEqual(len({job["pod"] for job in jobs}), 8)
 
+    def test_a_head_is_parsed_once_and_its_body_is_read_in_full(self) -> None:
+        with mock.patch.object(http.client, "parse_headers", wraps=http.client.parse_headers) as parse:
+            self.assertEqual([self.client.get(id)["id"] for id in "abc"], list("abc"))
+        self.assertEqual(parse.call_count, 3 + 1, "the server parses each request")
+        for id in "whole-1", "split-1", "split-2", "whole-2":  # their heads are the same
+            self.assertEqual(self.client.get(id), {"id": id, "state": "waiting"})
+
+    def test_a_generated_id_is_a_uuid_of_version_7(self) -> None:
+        for _ in range(20):
+            id = self.client.submit(Job(body="")).id
+            self.assertEqual((str(UUID(id)), UUID(id).version), (id, 7))
+
     def test_a_forked_process_has_its_own_connection(self) -> None:
         port = self.client.get("a")["pod"]
         if (child := os.fork()) == 0:
@@ -166,6 +189,11 @@ class ClientTest(unittest.TestCase):
 
 
 class ImportsTest(unittest.TestCase):
+    def test_a_program_imports_only_what_its_part_needs(self) -> None:
+        for name, needless in ("Client", {"asyncio", "decimal", "logging", "uuid"}), ("serve", {"email", "http.client"}):
+            program = f"import sys; from workpull import {name}; print(*sys.modules)"
+            self.assertEqual(needless & set(subprocess.check_output([sys.executable, "-S", "-c", program], text=True).split()), set())
+
     def test_the_imports_form_no_cycle(self) -> None:
         """Imports in functions and under TYPE_CHECKING count too."""
         root = Path(str(files("workpull")))

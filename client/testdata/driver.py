@@ -59,6 +59,9 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
             plain = workpull.Receipt(id=got.id, state=got.state, known=got.known, warnings=got.warnings)
             assert got == plain or got.replaced  # as a released program may
             return asdict(got)
+        case "gather":  # only for AsyncClient
+            ends = await asyncio.gather(*map(client.submit, jobs), return_exceptions=True)
+            return {"jobs": [failure(each) if isinstance(each, Exception) else asdict(each) for each in ends]}
         case "submitMany":
             return {"jobs": [asdict(receipt) for receipt in await value(client.submit_many(jobs))]}
         case "get":

@@ -3,8 +3,6 @@
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from ._client import Client
-from ._handler import Canceled, Dead, RunningJob, Snooze, Unavailable, current_job
 from ._types import (BatchError, Counts, IdTakenError, Job, JobInfo, JobOutcome, KindStatus, LaneStatus, Periodic, Progress, Receipt,
                      RefusedError, Result, RunOutcome, Status, UnavailableError, WorkpullError)
 
@@ -12,11 +10,14 @@ __all__ = ["AsyncClient", "BatchError", "Canceled", "Client", "Counts", "Dead", 
            "KindStatus", "LaneStatus", "Periodic", "Progress", "Receipt", "RefusedError", "Result", "RunOutcome", "RunningJob", "Snooze",
            "Status", "Unavailable", "UnavailableError", "WorkpullError", "by_kind", "current_job", "outside_job", "serve", "serve_async"]
 
-# These modules need asyncio, which takes longer to import than all the rest.
-_LAZY = {"AsyncClient": "_async_client", "by_kind": "_kinds", "outside_job": "_spawning", "serve": "_serve", "serve_async": "_serve"}
+# A client needs neither asyncio nor logging, and a worker needs no http.client. Importing them is most of a program's start.
+_LAZY = {"AsyncClient": "_async_client", "Client": "_client", "by_kind": "_kinds", "outside_job": "_spawning", "serve": "_serve",
+         "serve_async": "_serve", **dict.fromkeys(["Canceled", "Dead", "RunningJob", "Snooze", "Unavailable", "current_job"], "_handler")}
 
 if TYPE_CHECKING:
     from ._async_client import AsyncClient
+    from ._client import Client
+    from ._handler import Canceled, Dead, RunningJob, Snooze, Unavailable, current_job
     from ._kinds import by_kind
     from ._serve import serve, serve_async
     from ._spawning import outside_job
@@ -24,4 +25,7 @@ else:
     def __getattr__(name: str) -> object:
         if name not in _LAZY:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        return getattr(import_module("." + _LAZY[name], __name__), name)
+        return globals().setdefault(name, getattr(import_module("." + _LAZY[name], __name__), name))
+
+    def __dir__() -> list[str]:
+        return sorted({*globals(), *_LAZY})

@@ -1,8 +1,7 @@
 """Tells what an answer means, and whether it is from a producer."""
 
 import json
-from collections.abc import Iterable
-from contextlib import suppress
+from collections.abc import Mapping
 from typing import Any, cast
 
 from ._submission import Submission
@@ -22,9 +21,9 @@ class Temporary(Exception):
 class Answer:
     """A whole HTTP response. Its errors show none of the secrets."""
 
-    def __init__(self, status: int, headers: Iterable[tuple[str, str]], body: bytes, secrets: list[str]) -> None:
-        self.status, self.body, self.secrets = status, body, secrets
-        self.headers = {name.lower(): value for name, value in reversed(list(headers))}  # the first of a name counts
+    def __init__(self, status: int, headers: Mapping[str, str], body: bytes, secrets: list[str]) -> None:
+        """headers is a result of by_name."""
+        self.status, self.headers, self.body, self.secrets = status, headers, body, secrets
 
     def job(self, id: str) -> JobInfo:
         if self.status >= 300 or not _names(reply := parse(self.body), id):
@@ -88,11 +87,16 @@ class Answer:
         return float(seconds) if seconds.isdecimal() else 0
 
 
+def by_name(headers: list[tuple[str, str]]) -> dict[str, str]:
+    return {name.lower(): value for name, value in reversed(headers)}  # the first of a name counts
+
+
 def parse(text: bytes) -> dict[str, Any]:
-    with suppress(ValueError, RecursionError):
-        if isinstance(value := json.loads(text), dict):
-            return value
-    return {}
+    try:
+        value = json.loads(text.decode())
+    except (ValueError, RecursionError):
+        return {}
+    return value if isinstance(value, dict) else {}
 
 
 def _names(reply: dict[str, Any], id: str) -> bool:

@@ -34,14 +34,14 @@ def check_value(name: str, value: str) -> str:
     """Check a header's value. The errors do not quote it, because it may be a secret."""
     if not isinstance(value, str):
         raise TypeError(f"{name} must be a str, not {type(value).__name__}")
-    if re.search(r"[\x00-\x08\x0a-\x1f\x7f\ud800-\udfff]", value):
+    if not value.isprintable() and re.search(r"[\x00-\x08\x0a-\x1f\x7f\ud800-\udfff]", value):
         raise ValueError(f"{name} has a control character or a lone surrogate; wanted one line of text")
     return value.strip(" \t")
 
 
 def check_headers(headers: Mapping[str, str] | None) -> dict[str, str]:
     checked: dict[str, str] = {}
-    for name, value in dict(headers or {}).items():
+    for name, value in dict(headers).items() if headers else ():
         if not re.fullmatch(r"[\w!#$%&'*+.^`|~-]+", name, re.ASCII) or name.lower() in checked:
             raise ValueError("a header name is invalid or repeated; wanted ASCII letters, digits and hyphens")
         checked[name.lower()] = check_value(f"the header {name}", value)

@@ -10,8 +10,7 @@ from datetime import datetime, timedelta
 from functools import partial
 from typing import TypeVar, cast
 
-from ._answer import Answer
-from ._calls import Calls, Page, Pause, Steps, advance
+from ._calls import Calls, Outcome, Page, Pause, Steps, advance
 from ._request import Endpoint
 from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Status
 
@@ -41,7 +40,7 @@ class AsyncClient:
         self._pools: dict[asyncio.AbstractEventLoop, tuple[Pool, AsyncGenerator[None, None]]] = {}
 
     async def submit(self, job: Job) -> Receipt:
-        """Submit a job, and return when it is accepted."""
+        """Submit a job, and return when it is accepted. Concurrent calls share requests, and their jobs have no order."""
         return await self._run(self._calls.submit(job))
 
     async def submit_many(self, jobs: Iterable[Job]) -> builtins.list[Receipt]:
@@ -156,7 +155,7 @@ class AsyncClient:
 
     async def _run(self, steps: Steps[_T], seat: "asyncio.Future[bool] | None" = None) -> _T:
         pool = await self._pool()
-        outcome: Answer | Exception | None = None
+        outcome: Outcome = None
         if seat is None:
             await pool.new_calls.enter()
         while True:
@@ -166,7 +165,8 @@ class AsyncClient:
                 return cast(_T, end.value)
             if not isinstance(step, Pause):
                 try:
-                    outcome = await pool.send(step, pool.calls if seat is None else pool.held if seat.done() else pool.polls)
+                    places = pool.calls if seat is None else pool.held if seat.done() else pool.polls
+                    outcome = await (pool.combiner.submit(step, step.job) if step.job else pool.send(step, places))
                 except Exception as error:
                     outcome = error
             elif step.between_polls and seat and not seat.done():

@@ -13,7 +13,8 @@ from contextlib import contextmanager
 from typing import Any, Generic, TypeVar
 
 from ._answer import Answer, Temporary
-from ._async_connection import Connection
+from ._async_connection import Connection, within
+from ._combiner import Combiner
 from ._request import Endpoint, Request
 
 # Together they take a fifth of the usual 1,024 open files, and a small part of what a producer admits.
@@ -93,6 +94,7 @@ class Pool:
         self.endpoint = endpoint
         self.seats, self.held, self.polls, self.calls = Places(_HELD), Places(_HELD), Places(_POLLS), Places(_CALLS)
         self.new_results, self.new_calls = Entrance(), Entrance()
+        self.combiner = Combiner(lambda request: self.send(request, self.calls), _CALLS)
         self.idle: list[Connection] = []
         self.token, self.route = _Blocking(endpoint.current_token), _Blocking(lambda: _find_route(endpoint))
 
@@ -102,15 +104,19 @@ class Pool:
                 await asyncio.wait([place], timeout=None if request.limit == math.inf else request.left())
             if not place.result():
                 raise Temporary(TimeoutError("timed out"))
-            connection, began = self.idle.pop() if self.idle else Connection(self.endpoint, self.route.call), time.monotonic()
+            began = time.monotonic()
             request.begin(self.endpoint.timeout)
             try:
-                answer = await connection.watch(request, self._exchange(connection, request))
+                token = self.endpoint.token if self.endpoint.token_file is None else await within(request, self.token.call())
+                connection = self.idle.pop() if self.idle else Connection(self.endpoint, self.route.call)
+                answer = await connection.exchange(request, token)
             except OSError as error:
                 if request.found_silence(error):
                     self._close_idle()
                     if places.answered < began:  # or each request in the queue would wait for its own time-out, in turn
                         places.dismiss()
+                        if places is self.calls:
+                            self.combiner.dismiss()
                 raise
             places.answered = time.monotonic()
             if connection.is_open():
@@ -122,10 +128,6 @@ class Pool:
         self.token.close()
         self.route.close()
         await asyncio.sleep(0)  # a transport closes its socket in the loop's next turn
-
-    async def _exchange(self, connection: Connection, request: Request) -> Answer:
-        token = self.endpoint.token if self.endpoint.token_file is None else await self.token.call()
-        return await connection.exchange(request, token)
 
     def _close_idle(self) -> None:
         while self.idle:

@@ -14,6 +14,7 @@ from typing import Any, cast
 
 from . import _isolation, _tracing
 from ._handler import CANCELED, Answer, Canceled, Failure, RunningJob, Snooze, answer_to_error, answer_to_result, running
+from ._span import span
 
 Hook = Callable[[RunningJob], AbstractContextManager[object]]
 
@@ -34,7 +35,7 @@ class Call:
         if self._outermost and (scope := _isolation.begin_job()):
             self._enter(scope)
         if self._outermost and _tracing.is_loaded():
-            self._enter(_tracing.span(self._job))
+            self._enter(span(self._job))
         if self._around:
             self._enter(self._around(self._job))
 

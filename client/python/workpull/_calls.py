@@ -39,6 +39,7 @@ class Pause:
     between_polls: bool = False  # it may end when the call can have its request held
 
 
+Outcome = Answer | dict[str, Any] | Exception | None  # of a step
 Steps = Generator[Request | Pause, Any, _T]
 # The items of a page, and the argument after of the next page. That is empty for the first page, and after the last.
 Page = Steps[tuple[list[_T], str]]
@@ -48,7 +49,7 @@ def counted_states(selection: Mapping[str, str]) -> list[str]:
     return list((Counts if selection.keys() - {"state"} == {"tag"} else Held).__annotations__)
 
 
-def advance(steps: Steps[Any], outcome: Answer | Exception | None) -> Request | Pause:
+def advance(steps: Steps[Any], outcome: Outcome) -> Request | Pause:
     """Give a call the outcome of its last step, and return the next. StopIteration has the call's value."""
     return steps.throw(outcome) if isinstance(outcome, Exception) else steps.send(outcome)
 
@@ -62,18 +63,21 @@ class Calls:
             raise ValueError("retry_for must be 0 or more, and request_timeout more than 0")
 
     def submit(self, job: Job) -> Steps[Receipt]:
-        new, trace = Submission(job), current_trace()
+        new, retry = Submission(job, current_trace()), _Retry(self.retry_for)
 
         def attempt() -> Steps[Receipt]:
             # A frozen process, or a proxy before a lost pod, keeps its connection alive.
             early = not new.in_doubt and len(new.body) < SLOW_TRANSFER and self.retry_for > _FIRST_TIMEOUT
             path, timeout = "/v1/jobs?id=" + quote(new.id, safe=""), _FIRST_TIMEOUT if early else math.inf
-            answer = yield from _send(Request("POST", path, new.body, new.headers() | trace, timeout), [new])
+            request = Request("POST", path, new.body, new.headers(), timeout, job=None if retry.failures else new)
+            answer: Answer | dict[str, Any] = yield from _send(request, [new])
+            if isinstance(answer, dict):  # the reply of a batch that has accepted the job
+                return new.receipt(answer)
             new.in_doubt |= answer.status >= 500
             return new.receipt(answer.job(new.id))
 
         try:
-            return (yield from _Retry(self.retry_for).run(attempt))
+            return (yield from retry.run(attempt))
         except WorkpullError as error:
             if isinstance(error, UnavailableError):
                 _add_text(error, f"job {new.id!r} may or may not be accepted")
@@ -297,7 +301,7 @@ def _send(request: Request, carries: Iterable[Submission] = ()) -> Steps[Answer]
                 new.in_doubt = True
             if not request.reused or request.received or isinstance(error, TimeoutError):
                 raise Temporary(error if isinstance(error, OSError) else WorkpullError("the answer is incomplete")) from None
-            request = replace(request, fresh=True, reused=False)  # the server closed the idle connection while the request was on its way
+            request = replace(request, fresh=True, reused=False, job=None)  # the server closed the idle connection during the request
 
 
 def _send_batch(lines: dict[Submission, bytes], trace: dict[str, str], retry: _Retry) -> Steps[None]:

@@ -9,8 +9,7 @@ from datetime import datetime, timedelta
 from functools import partial
 from typing import TypeVar, cast
 
-from ._answer import Answer
-from ._calls import Calls, Page, Pause, Steps, advance
+from ._calls import Calls, Outcome, Page, Pause, Steps, advance
 from ._request import Endpoint
 from ._transport import Transport
 from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Status
@@ -130,7 +129,7 @@ class Client:
                 return
 
     def _run(self, steps: Steps[_T]) -> _T:
-        outcome: Answer | Exception | None = None
+        outcome: Outcome = None
         while True:
             try:
                 step, outcome = advance(steps, outcome), None

@@ -12,6 +12,7 @@ from contextlib import ExitStack, suppress
 from typing import TypeVar
 
 INTERVAL = 1  # seconds between two attempts to connect, and between two looks at a connection
+READ_SIZE = 120 << 10  # bytes; glibc would map and unmap a larger buffer for each read
 _PEER_SILENCE = 4000  # milliseconds
 # These find a lost peer after 2 s + 3 * 1 s, but only while all sent bytes are acknowledged. TCP_KEEPALIVE is the name on macOS.
 _TCP_OPTIONS = {"TCP_NODELAY": 1, "TCP_KEEPIDLE": 2, "TCP_KEEPALIVE": 2, "TCP_KEEPINTVL": 1, "TCP_KEEPCNT": 3}
@@ -62,6 +63,12 @@ def configure(sock: socket.socket) -> None:
     sock.setblocking(False)
 
 
+def limit_reads(transport: object) -> None:
+    """Make a transport of asyncio read READ_SIZE at a time. Those of other loops have no such attribute, and keep their buffers."""
+    if hasattr(transport, "max_size"):
+        transport.max_size = READ_SIZE
+
+
 class Watch:
     """Takes a peer for lost if an acknowledgement is overdue at two looks in a row.
 
@@ -82,7 +89,8 @@ def watched(sock: socket.socket, operation: Callable[[socket.socket], _T], timeo
     """Wait for an operation. Raise TimeoutError also if the peer is lost."""
     deadline, watch = time.monotonic() + timeout, Watch()
     while (left := deadline - time.monotonic()) > 0:
-        sock.settimeout(min(left, INTERVAL))
+        if sock.gettimeout() != (seconds := min(left, INTERVAL)):  # setting it is a system call
+            sock.settimeout(seconds)
         try:
             return operation(sock)
         except TimeoutError as error:

@@ -6,18 +6,17 @@ import dataclasses
 import json
 import math
 import re
+import sys
 from collections import Counter, deque
 from collections.abc import Callable, Mapping, Set, ValuesView
-from datetime import date, time, timedelta
-from decimal import Decimal
+from datetime import date, datetime, time, timedelta
 from enum import Enum
-from pathlib import PurePath
 from types import CoroutineType
 from typing import Any
-from uuid import UUID
 
 _KEY_OF_ANOTHER_TYPE = re.compile(r'"(?:-?\d[\d.e+-]*|true|false|null)":')
 _MASK = '"**********"'  # what pydantic writes for a secret
+_WRITTEN_AS_TEXT = ("uuid", "UUID"), ("decimal", "Decimal"), ("pathlib", "PurePath")  # by name, because their modules are slow to import
 
 
 class NotAwaited(TypeError):
@@ -45,7 +44,7 @@ class _Encoder:
                 text = self._encode(value)
             except (TypeError, ValueError):  # the module json has no hook for keys or for NaN
                 text = self._encode(self._converted(value))
-            if _KEY_OF_ANOTHER_TYPE.search(text):
+            if _KEY_OF_ANOTHER_TYPE.search(text, 0, text.rfind(":") + 1):
                 _check_keys(text)
         except RecursionError:
             raise ValueError("the value is nested too deeply, or contains itself") from None
@@ -100,6 +99,8 @@ _RESULTS = _Encoder(lambda model: model.model_dump(mode="json"), nan_is_null=Tru
 
 def _plain(value: Any) -> object:
     """Convert a value that the module json does not know."""
+    if type(value) is datetime:  # the most common one; subclasses, such as that of pandas, are looked at below
+        return value.isoformat()
     if not isinstance(value, type):
         if dataclasses.is_dataclass(value):
             return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
@@ -116,7 +117,7 @@ def _plain(value: Any) -> object:
         return value.isoformat()
     if isinstance(value, timedelta):
         return _duration(value // timedelta(microseconds=1) * 1000 + getattr(value, "nanoseconds", 0))
-    if isinstance(value, (Decimal, PurePath, UUID)):
+    if any(isinstance(value, getattr(sys.modules.get(module), name, ())) for module, name in _WRITTEN_AS_TEXT):
         return str(value)
     if isinstance(value, Enum):
         return value.value

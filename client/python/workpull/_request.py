@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from urllib.parse import quote, urlsplit
 
 from ._arguments import check_headers, check_value
+from ._submission import Submission
 from ._token import parse_token, read_token
 from ._types import WorkpullError
 
@@ -19,7 +20,7 @@ MAX_ANSWER = 64 << 20
 SLOW_TRANSFER = 32 << 10  # bytes that add a second to a request's time
 
 
-@dataclass(repr=False)
+@dataclass(repr=False, slots=True)
 class Request:
     """One request. Its transport notes here how far it has come."""
 
@@ -30,6 +31,7 @@ class Request:
     timeout: float = math.inf  # seconds, if less than the client's request_timeout
     limit: float = math.inf  # the monotonic time at which the whole call ends
     fresh: bool = False  # it needs a new connection
+    job: Submission | None = None  # the one that it submits, if a batch may carry that instead
 
     reused: bool = False  # its connection has served an earlier request
     received: int = 0  # bytes of the answer

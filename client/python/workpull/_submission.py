@@ -3,9 +3,9 @@
 import base64
 import copy
 import dataclasses
+import os
 import re
 import time
-import uuid
 from collections.abc import Iterator, Mapping
 from datetime import datetime, timedelta
 from typing import Any
@@ -21,7 +21,7 @@ _NOT_IN_ENTRY = {"id": "each run gets its own", "run_at": "cron or every gives t
 class Submission:
     """A checked and encoded job, and what a call has learned about it."""
 
-    def __init__(self, job: Job) -> None:
+    def __init__(self, job: Job, trace: dict[str, str] | None = None) -> None:
         if not isinstance(job, Job):
             raise TypeError(f"a job must be a workpull.Job, not {type(job).__name__}")
         if (job.json is ...) == (job.body is None):
@@ -52,22 +52,26 @@ class Submission:
             "after": None if job.after is None else check_value("after", job.after),
         }
         self.options: dict[str, Any] = {name: value for name, value in options.items() if value is not None}
+        self.trace = trace or {}  # the headers of the caller's span
         self.in_doubt = False  # an earlier request may have created the job
         self.outcome: Receipt | WorkpullError | None = None
 
     def headers(self) -> dict[str, str]:
         headers = {"workpull-" + re.sub("(?=[A-Z])", "-", name).lower(): str(value) for name, value in self.options.items()}
         headers |= {"workpull-header-" + name: value for name, value in self.header.items()}
-        return headers | ({"content-type": self.content_type} if self.content_type else {})
+        if self.content_type:
+            headers["content-type"] = self.content_type
+        return headers | self.trace
 
     def line(self) -> bytes:
         return self.encoded({"id": self.id})
 
     def encoded(self, own: Mapping[str, str]) -> bytes:
         """Return one line of JSON with the job's body, headers and options, and with some further fields."""
-        body = base64.b64encode(self.body) if self.kind == "base64" else self.body
-        fields = encode({**own, "contentType": self.content_type, "header": self.header, **self.options})
-        return b'%s,"%s":%s}\n' % (fields[:-1], self.kind.encode(), body if self.kind == "json" else encode(body.decode()))
+        fields = encode({**own, "contentType": self.content_type, "header": self.header, **self.options})[:-1]
+        if self.kind == "base64":
+            return b'%s,"base64":"%s"}\n' % (fields, base64.b64encode(self.body))
+        return b'%s,"%s":%s}\n' % (fields, self.kind.encode(), self.body if self.kind == "json" else encode(self.body.decode()))
 
     def receipt(self, reply: Mapping[str, Any]) -> Receipt:
         if reply.get("known") and not reply.get("sameBody"):  # a producer accepts other work until it is upgraded
@@ -156,5 +160,6 @@ def with_body(job: Job) -> Job:
 
 def new_job_id() -> str:
     """Returns a UUID of version 7. It begins with the time, which keeps the queue's index fast."""
-    now = f"{time.time_ns() // 1_000_000:012x}"
-    return f"{now[:8]}-{now[8:]}-7{str(uuid.uuid4())[15:]}"
+    now, rest = f"{time.time_ns() // 1_000_000:012x}", os.urandom(10)
+    digits = rest.hex()
+    return f"{now[:8]}-{now[8:]}-7{digits[:3]}-{'89ab'[rest[9] % 4]}{digits[3:6]}-{digits[6:18]}"
