@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import http.client
 import importlib
 import logging
 import multiprocessing
+import os
+import socket
 import subprocess
 import sys
 import tempfile
@@ -94,6 +97,82 @@ class RunTest(unittest.TestCase):
         self.addCleanup(logging.getLogger("workpull").removeFilter, exhausted)
         outcome = testing.run(exhausted, RunningJob())
         self.assertEqual((outcome.state, outcome.reason), ("failed", "the handler raised an exception that cannot be logged"))
+
+
+WORKER = """
+import asyncio, socket, sys, threading, time, workpull
+from workpull import _handler_http, _handler_loan, _serve
+
+def note_reader(connection, data, receive=_handler_http.Connection.data_received):
+    global reader
+    reader = threading.current_thread().name
+    receive(connection, data)
+
+def hang(job):
+    print("hanging", flush=True)
+    time.sleep(3600)
+
+async def leave_a_task(job):
+    global left
+    left = asyncio.create_task(asyncio.Event().wait())
+
+_handler_http.Connection.data_received, _handler_loan._TERM = note_reader, float(sys.argv[1])
+_serve._listen = lambda: socket.socket(fileno=int(sys.argv[2]))
+workpull.serve(workpull.by_kind({"reader": lambda job: reader, "echo": lambda job: job.body, "hang": hang, "leave": leave_a_task,
+                                 "await": lambda job: asyncio.sleep(0.001, "awaited")}))
+"""
+
+
+class LoanTest(unittest.TestCase):
+    """With a term of an hour, a test hangs unless the handler's thread wakes the loop for the work that needs it."""
+
+    def start(self, term: float) -> None:
+        variables = {**os.environ, "WORKPULL_CONCURRENCY": "1", "PYTHONPATH": os.pathsep.join(sys.path)}
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            self.agent = http.client.HTTPConnection(*listener.getsockname(), timeout=120)
+            self.worker = subprocess.Popen([sys.executable, "-c", WORKER, str(term), str(listener.fileno())], env=variables,
+                                           pass_fds=[listener.fileno()], stdout=subprocess.PIPE, text=True)
+        self.addCleanup(self.worker.communicate)
+        self.addCleanup(self.worker.kill)
+        self.addCleanup(self.agent.close)
+        self.connect()
+
+    def connect(self) -> None:
+        self.agent.close()
+        self.agent.request("GET", "/")  # or the first job would get an answer with the status 102 first
+        self.agent.getresponse().read()
+
+    def ask(self, kind: str, body: bytes = b"") -> bytes:
+        self.agent.request("POST", "/", body, {"Workpull-Header-Kind": kind})
+        return self.agent.getresponse().read()
+
+    def test_the_thread_reads_jobs_until_one_needs_the_loop(self) -> None:
+        def readers() -> list[bytes]:
+            return [self.ask("reader") for _ in range(3)]
+
+        self.start(3600)
+        lent, large = [b"workpull", b"MainThread", b"MainThread"], os.urandom(16 << 20)
+        self.assertEqual(readers(), lent)
+        self.assertEqual(self.ask("await"), b"awaited")
+        self.assertEqual(readers(), lent)
+        self.assertTrue(self.ask("echo", large) == large)
+        self.connect()
+        self.assertEqual(readers(), lent)
+        self.ask("leave")
+        self.assertEqual(readers(), [b"workpull"] * 3)
+
+    def test_a_job_that_outlasts_the_term_is_canceled_and_sigterm_is_noticed(self) -> None:
+        self.start(0.1)
+        self.ask("reader")
+        self.agent.request("POST", "/", b"", {"Workpull-Header-Kind": "hang"})
+        assert self.worker.stdout
+        self.assertEqual(self.worker.stdout.readline(), "hanging\n")
+        self.agent.sock.shutdown(socket.SHUT_WR)
+        self.assertEqual(self.agent.getresponse().read(), b"the job is canceled")
+        self.connect()
+        self.ask("reader")
+        self.worker.terminate()
+        self.assertEqual(self.worker.wait(120), 0)
 
 
 class SlowPath:

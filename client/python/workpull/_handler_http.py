@@ -7,6 +7,7 @@ from functools import partial
 from http import HTTPStatus
 from typing import Protocol, cast
 
+from ._connection import limit_reads
 from ._handler import Answer, RunningJob
 from ._handler_progress import ProgressBuffer
 
@@ -40,6 +41,7 @@ class Connection(asyncio.Protocol):
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self.transport = cast(asyncio.Transport, transport)
         self._loop = asyncio.get_running_loop()
+        limit_reads(transport)
         self._owner.opened(self)
 
     def data_received(self, data: bytes) -> None:
@@ -104,6 +106,10 @@ class Connection(asyncio.Protocol):
         self.transport.write(head.encode() + b"\r\n" + answer.body)
         if self._last:
             self.transport.close()
+
+    def is_idle(self) -> bool:
+        """Whether the last answer is sent in full, and another request may come."""
+        return not (self._busy or self.transport.is_closing() or self.transport.get_write_buffer_size())
 
     def close_when_idle(self) -> None:
         self._last = True

@@ -12,6 +12,7 @@ import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
+from functools import partial
 from queue import SimpleQueue
 from types import FrameType
 from typing import Any, TypeVar, cast
@@ -19,7 +20,9 @@ from typing import Any, TypeVar, cast
 from . import _databases, _isolation, _log_thread, _spawning, _stacks
 from ._call import Call, Hook, await_out, in_context, run_out
 from ._children import Children, owner
-from ._handler import CANCELED, Answer, Canceled, Handler, RunningJob
+from ._handler import CANCELED, Answer, Canceled, Handler, RunningJob, answer_to_error
+from ._handler_http import Connection
+from ._handler_loan import Loan
 from ._interruption import may_interrupt
 from ._kinds import async_kinds, is_async
 
@@ -37,7 +40,7 @@ _offloaded: contextvars.ContextVar[set[Future[Any]]] = contextvars.ContextVar("w
 
 
 class Runner:
-    """Runs the jobs of one handler. Only work is called outside the event loop."""
+    """Runs the jobs of one handler. Only work is called outside the event loop, unless a Loan has stopped that."""
 
     def __init__(self, handler: Handler, around: Hook | None, loop: asyncio.AbstractEventLoop, concurrency: int) -> None:
         self.handler, self.loop, self._around = handler, loop, around
@@ -47,29 +50,39 @@ class Runner:
         self._queue: SimpleQueue[Run | None] = SimpleQueue()
         self._threads = self._calls = 0
         self._on_main: Run | None = None
+        self._loan: Loan | None = None
         self._runs: set[Run] = set()
         loop.set_default_executor(_Executor(concurrency + 32))
         _spawning.install()
         _isolation.keep_loops_by_greenlet()
 
-    def start(self, job: RunningJob, ended: Callable[[Answer, bool], None]) -> Run:
-        """Start a job. When its handler has stopped, ended gets the answer, and whether no cancellation has affected that."""
+    def new_run(self, job: RunningJob, ended: Callable[[Answer, bool], None]) -> Run:
+        """When the job's handler has stopped, ended gets the answer, and whether no cancellation has affected that."""
         _isolation.keep_clients_apart()
-        run = Run(job, self._around, self._context.copy(), self.loop, ended, self._runs)
-        if self.is_async or job.headers.get("kind") in self._async_kinds:
-            run.start_task(self.handler)
-        else:
-            if self._calls == self._threads:  # threads are kept, and so are their database connections
-                _isolation.start_daemon(f"workpull-{self._threads}", self.work)
-                self._threads += 1
-            self._calls += 1
-            self._queue.put(run)
-        self._runs.add(run)
+        self._runs.add(run := Run(job, self._around, self._context.copy(), self.loop, ended, self._runs))
         return run
+
+    def start(self, run: Run, connection: Connection) -> None:
+        """Start a job. It may have ended when this returns."""
+        if self.is_async or run.job.headers.get("kind") in self._async_kinds:
+            return run.start_task(self.handler)
+        if self._calls == self._threads:  # threads are kept, and so are their database connections
+            try:
+                _isolation.start_daemon(f"workpull-{self._threads}", self.work)
+            except RuntimeError as error:  # the system allows no more threads
+                return run.finish(answer_to_error(run.job, error))
+            self._threads += 1
+        self._calls += 1
+        if self._loan:
+            self._loan.lend(connection, partial(self._queue.put, run))
+        else:
+            self._queue.put(run)
 
     def use_main_thread(self) -> None:
         """Count the main thread, which must then call work. Only there does a signal interrupt a blocking call."""
         self._threads += 1
+        if Loan.is_possible(self.loop):
+            self._loan = Loan(self.loop, lambda: self._calls > 0)
         signal.signal(signal.SIGURG, lambda _, frame: self._on_main.raise_if_due(frame) if self._on_main else None)
 
     def work(self) -> None:
@@ -83,9 +96,11 @@ class Runner:
             with suppress(Canceled):  # it can arrive just after the handler has raised another exception
                 outcome = run.context.run(run.call, self.handler)
             _databases.close_connections(every=run.canceled)
-            with suppress(RuntimeError):  # the loop is closed
-                self.loop.call_soon_threadsafe(self._returned, run, outcome)
-            del run, outcome  # an idle thread keeps no body
+            returned = partial(self._returned, run, outcome)
+            if not (self._loan and self._loan.use(returned)):
+                with suppress(RuntimeError):  # the loop is closed
+                    self.loop.call_soon_threadsafe(returned)
+            del run, outcome, returned  # an idle thread keeps no body
 
     def _returned(self, run: Run, outcome: Answer | Awaitable[object]) -> None:
         self._calls -= 1

@@ -15,7 +15,7 @@ from functools import partial
 from typing import Any
 
 from ._call import Hook
-from ._handler import Answer, RunningJob, answer_to_error
+from ._handler import Answer, RunningJob
 from ._handler_http import Connection
 from ._handler_run import Run, Runner
 from ._isolation import start_daemon
@@ -150,11 +150,9 @@ class _Server:
             return connection.answer(Answer(503, b"the handlers of earlier jobs have not stopped", retry_after=1))
         if job.id and job.id in self._ids:
             return connection.answer(Answer(429, b"an earlier run of the job has not stopped", retry_after=1))
-        try:
-            self._runs[connection] = self.runner.start(job, partial(self._ended, connection))
-        except RuntimeError as error:  # the system allows no more threads
-            return connection.answer(answer_to_error(job, error))
+        self._runs[connection] = run = self.runner.new_run(job, partial(self._ended, connection))
         self._ids.add(job.id)
+        self.runner.start(run, connection)
 
     def _ended(self, connection: Connection, answer: Answer, uninterrupted: bool) -> None:
         self._ids.discard(self._runs.pop(connection).job.id)
