@@ -33,7 +33,8 @@ def close_connections(every: bool = False) -> None:
                 watch.pass_to(None)
             if connection.connection is not None and (every or connection.in_atomic_block):
                 _discard(db.connections, connection)
-        db.close_old_connections()
+            else:
+                connection.close_if_unusable_or_obsolete()
     except Exception:
         _log.warning("a database connection of Django cannot be closed", exc_info=True)
 

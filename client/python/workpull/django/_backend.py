@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import functools
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import timedelta
@@ -70,15 +69,15 @@ class Backend(BaseTaskBackend):
 
     def enqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
         result = _results.new(task, _results.new_id(task), args, kwargs)
-        job = self._job_of(task, result.args, result.kwargs)
-        self.client(task.queue_name).submit(dataclasses.replace(job, id=result.id))
+        job = self._job_of(task, result.args, result.kwargs, id=result.id)
+        self.client(task.queue_name).submit(job)
         task_enqueued.send(type(self), task_result=result)
         return result
 
     def schedule(self, name: str, task: Any, args: Sequence[Any] = (), kwargs: Mapping[str, Any] | None = None, *, cron: str | None = None,
                  every: float | timedelta | None = None, time_zone: str | None = None, deadline: timedelta | None = None) -> Periodic:
         """Run a task periodically, as Client.schedule does with a job."""
-        job = dataclasses.replace(self._job_of(task, normalize_json(list(args)), normalize_json(dict(kwargs or {}))), deadline=deadline)
+        job = self._job_of(task, normalize_json(list(args)), normalize_json(dict(kwargs or {})), deadline=deadline)
         return self.client(task.queue_name).schedule(name, job, cron=cron, every=every, time_zone=time_zone)
 
     def unschedule(self, name: str) -> None:
@@ -112,7 +111,7 @@ class Backend(BaseTaskBackend):
         """Return the client of a queue's Producer, for calls such as count and run_periodic."""
         return self._clients[None if None in self._clients else queue_name]
 
-    def _job_of(self, task: Any, args: Any, kwargs: Any) -> Job:
+    def _job_of(self, task: Any, args: Any, kwargs: Any, **options: Any) -> Job:
         self.validate_task(task)
         if _declared.find(task.module_path).func is not task.func:
             raise _declared.ambiguous(task.module_path)
@@ -120,7 +119,7 @@ class Backend(BaseTaskBackend):
         queue = {} if task.queue_name == DEFAULT_TASK_QUEUE_NAME else {"django-queue": task.queue_name}
         return Job(json={"args": args, "kwargs": kwargs, **_results.settings_of(task)}, headers={"kind": task.module_path} | queue,
                    run_at=task.run_after and task.run_after.astimezone(),
-                   priority="high" if task.priority > 0 else "low" if task.priority < 0 else None, **options_of(task))
+                   priority="high" if task.priority > 0 else "low" if task.priority < 0 else None, **options_of(task), **options)
 
     def _task_of(self, client: Client, id: str, kind: str | None) -> Any:
         """Find a task by its job's kind. After a restart, a producer knows the kind of a finished run only from its entry."""

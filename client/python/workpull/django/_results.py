@@ -14,7 +14,7 @@ from django.conf import settings
 from django.tasks import TaskResult, TaskResultStatus
 from django.tasks.base import TaskError
 
-from .. import _json
+from .. import _json, _types
 from .._client import Client
 from .._handler import due_time
 from .._mask import mask
@@ -86,8 +86,10 @@ def settings_of(task: Any) -> dict[str, Any]:
 
 def with_settings(task: Any, sent: dict[str, Any], backend: str) -> Any:
     """Undo settings_of."""
-    run_after = _time(sent.get("run_after"))
-    return task.using(backend=backend, priority=sent.get("priority"), queue_name=sent.get("queue_name"), run_after=run_after)
+    given = {"backend": backend, "priority": sent.get("priority"), "queue_name": sent.get("queue_name"),
+             "run_after": _time(sent.get("run_after"))}
+    changes = {name: value for name, value in given.items() if value is not None and value != getattr(task, name)}
+    return task.using(**changes) if changes else task  # a copy is validated again, which takes longer than a short task
 
 
 def error_of(error: BaseException) -> Any:
@@ -102,12 +104,12 @@ def reason_of(error: BaseException) -> str:
     return f"{described.exception_class_path}: {mask(summary)[:200]}\n{described.traceback}"
 
 
-def stored(result: Any) -> dict[str, Any]:
+def stored(result: Any) -> _types.Result:
     """Return the job's result for a task that has returned."""
     kept = {"return_value": result._return_value, "errors": result.errors, "worker_ids": result.worker_ids,
             "started_at": result.started_at.astimezone(), "finished_at": result.finished_at.astimezone(), **settings_of(result.task)}
-    whole = kept | {"args": result.args, "kwargs": result.kwargs}
-    return whole if len(_json.encode_result(whole)) <= _MAX_WITH_ARGUMENTS else kept
+    whole = _json.encode_result(kept | {"args": result.args, "kwargs": result.kwargs})
+    return _types.Result(body=whole if len(whole) <= _MAX_WITH_ARGUMENTS else _json.encode_result(kept), content_type="application/json")
 
 
 def of_job(task: Any, info: JobInfo, client: Client) -> Any:
