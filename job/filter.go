@@ -70,7 +70,7 @@ func (f *Filter) Validate() error {
 func (f *Filter) Matches(j *Info) bool {
 	return (f.State == "" || j.State == f.State) && strings.HasPrefix(j.ID, f.Prefix) && (f.Group == "" || j.Group == f.Group) &&
 		(f.Tag == "" || j.Tag == f.Tag) && (f.Kind == "" || j.Kind == f.Kind) && (f.Lane == "" || cmp.Or(j.Lane, DefaultLane) == f.Lane) &&
-		reasonHas(j.Reason, f.Reason) && (f.Pattern == "" || j.Pattern() == f.Pattern) &&
+		reasonHas(j.Reason, f.Reason) && (f.Pattern == "" || j.hasPattern(f.Pattern)) &&
 		(f.Until.IsZero() || !j.LastFailure().After(f.Until))
 }
 

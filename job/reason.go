@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 )
 
 // Reasons is the answer of GET /v1/reasons.
@@ -53,22 +54,29 @@ var beforeCode = []string{"answered", "code", "errno", "error", "http", "respond
 // job. A * replaces the job's id, mail addresses, and every word that has a digit. A number of up to
 // three digits stays after a word such as "status" or "code", and so does a status code at the
 // beginning. Jobs in other states have the empty pattern.
-func (j *Info) Pattern() string {
+func (j *Info) Pattern() string { return string(j.AppendPattern(make([]byte, 0, len(j.Reason)))) }
+
+// AppendPattern appends the job's Pattern to a buffer, and returns the result.
+func (j *Info) AppendPattern(pattern []byte) []byte {
 	if j.State != Delayed && j.State != Dead {
-		return ""
+		return pattern
 	}
-	reason := strings.Join(strings.Fields(j.Reason), " ")
-	if reason == "" {
-		return NoReason
+	rest, start, before := strings.TrimSpace(j.Reason), len(pattern), ""
+	if rest == "" {
+		return append(pattern, NoReason...)
 	}
-	pattern, before := make([]byte, 0, len(reason)), ""
-	for rest := reason; rest != ""; {
+	if strings.ContainsFunc(j.ID, unicode.IsSpace) { // any white space may stand between the words of the id
+		rest = strings.Join(strings.Fields(rest), " ")
+	}
+	for rest != "" {
 		token, varies := nextToken(rest, j.ID)
-		rest = rest[len(token):]
+		if rest = rest[len(token):]; token == "" {
+			token, rest = " ", strings.TrimLeftFunc(rest, unicode.IsSpace)
+		}
 		switch n := len(pattern); {
 		case !varies || isCode(token, before, rest):
 			pattern = append(pattern, token...)
-		case n > 1 && pattern[n-2] == '*' && strings.IndexByte(":,/", pattern[n-1]) >= 0: // as in 10.0.0.7:25
+		case n > start+1 && pattern[n-2] == '*' && strings.IndexByte(":,/", pattern[n-1]) >= 0: // as in 10.0.0.7:25
 			pattern = pattern[:n-1]
 		default:
 			pattern = append(pattern, '*')
@@ -77,7 +85,12 @@ func (j *Info) Pattern() string {
 			before = token
 		}
 	}
-	return string(pattern)
+	return pattern
+}
+
+// hasPattern reports whether the job has a pattern. It allocates nothing for a reason of up to 1 KiB.
+func (j *Info) hasPattern(pattern string) bool {
+	return string(j.AppendPattern(make([]byte, 0, 1<<10))) == pattern
 }
 
 // isCode reports whether a token between another token and the rest of a reason is a status code or an exit code.
@@ -88,29 +101,38 @@ func isCode(token, before, rest string) bool {
 	if before == "" {
 		return len(token) == 3 && (rest == "" || rest[0] == ':')
 	}
-	return slices.Contains(beforeCode, strings.ToLower(before))
+	return slices.ContainsFunc(beforeCode, func(w string) bool { return strings.EqualFold(w, before) })
 }
 
-// nextToken returns the id, the word or the other byte at the beginning of a text.
+// nextToken returns the id, the word or the other byte at the beginning of a text. It returns "" for white space.
 func nextToken(text, id string) (token string, varies bool) {
-	if after, ok := strings.CutPrefix(text, id); ok && len(id) >= minID && word(after) == "" {
-		return id, true
-	}
-	if token = word(text); token == "" {
-		return text[:1], false
-	}
-	return token, strings.ContainsAny(token, "0123456789@")
-}
-
-// word returns the letters, digits and joining marks at the beginning of a text. It begins and ends with no mark.
-func word(text string) string {
-	end := 0
-	for i, r := range text {
-		if unicode.IsLetter(r) || unicode.IsDigit(r) {
-			end = i + len(string(r))
-		} else if end == 0 || !strings.ContainsRune("-_.+@", r) {
-			break
+	if len(id) >= minID && text[0] == id[0] && strings.HasPrefix(text, id) {
+		if next, _ := word(text[len(id):]); next == "" {
+			return id, true
 		}
 	}
-	return text[:end]
+	switch r, _ := utf8.DecodeRuneInString(text); {
+	case unicode.IsSpace(r):
+		return "", false
+	case unicode.IsLetter(r) || unicode.IsDigit(r):
+		return word(text)
+	}
+	return text[:1], false
+}
+
+// word returns the letters, digits and joining marks at the beginning of a text. It begins and ends with no mark. It
+// varies if it has an ASCII digit or an @.
+func word(text string) (_ string, varies bool) {
+	end, address := 0, false
+	for i, r := range text {
+		switch {
+		case unicode.IsLetter(r) || unicode.IsDigit(r):
+			end, varies = i+utf8.RuneLen(r), varies || address || '0' <= r && r <= '9'
+		case end == 0 || r != '-' && r != '_' && r != '.' && r != '+' && r != '@':
+			return text[:end], varies
+		case r == '@':
+			address = true
+		}
+	}
+	return text[:end], varies
 }

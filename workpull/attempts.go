@@ -4,12 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
 
-	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -131,7 +129,7 @@ func deadLetters(ctx context.Context, producer *actor.PID, limit int) ([]DeadLet
 	if err != nil { // the order may still be under way
 		return nil, 0, err
 	}
-	gone, err := paged.read(ctx, producer, func(i int, failures []FailedAttempt) { letters[i].History = failures })
+	gone, err := paged.read(ctx, producer, nil, func(i int, failures []FailedAttempt) { letters[i].History = failures })
 	for _, j := range gone { // they are no longer dead
 		letters[j.index] = DeadLetter{}
 	}
@@ -145,7 +143,7 @@ func deadLetters(ctx context.Context, producer *actor.PID, limit int) ([]DeadLet
 //
 // With WithReliablePagedFailures, more dead letters fit the memory than redriven jobs. Redrive waits while there is no room.
 func Redrive(ctx context.Context, producer *actor.PID, messageID string) error {
-	return orderDead(ctx, "redrive", producer, messageID, true, (*core.Producer).Redrive)
+	return orderDead(ctx, "redrive", producer, &deadOrder{id: messageID, stays: true})
 }
 
 // RetryFailed ends the wait of every job that has failed and has an attempt left. Call it when new code has replaced the
@@ -167,7 +165,7 @@ func RetryFailed(ctx context.Context, producer *actor.PID) error {
 // Drop forgets a dead letter. It returns ErrNoDeadLetter when there is none
 // under that id. Like Redrive it returns when the queue has stored the change.
 func Drop(ctx context.Context, producer *actor.PID, messageID string) error {
-	return orderDead(ctx, "drop", producer, messageID, false, (*core.Producer).Drop)
+	return orderDead(ctx, "drop", producer, &deadOrder{id: messageID})
 }
 
 // loading reports whether a controller does not know yet what its queue holds.
@@ -176,50 +174,56 @@ func loading(producer *actor.PID, p *core.Producer) bool {
 	return e.spec.producer.Durable && p.Epoch() == 0
 }
 
-// orderDead redrives or drops a dead letter, and returns when the queue has that. A job
-// that was redriven stays, and one that was dropped does not.
-func orderDead(ctx context.Context, what string, producer *actor.PID, id string, stays bool, do func(*core.Producer, time.Duration, string) bool) error {
-	found := false // not to be read after an error: the order may still be under way
-	begun := false
-	var noMemory atomic.Bool
-	var session uint64
-	err := orderUntil(ctx, producer, func(p *core.Producer, now time.Duration) (over bool) {
-		if !begun {
-			if loading(producer, p) {
-				return false
-			}
-			if noMemory.Store(stays && p.LacksMemoryToRedrive(id)); noMemory.Load() {
-				return false
-			}
-			begun, found, session = true, do(p, now, id), p.Session()
-		}
-		switch {
-		case !found:
-			return true
-		case !p.Kept(id):
-			return false
-		case session == p.Session():
-			return true
-		}
-		// The controller began anew with what the queue had. If the queue did not hear of
-		// the order, the job is a dead letter again, or will be one, and the order is
-		// repeated.
-		session = p.Session()
-		if do(p, now, id) {
-			return false
-		}
-		found = stays || p.Job(id) == nil
-		return true
-	})
-	if err == nil && !found {
+// orderDead redrives or drops a dead letter, and returns when the queue has that.
+func orderDead(ctx context.Context, what string, producer *actor.PID, o *deadOrder) error {
+	changed, err := changeAll(ctx, producer, []change{o})
+	if err == nil && changed == 0 {
 		err = ErrNoDeadLetter
-	} else if noMemory.Load() {
-		err = fmt.Errorf("%w: %w", admission.ErrNoMemory, err)
 	}
 	if err != nil {
-		return fmt.Errorf("%s %s: %w", what, id, err)
+		return fmt.Errorf("%s %s: %w", what, o.id, err)
 	}
 	return nil
+}
+
+// deadOrder is the change that redrives or drops a dead letter.
+type deadOrder struct {
+	id      string
+	session uint64
+	stays   bool // a job that was redriven stays, and one that was dropped does not
+	begun   bool
+}
+
+func (o *deadOrder) give(p *core.Producer, now time.Duration) (found bool) {
+	if o.begun, o.session = true, p.Session(); o.stays {
+		return p.Redrive(now, o.id)
+	}
+	return p.Drop(now, o.id)
+}
+
+func (o *deadOrder) advance(p *core.Producer, now time.Duration) changeState {
+	if !o.begun {
+		if o.stays && p.LacksMemoryToRedrive(o.id) {
+			return changeLacksMemory
+		}
+		if !o.give(p, now) {
+			return changeRefused
+		}
+	}
+	switch {
+	case !p.Kept(o.id):
+		return changePending
+	case o.session == p.Session():
+		return changeMade
+	// The controller began anew with what the queue had. If the queue did not hear of
+	// the order, the job is a dead letter again, or will be one, and the order is
+	// repeated.
+	case o.give(p, now):
+		return changePending
+	case o.stays || p.Job(o.id) == nil:
+		return changeMade
+	}
+	return changeRefused
 }
 
 // obey carries out the commands that are not over, and forgets those that are now.

@@ -23,10 +23,8 @@ import (
 // accepted, had ended before, or was confirmed before it could be stopped.
 func Cancel(ctx context.Context, producer *actor.PID, messageID string) (running bool, err error) {
 	c := &cancellation{id: messageID} // not to be read after an error: the order may still be under way
-	err = orderUntil(ctx, producer, func(p *core.Producer, now time.Duration) (over bool) {
-		return !loading(producer, p) && c.advance(p, now)
-	})
-	if err == nil && !c.running && (c.job == nil || !c.job.Dropped()) {
+	changed, err := changeAll(ctx, producer, []change{c})
+	if err == nil && changed == 0 {
 		err = ErrUnknownJob
 	}
 	if err != nil {
@@ -35,25 +33,40 @@ func Cancel(ctx context.Context, producer *actor.PID, messageID string) (running
 	return c.running, nil
 }
 
-// cancellation is one call of Cancel.
+// cancellation is the change that cancels a job.
 type cancellation struct {
 	id      string
 	job     *core.Job // as the controller held it last
 	running bool
 }
 
-// advance reports whether the job has ended, or runs and is stored as canceled. It repeats the
-// order in each turn, because a controller that reloads its queue forgets what was not stored.
-func (c *cancellation) advance(p *core.Producer, now time.Duration) (over bool) {
+// advance is pending until the job has ended, or runs and is stored as canceled. It repeats the
+// order each time, because a controller that reloads its queue forgets what was not stored.
+func (c *cancellation) advance(p *core.Producer, now time.Duration) changeState {
+	if c.job != nil {
+		if state, _ := c.job.State(); state.Finished() { // another job may have its id by now
+			c.running = false
+			return c.result()
+		}
+	}
 	if p.HeldBack(now, c.id) {
-		return false
+		return changePending
 	}
 	if j := p.Cancel(now, c.id); j != nil {
 		c.job = j
 	}
 	j := p.Job(c.id)
-	c.running = j != nil && j.Phase() == core.StateRunning
-	return (j == nil || c.running) && p.Kept(c.id)
+	if c.running = j != nil && j.Phase() == core.StateRunning; j != nil && !c.running || !p.Kept(c.id) {
+		return changePending
+	}
+	return c.result()
+}
+
+func (c *cancellation) result() changeState {
+	if c.running || c.job != nil && c.job.Dropped() {
+		return changeMade
+	}
+	return changeRefused
 }
 
 // Canceled tells the worker actor that the job of its Delivery was canceled. The actor should

@@ -57,6 +57,7 @@
 //   - [List] pages through unfinished jobs, and [CountReasons] groups their failures.
 //   - [Redrive] runs a dead, delayed or scheduled job now, and [RetryFailed] every job that waits for a retry.
 //   - [Cancel] drops a job, or tells its worker to stop it.
+//   - [RedriveAll] and [CancelAll] change the jobs that [Select] has found.
 //   - [Drain] lets a worker finish its running job and leave.
 //   - [Pause] stops a worker from taking jobs until [Resume].
 //   - [Retire] makes a producer stop dispatching jobs to a worker.

@@ -208,7 +208,7 @@ func explain(ctx context.Context, producer *actor.PID, messageID string) (JobSta
 	if err != nil {
 		return JobState{}, err
 	}
-	gone, err := paged.read(ctx, producer, func(_ int, failures []FailedAttempt) { state.History = failures })
+	gone, err := paged.read(ctx, producer, nil, func(_ int, failures []FailedAttempt) { state.History = failures })
 	if len(gone) > 0 {
 		return JobState{}, errFailuresGone
 	}

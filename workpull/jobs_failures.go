@@ -37,9 +37,13 @@ func (all *pagedJobs) note(index int, j *core.Job) {
 	}
 }
 
+// A shortcut may deal with a job by the summary of its progress. It reports false if the job needs all its failures.
+type shortcut func(index int, summary rowSummary) (done bool)
+
 // read calls with for all failures of each job, and returns the jobs whose failures are gone. The queue's watch is not
-// told of an error, which would stop the producer from taking jobs.
-func (all *pagedJobs) read(ctx context.Context, producer *actor.PID, with func(index int, failures []FailedAttempt)) (gone pagedJobs, err error) {
+// told of an error, which would stop the producer from taking jobs. The shortcut may be nil. It gets only the jobs
+// whose last failure is the last that the queue has.
+func (all *pagedJobs) read(ctx context.Context, producer *actor.PID, short shortcut, with func(index int, failures []FailedAttempt)) (gone pagedJobs, err error) {
 	if len(*all) == 0 {
 		return nil, nil
 	}
@@ -50,16 +54,26 @@ func (all *pagedJobs) read(ctx context.Context, producer *actor.PID, with func(i
 	}
 	ctx, cancel := context.WithTimeout(ctx, queueTimeout)
 	defer cancel()
-	err = queue.readProgress(ctx, ids, func(i int, stored *progressValues) {
+	err = queue.readProgress(ctx, ids, func(i int, row progressRow) error {
 		j := (*all)[i]
+		if short != nil && len(j.held) == 0 {
+			if s, ok := row.summary(); ok && s.attempt <= j.attempt && (s.dead || !j.dead) && short(j.index, s) {
+				return nil
+			}
+		}
+		stored, err := row.decode()
+		if err != nil {
+			return err
+		}
 		if len(stored.Failures) == 0 || j.dead && len(j.held) == 0 && stored.Fate != FateDead {
 			gone = append(gone, j)
-			return
+			return nil
 		}
 		if int(stored.Attempt) > j.attempt { // the job has failed again since the turn
 			stored.Failures = slices.DeleteFunc(stored.Failures, func(f FailedAttempt) bool { return f.Attempt >= j.attempt })
 		}
 		with(j.index, queue.joinFailures(stored.Failures, j.held))
+		return nil
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read failures: %w", err)
@@ -89,12 +103,12 @@ func describe(ctx context.Context, producer *actor.PID, ids []string, tries int)
 	if err != nil {
 		return nil, err
 	}
-	return d.jobs, d.addFailures(ctx, producer, tries)
+	return d.jobs, d.addFailures(ctx, producer, nil, tries)
 }
 
 // addFailures completes the descriptions with the paged failures.
-func (d *descriptions) addFailures(ctx context.Context, producer *actor.PID, tries int) error {
-	gone, err := d.paged.read(ctx, producer, func(i int, failures []FailedAttempt) {
+func (d *descriptions) addFailures(ctx context.Context, producer *actor.PID, short shortcut, tries int) error {
+	gone, err := d.paged.read(ctx, producer, short, func(i int, failures []FailedAttempt) {
 		info := &d.jobs[i]
 		info.Failures = slices.Clone(failures[max(0, len(failures)-job.MaxFailures):])
 		if len(failures) > 0 && (info.State == job.Delayed || info.State == job.Dead) {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"hash/fnv"
-	"maps"
 	"math"
 	"slices"
 	"time"
@@ -16,22 +15,8 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-const (
-	// One call examines jobs in at most scanTurns turns, and begins none after scanTime.
-	scanTurns = 100
-	scanTime  = 5 * time.Second
-
-	// All calls for an endpoint share a twentieth of a processor, so that dispatch keeps its rate.
-	// The unit is an estimated microsecond of work.
-	scanRate, scanBurst = 50_000, 100_000
-	turnCost            = 50
-	describeCost        = 2 // of a job
-	readCost            = 2 // of a job with paged failures; a read takes longer, but only one scan reads at a time
-	encodeCost          = 8 // of a job that the caller gets, and probably sends as JSON
-
-	// maxPatterns bounds the memory of CountReasons.
-	maxPatterns = 5000
-)
+// maxPatterns bounds the memory of CountReasons.
+const maxPatterns = 5000
 
 // List returns a page of the unfinished jobs of a producer endpoint, in the order in which they were
 // stored. It examines at most 100,000 jobs, 1,000 in each turn of the controller, and ends after
@@ -53,7 +38,10 @@ func List(ctx context.Context, producer *actor.PID, filter job.Filter) (job.Page
 		return page, nil
 	}
 	jobs := []job.Info{}
-	next, err := scan(ctx, producer, filter, cmp.Or(filter.Limit, job.DefaultLimit), encodeCost, func(j *job.Info) { jobs = append(jobs, *j) })
+	next, err := scan(ctx, producer, filter, visitor{
+		limit: cmp.Or(filter.Limit, job.DefaultLimit), cost: encodeCost, needs: allFailures,
+		visit: func(j *job.Info) { jobs = append(jobs, *j) },
+	})
 	if err != nil {
 		return job.Page{}, fmt.Errorf("list jobs: %w", err)
 	}
@@ -67,131 +55,43 @@ func CountReasons(ctx context.Context, producer *actor.PID, filter job.Filter) (
 	if err != nil {
 		return job.Reasons{}, fmt.Errorf("count reasons: %w", err)
 	}
-	groups, others := map[string]job.Reason{}, 0
-	next, err := scan(ctx, producer, filter, math.MaxInt, 0, func(j *job.Info) {
-		pattern := j.Pattern()
-		switch g := groups[pattern]; {
-		case pattern == "":
-		case g.Count == 0 && len(groups) == maxPatterns:
+	type group struct {
+		job.Reason
+		reason []byte // most jobs replace it
+	}
+	groups, others, pattern := map[string]*group{}, 0, []byte{}
+	next, err := scan(ctx, producer, filter, visitor{limit: math.MaxInt, needs: lastFailure, visit: func(j *job.Info) {
+		pattern = j.AppendPattern(pattern[:0])
+		g := groups[string(pattern)]
+		switch {
+		case len(pattern) == 0:
+			return
+		case g == nil && len(groups) == maxPatterns:
 			others++
-		default:
-			if at := j.LastFailure(); !at.Before(g.Last) {
-				g.Pattern, g.Reason, g.ID, g.Last = pattern, j.Reason, j.ID, at
-			}
-			g.Count++
-			groups[pattern] = g
+			return
+		case g == nil:
+			g = &group{Reason: job.Reason{Pattern: string(pattern)}}
+			groups[g.Pattern] = g
 		}
-	})
+		if at := j.LastFailure(); !at.Before(g.Last) {
+			g.reason, g.ID, g.Last = append(g.reason[:0], j.Reason...), j.ID, at
+		}
+		g.Count++
+	}})
 	if err != nil {
 		return job.Reasons{}, fmt.Errorf("count reasons: %w", err)
 	}
-	all := slices.AppendSeq([]job.Reason{}, maps.Values(groups))
+	all := make([]job.Reason, 0, len(groups))
+	for _, g := range groups {
+		g.Reason.Reason = view(g.reason)
+		all = append(all, g.Reason)
+	}
 	slices.SortFunc(all, func(a, b job.Reason) int { return cmp.Or(b.Count-a.Count, cmp.Compare(a.Pattern, b.Pattern)) })
 	shown := min(len(all), cmp.Or(filter.Limit, job.DefaultLimit))
 	for _, g := range all[shown:] {
 		others += g.Count
 	}
 	return job.Reasons{Reasons: all[:shown], Others: others, Began: began, Next: next}, nil
-}
-
-// scan calls visit for at most limit selected jobs, and returns where the next scan continues.
-func scan(ctx context.Context, producer *actor.PID, filter job.Filter, limit, visitCost int, visit func(*job.Info)) (next string, err error) {
-	e, ok := endpointOf(producer)
-	if !ok {
-		return "", ErrNotEndpoint
-	}
-	if err := filter.Validate(); err != nil {
-		return "", err
-	}
-	for turn, began := 0, time.Now(); turn < scanTurns && limit > 0 && time.Since(began) < scanTime; turn++ {
-		if err := e.scans.WaitN(ctx, turnCost); err != nil {
-			return "", fmt.Errorf("wait for other lists: %w", err)
-		}
-		part, err := query(ctx, producer, func(p *core.Producer, now time.Duration) (part, error) {
-			if filter.State.Finished() {
-				return examineHistory(p, now, filter, limit)
-			}
-			return examine(p, filter, limit)
-		})
-		if err == nil && len(part.paged) > 0 {
-			err = e.completePart(ctx, producer, &part)
-		}
-		if err != nil {
-			return "", err
-		}
-		cost := describeCost*len(part.jobs) + readCost*len(part.paged)
-		for i := range part.jobs { // reasons can be long, so they are compared after the turn
-			j := &part.jobs[i]
-			if ended := j.State == "" || j.State.Finished() && filter.State == ""; ended || !filter.Matches(j) {
-				continue
-			}
-			if limit == 0 {
-				part.rest.After = part.sequences[i] - 1
-				break
-			}
-			visit(j)
-			limit, cost = limit-1, cost+visitCost
-		}
-		e.scans.ReserveN(time.Now(), cost)
-		if filter.After = part.rest.String(); filter.After == "" {
-			break
-		}
-	}
-	return filter.After, nil
-}
-
-// completePart adds the paged failures to a part. Scans take turns at this, because a part can have megabytes of them.
-func (e *endpoint) completePart(ctx context.Context, producer *actor.PID, p *part) error {
-	select {
-	case e.scanReads <- struct{}{}:
-		defer func() { <-e.scanReads }()
-		return p.addFailures(ctx, producer, describeTries)
-	case <-ctx.Done():
-		return fmt.Errorf("wait for other lists: %w", ctx.Err())
-	}
-}
-
-// part is the jobs with a filter's state, prefix, group, tag, kind and lane that one turn has found.
-type part struct {
-	descriptions
-	sequences []uint64 // only of unfinished jobs, whose number can exceed the limit
-	rest      cursor
-}
-
-func examine(p *core.Producer, filter job.Filter, limit int) (part, error) {
-	at, err := parseCursor(filter, firstCursor(p))
-	if err != nil {
-		return part{}, err
-	}
-	if filter.Reason != "" || filter.Pattern != "" || !filter.Until.IsZero() {
-		limit = core.MaxExamined
-	}
-	var found []*core.Job
-	found, at.Span = p.List(at.Span, &filter, limit)
-	result := partOf(p, found)
-	result.rest = at
-	return result, nil
-}
-
-func partOf(p *core.Producer, found []*core.Job) part {
-	result := part{descriptions: descriptions{jobs: make([]job.Info, len(found))}, sequences: make([]uint64, len(found))}
-	for i, j := range found {
-		result.jobs[i], result.sequences[i] = p.Describe(j), j.StoreSequence
-		result.paged.note(i, j)
-	}
-	return result
-}
-
-func examineHistory(p *core.Producer, now time.Duration, filter job.Filter, limit int) (found part, err error) {
-	history := p.Finished()
-	if history == nil {
-		return part{}, &job.FilterError{Problem: fmt.Sprintf("%s jobs are not kept", filter.State), Wanted: "an endpoint with WithReliableHistory"}
-	}
-	if found.rest, err = parseCursor(filter, cursor{Span: core.Span{Last: history.Total()}, session: p.Session()}); err != nil {
-		return part{}, err
-	}
-	found.jobs, found.rest.Span = history.List(p.Origin.Add(now), found.rest.Span, &filter, limit)
-	return found, nil
 }
 
 // cursor is a place in a list.

@@ -136,7 +136,7 @@ type tagPart struct {
 func (e *endpoint) readTag(ctx context.Context, producer *actor.PID, filter job.Filter, whole bool) (tagPart, error) {
 	found, err := query(ctx, producer, func(p *core.Producer, _ time.Duration) (tagPart, error) { return examineTag(p, filter, whole) })
 	if err == nil && len(found.held.paged) > 0 {
-		err = e.completePart(ctx, producer, &found.held)
+		err = e.completePart(ctx, producer, &found.held, nil)
 	}
 	if queue, ok := e.spec.queue.(RecordWorkQueue); ok && err == nil && found.span.After < found.span.Last {
 		if err = found.addStored(ctx, queue, filter.Tag); err == nil && whole {
@@ -182,7 +182,8 @@ func examineTag(p *core.Producer, filter job.Filter, whole bool) (found tagPart,
 	if whole && tagged.Cut {
 		return found, ErrOutcomesGone
 	}
-	found.span, found.held = tagged.Span, partOf(p, tagged.Held)
+	found.span = tagged.Span
+	found.held.describe(p, tagged.Held)
 	for i := range tagged.Kept {
 		o := &tagged.Kept[i]
 		found.members = append(found.members, member{storedOutcome{o.Describe(), o.Result != nil}, o.Sequence, o.Result})

@@ -3,8 +3,6 @@ package workpull
 import (
 	"bytes"
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"sync"
 
@@ -18,6 +16,7 @@ type FailureWorkQueue interface {
 
 	// StoredProgress returns what SaveProgress has last stored of at most MaxPage jobs, in the form of
 	// JobProgress.MarshalJSON. The answer lacks the jobs that are unknown or compacted, or have no progress. It needs no epoch.
+	// Build the answer with NewProgressRows. An answer that was built so is valid only until the context ends.
 	StoredProgress(ctx context.Context, messageIDs []string) (map[string][]byte, error)
 }
 
@@ -134,31 +133,6 @@ func keepFailures(data []byte, n int) ([]byte, bool) {
 	return slices.Concat(data[:first], data[from:]), true
 }
 
-// progressPage is how many jobs' progress is read at once. Each can have 32 reasons of 1 KiB.
-const progressPage = 128
-
-// readProgress calls with for the index and the stored progress of each job. That is empty if the queue has none.
-func (q queueClient) readProgress(ctx context.Context, ids []string, with func(i int, stored *progressValues)) error {
-	i := 0
-	for page := range slices.Chunk(ids, progressPage) {
-		rows, err := q.queue.(FailureWorkQueue).StoredProgress(ctx, page)
-		if err != nil {
-			return err
-		}
-		for _, id := range page {
-			var stored progressValues
-			if row, ok := rows[id]; ok {
-				if err := json.Unmarshal(row, &stored); err != nil {
-					return fmt.Errorf("progress of job %q: %w", id, err)
-				}
-			}
-			with(i, &stored)
-			i++
-		}
-	}
-	return nil
-}
-
 // joinFailures adds the failures that the controller holds to the stored ones. An attempt has one failure, so a stored one
 // is replaced: it was not charged, or an earlier try of the same save has written it.
 func (c clock) joinFailures(stored []FailedAttempt, held []core.Failure) []FailedAttempt {
@@ -191,8 +165,10 @@ func (q queueClient) saveProgress(ctx context.Context, epoch QueueEpoch, saves [
 			ids, paged = append(ids, k.ID), append(paged, i)
 		}
 	}
-	err = q.readProgress(ctx, ids, func(i int, stored *progressValues) {
+	err = q.readProgress(ctx, ids, func(i int, row progressRow) error {
+		stored, err := row.decode()
 		progress[paged[i]].values.Failures = q.joinFailures(stored.Failures, saves[paged[i]].Failures)
+		return err
 	})
 	if err != nil {
 		return err

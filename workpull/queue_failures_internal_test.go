@@ -39,6 +39,36 @@ func FuzzPagedLoad(f *testing.F) {
 	})
 }
 
+// Whatever the texts are, a summary agrees with the decoded progress.
+func FuzzProgressSummary(f *testing.F) {
+	for _, text := range []string{"", `\`, `"}]`, `x,`, `,"time":"`, `","reason":"`, `"}],"fate":"dead"}`, "<\x00\b\n\u2028é\xff😀", `{"attempt":1,"time":"}]`} {
+		f.Add(text, text, true)
+		f.Add(text, "", false)
+		f.Add("", text, false)
+	}
+	f.Fuzz(func(t *testing.T, worker, reason string, dead bool) {
+		if s, ok := progressRow(reason).summary(); ok { // damaged data must cause no panic
+			s.appendReason(nil)
+		}
+		stored := progressValues{Attempt: 19, Deaths: 1, RunAt: time.Unix(5, 0).UTC(), Failures: []FailedAttempt{
+			{Attempt: 1, Worker: reason, Reason: worker}, {Attempt: 2, Worker: worker, Time: time.Unix(7, 8).UTC(), Reason: reason},
+		}}
+		if dead {
+			stored.Fate = FateDead
+		}
+		data, err := JobProgress{"a", stored}.MarshalJSON()
+		require.NoError(t, err)
+		decoded, err := progressRow(data).decode()
+		require.NoError(t, err)
+		s, ok := progressRow(data).summary()
+		require.True(t, ok)
+		require.Equal(t, rowSummary{attempt: 19, dead: dead, failed: decoded.Failures[1].Time, reason: s.reason}, s)
+		plain, ok := s.appendReason(nil)
+		require.True(t, ok)
+		require.Equal(t, decoded.Failures[1].Reason, string(plain))
+	})
+}
+
 func TestARepeatedSaveAddsNoFailureTwice(t *testing.T) {
 	c := clock{time.Now()}
 	first, second := core.Failure{Attempt: 1, Worker: "a", At: 1, Reason: "gone"}, core.Failure{Attempt: 2, Worker: "b", At: 2, Reason: "no"}

@@ -2,6 +2,7 @@ package pebble
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -18,7 +19,7 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 	if err := s.learn(); err != nil {
 		return err
 	}
-	c := change{store: s, cursor: s.cursor, byID: map[string]int{}}
+	c := change{store: s, cursor: s.cursor, jobs: make([]touched, 0, len(progress)), byID: make(map[string]int, len(progress))}
 	scarce := s.look() == nil && s.free.left < s.free.reserve/4*3
 	rows := make([][]byte, len(progress))
 	for i, p := range progress {
@@ -55,21 +56,14 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 	return s.write(b)
 }
 
-// storedProgress returns the rows of the jobs that have progress.
-func (s *store) storedProgress(ids []string) (map[string][]byte, error) {
-	all := make(map[string][]byte, len(ids))
-	for _, id := range ids {
-		s.live.mu.RLock()
-		sequence := s.live.jobs.Get(id).sequence // no row has the 0 of an unknown job
-		s.live.mu.RUnlock()
-		if _, err := s.get(numberKey(tagProgress, sequence), func(row []byte) error {
-			all[id] = bytes.Clone(row)
-			return nil
-		}); err != nil {
-			return nil, fmt.Errorf("job %q: %w", id, err)
+// storedProgress adds the rows of the jobs that have progress to an answer.
+func (s *store) storedProgress(ids []string, answer *workpull.ProgressRows) error {
+	return s.seekEach(tagProgress, ids, func(id string, _ uint64, row []byte) (bool, error) {
+		if row != nil {
+			answer.Add(id, row)
 		}
-	}
-	return all, nil
+		return true, nil
+	})
 }
 
 // payloads are those of stored jobs. They never change, so that this needs
@@ -83,43 +77,59 @@ func (s *store) payloads(epoch workpull.QueueEpoch, ids []string, maxBytes int) 
 }
 
 func (s *store) readPayloads(ids []string, maxBytes int) (all []workpull.ReliablePayload, err error) {
+	err = s.seekEach(tagPayload, ids, func(id string, sequence uint64, row []byte) (bool, error) {
+		if row == nil {
+			return false, fmt.Errorf("job %q is not stored: %w", id, workpull.ErrQueueConflict)
+		}
+		payload, err := decodePayload(row)
+		if err != nil {
+			return false, fmt.Errorf("job %q: %w", id, err)
+		}
+		s.digests.putFrom(sequence, row)
+		all, maxBytes = append(all, payload), maxBytes-payload.Size()
+		return maxBytes > 0, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return all, nil
+}
+
+// seekEach calls with for each job's row of a tag, until it returns false. The row is nil if there is none, and is gone
+// afterwards. The sequences mostly ascend, so that one iterator finds each row near the last.
+func (s *store) seekEach(tag byte, ids []string, with func(id string, sequence uint64, row []byte) (bool, error)) (err error) {
 	sequences := make([]uint64, len(ids))
 	s.live.mu.RLock()
 	for i, id := range ids {
-		sequences[i] = s.live.jobs.Get(id).sequence
+		sequences[i] = s.live.jobs.Get(id).sequence // no row has the 0 of an unknown job
 	}
 	s.live.mu.RUnlock()
-	rows, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{tagPayload}, UpperBound: after(tagPayload)})
+	rows, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{tag}, UpperBound: after(tag)})
 	if err != nil {
-		return nil, fmt.Errorf("read: %w", corrupt(err))
+		return fmt.Errorf("read: %w", corrupt(err))
 	}
 	defer func() {
 		if failed := corrupt(rows.Close()); failed != nil {
-			all, err = nil, fmt.Errorf("read: %w", failed)
+			err = fmt.Errorf("read: %w", failed)
 		}
 	}()
+	key := numberKey(tag, 0)
 	for i, id := range ids {
-		// They mostly ascend, so that each is found near the last.
-		key := numberKey(tagPayload, sequences[i])
-		if sequences[i] == 0 || !rows.SeekGE(key) || !bytes.Equal(rows.Key(), key) {
-			if rows.Error() != nil {
-				return nil, nil // the close tells
+		binary.BigEndian.PutUint64(key[1:], sequences[i])
+		var row []byte
+		if sequences[i] != 0 && rows.SeekGE(key) && bytes.Equal(rows.Key(), key) {
+			if row, err = rows.ValueAndErr(); err != nil {
+				return fmt.Errorf("job %q: %w", id, corrupt(err))
 			}
-			return nil, fmt.Errorf("job %q is not stored: %w", id, workpull.ErrQueueConflict)
+			if row == nil {
+				row = []byte{}
+			}
+		} else if rows.Error() != nil {
+			return nil // the close tells
 		}
-		value, err := rows.ValueAndErr()
-		if err != nil {
-			return nil, fmt.Errorf("job %q: %w", id, corrupt(err))
-		}
-		payload, err := decodePayload(value)
-		if err != nil {
-			return nil, fmt.Errorf("job %q: %w", id, err)
-		}
-		s.digests.putFrom(sequences[i], value)
-		all = append(all, payload)
-		if maxBytes -= payload.Size(); maxBytes <= 0 {
-			break
+		if more, err := with(id, sequences[i], row); err != nil || !more {
+			return err
 		}
 	}
-	return all, nil
+	return nil
 }

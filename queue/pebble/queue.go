@@ -144,14 +144,14 @@ func (q *Queue) SaveProgress(ctx context.Context, epoch workpull.QueueEpoch, pro
 // StoredProgress implements workpull.FailureWorkQueue. It waits for no other operation.
 func (q *Queue) StoredProgress(ctx context.Context, messageIDs []string) (map[string][]byte, error) {
 	s, err := q.useIndexed(ctx)
-	var rows map[string][]byte
+	rows := workpull.NewProgressRows(ctx)
 	if err == nil {
-		rows, err = read(ctx, s, func() (map[string][]byte, error) { return s.storedProgress(messageIDs) })
+		_, err = read(ctx, s, func() (none, error) { return none{}, s.storedProgress(messageIDs, rows) })
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read progress from queue in %s: %w", q.dir, err)
 	}
-	return rows, nil
+	return rows.Done(), nil
 }
 
 // KeepCompleted implements workpull.DeduplicatingWorkQueue. What the window is

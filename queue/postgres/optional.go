@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/workpull/operator/workpull"
 )
@@ -110,7 +111,7 @@ func (q *Queue) StoredProgress(ctx context.Context, messageIDs []string) (map[st
 		SELECT k.place, j.progress FROM workpull.flows f, unnest($2::bytea[]) WITH ORDINALITY AS k (key, place),
 			LATERAL (SELECT progress FROM workpull.jobs WHERE flow = f.number AND key = k.key AND state & 3 <> 3 OFFSET 0) j
 		WHERE f.flow = $1 AND octet_length(j.progress) > 0`
-	all := make(map[string][]byte, len(keys))
+	all := workpull.NewProgressRows(ctx)
 	err := q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		return transact(ctx, conn, readCommitted, func(tx pgx.Tx) error {
 			if _, err := tx.Exec(ctx, settings); err != nil {
@@ -121,9 +122,9 @@ func (q *Queue) StoredProgress(ctx context.Context, messageIDs []string) (map[st
 				return err
 			}
 			var place int64
-			var progress []byte
+			var progress pgtype.DriverBytes
 			_, err = pgx.ForEachRow(rows, []any{&place, &progress}, func() error {
-				all[messageIDs[place-1]] = progress
+				all.Add(messageIDs[place-1], progress)
 				return nil
 			})
 			return err
@@ -132,7 +133,7 @@ func (q *Queue) StoredProgress(ctx context.Context, messageIDs []string) (map[st
 	if err != nil {
 		return nil, q.failed("read progress from", err)
 	}
-	return all, nil
+	return all.Done(), nil
 }
 
 // KeepCompleted implements workpull.DeduplicatingWorkQueue, to the microsecond.

@@ -108,7 +108,7 @@ func TestDeadJobsLeaveTheirFailuresToTheQueue(t *testing.T) {
 		}
 		stop()
 		check := func() {
-			page, err := p.jobs.ListStored(t.Context(), job.Filter{State: job.Dead, Limit: jobs})
+			page, err := p.jobs.List(t.Context(), job.Filter{State: job.Dead, Limit: jobs})
 			require.NoError(t, err)
 			require.Len(t, page.Jobs, jobs)
 			for _, j := range page.Jobs {

@@ -1,11 +1,13 @@
 package producer
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -202,11 +204,9 @@ func TestABadSelectionChangesNothing(t *testing.T) {
 // halfDeaf is a controller that does not answer the cancellation of one job.
 type halfDeaf struct{ jobs.Controller }
 
-func (s halfDeaf) Cancel(ctx context.Context, id string) (bool, error) {
-	if id == "job-2" {
-		return false, context.DeadlineExceeded
-	}
-	return s.Controller.Cancel(ctx, id)
+func (s halfDeaf) CancelAll(ctx context.Context, selected []workpull.SelectedJob) (int, error) {
+	changed, err := s.Controller.CancelAll(ctx, slices.DeleteFunc(slices.Clone(selected), func(j workpull.SelectedJob) bool { return j.ID == "job-2" }))
+	return changed, cmp.Or(err, context.DeadlineExceeded)
 }
 
 func TestAChangeThatFailsInPartSaysHowFarItCame(t *testing.T) {

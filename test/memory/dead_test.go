@@ -29,7 +29,7 @@ import (
 func dead(s producer.Status) int { return s.Dead }
 
 // withAdmin adds the settings with which the intake's port also has the routes that list and change jobs.
-func withAdmin(t *testing.T, settings map[string]string) map[string]string {
+func withAdmin(t testing.TB, settings map[string]string) map[string]string {
 	port := ports(t)[podenv.IntakePort]
 	settings["WORKPULL_LISTEN_IP"], settings[podenv.IntakePort], settings[podenv.AdminPort] = "127.0.0.1", port, port
 	return settings
@@ -130,7 +130,7 @@ func TestDeadJobsWithLongReasons(t *testing.T) {
 }
 
 // markAllDead stores each job of a stopped producer as dead, which is much faster than running it.
-func (s *system) markAllDead() {
+func (s *system) markAllDead(reasonOf func(id string) string) {
 	var queue interface {
 		workpull.AttemptWorkQueue
 		io.Closer
@@ -145,7 +145,7 @@ func (s *system) markAllDead() {
 	for page := range slices.Chunk(state.Messages(), workpull.MaxPage) {
 		progress := make([]workpull.JobProgress, len(page))
 		for i, m := range page {
-			failures := []job.Failure{{Attempt: 1, Worker: "pod/0", Time: time.Now(), Reason: strings.Repeat(m.MessageID(), 28)}}
+			failures := []job.Failure{{Attempt: 1, Worker: "pod/0", Time: time.Now(), Reason: reasonOf(m.MessageID())}}
 			progress[i], err = workpull.NewJobProgress(m.MessageID(), workpull.ProgressCounts{Attempt: 2}, failures, time.Time{}, workpull.FateDead)
 			require.NoError(s, err)
 		}
@@ -158,7 +158,7 @@ func TestAMillionDeadJobs(t *testing.T) {
 	onEachQueue(t, withAdmin(t, map[string]string{podenv.MaxPending: strconv.Itoa(million), podenv.MaxAttempts: "1"}), func(s *system) {
 		s.submitPlain(million, uuid, `"fails":"always"`)
 		s.killProducer()
-		s.markAllDead()
+		s.markAllDead(func(id string) string { return strings.Repeat(id, 28) })
 		s.step("a restart", func() { s.startProducer(os.Args[0]) })
 		s.addWorkers(1, 64)
 		s.submitPlain(5000, generatedID, "")

@@ -83,7 +83,7 @@ func handle(ctx context.Context, job *worker.Job) error {
 
 // system is a producer and its workers.
 type system struct {
-	*testing.T
+	testing.TB
 	environment map[string]string
 	url         string       // of the intake
 	clients     *http.Client // keep their connections, as separate programs would
@@ -102,11 +102,11 @@ func onEachQueue(t *testing.T, settings map[string]string, test func(*system)) {
 	}
 }
 
-func start(t *testing.T, queue string, settings map[string]string) *system {
+func start(t testing.TB, queue string, settings map[string]string) *system {
 	logFile, err := os.Create(filepath.Join(t.TempDir(), "log"))
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = logFile.Close() })
-	s := &system{T: t, environment: ports(t), logFile: logFile}
+	s := &system{TB: t, environment: ports(t), logFile: logFile}
 	maps.Copy(s.environment, map[string]string{
 		role: "producer", podenv.MemoryLimit: strconv.Itoa(limit), podenv.AdminPort: "0",
 		podenv.Queue: queue, podenv.QueueDir: filepath.Join(t.TempDir(), "queue"),
@@ -135,7 +135,7 @@ func start(t *testing.T, queue string, settings map[string]string) *system {
 	return s
 }
 
-func ports(t *testing.T) map[string]string {
+func ports(t testing.TB) map[string]string {
 	environment := map[string]string{podenv.Producer: "jobs"}
 	names := []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.LinkPort, podenv.IntakePort, podenv.HealthPort, podenv.ControlPort}
 	for i, port := range testport.Free(t, len(names)) {

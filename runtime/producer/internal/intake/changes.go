@@ -6,6 +6,7 @@ import (
 
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
+	"github.com/workpull/operator/workpull"
 )
 
 const runAtHeader = "Workpull-Run-At"
@@ -64,11 +65,11 @@ func (h *changeHandler) reschedule(w http.ResponseWriter, r *http.Request) {
 }
 
 func (h *changeHandler) redriveAll(w http.ResponseWriter, r *http.Request) {
-	h.changeAll(w, r, "redriven", func(page job.Page) (int, error) { return h.jobs.RedriveAll(r.Context(), page.Jobs) }, requireSelection, requireRedrivable)
+	h.changeAll(w, r, "redriven", func(page workpull.Selection) (int, error) { return h.jobs.RedriveAll(r.Context(), page.Jobs) }, requireSelection, requireRedrivable)
 }
 
 func (h *changeHandler) cancelAll(w http.ResponseWriter, r *http.Request) {
-	h.changeAll(w, r, "canceled", func(page job.Page) (int, error) {
+	h.changeAll(w, r, "canceled", func(page workpull.Selection) (int, error) {
 		changed, err := h.jobs.CancelAll(r.Context(), page.Jobs)
 		if err != nil || page.Next != "" {
 			return changed, err
@@ -80,8 +81,8 @@ func (h *changeHandler) cancelAll(w http.ResponseWriter, r *http.Request) {
 }
 
 // changeAll changes one page of the selected jobs. The argument done names the change in the log, such as "canceled".
-func (h *changeHandler) changeAll(w http.ResponseWriter, r *http.Request, done string, change func(job.Page) (int, error), rules ...filterRule) {
-	page, ok := querySelection(h.views, w, r, h.jobs.ListStored, rules...)
+func (h *changeHandler) changeAll(w http.ResponseWriter, r *http.Request, done string, change func(workpull.Selection) (int, error), rules ...filterRule) {
+	page, ok := querySelection(h.views, w, r, h.jobs.Select, rules...)
 	if !ok {
 		return
 	}

@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/job"
@@ -15,10 +12,6 @@ import (
 )
 
 const (
-	// changesAtOnce bounds how many changes of one request wait for the queue at a time. The controller checks every
-	// waiting change for each message that it handles.
-	changesAtOnce = 64
-
 	unansweredChange = "the queue or the worker that holds the job has not answered"
 	noRoomToRedrive  = "the producer's memory has no room for more redriven jobs until some have run"
 )
@@ -123,72 +116,45 @@ func (s *Service) Reschedule(ctx context.Context, id string, runAt time.Time) (j
 	return j, err
 }
 
-// ListStored selects the jobs for RedriveAll and CancelAll. Unlike List, it first waits until the queue has stored all
+// Select selects the jobs for RedriveAll and CancelAll. Unlike List, it first waits until the queue has stored all
 // earlier changes. A repeated request no longer selects the jobs that its first try has changed, so it must not succeed
 // before those changes are stored.
-func (s *Service) ListStored(ctx context.Context, filter job.Filter) (job.Page, error) {
+func (s *Service) Select(ctx context.Context, filter job.Filter) (workpull.Selection, error) {
 	if err := filter.Validate(); err != nil {
-		return job.Page{}, err
+		return workpull.Selection{}, err
 	}
-	return selectJobs(ctx, s, filter, func(ctx context.Context, filter job.Filter) (job.Page, error) {
+	return selectJobs(ctx, s, filter, func(ctx context.Context, filter job.Filter) (workpull.Selection, error) {
 		if err := s.config.Controller.AwaitStored(ctx); err != nil {
-			return job.Page{}, err
+			return workpull.Selection{}, err
 		}
-		return s.config.Controller.List(ctx, filter)
+		return s.config.Controller.Select(ctx, filter)
 	})
 }
 
 // RedriveAll redrives the selected jobs. It returns how many it has redriven, once the queue has stored the changes. It
 // skips the jobs that can no longer be changed. After an error, more jobs may be changed than the count says.
-func (s *Service) RedriveAll(ctx context.Context, selected []job.Info) (changed int, err error) {
-	return s.changeAll(ctx, selected, "redriven", func(ctx context.Context, j *job.Info) error { return s.config.Controller.Redrive(ctx, j.ID) })
+func (s *Service) RedriveAll(ctx context.Context, selected []workpull.SelectedJob) (changed int, err error) {
+	return s.changeAll(ctx, selected, "redriven", s.config.Controller.RedriveAll)
 }
 
 // CancelAll cancels the selected jobs. Its results mean the same as those of RedriveAll.
-func (s *Service) CancelAll(ctx context.Context, selected []job.Info) (changed int, err error) {
-	return s.changeAll(ctx, selected, "canceled", func(ctx context.Context, j *job.Info) error {
-		if j.State == job.Dead { // unlike Cancel, Drop spares a job that was redriven meanwhile
-			return s.config.Controller.Drop(ctx, j.ID)
-		}
-		_, err := s.config.Controller.Cancel(ctx, j.ID)
-		return err
-	})
+func (s *Service) CancelAll(ctx context.Context, selected []workpull.SelectedJob) (changed int, err error) {
+	return s.changeAll(ctx, selected, "canceled", s.config.Controller.CancelAll)
 }
 
-func (s *Service) changeAll(ctx context.Context, selected []job.Info, done string, change func(context.Context, *job.Info) error) (int, error) {
+func (s *Service) changeAll(ctx context.Context, selected []workpull.SelectedJob, done string, change func(context.Context, []workpull.SelectedJob) (int, error)) (int, error) {
 	ctx, release := s.WithTimeout(ctx)
 	defer release()
-	var changed atomic.Int64
-	var group errgroup.Group
-	group.SetLimit(changesAtOnce)
-	for _, j := range selected {
-		if j.Canceling {
-			continue
-		}
-		group.Go(func() error {
-			err := ctx.Err()
-			if err == nil {
-				err = change(ctx, &j)
-			}
-			switch {
-			case err == nil:
-				changed.Add(1)
-			case !errors.Is(err, workpull.ErrUnknownJob) && !errors.Is(err, workpull.ErrNoDeadLetter):
-				return err
-			}
-			return nil
-		})
-	}
-	err := group.Wait()
+	changed, err := change(ctx, selected)
 	if err != nil {
 		why := unansweredChange
 		if errors.Is(err, admission.ErrNoMemory) {
 			why = noRoomToRedrive
 		}
 		err = refuse(Unavailable, fmt.Sprintf("%d of %d jobs are %s, and the others may not be: %s",
-			changed.Load(), len(selected), done, s.Availability.ReasonOr(why)), "the same request later")
+			changed, len(selected), done, s.Availability.ReasonOr(why)), "the same request later")
 	}
-	return int(changed.Load()), err
+	return changed, err
 }
 
 // windDown is how long the cancellation of a tag waits for its running jobs to stop, and windDownPause how often it looks.
@@ -204,7 +170,7 @@ func (s *Service) CancelAdded(ctx context.Context, selection job.Filter) (change
 	for end := time.Now().Add(windDown); ; time.Sleep(windDownPause) {
 		left, before := 0, changed
 		for more := true; more; more = filter.After != "" {
-			page, err := s.ListStored(ctx, filter)
+			page, err := s.Select(ctx, filter)
 			if err != nil {
 				return changed, err
 			}

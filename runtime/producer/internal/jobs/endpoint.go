@@ -37,6 +37,7 @@ type Controller interface {
 	Payload(ctx context.Context, id string) (*jobpb.Job, error)
 	Result(ctx context.Context, id string) (job.Result, error)
 	List(ctx context.Context, filter job.Filter) (job.Page, error)
+	Select(ctx context.Context, filter job.Filter) (workpull.Selection, error)
 	CountReasons(ctx context.Context, filter job.Filter) (job.Reasons, error)
 	CountJobs(ctx context.Context, filter job.Filter) (job.Counts, error)
 	Outcomes(ctx context.Context, filter job.Filter) (job.Outcomes, error)
@@ -45,6 +46,8 @@ type Controller interface {
 	Drop(ctx context.Context, id string) error
 	Reschedule(ctx context.Context, id string, runAt time.Time) error
 	Cancel(ctx context.Context, id string) (running bool, err error)
+	RedriveAll(ctx context.Context, jobs []workpull.SelectedJob) (changed int, err error)
+	CancelAll(ctx context.Context, jobs []workpull.SelectedJob) (changed int, err error)
 
 	Schedule(ctx context.Context, entry workpull.PeriodicEntry) error
 	Unschedule(ctx context.Context, name string) error
@@ -171,6 +174,12 @@ func (e *Endpoint) List(ctx context.Context, filter job.Filter) (job.Page, error
 	return call(ctx, e, workpull.List, filter)
 }
 
+// Select implements Controller.
+func (e *Endpoint) Select(ctx context.Context, filter job.Filter) (workpull.Selection, error) {
+	defer e.expire() // as in List
+	return call(ctx, e, workpull.Select, filter)
+}
+
 // CountReasons implements Controller.
 func (e *Endpoint) CountReasons(ctx context.Context, filter job.Filter) (job.Reasons, error) {
 	return call(ctx, e, workpull.CountReasons, filter)
@@ -208,6 +217,18 @@ func (e *Endpoint) Reschedule(ctx context.Context, id string, runAt time.Time) e
 func (e *Endpoint) Cancel(ctx context.Context, id string) (running bool, err error) {
 	defer e.expire()
 	return call(ctx, e, workpull.Cancel, id)
+}
+
+// RedriveAll implements Controller.
+func (e *Endpoint) RedriveAll(ctx context.Context, jobs []workpull.SelectedJob) (changed int, err error) {
+	defer e.expire()
+	return call(ctx, e, workpull.RedriveAll, jobs)
+}
+
+// CancelAll implements Controller.
+func (e *Endpoint) CancelAll(ctx context.Context, jobs []workpull.SelectedJob) (changed int, err error) {
+	defer e.expire()
+	return call(ctx, e, workpull.CancelAll, jobs)
 }
 
 // Outcomes implements Controller.
