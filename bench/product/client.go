@@ -82,11 +82,15 @@ func (s *system) post(ctx context.Context, path string, l load.Load, payload fun
 		if _, err := connections[client].Write(request); err != nil {
 			return err
 		}
-		response, err := http.ReadResponse(answers[client], nil)
-		if err != nil {
-			return err
+		for {
+			response, err := http.ReadResponse(answers[client], nil)
+			if err != nil {
+				return err
+			}
+			if response.StatusCode != http.StatusProcessing { // serve sends that before a job's answer
+				return expect(response, http.StatusOK)
+			}
 		}
-		return expect(response, http.StatusOK)
 	})
 }
 
