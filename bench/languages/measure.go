@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/workpull/operator/bench/internal/clock"
 	"github.com/workpull/operator/bench/internal/costs"
 	"github.com/workpull/operator/bench/internal/local"
 )
@@ -166,9 +165,7 @@ func timed(run func() (int, error)) (f figures, err error) {
 // processorTime returns the seconds that the descendants of this process use while a function runs.
 func processorTime(run func() error) (float64, error) {
 	before, err1 := costs.Read()
-	own := clock.Processor()
 	err2 := run()
-	own = clock.Processor() - own
 	after, err3 := costs.Read()
-	return after.Total() - before.Total() - own.Seconds(), errors.Join(err1, err2, err3)
+	return max(after.Descendants()-before.Descendants(), costs.Tick), errors.Join(err1, err2, err3)
 }

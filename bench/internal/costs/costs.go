@@ -14,11 +14,13 @@ import (
 // Costs are the seconds of processor time that the parts of a system have used.
 type Costs map[string]float64
 
-// userHZ is the number of ticks in a second, in /proc.
-const userHZ = 100
+// Tick is the step in which Linux counts processor time, in seconds.
+const Tick = 0.01
+
+// These parts are this process, and its descendants that have ended.
+const own, ended = "clients", "ended processes"
 
 // Read reads the times of this process, which has the clients, and of its descendants.
-// The time of a process includes that of its children that have ended.
 func Read() (Costs, error) {
 	processes, err := procfs.AllProcs()
 	if err != nil {
@@ -35,7 +37,8 @@ func Read() (Costs, error) {
 		for above := p.PID; above != 0; above = stats[above].PPID {
 			if above == os.Getpid() {
 				stat := stats[p.PID]
-				all[partOf(p, stat.Comm)] += stat.CPUTime() + float64(stat.CUTime+stat.CSTime)/userHZ
+				all[partOf(p, stat.Comm)] += stat.CPUTime()
+				all[ended] += float64(stat.CUTime+stat.CSTime) * Tick
 			}
 		}
 	}
@@ -50,17 +53,17 @@ func partOf(p procfs.Proc, program string) string {
 		}
 	}
 	if p.PID == os.Getpid() {
-		return "clients"
+		return own
 	}
 	return program
 }
 
-// Total is the time of all parts.
-func (c Costs) Total() (seconds float64) {
+// Descendants is the time of all parts but this process.
+func (c Costs) Descendants() (seconds float64) {
 	for _, part := range c {
 		seconds += part
 	}
-	return seconds
+	return seconds - c[own]
 }
 
 // PerJob describes the time that each part has used since an earlier reading. It leaves out parts below a microsecond.
