@@ -252,7 +252,7 @@ export class Client {
     // While the calls of a new client wait for their places, it learns whether it may combine them.
     let reply = combiner.takes(job) ? undefined : await places.use(signal, () => (combiner.takes(job) ? undefined : this.#sendAlone(job, signal)));
     reply ??= await combiner.send(job, retry, signal);
-    reply ??= await places.use(signal, () => this.#sendAlone(job, signal));
+    if (!reply || reply.status >= 300) reply = await (reply ? this.#transport.repeats : places).use(signal, () => this.#sendAlone(job, signal));
     const outcome = job.outcomeOf(reply);
     if (outcome instanceof RefusedError) throw outcome;
     return outcome;

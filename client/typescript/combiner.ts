@@ -1,8 +1,9 @@
 // Sends the concurrent submissions of a client as batches. Most of a small job's cost is its request.
 
-import { type Answer, Temporary, temporary } from "./answer";
+import { type Answer, Temporary } from "./answer";
 import { byteLength } from "./bytes";
-import { Places } from "./places";
+import { RefusedError } from "./errors";
+import type { Places } from "./places";
 import { refusal, type Reply } from "./reply";
 import { onAbort } from "./signals";
 import type { Submission } from "./submission";
@@ -17,7 +18,8 @@ const busyCalls = 8; // with fewer requests under way, a job that finds no compa
 const failurePauseMs = 60_000; // in which nothing is combined after a whole batch has failed, as at a gateway without its route
 const { setImmediate } = globalThis as unknown as { setImmediate: (callback: () => void) => void }; // before a test can fake it
 
-type Member = { job: Submission; line: string; resolve(reply?: Reply): void; reject(reason: unknown): void };
+type Entry = { job: Submission; line: string; hadNoRoom: boolean };
+type Member = { entry: Entry; resolve(reply?: Reply): void; reject(reason: unknown): void };
 
 /** The submissions that share a request. Further ones join until it is sent. */
 class Batch {
@@ -32,11 +34,11 @@ class Batch {
     return this.open && this.members.size < this.lines && this.bytes + bytes <= maxBytes;
   }
 
-  join(job: Submission, line: string, bytes: number, signal?: AbortSignal): Promise<Reply | undefined> {
+  join(entry: Entry, bytes: number, signal?: AbortSignal): Promise<Reply | undefined> {
     this.bytes += bytes;
     let forget: (() => void) | undefined;
     const replied = new Promise<Reply | undefined>((resolve, reject) => {
-      const member: Member = { job, line, resolve, reject };
+      const member: Member = { entry, resolve, reject };
       this.members.add(member);
       forget = signal && onAbort(signal, () => this.#withdraw(member, signal.reason));
     });
@@ -82,8 +84,8 @@ export class Combiner {
   }
 
   /**
-   * Returns the reply that accepts a job, or throws a Temporary. Without a reply, the caller sends the job alone: it has found no
-   * company, or is refused. Only a request of its own gets the exact refusal.
+   * Returns the reply to a job's line, or throws a Temporary. Unless a reply accepts the job, the caller sends it alone. Only a
+   * request of its own gets the exact refusal, and has its id looked up in a full backlog.
    */
   send(job: Submission, retry: Retry, signal?: AbortSignal): Promise<Reply | undefined> | undefined {
     signal?.throwIfAborted();
@@ -92,7 +94,8 @@ export class Combiner {
     if (bytes > maxLineBytes) return undefined;
     const stream = retry.last ? this.#repeated : this.#first;
     if (!stream.last?.takes(bytes)) void this.#run(stream, (stream.last = new Batch(stream.unfinished < 2 ? firstLines : maxLines)));
-    return stream.last.join(job, line, bytes, signal);
+    const hadNoRoom = retry.last?.status === 429 && retry.last.cause instanceof RefusedError; // so its id was not known
+    return stream.last.join({ job, line, hadNoRoom }, bytes, signal);
   }
 
   get #paused(): boolean {
@@ -100,12 +103,11 @@ export class Combiner {
   }
 
   async #run(stream: Stream, batch: Batch): Promise<void> {
-    const { calls } = this.#transport;
-    const busy = stream.unfinished++ + calls.taken > 0;
+    const busy = stream.unfinished++ + this.#transport.callsUnderWay > 0;
     await Promise.resolve(); // the callers that run together join
     if (busy && batch.takes(0)) await new Promise<void>((resolve) => setImmediate(resolve)); // and those of this turn of the event loop
     try {
-      if (batch.members.size === 1 && calls.taken < busyCalls) return;
+      if (batch.members.size === 1 && this.#transport.callsUnderWay < busyCalls) return;
       await stream.places.use(batch.abandoned.signal, () => this.#exchange(batch));
     } catch (failure) {
       if (batch.members.size === 0) return;
@@ -124,14 +126,14 @@ export class Combiner {
     batch.open = false;
     if (this.#paused) return;
     const members = [...batch.members];
-    const jobs = members.map(({ job }) => job);
+    const [jobs, lines] = [members.map(({ entry }) => entry.job), members.map(({ entry }) => entry.line)];
     const began = performance.now();
-    const { answer, replies } = await this.#transport.sendLines(jobs, members.map(({ line }) => line), batch.abandoned.signal, { [combineHeader]: "true" });
+    const { answer, replies } = await this.#transport.sendLines(jobs, lines, batch.abandoned.signal, { [combineHeader]: "true" });
     if (replies.length === 0) throw answer.failure();
     this.noteOffer(answer);
     for (const [i, reply] of replies.entries()) {
-      if (reply.status < 300) members[i].resolve(reply);
-      else if (temporary.includes(reply.status)) members[i].reject(new Temporary(refusal(reply.status, reply), answer, reply.status, began));
+      if (reply.status === 429 && members[i].entry.hadNoRoom) members[i].reject(new Temporary(refusal(429, reply), answer, 429, began));
+      else members[i].resolve(reply);
     }
     if (answer.status === 503) throw answer.failure(); // so that the waiting batches learn of a stalled queue
   }

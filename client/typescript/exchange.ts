@@ -32,9 +32,9 @@ export function withFetch(call: NonNullable<ClientOptions["fetch"]>, url: string
     }
     return { status: response.status, header: (name) => response.headers.get(name) ?? undefined, wrapper: "unknown" };
   }
-  const answer = exchange().catch((error: Error | undefined) => {
+  const answer = exchange().catch((error: unknown) => {
     stop.signal.throwIfAborted();
-    throw error?.cause ?? error; // the error of fetch itself says only "fetch failed"
+    throw ((error as Error | undefined)?.cause ?? error) as Error; // the error of fetch itself says only "fetch failed"
   });
   return { answer, abort: (reason) => stop.abort(reason) };
 }

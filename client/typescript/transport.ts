@@ -35,8 +35,8 @@ export class Transport {
   readonly #secrets: string[];
   readonly #fetch: ClientOptions["fetch"];
   #direct?: Direct;
-  readonly calls: Places;
-  readonly #repeats: Places; // calls that keep failing must not be ahead of new ones
+  readonly #calls: Places;
+  readonly repeats: Places; // calls that keep failing must not be ahead of new ones
 
   constructor(url: string | URL, options: ClientOptions) {
     checkFields("the options", options, ["retryForMs", "requestTimeoutMs", "headers", "token", "tokenFile", "fetch"]);
@@ -58,11 +58,15 @@ export class Transport {
     const words = [new URL(url).pathname, ...Object.values(this.#headers)].join(" ").match(/[\p{L}\w.~-]{4,}/gu) ?? [];
     this.#secrets = [...words].sort((a, b) => b.length - a.length);
     this.#fetch = options.fetch;
-    this.calls = this.newPlaces(64);
-    this.#repeats = this.newPlaces(16);
+    this.#calls = this.newPlaces(64);
+    this.repeats = this.newPlaces(16);
     for (const name of ["connection", "content-length", "content-type", "host", "transfer-encoding"]) {
       need(!(name in this.#headers), `the client itself sets the header ${name}`);
     }
+  }
+
+  get callsUnderWay(): number {
+    return this.#calls.taken + this.repeats.taken;
   }
 
   newPlaces(count: number): Places {
@@ -70,7 +74,7 @@ export class Transport {
   }
 
   placesFor(retry: Retry): Places {
-    return retry.last ? this.#repeats : this.calls;
+    return retry.last ? this.repeats : this.#calls;
   }
 
   // Repeats an attempt, each time in a place.

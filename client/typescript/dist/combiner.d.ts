@@ -12,8 +12,8 @@ export declare class Combiner {
     noteOffer({ head }: Answer): void;
     takes(job: Submission): boolean;
     /**
-     * Returns the reply that accepts a job, or throws a Temporary. Without a reply, the caller sends the job alone: it has found no
-     * company, or is refused. Only a request of its own gets the exact refusal.
+     * Returns the reply to a job's line, or throws a Temporary. Unless a reply accepts the job, the caller sends it alone. Only a
+     * request of its own gets the exact refusal, and has its id looked up in a full backlog.
      */
     send(job: Submission, retry: Retry, signal?: AbortSignal): Promise<Reply | undefined> | undefined;
 }

@@ -4,6 +4,7 @@ Object.defineProperty(exports, "__esModule", { value: true });
 exports.Combiner = void 0;
 const answer_1 = require("./answer");
 const bytes_1 = require("./bytes");
+const errors_1 = require("./errors");
 const reply_1 = require("./reply");
 const signals_1 = require("./signals");
 const combineHeader = "workpull-combine";
@@ -27,11 +28,11 @@ class Batch {
     takes(bytes) {
         return this.open && this.members.size < this.lines && this.bytes + bytes <= maxBytes;
     }
-    join(job, line, bytes, signal) {
+    join(entry, bytes, signal) {
         this.bytes += bytes;
         let forget;
         const replied = new Promise((resolve, reject) => {
-            const member = { job, line, resolve, reject };
+            const member = { entry, resolve, reject };
             this.members.add(member);
             forget = signal && (0, signals_1.onAbort)(signal, () => this.#withdraw(member, signal.reason));
         });
@@ -69,8 +70,8 @@ class Combiner {
         return allowed && job.body.length < maxLineBytes && !this.#paused;
     }
     /**
-     * Returns the reply that accepts a job, or throws a Temporary. Without a reply, the caller sends the job alone: it has found no
-     * company, or is refused. Only a request of its own gets the exact refusal.
+     * Returns the reply to a job's line, or throws a Temporary. Unless a reply accepts the job, the caller sends it alone. Only a
+     * request of its own gets the exact refusal, and has its id looked up in a full backlog.
      */
     send(job, retry, signal) {
         signal?.throwIfAborted();
@@ -81,19 +82,19 @@ class Combiner {
         const stream = retry.last ? this.#repeated : this.#first;
         if (!stream.last?.takes(bytes))
             void this.#run(stream, (stream.last = new Batch(stream.unfinished < 2 ? firstLines : maxLines)));
-        return stream.last.join(job, line, bytes, signal);
+        const hadNoRoom = retry.last?.status === 429 && retry.last.cause instanceof errors_1.RefusedError; // so its id was not known
+        return stream.last.join({ job, line, hadNoRoom }, bytes, signal);
     }
     get #paused() {
         return this.#pausedUntil > 0 && performance.now() < this.#pausedUntil;
     }
     async #run(stream, batch) {
-        const { calls } = this.#transport;
-        const busy = stream.unfinished++ + calls.taken > 0;
+        const busy = stream.unfinished++ + this.#transport.callsUnderWay > 0;
         await Promise.resolve(); // the callers that run together join
         if (busy && batch.takes(0))
             await new Promise((resolve) => setImmediate(resolve)); // and those of this turn of the event loop
         try {
-            if (batch.members.size === 1 && calls.taken < busyCalls)
+            if (batch.members.size === 1 && this.#transport.callsUnderWay < busyCalls)
                 return;
             await stream.places.use(batch.abandoned.signal, () => this.#exchange(batch));
         }
@@ -120,17 +121,17 @@ class Combiner {
         if (this.#paused)
             return;
         const members = [...batch.members];
-        const jobs = members.map(({ job }) => job);
+        const [jobs, lines] = [members.map(({ entry }) => entry.job), members.map(({ entry }) => entry.line)];
         const began = performance.now();
-        const { answer, replies } = await this.#transport.sendLines(jobs, members.map(({ line }) => line), batch.abandoned.signal, { [combineHeader]: "true" });
+        const { answer, replies } = await this.#transport.sendLines(jobs, lines, batch.abandoned.signal, { [combineHeader]: "true" });
         if (replies.length === 0)
             throw answer.failure();
         this.noteOffer(answer);
         for (const [i, reply] of replies.entries()) {
-            if (reply.status < 300)
+            if (reply.status === 429 && members[i].entry.hadNoRoom)
+                members[i].reject(new answer_1.Temporary((0, reply_1.refusal)(429, reply), answer, 429, began));
+            else
                 members[i].resolve(reply);
-            else if (answer_1.temporary.includes(reply.status))
-                members[i].reject(new answer_1.Temporary((0, reply_1.refusal)(reply.status, reply), answer, reply.status, began));
         }
         if (answer.status === 503)
             throw answer.failure(); // so that the waiting batches learn of a stalled queue

@@ -17,7 +17,7 @@ function withFetch(call, url, request, received) {
     }
     const answer = exchange().catch((error) => {
         stop.signal.throwIfAborted();
-        throw error?.cause ?? error; // the error of fetch itself says only "fetch failed"
+        throw (error?.cause ?? error); // the error of fetch itself says only "fetch failed"
     });
     return { answer, abort: (reason) => stop.abort(reason) };
 }

@@ -18,8 +18,9 @@ export declare class Transport {
     #private;
     readonly retryForMs: number;
     readonly requestTimeoutMs: number;
-    readonly calls: Places;
+    readonly repeats: Places;
     constructor(url: string | URL, options: ClientOptions);
+    get callsUnderWay(): number;
     newPlaces(count: number): Places;
     placesFor(retry: Retry): Places;
     retry<T>(signal: AbortSignal | undefined, known: () => string, attempt: (retry: Retry) => Promise<T>): Promise<T>;

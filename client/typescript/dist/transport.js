@@ -28,8 +28,8 @@ class Transport {
     #secrets;
     #fetch;
     #direct;
-    calls;
-    #repeats; // calls that keep failing must not be ahead of new ones
+    #calls;
+    repeats; // calls that keep failing must not be ahead of new ones
     constructor(url, options) {
         (0, arguments_1.checkFields)("the options", options, ["retryForMs", "requestTimeoutMs", "headers", "token", "tokenFile", "fetch"]);
         const { retryForMs = 120_000, requestTimeoutMs = 60_000, token, tokenFile } = options;
@@ -48,17 +48,20 @@ class Transport {
         const words = [new URL(url).pathname, ...Object.values(this.#headers)].join(" ").match(/[\p{L}\w.~-]{4,}/gu) ?? [];
         this.#secrets = [...words].sort((a, b) => b.length - a.length);
         this.#fetch = options.fetch;
-        this.calls = this.newPlaces(64);
-        this.#repeats = this.newPlaces(16);
+        this.#calls = this.newPlaces(64);
+        this.repeats = this.newPlaces(16);
         for (const name of ["connection", "content-length", "content-type", "host", "transfer-encoding"]) {
             (0, arguments_1.need)(!(name in this.#headers), `the client itself sets the header ${name}`);
         }
+    }
+    get callsUnderWay() {
+        return this.#calls.taken + this.repeats.taken;
     }
     newPlaces(count) {
         return new places_1.Places(count, Math.min(slowFailureMs, this.requestTimeoutMs));
     }
     placesFor(retry) {
-        return retry.last ? this.#repeats : this.calls;
+        return retry.last ? this.repeats : this.#calls;
     }
     // Repeats an attempt, each time in a place.
     retry(signal, known, attempt) {
