@@ -129,7 +129,7 @@ class LoanTest(unittest.TestCase):
     def start(self, term: float) -> None:
         variables = {**os.environ, "WORKPULL_CONCURRENCY": "1", "PYTHONPATH": os.pathsep.join(sys.path)}
         with socket.create_server(("127.0.0.1", 0)) as listener:
-            self.agent = http.client.HTTPConnection(*listener.getsockname(), timeout=120)
+            self.agent = http.client.HTTPConnection("127.0.0.1", listener.getsockname()[1], timeout=120)
             self.worker = subprocess.Popen([sys.executable, "-c", WORKER, str(term), str(listener.fileno())], env=variables,
                                            pass_fds=[listener.fileno()], stdout=subprocess.PIPE, text=True)
         self.addCleanup(self.worker.communicate)

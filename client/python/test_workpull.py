@@ -123,6 +123,12 @@ class ClientTest(unittest.TestCase):
         sent = [self.server.last.headers["Workpull-" + name] for name in ("Run-At", "Deadline", "Timeout")]
         self.assertEqual(sent, ["0s", "8640000s", "1.5s"])
 
+    def test_a_long_string_is_encoded_as_by_the_module_json(self) -> None:
+        text = "".join(map(chr, range(9000))) + "\\n🎉"
+        self.client.submit(Job(json=text))
+        self.assertEqual(self.server.last.body, json.dumps(text, ensure_ascii=False).encode())
+        self.assertRaisesRegex(ValueError, "surrogate", self.client.submit, Job(json=text + "\ud800"))
+
     def test_a_result_is_decoded(self) -> None:
         result = self.client.result("a")
         self.assertEqual(json.dumps(result.json()), result.text)

@@ -23,7 +23,7 @@ class Loan:
     """
 
     def __init__(self, loop: asyncio.AbstractEventLoop, has_job: Callable[[], bool]) -> None:
-        """has_job tells whether a job waits for the handler's thread."""
+        """has_job returns whether a job waits for the handler's thread."""
         self._loop, self._has_job = loop, has_job
         self._turn = threading.Condition(threading.Lock())  # the thread holds it while it does the loop's work
         self._connection: Connection | None = None  # while the loop stands still
