@@ -13,7 +13,6 @@ const combineHeader = "workpull-combine";
 const maxLines = 128; // this limit and the next are the producer's
 const maxBytes = 64 << 10;
 const maxLineBytes = 8 << 10; // a larger job gains little
-const firstLines = 32; // of the first two batches under way, so that the producer can work on one while the client fills the other
 const busyCalls = 8; // with fewer requests under way, a job that finds no company gets its own
 const failurePauseMs = 60_000; // in which nothing is combined after a whole batch has failed, as at a gateway without its route
 const { setImmediate } = globalThis as unknown as { setImmediate: (callback: () => void) => void }; // before a test can fake it
@@ -28,10 +27,8 @@ class Batch {
   bytes = 0;
   open = true;
 
-  constructor(readonly lines: number) {}
-
   takes(bytes: number): boolean {
-    return this.open && this.members.size < this.lines && this.bytes + bytes <= maxBytes;
+    return this.open && this.members.size < maxLines && this.bytes + bytes <= maxBytes;
   }
 
   join(entry: Entry, bytes: number, signal?: AbortSignal): Promise<Reply | undefined> {
@@ -93,7 +90,7 @@ export class Combiner {
     const bytes = byteLength(line);
     if (bytes > maxLineBytes) return undefined;
     const stream = retry.last ? this.#repeated : this.#first;
-    if (!stream.last?.takes(bytes)) void this.#run(stream, (stream.last = new Batch(stream.unfinished < 2 ? firstLines : maxLines)));
+    if (!stream.last?.takes(bytes)) void this.#run(stream, (stream.last = new Batch()));
     const hadNoRoom = retry.last?.status === 429 && retry.last.cause instanceof RefusedError; // so its id was not known
     return stream.last.join({ job, line, hadNoRoom }, bytes, signal);
   }

@@ -11,7 +11,7 @@ export interface Head {
   status: number;
   /** Takes a name in lower case. */
   header(name: string): string | undefined;
-  /** Whether the client knows all that the request carried. A wrapper may add something of the caller, such as its trace. */
+  /** Other code can add something of the caller to a request, as a tracer adds traceparent. With fetch, nobody sees that. */
   wrapper: "none" | "tracing" | "unknown";
 }
 

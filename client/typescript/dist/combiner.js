@@ -11,22 +11,17 @@ const combineHeader = "workpull-combine";
 const maxLines = 128; // this limit and the next are the producer's
 const maxBytes = 64 << 10;
 const maxLineBytes = 8 << 10; // a larger job gains little
-const firstLines = 32; // of the first two batches under way, so that the producer can work on one while the client fills the other
 const busyCalls = 8; // with fewer requests under way, a job that finds no company gets its own
 const failurePauseMs = 60_000; // in which nothing is combined after a whole batch has failed, as at a gateway without its route
 const { setImmediate } = globalThis; // before a test can fake it
 /** The submissions that share a request. Further ones join until it is sent. */
 class Batch {
-    lines;
     members = new Set(); // whose callers still wait
     abandoned = new AbortController();
     bytes = 0;
     open = true;
-    constructor(lines) {
-        this.lines = lines;
-    }
     takes(bytes) {
-        return this.open && this.members.size < this.lines && this.bytes + bytes <= maxBytes;
+        return this.open && this.members.size < maxLines && this.bytes + bytes <= maxBytes;
     }
     join(entry, bytes, signal) {
         this.bytes += bytes;
@@ -81,7 +76,7 @@ class Combiner {
             return undefined;
         const stream = retry.last ? this.#repeated : this.#first;
         if (!stream.last?.takes(bytes))
-            void this.#run(stream, (stream.last = new Batch(stream.unfinished < 2 ? firstLines : maxLines)));
+            void this.#run(stream, (stream.last = new Batch()));
         const hadNoRoom = retry.last?.status === 429 && retry.last.cause instanceof errors_1.RefusedError; // so its id was not known
         return stream.last.join({ job, line, hadNoRoom }, bytes, signal);
     }
