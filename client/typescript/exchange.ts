@@ -11,7 +11,7 @@ export interface Head {
   status: number;
   /** Takes a name in lower case. */
   header(name: string): string | undefined;
-  /** Other code can add something of the caller to a request, as a tracer adds traceparent. With fetch, nobody sees that. */
+  /** Other code can add something of the caller to a request, as a tracer adds traceparent. The client cannot see that with fetch. */
   wrapper: "none" | "tracing" | "unknown";
 }
 

@@ -6,7 +6,7 @@ import { sleep } from "./signals";
 /** A call's turn in the queue for a place. It is released once, whether it has got the place or not. */
 export type Claim = { granted: boolean; dismissed?: Temporary; wake?(): void };
 
-/** Gives out a number of places, in the order of the claims. */
+/** Grants a number of places, in the order of the claims. */
 export class Places {
   readonly #queue = new Set<Claim>();
   // A new iterator would skip all deleted claims again. This one stays usable, because it is never asked beyond the last claim.

@@ -5,7 +5,7 @@ export type Claim = {
     dismissed?: Temporary;
     wake?(): void;
 };
-/** Gives out a number of places, in the order of the claims. */
+/** Grants a number of places, in the order of the claims. */
 export declare class Places {
     #private;
     readonly count: number;

@@ -4,7 +4,7 @@ Object.defineProperty(exports, "__esModule", { value: true });
 exports.Places = void 0;
 const answer_1 = require("./answer");
 const signals_1 = require("./signals");
-/** Gives out a number of places, in the order of the claims. */
+/** Grants a number of places, in the order of the claims. */
 class Places {
     count;
     slowMs;
