@@ -93,7 +93,7 @@ func describe(ctx context.Context, producer *actor.PID, ids []string, tries int)
 		d := descriptions{jobs: make([]job.Info, len(ids))}
 		for i, id := range ids {
 			d.jobs[i], _ = p.Lookup(now, id)
-			if len(ids) == 1 { // whoever asks for one job usually waits for its end
+			if len(ids) == 1 { // a caller that asks for one job usually waits for its end
 				p.Await(now, id)
 			}
 			d.paged.note(i, p.Job(id))
