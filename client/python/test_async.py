@@ -268,21 +268,28 @@ class Held:
         self.ids = [json.loads(line)["id"] for line in body.splitlines()] if self.is_batch else re.findall(r"id=(\S+)", head)
 
     def accept(self) -> None:
-        lines = [{"line": number, "status": 202, "id": id, "state": "waiting"} for number, id in enumerate(self.ids, 1)]
+        self.reply(status=202, state="waiting")
+
+    def reply(self, **fields: object) -> None:
+        lines = [{"line": number, "id": id, **fields} for number, id in enumerate(self.ids, 1)]
         body = "\n".join(map(json.dumps, [*lines, {"accepted": len(lines)}] if self.is_batch else lines))
-        self.writer.write("HTTP/1.1 202 X\r\nWorkpull-Combine: true\r\nConnection: close\r\nContent-Type: application/x-ndjson\r\n"
-                          f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
+        self.writer.write(f"HTTP/1.1 {fields['status']} X\r\nWorkpull-Combine: true\r\nConnection: close\r\n"
+                          f"Content-Type: application/x-ndjson\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
 
 
 class Holder:
     """A server that offers to combine, and a client of it. combine_python_test.go has the tests with a producer."""
+
+    def __init__(self, retry_for: float = 0) -> None:
+        self.retry_for = retry_for
 
     async def __aenter__(self) -> "Holder":
         self.requests: asyncio.Queue[Held] = asyncio.Queue()
         self.writers: list[asyncio.StreamWriter] = []
         self.calls: dict[str, asyncio.Task[Any]] = {}
         self.server = await asyncio.start_server(self.read, "127.0.0.1", 0, backlog=256)
-        self.client = AsyncClient(f"http://127.0.0.1:{self.server.sockets[0].getsockname()[1]}", retry_for=0, request_timeout=60)
+        url = f"http://127.0.0.1:{self.server.sockets[0].getsockname()[1]}"
+        self.client = AsyncClient(url, retry_for=self.retry_for, request_timeout=60)
         return self
 
     async def __aexit__(self, *_: object) -> None:
@@ -296,7 +303,7 @@ class Holder:
     async def read(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self.writers.append(writer)
         head = (await reader.readuntil(b"\r\n\r\n")).decode()
-        body = await reader.readexactly(int(re.findall(r"(?i)content-length: (\d+)", head)[0]))
+        body = await reader.readexactly(sum(map(int, re.findall(r"(?i)content-length: (\d+)", head))))
         self.requests.put_nowait(Held(head, body, writer, reader))
 
     def submit(self, *ids: str) -> None:
@@ -309,6 +316,14 @@ class Holder:
         await self.calls.pop("first")
         self.submit("unanswered")
         await self.requests.get()
+
+    async def requests_before(self, id: str) -> int:
+        """Submit a job, and count the requests that arrive before its own. None of them is answered."""
+        self.submit(id)
+        count = 0
+        while id not in (await self.requests.get()).ids:
+            count += 1
+        return count
 
 
 class CombinerTest(unittest.TestCase):
@@ -354,6 +369,45 @@ class CombinerTest(unittest.TestCase):
             for request in alone:
                 request.accept()
             self.assertEqual(sorted([len((await holder.requests.get()).ids) for _ in range(2)]), [72, 128])
+
+    @in_loop
+    async def test_the_jobs_of_a_full_lane_hold_back_no_new_one(self) -> None:
+        async with Holder() as holder:
+            await holder.become_busy()
+            holder.submit(*map(str, range(100)))
+            requests = [await holder.requests.get()]
+            while sum(len(each.ids) for each in requests) < 100:
+                requests.append(await holder.requests.get())
+            for request in requests:
+                request.reply(status=429, error="full", wanted="room")
+            for _ in range(32):  # the jobs of a batch are now sent alone
+                await holder.requests.get()
+            self.assertEqual(await holder.requests_before("new"), 0)
+
+    @in_loop
+    async def test_retries_hold_back_no_new_job(self) -> None:
+        paused: list[float] = []
+
+        def pause(seconds: float, *_: object) -> Iterator[None]:
+            paused.append(seconds)
+            yield from ()
+
+        async with Holder(retry_for=600) as holder:
+            with mock.patch("workpull._calls._pause", pause):
+                holder.submit(*map(str, range(64)))
+                for request in [await holder.requests.get() for _ in range(64)]:
+                    request.reply(status=429, error="full", wanted="room")
+                while len(paused) < 64:
+                    await asyncio.sleep(0)
+                self.assertLessEqual(await holder.requests_before("new"), 32)
+
+    @in_loop
+    async def test_a_compressed_answer_is_not_taken_for_a_result(self) -> None:
+        async with Holder() as holder:
+            result = asyncio.create_task(holder.client.result("a"))
+            (await holder.requests.get()).writer.write(b"HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 1\r\n\r\nx")
+            with self.assertRaisesRegex(WorkpullError, "has compressed the answer"):
+                await result
 
     @in_loop
     async def test_calls_that_wait_for_a_batch_fail_with_those_before_them(self) -> None:

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from typing import Any, cast
 
 from ._submission import Submission
-from ._types import JobInfo, RefusedError, WorkpullError, refusal
+from ._types import JobInfo, RefusedError, Result, WorkpullError, refusal
 
 TEMPORARY = (429, 502, 503, 504)
 
@@ -29,6 +29,11 @@ class Answer:
         if self.status >= 300 or not _names(reply := parse(self.body), id):
             raise self.failure()
         return cast(JobInfo, reply)
+
+    def result(self) -> Result:
+        if self.headers.get("content-encoding", "").strip().lower() not in ("", "identity"):  # a producer sends none
+            raise WorkpullError("a gateway has compressed the answer; wanted one that follows Accept-Encoding: identity")
+        return Result(body=self.body, content_type=self.headers.get("content-type", ""))
 
     def having(self, field: str) -> dict[str, Any]:
         """Return an object that must have a field. Otherwise the JSON of another server would count as no jobs."""

@@ -20,6 +20,7 @@ from ._request import Endpoint, Request
 # Together they take a fifth of the usual 1,024 open files, and a small part of what a producer admits.
 # Each poll that is under way takes turns in the loop with a submission, so they are few.
 _HELD, _POLLS, _CALLS = 128, 4, 64
+_REPEATS = 32  # of the places for calls; the jobs of a full lane must not be ahead of new calls
 _STARTS = 16  # calls that begin in one turn of the loop
 _T = TypeVar("_T")
 
@@ -93,17 +94,22 @@ class Pool:
     def __init__(self, endpoint: Endpoint) -> None:
         self.endpoint = endpoint
         self.seats, self.held, self.polls, self.calls = Places(_HELD), Places(_HELD), Places(_POLLS), Places(_CALLS)
+        self.repeats = Places(_REPEATS)
         self.new_results, self.new_calls = Entrance(), Entrance()
         self.combiner = Combiner(lambda request: self.send(request, self.calls), _CALLS)
         self.idle: list[Connection] = []
         self.token, self.route = _Blocking(endpoint.current_token), _Blocking(lambda: _find_route(endpoint))
 
     async def send(self, request: Request, places: Places) -> Answer:
+        if not request.repeated:
+            return await self._send(request, places)
+        with self.repeats.claim() as place:
+            await _granted(place, request)
+            return await self._send(request, places)
+
+    async def _send(self, request: Request, places: Places) -> Answer:
         with places.claim() as place:
-            while not place.done():
-                await asyncio.wait([place], timeout=None if request.limit == math.inf else request.left())
-            if not place.result():
-                raise Temporary(TimeoutError("timed out"))
+            await _granted(place, request)
             began = time.monotonic()
             request.begin(self.endpoint.timeout)
             try:
@@ -116,6 +122,7 @@ class Pool:
                     if places.answered < began:  # or each request in the queue would wait for its own time-out, in turn
                         places.dismiss()
                         if places is self.calls:
+                            self.repeats.dismiss()
                             self.combiner.dismiss()
                 raise
             places.answered = time.monotonic()
@@ -132,6 +139,13 @@ class Pool:
     def _close_idle(self) -> None:
         while self.idle:
             self.idle.pop().abort()
+
+
+async def _granted(place: "asyncio.Future[bool]", request: Request) -> None:
+    while not place.done():
+        await asyncio.wait([place], timeout=None if request.limit == math.inf else request.left())
+    if not place.result():
+        raise Temporary(TimeoutError("timed out"))
 
 
 def _find_route(endpoint: Endpoint) -> tuple[list[Any], ssl.SSLContext | None]:

@@ -69,7 +69,8 @@ class Calls:
             # A frozen process, or a proxy before a lost pod, keeps its connection alive.
             early = not new.in_doubt and len(new.body) < SLOW_TRANSFER and self.retry_for > _FIRST_TIMEOUT
             path, timeout = "/v1/jobs?id=" + quote(new.id, safe=""), _FIRST_TIMEOUT if early else math.inf
-            request = Request("POST", path, new.body, new.headers(), timeout, job=None if retry.failures else new)
+            repeated = retry.failures > 0
+            request = Request("POST", path, new.body, new.headers(), timeout, job=None if repeated else new, repeated=repeated)
             answer: Answer | dict[str, Any] = yield from _send(request, [new])
             if isinstance(answer, dict):  # the reply of a batch that has accepted the job
                 return new.receipt(answer)
@@ -190,7 +191,7 @@ class Calls:
             if answer is None or answer.status == 429 and isinstance(answer.error(), RefusedError):  # too many are waiting
                 answer = yield from _send(Request("GET", path, limit=limit))
             if answer.status in (200, 204):
-                return Result(body=answer.body, content_type=answer.headers.get("content-type", ""))
+                return answer.result()
             pending = answer.job(id)
             return None
 

@@ -153,6 +153,7 @@ class Combiner:
             self._note_failure(jobs[len(replies):])
         for waiter, reply in zip(waiters, replies):
             waiter.job.in_doubt |= reply["status"] >= 500
+            waiter.request.repeated = reply["status"] >= 300
             if reply["status"] < 300 and not waiter.reply.done():
                 waiter.reply.set_result(reply)
 

@@ -32,6 +32,7 @@ class Request:
     limit: float = math.inf  # the monotonic time at which the whole call ends
     fresh: bool = False  # it needs a new connection
     job: Submission | None = None  # the one that it submits, if a batch may carry that instead
+    repeated: bool = False  # its job has been sent before, and was not accepted
 
     reused: bool = False  # its connection has served an earlier request
     received: int = 0  # bytes of the answer
