@@ -15,7 +15,10 @@ const maxBytes = 64 << 10;
 const maxLineBytes = 8 << 10; // a larger job gains little
 const busyCalls = 8; // with fewer requests under way, a job that finds no company gets its own
 const failurePauseMs = 60_000; // in which nothing is combined after a whole batch has failed, as at a gateway without its route
-const { setImmediate } = globalThis as unknown as { setImmediate: (callback: () => void) => void }; // before a test can fake it
+
+// A test's fake timer may never fire. So the timer is read before most tests install one, and is used only if it is Node's own.
+const { setImmediate } = globalThis as unknown as { setImmediate: (callback: () => void) => void };
+const hasRealTimer = /\bnew Immediate\b/.test(String(setImmediate));
 
 type Entry = { job: Submission; line: string; hadNoRoom: boolean };
 type Member = { entry: Entry; resolve(reply?: Reply): void; reject(reason: unknown): void };
@@ -102,7 +105,7 @@ export class Combiner {
   async #run(stream: Stream, batch: Batch): Promise<void> {
     const busy = stream.unfinished++ + this.#transport.callsUnderWay > 0;
     await Promise.resolve(); // the callers that run together join
-    if (busy && batch.takes(0)) await new Promise<void>((resolve) => setImmediate(resolve)); // and those of this turn of the event loop
+    if (busy && hasRealTimer && batch.takes(0)) await new Promise<void>((end) => setImmediate(end)); // and those of this turn of the loop
     try {
       if (batch.members.size === 1 && this.#transport.callsUnderWay < busyCalls) return;
       await stream.places.use(batch.abandoned.signal, () => this.#exchange(batch));

@@ -1,14 +1,17 @@
 // Tests how concurrent calls share requests and connections. ../concurrent_typescript_test.go starts the producers.
 import assert from "node:assert/strict";
 import { AsyncLocalStorage } from "node:async_hooks";
+import { execFile } from "node:child_process";
 import { EventEmitter, once } from "node:events";
 import http from "node:http";
 import { buffer } from "node:stream/consumers";
 import { test } from "node:test";
+import { promisify } from "node:util";
+import { gzipSync } from "node:zlib";
 import { Client } from "workpull";
 
 /** @typedef {import("workpull").Job} Job */
-/** @typedef {{ path: string, ids: string[], body: string, pass(): Promise<Reply> }} Seen */
+/** @typedef {{ path: string, ids: string[], headers: http.IncomingHttpHeaders, body: string, pass(): Promise<Reply> }} Seen */
 /** @typedef {{ status: number, headers?: http.IncomingHttpHeaders, body?: Buffer | string }} Reply */
 
 const { SERVED_URL = "", FULL_URL = "" } = process.env; // the first has a worker that returns each body, and the second room for one job
@@ -62,7 +65,7 @@ class Gateway extends EventEmitter {
       const [answer] = await once(forward(url, { method: request.method, headers: request.headers }).end(body), "response");
       return { status: answer.statusCode, headers: answer.headers, body: await buffer(answer) };
     };
-    const seen = { path: url.pathname, ids, body: String(body), pass };
+    const seen = { path: url.pathname, ids, headers: request.headers, body: String(body), pass };
     this.emit("change", this.seen.push(seen));
     return this.handle(seen);
   }
@@ -232,6 +235,28 @@ test("a gateway that fails a batch fails no call, and gets no further batch", li
     for (let round = 0; round < 2; round++) await Promise.all(times(2, () => client.submit({ body: "" })));
     assert.deepEqual(gateway.seen.map(({ path }) => path), ["/v1/batch", ...times(4, () => "/v1/jobs")], String(status));
   }
+});
+
+test("a gateway is asked not to compress, and a compressed answer is never taken for a result", limit, async (t) => {
+  const { gateway, client } = await combining(t);
+  const { id } = await client.submit({ body: "plain" });
+  assert.equal(gateway.seen[0].headers["accept-encoding"], "identity");
+  const statuses = [502, 200];
+  gateway.handle = () => ({ status: statuses.shift() ?? 400, headers: { "content-encoding": "gzip" }, body: gzipSync("plain") });
+  await assert.rejects(client.result(id), /has compressed the answer/);
+  assert.deepEqual(statuses, [], "the compressed error page was retried");
+});
+
+test("calls end although the timers were fake when the package was loaded", limit, async () => {
+  const program = `(async () => {
+    const real = setImmediate;
+    globalThis.setImmediate = () => {};
+    const client = new (require("workpull").Client)("${SERVED_URL}");
+    globalThis.setImmediate = real;
+    console.log((await Promise.all(Array.from({ length: 300 }, () => client.submit({ body: "" })))).length);
+  })()`;
+  const { stdout } = await promisify(execFile)(process.execPath, [...process.execArgv, "-e", program]);
+  assert.equal(stdout, "300\n");
 });
 
 test("nothing is combined with the option fetch, or if each request has a warning", limit, async (t) => {

@@ -1,6 +1,7 @@
 // Makes requests with node:http, which takes a third of the processor time of fetch, and shows their sockets.
 
 import { builtin } from "./builtin";
+import { WorkpullError } from "./errors";
 import type { Exchange, Head, Request } from "./exchange";
 import { connect, keepAliveIdleMs, type Socket, watch } from "./sockets";
 
@@ -56,7 +57,7 @@ export async function directTo(url: string): Promise<Direct> {
   const { library, agent } = await (libraries[protocol] ??= load(protocol));
   return ({ method, path, headers, body }, received) => {
     headers["user-agent"] ??= "node"; // some firewalls refuse a request without it
-    if (headers["accept-encoding"]) headers["accept-encoding"] = "identity"; // unlike fetch, node:http decompresses nothing
+    headers["accept-encoding"] = "identity"; // node:http decompresses nothing, and without this header a gateway may compress
     const connecting: Options["connecting"] = {};
     const request = library.request({ agent, host, port, method, path: prefix + path, headers, connecting });
     let abort!: Exchange["abort"];
@@ -71,6 +72,9 @@ export async function directTo(url: string): Promise<Direct> {
       request.on("error", abort).on("response", (response) => response.on("error", abort).on("data", received).on("end", () => {
         unwatch();
         if (!request.writableFinished) request.destroy(); // the server has refused the rest of the body
+        if (response.statusCode < 300 && !/^(identity)?$/i.test(response.headers["content-encoding"] ?? "")) {
+          return reject(new WorkpullError("a gateway has compressed the answer; wanted one that follows Accept-Encoding: identity"));
+        }
         const wrapper = request.getHeader("traceparent") === undefined ? "none" : "tracing";
         resolve({ status: response.statusCode, header: (name) => response.headers[name], wrapper });
       }));

@@ -3,6 +3,7 @@
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.directTo = directTo;
 const builtin_1 = require("./builtin");
+const errors_1 = require("./errors");
 const sockets_1 = require("./sockets");
 const idleMs = 4000; // many servers close a connection after 5 s, and would do so just as a request is sent
 /** All clients share the idle connections, because some programs create a client for each call. */
@@ -27,8 +28,7 @@ async function directTo(url) {
     const { library, agent } = await (libraries[protocol] ??= load(protocol));
     return ({ method, path, headers, body }, received) => {
         headers["user-agent"] ??= "node"; // some firewalls refuse a request without it
-        if (headers["accept-encoding"])
-            headers["accept-encoding"] = "identity"; // unlike fetch, node:http decompresses nothing
+        headers["accept-encoding"] = "identity"; // node:http decompresses nothing, and without this header a gateway may compress
         const connecting = {};
         const request = library.request({ agent, host, port, method, path: prefix + path, headers, connecting });
         let abort;
@@ -44,6 +44,9 @@ async function directTo(url) {
                 unwatch();
                 if (!request.writableFinished)
                     request.destroy(); // the server has refused the rest of the body
+                if (response.statusCode < 300 && !/^(identity)?$/i.test(response.headers["content-encoding"] ?? "")) {
+                    return reject(new errors_1.WorkpullError("a gateway has compressed the answer; wanted one that follows Accept-Encoding: identity"));
+                }
                 const wrapper = request.getHeader("traceparent") === undefined ? "none" : "tracing";
                 resolve({ status: response.statusCode, header: (name) => response.headers[name], wrapper });
             }));
