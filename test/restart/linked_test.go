@@ -174,7 +174,7 @@ func (a *application) fanOut() {
 			jobs = append(jobs, client.Job{ID: fmt.Sprint(tag, "-", n), Body: []byte(map[bool]string{true: "die"}[diesIn(n)]), Options: job.Options{Tag: tag}})
 		}
 		_, err := a.jobs.SubmitMany(a.Context(), append(jobs, client.Job{ID: tag, Options: job.Options{After: tag}}))
-		if err == nil {
+		if err == nil || onlyDied(err) {
 			_, err = a.jobs.Result(a.Context(), tag)
 		}
 		if !assert.NoError(a, err) {
@@ -182,6 +182,17 @@ func (a *application) fanOut() {
 		}
 		a.joins.Add(1)
 	}
+}
+
+// onlyDied reports whether a batch was refused only the jobs that die. After a kill has cut off its answer, they can be
+// dead before the client repeats it.
+func onlyDied(err error) bool {
+	batch, ok := errors.AsType[*client.BatchError](err)
+	for n := 0; ok && n < len(batch.Errors); n++ {
+		refused, _ := errors.AsType[*client.RefusedError](batch.Errors[n])
+		ok = batch.Errors[n] == nil || diesIn(n) && refused != nil && refused.Job != nil && refused.Job.State == job.Dead
+	}
+	return ok
 }
 
 func (a *application) join(ctx context.Context, tag string) error {
