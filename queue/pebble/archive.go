@@ -289,6 +289,9 @@ func (r *archiveReader) files(save func(name string, content io.Reader) error) e
 	files, size := r.index.Files, r.index.Bytes
 	for {
 		header, err := r.tar.Next()
+		if errors.Is(err, io.EOF) && r.goesOn() { // shifted zeros of a log look like the end of a tar file
+			err = tar.ErrHeader
+		}
 		switch {
 		case err != nil:
 			return r.damaged(err)
@@ -305,6 +308,11 @@ func (r *archiveReader) files(save func(name string, content io.Reader) error) e
 			return err
 		}
 	}
+}
+
+func (r *archiveReader) goesOn() bool {
+	next, _ := r.plain.Peek(1) // r.input keeps the error
+	return len(next) > 0
 }
 
 func (r *archiveReader) checkSum() error {

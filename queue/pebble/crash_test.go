@@ -182,7 +182,7 @@ func stored(t *testing.T, size int) (l *ledger, dir string, epoch uint64) {
 	return l, dir, e.Value()
 }
 
-// newestLog is the log that was written last, and its content.
+// newestLog is the log that was written last, and its content without the zeros ahead.
 func newestLog(t *testing.T, dir string) (name string, content []byte) {
 	t.Helper()
 	logs, err := filepath.Glob(filepath.Join(dir, "*.log"))
@@ -195,7 +195,7 @@ func newestLog(t *testing.T, dir string) (name string, content []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return name, content
+	return name, content[:pebble.LogEnd(name, content)]
 }
 
 // TestATornTailOfTheLog: what a crash wrote half of, or left as garbage at the
@@ -232,6 +232,27 @@ func TestATornTailOfTheLog(t *testing.T) {
 		defer closeQueue(t, q)
 		l.check(t, q, l.done()-1, l.done()-1, epoch)
 	})
+}
+
+func TestSmallCommitsDoNotChangeTheSizeOfTheLog(t *testing.T) {
+	dir := t.TempDir()
+	q := pebble.New(dir, append(slices.Clone(small), pebble.WithMemory(64<<20))...)
+	defer closeQueue(t, q)
+	e, l, sizes := loadNew(t, q), newLedger(9, 10), map[int64]bool{}
+	for range 30 {
+		if _, err := q.Commit(within(t), e, l.batch()); err != nil {
+			t.Fatal(err)
+		}
+		name, _ := newestLog(t, dir)
+		info, err := os.Stat(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sizes[info.Size()] = true
+	}
+	if len(sizes) != 1 {
+		t.Errorf("the log had the sizes %v, wanted one", sizes)
+	}
 }
 
 // TestGarbageInTheLog: what was synced and is not readable any more is an error

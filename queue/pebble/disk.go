@@ -187,9 +187,17 @@ func (d *disk) Create(name string, category vfs.DiskWriteCategory) (vfs.File, er
 	if category == merges && d.starved.Swap(false) {
 		d.wait(mergePause)
 	}
-	f, err := d.make(name, func() (vfs.File, error) { return d.FS.Create(name, category) })
+	f, err := d.make(name, func() (vfs.File, error) { return d.create(name, category) })
 	if err == nil && category == merges {
 		f = &merged{File: f, disk: d}
+	}
+	return f, err
+}
+
+func (d *disk) create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	f, err := d.FS.Create(name, category)
+	if err == nil && isLog(name) && d.vital(name) {
+		f = &zeroedLog{File: f}
 	}
 	return f, err
 }
@@ -237,7 +245,7 @@ func (d *disk) ReuseForWrite(old, name string, category vfs.DiskWriteCategory) (
 		if err := d.FS.Remove(old); err != nil {
 			return nil, err
 		}
-		return d.FS.Create(name, category)
+		return d.create(name, category)
 	})
 }
 

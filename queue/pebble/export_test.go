@@ -2,6 +2,9 @@ package pebble
 
 import (
 	"context"
+	"path/filepath"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -77,3 +80,9 @@ func Break(q *Queue, err error) { _ = q.store.disk.freeze("test", err) }
 
 // Current is the number of the current format.
 var Current = current.number
+
+// LogEnd returns where the records of a log end.
+func LogEnd(path string, content []byte) int {
+	number, _ := strconv.ParseUint(strings.TrimSuffix(filepath.Base(path), ".log"), 10, 32)
+	return eachRecord(content, 0, uint32(number), nil)
+}
