@@ -21,7 +21,7 @@ func agentCommand() *cobra.Command {
 			if len(arguments) == 0 {
 				return agent.Run(command.Context(), environment)
 			}
-			return agent.RunCommand(command.Context(), agent.Command{Args: arguments, Stderr: os.Stderr, Guard: process.Guard}, environment)
+			return agent.RunCommand(command.Context(), agent.Command{Args: arguments, Stderr: os.Stderr, Guard: new(process.Guards).Guard}, environment)
 		},
 	}
 }
