@@ -9,6 +9,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/workpull/operator/internal/growstack"
 	"github.com/workpull/operator/runtime/internal/attempt"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/workpull"
@@ -119,7 +120,10 @@ func (e *endpoint) start(ctx *actor.ReceiveContext, d delivery) {
 	if r.deadline, timed = d.Deadline(); timed {
 		r.returned = make(chan struct{})
 	}
-	go func() { r.finish(e.run(job, r, d)) }()
+	go func() {
+		growstack.Now()
+		r.finish(e.run(job, r, d))
+	}()
 }
 
 // run calls the handler. At the task's deadline, the context ends and watchStop begins.
