@@ -8,8 +8,10 @@ import (
 	"github.com/workpull/operator/bench/internal/series"
 )
 
-// withoutOption names Workpull with a row's workload, but without its option.
-const withoutOption = "Workpull without the option"
+const (
+	withoutOption = "Workpull without the option" // has a row's workload, but not its option
+	bound         = "the bound"
+)
 
 // These name the measures of a queue in a row. The names have no backticks, so that a shell's command can select them.
 func (r row) rateOf(queue string) string  { return strings.ReplaceAll(r.name, "`", "") + ": " + queue }
@@ -51,6 +53,9 @@ func experiments(s settings, rows []row) (all []series.Experiment) {
 		if q, w := r.ours, r.load; w.option != "" {
 			q.name, w.option = withoutOption, ""
 			compare(q, w)
+		}
+		if q, ok := r.bound(); ok {
+			compare(q, r.load)
 		}
 		ours := add(r, r.ours, r.load)
 		ours.Measures = append(ours.Measures, ratios...)

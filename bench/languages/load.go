@@ -46,6 +46,8 @@ type workload struct {
 	django                bool
 }
 
+func (w workload) timesStart() bool { return w.call == clientStart || w.call == workerStart }
+
 // batch is the number of jobs in a call.
 func (w workload) batch() int {
 	switch {

@@ -10,6 +10,7 @@ const (
 	redisEverySecond
 	redisAlways
 	postgres
+	bareLog // of the type bare
 )
 
 // queue is Workpull or a peer.
@@ -99,6 +100,13 @@ func rows() []row {
 		{"Lanes: Python plain `serve`, 8 slots", python, workload{call: work, slots: 8, option: lanes}, celeryAndRQ, goal{}},
 		{"Tags: Python plain `serve`, 8 slots", python, workload{call: work, slots: 8, option: tags}, celery, goal{}},
 	}
+}
+
+// bound is the row's client or handler with the bare queue. It is false for a row that has none.
+func (r row) bound() (queue, bool) {
+	q, w := r.ours, r.load
+	q.name, q.store = bound, bareLog
+	return q, w.option == "" && w.handler != slow && !w.timesStart()
 }
 
 // forPeers is the row's workload as the peers get it. Each has one kind of function, and no backlog that a worker could slow.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -23,7 +24,8 @@ type stage struct {
 	load        workload
 	dir, folder string // of the run's files, and of the drivers
 	env         []string
-	workpull    *local.Mode // nil for a peer
+	workpull    *local.Mode // nil for a peer and for the bound
+	bare        *bare       // nil except for the bound
 	cleanups    []func() error
 }
 
@@ -49,6 +51,11 @@ func (s *stage) open(ctx context.Context) (err error) {
 	switch s.queue.store {
 	case embedded:
 		return s.startWorkpull(ctx)
+	case bareLog:
+		if s.bare, err = newBare(s.dir, s.load); err == nil {
+			s.env, s.cleanups = append(s.env, "BENCH_URL="+s.bare.URL), append(s.cleanups, s.bare.close)
+		}
+		return err
 	case postgres:
 		url, stop, err := testbed.Postgres()
 		if err == nil {
@@ -98,12 +105,20 @@ func (s *stage) startWorkpull(ctx context.Context) (err error) {
 	return s.workpull.Start(ctx, setup)
 }
 
-// startWorker returns at once.
+// startWorker does not wait for a job.
 func (s *stage) startWorker(ctx context.Context) error {
 	if s.workpull != nil {
 		return s.workpull.StartWorker()
 	}
-	stop, err := servers.Start(s.driver(ctx, "work"))
+	if s.bare != nil {
+		return s.startBareWorker(ctx, cmp.Or(s.load.slots, 1))
+	}
+	return s.start(s.driver(ctx, "work"))
+}
+
+// start runs a command until close.
+func (s *stage) start(c *exec.Cmd) error {
+	stop, err := servers.Start(c)
 	if err == nil {
 		s.cleanups = append(s.cleanups, func() error { stop(); return nil })
 	}
@@ -135,6 +150,9 @@ func (s *stage) checkHeld(ctx context.Context, wanted int) error {
 }
 
 func (s *stage) held(ctx context.Context) (jobs int, err error) {
+	if s.bare != nil {
+		return len(s.bare.jobs), nil
+	}
 	if s.workpull == nil {
 		output, err := s.driver(ctx, "held").Output()
 		if err == nil {

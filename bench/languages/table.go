@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	columns = "| Load | Workpull | Best peer | Ratio | Best synced peer | Ratio | %s |\n|---|---|---|---|---|---|---|\n"
-	legend  = "Rates are jobs a second. Brackets have the processor time of a job in all processes, in µs. A goal with a star is for the ratio to the best synced peer.\n"
+	columns = "| Load | Workpull | Best peer | Ratio | Best synced peer | Ratio | %s |\n|---|---|---|---|---|---|---|---|\n"
+	legend  = "Rates are jobs a second. Brackets have the processor time of a job in all processes, in µs. A goal or bound with a star is for the ratio to the best synced peer.\n"
 )
 
 // medians are the measured values, by the names of their measures.
@@ -44,14 +44,18 @@ func tables(rows []row, measured []series.Row) string {
 		} else if ratio >= r.goal.ratio {
 			verdict = "met"
 		}
-		plain += fmt.Sprintf("%s%g%s, %s |\n", line, r.goal.ratio, star, verdict)
+		limit := "none"
+		if share := m[r.ratioTo(bound)]; share > 0 && m[r.ratioTo(rival)] > 0 {
+			limit = rounded(m[r.ratioTo(rival)]/share, 2) + star
+		}
+		plain += fmt.Sprintf("%s%g%s, %s | %s |\n", line, r.goal.ratio, star, verdict, limit)
 	}
 	text := legend
 	if plain != "" {
-		text += "\n" + fmt.Sprintf(columns, "Goal") + plain
+		text += "\n" + fmt.Sprintf(columns, "Goal | Bound") + plain
 	}
 	if options != "" {
-		text += "\n" + strings.Replace(fmt.Sprintf(columns, withoutOption+" | Ratio"), "|---|", "|---|---|", 1) + options
+		text += "\n" + fmt.Sprintf(columns, withoutOption+" | Ratio") + options
 	}
 	return text
 }
@@ -82,7 +86,7 @@ func (m medians) compared(r row, name string) string {
 // figure shows a rate with its processor time, or the time of a start.
 func (m medians) figure(r row, name string) string {
 	text := rounded(m[r.rateOf(name)], 3)
-	if r.load.call == clientStart || r.load.call == workerStart {
+	if r.load.timesStart() {
 		text = rounded(1000/m[r.rateOf(name)], 3) + " ms"
 	}
 	if cost := m[r.costOf(name)]; cost > 0 {

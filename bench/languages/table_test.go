@@ -10,13 +10,13 @@ import (
 
 func TestATableComparesWithTheBestPeerAndTheBestSyncedPeer(t *testing.T) {
 	peers := slices.Concat(celery, huey)
-	rates := map[string]float64{"Celery": 4000, "Celery synced": 3000, "Huey": 16_249, "Huey synced": 2000, "Workpull": 2400, withoutOption: 3200}
+	rates := map[string]float64{"Celery": 4000, "Celery synced": 3000, "Huey": 16_249, "Huey synced": 2000, "Workpull": 2400, withoutOption: 3200, bound: 4800}
 	for _, c := range []struct {
 		row  row
 		want string
 	}{
-		{row{"`a`", python, workload{call: submit}, peers, ofSynced(0.7)}, "| `a` | 2,400 (55.0) | Huey 16,200 (55.0) | 0.15 | Celery 3,000 (55.0) | 0.80 | 0.7\\*, met |"},
-		{row{"b", python, workload{call: submit}, peers, ofBest(0.7)}, "| 0.80 | 0.7, missed |"},
+		{row{"`a`", python, workload{call: submit}, peers, ofSynced(0.7)}, "| `a` | 2,400 (55.0) | Huey 16,200 (55.0) | 0.15 | Celery 3,000 (55.0) | 0.80 | 0.7\\*, met | 1.6\\* |"},
+		{row{"b", python, workload{call: submit}, peers, ofBest(0.7)}, "| 0.80 | 0.7, missed | 0.30 |"},
 		{row{"c", python, workload{call: clientStart}, peers, ofBest(1)}, "| c | 0.417 ms (55.0) | Huey 0.0615 ms (55.0) | 0.15 |"},
 		{row{"d", python, workload{call: submit, option: keys}, peers, goal{}}, "| 0.80 | 3,200 (55.0) | 0.75 |"},
 	} {

@@ -67,8 +67,10 @@ var comparisons = []comparison{
 
 // bounds has the bound of a comparison, by its name.
 var bounds = map[string]*bound{
-	"1 client, embedded": {"only HTTP and a sync", `"$BENCH_SELF" ` + syncRole, oneClient},
-	"Node.js handler":    {"only its server", emptyNode, load.Load{Jobs: 30_000, Clients: slots, Batch: 1}},
+	"1 client, embedded": {"only HTTP and a sync", `"$BENCH_SELF" ` + syncRole, oneClient, false},
+	"100 kB, embedded":   {"only HTTP and a sync", `"$BENCH_SELF" ` + syncRole, large, false},
+	"100 kB, PostgreSQL": {"only HTTP and an INSERT", `"$BENCH_SELF" ` + insertRole, large, true},
+	"Node.js handler":    {"only its server", emptyNode, load.Load{Jobs: 30_000, Clients: slots, Batch: 1}, false},
 }
 
 // lowLoad is fewer than 200 jobs a second.

@@ -56,7 +56,7 @@ func main() {
 			}
 			return writePlot(plot, rows)
 		},
-		Roles: map[string]func(context.Context, []string) error{workerRole: work, producerRole: produce, syncRole: serveSyncs},
+		Roles: map[string]func(context.Context, []string) error{workerRole: work, producerRole: produce, syncRole: serveSyncs, insertRole: serveInserts},
 	}).Main()
 }
 
