@@ -27,7 +27,8 @@ func (s *system) processorTime() time.Duration {
 }
 
 // BenchmarkDeadJobs reports the producer's processor time for each dead job, which should not depend on their number.
-// No two reasons have the same pattern. Half of the jobs are redriven, and the others are canceled.
+// No two reasons have the same pattern. A sixteenth of the jobs are found and redriven, which fits into the memory.
+// The others are canceled.
 func BenchmarkDeadJobs(b *testing.B) {
 	letters := strings.NewReplacer("0", "g", "1", "h", "2", "i", "3", "j", "4", "k", "5", "l", "6", "m", "7", "n", "8", "o", "9", "p")
 	for _, queue := range []string{podenv.QueueEmbedded, podenv.QueuePostgres} {
@@ -42,7 +43,7 @@ func BenchmarkDeadJobs(b *testing.B) {
 				redriven := 0
 				s.markAllDead(func(id string) string {
 					lacks := "phone"
-					if id[0] < '8' {
+					if id[0] == '0' {
 						lacks, redriven = "address", redriven+1
 					}
 					return fmt.Sprintf("ValueError: customer %s has no %s\n  File \"/app/handler.py\", line 12, in run", letters.Replace(id), lacks)
@@ -61,7 +62,7 @@ func BenchmarkDeadJobs(b *testing.B) {
 				}
 				measure("search", jobs, func() { allPages("/v1/jobs?reason=absent") })
 				measure("reasons", jobs, func() { allPages("/v1/reasons?state=dead") })
-				measure("redrive", redriven, func() { require.Equal(b, redriven, s.changeAll("/v1/redrive?reason=address")) })
+				measure("redrive", jobs, func() { require.Equal(b, redriven, s.changeAll("/v1/redrive?reason=address")) })
 				measure("cancel", jobs-redriven, func() { require.Equal(b, jobs-redriven, s.changeAll("/v1/cancel?state=dead")) })
 			})
 		}
