@@ -1,5 +1,5 @@
 // Package growstack saves a short-lived goroutine the repeated growth of its stack.
-// docs/decisions/033-speed.md has the gain of each call.
+// docs/decisions/033-speed.md has the gains.
 package growstack
 
 // Now grows the stack to 16 KiB. Call it first in a goroutine that makes deep calls. Go would otherwise double the
