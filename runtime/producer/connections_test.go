@@ -43,7 +43,7 @@ func TestWhoWaitsForAcceptanceIsAnsweredBeforeTheEnd(t *testing.T) {
 	clock.Step(httpserver.ShutdownGrace)
 	a := await.Value(t, "the answer", answers)
 	require.Equal(t, 503, a.code, a.body)
-	require.Equal(t, `job "a" was not accepted: the producer is stopping`, a.problem(t).Error)
+	require.Equal(t, `job "a" may or may not be accepted: the producer is stopping`, a.problem(t).Error)
 	await.Value(t, "the end", ended)
 }
 

@@ -72,7 +72,7 @@ func TestFencedProducerEnds(t *testing.T) {
 	require.NoError(t, err)
 	a := r.call(t, "POST", "/v1/jobs?id=a", "x")
 	require.Equal(t, 503, a.code, "the client is not cut off")
-	require.Equal(t, `job "a" was not accepted: another producer took over the queue`, a.problem(t).Error)
+	require.Equal(t, `job "a" may or may not be accepted: another producer took over the queue`, a.problem(t).Error)
 	require.Equal(t, "1", a.header.Get("Retry-After"), "the next request can reach another pod")
 	require.True(t, a.last, "the request began before the fence, and its answer closes the connection")
 	require.ErrorIs(t, await.Value(t, "the fenced producer ends", ended), errSuperseded)

@@ -169,7 +169,7 @@ func (i intake) fill(prefix string, clients, most int) (ids []string, refusal re
 					time.Sleep(poll)
 					continue
 				}
-				if strings.Contains(answer.body, "was not accepted within") { // a slow disk, and no refusal
+				if strings.Contains(answer.body, "was not stored within") { // a slow disk, and no refusal
 					continue
 				}
 				mu.Lock()

@@ -256,11 +256,11 @@ func (a *acceptor) notStored(s *submission, err error) error {
 	case unencodable:
 		return refuse(Invalid, err.Error(), "a job that can be encoded")
 	case errors.Is(a.availability.Reason(), ErrQueueFull):
-		return undecided(id, fmt.Sprintf("job %q was not accepted: %v", id, ErrQueueFull))
+		return undecided(id, fmt.Sprintf("job %q may or may not be accepted: %v", id, ErrQueueFull))
 	case errors.Is(err, errAbandoned):
 		return undecided(id, err.Error())
 	case a.availability.Context().Err() != nil:
-		return undecided(id, fmt.Sprintf("job %q was not accepted: %s", id, a.availability.ReasonOr(ErrStopping.Error())))
+		return undecided(id, fmt.Sprintf("job %q may or may not be accepted: %s", id, a.availability.ReasonOr(ErrStopping.Error())))
 	}
-	return undecided(id, fmt.Sprintf("job %q was not accepted within %s", id, a.timeouts.Accept))
+	return undecided(id, fmt.Sprintf("job %q may or may not be accepted: it was not stored within %s", id, a.timeouts.Accept))
 }
