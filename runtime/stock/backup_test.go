@@ -217,9 +217,9 @@ func TestATruncatedLogIsReportedAndItsReadableJobsAreRestored(t *testing.T) {
 	logs, err := filepath.Glob(filepath.Join(c.environment[podenv.QueueDir], "*.log"))
 	require.NoError(t, err)
 	newest := logs[len(logs)-1]
-	info, err := os.Stat(newest)
+	content, err := os.ReadFile(newest)
 	require.NoError(t, err)
-	require.NoError(t, os.Truncate(newest, info.Size()-100_000))
+	require.NoError(t, os.Truncate(newest, int64(len(bytes.TrimRight(content, "\x00"))-100_000))) // zeros follow its records
 
 	producer = c.command("producer")
 	output, err := producer.StderrPipe()
