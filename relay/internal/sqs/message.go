@@ -11,6 +11,7 @@ import (
 	sdk "github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/relay/internal/broker"
 	"github.com/workpull/operator/relay/internal/relay"
 )
@@ -38,8 +39,10 @@ func envelopeOf(m *types.Message) envelope {
 
 func (e *envelope) message(body []byte) relay.Message {
 	var contentType string
-	headers := slices.DeleteFunc([]broker.Header{{Name: "sqs-message-group-id", Value: e.group}, {Name: "sqs-trace-header", Value: e.trace}},
-		func(h broker.Header) bool { return h.Value == "" })
+	// SQS lets the groups of a standard queue take turns, and the backlog moves to the producer. An attribute comes later, and wins.
+	headers := slices.DeleteFunc([]broker.Header{
+		{Name: joboption.Group().Header, Value: e.group}, {Name: joboption.SQSGroupHeader, Value: e.group}, {Name: "sqs-trace-header", Value: e.trace},
+	}, func(h broker.Header) bool { return h.Value == "" })
 	for _, name := range slices.Sorted(maps.Keys(e.attributes)) {
 		switch a := e.attributes[name]; {
 		case a.StringValue == nil:

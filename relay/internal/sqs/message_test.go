@@ -29,13 +29,27 @@ func TestAttributesBecomeHeadersAndOptions(t *testing.T) {
 	m := e.message([]byte("a,b"))
 	assert.Equal(t, "m-1", m.ID)
 	assert.Equal(t, "text/csv", m.ContentType)
-	assert.Equal(t, map[string]string{"priority": "high"}, m.Options)
+	assert.Equal(t, map[string]string{"priority": "high", "group": "acme"}, m.Options)
 	assert.JSONEq(t, `{"language":"en","pages":"7","hash":"YWJj","sqs-message-group-id":"acme","sqs-trace-header":"Root=1-2-3"}`, m.Header)
 
 	e.attributes["Content-Type"], e.attributes["Workpull-Id"] = text("text/plain"), text("invoice-7")
 	m = e.message([]byte("a,b"))
 	assert.Equal(t, "text/plain", m.ContentType)
 	assert.Equal(t, "invoice-7", m.ID)
+}
+
+func TestMessageGroupIdIsTheDefaultGroup(t *testing.T) {
+	for name, test := range map[string]struct {
+		e    envelope
+		want string
+	}{
+		"no group":           {envelope{}, ""},
+		"only the id":        {envelope{group: "acme"}, "acme"},
+		"an attribute":       {envelope{group: "acme", attributes: attributeMap{"workpull-group": text("sales")}}, "sales"},
+		"an empty attribute": {envelope{group: "acme", attributes: attributeMap{"Workpull-Group": text("")}}, "acme"},
+	} {
+		assert.Equal(t, test.want, test.e.message(nil).Options["group"], name)
+	}
 }
 
 func TestANotificationOfSNSPassesUnchanged(t *testing.T) {
