@@ -98,7 +98,7 @@ docs: $(MKDOCS) $(JS_TOOLS) ## Build the manual as a searchable site into build/
 
 # The variables are checked first, because the first build of kustomize takes a while.
 .PHONY: release
-release: release-tool ## Write charts, install.yaml, images, the plug-in and the clients into build/release: make release VERSION=v0.5.0
+release: release-tool ## Write charts, install.yaml, images, the plug-in and the clients into build/release: make release VERSION=v0.6.0
 	@$(RELEASE_BUILD) --check
 	@test -x $(KUSTOMIZE) || $(MAKE) $(KUSTOMIZE)
 	@$(RELEASE_BUILD)

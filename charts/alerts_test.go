@@ -32,6 +32,8 @@ const (
 	rejected     = "jobs_rejected_total{JOBS}"
 	entryFailing = `periodic_failing_seconds{JOBS,name="sync",lane="pages"}`
 	entryRetried = `periodic_retrying{JOBS,name="sync",lane="pages"}`
+	failingKind  = `kind_jobs_stuck{JOBS,lane="default",kind="invoice",cause="failing"}`
+	overdueKind  = `kind_jobs_stuck{JOBS,lane="default",kind="invoice",cause="overdue"}`
 	confirmed    = "jobs_confirmed_total{JOBS}"
 )
 
@@ -65,6 +67,14 @@ var alertCases = []alertCase{
 	{"wrong image", hour{`pool_condition{BASE,condition="Degraded"}`: "1x60", `pool_condition{BASE,condition="ReplicaFailure"}`: "1x60"}, "PoolDegraded"},
 	{"bad release", hour{`pool_condition{BASE,condition="Degraded",reason="JobsFail"}`: "1x60", `pool_condition{BASE,condition="ReplicaFailure"}`: "1x60"}, "TemplateFailsJobs"},
 	{"outage", hour{"jobs_failing{JOBS}": "0 0 50x18 0x40", rejected: "0+600x20 12000x40", confirmed: "0x20 60+60x40"}, "JobsFailing"},
+	{"one kind only fails", hour{failingKind: "_ 2+1x20 stale", rejected: "0+600x20 12000x40", confirmed: "0+20x60"}, "KindOnlyFails"},
+	{"the failing kind is all that its lane runs", hour{
+		failingKind: "2 stale _ 9 stale", "jobs_failing{JOBS}": "9x60", `lane_jobs_failing{JOBS,lane="default"}`: "9x60",
+	}, "JobsFailing"},
+	{"quick jobs hang", hour{
+		"workers{JOBS}": "2x60", "jobs_in_flight{JOBS}": "9x60", "jobs_running{JOBS}": "2x60", confirmed: "70x60", overdueKind: "_ 2x59",
+	}, "JobsStuck"},
+	{"the first jobs of a kind run long", hour{`kind_jobs_stuck{JOBS,lane="default",kind="video",cause="unjudged"}`: "_ 2x59", overdueKind: "0x60", failingKind: "0x60"}, ""},
 	{"few attempts succeed", hour{rejected: "0+600x60", confirmed: "0+20x60"}, "MostAttemptsFailing"},
 	{"half of the attempts succeed", hour{rejected: "0+600x60", confirmed: "0+600x60"}, ""},
 	{"one job is retried", hour{rejected: "0 6+1x59", confirmed: "0x60"}, ""},
@@ -297,6 +307,8 @@ func TestFailingJobsAlertWithinTwoMinutes(t *testing.T) {
 	for alert, series := range map[string]map[string]string{
 		"JobsFailing":         {"jobs_failing": "0x11 50x5"},
 		"MostAttemptsFailing": {"jobs_rejected_total": "0x10 200+300x5", "jobs_confirmed_total": "0+3000x10 30100+10x5"},
+		"JobsStuck":           {`kind_jobs_stuck{cause="overdue"}`: "_x13 4x5"},
+		"KindOnlyFails":       {`kind_jobs_stuck{cause="failing"}`: "_x13 2x5"},
 		"TemplateFailsJobs":   {`pool_condition{condition="Degraded",reason="JobsFail"}`: "_x13 1x5"},
 	} {
 		var input []object

@@ -44,9 +44,12 @@ func TestWatchNamespacesGivesRolesInThemAndNoClusterRole(t *testing.T) {
 		require.Equal(t, "true", role.Labels["rbac.authorization.k8s.io/aggregate-to-admin"], "%s is for users", role.Name)
 	}
 
-	want := slices.DeleteFunc(generatedRules(t), func(r rbacv1.PolicyRule) bool { return slices.Equal(r.Resources, []string{"nodes"}) })
+	want := slices.DeleteFunc(generatedRules(t), func(r rbacv1.PolicyRule) bool {
+		return slices.Equal(r.Resources, []string{"nodes"}) || slices.Equal(r.Resources, []string{"persistentvolumes"})
+	})
 	for _, rule := range want {
 		require.NotContains(t, rule.Resources, "nodes", "a Role cannot give what is not in a namespace")
+		require.NotContains(t, rule.Resources, "persistentvolumes")
 	}
 	var namespaces []string
 	for _, role := range all[*rbacv1.Role](rendered) {
@@ -66,10 +69,10 @@ func TestWatchNamespacesGivesRolesInThemAndNoClusterRole(t *testing.T) {
 func TestImageReferences(t *testing.T) {
 	digest := "sha256:" + strings.Repeat("ab", 32)
 	for name, test := range map[string]struct{ values, want string }{
-		"default":             {``, "workpull/operator:v0.4.0"},
-		"registry":            {`{registry: localhost}`, "localhost/workpull/operator:v0.4.0"},
-		"registry with port":  {`{registry: "example.com:5000"}`, "example.com:5000/workpull/operator:v0.4.0"},
-		"registry and folder": {`{registry: example.com/mirror/}`, "example.com/mirror/workpull/operator:v0.4.0"},
+		"default":             {``, "workpull/operator:v0.5.0"},
+		"registry":            {`{registry: localhost}`, "localhost/workpull/operator:v0.5.0"},
+		"registry with port":  {`{registry: "example.com:5000"}`, "example.com:5000/workpull/operator:v0.5.0"},
+		"registry and folder": {`{registry: example.com/mirror/}`, "example.com/mirror/workpull/operator:v0.5.0"},
 		"repository and tag":  {`{repository: wp, tag: dev}`, "wp:dev"},
 		"digest wins":         {`{tag: dev, digest: "` + digest + `"}`, "workpull/operator@" + digest},
 	} {
@@ -96,7 +99,7 @@ func TestRelayImageIsPassedOnlyIfItIsSet(t *testing.T) {
 		mirror + "relayImage: {tag: 20270101}": "mirror.example/team/relay:20270101",
 		mirror + "relayImage: {registry: own.example, repository: outbox}":                 "own.example/outbox:dev",
 		"{global: {imageRegistry: all.example}, relayImage: {digest: '" + digest + "'}}":   "all.example/workpull/relay@" + digest,
-		"{workpullImage: {digest: '" + digest + "'}, relayImage: {registry: own.example}}": "own.example/workpull/relay:v0.4.0",
+		"{workpullImage: {digest: '" + digest + "'}, relayImage: {registry: own.example}}": "own.example/workpull/relay:v0.5.0",
 	} {
 		got := ""
 		for _, arg := range deployment(t, mustTemplate(t, operatorChart, values)).Spec.Template.Spec.Containers[0].Args {

@@ -59,7 +59,7 @@ var cases = []clientCase{
 		}
 	}},
 	{"an id stays as it is", func(t *testing.T, u *user) {
-		for _, j := range named("müller-7 🎉", "https://a/..b", `R&D+50%;?#"\`, "%2e", " padded ", "...", "\ufeff👩\u200d💻\u2028\uf8ff\u3000") {
+		for _, j := range named("müller-7 🎉", "https://a/..b", `R&D+50%;?#"\`, "%2e", "two  spaces", "\u00a0padded\u00a0", "...", "\ufeff👩\u200d💻\u2028\uf8ff\u3000") {
 			for _, receipt := range u.bothWays(j) {
 				require.Equal(t, j.ID, receipt.ok(t).ID)
 			}
@@ -67,6 +67,10 @@ var cases = []clientCase{
 			require.Equal(t, "confirmed", u.get(j.ID).ok(t).State)
 			u.cancel(j.ID).refused(t, 409, "confirmed")
 		}
+	}},
+	{"an id with outer spaces can be looked up", func(t *testing.T, u *user) {
+		u.get(" lead/é ").refused(t, 404, "")
+		u.cancel(" lead/é ").refused(t, 404, "")
 	}},
 	{"a known id creates no job", func(t *testing.T, u *user) {
 		require.False(t, u.submit(newJob{ID: "known", Text: "first"}).ok(t).Known)
@@ -181,7 +185,7 @@ var cases = []clientCase{
 	}},
 	{"invalid arguments send nothing", func(t *testing.T, u *user) {
 		for _, j := range []newJob{
-			{ID: ".."}, {Group: "a\nb"}, {ContentType: "a\r\nb"}, {Headers: map[string]string{"a b": "c"}},
+			{ID: ".."}, {ID: " lead/é "}, {ID: "a "}, {Group: "a\nb"}, {ContentType: "a\r\nb"}, {Headers: map[string]string{"a b": "c"}},
 			{Headers: map[string]string{"a": "b\nWorkpull-Priority: high"}}, {Headers: map[string]string{"a": "1", "A": "2"}},
 		} {
 			j.Text = "x"

@@ -60,6 +60,9 @@ func (j Job) complete() (Job, error) {
 			return j, err
 		}
 	}
+	if strings.Trim(j.ID, " ") != j.ID { // a stored job can have such an id, so the other calls take it
+		return j, fmt.Errorf("the id is %.64q; wanted one without outer spaces, which would not reach the handler", j.ID)
+	}
 	return j, checkID(j.ID)
 }
 

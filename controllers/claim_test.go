@@ -106,6 +106,7 @@ const (
 	provisioning  = `failed to provision volume with StorageClass "standard": `
 	onlyOnce      = provisioning + "Only support ReadWriteOnce access mode"
 	unboundClaims = "0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims."
+	noClass       = "no persistent volumes available for this claim and no storage class is set"
 	useOnce       = "delete the Producer and the claim, and create the Producer with accessModes: [ReadWriteOnce]"
 	refusedMode   = "access mode ReadWriteOncePod of PersistentVolumeClaim " + queueClaim + " is not supported; " + useOnce
 	maybeMode     = "if the storage lacks the access mode ReadWriteOncePod, " + useOnce
@@ -126,7 +127,7 @@ func TestClaimWithoutAVolumeHasCauseAndRemedy(t *testing.T) {
 		"CSI, index":        {"", "", "ProvisioningFailed", csi + "capability at index 0 is not supported", refusedMode},
 		"in-tree":           {"Unschedulable", unboundClaims, "ProvisioningFailed", provisioning + "invalid AccessModes [ReadWriteOncePod]: only AccessModes [ReadWriteOnce] are supported", refusedMode},
 		"named volume":      {"Unschedulable", unboundClaims, "VolumeMismatch", `Cannot bind to requested volume "disk": incompatible accessMode`, refusedMode},
-		"static, no class":  {"Unschedulable", unboundClaims, "FailedBinding", "no persistent volumes available for this claim and no storage class is set", maybeMode},
+		"static, no class":  {"Unschedulable", unboundClaims, "FailedBinding", noClass, maybeMode},
 		"static, manual":    {"Unschedulable", unboundClaims, "ProvisioningFailed", `storageclass.storage.k8s.io "manual" not found`, maybeMode},
 		"static, local":     {"Unschedulable", "0/3 nodes are available: 3 node(s) didn't find available persistent volumes to bind.", "", "", maybeMode},
 		"silent":            {"Unschedulable", unboundClaims, "", "", maybeMode},
@@ -136,7 +137,11 @@ func TestClaimWithoutAVolumeHasCauseAndRemedy(t *testing.T) {
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
-			s := newStored(t, nil, nil)
+			s := newStored(t, nil, func(c *corev1.PersistentVolumeClaimSpec) {
+				if c.StorageClassName = new("standard"); tt.event == noClass {
+					c.StorageClassName = new("")
+				}
+			})
 			if tt.scheduler != "" {
 				s.notScheduled(t, tt.scheduler, tt.says)
 			}
@@ -154,6 +159,20 @@ func TestClaimWithoutAVolumeHasCauseAndRemedy(t *testing.T) {
 			require.Equal(t, v1alpha1.ReasonUnschedulable, ready.Reason)
 			require.Equal(t, tt.event != "", meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.ConditionDegraded))
 		})
+	}
+}
+
+func TestClusterWithoutADefaultStorageClassIsNamed(t *testing.T) {
+	t.Parallel()
+	for _, event := range []string{noClass, "other words", ""} {
+		s := newStored(t, nil, nil)
+		s.notScheduled(t, "Unschedulable", unboundClaims)
+		if event != "" {
+			complainOf(t, "PersistentVolumeClaim", s.claim, "FailedBinding", event)
+		}
+		message := s.after(t, 2*time.Minute).Message
+		require.Contains(t, message, "the cluster has no default storage class; annotate one with storageclass.kubernetes.io/is-default-class=true")
+		require.NotContains(t, message, "delete")
 	}
 }
 

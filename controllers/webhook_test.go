@@ -208,8 +208,11 @@ func TestRefusalStaysInTheStatusWhileTheCacheLags(t *testing.T) {
 	pool.Spec.RevisionHistoryLimit = new(int32(0))
 	createWithKeys(t, newProducer(ns, "jobs"), pool)
 	reconcile(t, r, pool)
-	hook.deny("DELETE controllerrevisions", 0)
+	first := pool.Spec.Template.Spec.Containers[0].Image
 	setImage(t, pool, "example.com/worker:2")
+	reconcile(t, r, pool)
+	hook.deny("DELETE controllerrevisions", 0)
+	setImage(t, pool, first) // the second template is then no way back
 	scale(t, pool, 1)
 	for range 2 { // the cache lacks the new pod the second time, and no deletion is planned
 		reconcile(t, r, pool)

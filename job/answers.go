@@ -64,6 +64,8 @@ type Status struct {
 	FailingJobs    int     `json:"failingJobs,omitempty"`
 	FailingSeconds float64 `json:"failingSeconds,omitempty"`
 	FailingReason  string  `json:"failingReason,omitempty"`
+	// Stuck has the kinds whose jobs hang or only fail: for each cause, the five that have done so longest.
+	Stuck []Stuck `json:"stuck,omitempty"`
 	// TemplateReason is the last error of the latest new template that has kept failing jobs. Those jobs may be done by now.
 	TemplateReason string `json:"templateReason,omitempty"`
 	// BreakerTripped is true while the circuit breaker assumes an outage. BreakerOpen is true while it holds back retries.
@@ -91,6 +93,8 @@ type Status struct {
 	Lost uint64 `json:"lost"`
 	// OldestSeconds is the age of the oldest waiting or buffered job, and 0 without one.
 	OldestSeconds float64 `json:"oldestSeconds,omitempty"`
+	// OlderThanStart is set if that job was loaded from the queue without its age, so that OldestSeconds is only a lower bound.
+	OlderThanStart bool `json:"olderThanStart,omitempty"`
 	// AcceptedPerSecond and ConfirmedPerSecond are moving averages over 30 s. They are nil
 	// just after the start, and while the control port is off. A scheduled job counts when it is due.
 	AcceptedPerSecond  *float64 `json:"acceptedPerSecond,omitempty"`
@@ -145,6 +149,8 @@ type WorkerStatus struct {
 	Suspended bool `json:"suspended,omitempty"`
 	// Draining endpoints are shutting down, or their handler is unavailable. They get no jobs.
 	Draining bool `json:"draining,omitempty"`
+	// Unavailable is set with Draining if the handler is the cause. The endpoint takes jobs again when that is over.
+	Unavailable bool `json:"unavailable,omitempty"`
 	// Retired endpoints finish their running job, and get no other.
 	Retired bool `json:"retired,omitempty"`
 	// Paused endpoints get no jobs for a while, because their pod fails jobs that other pods finish.

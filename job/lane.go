@@ -97,6 +97,8 @@ type LaneStatus struct {
 	Paused bool `json:"paused,omitempty"`
 	// Resting is set while its waiting jobs have the detail LaneResting.
 	Resting bool `json:"resting,omitempty"`
+	// Full is set while its backlog has reached the limit at which new jobs are refused.
+	Full bool `json:"full,omitempty"`
 	// Concurrency is the limit of its jobs at workers, and 0 without one.
 	Concurrency int `json:"concurrency,omitempty"`
 	// Blocked is the number of waiting jobs that Concurrency, the limit of their groups, their unique key or a tag holds back.
@@ -109,6 +111,7 @@ type LaneStatus struct {
 	// RateLimit is the lane's own limit, or else the one that it shares with other lanes.
 	RateLimit      RateLimitStatus `json:"rateLimit,omitzero"`
 	OldestSeconds  float64         `json:"oldestSeconds,omitempty"`
+	OlderThanStart bool            `json:"olderThanStart,omitempty"`
 	FailingJobs    int             `json:"failingJobs,omitempty"`
 	FailingSeconds float64         `json:"failingSeconds,omitempty"`
 	FailingReason  string          `json:"failingReason,omitempty"`

@@ -15,7 +15,7 @@ func TestAPatternLeavesOutWhatDiffersFromJobToJob(t *testing.T) {
 		"422":                           "422",
 		"exit code 3: line 17":          "exit code 3: line *",
 		"500: upstream answered 404 for order 404":           "500: upstream answered 404 for order *",
-		"HTTP Error 503: [Errno 111] status=1 code 4711":     "HTTP Error 503: [Errno 111] status=1 code *",
+		"HTTP Error 503: [Errno 111] status=1 code 4711":     "HTTP Error 503: [Errno 111] status=1 code 4711",
 		"471 rows are missing":                               "* rows are missing",
 		"dial tcp 10.0.0.7:25: i/o timeout":                  "dial tcp *: i/o timeout",
 		"dial tcp [2001:db8::7]:25: refused":                 "dial tcp [*::*]:*: refused",
@@ -32,6 +32,31 @@ func TestAPatternLeavesOutWhatDiffersFromJobToJob(t *testing.T) {
 	}
 	short := job.Info{ID: "a", State: job.Delayed, Reason: "not a file"}
 	assert.Equal(t, "not a file", short.Pattern())
+}
+
+func TestAPatternKeepsNamesAndCodes(t *testing.T) {
+	pattern := func(reason string) string {
+		return (&job.Info{ID: "INV-00123", State: job.Dead, Reason: reason}).Pattern()
+	}
+	for _, reason := range []string{
+		"ORA-00060", "500: ORA-01400: cannot insert NULL", "(oracledb.DatabaseError) ORA-00060: deadlock", "E11000 duplicate key", "error TS2345",
+		"S3 timed out", "EC2 timed out", "column address1 is missing", "column address_2 is missing", "s3.amazonaws.com is away",
+		"psycopg2.errors.UniqueViolation", "boto3.exceptions.S3UploadFailedError", "Error 1062", "SQLSTATE[42S02]", "(SQLSTATE 23505)",
+	} {
+		assert.Equal(t, reason, pattern(reason))
+	}
+	for reason, want := range map[string]string{
+		"INV-00123: not paid": "*: not paid", "invoice INV-00124 is not paid": "invoice * is not paid", "KeyError: 'SKU-123'": "KeyError: '*'",
+		"user42 on mailers-3 has no photo17.jpg": "* on * has no *", "ada1@example.com": "*", "cus_NffrFeUfNV2Hib": "*", "status 4711 after 5s": "status * after *",
+	} {
+		assert.Equal(t, want, pattern(reason))
+	}
+}
+
+func TestSnoozedJobsHaveAPatternOfTheirOwn(t *testing.T) {
+	for _, earlier := range []string{"", "smtp: refused"} {
+		assert.Equal(t, job.SnoozedPattern, (&job.Info{State: job.Delayed, Detail: job.Snoozed, Reason: earlier}).Pattern())
+	}
 }
 
 func TestAFilterSelectsByEveryField(t *testing.T) {

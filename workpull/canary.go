@@ -12,9 +12,9 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// CompareCanaries names the pods of new templates and of the last good ones, and returns the outcomes of their jobs so far.
-// A failure of a job's last attempt is not charged at a new template until the last good one has failed the job too. Each
-// call replaces the sets of the one before, and a new session starts without any.
+// CompareCanaries names the pods of new templates and of the last good ones, and returns what their jobs have shown so far.
+// At a new template, the failures of last attempts and of a few other jobs are not charged until the last good one has
+// failed the job too. Each call replaces the sets of the one before, and a new session starts without any.
 //
 // It serves the operator's rollouts, and is not meant for other programs. The sets must not change afterwards.
 func CompareCanaries(ctx context.Context, producer *actor.PID, sets []canary.Set) (session uint64, _ []canary.Tally, _ error) {
@@ -27,7 +27,9 @@ func CompareCanaries(ctx context.Context, producer *actor.PID, sets []canary.Set
 		session uint64
 		tallies []canary.Tally
 	}
-	err := order(ctx, producer, func(p *core.Producer, _ time.Duration) { answer.session, answer.tallies = p.Session(), p.Compare(sets) })
+	err := order(ctx, producer, func(p *core.Producer, now time.Duration) {
+		answer.session, answer.tallies = p.Session(), p.Compare(now, sets)
+	})
 	if err != nil {
 		return 0, nil, fmt.Errorf("compare canaries: %w", err)
 	}

@@ -250,7 +250,7 @@ func (c *consumerController) start(ctx *actor.ReceiveContext, now time.Duration)
 	c.startProgress()
 	c.core.Start(now)
 	if c.paused {
-		c.core.Drain(now)
+		c.core.Pause(now)
 	}
 	c.arm()
 }
@@ -393,8 +393,8 @@ func (c *consumerController) drain(now time.Duration, m *drain) {
 	c.leaving = true
 	if c.drained {
 		close(m.done)
-		return
+	} else {
+		c.waiting = append(c.waiting, m.done)
 	}
-	c.waiting = append(c.waiting, m.done)
-	c.core.Drain(now)
+	c.core.Drain(now) // also after a pause, which is then no longer one
 }

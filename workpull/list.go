@@ -59,13 +59,18 @@ func CountReasons(ctx context.Context, producer *actor.PID, filter job.Filter) (
 		job.Reason
 		reason []byte // most jobs replace it
 	}
-	groups, others, pattern := map[string]*group{}, 0, []byte{}
+	groups, others, pastDeadline, pattern := map[string]*group{}, 0, 0, []byte{}
 	next, err := scan(ctx, producer, filter, visitor{limit: math.MaxInt, needs: lastFailure, visit: func(j *job.Info) {
 		pattern = j.AppendPattern(pattern[:0])
+		if len(pattern) == 0 {
+			return
+		}
+		late := !j.Deadline.IsZero() && !j.Deadline.After(began)
+		if late {
+			pastDeadline++
+		}
 		g := groups[string(pattern)]
 		switch {
-		case len(pattern) == 0:
-			return
 		case g == nil && len(groups) == maxPatterns:
 			others++
 			return
@@ -76,7 +81,9 @@ func CountReasons(ctx context.Context, producer *actor.PID, filter job.Filter) (
 		if at := j.LastFailure(); !at.Before(g.Last) {
 			g.reason, g.ID, g.Last = append(g.reason[:0], j.Reason...), j.ID, at
 		}
-		g.Count++
+		if g.Count++; late {
+			g.PastDeadline++
+		}
 	}})
 	if err != nil {
 		return job.Reasons{}, fmt.Errorf("count reasons: %w", err)
@@ -91,7 +98,7 @@ func CountReasons(ctx context.Context, producer *actor.PID, filter job.Filter) (
 	for _, g := range all[shown:] {
 		others += g.Count
 	}
-	return job.Reasons{Reasons: all[:shown], Others: others, Began: began, Next: next}, nil
+	return job.Reasons{Reasons: all[:shown], Others: others, PastDeadline: pastDeadline, Began: began, Next: next}, nil
 }
 
 // cursor is a place in a list.

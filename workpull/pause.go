@@ -9,7 +9,7 @@ import (
 
 // Pause stops a worker endpoint from taking jobs until Resume. Its buffered jobs are requeued,
 // and its running job continues. Unlike Drain, Pause does not wait for that job or for the
-// producer. The producer lists a paused endpoint as draining.
+// producer. The producer lists a paused endpoint as draining and unavailable.
 func Pause(ctx context.Context, worker *actor.PID) error { return setPause(ctx, worker, true) }
 
 // Resume lets a paused worker endpoint take jobs again, once its running job has ended.
@@ -24,11 +24,11 @@ func setPause(ctx context.Context, worker *actor.PID, on bool) error {
 
 func (c *consumerController) pause(now time.Duration, m *pause) {
 	defer close(m.done)
-	if c.paused = m.on; c.paused {
-		c.core.Drain(now)
-		return
+	if c.paused = m.on; !c.paused {
+		c.resume(now)
+	} else if !c.leaving {
+		c.core.Pause(now)
 	}
-	c.resume(now)
 }
 
 // resume registers a drained endpoint again, unless it is paused, leaving or suspended.

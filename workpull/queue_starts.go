@@ -12,6 +12,7 @@ import (
 
 // RateLimitWorkQueue is a DurableWorkQueue that stores how many jobs have started lately, so that a
 // rate limit outlives the controller. The count is opaque bytes, usually fewer than 8 KiB for each limit.
+// The same bytes say since when jobs have waited. They are therefore also saved every few seconds while a backlog changes.
 type RateLimitWorkQueue interface {
 	DurableWorkQueue
 
@@ -33,6 +34,7 @@ type startsValues struct {
 	Tallies [][3]int64 `json:"tallies,omitempty"`
 	// Lanes has the tallies of the lanes with limits of their own.
 	Lanes map[string][][3]int64 `json:"lanes,omitempty"`
+	Waits core.Waits            `json:"waits,omitzero"`
 }
 
 // loadStarts returns the starts that a loaded queue has, or nil if it stores none. It marks a complete count with
@@ -57,7 +59,7 @@ func (q queueClient) loadStarts(ctx context.Context, epoch uint64) (starts *core
 		return starts, err
 	}
 	return starts, q.retry.do(ctx, func(ctx context.Context) error {
-		return retryIfFull(q.saveStarts(ctx, &core.StoredStarts{Epoch: epoch, Tallies: starts.Tallies}))
+		return retryIfFull(q.saveStarts(ctx, &core.StoredStarts{Epoch: epoch, Tallies: starts.Tallies, Waits: starts.Waits}))
 	})
 }
 
@@ -69,7 +71,7 @@ func (c clock) decodeStarts(data []byte) (*core.StoredStarts, error) {
 		}
 	}
 	now, wall := c.now()
-	starts := &core.StoredStarts{Epoch: values.Epoch}
+	starts := &core.StoredStarts{Epoch: values.Epoch, Waits: values.Waits}
 	add := func(lane string, tallies [][3]int64) {
 		for _, t := range tallies {
 			starts.Tallies = append(starts.Tallies, core.Tally{Jobs: int(t[0]), At: now + time.Unix(0, t[1]).Sub(wall), Interval: time.Duration(t[2]), Lane: lane})
@@ -84,7 +86,7 @@ func (c clock) decodeStarts(data []byte) (*core.StoredStarts, error) {
 
 func (q queueClient) saveStarts(ctx context.Context, starts *core.StoredStarts) error {
 	now, wall := q.now()
-	values := startsValues{Epoch: starts.Epoch, Lanes: map[string][][3]int64{}}
+	values := startsValues{Epoch: starts.Epoch, Waits: starts.Waits, Lanes: map[string][][3]int64{}}
 	for _, t := range starts.Tallies {
 		if tally := [3]int64{int64(t.Jobs), wall.Add(t.At - now).UnixNano(), int64(t.Interval)}; t.Lane == "" {
 			values.Tallies = append(values.Tallies, tally)

@@ -215,7 +215,7 @@ type ScalingDecision struct {
 	//   - IdleTime: More workers were needed within the idle timeout.
 	//   - RecentArrival: A free slot and the spare workers are kept, because a job arrived within the idle timeout.
 	//   - ScheduledJob: Workers were started ahead of time, because a scheduled job is due soon.
-	//   - UntriedTemplate: One worker runs although none is needed, because of strategy.tryTemplate.
+	//   - UntriedTemplate: One worker runs although none is needed, because of strategy.tryTemplate, or to judge a new template by its jobs.
 	//   - ScaleUpPolicy: behavior.scaleUp does not allow the pool to grow further yet.
 	//   - ScaleDownPolicy: behavior.scaleDown does not allow the pool to shrink further yet.
 	//   - Stabilized: A stabilization window of autoscaling.behavior keeps an earlier number.

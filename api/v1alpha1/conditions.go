@@ -45,13 +45,20 @@ const (
 	// WorkerBudget: yes
 	ConditionStalled = "Stalled"
 
-	// ConditionJobsFailing: Several jobs of one lane have failed, and none has succeeded there since. A pool has it for its own lanes. The message names the
+	// ConditionJobsFailing: Several jobs of one lane or one kind have failed, and none of these has succeeded since. A pool has it for its own lanes. The message names the
 	// command that shows why. It affects neither Ready nor Degraded, so you can roll out a fix. It is absent while the producer
 	// does not answer.
 	//
 	// Producer: yes
 	// WorkerPool: yes
 	ConditionJobsFailing = "JobsFailing"
+
+	// ConditionJobsStuck: Jobs have run far longer than their kind usually does, while others wait. The condition is Unknown
+	// while such jobs run long, and their usual time is not known yet. In all else it is like JobsFailing.
+	//
+	// Producer: yes
+	// WorkerPool: yes
+	ConditionJobsStuck = "JobsStuck"
 
 	// ConditionLanesServed: A pool serves each lane, and the pools' spec.lanes fit together. A fault here leaves the Producer
 	// Ready, because the other lanes work. It is absent unless the Producer or one of its pools has lanes.
@@ -172,8 +179,8 @@ const (
 
 	// ReasonAsExpected: There is no known fault to fix.
 	//
-	// Producer: Degraded=False, JobsFailing=False, LanesServed=True
-	// WorkerPool: Degraded=False, JobsFailing=False
+	// Producer: Degraded=False, JobsFailing=False, JobsStuck=False, LanesServed=True
+	// WorkerPool: Degraded=False, JobsFailing=False, JobsStuck=False
 	ReasonAsExpected = "AsExpected"
 
 	// ReasonNoFailure: No pod is failing, and the API server refuses none. A new pod may still be waiting briefly for a
@@ -337,6 +344,25 @@ const (
 	// WorkerPool: JobsFailing=True
 	ReasonNoJobSucceeds = "NoJobSucceeds"
 
+	// ReasonKindOnlyFails: Several jobs of one kind have failed for 30 s, and no job of that kind has succeeded since.
+	//
+	// Producer: JobsFailing=True
+	// WorkerPool: JobsFailing=True
+	ReasonKindOnlyFails = "KindOnlyFails"
+
+	// ReasonJobsOverdue: Jobs have gone without progress for far longer than their kind usually takes, while others wait.
+	//
+	// Producer: JobsStuck=True
+	// WorkerPool: JobsStuck=True
+	ReasonJobsOverdue = "JobsOverdue"
+
+	// ReasonUsualTimeUnknown: Jobs have gone without progress for over a minute while others wait, but the producer has seen
+	// too few like them finish. They may hang, or be long jobs.
+	//
+	// Producer: JobsStuck=Unknown
+	// WorkerPool: JobsStuck=Unknown
+	ReasonUsualTimeUnknown = "UsualTimeUnknown"
+
 	// ReasonCircuitBreakerTripped: So many jobs have failed in a row that the circuit breaker assumes an outage. It
 	// slows retries and the growth of pools until a job succeeds.
 	//
@@ -391,11 +417,17 @@ const (
 	// WorkerPool: ReplicaFailure=True, Ready=False
 	ReasonCrashLoopBackOff = "CrashLoopBackOff"
 
-	// ReasonJobsFail: The workers of a new template fail jobs that the last good template finishes, so the pool has gone back
-	// to that template. The message names the command that shows the last error. Correct spec.template.
+	// ReasonJobsFail: The workers of a new template fail jobs, or hang in jobs, that the last good template finishes. The pool has gone back
+	// to that template. The message names the kind of job, the age of that template, and the command that shows the last error. Correct spec.template.
 	//
 	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
 	ReasonJobsFail = "JobsFail"
+
+	// ReasonJobsFailSinceRollout: A kind of job that used to succeed has only failed under the pool's template. The rollout
+	// is over an hour ago, so the pool does not go back. Correct spec.template, or apply the earlier one.
+	//
+	// WorkerPool: Degraded=True, Ready=False
+	ReasonJobsFailSinceRollout = "JobsFailSinceRollout"
 
 	// ReasonHandlerExposed: Other pods can connect to the HTTP handler of a new template, because it listens on the pod's
 	// address and the cluster does not enforce the NetworkPolicy. The pool runs no pod of that template. Let the server

@@ -128,7 +128,7 @@ type ProducerStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// The conditions Ready, Available, Progressing, Degraded, JobsFailing, LanesServed and Secured.
+	// The conditions Ready, Available, Progressing, Degraded, JobsFailing, JobsStuck, LanesServed and Secured.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -45,6 +45,10 @@ type TemplateStatus struct {
 	// Message of the last failure. It stays when the pod is gone.
 	// +optional
 	Message string `json:"message,omitempty"`
+
+	// When the rollout of the template ended. For an hour from then, the pool can still go back to lastGoodRevision.
+	// +optional
+	RolledOutAt *metav1.Time `json:"rolledOutAt,omitempty"`
 }
 
 // TemplateState says whether a template works.

@@ -253,12 +253,18 @@ type WorkerPoolStatus struct {
 	// +optional
 	CurrentRevision string `json:"currentRevision,omitempty"`
 
-	// Revision of the latest template that has proven itself by confirmed jobs, or else of the pool's first template that
-	// was ready. The pool goes back to it if a later template fails jobs that this one finishes.
+	// Revision of the latest earlier template that has not failed. The pool goes back to it if spec.template fails jobs that
+	// this one finishes. It becomes the revision of spec.template an hour after its rollout, if that has confirmed a job.
 	// +optional
 	LastGoodRevision string `json:"lastGoodRevision,omitempty"`
 
-	// Whether spec.template works. While it fails, new workers get the template of currentRevision.
+	// Revisions before lastGoodRevision, the latest first, if that template was replaced within its hour. The pool tries them
+	// if it fails the same kind of job.
+	// +optional
+	// +listType=atomic
+	OlderRevisions []string `json:"olderRevisions,omitempty"`
+
+	// Whether spec.template works. While it fails, new workers get the template of lastGoodRevision.
 	// +optional
 	Template *TemplateStatus `json:"template,omitempty"`
 
@@ -280,7 +286,7 @@ type WorkerPoolStatus struct {
 	// +optional
 	LastDecision *ScalingDecision `json:"lastDecision,omitempty"`
 
-	// The conditions Ready, Available, Progressing, ReplicaFailure, JobsFailing and Degraded.
+	// The conditions Ready, Available, Progressing, ReplicaFailure, JobsFailing, JobsStuck and Degraded.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -25,10 +25,16 @@ export function signalOf(options: CallOptions = {}): AbortSignal | undefined {
   return options.signal;
 }
 
-export function checkId(id: string): string {
+function checkId(id: string): string {
   need(typeof id === "string", `an id must be a string, not ${typeof id}`);
   need(!/^$|(^|\/)\.\.?(\/|$)|\p{Surrogate}/u.test(id),
     `the id is ${JSON.stringify(id)}; wanted one that is not empty, and has no path segment "." or ".."`);
+  return id;
+}
+
+/** A stored job can have an id with outer spaces, so only a submission refuses it. */
+export function checkNewId(id: string): string {
+  need(!/^ | $/.test(checkId(id)), `the id is ${JSON.stringify(id)}; wanted one without outer spaces, which would not reach the handler`);
   return id;
 }
 

@@ -1,6 +1,6 @@
 // Encodes jobs, alone and as the lines of batches.
 
-import { checkFields, checkHeaders, checkId, checkOption, checkValue, is, need, optionNames } from "./arguments";
+import { checkFields, checkHeaders, checkNewId, checkOption, checkValue, is, need, optionNames } from "./arguments";
 import { byteLength, type Bytes, latin1 } from "./bytes";
 import { IdTakenError, RefusedError, WorkpullError } from "./errors";
 import { toJson } from "./json";
@@ -41,7 +41,7 @@ export class Submission {
     need((job.json === undefined) !== (job.body === undefined), "a job needs exactly one of json and body");
     const body = job.body === undefined ? toJson(job.json, "body") : job.body;
     need(typeof body === "string" || is(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
-    this.id = job.id === undefined ? newId() : checkId(job.id);
+    this.id = job.id === undefined ? newId() : checkNewId(job.id);
     this.kind = job.body === undefined ? "json" : typeof body === "string" ? "text" : "base64";
     this.body = typeof body === "string" ? body : new Uint8Array(body);
     this.contentType = job.contentType ? checkValue("contentType", job.contentType) : usualTypes[this.kind];

@@ -5,7 +5,7 @@ import { withoutSecrets } from "./mask";
 import type { RunningJob } from "./running";
 
 type Context = { setValue(key: symbol, value: unknown): Context };
-type Span = { end(): void; recordException(error: unknown): void; setStatus(status: { code: number }): void };
+type Span = { end(): void; recordException(error: unknown): void; setAttribute(name: string, value: string): void; setStatus(status: { code: number }): void };
 type Carrier = Record<string, string | undefined>;
 type Registered = {
   context?: { active(): Context; with<T>(context: Context, call: () => T): T };
@@ -30,13 +30,22 @@ export function currentTrace(): Record<string, string> | undefined {
   return trace;
 }
 
+/** Names the class of an error. Many classes inherit the name "Error", and a program can throw any value. */
+function typeOf(error: unknown): string {
+  if (!(error instanceof Error)) return "_OTHER";
+  return error.name === "Error" ? error.constructor.name || error.name : error.name;
+}
+
 /** Runs a job in a span of its own. */
 export function inSpan(job: RunningJob, run: () => Promise<unknown>): Promise<unknown> {
   const api = registered();
   if (!api?.context || !api.trace) return run();
   const getter = { get: (from: Carrier, name: string) => from[name], keys: Object.keys };
   const parent = api.propagation?.extract(api.context.active(), job.trace, getter) ?? api.context.active();
-  const attributes = { "messaging.system": "workpull", "messaging.operation.type": "process", "messaging.message.id": job.id, "workpull.attempt": job.attempt };
+  const attributes = {
+    "messaging.system": "workpull", "messaging.operation.name": "process", "messaging.operation.type": "process",
+    "messaging.message.id": job.id, "workpull.attempt": job.attempt,
+  };
   const span = api.trace.getTracer("workpull").startSpan(`process ${job.headers.kind || "job"}`, { kind: consumerKind, attributes }, parent);
   return api.context.with(parent.setValue(spanKey, span), async () => {
     try {
@@ -44,6 +53,7 @@ export function inSpan(job: RunningJob, run: () => Promise<unknown>): Promise<un
     } catch (error) {
       if (!/^(Snooze|Unavailable)$/.test((error as Error | undefined)?.name ?? "")) {
         span.recordException(withoutSecrets(error));
+        span.setAttribute("error.type", typeOf(error));
         span.setStatus({ code: errorStatus });
       }
       throw error;

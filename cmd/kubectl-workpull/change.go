@@ -149,7 +149,9 @@ func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter jo
 		}
 	}
 	ctx = untilSignal(ctx)
-	changed, err := p.ChangeAll(ctx, f.change, filter, func(n int) { f.progress(n, 0, "jobs "+f.done) })
+	outcome := f.outcome(filter.State)
+	briefly, _, _ := strings.Cut(outcome, ";")
+	changed, err := p.ChangeAll(ctx, f.change, filter, func(n int) { f.progress(n, 0, "jobs "+briefly) })
 	skipped, uncounted := 0, error(nil)
 	if err == nil {
 		skipped, uncounted = p.Skipped(ctx, f.change, filter)
@@ -161,7 +163,7 @@ func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter jo
 		}{job.Changes{Changed: changed}, skipped})
 	}
 	if changed > 0 {
-		f.text("%s %s", display.Counted(changed, "job"), f.done)
+		f.text("%s %s", display.Counted(changed, "job"), outcome)
 	}
 	switch {
 	case errors.Is(err, errInterrupted), err != nil && changed > 0:
@@ -174,6 +176,17 @@ func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter jo
 		return f.nothingSelected(filter)
 	}
 	return err
+}
+
+// outcome says what has happened to the changed jobs of a selection. The producer does not say how many of them were running.
+func (f *changeFlags) outcome(selected job.State) string {
+	switch {
+	case f.change == httpapi.Cancel && selected == job.Running:
+		return "told to stop; a handler can still finish first"
+	case f.change == httpapi.Cancel && selected == "":
+		return "canceled; any that were running are told to stop, and can still finish first"
+	}
+	return f.done
 }
 
 // nothingSelected is an error if a text matches no job, because that is mostly a mistake. It is

@@ -21,6 +21,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/yaml"
@@ -34,6 +35,7 @@ import (
 type cluster struct {
 	*testing.T
 	api                   client.Client
+	config                *rest.Config
 	kubeconfig, namespace string
 }
 
@@ -43,7 +45,7 @@ func startCluster(t *testing.T) cluster {
 	stop, err := apitest.Launch(environment)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, stop()) })
-	c := cluster{T: t, namespace: "default", kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
+	c := cluster{T: t, config: environment.Config, namespace: "default", kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
 	require.NoError(t, os.WriteFile(c.kubeconfig, environment.KubeConfig, 0o600))
 	c.api, err = client.New(environment.Config, client.Options{})
 	require.NoError(t, err)
@@ -94,7 +96,7 @@ func conditions(generation int, all ...string) string {
 func (c cluster) serveLogs() {
 	requests := make(chan map[string]int, 1)
 	requests <- map[string]int{}
-	kubelet := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	c.putNode(func(w http.ResponseWriter, r *http.Request) {
 		counts := <-requests
 		defer func() { requests <- counts }()
 		if r.URL.Query().Has("follow") {
@@ -103,7 +105,12 @@ func (c cluster) serveLogs() {
 		for i := range max(counts[r.URL.Path], 1) {
 			fmt.Fprintf(w, "2027-01-01T00:00:00.%09dZ line %d, tail=%s\n", i, i, r.URL.Query().Get("tailLines"))
 		}
-	}))
+	})
+}
+
+// putNode adds the node "node", whose kubelet is a function.
+func (c cluster) putNode(serve http.HandlerFunc) {
+	kubelet := httptest.NewTLSServer(serve)
 	c.Cleanup(kubelet.Close)
 	c.put("v1", "Node", "node", fmt.Sprintf(`spec: {}, status: {addresses: [{type: InternalIP, address: 127.0.0.1}], daemonEndpoints: {kubeletEndpoint: {Port: %d}}}`,
 		kubelet.Listener.Addr().(*net.TCPAddr).Port))

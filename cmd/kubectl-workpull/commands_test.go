@@ -31,6 +31,7 @@ import (
 )
 
 // mail notes each run in the file runs. A job with an error dies of it, until the file repaired exists.
+// A job with the field until waits for that file, even if it is canceled.
 // The field result has its result in base64, or size has its length. The result for a field q is that question, with the header model.
 func mail(ctx context.Context, j *worker.Job) error {
 	runs, err := os.OpenFile("runs", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
@@ -40,9 +41,9 @@ func mail(ctx context.Context, j *worker.Job) error {
 	defer runs.Close()
 	fmt.Fprintln(runs, j.ID)
 	var fields struct {
-		Error, Hold, Retry, Snooze, Q string
-		Result                        []byte
-		Size                          int
+		Error, Hold, Retry, Snooze, Until, Q string
+		Result                               []byte
+		Size                                 int
 	}
 	_ = json.Unmarshal(j.Body, &fields)
 	if fields.Q != "" {
@@ -58,6 +59,8 @@ func mail(ctx context.Context, j *worker.Job) error {
 	case fields.Hold != "":
 		<-ctx.Done()
 		return ctx.Err()
+	case fields.Until != "":
+		return exec.Command("sh", "-c", `until [ -e "$0" ]; do sleep 0.05; done`, fields.Until).Run()
 	case err == nil:
 	case fields.Error != "":
 		return worker.Dead(errors.New(fields.Error))

@@ -99,7 +99,7 @@ func (f *explainFlags) explainLimits(ctx context.Context, name string) {
 	}
 	p.Patience, p.Waiting = 0, nil
 	status, _ := p.Status(ctx)
-	for _, limit := range slices.Concat(display.Failing(status), site.FailingEntries(status), site.Holds(status)) {
+	for _, limit := range slices.Concat(display.Troubles(status), site.FailingEntries(status), site.Holds(status)) {
 		f.text("%s", limit)
 	}
 }

@@ -233,7 +233,7 @@ func TestFrameworksShowOneTraceFromTheRequestToTheHandler(t *testing.T) {
 		p.awaitLog(" process async\n")
 		type span struct{ trace, parent, status, name string }
 		spans := map[string]span{}
-		for _, m := range regexp.MustCompile(`span (\w+) (\w+) (\w+) (\d) (.*)`).FindAllStringSubmatch(web+p.log(), -1) {
+		for _, m := range regexp.MustCompile(`span (\w+) (\w+) (\w+) (\d\S*) (.*)`).FindAllStringSubmatch(web+p.log(), -1) {
 			spans[m[2]] = span{m[1], m[3], m[4], m[5]}
 		}
 		var ways []string
@@ -244,7 +244,7 @@ func TestFrameworksShowOneTraceFromTheRequestToTheHandler(t *testing.T) {
 				ways = append(ways, fmt.Sprint(spans[process.parent].name, ", ", process.name, ", status ", process.status))
 			}
 		}
-		require.ElementsMatch(t, []string{"POST, process plain, status 0", "POST, process async, status 2"}, ways)
+		require.ElementsMatch(t, []string{"POST, process plain, status 0/process/", "POST, process async, status 2/process/Dead"}, ways)
 	})
 }
 

@@ -55,7 +55,7 @@ func TestGroupsAreSubmittedShownAndSelected(t *testing.T) {
 	require.Equal(t, "1 job redriven\n", out)
 	p.paste(1, "kubectl workpull cancel jobs --state dead --group '' --yes --url $URL")
 	p.paste(1, "kubectl workpull cancel jobs --group acm --yes --url $URL")
-	require.Equal(t, "1 job canceled\n", p.do("cancel jobs --group acme --yes"))
+	require.Equal(t, "1 job canceled"+unlessRunning, p.do("cancel jobs --group acme --yes"))
 }
 
 func TestARateLimitIsNamedAndAwaited(t *testing.T) {

@@ -120,5 +120,5 @@ func TestLanesAndKindsAreShownAndSelected(t *testing.T) {
 	_, report := p.paste(0, "kubectl workpull jobs jobs --by reason --kind mail --lane default --url $URL")
 	require.Contains(t, advice(t, "Try the first again: ", report), "--kind mail --lane default")
 	require.Equal(t, "1 job redriven\n", p.do("redrive jobs --kind mail"))
-	require.Equal(t, "1 job canceled\n", p.do("cancel jobs --lane lost --yes"))
+	require.Equal(t, "1 job canceled"+unlessRunning, p.do("cancel jobs --lane lost --yes"))
 }

@@ -87,7 +87,7 @@ func TestExpiredJobsAreNeverDone(t *testing.T) {
 	require.Contains(t, p.do("explain jobs late"), "late has expired: it was dropped at its deadline, ")
 	_, report := p.paste(1, "kubectl workpull result jobs late --wait --url $URL")
 	require.Contains(t, report, "was dropped at its deadline")
-	for part, want := range map[string]string{"job?id=late": ">expired</span>", "list?prefix=late": " is expired.", "overview?": "<span>expired</span>"} {
+	for part, want := range map[string]string{"job?id=late": ">expired</span>", "list?prefix=late": ">expired<", "overview?": "<span>expired</span>"} {
 		await.True(t, part, func() bool {
 			_, _, body := fetch(t, http.MethodGet, p.status.Load().Page+"/part/"+part+"&producer=jobs")
 			return strings.Contains(body, want)

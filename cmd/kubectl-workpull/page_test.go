@@ -79,7 +79,7 @@ func TestPageInABrowser(t *testing.T) {
 		p.do(fmt.Sprintf(`submit jobs -d '{"hold":"yes"}' --id held-%d`, n))
 	}
 	b.Await(".tile", `^mailers-0 busy (held-\d \w+ ){2}pid \d+\nmailers-1 busy (held-\d \w+ ){2}pid \d+$`)
-	b.Await("a.count", "^scheduled 0\nwaiting 1\nrunning 4\ndelayed 0\ndead 0$")
+	b.Await("a.count", "^scheduled 0\nwaiting 1\nrunning 4\ndelayed 0\ndead 0\ndone 0$")
 	b.Await(".pool header, .decision", "^mailers wants 2 workers limited by its maximum 2 busy\n.*maxReplicas is 2")
 	await.True(t, "the plot has risen", func() bool {
 		return strings.HasSuffix(b.Value(`document.querySelectorAll(".plot svg")[1].ariaLabel`).(string), "2 registered. 2 busy. 2 wanted.")
@@ -135,7 +135,7 @@ func TestPageInABrowser(t *testing.T) {
 	b.Open(address + "confirm?producer=jobs&id=bad-1&state=dead&change=cancel")
 	b.Await("h1", "^The job is no longer dead$")
 	b.Open(address + "jobs?producer=jobs&state=dead&prefix=mail-999")
-	b.Await(".note, .empty", "^The job mail-999 is confirmed.\nNo dead job matches.")
+	b.Await(".note, .empty", "^The job mail-999 is confirmed.\nNo other dead job matches.")
 
 	t.Log("finished jobs are listed")
 	b.Click(".tabs .confirmed")

@@ -65,7 +65,7 @@ func TestTagsAndKeysAreShownAndSelected(t *testing.T) {
 		require.Contains(t, report, want, command)
 	}
 	require.Equal(t, "1 job redriven\n", p.do("redrive jobs --tag scan"))
-	require.Equal(t, "2 jobs canceled\n", p.do("cancel jobs --tag scan --yes"))
+	require.Equal(t, "2 jobs canceled"+unlessRunning, p.do("cancel jobs --tag scan --yes"))
 	p.awaitJob("join", "confirmed")
 }
 

@@ -105,7 +105,7 @@ func (f *topFlags) run(ctx context.Context, arguments []string) error {
 	}
 }
 
-// refreshSources reads the sources again, and keeps the connections to the producers. If the user named one Producer, it gets
+// refreshSources reads the sources and the crashes again, and keeps the connections to the producers. If the user named one Producer, it gets
 // only that one, which needs no permission to list.
 func (f *topFlags) refreshSources(ctx context.Context, producers []*site.Producer, named bool) {
 	ctx, cancel := context.WithTimeoutCause(ctx, topTimeout, fmt.Errorf("no answer within %s", topTimeout))
@@ -122,9 +122,9 @@ func (f *topFlags) refreshSources(ctx context.Context, producers []*site.Produce
 			p.Sources = site.UnreadSources(p.Sources, err)
 			continue
 		}
-		p.Sources = nil
+		p.Sources, p.Crashes = nil, ""
 		if i := slices.IndexFunc(latest, func(l *site.Producer) bool { return l.Name == p.Name && l.Namespace == p.Namespace }); i >= 0 {
-			p.Sources = latest[i].Sources
+			p.Sources, p.Crashes = latest[i].Sources, latest[i].Crashes
 		}
 	}
 }
@@ -171,7 +171,7 @@ func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ [
 		ask(func(ctx context.Context) error {
 			status, err := p.Status(ctx)
 			if readings[i] = (reading{Namespace: p.Namespace, Producer: p.Name, Status: status, Sources: p.Sources}); err != nil {
-				readings[i].Status, readings[i].Error = nil, err.Error()
+				readings[i].Status, readings[i].Error = nil, site.WithCrashes(err, p.Crashes).Error()
 				where := f.site
 				if p.Namespace != "" {
 					where = site.InNamespace(where, p.Namespace)
@@ -179,7 +179,7 @@ func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ [
 				if o, err := site.OpenObject(ctx, where, p.Name, false); err == nil {
 					readings[i].Jobs = o.Producer.Status.Jobs
 				}
-				readings[i].failed = readings[i].Jobs == nil || !strings.Contains(err.Error(), " is forbidden: ")
+				readings[i].failed = readings[i].Jobs == nil || !site.Forbidden(err)
 			}
 			return nil
 		})
@@ -221,7 +221,7 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		if s := r.Status; s != nil && s.Expired > 0 {
 			fmt.Fprintf(&b, "%s: %s expired in the last %s\n", name, display.Counted(int(s.Expired), "job"), display.Since(s.Since))
 		}
-		for _, limit := range slices.Concat(display.Failing(r.Status), r.templateError(), site.FailingEntries(r.Status), site.Holds(r.Status)) {
+		for _, limit := range slices.Concat(display.Troubles(r.Status), r.templateError(), site.FailingEntries(r.Status), site.Holds(r.Status)) {
 			fmt.Fprintf(&b, "%s: %s\n", name, limit)
 		}
 		if details || len(readings) == 1 && len(site.Lanes(r.Status)) > 0 {
@@ -275,15 +275,12 @@ func (r *reading) cells() []string {
 	}
 	return []string{
 		r.Producer, strconv.Itoa(site.Waiting(s)), strconv.Itoa(s.Running), strconv.Itoa(s.Delayed), strconv.Itoa(s.Dead),
-		strconv.Itoa(s.Scheduled), oldest(s.OldestSeconds), rate(s.AcceptedPerSecond), rate(s.ConfirmedPerSecond), r.workers(),
+		strconv.Itoa(s.Scheduled), oldest(s.OldestSeconds, s.OlderThanStart), rate(s.AcceptedPerSecond), rate(s.ConfirmedPerSecond), r.workers(),
 	}
 }
 
-func oldest(seconds float64) string {
-	if seconds == 0 {
-		return "-"
-	}
-	return display.Span(time.Duration(seconds * float64(time.Second)))
+func oldest(seconds float64, olderThanStart bool) string {
+	return cmp.Or(display.Oldest(seconds, olderThanStart), "-")
 }
 
 func rate(perSecond *float64) string {
@@ -298,15 +295,18 @@ func (r *reading) workers() string {
 	if r.Status == nil && len(r.Pools) == 0 {
 		return "?"
 	}
-	busy, count := map[string]bool{}, map[string]int{}
+	busy, unavailable, count := map[string]bool{}, map[string]bool{}, map[string]int{}
 	for _, w := range cmp.Or(r.Status, new(producer.Status)).Workers {
 		pod, _, _ := strings.Cut(w.Identity, "/")
-		busy[pod] = busy[pod] || w.InFlight > 0
+		busy[pod], unavailable[pod] = busy[pod] || w.InFlight > 0, unavailable[pod] || w.Unavailable
 	}
-	for _, hasJob := range busy {
-		if hasJob {
+	for pod, hasJob := range busy {
+		switch {
+		case unavailable[pod]:
+			count["unavailable"]++
+		case hasJob:
 			count["busy"]++
-		} else {
+		default:
 			count["idle"]++
 		}
 	}
@@ -320,7 +320,7 @@ func (r *reading) workers() string {
 		}
 	}
 	text := fmt.Sprintf("%d busy, %d idle", count["busy"], count["idle"])
-	for _, state := range []string{"starting", "failing"} {
+	for _, state := range []string{"unavailable", "starting", "failing"} {
 		if count[state] > 0 {
 			text += fmt.Sprintf(", %d %s", count[state], state)
 		}
@@ -380,6 +380,8 @@ func slotState(w *producer.WorkerStatus) string {
 	switch {
 	case w.Suspended:
 		return "not answering"
+	case w.Unavailable:
+		return "unavailable"
 	case w.Draining:
 		return "draining"
 	case w.Retired:

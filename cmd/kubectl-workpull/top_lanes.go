@@ -29,7 +29,7 @@ func laneTable(to *strings.Builder, s *job.Status) {
 		for i := range lanes {
 			l := &lanes[i]
 			cells := append([]string{display.Cell(l.Name, idWidth)}, countCells(l.Counts)...)
-			row(append(cells, oldest(l.OldestSeconds), display.Cell(site.LaneLimit(l), idWidth),
+			row(append(cells, oldest(l.OldestSeconds, l.OlderThanStart), display.Cell(site.LaneLimit(l), idWidth),
 				display.Cell(strings.Join(l.Pools, ","), idWidth), display.Cell(strings.Join(site.LaneStates(l), ", "), idWidth))...)
 		}
 	})

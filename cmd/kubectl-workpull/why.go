@@ -131,7 +131,7 @@ func (e *explainer) explain(ctx context.Context) {
 		notes = append(notes, e.noWorker)
 	}
 	if fresh && full {
-		for _, text := range append(display.Failing(e.status), site.Holds(e.status)...) {
+		for _, text := range append(display.Troubles(e.status), site.Holds(e.status)...) {
 			notes = append(notes, note{withoutNumbers(text), text})
 		}
 	}

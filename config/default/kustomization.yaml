@@ -17,7 +17,7 @@ configurations:
 images:
   - name: workpull/operator
     newName: workpull/operator
-    newTag: v0.4.0
+    newTag: v0.5.0
   - name: workpull/workpull
     newName: workpull/workpull
-    newTag: v0.4.0
+    newTag: v0.5.0

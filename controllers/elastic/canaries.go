@@ -14,16 +14,15 @@ import (
 	"github.com/workpull/operator/runtime/control"
 )
 
-// canaries has the comparisons of a Producer's pools. The producer is called only when the pods have changed, or a job has ended.
+// canaries has the comparisons of a Producer's pools. The producer is called only when the pods have changed, or there
+// may be news of their jobs.
 type canaries struct {
 	sets []canary.Set // of the last call
-	// changed is set if the producer has restarted since that call, or a job has ended.
+	// changed is set if the producer has restarted since that call, or may have news.
 	changed bool
 	next    time.Time // before this, only a change of the pods leads to a call
 	failed  bool      // the last call has, so that such a change waits too
 
-	session uint64
-	earlier map[string]canary.Tally // of the sessions before
 	tallies map[string]canary.Tally // by the name of the set; it is replaced, never changed
 }
 
@@ -32,25 +31,30 @@ func (c *canaries) due() bool { return c.changed && len(c.sets) > 0 }
 // restart notes that the producer has a new session, which knows no canaries.
 func (c *canaries) restart() { c.changed = true }
 
-// note takes two snapshots of one session, and their pods.
+// note takes two snapshots of one session, and their pods. A confirmation is news only if it may be a template's first. An
+// open finding and a long run also change with time.
 func (c *canaries) note(before, now *control.Snapshot, had, has map[types.UID]*holding) {
-	if len(c.sets) == 0 {
-		return
+	for _, set := range c.sets {
+		t := c.tallies[set.Name]
+		c.changed = c.changed || before.Rejected != now.Rejected || before.Requeued != now.Requeued || before.Snoozed != now.Snoozed ||
+			t.Stage > canary.Clear || t.Unexplained && time.Since(c.next) > 10*reportInterval ||
+			!set.Final && now.RunningAge > canary.WarmUp && time.Since(c.next) > 5*reportInterval ||
+			t.Confirmed == 0 && !set.Final && (before.Confirmed != now.Confirmed || !maps.EqualFunc(had, has, func(a, b *holding) bool { return a.done == b.done }))
 	}
-	c.changed = c.changed || before.Rejected != now.Rejected || before.Requeued != now.Requeued || before.Confirmed != now.Confirmed ||
-		!maps.EqualFunc(had, has, func(a, b *holding) bool { return a.done == b.done })
 }
 
-// take stores the producer's answer. Only confirmations outlive a session, because the next one does not know which jobs have failed where.
-func (c *canaries) take(found control.Comparison) {
-	if found.Session != c.session {
-		c.session, c.earlier = found.Session, c.tallies
-	}
+// take stores the producer's answer, and reports whether it is news to a pool.
+func (c *canaries) take(found control.Comparison) (news bool) {
+	before := c.tallies
 	c.tallies = make(map[string]canary.Tally, len(c.sets))
 	for i, set := range c.sets {
-		found.Tallies[i].Confirmed += c.earlier[set.Name].Confirmed
-		c.tallies[set.Name] = found.Tallies[i]
+		t, old := found.Tallies[i], before[set.Name]
+		c.tallies[set.Name] = t
+		old.Confirmed, old.Failed, old.Jobs, old.Reason = min(old.Confirmed, 1), min(old.Failed, 1), t.Jobs, t.Reason
+		t.Confirmed, t.Failed = min(t.Confirmed, 1), min(t.Failed, 1)
+		news = news || t != old
 	}
+	return news
 }
 
 // SetCanaries replaces the Canaries of a WorkerPool until it is observed again.
@@ -88,7 +92,7 @@ func (r *Reconciler) compareCanaries(ctx context.Context, producer types.Namespa
 	}
 }
 
-// compare calls the producer if that is due. It reports whether the tallies may have changed.
+// compare calls the producer if that is due. It reports whether the tallies have changed.
 func (l *link) compare(ctx context.Context, sets []canary.Set) bool {
 	n, now, c := l.knowledge(), time.Now(), &l.canaries
 	l.mu.Lock()
@@ -112,6 +116,5 @@ func (l *link) compare(ctx context.Context, sets []canary.Set) bool {
 		c.changed, c.failed, c.next = true, true, now.Add(2*callTimeout)
 		return false
 	}
-	c.take(found)
-	return true
+	return c.take(found)
 }

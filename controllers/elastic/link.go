@@ -58,8 +58,8 @@ type Report struct {
 	// JobTime is the mean time of a confirmed job, or 0. JobsArrive is set if a job was accepted within ArrivalsWithin.
 	JobTime    time.Duration
 	JobsArrive bool
-	// OthersFail is set if jobs fail only in lanes that the pool does not serve. The two fields before concern its lanes too.
-	OthersFail bool
+	// Elsewhere has the troubles that are only in lanes that the pool does not serve. The two fields before concern its lanes too.
+	Elsewhere Elsewhere
 	// Complete reports have all workers. A controller that started less than
 	// control.StaleAfter ago may not have heard from each.
 	Complete bool
@@ -299,7 +299,7 @@ func (l *link) report(pool string) Report {
 		r.Done, r.Running, r.Tallies = l.done, l.running, l.canaries.tallies
 		d := l.demands.of(pool)
 		r.JobTime, r.JobsArrive = ptr.Deref(d.snapshot.JobTime, 0), time.Since(d.arrival) < ArrivalsWithin
-		r.OthersFail = l.snapshot.FailingJobs > 0 && d.snapshot.FailingJobs == 0
+		r.Elsewhere = elsewhere(l.snapshot, d.snapshot)
 	}
 	return r
 }

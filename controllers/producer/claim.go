@@ -64,6 +64,10 @@ func claimUnbound(s *state, pod *corev1.Pod) trouble {
 		t.message = unsupportedMode(s, pod) + ": " + cause
 	case claimDifferences(s) != "":
 		t.message += "; " + replaceClaim(s, pod)
+	case s.claim.Spec.StorageClassName == nil && s.claim.Spec.VolumeName == "" && s.claim.Annotations[corev1.BetaStorageClassAnnotation] == "":
+		// Kubernetes writes the default class into a new claim, and into a waiting one as soon as there is a default.
+		t.message += "; the cluster has no default storage class; annotate one with storageclass.kubernetes.io/is-default-class=true, " +
+			"or create a PersistentVolume with the access mode " + modesOf(s.claim)
 	case !hasPlainMode(s.claim) && (!reported || noVolumeMatches.MatchString(cause)):
 		t.message += fmt.Sprintf("; if the storage lacks the access mode %s, %s", modesOf(s.claim), changeMode(s.claim))
 	}

@@ -9,14 +9,15 @@ import (
 	"github.com/workpull/operator/internal/display"
 )
 
-// setJobsFailing sets the condition JobsFailing, or removes it if nothing is known. The Producer's pools copy it.
+// setJobsFailing sets the conditions JobsFailing and JobsStuck, or removes them if nothing is known. The Producer's pools copy them.
 func setJobsFailing(status *v1alpha1.ProducerStatus, s *state) {
 	switch {
-	case status.Jobs != nil && s.jobs.Counts == nil: // a new operator keeps it for as long as the stored counts
+	case status.Jobs != nil && s.jobs.Counts == nil: // a new operator keeps them for as long as the stored counts
 	case status.Jobs == nil:
 		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionJobsFailing)
+		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionJobsStuck)
 	default:
-		apply.SetConditions(&status.Conditions, s.producer, s.now, jobsFailing(s))
+		apply.SetConditions(&status.Conditions, s.producer, s.now, jobsFailing(s), jobsStuck(s))
 	}
 }
 
@@ -30,17 +31,34 @@ func jobsFailing(s *state) metav1.Condition {
 		c.Message = "jobs in the lane " + f.Lanes + " of Producer " + s.producer.Name + " fail, and none succeeds there"
 	}
 	switch {
+	case !f.Failing && f.FailingKinds != "":
+		c.Reason, c.Message = v1alpha1.ReasonKindOnlyFails, f.FailingKinds
 	case !f.Failing:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "the producer reports no series of failed jobs"
 	case f.Tripped:
 		c.Reason = v1alpha1.ReasonCircuitBreakerTripped
 		c.Message += "; the circuit breaker has tripped, so it slows retries and the growth of pools"
 	}
+	if f.Failing && f.FailingKinds != "" {
+		c.Message += "; " + f.FailingKinds
+	}
 	if f.Overdrawn {
 		c.Message += "; failed jobs have used up the producer's memory, so few new jobs start"
 	}
-	if f.Failing { // the reason may hold a secret, and more people can read this object than its jobs
+	if c.Status == metav1.ConditionTrue { // the reason may hold a secret, and more people can read this object than its jobs
 		c.Message += "; to see why, run: " + display.TopCommand(s.producer.Namespace, s.producer.Name)
+	}
+	return c
+}
+
+func jobsStuck(s *state) metav1.Condition {
+	c := metav1.Condition{Type: v1alpha1.ConditionJobsStuck, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonAsExpected, Message: "the producer reports no stuck jobs"}
+	advice := "; to see the jobs, run: " + display.TopCommand(s.producer.Namespace, s.producer.Name)
+	switch f := s.jobs.Failures; {
+	case f.Overdue != "":
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonJobsOverdue, f.Overdue+advice
+	case f.Unjudged != "":
+		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, v1alpha1.ReasonUsualTimeUnknown, f.Unjudged+advice
 	}
 	return c
 }

@@ -125,7 +125,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	wait, err := r.writeStatus(ctx, s, out, status)
 	if err == nil {
-		apply.Warn(r.Recorder, s.producer, s.producer.Status.Conditions, status.Conditions, v1alpha1.ConditionDegraded, v1alpha1.ConditionJobsFailing)
+		apply.Warn(r.Recorder, s.producer, s.producer.Status.Conditions, status.Conditions, v1alpha1.ConditionDegraded, v1alpha1.ConditionJobsFailing, v1alpha1.ConditionJobsStuck)
 		r.warnOfNoNode(s.producer, status)
 		r.warnOfClaim(&s, status)
 		if status.ObservedGeneration != s.producer.Status.ObservedGeneration {

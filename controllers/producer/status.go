@@ -51,7 +51,7 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 }
 
 // mayWait reports whether the write of a status can be delayed: it differs at most in the counts, and in the text of a refusal,
-// of a source's fault or of failing jobs. That text may change with each attempt, and each write of the status causes the next attempt.
+// of a source's fault or of failing or stuck jobs. That text may change with each attempt, and each write of the status causes the next attempt.
 func mayWait(before, after v1alpha1.ProducerStatus, out outcome) bool {
 	before.Jobs, before.Conditions = after.Jobs, slices.Clone(before.Conditions)
 	if sameSourceStates(before.Sources, after.Sources) {
@@ -59,7 +59,7 @@ func mayWait(before, after v1alpha1.ProducerStatus, out outcome) bool {
 	}
 	for i := range before.Conditions {
 		c := meta.FindStatusCondition(after.Conditions, before.Conditions[i].Type)
-		if c != nil && (len(out.refused) > 0 || out.unprotected != nil || out.keysRefused || c.Reason == v1alpha1.ReasonSourceFailing || c.Type == v1alpha1.ConditionJobsFailing) {
+		if c != nil && (len(out.refused) > 0 || out.unprotected != nil || out.keysRefused || c.Reason == v1alpha1.ReasonSourceFailing || c.Type == v1alpha1.ConditionJobsFailing || c.Type == v1alpha1.ConditionJobsStuck) {
 			before.Conditions[i].Message = c.Message
 		}
 	}

@@ -14,7 +14,12 @@ import (
 // Its methods return new values, which have only positive entries.
 type amounts map[string]int64
 
-const onePod = 1000
+const (
+	onePod = 1000
+	limits = "limits."
+	// deviceClaims is held by a pod with devices from dynamic resource allocation. Their kinds and numbers are not known.
+	deviceClaims = "device claims"
+)
 
 func amountsIn(list corev1.ResourceList, prefix string) amounts {
 	out := amounts{}
@@ -29,7 +34,11 @@ func requestsOf(pod *corev1.Pod) amounts { return amountsIn(workerbudget.Request
 
 // sizeOf returns what a pod takes of a node or of a quota.
 func sizeOf(pod *corev1.Pod) amounts {
-	return requestsOf(pod).plus(amountsIn(podresource.PodLimits(pod, podresource.PodResourcesOptions{}), "limits."))
+	size := requestsOf(pod).plus(amountsIn(podresource.PodLimits(pod, podresource.PodResourcesOptions{}), limits))
+	if len(pod.Spec.ResourceClaims) > 0 || pod.Status.ExtendedResourceClaimStatus != nil {
+		size[deviceClaims] = onePod
+	}
+	return size
 }
 
 // parseAmounts parses a quota's list, such as "requests.cpu=1,count/pods=1".

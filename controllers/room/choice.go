@@ -126,7 +126,6 @@ type picker struct {
 	places map[string][]*candidate
 	nodes  []string // the keys of places, sorted
 
-	requests  amounts            // of the waiting pod
 	open      map[string]amounts // the nodes that may have some of the short resources free
 	openNodes []string           // its keys, sorted
 	detours   int                // how many more nodes movesAfterOthers may look at
@@ -156,7 +155,6 @@ func (p *picker) candidates() map[string][]*candidate {
 		}
 	}
 	if !p.claim.inQuota() && len(places) > 0 {
-		p.requests = requestsOf(p.claim.pod)
 		p.findOpenNodes()
 	}
 	return places
@@ -165,7 +163,7 @@ func (p *picker) candidates() map[string][]*candidate {
 func (p *picker) candidate(r *report, w *Worker, working int) *candidate {
 	now := p.survey.now
 	switch {
-	case !w.CanLeave, now.Sub(r.at) > reportLasts:
+	case !w.CanLeave, p.claim.excluded && !p.claim.waitsFor(w), now.Sub(r.at) > reportLasts:
 		return nil
 	case !w.placed() && (!p.claim.inQuota() || p.pool != "" && !w.Dispensable):
 		return nil
@@ -200,7 +198,7 @@ func (p *picker) findOpenNodes() {
 func (p *picker) lackAt(place string) (all, least amounts) {
 	if !p.claim.inQuota() {
 		if free, known := p.survey.freeOnNodes()[place]; known {
-			least = p.requests.minus(free)
+			least = p.claim.lackIn(free)
 		}
 	} else if all = p.claim.missing.minus(p.heldThen.minus(p.survey.heldAt(p.claim, place))); len(p.tries) == 0 && !p.outage() {
 		least = all
@@ -217,8 +215,9 @@ func (p *picker) lackAt(place string) (all, least amounts) {
 // pickAt takes the first candidates of a place that hold enough. It returns nil if there are none.
 func (p *picker) pickAt(place string, candidates []*candidate) *choice {
 	last, tried := p.tries[place]
-	crowded := slices.Contains(p.claim.hosts, place)
-	if last.thorough || crowded && p.claim.apart || !p.claim.inQuota() && !p.survey.admits(place, p.claim.pod) {
+	// A node without a worker that has devices may have none.
+	lacksDevices := p.claim.needs[deviceClaims] > 0 && !slices.ContainsFunc(candidates, func(w *candidate) bool { return p.claim.waitsFor(w.Worker) })
+	if last.thorough || lacksDevices || !p.claim.canUse(place) {
 		return nil
 	}
 	lack, least := p.lackAt(place)
@@ -252,7 +251,7 @@ func (p *picker) pickAt(place string, candidates []*candidate) *choice {
 		return nil
 	}
 	out := &choice{try: try{last.ceiling, len(p.tries) > 0 || sum.covers(p.claim.needs)}, place: place, workers: map[types.UID]*candidate{},
-		first: chosen[0], partial: !sum.covers(lack), tried: tried, crowded: crowded}
+		first: chosen[0], partial: !sum.covers(lack), tried: tried, crowded: p.claim.hosts[place]}
 	for _, w := range chosen {
 		if out.workers[w.uid()], out.wait = w, max(out.wait, w.wait); w.last {
 			out.lasts++

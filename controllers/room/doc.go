@@ -1,6 +1,7 @@
 // Package room decides what happens when a pod has no room on the nodes or in a quota.
 //
-// Kubernetes says only in its messages why a pod has no room. Of reads them, and nothing else in the operator does.
+// Makers.ForPod compares a waiting pod with the nodes. The operator sees no pods but its own, so it learns from the messages
+// of the scheduler and of quotas what is short. Nothing else in the operator reads these for that purpose.
 //
 // Each part of the operator that makes room for a pod keeps two rules:
 //

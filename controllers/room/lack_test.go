@@ -50,10 +50,17 @@ func TestWhatAPodStillNeedsWhenAWorkerHasLeft(t *testing.T) {
 		}}
 		return &corev1.Pod{
 			Spec:   corev1.PodSpec{Containers: []corev1.Container{c, c}, InitContainers: []corev1.Container{c}},
-			Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: message}}},
+			Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: message}}},
 		}
 	}
-	onNodes := func(message string, hosts ...string) *Claim { return ForPod(sized("500m", "256Mi", message), hosts) }
+	onNodes := func(message string, hosts ...string) *Claim {
+		var siblings []*corev1.Pod
+		for _, host := range hosts {
+			siblings = append(siblings, &corev1.Pod{Spec: corev1.PodSpec{NodeName: host}})
+		}
+		_, claim := NewMakers(nil, nil).ForPod(sized("500m", "256Mi", message), siblings)
+		return claim
+	}
 	const quota, apart = "exceeded quota: q, requested: ", "0/2 nodes are available: 2 node(s) didn't match pod anti-affinity rules."
 	for name, test := range map[string]struct {
 		claim *Claim

@@ -40,7 +40,9 @@ func NewMakers(nodes Nodes, wake func(pool types.NamespacedName)) *Makers {
 
 type unknownNodes struct{}
 
-func (unknownNodes) Admits(string, *corev1.Pod) bool { return true }
+func (unknownNodes) Node(string) *corev1.Node                    { return nil }
+func (unknownNodes) Admits(string, *corev1.Pod) bool             { return true }
+func (unknownNodes) Allocatable() map[string]corev1.ResourceList { return nil }
 
 // Observe takes the state of a pool, which must show all pods that the pool has created and deleted. It returns the pool's Order.
 func (m *Makers) Observe(key types.NamespacedName, pool Pool, now time.Time) Order {
@@ -143,27 +145,30 @@ func (m *Makers) count(r *report, sign int) {
 	}
 }
 
-// sizes returns what the known nodes have for pods.
-func (m *Makers) sizes() map[string]corev1.ResourceList {
-	if sizes, known := m.nodes.(Sizes); known {
-		return sizes.Allocatable()
-	}
-	return nil
-}
+// uncounted stands for the amount of a resource that a node does not list, although a pod has got some there. A pod that
+// stays pending then shows how little of it is free.
+const uncounted = 1 << 50
 
 // free returns the most that each known node can have free. The operator sees only its own pods.
 func (m *Makers) free() map[string]amounts {
-	free := map[string]amounts{}
-	for node, list := range m.sizes() {
+	free, sizes := map[string]amounts{}, m.nodes.Allocatable()
+	for node, list := range sizes {
 		free[node] = amountsIn(list, "")
 	}
 	if len(free) == 0 {
 		return free
 	}
 	take := func(node string, size amounts) {
-		if left, known := free[node]; known {
-			free[node] = left.minus(size)
+		left, known := free[node]
+		if !known {
+			return
 		}
+		for name := range size {
+			if extended(name) && left[name] == 0 && listed(sizes[node], name) == 0 {
+				left[name] = uncounted
+			}
+		}
+		free[node] = left.minus(size)
 	}
 	for _, n := range m.namespaces {
 		latest := map[string]*report{} // by Producer

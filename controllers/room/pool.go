@@ -10,12 +10,10 @@ import (
 
 // Nodes knows the nodes of the cluster, if the operator may read them.
 type Nodes interface {
-	// Admits reports whether a node's labels and taints allow a pod. Unknown nodes do.
+	// Node returns a node with its labels and allocatable resources, or nil if it is unknown.
+	Node(name string) *corev1.Node
+	// Admits reports whether a node's labels and taints allow a pod and its volumes. Unknown nodes do.
 	Admits(node string, pod *corev1.Pod) bool
-}
-
-// Sizes is what Nodes may know too.
-type Sizes interface {
 	// Allocatable returns what the known nodes have for pods, by their names.
 	Allocatable() map[string]corev1.ResourceList
 }

@@ -2,9 +2,7 @@ package room
 
 import (
 	"maps"
-	"sync"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -17,7 +15,7 @@ func (m *Makers) Wanted(key types.NamespacedName) (workers int, by string) {
 	if n == nil || n.pools[key.Name] == nil || !n.pools[key.Name].KeepsIdle {
 		return 0, ""
 	}
-	keeper, sizes := n.pools[key.Name], sync.OnceValue(m.sizes)
+	keeper := n.pools[key.Name]
 	add := func(c *Claim, pods int, namespace, name string) {
 		if c == nil || c.inQuota() && namespace != key.Namespace {
 			return
@@ -26,7 +24,7 @@ func (m *Makers) Wanted(key types.NamespacedName) (workers int, by string) {
 			name = "another namespace" // the pool's users may not see that one
 		}
 		for i := range keeper.Workers {
-			if w := &keeper.Workers[i]; w.placed() && w.holds().overlaps(c.needs) && (c.inQuota() || m.couldRunOn(w.Pod.Spec.NodeName, c.pod, sizes())) {
+			if w := &keeper.Workers[i]; w.placed() && c.waitsFor(w) && c.canUse(c.placeOf(w.Pod)) {
 				workers, by = workers+pods*c.needs.times(w.holds()), max(by, name)
 				return
 			}
@@ -38,12 +36,6 @@ func (m *Makers) Wanted(key types.NamespacedName) (workers int, by string) {
 		}
 	}
 	return workers, by
-}
-
-// couldRunOn reports whether a node would take a pod if it had no others.
-func (m *Makers) couldRunOn(node string, pod *corev1.Pod, sizes map[string]corev1.ResourceList) bool {
-	size, known := sizes[node]
-	return m.nodes.Admits(node, pod) && (!known || amountsIn(size, "").covers(requestsOf(pod)))
 }
 
 // noteWaiting stores the report of a pool if it has claims. If these have changed, it wakes the pools that keep idle workers.

@@ -16,18 +16,26 @@ import (
 // their own, so that they neither kill a job nor count against spec.template.
 func (s *state) canaries() (sets []canary.Set) {
 	p := &s.proof
-	current, others := canary.Set{Name: p.name(s), Returned: !p.checkingAt.IsZero() && p.failure == ""}, map[string][]string{}
+	current, others := canary.Set{Name: s.setName(p.revision), Final: !p.compares()}, map[string][]string{}
+	if p.compares() && (p.failure == "" || p.retries(s)) {
+		current.Against, current.Provisional = p.candidate(), p.provisional() && p.failure == ""
+		current.Returned, current.Patience = p.check.returned && p.failure == "", seconds(*s.pool.Spec.StartupDeadlineSeconds)
+	}
+	predecessor := s.pool.Status.CurrentRevision // if the last good template was only replacing it, its pods take jobs too
+	if !s.appliedAt(predecessor).Before(s.appliedAt(p.candidate())) {
+		predecessor = p.candidate()
+	}
 	for _, w := range s.workers {
 		switch uid, revision := string(w.pod.UID), w.pod.Labels[v1alpha1.LabelRevision]; {
-		case revision == p.lastGood:
-			current.LastGood = append(current.LastGood, uid)
-		case revision == p.revision && (p.failure == "" || w.present() && !s.replacedForJobs(w)):
+		case revision == p.revision:
 			current.Canaries = append(current.Canaries, uid)
+		case revision == p.candidate(), revision == predecessor:
+			current.LastGood = append(current.LastGood, uid)
 		case p.lastGood != "":
 			others[revision] = append(others[revision], uid)
 		}
 	}
-	if p.compares() && (p.failure == "" || p.retrials > 0) {
+	if current.Against != "" || p.compares() && len(current.Canaries) > 0 || current.Final && !p.rolledOutAt.IsZero() {
 		sets = append(sets, current)
 	}
 	for _, revision := range slices.Sorted(maps.Keys(others)) {
@@ -40,7 +48,7 @@ func (s *state) setName(revision string) string { return string(s.pool.UID) + "/
 
 // nameCreated adds the pods that a plan has just created to the sets. A worker may get jobs before the cache shows its pod.
 func (r *Reconciler) nameCreated(s state, p plan, book *ledger) {
-	if r.Producers == nil || len(p.create) == 0 || !s.proof.compares() {
+	if r.Producers == nil || len(p.create) == 0 || !s.proof.compares() && s.proof.rolledOutAt.IsZero() {
 		return
 	}
 	_, revision := s.templateOfNewPods(p.lastGood)

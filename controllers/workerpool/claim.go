@@ -3,6 +3,7 @@ package workerpool
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -13,6 +14,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/room"
@@ -34,20 +36,20 @@ func (r *Reconciler) observeProducer(ctx context.Context, s *state) (p room.Prod
 		return p, nil, err
 	}
 	var waits *corev1.Pod
-	var hosts []string
 	for i := range pods {
 		switch pod := &pods[i]; {
 		case pod.DeletionTimestamp != nil:
 			p.Frees = p.Frees || freesRoom(pod, s.now)
 		case podstate.Ended(pod), podstate.NodeLost(pod):
 		case pod.Spec.NodeName != "":
-			p.Pods, hosts = append(p.Pods, pod), append(hosts, pod.Spec.NodeName)
+			p.Pods = append(p.Pods, pod)
 		case podstate.Unschedulable(pod) && (waits == nil || pod.Name < waits.Name):
 			waits = pod
 		}
 	}
 	if waits != nil {
-		p.Claim = room.ForPod(waits, hosts)
+		r.readVolumes(ctx, waits, s.now)
+		_, p.Claim = r.rooms.ForPod(waits, p.Pods)
 	}
 	name := metav1.ObjectMeta{Namespace: s.pool.Namespace, Name: children.ProducerName(p.Name)}
 	var deployment appsv1.Deployment
@@ -59,7 +61,7 @@ func (r *Reconciler) observeProducer(ctx context.Context, s *state) (p room.Prod
 	refusal, workload := s.producerWaits, &appsv1.StatefulSet{ObjectMeta: name}
 	if err == nil {
 		replicas := ptr.Deref(deployment.Spec.Replicas, 1)
-		p.Surges, p.Rolls = len(hosts) >= int(replicas), deployment.Status.UpdatedReplicas < replicas
+		p.Surges, p.Rolls = len(p.Pods) >= int(replicas), deployment.Status.UpdatedReplicas < replicas
 		refusal, workload = refusalOf(&deployment), &appsv1.Deployment{ObjectMeta: name}
 	}
 	if p.Claim == nil {
@@ -68,19 +70,56 @@ func (r *Reconciler) observeProducer(ctx context.Context, s *state) (p room.Prod
 	return p, workload, nil
 }
 
+// observeWaiting compares the pool's unschedulable pods with the nodes. The oldest pod stands for all with its template and
+// its message, because a thousand may wait.
+func (r *Reconciler) observeWaiting(ctx context.Context, s *state) {
+	type likeness struct{ revision, message string }
+	alike := map[likeness][]*worker{}
+	var placed []*corev1.Pod
+	for i := range s.workers {
+		switch w := &s.workers[i]; {
+		case w.class == unscheduled && podstate.Unschedulable(w.pod):
+			key := likeness{w.pod.Labels[v1alpha1.LabelRevision], room.WhyUnscheduled(w.pod)}
+			alike[key] = append(alike[key], w)
+		case w.class > finished && w.class != unscheduled:
+			placed = append(placed, w.pod)
+		}
+	}
+	for _, group := range alike {
+		oldest := slices.MinFunc(group, func(a, b *worker) int { return a.pod.CreationTimestamp.Compare(b.pod.CreationTimestamp.Time) })
+		r.readVolumes(ctx, oldest.pod, s.now)
+		lack, claim := r.rooms.ForPod(oldest.pod, placed)
+		for _, w := range group {
+			if w.lack, w.claim = lack, claim; lack == room.OfLargerNode { // no other pod is in its way
+				w.lack, w.tooLarge = room.None, true
+			}
+		}
+	}
+	if i := slices.IndexFunc(s.workers, func(w worker) bool { return !w.outdated && w.lack == room.OnNodes }); i >= 0 {
+		s.newClaim = s.workers[i].claim
+	}
+}
+
+func (r *Reconciler) readVolumes(ctx context.Context, pod *corev1.Pod, now time.Time) {
+	if r.NodeStates != nil {
+		r.NodeStates.ReadVolumes(ctx, pod, now)
+	}
+}
+
 // ownClaim returns the claim of the pool's oldest pod that lacks room on the nodes. If no pod is pending, it returns that of a refused pod.
 func (s *state) ownClaim() *room.Claim {
-	var waits *corev1.Pod
+	var waits *worker
 	pending := false
-	for _, w := range s.workers {
+	for i := range s.workers {
+		w := &s.workers[i]
 		pending = pending || w.class == unscheduled
-		if w.class == unscheduled && w.lack == room.OnNodes && (waits == nil || w.pod.CreationTimestamp.Before(&waits.CreationTimestamp)) {
-			waits = w.pod
+		if w.claim != nil && (waits == nil || w.pod.CreationTimestamp.Before(&waits.pod.CreationTimestamp)) {
+			waits = w
 		}
 	}
 	switch {
 	case waits != nil:
-		return room.ForPod(waits, nil)
+		return waits.claim
 	case !pending && s.refusal != nil:
 		return room.ForRefusal(s.refusal.message)
 	}

@@ -35,7 +35,7 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 		}
 	}
 	apply.Warn(r.Recorder, pool, pool.Status.Conditions, after.Conditions,
-		v1alpha1.ConditionReplicaFailure, v1alpha1.ConditionDegraded, v1alpha1.ConditionJobsFailing)
+		v1alpha1.ConditionReplicaFailure, v1alpha1.ConditionDegraded, v1alpha1.ConditionJobsFailing, v1alpha1.ConditionJobsStuck)
 	if after.ObservedGeneration != pool.Status.ObservedGeneration {
 		apply.WarnOfValues(r.Recorder, pool, pool.Warnings())
 		if s.replicasWarning != "" {
@@ -86,7 +86,7 @@ func (r *Reconciler) announceWrites(pool *v1alpha1.WorkerPool, out outcome) {
 	if len(out.created) > 0 {
 		note := "created " + listed(out.created)
 		if out.lastGood {
-			note += " from the template that was rolled out last, because spec.template fails or has failed jobs"
+			note += " from the last good template, because spec.template fails or has failed jobs"
 		}
 		apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerCreated, "Create", "%s", note)
 	}

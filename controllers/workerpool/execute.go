@@ -208,7 +208,7 @@ func (r *Reconciler) deletePods(ctx context.Context, s state, p plan, book *ledg
 			required.ResourceVersion = &d.pod.ResourceVersion
 		}
 		options := &client.DeleteOptions{Preconditions: (*metav1.Preconditions)(&required)}
-		if s.needsNoDrain(d.worker) {
+		if s.needsNoDrain(d.worker) || d.why == becauseHangs {
 			options.GracePeriodSeconds = s.emptyGrace
 		}
 		w := write{"delete", "pod", d.pod.Name}

@@ -3,7 +3,9 @@ package workerpool
 import (
 	"cmp"
 	"slices"
+	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -59,6 +61,7 @@ func (s *state) fallBack(workers []worker, desired int) rollout {
 		out.extra[trials[0].pod.UID] = true
 	}
 	reserved := len(trials) + len(podsThat(workers, s.keepsPlace))
+	vacant := reserved == 0
 	if tries {
 		reserved = max(reserved, 1)
 	}
@@ -66,13 +69,13 @@ func (s *state) fallBack(workers []worker, desired int) rollout {
 
 	// Older pods come first. After one was refused, it is the turn of the template.
 	itsTurn := out.missing == 0 || out.missing > 0 && s.refusal != nil && s.refusal.lastGood
-	if tries && len(trials) == 0 && itsTurn && !s.before(s.replace.until) {
+	if tries && vacant && itsTurn && !s.before(s.replace.until) {
 		out.missing, out.lastGood = 1, false
 	}
 	return out
 }
 
-// replaceCanaries has all pods leave but those of the last good template, if spec.template has failed jobs. For a check, one
+// replaceCanaries has all pods leave but those of the last good template and a trial, if spec.template has failed jobs. For a check, one
 // leaves if that template has no other room.
 func (s *state) replaceCanaries() {
 	if !s.fallsBack() {
@@ -80,22 +83,35 @@ func (s *state) replaceCanaries() {
 		return
 	}
 	p := &s.proof
-	canaries := podsThat(s.workers, func(w worker) bool { return w.present() && w.pod.Labels[v1alpha1.LabelRevision] != p.lastGood })
+	canaries := podsThat(s.workers, func(w worker) bool { return w.present() && w.pod.Labels[v1alpha1.LabelRevision] != p.candidate() })
 	staying := podsThat(canaries, func(w worker) bool { return !s.report.Retired[w.pod.UID] })
 	switch {
-	case p.failure != "" && !p.retries(s):
-		for _, w := range canaries {
-			s.paused.replace(w, becauseFailsJobs)
+	case p.failure != "":
+		if s.lastGoodLacksRoom || s.finishing() >= s.limits(max(len(staying), 1), false, false).surge {
+			p.trialEnd = time.Time{}
 		}
-	case !p.checks() || p.round.madeRoom || len(staying) == 0 || !s.settled:
-	case slices.ContainsFunc(s.takingJobs(p.lastGood), func(w worker) bool { return w.class != unscheduled }):
+		trial := s.trialPod(staying)
+		for _, w := range podsThat(canaries, func(w worker) bool { return w.pod != trial }) {
+			s.paused.replace(w, cmp.Or(when(p.hangs && !w.outdated, becauseHangs), becauseFailsJobs))
+		}
+	case !p.checks() || p.check.madeRoom || len(staying) == 0 || !s.settled:
+	case slices.ContainsFunc(s.takingJobs(p.candidate()), func(w worker) bool { return w.class != unscheduled }):
 	case s.lastGoodLacksRoom || slices.ContainsFunc(staying, func(w worker) bool { return w.outdated }) || s.finishing() >= s.limits(len(staying), false, false).surge:
-		p.round.madeRoom = true
+		p.check.madeRoom = true
 		s.paused.replace(slices.MinFunc(staying, func(a, b worker) int {
 			return cmp.Or(compare.TrueFirst(a.class != unscheduled, b.class != unscheduled), compare.TrueFirst(a.outdated, b.outdated),
 				s.idleFirst(a, b), leavesBefore(a, b))
-		}), becauseCheck)
+		}), cmp.Or(when(p.tally.Hangs && !p.worked, becauseHangs), becauseCheck))
 	}
+}
+
+// trialPod returns the pod that goes on trying a failed template, or nil. It is the oldest, which has had most time to warm up.
+func (s *state) trialPod(staying []worker) *corev1.Pod {
+	staying = podsThat(staying, func(w worker) bool { return !w.outdated && !s.replacedForJobs(w) })
+	if len(staying) == 0 || !s.proof.retries(s) {
+		return nil
+	}
+	return slices.MinFunc(staying, func(a, b worker) int { return a.pod.CreationTimestamp.Compare(b.pod.CreationTimestamp.Time) }).pod
 }
 
 // replaceFailingOlder has one older worker leave if it fails its jobs, and others hold the whole surge until they have
@@ -111,8 +127,8 @@ func (s *state) replaceFailingOlder() {
 	}
 	allFail := s.jobsFailing != nil && s.jobsFailing.Status == metav1.ConditionTrue
 	failing := podsThat(staying, func(w worker) bool {
-		e := evidence(s.report.Tallies[s.setName(w.pod.Labels[v1alpha1.LabelRevision])])
-		return w.outdated && (allFail || e.onlyFails() && e.suspect())
+		t := s.report.Tallies[s.setName(w.pod.Labels[v1alpha1.LabelRevision])]
+		return w.outdated && (allFail || t.Confirmed == 0 && t.Doubts())
 	})
 	if len(failing) > 0 {
 		s.paused.replace(slices.MinFunc(failing, s.idleFirst), becauseOutdated)

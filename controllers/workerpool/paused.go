@@ -4,10 +4,13 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/workpull/operator/internal/canary"
 )
 
-// pausesToReplace is the pause at which a pod is replaced. The pauses before it last 35 s together.
-const pausesToReplace = 4
+// pausesToReplace is the pause at which a pod is replaced. The pauses before it last 35 s together. A pod that has failed
+// from its start may be warming up, and gets 155 s.
+const pausesToReplace, pausesOfColdPod = 4, 6
 
 // paused has the pods that the producer has paused, because they fail jobs that other pods finish.
 type paused struct {
@@ -18,6 +21,7 @@ type paused struct {
 
 type pausedPod struct {
 	since     time.Time // when its first pause was seen
+	limit     int       // the pause at which it is replaced
 	announced bool      // an Event has named it
 	// replaced pods leave, also if they confirm a job or the producer restarts. Their replacement may exist already.
 	replaced bool
@@ -36,9 +40,12 @@ func (p paused) advance(s *state) paused {
 			continue
 		}
 		if !known {
-			pod.since = s.now
+			pod.since, pod.limit = s.now, pausesToReplace
+			if s.now.Sub(readySince(w.pod)) < canary.WarmUp {
+				pod.limit = pausesOfColdPod
+			}
 		}
-		if !pod.replaced && s.producerAnswers() && !s.before(p.backoff.until) && (pauses >= pausesToReplace || !s.before(s.confirmBy(pod))) {
+		if !pod.replaced && s.producerAnswers() && !s.before(p.backoff.until) && (pauses >= pod.limit || !s.before(s.confirmBy(pod))) {
 			pod.replaced, next.backoff = true, p.backoff.fail(s.now, replaceBackoffFirst, replaceBackoffCap)
 		}
 		next.pods[uid] = pod

@@ -68,7 +68,7 @@ func (p *plan) planRevisions(s state) {
 	}
 	if s.settled {
 		p.expired = expiredRevisions(s.stored, s.workers, int(*s.pool.Spec.RevisionHistoryLimit),
-			s.current.Labels[v1alpha1.LabelRevision], s.pool.Status.CurrentRevision, s.proof.lastGood)
+			append(s.proof.all(), s.current.Labels[v1alpha1.LabelRevision], s.pool.Status.CurrentRevision)...)
 	}
 }
 

@@ -125,7 +125,9 @@ func (s *state) whyYielding() string {
 	return "no worker is created until " + s.yield.HeldFor + " has room"
 }
 
-const whyChecking = "updated workers fail jobs; checking whether the last good template finishes them"
+const whyChecking = "checking whether the last good template does better than the updated workers"
+
+const whyDoubted = "waiting to see whether the updated workers recover"
 
 const whyPaused = "spec.paused is true; not all workers have the latest template"
 
@@ -148,9 +150,11 @@ func (s *state) rollingOut() bool {
 func (s *state) whyRollingOut() string {
 	switch {
 	case s.proof.checks():
-		return whyChecking
+		return whyChecking + s.aboutFinding()
 	case s.fallsBack():
-		return "the template fails, so new workers get the template that was rolled out last"
+		return "the template fails, so new workers get " + s.describeRevision(s.lastGoodRevision)
+	case s.proof.pending && (s.proof.tally.Failed > 0 || !s.proof.doubtAt.IsZero()):
+		return whyDoubted + s.aboutFinding()
 	case s.proof.pending:
 		return "waiting for the updated workers to confirm jobs"
 	}

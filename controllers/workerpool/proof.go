@@ -2,60 +2,49 @@ package workerpool
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/controllers/room"
+	"github.com/workpull/operator/internal/canary"
 )
 
-// A template is proven by its jobs (docs/decisions/042-bad-releases.md). Until then its pods are canaries, and the pool
-// keeps the last good template. If canaries fail jobs, that template gets a pod and checks whether it can finish them.
+// A template is judged by its jobs (docs/decisions/042-bad-releases.md). Its pods are canaries, and the producer says what
+// their jobs show. The pool holds its rollout while there is a doubt, has the last good template check a suspicion, and
+// goes back after a verdict.
 
 const (
-	// provenAfter is the least time from a template's first confirmation to its proof. After provenByFewAfter, one job is enough.
-	provenAfter, provenByFewAfter = time.Minute, 10 * time.Minute
+	// provenAfter is the time from the end of a rollout until the pool no longer goes back.
+	provenAfter = time.Hour
 	// shortJob is the longest mean time of a job for which a rollout waits.
 	shortJob = time.Minute
-	// holdsAfterFailure is how long old workers stay after a failure of a template that has confirmed nothing.
-	holdsAfterFailure = time.Minute
-	// checksAfter is how long a template must be suspect until old code is started. It covers a hiccup.
-	checksAfter = 5 * time.Second
-	// checkLasts is how long a pod of the last good template waits for the failed jobs. The producer ends their backoff for it.
-	checkLasts = 90 * time.Second
-	// givesUpAfter is how long a pod of the last good template may be unable to start while the check costs the pool workers.
-	givesUpAfter = 30 * time.Second
-	// refutedWithin is how long a template without a confirmation has for its first one, once a job was rescued from it.
-	refutedWithin = 30 * time.Second
-	// retrials is how many more pods try a template that has confirmed nothing. The cause may be one node, or may pass.
-	retrials = 3
-	// The waits before a retrial, and before another check, double between these.
-	firstWait, lastWait = time.Minute, 10 * time.Minute
+	// outlivesRestart is how long a doubt stays if a restart has lost its evidence. The next failure renews it.
+	outlivesRestart = 2 * time.Minute
+	// doubtsHoldFor bounds the wait of a template that has confirmed jobs. Among many kinds, one may be in doubt at any time.
+	doubtsHoldFor = 5 * time.Minute
+	// trialLasts is how long one pod goes on trying a template that has failed before it confirmed any job.
+	trialLasts = 5 * time.Minute
 )
 
 // proof is what the jobs have shown of spec.template.
 type proof struct {
-	revision, lastGood string
-	round              round
-	confirmed          uint64 // in earlier rounds
-	// When a canary was first available, when one first confirmed a job, and when an older worker was last seen.
-	availableAt, confirmedAt, olderAt time.Time
-	// checkingAt is when a check was last under way. If a restart has lost its evidence, the next one follows soon.
-	checkingAt time.Time
-	wait       backoff
+	revision string
+	wayBack
+	check check
+	tally canary.Tally
 
-	outage   bool   // jobs failed before the template came, or the last good template has failed them too
-	failure  string // why the template has failed, or ""
-	retrials int    // that are left
-	// noWayBack: the last good template could not start for a check. Its image or its ConfigMap may have been deleted.
-	noWayBack bool
+	worked bool // a canary has confirmed a job
+	// When a canary was first available, when an older worker was last seen, and when the rollout ended.
+	availableAt, olderAt, rolledOutAt time.Time
+	doubtAt                           time.Time // when there last was a doubt
+
+	failure  string    // why the template has failed, or ""
+	hangs    bool      // that failure is one of jobs that do not end
+	trialEnd time.Time // zero without a trial
 
 	// holds: available workers of older templates stay. pending: the rollout is not over, even if none is left.
 	holds, pending bool
@@ -63,244 +52,186 @@ type proof struct {
 	awaitsPod bool
 }
 
-// round is one comparison with the last good template. A new one begins when the evidence is void or has been acted on.
-type round struct {
-	number int
-	evidence
-	failedAt, refusedAt, rescuedAt, suspectAt time.Time
-	// checkedAt is when the check began, or zero without one. preparedAt is when it last waited for its pod, or its pod's first job.
-	checkedAt, preparedAt time.Time
-	// blockedAt is when the check's pod first seemed unable to start.
-	blockedAt time.Time
-	madeRoom  bool
-}
-
-func (p *proof) checks() bool { return !p.round.checkedAt.IsZero() }
+func (p *proof) checks() bool { return !p.check.began.IsZero() }
 
 // needsWorker reports whether the pool must not scale to zero now. Otherwise it would be Ready between two jobs, and
-// jobs that wait for a retry ask for no worker.
-func (p *proof) needsWorker() bool { return p.awaitsPod || p.holds || p.checks() }
+// each retry would meet a cold pod.
+func (p *proof) needsWorker() bool {
+	return p.awaitsPod || p.pending || p.checks() || p.compares() && p.failure == "" && p.tally.Doubts()
+}
 
 // compares reports whether spec.template has yet to prove itself against another.
 func (p *proof) compares() bool { return p.lastGood != "" && p.lastGood != p.revision }
 
 // retries reports whether a pod may try a template that has failed jobs.
-func (p *proof) retries(s *state) bool { return p.retrials > 0 && !s.before(p.wait.until) }
+func (p *proof) retries(s *state) bool { return p.failure != "" && s.before(p.trialEnd) }
 
 // advance follows the producer's tally. The argument last is the template's state before this reconcile.
 func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
-	p.follow(s, last)
-	wasPending := p.pending
+	if p.revision == "" {
+		p.restore(s, last)
+	}
+	if p.revision != s.specRevision {
+		p = proof{revision: s.specRevision, wayBack: p.after(s, p.revision, p.standing(last))}
+	}
+	p.verify(s)
+	tally, heard := s.report.Tallies[s.setName(p.revision)]
+	if heard {
+		p.tally, p.worked = tally, p.worked || tally.Confirmed > 0
+	}
 	p.holds, p.pending, p.awaitsPod = false, false, false
 	if !p.compares() {
-		return proof{revision: p.revision, lastGood: p.lastGood, round: round{number: p.round.number}}
+		p.check, p.failure = check{}, ""
+		return p
 	}
-	p.read(s)
+	p.observe(s)
 	switch spec := &s.pool.Spec; {
 	case spec.Paused || spec.Suspend:
-		p.round.checkedAt, p.round.suspectAt = time.Time{}, time.Time{}
+		p.check.began = time.Time{}
 	case p.failure != "":
-		p.judgeRetrial(s)
-	case s.producerAnswers():
+		if p.retries(s) && p.worked && p.tally.Stage == canary.Clear { // its pods were slow to warm up, or the first had a bad node
+			p.failure = ""
+		}
+	case s.producerAnswers() && heard:
 		p.judge(s)
 	}
-	if p.failure == "" && p.compares() && !s.pool.Spec.Paused && !s.before(p.wait.until) {
+	if p.failure == "" && p.compares() && !s.pool.Spec.Paused {
 		p.hold(s, last.Revision != p.revision || last.State == v1alpha1.TemplateTrying)
-		p.pending = p.pending || wasPending && !p.round.suspectAt.IsZero() // a check is about to begin
-		p.pending = p.pending || p.round.RescuedStuck+p.round.Cleared+p.round.Recovered == 0 && s.within(p.checkingAt, elastic.ArrivalsWithin)
 	}
-	if p.checks() {
-		p.checkingAt = s.now
-	}
-	if p.pending || p.needsWorker() { // these also depend on the ages of jobs, which cause no event
+	if p.needsWorker() { // these also depend on the ages of jobs, which cause no event
 		s.lookAgain(time.Second)
 	}
 	return p
 }
 
-// follow starts the proof of a new template, and takes over from an earlier operator.
-func (p *proof) follow(s *state, last v1alpha1.TemplateStatus) {
+// restore takes over from an earlier operator.
+func (p *proof) restore(s *state, last v1alpha1.TemplateStatus) {
 	status := &s.pool.Status
-	if p.revision != s.specRevision {
-		if p.failure == "" && p.round.works() {
-			p.lastGood = p.revision
-		}
-		*p = proof{revision: s.specRevision, lastGood: p.lastGood, round: round{number: p.round.number + 1}}
-		p.outage = meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionJobsFailing)
-		if c := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionProgressing); c != nil && last.Revision == p.revision && strings.HasPrefix(c.Message, whyChecking) {
-			p.checkingAt = s.now
-		}
-		if last.Revision == p.revision && last.Reason == v1alpha1.ReasonJobsFail {
-			p.failure = last.Message
-		}
+	p.revision, p.wayBack = cmp.Or(last.Revision, s.specRevision), wayBack{lastGood: status.LastGoodRevision, older: status.OlderRevisions}
+	if last.RolledOutAt != nil {
+		p.rolledOutAt = last.RolledOutAt.Time
 	}
-	if p.lastGood = cmp.Or(p.lastGood, status.LastGoodRevision); !s.isStored(p.lastGood) {
-		p.lastGood = status.CurrentRevision
+	if last.Reason == v1alpha1.ReasonJobsFail {
+		p.failure, p.hangs = last.Message, strings.Contains(last.Message, doNotFinish)
 	}
-	// The template before may get its first jobs only now.
-	if before := evidence(s.report.Tallies[s.setName(status.CurrentRevision)]); p.compares() && p.failure == "" && status.CurrentRevision != p.revision && before.works() {
-		p.lastGood = status.CurrentRevision
-	}
-	if !s.isStored(p.lastGood) { // there is no way back
-		p.lastGood = ""
+	switch c := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionProgressing); {
+	case c == nil:
+	case strings.HasPrefix(c.Message, whyChecking):
+		p.check, p.doubtAt = check{began: s.now, returned: true}, s.now
+	case strings.HasPrefix(c.Message, whyDoubted):
+		p.doubtAt = s.now
 	}
 }
 
-// read takes the round's tally, and notes the times of what is new in it.
-func (p *proof) read(s *state) {
-	r := &p.round
-	if tally, known := s.report.Tallies[p.name(s)]; known {
-		if tally.Failed > r.Failed || tally.Refused > r.Refused {
-			r.failedAt = s.now
-		}
-		r.evidence = evidence(tally)
-		r.Confirmed += p.confirmed
+// standing returns what is known of the template when another one replaces it.
+func (p *proof) standing(last v1alpha1.TemplateStatus) standing {
+	switch {
+	case last.State == v1alpha1.TemplateFailed, p.checks(), p.tally.Doubts():
+		return unfit
+	case p.worked:
+		return works
+	case last.State == v1alpha1.TemplateTrying, p.tally.Unexplained:
+		return unfit
 	}
-	if r.Refused > 0 && r.Confirmed == 0 { // a handler may be unavailable for as long as a pod may take to start
-		if r.refusedAt = cmp.Or(r.refusedAt, s.now); !s.within(r.refusedAt, seconds(*s.pool.Spec.StartupDeadlineSeconds)) {
-			r.countRefusals()
-		}
-	}
-	if r.Confirmed > 0 {
-		p.confirmedAt = cmp.Or(p.confirmedAt, s.now)
-	}
-	if r.rescuedAt = cmp.Or(r.rescuedAt, s.now); r.Rescued == 0 {
-		r.rescuedAt = time.Time{}
-	}
+	return untested
+}
+
+// observe notes the times of what is new.
+func (p *proof) observe(s *state) {
 	if slices.ContainsFunc(s.withRevision(p.revision), s.available) {
 		p.availableAt = cmp.Or(p.availableAt, s.now)
 	}
 	if slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated && w.present() && !s.retired(w) }) {
 		p.olderAt = s.now
 	}
-}
-
-// judge decides about a template that has neither failed nor been proven.
-func (p *proof) judge(s *state) {
-	r, canaries := &p.round, s.withRevision(p.revision)
-	promising := r.Confirmed == 0 && p.outlastsFailures(s)
-	unrefuted := r.onlyFails() && r.Rescued > 0 && !s.within(r.rescuedAt, refutedWithin) && !slices.ContainsFunc(canaries, s.busy)
-	switch {
-	case r.lastGoodFails(slices.ContainsFunc(s.takingJobs(p.lastGood), s.busy)):
-		p.outage = true
-		p.nextRound(s)
-	case unrefuted && p.outage && r.Relapses == 0: // the outage may have ended just before the rescue
-		p.nextRound(s)
-		p.outage, p.wait = false, backoff{}
-	case r.bad() && !promising, unrefuted:
-		if p.failure, p.wait = r.message(s.pool), (backoff{}); r.Confirmed == 0 && r.Died == 0 {
-			p.retrials = retrials
-		}
-		p.nextRound(s)
-	case r.good() && !s.within(p.confirmedAt, provenAfter), r.Confirmed > 0 && p.noWayBack,
-		r.Confirmed > 0 && !r.suspect() && r.RescuedStuck <= r.Recovered && !s.within(p.confirmedAt, provenByFewAfter) && !p.olderAt.Equal(s.now):
-		p.lastGood, r.checkedAt = p.revision, time.Time{}
-	case !r.suspect() || r.good() || promising: // jobs can get stuck again only once the old pod has left
-		r.checkedAt, r.suspectAt, r.madeRoom = time.Time{}, time.Time{}, false
-	case p.checks():
-		p.limitCheck(s)
-	default:
-		r.suspectAt = cmp.Or(r.suspectAt, s.now)
-		if !s.within(r.suspectAt, checksAfter) && !s.before(p.wait.until) {
-			r.checkedAt, r.preparedAt, r.blockedAt = s.now, s.now, time.Time{}
-		}
+	if s.pool.Status.CurrentRevision == p.revision {
+		p.rolledOutAt = cmp.Or(p.rolledOutAt, s.now.Truncate(time.Second))
+	}
+	if p.tally.Doubts() {
+		p.doubtAt = s.now
 	}
 }
 
-// outlastsFailures reports whether a canary has run a job far longer than any failure took. With jobs of hours, that
-// has to stand in for a confirmation.
-func (p *proof) outlastsFailures(s *state) bool {
-	return slices.ContainsFunc(s.withRevision(p.revision), func(w worker) bool {
-		return s.report.Running[w.pod.UID].Age > elastic.ArrivalsWithin+2*p.round.LongestFailure
-	})
+// judge acts on the producer's finding about a template that has neither failed nor been proven.
+func (p *proof) judge(s *state) {
+	t := &p.tally
+	switch {
+	case t.Stage == canary.Bad:
+		p.takeTried()
+		p.failure, p.hangs, p.check.began = s.verdict(t.Finding, p.lastGood), t.Hangs, time.Time{}
+		if !p.worked && !t.Kills && !t.Hangs {
+			p.trialEnd = s.now.Add(trialLasts)
+		}
+	case t.Stage == canary.BothFail && p.provisional():
+		p.tryNext()
+	case p.checks() && p.check.givesUp(s, p):
+		p.giveUp(s)
+	case p.check.gaveUp && p.worked:
+		p.wayBack = wayBack{lastGood: p.revision}
+	case t.Stage == canary.Suspect:
+		p.check.begin(s, p.candidate())
+	case p.checks():
+		p.check.end(s)
+		p.tried = 0
+	case p.worked && !t.Doubts() && !p.rolledOutAt.IsZero() && !s.within(p.rolledOutAt, provenAfter):
+		p.wayBack = wayBack{lastGood: p.revision}
+	}
 }
 
-// limitCheck ends a check that brings no result.
-func (p *proof) limitCheck(s *state) {
-	r, pods := &p.round, s.takingJobs(p.lastGood)
-	if p.noWayBack = p.givesUp(s, pods); p.noWayBack {
-		p.nextRound(s)
+// tryNext has the next older template tried at once. The finding about the one before is void.
+func (p *proof) tryNext() {
+	p.tried++
+	p.check, p.tally.Stage = check{returned: true}, canary.Doubted
+}
+
+// giveUp ends a check whose pod cannot start. Its image or its ConfigMap may have been deleted.
+func (p *proof) giveUp(s *state) {
+	if p.provisional() {
+		p.tryNext()
 		return
 	}
-	starts := !s.lastGoodForbidden() && s.within(r.checkedAt, seconds(*s.pool.Spec.StartupDeadlineSeconds)) &&
-		!slices.ContainsFunc(pods, func(w worker) bool { return w.serving() || w.blocked || w.broken() })
-	if starts || r.GoodConfirmed+r.GoodFailed == 0 && slices.ContainsFunc(pods, s.busy) {
-		r.preparedAt = s.now
-	}
-	if !s.within(r.preparedAt, checkLasts) && !s.within(r.rescuedAt, refutedWithin) {
-		p.nextRound(s)
-	}
+	p.check.end(s)
+	p.tried, p.check.gaveUp = 0, true
 }
 
-// givesUp reports whether the pods of the last good template have been unable to start for too long. One that runs and is
-// not ready may be loading a model. It is given up only if it has taken a worker's place for a few jobs, and others arrive.
-func (p *proof) givesUp(s *state, pods []worker) bool {
-	r, limit := &p.round, givesUpAfter
-	runs := func(w worker) bool { return w.pod.Status.Phase == corev1.PodRunning }
-	switch {
-	case slices.ContainsFunc(pods, worker.serving), !r.madeRoom && r.Confirmed == 0:
-		return false
-	case s.lastGoodForbidden(), slices.ContainsFunc(pods, cannotStart):
-	case r.madeRoom && max(r.Stuck, r.Died) < jobsToCompare && s.report.JobsArrive && s.starts.mean > 0 && slices.ContainsFunc(pods, runs):
-		limit += 2 * s.starts.mean
-	default:
-		return false
-	}
-	r.blockedAt = cmp.Or(r.blockedAt, s.now)
-	return !s.within(r.blockedAt, limit)
-}
-
-// cannotStart reports whether a pod has a fault that no other pod's end would cure.
-func cannotStart(w worker) bool {
-	return w.blocked || w.broken() ||
-		w.class == unscheduled && podstate.Unschedulable(w.pod) && w.lack == room.None
-}
-
-// judgeRetrial decides about the pod that tries a failed template again.
-func (p *proof) judgeRetrial(s *state) {
-	switch {
-	case p.retrials == 0 || s.before(p.wait.until):
-	case p.round.Confirmed > 0:
-		p.failure, p.retrials = "", 0
-	case p.round.Failed > 0:
-		p.retrials--
-		p.nextRound(s)
+// passUnstartable takes the next older template if the last good template cannot start either.
+func (p *proof) passUnstartable(s *state) {
+	if s.templateFails() && p.provisional() && p.check.givesUp(s, p) {
+		p.tryNext()
+		p.takeTried()
 	}
 }
 
-// nextRound discards the evidence, except the confirmations. The next check or retrial waits.
-func (p *proof) nextRound(s *state) {
-	p.confirmed = p.round.Confirmed
-	p.round = round{number: p.round.number + 1, evidence: evidence{Confirmed: p.confirmed}}
-	if !s.now.Before(p.wait.until) {
-		p.wait = p.wait.fail(s.now, firstWait, lastWait)
-	}
-	s.before(p.wait.until)
-}
-
-// hold decides whether the rollout waits for the outcomes of jobs. It waits only for those that will come soon.
+// hold decides whether the rollout waits for the outcomes of jobs. Without a failure, it waits only for those that will come soon.
 func (p *proof) hold(s *state, trying bool) {
-	r, took := &p.round, s.report.JobTime
-	expected := took > 0 && took < shortJob && (s.report.JobsArrive || slices.ContainsFunc(s.withRevision(p.revision), s.busy))
-	switch {
-	case !trying && !s.within(p.olderAt, elastic.ArrivalsWithin):
-	case r.onlyFails():
-		p.holds = s.within(r.failedAt, holdsAfterFailure) && !p.outlastsFailures(s)
-	case r.Confirmed == 0 && r.Refused > 0: // such a pod is ready for a moment after each pause
-		p.holds = s.within(r.failedAt, holdsAfterFailure) || !slices.ContainsFunc(s.withRevision(p.revision), func(w worker) bool {
-			return w.class == ready && !s.within(readySince(w.pod), holdsAfterFailure)
-		})
-	case r.Confirmed == 0:
-		p.holds = trying && expected && s.within(p.availableAt, elastic.ArrivalsWithin+2*took)
-		p.awaitsPod = trying && expected && p.availableAt.IsZero() && !p.olderAt.IsZero()
-	default: // retries go to the old workers, so jobs can get stuck only once those are gone
-		p.pending = r.failsOften() && r.GoodFailed == 0 && !r.good() && s.within(p.olderAt, elastic.ArrivalsWithin)
+	if p.check.gaveUp && !p.checks() {
+		return
 	}
-	p.pending = p.pending || p.holds
+	hasOlder := p.olderAt.Equal(s.now)
+	doubted := p.tally.Doubts() || p.tally.Failed == 0 && p.tally.Confirmed == 0 && s.within(p.doubtAt, outlivesRestart)
+	switch {
+	case doubted:
+		p.holds = !p.worked || (trying || hasOlder) && s.within(p.availableAt, doubtsHoldFor)
+	case p.worked:
+	case p.tally.Unexplained:
+		p.holds = hasOlder && !s.runsLongerThan(p.revision, elastic.ArrivalsWithin+2*p.tally.LongestFailure)
+	case trying && p.tally.Failed == 0:
+		p.awaitFirstJob(s)
+	}
+	p.pending = p.holds
+	p.holds = p.holds && len(s.takingJobs(p.revision)) > 0 // after a check, an old worker may have the only place
 }
 
-func (p *proof) name(s *state) string {
-	return fmt.Sprintf("%s/%d", s.setName(p.revision), p.round.number)
+// awaitFirstJob holds the rollout while short jobs arrive, or one is running at a canary. If it hangs, the producer says so
+// before this wait is over.
+func (p *proof) awaitFirstJob(s *state) {
+	took, busy := s.report.JobTime, slices.ContainsFunc(s.withRevision(p.revision), s.busy)
+	if took == 0 || took >= shortJob {
+		return
+	}
+	p.awaitsPod = s.report.JobsArrive && p.availableAt.IsZero() && !p.olderAt.IsZero()
+	p.holds = s.report.JobsArrive && s.within(p.availableAt, elastic.ArrivalsWithin+2*took) ||
+		busy && !s.runsLongerThan(p.revision, 2*canary.WarmUp+20*took)
 }
 
 // withRevision returns the present workers of a revision.
@@ -314,3 +245,8 @@ func (s *state) takingJobs(revision string) []worker {
 }
 
 func (s *state) busy(w worker) bool { return s.report.Pods[w.pod.UID] == elastic.Busy }
+
+// runsLongerThan reports whether a worker of a revision has been running a job for longer than some time.
+func (s *state) runsLongerThan(revision string, d time.Duration) bool {
+	return slices.ContainsFunc(s.withRevision(revision), func(w worker) bool { return s.report.Running[w.pod.UID].Age > d })
+}

@@ -32,11 +32,11 @@ import (
 // conflictInterval is how often a name that somebody else has, or a refused child, is tried again.
 const conflictInterval = 30 * time.Second
 
-// NodeStates knows the states of the nodes, as nodes.Watch does. If it also has that type's method Allocatable, room is
-// made with fewer tries.
+// NodeStates knows the nodes, as nodes.Watch does.
 type NodeStates interface {
+	room.Nodes
 	StateOf(pod *corev1.Pod) nodes.State
-	Admits(node string, pod *corev1.Pod) bool
+	ReadVolumes(ctx context.Context, pod *corev1.Pod, now time.Time)
 }
 
 // Reconciler keeps the pods of WorkerPools as they should be.

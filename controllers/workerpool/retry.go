@@ -30,7 +30,8 @@ func (s *state) soleRevision() string {
 		return ""
 	}
 	other := func(w worker) bool {
-		return w.present() && !s.report.Retired[w.pod.UID] && w.pod.Labels[v1alpha1.LabelRevision] != revision
+		return w.present() && !s.report.Retired[w.pod.UID] && w.pod.Labels[v1alpha1.LabelRevision] != revision &&
+			(w.outdated || !s.proof.retries(s)) // the failures at a trial are not charged
 	}
 	if slices.ContainsFunc(s.workers, other) {
 		return ""
@@ -40,9 +41,12 @@ func (s *state) soleRevision() string {
 
 // retryFailed ends the backoffs at the pool's producer, once for each change of the sole revision.
 func (r *Reconciler) retryFailed(ctx context.Context, s *state) {
-	s.retriedFor = cmp.Or(s.retriedFor, s.pool.Status.CurrentRevision, s.specRevision)
-	revision := s.soleRevision()
-	if r.Producers == nil || revision == "" || revision == s.retriedFor {
+	revision, failed := s.soleRevision(), ""
+	if s.proof.failure != "" { // its jobs have failed, also if it never was the sole revision
+		failed = " after " + s.specRevision
+	}
+	s.retriedFor = cmp.Or(s.retriedFor, cmp.Or(s.pool.Status.CurrentRevision, s.specRevision)+failed)
+	if r.Producers == nil || revision == "" || revision+failed == s.retriedFor {
 		return
 	}
 	if err := r.Producers.RetryFailed(ctx, s.producerKey()); err != nil {
@@ -50,5 +54,5 @@ func (r *Reconciler) retryFailed(ctx context.Context, s *state) {
 		s.lookAgain(retryPause)
 		return
 	}
-	s.retriedFor = revision
+	s.retriedFor = revision + failed
 }

@@ -5,7 +5,9 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/internal/nodes"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/room"
@@ -34,11 +36,23 @@ func (s *state) waitsForQuota() bool {
 	return s.refusal.quotaUsedUp() && s.refusal.backoff.failures > 0
 }
 
-// makesRoom reports whether a new pod can use what a worker holds. It cannot use a cordoned node. A pod that waits for a
-// volume has a node already. A pod that a quota refuses may find none, and a cordon alone is not worth that risk.
+// makesRoom reports whether a new pod can use what a worker holds. It cannot use a cordoned node, or one that it does not fit.
+// A pod that waits for a volume has a node already. A pod that a quota refuses may find none, and a cordon alone is not worth that risk.
 // A full budget may stay full for ever, and would keep the node from being drained.
 func (s *state) makesRoom(w worker) bool {
-	return w.node != nodes.Cordoned || s.budget.Full || s.awaitsVolume() || s.outdatedOrSpent(w) && s.waitsForQuota()
+	usable := w.node != nodes.Cordoned && s.newClaim.GainsFrom(w.pod)
+	return usable || s.budget.Full || s.awaitsVolume() || s.outdatedOrSpent(w) && s.waitsForQuota()
+}
+
+// mayGetRoom reports whether a failure is a lack of room that a rollout or the cluster may end. A cluster may add a larger
+// node too, as when it has no GPU node yet. A pool that has a template to go back to does not wait for that.
+func (s *state) mayGetRoom(failure metav1.Condition) bool {
+	i := slices.IndexFunc(s.workers, func(w worker) bool { return w.class == unscheduled && podstate.Unschedulable(w.pod) })
+	if failure.Reason == v1alpha1.ReasonUnschedulable && i >= 0 {
+		return s.workers[i].lack != room.None || s.workers[i].tooLarge && s.lastGood == nil
+	}
+	lack := room.Of(failure.Message)
+	return lack == room.InQuota || lack == room.OfVolume
 }
 
 // baseline returns status.rolloutBaseline. Room is made only down to one worker below it.
@@ -64,7 +78,7 @@ func (s *state) baseline(desired int) int {
 
 // needsRoomAt returns when room is to be made for a worker, or zero if it does not wait for room.
 func (w worker) needsRoomAt() time.Time {
-	if w.lack == room.None {
+	if w.lack == room.None || w.lack == room.Unclear {
 		return time.Time{}
 	}
 	return w.pod.CreationTimestamp.Add(room.NodeAwaitedFor)

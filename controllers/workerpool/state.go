@@ -26,6 +26,7 @@ import (
 	"github.com/workpull/operator/controllers/internal/podevents"
 	"github.com/workpull/operator/controllers/internal/readiness"
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/controllers/room"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/controllers/untyped"
 	"github.com/workpull/operator/controllers/workerbudget"
@@ -53,9 +54,10 @@ type state struct {
 	leftOut         field.ErrorList
 	replicasWarning string // a warning that spec.replicas is ignored, or ""
 	producer        bool   // exists and is not being deleted
-	// jobsFailing is the Producer's condition of that name, or nil.
-	jobsFailing *metav1.Condition
-	laneFault   laneFault
+	// jobsFailing and jobsStuck are the Producer's conditions of those names, or nil. If only some kinds fail, which is no
+	// outage, the first is in kindFails instead.
+	jobsFailing, kindFails, jobsStuck *metav1.Condition
+	laneFault                         laneFault
 	// producerWaits is why the producer is not available, or "".
 	producerWaits string
 	// producerStalled is true if the Producer has the condition Stalled.
@@ -72,6 +74,9 @@ type state struct {
 	unready readiness.Answer
 	hung    readiness.Answer              // of a pod that holds a job
 	nodes   func(*corev1.Pod) nodes.State // nil if nodes are not watched
+
+	// newClaim is what a pod of the current template lacks on the nodes, or nil.
+	newClaim *room.Claim
 
 	workers []worker // by slot
 	report  elastic.Report
@@ -128,7 +133,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 		s.producerGone = s.now
 	}
 	s.readAvailability(producer)
-	s.jobsFailing = jobsFailingOf(producer)
+	s.readJobsFailing(producer)
 	if err := r.observeLanes(ctx, &s, producer); err != nil {
 		return s, err
 	}
@@ -204,6 +209,7 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger, po
 	}
 	s.setup = r.notes.About(ctx, r.Live, client.ObjectKeyFromObject(s.pool), pods, s.now)
 	s.workers = workersOf(s, pods)
+	r.observeWaiting(ctx, s)
 	if s.producerWaits != "" {
 		pods = nil // no worker can be ready, and the Producer has the cause
 	}

@@ -50,7 +50,7 @@ func makeStatus(s state, out outcome) v1alpha1.WorkerPoolStatus {
 	status.RolloutBaseline = int32(s.baseline(int(desired)))
 	if len(s.invalid) == 0 {
 		status.Template, status.CurrentRevision = &s.template, s.rolledOut()
-		status.LastGoodRevision = cmp.Or(s.proof.lastGood, status.CurrentRevision)
+		status.LastGoodRevision, status.OlderRevisions = cmp.Or(s.proof.lastGood, status.CurrentRevision), s.proof.older
 	}
 	apply.SetConditions(&status.Conditions, s.pool, s.now, ready, parts.available, parts.progressing, parts.failure, parts.degraded)
 	s.stalling(out).Set(&status.Conditions, s.now)
@@ -190,6 +190,8 @@ func degraded(s state, out outcome, failure, progressing metav1.Condition) metav
 		c.Reason = v1alpha1.ReasonProducerUnreachable
 		c.Message = fmt.Sprintf("the pool cannot scale, because Producer %s does not report its jobs to the operator: %s",
 			s.pool.Spec.ProducerRef.Name, s.report.Cause)
+	case s.lateFailure() != "":
+		c.Reason, c.Message = v1alpha1.ReasonJobsFailSinceRollout, s.lateFailure()
 	case len(s.leftOut) > 0:
 		c.Reason, c.Message = v1alpha1.ReasonInvalidSchedule, s.leftOut.ToAggregate().Error()
 	default:
@@ -208,7 +210,7 @@ func mayWait(before, after v1alpha1.WorkerPoolStatus) bool {
 	if b, a := before.LastDecision, after.LastDecision; b != nil && a != nil && unheard(b) == unheard(a) {
 		before.LastDecision = a // the desired number is compared by itself
 	}
-	if b, a := before.Template, after.Template; b != nil && a != nil && b.Revision == a.Revision && b.State == a.State {
+	if b, a := before.Template, after.Template; b != nil && a != nil && b.Revision == a.Revision && b.State == a.State && b.RolledOutAt.Equal(a.RolledOutAt) {
 		before.Template = a
 	}
 	before.RetiringReplicas = after.RetiringReplicas

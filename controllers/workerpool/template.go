@@ -8,7 +8,6 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/internal/grace"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/controllers/room"
 )
 
 // observeTemplate notes what is known of spec.template now. Pods come and go, so their evidence is kept in
@@ -16,10 +15,14 @@ import (
 func (s *state) observeTemplate() {
 	last := s.lastTemplate()
 	s.proof = s.proof.advance(s, last)
-	if (s.proof.failure != "" || s.proof.checks()) && !s.pool.Spec.Paused {
-		s.chooseLastGood(s.proof.lastGood)
-	}
 	s.template = s.templateAfter(last)
+	if at := s.proof.rolledOutAt; !at.IsZero() {
+		s.template.RolledOutAt = &metav1.Time{Time: at}
+	}
+	if (s.templateFails() || s.proof.checks()) && !s.pool.Spec.Paused {
+		s.proof.passUnstartable(s)
+		s.chooseLastGood(s.proof.candidate())
+	}
 }
 
 // lastTemplate returns the state of spec.template before this reconcile.
@@ -70,9 +73,9 @@ func (s *state) templateFailure(before v1alpha1.TemplateState) (metav1.Condition
 		causes = append(causes, metav1.Condition{Reason: r.reason, Message: r.message})
 	}
 	for _, c := range causes {
-		switch lack := room.Of(c.Message); {
+		switch {
 		case c.Reason == v1alpha1.ReasonNoFailure, c.Reason == v1alpha1.ReasonSidecarFailed, c.Reason == v1alpha1.ReasonNodeLost:
-		case lack == room.OnNodes && c.Reason == v1alpha1.ReasonUnschedulable, lack == room.InQuota, lack == room.OfVolume:
+		case own.mayGetRoom(c):
 			if s.reportedStuck() && before != v1alpha1.TemplateFailed {
 				return c, true
 			}

@@ -3,6 +3,7 @@ package workerpool
 import (
 	"cmp"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -10,10 +11,14 @@ import (
 	"github.com/workpull/operator/controllers/internal/nodes"
 	"github.com/workpull/operator/controllers/room"
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/internal/podenv"
 )
 
 // Each pod stays, is retired, or is deleted. rollOut and the scaler retire pods, and the rules of this file delete them.
+
+// hungFor is the age of a hanging job at which its pod is deleted, although it may have other jobs too.
+const hungFor = 5 * time.Minute
 
 // reason is why a pod leaves, for its Event and for the metrics.
 type reason struct {
@@ -27,6 +32,7 @@ var (
 	stays              = reason{}
 	becauseBroken      = reason{"failed", metrics.Failed}
 	becauseFailsJobs   = reason{"failed jobs that other pods finished", metrics.Failed}
+	becauseHangs       = reason{"its jobs took far longer than usual", metrics.Failed}
 	becauseExposed     = reason{"other pods can connect to its HTTP handler", metrics.Failed}
 	becauseCheck       = reason{"the last good template needs its place to try failed jobs", metrics.Failed}
 	becauseForeign     = reason{"made for another namespace, pool or Producer", metrics.Failed}
@@ -62,7 +68,7 @@ type judging struct {
 // judge adds the pods to delete to the plan, and returns the others. The first rule that has a reason decides. The later
 // rules depend on how many pods the earlier ones leave.
 func (j *judging) judge() []worker {
-	rest := j.apply(j.workers, j.isForeign, j.isHung, j.yieldsRoom, j.isBroken)
+	rest := j.apply(j.workers, j.isForeign, j.isHung, j.hangsInJobs, j.yieldsRoom, j.isBroken)
 	j.rollout = j.rollOut(rest, j.desired)
 	rest = j.apply(rest, j.failsTrial, j.isReplaced, j.isEmpty, j.isTimedOut)
 	j.surplus = j.unconfirmedSurplus(rest, j.desired, j.rollout.extra)
@@ -100,6 +106,20 @@ func (j *judging) isForeign(w worker) reason { return when(w.foreign, becauseFor
 func (j *judging) isHung(w worker) reason {
 	cause := j.hung.Of(w.pod)
 	return when(w.present() && strings.HasPrefix(cause, podenv.Hung), reason{cause, metrics.Failed})
+}
+
+// hangsInJobs deletes a retired pod of a template whose jobs do not end, because it would keep them forever. If the template
+// finishes other jobs, that takes a verdict, and these get some minutes more.
+func (j *judging) hangsInJobs(w worker) reason {
+	uid, longest := w.pod.UID, canary.WarmUp
+	if j.paused.pods[uid].why != becauseHangs {
+		return stays
+	}
+	if j.proof.worked {
+		longest = hungFor
+	}
+	j.lookAgain(5 * time.Second)
+	return when(j.report.Retired[uid] && j.report.Running[uid].Age > longest, becauseHangs)
 }
 
 // yieldsRoom deletes a pod whose room another one needs now. While the producer has no room, no pod that cannot hold a job is of use.

@@ -56,6 +56,8 @@ type worker struct {
 	foreign  bool               // made for another namespace, pool or Producer
 	obstacle *podstate.Obstacle // why a container of it does not run, or nil
 	lack     room.Lack          // what other pods keep from it
+	claim    *room.Claim        // what it lacks on the nodes, or nil
+	tooLarge bool               // for each node that admits it
 	blocked  bool               // it is starting, and the kubelet cannot start its worker
 	due      time.Time          // when a pod that is starting is overdue; zero for never
 }

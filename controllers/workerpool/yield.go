@@ -60,6 +60,9 @@ func (r *Reconciler) observeYielding(ctx context.Context, s *state) error {
 	}
 	template, _ := s.templateOfNewPods(s.fallsBack())
 	pool := room.Pool{Producer: producer, Desired: int(s.pool.Status.DesiredReplicas), Claim: s.ownClaim(), Template: &corev1.Pod{Spec: template.Spec.Template.Spec}}
+	if pool.Template.Namespace = key.Namespace; y.Again > 0 { // its workers may have to move, which their volumes can prevent
+		r.readVolumes(ctx, pool.Template, s.now)
+	}
 	pool.KeepsIdle = s.order.Decision.IdleTimeoutSeconds > v1alpha1.DefaultIdleTimeoutSeconds
 	if s.budgeted {
 		y.seat = r.accounts().Seat(key)

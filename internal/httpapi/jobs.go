@@ -252,14 +252,14 @@ func (c *Client) Reasons(ctx context.Context, f job.Filter, most int, progress f
 		if err := c.Call(ctx, http.MethodGet, "/v1/reasons"+query(f), &part); err != nil {
 			return job.Reasons{}, err
 		}
-		counted, all.Began = counted+part.Total(), cmp.Or(all.Began, part.Began)
+		counted, all.PastDeadline, all.Began = counted+part.Total(), all.PastDeadline+part.PastDeadline, cmp.Or(all.Began, part.Began)
 		for _, r := range part.Reasons {
 			before, known := byPattern[r.Pattern]
-			count := before.Count + r.Count
+			count, late := before.Count+r.Count, before.PastDeadline+r.PastDeadline
 			if before.Last.After(r.Last) {
 				r = before
 			}
-			if r.Count = count; known || len(byPattern) < maxPatterns {
+			if r.Count, r.PastDeadline = count, late; known || len(byPattern) < maxPatterns {
 				byPattern[r.Pattern] = r
 			}
 		}

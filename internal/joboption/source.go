@@ -16,6 +16,9 @@ const SourceHeader = "Workpull-Source"
 // RowKindHeader is the job's header with the values of an outbox's columns such as event_type.
 const RowKindHeader = "outbox-kind"
 
+// SQSGroupHeader is the job's header with an SQS message's MessageGroupId, which is also the job's default group.
+const SQSGroupHeader = "sqs-message-group-id"
+
 // WantedSource describes the values that ValidSource accepts.
 const WantedSource = "1 to 300 bytes of printable UTF-8 text without spaces at its ends, such as a queue's name"
 

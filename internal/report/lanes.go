@@ -20,6 +20,8 @@ type Lane struct {
 	NoPool, Paused bool
 	// Resting is set while its jobs keep taking workers away from other lanes. It then has one job at workers at most.
 	Resting bool
+	// Full is set while its backlog has reached the limit at which new jobs are refused.
+	Full bool
 	// Concurrency is the limit of its jobs at workers, or 0. Blocked includes the jobs that it holds back.
 	Concurrency int
 	// MaxAttempts and JobTimeout are its own, or else the producer's.
@@ -46,6 +48,8 @@ func (p *Producer) Add(l *Producer) {
 	if l.FailingFor > p.FailingFor {
 		p.FailingJobs, p.FailingFor, p.FailingReason = l.FailingJobs, l.FailingFor, l.FailingReason
 	}
+	p.addStuck(l.Stuck)
+	p.OlderThanStart = p.OlderThanStart || l.OlderThanStart
 	p.BreakerTripped, p.BreakerOpen = p.BreakerTripped || l.BreakerTripped, p.BreakerOpen || l.BreakerOpen
 	p.OldestAge, p.UnstartedAge, p.RunningAge = max(p.OldestAge, l.OldestAge), max(p.UnstartedAge, l.UnstartedAge), max(p.RunningAge, l.RunningAge)
 	p.DeclinedInARow, p.AvoidedSlots = max(p.DeclinedInARow, l.DeclinedInARow), max(p.AvoidedSlots, l.AvoidedSlots)

@@ -50,6 +50,8 @@ type Producer struct {
 	FailingJobs   int
 	FailingFor    time.Duration
 	FailingReason string
+	// Stuck has the kinds whose jobs hang or only fail. Those of a lane with FailingJobs are not listed as failing.
+	Stuck []job.Stuck
 	// BreakerTripped is true while the circuit breaker assumes an outage. BreakerOpen is true while it holds back retries.
 	BreakerTripped, BreakerOpen bool
 	// Overdrawn is true while failures have used up the memory, so that few new jobs start.
@@ -75,9 +77,12 @@ type Producer struct {
 	// OldestAge is UnstartedAge for the waiting jobs that are dispatched next; 0 when none is next.
 	OldestAge time.Duration
 	// UnstartedAge is how long the oldest waiting or buffered job has waited; 0 when there is none.
-	// It counts from when the job was accepted, loaded, due, redriven or interrupted. It may be
-	// too high by 10 ms, or by a thousandth of the UnstartedAge at that time.
+	// It counts from when the job was accepted, due, redriven or interrupted. It may be
+	// too high by 10 ms, or by a thousandth of the UnstartedAge at that time. After a restart, that is 5 s and a thirtieth.
 	UnstartedAge time.Duration
+	// OlderThanStart is set if that job was loaded from the queue, and it is not known since when it has waited.
+	// UnstartedAge is then only a lower bound.
+	OlderThanStart bool
 	// RunningAge is how long the longest running job has run; 0 when none runs. A job that
 	// started before its worker registered counts from the registration.
 	RunningAge time.Duration
@@ -143,6 +148,8 @@ type Worker struct {
 	// Suspended workers get nothing until they answer; draining ones leave or have called Pause;
 	// retired ones get nothing until they are released.
 	Suspended, Draining, Retired bool
+	// Unavailable workers are draining because they have called Pause.
+	Unavailable bool
 	// Uncertain workers are suspended, or there was news of their end: what they
 	// hold they may never have got.
 	Uncertain bool

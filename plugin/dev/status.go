@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/control"
@@ -88,6 +89,8 @@ type PoolStatus struct {
 	Workers   []WorkerStatus `json:"workers"`
 	// Budget is the name of the pool's WorkerBudget, if it has one.
 	Budget string `json:"budget,omitempty"`
+	// LaneFault says why the pool does not serve a lane that it names.
+	LaneFault string `json:"laneFault,omitempty"`
 	// IdleTimeoutSeconds is the idle timeout that the scaler chose, if the manifest has none.
 	IdleTimeoutSeconds int `json:"idleTimeoutSeconds,omitempty"`
 }
@@ -160,6 +163,7 @@ func (p *pool) status() PoolStatus {
 	if b := p.object.Spec.Budget; b != nil {
 		status.Budget = b.Name
 	}
+	_, status.LaneFault = poolLanes(p.producer.machine.Manifests, p.producer.name).Fault(p.object.Name, children.LaneNames(p.producer.object))
 	running := runningByPod(p.producer.snapshot())
 	for _, w := range p.workers {
 		if w.stopped() {

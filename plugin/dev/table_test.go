@@ -18,7 +18,7 @@ func TestStatusAsJSON(t *testing.T) {
 	process := ProcessStatus{Name: "n", State: Busy, PID: 7, Restarts: 1, LastExit: "x", Since: time.Unix(0, 0).UTC()}
 	text, err := json.Marshal(Status{
 		Producers: []ProducerStatus{{process, "url", "dir", 9004, &Jobs{Waiting: 1, Running: 2, Delayed: 3, Scheduled: 6, Dead: 4, Done: 5}}},
-		Pools:     []PoolStatus{{"w", "n", true, 2, "MaxReplicas", "Why.", []WorkerStatus{{process, "u", []string{"a"}}}, "b", 120}},
+		Pools:     []PoolStatus{{"w", "n", true, 2, "MaxReplicas", "Why.", []WorkerStatus{{process, "u", []string{"a"}}}, "b", "Overlap.", 120}},
 		Page:      "p",
 	})
 	require.NoError(t, err)
@@ -28,7 +28,7 @@ func TestStatusAsJSON(t *testing.T) {
 			"jobs": {"waiting": 1, "running": 2, "delayed": 3, "scheduled": 6, "dead": 4, "done": 5}}],
 		"pools": [{"name": "w", "producer": "n", "suspended": true, "desired": 2, "limitedBy": "MaxReplicas", "message": "Why.",
 			"workers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "lastExit": "x", "since": "1970-01-01T00:00:00Z",
-				"uid": "u", "running": ["a"]}], "budget": "b", "idleTimeoutSeconds": 120}],
+				"uid": "u", "running": ["a"]}], "budget": "b", "laneFault": "Overlap.", "idleTimeoutSeconds": 120}],
 		"page": "p"}`, string(text))
 }
 

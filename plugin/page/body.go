@@ -23,13 +23,23 @@ type body struct {
 	Download, ContentType string
 	Bytes                 int
 	Cut                   bool
+	// Absent says why the producer does not keep it.
+	Absent string
+}
+
+// orAbsent shows a body or a result that is no longer kept as a normal state, and not as an error.
+func orAbsent(load loader) loader {
+	return func(ctx context.Context, p *reading, q *query) (any, error) {
+		value, err := load(ctx, p, q)
+		if refusal, ok := errors.AsType[*httpapi.Refusal](err); ok && httpapi.Refused(err, http.StatusGone) {
+			return body{Absent: refusal.Problem}, nil
+		}
+		return value, err
+	}
 }
 
 func loadBody(ctx context.Context, p *reading, q *query) (any, error) {
 	payload, err := p.Body(ctx, q.ID)
-	if httpapi.Refused(err, http.StatusGone) {
-		return nil, errors.New("the job has ended, and its body is not kept")
-	}
 	b := bodyOf(payload)
 	b.Download, b.payload = q.Link("body"), payload
 	return b, ifUnknown(err)

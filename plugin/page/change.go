@@ -29,6 +29,8 @@ func (q *query) Action() action {
 		return action{"Redrive", "redriven", "A redriven job waits for a worker again, with all its attempts.", false}
 	case q.State == job.Dead:
 		return action{"Drop", "dropped", "A dropped job is deleted with its body. This cannot be undone.", true}
+	case q.ID == "" && !q.Failed():
+		return action{"Cancel", "canceled", "Canceled jobs are deleted with their bodies, and running ones are told to stop. Jobs that arrive from now on stay. This cannot be undone.", true}
 	default:
 		return action{"Cancel", "canceled", "A canceled job is deleted with its body, and its handler is told to stop. This cannot be undone.", true}
 	}
@@ -37,28 +39,14 @@ func (q *query) Action() action {
 // Named returns a number of jobs in the state of the query, as in "2,000 dead jobs".
 func (q *query) Named(n int) string { return counted(n, strings.TrimSpace(string(q.State)+" job")) }
 
-// confirm counts the jobs of a change.
-func confirm(ctx context.Context, p *reading, q *query) (any, error) {
-	if q.ID == "" {
-		return countReasons(ctx, p, q)
-	}
-	r := reasons{query: q}
-	j, err := p.Get(ctx, q.ID)
-	// A job that waits can start at any moment, and Cancel means the same then.
-	if err == nil && (j.State == q.State || q.Change == httpapi.Cancel && !q.Failed() && !j.State.Finished()) {
-		r.Total, q.State = 1, j.State
-	}
-	return r, ifUnknown(err)
-}
-
 // change makes a confirmed change, and sends the browser to its outcome.
 func (s *server) change(w http.ResponseWriter, r *http.Request) {
 	q, err := parse(r.URL.RawQuery)
 	if err == nil {
 		err = q.suits("confirm")
 	}
-	if err == nil && (q.Count == 0 || q.ID == "" && q.Until.IsZero()) {
-		err = errors.New("the address has no count or no until; wanted the number of jobs and the time of a confirmation")
+	if err == nil && (q.Count == 0 || q.ID == "" && (q.Failed() && q.Until.IsZero() || !q.Failed() && q.First == "")) {
+		err = errors.New("the address has no count or no bound; wanted the number of jobs of a confirmation, with until or first")
 	}
 	if err != nil {
 		s.refuse(w, http.StatusBadRequest, q, err)
@@ -94,6 +82,8 @@ func (s *server) apply(q *query) (changed int, err error) {
 		return 0, fmt.Errorf("no job was changed: %w", err)
 	}
 	switch {
+	case q.ID == "" && !q.Failed():
+		changed, err = cancelUnfinished(s.ctx, p, q)
 	case q.ID == "":
 		f := q.Filter
 		f.Limit = q.Count
@@ -116,4 +106,23 @@ func (s *server) apply(q *query) (changed int, err error) {
 		return 0, fmt.Errorf("the job may have been changed or not: %w", err)
 	}
 	return changed, fmt.Errorf("the change was interrupted after %s, and may have reached more: %w", counted(changed, "job"), err)
+}
+
+// cancelUnfinished cancels the first job of a confirmation, and those of the list that continues after it.
+func cancelUnfinished(ctx context.Context, p *reading, q *query) (changed int, err error) {
+	first, err := p.Get(ctx, q.First)
+	if err == nil && !first.State.Finished() && !first.Canceling && q.Matches(&first) {
+		if _, err = p.Change(ctx, httpapi.Cancel, q.First); err == nil {
+			changed = 1
+		}
+	}
+	if ended := httpapi.Refused(err, http.StatusNotFound) || httpapi.Refused(err, http.StatusConflict); err != nil && !ended {
+		return 0, err
+	}
+	rest := q.Filter
+	if rest.Limit = q.Count - 1; rest.Limit == 0 || rest.After == "" {
+		return changed, nil
+	}
+	others, err := p.ChangeAll(ctx, httpapi.Cancel, rest, func(int) {})
+	return changed + others, err
 }

@@ -19,52 +19,51 @@ const listedJobs, listedReasons = 50, 20
 
 type tabs struct {
 	*query
-	Summary summary
-	tagged  *job.Counts // of the query's tag, if the producer has counted them
-}
-
-// States counts the jobs of each state. They have the tag that the query selects, or else its lane and its kind.
-func (t tabs) States() []stateCount {
-	if n := t.tagged; n != nil {
-		return append(stateCounts(*n), stateCount{job.Confirmed, n.Confirmed}, stateCount{job.Dropped, n.Dropped})
-	}
-	if t.Summary.Status == nil || t.Kind+t.Lane == "" {
-		return t.Summary.States()
-	}
-	var sum job.Counts
-	for _, l := range t.Summary.Status.Lanes {
-		for _, k := range l.Kinds {
-			if (t.Lane == "" || l.Name == t.Lane) && (t.Kind == "" || k.Kind == t.Kind) {
-				sum.Add(k.Counts)
-			}
-		}
-	}
-	return stateCounts(sum)
-}
-
-// Finished returns the states whose tabs have no count.
-func (t tabs) Finished() []job.State {
-	if t.tagged != nil {
-		return nil
-	}
-	return []job.State{job.Confirmed, job.Dropped}
+	// Known is set if the states have counts. Those are of the jobs that the search selects in each tab.
+	Known  bool
+	States []stateCount
+	// Finished has the states whose tabs have no count.
+	Finished []job.State
+	// Narrowed is set if a search applies to each tab. The first one then has finished jobs too.
+	Narrowed bool
 }
 
 func (s *server) tabs(ctx context.Context, q *query) (any, error) {
-	p, err := s.watches.producer(ctx, q.Producer)
-	if err != nil {
-		return tabs{query: q}, nil // the list has the error
-	}
-	t := tabs{query: q, Summary: p.summary()}
-	if q.Tag == "" {
+	t := tabs{query: q, States: stateCounts(job.Counts{}), Finished: []job.State{job.Confirmed, job.Dropped}}
+	search := job.Filter{Prefix: q.Prefix, Group: q.Group, Tag: q.Tag, Kind: q.Kind, Lane: q.Lane}
+	if t.Narrowed = search != (job.Filter{}); !t.Narrowed {
+		if p, err := s.watches.producer(ctx, q.Producer); err == nil {
+			t.Known, t.States = p.status != nil, p.summary().States()
+		}
 		return t, nil
 	}
-	if progress, err := s.asking(loadTag)(ctx, q); err == nil {
-		t.tagged = new(progress.(tagProgress).Counts)
-	} else {
-		t.Summary.Status = nil // its counts are not those of the tag
+	n, err := s.count(ctx, q, search)
+	t.Known, t.States = err == nil, stateCounts(n) // the list has the error
+	if search == (job.Filter{Tag: q.Tag}) {
+		t.States, t.Finished = append(t.States, stateCount{job.Confirmed, n.Confirmed}, stateCount{job.Dropped, n.Dropped}), nil
 	}
 	return t, nil
+}
+
+// count counts the jobs of a filter at the Producer of the query.
+func (s *server) count(ctx context.Context, q *query, f job.Filter) (n job.Counts, err error) {
+	_, err = s.asking(func(ctx context.Context, p *reading, _ *query) (_ any, err error) {
+		n, err = p.Count(ctx, f)
+		return nil, err
+	})(ctx, q)
+	return n, err
+}
+
+// matches counts the jobs of a search that can be canceled.
+type matches struct {
+	*query
+	Total int
+}
+
+// matches is empty after an error, which the list has too.
+func (s *server) matches(ctx context.Context, q *query) (any, error) {
+	n, _ := s.count(ctx, q, q.Filter)
+	return matches{q, n.Total() - n.Confirmed - n.Dropped}, nil
 }
 
 // tagProgress says how far the jobs of a tag have come.
@@ -134,67 +133,6 @@ func hasNoLists(err error) bool {
 	return httpapi.Refused(err, http.StatusForbidden)
 }
 
-type list struct {
-	*query
-	job.Page
-	// Exact is the job whose id is the searched text, if the list does not have it.
-	Exact *job.Info
-	// Problem is why there is no list, although there is Exact.
-	Problem string
-}
-
-// HasGroups reports whether the list needs a column for groups.
-func (l list) HasGroups() bool {
-	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Group != "" })
-}
-
-// HasTags reports whether the list needs a column for tags.
-func (l list) HasTags() bool {
-	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Tag != "" })
-}
-
-// HasKinds reports whether the list needs a column for kinds.
-func (l list) HasKinds() bool {
-	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Kind != "" })
-}
-
-// HasLanes reports whether the list needs a column for lanes.
-func (l list) HasLanes() bool {
-	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Lane != "" })
-}
-
-// HasProgress reports whether a job of the list has progress.
-func (l list) HasProgress() bool {
-	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Progress != nil })
-}
-
-func loadList(ctx context.Context, p *reading, q *query) (_ any, err error) {
-	l := list{query: q}
-	l.Page, err = fullPage(ctx, &p.Client, q.Filter)
-	if q.Prefix != "" && q.After == "" && !slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.ID == q.Prefix }) {
-		if j, err := p.Get(ctx, q.Prefix); err == nil { // it is finished, or in another state
-			l.Exact = &j
-		}
-	}
-	if hasNoLists(err) {
-		l.Problem, err = err.Error(), nil
-	}
-	return l, err
-}
-
-// fullPage continues a search until it has enough jobs, because a page of the producer can be empty.
-func fullPage(ctx context.Context, c *httpapi.Client, f job.Filter) (all job.Page, err error) {
-	for more := true; more; more = all.Next != "" && len(all.Jobs) < listedJobs {
-		f.Limit = listedJobs - len(all.Jobs)
-		page, err := c.List(ctx, f)
-		if err != nil {
-			return job.Page{}, err
-		}
-		all.Jobs, all.Next, f.After = append(all.Jobs, page.Jobs...), page.Next, page.Next
-	}
-	return all, nil
-}
-
 type jobView struct {
 	Producer string
 	job.Info
@@ -202,6 +140,7 @@ type jobView struct {
 	// Limit describes the limit or the tag that the job waits for, if any.
 	Limit        string
 	PastDeadline bool
+	Outcome      []notice
 }
 
 func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
@@ -212,6 +151,7 @@ func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	settings := site.JobSettings(p.status, &v.Info)
 	v.Description, v.Attempts, v.PastDeadline = display.Job(&v.Info, settings), display.Attempt(&v.Info, settings), httpapi.PastDeadline(&v.Info)
 	v.Limit = cmp.Or(site.Limit(p.status, &v.Info), site.Awaited(ctx, p.Producer, &v.Info))
+	v.Outcome = cancellationOf(q, &v.Info)
 	slices.Reverse(v.Failures)
 	return v, nil
 }

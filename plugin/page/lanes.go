@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/job"
@@ -39,9 +38,7 @@ func lanesOf(producer string, s *job.Status, alone bool) (t laneTable) {
 			countsRow: countsRow{&query{Producer: producer, Filter: job.Filter{Lane: l.Name}}, stateCounts(l.Counts)},
 			Name:      l.Name, Limit: site.LaneLimit(&l), Pools: strings.Join(l.Pools, ", "), jobs: l.Total(),
 		}
-		if l.OldestSeconds > 0 {
-			row.Oldest = display.Span(time.Duration(l.OldestSeconds * float64(time.Second)))
-		}
+		row.Oldest = display.Oldest(l.OldestSeconds, l.OlderThanStart)
 		for _, state := range site.LaneStates(&l) {
 			r := remark{trouble: heldBack, Text: state}
 			switch {

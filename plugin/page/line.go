@@ -20,7 +20,9 @@ const (
 	noTrouble trouble = iota
 	heldBack          // on purpose, by a pause, a limit or a budget
 	expiredJobs
-	doubtfulSource // it is starting, or its state is unknown
+	doubtful // a source is starting or in an unknown state, or jobs may hang
+	unseen   // the user may not ask the producer
+	restarted
 	sickPool
 	deadJobs
 	lostJobs
@@ -86,7 +88,12 @@ func (l *line) noteIf(applies bool, kind trouble, text, cause string) {
 }
 
 func (l *line) noteJobs() {
-	l.noteIf(l.Problem != "", unreachable, "unreachable", l.Problem)
+	if p := l.Problem; p != nil && p.forbidden {
+		l.noteIf(true, unseen, p.label, p.text)
+	} else if p != nil {
+		l.noteIf(true, unreachable, p.label, p.text)
+	}
+	l.noteIf(l.Crashes != "", restarted, "restarted", l.Crashes)
 	s := l.Status
 	if s == nil {
 		return
@@ -94,6 +101,9 @@ func (l *line) noteJobs() {
 	l.noteIf(l.Refusal() != "", refusing, "accepts no jobs", l.Refusal())
 	l.noteIf(s.Unstored > 0, refusing, "queue stalled", l.Failing())
 	l.noteIf(s.FailingJobs > 0, failingJobs, "jobs failing", l.Failing())
+	for _, r := range l.Stuck() {
+		l.noteIf(true, r.trouble, r.Text, r.Cause)
+	}
 	l.noteIf(s.FailingPeriodic > 0, failingJobs, counted(s.FailingPeriodic, "periodic job")+" failing", "")
 	l.noteIf(s.ShortOfMemory, failingJobs, "short of memory", "")
 	l.noteIf(s.BreakerOpen, heldBack, "circuit open", "")
@@ -141,7 +151,7 @@ func (l *line) noteWorkers(v *producerView, pods map[string]int) {
 func (l *line) noteBacklog(v *producerView, lane *job.LaneStatus) {
 	pools := slices.DeleteFunc(slices.Clone(v.Pools), func(p poolView) bool { return p.Name != "" && !site.Serves(p.Name, lane) })
 	pods := podsByTone(pools)
-	if pods[toneBusy]+pods[toneIdle] > 0 {
+	if pods[toneBusy]+pods[toneIdle]+pods[toneUnavailable] > 0 {
 		return
 	}
 	oldest := time.Duration(lane.OldestSeconds * float64(time.Second))

@@ -42,7 +42,7 @@ func TestLinesPutTroubleFirst(t *testing.T) {
 	add("no place yet", old, site.Pool{Budget: gpus, Desired: 1})
 	add("no budget", old, site.Pool{Budget: gpus, LimitedBy: "Budget", Problems: []string{"WorkerBudget gpus does not exist"}})
 	add("no node", old, site.Pool{Budget: gpus, Desired: 1}, toneStarting)
-	lines = append(lines, lineOf(&producerView{summary: summary{Name: "gone", Problem: "no answer"}}))
+	lines = append(lines, lineOf(&producerView{summary: summary{Name: "gone", Problem: &absence{label: "unreachable"}}}))
 	slices.SortStableFunc(lines, compareLines)
 
 	var got []string
@@ -79,5 +79,19 @@ func TestALineJudgesEachLaneByItsOwnPools(t *testing.T) {
 			got = append(got, r.Text)
 		}
 		require.Equal(t, want, strings.Join(got, ", "))
+	}
+}
+
+func TestALineRepeatsWhatTheProducerSaysOfStuckJobs(t *testing.T) {
+	for want, s := range map[string]job.Status{
+		"bad: jobs stuck":           {Stuck: []job.Stuck{{Cause: job.Overdue, Kind: "a"}, {Cause: job.Overdue, Kind: "b"}}, Workers: []job.WorkerStatus{{InFlight: 1}}},
+		"bad: a kind only fails":    {Stuck: []job.Stuck{{Cause: job.OnlyFailing}}, Workers: []job.WorkerStatus{{}}},
+		"warn: jobs run long":       {Stuck: []job.Stuck{{Cause: job.Unjudged}}, Workers: []job.WorkerStatus{{InFlight: 1}}},
+		"warn: handler unavailable": {Workers: []job.WorkerStatus{{Draining: true, Unavailable: true}}},
+	} {
+		s.Accepting, s.Waiting, s.OldestSeconds = "yes", 9, 900
+		l := lineOf(&producerView{summary: summary{Status: &s}, Pools: poolViews(nil, tilesOf("jobs", nil, &s), true)})
+		require.Len(t, l.Remarks, 1, want)
+		require.Equal(t, want, l.Remarks[0].Tone()+": "+l.Remarks[0].Text)
 	}
 }

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -35,7 +36,9 @@ type overview struct {
 type summary struct {
 	Name    string
 	Status  *producer.Status
-	Problem string
+	Problem *absence
+	// Crashes says how its process has lately ended, unless the Problem does.
+	Crashes string
 }
 
 type producerView struct {
@@ -88,7 +91,7 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 		pools := r.poolsOf(p.Name)
 		all = append(all, pools...)
 		v := producerView{
-			summary: p.summary(), Pools: poolViews(pools, tilesOf(p.Name, r.pods, p.status), q.Producer != ""), NoPools: r.poolsErr == nil && len(pools) == 0,
+			summary: p.summary(), Pools: poolViews(pools, tilesOf(p.Name, p.judged(r.pods), p.status), q.Producer != ""), NoPools: r.poolsErr == nil && len(pools) == 0,
 			Sources: sourceViews(p.sources), Lanes: lanesOf(p.Name, p.status, q.Producer != ""), Kinds: kindsOf(p.Name, p.status, q.Producer != ""),
 		}
 		if q.Producer == "" {
@@ -110,11 +113,25 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 }
 
 func (r *reading) summary() summary {
-	s := summary{Name: r.Name, Status: r.status}
-	if r.err != nil {
-		s.Problem = r.err.Error()
+	s := summary{Name: r.Name, Status: r.status, Crashes: r.crashes}
+	if errors.As(r.err, &s.Problem) && strings.Contains(s.Problem.text, s.Crashes) {
+		s.Crashes = ""
 	}
 	return s
+}
+
+// judged does not blame pods for being unready while their producer is away, because no worker is ready without it.
+func (r *reading) judged(pods []site.Pod) []site.Pod {
+	if problem := r.summary().Problem; r.crashes == "" && (problem == nil || problem.forbidden) {
+		return pods
+	}
+	pods = slices.Clone(pods)
+	for i := range pods {
+		if pods[i].State == site.PodNotReady {
+			pods[i].State = podCutOff
+		}
+	}
+	return pods
 }
 
 // States counts the jobs of each state. The counts are 0 without a Status.
@@ -138,12 +155,20 @@ func (s summary) Expired() int {
 	return int(s.Status.Expired)
 }
 
-// Oldest is the age of the oldest waiting job.
-func (s summary) Oldest() string {
-	if s.Status == nil || s.Status.OldestSeconds == 0 {
+// Done counts the jobs that were confirmed since the producer started.
+func (s summary) Done() string {
+	if s.Status == nil {
 		return "–"
 	}
-	return display.Span(time.Duration(s.Status.OldestSeconds * float64(time.Second)))
+	return number(int(s.Status.Confirmed))
+}
+
+// Oldest is the age of the oldest waiting job.
+func (s summary) Oldest() string {
+	if s.Status == nil {
+		return "–"
+	}
+	return cmp.Or(display.Oldest(s.Status.OldestSeconds, s.Status.OlderThanStart), "–")
 }
 
 // Rates are the jobs that are accepted and done per second.
@@ -164,6 +189,22 @@ func (s summary) Holds() []string { return site.Holds(s.Status) }
 
 // Failing describes the failures while no job succeeds, or returns "".
 func (s summary) Failing() string { return strings.Join(display.Failing(s.Status), " ") }
+
+// Stuck has a remark for each way in which jobs get nowhere while the lane as a whole does not fail.
+func (s summary) Stuck() (remarks []remark) {
+	add := func(kind trouble, text string, causes ...string) {
+		for _, cause := range causes {
+			if cause != "" {
+				remarks = append(remarks, remark{kind, text, cause})
+			}
+		}
+	}
+	add(failingJobs, "jobs stuck", display.StuckKinds(s.Status, job.Overdue)...)
+	add(failingJobs, "a kind only fails", display.StuckKinds(s.Status, job.OnlyFailing)...)
+	add(sickPool, "handler unavailable", display.Unavailable(s.Status))
+	add(doubtful, "jobs run long", display.StuckKinds(s.Status, job.Unjudged)...)
+	return remarks
+}
 
 // Refusal says why a producer that answers accepts no jobs.
 func (s summary) Refusal() string {
@@ -207,7 +248,7 @@ func (v *poolView) countTones() {
 }
 
 func toneCounts(pods map[string]int) (counts []toneCount) {
-	for _, tone := range []string{toneBusy, toneIdle, toneStarting, toneRetiring, toneUnknown, toneSick} {
+	for _, tone := range []string{toneBusy, toneIdle, toneStarting, toneUnavailable, toneRetiring, toneUnknown, toneSick} {
 		if pods[tone] > 0 {
 			counts = append(counts, toneCount{tone, pods[tone]})
 		}

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -25,6 +26,8 @@ type query struct {
 	// Count is the number of jobs that a change may reach. After a change, Done is set, and Count is the number that it has reached.
 	Count int
 	Done  bool
+	// First is the oldest job that a confirmation has counted, if it is not of dead or delayed jobs. The others follow After.
+	First string
 	// Skipped counts the dead jobs that a redrive has left out for their deadline.
 	Skipped int
 }
@@ -44,6 +47,9 @@ func parse(raw string) (*query, error) {
 			return q, err
 		}
 	}
+	if q.Reason+q.Pattern != "" {
+		q.State = cmp.Or(q.State, job.Dead) // as the producer does
+	}
 	return q, q.Validate()
 }
 
@@ -57,7 +63,11 @@ func (q *query) set(name, value string) (err error) {
 	case "state":
 		q.State = job.State(value)
 	case "prefix":
-		q.Prefix = strings.TrimSpace(value)
+		if strings.TrimSpace(value) != "" { // spaces are a part of an id
+			q.Prefix = value
+		}
+	case "first":
+		q.First = value
 	case "group":
 		q.Group = strings.TrimSpace(value)
 	case "tag":
@@ -112,8 +122,8 @@ func (q *query) suits(document string) error {
 		return errors.New("the address names no periodic entry")
 	case document == "confirm" && q.State.Finished():
 		return fmt.Errorf("a %s job cannot be changed", q.State)
-	case document == "confirm" && (q.Change == "" || q.ID == "" && !q.Failed()):
-		return errors.New("the address names no change; wanted redrive or cancel, with an id or the state dead or delayed")
+	case document == "confirm" && (q.Change == "" || q.ID == "" && !q.Failed() && (q.Change != httpapi.Cancel || !q.Searches())):
+		return errors.New("the address names no change; wanted redrive or cancel with an id or the state dead or delayed, or cancel with a search")
 	}
 	return nil
 }
@@ -123,6 +133,9 @@ func (q *query) Failed() bool { return q.State == job.Dead || q.State == job.Del
 
 // Searches reports whether a text narrows the selection.
 func (q *query) Searches() bool { return q.Prefix+q.Group+q.Tag+q.Kind+q.Lane+q.Reason+q.Pattern != "" }
+
+// SearchesAll reports whether the query searches the jobs of all states, including finished ones.
+func (q *query) SearchesAll() bool { return q.State == "" && q.Searches() }
 
 // Link returns the address of a document or a part for the same jobs. Names and values in pairs change the query.
 func (q *query) Link(path string, pairs ...any) string {

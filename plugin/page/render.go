@@ -6,10 +6,9 @@ import (
 	"html/template"
 	"math"
 	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/internal/display"
@@ -74,11 +73,15 @@ func counted(n int, noun string) string {
 	return strings.Replace(display.Counted(n, noun), strconv.Itoa(n), number(n), 1)
 }
 
-// sentence gives the text of an error a capital and a full stop.
+// plainWord matches a first word that is not the name of a pod, a file or a resource, nor a label as in "mailers: ...".
+var plainWord = regexp.MustCompile(`^[a-z]+(,? |$)`)
+
+// sentence gives the text of an error a full stop, and a capital unless it begins with a name.
 func sentence(text string) string {
-	text = display.Cell(text, 2000)
-	first, size := utf8.DecodeRuneInString(text)
-	return string(unicode.ToUpper(first)) + strings.TrimSuffix(text[size:], ".") + "."
+	if text = display.Cell(text, 2000); plainWord.MatchString(text) {
+		text = strings.ToUpper(text[:1]) + text[1:]
+	}
+	return strings.TrimSuffix(text, ".") + "."
 }
 
 func briefPattern(r job.Reason) string {
@@ -92,7 +95,7 @@ func moment(j job.Info) string {
 	case j.State == job.Running:
 		return display.Optional("running for %s", display.Since(j.Started))
 	case j.State.Finished():
-		return "ended " + display.Ago(j.Confirmed) + display.Optional(", %s after its acceptance", display.Took(&j))
+		return display.Optional("ended %s", display.Ago(j.Confirmed)) + display.Optional(", %s after its acceptance", display.Took(&j))
 	case !j.Due.IsZero():
 		return "due " + display.In(j.Due)
 	case j.State == job.Dead:

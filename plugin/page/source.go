@@ -22,13 +22,13 @@ func sourceViews(sources []v1alpha1.SourceStatus) (views []sourceView) {
 		case v1alpha1.SourceProducerFull:
 			v.Label, v.trouble = "waits for room", heldBack
 		case v1alpha1.SourceStarting:
-			v.Label, v.Tone, v.trouble = "starting", "warn", doubtfulSource
+			v.Label, v.Tone, v.trouble = "starting", "warn", doubtful
 		case v1alpha1.SourceFailing:
 			v.Label, v.Tone, v.trouble = "failing", "bad", failingSource
 		case site.SourceNoStatus:
-			v.Label, v.Tone, v.trouble = "has no status", "warn", doubtfulSource
+			v.Label, v.Tone, v.trouble = "has no status", "warn", doubtful
 		default:
-			v.Label, v.Tone, v.trouble = "state unknown", "warn", doubtfulSource
+			v.Label, v.Tone, v.trouble = "state unknown", "warn", doubtful
 		}
 		views = append(views, v)
 	}

@@ -27,13 +27,17 @@ type tile struct {
 
 // The tones of a tile.
 const (
-	toneBusy     = "busy"
-	toneIdle     = "idle"
-	toneUnknown  = "unknown"
-	toneStarting = "starting"
-	toneRetiring = "retiring"
-	toneSick     = "sick"
+	toneBusy        = "busy"
+	toneIdle        = "idle"
+	toneUnknown     = "unknown"
+	toneStarting    = "starting"
+	toneRetiring    = "retiring"
+	toneUnavailable = "unavailable"
+	toneSick        = "sick"
 )
+
+// podCutOff is the state of a pod that is not ready while its producer is away.
+const podCutOff site.PodState = "cut off"
 
 // slotsByPod groups the slots by the UID of their pod, which begins each identity. Names are used again.
 func slotsByPod(s *producer.Status) map[string][]producer.WorkerStatus {
@@ -72,6 +76,7 @@ func tileOf(pod site.Pod, slots []producer.WorkerStatus) tile {
 	for _, w := range slots {
 		some.Suspended, some.Draining = some.Suspended || w.Suspended, some.Draining || w.Draining
 		some.Retired, some.Paused = some.Retired || w.Retired, some.Paused || w.Paused
+		some.Unavailable = some.Unavailable || w.Unavailable
 		if w.Running != "" {
 			t.Jobs = append(t.Jobs, w)
 		}
@@ -96,6 +101,8 @@ func tileOf(pod site.Pod, slots []producer.WorkerStatus) tile {
 		t.Label, t.Tone = "retiring", toneRetiring
 	case some.Paused:
 		t.Label, t.Tone, t.Cause = "paused", toneSick, "it fails jobs that other pods finish"
+	case some.Unavailable:
+		t.Label, t.Tone, t.Cause = "unavailable", toneUnavailable, "its handler is unavailable, so it takes no jobs"
 	case some.Draining:
 		t.Label, t.Tone, t.Cause = "draining", toneRetiring, "it shuts down, or its handler is unavailable"
 	case t.Busy > 0:
@@ -103,7 +110,10 @@ func tileOf(pod site.Pod, slots []producer.WorkerStatus) tile {
 	case len(slots) > 0:
 		t.Label, t.Tone = "idle", toneIdle
 	case pod.State == site.PodReady:
-		t.Label, t.Tone, t.Cause = "unknown", toneUnknown, "it is ready, but the producer does not report it"
+		t.Label, t.Tone, t.Cause = "unknown", toneUnknown, "it is ready, but there is no report of its jobs"
+	case pod.State == podCutOff:
+		t.Label, t.Tone, t.Cause = "waits", toneUnknown, "it is not ready without its producer"
+		return t
 	case pod.State == site.PodNotReady:
 		t.Label, t.Tone = string(pod.State), toneSick
 		return t

@@ -5,14 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/workpull/operator/internal/sleep"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/plugin/site"
 	"github.com/workpull/operator/runtime/producer"
 )
@@ -57,10 +55,11 @@ type readings struct {
 type reading struct {
 	*site.Producer
 	status  *producer.Status
-	err     error
+	err     error // an *absence
 	history history
-	// sources come from the latest list of Producers. The Producer itself is kept from the first list, because it holds the connections.
+	// sources and crashes come from the latest list of Producers. The Producer itself is kept from the first list, because it holds the connections.
 	sources []v1alpha1.SourceStatus
+	crashes string
 	stop    context.CancelFunc // ends its readings
 	// healthy ends with the error of the next reading that fails.
 	healthy context.Context
@@ -165,7 +164,7 @@ func (w *watch) follow(ctx context.Context, listed []*site.Producer) {
 			r.healthy, r.fail = context.WithCancelCause(context.Background())
 			keep(ctx, w, new(sync.WaitGroup), readInterval, p.Status, func(s *producer.Status, err error) { w.record(p, s, err) })
 		}
-		r.sources = p.Sources
+		r.sources, r.crashes = p.Sources, p.Crashes
 		w.producers = append(w.producers, r)
 	}
 	for _, gone := range before {
@@ -175,14 +174,11 @@ func (w *watch) follow(ctx context.Context, listed []*site.Producer) {
 
 // record stores an answer of a producer. The caller has the lock.
 func (w *watch) record(p *site.Producer, status *producer.Status, err error) {
-	if err != nil {
-		status = nil // it has no counts
-		err = errors.New("the producer cannot be reached: " + strings.TrimPrefix(err.Error(), httpapi.ErrUnavailable.Error()+": "))
-	}
 	if i := slices.IndexFunc(w.producers, func(r reading) bool { return r.Producer == p }); i >= 0 {
 		w.producers = slices.Clone(w.producers)
 		r := &w.producers[i]
 		if err != nil {
+			status, err = nil, absenceOf(status, err, r.crashes) // it has no counts
 			r.fail(err)
 			r.healthy, r.fail = context.WithCancelCause(context.Background())
 		}

@@ -181,7 +181,15 @@ func (c *cluster) connect(object *unstructured.Unstructured) *Producer {
 	return &Producer{
 		Client: httpapi.Client{URL: "http://localhost", Transport: forwarded}, // the admin port wants a Host on loopback
 		Name:   object.GetName(), Key: string(object.GetUID()), Ephemeral: embedded != nil && embedded.Ephemeral, Sources: sourcesOf(&p),
+		Crashes: crashesOf(&p),
 	}
+}
+
+func crashesOf(p *v1alpha1.Producer) string {
+	if c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionDegraded); c != nil && c.Reason == v1alpha1.ReasonCrashLoopBackOff {
+		return c.Message
+	}
+	return ""
 }
 
 // producer reads a Producer. Like the operator, it leaves out the fields that cannot be read.

@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/workpull/operator/internal/sleep"
@@ -83,8 +82,7 @@ func explainPod(pod *corev1.Pod, err error) error {
 
 // finalIfRefused marks the errors of the API server that a later attempt would get too.
 func finalIfRefused(err error) error {
-	// client-go keeps only the text of a refused upgrade.
-	if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) || strings.Contains(err.Error(), " is forbidden: ") {
+	if Forbidden(err) || apierrors.IsUnauthorized(err) {
 		return httpapi.Final{Err: err}
 	}
 	return err

@@ -81,6 +81,7 @@ func LaneStates(l *job.LaneStatus) (states []string) {
 	add(l.NoPool, LaneNoPool)
 	add(l.Paused, "paused")
 	add(l.FailingJobs > 0, LaneFailing)
+	add(l.Full, "full")
 	add(l.Resting, "resting")
 	add(l.BreakerOpen, "circuit open")
 	add(!l.NoPool && !l.Paused && (full(l) || l.Waiting > l.Dependent && l.RateLimit.WaitSeconds > 0), "at its limit")

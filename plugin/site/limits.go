@@ -22,6 +22,9 @@ func Limits(s *producer.Status) (texts []string) {
 	if s == nil {
 		return nil
 	}
+	if lanes, _ := holding(s, func(l *job.LaneStatus) (int, bool) { return 0, l.Full }); lanes != "" || len(s.Lanes) == 1 && s.Lanes[0].Full {
+		texts = append(texts, fmt.Sprintf("The backlog%s is full, so new jobs are refused (spec.intake.maxPending).", display.Optional(" of %s", lanes)))
+	}
 	if ready := s.Waiting - s.Blocked; len(Lanes(s)) == 0 && ready > 0 && s.RateLimit.WaitSeconds > 0 {
 		texts = append(texts, fmt.Sprintf("The rate limit holds back %s. %s", display.Counted(ready, "job"), RateLimit(s, nil)))
 	}

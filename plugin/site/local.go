@@ -10,7 +10,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/plugin/dev"
@@ -46,10 +48,27 @@ func (l *local) Producers(ctx context.Context) ([]*Producer, error) {
 	s, err := l.status(ctx)
 	var all []*Producer
 	for _, p := range s.Producers {
-		all = append(all, &Producer{Client: httpapi.Client{URL: p.URL, Transport: l.server.Transport}, Name: p.Name, Key: p.Name, Dir: filepath.Dir(p.QueueDir)})
+		all = append(all, &Producer{
+			Client: httpapi.Client{URL: p.URL, Transport: l.server.Transport}, Name: p.Name, Key: p.Name, Dir: filepath.Dir(p.QueueDir),
+			Crashes: recentExits(&p.ProcessStatus),
+		})
 	}
 	slices.SortFunc(all, func(a, b *Producer) int { return cmp.Compare(a.Name, b.Name) })
 	return all, err
+}
+
+// recovery is how long a producer must have been ready until its exits no longer matter.
+const recovery = time.Minute
+
+func recentExits(p *dev.ProcessStatus) string {
+	if p.Restarts == 0 || p.State != dev.Failing && time.Since(p.Since) > recovery {
+		return ""
+	}
+	text := fmt.Sprintf("its process has ended %s, last with %s", display.Counted(p.Restarts, "time"), p.LastExit)
+	if p.StartError == "" || strings.HasPrefix(p.LastExit, "signal") { // the last line of a killed process names no cause
+		return text
+	}
+	return text + ": " + p.StartError
 }
 
 func (l *local) Producer(ctx context.Context, name string) (*Producer, error) {
@@ -73,8 +92,11 @@ func (l *local) Pools(ctx context.Context) ([]Pool, error) {
 		}
 		if i := slices.IndexFunc(p.Workers, func(w dev.WorkerStatus) bool { return w.State == dev.Failing }); i >= 0 {
 			pool.Problems = []string{exitOf(&p.Workers[i]), "The log of kubectl workpull dev has its whole output."}
-		} else if i := slices.IndexFunc(p.Workers, func(w dev.WorkerStatus) bool { return w.ReadyHint != "" }); i >= 0 {
+		} else if i := slices.IndexFunc(p.Workers, func(w dev.WorkerStatus) bool { return w.ReadyHint != "" }); i >= 0 && isReady(&s, p.Producer) {
 			pool.Problems = []string{p.Workers[i].ReadyHint}
+		}
+		if p.LaneFault != "" {
+			pool.Problems = append(pool.Problems, p.LaneFault)
 		}
 		if p.Budget != "" {
 			pool.Budget = &Budget{Name: p.Budget}
@@ -84,6 +106,11 @@ func (l *local) Pools(ctx context.Context) ([]Pool, error) {
 	}
 	slices.SortFunc(all, func(a, b Pool) int { return cmp.Compare(a.Name, b.Name) })
 	return all, err
+}
+
+// isReady reports whether a producer is ready. No worker becomes ready before that, whatever its program does.
+func isReady(s *dev.Status, producer string) bool {
+	return slices.ContainsFunc(s.Producers, func(p dev.ProducerStatus) bool { return p.Name == producer && p.State == dev.Ready })
 }
 
 func exitOf(w *dev.WorkerStatus) string {

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/runtime/producer"
@@ -73,6 +75,22 @@ type Producer struct {
 	Dir string
 	// Sources are as they were when the Producer was read. Only a cluster has them.
 	Sources []v1alpha1.SourceStatus
+	// Crashes says how its process has ended, if it kept ending or had just restarted when the Producer was read.
+	Crashes string
+}
+
+// WithCrashes puts the Crashes of a Producer before the error of a request, which is mostly just their effect.
+func WithCrashes(err error, crashes string) error {
+	if crashes == "" || strings.Contains(err.Error(), crashes) {
+		return err
+	}
+	return fmt.Errorf("%s (%w)", crashes, err)
+}
+
+// Forbidden reports whether a request has failed because the user lacks a permission.
+func Forbidden(err error) bool {
+	// client-go keeps only the text of a refused upgrade.
+	return apierrors.IsForbidden(err) || httpapi.Refused(err, http.StatusForbidden) || strings.Contains(err.Error(), " is forbidden: ")
 }
 
 // Status returns the producer's counts and workers.

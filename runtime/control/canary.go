@@ -26,7 +26,10 @@ type canariesServer struct {
 func (s canariesServer) Compare(ctx context.Context, r *controlpb.CompareRequest) (*controlpb.CompareResponse, error) {
 	sets := make([]canary.Set, len(r.GetSets()))
 	for i, set := range r.GetSets() {
-		sets[i] = canary.Set{Name: set.GetName(), Canaries: set.GetCanaries(), LastGood: set.GetLastGood(), Returned: set.GetReturned()}
+		sets[i] = canary.Set{
+			Name: set.GetName(), Canaries: set.GetCanaries(), LastGood: set.GetLastGood(), Against: set.GetAgainst(), Returned: set.GetReturned(),
+			Provisional: set.GetProvisional(), Final: set.GetFinal(), Patience: time.Duration(set.GetPatienceSeconds()) * time.Second,
+		}
 		for _, uid := range slices.Concat(set.GetCanaries(), set.GetLastGood()) {
 			if err := checkUID("sets", uid); err != nil {
 				return nil, err
@@ -40,13 +43,12 @@ func (s canariesServer) Compare(ctx context.Context, r *controlpb.CompareRequest
 		return nil, refusal(err)
 	}
 	answer := &controlpb.CompareResponse{Session: found.Session}
-	for i := range found.Tallies {
-		t := &found.Tallies[i]
-		sent := &controlpb.CanaryTally{LongestFailureMs: uint32(min(t.LongestFailure.Milliseconds(), math.MaxUint32)), Reason: t.Reason}
-		for _, n := range t.Counts() {
-			sent.Counts = append(sent.Counts, *n)
-		}
-		answer.Tallies = append(answer.Tallies, sent)
+	for _, t := range found.Tallies {
+		answer.Tallies = append(answer.Tallies, &controlpb.CanaryTally{
+			Counts: []uint64{t.Confirmed, t.Failed}, LongestFailureMs: uint32(min(t.LongestFailure.Milliseconds(), math.MaxUint32)), Reason: t.Reason,
+			Unexplained: t.Unexplained,
+			Stage:       uint32(t.Stage), Kind: t.Kind, Jobs: uint32(t.Jobs), Excused: t.Excused, Hangs: t.Hangs, Kills: t.Kills,
+		})
 	}
 	return answer, nil
 }
@@ -56,7 +58,10 @@ func (s canariesServer) Compare(ctx context.Context, r *controlpb.CompareRequest
 func (c *Client) Compare(ctx context.Context, sets []canary.Set) (Comparison, error) {
 	request := &controlpb.CompareRequest{}
 	for _, set := range sets {
-		request.Sets = append(request.Sets, &controlpb.CanarySet{Name: set.Name, Canaries: set.Canaries, LastGood: set.LastGood, Returned: set.Returned})
+		request.Sets = append(request.Sets, &controlpb.CanarySet{
+			Name: set.Name, Canaries: set.Canaries, LastGood: set.LastGood, Against: set.Against, Returned: set.Returned,
+			Provisional: set.Provisional, Final: set.Final, PatienceSeconds: uint32(set.Patience.Seconds()),
+		})
 	}
 	answer, err := call(ctx, controlpb.NewCanariesClient(c.connection).Compare, request)
 	if err != nil {
@@ -67,13 +72,16 @@ func (c *Client) Compare(ctx context.Context, sets []canary.Set) (Comparison, er
 	}
 	found := Comparison{Session: answer.GetSession()}
 	for _, sent := range answer.GetTallies() {
-		t := canary.Tally{LongestFailure: time.Duration(sent.GetLongestFailureMs()) * time.Millisecond, Reason: sent.GetReason()}
-		for i, n := range t.Counts() {
-			if i < len(sent.GetCounts()) {
-				*n = sent.GetCounts()[i]
-			}
-		}
-		found.Tallies = append(found.Tallies, t)
+		var counts [2]uint64
+		copy(counts[:], sent.GetCounts())
+		found.Tallies = append(found.Tallies, canary.Tally{
+			Confirmed: counts[0], Failed: counts[1], LongestFailure: time.Duration(sent.GetLongestFailureMs()) * time.Millisecond, Reason: sent.GetReason(),
+			Unexplained: sent.GetUnexplained(),
+			Finding: canary.Finding{
+				Stage: canary.Stage(sent.GetStage()), Kind: sent.GetKind(), Jobs: int(sent.GetJobs()),
+				Excused: sent.GetExcused(), Hangs: sent.GetHangs(), Kills: sent.GetKills(),
+			},
+		})
 	}
 	return found, nil
 }

@@ -26,13 +26,15 @@ func (p *canaryPool) RetryFailed(context.Context) error { return nil }
 
 func TestSetsAndTalliesArriveWhole(t *testing.T) {
 	inNetwork(t, func(t *testing.T, n *network) {
-		tally := canary.Tally{LongestFailure: time.Second, Reason: "wrong password"}
-		for i, count := range tally.Counts() {
-			*count = uint64(i + 1)
+		tally := canary.Tally{
+			Confirmed: 1, Failed: 2, LongestFailure: time.Second, Reason: "wrong password", Unexplained: true,
+			Finding: canary.Finding{Stage: canary.Bad, Kind: "mail", Jobs: 3, Excused: true, Hangs: true, Kills: true},
 		}
 		p := &canaryPool{sets: make(chan []canary.Set, 1), answer: Comparison{Session: 7, Tallies: []canary.Tally{tally}}}
 		n.serve(t, p)
-		sets := []canary.Set{{Name: "release", Canaries: []string{"a", "b"}, LastGood: []string{"c"}, Returned: true}}
+		sets := []canary.Set{{
+			Name: "release", Canaries: []string{"a", "b"}, LastGood: []string{"c"}, Against: "old", Returned: true, Provisional: true, Final: true, Patience: time.Minute,
+		}}
 		got, err := n.dial(t).Compare(t.Context(), sets)
 		require.NoError(t, err)
 		require.Equal(t, p.answer, got)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/workpull/operator/internal/fullgroups"
 	"github.com/workpull/operator/internal/report"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
 
@@ -43,6 +44,13 @@ func draw(t *rapid.T, name string, v reflect.Value) {
 	case *[]string:
 		if n > 0 {
 			*p = []string{"a", "b"}[:n-1]
+		}
+	case *job.StuckCause:
+		*p = job.StuckCause("abc"[:n])
+	case *[]job.Stuck:
+		for i := range n {
+			*p = append(*p, job.Stuck{})
+			draw(t, "stuck", reflect.ValueOf(&(*p)[i]).Elem())
 		}
 	case *[]Set:
 		for range n / 2 {

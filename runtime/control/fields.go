@@ -7,6 +7,7 @@ import (
 
 	"github.com/workpull/operator/internal/fullgroups"
 	"github.com/workpull/operator/internal/lanes"
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
@@ -31,6 +32,7 @@ func (c *codec) state(s *Snapshot, m *controlpb.State) {
 	c.millis(&s.NextDue, &m.NextDueMs)
 	c.millis(&s.OldestAge, &m.OldestAgeMs)
 	c.millis(&s.UnstartedAge, &m.UnstartedAgeMs)
+	c.flag(&s.OlderThanStart, &m.OlderThanStart)
 	c.millis(&s.RunningAge, &m.RunningAgeMs)
 
 	c.text(&s.LanesVersion, &m.LanesVersion, maxText)
@@ -51,6 +53,7 @@ func (c *codec) state(s *Snapshot, m *controlpb.State) {
 	c.count(&s.FailingJobs, &m.FailingJobs)
 	c.millis(&s.FailingFor, &m.FailingForMs)
 	c.text(&s.FailingReason, &m.FailingReason, maxText)
+	c.stuck(&s.Stuck, &m.Stuck)
 	c.flag(&s.BreakerTripped, &m.BreakerTripped)
 	c.flag(&s.BreakerOpen, &m.BreakerOpen)
 	c.flag(&s.Overdrawn, &m.Overdrawn)
@@ -100,6 +103,7 @@ func (c *codec) worker(w *Worker, m *controlpb.Worker) {
 	c.time(&w.Since, &m.SinceUnixMs)
 	c.flag(&w.Suspended, &m.Suspended)
 	c.flag(&w.Draining, &m.Draining)
+	c.flag(&w.Unavailable, &m.Unavailable)
 	c.flag(&w.Retired, &m.Retired)
 	c.flag(&w.Uncertain, &m.Uncertain)
 	c.total(&w.Done, &m.Done)
@@ -163,6 +167,25 @@ func decodeWorker(m *controlpb.Worker) (Worker, error) {
 		}
 	}
 	return w, c.err
+}
+
+// stuck copies at most as many entries as a producer reports for its three causes.
+func (c *codec) stuck(all *[]job.Stuck, list *[]*controlpb.Stuck) {
+	for i := range min(max(len(*all), len(*list)), 3*report.MostStuck) {
+		if c.encodes {
+			*list = append(*list, &controlpb.Stuck{})
+		} else {
+			*all = append(*all, job.Stuck{})
+		}
+		s, m := &(*all)[i], (*list)[i]
+		c.text((*string)(&s.Cause), &m.Cause, maxText)
+		c.text(&s.Lane, &m.Lane, maxText)
+		c.text(&s.Kind, &m.Kind, maxText)
+		c.count(&s.Jobs, &m.Jobs)
+		c.real(&s.Seconds, &m.Seconds)
+		c.real(&s.UsualSeconds, &m.UsualSeconds)
+		c.text(&s.Reason, &m.Reason, maxText)
+	}
 }
 
 func (c *codec) classes(all *fullgroups.Classes, list *[]*controlpb.FullGroups) {

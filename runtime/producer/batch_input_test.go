@@ -114,6 +114,8 @@ func TestFilesOfBatches(t *testing.T) {
 			{`{"id":null,"text":""}`, "the id is null"},
 			{`{"id":1e21,"text":""}`, "the id is 1e21"},
 			{`{"id":"","text":""}`, "the id is blank"},
+			{`{"id":" a","text":""}`, "begins or ends with a space"},
+			{`{"id":"a ","text":""}`, "begins or ends with a space"},
 			{`{"id":"workpull:1","text":""}`, "reserved"},
 			{`{"base64":"a!"}`, `"base64" is invalid`},
 			{`{"text":"","contentType":"text/plain\n"}`, `control character '\n'`},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/tochemey/goakt/v3/actor"
@@ -11,6 +12,8 @@ import (
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/runtime/internal/jobpb"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -133,4 +136,16 @@ func TestCancelMakesRoomInAFullBacklog(t *testing.T) {
 	r.dropsByCancel(t, "a")
 	r.answers(t, 202, "POST", "/v1/jobs?id=b", "x")
 	require.Equal(t, 429, r.call(t, "POST", "/v1/jobs?id=c", "x").code)
+}
+
+// The intake refuses such an id, but a queue can have it from before.
+func TestAStoredJobWithOuterSpacesCanBeFoundAndCanceled(t *testing.T) {
+	p, r := inProcess(t, settings(t, nil))
+	r.runs(t, p)
+	r.becomesReady(t, "the producer becomes ready")
+	_, err := p.jobs.Submit(t.Context(), jobs.Request{ID: " lead/é ", Arrived: time.Now()}, func() (jobs.Job, error) { return jobs.Job{Payload: new(jobpb.Job)}, nil })
+	require.NoError(t, err)
+	const path = "/v1/jobs/%20lead%2F%C3%A9%20"
+	r.answers(t, 200, "GET", path, "")
+	r.answers(t, 200, "POST", path+"/cancel", "")
 }

@@ -57,11 +57,8 @@ func (c *controlService) connect(dispatcher *actor.PID, queue durable) {
 func (c *controlService) Compare(ctx context.Context, sets []canary.Set) (control.Comparison, error) {
 	found, err := c.Current.Compare(ctx, sets)
 	for _, t := range found.Tallies {
-		switch {
-		case t.Failed > t.Confirmed, t.Stuck > t.Recovered+t.Cleared:
+		if t.Reason != "" && (t.Failed > t.Confirmed || t.Stage > canary.Clear) {
 			c.intake.SetTemplateReason(t.Reason)
-		case t.Refused > 0 && t.Confirmed == 0:
-			c.intake.SetTemplateReason("the handler is unavailable")
 		}
 	}
 	return found, err

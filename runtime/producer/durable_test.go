@@ -280,6 +280,7 @@ func TestQueueTroubleClosesTheIntakeAndEndsByItself(t *testing.T) {
 	require.Equal(t, 503, a.code)
 	require.Equal(t, "not accepting jobs: the queue is unavailable", a.problem(t).Error)
 	require.NotEmpty(t, a.header.Get("Retry-After"))
+	require.Regexp(t, "the queue is unavailable: .*volume is not a directory", r.call(t, "GET", "/v1/status", "").body)
 	code, body := r.get(t, podenv.ReadinessPath)
 	require.Equal(t, 503, code)
 	require.Contains(t, body, "queue is unavailable")

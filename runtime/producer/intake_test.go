@@ -186,6 +186,7 @@ func TestIntake(t *testing.T) {
 		"field in Latin-1":  {"POST", "/v1/jobs", "x", []string{"Workpull-Header-A", "\xfc"}, 400, "value.encode()", "UTF-8"},
 		"type in Latin-1":   {"POST", "/v1/jobs", "x", []string{"Content-Type", "a/b; name=\"\xfc\""}, 400, "not UTF-8", "UTF-8"},
 		"bare boundary":     {"POST", "/v1/jobs", "x", []string{"Content-Type", "multipart/mixed; boundary=----=_Part_1"}, 400, "quotes around", `boundary="`},
+		"id padded":         {"POST", "/v1/jobs?id=%20lead/%C3%A9%20", "x", nil, 400, "begins or ends with a space", "without outer spaces"},
 		"id blank":          {"POST", "/v1/jobs?id=%20", "x", nil, 400, "the id is blank", "printable"},
 		"id reserved":       {"POST", "/v1/jobs?id=workpull:1", "x", nil, 400, "reserved", "printable"},
 		"two ids":           {"POST", "/v1/jobs?id=a", "x", []string{"Workpull-Id", "b"}, 400, "two different ids", "one id"},

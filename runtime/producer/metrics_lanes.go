@@ -1,6 +1,8 @@
 package producer
 
 import (
+	"slices"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/workpull/operator/job"
@@ -12,16 +14,18 @@ import (
 type laneMetrics struct {
 	jobs, accepted, confirmed, rejected                     scraped
 	unstartedAge, blocked, paused, noPool, failing, tripped scraped
-	pool, rateWait                                          scraped
+	pool, rateWait, stuck                                   scraped
 }
 
 func newLaneMetrics() *laneMetrics {
 	return &laneMetrics{
 		jobs: gauge("workpull_kind_jobs",
 			"Jobs of one kind in one lane that are `scheduled`, `waiting`, `running`, `delayed` or `dead`. Beyond 1,000 kinds, further ones have the kind `(other)`.", "lane", "kind", "state"),
-		accepted:     counter("workpull_kind_accepted_total", "Jobs of one kind in one lane that the producer accepted.", "lane", "kind"),
-		confirmed:    counter("workpull_kind_confirmed_total", "Jobs of one kind in one lane that a worker finished and confirmed.", "lane", "kind"),
-		rejected:     counter("workpull_kind_rejected_total", "Runs of one kind in one lane that a worker rejected.", "lane", "kind"),
+		accepted:  counter("workpull_kind_accepted_total", "Jobs of one kind in one lane that the producer accepted.", "lane", "kind"),
+		confirmed: counter("workpull_kind_confirmed_total", "Jobs of one kind in one lane that a worker finished and confirmed.", "lane", "kind"),
+		rejected:  counter("workpull_kind_rejected_total", "Runs of one kind in one lane that a worker rejected.", "lane", "kind"),
+		stuck: gauge("workpull_kind_jobs_stuck",
+			"Jobs of one kind in one lane that are `overdue` while others wait, or `failing` while none succeeds. `unjudged` jobs run long, and their usual time is not known yet. A kind with a name has no series without such jobs.", "lane", "kind", "cause"),
 		unstartedAge: gauge("workpull_lane_oldest_unstarted_job_age_seconds", "How long the lane's oldest waiting or buffered job has waited. 0 if there is none.", "lane"),
 		blocked:      gauge("workpull_lane_jobs_blocked", "Waiting jobs that cannot start because of the lane's `concurrency` or `delivery.groupConcurrency`.", "lane"),
 		paused:       gauge("workpull_lane_paused", "1 while the lane is paused.", "lane"),
@@ -34,7 +38,7 @@ func newLaneMetrics() *laneMetrics {
 }
 
 func (m *laneMetrics) describe(to chan<- *prometheus.Desc) {
-	for _, s := range []scraped{m.jobs, m.accepted, m.confirmed, m.rejected, m.unstartedAge, m.blocked, m.paused, m.noPool, m.failing, m.tripped, m.pool, m.rateWait} {
+	for _, s := range []scraped{m.jobs, m.accepted, m.confirmed, m.rejected, m.unstartedAge, m.blocked, m.paused, m.noPool, m.failing, m.tripped, m.pool, m.rateWait, m.stuck} {
 		to <- s.desc
 	}
 }
@@ -49,6 +53,14 @@ func (m *laneMetrics) collect(to chan<- prometheus.Metric, l *workpull.LaneSnaps
 	to <- m.rateWait.sample(l.RateWait.Seconds(), l.Name)
 	for _, pool := range l.Pools {
 		to <- m.pool.sample(1, l.Name, pool)
+	}
+	for _, cause := range [...]job.StuckCause{job.Overdue, job.OnlyFailing, job.Unjudged} { // zeros for each kind would be thousands of series
+		if !slices.ContainsFunc(l.Stuck, func(s job.Stuck) bool { return s.Kind == "" && s.Cause == cause }) {
+			to <- m.stuck.sample(0, l.Name, "", string(cause))
+		}
+	}
+	for _, s := range l.Stuck {
+		to <- m.stuck.sample(float64(s.Jobs), l.Name, s.Kind, string(s.Cause))
 	}
 	for _, k := range l.Kinds {
 		for _, state := range [...]job.State{job.Scheduled, job.Waiting, job.Running, job.Delayed, job.Dead} {

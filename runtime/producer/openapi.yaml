@@ -668,7 +668,7 @@ components:
 
   schemas:
     Bytes: {type: string, format: binary}
-    JobId: {type: string, minLength: 1, maxLength: 256, example: mail-7, description: "Text without control characters, not starting with `workpull:`."}
+    JobId: {type: string, minLength: 1, maxLength: 256, example: mail-7, description: "Text without control characters or outer spaces, not starting with `workpull:`."}
     TimeOrDuration: {type: string, example: 90s, description: "An RFC 3339 time, or a duration from now. It is at most 366 days ahead."}
     Priority: {type: string, enum: [high, normal, low], description: Which waiting jobs are dispatched first. The default is `normal`.}
     Group: {type: string, minLength: 1, maxLength: 128, description: "A tenant, customer or host, in up to 128 bytes. Groups take turns."}
@@ -871,6 +871,20 @@ components:
         failingSeconds: {type: number, format: double, description: The time since the first of these failures.}
         templateReason: {type: string, description: The last error of the latest new template that has kept failing jobs.}
         failingReason: {type: string, description: At most 256 bytes of their commonest reason.}
+        stuck:
+          type: array
+          description: "The kinds whose jobs hang or only fail: for each cause, the five that have done so longest."
+          items:
+            type: object
+            required: [cause, lane, kind, jobs, seconds]
+            properties:
+              cause: {type: string, enum: [overdue, failing, unjudged], description: "`overdue` jobs far outlast their kind's usual time while others wait. For `unjudged` ones, that time is not known yet."}
+              lane: {type: string}
+              kind: {type: string}
+              jobs: {type: integer}
+              seconds: {type: number, format: double, description: "The longest time without progress, or the time since the first failure."}
+              usualSeconds: {type: number, format: double, description: The longest recent run that has succeeded.}
+              reason: {type: string, description: At most 256 bytes of the latest error.}
         breakerTripped: {type: boolean, description: "The circuit breaker assumes an outage."}
         breakerOpen: {type: boolean, description: The circuit breaker holds back retries.}
         shortOfMemory: {type: boolean, description: "Failed jobs have used up the producer's memory, so few new jobs start."}
@@ -889,6 +903,7 @@ components:
         acceptedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
         confirmedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
         periodic: {type: integer, description: Periodic entries.}
+        olderThanStart: {type: boolean, description: "The oldest job was loaded from the queue without its age, so `oldestSeconds` is only a lower bound."}
         failingPeriodic: {type: integer, description: Periodic entries that have a `failingSince`.}
         localMode: {type: string, description: The address at which the plug-in finds the pools of local mode.}
         lanes: {type: array, items: {$ref: "#/components/schemas/LaneStatus"}}
@@ -926,6 +941,8 @@ components:
             jobTimeout: {type: string, example: 30s}
             rateLimit: {$ref: "#/components/schemas/RateLimit"}
             oldestSeconds: {type: number, format: double}
+            olderThanStart: {type: boolean}
+            full: {type: boolean, description: "The lane's backlog has reached `maxPending`."}
             failingJobs: {type: integer}
             failingSeconds: {type: number, format: double}
             failingReason: {type: string}
@@ -972,6 +989,7 @@ components:
         progress: {$ref: "#/components/schemas/Progress"}
         suspended: {type: boolean, description: The slot gets no jobs until it answers again.}
         draining: {type: boolean, description: "The slot is shutting down, or its handler is unavailable."}
+        unavailable: {type: boolean, description: The slot is draining because its handler is unavailable.}
         retired: {type: boolean, description: The slot gets no jobs because its pod is retired.}
         paused: {type: boolean, description: The slot gets no jobs because its pod fails jobs.}
 
@@ -1072,6 +1090,7 @@ components:
       properties:
         reasons: {type: array, items: {$ref: "#/components/schemas/Reason"}, description: The most frequent is first.}
         others: {type: integer, description: Jobs whose patterns are not listed.}
+        pastDeadline: {type: integer, description: "How many of all counted jobs are past their deadline, so that a redrive skips them."}
         began: {type: string, format: date-time, description: "When the count began. As `until`, it keeps a change to the counted jobs."}
         next: {$ref: "#/components/schemas/Next"}
         warnings: {$ref: "#/components/schemas/Warnings"}
@@ -1081,6 +1100,7 @@ components:
       properties:
         pattern: {type: string, description: The reason with `*` for the parts that differ from job to job.}
         count: {type: integer, description: The number of jobs.}
+        pastDeadline: {type: integer, description: How many of them are past their deadline.}
         id: {type: string, description: The job that failed last.}
         reason: {type: string, description: That job's reason.}
         last: {type: string, format: date-time, description: When that job failed.}

@@ -63,6 +63,36 @@ func TestTheSameIDFromAnotherSourceIsAnotherJob(t *testing.T) {
 	})
 }
 
+func TestARedeliveryWithItsDefaultGroupRepeatsAJobWithoutOne(t *testing.T) {
+	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
+		message := func(id int, group string) string {
+			if group != "" {
+				group = fmt.Sprintf(`"group":%q,`, group)
+			}
+			return fmt.Sprintf(`{"id":%d,"text":"a",%s"header":{"sqs-message-group-id":"acme"}}`, id, group)
+		}
+		_, r := ready(t, set)
+		require.Equal(t, "7 202, 8 202, 9 202", r.relays(t, "mails", message(7, ""), message(8, "acme"), message(9, "sales")))
+		repeats := func(r *running, code int) {
+			require.Equal(t, fmt.Sprintf("7 %d known same, 8 %[1]d known same, 7 409 known same taken, 9 409 known same taken", code),
+				r.relays(t, "mails", message(7, "acme"), message(8, ""), message(7, "sales"), message(9, "acme")))
+		}
+		repeats(r, 202)
+		require.NoError(t, r.stop())
+
+		p, r := ready(t, set)
+		repeats(r, 202)
+		spawnRecorder(t, p, r)
+		for _, id := range []string{"7", "8", "9"} {
+			r.becomes(t, id, job.Confirmed)
+		}
+		require.NoError(t, r.stop())
+
+		_, r = ready(t, set)
+		repeats(r, 200)
+	})
+}
+
 func TestARedeliveryFindsItsJobAfterThePlainIDIsFreeAgain(t *testing.T) {
 	t.Parallel()
 	const event = `{"id":7,"text":"a"}`

@@ -35,13 +35,13 @@ func text(v control.View, now time.Time) string {
 	s := v.Snapshot
 	oldest := none
 	if s.Waiting+s.Buffered > 0 {
-		oldest = display.Span(s.UnstartedAge)
+		oldest = cmp.Or(display.Oldest(s.UnstartedAge.Seconds(), s.OlderThanStart), "0s")
 	}
 	display.Table(&b, []string{"WAITING", "BUFFERED", "RUNNING", "DELAYED", "DEAD", "OLDEST", "IN/S", "OUT/S", "JOB TIME", "SCHEDULED"}, func(row func(...string)) {
 		row(strconv.Itoa(s.Waiting), strconv.Itoa(s.Buffered), strconv.Itoa(s.Running), strconv.Itoa(s.Delayed), strconv.Itoa(s.Dead),
 			oldest, perSecond(s.ArrivalRate), perSecond(s.ServiceRate), jobTime(s.JobTime), strconv.Itoa(s.Scheduled))
 	})
-	for _, sentence := range failing(s) {
+	for _, sentence := range troubles(s) {
 		b.WriteString(sentence + "\n")
 	}
 	b.WriteString("\n")
@@ -67,10 +67,14 @@ func text(v control.View, now time.Time) string {
 	return b.String()
 }
 
-func failing(s *control.Snapshot) []string {
-	return display.Failing(&job.Status{
+func troubles(s *control.Snapshot) []string {
+	var workers []job.WorkerStatus
+	for i := range s.Workers {
+		workers = append(workers, job.WorkerStatus{Identity: s.Workers[i].Identity, Unavailable: s.Workers[i].Unavailable})
+	}
+	return display.Troubles(&job.Status{
 		FailingJobs: s.FailingJobs, FailingSeconds: s.FailingFor.Seconds(), FailingReason: s.FailingReason, Unstored: s.Unstored,
-		BreakerTripped: s.BreakerTripped, BreakerOpen: s.BreakerOpen, ShortOfMemory: s.Overdrawn,
+		BreakerTripped: s.BreakerTripped, BreakerOpen: s.BreakerOpen, ShortOfMemory: s.Overdrawn, Stuck: s.Stuck, Workers: workers,
 	})
 }
 
@@ -100,6 +104,8 @@ func state(w *control.Worker) string {
 	switch {
 	case w.Suspended, w.Uncertain:
 		return "not answering"
+	case w.Unavailable:
+		return "unavailable"
 	case w.Draining:
 		return "draining"
 	case w.Retired:

@@ -107,6 +107,7 @@ func TestPoisonJobDiesAndItsReleaseStays(t *testing.T) {
 	w.plugin().run(rolloutStatus()...)
 
 	in.submit("poison", work{Fail: 1000})
+	w.awaitCause("workers", v1alpha1.ReasonRollingOut, "checking")
 	w.eventually("the poison job dead", func() error {
 		if status := in.now(); status.Dead != 1 {
 			return fmt.Errorf("the status is %+v", status)
@@ -115,6 +116,38 @@ func TestPoisonJobDiesAndItsReleaseStays(t *testing.T) {
 	})
 	w.plugin().run(rolloutStatus()...)
 	w.awaitPool("workers")
+}
+
+func TestReleaseIsJudgedWhateverTheBackoff(t *testing.T) {
+	t.Parallel()
+	for how, then := range map[string]func(w *world, in intake, good string){
+		"1": func(w *world, _ intake, good string) {
+			w.plugin().refuses(v1alpha1.ReasonJobsFail, rolloutStatus()...)
+			w.awaitWayBack(good)
+		},
+		"kind": func(w *world, in intake, good string) {
+			w.plugin().run(rolloutStatus()...)
+			in.submit("rare", work{}, "Workpull-Header-Kind", "rare")
+			w.awaitCause("workers", v1alpha1.ReasonJobsFail, `"rare"`)
+			w.awaitWayBack(good)
+			in.awaitDone("rare")
+		},
+		"hangs": func(w *world, _ intake, _ string) { w.plugin().refuses("do not finish", rolloutStatus()...) },
+		"cold":  func(w *world, _ intake, _ string) { w.plugin().run(rolloutStatus()...) },
+	} {
+		t.Run(how, func(t *testing.T) {
+			shareOperator(t)
+			w := newWorld(t, "backoff-"+how)
+			pool := w.pool("workers", "jobs", 1)
+			pool.Spec.Drain.Timeout = &metav1.Duration{Duration: 5 * time.Second}
+			in := w.start(w.producer("jobs", func(p *v1alpha1.Producer) { p.Spec.Delivery.Backoff.Initial.Duration = 30 * time.Minute }), pool)
+			in.awaitDone(in.submitMany("before", 10, work{})...)
+			stop := in.submitEvery(time.Second, "job", work{})
+			in.awaitDone("job-0", "job-1")
+			then(w, in, w.deploy("next", func(p *v1alpha1.WorkerPool) { workerEnv(p, "E2E_BROKEN", how) }))
+			in.awaitDone(stop()...)
+		})
+	}
 }
 
 func twoAttempts(p *v1alpha1.Producer) { p.Spec.Delivery.MaxAttempts = 2 }
@@ -136,7 +169,8 @@ func (w *world) deploy(release string, change func(*v1alpha1.WorkerPool)) (befor
 	return before
 }
 
-// awaitWayBack waits until the pool workers reports that its template fails jobs, and has only pods of a good revision.
+// awaitWayBack waits until the pool workers reports that its template fails jobs, and has only pods of a good revision
+// and one trial.
 func (w *world) awaitWayBack(good string) {
 	w.Helper()
 	w.awaitCause("workers", v1alpha1.ReasonJobsFail, topCommand)
@@ -144,10 +178,14 @@ func (w *world) awaitWayBack(good string) {
 	w.plugin().refuses(topCommand, rolloutStatus()...)
 	w.awaitReasonInTop()
 	w.eventually("only workers of revision "+good, func() error {
+		var others []string
 		for name, pod := range w.workers("workers") {
-			if revision := pod.Labels[v1alpha1.LabelRevision]; revision != good {
-				return fmt.Errorf("pod %s has revision %s", name, revision)
+			if pod.Labels[v1alpha1.LabelRevision] != good {
+				others = append(others, name)
 			}
+		}
+		if len(others) > 1 {
+			return fmt.Errorf("the pods %s have other revisions", others)
 		}
 		return nil
 	})

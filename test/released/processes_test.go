@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -63,6 +64,7 @@ func start(t *testing.T, of scenario, released, current side, replaced []string)
 	require.NoError(t, err)
 	s := &system{t: t, folder: t.TempDir()}
 	s.environment = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + s.folder, "testdata=" + testdata, "scenario=" + of.name}
+	s.environment = append(s.environment, fmt.Sprint("later=", time.Now().Add(time.Hour).Unix())) // a repeated job must have the same time
 	for _, part := range []string{"released", "plugin", "library", "worker", "producer"} {
 		folder := released.folder
 		if slices.Contains(replaced, part) {

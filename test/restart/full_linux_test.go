@@ -133,9 +133,14 @@ func (s *system) status() (status job.Status) {
 }
 
 func (s *system) awaitFullVolume(folder string) {
-	await.Until(s, "the readiness probe names the full volume", func() error {
+	s.awaitFullVolumeAt(folder, s.producerEnv[podenv.HealthPort]+"/readyz")
+	s.awaitFullVolumeAt(folder, s.producerEnv[podenv.IntakePort]+"/v1/status")
+}
+
+func (s *system) awaitFullVolumeAt(folder, portAndPath string) {
+	await.Until(s, portAndPath+" names the full volume", func() error {
 		fill(s.T, folder) // the queue frees a little when it is opened again
-		response, err := http.Get("http://127.0.0.1:" + s.producerEnv[podenv.HealthPort] + "/readyz")
+		response, err := http.Get("http://127.0.0.1:" + portAndPath)
 		if err != nil {
 			return err
 		}

@@ -6365,7 +6365,7 @@ spec:
                 type: integer
               conditions:
                 description: The conditions Ready, Available, Progressing, ReplicaFailure,
-                  JobsFailing and Degraded.
+                  JobsFailing, JobsStuck and Degraded.
                 items:
                   properties:
                     lastTransitionTime:
@@ -6466,7 +6466,7 @@ spec:
                         - IdleTime: More workers were needed within the idle timeout.
                         - RecentArrival: A free slot and the spare workers are kept, because a job arrived within the idle timeout.
                         - ScheduledJob: Workers were started ahead of time, because a scheduled job is due soon.
-                        - UntriedTemplate: One worker runs although none is needed, because of strategy.tryTemplate.
+                        - UntriedTemplate: One worker runs although none is needed, because of strategy.tryTemplate, or to judge a new template by its jobs.
                         - ScaleUpPolicy: behavior.scaleUp does not allow the pool to grow further yet.
                         - ScaleDownPolicy: behavior.scaleDown does not allow the pool to shrink further yet.
                         - Stabilized: A stabilization window of autoscaling.behavior keeps an earlier number.
@@ -6500,16 +6500,24 @@ spec:
                     type: integer
                 type: object
               lastGoodRevision:
-                description: Revision of the latest template that has proven itself
-                  by confirmed jobs, or else of the pool's first template that was
-                  ready. The pool goes back to it if a later template fails jobs that
-                  this one finishes.
+                description: Revision of the latest earlier template that has not
+                  failed. The pool goes back to it if spec.template fails jobs that
+                  this one finishes. It becomes the revision of spec.template an hour
+                  after its rollout, if that has confirmed a job.
                 type: string
               observedGeneration:
                 description: The metadata.generation that this status describes. It
                   is -1 in a new object, so that tools such as Helm wait for the operator.
                 format: int64
                 type: integer
+              olderRevisions:
+                description: Revisions before lastGoodRevision, the latest first,
+                  if that template was replaced within its hour. The pool tries them
+                  if it fails the same kind of job.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               readyReplicas:
                 description: Number of ready pods. A pod is ready when it is registered
                   with the producer.
@@ -6544,7 +6552,7 @@ spec:
                 type: integer
               template:
                 description: Whether spec.template works. While it fails, new workers
-                  get the template of currentRevision.
+                  get the template of lastGoodRevision.
                 properties:
                   message:
                     description: Message of the last failure. It stays when the pod
@@ -6557,6 +6565,11 @@ spec:
                   revision:
                     description: Revision of the template. Its pods have this value
                       in the label workpull.dev/revision.
+                    type: string
+                  rolledOutAt:
+                    description: When the rollout of the template ended. For an hour
+                      from then, the pool can still go back to lastGoodRevision.
+                    format: date-time
                     type: string
                   state:
                     description: The state is Trying while the template's first pods

@@ -231,6 +231,26 @@ groups:
           summary: Jobs are failing, and none succeeds.
           description: "To see the commonest reason, run: kubectl workpull top {{ $labels.producer }} -n {{ $labels.namespace }}"
 
+      # The producer has already waited for 30 s. The range bridges its restart.
+      - alert: WorkpullKindOnlyFails
+        expr: |
+          max by (namespace, producer, lane, kind) (max_over_time(workpull_kind_jobs_stuck{cause="failing"}[2m])) > 0
+          unless on (namespace, producer, lane) max_over_time(workpull_lane_jobs_failing[2m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The jobs of one kind are failing, and none of them succeeds.
+          description: "To see the error of the kind '{{ $labels.kind }}', run: kubectl workpull top {{ $labels.producer }} -n {{ $labels.namespace }}"
+
+      # The producer has already waited for a minute or more.
+      - alert: WorkpullJobsStuck
+        expr: max by (namespace, producer, lane, kind) (max_over_time(workpull_kind_jobs_stuck{cause="overdue"}[2m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Jobs have run far longer than their kind usually does, while others wait.
+          description: "To see the jobs of the kind '{{ $labels.kind }}', run: kubectl workpull top {{ $labels.producer }} -n {{ $labels.namespace }}"
+
       # irate notices the start, which earlier successes hide from rate. rate keeps the alert from flapping.
       # The minimum leaves out the retries of a single job.
       - alert: WorkpullMostAttemptsFailing
@@ -242,7 +262,7 @@ groups:
               or rate(workpull_jobs_rejected_total[2m]) > 9 * rate(workpull_jobs_confirmed_total[2m])
             )
           )
-          unless on (namespace, producer) max_over_time(workpull_jobs_failing[2m]) > 0
+          unless on (namespace, producer) (max_over_time(workpull_jobs_failing[2m]) > 0 or max_over_time(workpull_kind_jobs_stuck{cause="failing"}[2m]) > 0)
         for: 30s
         labels:
           severity: warning
@@ -263,6 +283,7 @@ groups:
             workpull_lane_oldest_unstarted_job_age_seconds > 0 and on (namespace, producer, lane) workpull_kind_jobs{state="running"} > 0
             unless workpull_lane_paused == 1 unless workpull_lane_rate_limit_wait_seconds > 300
           ))
+          unless on (namespace, producer) max_over_time(workpull_kind_jobs_stuck{cause="overdue"}[2m]) > 0
         for: 45m
         labels:
           severity: warning

@@ -27,10 +27,10 @@ subjects:
     name: {{ include "workpull.serviceAccountName" . | quote }}
     namespace: {{ .Release.Namespace | quote }}
 {{- end }}
-{{- /* A Role cannot grant nodes, and an administrator of a namespace may not create one that names them. */ -}}
+{{- /* A Role cannot grant nodes or volumes, and an administrator of a namespace may not create one that names them. */ -}}
 {{- $namespaced := list }}
 {{- range $role.rules }}
-{{- if not (has "nodes" .resources) }}
+{{- if not (or (has "nodes" .resources) (has "persistentvolumes" .resources)) }}
 {{- $namespaced = append $namespaced . }}
 {{- end }}
 {{- end }}

@@ -17,6 +17,13 @@ def check_id(id: str) -> str:
     return id
 
 
+def check_new_id(id: str) -> str:
+    """A stored job can have an id with outer spaces, so only a submission refuses it."""
+    if check_id(id).strip(" ") != id:
+        raise ValueError(f"the id is {id!r}; wanted one without outer spaces, which would not reach the handler")
+    return id
+
+
 def job_path(id: str) -> str:
     return "/v1/jobs/" + quote(check_id(id), safe="")
 

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime, timedelta
 from typing import Any
 
-from ._arguments import check_headers, check_id, check_value, format_duration, format_time, to_seconds
+from ._arguments import check_headers, check_new_id, check_value, format_duration, format_time, to_seconds
 from ._json import encode
 from ._types import Job, Receipt, RefusedError, WorkpullError, refusal
 
@@ -36,7 +36,7 @@ class Submission:
             raise TypeError("body must be str or bytes; use json for other values")
         if job.max_attempts is not None and type(job.max_attempts) is not int:
             raise TypeError("max_attempts must be an int")
-        self.id = new_job_id() if job.id is None else check_id(job.id)
+        self.id = new_job_id() if job.id is None else check_new_id(job.id)
         self.content_type = check_value("content_type", job.content_type or content_type)
         self.header = check_headers(job.headers)
         options = {

@@ -5,7 +5,8 @@ export declare function need(condition: boolean, message: string): asserts condi
 export declare const is: (value: unknown, type: string) => boolean;
 export declare function checkFields(what: string, value: object, known: string[]): void;
 export declare function signalOf(options?: CallOptions): AbortSignal | undefined;
-export declare function checkId(id: string): string;
+/** A stored job can have an id with outer spaces, so only a submission refuses it. */
+export declare function checkNewId(id: string): string;
 export declare const pathOf: (id: string) => string;
 export declare function entryPath(name: string): string;
 /** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */

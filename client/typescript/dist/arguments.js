@@ -5,7 +5,7 @@ exports.pathOf = exports.is = exports.optionNames = void 0;
 exports.need = need;
 exports.checkFields = checkFields;
 exports.signalOf = signalOf;
-exports.checkId = checkId;
+exports.checkNewId = checkNewId;
 exports.entryPath = entryPath;
 exports.queryOf = queryOf;
 exports.checkValue = checkValue;
@@ -35,6 +35,11 @@ function signalOf(options = {}) {
 function checkId(id) {
     need(typeof id === "string", `an id must be a string, not ${typeof id}`);
     need(!/^$|(^|\/)\.\.?(\/|$)|\p{Surrogate}/u.test(id), `the id is ${JSON.stringify(id)}; wanted one that is not empty, and has no path segment "." or ".."`);
+    return id;
+}
+/** A stored job can have an id with outer spaces, so only a submission refuses it. */
+function checkNewId(id) {
+    need(!/^ | $/.test(checkId(id)), `the id is ${JSON.stringify(id)}; wanted one without outer spaces, which would not reach the handler`);
     return id;
 }
 const pathOf = (id) => `/v1/jobs/${encodeURIComponent(checkId(id))}`;

@@ -40,7 +40,7 @@ class Submission {
         (0, arguments_1.need)((job.json === undefined) !== (job.body === undefined), "a job needs exactly one of json and body");
         const body = job.body === undefined ? (0, json_1.toJson)(job.json, "body") : job.body;
         (0, arguments_1.need)(typeof body === "string" || (0, arguments_1.is)(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
-        this.id = job.id === undefined ? newId() : (0, arguments_1.checkId)(job.id);
+        this.id = job.id === undefined ? newId() : (0, arguments_1.checkNewId)(job.id);
         this.kind = job.body === undefined ? "json" : typeof body === "string" ? "text" : "base64";
         this.body = typeof body === "string" ? body : new Uint8Array(body);
         this.contentType = job.contentType ? (0, arguments_1.checkValue)("contentType", job.contentType) : exports.usualTypes[this.kind];

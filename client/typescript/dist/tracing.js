@@ -21,6 +21,12 @@ function currentTrace() {
     });
     return trace;
 }
+/** Names the class of an error. Many classes inherit the name "Error", and a program can throw any value. */
+function typeOf(error) {
+    if (!(error instanceof Error))
+        return "_OTHER";
+    return error.name === "Error" ? error.constructor.name || error.name : error.name;
+}
 /** Runs a job in a span of its own. */
 function inSpan(job, run) {
     const api = registered();
@@ -28,7 +34,10 @@ function inSpan(job, run) {
         return run();
     const getter = { get: (from, name) => from[name], keys: Object.keys };
     const parent = api.propagation?.extract(api.context.active(), job.trace, getter) ?? api.context.active();
-    const attributes = { "messaging.system": "workpull", "messaging.operation.type": "process", "messaging.message.id": job.id, "workpull.attempt": job.attempt };
+    const attributes = {
+        "messaging.system": "workpull", "messaging.operation.name": "process", "messaging.operation.type": "process",
+        "messaging.message.id": job.id, "workpull.attempt": job.attempt,
+    };
     const span = api.trace.getTracer("workpull").startSpan(`process ${job.headers.kind || "job"}`, { kind: consumerKind, attributes }, parent);
     return api.context.with(parent.setValue(spanKey, span), async () => {
         try {
@@ -37,6 +46,7 @@ function inSpan(job, run) {
         catch (error) {
             if (!/^(Snooze|Unavailable)$/.test(error?.name ?? "")) {
                 span.recordException((0, mask_1.withoutSecrets)(error));
+                span.setAttribute("error.type", typeOf(error));
                 span.setStatus({ code: errorStatus });
             }
             throw error;

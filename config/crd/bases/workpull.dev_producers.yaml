@@ -11454,7 +11454,7 @@ spec:
                 type: string
               conditions:
                 description: The conditions Ready, Available, Progressing, Degraded,
-                  JobsFailing, LanesServed and Secured.
+                  JobsFailing, JobsStuck, LanesServed and Secured.
                 items:
                   properties:
                     lastTransitionTime:

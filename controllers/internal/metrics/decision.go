@@ -24,7 +24,7 @@ func (s series) decision(order *elastic.Order) {
 func (s series) demand(n *scaling.Numbers) {
 	for state, jobs := range map[string]*int64{"waiting": n.Waiting, "buffered": n.Buffered, "running": n.Running, "delayed": n.Delayed} {
 		optional(s.with("state", state), "workpull_decision_jobs", jobs,
-			"Jobs of the producer, by state: `waiting` (not dispatched), `buffered` (dispatched, not started), `running`, "+
+			"Jobs of the pool's lanes, by state: `waiting` (not dispatched), `buffered` (dispatched, not started), `running`, "+
 				"or `delayed` (waiting for a retry).")
 	}
 	optional(s, "workpull_decision_source_messages", &n.InSources, "Messages in the sources of a full producer that the decision counts as work.")
@@ -37,7 +37,7 @@ func (s series) demand(n *scaling.Numbers) {
 	}
 	s.flag("workpull_decision_job_time_measured", n.Measured,
 		"1 once a job was measured, 0 while the job time and the residual time are assumed.")
-	gauge(s, "workpull_decision_needed_slots", n.Slots, "Slots that all jobs of the producer need to meet this pool's target.")
+	gauge(s, "workpull_decision_needed_slots", n.Slots, "Slots that all jobs of the pool's lanes need to meet its target.")
 	gauge(s, "workpull_decision_wanted_workers", n.Wanted,
 		"The pool's share of the needed slots, in pods, as far as the pool can grow. The idle timeout and stabilization are not applied yet.")
 }

@@ -1,4 +1,5 @@
-// Package nodes watches for nodes that are cordoned, about to be removed, or unreachable.
+// Package nodes watches for nodes that are cordoned, about to be removed, or unreachable. It also knows which nodes
+// a pod and its volumes can use.
 //
 // This package is the operator's own, and is not meant for other programs.
 package nodes

@@ -62,6 +62,7 @@ func TestWhichPodsANodeAdmits(t *testing.T) {
 	for spec, want := range map[string]bool{
 		"": false, tolerant: true, tolerant + "nodeSelector: {kind: cpu}": false,
 		fmt.Sprintf(affine, "{key: kind, operator: In, values: [gpu]}"):    true,
+		fmt.Sprintf(affine, "{key: memory, operator: Gt, values: ['40']}"): false,
 		fmt.Sprintf(affine, "{key: kind, operator: NotIn, values: [gpu]}"): false,
 	} {
 		var pod corev1.Pod

@@ -36,7 +36,7 @@ type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
 var (
 	_ source.SyncingSource = (*Watch)(nil)
-	_ room.Sizes           = (*Watch)(nil)
+	_ room.Nodes           = (*Watch)(nil)
 )
 
 // Watch knows the states of the nodes. As a source, it has a WorkerPool reconciled when the node of one of its pods
@@ -45,6 +45,7 @@ var (
 // It has an informer of its own. With one of the manager's cache, the operator would not start under a role that may
 // not read nodes.
 type Watch struct {
+	volumes
 	pods      client.Reader
 	informer  toolscache.SharedInformer
 	handler   toolscache.ResourceEventHandlerRegistration
@@ -66,7 +67,7 @@ func NewWatch(ctx context.Context, mgr ctrl.Manager) (*Watch, error) {
 	}
 	all := toolscache.NewListWatchFromClient(core.RESTClient(), "nodes", metav1.NamespaceAll, fields.Everything())
 	return &Watch{
-		pods: mgr.GetCache(), informer: toolscache.NewSharedInformer(all, &corev1.Node{}, 0),
+		volumes: newVolumes(mgr.GetAPIReader()), pods: mgr.GetCache(), informer: toolscache.NewSharedInformer(all, &corev1.Node{}, 0),
 		forbidden: make(chan struct{}), signals: map[string][]signal{},
 	}, nil
 }
@@ -86,10 +87,17 @@ func (w *Watch) StateOf(pod *corev1.Pod) State {
 	return stateOf(w.signals[pod.Spec.NodeName], pod)
 }
 
-// Admits reports whether a node's labels and taints allow a pod. Unknown nodes do.
-func (w *Watch) Admits(node string, pod *corev1.Pod) bool {
-	object, known, _ := w.informer.GetStore().GetByKey(node) // the store returns no error
-	return !known || admits(object.(*corev1.Node), pod)
+// Node returns a node with its labels, taints and allocatable resources, or nil. It is read only.
+func (w *Watch) Node(name string) *corev1.Node {
+	object, _, _ := w.informer.GetStore().GetByKey(name) // the store returns no error
+	node, _ := object.(*corev1.Node)
+	return node
+}
+
+// Admits reports whether a node's labels and taints allow a pod, and the volumes that ReadVolumes has read. Unknown nodes do.
+func (w *Watch) Admits(name string, pod *corev1.Pod) bool {
+	node := w.Node(name)
+	return node == nil || admits(node, pod) && w.usableOn(node, pod)
 }
 
 // Allocatable returns what the nodes have for pods, by their names. It is read only.

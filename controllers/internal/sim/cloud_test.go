@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -101,7 +102,8 @@ func (w *world) addedNodes() int { return len(w.nodes) - 3 }
 
 // nodeWatch is the operator's view of the nodes.
 type nodeWatch struct {
-	w *world
+	w           *world
+	volumesRead map[string]bool
 }
 
 func (nw nodeWatch) named(name string) *node {
@@ -120,7 +122,24 @@ func (nw nodeWatch) StateOf(o *corev1.Pod) nodes.State {
 
 func (nw nodeWatch) Admits(name string, o *corev1.Pod) bool {
 	n := nw.named(name)
-	return n == nil || nw.w.blind || n.state == nodes.Usable && (&pod{Pod: o}).selects(n)
+	return n == nil || nw.w.blind || n.state == nodes.Usable && (&pod{Pod: o}).selects(n) && (!nw.volumesRead[volumeOf(o)] || reaches(o, n))
+}
+
+func (nw nodeWatch) ReadVolumes(_ context.Context, o *corev1.Pod, _ time.Time) {
+	nw.volumesRead[volumeOf(o)] = true
+}
+
+func (nw nodeWatch) Node(name string) *corev1.Node {
+	n := nw.named(name)
+	if n == nil || nw.w.blind {
+		return nil
+	}
+	size := requests(n.room + n.foreign).Requests
+	size[corev1.ResourcePods] = *resource.NewQuantity(110, resource.DecimalSI)
+	if !n.dra {
+		size[gpu] = *resource.NewQuantity(int64(n.gpus+n.foreignGPUs), resource.DecimalSI)
+	}
+	return &corev1.Node{Status: corev1.NodeStatus{Allocatable: size}}
 }
 
 func (nw nodeWatch) Allocatable() map[string]corev1.ResourceList {
@@ -129,9 +148,7 @@ func (nw nodeWatch) Allocatable() map[string]corev1.ResourceList {
 	}
 	all := map[string]corev1.ResourceList{}
 	for _, n := range nw.w.nodes {
-		all[n.name] = requests(n.room + n.foreign).Requests
-		all[n.name][gpu] = *resource.NewQuantity(int64(n.gpus+n.foreignGPUs), resource.DecimalSI)
-		all[n.name][corev1.ResourcePods] = *resource.NewQuantity(110, resource.DecimalSI)
+		all[n.name] = nw.Node(n.name).Status.Allocatable
 	}
 	return all
 }

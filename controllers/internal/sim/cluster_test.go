@@ -27,18 +27,20 @@ import (
 type fault string
 
 const (
-	healthy    fault = "healthy"
-	noImage    fault = "no-image"    // the pull fails
-	noNetwork  fault = "no-network"  // the kubelet cannot set up the pod, and says so only in an Event
-	crashes    fault = "crashes"     // the worker exits a second after each start
-	hangs      fault = "hangs"       // the worker runs, and never registers
-	pauses     fault = "pauses"      // the worker was ready, and takes no more jobs
-	failsProbe fault = "fails-probe" // the worker was ready, and takes jobs although its probe fails
-	failsKind  fault = "fails-kind"  // the worker is ready, and fails the odd jobs at once
-	failsJobs  fault = "fails-jobs"  // the worker is ready, and fails every job at once
-	tooLarge   fault = "too-large"   // the pod fits no node
-	evicted    fault = "evicted"     // the kubelet ends the pod, or does not admit it
-	forbidden  fault = "forbidden"   // a policy refuses the pod
+	healthy     fault = "healthy"
+	noImage     fault = "no-image"      // the pull fails
+	noNetwork   fault = "no-network"    // the kubelet cannot set up the pod, and says so only in an Event
+	crashes     fault = "crashes"       // the worker exits a second after each start
+	hangs       fault = "hangs"         // the worker runs, and never registers
+	pauses      fault = "pauses"        // the worker was ready, and takes no more jobs
+	failsProbe  fault = "fails-probe"   // the worker was ready, and takes jobs although its probe fails
+	failsKind   fault = "fails-kind"    // the worker is ready, and fails the odd jobs at once
+	failsJobs   fault = "fails-jobs"    // the worker is ready, and fails every job at once
+	hangsInJobs fault = "hangs-in-jobs" // the worker is ready, and ends no job
+	hangsInKind fault = "hangs-in-kind" // the worker is ready, and ends no odd job
+	tooLarge    fault = "too-large"     // the pod fits no node
+	evicted     fault = "evicted"       // the kubelet ends the pod, or does not admit it
+	forbidden   fault = "forbidden"     // a policy refuses the pod
 )
 
 // faultOf returns the fault of a template. It is the name of its image.
@@ -54,6 +56,7 @@ type node struct {
 	usedAt      time.Time // when a node of the cloud last had a pod; zero for other nodes
 	gpus        int       // beside foreignGPUs
 	foreignGPUs int
+	dra         bool // it does not list its GPUs
 	fault       fault
 	state       nodes.State
 	lostAt      time.Time // when it became unreachable
@@ -224,6 +227,7 @@ func (w *world) place(tries func(*pod) bool) {
 			message = "0/3 nodes are available: 3 Insufficient memory. preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling."
 			p.failed = true
 		}
+		message = cmp.Or(w.wording, message)
 		p.failed = p.failed || len(w.banned) > 0 // it makes way for another try of the last good template
 		if len(p.Status.Conditions) == 0 {
 			w.update(p, func(o *corev1.Pod) {
@@ -242,7 +246,7 @@ func (w *world) nodeFor(p *pod) (best *node) {
 	most := 0
 	for _, n := range w.nodes {
 		score := n.room - w.used(n)
-		if score < p.size() || n.state != nodes.Usable || p.fault() == tooLarge || p.isStandby() && p.producer.pinned || !w.hasGPUs(n, p) {
+		if score < p.size() || n.state != nodes.Usable || p.fault() == tooLarge || p.isStandby() && p.producer.pinned || !w.hasGPUs(n, p) || !reaches(p.Pod, n) {
 			continue
 		}
 		if n.fault != healthy && !p.isProducer() {

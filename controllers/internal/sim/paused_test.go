@@ -65,7 +65,7 @@ func TestPausedWorkerIsReplacedAtItsDeadline(t *testing.T) {
 func TestReplacementsThatFailJobsTooComeAfterABackoff(t *testing.T) {
 	play(t, 10, func(w *world) {
 		w.addPool(mail, nil, fourWorkers)
-		w.addPool("wrong", nil, func(spec *v1alpha1.WorkerPoolSpec) { spec.Template.Spec.Containers[0].Image = string(failsJobs) })
+		w.addPool("wrong", nil, preferred, func(spec *v1alpha1.WorkerPoolSpec) { spec.Template.Spec.Containers[0].Image = string(failsJobs) })
 		w.setLoad(steady)
 		w.run(15 * time.Minute)
 		start := time.Now()

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,6 +27,7 @@ type worker struct {
 	runs, registered, retired bool
 	slots, weight             int
 	jobs                      []*job
+	startedAt                 time.Time // when it first registered
 	bound, used               time.Time // when it registered, and when it last began or finished a job
 	finished, rejected        uint64
 	blame
@@ -58,10 +60,19 @@ func (pr *producer) failJob(p *pod) {
 	if pr.done < p.doneBefore+5 {
 		return
 	}
+	pr.pauseLonger(p)
+}
+
+func (pr *producer) pauseLonger(p *pod) {
 	pause := min(5*time.Second<<min(p.pauses, 6), 5*time.Minute)
 	if p.pauses++; p.pauses == 1 {
 		p.firstPaused = time.Now()
 	}
+	p.lastFailure = time.Now()
+	pr.pause(p, pause)
+}
+
+func (pr *producer) pause(p *pod, pause time.Duration) {
 	p.pausedUntil = time.Now().Add(pause)
 	pr.w.logf("pod %s is paused for %s", p.Name, pause)
 	pr.w.after(pause, pr.dispatch)
@@ -71,10 +82,14 @@ type job struct {
 	length        time.Duration
 	queued, began time.Time
 	lifetime      time.Duration // until its deadline; zero without one
-	odd           bool          // of the kind that failsKind fails
-	lane          string        // empty for the default lane
+	kind          string
+	odd           bool // a template with failsKind fails it, and one with hangsInKind hangs in it
+	bad           bool // every template fails it
+	charged       int
+	failedAt      *pod
+	lane          string // empty for the default lane
 	mark          canary.Mark
-	retryAt       time.Time // until then no pod fails it again
+	retryAt       time.Time // the end of its backoff
 	alone         bool      // it needs an empty pod, and keeps other jobs out of it
 }
 
@@ -121,7 +136,7 @@ func (w *world) addProducer(name string) *producer {
 	pr := &producer{w: w, name: name, ip: fmt.Sprint("10.0.0.", len(w.producers)+1), load: &nothing, workload: workload{size: 1}}
 	w.producers = append(w.producers, pr)
 	pr.createProducer()
-	w.every(time.Second, func() bool { pr.push(); pr.checkWaits(); return true })
+	w.every(time.Second, func() bool { pr.tickComparisons(); pr.push(); pr.checkWaits(); return true })
 	return pr
 }
 
@@ -163,7 +178,10 @@ func (pr *producer) startProducer(p *pod) {
 	pr.active = p
 	pr.session++
 	pr.acceptedBefore = pr.accepted
-	pr.compared = nil
+	for _, c := range pr.compared {
+		c.Use(canary.Set{})
+	}
+	pr.compared, pr.usual = nil, map[string]time.Duration{}
 	pr.w.setReady(p, true)
 	pr.reportProducer(v1alpha1.ReasonReady, "the producer is accepting jobs")
 	for _, other := range pr.pods() {
@@ -208,6 +226,7 @@ func (pr *producer) register(p *pod) {
 	}
 	p.slots, p.weight = p.setting(podenv.Concurrency), p.setting(podenv.Weight)
 	p.registered, p.bound, p.used = true, time.Now(), time.Now()
+	p.startedAt = cmp.Or(p.startedAt, p.bound)
 	pr.w.kubelet(p, time.Second, func(p *pod) { pr.w.setReady(p, p.registered && p.sickness == healthy) }) // its next probe
 	pr.dispatch()
 }
@@ -216,7 +235,7 @@ func (pr *producer) register(p *pod) {
 func (pr *producer) stopWorker(p *pod) {
 	pr.repeats += len(p.jobs)
 	for _, j := range p.jobs {
-		pr.waiting = append(pr.waiting, &job{lane: j.lane, length: j.length, queued: time.Now()})
+		pr.waiting = append(pr.waiting, &job{lane: j.lane, kind: j.kind, odd: j.odd, bad: j.bad, length: j.length, queued: time.Now()})
 	}
 	p.worker = worker{}
 	pr.dispatch()
@@ -240,25 +259,30 @@ func (pr *producer) submitLike(jobs int, j job) {
 
 // dispatch prefers the greatest weight, then a pod that is busy already, then the pod that was used last.
 func (pr *producer) dispatch() {
-	pr.failJobs()
+	pr.failAtSickPods()
 	for next := 0; next < len(pr.waiting); {
 		j := pr.waiting[next]
+		free := slices.DeleteFunc(pr.pods(), func(p *pod) bool {
+			return !p.takesJobs() || p.sickness == pauses || p.isSick() || !p.hasRoomFor(j) || !pr.laneAllows(p, j)
+		})
 		var best *pod
-		for _, p := range pr.pods() {
-			if p.registered && !p.retired && p.sickness != pauses && !p.fails(j) && p.hasRoomFor(j) && pr.laneAllows(p, j) && (best == nil || p.rescues(j) || !best.rescues(j) && p.before(best)) {
+		for _, p := range free {
+			if best == nil || best == j.failedAt || p != j.failedAt && p.before(best) {
 				best = p
 			}
 		}
-		if best == nil && (j.alone || j.odd || pr.table != nil) {
-			next++
-			continue
-		} else if best == nil {
+		if best == nil && !j.alone && pr.table == nil {
 			return
 		}
+		if best != nil {
+			best = pr.forComparison(j, best, free)
+		}
+		if best == nil {
+			next++
+			continue
+		}
 		pr.waiting = slices.Delete(pr.waiting, next, next+1)
-		best.hadJob = true
-		j.began, best.used, best.jobs = time.Now(), time.Now(), append(best.jobs, j)
-		pr.w.after(j.length, func() { pr.finish(best, j) })
+		pr.start(best, j)
 	}
 }
 
@@ -270,26 +294,31 @@ func (p *pod) before(other *pod) bool {
 	if p.weight != other.weight {
 		return p.weight > other.weight
 	}
-	if first := p.awaitsFirstJob(); first != other.awaitsFirstJob() {
-		return first
-	}
 	if busy := len(p.jobs) > 0; busy != (len(other.jobs) > 0) {
 		return busy
 	}
 	return p.used.After(other.used)
 }
 
-// finish confirms a job. The worker holds it until it has a producer.
-func (pr *producer) finish(p *pod, j *job) {
+// endRun takes a job from its worker, and reports whether it could. The worker holds the job until it has a producer, and then calls again.
+func (pr *producer) endRun(p *pod, j *job, again func()) bool {
 	i := slices.Index(p.jobs, j)
 	if i < 0 {
-		return // it was interrupted
+		return false // it was interrupted
 	}
 	if !p.registered {
-		pr.w.after(time.Second, func() { pr.finish(p, j) })
-		return
+		pr.w.after(time.Second, again)
+		return false
 	}
 	p.jobs, p.used = slices.Delete(p.jobs, i, i+1), time.Now()
+	return true
+}
+
+// finish confirms a job.
+func (pr *producer) finish(p *pod, j *job) {
+	if !pr.endRun(p, j, func() { pr.finish(p, j) }) {
+		return
+	}
 	pr.done++
 	pr.countConfirmed(p, j)
 	pr.busyAt = time.Now()
@@ -322,7 +351,7 @@ func (pr *producer) push() {
 		return
 	}
 	s := &control.Snapshot{
-		Producer:  report.Producer{At: now, Session: pr.session, Arrived: pr.accepted - pr.acceptedBefore, Waiting: len(pr.waiting)},
+		Producer:  report.Producer{At: now, Session: pr.session, Arrived: pr.accepted - pr.acceptedBefore, Waiting: len(pr.waiting), Delayed: len(pr.delayed), Rejected: pr.rejected},
 		Rates:     control.Rates{ArrivalRate: known(pr.arrivals.PerSecond()), ServiceRate: known(pr.services.PerSecond()), JobTime: known(pr.jobTime.Mean())},
 		InSources: pr.inSources,
 	}
@@ -330,6 +359,9 @@ func (pr *producer) push() {
 		if p.registered {
 			s.Workers = p.appendSlots(s.Workers)
 			s.Running += len(p.jobs)
+			for _, j := range p.jobs {
+				s.RunningAge = max(s.RunningAge, now.Sub(j.began))
+			}
 		}
 	}
 	if s.Scheduled = len(pr.due); len(pr.due) > 0 {

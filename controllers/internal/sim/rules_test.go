@@ -114,7 +114,9 @@ func (w *world) checkDelete(p *pod) {
 	pr := p.producer
 	lastResort := pr.active == nil && time.Since(pr.lostAt()) >= time.Minute && !p.runsJob()
 	givenUp := !pr.deletedAt.IsZero() && time.Since(pr.deletedAt) >= scaling.KeptWhileSilent && p.grace > time.Hour
-	if len(p.jobs) > 0 && !lastResort && !givenUp {
+	hangs := func(j *job) bool { return p.hangsIn(j) && time.Since(j.began) > time.Minute }
+	drains := slices.ContainsFunc(p.jobs, hangs) // no other way frees its jobs
+	if len(p.jobs) > 0 && !lastResort && !givenUp && !drains {
 		w.violated("no pod with a job is deleted", "pod %s", p.Name)
 	}
 }

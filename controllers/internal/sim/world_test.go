@@ -32,6 +32,9 @@ const noQuota = 1000
 
 // world is a cluster with Producers, their pools and the operator.
 type world struct {
+	// wording is what the scheduler says of every pod without a node, unless it is "".
+	wording string
+
 	loop
 	store
 	record
@@ -232,7 +235,7 @@ func (w *world) restartOperator() {
 	cached := api{w: w, reads: w.cached}
 	scaler := &elastic.Reconciler{Client: cached, Clock: clock.RealClock{}}
 	o := &operator{w: w, started: time.Now(), pools: &workerpool.Reconciler{
-		Client: cached, Live: api{w: w, reads: w.live}, Recorder: recorder{w}, Clock: clock.RealClock{}, Producers: scaler, NodeStates: nodeWatch{w: w},
+		Client: cached, Live: api{w: w, reads: w.live}, Recorder: recorder{w}, Clock: clock.RealClock{}, Producers: scaler, NodeStates: nodeWatch{w, map[string]bool{}},
 		RunsNoJob: func(_ context.Context, o *corev1.Pod) bool {
 			p := w.pod(o.UID)
 			return p != nil && p.runs && !p.registered && !p.runsJob()

@@ -129,6 +129,12 @@ func (b *Browser) Open(url string) {
 	b.must("/url", object{"url": url}, nil)
 }
 
+// Back presses the browser's own Back button.
+func (b *Browser) Back() {
+	b.t.Helper()
+	b.must("/back", object{}, nil)
+}
+
 // Value returns the value of a JavaScript expression.
 func (b *Browser) Value(expression string) (value any) {
 	b.t.Helper()

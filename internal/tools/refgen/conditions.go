@@ -98,7 +98,7 @@ func parseTerm(c constant, kinds []string) (term, error) {
 func (c *conditions) addReason(group string, reason term) error {
 	for _, place := range slices.Concat(slices.Collect(maps.Values(reason.Places))...) {
 		name, status, _ := strings.Cut(place, "=")
-		if !slices.ContainsFunc(c.Types, func(t term) bool { return t.Name == name }) || status != "True" && status != "False" {
+		if !slices.ContainsFunc(c.Types, func(t term) bool { return t.Name == name }) || !slices.Contains([]string{"True", "False", "Unknown"}, status) {
 			return fmt.Errorf("want a condition and its status, such as Ready=False, got %q", place)
 		}
 	}

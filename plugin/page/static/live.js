@@ -7,6 +7,8 @@ const interval = 1000;
 const shortInterval = 250;
 /** A slow part pauses this many times as long as it took, so that it leaves the producer alone. */
 const restFactor = 5;
+/** The server counts as lost if it takes longer for an empty answer. A part has no limit, because a count can take minutes. */
+const aliveTimeout = 4000;
 
 /** @param {number} milliseconds */
 const sleep = (milliseconds) => new Promise((wake) => setTimeout(wake, milliseconds));
@@ -87,10 +89,30 @@ async function load(part) {
   if (focused instanceof HTMLElement && focused !== document.activeElement) focused.focus({ preventScroll: true });
 }
 
-/** @param {boolean} lost */
-function showLost(lost) {
-  document.getElementById("lost")?.toggleAttribute("hidden", !lost);
-  document.body.classList.toggle("stale", lost);
+/**
+ * The elements whose last request has failed.
+ * @type {Set<HTMLElement>}
+ */
+const unanswered = new Set();
+
+/**
+ * Shows the banner while any element has no answer.
+ * @param {HTMLElement} element
+ * @param {boolean} answered
+ */
+function noteAnswer(element, answered) {
+  if (answered) unanswered.delete(element);
+  else unanswered.add(element);
+  document.getElementById("lost")?.toggleAttribute("hidden", unanswered.size === 0);
+  document.body.classList.toggle("stale", unanswered.size > 0);
+}
+
+/** Notices a server that accepts connections and does not answer, as a suspended process does. */
+async function followServer() {
+  for (;;) {
+    noteAnswer(document.body, await fetch("alive", { signal: AbortSignal.timeout(aliveTimeout) }).then((answer) => answer.ok, () => false));
+    await sleep(interval);
+  }
 }
 
 /**
@@ -104,7 +126,7 @@ async function follow(part) {
   for (;;) {
     const began = performance.now();
     const loaded = await load(part).then(() => true, () => false);
-    showLost(!loaded);
+    noteAnswer(part, loaded);
     const failed = !loaded || part.querySelector(":scope > [role=alert]") !== null;
     if (!failed && "once" in part.dataset) break;
     const took = failed ? 0 : performance.now() - began;
@@ -112,13 +134,17 @@ async function follow(part) {
     tookBefore = took;
     await sleep(!failed && part.querySelector(".loading") ? shortInterval : Math.max(interval, rest));
   }
+  // Only the browser knows from which list a confirmation was opened.
+  if (document.referrer.startsWith(`${location.origin}/`)) part.querySelector("[data-back]")?.setAttribute("href", document.referrer);
   /** @type {HTMLElement | null} */ (part.querySelector("[data-focus]"))?.focus();
 }
 
-// A second click must not send a change twice.
 document.addEventListener("submit", (event) => {
   if (event.target instanceof HTMLFormElement && event.target.method === "post") {
+    // A second click must not send a change twice.
     for (const button of event.target.querySelectorAll("button")) button.disabled = true;
+    // The browser's Back button must not lead to a confirmation that is used up.
+    history.replaceState(null, "", event.target.querySelector("[data-back]")?.getAttribute("href"));
   }
 });
 
@@ -130,10 +156,11 @@ window.addEventListener("pageshow", (event) => {
 // The outcome of a change is shown once, and not again after a reload.
 const address = new URL(location.href);
 if (address.searchParams.has("done")) {
-  for (const name of ["done", "change", "count"]) address.searchParams.delete(name);
+  for (const name of ["done", "change", "count", "skipped"]) address.searchParams.delete(name);
   history.replaceState(null, "", address);
 }
 
 for (const part of document.querySelectorAll("[data-part]")) {
   if (part instanceof HTMLElement) follow(part);
 }
+followServer();

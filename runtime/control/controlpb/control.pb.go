@@ -226,14 +226,16 @@ type State struct {
 	Expired             *uint64                `protobuf:"varint,56,opt,name=expired,proto3,oneof" json:"expired,omitempty"`
 	IllegalStateChanges *uint64                `protobuf:"varint,57,opt,name=illegal_state_changes,json=illegalStateChanges,proto3,oneof" json:"illegal_state_changes,omitempty"`
 	// Empty if the producer has no lanes, and in the state of a set.
-	Sets            []*Set  `protobuf:"bytes,58,rep,name=sets,proto3" json:"sets,omitempty"`
-	LanesVersion    *string `protobuf:"bytes,59,opt,name=lanes_version,json=lanesVersion,proto3,oneof" json:"lanes_version,omitempty"`
-	LimitedLanes    *uint64 `protobuf:"varint,60,opt,name=limited_lanes,json=limitedLanes,proto3,oneof" json:"limited_lanes,omitempty"`
-	Dependent       *uint64 `protobuf:"varint,61,opt,name=dependent,proto3,oneof" json:"dependent,omitempty"`
-	Periodic        *uint64 `protobuf:"varint,62,opt,name=periodic,proto3,oneof" json:"periodic,omitempty"`
-	FailingPeriodic *uint64 `protobuf:"varint,63,opt,name=failing_periodic,json=failingPeriodic,proto3,oneof" json:"failing_periodic,omitempty"`
-	PeriodicVersion *string `protobuf:"bytes,64,opt,name=periodic_version,json=periodicVersion,proto3,oneof" json:"periodic_version,omitempty"`
-	PeriodicFault   *string `protobuf:"bytes,65,opt,name=periodic_fault,json=periodicFault,proto3,oneof" json:"periodic_fault,omitempty"`
+	Sets            []*Set   `protobuf:"bytes,58,rep,name=sets,proto3" json:"sets,omitempty"`
+	LanesVersion    *string  `protobuf:"bytes,59,opt,name=lanes_version,json=lanesVersion,proto3,oneof" json:"lanes_version,omitempty"`
+	LimitedLanes    *uint64  `protobuf:"varint,60,opt,name=limited_lanes,json=limitedLanes,proto3,oneof" json:"limited_lanes,omitempty"`
+	Dependent       *uint64  `protobuf:"varint,61,opt,name=dependent,proto3,oneof" json:"dependent,omitempty"`
+	Periodic        *uint64  `protobuf:"varint,62,opt,name=periodic,proto3,oneof" json:"periodic,omitempty"`
+	FailingPeriodic *uint64  `protobuf:"varint,63,opt,name=failing_periodic,json=failingPeriodic,proto3,oneof" json:"failing_periodic,omitempty"`
+	PeriodicVersion *string  `protobuf:"bytes,64,opt,name=periodic_version,json=periodicVersion,proto3,oneof" json:"periodic_version,omitempty"`
+	PeriodicFault   *string  `protobuf:"bytes,65,opt,name=periodic_fault,json=periodicFault,proto3,oneof" json:"periodic_fault,omitempty"`
+	Stuck           []*Stuck `protobuf:"bytes,66,rep,name=stuck,proto3" json:"stuck,omitempty"`
+	OlderThanStart  *bool    `protobuf:"varint,67,opt,name=older_than_start,json=olderThanStart,proto3,oneof" json:"older_than_start,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -716,6 +718,113 @@ func (x *State) GetPeriodicFault() string {
 	return ""
 }
 
+func (x *State) GetStuck() []*Stuck {
+	if x != nil {
+		return x.Stuck
+	}
+	return nil
+}
+
+func (x *State) GetOlderThanStart() bool {
+	if x != nil && x.OlderThanStart != nil {
+		return *x.OlderThanStart
+	}
+	return false
+}
+
+// Stuck has the fields of job.Stuck.
+type Stuck struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Cause         *string                `protobuf:"bytes,1,opt,name=cause,proto3,oneof" json:"cause,omitempty"`
+	Lane          *string                `protobuf:"bytes,2,opt,name=lane,proto3,oneof" json:"lane,omitempty"`
+	Kind          *string                `protobuf:"bytes,3,opt,name=kind,proto3,oneof" json:"kind,omitempty"`
+	Jobs          *uint64                `protobuf:"varint,4,opt,name=jobs,proto3,oneof" json:"jobs,omitempty"`
+	Seconds       *float64               `protobuf:"fixed64,5,opt,name=seconds,proto3,oneof" json:"seconds,omitempty"`
+	UsualSeconds  *float64               `protobuf:"fixed64,6,opt,name=usual_seconds,json=usualSeconds,proto3,oneof" json:"usual_seconds,omitempty"`
+	Reason        *string                `protobuf:"bytes,7,opt,name=reason,proto3,oneof" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Stuck) Reset() {
+	*x = Stuck{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Stuck) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Stuck) ProtoMessage() {}
+
+func (x *Stuck) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Stuck.ProtoReflect.Descriptor instead.
+func (*Stuck) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Stuck) GetCause() string {
+	if x != nil && x.Cause != nil {
+		return *x.Cause
+	}
+	return ""
+}
+
+func (x *Stuck) GetLane() string {
+	if x != nil && x.Lane != nil {
+		return *x.Lane
+	}
+	return ""
+}
+
+func (x *Stuck) GetKind() string {
+	if x != nil && x.Kind != nil {
+		return *x.Kind
+	}
+	return ""
+}
+
+func (x *Stuck) GetJobs() uint64 {
+	if x != nil && x.Jobs != nil {
+		return *x.Jobs
+	}
+	return 0
+}
+
+func (x *Stuck) GetSeconds() float64 {
+	if x != nil && x.Seconds != nil {
+		return *x.Seconds
+	}
+	return 0
+}
+
+func (x *Stuck) GetUsualSeconds() float64 {
+	if x != nil && x.UsualSeconds != nil {
+		return *x.UsualSeconds
+	}
+	return 0
+}
+
+func (x *Stuck) GetReason() string {
+	if x != nil && x.Reason != nil {
+		return *x.Reason
+	}
+	return ""
+}
+
 // Set has the numbers of the lanes that the same pools serve.
 type Set struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -732,7 +841,7 @@ type Set struct {
 
 func (x *Set) Reset() {
 	*x = Set{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -744,7 +853,7 @@ func (x *Set) String() string {
 func (*Set) ProtoMessage() {}
 
 func (x *Set) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -757,7 +866,7 @@ func (x *Set) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Set.ProtoReflect.Descriptor instead.
 func (*Set) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{3}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Set) GetState() *State {
@@ -810,7 +919,7 @@ type FullGroups struct {
 
 func (x *FullGroups) Reset() {
 	*x = FullGroups{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -822,7 +931,7 @@ func (x *FullGroups) String() string {
 func (*FullGroups) ProtoMessage() {}
 
 func (x *FullGroups) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -835,7 +944,7 @@ func (x *FullGroups) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FullGroups.ProtoReflect.Descriptor instead.
 func (*FullGroups) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{4}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *FullGroups) GetSlots() uint32 {
@@ -888,13 +997,14 @@ type Worker struct {
 	PausedUntilUnixMs  *int64                 `protobuf:"varint,23,opt,name=paused_until_unix_ms,json=pausedUntilUnixMs,proto3,oneof" json:"paused_until_unix_ms,omitempty"`
 	Pool               *string                `protobuf:"bytes,24,opt,name=pool,proto3,oneof" json:"pool,omitempty"`
 	RunningKind        *string                `protobuf:"bytes,25,opt,name=running_kind,json=runningKind,proto3,oneof" json:"running_kind,omitempty"`
+	Unavailable        *bool                  `protobuf:"varint,26,opt,name=unavailable,proto3,oneof" json:"unavailable,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -906,7 +1016,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -919,7 +1029,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{5}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Worker) GetIdentity() string {
@@ -1097,6 +1207,13 @@ func (x *Worker) GetRunningKind() string {
 	return ""
 }
 
+func (x *Worker) GetUnavailable() bool {
+	if x != nil && x.Unavailable != nil {
+		return *x.Unavailable
+	}
+	return false
+}
+
 type RetirePodsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// UIDs of 1 to 1,000 pods, each 1 to 256 bytes long, without a slash.
@@ -1107,7 +1224,7 @@ type RetirePodsRequest struct {
 
 func (x *RetirePodsRequest) Reset() {
 	*x = RetirePodsRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1119,7 +1236,7 @@ func (x *RetirePodsRequest) String() string {
 func (*RetirePodsRequest) ProtoMessage() {}
 
 func (x *RetirePodsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1132,7 +1249,7 @@ func (x *RetirePodsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetirePodsRequest.ProtoReflect.Descriptor instead.
 func (*RetirePodsRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{6}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RetirePodsRequest) GetPodUids() []string {
@@ -1152,7 +1269,7 @@ type RetirePodsResponse struct {
 
 func (x *RetirePodsResponse) Reset() {
 	*x = RetirePodsResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1164,7 +1281,7 @@ func (x *RetirePodsResponse) String() string {
 func (*RetirePodsResponse) ProtoMessage() {}
 
 func (x *RetirePodsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1177,7 +1294,7 @@ func (x *RetirePodsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetirePodsResponse.ProtoReflect.Descriptor instead.
 func (*RetirePodsResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{7}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *RetirePodsResponse) GetPods() []*PodRetirement {
@@ -1206,7 +1323,7 @@ type PodRetirement struct {
 
 func (x *PodRetirement) Reset() {
 	*x = PodRetirement{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1218,7 +1335,7 @@ func (x *PodRetirement) String() string {
 func (*PodRetirement) ProtoMessage() {}
 
 func (x *PodRetirement) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1231,7 +1348,7 @@ func (x *PodRetirement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PodRetirement.ProtoReflect.Descriptor instead.
 func (*PodRetirement) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{8}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *PodRetirement) GetPodUid() string {
@@ -1272,7 +1389,7 @@ type ReleasePodsRequest struct {
 
 func (x *ReleasePodsRequest) Reset() {
 	*x = ReleasePodsRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1284,7 +1401,7 @@ func (x *ReleasePodsRequest) String() string {
 func (*ReleasePodsRequest) ProtoMessage() {}
 
 func (x *ReleasePodsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1297,7 +1414,7 @@ func (x *ReleasePodsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleasePodsRequest.ProtoReflect.Descriptor instead.
 func (*ReleasePodsRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{9}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ReleasePodsRequest) GetPodUids() []string {
@@ -1315,7 +1432,7 @@ type ReleasePodsResponse struct {
 
 func (x *ReleasePodsResponse) Reset() {
 	*x = ReleasePodsResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1327,7 +1444,7 @@ func (x *ReleasePodsResponse) String() string {
 func (*ReleasePodsResponse) ProtoMessage() {}
 
 func (x *ReleasePodsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1340,7 +1457,7 @@ func (x *ReleasePodsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleasePodsResponse.ProtoReflect.Descriptor instead.
 func (*ReleasePodsResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{10}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{11}
 }
 
 type WorkerGoneRequest struct {
@@ -1353,7 +1470,7 @@ type WorkerGoneRequest struct {
 
 func (x *WorkerGoneRequest) Reset() {
 	*x = WorkerGoneRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1365,7 +1482,7 @@ func (x *WorkerGoneRequest) String() string {
 func (*WorkerGoneRequest) ProtoMessage() {}
 
 func (x *WorkerGoneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1378,7 +1495,7 @@ func (x *WorkerGoneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerGoneRequest.ProtoReflect.Descriptor instead.
 func (*WorkerGoneRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{11}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *WorkerGoneRequest) GetPodUid() string {
@@ -1398,7 +1515,7 @@ type WorkerGoneResponse struct {
 
 func (x *WorkerGoneResponse) Reset() {
 	*x = WorkerGoneResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1410,7 +1527,7 @@ func (x *WorkerGoneResponse) String() string {
 func (*WorkerGoneResponse) ProtoMessage() {}
 
 func (x *WorkerGoneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1423,7 +1540,7 @@ func (x *WorkerGoneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerGoneResponse.ProtoReflect.Descriptor instead.
 func (*WorkerGoneResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{12}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *WorkerGoneResponse) GetWorkers() uint64 {
@@ -1444,7 +1561,7 @@ type CheckpointRequest struct {
 
 func (x *CheckpointRequest) Reset() {
 	*x = CheckpointRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1456,7 +1573,7 @@ func (x *CheckpointRequest) String() string {
 func (*CheckpointRequest) ProtoMessage() {}
 
 func (x *CheckpointRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1469,7 +1586,7 @@ func (x *CheckpointRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckpointRequest.ProtoReflect.Descriptor instead.
 func (*CheckpointRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{13}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *CheckpointRequest) GetToken() string {
@@ -1489,7 +1606,7 @@ type CheckpointResponse struct {
 
 func (x *CheckpointResponse) Reset() {
 	*x = CheckpointResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1501,7 +1618,7 @@ func (x *CheckpointResponse) String() string {
 func (*CheckpointResponse) ProtoMessage() {}
 
 func (x *CheckpointResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1514,7 +1631,7 @@ func (x *CheckpointResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckpointResponse.ProtoReflect.Descriptor instead.
 func (*CheckpointResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{14}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *CheckpointResponse) GetJobs() uint64 {
@@ -1534,7 +1651,7 @@ type SetUnreadyRequest struct {
 
 func (x *SetUnreadyRequest) Reset() {
 	*x = SetUnreadyRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1546,7 +1663,7 @@ func (x *SetUnreadyRequest) String() string {
 func (*SetUnreadyRequest) ProtoMessage() {}
 
 func (x *SetUnreadyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1559,7 +1676,7 @@ func (x *SetUnreadyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnreadyRequest.ProtoReflect.Descriptor instead.
 func (*SetUnreadyRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{15}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SetUnreadyRequest) GetPodUids() []string {
@@ -1577,7 +1694,7 @@ type SetUnreadyResponse struct {
 
 func (x *SetUnreadyResponse) Reset() {
 	*x = SetUnreadyResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1589,7 +1706,7 @@ func (x *SetUnreadyResponse) String() string {
 func (*SetUnreadyResponse) ProtoMessage() {}
 
 func (x *SetUnreadyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1602,7 +1719,7 @@ func (x *SetUnreadyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnreadyResponse.ProtoReflect.Descriptor instead.
 func (*SetUnreadyResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{16}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{17}
 }
 
 type ExplainCrashRequest struct {
@@ -1619,7 +1736,7 @@ type ExplainCrashRequest struct {
 
 func (x *ExplainCrashRequest) Reset() {
 	*x = ExplainCrashRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1631,7 +1748,7 @@ func (x *ExplainCrashRequest) String() string {
 func (*ExplainCrashRequest) ProtoMessage() {}
 
 func (x *ExplainCrashRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1644,7 +1761,7 @@ func (x *ExplainCrashRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainCrashRequest.ProtoReflect.Descriptor instead.
 func (*ExplainCrashRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{17}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ExplainCrashRequest) GetPodUid() string {
@@ -1679,7 +1796,7 @@ type ExplainCrashResponse struct {
 
 func (x *ExplainCrashResponse) Reset() {
 	*x = ExplainCrashResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1691,7 +1808,7 @@ func (x *ExplainCrashResponse) String() string {
 func (*ExplainCrashResponse) ProtoMessage() {}
 
 func (x *ExplainCrashResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1704,7 +1821,7 @@ func (x *ExplainCrashResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainCrashResponse.ProtoReflect.Descriptor instead.
 func (*ExplainCrashResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{18}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ExplainCrashResponse) GetJobIds() []string {
@@ -1723,7 +1840,7 @@ type CompareRequest struct {
 
 func (x *CompareRequest) Reset() {
 	*x = CompareRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1735,7 +1852,7 @@ func (x *CompareRequest) String() string {
 func (*CompareRequest) ProtoMessage() {}
 
 func (x *CompareRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1748,7 +1865,7 @@ func (x *CompareRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompareRequest.ProtoReflect.Descriptor instead.
 func (*CompareRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{19}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *CompareRequest) GetSets() []*CanarySet {
@@ -1768,14 +1885,19 @@ type CanarySet struct {
 	LastGood []string `protobuf:"bytes,3,rep,name=last_good,json=lastGood,proto3" json:"last_good,omitempty"`
 	// The pods in last_good were started again for the comparison. A job does not
 	// die there unless a canary has failed it too.
-	Returned      bool `protobuf:"varint,4,opt,name=returned,proto3" json:"returned,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Returned bool `protobuf:"varint,4,opt,name=returned,proto3" json:"returned,omitempty"`
+	// The other fields are those of the type Set of internal/canary.
+	Against         string `protobuf:"bytes,5,opt,name=against,proto3" json:"against,omitempty"`
+	Provisional     bool   `protobuf:"varint,6,opt,name=provisional,proto3" json:"provisional,omitempty"`
+	Final           bool   `protobuf:"varint,7,opt,name=final,proto3" json:"final,omitempty"`
+	PatienceSeconds uint32 `protobuf:"varint,8,opt,name=patience_seconds,json=patienceSeconds,proto3" json:"patience_seconds,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *CanarySet) Reset() {
 	*x = CanarySet{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1787,7 +1909,7 @@ func (x *CanarySet) String() string {
 func (*CanarySet) ProtoMessage() {}
 
 func (x *CanarySet) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1800,7 +1922,7 @@ func (x *CanarySet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CanarySet.ProtoReflect.Descriptor instead.
 func (*CanarySet) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{20}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *CanarySet) GetName() string {
@@ -1831,6 +1953,34 @@ func (x *CanarySet) GetReturned() bool {
 	return false
 }
 
+func (x *CanarySet) GetAgainst() string {
+	if x != nil {
+		return x.Against
+	}
+	return ""
+}
+
+func (x *CanarySet) GetProvisional() bool {
+	if x != nil {
+		return x.Provisional
+	}
+	return false
+}
+
+func (x *CanarySet) GetFinal() bool {
+	if x != nil {
+		return x.Final
+	}
+	return false
+}
+
+func (x *CanarySet) GetPatienceSeconds() uint32 {
+	if x != nil {
+		return x.PatienceSeconds
+	}
+	return 0
+}
+
 type CompareResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Session of the controller that has counted.
@@ -1843,7 +1993,7 @@ type CompareResponse struct {
 
 func (x *CompareResponse) Reset() {
 	*x = CompareResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1855,7 +2005,7 @@ func (x *CompareResponse) String() string {
 func (*CompareResponse) ProtoMessage() {}
 
 func (x *CompareResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1868,7 +2018,7 @@ func (x *CompareResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompareResponse.ProtoReflect.Descriptor instead.
 func (*CompareResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{21}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *CompareResponse) GetSession() uint64 {
@@ -1888,17 +2038,24 @@ func (x *CompareResponse) GetTallies() []*CanaryTally {
 // CanaryTally is the type Tally of internal/canary.
 type CanaryTally struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// In the order of Tally.Counts. A missing one is 0, and further ones are ignored.
+	// The confirmed runs, and then the failed ones. Further numbers are ignored.
 	Counts           []uint64 `protobuf:"varint,1,rep,packed,name=counts,proto3" json:"counts,omitempty"`
 	LongestFailureMs uint32   `protobuf:"varint,2,opt,name=longest_failure_ms,json=longestFailureMs,proto3" json:"longest_failure_ms,omitempty"`
 	Reason           string   `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	Unexplained      bool     `protobuf:"varint,4,opt,name=unexplained,proto3" json:"unexplained,omitempty"`
+	Stage            uint32   `protobuf:"varint,5,opt,name=stage,proto3" json:"stage,omitempty"`
+	Kind             string   `protobuf:"bytes,6,opt,name=kind,proto3" json:"kind,omitempty"`
+	Jobs             uint32   `protobuf:"varint,7,opt,name=jobs,proto3" json:"jobs,omitempty"`
+	Excused          bool     `protobuf:"varint,8,opt,name=excused,proto3" json:"excused,omitempty"`
+	Hangs            bool     `protobuf:"varint,9,opt,name=hangs,proto3" json:"hangs,omitempty"`
+	Kills            bool     `protobuf:"varint,10,opt,name=kills,proto3" json:"kills,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
 
 func (x *CanaryTally) Reset() {
 	*x = CanaryTally{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1910,7 +2067,7 @@ func (x *CanaryTally) String() string {
 func (*CanaryTally) ProtoMessage() {}
 
 func (x *CanaryTally) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1923,7 +2080,7 @@ func (x *CanaryTally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CanaryTally.ProtoReflect.Descriptor instead.
 func (*CanaryTally) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{22}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *CanaryTally) GetCounts() []uint64 {
@@ -1947,6 +2104,55 @@ func (x *CanaryTally) GetReason() string {
 	return ""
 }
 
+func (x *CanaryTally) GetUnexplained() bool {
+	if x != nil {
+		return x.Unexplained
+	}
+	return false
+}
+
+func (x *CanaryTally) GetStage() uint32 {
+	if x != nil {
+		return x.Stage
+	}
+	return 0
+}
+
+func (x *CanaryTally) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *CanaryTally) GetJobs() uint32 {
+	if x != nil {
+		return x.Jobs
+	}
+	return 0
+}
+
+func (x *CanaryTally) GetExcused() bool {
+	if x != nil {
+		return x.Excused
+	}
+	return false
+}
+
+func (x *CanaryTally) GetHangs() bool {
+	if x != nil {
+		return x.Hangs
+	}
+	return false
+}
+
+func (x *CanaryTally) GetKills() bool {
+	if x != nil {
+		return x.Kills
+	}
+	return false
+}
+
 type RetryFailedRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -1955,7 +2161,7 @@ type RetryFailedRequest struct {
 
 func (x *RetryFailedRequest) Reset() {
 	*x = RetryFailedRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1967,7 +2173,7 @@ func (x *RetryFailedRequest) String() string {
 func (*RetryFailedRequest) ProtoMessage() {}
 
 func (x *RetryFailedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1980,7 +2186,7 @@ func (x *RetryFailedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetryFailedRequest.ProtoReflect.Descriptor instead.
 func (*RetryFailedRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{23}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{24}
 }
 
 type RetryFailedResponse struct {
@@ -1991,7 +2197,7 @@ type RetryFailedResponse struct {
 
 func (x *RetryFailedResponse) Reset() {
 	*x = RetryFailedResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2003,7 +2209,7 @@ func (x *RetryFailedResponse) String() string {
 func (*RetryFailedResponse) ProtoMessage() {}
 
 func (x *RetryFailedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2016,7 +2222,7 @@ func (x *RetryFailedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetryFailedResponse.ProtoReflect.Descriptor instead.
 func (*RetryFailedResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{24}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{25}
 }
 
 var File_runtime_control_controlpb_control_proto protoreflect.FileDescriptor
@@ -2037,7 +2243,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\x91\x1b\n" +
+	"\b_trouble\"\x87\x1c\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2109,7 +2315,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\bperiodic\x18> \x01(\x04H:R\bperiodic\x88\x01\x01\x12.\n" +
 	"\x10failing_periodic\x18? \x01(\x04H;R\x0ffailingPeriodic\x88\x01\x01\x12.\n" +
 	"\x10periodic_version\x18@ \x01(\tH<R\x0fperiodicVersion\x88\x01\x01\x12*\n" +
-	"\x0eperiodic_fault\x18A \x01(\tH=R\rperiodicFault\x88\x01\x01B\r\n" +
+	"\x0eperiodic_fault\x18A \x01(\tH=R\rperiodicFault\x88\x01\x01\x120\n" +
+	"\x05stuck\x18B \x03(\v2\x1a.workpull.control.v1.StuckR\x05stuck\x12-\n" +
+	"\x10older_than_start\x18C \x01(\bH>R\x0eolderThanStart\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2186,7 +2394,24 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\t_periodicB\x13\n" +
 	"\x11_failing_periodicB\x13\n" +
 	"\x11_periodic_versionB\x11\n" +
-	"\x0f_periodic_faultJ\x04\b\x1e\x10\x1f\"\x9c\x01\n" +
+	"\x0f_periodic_faultB\x13\n" +
+	"\x11_older_than_startJ\x04\b\x1e\x10\x1f\"\xa1\x02\n" +
+	"\x05Stuck\x12\x19\n" +
+	"\x05cause\x18\x01 \x01(\tH\x00R\x05cause\x88\x01\x01\x12\x17\n" +
+	"\x04lane\x18\x02 \x01(\tH\x01R\x04lane\x88\x01\x01\x12\x17\n" +
+	"\x04kind\x18\x03 \x01(\tH\x02R\x04kind\x88\x01\x01\x12\x17\n" +
+	"\x04jobs\x18\x04 \x01(\x04H\x03R\x04jobs\x88\x01\x01\x12\x1d\n" +
+	"\aseconds\x18\x05 \x01(\x01H\x04R\aseconds\x88\x01\x01\x12(\n" +
+	"\rusual_seconds\x18\x06 \x01(\x01H\x05R\fusualSeconds\x88\x01\x01\x12\x1b\n" +
+	"\x06reason\x18\a \x01(\tH\x06R\x06reason\x88\x01\x01B\b\n" +
+	"\x06_causeB\a\n" +
+	"\x05_laneB\a\n" +
+	"\x05_kindB\a\n" +
+	"\x05_jobsB\n" +
+	"\n" +
+	"\b_secondsB\x10\n" +
+	"\x0e_usual_secondsB\t\n" +
+	"\a_reason\"\x9c\x01\n" +
 	"\x03Set\x120\n" +
 	"\x05state\x18\x01 \x01(\v2\x1a.workpull.control.v1.StateR\x05state\x12\x14\n" +
 	"\x05lanes\x18\x02 \x03(\tR\x05lanes\x12\x14\n" +
@@ -2200,7 +2425,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\n" +
 	"dispatched\x18\x02 \x01(\rR\n" +
 	"dispatched\x12\x18\n" +
-	"\ablocked\x18\x03 \x01(\rR\ablocked\"\xe4\t\n" +
+	"\ablocked\x18\x03 \x01(\rR\ablocked\"\x9b\n" +
+	"\n" +
 	"\x06Worker\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x15\n" +
 	"\x03pod\x18\x02 \x01(\tH\x00R\x03pod\x88\x01\x01\x12\x17\n" +
@@ -2229,7 +2455,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\bendpoint\x18\x16 \x01(\tH\x14R\bendpoint\x88\x01\x01\x124\n" +
 	"\x14paused_until_unix_ms\x18\x17 \x01(\x03H\x15R\x11pausedUntilUnixMs\x88\x01\x01\x12\x17\n" +
 	"\x04pool\x18\x18 \x01(\tH\x16R\x04pool\x88\x01\x01\x12&\n" +
-	"\frunning_kind\x18\x19 \x01(\tH\x17R\vrunningKind\x88\x01\x01B\x06\n" +
+	"\frunning_kind\x18\x19 \x01(\tH\x17R\vrunningKind\x88\x01\x01\x12%\n" +
+	"\vunavailable\x18\x1a \x01(\bH\x18R\vunavailable\x88\x01\x01B\x06\n" +
 	"\x04_podB\a\n" +
 	"\x05_hostB\t\n" +
 	"\a_demandB\f\n" +
@@ -2258,7 +2485,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\t_endpointB\x17\n" +
 	"\x15_paused_until_unix_msB\a\n" +
 	"\x05_poolB\x0f\n" +
-	"\r_running_kind\".\n" +
+	"\r_running_kindB\x0e\n" +
+	"\f_unavailable\".\n" +
 	"\x11RetirePodsRequest\x12\x19\n" +
 	"\bpod_uids\x18\x01 \x03(\tR\apodUids\"L\n" +
 	"\x12RetirePodsResponse\x126\n" +
@@ -2298,19 +2526,31 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x14ExplainCrashResponse\x12\x17\n" +
 	"\ajob_ids\x18\x01 \x03(\tR\x06jobIds\"D\n" +
 	"\x0eCompareRequest\x122\n" +
-	"\x04sets\x18\x01 \x03(\v2\x1e.workpull.control.v1.CanarySetR\x04sets\"t\n" +
+	"\x04sets\x18\x01 \x03(\v2\x1e.workpull.control.v1.CanarySetR\x04sets\"\xf1\x01\n" +
 	"\tCanarySet\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\bcanaries\x18\x02 \x03(\tR\bcanaries\x12\x1b\n" +
 	"\tlast_good\x18\x03 \x03(\tR\blastGood\x12\x1a\n" +
-	"\breturned\x18\x04 \x01(\bR\breturned\"g\n" +
+	"\breturned\x18\x04 \x01(\bR\breturned\x12\x18\n" +
+	"\aagainst\x18\x05 \x01(\tR\aagainst\x12 \n" +
+	"\vprovisional\x18\x06 \x01(\bR\vprovisional\x12\x14\n" +
+	"\x05final\x18\a \x01(\bR\x05final\x12)\n" +
+	"\x10patience_seconds\x18\b \x01(\rR\x0fpatienceSeconds\"g\n" +
 	"\x0fCompareResponse\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12:\n" +
-	"\atallies\x18\x02 \x03(\v2 .workpull.control.v1.CanaryTallyR\atallies\"k\n" +
+	"\atallies\x18\x02 \x03(\v2 .workpull.control.v1.CanaryTallyR\atallies\"\x91\x02\n" +
 	"\vCanaryTally\x12\x16\n" +
 	"\x06counts\x18\x01 \x03(\x04R\x06counts\x12,\n" +
 	"\x12longest_failure_ms\x18\x02 \x01(\rR\x10longestFailureMs\x12\x16\n" +
-	"\x06reason\x18\x03 \x01(\tR\x06reason\"\x14\n" +
+	"\x06reason\x18\x03 \x01(\tR\x06reason\x12 \n" +
+	"\vunexplained\x18\x04 \x01(\bR\vunexplained\x12\x14\n" +
+	"\x05stage\x18\x05 \x01(\rR\x05stage\x12\x12\n" +
+	"\x04kind\x18\x06 \x01(\tR\x04kind\x12\x12\n" +
+	"\x04jobs\x18\a \x01(\rR\x04jobs\x12\x18\n" +
+	"\aexcused\x18\b \x01(\bR\aexcused\x12\x14\n" +
+	"\x05hangs\x18\t \x01(\bR\x05hangs\x12\x14\n" +
+	"\x05kills\x18\n" +
+	" \x01(\bR\x05kills\"\x14\n" +
 	"\x12RetryFailedRequest\"\x15\n" +
 	"\x13RetryFailedResponse2\xf4\x02\n" +
 	"\aControl\x12I\n" +
@@ -2344,66 +2584,68 @@ func file_runtime_control_controlpb_control_proto_rawDescGZIP() []byte {
 	return file_runtime_control_controlpb_control_proto_rawDescData
 }
 
-var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_runtime_control_controlpb_control_proto_goTypes = []any{
 	(*WatchRequest)(nil),         // 0: workpull.control.v1.WatchRequest
 	(*Update)(nil),               // 1: workpull.control.v1.Update
 	(*State)(nil),                // 2: workpull.control.v1.State
-	(*Set)(nil),                  // 3: workpull.control.v1.Set
-	(*FullGroups)(nil),           // 4: workpull.control.v1.FullGroups
-	(*Worker)(nil),               // 5: workpull.control.v1.Worker
-	(*RetirePodsRequest)(nil),    // 6: workpull.control.v1.RetirePodsRequest
-	(*RetirePodsResponse)(nil),   // 7: workpull.control.v1.RetirePodsResponse
-	(*PodRetirement)(nil),        // 8: workpull.control.v1.PodRetirement
-	(*ReleasePodsRequest)(nil),   // 9: workpull.control.v1.ReleasePodsRequest
-	(*ReleasePodsResponse)(nil),  // 10: workpull.control.v1.ReleasePodsResponse
-	(*WorkerGoneRequest)(nil),    // 11: workpull.control.v1.WorkerGoneRequest
-	(*WorkerGoneResponse)(nil),   // 12: workpull.control.v1.WorkerGoneResponse
-	(*CheckpointRequest)(nil),    // 13: workpull.control.v1.CheckpointRequest
-	(*CheckpointResponse)(nil),   // 14: workpull.control.v1.CheckpointResponse
-	(*SetUnreadyRequest)(nil),    // 15: workpull.control.v1.SetUnreadyRequest
-	(*SetUnreadyResponse)(nil),   // 16: workpull.control.v1.SetUnreadyResponse
-	(*ExplainCrashRequest)(nil),  // 17: workpull.control.v1.ExplainCrashRequest
-	(*ExplainCrashResponse)(nil), // 18: workpull.control.v1.ExplainCrashResponse
-	(*CompareRequest)(nil),       // 19: workpull.control.v1.CompareRequest
-	(*CanarySet)(nil),            // 20: workpull.control.v1.CanarySet
-	(*CompareResponse)(nil),      // 21: workpull.control.v1.CompareResponse
-	(*CanaryTally)(nil),          // 22: workpull.control.v1.CanaryTally
-	(*RetryFailedRequest)(nil),   // 23: workpull.control.v1.RetryFailedRequest
-	(*RetryFailedResponse)(nil),  // 24: workpull.control.v1.RetryFailedResponse
+	(*Stuck)(nil),                // 3: workpull.control.v1.Stuck
+	(*Set)(nil),                  // 4: workpull.control.v1.Set
+	(*FullGroups)(nil),           // 5: workpull.control.v1.FullGroups
+	(*Worker)(nil),               // 6: workpull.control.v1.Worker
+	(*RetirePodsRequest)(nil),    // 7: workpull.control.v1.RetirePodsRequest
+	(*RetirePodsResponse)(nil),   // 8: workpull.control.v1.RetirePodsResponse
+	(*PodRetirement)(nil),        // 9: workpull.control.v1.PodRetirement
+	(*ReleasePodsRequest)(nil),   // 10: workpull.control.v1.ReleasePodsRequest
+	(*ReleasePodsResponse)(nil),  // 11: workpull.control.v1.ReleasePodsResponse
+	(*WorkerGoneRequest)(nil),    // 12: workpull.control.v1.WorkerGoneRequest
+	(*WorkerGoneResponse)(nil),   // 13: workpull.control.v1.WorkerGoneResponse
+	(*CheckpointRequest)(nil),    // 14: workpull.control.v1.CheckpointRequest
+	(*CheckpointResponse)(nil),   // 15: workpull.control.v1.CheckpointResponse
+	(*SetUnreadyRequest)(nil),    // 16: workpull.control.v1.SetUnreadyRequest
+	(*SetUnreadyResponse)(nil),   // 17: workpull.control.v1.SetUnreadyResponse
+	(*ExplainCrashRequest)(nil),  // 18: workpull.control.v1.ExplainCrashRequest
+	(*ExplainCrashResponse)(nil), // 19: workpull.control.v1.ExplainCrashResponse
+	(*CompareRequest)(nil),       // 20: workpull.control.v1.CompareRequest
+	(*CanarySet)(nil),            // 21: workpull.control.v1.CanarySet
+	(*CompareResponse)(nil),      // 22: workpull.control.v1.CompareResponse
+	(*CanaryTally)(nil),          // 23: workpull.control.v1.CanaryTally
+	(*RetryFailedRequest)(nil),   // 24: workpull.control.v1.RetryFailedRequest
+	(*RetryFailedResponse)(nil),  // 25: workpull.control.v1.RetryFailedResponse
 }
 var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	2,  // 0: workpull.control.v1.Update.state:type_name -> workpull.control.v1.State
-	5,  // 1: workpull.control.v1.Update.workers:type_name -> workpull.control.v1.Worker
-	4,  // 2: workpull.control.v1.State.full_group_classes:type_name -> workpull.control.v1.FullGroups
-	3,  // 3: workpull.control.v1.State.sets:type_name -> workpull.control.v1.Set
-	2,  // 4: workpull.control.v1.Set.state:type_name -> workpull.control.v1.State
-	8,  // 5: workpull.control.v1.RetirePodsResponse.pods:type_name -> workpull.control.v1.PodRetirement
-	20, // 6: workpull.control.v1.CompareRequest.sets:type_name -> workpull.control.v1.CanarySet
-	22, // 7: workpull.control.v1.CompareResponse.tallies:type_name -> workpull.control.v1.CanaryTally
-	0,  // 8: workpull.control.v1.Control.Watch:input_type -> workpull.control.v1.WatchRequest
-	6,  // 9: workpull.control.v1.Control.RetirePods:input_type -> workpull.control.v1.RetirePodsRequest
-	9,  // 10: workpull.control.v1.Control.ReleasePods:input_type -> workpull.control.v1.ReleasePodsRequest
-	11, // 11: workpull.control.v1.Control.WorkerGone:input_type -> workpull.control.v1.WorkerGoneRequest
-	13, // 12: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
-	15, // 13: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
-	17, // 14: workpull.control.v1.Crashes.ExplainCrash:input_type -> workpull.control.v1.ExplainCrashRequest
-	19, // 15: workpull.control.v1.Canaries.Compare:input_type -> workpull.control.v1.CompareRequest
-	23, // 16: workpull.control.v1.Canaries.RetryFailed:input_type -> workpull.control.v1.RetryFailedRequest
-	1,  // 17: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
-	7,  // 18: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
-	10, // 19: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
-	12, // 20: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
-	14, // 21: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
-	16, // 22: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
-	18, // 23: workpull.control.v1.Crashes.ExplainCrash:output_type -> workpull.control.v1.ExplainCrashResponse
-	21, // 24: workpull.control.v1.Canaries.Compare:output_type -> workpull.control.v1.CompareResponse
-	24, // 25: workpull.control.v1.Canaries.RetryFailed:output_type -> workpull.control.v1.RetryFailedResponse
-	17, // [17:26] is the sub-list for method output_type
-	8,  // [8:17] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	6,  // 1: workpull.control.v1.Update.workers:type_name -> workpull.control.v1.Worker
+	5,  // 2: workpull.control.v1.State.full_group_classes:type_name -> workpull.control.v1.FullGroups
+	4,  // 3: workpull.control.v1.State.sets:type_name -> workpull.control.v1.Set
+	3,  // 4: workpull.control.v1.State.stuck:type_name -> workpull.control.v1.Stuck
+	2,  // 5: workpull.control.v1.Set.state:type_name -> workpull.control.v1.State
+	9,  // 6: workpull.control.v1.RetirePodsResponse.pods:type_name -> workpull.control.v1.PodRetirement
+	21, // 7: workpull.control.v1.CompareRequest.sets:type_name -> workpull.control.v1.CanarySet
+	23, // 8: workpull.control.v1.CompareResponse.tallies:type_name -> workpull.control.v1.CanaryTally
+	0,  // 9: workpull.control.v1.Control.Watch:input_type -> workpull.control.v1.WatchRequest
+	7,  // 10: workpull.control.v1.Control.RetirePods:input_type -> workpull.control.v1.RetirePodsRequest
+	10, // 11: workpull.control.v1.Control.ReleasePods:input_type -> workpull.control.v1.ReleasePodsRequest
+	12, // 12: workpull.control.v1.Control.WorkerGone:input_type -> workpull.control.v1.WorkerGoneRequest
+	14, // 13: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
+	16, // 14: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
+	18, // 15: workpull.control.v1.Crashes.ExplainCrash:input_type -> workpull.control.v1.ExplainCrashRequest
+	20, // 16: workpull.control.v1.Canaries.Compare:input_type -> workpull.control.v1.CompareRequest
+	24, // 17: workpull.control.v1.Canaries.RetryFailed:input_type -> workpull.control.v1.RetryFailedRequest
+	1,  // 18: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
+	8,  // 19: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
+	11, // 20: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
+	13, // 21: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
+	15, // 22: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
+	17, // 23: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
+	19, // 24: workpull.control.v1.Crashes.ExplainCrash:output_type -> workpull.control.v1.ExplainCrashResponse
+	22, // 25: workpull.control.v1.Canaries.Compare:output_type -> workpull.control.v1.CompareResponse
+	25, // 26: workpull.control.v1.Canaries.RetryFailed:output_type -> workpull.control.v1.RetryFailedResponse
+	18, // [18:27] is the sub-list for method output_type
+	9,  // [9:18] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_runtime_control_controlpb_control_proto_init() }
@@ -2413,17 +2655,18 @@ func file_runtime_control_controlpb_control_proto_init() {
 	}
 	file_runtime_control_controlpb_control_proto_msgTypes[1].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[2].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[5].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[8].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[12].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[14].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[3].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[6].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[9].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[13].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[15].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_runtime_control_controlpb_control_proto_rawDesc), len(file_runtime_control_controlpb_control_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   25,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   5,
 		},

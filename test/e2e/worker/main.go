@@ -59,13 +59,17 @@ type record struct {
 // holdPoll is how often a held job looks for its release.
 const holdPoll = 5 * time.Millisecond
 
-// errBroken fails every job if E2E_BROKEN is set, and while the file broken-<the pod's UID> or outage is among the records.
+const coldFor = 20 * time.Second
+
+// errBroken fails every job if E2E_BROKEN is 1, and while the file broken-<the pod's UID> or outage is among the records.
+// With "kind", it fails the kind "rare", and with "cold" the jobs of the first seconds. With "hangs", no job ends.
 var errBroken = errors.New("the worker is broken")
 
 type recorder struct {
 	out                  io.Writer
 	dir                  string
 	pod, uid, boot, node string
+	started              time.Time
 }
 
 func main() {
@@ -110,7 +114,8 @@ func startAfterSignal() error {
 
 func newRecorder(dir string) (*recorder, error) {
 	r := &recorder{
-		out: os.Stdout, dir: dir, boot: rand.Text()[:8],
+		started: time.Now(),
+		out:     os.Stdout, dir: dir, boot: rand.Text()[:8],
 		pod: os.Getenv(podenv.PodName), uid: os.Getenv(podenv.PodUID), node: os.Getenv(podenv.NodeName),
 	}
 	if dir == "" {
@@ -134,8 +139,12 @@ func (r *recorder) handle(ctx context.Context, job *worker.Job) error {
 }
 
 func (r *recorder) do(ctx context.Context, job *worker.Job) error {
-	if os.Getenv("E2E_BROKEN") != "" || r.hasFile("broken-"+r.uid, "outage") {
+	switch how := os.Getenv("E2E_BROKEN"); {
+	case how == "1", how == "kind" && job.Header["kind"] == "rare", how == "cold" && time.Since(r.started) < coldFor, r.hasFile("broken-"+r.uid, "outage"):
 		return errBroken
+	case how == "hangs":
+		<-ctx.Done()
+		return ctx.Err()
 	}
 	var w work
 	if err := json.Unmarshal(job.Body, &w); err != nil {

@@ -6,7 +6,6 @@ export WORKPULL_LISTEN_IP=127.0.0.1 WORKPULL_HEALTH_PORT=0 WORKPULL_QUEUE=embedd
 export WORKPULL_MAX_ATTEMPTS=2 WORKPULL_BACKOFF=1ms WORKPULL_BACKOFF_MAX=1h WORKPULL_RESULT_RETENTION=1h WORKPULL_DEDUPLICATION_WINDOW=1h
 export PORT=$WORKPULL_HANDLER_PORT WORKPULL_CONCURRENCY=1 PYTHONPATH=$library/sources/client/python PYTHONPYCACHEPREFIX=$released/pycache
 admin=http://127.0.0.1:$WORKPULL_ADMIN_PORT
-later=$(($(date +%s) + 3600))
 
 # plain COMMAND ARGUMENT... runs the plug-in, and wp does so with JSON as the output.
 plain() { "$plugin/kubectl-workpull" "$1" jobs --url "$admin" "${@:2}"; }

@@ -36,7 +36,7 @@ func DecodeRegister(m *wire.Register) (core.Registration, bool) {
 	r := core.Registration{
 		Producer: m.GetProducer(), Endpoint: m.GetEndpoint(), Identity: m.GetIdentity(),
 		Incarnation: m.GetIncarnation(), Nonce: m.GetNonce(), Draining: m.GetDraining(), Host: m.GetHost(), RetiredBy: m.GetRetiredBy(), Held: decodeHeld(m.GetHeld()), Occupied: m.GetOccupied(),
-		Weight: m.GetWeight(), Done: m.GetDone(), RunningID: m.GetRunningId(),
+		Weight: m.GetWeight(), Done: m.GetDone(), RunningID: m.GetRunningId(), Unavailable: m.GetUnavailable(),
 	}
 	for _, s := range []string{r.Producer, r.Endpoint, r.Identity, r.Incarnation} {
 		if s == "" || len(s) > maxName {
@@ -51,7 +51,7 @@ func EncodeRegister(r *core.Registration) *wire.Register {
 	return &wire.Register{
 		Producer: r.Producer, Endpoint: r.Endpoint, Identity: r.Identity,
 		Incarnation: r.Incarnation, Nonce: r.Nonce, Draining: r.Draining, Host: r.Host, RetiredBy: r.RetiredBy, Held: encodeHeld(r.Held), Occupied: r.Occupied,
-		Weight: r.Weight, Done: r.Done, RunningId: r.RunningID, Timeouts: true,
+		Weight: r.Weight, Done: r.Done, RunningId: r.RunningID, Timeouts: true, Unavailable: r.Unavailable,
 	}
 }
 

@@ -222,7 +222,7 @@ func (bl *backlog) describe(now time.Duration, clock wallClock, s *Snapshot) {
 	s.BreakerOpen = len(bl.withheld) > 0
 	s.Groups, s.FullGroups, s.FullGroupClasses, s.Blocked = bl.groups.named, bl.groups.full, bl.groups.classes, bl.groups.blocked
 	s.DeadlineSlots, s.UnstartedAge = bl.overload.slots(), bl.ages.highest(now)
-	s.Alone = bl.isolated.open
+	s.Alone, s.OlderThanStart = bl.isolated.open, bl.ages.olderThanStart()
 	if j := bl.scheduled.first; j != nil {
 		s.NextDue = max(0, time.Duration(j.runAt()-clock.wall(now)))
 	}

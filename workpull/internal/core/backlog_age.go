@@ -1,9 +1,13 @@
 package core
 
-import "time"
+import (
+	"slices"
+	"sort"
+	"time"
+)
 
-// The age of a job that has not started counts from when the job was accepted, loaded, due
-// or redriven. Dispatch, recall and requeue do not change it. A job loses its age when it starts,
+// The age of a job that has not started counts from when the job was accepted, due
+// or redriven, or else loaded. Dispatch, recall and requeue do not change it. A job loses its age when it starts,
 // so an interrupted job counts from its requeue.
 //
 // A Job is kept too small to store the time at which it began to wait. Instead, jobs that begin to wait together form a
@@ -29,8 +33,9 @@ type ages struct {
 }
 
 type cohort struct {
-	since time.Duration
-	jobs  int
+	since  time.Duration
+	jobs   int
+	loaded bool // its jobs came from the queue, and have waited for an unknown time before
 }
 
 // add puts a job into the newest cohort, unless the job has an age already.
@@ -45,7 +50,7 @@ func (a *ages) add(now time.Duration, j *Job) {
 	}
 	c := &a.cohorts[last]
 	if c.jobs == 0 {
-		c.since = now
+		c.since, c.loaded = now, false
 	}
 	c.jobs++
 	a.byPriority[j.priority()]++
@@ -67,6 +72,11 @@ func (a *ages) remove(j *Job) {
 	a.cohorts[a.index(j)].jobs--
 	a.byPriority[j.priority()]--
 	j.cohort = 0
+	a.trim()
+}
+
+// trim removes the empty cohorts at the front.
+func (a *ages) trim() {
 	for len(a.cohorts) > 1 && a.cohorts[0].jobs == 0 {
 		a.cohorts = a.cohorts[1:]
 		a.removed = (a.removed + 1) % maxCohorts
@@ -79,6 +89,39 @@ func (a *ages) index(j *Job) uint16 { return (j.cohort - 1 - a.removed) % maxCoh
 // of is the age of a job that has not started.
 func (a *ages) of(now time.Duration, j *Job) time.Duration {
 	return now - a.cohorts[a.index(j)].since
+}
+
+// prepend adds empty cohorts with ascending times before the others. The caller fills them with backdate, and then calls trim.
+func (a *ages) prepend(times []time.Duration) {
+	if len(a.cohorts) == 0 {
+		return
+	}
+	earlier := make([]cohort, min(len(times), ageParts))
+	for i := range earlier {
+		earlier[i].since = times[i]
+	}
+	a.cohorts, a.removed = slices.Concat(earlier, a.cohorts), (a.removed-uint16(len(earlier)))%maxCohorts
+}
+
+// backdate moves a job to the first cohort that is not older than a time, if that is before its own.
+func (a *ages) backdate(j *Job, since time.Duration) {
+	from := int(a.index(j))
+	to := sort.Search(from, func(i int) bool { return a.cohorts[i].since >= since })
+	a.cohorts[from].jobs--
+	a.cohorts[to].jobs++
+	j.cohort = 1 + (a.removed+uint16(to))%maxCohorts
+}
+
+// markLoaded notes that all jobs so far have come from the queue.
+func (a *ages) markLoaded() {
+	for i := range a.cohorts {
+		a.cohorts[i].loaded = true
+	}
+}
+
+// olderThanStart reports whether the oldest job has waited for longer than its age says.
+func (a *ages) olderThanStart() bool {
+	return len(a.cohorts) > 0 && a.cohorts[0].jobs > 0 && a.cohorts[0].loaded
 }
 
 // highest is the age of the oldest job that has not started, or 0 if there is none.

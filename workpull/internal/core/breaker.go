@@ -193,10 +193,11 @@ func (br *breaker) tick(now time.Duration, running iter.Seq2[*Job, time.Duration
 	}
 }
 
-// describe fills in what a snapshot says of failing jobs.
-func (br *breaker) describe(now time.Duration, s *Snapshot) {
+// describe fills in what a snapshot says of failing jobs. While the handler is unavailable at all workers, no further
+// job can fail, so one is enough.
+func (br *breaker) describe(now time.Duration, unavailable bool, s *Snapshot) {
 	s.BreakerTripped = br.tripped(now)
-	several := br.jobs >= 2 && br.failures >= 3 || br.reported() >= longStreak
+	several := br.jobs >= 2 && br.failures >= 3 || br.reported() >= longStreak || unavailable && br.jobs > 0
 	if age := now - br.began; several && !br.promising && (age >= FailingAfter || s.BreakerTripped && age >= trippedAfter) {
 		s.FailingJobs, s.FailingFor, s.FailingReason = br.reported(), now-br.began, br.reasons.commonest()
 	}

@@ -75,6 +75,7 @@ type Consumer struct {
 
 	retiredBy uint64 // the session that last said that this worker is retired
 	draining  bool
+	pausing   bool   // the drain is a pause
 	drainSent uint64 // control number of the last Drain
 	drained   bool
 }

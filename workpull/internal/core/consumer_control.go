@@ -180,6 +180,7 @@ func (c *Consumer) Flush(time.Duration) {
 // Drain stops the worker from taking jobs, and returns the buffered ones at once. The running job continues. The effect
 // Drained follows when no job is left and the producer has acknowledged the last outcome.
 func (c *Consumer) Drain(time.Duration) {
+	c.pausing = false
 	if c.draining {
 		return
 	}
@@ -190,6 +191,12 @@ func (c *Consumer) Drain(time.Duration) {
 	c.afterDrainStep()
 }
 
+// Pause is Drain for a worker that will resume. Its next registration tells the producer so.
+func (c *Consumer) Pause(now time.Duration) {
+	c.Drain(now)
+	c.pausing = true
+}
+
 // Resume ends a drain that is complete. The worker registers under a new incarnation, because the
 // producer never reopens a draining binding. It keeps its outcomes, its count of jobs and its retirement.
 func (c *Consumer) Resume(now time.Duration, incarnation string) {
@@ -198,7 +205,7 @@ func (c *Consumer) Resume(now time.Duration, incarnation string) {
 	}
 	c.forgetBinding()
 	c.cfg.Incarnation = incarnation
-	c.draining, c.drained, c.drainSent = false, false, 0
+	c.draining, c.pausing, c.drained, c.drainSent = false, false, false, 0
 	c.renew(now)
 }
 

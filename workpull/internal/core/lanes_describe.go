@@ -17,9 +17,10 @@ func (ls *lanes) describe(now time.Duration, clock wallClock, w *workers) []repo
 	for i, l := range ls.all {
 		all[i] = report.Lane{Name: l.name, Pools: l.set.pools, NoPool: !l.served, Paused: l.paused, Concurrency: l.limit, OwnRate: l.rate.name != "", JobTime: l.jobTime}
 		all[i].MaxAttempts, all[i].JobTimeout, all[i].Resting = l.cfg.MaxAttempts, l.cfg.JobTimeout, l.harmful()
+		all[i].Full = ls.gate != nil && l.cfg.StoreAhead <= l.backlog.counted()
 		of[l] = &all[i]
 	}
-	running, buffered := ls.running(w), map[*lane][]*Job{}
+	running, buffered, unavailable := ls.running(w), map[*lane][]*Job{}, w.unavailableCrews()
 	for b := range w.all {
 		if j := b.first(); j != nil && j.sequence <= b.started {
 			s := of[ls.of(j)]
@@ -41,12 +42,13 @@ func (ls *lanes) describe(now time.Duration, clock wallClock, w *workers) []repo
 	for _, l := range ls.all {
 		s := of[l]
 		slices.SortFunc(s.Kinds, func(a, b job.KindStatus) int { return cmp.Compare(a.Kind, b.Kind) })
-		l.describe(now, clock, &s.Producer)
+		l.describe(now, clock, unavailable[l.set.crew], &s.Producer)
 		s.Urgent, s.UrgentLifetime = l.backlog.overload.mostUrgent(clock, slices.Values(buffered[l]))
 		if l.slots() > 0 {
 			s.Limit(l.slots())
 		}
 	}
+	ls.findStuck(now, w, of)
 	return all
 }
 
@@ -75,9 +77,9 @@ func (ls *lanes) count(f *job.Filter, w *workers) (sum job.Counts, known bool) {
 	return sum.Only(f.State), true
 }
 
-func (l *lane) describe(now time.Duration, clock wallClock, s *Snapshot) {
+func (l *lane) describe(now time.Duration, clock wallClock, unavailable bool, s *Snapshot) {
 	l.backlog.describe(now, clock, s)
-	l.breaker.describe(now, s)
+	l.breaker.describe(now, unavailable, s)
 	l.rate.describe(now, s)
 	s.InFlight, s.Buffered, s.DeclinedInARow = l.backlog.dispatched, l.backlog.dispatched-s.Running, l.declinedInARow
 }

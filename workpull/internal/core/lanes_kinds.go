@@ -30,6 +30,8 @@ type kind struct {
 	kindKey
 	inState [jobDead + 1]int
 	totals
+	times    usualTime
+	failures kindFailures
 }
 
 func (k *kind) follow(from, to jobState) {

@@ -48,6 +48,8 @@ type Registration struct {
 	Nonce uint64
 	// Draining workers take no more jobs.
 	Draining bool
+	// Unavailable is set if the drain is a pause, after which the worker takes jobs again.
+	Unavailable bool
 	// RetiredBy is the session of the producer that retired the worker, or 0. The worker
 	// remembers it, so that it stays retired when the producer restarts.
 	RetiredBy uint64

@@ -90,6 +90,7 @@ type entry struct {
 	next      time.Time // zero if it is never due again
 	heapIndex int       // -1 while it is due, removed or never due
 	asked     time.Time // the time of a run that was asked for and is not stored yet
+	lastAsked time.Time // that of the latest such run, even if it is stored
 
 	// version counts the changes, and written those that the queue has. definedIn is the version of the Entry.
 	version, written, definedIn uint64
@@ -199,10 +200,24 @@ func (e *entry) holdRemoval(held bool) { e.removalHeld = held }
 // ask asks for a run at once, and returns its time.
 func (ps *periodic) ask(now wallTime, e *entry) time.Time {
 	if e.asked.IsZero() {
-		e.asked = now.time().Truncate(time.Millisecond)
+		e.asked = e.unusedTime(now.time().Truncate(time.Millisecond))
+		e.lastAsked = e.asked
 	}
 	ps.change(e)
 	return e.asked
+}
+
+// unusedTime returns the first time from now on that no other run has in its id. A queue would take a run with such an
+// id for a repetition. A run that is far ahead does not count, because the clock was wrong then.
+func (e *entry) unusedTime(now time.Time) time.Time {
+	at := now
+	if !at.After(e.lastAsked) && e.lastAsked.Sub(at) < time.Minute {
+		at = e.lastAsked.Add(time.Millisecond)
+	}
+	for at.Equal(e.state.Last) || at.Equal(e.next) {
+		at = at.Add(time.Millisecond)
+	}
+	return at
 }
 
 // route gives each entry the lane of its runs.

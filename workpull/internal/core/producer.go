@@ -28,6 +28,7 @@ type Producer struct {
 	workers    workers
 	storage    storage
 	rates      rates
+	waits      waits
 	keys       keys
 	tags       tags
 	periodic   periodic
@@ -61,7 +62,7 @@ func (p *Producer) start(now time.Duration, session uint64, queue *LoadedQueue) 
 	p.history, p.lastCanceled = p.sessionHistory(), NewHistory(maxCanceled, 0)
 	p.handshakes = handshakes{out: p.out, session: session}
 	p.held = newHeldJobs(p.out, cfg.Pages)
-	p.keys, p.tags, p.periodic = keys{}, tags{}, periodic{}
+	p.keys, p.tags, p.periodic, p.waits = keys{}, tags{}, periodic{}, waits{}
 	p.lanes.restart(cfg, &p.rates)
 	p.workers.restart(p.out, session, workerLimits{lease: cfg.Lease, packed: cfg.Packed, bufferBytes: p.Budget.Slot, sendingBytes: p.Budget.Sending})
 	p.storage.restart(p.out, session, abilities{durable: cfg.Durable, batches: cfg.Batches, keeps: cfg.Keeps, reloads: cfg.Reloads, oneCommit: p.OneCommit && cfg.Batches})
@@ -148,6 +149,8 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.workers.forgetEnded(now)
 	p.workers.forgetPods(now)
 	p.periodic.retry()
+	p.lanes.tickKinds(now)
+	p.waits.update(now, p.clock, p.storage.cursor, p.lanes.all)
 	p.expireTags(now)
 	released := p.lanes.endHoldBack(now)
 	for _, l := range p.lanes.all {
@@ -156,6 +159,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		}
 		l.breaker.tick(now, p.running(now, l), l.backlog.length()+l.backlog.delayedJobs() == 0)
 	}
+	p.compareRunning(now)
 	p.retryForLastGood(now)
 	for _, l := range p.lanes.all {
 		p.endDelays(now, l)

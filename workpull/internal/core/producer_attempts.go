@@ -85,6 +85,7 @@ func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what strin
 	p.lanes.countHarm(now, p.lanes.of(j), crashRest)
 	p.workers.crashes.note(now, b, j)
 	p.workers.failedAt(now, b.pod, j)
+	p.lanes.countFailedRun(now, j, b.ranFor(now, j), what+" while it ran")
 	if p.spare(now, now, b, j, what+" while it ran") {
 		return
 	}
@@ -116,6 +117,7 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 		p.lanes.countHarm(now, p.lanes.of(j), crashRest)
 	}
 	p.totalsOf(j).count(jobsRejected)
+	p.lanes.countFailedRun(now, j, b.ranFor(now, j), x.Reason)
 	if p.spare(now, now, b, j, x.Reason) {
 		return
 	}

@@ -40,12 +40,18 @@ func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
 }
 
 func (p *Producer) avoids(now time.Duration, j *Job, b *binding) bool {
+	if wanted, pods := awaitedRole(now, j); pods != nil {
+		return b.pod.role != wanted
+	}
 	return slices.Contains(p.avoided(now, j), b.pod)
 }
 
 // idleFor returns an idle worker for a retry, or nil. It prefers a pod that has not failed the job, even if the job no
 // longer avoids the pods that have.
 func (p *Producer) idleFor(now time.Duration, j *Job) *binding {
+	if _, pods := awaitedRole(now, j); pods != nil {
+		return p.workers.idleAmong(pods, j, p.lanes.of(j).set.crew)
+	}
 	idle := p.lanes.of(j).set.crew.idle
 	if b := idle.first(p.workers.podsThatFailed(j)); b != nil {
 		return b
@@ -92,7 +98,7 @@ func (c *ProducerConfig) overdue(now time.Duration, j *Job) bool {
 // keep the jobs behind it from reaching that pod.
 func (p *Producer) rotate(now time.Duration, l *line) {
 	j := l.head()
-	if j == nil || len(p.avoided(now, j)) == 0 {
+	if j == nil || len(p.avoided(now, j)) == 0 && !awaitsRole(now, j) {
 		return
 	}
 	if j.runs.awaitOtherPod(now); p.cfgOf(j).overdue(now, j) && l.open > 1 {

@@ -29,7 +29,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	p.takeExceptions(now, b, m)
 	p.confirm(now, b, m.Confirmed, m.Results)
 	p.noteStarted(now, b, min(m.Started, b.dispatched))
-	b.reported.note(b.job(m.Started), m.Progress)
+	b.reported.note(now, b.job(m.Started), b.startedAt, m.Progress)
 	w.endStartedRecalls(b, max(m.Started, m.Confirmed))
 	switch m.Kind {
 	case Request:
@@ -84,6 +84,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 		case x.Kind == Snoozed:
 			p.lanes.of(j).countDeclined()
 			if m.Kind == Drain { // an unavailable handler also pauses its worker
+				b.notePause()
 				p.countUnavailable(now, b, j)
 				p.lanes.countHarm(now, p.lanes.of(j), x.After)
 			}
@@ -91,6 +92,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 			p.snooze(now, j, x.After)
 		case x.Kind == Dead:
 			p.totalsOf(j).count(jobsRejected)
+			p.lanes.countFailedRun(now, j, b.ranFor(now, j), x.Reason)
 			if !p.spareDeclared(now, b, j, x.Reason) {
 				p.charge(now, b, j, x.Reason)
 				p.markDead(now, j)
@@ -108,7 +110,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		return
 	}
 	elapsed, held := now-b.progressedAt, b.held
-	adopted := b.adopted != nil && b.confirmed == 0            // it began before this controller did
+	adopted := b.runsAdopted()                                 // it began before this controller did
 	took := elapsed / time.Duration(upTo-b.confirmed)          // by each job
 	share := elapsed / time.Duration(max(1, b.heldUpTo(upTo))) // the same, if the returned jobs took no time
 	for b.confirmed < upTo {
@@ -120,11 +122,12 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		p.held.trials.succeed()
 		p.backlogOf(j).overload.completed(now, p.clock.lifetime(j), took)
 		p.workers.confirmedAt(now, b.pod, j)
-		b.pod.countConfirmed(now, j)
+		p.compareConfirmed(now, b, j, took)
 		if p.lanes.countConfirmed(now, l); !adopted {
 			l.measure(took)
 			p.totalsOf(j).countWork(share)
 		}
+		p.lanes.countConfirmedRun(now, j, max(b.ranFor(now, j), min(share, time.Second))) // a worker reports the start of a longer run
 		result := resultOf(results, b.confirmed)
 		p.noteOutcome(now, b, j, result)
 		p.succeed(now, j, result)

@@ -42,8 +42,8 @@ func (p *Producer) dispatchNext(now time.Duration, l *lane) bool {
 		bl.restoreTurns(turns)
 		return false
 	}
-	if len(w.canaries.byName) > 0 {
-		if other := w.forComparison(j, b, l.cfg.lastAttempt(j)); other.held == 0 || j.uniqueKey() == "" {
+	if w.canaries.steers {
+		if other := w.forComparison(now, j, b, p.kindName(j), p.onlyAttempt(j)); other.held == 0 || j.uniqueKey() == "" {
 			b = other
 		}
 	}
@@ -109,7 +109,7 @@ func (p *Producer) match(now time.Duration, l *lane, priority int) (*Job, *bindi
 			return nil, nil
 		case retry != nil && (b.held == 0 || retry.uniqueKey() == "") && !p.avoids(now, retry, b):
 			return retry, b
-		case !slices.Contains(p.workers.podsThatFailed(j), b.pod):
+		case !slices.Contains(p.workers.podsThatFailed(j), b.pod) && !awaitsRole(now, j):
 			return j, b
 		}
 		if idle := p.idleFor(now, j); idle != nil {

@@ -30,7 +30,7 @@ func (p *Producer) endDelays(now time.Duration, l *lane) {
 }
 
 // withholds reports whether a job whose backoff has ended must go on waiting. A job with a deadline has no time for that,
-// and the next run of one that only a new template has failed decides about that template.
+// and the next run of a witness decides about a template.
 func (p *Producer) withholds(now time.Duration, j *Job) bool {
 	switch t := j.runs; {
 	case !p.lanes.of(j).breaker.withholds(now, &t.outage):
@@ -38,7 +38,7 @@ func (p *Producer) withholds(now time.Duration, j *Job) bool {
 	case t.withheld:
 		return now < t.due
 	default:
-		return now < t.outage.holdEnds(p.cfgOf(j).LastBackoff) && !t.snoozed && !t.spared && !t.canary.Pending() && j.deadline() == 0
+		return now < t.outage.holdEnds(p.cfgOf(j).LastBackoff) && !t.snoozed && !t.spared && !t.canary.IsWitness() && j.deadline() == 0
 	}
 }
 
@@ -49,10 +49,10 @@ func (p *Producer) release(now time.Duration, j *Job) {
 
 // endDelay returns a delayed job to the backlog. The job goes to the head after its first failure, and always if it has
 // a deadline. Later retries and snoozed jobs go to the end, so that jobs which keep failing cannot take all slots. The
-// exception is a job that only canaries have failed: its next runs decide about their template.
+// exception is a witness: its next runs decide about a template.
 func (p *Producer) endDelay(now time.Duration, j *Job) {
 	t := j.runs
-	if j.deadline() != 0 || !t.snoozed && !t.spared && (j.charged() == 1 || t.canary.Pending()) {
+	if j.deadline() != 0 || !t.snoozed && (!t.spared && j.charged() == 1 || t.canary.IsWitness()) {
 		p.requeue(now, j)
 	} else {
 		p.enqueue(now, j)
@@ -62,21 +62,24 @@ func (p *Producer) endDelay(now time.Duration, j *Job) {
 // RetryFailed ends the wait of every job that has failed and has an attempt left.
 func (p *Producer) RetryFailed(now time.Duration) {
 	if !p.stopped {
-		p.retryNow(now, func(*Job) bool { return true })
+		p.retryNow(now, p.enqueue, func(*Job) bool { return true })
 		p.pump(now)
 	}
 }
 
-// retryForLastGood ends the wait of the jobs that canaries have failed, once a pod has returned to check them. Their
-// backoffs have grown while it started, and it does not stay for long.
+// retryForLastGood ends the wait of a few jobs that canaries have failed, once a pod has returned to check them. It does
+// not stay for long.
 func (p *Producer) retryForLastGood(now time.Duration) {
-	if returned := p.workers.newlyReturned(); len(returned) > 0 {
-		p.retryNow(now, func(j *Job) bool { return returned[j.runs.canary.FailedIn()] })
+	if returned := p.workers.newlyReturned(now); len(returned) > 0 {
+		p.retryNow(now, p.requeue, func(j *Job) bool {
+			c := j.runs.canary.FailedIn()
+			return returned[c] && j.deadline() == 0 && c.Summon(now, &j.runs.canary, p.kindName(j))
+		})
 	}
 }
 
-// retryNow puts the wanted jobs that wait for a retry at the end of the backlog, the oldest first.
-func (p *Producer) retryNow(now time.Duration, wanted func(*Job) bool) {
+// retryNow puts the wanted jobs that wait for a retry into the backlog, the oldest first.
+func (p *Producer) retryNow(now time.Duration, put func(time.Duration, *Job), wanted func(*Job) bool) {
 	var jobs []*Job
 	for _, l := range p.lanes.all {
 		jobs = append(append(jobs, l.backlog.delayed...), l.backlog.withheld...)
@@ -88,6 +91,6 @@ func (p *Producer) retryNow(now time.Duration, wanted func(*Job) bool) {
 	for _, j := range jobs {
 		p.endWait(now, j)
 		j.runs.outage.forgetFailures()
-		p.enqueue(now, j)
+		put(now, j)
 	}
 }

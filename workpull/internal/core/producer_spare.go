@@ -6,56 +6,108 @@ import (
 	"github.com/workpull/operator/internal/canary"
 )
 
-// A failure is spared, which means not charged, if a new template is its likely cause. The job waits a
-// little, and runs again under the same attempt number.
+// The comparisons of templates learn of each run at their pods. They may spare a failure, which means that it is not
+// charged. The job then waits a little, and runs again under the same attempt number.
 
-// longestSpare bounds that wait.
-const longestSpare = time.Minute
-
-// A job's last attempt is spared at canaries until the last good template has tried it, and the reverse if that template
-// has returned. The waits grow by canaryWait, up to a minute. They end after about half an hour, because the other template
-// may be unable to start.
-const canaryWait, maxSparedByCanaries = 5 * time.Second, 35
-
-// sparedUnnamed is how often a new producer spares a last attempt that the one before has spared, until the operator has
+// sparedUnnamed is how often a new producer spares a job that the one before has spared, until the operator has
 // named the canaries again.
-const sparedUnnamed = 4
+const sparedUnnamed = 6
 
 // Compare names the pods of new templates and of the last good ones, in place of those named before. It returns a tally
 // for each set. The sets must not change afterwards.
-func (p *Producer) Compare(sets []canary.Set) []canary.Tally { return p.workers.compare(sets) }
+func (p *Producer) Compare(now time.Duration, sets []canary.Set) []canary.Tally {
+	return p.workers.compare(now, sets)
+}
+
+func (p *Producer) kindName(j *Job) string { return p.lanes.optionsOf(j).kind.name }
+
+func (p *Producer) onlyAttempt(j *Job) bool { return j.Attempt == 1 && p.cfgOf(j).lastAttempt(j) }
+
+// run describes a run to a comparison.
+func (p *Producer) run(at, took time.Duration, j *Job, reason string) canary.Run {
+	return canary.Run{
+		Kind: p.kindName(j), Reason: brief(reason), At: at, Took: took, Last: p.cfgOf(j).lastAttempt(j), Only: p.onlyAttempt(j),
+		Hurried: j.deadline() != 0, WorkedBefore: p.totalsOf(j).counts[jobsConfirmed] > 0,
+	}
+}
+
+// compareConfirmed tells a pod's comparison of a job that it has confirmed.
+func (p *Producer) compareConfirmed(now time.Duration, b *binding, j *Job, took time.Duration) {
+	if b.pod.role == (role{}) {
+		return
+	}
+	mark, run := j.mark(), canary.Run{Kind: p.kindName(j), At: now, Took: took}
+	if c := b.pod.canaryIn; c != nil {
+		c.CanaryConfirmed(&mark, run)
+	} else {
+		b.pod.lastGoodIn.LastGoodConfirmed(&mark, run)
+	}
+}
+
+// compareFailed tells a pod's comparison of a failed run. It returns how long the job waits if the run is spared.
+func (p *Producer) compareFailed(now time.Duration, b *binding, j *Job, run canary.Run) (wait time.Duration) {
+	mark := &j.editRuns().canary
+	if c := b.pod.canaryIn; c != nil {
+		if wait = c.CanaryFailed(mark, run); (run.Dead || run.Only) && c.Kills(run.Kind) {
+			p.workers.pauseKiller(now, b.pod, j)
+		}
+	} else if c := b.pod.lastGoodIn; c != nil {
+		wait = c.LastGoodFailed(mark, run)
+	}
+	return wait
+}
+
+// compareRunning tells the comparisons of the runs that go on.
+func (p *Producer) compareRunning(now time.Duration) {
+	if !p.workers.canaries.steers {
+		return
+	}
+	for b := range p.workers.all {
+		j := b.first()
+		if j == nil || j.sequence > b.started || b.pod.role == (role{}) {
+			continue
+		}
+		run := p.run(now, now-b.startedAt, j, "a job has run for far longer than its kind usually takes")
+		_, _, hangs := p.lanes.optionsOf(j).kind.lateness(now, b, j)
+		if c := b.pod.canaryIn; c != nil {
+			c.CanaryRuns(run, hangs)
+		} else if !b.retired {
+			b.pod.lastGoodIn.LastGoodRuns(run, hangs)
+		}
+	}
+}
 
 // spare tells the breaker and the comparisons of a run that failed at the time ended. It reports whether the run is
 // spared, and has then delayed the job.
 func (p *Producer) spare(now, ended time.Duration, b *binding, j *Job, reason string) bool {
-	t, took, last := j.editRuns(), b.ranFor(now, j), p.cfgOf(j).lastAttempt(j)
-	retried := last && j.Attempt > 1 // a job with one attempt may not be safe to repeat
-	p.lanes.of(j).breaker.countFailure(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
-	unnamed := j.loaded && t.spared && p.workers.canaries.byName == nil && t.sparedByCanaries < sparedUnnamed
-	var wait time.Duration
-	if retried && (b.pod.failsAlone(&t.canary) || unnamed && !t.canary.Cleared) {
-		wait = t.awaitOtherTemplate()
+	t, run := j.editRuns(), p.run(ended, b.ranFor(now, j), j, reason)
+	p.lanes.of(j).breaker.countFailure(now, failedRun{job: j, took: run.Took, reason: reason, lastToken: p.workers.lastToken})
+	wait := p.compareFailed(now, b, j, run)
+	if j.loaded && t.spared && p.workers.canaries.byName == nil {
+		wait = t.canary.Spare(sparedUnnamed)
 	}
-	t.spared = wait > 0
-	b.pod.countFailed(j, canary.Failure{At: ended, Took: took, Reason: reason, Last: last, Died: last && !t.spared})
-	if t.spared {
-		p.delaySpared(ended, wait, b, j, reason)
-	}
-	return t.spared
+	return p.delaySpared(ended, wait, b, j, reason)
 }
 
-// awaitOtherTemplate returns how long a job waits that only one template has failed, or 0 if it has waited long enough.
-func (t *runHistory) awaitOtherTemplate() time.Duration {
-	if t.sparedByCanaries >= maxSparedByCanaries {
-		return 0
+// spareDeclared is spare for a job that its handler has declared dead. Only the last good template is overruled, because
+// that is a usual answer to an unknown kind of job.
+func (p *Producer) spareDeclared(now time.Duration, b *binding, j *Job, reason string) bool {
+	run := p.run(now, b.ranFor(now, j), j, reason)
+	run.Dead = true
+	p.lanes.of(j).breaker.countDeclared(now, failedRun{job: j, took: run.Took, reason: reason, lastToken: p.workers.lastToken})
+	wait := p.compareFailed(now, b, j, run)
+	if wait > 0 {
+		j.runs.notePodFailure(b.pod.name, now)
 	}
-	t.sparedByCanaries++
-	return min(time.Duration(t.sparedByCanaries)*canaryWait, longestSpare)
+	return p.delaySpared(now, wait, b, j, reason)
 }
 
-// delaySpared records a failure that is not charged, and delays the job.
-func (p *Producer) delaySpared(ended, wait time.Duration, b *binding, j *Job, reason string) {
+// delaySpared records a failure that is not charged, and delays the job. It reports false if there is no wait.
+func (p *Producer) delaySpared(ended, wait time.Duration, b *binding, j *Job, reason string) bool {
 	t := j.editRuns()
+	if t.spared = wait > 0; !t.spared {
+		return false
+	}
 	if j.deadline() != 0 {
 		wait = min(wait, max(p.clock.timeLeft(ended, j)/2, time.Second))
 	}
@@ -63,47 +115,34 @@ func (p *Producer) delaySpared(ended, wait time.Duration, b *binding, j *Job, re
 	t.due, t.snoozed = ended+wait, false
 	p.delay(ended, j)
 	p.storage.markUnsaved(j)
-}
-
-// spareDeclared is spare for a job that its handler has declared dead. Only old code that has returned is overruled,
-// because that is a usual answer to an unknown kind of job.
-func (p *Producer) spareDeclared(now time.Duration, b *binding, j *Job, reason string) bool {
-	t, took, wait := j.editRuns(), b.ranFor(now, j), time.Duration(0)
-	p.lanes.of(j).breaker.countDeclared(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
-	if onlyAttempt := j.Attempt == 1 && p.cfgOf(j).lastAttempt(j); !onlyAttempt && b.pod.canaryIn == nil && b.pod.failsAlone(&t.canary) {
-		wait = t.awaitOtherTemplate()
-	}
-	b.pod.countFailed(j, canary.Failure{At: now, Took: took, Reason: reason, Died: wait == 0})
-	if wait > 0 {
-		t.spared = true
-		t.notePodFailure(b.pod.name, now)
-		p.delaySpared(now, wait, b, j, reason)
-	}
-	return wait > 0
+	return true
 }
 
 // countSuspect tells the breaker and the comparisons of a job whose process has died with other jobs. One crash is no
 // evidence of an outage, because the pool may have to grow after it.
 func (p *Producer) countSuspect(now time.Duration, b *binding, j *Job) {
 	const reason = "the handler or its process ended while it ran"
-	took := b.ranFor(now, j)
+	run := p.run(now, b.ranFor(now, j), j, reason)
+	run.Repeats = true
 	if j.runs.deaths > 1 {
-		p.lanes.of(j).breaker.countFailure(now, failedRun{job: j, took: took, reason: reason, lastToken: p.workers.lastToken})
+		p.lanes.of(j).breaker.countFailure(now, failedRun{job: j, took: run.Took, reason: reason, lastToken: p.workers.lastToken})
 	}
-	b.pod.countFailed(j, canary.Failure{At: now, Took: took, Reason: reason})
+	p.compareFailed(now, b, j, run)
 }
 
 // countUnavailable tells the breaker and the comparisons of a job whose handler was unavailable. That is evidence of an
 // outage only if the pod has confirmed a job before. Otherwise it may be loading a model.
 func (p *Producer) countUnavailable(now time.Duration, b *binding, j *Job) {
-	if run := (failedRun{job: j, reason: "the handler is unavailable", lastToken: p.workers.lastToken}); b.pod.worked {
+	const reason = "the handler is unavailable"
+	if run := (failedRun{job: j, reason: reason, lastToken: p.workers.lastToken}); b.pod.worked {
 		p.lanes.of(j).breaker.countFailure(now, run)
+		p.lanes.countFailedRun(now, j, 0, reason)
 	} else {
 		p.lanes.of(j).breaker.countDeclared(now, run)
 	}
 	if c := b.pod.canaryIn; c != nil {
-		c.Refused++
+		c.CanaryRefused(p.run(now, 0, j, reason))
 	} else if c := b.pod.lastGoodIn; c != nil {
-		c.LastGoodFailed(&canary.Mark{})
+		c.LastGoodRefused(p.run(now, 0, j, reason))
 	}
 }

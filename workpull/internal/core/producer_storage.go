@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/workpull/operator/internal/canary"
 )
 
 // Loaded answers Load. The loaded jobs form the backlog in store order. An error ends the controller, because the caller
@@ -70,6 +72,8 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 			p.held.beginSweep(j.StoreSequence)
 		}
 	}
+	p.waits = waits{enabled: p.StoresWaits && state.Starts != nil, next: p.rates.completeFrom()}
+	p.waits.restore(now, p.clock, state.Starts, &p.lanes, p.held.bySequence.jobs)
 	for bl, jobs := range scheduled {
 		bl.scheduled.addAll(jobs)
 	}
@@ -116,7 +120,7 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 		t.due, t.snoozed = min(k.Due, now+MaxSnooze), true
 		p.delay(now, j)
 	case k.Delayed && k.Due > now && t.spared:
-		t.due = min(k.Due, now+longestSpare)
+		t.due = min(k.Due, now+canary.LongestSpare)
 		p.delay(now, j)
 	case k.Delayed && k.Due > now:
 		t.due = min(k.Due, now+p.cfgOf(j).LastBackoff)
@@ -164,8 +168,8 @@ func (p *Producer) writeNext(now time.Duration) {
 		p.setAlarm(now, p.clock.wall(s.delayUntil))
 	}
 	switch {
-	case (!commit || s.lastWasCommit) && p.rates.unsaved(now):
-		s.beginSaveStarts(p.rates.save(now, p.clock))
+	case (!commit || s.lastWasCommit) && (p.rates.unsaved(now) || p.waits.unsaved):
+		s.beginSaveStarts(p.rates.save(now, p.clock), p.waits.save())
 	case commit:
 		p.beginCommit(now)
 	}
@@ -221,6 +225,12 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	}
 	if errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict) {
 		p.fail(o.stage(), err)
+		return
+	}
+	if errors.Is(err, ErrQueueFull) && o.Starts != nil && !p.rates.awaitGrant() {
+		p.storage.abandonWrite() // no job needs the waits, so they must not hold up the writes that make room
+		p.waits.refuse()
+		p.pump(now)
 		return
 	}
 	if errors.Is(err, ErrQueueFull) {

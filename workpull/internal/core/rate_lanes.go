@@ -102,6 +102,18 @@ func (all *rates) save(now time.Duration, clock wallClock) (tallies []Tally) {
 	return tallies
 }
 
+// completeFrom returns the time from which a write may say that the tallies are complete. Until then, starts that another
+// program has not counted may pause dispatch, and the next controller must pause too.
+func (all *rates) completeFrom() time.Duration {
+	if !all.loaded.tookOver {
+		return 0
+	}
+	return all.loaded.tookOverAt + maxRatePause
+}
+
+// awaitGrant reports whether the last save has changed the tallies of a limit.
+func (all *rates) awaitGrant() bool { return len(all.saving) > 0 }
+
 // grant notes that the queue has stored the reservations.
 func (all *rates) grant() {
 	for _, r := range all.saving {

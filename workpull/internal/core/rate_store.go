@@ -38,6 +38,8 @@ type StoredStarts struct {
 	// Epoch is the last one whose starts are all in the tallies.
 	Epoch   uint64
 	Tallies []Tally
+	// Waits shares the record, because every queue that has one keeps it as opaque bytes.
+	Waits Waits
 }
 
 // CompleteAt reports whether the tallies cover the epoch just before the epoch loaded. They do not if a program that

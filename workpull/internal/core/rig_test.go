@@ -18,23 +18,28 @@ const (
 
 // rig is a producer with its actor, and pods of workers, in virtual time. Every message takes one hop.
 type rig struct {
-	t       *testing.T
-	now     time.Duration
-	order   int
-	agenda  moments
-	p       *Producer
-	c       []*Consumer
-	slots   int // of each pod
-	handler handler
-	silent  bool                       // a job that fails gets no answer
-	snoozes bool                       // a job that fails is snoozed
-	dooms   bool                       // a job that fails is declared dead
-	frozen  func(pod int) bool         // such a pod gets no message; may be nil
-	options func(job int) job.Options  // may be nil
-	before  func(job int, done func()) // is what a job does first; may be nil
-	backlog []int
-	open    []uint64 // tokens
-	granted uint64
+	t           *testing.T
+	now         time.Duration
+	order       int
+	agenda      moments
+	p           *Producer
+	c           []*Consumer
+	slots       int // of each pod
+	handler     handler
+	silent      bool                       // a job that fails gets no answer
+	snoozes     bool                       // a job that fails is snoozed
+	dooms       bool                       // a job that fails is declared dead
+	frozen      func(pod int) bool         // such a pod gets no message; may be nil
+	options     func(job int) job.Options  // may be nil
+	before      func(job int, done func()) // is what a job does first; may be nil
+	backlog     []int
+	open        []uint64 // tokens
+	granted     uint64
+	starts      *StoredStarts // nil if the queue stores none
+	startsSaved int
+	otherLoads  uint64 // by programs that store no starts, before each restart
+	// If refusesStarts is set, the queue is too full for the starts. It is called after each refusal.
+	refusesStarts func()
 }
 
 // handler says how long a job takes in a pod, and whether it fails.
@@ -80,7 +85,9 @@ func (w *rig) restart() {
 		}
 	}
 	w.open, w.granted = nil, 0
-	w.p.Start(w.now, w.p.session+1, &LoadedQueue{State: StateOf(w.p.storage.cursor, jobs), Epoch: w.p.storage.epoch + 1})
+	state := StateOf(w.p.storage.cursor, jobs)
+	state.Starts = w.starts
+	w.p.Start(w.now, w.p.session+1, &LoadedQueue{State: state, Epoch: w.p.storage.epoch + 1 + w.otherLoads})
 	w.settleProducer()
 }
 
@@ -194,6 +201,16 @@ func (w *rig) settleProducer() {
 			case Dispatch:
 				w.toWorker(e.Peer, func(c *Consumer) { c.Batch(w.now, controllerPeer, e.Session, e.Binding, []*Delivery{e.Delivery}) })
 			case Commit, Save:
+				if refused := w.refusesStarts; e.Operation.Starts != nil && refused != nil {
+					w.toProducer(func() {
+						w.p.Committed(w.now, e.Session, e.Operation.Number, nil, ErrQueueFull, 0)
+						refused()
+					})
+					continue
+				}
+				if e.Operation.Starts != nil {
+					w.starts, w.startsSaved = e.Operation.Starts, w.startsSaved+1
+				}
 				outcomes := make([]StoreOutcome, len(e.Operation.Stores))
 				for i := range outcomes {
 					outcomes[i].Sequence = w.p.storage.cursor + uint64(i) + 1

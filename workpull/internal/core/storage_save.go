@@ -59,11 +59,11 @@ func (s *storage) takeSaves() (jobs []*Job) {
 	return jobs
 }
 
-// beginSaveStarts begins to store the starts that count against the rate limit.
-func (s *storage) beginSaveStarts(tallies []Tally) {
+// beginSaveStarts begins to store the starts that count against the rate limit, and the waits.
+func (s *storage) beginSaveStarts(tallies []Tally, waits Waits) {
 	s.lastWasCommit = false
 	o := s.newOperation()
-	o.Starts = &StoredStarts{Epoch: s.epoch, Tallies: tallies}
+	o.Starts = &StoredStarts{Epoch: s.epoch, Tallies: tallies, Waits: waits}
 	s.underWay = write{operation: o}
 	s.out.add(Effect{Kind: Save, Session: s.session, Operation: o})
 }
@@ -85,3 +85,6 @@ func (s *storage) unsavedIDs() (ids []string) {
 	}
 	return ids
 }
+
+// abandonWrite forgets the write under way, which must have no change of a job.
+func (s *storage) abandonWrite() { s.underWay = write{} }

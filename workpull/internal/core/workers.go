@@ -229,3 +229,13 @@ func (w *workers) countIn(c *crew) (n int) {
 	}
 	return n
 }
+
+// unavailableCrews says for each crew with workers whether all of them have paused themselves.
+func (w *workers) unavailableCrews() map[*crew]bool {
+	crews := map[*crew]bool{}
+	for b := range w.all {
+		all, seen := crews[b.crew()]
+		crews[b.crew()] = b.reg.Unavailable && (all || !seen)
+	}
+	return crews
+}

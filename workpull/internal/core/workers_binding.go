@@ -84,6 +84,9 @@ func (b *binding) grantDemand(m *Control) {
 // drain stops dispatch to the worker for good.
 func (b *binding) drain() { b.draining = true }
 
+// notePause takes the drain for a pause until the next registration says what it is. A short pause ends before that.
+func (b *binding) notePause() { b.reg.Unavailable = true }
+
 // start notes that the worker has started the jobs up to a sequence.
 func (b *binding) start(now time.Duration, upTo uint64) {
 	if upTo > b.started {
@@ -131,6 +134,9 @@ func (b *binding) countFailure() { b.failed++ }
 func (b *binding) runsConfirmedJob() bool {
 	return b.started > b.confirmed && b.started <= b.dispatched && b.job(b.started) == nil
 }
+
+// runsAdopted reports whether the first job began before this controller did.
+func (b *binding) runsAdopted() bool { return b.adopted != nil && b.confirmed == 0 }
 
 // takesJobs reports whether the worker may be given jobs, if it asks for any.
 func (b *binding) takesJobs() bool {
@@ -254,7 +260,7 @@ func (b *binding) describe(origin time.Time) WorkerSnapshot {
 	s := WorkerSnapshot{
 		Identity: b.reg.Identity, Endpoint: b.reg.Endpoint, Host: b.reg.Host, Pool: b.process.pool,
 		Demand: b.freeDemand(), InFlight: b.holds(), Since: origin.Add(b.since), Done: b.done,
-		Suspended: b.reach.suspended, Draining: b.draining, Retired: b.retired, Uncertain: b.reach.suspended || b.reach.doubted,
+		Suspended: b.reach.suspended, Draining: b.draining, Unavailable: b.reg.Unavailable, Retired: b.retired, Uncertain: b.reach.suspended || b.reach.doubted,
 		Failed: b.failed, Pauses: b.pod.pauses, Paused: b.pod.until != 0, Unready: b.unready,
 	}
 	if s.Paused {

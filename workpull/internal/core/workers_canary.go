@@ -15,21 +15,21 @@ const podsSearched = 8
 type canaries struct {
 	byName map[string]*canary.Comparison
 	roles  map[string]role // by the name of the pod
+	steers bool            // one of them is not final
 }
 
 // role is a pod's part in a comparison. At most one field is set.
 type role struct{ canaryIn, lastGoodIn *canary.Comparison }
 
 // compare replaces the comparisons, and returns their tallies.
-func (w *workers) compare(sets []canary.Set) []canary.Tally {
+func (w *workers) compare(now time.Duration, sets []canary.Set) []canary.Tally {
 	next := canaries{byName: map[string]*canary.Comparison{}, roles: map[string]role{}}
 	tallies := make([]canary.Tally, len(sets))
 	for i, set := range sets {
-		c := w.canaries.byName[set.Name]
-		if c == nil {
-			c = &canary.Comparison{}
-		}
-		c.Set, next.byName[set.Name], tallies[i] = set, c, c.Tally
+		c := cmp.Or(w.canaries.byName[set.Name], &canary.Comparison{})
+		c.Use(set)
+		next.byName[set.Name], tallies[i] = c, c.Tally(now)
+		next.steers = next.steers || !set.Final
 		for _, name := range set.Canaries {
 			next.roles[name] = role{canaryIn: c}
 		}
@@ -39,7 +39,7 @@ func (w *workers) compare(sets []canary.Set) []canary.Tally {
 	}
 	for name, c := range w.canaries.byName {
 		if next.byName[name] == nil {
-			c.Set = canary.Set{} // jobs may still point to it
+			c.Use(canary.Set{}) // jobs may still point to it
 		}
 	}
 	w.canaries = next
@@ -49,68 +49,69 @@ func (w *workers) compare(sets []canary.Set) []canary.Tally {
 	return tallies
 }
 
-// newlyReturned returns the comparisons whose last good template was started again, and has its first usable worker. It
-// returns each comparison once.
-func (w *workers) newlyReturned() (found map[*canary.Comparison]bool) {
-	usable := func(name string) bool { return w.pods[name] != nil && w.pods[name].usable > 0 }
+// newlyReturned returns the comparisons whose last good template was started again, and can take jobs since this moment.
+func (w *workers) newlyReturned(now time.Duration) (found map[*canary.Comparison]bool) {
 	for _, c := range w.canaries.byName {
-		if !c.Returned || c.Checking || !slices.ContainsFunc(c.LastGood, usable) {
+		if !c.Ready(now, slices.ContainsFunc(c.Canaries, w.takesJobs), slices.ContainsFunc(c.LastGood, w.takesJobs)) {
 			continue
 		}
 		if found == nil {
 			found = map[*canary.Comparison]bool{}
 		}
-		c.Checking, found[c] = true, true
+		found[c] = true
 	}
 	return found
 }
 
-// countConfirmed counts a job that a pod with this role has confirmed.
-func (r role) countConfirmed(now time.Duration, j *Job) {
-	if r.canaryIn != nil {
-		r.canaryIn.CanaryConfirmed(j.readRuns().canary)
-	} else if r.lastGoodIn != nil {
-		r.lastGoodIn.LastGoodConfirmed(now, j.readRuns().canary)
-	}
+// takesJobs reports whether a pod is healthy, or has a trial after a pause. A canary that was cold has no other way to show
+// that it works.
+func (w *workers) takesJobs(name string) bool {
+	o := w.pods[name]
+	return o != nil && (o.usable > 0 || o.trial && !o.paused() && len(o.bindings) > 0 && !o.bindings[0].retired)
 }
 
-// failsAlone reports whether a pod's template is in doubt, and the other template has yet to fail the job.
-func (r role) failsAlone(m *canary.Mark) bool {
-	return r.canaryIn != nil && !m.Cleared || r.lastGoodIn != nil && r.lastGoodIn.Returned && m.FailedIn() == nil
+// forComparison returns an idle worker at which a job gives more evidence than at b, or else b.
+func (w *workers) forComparison(now time.Duration, j *Job, b *binding, kind string, onlyAttempt bool) *binding {
+	mark := j.mark()
+	c := cmp.Or(mark.FailedIn(), b.pod.canaryIn, b.pod.lastGoodIn)
+	if c == nil {
+		return b
+	}
+	idle := w.idleAmong(c.Prefers(now, &mark, kind, onlyAttempt), j, b.crew())
+	if idle == nil || idle.pod.role == b.pod.role || !mark.IsWitness() && slices.Contains(w.podsThatFailed(j), idle.pod) {
+		return b
+	}
+	return idle
 }
 
-// countFailed counts a failed run. A job that the last good template has failed too says nothing about a canary.
-func (r role) countFailed(j *Job, f canary.Failure) {
-	if t := j.editRuns(); r.canaryIn != nil && !t.canary.Cleared {
-		f.Reason = brief(f.Reason)
-		r.canaryIn.CanaryFailed(&t.canary, f)
-	} else if r.lastGoodIn != nil {
-		r.lastGoodIn.LastGoodFailed(&t.canary)
-	}
-}
-
-// forComparison returns an idle worker at which a job gives more evidence than at b, or else b. A job that canaries
-// have failed goes to the last good template if it is stuck, or would leave the comparison. After the first such rescue, the
-// canaries get one more try, which tells a bad template from an outage that has ended. A job that they may no longer
-// fail without a charge is not used for that.
-func (w *workers) forComparison(j *Job, b *binding, lastAttempt bool) *binding {
-	var pods []string
-	switch good, c := b.pod.lastGoodIn, b.pod.canaryIn; {
-	case j.runs != nil:
-		if in, stuck := j.runs.canary.FailedIn(), j.runs.canary.StuckIn(); stuck != nil && stuck.AwaitsRelapse() && j.runs.sparedByCanaries < maxSparedByCanaries {
-			pods = stuck.Canaries
-		} else if in != nil && in != good && (in != c || stuck == c) {
-			pods = in.LastGood
-		}
-	case good != nil || c != nil:
-		pods = cmp.Or(good, c).ForNewJob(lastAttempt)
-	}
+// idleAmong returns an idle worker in one of the first pods, or nil. It prefers a pod that has not failed the job.
+func (w *workers) idleAmong(pods []string, j *Job, of *crew) (found *binding) {
 	for _, name := range pods[:min(len(pods), podsSearched)] {
-		if o := w.pods[name]; o != nil && o.role != b.pod.role && o.usable > 0 {
-			if idle := o.bindings[0].process.idle.head; idle != nil && idle.pod == o && idle.crew() == b.crew() {
-				return idle
+		if o := w.pods[name]; w.takesJobs(name) {
+			if idle := o.bindings[0].process.idle.head; idle != nil && idle.pod == o && idle.crew() == of {
+				if found = idle; !slices.Contains(w.podsThatFailed(j), o) {
+					break
+				}
 			}
 		}
 	}
-	return b
+	return found
+}
+
+// awaitedRole returns the role of the pods for which a witness waits, and their names. These are nil for any other job,
+// and after a minute.
+func awaitedRole(now time.Duration, j *Job) (role, []string) {
+	if t := j.runs; t != nil && (t.waitsSince == 0 || now-t.waitsSince < canary.LongestSpare) {
+		if c, canaries := t.canary.Awaits(); canaries {
+			return role{canaryIn: c}, c.Canaries
+		} else if c != nil {
+			return role{lastGoodIn: c}, c.LastGood
+		}
+	}
+	return role{}, nil
+}
+
+func awaitsRole(now time.Duration, j *Job) bool {
+	_, pods := awaitedRole(now, j)
+	return pods != nil
 }

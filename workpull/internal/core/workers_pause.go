@@ -57,6 +57,18 @@ func (w *workers) failedAt(now time.Duration, o *pod, j *Job) {
 	if o.evidence < longStreak || j.token <= o.afterToken || elsewhere {
 		return
 	}
+	w.pause(now, o)
+}
+
+// pauseKiller pauses a canary at which job after job dies. No other pod can confirm these jobs, so they are no evidence.
+func (w *workers) pauseKiller(now time.Duration, o *pod, j *Job) {
+	if o.pauses == 0 || j.token > o.afterToken {
+		o.streak, o.failed = max(o.streak, 1), now
+		w.pause(now, o)
+	}
+}
+
+func (w *workers) pause(now time.Duration, o *pod) {
 	o.afterToken, o.until = w.lastToken, now+min(lastPause, firstPause<<min(o.pauses, 16))
 	o.pauses++
 	w.indexPod(o)

@@ -96,7 +96,7 @@ func (w *workers) renew(now time.Duration, b *binding, r *Registration) bool {
 	if r.Nonce > b.reg.Nonce { // a duplicate registration may have overtaken the worker's request
 		b.transit.registered()
 	}
-	b.reg.Nonce, b.reg.RunningID = r.Nonce, r.RunningID
+	b.reg.Nonce, b.reg.RunningID, b.reg.Unavailable = r.Nonce, r.RunningID, r.Unavailable
 	if r.Pool != "" {
 		w.setPool(b.process, r.Pool)
 	}

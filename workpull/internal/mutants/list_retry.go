@@ -32,7 +32,7 @@ var retryMutants = []mutant{
 	{"pauses", "a job that fails everywhere pauses a pod", "elsewhere {", "elsewhere && false {"},
 	{"pauses", "pauses do not grow", "firstPause<<min(o.pauses, 16))", "firstPause)"},
 	{"pauses", "a pause never ends", "w.expirePause(now, b.pod)", ""},
-	{"pauses", "the evidence waits behind the backlog", "|| !t.snoozed && !t.spared && (j.charged() == 1 || t.canary.Pending()) {", "|| t == nil {"},
+	{"pauses", "the evidence waits behind the backlog", "|| !t.snoozed && (!t.spared && j.charged() == 1 || t.canary.IsWitness()) {", "|| t == nil {"},
 
 	{"harm", "a job without an answer is charged", "x.Unanswered && b.sharedProcess(j)", "false"},
 	{"harm", "a job without an answer is never charged", " && b.sharedProcess(j)", ""},

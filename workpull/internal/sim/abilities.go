@@ -39,6 +39,8 @@ type Abilities struct {
 	Rate                     core.RateLimit
 	// Counts is set if the queue stores the starts that count against the rate limit.
 	Counts bool
+	// Waits also stores since when jobs have waited. No seed draws it, because its writes would change the known histories.
+	Waits bool
 }
 
 // abilitiesFor are those that belong to a seed. Each is there or not whatever

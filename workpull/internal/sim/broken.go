@@ -82,7 +82,7 @@ func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	switch {
 	case other < 0, j.last.binding != nil && elsewhere(j.last.binding.process), elsewhere(j.announcedBy):
 	case slices.ContainsFunc(j.runs, func(r runStart) bool { return r.at > last.At && elsewhere(r.process) }):
-	case w.testsCanaries(name, d):
+	case w.isWitness(d.ID):
 	case !j.options.Deadline.IsZero() && j.pastDeadline(2*w.now-last.At):
 	case int(d.Attempt) == w.attemptsOf(d.ID) && w.mayMissDeadline(j):
 	case int(d.Attempt) == w.attemptsOf(d.ID) && w.failedTwice(name, job.Failures):
@@ -111,6 +111,9 @@ func (w *World) failedTwice(pod string, failures []core.Failure) bool {
 
 // doneElsewhere counts the unfinished runs at a pod whose jobs are done.
 func (w *World) doneElsewhere(pod string) (done int) {
+	if w.pods[pod] == nil { // a canary can be paused before its first run
+		return 0
+	}
 	for n, runs := range w.pods[pod].failed {
 		if w.jobs[n].everFinished {
 			done += runs
@@ -127,7 +130,7 @@ func (w *World) judgePauses(s *core.Snapshot) {
 			continue
 		}
 		w.Seen[PausedWorkers]++
-		if done := w.doneElsewhere(podName(o.Identity)); done < evidence || o.Demand > 0 {
+		if done := w.doneElsewhere(podName(o.Identity)); done < evidence && !w.pausedForDeaths(podName(o.Identity)) || o.Demand > 0 {
 			w.fail("a pod is paused for what others confirm", "%s is paused and asks for %d jobs; %d that it failed are done", o.Identity, o.Demand, done)
 		}
 	}

@@ -94,36 +94,27 @@ func (w *World) compare() {
 		}
 	}
 	w.outage.canaries, w.outage.lastGood = set.Canaries, set.LastGood
-	if t := w.tally(); t.Recovered+t.Cleared+t.RescuedStuck > t.Stuck || max(t.Stuck+t.Died, t.Rescued, t.Relapses) > t.Failed {
+	t := w.core.Compare(w.now, []canary.Set{{Name: "release", Canaries: set.Canaries, LastGood: set.LastGood, Against: "old", Returned: w.opt.Returned}})[0]
+	if uint64(t.Jobs) > max(t.Failed, 1) || t.Stage == canary.Bad && len(set.LastGood) == 0 {
 		w.fail("a tally counts what has happened", "it is %+v", t)
 	}
 }
 
-// tally tells the producer the pods that compare has named last, and returns its counts.
-func (w *World) tally() canary.Tally {
-	return w.core.Compare([]canary.Set{{Name: "release", Canaries: w.outage.canaries, LastGood: w.outage.lastGood, Returned: w.opt.Returned}})[0]
-}
-
-// testsCanaries reports whether a dispatch is the try that canaries get after the first rescue of a stuck job. The job must be
-// stuck too, which takes three runs at canaries or a last attempt there, and its failure must still be spared.
-func (w *World) testsCanaries(pod string, d *core.Delivery) bool {
-	if !slices.Contains(w.outage.canaries, pod) || w.outage.lastAttempts[d.ID].atCanaries >= canarySpares {
-		return false
-	}
-	runs, last := 0, false
-	for _, b := range w.bindings {
-		if b == nil || b == refused || !w.isCanary(b.process) {
-			continue
-		}
-		for _, en := range b.entries {
-			if en.job == jobNumber(d.ID) {
-				runs, last = runs+1, last || int(en.attempt) == w.attemptsOf(d.ID)
+// pausedForDeaths reports whether a pod is a canary, and enough jobs that cannot run again have failed at canaries.
+func (w *World) pausedForDeaths(pod string) bool {
+	failed := 0
+	for _, name := range w.outage.canaries {
+		if books := w.pods[name]; books != nil {
+			for _, runs := range books.failed {
+				failed += runs
 			}
 		}
 	}
-	t := w.tally()
-	return (runs >= 3 || last) && t.RescuedStuck > 0 && t.Relapses+t.Recovered == 0
+	return slices.Contains(w.outage.canaries, pod) && failed >= evidence && w.Seen[DeadLetters] >= evidence
 }
+
+// isWitness reports whether a job may run at the pod of its last failure, because the comparison needs a run at its template.
+func (w *World) isWitness(id string) bool { return w.opt.Compares && w.core.Job(id).IsWitness() }
 
 // spared reports whether the producer says that it has not charged the failure of an attempt. judgeFailure asks for the cause.
 func (w *World) spared(attempt uint32, s *core.Explanation) bool {
@@ -153,7 +144,10 @@ func (w *World) judgeFailure(j *job, attempt uint32, s *core.Explanation, late b
 	case atCanary, atReturned:
 		w.Seen[SparedAtCanary]++
 		runs.atCanaries++
-	case last && w.opt.Keeps && w.epoch > 1 && o.canaries == nil && runs.unnamed < 4: // a new producer knows no canaries yet
+	case slices.Contains(o.canaries, pod) && w.attemptsOf(j.id) != 1, slices.Contains(o.lastGood, pod) && w.met(j, true): // a witness
+		w.Seen[SparedWitness]++
+		runs.atCanaries++
+	case w.opt.Keeps && w.epoch > 1 && o.canaries == nil && runs.unnamed < 6: // a new producer knows no canaries yet
 		runs.unnamed++
 	default:
 		w.fail("a spared failure has a cause", "%s is %+v", j.id, *s)

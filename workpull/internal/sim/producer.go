@@ -160,7 +160,7 @@ func (w *World) startProducer() error {
 		p.History = core.NewHistory(0, w.opt.Known)
 	}
 	w.core, w.session, w.address = p, 1<<40, "controller0"
-	p.Jitter, p.OneCommit, p.Budget = true, w.opt.OneCommit, w.budget()
+	p.Jitter, p.OneCommit, p.StoresWaits, p.Budget = true, w.opt.OneCommit, w.opt.Waits, w.budget()
 	if p.PagesFailures = w.opt.PagesFailures; w.opt.HasLanes {
 		p.Classify = w.classify
 	}

@@ -109,6 +109,7 @@ const (
 	Classified
 	Withheld
 	SparedAtCanary
+	SparedWitness
 	sights
 )
 
@@ -168,5 +169,5 @@ var sightTable = [sights]struct {
 	ProgressShown: {"progress shown", 4_000}, AdoptedProgressShown: {"progress of an adopted job shown", 150},
 
 	LaneChanges: {"lanes changed", 300}, LaneTurns: {"turn of another lane", 50}, FullLanes: {"lane at its limit", 1_000}, Classified: {"kind read from a payload", 500},
-	Withheld: {"withheld at a tick", 1_000}, SparedAtCanary: {"spared at a canary", 100},
+	Withheld: {"withheld at a tick", 1_000}, SparedAtCanary: {"spared at a canary", 100}, SparedWitness: {"witness spared", 100},
 }

@@ -105,6 +105,29 @@ func TestSeedsWithOutagesThatFoundFaults(t *testing.T) {
 	}
 }
 
+func TestSeedsWithStoredWaits(t *testing.T) {
+	stored := 0
+	seeds := []uint64{1145} // in which a canary is paused that has run no job
+	for s := range uint64(40) {
+		seeds = append(seeds, s+1)
+	}
+	for _, s := range seeds {
+		opt := OptionsFor(s)
+		if opt.Waits = true; !opt.Counts {
+			continue
+		}
+		w, err := Run(opt)
+		if err != nil {
+			t.Errorf("seed %d: %v", s, err)
+		} else if opt.Rate.Jobs+opt.LaneRate.Jobs == 0 {
+			stored += w.Seen[SavedStarts]
+		}
+	}
+	if stored == 0 {
+		t.Error("no waits were stored")
+	}
+}
+
 // least is how often something has to happen in so many seeds, when the floor is for all. A
 // few seeds scatter: in those half as often will do.
 func least(floor, seeds int) int {

@@ -176,7 +176,9 @@ type Register struct {
 	// The job that occupies the worker, so that it can be canceled.
 	RunningId string `protobuf:"bytes,13,opt,name=running_id,json=runningId,proto3" json:"running_id,omitempty"`
 	// Always true. Without it, a producer of the last release assumes that the worker ignores time-outs.
-	Timeouts      bool `protobuf:"varint,14,opt,name=timeouts,proto3" json:"timeouts,omitempty"`
+	Timeouts bool `protobuf:"varint,14,opt,name=timeouts,proto3" json:"timeouts,omitempty"`
+	// The drain is a pause, after which the worker takes jobs again.
+	Unavailable   bool `protobuf:"varint,15,opt,name=unavailable,proto3" json:"unavailable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -305,6 +307,13 @@ func (x *Register) GetRunningId() string {
 func (x *Register) GetTimeouts() bool {
 	if x != nil {
 		return x.Timeouts
+	}
+	return false
+}
+
+func (x *Register) GetUnavailable() bool {
+	if x != nil {
+		return x.Unavailable
 	}
 	return false
 }
@@ -1670,7 +1679,7 @@ var File_workpull_internal_wire_wire_proto protoreflect.FileDescriptor
 
 const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\n" +
-	"!workpull/internal/wire/wire.proto\x12\x10workpull.wire.v1\"\x94\x03\n" +
+	"!workpull/internal/wire/wire.proto\x12\x10workpull.wire.v1\"\xb6\x03\n" +
 	"\bRegister\x12\x1a\n" +
 	"\bproducer\x18\x01 \x01(\tR\bproducer\x12\x1a\n" +
 	"\bendpoint\x18\x02 \x01(\tR\bendpoint\x12\x1a\n" +
@@ -1688,7 +1697,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x04done\x18\f \x01(\x04R\x04done\x12\x1d\n" +
 	"\n" +
 	"running_id\x18\r \x01(\tR\trunningId\x12\x1a\n" +
-	"\btimeouts\x18\x0e \x01(\bR\btimeouts\"\xae\x01\n" +
+	"\btimeouts\x18\x0e \x01(\bR\btimeouts\x12 \n" +
+	"\vunavailable\x18\x0f \x01(\bR\vunavailable\"\xae\x01\n" +
 	"\x04Held\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x14\n" +

@@ -10,7 +10,8 @@ import { byKind, Client, Dead, serve } from "workpull";
 function print(spans, done) {
   for (const span of spans) {
     const { traceId, spanId } = span.spanContext();
-    console.log("span", traceId, spanId, span.parentSpanContext?.spanId ?? "0", span.status.code, span.name);
+    const outcome = [span.status.code, span.attributes["messaging.operation.name"], span.attributes["error.type"]].join("/");
+    console.log("span", traceId, spanId, span.parentSpanContext?.spanId ?? "0", outcome, span.name);
   }
   done({ code: 0 });
 }

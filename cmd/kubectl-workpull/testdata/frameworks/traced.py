@@ -15,7 +15,9 @@ import workpull
 
 def describe(span):
     parent = span.parent.span_id if span.parent else 0
-    return f"span {span.context.trace_id:032x} {span.context.span_id:016x} {parent:016x} {span.status.status_code.value} {span.name}\n"
+    attribute = span.attributes.get
+    outcome = f"{span.status.status_code.value}/{attribute('messaging.operation.name', '')}/{attribute('error.type', '')}"
+    return f"span {span.context.trace_id:032x} {span.context.span_id:016x} {parent:016x} {outcome} {span.name}\n"
 
 
 def work(job):

@@ -123,7 +123,7 @@ func present(raw []byte) bool { return raw != nil && string(raw) != "null" }
 // idOf returns a line's id, which may be a string or an integer. It refuses null, which would turn deduplication off. A
 // null id usually comes from a misspelled field name in the source data.
 func idOf(raw []byte) (id string, refused *reply) {
-	wanted := fmt.Sprintf(`a string of at most %d printable characters or an integer, such as "id":"mail-7"`, maxIDLength)
+	wanted := fmt.Sprintf(`a string of at most %d printable characters without outer spaces, or an integer, such as "id":"mail-7"`, maxIDLength)
 	switch {
 	case raw[0] == '"':
 		if id, refused = stringOf(`"id"`, raw); refused != nil {

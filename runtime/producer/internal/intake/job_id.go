@@ -110,10 +110,10 @@ func wantedID(err error) string {
 	if errors.Is(err, errIDEncoding) {
 		return "the id as percent-encoded UTF-8 in the query, such as ?id=m%C3%BCller-7"
 	}
-	return fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader)
+	return fmt.Sprintf("one id of at most %d printable characters without outer spaces, in the %s header or the id query parameter", maxIDLength, IDHeader)
 }
 
-// checkID refuses an invalid id. The only characters that it refuses are control characters, because HTTP headers and
+// checkID refuses an invalid id for a new job. It refuses control characters and outer spaces, because HTTP headers and
 // environment variables cannot carry all of them to a handler. All other characters are allowed, because real names
 // contain invisible characters, and characters that Go's Unicode tables lack.
 func checkID(id string) error {
@@ -127,6 +127,8 @@ func checkID(id string) error {
 	case control >= 0:
 		r, _ := utf8.DecodeRuneInString(id[control:])
 		return fmt.Errorf("character %d of the id is the control character %U (%[2]q)", utf8.RuneCountInString(id[:control])+1, r)
+	case id[0] == ' ' || id[len(id)-1] == ' ':
+		return fmt.Errorf("the id %.64q begins or ends with a space, which would not reach the handler", id)
 	case strings.HasPrefix(id, workpull.ReservedIDPrefix):
 		return fmt.Errorf("ids that begin with %q are reserved", workpull.ReservedIDPrefix)
 	}

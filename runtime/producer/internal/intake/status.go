@@ -30,11 +30,11 @@ func (h *statusHandler) status(w http.ResponseWriter, r *http.Request) {
 	status.Lanes, status.Workers = []job.LaneStatus{}, []job.WorkerStatus{}
 	snapshot, err := h.jobs.Inspect(r.Context())
 	if err != nil {
-		status.Accepting = h.jobs.Availability.ReasonOr("no: " + err.Error())
+		status.Accepting = h.jobs.Availability.DetailOr("no: " + err.Error())
 		answer(w, http.StatusServiceUnavailable, status)
 		return
 	}
-	status.Accepting = h.jobs.Availability.ReasonOr("yes")
+	status.Accepting = h.jobs.Availability.DetailOr("yes")
 	fillStatus(&status, snapshot, h.pods.Connected())
 	if reason := h.templateReason.Load(); reason != nil {
 		status.TemplateReason = *reason
@@ -62,16 +62,17 @@ func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked+from.Dependent, from.FullGroups, from.GroupConcurrency
 	s.RateLimit, s.Dependent, s.Periodic, s.FailingPeriodic = rateLimitOf(&from), from.Dependent, from.Periodic, from.FailingPeriodic
 	s.FailingJobs, s.FailingSeconds, s.FailingReason = from.FailingJobs, from.FailingFor.Seconds(), from.FailingReason
-	s.BreakerTripped, s.BreakerOpen, s.ShortOfMemory = from.BreakerTripped, from.BreakerOpen, from.Overdrawn
+	s.BreakerTripped, s.BreakerOpen, s.ShortOfMemory, s.Stuck = from.BreakerTripped, from.BreakerOpen, from.Overdrawn, from.Stuck
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
 	s.Running, s.Snoozed, s.Canceled, s.OldestSeconds = from.Running, from.Snoozed, from.Canceled, from.UnstartedAge.Seconds()
+	s.OlderThanStart = from.OlderThanStart
 	for i := range from.Lanes {
 		s.Lanes = append(s.Lanes, laneStatus(&from.Lanes[i]))
 	}
 	for _, w := range from.Workers {
 		worker := job.WorkerStatus{
 			Identity: w.Identity, Pod: podOf(w.Identity, pods), Pool: w.Pool, Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,
-			Since: w.Since.UTC(), Suspended: w.Suspended, Draining: w.Draining, Retired: w.Retired, Paused: w.Paused,
+			Since: w.Since.UTC(), Suspended: w.Suspended, Draining: w.Draining, Unavailable: w.Unavailable, Retired: w.Retired, Paused: w.Paused,
 		}
 		if w.Running { // otherwise RunningID names a buffered job
 			worker.Running, worker.Attempt, worker.Started = w.RunningID, w.RunningAttempt, w.RunningSince.UTC()
@@ -88,9 +89,9 @@ func rateLimitOf(s *workpull.Snapshot) job.RateLimitStatus {
 func laneStatus(l *workpull.LaneSnapshot) job.LaneStatus {
 	return job.LaneStatus{
 		Name: l.Name, Counts: job.Counts{Scheduled: l.Scheduled, Waiting: l.Waiting + l.Dependent + l.Buffered, Running: l.Running, Delayed: l.Delayed, Dead: l.Dead},
-		Pools: l.Pools, NoPool: l.NoPool, Paused: l.Paused, Concurrency: l.Concurrency, Blocked: l.Blocked + l.Dependent, RateLimit: rateLimitOf(&l.Producer),
+		Pools: l.Pools, NoPool: l.NoPool, Paused: l.Paused, Full: l.Full, Concurrency: l.Concurrency, Blocked: l.Blocked + l.Dependent, RateLimit: rateLimitOf(&l.Producer),
 		OldestSeconds: l.UnstartedAge.Seconds(), FailingJobs: l.FailingJobs, FailingSeconds: l.FailingFor.Seconds(), FailingReason: l.FailingReason,
 		BreakerTripped: l.BreakerTripped, BreakerOpen: l.BreakerOpen, Accepted: l.Accepted, Confirmed: l.Confirmed, Rejected: l.Rejected,
-		Dependent: l.Dependent, Resting: l.Resting, MaxAttempts: l.MaxAttempts, JobTimeout: job.Duration(l.JobTimeout), Kinds: append([]job.KindStatus{}, l.Kinds...),
+		OlderThanStart: l.OlderThanStart, Dependent: l.Dependent, Resting: l.Resting, MaxAttempts: l.MaxAttempts, JobTimeout: job.Duration(l.JobTimeout), Kinds: append([]job.KindStatus{}, l.Kinds...),
 	}
 }

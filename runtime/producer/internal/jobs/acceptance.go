@@ -31,6 +31,8 @@ type Job struct {
 	Options job.Options
 	// Child is true if a handler has submitted the job.
 	Child bool
+
+	defaultGroup string // the group that a source's message has without an option
 }
 
 // Receipt says that a job is accepted. With a durable queue, the job is stored.

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 )
 
-// These errors say why a producer accepts no jobs. Clients see their texts, so the details go only to the log.
+// These errors say why a producer accepts no jobs. Every client sees their texts, so they have no details.
 var (
 	ErrStarting         = errors.New("the producer is starting")
 	ErrStopping         = errors.New("the producer is stopping")
@@ -78,6 +78,14 @@ func (a *Availability) ReasonOr(otherwise string) string {
 		return reason.Error()
 	}
 	return otherwise
+}
+
+// DetailOr is ReasonOr for the status. It adds the error of a queue that is unavailable.
+func (a *Availability) DetailOr(otherwise string) string {
+	if failure := a.health.Err(); failure != nil && errors.Is(a.Reason(), ErrQueueUnavailable) {
+		return failure.Error()
+	}
+	return a.ReasonOr(otherwise)
 }
 
 // Check returns the refusal that a new job would get now, or nil.

@@ -76,7 +76,7 @@ func (a *acceptor) answerDuplicate(ctx context.Context, t *ticket, batch *batchS
 	if !a.verifier.verified(ctx, t.Arrived) {
 		return Receipt{}, undecided(id, fmt.Sprintf("job %q may not be stored: %s", id, a.availability.ReasonOr(unverified)))
 	}
-	refusal := checkSameWork(id, duplicate, t.submitted.Options)
+	refusal := checkSameWork(id, duplicate, &t.submitted.Job)
 	if refusal == nil && !mayBeReplaced(t.original) && !isOfFanOut(&t.submitted.Job) {
 		refusal = checkRunnable(t.original)
 	}
@@ -89,14 +89,16 @@ func (a *acceptor) answerDuplicate(ctx context.Context, t *ticket, batch *batchS
 
 // checkSameWork refuses a submission unless it is shown to repeat the earlier job with its id. The refusal does not
 // show that job, whose outcome the client could take for its own.
-func checkSameWork(id string, d *Duplicate, submitted job.Options) *Error {
+func checkSameWork(id string, d *Duplicate, j *Job) *Error {
+	submitted := &j.Options
 	owner, wanted := "", "a new id for new work"
 	switch {
 	case d.SameBody == nil:
 		owner, wanted = "a finished job that cannot be compared, because the queue has no digest of it", "a new id, unless this work has run already"
 	case !*d.SameBody:
 		owner, wanted = "a job with another body or kind", wanted+", or exactly the first body and kind to repeat a submission"
-	case d.options.Group != submitted.Group:
+	case cmp.Or(d.options.Group, j.defaultGroup) != cmp.Or(submitted.Group, j.defaultGroup):
+		// A stored job may lack its message's default group. The redelivery is still the same work.
 		owner = "a job of another group"
 	case d.options.UniqueKey != submitted.UniqueKey || d.options.Tag != submitted.Tag || d.options.After != submitted.After:
 		owner = "a job with another uniqueKey, tag or after"

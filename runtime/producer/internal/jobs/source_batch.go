@@ -72,6 +72,7 @@ func (s *SourceBatch) Add(_ context.Context, r Request, size int, read func() (J
 		j.Payload.Header = map[string]string{}
 	}
 	j.Payload.Header[sourceHeader], j.Options.Source = s.name, s.source
+	j.defaultGroup = j.Payload.Header[joboption.SQSGroupHeader]
 	m := &message{request: r, job: j, size: size}
 	if r.ID != "" {
 		m.scoped = scopedID(r.ID, s.source)
