@@ -22,6 +22,7 @@ type given struct {
 	// toldIn is the session in which the worker last told its outcome, heardIn the
 	// one whose controller heard that.
 	toldIn, heardIn uint64
+	unreceived      bool // no controller has received what the worker last told
 }
 
 // noteGiven notes what a worker was given, where it can be told from others after

@@ -19,7 +19,7 @@ func (w *World) noteTold(v *process, o *core.Outcome) {
 	if g == nil || slices.Contains(g.earlierEnds, o.Ended) {
 		return
 	}
-	g.toldIn = w.session
+	g.toldIn, g.unreceived = w.session, true
 	x, want := o.Declined, g.outcome.exception(jobNumber(o.ID), 0)
 	if g.void || o.Ended != g.endedAt || (x != nil) != g.outcome.declined() || x != nil && (x.Kind != want.Kind || x.After != want.After) {
 		w.fail("a worker tells its handler's answer", "%s: %s at %s, and its worker tells %+v at %s", o.ID, g.outcome, g.endedAt, x, o.Ended)
@@ -52,23 +52,28 @@ func (w *World) judgeDone(j *job, d *core.Delivery) {
 			w.fail("what was done is not given out again", "%s is given out and %s told that it did it", j.id, name)
 		case v.takenAt-g.endedAt > core.CommitTime: // the worker may have taken it for stored
 		case g.outcome.declined() && j.verdicts.changed > j.dispatches[j.dispatchOf(0, g.epoch, g.token)].changed: // it is stored, or a later change is
-		case g.outcome.declined() && !w.opt.Keeps && w.endsAfter(g) >= core.Outcomes(w.opt.Window): // such a queue stores no failure
+		case g.outcome.declined() && !w.opt.Keeps && w.displaced(j, g): // such a queue stores no failure
+		case g.unreceived && w.displaced(j, g): // a controller cannot withhold jobs for an outcome that it does not know of
 		case v.alive && v.takenIn == w.session && v.misledAt < g.endedAt && v.takenAt > g.endedAt && v.takenAt+onItsWay < w.now && g.toldIn != w.session:
 			w.fail("a worker tells what it did", "%s is given out, it is %s at %s, which was bound %s ago", j.id, g.outcome, name, w.now-v.takenAt)
 		}
 	}
 }
 
-// endsAfter counts the runs that a process has ended since one of them.
-func (w *World) endsAfter(g *given) (ends int) {
+// displaced reports whether a process has ended so many runs since one of them, or returned so large results, that it
+// need not remember that one.
+func (w *World) displaced(j *job, g *given) bool {
+	ends, bytes := 0, 0
 	for i := range w.jobs {
 		for _, other := range w.jobs[i].given {
 			for _, at := range append([]time.Duration{other.endedAt}, other.earlierEnds...) {
 				if other.process == g.process && at > g.endedAt {
-					ends++
+					if ends++; other.done {
+						bytes += w.resultMemory(w.jobs[i].id)
+					}
 				}
 			}
 		}
 	}
-	return ends
+	return ends >= core.Outcomes(w.opt.Window) || g.outcome == finished && w.resultMemory(j.id) > 0 && bytes > rememberedResults
 }

@@ -81,6 +81,9 @@ func (w *World) expectDecline(j *job, dispatch int, x core.Exception, ended time
 func (w *World) receiveLate(m *message) {
 	o := *m.outcome
 	o.Ended += w.now - m.sentAt
+	if g := w.givenTo(m.to, &w.jobs[jobNumber(o.ID)], o.Epoch, o.Token); g != nil {
+		g.unreceived = false
+	}
 	if o.Declined == nil {
 		w.core.Late(w.now, m.from, &o)
 		w.noteCanceledEnds()

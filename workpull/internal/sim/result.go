@@ -14,6 +14,8 @@ const (
 	boundedResults = "results on the wire are bounded"
 
 	resultLimit = 512 << 10
+	// A worker may forget a result once the later ones have more than rememberedResults bytes, with resultOverhead for each.
+	rememberedResults, resultOverhead = 1 << 20, 64
 )
 
 // resultBytes is shared by all results, which differ in their content types.
@@ -34,6 +36,18 @@ func resultOf(id string) *core.Result {
 		return nil
 	}
 	return &core.Result{Result: described.Result{Body: resultBytes[:size], ContentType: id}}
+}
+
+// resultMemory returns the bytes that a job's result takes at its worker.
+func (w *World) resultMemory(id string) int {
+	switch r := resultOf(id); {
+	case r == nil || !w.opt.Results:
+		return 0
+	case len(r.Body) > resultLimit:
+		return resultOverhead
+	default:
+		return resultOverhead + len(r.Body) + len(r.ContentType)
+	}
 }
 
 // judgeResult checks the result with which a job ends.

@@ -96,7 +96,7 @@ func TestSeedsWithLanesThatFoundFaults(t *testing.T) {
 
 // These have broken an invariant during an outage or another incident, which TestSeedsThatFoundFaults would leave out.
 func TestSeedsWithOutagesThatFoundFaults(t *testing.T) {
-	for _, s := range []uint64{100088, 102205, 107260, 113449, 118932, 136878, 7310512, 7320759, 7333907, 7339860, 7340291} {
+	for _, s := range []uint64{100088, 102205, 106331, 107260, 113449, 118932, 136878, 7310512, 7320759, 7333907, 7339860, 7340291} {
 		opt := OptionsFor(s)
 		opt.Lanes = Lanes{}
 		if _, err := Run(opt); err != nil {
