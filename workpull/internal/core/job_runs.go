@@ -32,7 +32,7 @@ type runHistory struct {
 	setAside      bool          // it is in a line of retries, if it is waiting
 	awaitsResend  bool          // it is dispatched, and waits to be sent again
 	spared        bool          // its latest failure was not charged
-	failedBefore  bool          // its kind has counted it among the failing jobs
+	failedIn      uint32        // the latest series of its kind that has counted it, or 0
 	outage        outageMark
 	canary        canary.Mark
 	countedBytes  int // its share of the memoryEstimate

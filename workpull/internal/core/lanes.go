@@ -47,6 +47,8 @@ type lane struct {
 	unbuffered     int           // dispatches that are left until workers buffer its jobs again
 
 	confirmedAt time.Duration // of its last success
+	// expiredBelowLimits leaves out the jobs that waited for the limit of the lane or of a group.
+	expired, expiredBelowLimits lastExpiry
 
 	harm
 	laneTurn

@@ -11,7 +11,7 @@ import (
 )
 
 // describe returns the state of each lane. It costs time in proportion to the workers, the lanes and the kinds.
-func (ls *lanes) describe(now time.Duration, clock wallClock, w *workers) []report.Lane {
+func (ls *lanes) describe(now time.Duration, clock wallClock, w *workers, awaited awaitedFunc) []report.Lane {
 	all := make([]report.Lane, len(ls.all))
 	of := make(map[*lane]*report.Lane, len(all))
 	for i, l := range ls.all {
@@ -48,7 +48,7 @@ func (ls *lanes) describe(now time.Duration, clock wallClock, w *workers) []repo
 			s.Limit(l.slots())
 		}
 	}
-	ls.findStuck(now, w, of)
+	ls.findStuck(now, w, awaited, of)
 	return all
 }
 

@@ -1,6 +1,9 @@
 package core
 
-import "time"
+import (
+	"math"
+	"time"
+)
 
 const (
 	// A kind only fails if bad jobs at its usual rate would make such a series less than once in byChance times.
@@ -15,34 +18,38 @@ const (
 // a success of any kind ends its streak.
 type kindFailures struct {
 	series
-	recoveries, successes uint64 // a recovery is a success that has ended a series
+	recoveries, successes uint64 // a recovery is a success that has ended a series with fresh jobs
 }
 
 // series has the failures of a kind since its last success.
 type series struct {
-	jobs          int // different jobs that had not failed before the series
+	jobs, fresh   int // different jobs, and those of them that had not failed before the series
 	began, failed time.Duration
 	longest       time.Duration // of the failed runs
 	reason        string
 	quiet         bool // the kind has stopped coming
 }
 
-// countFailure notes a failed run. A job that has failed while others succeeded is a bad job, and begins no series.
+// countFailure notes a failed run. A job that has failed while others succeeded is probably a bad job. So unless there
+// are many of those, the time of a series counts from its first fresh job.
 func (f *kindFailures) countFailure(now time.Duration, run failedRun) {
-	if t := run.job.editRuns(); !t.failedBefore {
-		if t.failedBefore, f.jobs = true, f.jobs+1; f.jobs == 1 {
-			f.began = now
+	if t, number := run.job.editRuns(), uint32(f.successes%math.MaxUint32)+1; t.failedIn != number {
+		fresh := t.failedIn == 0
+		if f.jobs == 0 || fresh && f.fresh == 0 && f.jobs < manyBad {
+			f.began, f.longest = now, 0
+		}
+		if t.failedIn, f.jobs = number, f.jobs+1; fresh {
+			f.fresh++
 		}
 	}
-	if f.jobs > 0 {
-		f.failed, f.longest, f.reason, f.quiet = now, max(f.longest, run.took), brief(run.reason), false
-	}
+	f.failed, f.longest, f.reason, f.quiet = now, max(f.longest, run.took), brief(run.reason), false
 }
 
 func (f *kindFailures) countSuccess() {
-	if f.successes++; f.jobs > 0 {
-		f.recoveries, f.series = f.recoveries+1, series{}
+	if f.fresh > 0 {
+		f.recoveries++
 	}
+	f.successes, f.series = f.successes+1, series{}
 }
 
 // tick notices that a kind has stopped coming. Its series goes on with the next failure, however late that is.
@@ -68,14 +75,30 @@ func (f *kindFailures) outlastedBy(age time.Duration) bool {
 	return age > promisingAfter+f.longest+f.longest/2
 }
 
-// onlyFails reports whether the series is worth a report. The argument promising is the age of the youngest run that
-// has outlasted the failed ones, or 0. A run from before the series says little about the jobs that start now.
-func (f *kindFailures) onlyFails(now, promising time.Duration) bool {
+// promisingRuns counts the running jobs of a kind that have outlasted the failed ones.
+type promisingRuns struct {
+	all    int
+	recent int // those that were not promising yet when the series began
+}
+
+// countRunning adds a running job to the promising ones, if it is one.
+func (f *kindFailures) countRunning(now, started time.Duration, p *promisingRuns) {
+	if f.outlastedBy(now - started) {
+		if p.all++; !f.outlastedBy(f.began - started) {
+			p.recent++
+		}
+	}
+}
+
+// onlyFails reports whether the series is worth a report. A promising run may be an honest job of hours or a hang, so
+// many failed jobs must outnumber such runs. An older run says little about the jobs that start now, and counts only
+// against jobs that fail again.
+func (f *kindFailures) onlyFails(now time.Duration, promising promisingRuns) bool {
 	switch {
 	case f.jobs < 2 || f.quiet || now-f.began < FailingAfter:
 		return false
-	case promising == 0:
-		return f.jobs >= f.needed()
+	case promising.all == 0 && f.fresh >= f.needed():
+		return true
 	}
-	return now-promising < f.began && f.jobs >= manyBad
+	return f.fresh >= max(manyBad, promising.recent+1) || f.jobs >= max(manyBad, promising.all+1)
 }

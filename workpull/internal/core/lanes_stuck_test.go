@@ -288,3 +288,182 @@ func TestAHandlerThatIsUnavailableAtAllWorkersIsReported(t *testing.T) {
 	w.play(10 * time.Second)
 	require.False(t, w.p.Snapshot(w.now).Workers[0].Unavailable, "it shuts down")
 }
+
+// firstHangs is for a warmRig whose next job never ends.
+func firstHangs(n int) time.Duration {
+	if n == 20 {
+		return forever
+	}
+	return 2 * time.Second
+}
+
+// wallIn returns the time of day after a while.
+func (w *rig) wallIn(d time.Duration) time.Time { return w.p.clock.wall(w.now + d).time() }
+
+func TestAHangIsReportedIfAJobDependsOnIt(t *testing.T) {
+	const day = 24 * time.Hour
+	type options struct {
+		key, tag, after string
+		runIn, expires  time.Duration
+	}
+	for name, c := range map[string]struct {
+		jobs     []options // the first one hangs
+		reported bool
+	}{
+		"a join":                         {[]options{{tag: "a"}, {tag: "a"}, {after: "a"}}, true},
+		"a join that expires":            {[]options{{tag: "a"}, {after: "a", expires: 25 * time.Second}}, true},
+		"the same key":                   {[]options{{key: "k"}, {key: "k"}, {key: "k"}}, true},
+		"the same key, and it expires":   {[]options{{key: "k"}, {key: "k", expires: 25 * time.Second}}, true},
+		"no dependent":                   {[]options{{key: "k", tag: "a"}, {key: "l", tag: "a"}}, false},
+		"a join of another tag":          {[]options{{tag: "a"}, {tag: "b", runIn: day}, {after: "b"}}, false},
+		"an unrelated join that expires": {[]options{{tag: "a"}, {tag: "b", runIn: day}, {after: "b", expires: 25 * time.Second}}, false},
+		"a join that waits for tomorrow": {[]options{{tag: "a"}, {tag: "a", runIn: day}, {after: "a"}}, false},
+		"the same key tomorrow":          {[]options{{key: "k"}, {key: "k", runIn: day}}, false},
+		"the same key in a join":         {[]options{{key: "k"}, {tag: "b", runIn: day}, {key: "k", after: "b"}}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := warmRig(t, plain(), firstHangs)
+			for i, o := range c.jobs {
+				options := job.Options{UniqueKey: o.key, Tag: o.tag, After: o.after}
+				if o.runIn > 0 {
+					options.RunAt = w.wallIn(o.runIn)
+				}
+				if o.expires > 0 {
+					options.Deadline = w.wallIn(o.expires)
+				}
+				w.options = func(int) job.Options { return options }
+				w.submitTo(0, 20+i, 1)
+				w.play(time.Second)
+			}
+			w.playWithoutAlarm(50 * time.Second)
+			if w.play(20 * time.Second); c.reported {
+				w.wantStuck(job.Overdue, "", 1)
+			} else {
+				require.Empty(t, w.stuck())
+			}
+		})
+	}
+}
+
+func TestJobsThatExpireUnstartedHaveBeenHeldUp(t *testing.T) {
+	for name, c := range map[string]struct {
+		lanes    []table.Lane // jobs hang in the first, and expire in the last
+		hung     int          // of three slots
+		lifetime time.Duration
+		reported bool
+	}{
+		"in the same lane":          {[]table.Lane{{}}, 3, 25 * time.Second, true},
+		"at the same lane's limit":  {[]table.Lane{{Concurrency: 1}}, 1, 25 * time.Second, true},
+		"in another lane":           {[]table.Lane{{}, {}}, 3, time.Second, true},
+		"in a paused lane":          {[]table.Lane{{}, {Paused: true}}, 3, 25 * time.Second, false},
+		"at another lane's limit":   {[]table.Lane{{}, {Concurrency: 1}}, 1, 25 * time.Second, false},
+		"while they run":            {[]table.Lane{{}}, 1, time.Second, false},
+		"before they are submitted": {[]table.Lane{{}}, 1, -time.Second, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, last := newLaneRig(t, plain(), 3, c.lanes...), len(c.lanes)-1
+			w.handler = func(_, n int) (time.Duration, bool) {
+				switch {
+				case n < 20:
+					return time.Second, false
+				case n < 100:
+					return forever, false
+				}
+				return 20 * time.Second, false
+			}
+			w.submitTo(0, 0, 20+c.hung)
+			w.play(25 * time.Second)
+			w.options = func(int) job.Options { return job.Options{Kind: strconv.Itoa(last), Deadline: w.wallIn(c.lifetime)} }
+			for n := range 6 {
+				w.submitTo(last, 100+3*n, min(3, 1+int(c.lifetime.Abs()/(10*time.Second))))
+				w.play(15 * time.Second)
+			}
+			if !c.reported {
+				require.Empty(t, w.stuck())
+				return
+			}
+			w.wantStuck(job.Overdue, "0", c.hung)
+			w.play(6 * time.Minute)
+			require.Empty(t, w.stuck(), "nothing waits any longer")
+		})
+	}
+}
+
+func TestJobsThatExpiredBeforeAHangDoNotCount(t *testing.T) {
+	w := warmRig(t, plain(), func(n int) time.Duration {
+		if n == 100 {
+			return forever
+		}
+		return 2 * time.Second
+	})
+	w.options = func(int) job.Options { return job.Options{Deadline: w.wallIn(3 * time.Second)} }
+	w.submitTo(0, 20, 60)
+	w.play(10 * time.Second)
+	w.options = nil
+	w.submitTo(0, 100, 1)
+	w.playWithoutAlarm(3 * time.Minute)
+}
+
+func TestManyJobsThatFailAgainAfterASuccessAreReported(t *testing.T) {
+	for _, jobs := range []int{manyBad - 1, manyBad, 40} {
+		w := mixedRig(t, plain(), "hook", func(n int) (time.Duration, bool) { return time.Millisecond, n < jobs })
+		w.submitTo(1, 0, jobs)
+		w.play(45 * time.Second)
+		w.wantStuck(job.OnlyFailing, "hook", jobs)
+		w.submitTo(1, jobs, 1)
+		w.playWithoutAlarm(20 * time.Second)
+		if jobs < manyBad {
+			w.playWithoutAlarm(10 * time.Minute)
+			continue
+		}
+		w.play(100 * time.Second)
+		w.wantStuck(job.OnlyFailing, "hook", jobs)
+	}
+}
+
+func TestARetriedBadJobDoesNotHastenAReport(t *testing.T) {
+	w := mixedRig(t, plain(), "hook", func(n int) (time.Duration, bool) { return time.Millisecond, n != 1 })
+	w.submitTo(1, 0, 1)
+	w.submit(time.Second/2, perLane+1)
+	w.play(time.Minute)
+	w.submitTo(1, 2, 2)
+	w.playWithoutAlarm(20 * time.Second)
+	w.play(20 * time.Second)
+	require.Len(t, w.stuck(), 1)
+}
+
+func TestAHungJobDoesNotHideAKindThatOnlyFails(t *testing.T) {
+	const hung = 7
+	w := mixedRig(t, plain(), "hook", func(n int) (time.Duration, bool) {
+		if n == hung {
+			return forever, false
+		}
+		return time.Millisecond, n >= 5
+	})
+	w.submitTo(1, 0, 5)
+	for n := range 25 {
+		w.submit(time.Duration(1+3*n)*time.Second, perLane+5+n)
+	}
+	w.play(2 * time.Minute)
+	w.wantStuck(job.OnlyFailing, "hook", 24)
+}
+
+func TestBadJobsAmongMoreJobsOfHoursMakeNoFailingKind(t *testing.T) {
+	w := newRig(t, plain(), 10, 5)
+	w.options = func(n int) job.Options { return job.Options{Kind: []string{"mail", "video"}[n/perLane]} }
+	w.handler = func(_, n int) (time.Duration, bool) {
+		switch {
+		case n < perLane:
+			return time.Millisecond, false
+		case n == perLane+1:
+			return 90 * time.Second, false
+		case n%3 == 0:
+			return time.Second, true
+		}
+		return 3 * time.Hour, false
+	}
+	next := 0
+	w.every(time.Second, func() { next++; w.submit(0, next) })
+	w.submitTo(1, 0, 45)
+	w.playWithoutAlarm(15 * time.Minute)
+}

@@ -45,6 +45,7 @@ func (p *Producer) expire(now time.Duration) (more bool) {
 			return passed
 		}
 		if p.lanes.popDeadline() {
+			p.noteExpiry(now, j)
 			p.cancel(now, j)
 		}
 	}

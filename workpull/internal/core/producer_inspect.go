@@ -41,7 +41,7 @@ func (p *Producer) Pulse() Pulse {
 func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	s := Snapshot{
 		At: p.Origin.Add(now), Session: p.session, Epoch: p.storage.epoch, IllegalStateChanges: p.held.illegal.count,
-		GroupConcurrency: p.cfg.GroupConcurrency, Overdrawn: p.Overdrawn(), Unstored: p.Unstored(), LanesVersion: p.cfg.Lanes.Version(), Lanes: p.lanes.describe(now, p.clock, &p.workers),
+		GroupConcurrency: p.cfg.GroupConcurrency, Overdrawn: p.Overdrawn(), Unstored: p.Unstored(), LanesVersion: p.cfg.Lanes.Version(), Lanes: p.lanes.describe(now, p.clock, &p.workers, p.awaited),
 		JobMemory: float64(p.JobBytes()) / float64(max(1, p.Budget.Jobs)),
 	}
 	if len(p.periodic.byName) > 0 {

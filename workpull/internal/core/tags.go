@@ -35,8 +35,9 @@ type tag struct {
 	inState        [jobDead + 1]int
 	span           Span // covers the members' store sequences
 
-	waiters     jobList // the joins that are blocked because of this tag
-	deathsSaved uint64  // the number of the save that stores the latest death of a member
+	waiters     jobList    // the joins that are blocked because of this tag
+	deathsSaved uint64     // the number of the save that stores the latest death of a member
+	joinExpired lastExpiry // of the waiters
 
 	// firstSince says what the first job after the tag's closing was.
 	firstSince tie
@@ -194,6 +195,11 @@ func (ts *tags) nextFree(saved uint64) *Job {
 		}
 	}
 	return nil
+}
+
+// noteExpiry notes that a join has waited for its tag until its deadline.
+func (ts *tags) noteExpiry(now time.Duration, j *Job) {
+	ts.byName[j.after()].joinExpired = lastExpiry(now)
 }
 
 // release ends a join's wait for its tag.

@@ -15,6 +15,8 @@ type binding struct {
 	process  *process
 	reach    reachability
 
+	successorExpired lastExpiry // of the jobs that waited for the unique key of its job
+
 	control    uint64        // the highest number of a control message received
 	confirmed  uint64        // every sequence up to here is done
 	started    uint64        // highest sequence that is known to have started
@@ -153,6 +155,8 @@ func (b *binding) holds() int {
 	}
 	return b.held
 }
+
+func (b *binding) noteSuccessorExpiry(now time.Duration) { b.successorExpired = lastExpiry(now) }
 
 // unstoredShare counts a worker's outcomes that the queue may not have yet, and the bytes of their results.
 type unstoredShare struct{ outcomes, bytes int }
