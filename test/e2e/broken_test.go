@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/runtime/producer"
 )
 
@@ -22,7 +23,13 @@ func TestBrokenWorkerIsNamedAndReplacedAndNoJobDies(t *testing.T) {
 	w := newWorld(t, "broken-worker")
 	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 4))
 	in.awaitWorkers(4)
-	broken := w.pod("workers-0")
+	broken, ready := w.pod("workers-0"), time.Now()
+	w.eventually("the end of the time in which a pod may be warming up", func() error {
+		if age := time.Since(ready); age < canary.WarmUp+10*time.Second { // a pod may get ready after its worker has registered
+			return fmt.Errorf("the pod has worked for %s", age)
+		}
+		return nil
+	})
 	w.breakWorker(broken)
 
 	// There are always more jobs than the other pods take, so the broken one gets a job after each pause.
