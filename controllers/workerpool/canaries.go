@@ -12,8 +12,8 @@ import (
 	"github.com/workpull/operator/internal/canary"
 )
 
-// canaries returns the sets for the producer. The pods that are leaving with an unproven or failed template have sets of
-// their own, so that they neither kill a job nor count against spec.template.
+// canaries returns the sets for the producer. The pods that are leaving with any other template have sets of
+// their own, so that they neither kill a job nor count for or against spec.template.
 func (s *state) canaries() (sets []canary.Set) {
 	p := &s.proof
 	current, others := canary.Set{Name: s.setName(p.revision), Final: !p.compares()}, map[string][]string{}
@@ -21,15 +21,11 @@ func (s *state) canaries() (sets []canary.Set) {
 		current.Against, current.Provisional = p.candidate(), p.provisional() && p.failure == ""
 		current.Returned, current.Patience = p.check.returned && p.failure == "", seconds(*s.pool.Spec.StartupDeadlineSeconds)
 	}
-	predecessor := s.pool.Status.CurrentRevision // if the last good template was only replacing it, its pods take jobs too
-	if !s.appliedAt(predecessor).Before(s.appliedAt(p.candidate())) {
-		predecessor = p.candidate()
-	}
 	for _, w := range s.workers {
 		switch uid, revision := string(w.pod.UID), w.pod.Labels[v1alpha1.LabelRevision]; {
 		case revision == p.revision:
 			current.Canaries = append(current.Canaries, uid)
-		case revision == p.candidate(), revision == predecessor:
+		case revision == p.candidate():
 			current.LastGood = append(current.LastGood, uid)
 		case p.lastGood != "":
 			others[revision] = append(others[revision], uid)
@@ -39,7 +35,7 @@ func (s *state) canaries() (sets []canary.Set) {
 		sets = append(sets, current)
 	}
 	for _, revision := range slices.Sorted(maps.Keys(others)) {
-		sets = append(sets, canary.Set{Name: s.setName(revision), Canaries: others[revision]})
+		sets = append(sets, canary.Set{Name: s.setName(revision), Canaries: others[revision], Successor: current.Name})
 	}
 	return sets
 }

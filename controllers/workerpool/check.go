@@ -55,11 +55,19 @@ func (c *check) givesUp(s *state, p *proof) bool {
 	case s.lastGoodForbidden(), slices.ContainsFunc(pods, cannotStart):
 	case c.madeRoom && p.tally.Jobs < fewJobs && s.report.JobsArrive && s.starts.mean > 0 && slices.ContainsFunc(pods, runs):
 		limit += 2 * s.starts.mean
-	case c.began.IsZero(), s.within(cmp.Or(c.servedAt, c.began), seconds(*s.pool.Spec.StartupDeadlineSeconds)), s.finishing() > 0:
+	case c.began.IsZero(), s.within(cmp.Or(c.servedAt, c.began), seconds(*s.pool.Spec.StartupDeadlineSeconds)), s.finishing() > 0, c.awaitsRoom(s, p):
 		return false
 	}
 	c.blockedAt = cmp.Or(c.blockedAt, s.now)
 	return !s.within(c.blockedAt, limit)
+}
+
+// awaitsRoom reports whether a job has to end before the check's pod gets a place.
+func (c *check) awaitsRoom(s *state, p *proof) bool {
+	if !c.madeRoom {
+		return p.tally.Hangs && !slices.ContainsFunc(s.takingJobs(p.candidate()), func(w worker) bool { return w.class != unscheduled })
+	}
+	return slices.ContainsFunc(s.workers, func(w worker) bool { return w.present() && s.replacedForJobs(w) && s.busy(w) })
 }
 
 // cannotStart reports whether a pod has a fault that no other pod's end would cure.

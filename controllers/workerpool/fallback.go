@@ -14,6 +14,7 @@ import (
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/room"
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/canary"
 )
 
 // onlyPlaceFor is how long pods of a failing template may hold the only place of a pool. It covers a passing fault, and a
@@ -97,12 +98,27 @@ func (s *state) replaceCanaries() {
 	case !p.checks() || p.check.madeRoom || len(staying) == 0 || !s.settled:
 	case slices.ContainsFunc(s.takingJobs(p.candidate()), func(w worker) bool { return w.class != unscheduled }):
 	case s.lastGoodLacksRoom || slices.ContainsFunc(staying, func(w worker) bool { return w.outdated }) || s.finishing() >= s.limits(len(staying), false, false).surge:
-		p.check.madeRoom = true
-		s.paused.replace(slices.MinFunc(staying, func(a, b worker) int {
-			return cmp.Or(compare.TrueFirst(a.class != unscheduled, b.class != unscheduled), compare.TrueFirst(a.outdated, b.outdated),
-				s.idleFirst(a, b), leavesBefore(a, b))
-		}), cmp.Or(when(p.tally.Hangs && !p.worked, becauseHangs), becauseCheck))
+		s.makeRoomForCheck(staying)
 	}
+}
+
+// makeRoomForCheck has one of the workers leave. While a hang may still be an honest long job, its worker stays. It could
+// not be deleted, and would get no other jobs.
+func (s *state) makeRoomForCheck(staying []worker) {
+	p, why := &s.proof, becauseCheck
+	if p.tally.Hangs && (!p.worked || p.tally.Jobs >= fewJobs) {
+		why = becauseHangs
+	} else if p.tally.Hangs {
+		staying = podsThat(staying, func(w worker) bool { return s.report.Running[w.pod.UID].Age < canary.WarmUp })
+	}
+	if len(staying) == 0 {
+		return
+	}
+	p.check.madeRoom = true
+	s.paused.replace(slices.MinFunc(staying, func(a, b worker) int {
+		return cmp.Or(compare.TrueFirst(a.class != unscheduled, b.class != unscheduled), compare.TrueFirst(a.outdated, b.outdated),
+			s.idleFirst(a, b), leavesBefore(a, b))
+	}), why)
 }
 
 // trialPod returns the pod that goes on trying a failed template, or nil. It is the oldest, which has had most time to warm up.

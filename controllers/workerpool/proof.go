@@ -72,7 +72,7 @@ func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
 		p.restore(s, last)
 	}
 	if p.revision != s.specRevision {
-		p = proof{revision: s.specRevision, wayBack: p.after(s, p.revision, p.standing(last))}
+		p = proof{revision: s.specRevision, wayBack: p.after(s, p.revision, p.standing(s, last))}
 	}
 	p.verify(s)
 	tally, heard := s.report.Tallies[s.setName(p.revision)]
@@ -124,13 +124,15 @@ func (p *proof) restore(s *state, last v1alpha1.TemplateStatus) {
 }
 
 // standing returns what is known of the template when another one replaces it.
-func (p *proof) standing(last v1alpha1.TemplateStatus) standing {
+func (p *proof) standing(s *state, last v1alpha1.TemplateStatus) standing {
 	switch {
-	case last.State == v1alpha1.TemplateFailed, p.checks(), p.tally.Doubts():
+	case last.State == v1alpha1.TemplateFailed, (p.checks() || p.tally.Stage > canary.Doubted) && !p.tally.Excused:
 		return unfit
-	case p.worked:
+	case p.worked: // a young doubt may be one bad job
 		return works
-	case last.State == v1alpha1.TemplateTrying, p.tally.Unexplained:
+	case last.State == v1alpha1.TemplateTrying, p.tally.Doubts(), p.tally.Unexplained:
+		return unfit
+	case s.pool.Status.CurrentRevision != p.revision && len(s.takingJobs(s.pool.Status.CurrentRevision)) > 0:
 		return unfit
 	}
 	return untested
@@ -157,13 +159,17 @@ func (p *proof) judge(s *state) {
 	t := &p.tally
 	switch {
 	case t.Stage == canary.Bad:
-		p.takeTried()
+		if t.Kind == p.triedFor { // the templates that were passed have not failed any other kind
+			p.takeTried()
+		}
+		p.tried = 0
 		p.failure, p.hangs, p.check.began = s.verdict(t.Finding, p.lastGood), t.Hangs, time.Time{}
-		if !p.worked && !t.Kills && !t.Hangs {
+		if !p.worked && !t.Kills {
 			p.trialEnd = s.now.Add(trialLasts)
 		}
 	case t.Stage == canary.BothFail && p.provisional():
 		p.tryNext()
+		p.check.begin(s, p.candidate())
 	case p.checks() && p.check.givesUp(s, p):
 		p.giveUp(s)
 	case p.check.gaveUp && p.worked:
@@ -180,7 +186,7 @@ func (p *proof) judge(s *state) {
 
 // tryNext has the next older template tried at once. The finding about the one before is void.
 func (p *proof) tryNext() {
-	p.tried++
+	p.tried, p.triedFor = p.tried+1, p.tally.Kind
 	p.check, p.tally.Stage = check{returned: true}, canary.Doubted
 }
 

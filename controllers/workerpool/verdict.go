@@ -109,7 +109,7 @@ func (j *judging) isHung(w worker) reason {
 }
 
 // hangsInJobs deletes a retired pod of a template whose jobs do not end, because it would keep them forever. If the template
-// finishes other jobs, that takes a verdict, and these get some minutes more.
+// finishes other jobs, these get some minutes more.
 func (j *judging) hangsInJobs(w worker) reason {
 	uid, longest := w.pod.UID, canary.WarmUp
 	if j.paused.pods[uid].why != becauseHangs {

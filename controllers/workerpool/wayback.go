@@ -20,15 +20,16 @@ type wayBack struct {
 	lastGood string
 	// older has the ones before it, the latest first, if it was replaced before its proof. It may share a fault with spec.template.
 	older []string
-	// tried counts those that have just failed the same jobs as spec.template, or could not start.
-	tried int
+	// tried counts those that have just failed the same jobs as spec.template, or could not start. triedFor is the kind of these jobs.
+	tried    int
+	triedFor string
 }
 
 // standing is what is known of a template that is replaced.
 type standing int
 
 const (
-	unfit    standing = iota // it has failed, is in doubt, or its pods never came up
+	unfit    standing = iota // it has failed or is suspected of it, or it has finished neither a job nor its rollout
 	untested                 // it has had no job
 	works
 )

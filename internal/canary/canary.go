@@ -12,6 +12,8 @@ type Set struct {
 	Canaries, LastGood []string
 	// Against names the template of the pods in LastGood. It is empty if the canaries are leaving.
 	Against string
+	// Successor names the comparison of the template that replaces the canaries, if they are leaving. It gets the jobs that it needs.
+	Successor string
 	// Returned is set if the pods in LastGood were started again for the comparison. They may need time to warm up, and may
 	// not know the newest kinds of job.
 	Returned bool

@@ -18,20 +18,20 @@ func (c *Comparison) CanaryConfirmed(m *Mark, r Run) {
 
 // CanaryFailed counts a failed run at a canary. If it is not to be charged, the result is how long the job waits.
 func (c *Comparison) CanaryFailed(m *Mark, r Run) (wait time.Duration) {
-	if m.is(cleared) {
-		return 0
+	k := c.kind(r.Kind)
+	if m.is(cleared) && (c.Final || k.confirmed > 0 || !r.WorkedBefore || r.At-k.clearedAt < clearedFor) {
+		return 0 // otherwise it may have been cleared in an outage
 	}
 	c.tally.Failed++
 	c.tally.LongestFailure, c.tally.Reason = max(c.tally.LongestFailure, r.Took), r.Reason
-	k := c.kind(r.Kind)
-	if m.in != c {
-		*m = Mark{in: c, confirmed: uint16(k.confirmed), spares: m.spares}
-	}
+	c.adopt(k, m)
 	m.failures = min(m.failures+1, many)
 	m.set(singledOut, m.is(singledOut) || m.confirmed != uint16(k.confirmed))
 	d := k.doubtOf(m)
 	if d != nil {
 		c.count(k, d, m, &r)
+		d.canaries.fail(r.At)
+		d.failed(r.began())
 	}
 	if wait = c.spare(k, d, m, &r); wait == 0 && (r.Dead || r.Last) && !r.Repeats && d != nil {
 		d.died, d.theirTurn = d.died+1, true
@@ -39,13 +39,19 @@ func (c *Comparison) CanaryFailed(m *Mark, r Run) (wait time.Duration) {
 	return wait
 }
 
+// adopt makes a job evidence in the comparison, unless it is already.
+func (c *Comparison) adopt(k *kind, m *Mark) {
+	if m.in != c {
+		*m = Mark{in: c, confirmed: uint16(k.confirmed), spares: m.spares}
+	}
+	m.set(cleared, false)
+}
+
 func (c *Comparison) count(k *kind, d *doubt, m *Mark, r *Run) {
 	c.begin(k, d, r)
 	if m.doubt != d.id {
 		m.doubt, d.jobs = d.id, d.jobs+1
 	}
-	d.canaries.fail(r.At)
-	d.failed(r.began())
 }
 
 func (c *Comparison) begin(k *kind, d *doubt, r *Run) {
@@ -88,16 +94,20 @@ func (c *Comparison) CanaryRefused(r Run) {
 	k.all.failed(r.began())
 }
 
-// CanaryRuns notes a run that goes on at a canary. It hangs if it has far outlasted the usual time of its kind.
-func (c *Comparison) CanaryRuns(r Run, hangs bool) {
+// CanaryRuns notes a run at a canary that is within the usual time of its kind.
+func (c *Comparison) CanaryRuns(r Run) { c.kind(r.Kind).all.runningAt = r.At }
+
+// CanaryHangs notes a run at a canary that has far outlasted that time. It counts unless canaries have confirmed such a job since it began.
+func (c *Comparison) CanaryHangs(m *Mark, r Run) {
 	k := c.kind(r.Kind)
-	switch d := &k.all; {
-	case !hangs:
-		d.runningAt = r.At
-	case k.confirmed == 0 || r.began() > k.confirmedAt:
-		c.begin(k, d, &r)
-		d.canaries.hang(&r)
-		d.failed(r.At - refutedWithin) // hung jobs end one after the other when an outage does
-		d.hangs, d.jobs = true, max(d.jobs, 1)
+	if k.confirmed > 0 && r.began() <= k.confirmedAt {
+		return
 	}
+	d := &k.all
+	c.adopt(k, m)
+	c.count(k, d, m, &r)
+	m.flags = hung | witness
+	d.canaries.hang(&r)
+	d.failed(r.At - refutedWithin) // hung jobs end one after the other when an outage does
+	d.hangs = true
 }

@@ -39,7 +39,7 @@ func (c *Comparison) Ready(now time.Duration, canaries, lastGood bool) (returned
 	if returned = lastGood && c.Returned && !slices.Contains(c.LastGood, c.summoner); returned {
 		c.summoner, c.lastGoodWorks = c.LastGood[0], false
 		for _, k := range c.kinds {
-			k.all.forgetAnswer()
+			k.all.forgetAnswer(now)
 			k.some.lastGood, k.some.warm, k.witnesses = streak{}, false, 0
 			k.all.expectNews(now)
 			k.some.expectNews(now)
@@ -103,7 +103,9 @@ func (c *Comparison) Prefers(now time.Duration, m *Mark, name string, only bool)
 		return c.LastGood
 	}
 	switch k := c.kind(name); {
-	case k.all.hangs, k.all.theirTurn, only && k.all.jobs > k.all.died, k.all.jobs >= many && now-k.all.canaries.last < refutedWithin:
+	case k.all.hangs && (k.all.jobs > 1 && !k.mayBeLongJobs(&k.all) || now-k.all.runningAt < refutedWithin): // otherwise a canary may show that one long job was an exception
+		return c.LastGood
+	case k.all.theirTurn, only && k.all.jobs > k.all.died, k.all.jobs >= many && now-k.all.canaries.last < refutedWithin:
 		return c.LastGood
 	case k.confirmed == 0, k.all.open(), c.Returned:
 		return c.Canaries
@@ -132,7 +134,7 @@ func (c *Comparison) judge(now time.Duration, k *kind, d *doubt) Stage {
 	switch {
 	case c.Final && c.whole && d == &k.all && k.regressed(now):
 		return Suspect
-	case c.Final, d == &k.some && k.failsAnyway(), !d.open() && (!d.overlooked || d.lapsed(now)):
+	case c.Final, d == &k.some && k.failsAnyway(), k.mayBeLongJobs(d), !d.open() && (!d.overlooked || d.lapsed(now)):
 		return Clear
 	case lasts && d.unrefuted(now) && (d.relapsed || d.followed || d.overlooked || !d.tainted && k.confirmed == 0):
 		return Bad

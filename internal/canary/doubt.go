@@ -87,8 +87,13 @@ func (d *doubt) restart() {
 	*d = doubt{id: d.id, overlooked: d.overlooked, answer: answer{warm: d.warm, excuses: d.excuses}}
 }
 
-// forgetAnswer leaves the canaries' failures, which now need a new answer.
-func (d *doubt) forgetAnswer() { d.answer = answer{excuses: d.excuses, tainted: d.tainted} }
+// forgetAnswer leaves the canaries' failures, which need the answer of a pod that has just returned. It may have given
+// that already.
+func (d *doubt) forgetAnswer(now time.Duration) {
+	if d.done == 0 || now-d.doneAt > atOnce {
+		d.answer = answer{excuses: d.excuses, tainted: d.tainted}
+	}
+}
 
 // failed notes a run that has failed at a canary, or hangs there.
 func (d *doubt) failed(began time.Duration) {

@@ -7,6 +7,8 @@ const (
 	witnessEvery = 2 * time.Minute
 	// reportedFor is how long a final comparison reports a kind after its last failure.
 	reportedFor = 24 * time.Hour
+	// clearedFor is how long jobs that both templates have failed are no evidence against a kind that canaries have never done.
+	clearedFor = 5 * time.Minute
 )
 
 // kind is the evidence from one kind of job.
@@ -24,6 +26,7 @@ type kind struct {
 
 	witnesses int
 	witnessAt time.Duration
+	clearedAt time.Duration // when the last good template last cleared a job
 }
 
 // doubtOf returns the doubt for which a job is evidence, or nil.
@@ -41,6 +44,9 @@ func (k *kind) doubtOf(m *Mark) *doubt {
 // start no more old code.
 func (k *kind) failsAnyway() bool { return k.recovered+k.bad >= repeated && k.some.done == 0 }
 
+// mayBeLongJobs reports whether canaries have done the kind, and too few of its jobs hang to rule out honest long ones.
+func (k *kind) mayBeLongJobs(d *doubt) bool { return d.hangs && k.confirmed > 0 && d.jobs < repeated }
+
 // pattern returns how many runs with the same outcome are no chance. It takes fewer if the kind has worked until the release.
 func (k *kind) pattern() int {
 	if k.workedBefore && k.confirmed == 0 && k.all.died > 0 {
@@ -54,10 +60,10 @@ func (k *kind) enough(d *doubt, m *Mark) int {
 	switch {
 	case d == &k.some:
 		return 2 + repeated*k.recovered
-	case m.failures == many:
+	case m.beyondChance():
 		return 1
 	}
-	return k.pattern() // a dead or hanging job runs nowhere else, so other jobs stand in for it
+	return k.pattern() // a job that is dead or still hangs runs nowhere else, so other jobs stand in for it
 }
 
 // takeWitness reports whether the kind may have another witness, and counts it.

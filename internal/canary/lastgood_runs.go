@@ -40,6 +40,9 @@ func (c *Comparison) LastGoodFailed(m *Mark, r Run) (wait time.Duration) {
 	default:
 		m.set(cleared, m.is(cleared) || trusted)
 	}
+	if m.is(cleared) {
+		k.clearedAt = r.At
+	}
 	c.excuse(k, d)
 	return wait
 }

@@ -21,6 +21,8 @@ const (
 	cleared
 	// canariesTurn: the next run should be at a canary.
 	canariesTurn
+	// A hung job has far outlasted its kind at a canary.
+	hung
 )
 
 func (m *Mark) is(flag uint8) bool { return m.flags&flag != 0 }
@@ -30,6 +32,9 @@ func (m *Mark) set(flag uint8, on bool) {
 		m.flags |= flag
 	}
 }
+
+// beyondChance reports whether canaries are known to be unable to do the job.
+func (m *Mark) beyondChance() bool { return m.failures == many || m.is(hung) }
 
 // FailedIn returns the comparison whose canaries have failed the job, while that comparison can still lead to a verdict.
 func (m *Mark) FailedIn() *Comparison {

@@ -29,6 +29,7 @@ func (s canariesServer) Compare(ctx context.Context, r *controlpb.CompareRequest
 		sets[i] = canary.Set{
 			Name: set.GetName(), Canaries: set.GetCanaries(), LastGood: set.GetLastGood(), Against: set.GetAgainst(), Returned: set.GetReturned(),
 			Provisional: set.GetProvisional(), Final: set.GetFinal(), Patience: time.Duration(set.GetPatienceSeconds()) * time.Second,
+			Successor: set.GetSuccessor(),
 		}
 		for _, uid := range slices.Concat(set.GetCanaries(), set.GetLastGood()) {
 			if err := checkUID("sets", uid); err != nil {
@@ -60,7 +61,7 @@ func (c *Client) Compare(ctx context.Context, sets []canary.Set) (Comparison, er
 	for _, set := range sets {
 		request.Sets = append(request.Sets, &controlpb.CanarySet{
 			Name: set.Name, Canaries: set.Canaries, LastGood: set.LastGood, Against: set.Against, Returned: set.Returned,
-			Provisional: set.Provisional, Final: set.Final, PatienceSeconds: uint32(set.Patience.Seconds()),
+			Provisional: set.Provisional, Final: set.Final, PatienceSeconds: uint32(set.Patience.Seconds()), Successor: set.Successor,
 		})
 	}
 	answer, err := call(ctx, controlpb.NewCanariesClient(c.connection).Compare, request)

@@ -28,6 +28,7 @@ type comparisons struct {
 	warmUp      time.Duration // for which each pod fails all jobs after its start
 	retryAfter  time.Duration // the first backoff, if it is not a second
 	maxAttempts int           // if it is not 25
+	firstJob    time.Duration // for which each pod finishes no job after its start, as if it loaded a model
 
 	calls   int
 	retries int // calls of RetryFailed
@@ -125,6 +126,11 @@ func (pr *producer) failAtSickPods() {
 func (pr *producer) forComparison(j *job, best *pod, free []*pod) *pod {
 	canaryIn, lastGoodIn := best.role()
 	c := cmp.Or(j.mark.FailedIn(), canaryIn, lastGoodIn)
+	if c != nil && c.Successor != "" {
+		if i := slices.IndexFunc(pr.compared, func(next *canary.Comparison) bool { return next.Name == c.Successor }); i >= 0 {
+			c = pr.compared[i]
+		}
+	}
 	if c == nil {
 		return best
 	}
@@ -142,13 +148,15 @@ func (pr *producer) forComparison(j *job, best *pod, free []*pod) *pod {
 
 // start runs a job at a pod. A failure takes a moment.
 func (pr *producer) start(p *pod, j *job) {
-	p.hadJob = true
+	if p.hadJob = true; *verbose && j.odd {
+		pr.w.logf("pod %s starts a job that some templates fail: %+v", p.Name, j.mark)
+	}
 	j.began, p.used, p.jobs = time.Now(), time.Now(), append(p.jobs, j)
 	switch {
 	case p.fails(j), pr.unlucky != nil && pr.unlucky():
 		pr.w.after(50*time.Millisecond, func() { pr.fail(p, j) })
 	case !p.hangsIn(j):
-		pr.w.after(j.length, func() { pr.finish(p, j) })
+		pr.w.after(j.length+max(0, pr.firstJob-time.Since(p.startedAt)), func() { pr.finish(p, j) })
 	}
 }
 
@@ -242,12 +250,17 @@ func (pr *producer) tickComparisons() {
 		}
 		for _, j := range p.jobs {
 			usual, known := pr.usual[j.kind]
-			if hangs := known && time.Since(j.began) > max(time.Minute, 4*usual); canaryIn != nil {
-				if canaryIn.CanaryRuns(pr.runOf(j), hangs); p.hangsIn(j) {
-					pr.noteDoubt(p)
-				}
-			} else if lastGoodIn != nil && !p.retired {
-				lastGoodIn.LastGoodRuns(pr.runOf(j), hangs)
+			switch run, hangs := pr.runOf(j), known && time.Since(j.began) > max(time.Minute, 4*usual); {
+			case canaryIn != nil && hangs:
+				canaryIn.CanaryHangs(&j.mark, run)
+				pr.noteDoubt(p)
+			case canaryIn != nil:
+				canaryIn.CanaryRuns(run)
+			case lastGoodIn != nil && !p.retired:
+				lastGoodIn.LastGoodRuns(run, hangs)
+			}
+			if p.hangsIn(j) {
+				pr.noteDoubt(p)
 			}
 		}
 	}

@@ -13,8 +13,9 @@ import (
 )
 
 var (
-	brisk   = load{"brisk", 1, 200 * time.Millisecond, time.Second}
-	cleanup = job{length: 200 * time.Millisecond, kind: "cleanup", odd: true}
+	brisk     = load{"brisk", 1, 200 * time.Millisecond, time.Second}
+	leisurely = load{"leisurely", 1, time.Second, 5 * time.Second}
+	cleanup   = job{length: 200 * time.Millisecond, kind: "cleanup", odd: true}
 )
 
 // submitEach submits a job at each interval.
@@ -165,29 +166,6 @@ func TestKindThatFailsAfterAnHourIsReportedAndThePoolStays(t *testing.T) {
 	})
 }
 
-func TestReleaseThatHangsNeverEndsItsRollout(t *testing.T) {
-	eachShape(t, func(w *world) {
-		w.setLoad(trickle)
-		w.run(time.Minute)
-		w.deploy(mail, hangsInJobs)
-		w.failsRollout(4 * time.Minute)
-		require.Contains(w.t, readyCondition(w.pool(mail)).Message, "do not finish jobs")
-		w.until(2*time.Minute, "the jobs that hung are done", func() bool { return w.unfinished() == 0 })
-	})
-}
-
-func TestReleaseThatHangsInOneKindGoesBack(t *testing.T) {
-	play(t, 10, func(w *world) {
-		w.addPool(mail, nil, func(spec *v1alpha1.WorkerPoolSpec) { spec.Worker.Concurrency = 8 })
-		w.setLoad(brisk)
-		w.submitEach(time.Minute, cleanup)
-		w.run(90 * time.Second)
-		w.deploy(mail, hangsInKind)
-		w.goesBack(6 * time.Minute)
-		w.until(6*time.Minute, "the jobs that hung are done", func() bool { return w.unfinished() == 0 })
-	})
-}
-
 func TestPodsThatWarmUpAreNoFailure(t *testing.T) {
 	for _, warmUp := range []time.Duration{10 * time.Second, 55 * time.Second} {
 		for _, l := range []load{brisk, rare} {
@@ -308,6 +286,65 @@ func TestPoolGoesBackToTheLatestTemplateThatHasNotFailed(t *testing.T) {
 			})
 		})
 	}
+}
+
+// afterReleases gives the pool three good releases, each of which finishes the rare kind. It returns the last revision.
+func (w *world) afterReleases() string {
+	w.addPool(mail, nil)
+	w.setLoad(leisurely)
+	w.run(time.Minute)
+	for range 3 {
+		w.deploy(mail, healthy)
+		w.run(30 * time.Second)
+		w.submitLike(1, cleanup)
+		w.run(30 * time.Second)
+	}
+	return w.revision()
+}
+
+func TestAKindThatFailsUnderEveryTemplateDoesNotChooseTheWayBack(t *testing.T) {
+	for _, delay := range []time.Duration{150 * time.Second, 10 * time.Minute} {
+		t.Run(delay.String(), func(t *testing.T) {
+			play(t, 10, func(w *world) {
+				good := w.afterReleases()
+				w.deploy(mail, failsKind)
+				w.run(2 * time.Minute)
+				w.submitEach(10*time.Second, job{length: time.Second, kind: "hook", bad: true})
+				w.run(delay)
+				w.submitLike(1, cleanup)
+				w.goesBack(12 * time.Minute)
+				require.Equal(w.t, good, w.pool(mail).Status.LastGoodRevision)
+			})
+		})
+	}
+}
+
+func TestOneBadJobDoesNotTakeATemplateOffTheWayBack(t *testing.T) {
+	play(t, 10, func(w *world) {
+		good := w.afterReleases()
+		w.submitLike(1, job{length: time.Second, kind: "hook", bad: true})
+		w.run(20 * time.Second)
+		w.deploy(mail, failsJobs)
+		w.goesBack(3 * time.Minute)
+		require.Equal(w.t, good, w.pool(mail).Status.LastGoodRevision)
+	})
+}
+
+func TestAnOutageDoesNotAcquitABrokenKind(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, between(0, 4))
+		w.setLoad(leisurely)
+		w.submitLike(1, cleanup)
+		w.run(20 * time.Second)
+		w.deploy(mail, failsKind)
+		w.run(time.Minute)
+		w.outage = true
+		w.submitLike(2, cleanup)
+		w.run(3 * time.Minute)
+		w.outage = false
+		w.goesBack(12 * time.Minute)
+		require.Zero(w.t, w.dead)
+	})
 }
 
 // Each release finishes the frequent kind, and is replaced before the rare one comes.

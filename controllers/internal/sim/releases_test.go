@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"hash/crc32"
 	"math/rand/v2"
 	"testing"
@@ -352,6 +353,13 @@ func TestSeedsOfReleases(t *testing.T) { eachSeed(t, 4, playReleases) }
 
 // In this seed, a worker takes a job before its first probe, and then its producer and its template are replaced.
 func TestAStartingPodKeepsTheJobOfAnEarlierProducer(t *testing.T) { playReleases(t, 100308) }
+
+// In these seeds, templates are replaced in the middle of their rollouts, so that a third template's pods take jobs too.
+func TestOnlyTheLastGoodTemplatesPodsSpeakForIt(t *testing.T) {
+	for _, seed := range []uint64{100032, 100079, 100109, 100337} {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { playReleases(t, seed) })
+	}
+}
 
 func playReleases(t *testing.T, seed uint64) (log []string) {
 	d := dice{rand.New(rand.NewPCG(seed, 8))}

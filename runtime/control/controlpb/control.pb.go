@@ -1891,6 +1891,7 @@ type CanarySet struct {
 	Provisional     bool   `protobuf:"varint,6,opt,name=provisional,proto3" json:"provisional,omitempty"`
 	Final           bool   `protobuf:"varint,7,opt,name=final,proto3" json:"final,omitempty"`
 	PatienceSeconds uint32 `protobuf:"varint,8,opt,name=patience_seconds,json=patienceSeconds,proto3" json:"patience_seconds,omitempty"`
+	Successor       string `protobuf:"bytes,9,opt,name=successor,proto3" json:"successor,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -1979,6 +1980,13 @@ func (x *CanarySet) GetPatienceSeconds() uint32 {
 		return x.PatienceSeconds
 	}
 	return 0
+}
+
+func (x *CanarySet) GetSuccessor() string {
+	if x != nil {
+		return x.Successor
+	}
+	return ""
 }
 
 type CompareResponse struct {
@@ -2526,7 +2534,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x14ExplainCrashResponse\x12\x17\n" +
 	"\ajob_ids\x18\x01 \x03(\tR\x06jobIds\"D\n" +
 	"\x0eCompareRequest\x122\n" +
-	"\x04sets\x18\x01 \x03(\v2\x1e.workpull.control.v1.CanarySetR\x04sets\"\xf1\x01\n" +
+	"\x04sets\x18\x01 \x03(\v2\x1e.workpull.control.v1.CanarySetR\x04sets\"\x8f\x02\n" +
 	"\tCanarySet\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\bcanaries\x18\x02 \x03(\tR\bcanaries\x12\x1b\n" +
@@ -2535,7 +2543,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\aagainst\x18\x05 \x01(\tR\aagainst\x12 \n" +
 	"\vprovisional\x18\x06 \x01(\bR\vprovisional\x12\x14\n" +
 	"\x05final\x18\a \x01(\bR\x05final\x12)\n" +
-	"\x10patience_seconds\x18\b \x01(\rR\x0fpatienceSeconds\"g\n" +
+	"\x10patience_seconds\x18\b \x01(\rR\x0fpatienceSeconds\x12\x1c\n" +
+	"\tsuccessor\x18\t \x01(\tR\tsuccessor\"g\n" +
 	"\x0fCompareResponse\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12:\n" +
 	"\atallies\x18\x02 \x03(\v2 .workpull.control.v1.CanaryTallyR\atallies\"\x91\x02\n" +

@@ -69,9 +69,12 @@ func (p *Producer) compareRunning(now time.Duration) {
 		}
 		run := p.run(now, now-b.startedAt, j, "a job has run for far longer than its kind usually takes")
 		_, _, hangs := p.lanes.optionsOf(j).kind.lateness(now, b, j)
-		if c := b.pod.canaryIn; c != nil {
-			c.CanaryRuns(run, hangs)
-		} else if !b.retired {
+		switch c := b.pod.canaryIn; {
+		case c != nil && hangs:
+			c.CanaryHangs(&j.editRuns().canary, run)
+		case c != nil:
+			c.CanaryRuns(run)
+		case !b.retired:
 			b.pod.lastGoodIn.LastGoodRuns(run, hangs)
 		}
 	}

@@ -74,6 +74,9 @@ func (w *workers) takesJobs(name string) bool {
 func (w *workers) forComparison(now time.Duration, j *Job, b *binding, kind string, onlyAttempt bool) *binding {
 	mark := j.mark()
 	c := cmp.Or(mark.FailedIn(), b.pod.canaryIn, b.pod.lastGoodIn)
+	if c != nil && c.Successor != "" {
+		c = w.canaries.byName[c.Successor]
+	}
 	if c == nil {
 		return b
 	}
