@@ -20,8 +20,9 @@ import (
 const (
 	// provenAfter is the time from the end of a rollout until the pool no longer goes back.
 	provenAfter = time.Hour
-	// shortJob is the longest mean time of a job for which a rollout waits.
-	shortJob = time.Minute
+	// shortJob is the longest mean time of a job for whose end a rollout waits. longestWait bounds the wait for one job, so that
+	// it stays within the default progress deadline.
+	shortJob, longestWait = 5 * time.Minute, 8 * time.Minute
 	// outlivesRestart is how long a doubt stays if a restart has lost its evidence. The next failure renews it.
 	outlivesRestart = 2 * time.Minute
 	// doubtsHoldFor bounds the wait of a template that has confirmed jobs. Among many kinds, one may be in doubt at any time.
@@ -229,15 +230,16 @@ func (p *proof) hold(s *state, trying bool) {
 }
 
 // awaitFirstJob holds the rollout while short jobs arrive, or one is running at a canary. If it hangs, the producer says so
-// before this wait is over.
+// before this wait is over. A long job only gets the time in which most faults show.
 func (p *proof) awaitFirstJob(s *state) {
 	took, busy := s.report.JobTime, slices.ContainsFunc(s.withRevision(p.revision), s.busy)
 	if took == 0 || took >= shortJob {
+		p.holds = took > 0 && busy && !s.runsLongerThan(p.revision, canary.WarmUp)
 		return
 	}
 	p.awaitsPod = s.report.JobsArrive && p.availableAt.IsZero() && !p.olderAt.IsZero()
-	p.holds = s.report.JobsArrive && s.within(p.availableAt, elastic.ArrivalsWithin+2*took) ||
-		busy && !s.runsLongerThan(p.revision, 2*canary.WarmUp+20*took)
+	p.holds = s.report.JobsArrive && s.within(p.availableAt, min(elastic.ArrivalsWithin+2*took, longestWait)) ||
+		busy && !s.runsLongerThan(p.revision, min(2*canary.WarmUp+20*took, longestWait))
 }
 
 // withRevision returns the present workers of a revision.

@@ -33,7 +33,8 @@ func TestSetsAndTalliesArriveWhole(t *testing.T) {
 		p := &canaryPool{sets: make(chan []canary.Set, 1), answer: Comparison{Session: 7, Tallies: []canary.Tally{tally}}}
 		n.serve(t, p)
 		sets := []canary.Set{{
-			Name: "release", Canaries: []string{"a", "b"}, LastGood: []string{"c"}, Against: "old", Returned: true, Provisional: true, Final: true, Patience: time.Minute,
+			Name: "release", Canaries: []string{"a", "b"}, LastGood: []string{"c"}, Against: "old", Successor: "next",
+			Returned: true, Provisional: true, Final: true, Patience: time.Minute,
 		}}
 		got, err := n.dial(t).Compare(t.Context(), sets)
 		require.NoError(t, err)

@@ -132,8 +132,11 @@ func TestReleaseIsJudgedWhateverTheBackoff(t *testing.T) {
 			w.awaitWayBack(good)
 			in.awaitDone("rare")
 		},
-		"hangs": func(w *world, _ intake, _ string) { w.plugin().refuses("do not finish", rolloutStatus()...) },
-		"cold":  func(w *world, _ intake, _ string) { w.plugin().run(rolloutStatus()...) },
+		"hangs": func(w *world, _ intake, _ string) {
+			w.plugin().refuses("do not finish", rolloutStatus()...)
+			time.Sleep(4 * time.Minute) // one pod keeps its job for five, because it may be loading a model
+		},
+		"cold": func(w *world, _ intake, _ string) { w.plugin().run(rolloutStatus()...) },
 	} {
 		t.Run(how, func(t *testing.T) {
 			shareOperator(t)

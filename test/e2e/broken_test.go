@@ -23,13 +23,9 @@ func TestBrokenWorkerIsNamedAndReplacedAndNoJobDies(t *testing.T) {
 	w := newWorld(t, "broken-worker")
 	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 4))
 	in.awaitWorkers(4)
-	broken, ready := w.pod("workers-0"), time.Now()
-	w.eventually("the end of the time in which a pod may be warming up", func() error {
-		if age := time.Since(ready); age < canary.WarmUp+10*time.Second { // a pod may get ready after its worker has registered
-			return fmt.Errorf("the pod has worked for %s", age)
-		}
-		return nil
-	})
+	w.awaitPool("workers")
+	time.Sleep(canary.WarmUp) // a younger pod may be warming up, and is replaced later
+	broken := w.pod("workers-0")
 	w.breakWorker(broken)
 
 	// There are always more jobs than the other pods take, so the broken one gets a job after each pause.

@@ -29,6 +29,7 @@ type comparisons struct {
 	retryAfter  time.Duration // the first backoff, if it is not a second
 	maxAttempts int           // if it is not 25
 	firstJob    time.Duration // for which each pod finishes no job after its start, as if it loaded a model
+	failAfter   time.Duration // the length of a failed run, if it is more than a moment
 
 	calls   int
 	retries int // calls of RetryFailed
@@ -146,15 +147,13 @@ func (pr *producer) forComparison(j *job, best *pod, free []*pod) *pod {
 	return best
 }
 
-// start runs a job at a pod. A failure takes a moment.
+// start runs a job at a pod.
 func (pr *producer) start(p *pod, j *job) {
-	if p.hadJob = true; *verbose && j.odd {
-		pr.w.logf("pod %s starts a job that some templates fail: %+v", p.Name, j.mark)
-	}
+	p.hadJob = true
 	j.began, p.used, p.jobs = time.Now(), time.Now(), append(p.jobs, j)
 	switch {
 	case p.fails(j), pr.unlucky != nil && pr.unlucky():
-		pr.w.after(50*time.Millisecond, func() { pr.fail(p, j) })
+		pr.w.after(cmp.Or(pr.failAfter, 50*time.Millisecond), func() { pr.fail(p, j) })
 	case !p.hangsIn(j):
 		pr.w.after(j.length+max(0, pr.firstJob-time.Since(p.startedAt)), func() { pr.finish(p, j) })
 	}

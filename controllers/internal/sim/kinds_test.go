@@ -60,6 +60,24 @@ func TestReleaseThatFailsEveryJobNeverEndsItsRolloutWhateverTheBackoff(t *testin
 	}
 }
 
+func TestReleaseThatFinishesNoJobOfMinutesNeverEndsItsRollout(t *testing.T) {
+	for _, c := range []struct {
+		fault  fault
+		length time.Duration
+	}{{failsJobs, 70 * time.Second}, {hangsInJobs, 70 * time.Second}, {failsJobs, 6 * time.Minute}} {
+		t.Run(fmt.Sprint(c.fault, " ", c.length), func(t *testing.T) {
+			play(t, 10, func(w *world) {
+				w.addPool(mail, nil)
+				w.submit(30, c.length)
+				w.run(2*c.length - 5*time.Second)
+				w.failAfter = 30 * time.Second
+				w.deploy(mail, c.fault)
+				w.failsRollout(10 * c.length)
+			})
+		})
+	}
+}
+
 func TestRestartsDoNotEndTheRolloutOfAReleaseThatOnlyFails(t *testing.T) {
 	for _, after := range []time.Duration{20 * time.Second, 68 * time.Second} {
 		for name, restart := range map[string]func(*world){"operator": (*world).restartOperator, "producer": (*world).restartProducer} {

@@ -162,6 +162,36 @@ func TestACanaryThatHangsIsBadOnceTheLastGoodTemplateFinishesSuchJobs(t *testing
 	require.Equal(t, canary.Finding{Stage: canary.Bad, Jobs: 1, Hangs: true}, w.compare().Finding)
 }
 
+func TestAThirdTemplateLeavesTheCanariesTheirJobs(t *testing.T) {
+	for canaryPod, otherPod := range []string{"1", "0"} {
+		w := newRig(t, stock, 2, 1)
+		sets := []canary.Set{
+			{Name: "release", Canaries: []string{fmt.Sprint(canaryPod)}, Against: "old"},
+			{Name: "replaced", Canaries: []string{otherPod}, Successor: "release"},
+		}
+		w.p.Compare(w.now, sets)
+		w.handler = brokenBelow(0, time.Second)
+		w.submitMany(3, 5*time.Second)
+		w.finish(3, 0)
+		require.NotZero(t, w.p.Compare(w.now, sets)[0].Confirmed)
+	}
+}
+
+func TestOneLongJobIsNoEvidenceAgainstCanariesThatHaveDoneItsKind(t *testing.T) {
+	for long, want := range map[int]canary.Stage{1: canary.Clear, 2: canary.Clear, 3: canary.Suspect} {
+		w := released(t, stock, 4)
+		w.handler = brokenBelow(0, time.Second)
+		w.submitMany(30, time.Second)
+		w.finish(30, 0)
+		w.handler = brokenBelow(0, time.Hour)
+		for n := range long {
+			w.submit(time.Second, 30+n)
+		}
+		w.play(2 * time.Minute)
+		require.Equal(t, want, w.compare().Stage)
+	}
+}
+
 // Jobs hang at both templates. When the service answers again, those of the last good template end a second earlier.
 func TestTheEndOfAHangAtBothTemplatesIsNoVerdict(t *testing.T) {
 	w := newRig(t, stock, 2, 4)
