@@ -24,7 +24,7 @@ func (c *Comparison) Use(set Set) {
 	if set.Against != c.Against {
 		c.lastGoodWorks, c.ready = false, false
 		for _, k := range c.kinds {
-			k.all.answer, k.some.answer, k.lastGoodWorks = answer{}, answer{}, false
+			k.all.answer, k.some.answer, k.lastGoodWorks = answer{newsAt: k.all.newsAt}, answer{newsAt: k.some.newsAt}, false
 		}
 	}
 	if c.Set, c.whole = set, c.whole || !set.Final; set.Name == "" {

@@ -214,14 +214,18 @@ func (pr *producer) retryNow(wanted func(*job) bool) {
 		if !wanted(j) {
 			return false
 		}
-		if j.queued = time.Now(); j.mark.IsWitness() {
-			pr.waiting = slices.Insert(pr.waiting, 0, j)
-		} else {
-			pr.waiting = append(pr.waiting, j)
-		}
+		pr.requeue(j)
 		return true
 	})
 	pr.dispatch()
+}
+
+func (pr *producer) requeue(j *job) {
+	if j.queued = time.Now(); j.mark.IsWitness() {
+		pr.waiting = slices.Insert(pr.waiting, 0, j)
+	} else {
+		pr.waiting = append(pr.waiting, j)
+	}
 }
 
 func (pr *producer) countConfirmed(p *pod, j *job) {

@@ -235,7 +235,7 @@ func (pr *producer) register(p *pod) {
 func (pr *producer) stopWorker(p *pod) {
 	pr.repeats += len(p.jobs)
 	for _, j := range p.jobs {
-		pr.waiting = append(pr.waiting, &job{lane: j.lane, kind: j.kind, odd: j.odd, bad: j.bad, length: j.length, mark: j.mark, queued: time.Now()})
+		pr.requeue(&job{lane: j.lane, kind: j.kind, odd: j.odd, bad: j.bad, length: j.length, mark: j.mark})
 	}
 	p.worker = worker{}
 	pr.dispatch()
