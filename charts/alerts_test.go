@@ -251,29 +251,18 @@ func withRestarts(cases []alertCase) (restarted []alertCase) {
 	return restarted
 }
 
-// oneOfEachOutcome returns the first case for each alert, and the first in which none fires.
-func oneOfEachOutcome(cases []alertCase) (first []alertCase) {
-	for _, c := range cases {
-		if !slices.ContainsFunc(first, func(other alertCase) bool { return other.fires == c.fires }) {
-			first = append(first, c)
-		}
-	}
-	return first
-}
-
 // Prometheus evaluates the rules as the chart renders them.
 func TestEachFaultFiresOneAlert(t *testing.T) {
+	if testing.Short() {
+		t.Skip("each case takes a second of processor time")
+	}
 	type object = map[string]any
 	const jobs = `namespace="mail",producer="jobs"`
 	expand := strings.NewReplacer("JOBS", jobs, "BASE", jobs+`,pool="base"`, "PEAK", jobs+`,pool="peak"`,
 		"SHOP", jobs+`,source="shop"`, "GPUS", `namespace="mail",budget="gpus"`)
 	group, fired := alertsOf(t, monitored), map[string]bool{}
 	var tests []object
-	cases := slices.Concat(alertCases, withRestarts(alertCases))
-	if testing.Short() {
-		cases = oneOfEachOutcome(alertCases)
-	}
-	for _, c := range cases {
+	for _, c := range slices.Concat(alertCases, withRestarts(alertCases)) {
 		series := hour{"operator_leader": "1x60", "jobs_waiting{JOBS}": "0x60"}
 		maps.Copy(series, c.series)
 		var input, want []object

@@ -114,6 +114,9 @@ func (p clusterPage) await(method, path, pattern string) {
 }
 
 func TestPageNamesEachPermissionThatItsUserLacks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts an API server and producers of its own")
+	}
 	t.Parallel()
 	c, p := startCluster(t), startMailers(t, "", "replicas: 1")
 	p.submitDying("dead-", 1, "smtp %d")
@@ -204,6 +207,9 @@ func (c cluster) awaitActive(pod string) {
 
 // The active pod freezes, so that it closes no connection, like a pod on a lost node.
 func TestPageFollowsAStandbyThatTakesOver(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts an API server and producers of its own")
+	}
 	t.Parallel()
 	database := pgtest.New(t).Database(t)
 	c := startCluster(t)

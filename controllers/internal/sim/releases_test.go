@@ -39,11 +39,11 @@ var shapes = []shape{
 	{"a full quota", func(w *world) { w.quota = 2; w.addPool(mail, between(1, 4)) }},
 }
 
-// eachShape runs a scenario for pools whose first template has done a job. With -short, each scenario gets a third of the shapes.
+// eachShape runs a scenario for pools whose first template has done a job. With -short, each scenario gets a quarter of the shapes.
 func eachShape(t *testing.T, test func(*world)) {
-	third := int(crc32.ChecksumIEEE([]byte(t.Name())) % 3)
+	quarter := int(crc32.ChecksumIEEE([]byte(t.Name())) % 4)
 	for i, s := range shapes {
-		if testing.Short() && i%3 != third {
+		if testing.Short() && i%4 != quarter {
 			continue
 		}
 		t.Run(s.name, func(t *testing.T) {
