@@ -65,22 +65,13 @@ func TestPodsOfADeletedNamespaceEndWithTheirJobs(t *testing.T) {
 	}
 	active, began := w.activePod("jobs").Name, time.Now()
 	w.kubectl("delete", "namespace", w.ns, "--wait=false")
-	logs := func(pod, text string) {
-		w.eventually(pod+" logs "+text, func() error {
-			if log := w.kubectl("logs", pod); !strings.Contains(log, text) {
-				return fmt.Errorf("it has logged %s", log)
-			}
-			return nil
-		})
-	}
-	logs(active, "waiting for the jobs of draining workers")
+	w.awaitLog(active, "waiting for the jobs of draining workers")
 	w.release("short")
 	w.kubectl("wait", "--for=delete", "pod/"+active, patience)
-	logs(w.awaitRun("long", 1).Pod, "not waiting for another producer")
+	w.awaitLog(w.awaitRun("long", 1).Pod, "not waiting for another producer")
 	w.release("long")
-	w.kubectl("wait", "--for=delete", "pods", "--all", patience)
+	w.hurryNamespace()
 	t.Logf("the pods are gone after %.0f s", time.Since(began).Seconds())
-	_, _ = env.kubectl(w.ctx, "annotate", "namespace", w.ns, "retry=1") // Kubernetes then looks again, unless it is gone
 	awaitNoNamespace(t, w.ns)
 	t.Logf("the namespace is gone after %.0f s", time.Since(began).Seconds())
 
@@ -88,4 +79,32 @@ func TestPodsOfADeletedNamespaceEndWithTheirJobs(t *testing.T) {
 	in = install()
 	in.awaitDone("short")
 	in.awaitWaiting(1)
+}
+
+// The worker is terminating before its namespace is, so no change of its pod tells the operator.
+func TestDeletedNamespaceEndsAWorkerThatWaitsForADeletedProducer(t *testing.T) {
+	shareOperator(t)
+	w := newWorld(t, "orphan")
+	in := w.start(w.producer("jobs", onSafeNode, onVolume(w.volume())), w.pool("workers", "jobs", 1, drainTimeout(time.Hour)))
+	in.submit("last", work{Hold: "last"})
+	worker := w.awaitRun("last", 1).Pod
+	w.kubectl("delete", "workerpool/workers", "producer/jobs", "--wait=false")
+	w.kubectl("wait", "--for=delete", "pod/jobs-producer-0", patience)
+	w.release("last")
+	w.awaitLog(worker, waitsForProducer)
+
+	w.deleteObjects()
+	require.True(t, w.workersWait, "the worker has not waited for another producer")
+	w.deleteNamespace()
+}
+
+// awaitLog waits until a pod has logged a text.
+func (w *world) awaitLog(pod, text string) {
+	w.Helper()
+	w.eventually(pod+" logs "+text, func() error {
+		if log := w.kubectl("logs", pod); !strings.Contains(log, text) {
+			return fmt.Errorf("it has logged %s", log)
+		}
+		return nil
+	})
 }

@@ -38,11 +38,16 @@ type world struct {
 	dumpFailure func()
 	// pluginProgram is the path of the plug-in, once it is unpacked.
 	pluginProgram string
+	// workersWait says that deleteObjects has left workers that wait for a producer.
+	workersWait bool
 }
 
 // poll is the pause after a condition that did not hold. The cluster needs the
 // processor more than the tests do.
 const poll = 50 * time.Millisecond
+
+// waitsForProducer is what a draining worker logs if no producer has acknowledged its last outcomes.
+const waitsForProducer = "waiting for a producer to confirm finished jobs"
 
 // newWorld makes a namespace. After the test the namespace and all that is in it
 // must go (S22). Before that, a failed test's state is written down.
@@ -104,9 +109,10 @@ func (w *world) deleteObjects() {
 			return err
 		}
 		// A worker whose last outcomes its producer has not acknowledged waits for another, until the namespace is deleted.
+		w.workersWait = len(list.Items) > 0
 		list.Items = slices.DeleteFunc(list.Items, func(pod corev1.Pod) bool {
 			log, _ := env.pods.CoreV1().Pods(w.ns).GetLogs(pod.Name, &corev1.PodLogOptions{Container: v1alpha1.WorkerContainer}).DoRaw(w.ctx)
-			return pod.DeletionTimestamp != nil && bytes.Contains(log, []byte("waiting for a producer to confirm finished jobs"))
+			return pod.DeletionTimestamp != nil && bytes.Contains(log, []byte(waitsForProducer))
 		})
 		if len(list.Items) > 0 {
 			return fmt.Errorf("%d are left, among them %s", len(list.Items), list.Items[0].Name)
@@ -127,8 +133,25 @@ func (w *world) deleteNamespace() {
 		return
 	}
 	start := time.Now()
+	if w.workersWait {
+		w.hurryNamespace()
+	}
 	awaitNoNamespace(w.TB, w.ns)
 	w.Logf("namespace %s is gone after %.1f s", w.ns, time.Since(start).Seconds())
+}
+
+// hurryNamespace waits until the pods of the deleted namespace are gone, and then changes it, as
+// docs/operate/troubleshooting.md advises. Kubernetes would look again only after half of their grace period.
+func (w *world) hurryNamespace() {
+	w.Helper()
+	w.eventually("the pods of "+w.ns+" gone with their namespace", func() error {
+		var list corev1.PodList
+		if err := env.api.List(w.ctx, &list, client.InNamespace(w.ns)); err != nil || len(list.Items) == 0 {
+			return err
+		}
+		return fmt.Errorf("%d are left, among them %s", len(list.Items), list.Items[0].Name)
+	})
+	_, _ = env.kubectl(w.ctx, "annotate", "namespace", w.ns, "retry=1") // fails if it is gone already
 }
 
 // awaitNoNamespace waits for the end of a namespace that is being deleted.
