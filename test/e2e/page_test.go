@@ -95,7 +95,7 @@ func TestPageShowsWhyPodsDoNotWork(t *testing.T) {
 
 	frozen := w.pod("jobs-producer-0")
 	w.kill(frozen, "SIGSTOP")
-	page.await("overview", `The producer cannot be reached: .* running – .*good-0 (unknown|not ready) `) // a worker turns unready without its producer
+	page.await("overview", `The producer cannot be reached: .* running – .*good-0 waits .*it is not ready without its producer`)
 	w.kill(frozen, "SIGCONT")
 	page.await("overview", ` running 1 .*good-0 busy long `)
 	w.kubectl("delete", "pod", "good-0", "--wait=false")
