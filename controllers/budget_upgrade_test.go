@@ -34,7 +34,7 @@ func requireHealing(t *testing.T, o *running, cause string, repair func()) {
 	waitForFault(t, o, chat.pool, "BudgetUnavailable", "WorkerBudget gpus does not exist")
 	budget := newBudget(o.ns, gpu, "1")
 	create(t, budget)
-	waitForPods(t, o.ns, "chat", "chat-0")
+	chat.busy(t, "chat-0") // repair may have waited so long for other tests that the pool counts as starved
 	waitForCondition(t, chat.pool, "Degraded", "False AsExpected")
 	waitForCondition(t, budget, "Ready", "True Ready")
 }
