@@ -67,6 +67,7 @@ func requireRefusal(t *testing.T, port string, config *tls.Config) {
 }
 
 func TestEveryPortRefusesStrangersAndLogsWhy(t *testing.T) {
+	inCluster(t)
 	parallel(t)
 	ours, theirs := testkeys.Rings(t, "shop/thumbs", 0)[0], testkeys.Rings(t, "shop/mail", 0)[0]
 	var producerLog, memberLog sharedLog

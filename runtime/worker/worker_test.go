@@ -16,12 +16,15 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/caarlos0/env/v11"
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 	"github.com/stretchr/testify/require"
+	"github.com/tochemey/goakt/v3/actor"
 	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 
@@ -440,27 +443,60 @@ func TestMemberAndAttachedOnOneProducer(t *testing.T) {
 	f.until("the member has left", func(s producer.Status) bool { return len(s.Workers) == 1 })
 }
 
-// A member that found its way into another cluster than the producer's ends,
-// so that the process that follows can join the right one.
-func TestMemberOfAnotherClusterEnds(t *testing.T) {
-	inCluster(t)
-	f := newFarm(t, nil)
+func TestMemberThatCannotJoinFormsNoCluster(t *testing.T) {
+	parallel(t)
 	// Gossip that takes connections and never answers: what a join meets when
 	// the network is cut at the wrong moment.
 	deaf, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer deaf.Close()
+	var connections atomic.Int32
 	go func() {
 		for {
 			connection, err := deaf.Accept()
 			if err != nil {
 				return
 			}
+			connections.Add(1)
 			_ = connection.Close()
 		}
 	}()
+	environment := map[string]string{
+		asWorker: "done", podenv.Producer: "thumbs", podenv.Membership: podenv.MembershipMember, node.Seeds: deaf.Addr().String(),
+		podenv.RemotingPort: free(t), podenv.HealthPort: free(t), podenv.GossipPort: free(t), podenv.PeersPort: free(t), "HOME": t.TempDir(),
+	}
+	// The worker has its own process, because the actor systems of one process start one at a time.
+	command := exec.CommandContext(t.Context(), os.Args[0])
+	testchild.EndWithParent(command)
+	for name, value := range environment {
+		command.Env = append(command.Env, name+"="+value)
+	}
+	var output bytes.Buffer
+	command.Stderr = &output
+	require.NoError(t, command.Start())
+	// An attempt makes two connections. By default, Olric forms a cluster after ten attempts.
+	await.True(t, "the worker makes an eleventh attempt", func() bool { return connections.Load() > 2*11 })
+	_, why := ready(environment)
+	require.Contains(t, why, "the worker is joining the producer's cluster")
+
+	require.NoError(t, command.Process.Signal(syscall.SIGTERM))
+	require.NoError(t, command.Wait(), "%s", &output)
+}
+
+// A member that found its way into another cluster than the producer's ends,
+// so that the process that follows can join the right one.
+func TestMemberOfAnotherClusterEnds(t *testing.T) {
+	inCluster(t)
+	f := newFarm(t, nil)
+	other, gossip := new(node.Settings), free(t)
+	require.NoError(t, node.Parse(other, map[string]string{
+		podenv.Producer: "thumbs", podenv.PodIP: "127.0.0.2", podenv.RemotingPort: free(t), podenv.GossipPort: gossip, podenv.PeersPort: free(t),
+	}))
+	half, err := node.Start(t.Context(), other, node.Options{Role: node.Producer, Logger: slog.New(slog.DiscardHandler), Kinds: []actor.Actor{new(greeter)}})
+	require.NoError(t, err)
+	defer half.Stop(t.Context())
 	environment := f.worker(map[string]string{
-		podenv.Membership: podenv.MembershipMember, podenv.GossipPort: free(t), podenv.PeersPort: free(t), node.Seeds: deaf.Addr().String(),
+		podenv.Membership: podenv.MembershipMember, podenv.GossipPort: free(t), podenv.PeersPort: free(t), node.Seeds: "127.0.0.2:" + gossip,
 	})
 	time := clocktesting.NewFakeClock(time.Now())
 	ended := make(chan error, 1)
@@ -468,7 +504,7 @@ func TestMemberOfAnotherClusterEnds(t *testing.T) {
 		ended <- worker.Run(context.Background(), func(context.Context, *worker.Job) error { return nil },
 			worker.WithEnvironment(environment), worker.WithLogger(slog.New(slog.DiscardHandler)), worker.WithClock(time))
 	}()
-	await.Until(t, "it works, in a cluster of its own", func() error {
+	await.Until(t, "it works, in the other cluster", func() error {
 		_, body := ready(environment)
 		if !strings.Contains(body, "0 of 1 worker endpoints are registered") || !time.HasWaiters() {
 			return errors.New(body)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math"
 	"net"
 	"sync"
 	"time"
@@ -43,7 +44,8 @@ type membership struct {
 	logger *slog.Logger
 	ctx    context.Context // of the node: GoAkt's provider methods take none
 	system actor.ActorSystem
-	// admitted is when NetworkPolicies have admitted a producer's pod at the latest. It is zero for a worker.
+	role   Role
+	// admitted is when NetworkPolicies have admitted a producer's pod at the latest.
 	admitted time.Time
 }
 
@@ -57,6 +59,9 @@ func (m *membership) ID() string { return "workpull" }
 func (m *membership) Initialize() error {
 	if registry := goaktcompat.RegistryConfig(m.system); registry != nil {
 		waitForNoLostMember(registry, m.tls)
+		if m.role == Worker {
+			registry.MaxJoinAttempts = math.MaxInt // after the last attempt, Olric forms a new cluster
+		}
 		if m.tls != nil {
 			m.tls.logRegistryRefusals(m.system)
 			return m.tls.takeOverGossip(registry.MemberlistConfig)
@@ -80,9 +85,13 @@ func (m *membership) Close() error { return nil }
 // hold the join up for as long as its dial hangs; where nobody answers there
 // is nobody to join, and the first producer forms the cluster. It also does so if the API server
 // is down, because GoAkt would repeat the question for a minute, and no job would be accepted meanwhile.
+// Workers must form no cluster, alone or together. So a worker lists only producers, and fails if none answers.
 func (m *membership) DiscoverPeers() ([]string, error) {
-	live, err := m.reachable(m.ctx, func(Peer) bool { return true })
-	if err != nil && !m.admitted.IsZero() && m.clock.Now().After(m.admitted) {
+	live, err := m.reachable(m.ctx, func(p Peer) bool { return p.Producer || m.role == Producer })
+	if m.role == Worker && err == nil && len(live) == 0 {
+		return nil, ErrNoProducer
+	}
+	if err != nil && m.role == Producer && m.clock.Now().After(m.admitted) {
 		m.logger.Warn("cannot list the Member workers; forming a new cluster", "error", err)
 		return nil, nil
 	}

@@ -28,7 +28,7 @@ func (p peerList) List(context.Context) ([]Peer, error) { return p, nil }
 
 func members(peers Peers) *membership {
 	return &membership{
-		peers: peers, reach: (*TLS)(nil).reaches, clock: clocktesting.NewFakeClock(time.Unix(0, 0)),
+		role: Producer, peers: peers, reach: (*TLS)(nil).reaches, clock: clocktesting.NewFakeClock(time.Unix(0, 0)),
 		logger: slog.New(slog.DiscardHandler), ctx: context.Background(),
 	}
 }
@@ -74,15 +74,16 @@ func (unlisted) List(context.Context) ([]Peer, error) { return nil, io.EOF }
 // An error makes GoAkt ask again for a minute. Only a new pod gains by that, because a NetworkPolicy may admit it late.
 func TestOldProducerStartsWithoutTheAPIServer(t *testing.T) {
 	for name, c := range map[string]struct {
+		role     Role
 		admitted time.Time
 		want     error
 	}{
-		"a worker":               {time.Time{}, io.EOF},
-		"a new producer":         {time.Now().Add(time.Hour), io.EOF},
-		"a producer that is old": {time.Now().Add(-time.Hour), nil},
+		"a worker":               {Worker, time.Time{}, io.EOF},
+		"a new producer":         {Producer, time.Now().Add(time.Hour), io.EOF},
+		"a producer that is old": {Producer, time.Now().Add(-time.Hour), nil},
 	} {
 		m := members(unlisted{})
-		m.clock, m.admitted = clock.RealClock{}, c.admitted
+		m.clock, m.role, m.admitted = clock.RealClock{}, c.role, c.admitted
 		_, err := m.DiscoverPeers()
 		require.ErrorIs(t, err, c.want, name)
 	}
@@ -129,6 +130,20 @@ func TestWorkerWaitsForAProducer(t *testing.T) {
 	up.Store(true)
 	step(t, time, func() bool { return len(done) == 1 })
 	require.NoError(t, <-done)
+}
+
+// The producer has answered before the start of the actor system, and then stalls. The other worker may be starting too.
+func TestWorkerJoinsOnlyThroughAProducer(t *testing.T) {
+	m, stalled := members(peerList{{Gossip: "producer", Producer: true}, {Gossip: "worker"}}), true
+	m.role = Worker
+	m.reach = func(_ context.Context, address string) bool { return address == "worker" || !stalled }
+	_, err := m.DiscoverPeers()
+	require.ErrorIs(t, err, ErrNoProducer)
+
+	stalled = false
+	found, err := m.DiscoverPeers()
+	require.NoError(t, err)
+	require.Equal(t, []string{"producer"}, found)
 }
 
 func TestWorkerGivesUpWithoutAProducer(t *testing.T) {

@@ -116,7 +116,7 @@ func Start(ctx context.Context, s *Settings, o Options) (*Node, error) {
 var starting sync.Mutex
 
 func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, error) {
-	members := &membership{peers: o.Peers, tls: o.TLS, reach: o.TLS.reaches, clock: clock.RealClock{}, logger: o.Logger}
+	members := &membership{role: o.Role, peers: o.Peers, tls: o.TLS, reach: o.TLS.reaches, clock: clock.RealClock{}, logger: o.Logger}
 	options := []actor.Option{
 		actor.WithLogger(wrappingLog{logger, &o, members}),
 		actor.WithRemote(remote.NewConfig(s.PodIP, s.RemotingPort,
