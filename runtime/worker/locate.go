@@ -17,7 +17,8 @@ import (
 // Service's, because GoAkt compares addresses as strings.
 type locator struct {
 	system   actor.ActorSystem
-	host     string // a name or an address; empty: ask the cluster's registry
+	host     string   // a name or an address; empty: ask the cluster's registry
+	seeds    []string // the gossip addresses of members, for an empty host
 	port     int
 	endpoint string
 	lookup   func(ctx context.Context, host string) ([]string, error)
@@ -25,7 +26,7 @@ type locator struct {
 
 func newLocator(system actor.ActorSystem, s *Settings) *locator {
 	return &locator{
-		system: system, host: s.ProducerHost, port: s.ProducerPort, endpoint: s.Endpoint(),
+		system: system, host: s.ProducerHost, seeds: s.Seeds, port: s.ProducerPort, endpoint: s.Endpoint(),
 		lookup: (&sharedLookup{query: net.DefaultResolver.LookupNetIP}).lookup,
 	}
 }
@@ -73,13 +74,21 @@ type noHostError struct {
 	other string
 }
 
-// registered asks the cluster's registry.
+// registered asks the cluster's registry, and then the seeds. A member that has been split
+// from its producer's cluster needs them, because it notices the split only while it is connected.
 func (l *locator) registered(ctx context.Context) (string, error) {
 	address, err := l.system.RemoteActor(ctx, l.endpoint)
-	if err != nil {
-		return "", fmt.Errorf("find producer %s in the cluster: %w", l.endpoint, err)
+	if err == nil {
+		return address.Host(), nil
 	}
-	return address.Host(), nil
+	hosts := make([]string, len(l.seeds))
+	for i, seed := range l.seeds {
+		hosts[i], _, _ = net.SplitHostPort(seed) // the settings have checked it
+	}
+	if host, err := l.choose(ctx, hosts); err == nil {
+		return host, nil
+	}
+	return "", fmt.Errorf("find producer %s in the cluster: %w", l.endpoint, err)
 }
 
 // choose asks all addresses at once which of them hosts the producer: a pod

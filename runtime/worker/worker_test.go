@@ -495,27 +495,30 @@ func TestMemberOfAnotherClusterEnds(t *testing.T) {
 	half, err := node.Start(t.Context(), other, node.Options{Role: node.Producer, Logger: slog.New(slog.DiscardHandler), Kinds: []actor.Actor{new(greeter)}})
 	require.NoError(t, err)
 	defer half.Stop(t.Context())
-	environment := f.worker(map[string]string{
-		podenv.Membership: podenv.MembershipMember, podenv.GossipPort: free(t), podenv.PeersPort: free(t), node.Seeds: "127.0.0.2:" + gossip,
-	})
-	time := clocktesting.NewFakeClock(time.Now())
-	ended := make(chan error, 1)
-	go func() {
-		ended <- worker.Run(context.Background(), func(context.Context, *worker.Job) error { return nil },
-			worker.WithEnvironment(environment), worker.WithLogger(slog.New(slog.DiscardHandler)), worker.WithClock(time))
-	}()
-	await.Until(t, "it works, in the other cluster", func() error {
-		_, body := ready(environment)
-		if !strings.Contains(body, "0 of 1 worker endpoints are registered") || !time.HasWaiters() {
-			return errors.New(body)
-		}
-		return nil
-	})
-	await.True(t, "it ends", func() bool {
-		time.Step(5 * 1e9)
-		return len(ended) == 1
-	})
-	require.ErrorContains(t, <-ended, "separate gossip clusters")
+	for _, host := range []string{"127.0.0.1", ""} {
+		environment := f.worker(map[string]string{
+			podenv.Membership: podenv.MembershipMember, podenv.GossipPort: free(t), podenv.PeersPort: free(t), podenv.ProducerHost: host,
+			node.Seeds: "127.0.0.2:" + gossip + ",127.0.0.1:" + free(t), // the producer's gossip is out of reach
+		})
+		time := clocktesting.NewFakeClock(time.Now())
+		ended := make(chan error, 1)
+		go func() {
+			ended <- worker.Run(context.Background(), func(context.Context, *worker.Job) error { return nil },
+				worker.WithEnvironment(environment), worker.WithLogger(slog.New(slog.DiscardHandler)), worker.WithClock(time))
+		}()
+		await.Until(t, "it works, in the other cluster", func() error {
+			_, body := ready(environment)
+			if !strings.Contains(body, "0 of 1 worker endpoints are registered") || !time.HasWaiters() {
+				return errors.New(body)
+			}
+			return nil
+		})
+		await.True(t, "it ends", func() bool {
+			time.Step(5 * 1e9)
+			return len(ended) == 1
+		})
+		require.ErrorContains(t, <-ended, "separate gossip clusters")
+	}
 }
 
 func TestRunRefusesSettings(t *testing.T) {
