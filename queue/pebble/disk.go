@@ -47,7 +47,7 @@ type disk struct {
 	failures  atomic.Int32  // of tables, in a row
 	kept      atomic.Uint64 // bytes that merges leave free, for the log and for flushes
 	starved   atomic.Bool   // the last merge had no more than that
-	unchecked atomic.Uint64 // bytes that merges wrote to an ephemeral volume since it was measured
+	unchecked atomic.Uint64 // bytes that merges wrote since the free space was checked
 	left      chan struct{} // closed when the store closes
 	leaving   sync.Once
 }
@@ -208,25 +208,24 @@ const merges = "pebble-compaction"
 // merged is such a table. Pebble can do without it, and not without the log.
 type merged struct {
 	vfs.File
-	disk      *disk
-	unchecked int // bytes
+	disk *disk
 }
 
-// due reports whether the free space is checked before a write. An ephemeral volume can shrink below
-// what the store has. So a short merge goes unchecked there, or finished jobs could stay forever.
-func (f *merged) due(bytes int) bool {
-	if d := f.disk; d.ephemeral {
-		return d.unchecked.Add(uint64(bytes)) > d.kept.Load()/4 && d.unchecked.Swap(0) > 0
+// shortMerge is how many bytes merges write to a volume of the store's own before its free space is checked.
+const shortMerge = 1 << 20
+
+// checkDue reports whether the free space is checked before a merge writes. A short merge goes unchecked. Pebble often
+// has to finish one before it removes the tables of finished jobs or expired results, so a full volume would stay full.
+func (d *disk) checkDue(bytes int) bool {
+	short := d.kept.Load() / 4
+	if !d.ephemeral { // whose writes do not fail, and whose check reads the size of each file
+		short = min(short, shortMerge)
 	}
-	if f.unchecked -= bytes; f.unchecked >= 0 {
-		return false
-	}
-	f.unchecked = 1 << 20
-	return true
+	return d.unchecked.Add(uint64(bytes)) > short && d.unchecked.Swap(0) > 0
 }
 
 func (f *merged) Write(p []byte) (int, error) {
-	if f.due(len(p)) {
+	if f.disk.checkDue(len(p)) {
 		usage, err := f.disk.usage()
 		if err == nil && usage.AvailBytes < f.disk.kept.Load() {
 			f.disk.starved.Store(true)

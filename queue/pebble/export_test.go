@@ -26,6 +26,9 @@ func WithPatience(d time.Duration) Option { return func(s *settings) { s.patienc
 // WithSweeps sets how often expired results are removed.
 func WithSweeps(interval time.Duration) Option { return func(s *settings) { s.sweeps = interval } }
 
+// WithoutAutomaticMerges lets Pebble merge tables only when it is asked to.
+func WithoutAutomaticMerges() Option { return func(s *settings) { s.noMerges = true } }
+
 // WithPage sets how much of the payloads a Load returns, in bytes.
 func WithPage(bytes int) Option { return func(s *settings) { s.page = bytes } }
 

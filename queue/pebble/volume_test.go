@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -48,6 +49,16 @@ func (v *volume) GetDiskUsage(string) (vfs.DiskUsage, error) {
 	used = min(used, v.size)
 	v.peak = max(v.peak, used)
 	return vfs.DiskUsage{TotalBytes: v.size, UsedBytes: used, AvailBytes: v.size - used}, nil
+}
+
+// leave lets other files take all but some bytes of the free space.
+func (v *volume) leave(t *testing.T, bytes uint64) {
+	t.Helper()
+	usage, err := v.GetDiskUsage(storeDir)
+	require.NoError(t, err)
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.size = usage.UsedBytes + bytes
 }
 
 // take fails where there is no room for so many bytes.
@@ -153,6 +164,77 @@ func TestAVolumeThatFillsUp(t *testing.T) {
 				t.Fatalf("confirm on a full volume: %v", err)
 			}
 		}
+	}
+}
+
+func TestOnlyAShortMergeMayUseTheLastHalfOfTheReserve(t *testing.T) {
+	t.Parallel()
+	for jobBytes, want := range map[int]error{100: nil, 200_000: syscall.ENOSPC} {
+		disk := newVolume(1 << 30)
+		q := pebble.New(storeDir, pebble.WithFS(disk), pebble.WithReserve(16<<20), pebble.WithoutAutomaticMerges())
+		epoch := loadNew(t, q)
+		for n := range 20 {
+			id := fmt.Sprint(n)
+			request, err := workpull.NewStoreRequest(id, 0, payloadFor(id, jobBytes))
+			require.NoError(t, err)
+			commit(t, q, epoch, workpull.NewWorkBatch([]workpull.StoreRequest{request}, []string{id}, nil))
+		}
+		require.NoError(t, pebble.Flush(q))
+		commit(t, q, epoch, workpull.NewWorkBatch(nil, nil, []string{"0", "19"}))
+		require.NoError(t, pebble.Flush(q))
+		disk.leave(t, 6<<20)
+		require.ErrorIs(t, pebble.Merge(q), want, "jobs of %d bytes", jobBytes)
+		closeQueue(t, q)
+	}
+}
+
+// Pebble tries refused merges again and again. They must not keep it from freeing the volume.
+func TestAVolumeWithoutRoomForMergesIsFreed(t *testing.T) {
+	t.Parallel()
+	const jobs, bytes = 200, 200_000
+	for name, c := range map[string]struct {
+		payload, result int
+		stays           int // each job with a multiple of this number stays
+	}{
+		"expired results":               {10, bytes, jobs},
+		"expired results beside jobs":   {bytes / 4, bytes, 3},
+		"finished jobs":                 {bytes, 0, jobs},
+		"finished jobs, and a few stay": {bytes, 0, 10},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var skipped atomic.Int64
+			disk := newVolume(1 << 30)
+			q := pebble.New(storeDir, pebble.WithFS(disk), pebble.WithMemory(1<<20), pebble.WithReserve(16<<20), pebble.WithSweeps(forever),
+				pebble.WithClock(func() time.Time { return time.Now().Add(time.Duration(skipped.Load())) }))
+			defer closeQueue(t, q)
+			epoch := loadNew(t, q)
+			store := func(id string, size int) error {
+				request, err := workpull.NewStoreRequest(id, 0, payloadFor(id, size))
+				require.NoError(t, err)
+				_, err = q.Commit(within(t), epoch, workpull.NewWorkBatch([]workpull.StoreRequest{request}, []string{id}, nil))
+				return err
+			}
+			for n := range jobs {
+				require.NoError(t, store(fmt.Sprint(n), c.payload))
+			}
+			for n := range jobs {
+				if c.result > 0 && n == jobs-10 || c.result == 0 && n == 0 {
+					require.NoError(t, pebble.Flush(q))
+					disk.leave(t, 5<<20)
+					skipped.Add(int64(time.Second)) // so that the queue looks at the volume
+				}
+				var result []byte
+				if c.result > 0 {
+					result = payloadFor(fmt.Sprint(n), c.result).Value()
+				}
+				if n%c.stays != 0 {
+					commit(t, q, epoch, confirming(fmt.Sprint(n), result, time.Hour))
+				}
+			}
+			skipped.Add(int64(time.Hour))
+			await.Until(t, "there is room again", func() error { return store("new", 10) })
+		})
 	}
 }
 
