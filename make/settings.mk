@@ -30,7 +30,7 @@ MODULES := . relay test/cluster test/cluster/modules/kube-router tools bench ben
 ALIGNED := . relay bench tools tools/helm tools/kustomize $(wildcard test/cluster/modules/*)
 
 # These targets keep the path of the clone out of what they compile, so that all clones share Go's build cache.
-CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun quick test test-all test-exact test-real test-uncached test-others test-controllers test-modules test-programs \
+CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun quick test test-all test-exact test-real test-uncached test-others test-controllers test-modules test-charts test-programs \
   test-long test-servers test-frameworks test-relay test-released test-karpenter test-clients brokers race conformance verify-conformance \
   check-all crash memory link fuzz mutants sim sim-scaling soak soak-pools \
   bench-elastic bench-idle bench-replay e2e e2e-smoke e2e-up e2e-images e2e-python-image e2e-shell-image e2e-run e2e-down chaos chaos-run cluster-build cluster-up cluster-down

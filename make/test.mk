@@ -18,12 +18,12 @@ SLOWEST := ./runtime/producer ./runtime/worker ./queue/postgres ./workpull ./que
 # Go repeats a package's tests only if their code, or a file or variable that they have read, has changed. It does not
 # see what child processes read. The children of these packages read files of the repository, so their tests always run.
 UNCACHED := ./client ./test/demo ./docs ./queue/internal/crash
-# So do those of test-programs, which run whole programs and take longer.
-PROGRAM_TESTS := ./cmd/kubectl-workpull ./charts ./cmd/operator
-LIST_CACHED = go list ./... | grep -vxF "$$(go list ./controllers $(UNCACHED) $(PROGRAM_TESTS))"
+# So do those of test-charts and test-programs, which run whole programs and take longer.
+PROGRAM_TESTS := ./cmd/kubectl-workpull ./cmd/operator
+LIST_CACHED = go list ./... | grep -vxF "$$(go list ./controllers ./charts $(UNCACHED) $(PROGRAM_TESTS))"
 
 # The tests and their servers collect garbage less often, to save time. FAST in settings.mk turns this on.
-quick test-exact test-real test-uncached test-controllers test-modules test-programs e2e-smoke: export GOGC := $(if $(FAST),400,100)
+quick test-exact test-real test-uncached test-controllers test-modules test-charts test-programs e2e-smoke: export GOGC := $(if $(FAST),400,100)
 
 # Linking a program takes seconds, and Go does it in every run. With this wrapper of its tools, a program that has not
 # changed is copied from the cache folder. e2e-smoke passes it on to the builds of its images and of its release.
@@ -61,21 +61,25 @@ test-uncached: testrun tools-setup ## Run the tests of the clients, the manual, 
 ##@ The other tests of the gate
 
 .PHONY: test-all
-test-all: test ## Run make test, test-controllers, test-modules and test-programs
+test-all: test ## Run make test, test-controllers, test-modules, test-charts and test-programs
 	$(MAKE) -o tools-setup test-others
 	@$(MAKE) -s -o testrun test-summary
 
 .PHONY: test-others
 test-others: tools-setup
-	$(MAKE) -o tools-setup -j3 test-controllers test-modules test-programs
+	$(MAKE) -o tools-setup -j3 test-controllers test-modules test-programs test-charts
 
 .PHONY: test-controllers
 test-controllers: testrun tools-setup ## Run the tests of the reconcilers with a real API server
 	$(RUN_TESTS) -record $(RESULTS)/controllers.jsonl -again 2 ./controllers -- $(TEST_FLAGS)
 
 .PHONY: test-programs
-test-programs: testrun tools-setup ## Run the tests of the plug-in's and the operator's programs, and of the charts
+test-programs: testrun tools-setup ## Run the tests of the plug-in's and the operator's programs
 	$(RUN_TESTS) -record $(RESULTS)/programs.jsonl -again 2 $(PROGRAM_TESTS) -- $(TEST_FLAGS) -count=1
+
+.PHONY: test-charts
+test-charts: testrun tools-setup ## Run the tests of the charts
+	$(RUN_TESTS) -record $(RESULTS)/charts.jsonl -again 2 ./charts -- $(TEST_FLAGS) -count=1
 
 # These tests always run, because Go does not see changes of files outside a module. test/cluster and bench need Linux.
 .PHONY: test-modules
