@@ -66,7 +66,7 @@ vet: ## Compile everything, tests too, and run go vet; check the types for macOS
 lint: lint-words lint-go lint-js lint-python lint-dependencies lint-charts lint-workflows ## Lint the wording, Go, JavaScript, Python, the imports, the charts and the workflows
 
 .PHONY: verify
-verify: verify-format verify-rules verify-generated verify-api verify-aligned verify-tidy ## Check formatting, generated files, the released API and go.mod files
+verify: verify-format verify-version verify-rules verify-generated verify-api verify-aligned verify-tidy ## Check formatting, versions, generated files, the released API and go.mod files
 
 .PHONY: quick
 quick: testrun ## Test the packages with uncommitted changes. BASE=main adds those since a commit, PKG=./job names others, and RUN selects tests
@@ -98,7 +98,7 @@ docs: $(MKDOCS) $(JS_TOOLS) ## Build the manual as a searchable site into build/
 
 # The variables are checked first, because the first build of kustomize takes a while.
 .PHONY: release
-release: release-tool ## Write charts, install.yaml, images, the plug-in and the clients into build/release: make release VERSION=v0.6.0
+release: release-tool ## Write charts, install.yaml, images, the plug-in and the clients into build/release: make release VERSION=v0.7.0
 	@$(RELEASE_BUILD) --check
 	@test -x $(KUSTOMIZE) || $(MAKE) $(KUSTOMIZE)
 	@$(RELEASE_BUILD)

@@ -34,10 +34,10 @@ func TestKustomizeAndChartAgree(t *testing.T) {
 
 	// What only one of them has: how the image of the intake is written, and the election that outlasts patched arguments.
 	inKustomize, inChart := deployment(t, kustomize).Spec.Template.Spec, deployment(t, chart).Spec.Template.Spec
-	require.Equal(t, []corev1.EnvVar{{Name: "WORKPULL_IMAGE", Value: "workpull/workpull:v0.5.0"}, {Name: "REQUIRE_LEADER_ELECTION", Value: "true"}}, inKustomize.Containers[0].Env)
+	require.Equal(t, []corev1.EnvVar{{Name: "WORKPULL_IMAGE", Value: "workpull/workpull:v0.7.0-dev"}, {Name: "REQUIRE_LEADER_ELECTION", Value: "true"}}, inKustomize.Containers[0].Env)
 	require.Contains(t, inKustomize.Containers[0].Args, "--producer-image=$(WORKPULL_IMAGE)")
 	inKustomize.Containers[0].Env = nil
-	inKustomize.Containers[0].Args = replaced(inKustomize.Containers[0].Args, "$(WORKPULL_IMAGE)", "workpull/workpull:v0.5.0")
+	inKustomize.Containers[0].Args = replaced(inKustomize.Containers[0].Args, "$(WORKPULL_IMAGE)", "workpull/workpull:v0.7.0-dev")
 	require.Equal(t, inKustomize, inChart)
 	require.Equal(t, deployment(t, kustomize).Spec.Replicas, deployment(t, chart).Spec.Replicas)
 

@@ -69,10 +69,10 @@ func TestWatchNamespacesGivesRolesInThemAndNoClusterRole(t *testing.T) {
 func TestImageReferences(t *testing.T) {
 	digest := "sha256:" + strings.Repeat("ab", 32)
 	for name, test := range map[string]struct{ values, want string }{
-		"default":             {``, "workpull/operator:v0.5.0"},
-		"registry":            {`{registry: localhost}`, "localhost/workpull/operator:v0.5.0"},
-		"registry with port":  {`{registry: "example.com:5000"}`, "example.com:5000/workpull/operator:v0.5.0"},
-		"registry and folder": {`{registry: example.com/mirror/}`, "example.com/mirror/workpull/operator:v0.5.0"},
+		"default":             {``, "workpull/operator:v0.7.0-dev"},
+		"registry":            {`{registry: localhost}`, "localhost/workpull/operator:v0.7.0-dev"},
+		"registry with port":  {`{registry: "example.com:5000"}`, "example.com:5000/workpull/operator:v0.7.0-dev"},
+		"registry and folder": {`{registry: example.com/mirror/}`, "example.com/mirror/workpull/operator:v0.7.0-dev"},
 		"repository and tag":  {`{repository: wp, tag: dev}`, "wp:dev"},
 		"digest wins":         {`{tag: dev, digest: "` + digest + `"}`, "workpull/operator@" + digest},
 	} {
@@ -99,7 +99,7 @@ func TestRelayImageIsPassedOnlyIfItIsSet(t *testing.T) {
 		mirror + "relayImage: {tag: 20270101}": "mirror.example/team/relay:20270101",
 		mirror + "relayImage: {registry: own.example, repository: outbox}":                 "own.example/outbox:dev",
 		"{global: {imageRegistry: all.example}, relayImage: {digest: '" + digest + "'}}":   "all.example/workpull/relay@" + digest,
-		"{workpullImage: {digest: '" + digest + "'}, relayImage: {registry: own.example}}": "own.example/workpull/relay:v0.5.0",
+		"{workpullImage: {digest: '" + digest + "'}, relayImage: {registry: own.example}}": "own.example/workpull/relay:v0.7.0-dev",
 	} {
 		got := ""
 		for _, arg := range deployment(t, mustTemplate(t, operatorChart, values)).Spec.Template.Spec.Containers[0].Args {

@@ -115,7 +115,7 @@ global: {imageRegistry: mirror.example.com/, imagePullSecrets: [mirror, {name: b
 workpull: {imagePullSecrets: [both, {name: own}], workpullImage: {registry: example.com}}
 `)).Spec.Template.Spec
 	require.Equal(t, []corev1.LocalObjectReference{{Name: "mirror"}, {Name: "both"}, {Name: "own"}}, pod.ImagePullSecrets)
-	require.Equal(t, "mirror.example.com/workpull/operator:v0.5.0", pod.Containers[0].Image)
-	require.Contains(t, pod.Containers[0].Args, "--producer-image=example.com/workpull/workpull:v0.5.0")
+	require.Equal(t, "mirror.example.com/workpull/operator:v0.7.0-dev", pod.Containers[0].Image)
+	require.Contains(t, pod.Containers[0].Args, "--producer-image=example.com/workpull/workpull:v0.7.0-dev")
 	require.Contains(t, pod.Containers[0].Args, "--image-pull-secrets=mirror,both,own")
 }

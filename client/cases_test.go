@@ -94,8 +94,6 @@ var cases = []clientCase{
 			{newJob{ID: "die", Text: "tuesday"}, nil},
 			{tuesday, nil},
 			{tuesday, []fault{loseAnswer, pass}},
-			{tuesday, []fault{acceptOtherWork(`,"sameBody":false`)}},
-			{tuesday, []fault{acceptOtherWork("")}},
 		} {
 			u.spoil(slices.Repeat(c.faults, 2)...)
 			for _, o := range u.bothWays(c.job) {

@@ -116,17 +116,6 @@ func cutAnswer(w http.ResponseWriter, r *http.Request, producer http.Handler) {
 	_, _ = w.Write(whole.Body.Next(whole.Body.Len() / 2))
 }
 
-// acceptOtherWork answers for the id monday as the newest release does. The fields say how it has compared the bodies.
-func acceptOtherWork(fields string) fault {
-	return func(w http.ResponseWriter, r *http.Request, _ http.Handler) {
-		body, contentType := `{"line":1,"status":200,"id":"monday","state":"confirmed","known":true`+fields+"}\n", "application/json"
-		if r.URL.Path == "/v1/batch" {
-			body, contentType = body+`{"accepted":1,"refused":0}`+"\n", "application/x-ndjson"
-		}
-		reply(200, body, "Content-Type", contentType)(w, r, nil)
-	}
-}
-
 // reply answers by itself. The headers are pairs of a name and a value.
 func reply(status int, body string, headers ...string) fault {
 	return func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {

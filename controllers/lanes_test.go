@@ -49,19 +49,6 @@ func TestLanesReachTheProducerAndTheirFaultsAreReported(t *testing.T) {
 	require.Equal(t, template, waitForTemplate(t, ns, mutualTLS), "no pod is replaced")
 }
 
-func TestAReleasedProducerIsReplacedForItsFirstLane(t *testing.T) {
-	t.Parallel()
-	ns := namespace(t)
-	p := createReleased(t, ns, "embedded")
-	operator(t, ns)
-	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Lanes = &[]v1alpha1.Lane{{Name: "pages"}} })
-	eventually(t, "a template with the lanes' file", func(c *complaints) {
-		var workload appsv1.StatefulSet
-		read(t, ns, "jobs-producer", &workload)
-		assert.Contains(c, workload.Spec.Template.Spec.String(), "WORKPULL_LANES_FILE")
-	})
-}
-
 func TestInvalidLanesAreRefused(t *testing.T) {
 	t.Parallel()
 	p := newProducer(namespace(t), "jobs")

@@ -69,19 +69,6 @@ func TestAnInvalidPeriodicEntryIsNamed(t *testing.T) {
 	require.Regexp(t, `^periodic entry digest: the lane "mails" does not exist.* lanes are default$`, waitForCondition(t, p, v1alpha1.ConditionDegraded, invalid))
 }
 
-func TestAReleasedProducerIsReplacedForItsFirstPeriodicEntry(t *testing.T) {
-	t.Parallel()
-	ns := namespace(t)
-	p := createReleased(t, ns, "embedded")
-	operator(t, ns)
-	require.NoError(t, patchPeriodic(t, p, `[{"name": "sync", "every": "15s"}]`))
-	eventually(t, "a template with the entries' file", func(c *complaints) {
-		var workload appsv1.StatefulSet
-		read(t, ns, "jobs-producer", &workload)
-		assert.Contains(c, workload.Spec.Template.Spec.String(), "WORKPULL_PERIODIC_FILE")
-	})
-}
-
 func TestMalformedPeriodicEntriesAreRefused(t *testing.T) {
 	t.Parallel()
 	p := newProducer(namespace(t), "jobs")

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -25,7 +26,7 @@ import (
 
 // program answers as that of a producer's pod does.
 type program struct {
-	status atomic.Value // string: what GET /v1/status says
+	status atomic.Value // string: what GET /summary says
 	asked  chan struct{}
 	port   int32
 }
@@ -35,7 +36,7 @@ func startProgram(t *testing.T, status string, onAsk func(context.Context)) *pro
 	p := &program{asked: make(chan struct{}, 1000)}
 	p.status.Store(status)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/v1/status" {
+		if r.URL.Path != podenv.SummaryPath {
 			http.NotFound(w, r)
 			return
 		}
@@ -55,8 +56,13 @@ func (p *program) runs(t *testing.T, ns, name string, template corev1.PodTemplat
 	t.Helper()
 	main := template.Spec.Containers[0]
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{
-		Name: "producer", Image: "x", Env: main.Env, Ports: []corev1.ContainerPort{{Name: "intake", ContainerPort: p.port}},
+		Name: "producer", Image: "x", Env: slices.Clone(main.Env),
 	}}}}
+	for i, variable := range main.Env {
+		if variable.Name == podenv.HealthPort {
+			pod.Spec.Containers[0].Env[i].Value = fmt.Sprint(p.port)
+		}
+	}
 	pod.Name, pod.Namespace, pod.Labels = name, ns, template.Labels
 	create(t, pod)
 	schedule(t, pod)

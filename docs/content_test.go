@@ -102,7 +102,7 @@ func TestProgramsCompile(t *testing.T) {
 
 func TestTroubleshootingHasEveryReasonThatMayNeedAFix(t *testing.T) {
 	healthy := []string{"Ready", "ScaledToZero", "Stable", "Deploying", "Scaling", "RollingOut", "AsExpected", "NoFailure", "Verified"}
-	healthy = append(healthy, "CreateFailed", "ProgramTooOld") // never reported
+	healthy = append(healthy, "CreateFailed") // never reported
 	var want []string
 	for _, match := range regexp.MustCompile(`\bReason\w+ += "(\w+)"`).FindAllStringSubmatch(read(t, "api/v1alpha1/conditions.go"), -1) {
 		if !slices.Contains(healthy, match[1]) {

@@ -10,11 +10,21 @@ generate-js: $(JS_TOOLS)
 	$(JS_TOOLS)/.bin/tsc --project client/typescript
 
 # The newest release. No program or manifest that was written against it may break.
-export RELEASED := 63c6cda
+export RELEASED := 7bfb39d6
 
 .PHONY: verify-api
 verify-api: ## Fail if a change breaks the documented Go packages or the CRDs of the newest release
 	cd tools && go run ./apicheck -root .. -accepted $(ROOT)/tools/apicheck/accepted.txt $(RELEASED)
+
+# Users install from the clone, so its version must tell it from the newest release. The chart has the version.
+VERSIONED := charts config examples docs/operate README.md package.json client/python/pyproject.toml client/typescript/package.json
+VERSION_PLACES := (^ *"?(app)?[vV]ersion"? ?[:=] ?"?|newTag: |VERSION=|release/|workpull[a-z/-]*[:-])v?[0-9]+\.[0-9]+\.[0-9]+
+
+.PHONY: verify-version
+verify-version:
+	@version="$$(sed -n 's/^version: //p' charts/workpull/Chart.yaml)"; \
+	if git grep -nE '$(VERSION_PLACES)' -- $(VERSIONED) ':!*.go' | grep -vE "[^0-9]$$version([\" /\`]|\.tgz|$$)"; then \
+	  echo "these lines name another version than $$version, which charts/workpull/Chart.yaml has" >&2; exit 1; fi
 
 GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.11.0
 

@@ -38,7 +38,7 @@ release-tool:
 	@cd tools && CGO_ENABLED=0 go build -buildvcs=false -trimpath -o $(RELEASE_TOOL) ./release
 
 .PHONY: release-push
-release-push: release-tool $(filter release,$(MAKECMDGOALS)) ## Push the images of a release to the registry of its IMAGE_PREFIX: make release-push VERSION=v0.6.0
+release-push: release-tool $(filter release,$(MAKECMDGOALS)) ## Push the images of a release to the registry of its IMAGE_PREFIX: make release-push VERSION=v0.7.0
 	@$(RELEASE_TOOL) push $(RELEASE_FLAGS)
 
 # The charts have a folder of their own, because a chart and an image are both named workpull.
@@ -46,7 +46,7 @@ release-push: release-tool $(filter release,$(MAKECMDGOALS)) ## Push the images 
 release-push-charts: $(HELM) $(filter release,$(MAKECMDGOALS)) ## Push the charts of a release to oci://IMAGE_PREFIX/charts
 	@$(if $(filter file,$(origin IMAGE_PREFIX)),echo "IMAGE_PREFIX is not set: want the registry's host and a path" >&2; exit 1)
 	@[ -f $(call quoted,$(RELEASE_DIR)/$(VERSION)/checksums.txt) ] || \
-	  { echo "VERSION must name a release that make release has written to RELEASE_DIR, such as VERSION=v0.6.0" >&2; exit 1; }
+	  { echo "VERSION must name a release that make release has written to RELEASE_DIR, such as VERSION=v0.7.0" >&2; exit 1; }
 	for chart in workpull-crds workpull; do \
 	  $(HELM) push $(HELM_PUSH_FLAGS) $(call quoted,$(RELEASE_DIR)/$(VERSION)/)"$$chart"$(call quoted,-$(VERSION:v%=%).tgz) $(call quoted,oci://$(IMAGE_PREFIX)/charts); \
 	done

@@ -132,12 +132,6 @@ const (
 	// WorkerPool: Available=False, Ready=False
 	ReasonSwitchingTransport = "SwitchingTransport"
 
-	// ReasonNotConfigured: spec.security.transport is unset, and the pods were created without mutual TLS. They get it
-	// with `kubectl workpull restart`.
-	//
-	// Producer: Secured=False
-	ReasonNotConfigured = "NotConfigured"
-
 	// ReasonPlain: spec.security.transport is Plain, or not all pods have mutual TLS yet.
 	//
 	// Producer: Secured=False
@@ -225,9 +219,6 @@ const (
 	//
 	// Producer: Degraded=True, Ready=False
 	ReasonSecretFull = "SecretFull"
-
-	// ReasonProgramTooOld: Reserved. The operator does not report it, so the reference leaves it out.
-	ReasonProgramTooOld = "ProgramTooOld"
 
 	// ReasonProducerNotFound: The pool's Producer does not exist or is being deleted. No worker is
 	// created. Idle workers are removed, and busy workers when they have finished their jobs.

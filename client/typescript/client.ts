@@ -253,9 +253,7 @@ export class Client {
     let reply = combiner.takes(job) ? undefined : await places.use(signal, () => (combiner.takes(job) ? undefined : this.#sendAlone(job, signal)));
     reply ??= await combiner.send(job, retry, signal);
     if (!reply || reply.status >= 300) reply = await (reply ? this.#transport.repeats : places).use(signal, () => this.#sendAlone(job, signal));
-    const outcome = job.outcomeOf(reply);
-    if (outcome instanceof RefusedError) throw outcome;
-    return outcome;
+    return job.receipt(reply);
   }
 
   async #sendAlone(job: Submission, signal?: AbortSignal): Promise<Reply> {
@@ -281,7 +279,7 @@ export class Client {
         cause ??= refusal(reply.status, reply);
         continue;
       }
-      job.outcome = reply.status < 300 ? job.outcomeOf(reply) : Object.assign(refusal(reply.status, reply), { id: job.id });
+      job.outcome = reply.status < 300 ? job.receipt(reply) : Object.assign(refusal(reply.status, reply), { id: job.id });
       retry.since = performance.now();
       retry.failures = 0;
     }

@@ -5,7 +5,7 @@ import type { JobInfo, Receipt } from "./types";
 
 /** One JSON object of an answer. Any field can be absent until `names` or `refuses` has checked it. */
 export type Reply = JobInfo & Partial<Receipt> & {
-  status: number; error: string; wanted: string; sameBody?: boolean; line?: number; unreadFrom?: number;
+  status: number; error: string; wanted: string; line?: number; unreadFrom?: number;
 };
 
 export function parse(text: string): Reply | undefined {

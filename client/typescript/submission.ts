@@ -2,7 +2,7 @@
 
 import { checkFields, checkHeaders, checkNewId, checkOption, checkValue, is, need, optionNames } from "./arguments";
 import { byteLength, type Bytes, latin1 } from "./bytes";
-import { IdTakenError, RefusedError, WorkpullError } from "./errors";
+import { RefusedError, WorkpullError } from "./errors";
 import { toJson } from "./json";
 import type { Reply } from "./reply";
 import { currentTrace } from "./tracing";
@@ -84,13 +84,9 @@ export class Submission {
     return `{${fields},"${kind}":${value}}\n`;
   }
 
-  /** Reads an answer that accepts the job. A producer also accepts other work under a known id, until it is upgraded. */
-  outcomeOf({ state, known, sameBody, warnings, replaced }: Reply): Receipt | RefusedError {
+  /** Reads an answer that accepts the job. */
+  receipt({ state, known, warnings, replaced }: Reply): Receipt {
     const { id } = this;
-    if (known && !sameBody) {
-      const error = `the id ${JSON.stringify(id)} belongs to a job that is not shown to be the same work`;
-      return Object.assign(new IdTakenError(409, error, "a new id for new work"), { id });
-    }
     const receipt: Receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
     if (replaced) receipt.replaced = replaced;
     // The property is not enumerable, because programs compare receipts with objects that they build.

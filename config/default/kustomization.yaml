@@ -17,7 +17,7 @@ configurations:
 images:
   - name: workpull/operator
     newName: workpull/operator
-    newTag: v0.5.0
+    newTag: v0.7.0-dev
   - name: workpull/workpull
     newName: workpull/workpull
-    newTag: v0.5.0
+    newTag: v0.7.0-dev

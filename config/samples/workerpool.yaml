@@ -15,7 +15,7 @@ spec:
     spec:
       containers:
         - name: worker
-          image: workpull/example-thumbnailer:v0.5.0
+          image: workpull/example-thumbnailer:v0.7.0-dev
           resources:
             requests:
               cpu: 50m

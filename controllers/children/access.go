@@ -23,9 +23,6 @@ const (
 // HasCallers reports whether the operator gave a producer's pod authentication.
 func HasCallers(pod *corev1.PodSpec) bool { return secretOf(pod, callersVolume) == KeysSecret }
 
-// HasHTTPS reports whether the operator gave a producer's pod a certificate for the intake.
-func HasHTTPS(pod *corev1.PodSpec) bool { return secretOf(pod, httpsVolume) != "" }
-
 // mountAccess gives the producer's container its callers, its lanes and its periodic entries, and what intake.tls and intake.auth need.
 func mountAccess(p *v1alpha1.Producer, pod *corev1.PodSpec, main *corev1.Container) {
 	if tls := p.Spec.Intake.TLS; tls != nil {
@@ -51,12 +48,9 @@ func apiKeysSecret(intake *v1alpha1.Intake) string {
 	return intake.Auth.APIKeysSecretName
 }
 
-// accessChanges names the fields whose difference shows in mountAccess. open is true for pods that have no callers' file.
-func accessChanges(before, after *v1alpha1.Intake, open bool) (fields []string) {
-	switch {
-	case open && after.Auth != nil:
-		fields = append(fields, "spec.intake.auth")
-	case apiKeysSecret(before) != apiKeysSecret(after):
+// accessChanges names the fields whose difference shows in mountAccess.
+func accessChanges(before, after *v1alpha1.Intake) (fields []string) {
+	if apiKeysSecret(before) != apiKeysSecret(after) {
 		fields = append(fields, "spec.intake.auth.apiKeysSecretName")
 	}
 	if a, b := before.TLS, after.TLS; (a == nil) != (b == nil) || a != nil && *a != *b {

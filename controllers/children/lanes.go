@@ -98,11 +98,6 @@ func Unserved(c lanes.Config, withDefault bool) (names []string) {
 	return names
 }
 
-// usesLanes reports whether a Producer needs a program that knows lanes.
-func usesLanes(p *v1alpha1.Producer) bool {
-	return len(p.Spec.LaneList())+len(p.Spec.PausedLaneList()) > 0
-}
-
 // checkedKinds bounds the work of LaneWarnings, which may compare each kind with every pattern.
 const checkedKinds = 1000
 

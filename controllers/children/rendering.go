@@ -43,21 +43,6 @@ func RenderingOf(live client.Object) *Rendering {
 	return r
 }
 
-// lacks reports whether the template has no volume of a name.
-func (r *Rendering) lacks(volume string) bool {
-	return r.Template.Spec == nil || !slices.ContainsFunc(r.Template.Spec.Volumes, func(v corev1ac.VolumeApplyConfiguration) bool { return *v.Name == volume })
-}
-
-// StaysPlain reports whether the pods were made without a transport in their spec, and no change of the Producer replaces
-// them. Such pods have no mutual TLS, and get that default only with their next replacement.
-func (r *Rendering) StaysPlain(p *v1alpha1.Producer) (bool, error) {
-	if r.Spec.Security.Transport != "" || p.Spec.Security.Transport != "" {
-		return false, nil
-	}
-	others, _, err := r.Changes(p)
-	return len(others) == 0, err
-}
-
 // Same reports whether both were read from the same annotation.
 func (r *Rendering) Same(other *Rendering) bool { return r.text == other.text }
 
@@ -124,13 +109,7 @@ func (r *Rendering) Changes(p *v1alpha1.Producer) (others, settings []string, er
 	}
 	before := r.producer(p)
 	// Report these fields by name, and not the volume, mount and variable that each adds.
-	others = accessChanges(&before.Spec.Intake, &p.Spec.Intake, r.lacks(callersVolume))
-	if usesLanes(p) && r.lacksVariable(podenv.LanesFile) {
-		others = append(others, "spec.lanes")
-	}
-	if len(p.Spec.PeriodicList()) > 0 && r.lacksVariable(podenv.PeriodicFile) {
-		others = append(others, "spec.periodic")
-	}
+	others = accessChanges(&before.Spec.Intake, &p.Spec.Intake)
 	if r.madeForAnother(p) {
 		others = append(others, "metadata.namespace or metadata.name")
 	}
@@ -164,11 +143,6 @@ func (r *Rendering) madeForAnother(p *v1alpha1.Producer) bool {
 		system := strings.Replace(ptr.Deref(e.Value, ""), ownNamespace, p.Namespace, 1)
 		return ptr.Deref(e.Name, "") == podenv.System && system != SystemName(p.Namespace, p.Name)
 	})
-}
-
-// lacksVariable reports whether the template gives the producer's container no variable of a name.
-func (r *Rendering) lacksVariable(name string) bool {
-	return !r.hasEnv(func(e corev1ac.EnvVarApplyConfiguration) bool { return ptr.Deref(e.Name, "") == name })
 }
 
 // hasEnv reports whether the template gives the producer's container such a variable.

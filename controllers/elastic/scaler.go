@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -214,9 +212,6 @@ func (s *scaler) tell(ctx context.Context, n *knowledge, l *survey) {
 		s.paused = l.now.Add(callPause)
 		if s.refused.IsZero() {
 			s.refused = s.clock.Now()
-		}
-		if status.Code(err) == codes.Unimplemented { // then it has never retired a pod
-			clear(s.standing)
 		}
 	}
 }

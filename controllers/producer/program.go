@@ -13,7 +13,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/internal/podenv"
 )
 
@@ -43,11 +42,7 @@ func ask(ctx context.Context, pod *corev1.Pod) (*programStatus, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	port, path := int(children.IntakePort(&pod.Spec)), "/v1/status"
-	if children.HasCallers(&pod.Spec) || children.HasHTTPS(&pod.Spec) { // the operator has no credentials and no CA for that intake
-		port, path = podenv.DefaultHealthPort, podenv.SummaryPath
-	}
-	url := "http://" + net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(port)) + path
+	url := "http://" + net.JoinHostPort(pod.Status.PodIP, healthPort(pod)) + podenv.SummaryPath
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return nil, err
@@ -66,6 +61,18 @@ func ask(ctx context.Context, pod *corev1.Pod) (*programStatus, error) {
 		return nil, fmt.Errorf("GET %s: %w", url, err)
 	}
 	return s, nil
+}
+
+// healthPort returns the port that a pod's program was told to serve its probes on.
+func healthPort(pod *corev1.Pod) string {
+	for _, c := range pod.Spec.Containers {
+		for _, variable := range c.Env {
+			if c.Name == podenv.ProducerContainer && variable.Name == podenv.HealthPort {
+				return variable.Value
+			}
+		}
+	}
+	return strconv.Itoa(podenv.DefaultHealthPort)
 }
 
 // unfinished asks a producer's pod how many accepted jobs it holds that are not done.

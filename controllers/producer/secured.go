@@ -18,9 +18,6 @@ func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
 		return slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return pod.UID == s.jobs.Pod && has(pod) })
 	}
 	switch t, intake := s.transport, s.producer.Spec.Intake; {
-	case t.asked == "":
-		c.Reason, c.Message = v1alpha1.ReasonNotConfigured,
-			fmt.Sprintf("traffic between the pods has no TLS; to replace them, run: kubectl workpull restart %s -n %s", s.producer.Name, s.producer.Namespace)
 	case t.asked != v1alpha1.TransportMutualTLS:
 		c.Reason, c.Message = v1alpha1.ReasonPlain, "spec.security.transport is Plain"
 	case t.switching || rendered != v1alpha1.TransportMutualTLS:
@@ -29,8 +26,6 @@ func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
 		c.Reason, c.Message = v1alpha1.ReasonNotVerified, "no producer pod has answered the operator over TLS yet; if a pod is ready, check its control port"
 	case intake.Auth != nil && slices.ContainsFunc(intake.Auth.Callers, func(c v1alpha1.Caller) bool { return c.Anyone }):
 		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "the pods have mutual TLS, but spec.intake.auth admits anyone"
-	case !answered(hasCallers) || slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return runs(pod) && !hasCallers(pod) }):
-		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "not all producer pods check their callers yet; if no rollout is under way, run kubectl workpull restart"
 	case len(s.invalid) > 0 || keysReason(t.keysErr) != "":
 		c.Reason, c.Message = v1alpha1.ReasonNotVerified, "the operator cannot update the callers, so removed ones may still be admitted; see the Degraded condition"
 	case intake.Auth == nil:

@@ -1,7 +1,6 @@
 package producer
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -22,24 +21,15 @@ func TestSecuredGoesByWhatThePodsReport(t *testing.T) {
 			{Name: v1alpha1.ProducerContainer, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
 		}}}
 	}
-	withoutCallers := func(pod corev1.Pod) corev1.Pod {
-		pod.Spec.Volumes = slices.DeleteFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
-			return children.HasCallers(&corev1.PodSpec{Volumes: []corev1.Volume{v}})
-		})
-		return pod
-	}
 	for name, c := range map[string]struct {
 		change func(*state)
 		want   string
 	}{
-		"all is set":              {func(*state) {}, "True Verified"},
-		"no answer yet":           {func(s *state) { s.jobs.Pod = "an earlier one" }, "False NotVerified"},
-		"nothing is set":          {func(s *state) { s.producer.Spec.Intake.Auth = nil }, "True Verified"},
-		"anyone is a caller":      {func(s *state) { s.producer.Spec.Intake.Auth.Callers = []v1alpha1.Caller{{Anyone: true}} }, "False IntakeOpen"},
-		"a standby is still open": {func(s *state) { s.pods = append(s.pods, withoutCallers(podOf(s))) }, "False IntakeOpen"},
-		"the active pod is open":  {func(s *state) { s.pods[0] = withoutCallers(s.pods[0]) }, "False IntakeOpen"},
-		"the callers are stale":   {func(s *state) { s.transport.keysErr = keys.ErrFull }, "False NotVerified"},
-		"the pods stay plain":     {func(s *state) { s.transport.asked = "" }, "False NotConfigured"},
+		"all is set":            {func(*state) {}, "True Verified"},
+		"no answer yet":         {func(s *state) { s.jobs.Pod = "an earlier one" }, "False NotVerified"},
+		"nothing is set":        {func(s *state) { s.producer.Spec.Intake.Auth = nil }, "True Verified"},
+		"anyone is a caller":    {func(s *state) { s.producer.Spec.Intake.Auth.Callers = []v1alpha1.Caller{{Anyone: true}} }, "False IntakeOpen"},
+		"the callers are stale": {func(s *state) { s.transport.keysErr = keys.ErrFull }, "False NotVerified"},
 	} {
 		s := testState(func(*state) {})
 		s.producer.Spec.Intake.Auth, s.transport.asked = &v1alpha1.IntakeAuth{}, mutual

@@ -29,7 +29,7 @@ const namedPods = 3
 // the other. So the pools are suspended first, then the producer is replaced, and then the pools resume. Each step follows from
 // the pods that exist, so the operator may restart and the user may revert at any time.
 type transport struct {
-	asked    v1alpha1.Transport // by the spec or its default; "" while pods stay plain that were made without either
+	asked    v1alpha1.Transport // by the spec or its default
 	rendered v1alpha1.Transport // of the workload that is applied now; "" while it cannot be created for lack of keys
 	// switching suspends the pools. oldWorkers and oldProducers are the names of the pods that it waits for.
 	switching                bool
@@ -50,36 +50,22 @@ func (r *Reconciler) prepareTransport(ctx context.Context, s *state) error {
 	if err != nil {
 		return err
 	}
-	current, rendered, err := r.currentTransport(ctx, s.producer, pods)
+	current, err := r.currentTransport(ctx, s.producer)
 	if err != nil {
 		return err
 	}
 	suspended := slices.ContainsFunc(s.producer.Status.Conditions, func(c metav1.Condition) bool { return c.Reason == v1alpha1.ReasonSwitchingTransport })
-	// Without a Rendering, every change of the Producer counts as one of its pods.
-	staysPlain := s.producer.Spec.Security.Transport == "" && !suspended && s.producer.Status.ObservedGeneration == s.producer.Generation
-	if rendered != nil {
-		if staysPlain, err = rendered.StaysPlain(s.producer); err != nil {
-			return fmt.Errorf("compare the template of Producer %s: %w", key.Name, err)
-		}
-	}
-	if staysPlain && current == v1alpha1.TransportPlain {
-		t.asked = ""
-	}
 	t.volatile = s.producer.Spec.Queue.Postgres == nil && children.Claim(s.producer) == nil
 	r.ensureKeys(ctx, s, pods)
 	t.decide(current, suspended, pods, s.now)
-	s.producer.Spec.Security.Transport = cmp.Or(t.rendered, t.wanted())
+	s.producer.Spec.Security.Transport = cmp.Or(t.rendered, t.asked)
 	return nil
-}
-
-func (t *transport) wanted() v1alpha1.Transport {
-	return cmp.Or(t.asked, v1alpha1.TransportPlain)
 }
 
 // decide takes the next step of a switch. current is the workload's transport, or "" if there is none. suspended says whether
 // the stored status has already suspended the pools.
 func (t *transport) decide(current v1alpha1.Transport, suspended bool, pods []corev1.Pod, now time.Time) {
-	target := t.wanted()
+	target := t.asked
 	lacksKeys := t.keysErr != nil                                 // the pods of either transport mount the callers
 	if lacksKeys && (!suspended || keysReason(t.keysErr) != "") { // a temporary error delays a switch, and does not revert it
 		target = current
@@ -98,7 +84,7 @@ func (t *transport) decide(current v1alpha1.Transport, suspended bool, pods []co
 // holds reports whether the workload must stay as it is. New pods would lack their keys or their current callers, or the
 // switch would replace them again. Its workers also need their producer to confirm their last jobs.
 func (t *transport) holds(workload apply.Observed) bool {
-	return t.keysErr != nil || workload.Live != nil && t.switching && t.rendered != t.wanted()
+	return t.keysErr != nil || workload.Live != nil && t.switching && t.rendered != t.asked
 }
 
 // findOldPods notes the pods that a switch waits for. It leaves out those that the operator would never remove, and those on
@@ -133,24 +119,24 @@ func (t *transport) progress() string {
 	if len(t.oldWorkers) > 0 {
 		what, names = "workers to finish their jobs and stop", t.oldWorkers
 	}
-	text := fmt.Sprintf("the pools are suspended for the switch to %s; waiting for %s", t.wanted(), what)
+	text := fmt.Sprintf("the pools are suspended for the switch to %s; waiting for %s", t.asked, what)
 	if names = slices.Sorted(slices.Values(names)); len(names) > namedPods {
 		names = append(names[:namedPods], "and more")
 	}
 	return strings.TrimSuffix(text+": "+strings.Join(names, ", "), ": ")
 }
 
-// currentTransport returns the transport of the workload, or "" if there is none. It also returns what that was made from, or nil.
-func (r *Reconciler) currentTransport(ctx context.Context, p *v1alpha1.Producer, pods []corev1.Pod) (v1alpha1.Transport, *children.Rendering, error) {
+// currentTransport returns the transport of the workload, or "" if there is none.
+func (r *Reconciler) currentTransport(ctx context.Context, p *v1alpha1.Producer) (v1alpha1.Transport, error) {
 	workload := client.Object(&appsv1.Deployment{})
 	if children.Claim(p) != nil {
 		workload = &appsv1.StatefulSet{}
 	}
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: p.Namespace, Name: children.ProducerName(p.Name)}, workload)
 	if err != nil { // a StatefulSet may be missing for a moment while its pod runs
-		return p.Status.Transport, renderingOfPods(pods), client.IgnoreNotFound(err)
+		return p.Status.Transport, client.IgnoreNotFound(err)
 	}
-	return children.TransportOf(&podTemplateOf(workload).Spec), children.RenderingOf(workload), nil
+	return children.TransportOf(&podTemplateOf(workload).Spec), nil
 }
 
 // allPods returns the pods of a Producer and of its pools. They are the cache's own, and must not be changed.

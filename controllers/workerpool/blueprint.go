@@ -3,15 +3,12 @@ package workerpool
 import (
 	"cmp"
 	"encoding/json"
-	"strconv"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/podenv"
 )
 
 // blueprint is what a revision stores: the part of the spec that replaces pods when it changes. What the operator adds
@@ -51,43 +48,16 @@ func (b *blueprint) applyTo(original *v1alpha1.WorkerPool) *v1alpha1.WorkerPool 
 
 // blueprintsOf returns the content of the readable revisions, by their hashes.
 //
-// A stored revision may lack the settings, and cannot be changed. It then has those of the spec, unless one of its pods has others.
-func blueprintsOf(pool *v1alpha1.WorkerPool, stored []*appsv1.ControllerRevision, pods []*corev1.Pod) map[string]blueprint {
-	all, lacking, wanted := map[string]blueprint{}, map[string]bool{}, blueprintOf(pool).Settings
+// A stored revision may lack the settings, and cannot be changed. It then has those of the spec.
+func blueprintsOf(pool *v1alpha1.WorkerPool, stored []*appsv1.ControllerRevision) map[string]blueprint {
+	all := map[string]blueprint{}
 	for _, revision := range stored {
 		var b blueprint
 		if json.Unmarshal(revision.Data.Raw, &b) != nil {
 			continue
 		}
-		hash := revision.Labels[v1alpha1.LabelRevision]
-		if b.Settings == (settings{}) {
-			b.Settings, lacking[hash] = wanted, true
-		}
-		all[hash] = b
-	}
-	for _, pod := range pods {
-		if hash := pod.Labels[v1alpha1.LabelRevision]; lacking[hash] && pod.DeletionTimestamp == nil {
-			if b := all[hash]; b.Settings == wanted {
-				b.Settings = settingsIn(pod, wanted)
-				all[hash] = b
-			}
-		}
+		b.Settings = cmp.Or(b.Settings, blueprintOf(pool).Settings)
+		all[revision.Labels[v1alpha1.LabelRevision]] = b
 	}
 	return all
-}
-
-// settingsIn returns the settings of a pod. Those that it lacks are taken from s.
-func settingsIn(pod *corev1.Pod, s settings) settings {
-	value := func(name string) string {
-		return cmp.Or(envOf(pod, podenv.AgentContainer, name), envOf(pod, v1alpha1.WorkerContainer, name))
-	}
-	for name, into := range map[string]*int32{podenv.Concurrency: &s.Concurrency, podenv.FlowControlWindow: &s.FlowControlWindow, podenv.Weight: &s.Weight} {
-		if n, err := strconv.ParseInt(value(name), 10, 32); err == nil {
-			*into = int32(n)
-		}
-	}
-	if timeout, err := time.ParseDuration(value(podenv.DrainTimeout)); err == nil {
-		s.DrainTimeout.Duration = timeout
-	}
-	return s
 }

@@ -10,13 +10,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/children"
 )
 
-// revisionFor returns the current revision of a pool with these pods.
-func revisionFor(t *testing.T, pool *v1alpha1.WorkerPool, all []*appsv1.ControllerRevision, pods ...*corev1.Pod) (*appsv1.ControllerRevision, bool) {
+// revisionFor returns the current revision of a pool.
+func revisionFor(t *testing.T, pool *v1alpha1.WorkerPool, all []*appsv1.ControllerRevision) (*appsv1.ControllerRevision, bool) {
 	t.Helper()
-	current, isNew, err := currentRevision(pool, all, blueprintsOf(pool, all, pods))
+	current, isNew, err := currentRevision(pool, all, blueprintsOf(pool, all))
 	require.NoError(t, err)
 	return current, isNew
 }
@@ -38,30 +37,19 @@ func TestEachPartOfTheBlueprintMakesANewRevision(t *testing.T) {
 		next, isNew := revisionFor(t, changed, stored(first))
 		require.True(t, isNew, name)
 		require.Equal(t, int64(2), next.Revision, name)
-		b := blueprintsOf(changed, stored(first), nil)[first.Labels[v1alpha1.LabelRevision]]
+		b := blueprintsOf(changed, stored(first))[first.Labels[v1alpha1.LabelRevision]]
 		require.Equal(t, testPool(1).Spec, b.applyTo(changed).Spec, "the pool can go back from another %s", name)
 	}
 }
 
-func TestARevisionWithoutSettingsHasThoseOfItsPods(t *testing.T) {
+func TestARevisionWithoutSettingsHasThoseOfTheSpec(t *testing.T) {
 	// The template is as another version of the library may have written it.
 	older := testRevision("older", 1)
 	older.Data.Raw = []byte(`{"template":{"spec":{"containers":[{"image":"example","name":"worker","resources":{"limits":{"cpu":"1000m"}}}]},"metadata":{"creationTimestamp":null}},"membership":"Attached"}`)
-	with := func(concurrency int32) *v1alpha1.WorkerPool {
-		return testPool(1, func(w *v1alpha1.WorkerPool) {
-			w.Spec.Template.Spec.Containers[0].Resources.Limits = corev1.ResourceList{corev1.ResourceCPU: quantity("1")}
-			w.Spec.Worker.Concurrency = concurrency
-		})
-	}
-	four, one := children.WorkerPod(with(4), 0, "older"), children.WorkerPod(with(1), 1, "older")
-
-	current, _ := revisionFor(t, with(4), stored(older), four)
-	require.Equal(t, older, current)
-	current, _ = revisionFor(t, with(1), stored(older))
+	pool := testPool(1, func(w *v1alpha1.WorkerPool) {
+		w.Spec.Template.Spec.Containers[0].Resources.Limits = corev1.ResourceList{corev1.ResourceCPU: quantity("1")}
+		w.Spec.Worker.Concurrency = 4
+	})
+	current, _ := revisionFor(t, pool, stored(older))
 	require.Equal(t, older, current, "no pod has to be replaced")
-
-	next, isNew := revisionFor(t, with(1), stored(older), four, one)
-	require.True(t, isNew)
-	current, _ = revisionFor(t, with(1), stored(older, next), one)
-	require.Equal(t, next, current, "the rollout does not turn back when the last other pod has gone")
 }

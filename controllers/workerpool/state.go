@@ -278,7 +278,7 @@ func (r *Reconciler) observeRevisions(ctx context.Context, s *state, pods []*cor
 	if s.stored, err = r.revisionsOf(ctx, s.pool); err != nil {
 		return err
 	}
-	s.blueprints = blueprintsOf(s.pool, s.stored, pods)
+	s.blueprints = blueprintsOf(s.pool, s.stored)
 	if s.current, s.newRevision, err = currentRevision(s.pool, s.stored, s.blueprints); err != nil {
 		return err
 	}

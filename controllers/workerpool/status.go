@@ -55,7 +55,6 @@ func makeStatus(s state, out outcome) v1alpha1.WorkerPoolStatus {
 	apply.SetConditions(&status.Conditions, s.pool, s.now, ready, parts.available, parts.progressing, parts.failure, parts.degraded)
 	s.stalling(out).Set(&status.Conditions, s.now)
 	s.copyJobsFailing(&status)
-	meta.RemoveStatusCondition(&status.Conditions, "RestartNeeded") // a stored status may have this type, which nothing sets
 	return status
 }
 

@@ -23,7 +23,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: migrate
-          image: registry.example/workpull:v0.5.0 # the stock image of your producers
+          image: registry.example/workpull:v0.7.0-dev # the stock image of your producers
           command: [/workpull, migrate, --grant, workpull]
           env:
             - name: WORKPULL_QUEUE_URL

@@ -168,9 +168,7 @@ func (a *Answer) outcomes(lines []Line, open []int) ([]Outcome, error) {
 			return nil, fmt.Errorf("line %d of the answer is not JSON", n+1)
 		case line.Line == n+1 && n < len(open) && line.answers(lines[open[n]]):
 			line.Index, line.retryAfter = open[n], a.retryAfter()
-			if refusal := line.otherWork(); refusal != nil && !line.IDTaken {
-				line.Refusal = *refusal
-			} else if line.Problem != "" {
+			if line.Problem != "" {
 				line.Job = jobIn(text)
 			}
 			outcomes = append(outcomes, line.Outcome)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 
@@ -23,20 +22,6 @@ type Receipt struct {
 	Replaced string `json:"replaced"`
 	// SameBody is nil unless the producer has compared the body with that of a known id.
 	SameBody *bool `json:"sameBody"`
-}
-
-// otherWork returns a refusal in place of a receipt for a job that is not shown to have the same body, and otherwise
-// nil. A producer gives such receipts until it is upgraded.
-func (r *Receipt) otherWork() *Refusal {
-	if !r.Known || r.SameBody != nil && *r.SameBody {
-		return nil
-	}
-	owner := "a job with another body or kind"
-	if r.SameBody == nil {
-		owner = "a job that was not compared"
-	}
-	r.State, r.Warnings = "", nil
-	return &Refusal{Status: http.StatusConflict, IDTaken: true, Problem: fmt.Sprintf("the id %q belongs to %s", r.ID, owner), Wanted: "a new id for new work"}
 }
 
 // Submission is one job, as POST /v1/jobs takes it.
@@ -80,9 +65,6 @@ func (c *Client) submitAlone(ctx context.Context, s Submission) (r Receipt, err 
 	}
 	if err == nil && (r.ID != s.ID || r.State == "") {
 		err = answer.notOfProducer()
-	}
-	if refusal := r.otherWork(); refusal != nil && !IDTaken(err) {
-		err = refusal
 	}
 	if err == nil {
 		c.Combiner.noteOffer(answer.Header)

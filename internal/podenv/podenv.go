@@ -235,7 +235,7 @@ const (
 	LivenessPath  = "/healthz"
 	ReadinessPath = "/readyz"
 	MetricsPath   = "/metrics"
-	// SummaryPath has a producer's counts and settings. The operator reads them there if the intake has HTTPS or authentication.
+	// SummaryPath has a producer's counts and settings. The operator reads them there, because it is no caller of the intake.
 	SummaryPath = "/summary"
 	// NoProducerPath is followed by the pod's UID. A POST tells a draining worker that no producer will come.
 	NoProducerPath = "/no-producer/"

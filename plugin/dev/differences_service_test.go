@@ -32,7 +32,7 @@ func TestSettingsOfTheServiceAreNamedAsIgnored(t *testing.T) {
 	require.NotContains(t, differences(&o), "clear text")
 	p.Spec.Intake.TLS = &v1alpha1.IntakeTLS{SecretName: "https"}
 	pod := &producerPod(p).Spec
-	require.False(t, children.HasHTTPS(pod))
+	require.NotRegexp(t, "(?i)https", fmt.Sprint(pod.Volumes))
 	main := container(pod, v1alpha1.ProducerContainer)
 	require.NotRegexp(t, "(?i)callers", fmt.Sprint(main.Env, main.Args))
 }

@@ -3,9 +3,12 @@ package pebble_test
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,6 +33,8 @@ type sample struct {
 	results map[string][]byte
 	// digests are those of the done jobs, by MessageID.
 	digests map[string]string
+	// records are the keys of the records.
+	records []string
 }
 
 var doneInSamples = map[string]uint64{"done-1": 1, "done-2": 2, "done-3": 3, "done-4": 4, "done-5": 5}
@@ -111,6 +116,40 @@ func fifthSample() *sample {
 	return s
 }
 
+// sixthSample has the jobs of the fifth, a tag with its join, a replaced job and a periodic entry.
+func sixthSample() *sample {
+	const (
+		text    = "\x12\ntext/plain"
+		count   = "\x1a\r\n\x04kind\x12\x05count"
+		page    = `{"tag":"doc-7","kind":"count"}`
+		edit    = `{"runAt":"2027-12-01T00:00:00Z","uniqueKey":"doc-7","kind":"reindex"}`
+		refused = "exit code 1: the mail server refused it"
+	)
+	s := fifthSample()
+	s.file, s.day, s.format, s.cursor = "pebble-7bfb39d6.tar.gz", time.Date(2027, 1, 10, 0, 0, 0, 0, time.UTC), 4, 27
+	s.done, s.dropped, s.records = maps.Clone(s.done), map[string]uint64{"edit-1": 26}, []string{"edigest", "fdigest", "gdoc-7"}
+	s.digests["edit-1"] = "5d8de84811db0259" + fmt.Sprintf("%x", edit)
+	for i, digest := range []string{"ce285bba929bccc9", "c89c3756718bb595", "6f99b7e7c64a6911"} {
+		id := fmt.Sprint("page-", 1+i)
+		s.done[id], s.results[id], s.digests[id] = uint64(8+i), fmt.Append(nil, "\x12\x10result of page ", 1+i), digest+fmt.Sprintf("%x", page)
+		for _, prefix := range []string{"o", "r"} {
+			s.records = append(s.records, fmt.Sprintf("%sdoc-7\x00\x00\x00\x00\x00\x00\x00\x00%c", prefix, 8+i))
+		}
+	}
+	slices.Sort(s.records)
+	later := slices.Clone(s.jobs[2:])
+	s.jobs = s.jobs[:2]
+	s.addWithOptions(11, "page-4", "fail", text+count+tenant+":\x05doc-7", page, fmt.Sprintf("dead, attempt 3, %q", []string{refused, refused}))
+	for i, job := range later {
+		_, rest, _ := strings.Cut(job, " ")
+		s.jobs = append(s.jobs, fmt.Sprint(12+i, " ", rest))
+	}
+	s.addWithOptions(24, "page-5", "page 5", text+tenant+count+":\x05doc-7", page, "")
+	s.addWithOptions(25, "total", "sum", text+tenant+"2\x05doc-7", `{"after":"doc-7"}`, "")
+	s.addWithOptions(27, "edit-2", "edit 2", text+"\x1a\x0f\n\x04kind\x12\x07reindex"+tenant, edit, "")
+	return s
+}
+
 // add adds an accepted job without options. Rest is the encoded job after its body.
 func (s *sample) add(sequence int, id, body, rest, progress string) {
 	s.addWithOptions(sequence, id, body, rest, "", progress)
@@ -175,11 +214,12 @@ func (s *sample) load(t *testing.T, q *pebble.Queue, wantEpoch int) workpull.Que
 			requireResult(t, q, id, s.results[id])
 		}
 	}
+	require.Equal(t, s.records, slices.Sorted(maps.Keys(recordsOf(t, q))))
 	return epoch
 }
 
 func TestStoresOfReleases(t *testing.T) {
-	for _, s := range []*sample{firstSample(), secondSample(), thirdSample(), fourthSample(), fifthSample()} {
+	for _, s := range []*sample{firstSample(), secondSample(), thirdSample(), fourthSample(), fifthSample(), sixthSample()} {
 		t.Run(s.file, func(t *testing.T) {
 			dir := s.unpack(t)
 			q := pebble.New(dir, s.clock())
@@ -204,8 +244,9 @@ func TestStoresOfReleases(t *testing.T) {
 			commit(t, q, s.load(t, q, 4), writing("key", "value"))
 			closeQueue(t, q)
 			q = pebble.New(dir, s.clock())
+			s.records = slices.Sorted(slices.Values(append(s.records, "key")))
 			s.load(t, q, 5)
-			require.Equal(t, map[string]string{"key": "value"}, recordsOf(t, q))
+			require.Equal(t, "value", recordsOf(t, q)["key"])
 			requireFormat(t, q, 4)
 		})
 	}

@@ -2,6 +2,8 @@ package postgres
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -37,6 +39,7 @@ type sample struct {
 	jobs    []sampleJob
 	ended   map[string]endedJob
 	digests map[string]string // of the ended jobs
+	records []string          // the keys
 }
 
 // samples returns what the dumps hold, by file.
@@ -82,7 +85,46 @@ func samples() map[string]*sample {
 	seven.digests = map[string]string{
 		"done-1": "980bf6b65bb75675", "done-2": "c6c5b378d761d9f1", "done-3": "27bd32bf9ff150b1", "done-4": "7f5be25b68626cd1", "done-5": "5949a8f8f5285c2b",
 	}
-	return map[string]*sample{"schema-2.sql": two, "schema-3.sql": three, "schema-4.sql": four, "schema-5.sql": &five, "schema-7.sql": &seven}
+	return map[string]*sample{"schema-2.sql": two, "schema-3.sql": three, "schema-4.sql": four, "schema-5.sql": &five, "schema-7.sql": &seven, "schema-8.sql": withTags(seven)}
+}
+
+// withTags adds a tag with its join, a replaced job and a periodic entry to the sample of schema 7.
+func withTags(s sample) *sample {
+	const (
+		text    = "\x12\ntext/plain"
+		tenant  = "\x1a\x0c\n\x06tenant\x12\x02é"
+		count   = "\x1a\r\n\x04kind\x12\x05count"
+		refused = "exit code 1: the mail server refused it"
+	)
+	later := time.Date(2027, 12, 1, 0, 0, 0, 0, time.UTC)
+	s.written, s.cursor = time.Date(2027, 1, 9, 12, 0, 0, 0, time.UTC), 27
+	s.ended, s.digests, s.records = maps.Clone(s.ended), maps.Clone(s.digests), []string{"edigest", "fdigest", "gdoc-7"}
+	for i, digest := range []string{"ce285bba929bccc9", "c89c3756718bb595", "6f99b7e7c64a6911"} {
+		id := fmt.Sprint("page-", 1+i)
+		s.ended[id] = endedJob{sequence: uint64(8 + i), result: fmt.Sprint("\x12\x10result of page ", 1+i)}
+		s.digests[id] = digest + fmt.Sprintf("%x", `{"tag":"doc-7","kind":"count"}`)
+		for _, prefix := range []string{"o", "r"} {
+			s.records = append(s.records, fmt.Sprintf("%sdoc-7\x00\x00\x00\x00\x00\x00\x00\x00%c", prefix, 8+i))
+		}
+	}
+	slices.Sort(s.records)
+	s.ended["edit-1"] = endedJob{sequence: 26, dropped: true}
+	s.digests["edit-1"] = "5d8de84811db0259" + fmt.Sprintf("%x", `{"runAt":"2027-12-01T00:00:00Z","uniqueKey":"doc-7","kind":"reindex"}`)
+	page := job.Options{Tag: "doc-7"}
+	s.jobs = slices.Insert(slices.Clone(s.jobs), 2, sampleJob{
+		id: "page-4", payload: "\n\x04fail" + text + count + tenant + ":\x05doc-7", sequence: 11, fate: workpull.FateDead, reasons: []string{refused, refused}, options: page,
+	})
+	for i := range s.jobs[3:] {
+		s.jobs[3+i].sequence += 4
+	}
+	s.jobs = append(s.jobs,
+		sampleJob{id: "page-5", payload: "\n\x06page 5" + text + tenant + count + ":\x05doc-7", sequence: 24, options: page},
+		sampleJob{id: "total", payload: "\n\x03sum" + text + tenant + "2\x05doc-7", sequence: 25, options: job.Options{After: "doc-7"}},
+		sampleJob{
+			id: "edit-2", payload: "\n\x06edit 2" + text + "\x1a\x0f\n\x04kind\x12\x07reindex" + tenant, sequence: 27,
+			options: job.Options{RunAt: later, UniqueKey: "doc-7"},
+		})
+	return &s
 }
 
 func TestStoresOfReleasesOpenWhole(t *testing.T) {
@@ -117,7 +159,10 @@ func TestStoresOfReleasesOpenWhole(t *testing.T) {
 			w.must(withResults(t, batchOf(t, "", nil, nil, ids), "result", time.Hour))
 			require.Equal(t, want.jobs, sampleJobs(t, w.load()))
 			require.Equal(t, "result", w.result("new"))
-			w.requireTakesRecords()
+			require.Equal(t, want.records, w.recordKeys())
+			if want.records == nil {
+				w.requireTakesRecords()
+			}
 		})
 	}
 }

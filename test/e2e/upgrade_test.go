@@ -10,7 +10,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -40,7 +39,7 @@ func buildReleased(t *testing.T) (root, tag string) {
 	return root, tag
 }
 
-// The operator's upgrade replaces no pod. The changelog's upgrade step then gives the objects the new defaults.
+// The operator's upgrade replaces no pod. A restart then makes the objects equal to new ones.
 func TestUpgradeFromTheNewestRelease(t *testing.T) {
 	root, tag := buildReleased(t)
 	removeChart(t.Context(), t)
@@ -110,33 +109,29 @@ func TestUpgradeFromTheNewestRelease(t *testing.T) {
 	}
 	w.ranOnce(append(ids, "row")...)
 
-	// Until the upgrade step, a stranger's worker gets jobs. The step meets running and waiting jobs.
-	application, outsider := w.startCaller(), newStranger(t, w.ns)
+	// The restarts meet running and waiting jobs.
+	application := w.startCaller()
 	ids = in.submitMany("running", 2, work{Hold: "step"})
 	for _, id := range ids {
 		w.awaitRun(id, 1)
 	}
-	outsider.startWorker()
-	in.submit("stolen", work{})
-	in.awaitDone("stolen")
-	outsider.ranOnce("stolen")
-	outsider.kubectl("delete", "pod/worker", "--grace-period=30")
-	in.awaitWorkers(2)
 	ids = append(ids, in.submitMany("waiting", 20, work{})...)
-	memory := w.producerPod("memory")
-
-	require.Contains(t, w.runUpgradeStep(), "so a restart would lose 1 unfinished or dead job")
+	for site, names := range map[*world][]string{
+		w:      {"producer/jobs", "producer/secured", "pool/workers", "pool/members", "pool/handlers"},
+		locked: {"producer/jobs", "pool/workers"},
+		fed:    {"producer/jobs", "pool/workers"},
+	} {
+		for _, name := range names {
+			site.plugin().run("restart", name)
+		}
+	}
 	application.submit("during", work{})
 	w.release("step")
 	w.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonVerified, "only the pods of this namespace")
 	application.awaitDone(append(ids, "during")...)
 	w.ranOnce(append(ids, "during")...)
-	w.wantSameProcess(memory)
 	other.awaitWaiting(1)
 
-	outsider.startWorker()
-	outsider.isRefused("during")
-	outsider.awaitFailedWorker()
 	require.Contains(t, w.plugin().resultOf("jobs", `{"result": "kept"}`), "kept")
 	w.plugin().run("rollout", "status", "secured", patience)
 	w.plugin().resultOf("secured", `{"seconds": 0}`)
@@ -146,7 +141,6 @@ func TestUpgradeFromTheNewestRelease(t *testing.T) {
 		site.insert("last-row")
 		site.awaitRun("last-row", 1)
 	}
-	require.Len(t, outsider.of("start"), 1)
 
 	// The upgraded objects equal new ones, except for the values that their user has chosen.
 	fresh := later.effective("jobs", "workers")
@@ -157,21 +151,7 @@ func TestUpgradeFromTheNewestRelease(t *testing.T) {
 	require.Equal(t, fresh, locked.effective("jobs", "workers"))
 }
 
-// runUpgradeStep runs the changelog's first shell block after the heading "Upgrade", and returns its output.
-func (w *world) runUpgradeStep() string {
-	w.Helper()
-	changelog, err := os.ReadFile(filepath.Join(env.root, "CHANGELOG.md"))
-	w.must(err, "read the changelog")
-	block := regexp.MustCompile("(?s)\n### Upgrade\n.*?\n```sh\n(.*?)\n```\n").FindSubmatch(changelog)
-	require.NotNil(w, block, "the changelog has no upgrade step")
-	s := newTerminal(w.TB.(*testing.T))
-	w.must(os.Symlink(w.plugin().program, filepath.Join(s.folder, "kubectl-workpull")), "install the plug-in")
-	out := s.run(string(block[1]))
-	w.Log(out)
-	return out
-}
-
-// effective returns the values that the pods of a Producer and a pool have for the settings with a new default.
+// effective returns the values that the pods of a Producer and a pool have for some settings.
 func (w *world) effective(producer, pool string) map[string]string {
 	w.Helper()
 	w.plugin().run("rollout", "status", producer, patience)

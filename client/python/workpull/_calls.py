@@ -324,11 +324,9 @@ def _send_batch(lines: dict[Submission, bytes], trace: dict[str, str], retry: _R
             failure = failure or Temporary(refusal_in(reply["status"], reply), answer.retry_after())
             continue
         retry.restart()
-        try:
-            if reply["status"] >= 300:
-                raise refusal_in(reply["status"], reply)
+        if reply["status"] >= 300:
+            new.fail(refusal_in(reply["status"], reply))
+        else:
             new.outcome = new.receipt(reply)
-        except RefusedError as refused:
-            new.fail(refused)
     if failure:
         raise failure

@@ -74,8 +74,6 @@ class Submission:
         return b'%s,"%s":%s}\n' % (fields, self.kind.encode(), self.body if self.kind == "json" else encode(self.body.decode()))
 
     def receipt(self, reply: Mapping[str, Any]) -> Receipt:
-        if reply.get("known") and not reply.get("sameBody"):  # a producer accepts other work until it is upgraded
-            raise refusal(409, f"the id {self.id!r} belongs to a job that is not shown to be the same work", "a new id for new work")
         known, warnings = bool(reply.get("known")) and not self.in_doubt, tuple(reply.get("warnings") or ())
         return Receipt(id=self.id, state=reply["state"], known=known, warnings=warnings, replaced=reply.get("replaced"),
                        comparison="same" if known else None)

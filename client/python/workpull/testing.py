@@ -309,7 +309,7 @@ class FakeClient(Client):
             error = refusal(409, f"job {new.id!r} is {info['state']}", "a new id", info)
             error.comparison = "same"
         else:
-            return new.receipt({**info, "known": True, "sameBody": True})
+            return new.receipt({**info, "known": True})
         error.id = new.id
         raise error
 

@@ -241,10 +241,7 @@ class Client {
         reply ??= await combiner.send(job, retry, signal);
         if (!reply || reply.status >= 300)
             reply = await (reply ? this.#transport.repeats : places).use(signal, () => this.#sendAlone(job, signal));
-        const outcome = job.outcomeOf(reply);
-        if (outcome instanceof errors_1.RefusedError)
-            throw outcome;
-        return outcome;
+        return job.receipt(reply);
     }
     async #sendAlone(job, signal) {
         const { answer, reply } = await this.#transport.sendJob(job, signal);
@@ -269,7 +266,7 @@ class Client {
                 cause ??= (0, reply_1.refusal)(reply.status, reply);
                 continue;
             }
-            job.outcome = reply.status < 300 ? job.outcomeOf(reply) : Object.assign((0, reply_1.refusal)(reply.status, reply), { id: job.id });
+            job.outcome = reply.status < 300 ? job.receipt(reply) : Object.assign((0, reply_1.refusal)(reply.status, reply), { id: job.id });
             retry.since = performance.now();
             retry.failures = 0;
         }

@@ -5,7 +5,6 @@ export type Reply = JobInfo & Partial<Receipt> & {
     status: number;
     error: string;
     wanted: string;
-    sameBody?: boolean;
     line?: number;
     unreadFrom?: number;
 };

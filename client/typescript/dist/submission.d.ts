@@ -1,5 +1,5 @@
 import { type Bytes } from "./bytes";
-import { RefusedError, WorkpullError } from "./errors";
+import { WorkpullError } from "./errors";
 import type { Reply } from "./reply";
 import type { Job, PeriodicJob, Receipt, Schedule } from "./types";
 /** A line without a content type has that of its kind. */
@@ -35,8 +35,8 @@ export declare class Submission {
     line(): string;
     /** Returns one line of JSON: some fields that are encoded already, and the job's options, headers and body. */
     encoded(fields: string): string;
-    /** Reads an answer that accepts the job. A producer also accepts other work under a known id, until it is upgraded. */
-    outcomeOf({ state, known, sameBody, warnings, replaced }: Reply): Receipt | RefusedError;
+    /** Reads an answer that accepts the job. */
+    receipt({ state, known, warnings, replaced }: Reply): Receipt;
 }
 /**
  * Divides jobs into batches. The caller decides all jobs of a batch before it takes the next.

@@ -85,13 +85,9 @@ class Submission {
             fields += `,"header":${JSON.stringify(this.header)}`;
         return `{${fields},"${kind}":${value}}\n`;
     }
-    /** Reads an answer that accepts the job. A producer also accepts other work under a known id, until it is upgraded. */
-    outcomeOf({ state, known, sameBody, warnings, replaced }) {
+    /** Reads an answer that accepts the job. */
+    receipt({ state, known, warnings, replaced }) {
         const { id } = this;
-        if (known && !sameBody) {
-            const error = `the id ${JSON.stringify(id)} belongs to a job that is not shown to be the same work`;
-            return Object.assign(new errors_1.IdTakenError(409, error, "a new id for new work"), { id });
-        }
         const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
         if (replaced)
             receipt.replaced = replaced;

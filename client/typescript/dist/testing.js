@@ -168,7 +168,7 @@ class FakeProducer {
             return { status: 409, error: `the id "${id}" belongs to a job with another body, kind, group, key or tag`, wanted: "a new id for new work" };
         }
         const state = stateOf(first);
-        const known = { id, state, known: true, sameBody: true };
+        const known = { id, state, known: true };
         const ended = state === "dead" || (state === "dropped" && !first.replaced);
         return ended ? { ...known, status: 409, error: `job "${id}" is ${state}`, wanted: "a new id" } : { ...known, status: 202 };
     }

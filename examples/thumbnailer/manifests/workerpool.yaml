@@ -17,7 +17,7 @@ spec:
     spec:
       containers:
         - name: worker
-          image: workpull/example-thumbnailer:v0.5.0
+          image: workpull/example-thumbnailer:v0.7.0-dev
           env:
             - name: MIN_JOB_DURATION
               value: 250ms

@@ -14,7 +14,6 @@ import (
 
 func TestRowsKeepTheOrderOfTagsAndKeys(t *testing.T) {
 	t.Parallel()
-	relaytest.SkipIfReleased(t)
 	s := newSite(t)
 	const insert = "INSERT INTO workpull_outbox (id, body, priority, group_name, workpull_tag, workpull_after, workpull_unique_key) "
 	ids := func(r *rig, f job.Filter) (ids []string) {

@@ -49,18 +49,9 @@ func NewProducer(t testing.TB, flags ...string) *Producer {
 	return p
 }
 
-// SkipIfReleased skips a test of a feature that the newest release lacks, if the producer is that of the release.
-func SkipIfReleased(t testing.TB) {
-	t.Helper()
-	if os.Getenv(otherWorkpull) != "" {
-		t.Skip("the released producer lacks this feature")
-	}
-}
-
-// LanesFlag returns the flag that gives a producer these lanes. It skips the test if the producer is that of a release.
+// LanesFlag returns the flag that gives a producer these lanes.
 func LanesFlag(t testing.TB, names ...string) string {
 	t.Helper()
-	SkipIfReleased(t)
 	path := filepath.Join(t.TempDir(), "lanes.json")
 	require.NoError(t, os.WriteFile(path, []byte(`{"lanes": [{"name": "`+strings.Join(names, `"}, {"name": "`)+`"}]}`), 0o600))
 	return "--lanes-file=" + path

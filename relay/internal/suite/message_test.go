@@ -79,7 +79,6 @@ func TestAMessageNamesItsLane(t *testing.T) {
 }
 
 func TestAMessageHasAKeyATagOrAJoin(t *testing.T) {
-	relaytest.SkipIfReleased(t)
 	eachSource(t, func(t *testing.T, open opener) {
 		producer, from := relaytest.NewProducer(t), open(t, false)
 		startRelay(t, from, producer.URL)

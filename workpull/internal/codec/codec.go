@@ -51,7 +51,7 @@ func EncodeRegister(r *core.Registration) *wire.Register {
 	return &wire.Register{
 		Producer: r.Producer, Endpoint: r.Endpoint, Identity: r.Identity,
 		Incarnation: r.Incarnation, Nonce: r.Nonce, Draining: r.Draining, Host: r.Host, RetiredBy: r.RetiredBy, Held: encodeHeld(r.Held), Occupied: r.Occupied,
-		Weight: r.Weight, Done: r.Done, RunningId: r.RunningID, Timeouts: true, Unavailable: r.Unavailable,
+		Weight: r.Weight, Done: r.Done, RunningId: r.RunningID, Unavailable: r.Unavailable,
 	}
 }
 
@@ -59,7 +59,7 @@ func EncodeRegister(r *core.Registration) *wire.Register {
 func EncodeRegisterAck(e *core.Effect) *wire.RegisterAck {
 	return &wire.RegisterAck{
 		Session: e.Session, Binding: e.Binding, Confirmed: e.Confirmed, Nonce: e.Nonce, LeaseNanos: int64(e.Lease), Retired: e.Retired,
-		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Snoozes: true, Announces: e.Announces, StalledNanos: int64(e.Stalled),
+		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Announces: e.Announces, StalledNanos: int64(e.Stalled),
 	}
 }
 

@@ -29,7 +29,6 @@ func TestTheWireKeepsEverything(t *testing.T) {
 	decoded, ok := DecodeRegister(carry(t, EncodeRegister(&r)))
 	require.True(t, ok)
 	require.Empty(t, cmp.Diff(r, decoded))
-	require.True(t, EncodeRegister(&r).GetTimeouts(), "a producer of the last release wants it")
 
 	require.Positive(t, EncodeResult(&core.Result{Error: "NaN"}).GetExceeded(), "a result has a body or an excess")
 

@@ -54,17 +54,16 @@ type ProducerConfig struct {
 	// FirstBackoff is how long a job waits after its first charged attempt. The backoff doubles with each further
 	// attempt, and never exceeds LastBackoff. The defaults are one second and one minute.
 	FirstBackoff, LastBackoff time.Duration
-	// JobTimeout bounds each attempt of a job that has no time-out of its own. Zero means no time-out, and is omitted
-	// from the JSON for the same reason as Announces.
-	JobTimeout time.Duration `json:",omitempty"`
-	// Results says which results are kept. The zero value is omitted from the JSON for the same reason as Announces.
-	Results Results `json:",omitzero"`
+	// JobTimeout bounds each attempt of a job that has no time-out of its own. Zero means no time-out.
+	JobTimeout time.Duration
+	// Results says which results are kept.
+	Results Results
 	// RateLimit bounds how many jobs start in an interval. GroupConcurrency bounds the dispatched jobs of each group.
-	// Zero means no limit, and is omitted from the JSON for the same reason as Announces.
-	RateLimit        RateLimit `json:",omitzero"`
-	GroupConcurrency int       `json:",omitempty"`
-	// Breaker is the circuit breaker. The zero value is omitted from the JSON for the same reason as Announces.
-	Breaker Breaker `json:",omitzero"`
+	// Zero means no limit.
+	RateLimit        RateLimit
+	GroupConcurrency int
+	// Breaker is the circuit breaker.
+	Breaker Breaker
 	// Lanes divides the jobs and the workers. Nil is only the default lane. An endpoint with lanes is not relocated.
 	Lanes *table.Table `json:"-"`
 	// Periodic are the periodic entries of the manifest.

@@ -175,8 +175,6 @@ type Register struct {
 	Done uint64 `protobuf:"varint,12,opt,name=done,proto3" json:"done,omitempty"`
 	// The job that occupies the worker, so that it can be canceled.
 	RunningId string `protobuf:"bytes,13,opt,name=running_id,json=runningId,proto3" json:"running_id,omitempty"`
-	// Always true. Without it, a producer of the last release assumes that the worker ignores time-outs.
-	Timeouts bool `protobuf:"varint,14,opt,name=timeouts,proto3" json:"timeouts,omitempty"`
 	// The drain is a pause, after which the worker takes jobs again.
 	Unavailable   bool `protobuf:"varint,15,opt,name=unavailable,proto3" json:"unavailable,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -304,13 +302,6 @@ func (x *Register) GetRunningId() string {
 	return ""
 }
 
-func (x *Register) GetTimeouts() bool {
-	if x != nil {
-		return x.Timeouts
-	}
-	return false
-}
-
 func (x *Register) GetUnavailable() bool {
 	if x != nil {
 		return x.Unavailable
@@ -422,8 +413,6 @@ type RegisterAck struct {
 	Epoch uint64 `protobuf:"varint,7,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// The attempt that goes on as the binding's first sequence.
 	Adopted *Held `protobuf:"bytes,8,opt,name=adopted,proto3" json:"adopted,omitempty"`
-	// Always true. Without it, a worker of the last release reports snoozed and dead jobs as rejected.
-	Snoozes bool `protobuf:"varint,9,opt,name=snoozes,proto3" json:"snoozes,omitempty"`
 	// A successor of this producer announces itself, so the worker need not look for one.
 	Announces bool `protobuf:"varint,10,opt,name=announces,proto3" json:"announces,omitempty"`
 	// How long the queue has stored nothing while outcomes wait for it. The worker remembers
@@ -517,13 +506,6 @@ func (x *RegisterAck) GetAdopted() *Held {
 		return x.Adopted
 	}
 	return nil
-}
-
-func (x *RegisterAck) GetSnoozes() bool {
-	if x != nil {
-		return x.Snoozes
-	}
-	return false
 }
 
 func (x *RegisterAck) GetAnnounces() bool {
@@ -1679,7 +1661,7 @@ var File_workpull_internal_wire_wire_proto protoreflect.FileDescriptor
 
 const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\n" +
-	"!workpull/internal/wire/wire.proto\x12\x10workpull.wire.v1\"\xb6\x03\n" +
+	"!workpull/internal/wire/wire.proto\x12\x10workpull.wire.v1\"\xa0\x03\n" +
 	"\bRegister\x12\x1a\n" +
 	"\bproducer\x18\x01 \x01(\tR\bproducer\x12\x1a\n" +
 	"\bendpoint\x18\x02 \x01(\tR\bendpoint\x12\x1a\n" +
@@ -1696,9 +1678,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x06weight\x18\v \x01(\rR\x06weight\x12\x12\n" +
 	"\x04done\x18\f \x01(\x04R\x04done\x12\x1d\n" +
 	"\n" +
-	"running_id\x18\r \x01(\tR\trunningId\x12\x1a\n" +
-	"\btimeouts\x18\x0e \x01(\bR\btimeouts\x12 \n" +
-	"\vunavailable\x18\x0f \x01(\bR\vunavailable\"\xae\x01\n" +
+	"running_id\x18\r \x01(\tR\trunningId\x12 \n" +
+	"\vunavailable\x18\x0f \x01(\bR\vunavailableJ\x04\b\x0e\x10\x0f\"\xae\x01\n" +
 	"\x04Held\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x14\n" +
@@ -1706,7 +1687,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x05token\x18\x03 \x01(\x04R\x05token\x12%\n" +
 	"\x0estore_sequence\x18\x04 \x01(\x04R\rstoreSequence\x12\x18\n" +
 	"\aattempt\x18\x05 \x01(\rR\aattempt\x12\x1a\n" +
-	"\brevision\x18\x06 \x01(\x03R\brevision\"\xd5\x02\n" +
+	"\brevision\x18\x06 \x01(\x03R\brevision\"\xc1\x02\n" +
 	"\vRegisterAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x1c\n" +
@@ -1716,11 +1697,11 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"leaseNanos\x12\x18\n" +
 	"\aretired\x18\x06 \x01(\bR\aretired\x12\x14\n" +
 	"\x05epoch\x18\a \x01(\x04R\x05epoch\x120\n" +
-	"\aadopted\x18\b \x01(\v2\x16.workpull.wire.v1.HeldR\aadopted\x12\x18\n" +
-	"\asnoozes\x18\t \x01(\bR\asnoozes\x12\x1c\n" +
+	"\aadopted\x18\b \x01(\v2\x16.workpull.wire.v1.HeldR\aadopted\x12\x1c\n" +
 	"\tannounces\x18\n" +
 	" \x01(\bR\tannounces\x12#\n" +
-	"\rstalled_nanos\x18\v \x01(\x03R\fstalledNanos\"1\n" +
+	"\rstalled_nanos\x18\v \x01(\x03R\fstalledNanosJ\x04\b\t\x10\n" +
+	"\"1\n" +
 	"\x05Range\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\x04R\x04last\"\x9b\x02\n" +
