@@ -223,6 +223,7 @@ func (m UnconfirmedMessage) Accepted() bool { return m.accepted }
 type WorkQueueState struct {
 	cursor   uint64
 	messages []UnconfirmedMessage
+	first    QueueEpoch
 }
 
 // NewWorkQueueState returns a valid state: sequences ascend and
@@ -240,6 +241,13 @@ func NewWorkQueueState(cursor uint64, messages []UnconfirmedMessage) (WorkQueueS
 		copied = append(copied, part...)
 	}
 	return WorkQueueState{cursor: cursor, messages: copied}, nil
+}
+
+// WithFirstEpoch returns the state of a queue that has lost acknowledged writes before an epoch, as in a restore. The
+// controller ignores what workers report of attempts from earlier epochs, so all jobs of the state run.
+func (s WorkQueueState) WithFirstEpoch(epoch QueueEpoch) WorkQueueState {
+	s.first = epoch
+	return s
 }
 
 // Cursor is the last sequence that was given, 0 when there was none.

@@ -28,6 +28,7 @@ func (q queueClient) stateOf(loaded WorkQueueState) (core.QueueState, error) {
 		parts = append(parts, slices.Clone(part))
 	}
 	return core.QueueState{
+		FirstEpoch: loaded.first.Value(),
 		Cursor: loaded.cursor, Len: loaded.Len(), Valid: true, // NewWorkQueueState has checked it
 		Job: func(i int) core.StoredJob {
 			at := i % partLength

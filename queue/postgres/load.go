@@ -158,7 +158,7 @@ func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64, own position
 		return state, begun, err
 	}
 	state, err = workpull.NewWorkQueueState(uint64(begun.position.cursor), messages)
-	return state, begun, err
+	return state.WithFirstEpoch(firstOfEra(begun.position.epoch)), begun, err
 }
 
 // indexed is a stored job without its payload.

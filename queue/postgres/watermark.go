@@ -274,8 +274,8 @@ type start struct {
 // beginEpoch locks the flow and begins an epoch, for the writer only if there is one. Own is the watermark, and
 // furthest is the same or a later writer's.
 //
-// After a gap, the epoch and the cursor continue from the watermark. Workers then accept the producer at once, and
-// repeat their latest outcomes, none of which can be taken for that of a job that is submitted again.
+// After a gap or a restore, a new era begins. Its epoch and the cursor are beyond the watermark, so workers accept the
+// producer at once, and no sequence is given twice.
 func beginEpoch(ctx context.Context, tx pgx.Tx, flow string, writer *int64, own, furthest position) (s start, err error) {
 	if furthest.epoch != 0 {
 		if _, err := tx.Exec(ctx, "SELECT FROM workpull.flows WHERE flow = $1 FOR NO KEY UPDATE", flow); err != nil {
@@ -302,12 +302,15 @@ func beginEpoch(ctx context.Context, tx pgx.Tx, flow string, writer *int64, own,
 			return s, err
 		}
 	}
+	var newEra bool
+	if err := tx.QueryRow(ctx, restoredSQL, flow).Scan(&newEra); err != nil {
+		return s, err
+	}
 	if err := tx.QueryRow(ctx, "SELECT which FROM workpull.load_1($1, $2)", flow, writer).Scan(&s.flow); err != nil {
 		return s, err
 	}
-	if s.broken {
-		const raise = "UPDATE workpull.flows SET epoch = greatest(epoch, $2), cursor = greatest(cursor, $3) WHERE flow = $1"
-		if _, err := tx.Exec(ctx, raise, flow, furthest.epoch+1, furthest.cursor); err != nil {
+	if newEra = newEra || s.gap != nil; s.broken || newEra {
+		if _, err := tx.Exec(ctx, raiseSQL, flow, furthest.epoch+1, furthest.cursor, newEra, eraLength); err != nil {
 			return s, err
 		}
 	}

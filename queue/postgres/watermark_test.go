@@ -100,6 +100,7 @@ func TestEachLostWriteIsNoticedAfterARestore(t *testing.T) {
 		}
 		state, err := w.reload()
 		require.NoError(t, err)
+		require.EqualValues(t, eraLength, w.epoch.Value())
 		require.Equal(t, 1, state.Len(), "the refused writes have changed nothing")
 		require.EqualValues(t, 1+want.Jobs, state.Cursor(), "no sequence is given twice")
 		require.Len(t, w.gaps, 1)
@@ -117,9 +118,11 @@ func TestEachLostWriteIsNoticedAfterARestore(t *testing.T) {
 	require.Empty(t, idle.gaps)
 
 	// A successor gets the epoch that the database has lost, and writes more than its first owner did.
+	_, err := connect(t, direct).Exec(t.Context(), "UPDATE workpull.flows SET epoch = epoch") // a standby's rows show no restore either
+	require.NoError(t, err)
 	successor := newWatched(t, direct, "replaced")
 	require.Equal(t, replaced.epoch, successor.epoch)
-	_, err := replaced.reload()
+	_, err = replaced.reload()
 	for _, err := range []error{err, replaced.verify(), replaced.store("new"), replaced.fail("kept")} {
 		require.ErrorIs(t, err, workpull.ErrQueueFenced)
 	}

@@ -58,7 +58,9 @@ func stageRestore(t *testing.T, dir string, archive *bytes.Buffer) {
 // the jobs that it finishes.
 func attach(t *testing.T, set map[string]string) <-chan string {
 	t.Helper()
-	set[podenv.RemotingPort], set[podenv.LinkPort] = free(t), free(t)
+	if set[podenv.RemotingPort] == "" {
+		set[podenv.RemotingPort], set[podenv.LinkPort] = free(t), free(t)
+	}
 	environment := map[string]string{
 		podenv.Producer: "thumbs", podenv.ProducerHost: "127.0.0.1", node.ProducerPort: set[podenv.RemotingPort], podenv.LinkPort: set[podenv.LinkPort],
 		podenv.RemotingPort: free(t), podenv.HealthPort: free(t), podenv.PodName: "worker", podenv.PodUID: "uid",
@@ -92,6 +94,36 @@ func TestAWorkerOfTheReplacedQueueConfirmsNoRestoredJob(t *testing.T) {
 	after.becomes(t, "a", Done)
 	require.Len(t, bodies, 1, "the restored job has run")
 	require.Equal(t, "from the backup", <-bodies)
+}
+
+// The worker has finished the job after the backup, and still remembers that. A restore may have undone what the job did.
+func TestTheJobsOfARestoredDatabaseRunAgain(t *testing.T) {
+	t.Parallel()
+	server := pgtest.Shared(t)
+	for name, producerRuns := range map[string]bool{"beside a producer": true, "between two producers": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			url := server.Database(t)
+			set := map[string]string{podenv.Queue: podenv.QueuePostgres, podenv.QueueURL: url, podenv.RemotingPort: free(t), podenv.LinkPort: free(t)}
+			r := start(t, set)
+			r.answers(t, 202, "POST", "/v1/jobs?id=a", "invoice")
+			restore := server.Dump(t, databaseOf(url))
+			bodies := attach(t, set)
+			await.Value(t, "the job runs", bodies)
+			r.becomes(t, "a", Done)
+
+			if producerRuns {
+				restore()
+				r.retried(t, "/v1/jobs?id=a", "invoice")
+			} else {
+				require.NoError(t, r.stop())
+				restore()
+				r = start(t, set)
+			}
+			require.Equal(t, "invoice", await.Value(t, "the job runs again", bodies))
+			r.becomes(t, "a", Done)
+		})
+	}
 }
 
 // quietPebble logs errors only.

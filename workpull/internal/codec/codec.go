@@ -59,7 +59,7 @@ func EncodeRegister(r *core.Registration) *wire.Register {
 func EncodeRegisterAck(e *core.Effect) *wire.RegisterAck {
 	return &wire.RegisterAck{
 		Session: e.Session, Binding: e.Binding, Confirmed: e.Confirmed, Nonce: e.Nonce, LeaseNanos: int64(e.Lease), Retired: e.Retired,
-		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Announces: e.Announces, StalledNanos: int64(e.Stalled),
+		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Announces: e.Announces, StalledNanos: int64(e.Stalled), Stored: e.Stored,
 	}
 }
 
@@ -70,6 +70,7 @@ func DecodeRegisterAck(m *wire.RegisterAck) (core.Grant, bool) {
 	return core.Grant{
 		Confirmed: confirmed, Nonce: m.GetNonce(), Lease: DecodeLease(m), Retired: m.GetRetired(),
 		Epoch: m.GetEpoch(), Adopted: decodeHeld(m.GetAdopted()), Announces: m.GetAnnounces(), Stalled: decodeAge(m.GetStalledNanos()),
+		Stored: m.GetStored(),
 	}, ok
 }
 
@@ -181,7 +182,7 @@ func EncodeJob(d *core.Delivery) *wire.Job {
 	return &wire.Job{
 		Sequence: d.Sequence, MessageId: d.ID, Attempt: d.Attempt, Token: d.Token, Skip: d.Skip, Announce: d.Announce, Epoch: d.Epoch, StoreSequence: d.StoreSequence,
 		TypeUrl: d.Payload.TypeURL, Payload: d.Payload.Value, TimeoutNanos: int64(d.Timeout), ResultLimit: uint32(d.ResultLimit), Revision: int64(d.Revision),
-		Last: d.Last,
+		Last: d.Last, Unstored: d.Unstored,
 	}
 }
 
@@ -200,7 +201,7 @@ func DecodeBatch(m *wire.Batch) ([]*core.Delivery, bool) {
 			Sequence: j.GetSequence(), ID: j.GetMessageId(), Attempt: j.GetAttempt(), Token: j.GetToken(), Skip: j.GetSkip(), Announce: j.GetAnnounce(),
 			Epoch: j.GetEpoch(), StoreSequence: j.GetStoreSequence(), Timeout: min(max(0, time.Duration(j.GetTimeoutNanos())), job.MaxTimeout),
 			Payload: core.Payload{TypeURL: j.GetTypeUrl(), Value: j.GetPayload()}, ResultLimit: int(min(j.GetResultLimit(), job.MaxResultBytes)),
-			Revision: core.Revision(j.GetRevision()), Last: j.GetLast(),
+			Revision: core.Revision(j.GetRevision()), Last: j.GetLast(), Unstored: min(j.GetUnstored(), j.GetSequence()),
 		}
 		jobs[i] = &values[i]
 	}

@@ -60,7 +60,7 @@ func TestTheWireKeepsEverything(t *testing.T) {
 	}
 
 	for _, adopted := range []*core.HeldAttempt{nil, {ID: "a", Epoch: 2, Token: 3, StoreSequence: 4, Attempt: 5, Revision: 6}} {
-		grant := core.Grant{Confirmed: 3, Nonce: 4, Lease: 5 * time.Second, Retired: true, Epoch: 6, Adopted: adopted, Stalled: time.Minute}
+		grant := core.Grant{Confirmed: 3, Nonce: 4, Lease: 5 * time.Second, Retired: true, Epoch: 6, Adopted: adopted, Stalled: time.Minute, Stored: 2}
 		ack := carry(t, EncodeRegisterAck(&core.Effect{Session: 1, Binding: 2, Grant: &grant}))
 		require.EqualValues(t, 1, ack.GetSession())
 		require.EqualValues(t, 2, ack.GetBinding())

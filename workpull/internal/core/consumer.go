@@ -70,6 +70,7 @@ type Consumer struct {
 	epoch    uint64        // of the producer's queue
 	heardAt  time.Duration // when the producer was last heard
 	stalled  time.Duration // as its last Grant said
+	stored   uint64        // the queue has the outcomes of the present binding up to this sequence
 	outcomes outcomes      // of the last attempts
 	done     uint64        // jobs that the worker has finished
 
@@ -184,7 +185,7 @@ func (c *Consumer) bufferJob(d *Delivery) {
 	c.buffered++
 	if d.Sequence > c.highest {
 		c.highest = d.Sequence
-		c.outcomes.keepResults(maxRepeatable + c.results.bytes)
+		c.noteStored(d)
 	}
 }
 
@@ -363,6 +364,9 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 	r.explainTimeout(now, declined)
 	result = result.Within(r.delivery.ResultLimit)
 	o := r.outcome(now, declined, result)
+	if !r.stale {
+		o.sequence = r.sequence
+	}
 	c.outcomes.note(o)
 	if !r.stale {
 		c.results.add(r.sequence, result)

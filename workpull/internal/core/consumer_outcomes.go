@@ -7,7 +7,8 @@ import (
 )
 
 // A worker repeats its latest outcomes to a new producer controller. The previous controller may have ended before it
-// received them, or before the queue stored them.
+// received them, or before the queue stored them. The worker repeats none that it knows to be stored. If such a job is
+// unfinished again, the queue was restored from a backup, and the job has to run.
 const (
 	// minOutcomes is how many outcomes a worker remembers at least.
 	minOutcomes = 256
@@ -15,7 +16,7 @@ const (
 	// extends this time. A worker assumes that older outcomes are stored, and does not repeat them.
 	CommitTime = 30 * time.Second
 	// maxRepeatable is the size in bytes of a worker's unstored results above which it gets no job. So the arrival
-	// of a job tells the worker that it can forget the results before those.
+	// of a job tells the worker that it can forget the results before those that the producer had at the dispatch.
 	maxRepeatable = 1 << 20
 	// maxReasons bounds the total bytes of the long failure reasons in a worker's remembered outcomes, not counting the
 	// latest. Beyond it, the oldest reasons are shortened.
@@ -27,6 +28,8 @@ type outcome struct {
 	Outcome
 	at   time.Duration // when the attempt ended, or when the outcome was last repeated
 	void bool          // the outcome counts only within its own binding, and is never sent late
+	// sequence is the one in the present binding, or 0 if the outcome is of an earlier binding.
+	sequence uint64
 }
 
 // outcome returns the outcome of the running job. A rejection is void if the job was canceled or got no answer. The
@@ -113,6 +116,37 @@ func (o *outcomes) shortenReason() {
 func (o *outcomes) keepResults(bytes int) {
 	for len(o.results.places) > 0 && o.results.bytes-o.list[o.results.places[0]].Result.size() > bytes {
 		o.forgetResult()
+	}
+}
+
+// resultsAfter returns the bytes of the results whose sequences are above the given one.
+func (o *outcomes) resultsAfter(sequence uint64) (bytes int) {
+	for _, place := range slices.Backward(o.results.places) {
+		x := &o.list[place]
+		if x.sequence <= sequence {
+			break
+		}
+		bytes += x.Result.size()
+	}
+	return bytes
+}
+
+// endBinding keeps the outcomes up to the stored sequence from being repeated.
+func (o *outcomes) endBinding(stored uint64) {
+	for i := range o.list {
+		x := &o.list[i]
+		x.void, x.sequence = x.void || x.sequence != 0 && x.sequence <= stored, 0
+	}
+}
+
+// noteStored learns from a new job which outcomes the queue has, and frees results. Small messages overtake a large job.
+// So the producer may have acknowledged further results since it sent the job, and these stay.
+func (c *Consumer) noteStored(d *Delivery) {
+	if d.Unstored > 0 {
+		c.stored = max(c.stored, d.Sequence-d.Unstored)
+	}
+	if c.outcomes.results.bytes > maxRepeatable {
+		c.outcomes.keepResults(maxRepeatable + max(c.results.bytes, c.outcomes.resultsAfter(d.Sequence-d.Unstored)))
 	}
 }
 

@@ -166,7 +166,7 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 	}
 	c.hear(now)
 	c.results.registered(g)
-	c.lease, c.retiredBy, c.stalled = g.Lease, 0, g.Stalled
+	c.lease, c.retiredBy, c.stalled, c.stored = g.Lease, 0, g.Stalled, max(c.stored, g.Stored)
 	if g.Retired {
 		c.retiredBy = session
 	}
@@ -184,7 +184,8 @@ func (c *Consumer) forgetBinding() {
 	clear(c.buffer)
 	clear(c.skips)
 	c.session, c.binding, c.reportedStarted, c.buffered, c.exceptions = 0, 0, 0, 0, nil
-	c.results = unacknowledged{}
+	c.outcomes.endBinding(c.stored)
+	c.results, c.stored = unacknowledged{}, 0
 	switch {
 	case c.running == nil:
 	case c.running.announced != 0:

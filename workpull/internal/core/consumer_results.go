@@ -63,8 +63,7 @@ func (u *unacknowledged) postpones(m postponed) bool {
 	return u.inTransit()
 }
 
-// registered releases the results whose sequences the answer to a registration confirms. A producer of an earlier
-// release that does not support results acknowledges them only in this way.
+// registered releases the results whose sequences the answer to a registration confirms.
 func (u *unacknowledged) registered(g Grant) {
 	u.release(0, g.Confirmed)
 	u.lost = g.Nonce > u.nonce

@@ -83,6 +83,8 @@ type Grant struct {
 	Announces bool
 	// Stalled is how long the oldest outcome has waited for the queue. Workers remember theirs for that much longer.
 	Stalled time.Duration
+	// Stored is the sequence up to which the queue has every outcome of the binding.
+	Stored uint64
 }
 
 // ControlKind is the kind of a Control message.
@@ -175,6 +177,8 @@ type Delivery struct {
 	Timeout time.Duration
 	// ResultLimit bounds the body of the result, in bytes. With 0, the producer keeps no result.
 	ResultLimit int
+	// Unstored counts the sequences from the first whose outcome the queue may lack up to this one. 0 says nothing.
+	Unstored uint64
 	// Attempt is the number of this attempt, which is one more than the charged attempts. It is a uint32 so that it
 	// shares a word of memory with the flags.
 	Attempt uint32

@@ -45,7 +45,7 @@ func (p *Producer) applyLate(now time.Duration, from Peer, b *binding, o *Outcom
 // fromEarlierEpoch reports whether an outcome is of an attempt that an earlier controller of the same queue has dispatched,
 // and comes from a worker that is bound by now.
 func (p *Producer) fromEarlierEpoch(from Peer, epoch uint64) bool {
-	return epoch > 0 && epoch < p.storage.epoch && p.workers.byPeer[from] != nil
+	return p.storage.continues(epoch) && p.workers.byPeer[from] != nil
 }
 
 // declineLate applies a late rejection, snooze or Dead exception. It ignores the outcome if the job's progress has

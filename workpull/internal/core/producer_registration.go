@@ -35,7 +35,7 @@ func (p *Producer) acknowledge(b *binding) {
 	}
 	p.workers.send(RegisterAck, b).Grant = &Grant{
 		Confirmed: b.confirmed, Nonce: b.reg.Nonce, Lease: p.cfg.Lease, Retired: b.retired, Epoch: p.storage.epoch,
-		Adopted: adopted, Announces: p.cfg.Announces, Stalled: p.storage.outcomeWait(p.lastTick),
+		Adopted: adopted, Announces: p.cfg.Announces, Stalled: p.storage.outcomeWait(p.lastTick), Stored: b.storedUpTo(),
 	}
 }
 
@@ -100,7 +100,7 @@ func (p *Producer) bind(now time.Duration, from Peer, r Registration, id uint64)
 // registers. If that attempt is of an earlier epoch and its job is waiting, it continues under the new binding.
 func (p *Producer) adopt(now time.Duration, b *binding) {
 	h := b.reg.Held
-	if h == nil || p.cfg.Settle == 0 || h.Epoch == 0 || h.Epoch >= p.storage.epoch {
+	if h == nil || p.cfg.Settle == 0 || !p.storage.continues(h.Epoch) {
 		return
 	}
 	j := p.held.get(h.ID)

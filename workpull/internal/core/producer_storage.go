@@ -33,7 +33,7 @@ func (p *Producer) Loaded(now time.Duration, session, number uint64, state Queue
 // as accepted only when it is submitted again, so that the resubmission still finds the first write in the queue.
 func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64) {
 	p.openGate()
-	p.storage.loaded(epoch, state.Cursor)
+	p.storage.loaded(epoch, state)
 	p.rates.takeOver(now, state.Starts, epoch, p.storage.ownEpoch)
 	if p.cfg.Settle > 0 && state.Len > 0 {
 		p.lanes.holdBack(now + p.cfg.Settle)

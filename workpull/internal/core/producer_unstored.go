@@ -16,7 +16,7 @@ const StalledAfter = 2 * time.Second
 func (p *Producer) noteOutcome(now time.Duration, b *binding, j *Job, result *Result) {
 	if p.cfg.Durable {
 		b.countUnstored(1, result.size())
-		p.storage.noteUnstored(unstoredOutcome{job: j, from: b, at: now, bytes: result.size()}, b.memoryHalfFull())
+		p.storage.noteUnstored(unstoredOutcome{job: j, from: b, at: now, bytes: result.size(), confirmed: b.confirmed}, b.memoryHalfFull())
 	}
 }
 
@@ -25,6 +25,7 @@ func (p *Producer) forgetStored() {
 	for o, ok := p.storage.takeStored(); ok; o, ok = p.storage.takeStored() {
 		b := o.from
 		full := b.memoryFull()
+		b.noteStored(o.confirmed)
 		if b.countUnstored(-1, -o.bytes); full && !b.ended {
 			p.workers.index(b)
 		}

@@ -76,6 +76,8 @@ type QueueState struct {
 	Job func(i int) StoredJob
 	// Cursor is the highest store sequence that the queue has assigned.
 	Cursor uint64
+	// FirstEpoch is the first epoch since the queue last lost acknowledged writes, or 0.
+	FirstEpoch uint64
 	// Starts is nil if the queue does not store the starts that count against the rate limit.
 	Starts *StoredStarts
 	// Tags and Entries are what a queue with records has of them.

@@ -23,6 +23,7 @@ type storage struct {
 
 	loading    bool
 	epoch      uint64 // under which the queue was loaded
+	firstEpoch uint64 // the queue has lost writes of earlier epochs
 	ownEpoch   uint64 // the epoch that this controller had before its restart, or 0
 	lastNumber uint64 // the number of the latest operation
 	cursor     uint64 // the highest store sequence
@@ -102,9 +103,13 @@ func (s *storage) load() {
 }
 
 // loaded continues from the state of a loaded queue.
-func (s *storage) loaded(epoch, cursor uint64) {
-	s.loading, s.epoch, s.cursor = false, epoch, cursor
+func (s *storage) loaded(epoch uint64, state *QueueState) {
+	s.loading, s.epoch, s.cursor, s.firstEpoch = false, epoch, state.Cursor, max(1, state.FirstEpoch)
 }
+
+// continues reports whether an epoch is an earlier one, whose writes the queue has all kept. Only then do its attempts
+// count. A restore may also have undone what their handlers did, so the jobs of the backup run again.
+func (s *storage) continues(epoch uint64) bool { return s.firstEpoch <= epoch && epoch < s.epoch }
 
 // nextSequence returns the store sequence of a new job if there is no queue. It reports false if all are used.
 func (s *storage) nextSequence() (uint64, bool) {

@@ -8,6 +8,8 @@ type unstoredOutcome struct {
 	from  *binding
 	at    time.Duration
 	bytes int // of its result
+	// confirmed is the binding's confirmed sequence at that time. No outcome up to it comes later in the list.
+	confirmed uint64
 }
 
 // noteUnstored adds an outcome. An urgent one does not wait to share a commit.

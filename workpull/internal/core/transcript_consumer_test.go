@@ -42,7 +42,7 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		g := Grant{
 			Confirmed: a.num("confirmed", 0), Nonce: a.num("nonce", s.c.nonce), Lease: a.duration("lease", DefaultLease), Retired: a.has("retired"),
 			Epoch: a.num("epoch", 0), Adopted: heldAttempt(a.str("adopted", "")),
-			Announces: !a.has("unannounced"), Stalled: a.duration("stalled", 0),
+			Announces: !a.has("unannounced"), Stalled: a.duration("stalled", 0), Stored: a.num("stored", 0),
 		}
 		s.c.RegisterAck(s.now, producer, s.session, s.binding, g)
 	case "batch":
@@ -56,6 +56,7 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 			jobs = append(jobs, &Delivery{
 				Sequence: n, ID: id, Attempt: 1, Token: n, Epoch: a.num("epoch", 0), StoreSequence: a.num("store", 0),
 				Skip: id == "skip", Announce: a.has("announce"), ResultLimit: int(a.num("max-result", 0)), Revision: Revision(a.duration("revision", 0)),
+				Unstored: a.num("unstored", 0),
 			})
 		}
 		s.c.Batch(s.now, producer, a.num("session", s.session), a.num("binding", s.binding), jobs)

@@ -174,7 +174,9 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "reload":
 		s.p.Reload(s.now, a.num("epoch", 1), 777)
 	case "loaded":
-		s.p.Loaded(s.now, a.num("session", s.p.session), a.num("operation", s.p.storage.lastNumber), s.records.addTo(a.state()), a.num("epoch", 1), a.err())
+		state := s.records.addTo(a.state())
+		state.FirstEpoch = a.num("first-epoch", 0)
+		s.p.Loaded(s.now, a.num("session", s.p.session), a.num("operation", s.p.storage.lastNumber), state, a.num("epoch", 1), a.err())
 	case "committed":
 		if a.err() == nil {
 			s.records.write(s.p.storage.underWay.operation)

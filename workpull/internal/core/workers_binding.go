@@ -30,6 +30,7 @@ type binding struct {
 	adopted    *HeldAttempt  // began under an earlier producer, and continues as the first sequence
 	window     int           // the most jobs that it has asked for at once
 	unstored   unstoredShare
+	stored     uint64 // the queue has the outcomes up to this sequence; see storedUpTo
 	transit    transit
 	reported   reportedProgress
 
@@ -164,6 +165,16 @@ type unstoredShare struct{ outcomes, bytes int }
 func (b *binding) countUnstored(outcomes, bytes int) {
 	b.unstored.outcomes += outcomes
 	b.unstored.bytes += bytes
+}
+
+func (b *binding) noteStored(sequence uint64) { b.stored = sequence }
+
+// storedUpTo returns the sequence up to which the queue has all of the worker's outcomes.
+func (b *binding) storedUpTo() uint64 {
+	if b.unstored.outcomes == 0 {
+		return b.confirmed
+	}
+	return b.stored
 }
 
 // memoryFull reports whether the worker could forget an unstored outcome if it got another job.

@@ -141,7 +141,7 @@ var mutants = append([]mutant{
 	{"B4", "a window is filled behind a slow job", "b.held < b.depth && (b.held", "(b.held"},
 	{"B4", "younger jobs go before stuck ones", "w.recallOlder(now, c, order)", "_ = order"},
 	{"55", "jobs are asked for before the queue is loaded", "if p.stopped || p.storage.loading {\n\t\treturn\n\t}", "if p.stopped {\n\t\treturn\n\t}"},
-	{"55", "the cursor starts from zero after a load", "state.Cursor)", "0)"},
+	{"55", "the cursor starts from zero after a load", "epoch, state.Cursor,", "epoch, 0,"},
 	{"56", "a failed load is an empty queue", "if err != nil {\n\t\tp.fail(StageLoad, err)\n\t\treturn", "if err != nil {\n\t\tqueue = &LoadedQueue{Epoch: 1}"},
 	{"57", "a stale answer counts", "|| o.Number != number {", "{"},
 	{"57", "two operations at a time", "!s.room.blocked && s.underWay.operation == nil", "!s.room.blocked"},

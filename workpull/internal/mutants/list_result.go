@@ -11,7 +11,7 @@ var resultMutants = []mutant{
 	{"results", "a large result silences its worker", "c.results.inTransit():", "false:"},
 	{"results", "a postponed Ack is forgotten", "c.results.postponed != 0:", "false:"},
 	{"results", "an older producer stops the worker", "u.release(0, g.Confirmed)", ""},
-	{"results", "a new binding gets the results of the last", "c.results = unacknowledged{}", ""},
+	{"results", "a new binding gets the results of the last", "c.results, c.stored = unacknowledged{}, 0", "c.stored = 0"},
 	{"results", "a late confirmation lacks its result", " Result: result,", ""},
 	{"results", "a confirmation outlives its result", "*x = outcome{}", "x.Result = nil"},
 	{"results", "an adopted job lacks its result", "c.results.add(sequence, o.Result)", ""},

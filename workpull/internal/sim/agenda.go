@@ -123,6 +123,7 @@ type message struct {
 	nonce   uint64 // of a registration
 	retired bool
 	stalled time.Duration
+	stored  uint64
 	epoch   uint64
 	adopted *core.HeldAttempt
 	ok      bool

@@ -71,7 +71,7 @@ func appOptionsFor(seed uint64) appOptions {
 	if o.records || o.queue == inMemory {
 		o.entries = oneOf(r, 0, 1, 3)
 	}
-	if r.IntN(40) == 0 { // more outcomes than one commit sweeps
+	if r.IntN(40) == 0 || seed%12 == 3 { // more outcomes than one commit sweeps
 		o.fanOut, o.work, o.rateLimit = 1100, 2*time.Millisecond, false
 	}
 	for fault, rate := range usualAppRates {

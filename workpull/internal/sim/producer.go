@@ -355,7 +355,7 @@ func (w *World) produce(e *core.Effect) {
 		w.judgeGrant(e)
 		m := w.mail(e.Kind)
 		m.session, m.binding, m.number, m.nonce, m.retired = e.Session, e.Binding, e.Confirmed, e.Nonce, e.Retired
-		m.epoch, m.adopted, m.stalled = e.Epoch, e.Adopted, e.Stalled
+		m.epoch, m.adopted, m.stalled, m.stored = e.Epoch, e.Adopted, e.Stalled, e.Stored
 		w.sendToWorker(m)
 	case core.ControlAck:
 		m := w.mail(e.Kind)

@@ -161,7 +161,7 @@ func (w *World) take(v *process, m *message) {
 	case core.RegisterAck:
 		before := v.consumer.Status()
 		v.consumer.RegisterAck(w.now, m.from, m.session, m.binding, core.Grant{
-			Confirmed: m.number, Nonce: m.nonce, Lease: lease, Retired: m.retired, Epoch: m.epoch, Adopted: m.adopted, Stalled: m.stalled,
+			Confirmed: m.number, Nonce: m.nonce, Lease: lease, Retired: m.retired, Epoch: m.epoch, Adopted: m.adopted, Stalled: m.stalled, Stored: m.stored,
 			Announces: true, // no replaced controller answers for long here
 		})
 		w.judgeTaken(v, before, m)

@@ -417,7 +417,9 @@ type RegisterAck struct {
 	Announces bool `protobuf:"varint,10,opt,name=announces,proto3" json:"announces,omitempty"`
 	// How long the queue has stored nothing while outcomes wait for it. The worker remembers
 	// its outcomes for that much longer.
-	StalledNanos  int64 `protobuf:"varint,11,opt,name=stalled_nanos,json=stalledNanos,proto3" json:"stalled_nanos,omitempty"`
+	StalledNanos int64 `protobuf:"varint,11,opt,name=stalled_nanos,json=stalledNanos,proto3" json:"stalled_nanos,omitempty"`
+	// The queue has every outcome of the binding up to this sequence. The worker repeats none of them.
+	Stored        uint64 `protobuf:"varint,12,opt,name=stored,proto3" json:"stored,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -518,6 +520,13 @@ func (x *RegisterAck) GetAnnounces() bool {
 func (x *RegisterAck) GetStalledNanos() int64 {
 	if x != nil {
 		return x.StalledNanos
+	}
+	return 0
+}
+
+func (x *RegisterAck) GetStored() uint64 {
+	if x != nil {
+		return x.Stored
 	}
 	return 0
 }
@@ -1055,7 +1064,9 @@ type Job struct {
 	// Rises with each backoff, snooze and redrive of the job. The worker returns it in a Held.
 	Revision int64 `protobuf:"varint,13,opt,name=revision,proto3" json:"revision,omitempty"`
 	// The job has no attempt left after this one.
-	Last          bool `protobuf:"varint,14,opt,name=last,proto3" json:"last,omitempty"`
+	Last bool `protobuf:"varint,14,opt,name=last,proto3" json:"last,omitempty"`
+	// Counts the sequences from the first whose outcome the queue may lack up to this one. 0 says nothing.
+	Unstored      uint64 `protobuf:"varint,15,opt,name=unstored,proto3" json:"unstored,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1186,6 +1197,13 @@ func (x *Job) GetLast() bool {
 		return x.Last
 	}
 	return false
+}
+
+func (x *Job) GetUnstored() uint64 {
+	if x != nil {
+		return x.Unstored
+	}
+	return 0
 }
 
 // Batch carries jobs of one binding in sequence order.
@@ -1687,7 +1705,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x05token\x18\x03 \x01(\x04R\x05token\x12%\n" +
 	"\x0estore_sequence\x18\x04 \x01(\x04R\rstoreSequence\x12\x18\n" +
 	"\aattempt\x18\x05 \x01(\rR\aattempt\x12\x1a\n" +
-	"\brevision\x18\x06 \x01(\x03R\brevision\"\xc1\x02\n" +
+	"\brevision\x18\x06 \x01(\x03R\brevision\"\xd9\x02\n" +
 	"\vRegisterAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x1c\n" +
@@ -1700,7 +1718,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\aadopted\x18\b \x01(\v2\x16.workpull.wire.v1.HeldR\aadopted\x12\x1c\n" +
 	"\tannounces\x18\n" +
 	" \x01(\bR\tannounces\x12#\n" +
-	"\rstalled_nanos\x18\v \x01(\x03R\fstalledNanosJ\x04\b\t\x10\n" +
+	"\rstalled_nanos\x18\v \x01(\x03R\fstalledNanos\x12\x16\n" +
+	"\x06stored\x18\f \x01(\x04R\x06storedJ\x04\b\t\x10\n" +
 	"\"1\n" +
 	"\x05Range\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
@@ -1762,7 +1781,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"ControlAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x18\n" +
-	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\x8a\x03\n" +
+	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\xa6\x03\n" +
 	"\x03Job\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x1d\n" +
 	"\n" +
@@ -1779,7 +1798,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\rtimeout_nanos\x18\v \x01(\x03R\ftimeoutNanos\x12!\n" +
 	"\fresult_limit\x18\f \x01(\rR\vresultLimit\x12\x1a\n" +
 	"\brevision\x18\r \x01(\x03R\brevision\x12\x12\n" +
-	"\x04last\x18\x0e \x01(\bR\x04last\"f\n" +
+	"\x04last\x18\x0e \x01(\bR\x04last\x12\x1a\n" +
+	"\bunstored\x18\x0f \x01(\x04R\bunstored\"f\n" +
 	"\x05Batch\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12)\n" +
