@@ -102,7 +102,8 @@ type content struct {
 }
 
 func (j Job) content() content {
-	j.Options.RunAt, j.Options.Deadline = j.Options.RunAt.UTC(), j.Options.Deadline.UTC() // JSON drops the seconds of a zone's offset
+	o := &j.Options
+	o.RunAt, o.StartBy, o.Deadline = o.RunAt.UTC(), o.StartBy.UTC(), o.Deadline.UTC() // JSON drops the seconds of a zone's offset
 	return content{base64.StdEncoding.EncodeToString(j.Body), j.ContentType, j.Header, j.Options}
 }
 

@@ -12,7 +12,7 @@ const (
 )
 
 const (
-	// MaxAhead is how far in the future a run-at time or a deadline can be.
+	// MaxAhead is how far in the future a run-at time, a start-by time or a deadline can be.
 	MaxAhead = 366 * 24 * time.Hour
 	// MaxAttempts is the highest value of Options.MaxAttempts.
 	MaxAttempts = 1000
@@ -33,6 +33,9 @@ type Options struct {
 	Timeout Duration `json:"timeout,omitzero"`
 	// RunAt is the earliest start, by the producer's clock. The job is Scheduled until then.
 	RunAt time.Time `json:"runAt,omitzero"`
+	// StartBy is the latest start of an attempt. A job that waits then, or would wait for a retry later, is dropped.
+	// A running attempt goes on. It must be after RunAt.
+	StartBy time.Time `json:"startBy,omitzero"`
 	// Deadline is when the job is canceled, unless it has ended. It must be after RunAt.
 	Deadline time.Time `json:"deadline,omitzero"`
 	// MaxAttempts is the number of failed attempts after which the job is dead.
@@ -55,6 +58,14 @@ type Options struct {
 	// Source identifies the queue or table that the job came from, in printable UTF-8. The jobs of a source that
 	// have no group take turns like one group, which has no limit of running jobs. Clients do not send it.
 	Source string `json:"-"`
+}
+
+// Expires returns the earlier of StartBy and Deadline, from which on the job cannot start. It is zero without both.
+func (o Options) Expires() time.Time {
+	if o.StartBy.IsZero() || !o.Deadline.IsZero() && o.Deadline.Before(o.StartBy) {
+		return o.Deadline
+	}
+	return o.StartBy
 }
 
 // Priority says which waiting jobs are dispatched first. One dispatch in ten takes a job of a lower priority.

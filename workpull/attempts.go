@@ -137,7 +137,7 @@ func deadLetters(ctx context.Context, producer *actor.PID, limit int) ([]DeadLet
 }
 
 // Redrive puts a dead, delayed or scheduled job at the end of the backlog. A dead letter gets all its
-// attempts again. Redrive returns ErrNoDeadLetter when there is no such job, or its deadline has passed. With a
+// attempts again. Redrive returns ErrNoDeadLetter when there is no such job, or it has expired. With a
 // durable queue it returns when the queue has stored the change, so that no restart
 // undoes it. When ctx ends first, the change may still be made.
 //

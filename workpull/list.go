@@ -65,7 +65,7 @@ func CountReasons(ctx context.Context, producer *actor.PID, filter job.Filter) (
 		if len(pattern) == 0 {
 			return
 		}
-		late := !j.Deadline.IsZero() && !j.Deadline.After(began)
+		late := !j.Expires().IsZero() && !j.Expires().After(began)
 		if late {
 			pastDeadline++
 		}

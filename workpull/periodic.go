@@ -33,7 +33,7 @@ var (
 // latest missed run is made.
 type PeriodicEntry struct{ entry *core.Entry }
 
-// NewPeriodicEntry returns an entry whose runs have a payload and options. The options must have no RunAt, Deadline,
+// NewPeriodicEntry returns an entry whose runs have a payload and options. The options must have no RunAt, StartBy, Deadline,
 // UniqueKey or Source. With a lifetime above zero, each run has a deadline that long after its due time.
 // The error is a *MessageError, or wraps ErrPayloadTooLarge above job.MaxPeriodicBytes.
 func NewPeriodicEntry(name string, schedule job.Schedule, payload proto.Message, options job.Options, lifetime time.Duration) (PeriodicEntry, error) {
@@ -50,8 +50,8 @@ func NewPeriodicEntry(name string, schedule job.Schedule, payload proto.Message,
 	switch {
 	case err != nil:
 		return refuse("options", "are invalid: "+err.Error())
-	case !options.RunAt.IsZero() || !options.Deadline.IsZero() || options.UniqueKey != "" || options.Source != "":
-		return refuse("options", "have RunAt, Deadline, UniqueKey or Source, wanted none of them")
+	case !options.RunAt.IsZero() || !options.Expires().IsZero() || options.UniqueKey != "" || options.Source != "":
+		return refuse("options", "have RunAt, StartBy, Deadline, UniqueKey or Source, wanted none of them")
 	case lifetime < 0 || lifetime > job.MaxAhead:
 		return refuse("lifetime", fmt.Sprintf("is %v, wanted zero to 366 days", lifetime))
 	}

@@ -26,7 +26,7 @@ type entryFlags struct {
 
 // entryOptions are the options that an entry gives to its runs as they are.
 var entryOptions = slices.DeleteFunc(slices.Clone(optionFlags), func(o optionFlag) bool {
-	return o.name == "run-at" || o.name == "deadline" || o.name == "unique-key"
+	return o.name == "run-at" || o.name == "start-by" || o.name == "deadline" || o.name == "unique-key"
 })
 
 func (e *entryFlags) bind(command *cobra.Command) {

@@ -40,6 +40,7 @@ func inHours(value string) string {
 var optionFlags = []optionFlag{
 	{joboption.Timeout(), "job-timeout", "`duration` after which an attempt fails, such as 30s"},
 	{joboption.RunAt(), "run-at", "earliest start: a `time` such as 2027-03-01T09:00:00Z, or a duration from now, such as 2d"},
+	{joboption.StartBy(), "start-by", "`time`, or duration from now, after which a job no longer starts; a running one goes on"},
 	{joboption.Deadline(), "deadline", "`time`, or duration from now, at which a job that has not ended is canceled"},
 	{joboption.MaxAttempts(), "max-attempts", "`number` of failed attempts after which a job is dead"},
 	{joboption.Priority(), "priority", "`priority` among waiting jobs: high, normal or low"},
@@ -55,7 +56,7 @@ func parseOptions(flags *pflag.FlagSet, options []optionFlag, now time.Time) (o 
 	for _, option := range options {
 		if flag := flags.Lookup(option.name); flag.Changed {
 			text, ok := flag.Value.String(), false
-			if slices.Contains([]string{"job-timeout", "run-at", "deadline"}, option.name) {
+			if slices.Contains([]string{"job-timeout", "run-at", "start-by", "deadline"}, option.name) {
 				text = inHours(text)
 			}
 			if o, ok = option.Parse(o, text, now); !ok {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/workpull/operator/internal/jobtext"
 	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
@@ -40,7 +41,7 @@ func Activity(j *job.Info, settings map[string]string) (text string) {
 	case j.State == job.Confirmed:
 		text = "was done" + Optional(" %s", Ago(j.Confirmed))
 	case j.Detail == job.Expired:
-		text = "has expired: it was dropped at its deadline" + Optional(", %s", Ago(j.Deadline))
+		text = "has expired: it was dropped at its " + joboption.Expiry(j.Options) + Optional(", %s", Ago(j.Expires()))
 	case j.Detail == job.Replaced:
 		text = fmt.Sprintf("was replaced%s by a later job with the unique key %q", Optional(" %s", Ago(j.Confirmed)), j.UniqueKey)
 	case j.State == job.Dropped:
@@ -144,17 +145,22 @@ func Attempt(j *job.Info, settings map[string]string) string {
 	return strconv.Itoa(j.Attempt) + Optional(" of %s", limit)
 }
 
-// deadline returns a sentence on the deadline of an unfinished job, if it has one.
+// deadline returns a sentence on when an unfinished job expires, if it does.
 func deadline(j *job.Info) string {
-	switch {
-	case j.Deadline.IsZero():
-		return ""
-	case time.Until(j.Deadline) <= 0:
-		return " Its deadline passed " + Ago(j.Deadline) + ", so it cannot run again."
-	case j.Due.After(j.Deadline):
-		return " Its deadline is " + In(j.Deadline) + ", so it expires before it is due."
+	o := j.Options
+	if j.State == job.Running {
+		o.StartBy = time.Time{}
 	}
-	return " Its deadline is " + In(j.Deadline) + "."
+	switch its, at := " Its "+joboption.Expiry(o), o.Expires(); {
+	case at.IsZero():
+		return ""
+	case time.Until(at) <= 0:
+		return its + " passed " + Ago(at) + ", so it cannot run again."
+	case j.Due.After(at):
+		return its + " is " + In(at) + ", so it expires before it is due."
+	default:
+		return its + " is " + In(at) + "."
+	}
 }
 
 // timeoutOf returns the time-out of a job's attempts, which is its own or else the producer's, or 0.

@@ -276,7 +276,7 @@ func (c *Client) Reasons(ctx context.Context, f job.Filter, most int, progress f
 }
 
 // PastDeadline reports whether a job's deadline has passed, by this machine's clock.
-func PastDeadline(j *job.Info) bool { return !j.Deadline.IsZero() && time.Until(j.Deadline) <= 0 }
+func PastDeadline(j *job.Info) bool { return !j.Expires().IsZero() && time.Until(j.Expires()) <= 0 }
 
 // Skipped counts the dead jobs that ChangeAll has not redriven, because their deadline has passed.
 func (c *Client) Skipped(ctx context.Context, change Change, f job.Filter) (skipped int, _ error) {

@@ -42,7 +42,7 @@ func (p Option) Parse(o job.Options, text string, now time.Time) (job.Options, b
 func (p Option) Text(o job.Options) string { return p.get(o) }
 
 // Normalize returns the options as Parse would give them. It refuses a value that is out of range, and a
-// deadline that is not after the run-at time.
+// deadline or start-by time that is not after the run-at time.
 func Normalize(o job.Options, now time.Time) (job.Options, error) {
 	for i := range all {
 		option := &all[i]
@@ -81,20 +81,28 @@ func CheckAfter(o job.Options, now time.Time) error {
 // WantedAfter is the advice for an error of CheckAfter.
 const WantedAfter = "the tag of earlier jobs in after, or a time in runAt (the header Workpull-Run-At)"
 
-// CheckDeadline refuses a deadline that leaves the job no time to run.
+// CheckDeadline refuses a deadline or a start-by time that leaves the job no time to start.
 func CheckDeadline(o job.Options, now time.Time) error {
-	switch {
-	case o.Deadline.IsZero():
-	case !o.Deadline.After(now):
-		return fmt.Errorf("the deadline %s has passed: it is now %s", formatTime(o.Deadline), formatTime(now))
-	case !o.Deadline.After(o.RunAt):
-		return fmt.Errorf("the deadline %s is not after the run-at time %s", formatTime(o.Deadline), formatTime(o.RunAt))
+	switch at := o.Expires(); {
+	case at.IsZero():
+	case !at.After(now):
+		return fmt.Errorf("the %s %s has passed: it is now %s", Expiry(o), formatTime(at), formatTime(now))
+	case !at.After(o.RunAt):
+		return fmt.Errorf("the %s %s is not after the run-at time %s", Expiry(o), formatTime(at), formatTime(o.RunAt))
 	}
 	return nil
 }
 
 // WantedDeadline is the advice for an error of CheckDeadline.
-const WantedDeadline = "a deadline in the future and after the run-at time; a duration counts from now"
+const WantedDeadline = "a time in the future and after the run-at time; a duration counts from now"
+
+// Expiry names the option that job.Options.Expires returns.
+func Expiry(o job.Options) string {
+	if o.Expires().Equal(o.Deadline) {
+		return "deadline"
+	}
+	return "start-by time"
+}
 
 // Encode returns the form that a queue stores. It is a JSON object, followed by the source.
 func Encode(o job.Options) ([]byte, error) {

@@ -33,7 +33,7 @@ func TestOptionsAreReadFromText(t *testing.T) {
 		"2028-03-01T08:00:01Z": "", "9999-12-31T23:59:59Z": "", "2027-02-30T09:00:00Z": "", "0000-01-01T00:00:00+01:00": "",
 	}
 	cases := map[string]map[string]string{
-		"runAt": times, "deadline": times,
+		"runAt": times, "startBy": times, "deadline": times,
 		"maxAttempts": {"1": "1", "1000": "1000", "0": "", "-1": "", "1001": "", "2.5": "", "": ""},
 		"priority":    {"high": "high", "HIGH": "high", "Normal": "normal", "low": "low", "1": "", "urgent": "", "": ""},
 	}

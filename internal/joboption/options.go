@@ -9,7 +9,7 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-var all = []Option{Timeout(), RunAt(), Deadline(), MaxAttempts(), Priority(), Group(), Lane(), UniqueKey(), Tag(), After()}
+var all = []Option{Timeout(), RunAt(), StartBy(), Deadline(), MaxAttempts(), Priority(), Group(), Lane(), UniqueKey(), Tag(), After()}
 
 // All lists the options. The caller must not change the list.
 func All() []Option { return all }
@@ -46,10 +46,22 @@ func RunAt() Option {
 	}
 }
 
+// StartBy describes job.Options.StartBy.
+func StartBy() Option {
+	return Option{
+		Field: "startBy", Header: "Workpull-Start-By", Wanted: wantedTime, Near: []string{"expir", "ttl", "startbefore"},
+		set: func(o job.Options, text string, now time.Time) (_ job.Options, ok bool) {
+			o.StartBy, ok = parseTime(text, now)
+			return o, ok && !o.StartBy.IsZero()
+		},
+		get: func(o job.Options) string { return formatTime(o.StartBy) },
+	}
+}
+
 // Deadline describes job.Options.Deadline.
 func Deadline() Option {
 	return Option{
-		Field: "deadline", Header: "Workpull-Deadline", Wanted: wantedTime, Near: []string{"expir", "ttl"},
+		Field: "deadline", Header: "Workpull-Deadline", Wanted: wantedTime,
 		set: func(o job.Options, text string, now time.Time) (_ job.Options, ok bool) {
 			o.Deadline, ok = parseTime(text, now)
 			return o, ok && !o.Deadline.IsZero()

@@ -212,7 +212,7 @@ func (v *values) batchLine() (Job, error) {
 		if v.o.Format == "" && !joboption.IsBatchField(f.Name) {
 			return Job{}, &LineError{v.line, fmt.Sprintf("the first object is a batch line, but this one has %.64q; want --format batch, or --format json to submit whole objects", f.Name)}
 		}
-		deadline = deadline || f.Name == joboption.Deadline().Field
+		deadline = deadline || f.Name == joboption.Deadline().Field || f.Name == joboption.StartBy().Field
 		tooLarge = tooLarge || isTooLarge(f)
 		if ties.set(f); f.Name != "id" {
 			v.out.Write(f.Text)

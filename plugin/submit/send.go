@@ -104,7 +104,7 @@ type Run struct {
 }
 
 // HasDeadlines reports whether the run gives any job a deadline.
-func (r *Run) HasDeadlines() bool { return r.Spool.deadlines || !r.Options.Deadline.IsZero() }
+func (r *Run) HasDeadlines() bool { return r.Spool.deadlines || !r.Options.Expires().IsZero() }
 
 // Send submits the jobs that the record does not have, in order.
 func (r *Run) Send(ctx context.Context) error {

@@ -33,6 +33,7 @@ paths:
         - {name: Idempotency-Key, in: header, schema: {type: string}, description: "The job's id, if the request has no other."}
         - $ref: "#/components/parameters/Wait"
         - $ref: "#/components/parameters/RunAt"
+        - $ref: "#/components/parameters/StartBy"
         - $ref: "#/components/parameters/Deadline"
         - $ref: "#/components/parameters/Priority"
         - $ref: "#/components/parameters/Group"
@@ -107,6 +108,7 @@ paths:
       description: Jobs are stored in line order. A refused line does not undo the others. A header applies to each line that lacks the field.
       parameters:
         - $ref: "#/components/parameters/RunAt"
+        - $ref: "#/components/parameters/StartBy"
         - $ref: "#/components/parameters/Deadline"
         - $ref: "#/components/parameters/Priority"
         - $ref: "#/components/parameters/Group"
@@ -578,6 +580,7 @@ components:
       schema: {type: string, example: 30s}
       description: How long to wait until the job is confirmed, dropped or dead, from `0s` to `5m`.
     RunAt: {name: Workpull-Run-At, in: header, schema: {$ref: "#/components/schemas/TimeOrDuration"}, description: The earliest start.}
+    StartBy: {name: Workpull-Start-By, in: header, schema: {$ref: "#/components/schemas/TimeOrDuration"}, description: The latest start of an attempt. A running attempt goes on.}
     Deadline: {name: Workpull-Deadline, in: header, schema: {$ref: "#/components/schemas/TimeOrDuration"}, description: When the job is canceled unless it has ended.}
     Priority: {name: Workpull-Priority, in: header, schema: {$ref: "#/components/schemas/Priority"}}
     Group: {name: Workpull-Group, in: header, schema: {$ref: "#/components/schemas/Group"}}
@@ -700,6 +703,7 @@ components:
         worker: {type: string, description: The slot of a running job.}
         pod: {type: string, description: "The pod of a running job, or of the last failure of a delayed or dead job."}
         runAt: {type: string, format: date-time, description: The earliest start.}
+        startBy: {type: string, format: date-time, description: The latest start of an attempt.}
         deadline: {type: string, format: date-time, description: When the job is canceled unless it has ended.}
         priority: {$ref: "#/components/schemas/Priority"}
         group: {$ref: "#/components/schemas/Group"}
@@ -810,6 +814,7 @@ components:
           maxProperties: 64
           additionalProperties: {oneOf: [{type: string}, {type: number}, {type: boolean}]}
         runAt: {$ref: "#/components/schemas/TimeOrDuration"}
+        startBy: {$ref: "#/components/schemas/TimeOrDuration"}
         deadline: {$ref: "#/components/schemas/TimeOrDuration"}
         priority: {$ref: "#/components/schemas/Priority"}
         group: {$ref: "#/components/schemas/Group"}
@@ -897,7 +902,7 @@ components:
         rejected: {type: integer, format: int64, description: Total of runs that ended with an error.}
         snoozed: {type: integer, format: int64, description: Total of runs that ended with a snooze.}
         canceled: {type: integer, format: int64, description: "Total of jobs that were dropped because a client canceled them, or a later job with their unique key replaced them."}
-        expired: {type: integer, format: int64, description: Total of jobs that were dropped at their deadline.}
+        expired: {type: integer, format: int64, description: Total of jobs that were dropped at their deadline or start-by time.}
         lost: {type: integer, format: int64, description: Total of jobs that this process has accepted and that its memory queue or its database has lost.}
         oldestSeconds: {type: number, format: double, description: The age of the oldest waiting or buffered job.}
         acceptedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
@@ -1090,7 +1095,7 @@ components:
       properties:
         reasons: {type: array, items: {$ref: "#/components/schemas/Reason"}, description: The most frequent is first.}
         others: {type: integer, description: Jobs whose patterns are not listed.}
-        pastDeadline: {type: integer, description: "How many of all counted jobs are past their deadline, so that a redrive skips them."}
+        pastDeadline: {type: integer, description: "How many of all counted jobs are past their deadline or start-by time, so that a redrive skips them."}
         began: {type: string, format: date-time, description: "When the count began. As `until`, it keeps a change to the counted jobs."}
         next: {$ref: "#/components/schemas/Next"}
         warnings: {$ref: "#/components/schemas/Warnings"}
@@ -1100,7 +1105,7 @@ components:
       properties:
         pattern: {type: string, description: The reason with `*` for the parts that differ from job to job.}
         count: {type: integer, description: The number of jobs.}
-        pastDeadline: {type: integer, description: How many of them are past their deadline.}
+        pastDeadline: {type: integer, description: How many of them are past their deadline or start-by time.}
         id: {type: string, description: The job that failed last.}
         reason: {type: string, description: That job's reason.}
         last: {type: string, format: date-time, description: When that job failed.}

@@ -63,6 +63,7 @@ var jobColumns = []column{
 	{name: priorityColumn, types: text, option: joboption.Priority()},
 	{name: groupColumn, types: names, option: joboption.Group()},
 	{name: runAtColumn, types: instant, option: joboption.RunAt()},
+	{name: ownPrefix + "start_by", types: instant, option: joboption.StartBy()},
 	{name: "deadline", types: instant, option: joboption.Deadline()},
 	{name: "max_attempts", types: integers, option: joboption.MaxAttempts()},
 	{name: "timeout", types: []string{"interval", "text"}, option: joboption.Timeout()},

@@ -5,12 +5,13 @@ import (
 	"slices"
 )
 
-// deadlines is a heap of the held jobs that have a deadline, the soonest first. The entry of a finished job stays
+// deadlines is a heap of the held jobs that have a deadline or a start-by time, the soonest first. The entry of a finished job stays
 // until it is the first, or until the heap has doubled.
 type deadlines struct {
 	entries   []timedJob
-	tidied    int    // the length of the heap after finished jobs were last removed
-	postponed []*Job // jobs whose deadlines passed while they were held back
+	tidied    int      // the length of the heap after finished jobs were last removed
+	postponed []*Job   // jobs whose deadlines passed while they were held back
+	spared    wallTime // the latest start-by time that has found its job dispatched
 }
 
 func (d *deadlines) Len() int { return len(d.entries) }
@@ -27,9 +28,17 @@ func (d *deadlines) Pop() any {
 	return nil
 }
 
-// watch adds a job's deadline, if it has one.
-func (d *deadlines) watch(j *Job) {
-	at := j.deadline()
+// watch adds the time at which a job expires, if it does.
+func (d *deadlines) watch(j *Job) { d.add(j, j.expiry(jobWaiting)) }
+
+// follow watches a job again that has outlasted its start-by time at a worker, and is about to wait.
+func (d *deadlines) follow(j *Job, to jobState) {
+	if j.state == jobDispatched && to < jobDead && j.hasStartBy() && j.expiry(to) <= d.spared {
+		d.watch(j)
+	}
+}
+
+func (d *deadlines) add(j *Job, at wallTime) {
 	if at == 0 {
 		return
 	}
@@ -67,8 +76,13 @@ func (d *deadlines) first(now wallTime) (j *Job, passed bool) {
 // finished the job in time.
 func (c *common) popDeadline() (cancel bool) {
 	d := &c.deadlines
-	j := d.entries[0].job
+	j, at := d.entries[0].job, d.entries[0].at
 	heap.Pop(d)
+	if j.state == jobDispatched && j.deadline() != at { // it has started in time, so only its deadline still counts
+		d.spared = max(d.spared, at)
+		d.add(j, j.deadline())
+		return false
+	}
 	if j.mayBeAdopted() && c.holdsBack() {
 		d.postponed = append(d.postponed, j)
 		return false

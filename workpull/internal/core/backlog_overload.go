@@ -117,7 +117,7 @@ func (o *overload) timeNeeded(now, lifetime time.Duration) time.Duration {
 
 // shortOfTime reports whether a job would probably not finish before its deadline.
 func (bl *backlog) shortOfTime(now time.Duration, clock wallClock, j *Job) bool {
-	return j.deadline() != 0 && clock.timeLeft(now, j) < bl.overload.timeNeeded(now, clock.lifetime(j))
+	return j.deadline() != 0 && time.Duration(j.deadline()-clock.wall(now)) < bl.overload.timeNeeded(now, clock.lifetime(j))
 }
 
 // passOver looks for an heir to the turn in a line: a job that has time to finish, while the groups before it have none.

@@ -28,19 +28,20 @@ type wallClock wallTime
 
 func (c wallClock) wall(now time.Duration) wallTime { return wallTime(c) + wallTime(now) }
 
-// timeLeft returns the time until the deadline of a job that has one.
+// timeLeft returns the time until a waiting job expires, if it does.
 func (c wallClock) timeLeft(now time.Duration, j *Job) time.Duration {
-	return time.Duration(j.deadline() - c.wall(now))
+	return time.Duration(j.expiry(jobWaiting) - c.wall(now))
 }
 
+// pastDeadline reports whether a job has expired in its present state.
 func (c wallClock) pastDeadline(now time.Duration, j *Job) bool {
-	at := j.deadline()
+	at := j.expiry(j.state)
 	return at != 0 && at <= c.wall(now)
 }
 
-// hasExpired reports whether the deadline is the cause of a job's end.
+// hasExpired reports whether its deadline or start-by time is the cause of a job's end.
 func (c wallClock) hasExpired(now time.Duration, j *Job) bool {
-	return j.canceled && !j.replaced() && c.pastDeadline(now, j) && !j.readRuns().canceledDead
+	return j.canceled && !j.replaced() && c.pastDeadline(now, j) && !j.readRuns().canceledSpared
 }
 
 // lifetime returns the time from a job's arrival to its deadline, or 0 if it has no deadline. A job arrives when it is

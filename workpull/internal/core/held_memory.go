@@ -13,7 +13,7 @@ const shortReason = 60
 // the queue's index, and the copies that exist while a restart loads the jobs.
 const (
 	jobBytes        = 256 // beside its id
-	optionsBytes    = 160
+	optionsBytes    = 192
 	ownOptionsBytes = 64
 	keyBytes        = 32 // beside the key
 	groupBytes      = 640
@@ -39,7 +39,7 @@ func (m *memoryEstimate) count(j *Job, withPayload bool, n int) {
 	switch {
 	case j.receipt.options() == nil || j.receipt.Options.light && (j.runAt() == 0 || key != ""):
 		m.plain += n * own
-	case j.deadline() != 0 || j.receipt.Options.kind.name != j.kindName(): // hardly any other job shares its options
+	case j.expires() || j.receipt.Options.kind.name != j.kindName(): // hardly any other job shares its options
 		m.bytes += n * (optionsBytes + ownOptionsBytes + len(j.kindName()))
 	default:
 		m.bytes += n * optionsBytes

@@ -147,6 +147,26 @@ func (j *Job) deadline() wallTime {
 	return 0
 }
 
+// expiry returns the time at which the job is canceled if it is in a state, or 0. A start-by time spares a dispatched job.
+func (j *Job) expiry(state jobState) wallTime {
+	if o := j.receipt.options(); o != nil && state != jobDispatched {
+		return wallTimeOf(o.Expires())
+	}
+	return j.deadline()
+}
+
+// expires reports whether the job has only a limited time to start.
+func (j *Job) expires() bool { return j.expiry(jobWaiting) != 0 }
+
+func (j *Job) hasStartBy() bool {
+	o := j.receipt.options()
+	return o != nil && !o.StartBy.IsZero()
+}
+
+// buffers reports whether the job may wait in a busy worker's buffer. One with a unique key waits for an idle worker, so
+// that it can be replaced. So does one with a start-by time, so that its dispatch is its start.
+func (j *Job) buffers() bool { return j.uniqueKey() == "" && !j.hasStartBy() }
+
 // Group returns the name of the job's group, or "".
 func (j *Job) Group() string {
 	if o := j.receipt.options(); o != nil {

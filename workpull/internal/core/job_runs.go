@@ -11,31 +11,31 @@ const maxHistory = 32
 
 // runHistory records the runs of a job that did not succeed.
 type runHistory struct {
-	interruptions uint32
-	failures      []Failure
-	openAttempts  []openAttempt // the last maxHistory
-	deaths        uint32        // workers that died while they held the job
-	countedFailed int32         // the part of countedBytes that its failures take
-	longestRun    time.Duration // the longest time for which it ran in a process that died
-	due           time.Duration // the end of its backoff or snooze
-	revision      Revision
-	snoozed       bool // due is the end of a snooze, not of a backoff
-	withheld      bool // its backoff is over, and due is when the circuit breaker must let it run
-	longDelay     bool // its latest delay is above LongDelay, or was extended by the circuit breaker
-	uncounted     bool // it is delayed, and does not count against the limit of the backlog
-	overflow      bool // it is a child job beyond the limit, and waits in the overflow
-	canceledDead  bool // it was dead when it was canceled
-	paged         bool // the queue has failures that are not in memory
-	heapIndex     int
-	podFailures   []podFailure  // the last maxHistory
-	waitsSince    time.Duration // when it began to wait for another pod, 0 before that
-	setAside      bool          // it is in a line of retries, if it is waiting
-	awaitsResend  bool          // it is dispatched, and waits to be sent again
-	spared        bool          // its latest failure was not charged
-	failedIn      uint32        // the latest series of its kind that has counted it, or 0
-	outage        outageMark
-	canary        canary.Mark
-	countedBytes  int // its share of the memoryEstimate
+	interruptions  uint32
+	failures       []Failure
+	openAttempts   []openAttempt // the last maxHistory
+	deaths         uint32        // workers that died while they held the job
+	countedFailed  int32         // the part of countedBytes that its failures take
+	longestRun     time.Duration // the longest time for which it ran in a process that died
+	due            time.Duration // the end of its backoff or snooze
+	revision       Revision
+	snoozed        bool // due is the end of a snooze, not of a backoff
+	withheld       bool // its backoff is over, and due is when the circuit breaker must let it run
+	longDelay      bool // its latest delay is above LongDelay, or was extended by the circuit breaker
+	uncounted      bool // it is delayed, and does not count against the limit of the backlog
+	overflow       bool // it is a child job beyond the limit, and waits in the overflow
+	canceledSpared bool // it was canceled while it could not expire, because it was dead or had started
+	paged          bool // the queue has failures that are not in memory
+	heapIndex      int
+	podFailures    []podFailure  // the last maxHistory
+	waitsSince     time.Duration // when it began to wait for another pod, 0 before that
+	setAside       bool          // it is in a line of retries, if it is waiting
+	awaitsResend   bool          // it is dispatched, and waits to be sent again
+	spared         bool          // its latest failure was not charged
+	failedIn       uint32        // the latest series of its kind that has counted it, or 0
+	outage         outageMark
+	canary         canary.Mark
+	countedBytes   int // its share of the memoryEstimate
 }
 
 // Failure is one failed attempt of a job. Only the last one may be uncharged, and the next failure then replaces it.

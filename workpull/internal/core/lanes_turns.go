@@ -124,8 +124,8 @@ func (ls *lanes) rest(s *laneSet) {
 // jobs are buffered. Workers then become idle, and each job at a worker stands for one slot.
 func (s *laneSet) buffers() bool { return s.sums.unbuffered == 0 }
 
-// buffersLike is buffers for a certain job. A job with a unique key waits for an idle worker, so that it can be replaced.
-func (s *laneSet) buffersLike(j *Job) bool { return s.buffers() && j.uniqueKey() == "" }
+// buffersLike is buffers for a certain job.
+func (s *laneSet) buffersLike(j *Job) bool { return s.buffers() && j.buffers() }
 
 // next returns the lane that has the turn, or nil.
 func (s *laneSet) next() *lane {

@@ -272,6 +272,7 @@ func (p *Producer) setState(j *Job, to jobState) {
 
 // follow tells the parts that count jobs of a change to the state to.
 func (p *Producer) follow(j *Job, to jobState) {
+	p.lanes.deadlines.follow(j, to)
 	if p.lanes.follow(j, to, p.workers.lastToken, p.clock); !j.linked() {
 		return
 	}

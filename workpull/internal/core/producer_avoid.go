@@ -69,7 +69,7 @@ func (p *Producer) stillAvoids(now time.Duration, j *Job, o *pod) bool {
 		return true
 	case !broken && p.cfgOf(j).overdue(now, j):
 		return false
-	case j.deadline() == 0:
+	case !j.expires():
 		return true
 	case broken && p.cfgOf(j).lastAttempt(j):
 		return p.clock.timeLeft(now, j) > max(waited/9, p.backlogOf(j).overload.timeNeeded(now, p.clock.lifetime(j))+p.cfg.RetryInterval)

@@ -32,8 +32,8 @@ func (p *Producer) cancel(now time.Duration, j *Job) bool {
 	if j.canceled || j.state >= jobEnding {
 		return false
 	}
-	if j.state == jobDead {
-		j.editRuns().canceledDead = true
+	if j.state == jobDead || j.state == jobDispatched && j.hasStartBy() && !p.clock.pastDeadline(now, j) {
+		j.editRuns().canceledSpared = true
 	}
 	j.canceled = true
 	if j.binding != nil {

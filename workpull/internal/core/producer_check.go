@@ -3,6 +3,7 @@ package core
 import (
 	"cmp"
 	"fmt"
+	"slices"
 )
 
 // Check has each part recount its sums, sets and lists, and reports the first that is wrong. It takes
@@ -38,9 +39,10 @@ func (p *Producer) checkDispatch() error {
 	if p.dispatchPaused() || p.Overdrawn() || p.storage.fetch.number != 0 || p.workers.sendingFull() {
 		return nil
 	}
+	allBuffer := p.keys.newest.Len() == 0 && !slices.ContainsFunc(p.lanes.deadlines.entries, func(e timedJob) bool { return e.job.hasStartBy() })
 	for _, s := range p.lanes.sets {
 		for l := s.order.head; l != nil && !s.awaitsReservation(); l = l.node.next {
-			if open := l.backlog.waiting.open(); open > 0 && p.workers.nextWorker(s.crew, s.buffers() && p.keys.newest.Len() == 0) != nil {
+			if open := l.backlog.waiting.open(); open > 0 && p.workers.nextWorker(s.crew, s.buffers() && allBuffer) != nil {
 				return fmt.Errorf("%d jobs wait in the lane %s, and there is demand for %d", open, l.name, p.workers.demand)
 			} else if open > 0 {
 				break

@@ -6,7 +6,8 @@ import "time"
 // no store-ahead. Once the queue has stored the job's progress, that progress says whether the job is still scheduled,
 // and until when.
 //
-// A job is canceled at its deadline. A canceled job that is dropped after its deadline counts as expired.
+// A job is canceled at its deadline, and at or after its start-by time whenever it is not dispatched. A canceled job that is
+// dropped after that time counts as expired.
 
 // timedPerTurn bounds how many jobs of a lane become due in one turn, and how many expire. A million jobs can have the same
 // run-at time or deadline.
@@ -72,7 +73,7 @@ func (p *Producer) schedule(now time.Duration, j *Job) bool {
 	return true
 }
 
-// Reschedule gives a scheduled job another run-at time, which must be before its deadline. It reports whether
+// Reschedule gives a scheduled job another run-at time, which must be before it expires. It reports whether
 // the job now has that time.
 func (p *Producer) Reschedule(now time.Duration, id string, runAt time.Time) bool {
 	j, at := p.held.get(id), wallTimeOf(runAt)
@@ -82,7 +83,7 @@ func (p *Producer) Reschedule(now time.Duration, id string, runAt time.Time) boo
 	if j.state != jobScheduled || j.runAt() == at {
 		return j.runAt() == at
 	}
-	if deadline := j.receipt.Options.Deadline; !deadline.IsZero() && !deadline.After(runAt) {
+	if deadline := j.receipt.Options.Expires(); !deadline.IsZero() && !deadline.After(runAt) {
 		return false
 	}
 	p.backlogOf(j).scheduled.remove(j)

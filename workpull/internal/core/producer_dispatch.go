@@ -43,7 +43,7 @@ func (p *Producer) dispatchNext(now time.Duration, l *lane) bool {
 		return false
 	}
 	if w.canaries.steers {
-		if other := w.forComparison(now, j, b, p.kindName(j), p.onlyAttempt(j)); other.held == 0 || j.uniqueKey() == "" {
+		if other := w.forComparison(now, j, b, p.kindName(j), p.onlyAttempt(j)); other.held == 0 || j.buffers() {
 			b = other
 		}
 	}
@@ -107,7 +107,7 @@ func (p *Producer) match(now time.Duration, l *lane, priority int) (*Job, *bindi
 		switch {
 		case b == nil:
 			return nil, nil
-		case retry != nil && (b.held == 0 || retry.uniqueKey() == "") && !p.avoids(now, retry, b):
+		case retry != nil && (b.held == 0 || retry.buffers()) && !p.avoids(now, retry, b):
 			return retry, b
 		case !slices.Contains(p.workers.podsThatFailed(j), b.pod) && !awaitsRole(now, j):
 			return j, b
@@ -159,7 +159,7 @@ func (p *Producer) sendable(now time.Duration, j *Job) bool {
 func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
 	p.setState(j, jobDispatched)
 	l := p.lanes.of(j)
-	p.workers.place(now, b, j, l.buffers() && j.uniqueKey() == "")
+	p.workers.place(now, b, j, l.buffers() && j.buffers())
 	if l.cfg.rateLimited() {
 		p.workers.expectStart(b, l.rate)
 	}

@@ -210,7 +210,7 @@ func (p *Producer) noteRunEnd(now time.Duration, j *Job) {
 		p.periodic.noteSkip(wall, e, slices.ContainsFunc(p.keys.elders[j.uniqueKey()], func(elder *Job) bool {
 			return p.mayRun(elder) && now-elder.storedAt() < 2*e.state.Took
 		}))
-	case j.replaced() || !j.canceled || j.readRuns().canceledDead: // its last failure is its outcome
+	case j.replaced() || !j.canceled || j.readRuns().canceledSpared: // its last failure is its outcome
 	case p.clock.hasExpired(now, j):
 		p.noteRun(now, j, job.RunExpired, "")
 	default:

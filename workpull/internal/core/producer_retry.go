@@ -38,7 +38,7 @@ func (p *Producer) withholds(now time.Duration, j *Job) bool {
 	case t.withheld:
 		return now < t.due
 	default:
-		return now < t.outage.holdEnds(p.cfgOf(j).LastBackoff) && !t.snoozed && !t.spared && !t.canary.IsWitness() && j.deadline() == 0
+		return now < t.outage.holdEnds(p.cfgOf(j).LastBackoff) && !t.snoozed && !t.spared && !t.canary.IsWitness() && !j.expires()
 	}
 }
 
@@ -52,7 +52,7 @@ func (p *Producer) release(now time.Duration, j *Job) {
 // exception is a witness: its next runs decide about a template.
 func (p *Producer) endDelay(now time.Duration, j *Job) {
 	t := j.runs
-	if j.deadline() != 0 || !t.snoozed && (!t.spared && j.charged() == 1 || t.canary.IsWitness()) {
+	if j.expires() || !t.snoozed && (!t.spared && j.charged() == 1 || t.canary.IsWitness()) {
 		p.requeue(now, j)
 	} else {
 		p.enqueue(now, j)
@@ -73,7 +73,7 @@ func (p *Producer) retryForLastGood(now time.Duration) {
 	if returned := p.workers.newlyReturned(now); len(returned) > 0 {
 		p.retryNow(now, p.requeue, func(j *Job) bool {
 			c := j.runs.canary.FailedIn()
-			return returned[c] && j.deadline() == 0 && c.Summon(now, &j.runs.canary, p.kindName(j))
+			return returned[c] && !j.expires() && c.Summon(now, &j.runs.canary, p.kindName(j))
 		})
 	}
 }

@@ -27,7 +27,7 @@ func (p *Producer) onlyAttempt(j *Job) bool { return j.Attempt == 1 && p.cfgOf(j
 func (p *Producer) run(at, took time.Duration, j *Job, reason string) canary.Run {
 	return canary.Run{
 		Kind: p.kindName(j), Reason: brief(reason), At: at, Took: took, Last: p.cfgOf(j).lastAttempt(j), Only: p.onlyAttempt(j),
-		Hurried: j.deadline() != 0, WorkedBefore: p.totalsOf(j).counts[jobsConfirmed] > 0,
+		Hurried: j.expires(), WorkedBefore: p.totalsOf(j).counts[jobsConfirmed] > 0,
 	}
 }
 
@@ -111,7 +111,7 @@ func (p *Producer) delaySpared(ended, wait time.Duration, b *binding, j *Job, re
 	if t.spared = wait > 0; !t.spared {
 		return false
 	}
-	if j.deadline() != 0 {
+	if j.expires() {
 		wait = min(wait, max(p.clock.timeLeft(ended, j)/2, time.Second))
 	}
 	p.recordFailure(ended, b, j, reason)

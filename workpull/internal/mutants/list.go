@@ -96,7 +96,7 @@ var mutants = append([]mutant{
 	{"B3", "a buffered job is charged", "(!alone || !ran):", "!(alone || ran):"},
 	{"B3", "a job that never started is charged", ":= j.sequence <= b.started", ":= true"},
 	{"B3", "a lost node is the job's fault", "(vanished ||", "(vanished || why == ReasonLease ||"},
-	{"B3", "a rejected job goes to the front of the backlog", "j.deadline() != 0 || !t.snoozed && (!t.spared && j.charged() == 1 || t.canary.IsWitness())", "t != nil"},
+	{"B3", "a rejected job goes to the front of the backlog", "j.expires() || !t.snoozed && (!t.spared && j.charged() == 1 || t.canary.IsWitness())", "t != nil"},
 	{"B3", "one attempt too many", "j.charged() >=", "j.charged() >"},
 	{"B3", "an isolated job shares its process", "b.runsIsolated = true", ""},
 	{"B3", "a process that was emptied for an isolated job stays empty", "c.isolation.emptying > waiting", "false"},

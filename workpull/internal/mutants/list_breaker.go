@@ -11,7 +11,7 @@ var breakerMutants = []mutant{
 	{"breaker", "a job is withheld for the longest backoff", "min(max(FirstHold, m.last-m.first), longest)", "longest"},
 	{"breaker", "a job is withheld beyond the longest backoff", "m.last-m.first), longest)", "m.last-m.first), longest+time.Hour)"},
 	{"breaker", "the wait of a withheld job does not grow", "max(FirstHold, m.last-m.first)", "FirstHold"},
-	{"breaker", "a job with a deadline is withheld", "!t.canary.IsWitness() && j.deadline() == 0", "!t.canary.IsWitness()"},
+	{"breaker", "a job with a deadline is withheld", "!t.canary.IsWitness() && !j.expires()", "!t.canary.IsWitness()"},
 	{"breaker", "withheld jobs fill the backlog", "holdEnds(p.cfgOf(j).LastBackoff), true", "holdEnds(p.cfgOf(j).LastBackoff), false"},
 	{"breaker", "probes are not paced", "now < br.nextProbe", "false"},
 	{"breaker", "there are no probes", "n > 0 && l.breaker.takeProbe(now)", "n > 0 && false"},

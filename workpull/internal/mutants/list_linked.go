@@ -12,7 +12,7 @@ var linkedMutants = []mutant{
 	{"keys", "a commit passes the save of a replacement", "&& s.savesStored >= s.savesFirst", ""},
 	{"keys", "a successor is removed while its elder is fetched", "s.fetch.holdsWrites = true", ""},
 	{"keys", "a replacement goes to the end of the backlog", "p.block(j) || p.takePlace(now, j)", "p.block(j)"},
-	{"keys", "a job with a key is buffered", "return s.buffers() && j.uniqueKey() == \"\"", "return s.buffers()"},
+	{"keys", "a job with a key is buffered", "j.uniqueKey() == \"\" && !j.hasStartBy()", "!j.hasStartBy()"},
 	{"keys", "the receipt names no replaced job", "return before.ID", "return \"\""},
 
 	{"joins", "a join does not wait", "t.unfinished > 0 || t.deathsSaved > saved", "t.deathsSaved > saved"},

@@ -41,6 +41,8 @@ type Abilities struct {
 	Counts bool
 	// Waits also stores since when jobs have waited. No seed draws it, because its writes would change the known histories.
 	Waits bool
+	// StartBy turns some deadlines into start-by times. No seed draws it, for the same reason.
+	StartBy bool
 }
 
 // abilitiesFor are those that belong to a seed. Each is there or not whatever

@@ -37,6 +37,11 @@ func (w *World) drawOptions(n int32, at time.Duration) (o described.Options) {
 	if w.opt.Times && n%deadlineEvery == 0 {
 		o.Deadline = wall(at + w.opt.Work/2 + time.Duration(n%4*(n%4))*time.Second/2)
 	}
+	if w.opt.StartBy && n%(2*deadlineEvery) == 0 { // every other of these keeps a deadline, which is later
+		if o.StartBy, o.Deadline = o.Deadline, (time.Time{}); w.opt.Times && n%(4*deadlineEvery) == 0 {
+			o.Deadline = o.StartBy.Add(time.Second)
+		}
+	}
 	w.drawKind(n, &o)
 	if w.opt.OwnAttempts {
 		o.MaxAttempts = int(n % 5)
@@ -59,7 +64,12 @@ func (w *World) attemptsOf(id string) int {
 }
 
 func (j *job) pastDeadline(at time.Duration) bool {
-	return !j.options.Deadline.IsZero() && !j.options.Deadline.After(wall(at))
+	return !j.options.Expires().IsZero() && !j.options.Expires().After(wall(at))
+}
+
+// mayGoOn reports whether the job is at a worker, and has no deadline that has passed. Its start-by time may have.
+func (j *job) mayGoOn(at time.Duration, s *core.Explanation) bool {
+	return s.Binding != 0 && (j.options.Deadline.IsZero() || j.options.Deadline.After(wall(at)))
 }
 
 // noteExpired notes the jobs that the controller has canceled for their deadlines. From then on the rules
@@ -85,6 +95,9 @@ func (w *World) noteExpired() {
 		if s.Binding != 0 && w.bindingOf(s.Binding) == nil { // it was adopted in this turn, which sendCancel sees
 			continue
 		}
+		if j.mayGoOn(w.now, &s) {
+			w.fail(expires, "%s has started in time, and is %+v", j.id, s)
+		}
 		w.noteCanceled(int32(n), held, &s)
 		if w.Seen[Expired]++; s.State == core.StateRunning {
 			w.Seen[ExpiredRunning]++
@@ -103,7 +116,7 @@ func (w *World) judgeOptions(j *job, s *core.Explanation) {
 	case j.options == described.Options{}:
 	case options != j.options:
 		w.fail("a job keeps its options", "%s has lost %+v", j.id, j.options)
-	case j.state == jobHeld && j.pastDeadline(w.lastTick) && !s.Canceled && !heldBack:
+	case j.state == jobHeld && j.pastDeadline(w.lastTick) && !s.Canceled && !heldBack && !j.mayGoOn(w.lastTick, s):
 		w.fail(expires, "%s is %+v after its deadline", j.id, *s)
 	case s.State != core.StateScheduled:
 	case !j.options.RunAt.After(wall(w.lastTick)):

@@ -129,6 +129,22 @@ func TestSeedsWithStoredWaits(t *testing.T) {
 	}
 }
 
+func TestSeedsWithStartByTimes(t *testing.T) {
+	expired := 0
+	for s := range cmp.Or(*seeds, 20) {
+		opt := OptionsFor(*first + s)
+		opt.Times, opt.StartBy = true, true
+		w, err := Run(opt)
+		if err != nil {
+			t.Errorf("seed %d: %v", *first+s, err)
+		}
+		expired += w.Seen[Expired]
+	}
+	if expired == 0 {
+		t.Error("no job has expired")
+	}
+}
+
 // least is how often something has to happen in so many seeds, when the floor is for all. A
 // few seeds scatter: in those half as often will do.
 func least(floor, seeds int) int {

@@ -321,7 +321,7 @@ func (w *World) handle(v *process, e *core.Effect) {
 	case w.meetsIncident(v):
 		outcome = rejected
 	}
-	if !j.options.Deadline.IsZero() {
+	if !j.options.Expires().IsZero() {
 		w.longestRun = max(w.longestRun, length)
 	}
 	w.at(length, finish, v.index, v.run<<outcomeBits|uint64(outcome), nil)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/admission"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull"
 )
@@ -49,8 +50,8 @@ func (s *Service) Cancel(ctx context.Context, id string) (running bool, err erro
 // Redrive gives a dead job all its attempts again, or ends the wait of a delayed or scheduled job.
 func (s *Service) Redrive(ctx context.Context, id string) error {
 	return s.changeDead(ctx, id, s.config.Controller.Redrive, func(j job.Info) error {
-		if !j.State.Finished() && !j.Deadline.IsZero() && !j.Deadline.After(time.Now()) {
-			return refuseFor(j, Conflict, fmt.Sprintf("job %q cannot run again: its deadline has passed", id), "a new job with a new id")
+		if at := j.Expires(); !j.State.Finished() && j.State != job.Running && !at.IsZero() && !at.After(time.Now()) {
+			return refuseFor(j, Conflict, fmt.Sprintf("job %q cannot run again: its %s has passed", id, joboption.Expiry(j.Options)), "a new job with a new id")
 		}
 		return notDead(j, "a dead, delayed or scheduled job")
 	})
@@ -108,10 +109,10 @@ func (s *Service) Reschedule(ctx context.Context, id string, runAt time.Time) (j
 		// The job has the new time. An earlier request may have set it, and the job may have finished since.
 	case j.State != job.Scheduled:
 		err = refuseFor(j, Conflict, fmt.Sprintf("job %q is not scheduled: its state is %s", id, j.State), "a job whose run-at time has not come")
-	case j.Deadline.IsZero() || j.Deadline.After(runAt): // the job was still being accepted
+	case j.Expires().IsZero() || j.Expires().After(runAt): // the job was still being accepted
 		err = stateUnavailable(id)
 	default:
-		err = refuseFor(j, Conflict, fmt.Sprintf("the deadline of job %q is not after the new time", id), "a time before "+j.Deadline.Format(time.RFC3339))
+		err = refuseFor(j, Conflict, fmt.Sprintf("the %s of job %q is not after the new time", joboption.Expiry(j.Options), id), "a time before "+j.Expires().Format(time.RFC3339))
 	}
 	return j, err
 }

@@ -146,7 +146,7 @@ func checkRunnable(j *job.Info) *Error {
 		}
 		return refuseFor(*j, Dead, fmt.Sprintf("job %q is dead after %d %s: %s", j.ID, j.Attempt, attempts, jobtext.Reason(j.Reason)), "")
 	case j.Detail == job.Expired:
-		return refuseFor(*j, Conflict, fmt.Sprintf("job %q was dropped at its deadline", j.ID), newID)
+		return refuseFor(*j, Conflict, fmt.Sprintf("job %q was dropped at its %s", j.ID, joboption.Expiry(j.Options)), newID)
 	case j.State == job.Dropped:
 		return refuseFor(*j, Conflict, fmt.Sprintf("job %q was dropped", j.ID), newID)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/workpull/operator/internal/jobtext"
 	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/workpull"
@@ -123,7 +124,7 @@ func (s *Service) AwaitResult(ctx context.Context, id string, wait time.Duration
 	case j.State == job.Dropped && j.Detail == job.Replaced:
 		err = wasReplaced(&j, Gone)
 	case j.Detail == job.Expired:
-		err = refuseFor(j, Gone, fmt.Sprintf("job %q was dropped at its deadline", j.ID), "a confirmed job")
+		err = refuseFor(j, Gone, fmt.Sprintf("job %q was dropped at its %s", j.ID, joboption.Expiry(j.Options)), "a confirmed job")
 	case j.State == job.Dropped && j.Attempt == 0: // only the queue remembers the job, and not why it was dropped
 		err = refuseFor(j, Gone, fmt.Sprintf("job %q was canceled or dropped, or a later job with its unique key has replaced it", j.ID), "a confirmed job")
 	case j.State == job.Dropped:
