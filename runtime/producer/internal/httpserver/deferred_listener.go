@@ -154,6 +154,9 @@ type peekedConnection struct {
 	first []byte
 }
 
+// beginsTLS reports whether the peeked byte is the type of a TLS handshake record. It is false after the first Read.
+func (c *peekedConnection) beginsTLS() bool { return len(c.first) > 0 && c.first[0] == 22 }
+
 // Read returns the peeked byte before any other.
 func (c *peekedConnection) Read(p []byte) (int, error) {
 	if len(c.first) == 0 {

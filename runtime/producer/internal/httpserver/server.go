@@ -60,6 +60,9 @@ func Listen(address string) (net.Listener, error) {
 
 // Port serves one handler.
 type Port struct {
+	// UnwantedTLS is told of each client that begins a TLS handshake at a port without HTTPS. Set it before Serve.
+	UnwantedTLS func(from net.Addr)
+
 	server *http.Server
 	https  *HTTPS
 	idle   *idleConnections
@@ -68,16 +71,20 @@ type Port struct {
 // AddPort returns a port that does not serve yet. With a nil https, the port serves plain HTTP. AddPort is not safe for
 // concurrent use.
 func (s *Server) AddPort(handler http.Handler, https *HTTPS) *Port {
-	p := &Port{https: https, idle: &s.idle, server: &http.Server{
+	p := &Port{UnwantedTLS: func(net.Addr) {}, https: https, idle: &s.idle}
+	p.server = &http.Server{
 		Handler:           s.lingering(handler),
 		ReadHeaderTimeout: readHeaderTimeout, ReadTimeout: ReadTimeout, WriteTimeout: WriteTimeout,
 		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
 		ConnState: func(connection net.Conn, state http.ConnState) {
 			s.idle.note(connection, state == http.StateIdle)
 			s.busy.note(connection, state)
+			if c, ok := connection.(*peekedConnection); ok && state == http.StateNew && https == nil && c.beginsTLS() {
+				p.UnwantedTLS(c.RemoteAddr())
+			}
 		},
 		ErrorLog: slog.NewLogLogger(s.logger.Handler(), slog.LevelDebug),
-	}}
+	}
 	s.ports = append(s.ports, p)
 	return p
 }
