@@ -38,6 +38,8 @@ func (c *codec) state(s *Snapshot, m *controlpb.State) {
 	c.text(&s.LanesVersion, &m.LanesVersion, maxText)
 	c.text(&s.Manifest.Version, &m.PeriodicVersion, maxText)
 	c.text(&s.Manifest.Fault, &m.PeriodicFault, maxFault)
+	c.text(&s.Intake.Refusals, &m.IntakeRefusals, maxFault)
+	c.flag(&s.Intake.PodsUnknown, &m.PodsUnknown)
 	c.count(&s.LimitedLanes, &m.LimitedLanes)
 	c.count(&s.Groups, &m.Groups)
 	c.count(&s.FullGroups, &m.FullGroups)

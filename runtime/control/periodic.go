@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// maxFault bounds ManifestEntries.Fault, in bytes.
+// maxFault bounds ManifestEntries.Fault and IntakeTrouble.Refusals, in bytes.
 const maxFault = 2048
 
 // ManifestEntries is what a producer says of the file with the periodic entries of its manifest.

@@ -16,9 +16,19 @@ type Snapshot struct {
 	InSources int
 	// Manifest describes the periodic entries of the Producer's spec.
 	Manifest ManifestEntries
+	// Intake says why the intake refuses clients.
+	Intake IntakeTrouble
 	// Sets describes each set of lanes that the same pools serve. It is nil if the producer has no lanes. Lanes itself
 	// is not sent to clients.
 	Sets []Set
+}
+
+// IntakeTrouble is zero while the intake serves its clients.
+type IntakeTrouble struct {
+	// Refusals describes refusals that last, with their remedy.
+	Refusals string
+	// PodsUnknown is set if the intake admits pods by their addresses, and has not been able to read them for a while.
+	PodsUnknown bool
 }
 
 // Set is a report.Demand with its rates.

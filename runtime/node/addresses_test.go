@@ -33,13 +33,15 @@ func (b *book) Listed() {
 	b.lists++
 }
 
-func (b *book) See(uid string, addresses []netip.Addr, live bool) {
+func (b *book) See(uid string, addresses []netip.Addr, proxy bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if delete(b.pods, uid); live && len(addresses) > 0 {
+	if delete(b.pods, uid); !proxy && len(addresses) > 0 {
 		b.pods[uid] = addresses
 	}
 }
+
+func (b *book) Forget(uid string) { b.See(uid, nil, false) }
 
 func (b *book) gets(t *testing.T, pods int) {
 	t.Helper()
@@ -82,7 +84,7 @@ func TestAddressesOfTheLivePodsOfANamespace(t *testing.T) {
 	require.NoError(t, creating.Wait())
 
 	b := &book{pods: map[string][]netip.Addr{}}
-	go node.NewPods(client.CoreV1(), "default", quiet()).Addresses(t.Context(), b)
+	go node.NewPods(client.CoreV1(), "default", quiet()).Addresses(t.Context(), "jobs", b)
 	b.gets(t, many)
 
 	_, err = run(many, true)

@@ -14,6 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/workpull/operator/internal/podenv"
@@ -22,6 +23,9 @@ import (
 
 // podPage bounds the pods in one answer of the API server.
 const podPage = 500
+
+// watchTime is when the API server is asked to end a watch. A server that does not is taken to be out of reach.
+const watchTime = 45 * time.Second
 
 // podWatcher gets all selected pods, and then their changes. That repeats after a watch has failed.
 type podWatcher struct {
@@ -46,23 +50,32 @@ type AddressBook interface {
 	Begin()
 	Listed()
 	Lost()
-	// See gets a pod's addresses. A live pod has none until its kubelet reports them.
-	See(uid string, addresses []netip.Addr, live bool)
+	// See gets the addresses of a live pod, which has none until its kubelet reports them. A proxy is a pod that passes
+	// on the connections of others.
+	See(uid string, addresses []netip.Addr, proxy bool)
+	// Forget is called for a pod that is not live.
+	Forget(uid string)
 }
 
-// Addresses follows the addresses of all pods of the namespace until ctx ends. A pod is live while it has a node and
-// has not finished. One with hostNetwork never is, because it shares its address with its node.
-func (p *Pods) Addresses(ctx context.Context, book AddressBook) {
+// Addresses follows the addresses of all pods of the namespace for a Producer, until ctx ends. A pod is live while it has a
+// node and has not finished. One with hostNetwork never is, because it shares its address with its node.
+func (p *Pods) Addresses(ctx context.Context, producer string, book AddressBook) {
+	set, _ := labels.ConvertSelectorToLabelsMap(podenv.ProducerSelector(producer)) // a Producer's name is a valid value
+	own := set.AsSelector()
 	p.follow(ctx, "all of the namespace", metav1.ListOptions{FieldSelector: "status.phase!=Failed,status.phase!=Succeeded"}, podWatcher{
 		begin: book.Begin, listed: book.Listed, lost: book.Lost,
 		see: func(pod *corev1.Pod, gone bool) {
+			if gone || pod.Spec.NodeName == "" || pod.Spec.HostNetwork {
+				book.Forget(string(pod.UID))
+				return
+			}
 			var addresses []netip.Addr
 			for _, ip := range pod.Status.PodIPs {
 				if address, err := netip.ParseAddr(ip.IP); err == nil {
 					addresses = append(addresses, address)
 				}
 			}
-			book.See(string(pod.UID), addresses, !gone && pod.Spec.NodeName != "" && !pod.Spec.HostNetwork)
+			book.See(string(pod.UID), addresses, isProxy(pod, own))
 		},
 	})
 }
@@ -154,8 +167,8 @@ func (p *Pods) follow(ctx context.Context, what string, selector metav1.ListOpti
 	}
 }
 
-// listAndWatch returns when a watch fails or ends at once. One that the API server ends after a while is resumed, because
-// a list of a large namespace is costly. The watch
+// listAndWatch returns when a watch fails or ends early, as client-go's does without an error when it cannot connect. One
+// that the API server ends on time is resumed, because a list of a large namespace is costly. The watch
 // begins at the version of the list. That of a pod is its last change, which the server soon refuses as too old.
 func (p *Pods) listAndWatch(ctx context.Context, selector metav1.ListOptions, w podWatcher) error {
 	w.begin()
@@ -176,10 +189,10 @@ func (p *Pods) listAndWatch(ctx context.Context, selector metav1.ListOptions, w 
 		}
 	}
 	w.listed()
-	selector.AllowWatchBookmarks = true
+	selector.AllowWatchBookmarks, selector.TimeoutSeconds = true, new(int64(watchTime/time.Second))
 	for {
 		begun := time.Now()
-		if err := p.watch(ctx, &selector, w); err != nil || ctx.Err() != nil || time.Since(begun) < podPauseMax {
+		if err := p.watch(ctx, &selector, w); err != nil || ctx.Err() != nil || time.Since(begun) < watchTime {
 			return err
 		}
 	}
@@ -187,6 +200,8 @@ func (p *Pods) listAndWatch(ctx context.Context, selector metav1.ListOptions, w 
 
 // watch passes on the changes after the selector's version, which it advances.
 func (p *Pods) watch(ctx context.Context, selector *metav1.ListOptions, w podWatcher) error {
+	ctx, cancel := context.WithTimeout(ctx, watchTime+podTimeout)
+	defer cancel()
 	changes, err := p.pods.Watch(ctx, *selector)
 	if err != nil {
 		return err
@@ -201,5 +216,5 @@ func (p *Pods) watch(ctx context.Context, selector *metav1.ListOptions, w podWat
 			w.see(pod, change.Type == watch.Deleted)
 		}
 	}
-	return nil
+	return ctx.Err()
 }

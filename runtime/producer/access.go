@@ -17,8 +17,8 @@ import (
 	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
 
-// intakeAccess returns the access policy of the intake's port. The policy never trusts loopback, because a service mesh
-// connects from there.
+// intakeAccess returns the access policy of the intake's port. The policy never trusts the pod's own addresses, because a
+// service mesh connects from there.
 func (p *process) intakeAccess() (intake.Access, error) {
 	s := p.settings
 	if s.CallersFile == "" {
@@ -31,14 +31,14 @@ func (p *process) intakeAccess() (intake.Access, error) {
 	if p.cluster != nil {
 		p.neighbors = auth.NewNeighbors(clock.RealClock{})
 	}
-	guard, err := auth.New(auth.Options{
+	p.guard, err = auth.New(auth.Options{
 		Namespace: s.PodNamespace, Producer: s.Producer, CallersFile: s.CallersFile, APIKeysDir: s.APIKeysDir,
 		Cluster: p.cluster, Neighbors: p.neighbors, Logger: p.logger, Clock: clock.RealClock{},
 	})
 	if err != nil {
 		return nil, &node.SettingError{Setting: podenv.CallersFile, Cause: err.Error()}
 	}
-	return intake.Guarded(guard, p.admin.directions, p.logger), nil
+	return intake.Guarded(p.guard, p.admin.directions, p.logger), nil
 }
 
 // followNeighbors watches the pods of the namespace until ctx ends. It begins when the callers first include them.
@@ -48,7 +48,7 @@ func (p *process) followNeighbors(ctx context.Context) {
 	case <-p.neighbors.Needed():
 		p.neighbors.Restore(p.notes)
 		go p.neighbors.Keep(ctx, p.notes)
-		p.pods.Addresses(ctx, p.neighbors)
+		p.pods.Addresses(ctx, p.settings.Producer, p.neighbors)
 	}
 }
 

@@ -42,6 +42,7 @@ type Producer struct {
 	changes chan<- struct{}
 	asked   int
 	entries control.ManifestEntries
+	intake  control.IntakeTrouble
 }
 
 // job is a running job that a test has named.
@@ -88,6 +89,9 @@ func (p *Producer) SetScheduled(jobs int) { p.change(func() { p.later = jobs }) 
 func (p *Producer) SetManifest(entries control.ManifestEntries) {
 	p.change(func() { p.entries = entries })
 }
+
+// SetIntake sets what the producer says of the clients that it refuses.
+func (p *Producer) SetIntake(trouble control.IntakeTrouble) { p.change(func() { p.intake = trouble }) }
 
 // SetDead sets the number of dead jobs.
 func (p *Producer) SetDead(jobs int) { p.change(func() { p.dead = jobs }) }
@@ -175,7 +179,7 @@ func (p *Producer) Inspect(context.Context) (*control.Snapshot, error) {
 	if p.failure != nil {
 		return nil, p.failure
 	}
-	s := &control.Snapshot{Producer: report.Producer{At: time.Now(), Session: p.session}, Manifest: p.entries}
+	s := &control.Snapshot{Producer: report.Producer{At: time.Now(), Session: p.session}, Manifest: p.entries, Intake: p.intake}
 	running := 0
 	for pod, held := range p.held {
 		w := control.Worker{

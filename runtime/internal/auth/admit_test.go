@@ -36,7 +36,7 @@ func guardWith(t *testing.T, callers string) *Guard {
 		Neighbors: NewNeighbors(clock.RealClock{}), Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{},
 	})
 	require.NoError(t, err)
-	g.Neighbors.See("web", append(at(neighbor), at("2001:db8::1")...), true)
+	g.Neighbors.See("web", append(at(neighbor), at("2001:db8::1")...), false)
 	g.Neighbors.Listed()
 	return g
 }
@@ -95,14 +95,14 @@ func TestWhoIsAdmitted(t *testing.T) {
 func TestANewPodWaitsForItsKubelet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := guardWith(t, byDefault)
-		time.AfterFunc(time.Second, func() { g.Neighbors.See("new", at(stranger), true) })
+		time.AfterFunc(time.Second, func() { g.Neighbors.See("new", at(stranger), false) })
 		require.Equal(t, served, g.answer(stranger, Submit))
 
-		g.Neighbors.See("new", nil, true)
-		time.AfterFunc(startPatience-time.Second, func() { g.Neighbors.See("new", at(stranger), true) })
+		g.Neighbors.See("new", nil, false)
+		time.AfterFunc(startPatience-time.Second, func() { g.Neighbors.See("new", at(stranger), false) })
 		require.Equal(t, served, g.answer(stranger, Submit), "a pod without an address may be the client")
 
-		g.Neighbors.See("new", nil, false)
+		g.Neighbors.Forget("new")
 		begun := time.Now()
 		require.Equal(t, notAPod, g.answer(stranger, Submit))
 		require.Equal(t, reportPatience, time.Since(begun))
@@ -112,10 +112,10 @@ func TestANewPodWaitsForItsKubelet(t *testing.T) {
 func TestAnAddressStaysWhileOnePodHasIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := guardWith(t, byDefault)
-		g.Neighbors.See("next", at(neighbor), true)
-		g.Neighbors.See("web", at(neighbor), false)
-		require.Equal(t, served, g.answer(neighbor, Submit))
 		g.Neighbors.See("next", at(neighbor), false)
+		g.Neighbors.Forget("web")
+		require.Equal(t, served, g.answer(neighbor, Submit))
+		g.Neighbors.Forget("next")
 		require.Equal(t, notAPod, g.answer(neighbor, Submit))
 	})
 }
@@ -126,7 +126,7 @@ func TestKnownPodsOutlastAnOutageOfTheAPIServerAndARestart(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		go g.Neighbors.Keep(ctx, notes)
 		synctest.Wait()
-		g.Neighbors.See("later", at("192.0.2.3"), true)
+		g.Neighbors.See("later", at("192.0.2.3"), false)
 		g.Neighbors.Lost()
 		require.Equal(t, served, g.answer(neighbor, Submit))
 		require.Equal(t, cannotTell, g.answer(stranger, Submit))
@@ -139,9 +139,86 @@ func TestKnownPodsOutlastAnOutageOfTheAPIServerAndARestart(t *testing.T) {
 		require.Equal(t, served, g.answer("192.0.2.3", Submit))
 		require.Equal(t, cannotTell, g.answer(stranger, Submit))
 
-		g.Neighbors.See("later", at("192.0.2.3"), true)
+		g.Neighbors.See("later", at("192.0.2.3"), false)
 		g.Neighbors.Listed()
 		require.Equal(t, notAPod, g.answer(neighbor, Submit), "it was deleted meanwhile")
 		require.Equal(t, served, g.answer("192.0.2.3", Submit))
+	})
+}
+
+func TestAddressesGoStaleWithoutAWatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g, notes := guardWith(t, byDefault), podnotes.Open(t.TempDir(), "uid", slog.New(slog.DiscardHandler))
+		keep := func() context.CancelFunc {
+			ctx, stop := context.WithCancel(t.Context())
+			go g.Neighbors.Keep(ctx, notes)
+			return stop
+		}
+		stop := keep()
+		restart := func() {
+			stop()
+			synctest.Wait()
+			g.Neighbors = NewNeighbors(clock.RealClock{})
+			g.Neighbors.Restore(notes)
+			stop = keep()
+			g.Neighbors.Begin()
+			g.Neighbors.Lost()
+		}
+		podsUnknown := func() bool { _, unknown := g.Trouble(); return unknown }
+		defer func() { stop() }()
+
+		time.Sleep(24 * time.Hour)
+		restart()
+		require.False(t, podsUnknown())
+		for range 4 {
+			time.Sleep(time.Minute)
+			restart()
+			require.Equal(t, served, g.answer(neighbor, Submit))
+			require.True(t, podsUnknown())
+		}
+		time.Sleep(time.Minute)
+		restart()
+		require.Equal(t, cannotTell, g.answer(neighbor, Submit), "a restart does not renew an address")
+
+		g.Neighbors.See("web", at(neighbor), false)
+		g.Neighbors.Listed()
+		time.Sleep(time.Hour)
+		require.False(t, podsUnknown())
+		for range 5 {
+			g.Neighbors.Lost()
+			require.Equal(t, served, g.answer(neighbor, Submit), "each outage gets the whole time")
+			time.Sleep(time.Minute)
+		}
+		require.Equal(t, cannotTell, g.answer(neighbor, Submit))
+	})
+}
+
+func TestAProxysAddressAdmitsNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := guardWith(t, byDefault)
+		g.Neighbors.See("waypoint", at(neighbor), true)
+		require.Contains(t, g.answer(neighbor, Submit), "403 the request comes from a pod that may pass on", "the client's deletion may be late")
+		time.AfterFunc(time.Second, func() { g.Neighbors.Forget("waypoint") })
+		require.Equal(t, served, g.answer(neighbor, Submit), "and so may the proxy's")
+	})
+}
+
+func TestOnlyLastingRefusalsAreReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := guardWith(t, byDefault)
+		after := func(pause time.Duration, clients ...string) string {
+			time.Sleep(pause)
+			for _, from := range clients {
+				g.answer(from, Submit)
+			}
+			lasting, _ := g.Trouble()
+			return lasting
+		}
+		require.Empty(t, after(0, stranger, stranger))
+		require.Empty(t, after(time.Minute, neighbor))
+		require.Empty(t, after(time.Hour, stranger), "the earlier ones have ended")
+		require.Regexp(t, "one at 192.0.2.2: the client's address .* use a token", after(time.Minute, stranger, "127.0.0.6"))
+		require.Regexp(t, "one at 127.0.0.6: .* kubectl workpull restart", after(time.Minute, "127.0.0.6", stranger), "a stranger does not hide a sidecar")
+		require.Empty(t, after(5*time.Minute, neighbor))
 	})
 }

@@ -33,11 +33,12 @@ type Options struct {
 	Clock     clock.PassiveClock
 }
 
-// Guard checks credentials. It is safe for concurrent use.
+// Guard checks credentials, and remembers the refusals that last. It is safe for concurrent use.
 type Guard struct {
 	Options
 	audience string
 	callers  *reread.Value[*callers]
+	refusals refusals
 }
 
 // Refusal is the answer to a request that is not served. It has no part of a credential.
