@@ -61,6 +61,8 @@ type Jobs struct {
 	DefaultStranded bool
 	// Manifest is what the producer says of spec.periodic.
 	Manifest control.ManifestEntries
+	// Intake is what it says of the clients that it refuses.
+	Intake control.IntakeTrouble
 	// Session tells the producer's processes apart.
 	Session uint64
 	// Before is the last answer of the session before, for keptBefore after its end. The kubelet may report the end of a
@@ -73,7 +75,7 @@ const keptBefore = 2 * time.Minute
 func jobsOf(s *control.Snapshot) Jobs {
 	jobs := Jobs{Counts: countsOf(s)}
 	if s != nil {
-		jobs.Session, jobs.LanesVersion, jobs.Manifest = s.Session, s.LanesVersion, s.Manifest
+		jobs.Session, jobs.LanesVersion, jobs.Manifest, jobs.Intake = s.Session, s.LanesVersion, s.Manifest, s.Intake
 		jobs.DefaultStranded = slices.ContainsFunc(s.Sets, func(set control.Set) bool {
 			return set.Pools != nil && len(set.Pools) == 0 && slices.Contains(set.LaneNames, job.DefaultLane) && set.Unfinished()+set.Periodic > set.InFlight
 		})

@@ -205,7 +205,7 @@ func (l *link) hear(from Control, v control.View) {
 		recounted := l.snapshot == nil || l.snapshot.Session != v.Snapshot.Session ||
 			*countsOf(l.snapshot) != *countsOf(v.Snapshot) ||
 			l.snapshot.LanesVersion != v.Snapshot.LanesVersion || l.snapshot.Manifest != v.Snapshot.Manifest ||
-			time.Since(l.heard) >= control.StaleAfter
+			l.snapshot.Intake != v.Snapshot.Intake || time.Since(l.heard) >= control.StaleAfter
 		l.note(v)
 		if l.noteFailures() || recounted {
 			l.announceJobs(time.Now())

@@ -19,6 +19,7 @@ import (
 	"github.com/workpull/operator/internal/canary"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/control"
+	"github.com/workpull/operator/runtime/internal/auth"
 	controlendpoint "github.com/workpull/operator/runtime/internal/endpoint"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/producer/internal/intake"
@@ -35,6 +36,7 @@ type controlService struct {
 	health *jobs.QueueHealth
 	logger *slog.Logger
 	intake *intake.Intake // its status shows the rates, and it knows the backlogs of the sources
+	guard  *auth.Guard    // nil unless the intake has callers
 	stop   func()
 
 	manifest atomic.Pointer[manifestEntries] // those that the dispatcher has
@@ -72,6 +74,9 @@ func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error)
 		return nil, err
 	}
 	s.InSources, s.Manifest = c.intake.Sources.Behind(s.Waiting, time.Now()), c.manifest.Load().ManifestEntries
+	if c.guard != nil {
+		s.Intake.Refusals, s.Intake.PodsUnknown = c.guard.Trouble()
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	pauses := map[string]int{}
@@ -98,7 +103,7 @@ func (c *controlService) Measured(rates control.Rates) {
 // off.
 func (p *process) startControl() *controlService {
 	whyAbsent := func() string { return p.jobs.Availability.ReasonOr(jobs.ErrNoDispatcher.Error()) }
-	c := &controlService{Current: controlendpoint.NewCurrent(p.workerPods.Connected, whyAbsent), health: p.queueHealth, logger: p.logger, intake: p.intake}
+	c := &controlService{Current: controlendpoint.NewCurrent(p.workerPods.Connected, whyAbsent), health: p.queueHealth, logger: p.logger, intake: p.intake, guard: p.guard}
 	c.manifest.Store(p.periodic.now)
 	ctx, cancel := context.WithCancel(context.Background())
 	var serving sync.WaitGroup

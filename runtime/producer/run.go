@@ -87,6 +87,7 @@ type process struct {
 	tls        *node.TLS
 	cluster    *auth.Cluster   // nil unless the intake checks tokens
 	neighbors  *auth.Neighbors // likewise
+	guard      *auth.Guard     // nil unless the intake has callers
 
 	// Tests may replace these.
 	clock         clock.Clock                 // times the wait for sidecars and the shutdown
@@ -176,6 +177,9 @@ func (p *process) listen() (err error) {
 	}
 	p.health.Handle("GET "+podenv.SummaryPath, p.intake.ServeSummary)
 	port := p.server.AddPort(p.intake.Handler(policy), https)
+	if p.guard != nil {
+		port.UnwantedTLS = p.guard.NoteTLS
+	}
 	p.serving.Go(func() { p.served <- port.Serve(p.listener) })
 	p.admin.start(p.server.AddPort(p.intake.AdminHandler(), nil))
 	p.control = p.startControl()

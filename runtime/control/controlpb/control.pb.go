@@ -236,6 +236,8 @@ type State struct {
 	PeriodicFault   *string  `protobuf:"bytes,65,opt,name=periodic_fault,json=periodicFault,proto3,oneof" json:"periodic_fault,omitempty"`
 	Stuck           []*Stuck `protobuf:"bytes,66,rep,name=stuck,proto3" json:"stuck,omitempty"`
 	OlderThanStart  *bool    `protobuf:"varint,67,opt,name=older_than_start,json=olderThanStart,proto3,oneof" json:"older_than_start,omitempty"`
+	IntakeRefusals  *string  `protobuf:"bytes,68,opt,name=intake_refusals,json=intakeRefusals,proto3,oneof" json:"intake_refusals,omitempty"`
+	PodsUnknown     *bool    `protobuf:"varint,69,opt,name=pods_unknown,json=podsUnknown,proto3,oneof" json:"pods_unknown,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -728,6 +730,20 @@ func (x *State) GetStuck() []*Stuck {
 func (x *State) GetOlderThanStart() bool {
 	if x != nil && x.OlderThanStart != nil {
 		return *x.OlderThanStart
+	}
+	return false
+}
+
+func (x *State) GetIntakeRefusals() string {
+	if x != nil && x.IntakeRefusals != nil {
+		return *x.IntakeRefusals
+	}
+	return ""
+}
+
+func (x *State) GetPodsUnknown() bool {
+	if x != nil && x.PodsUnknown != nil {
+		return *x.PodsUnknown
 	}
 	return false
 }
@@ -2251,7 +2267,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\x87\x1c\n" +
+	"\b_trouble\"\x82\x1d\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2325,7 +2341,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x10periodic_version\x18@ \x01(\tH<R\x0fperiodicVersion\x88\x01\x01\x12*\n" +
 	"\x0eperiodic_fault\x18A \x01(\tH=R\rperiodicFault\x88\x01\x01\x120\n" +
 	"\x05stuck\x18B \x03(\v2\x1a.workpull.control.v1.StuckR\x05stuck\x12-\n" +
-	"\x10older_than_start\x18C \x01(\bH>R\x0eolderThanStart\x88\x01\x01B\r\n" +
+	"\x10older_than_start\x18C \x01(\bH>R\x0eolderThanStart\x88\x01\x01\x12,\n" +
+	"\x0fintake_refusals\x18D \x01(\tH?R\x0eintakeRefusals\x88\x01\x01\x12&\n" +
+	"\fpods_unknown\x18E \x01(\bH@R\vpodsUnknown\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2403,7 +2421,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x11_failing_periodicB\x13\n" +
 	"\x11_periodic_versionB\x11\n" +
 	"\x0f_periodic_faultB\x13\n" +
-	"\x11_older_than_startJ\x04\b\x1e\x10\x1f\"\xa1\x02\n" +
+	"\x11_older_than_startB\x12\n" +
+	"\x10_intake_refusalsB\x0f\n" +
+	"\r_pods_unknownJ\x04\b\x1e\x10\x1f\"\xa1\x02\n" +
 	"\x05Stuck\x12\x19\n" +
 	"\x05cause\x18\x01 \x01(\tH\x00R\x05cause\x88\x01\x01\x12\x17\n" +
 	"\x04lane\x18\x02 \x01(\tH\x01R\x04lane\x88\x01\x01\x12\x17\n" +
