@@ -1,9 +1,7 @@
 package producer
 
 import (
-	"cmp"
 	"context"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,8 +12,8 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// labeledEntries bounds the periodic entries that have series of their own.
-const labeledEntries = 200
+// labeledKinds bounds the kinds of clients' entries that have series of their own, apart from one more for each lane.
+const labeledKinds = 200
 
 // periodicMetrics are the metrics of the periodic entries. docs/reference/metrics.md is generated from the names and
 // help texts.
@@ -23,14 +21,15 @@ type periodicMetrics struct{ entries, failing, failingFor, retrying, lastSuccess
 
 func newPeriodicMetrics() *periodicMetrics {
 	return &periodicMetrics{
-		entries: gauge("workpull_periodic_entries", "Periodic entries. At most 200 have series with the label `name`: first those that fail, then those of the manifest."),
+		entries: gauge("workpull_periodic_entries",
+			"Periodic entries. The label `name` shows only those of the manifest. The entries of clients share the name `(clients) KIND`, and beyond 200 kinds `(clients)`."),
 		failing: gauge("workpull_periodic_entries_failing", "Periodic entries whose runs have failed, expired or been skipped since their last success."),
 		failingFor: gauge("workpull_periodic_failing_seconds",
-			"Time since a run of the entry first failed, expired or was skipped after its last success. 0 if none has.", "name", "lane"),
+			"Time since a run of the entry first failed, expired or was skipped after its last success. 0 if none has. Of the entries of clients, the worst one counts.", "name", "lane"),
 		retrying:    gauge("workpull_periodic_retrying", "1 while only one run of the entry has failed since its last success, and is still being retried, and otherwise 0.", "name", "lane"),
-		lastSuccess: gauge("workpull_periodic_last_success_timestamp_seconds", "When a run of the entry was last confirmed, in seconds since 1970. Absent before the first.", "name", "lane"),
-		next:        gauge("workpull_periodic_next_timestamp_seconds", "When the entry is next due, in seconds since 1970.", "name", "lane"),
-		skipped:     counter("workpull_periodic_skipped_total", "Runs of the entry that the next one replaced before they started.", "name", "lane"),
+		lastSuccess: gauge("workpull_periodic_last_success_timestamp_seconds", "When a run of the manifest's entry was last confirmed, in seconds since 1970. Absent before the first.", "name", "lane"),
+		next:        gauge("workpull_periodic_next_timestamp_seconds", "When the manifest's entry is next due, in seconds since 1970.", "name", "lane"),
+		skipped:     counter("workpull_periodic_skipped_total", "Runs of the manifest's entry that the next one replaced before they started.", "name", "lane"),
 	}
 }
 
@@ -46,22 +45,78 @@ func (m *periodicMetrics) collect(ctx context.Context, to chan<- prometheus.Metr
 	if s.Periodic == 0 {
 		return
 	}
-	for _, e := range notableEntries(ctx, endpoint) {
-		failingFor := 0.0
-		if !e.FailingSince.IsZero() {
-			failingFor = time.Since(e.FailingSince).Seconds()
+	worst := entryFailures{}
+	for filter := (job.Filter{}); ; {
+		page, err := endpoint.ListPeriodic(ctx, filter)
+		for i := range page.Entries {
+			e := &page.Entries[i]
+			if !e.Manifest {
+				worst.add(e)
+				continue
+			}
+			m.collectFailure(to, entrySeries{e.Name, e.Lane}, failureOf(e))
+			to <- m.skipped.sample(float64(e.Skipped), e.Name, e.Lane)
+			to <- m.next.sample(float64(e.Next.Unix()), e.Name, e.Lane)
+			if !e.LastSuccess.IsZero() {
+				to <- m.lastSuccess.sample(float64(e.LastSuccess.Unix()), e.Name, e.Lane)
+			}
 		}
-		to <- m.failingFor.sample(failingFor, e.Name, e.Lane)
-		to <- m.skipped.sample(float64(e.Skipped), e.Name, e.Lane)
-		to <- m.next.sample(float64(e.Next.Unix()), e.Name, e.Lane)
-		retrying := 0.0
-		if retriesFirstFailure(&e) {
-			retrying = 1
+		if filter.After = page.Next; err != nil || page.Next == "" {
+			break
 		}
-		to <- m.retrying.sample(retrying, e.Name, e.Lane)
-		if !e.LastSuccess.IsZero() {
-			to <- m.lastSuccess.sample(float64(e.LastSuccess.Unix()), e.Name, e.Lane)
-		}
+	}
+	for series, failure := range worst {
+		m.collectFailure(to, series, failure)
+	}
+}
+
+func (m *periodicMetrics) collectFailure(to chan<- prometheus.Metric, s entrySeries, f entryFailure) {
+	failingFor, retrying := 0.0, 0.0
+	if !f.since.IsZero() {
+		failingFor = time.Since(f.since).Seconds()
+	}
+	if f.retrying {
+		retrying = 1
+	}
+	to <- m.failingFor.sample(failingFor, s.name, s.lane)
+	to <- m.retrying.sample(retrying, s.name, s.lane)
+}
+
+type entrySeries struct{ name, lane string }
+
+// entryFailure is zero for an entry that does not fail.
+type entryFailure struct {
+	since    time.Time
+	retrying bool
+}
+
+func failureOf(e *job.Periodic) entryFailure {
+	return entryFailure{e.FailingSince, retriesFirstFailure(e)}
+}
+
+// worseThan puts a run that may still succeed last, because it silences the alert.
+func (f entryFailure) worseThan(other entryFailure) bool {
+	switch {
+	case f.since.IsZero() || other.since.IsZero():
+		return other.since.IsZero()
+	case f.retrying != other.retrying:
+		return other.retrying
+	}
+	return f.since.Before(other.since)
+}
+
+// entryFailures has the worst failure among the clients' entries of each kind and lane. Their names may hold a customer's
+// id, and the metrics need no credentials.
+type entryFailures map[entrySeries]entryFailure
+
+func (all entryFailures) add(e *job.Periodic) {
+	const clients = "(clients)"
+	series := entrySeries{strings.TrimSpace(clients + " " + strings.ToValidUTF8(e.Kind, "")), e.Lane}
+	if _, known := all[series]; !known && len(all) >= labeledKinds {
+		series.name = clients
+	}
+	if failure := failureOf(e); failure.worseThan(all[series]) {
+		all[series] = failure
 	}
 }
 
@@ -71,26 +126,4 @@ func retriesFirstFailure(e *job.Periodic) bool {
 	last := e.LastOutcome
 	due, err := time.Parse(time.RFC3339Nano, strings.TrimPrefix(last.ID, e.Name+"@"))
 	return err == nil && last.Outcome == job.RunFailed && last.ID == e.Running+e.Waiting && !e.FailingSince.Before(due)
-}
-
-// notableEntries returns the entries that get series: those that have failed longest, then those of the manifest.
-func notableEntries(ctx context.Context, endpoint *jobs.Endpoint) (notable []job.Periodic) {
-	now := time.Now()
-	rank := func(e *job.Periodic) time.Duration {
-		switch {
-		case !e.FailingSince.IsZero():
-			return min(-1, e.FailingSince.Sub(now))
-		case e.Manifest:
-			return 0
-		}
-		return 1
-	}
-	for filter := (job.Filter{}); ; {
-		page, err := endpoint.ListPeriodic(ctx, filter)
-		notable = append(notable, page.Entries...)
-		slices.SortStableFunc(notable, func(a, b job.Periodic) int { return cmp.Compare(rank(&a), rank(&b)) })
-		if notable, filter.After = notable[:min(len(notable), labeledEntries)], page.Next; err != nil || page.Next == "" {
-			return notable
-		}
-	}
 }
