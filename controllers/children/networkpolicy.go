@@ -73,13 +73,17 @@ func NetworkPoliciesOn(network PodNetwork, p *v1alpha1.Producer, pods []corev1.P
 	return policies
 }
 
-// handlersPolicy leaves only Workpull's ports open. Policies add up, so a rule for all other ports would undo the user's own.
+// handlersPolicy leaves only Workpull's ports open. Policies add up, so a rule for all other ports or for all sources would
+// undo the user's own.
 func handlersPolicy(p *v1alpha1.Producer, network PodNetwork, operatorNamespace string) Child {
-	trusted := ownPods(p)
+	var operator []v1alpha1.NetworkPeer
 	if operatorNamespace != "" {
-		trusted = append(trusted, operatorPods(operatorNamespace)...)
+		operator = operatorPods(operatorNamespace)
 	}
-	rules := []*ingressRule{admit(nil, podenv.DefaultHealthPort), admit(ownPods(p), podenv.DefaultRemotingPort), admit(trusted, ambientTunnel), admitAmbientProbes(network)}
+	rules := []*ingressRule{
+		admit(slices.Concat(orNamespace(nil), operator), podenv.DefaultHealthPort), admit(ownPods(p), podenv.DefaultRemotingPort),
+		admit(slices.Concat(ownPods(p), operator), ambientTunnel), admitAmbientProbes(network),
+	}
 	return networkPolicy(p, HandlersPolicyName(p.Name), v1alpha1.LabelHandlerPort, v1alpha1.HandlerPortClosed, rules)
 }
 

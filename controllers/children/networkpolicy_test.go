@@ -145,3 +145,14 @@ func TestNetworkPoliciesNameOnlyIPv6NetworksThatReachThePods(t *testing.T) {
 		require.Equal(t, c.want, got, name)
 	}
 }
+
+func TestTheHandlersPolicyOpensNoPortToOtherNamespaces(t *testing.T) {
+	rules := policySpec(NetworkPolicies(producerWithSpec(t, ""), nil, "platform")[0]).Ingress
+	got, err := json.Marshal(rules[0])
+	require.NoError(t, err)
+	require.YAMLEq(t, `{ports: [{protocol: TCP, port: 8081}], from: [{podSelector: {}}, {namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: platform}},
+	  podSelector: {matchLabels: {app.kubernetes.io/name: workpull, app.kubernetes.io/component: operator}}}]}`, string(got))
+	for _, rule := range rules {
+		require.NotEmpty(t, rule.From, "such a rule would undo a user's default-deny policy")
+	}
+}
