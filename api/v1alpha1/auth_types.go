@@ -25,7 +25,7 @@ type IntakeAuth struct {
 
 	// The clients and their roles. Each has one of ownNamespace, serviceAccount, apiKey and anyone, and at least one
 	// role. A client has the roles of all callers that it matches. A change usually
-	// takes a few seconds and at most two minutes, and replaces no pod.
+	// takes a few seconds and at most two minutes. It replaces no pod, except to return the intake to a service mesh.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32

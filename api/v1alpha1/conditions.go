@@ -70,6 +70,12 @@ const (
 	//
 	// Producer: yes
 	ConditionSecured = "Secured"
+
+	// ConditionClientsRefused: The intake keeps refusing clients that it does not admit. Any stranger can cause that, so it
+	// affects neither Ready nor Degraded. It is absent without such refusals.
+	//
+	// Producer: yes
+	ConditionClientsRefused = "ClientsRefused"
 )
 
 // Reasons for normal states and changes in progress.
@@ -328,6 +334,30 @@ const (
 	//
 	// Producer: Degraded=True, Ready=False
 	ReasonSourceFailing = "SourceFailing"
+
+	// ReasonRefusalsLast: The intake has refused requests for 30 s, the last one within five minutes. The message has one
+	// client's address, the cause and the remedy.
+	//
+	// Producer: ClientsRefused=True
+	ReasonRefusalsLast = "RefusalsLast"
+
+	// ReasonPodsUnknown: For a minute, the producer has not been able to read the pods of its namespace, which it admits by
+	// their addresses. New pods get 503, and after five minutes all do.
+	//
+	// Producer: Degraded=True, Ready=False
+	ReasonPodsUnknown = "PodsUnknown"
+
+	// ReasonMeshDemandsTLS: The Producer lists no callers, and a policy of Istio or Linkerd forbids the plain connections that
+	// show a client's address. The intake admits no client. List the clients in spec.intake.auth.callers.
+	//
+	// Producer: Degraded=True, Ready=False
+	ReasonMeshDemandsTLS = "MeshDemandsTLS"
+
+	// ReasonIntakeOutsideMesh: The Producer now lists callers, but its pod's intake still bypasses a mesh's sidecar. A new pod
+	// would lose the jobs of its memory or ephemeral queue, so the operator waits for `kubectl workpull restart`.
+	//
+	// Producer: Degraded=True, Ready=False
+	ReasonIntakeOutsideMesh = "IntakeOutsideMesh"
 
 	// ReasonNoJobSucceeds: Jobs have failed for 30 s with no success in between, but the circuit breaker has not tripped.
 	//

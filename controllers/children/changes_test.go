@@ -50,7 +50,6 @@ func TestChangesThatReplaceThePods(t *testing.T) {
 		"no more results": {none, func(p *v1alpha1.Producer) { p.Spec.Delivery.Results.Retention.Duration = 0 },
 			[]string{"spec.delivery.results.retention"}},
 		"smaller results":          {none, results("256Ki"), []string{"spec.delivery.results.maxBytes"}},
-		"callers":                  {none, func(p *v1alpha1.Producer) { p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{} }, nil},
 		"the same size of results": {results("1Mi"), results("1048576"), nil},
 		"a first standby":          {inPostgres(1), inPostgres(2), []string{"spec.replicas"}},
 		"another standby":          {inPostgres(2), inPostgres(3), nil},

@@ -39,6 +39,7 @@ func withDefaults(p *v1alpha1.Producer, template corev1.PodTemplateSpec) corev1.
 		spread(p, &template.Spec)
 		restartFrozen(p, &template.Spec)
 	}
+	takeProducerOutOfMesh(p, &template)
 	return withEviction(p, template)
 }
 

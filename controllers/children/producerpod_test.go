@@ -1,6 +1,8 @@
 package children
 
 import (
+	"maps"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -39,12 +41,14 @@ func TestClusterAutoscalerEvictsProducersWhoseQueueSurvives(t *testing.T) {
 		"volume":                     {producer(onVolume()), movable},
 		"postgres":                   {producer(inPostgres(1)), movable},
 		"standbys":                   {producer(inPostgres(2)), movable},
-		"postgres, own image":        {producer(inPostgres(1), image), nil},
+		"postgres, own image":        {producer(inPostgres(1), image), map[string]string{}},
 		"the user allows it":         {producer(withPodAnnotations(allowed)), allowed},
 		"the user lists the volumes": {producer(withPodAnnotations(movable)), movable},
 		"the user forbids it":        {producer(onVolume(), withPodAnnotations(pinned)), pinned},
 	} {
-		require.Equal(t, test.want, podTemplate(workload(t, test.producer).Config).Annotations, name)
+		got := podTemplate(workload(t, test.producer).Config).Annotations
+		maps.DeleteFunc(got, func(key, _ string) bool { return !strings.Contains(key, "evict") && key != doNotDisrupt })
+		require.Equal(t, test.want, got, name)
 	}
 }
 

@@ -117,7 +117,7 @@ func TestValuesOfASourcesTemplateStay(t *testing.T) {
 	template, given := renderRelay(t, p, StockImage{}, nil).Spec.Template, before.Spec.SourceList()[0].Template
 	require.Equal(t, before, p)
 	require.Subset(t, template.Labels, given.Labels)
-	require.Equal(t, given.Annotations, template.Annotations)
+	require.Subset(t, template.Annotations, given.Annotations)
 	pod, main := template.Spec, template.Spec.Containers[1]
 	require.Equal(t, "orders", pod.ServiceAccountName)
 	require.True(t, *pod.AutomountServiceAccountToken)

@@ -70,6 +70,7 @@ func (r *relay) pod(image StockImage) corev1.PodTemplateSpec {
 	if r.RestartedAt != "" {
 		template.Annotations = overlay(template.Annotations, map[string]string{producerRestartedAt: r.RestartedAt})
 	}
+	bypassSidecars(&template.ObjectMeta, []int{podenv.DefaultHealthPort}, nil) // the operator asks there, and may be outside the mesh
 	pod := &template.Spec
 	pod.ServiceAccountName = RelayAccountOf(r.Producer, &r.Source)
 	pod.AutomountServiceAccountToken = cmp.Or(pod.AutomountServiceAccountToken, new(false))

@@ -62,6 +62,9 @@ func IntakeService(p *v1alpha1.Producer) Child {
 		spec.WithExternalTrafficPolicy(service.ExternalTrafficPolicy)
 	}
 	labels := map[string]string{}
+	if p.Spec.Intake.Auth == nil {
+		labels[istioWaypoint] = "none"
+	}
 	for key, value := range ptr.Deref(service.Labels, nil) {
 		labels[key] = string(value)
 	}

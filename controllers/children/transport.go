@@ -25,8 +25,9 @@ func TransportOf(pod *corev1.PodSpec) v1alpha1.Transport {
 	return v1alpha1.TransportPlain
 }
 
-// MountWorkerKeys gives mutual TLS to a WorkerPod of a pool. The container of an HTTP or pull handler gets no keys.
+// MountWorkerKeys gives mutual TLS to a WorkerPod of a pool, in place of a mesh's. The container of an HTTP or pull handler gets no keys.
 func MountWorkerKeys(w *v1alpha1.WorkerPool, pod *corev1.Pod) {
+	takeWorkerOutOfMesh(pod)
 	name := podenv.WorkerContainer
 	if h := w.Spec.Worker.Handler; h != nil && h.Exec == nil {
 		name = podenv.AgentContainer

@@ -125,7 +125,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	wait, err := r.writeStatus(ctx, s, out, status)
 	if err == nil {
-		apply.Warn(r.Recorder, s.producer, s.producer.Status.Conditions, status.Conditions, v1alpha1.ConditionDegraded, v1alpha1.ConditionJobsFailing, v1alpha1.ConditionJobsStuck)
+		apply.Warn(r.Recorder, s.producer, s.producer.Status.Conditions, status.Conditions,
+			v1alpha1.ConditionDegraded, v1alpha1.ConditionJobsFailing, v1alpha1.ConditionJobsStuck, v1alpha1.ConditionClientsRefused)
 		r.warnOfNoNode(s.producer, status)
 		r.warnOfClaim(&s, status)
 		if status.ObservedGeneration != s.producer.Status.ObservedGeneration {
@@ -144,7 +145,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 func next(s state, out outcome, wait time.Duration, times ...time.Time) time.Duration {
 	var after time.Duration
 	relaysHeld := len(out.refusedRelays) > 0 || s.relays.HasConflict()
-	if len(out.conflicts) > 0 || len(out.refused) > 0 || relaysHeld || out.unprotected != nil || out.keysRefused || claimRemark(&s) != "" { // none of these is watched
+	if len(out.conflicts) > 0 || len(out.refused) > 0 || relaysHeld || out.unprotected != nil || out.keysRefused || claimRemark(&s) != "" || s.mesh.bypassed { // none of these is watched
 		after = conflictInterval
 	}
 	_, graceEnd := dueTrouble(s)

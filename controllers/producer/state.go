@@ -49,6 +49,7 @@ type state struct {
 	transport transport
 	relays    sources.Relays
 	lanes     laneState
+	mesh      mesh
 
 	unwanted  []client.Object // NetworkPolicies that the spec no longer asks for
 	forbidden error           // why the wanted NetworkPolicies cannot be read, or nil

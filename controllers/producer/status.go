@@ -41,12 +41,14 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 		}
 	}
 	status.Sources = s.relays.Status(status.Sources, out.refusedRelays, s.now)
+	r, d = withIntake(&s, r, d)
 	r, d = withSources(&s, status.Sources, r, d)
 	r, d = withPeriodic(&s, r, d)
 	r = withLanes(&status, &s, r)
 	apply.SetConditions(&status.Conditions, s.producer, s.now, r, a, p, d, secured(s, status.Transport))
 	stalled.Object{Generation: s.producer.Generation}.Set(&status.Conditions, s.now)
 	setJobsFailing(&status, &s)
+	setClientsRefused(&status, &s)
 	return status
 }
 

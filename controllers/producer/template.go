@@ -51,6 +51,10 @@ func (r *Reconciler) observeTemplate(s *state, workload *apply.Observed) error {
 	if err != nil {
 		return fmt.Errorf("compare the template of Producer %s: %w", s.producer.Name, err)
 	}
+	// Only a sidecar makes the callers show in the pods. They are no reason to lose the jobs of a volatile queue.
+	if s.mesh.outdated(s.producer) && rendered.Spec.Intake.Auth == nil && volatileQueue(s.producer) == "" {
+		others = append(others, "spec.intake.auth")
+	}
 	if s.changes = others; len(others) > 0 {
 		return nil // the pods are replaced, and begin with the settings
 	}

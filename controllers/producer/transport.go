@@ -56,6 +56,9 @@ func (r *Reconciler) prepareTransport(ctx context.Context, s *state) error {
 	}
 	suspended := slices.ContainsFunc(s.producer.Status.Conditions, func(c metav1.Condition) bool { return c.Reason == v1alpha1.ReasonSwitchingTransport })
 	t.volatile = s.producer.Spec.Queue.Postgres == nil && children.Claim(s.producer) == nil
+	if s.mesh, err = r.observeMesh(ctx, s.producer, pods); err != nil {
+		return err
+	}
 	r.ensureKeys(ctx, s, pods)
 	t.decide(current, suspended, pods, s.now)
 	s.producer.Spec.Security.Transport = cmp.Or(t.rendered, t.asked)
