@@ -24,7 +24,7 @@ func (r *Reconciler) ensureKeys(ctx context.Context, s *state, pods []corev1.Pod
 		s.transport.keysErr = errors.New("mutual TLS and authentication need a reconciler that was made by controllers.Setup")
 		return
 	}
-	result, err := r.Keys.Ensure(ctx, s.producer, s.lanes.config, s.now)
+	result, err := r.Keys.Ensure(ctx, s.mesh.withCallers(s.producer), s.lanes.config, s.now)
 	s.transport.rotation, s.transport.keysErr = result.Rotation, err
 	if s.transport.newFiles = result.NewFiles; result.NewFiles {
 		r.announceFiles(ctx, pods, s.now)

@@ -135,11 +135,11 @@ func (o Object) patience(fault *metav1.Condition) time.Duration {
 			return deadline
 		}
 		return retriedAfter
-	case v1alpha1.ReasonNameConflict, v1alpha1.ReasonSecretFull, v1alpha1.ReasonQuotaExceeded,
+	case v1alpha1.ReasonNameConflict, v1alpha1.ReasonSecretFull, v1alpha1.ReasonQuotaExceeded, v1alpha1.ReasonMeshDemandsTLS,
 		v1alpha1.ReasonResourceNotRequested, v1alpha1.ReasonPodExceedsBudget, v1alpha1.ReasonMinimumsExceedBudget:
 		return retriedAfter
 	case v1alpha1.ReasonProducerNotFound, v1alpha1.ReasonProducerUnreachable, v1alpha1.ReasonBudgetUnavailable,
-		v1alpha1.ReasonQueueSecretNotFound, v1alpha1.ReasonSourceFailing, v1alpha1.ReasonStandbyNotReady,
+		v1alpha1.ReasonQueueSecretNotFound, v1alpha1.ReasonSourceFailing, v1alpha1.ReasonStandbyNotReady, v1alpha1.ReasonPodsUnknown,
 		v1alpha1.ReasonUnschedulable, v1alpha1.ReasonNodeLost, v1alpha1.ReasonPodStartFailed, v1alpha1.ReasonContainerStartFailed,
 		v1alpha1.ReasonCrashLoopBackOff, v1alpha1.ReasonPodFailed, v1alpha1.ReasonStartupDeadlineExceeded:
 		return deadline // a program often crashes until its database runs
