@@ -2,12 +2,14 @@ package controllers_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -36,6 +38,20 @@ func TestOnlyBusyWorkersKeepTheirNode(t *testing.T) {
 	producer.Hold(string(pods["pool-0"].UID), 0)
 	waitForSafeToEvict(t, o, "pool-0", "true")
 	require.Zero(t, o.podDeletes.Load())
+}
+
+// It is not parallel, because the operator of every test would see the node.
+func TestWorkersOnAutopilotAskForNoExtendedRunTime(t *testing.T) {
+	ns := namespace(t)
+	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "gk3-" + ns, Labels: map[string]string{"cloud.google.com/gke-nodepool": "pool-1"}}}
+	plain, long, chosen := newPool(ns, "plain", "jobs", 1), newPool(ns, "long", "jobs", 1), newPool(ns, "chosen", "jobs", 1)
+	long.Spec.Drain.Timeout, chosen.Spec.Eviction.Safe = &metav1.Duration{Duration: time.Hour}, v1alpha1.EvictionSafeOnUpgrade
+	create(t, node, newProducer(ns, "jobs"), plain, long, chosen)
+	defer func() { require.NoError(t, api.Delete(t.Context(), node)) }()
+	operator(t, ns)
+	for pool, want := range map[string]string{"plain": "true", "long": "false", "chosen": "false"} {
+		require.Equal(t, want, waitForPods(t, ns, pool, pool+"-0")[pool+"-0"].Annotations[safeToEvict], pool)
+	}
 }
 
 func TestBudgetExistsOnlyWithNever(t *testing.T) {

@@ -24,8 +24,8 @@ type Eviction struct {
 	// Always lets node autoscalers and node drains evict any worker. OnUpgrade lets node drains evict any worker,
 	// and node autoscalers only idle workers. Never refuses evictions with a PodDisruptionBudget: workers on a
 	// cordoned node are deleted when they have finished their jobs. A change applies to existing pods and restarts
-	// none. Defaults to OnUpgrade, or to Always if drain.timeout is at most 10m. Without drain.timeout, a template that
-	// selects GKE's Spot nodes gets Always too, because Autopilot adds no such node for a protected pod.
+	// none. Defaults to OnUpgrade, or to Always if drain.timeout is at most 10m. Without drain.timeout, it is also
+	// Always on GKE Autopilot, and for a template that selects GKE's Spot nodes.
 	// +optional
 	Safe EvictionSafe `json:"safe,omitempty"`
 }

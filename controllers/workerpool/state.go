@@ -118,6 +118,9 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 		return s, fmt.Errorf("get Producer %s: %w", pool.Spec.ProducerRef.Name, err)
 	}
 	if pool.Spec.Drain.Timeout == nil {
+		if pool.Spec.Eviction.Safe == "" && r.Nodes.Autopilot() { // it would give each protected pod a node of its own
+			pool.Spec.Eviction.Safe = v1alpha1.EvictionSafeAlways
+		}
 		s.emptyGrace = new(max(emptyGrace, ptr.Deref(pool.Spec.Template.Spec.TerminationGracePeriodSeconds, 0)))
 		pool.SetDefaultDrainTimeout(jobTimeoutOf(producer, pool))
 	}

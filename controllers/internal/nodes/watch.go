@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -51,6 +53,8 @@ type Watch struct {
 	handler   toolscache.ResourceEventHandlerRegistration
 	forbidden chan struct{} // closed when the API server first refuses to list nodes
 
+	autopilot atomic.Bool
+
 	mu      sync.RWMutex
 	signals map[string][]signal // by name, only of nodes that have some
 }
@@ -87,6 +91,14 @@ func (w *Watch) StateOf(pod *corev1.Pod) State {
 	return stateOf(w.signals[pod.Spec.NodeName], pod)
 }
 
+// Autopilot reports whether the cluster has had a node of GKE Autopilot. It is false for a nil Watch.
+func (w *Watch) Autopilot() bool { return w != nil && w.autopilot.Load() }
+
+// ofAutopilot goes by the node's name, because GKE's standard clusters serve Autopilot's API group too.
+func ofAutopilot(node *corev1.Node) bool {
+	return strings.HasPrefix(node.Name, "gk3-") && node.Labels["cloud.google.com/gke-nodepool"] != ""
+}
+
 // Node returns a node with its labels, taints and allocatable resources, or nil. It is read only.
 func (w *Watch) Node(name string) *corev1.Node {
 	object, _, _ := w.informer.GetStore().GetByKey(name) // the store returns no error
@@ -118,6 +130,9 @@ func (w *Watch) String() string { return "nodes" }
 func (w *Watch) Start(ctx context.Context, pools queue) error {
 	changed := func(object any) {
 		if node, ok := object.(*corev1.Node); ok {
+			if ofAutopilot(node) {
+				w.autopilot.Store(true)
+			}
 			w.set(ctx, pools, node.Name, signalsOf(node))
 		}
 	}
