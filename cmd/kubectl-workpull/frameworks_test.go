@@ -295,14 +295,17 @@ func TestFrameworksCallAWebhookAtEachEnd(t *testing.T) {
 workpull.serve(workpull.by_kind({**jobs.kinds, "webhook": webhook.call_webhook}))`)
 		a.write("submit.py", `import sys, webhook
 for kind in "done", "fail", "hang":
-    webhook.submit_with_webhook(webhook.Job(id=kind, body="", headers={"kind": kind}), sys.argv[1])`)
+    webhook.submit_with_webhook(webhook.Job(id=kind, body="", headers={"kind": kind}), sys.argv[1] + "/")
+webhook.submit_with_webhook(webhook.Job(id="inside", body="", headers={"kind": "done"}), webhook.os.environ["JOBS_URL"] + "/v1/jobs")`)
 		a.write("worker.mjs", `import { byKind, serve } from "workpull"; import { kinds } from "./jobs.mjs"; import { callWebhook } from "./webhook.mjs";
 await serve(byKind({ ...kinds, webhook: callWebhook }));`)
 		a.write("submit.mjs", `import { submitWithWebhook } from "./webhook.mjs";
-for (const kind of ["done", "fail", "hang"]) await submitWithWebhook({ id: kind, body: "", headers: { kind } }, process.argv[2]);`)
-		p := start(t, a.dir, `--run=mailers=until [ -s url ]; do sleep 0.1; done; JOBS_URL=$(cat url) exec `+l.program+" worker"+l.extension)
+for (const kind of ["done", "fail", "hang"]) await submitWithWebhook({ id: kind, body: "", headers: { kind } }, process.argv[2] + "/");
+await submitWithWebhook({ id: "inside", body: "", headers: { kind: "done" } }, process.env.JOBS_URL + "/v1/jobs");`)
+		p := start(t, a.dir, `--run=mailers=until [ -s url ]; do sleep 0.1; done; JOBS_URL=$(cat url) WEBHOOK_ORIGINS=`+hook.URL+" exec "+l.program+" worker"+l.extension)
 		a.write("url", p.url())
 		a.run(fmt.Sprintf("JOBS_URL=%s %s submit%s %s", p.url(), l.program, l.extension, hook.URL))
+		require.Contains(t, p.awaitJob("inside/ended", "dead").Reason, "not below one of WEBHOOK_ORIGINS")
 		p.awaitJob("hang", "running")
 		p.do("cancel jobs hang")
 		for id, want := range map[string]string{"done": "confirmed", "fail": "dead", "hang": "dropped"} {

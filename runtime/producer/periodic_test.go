@@ -62,7 +62,8 @@ func TestAnEntryMakesRunsThatDoNotOverlap(t *testing.T) {
 		require.True(t, dead.Next.Equal(e.Next) && !dead.FailingSince.IsZero(), dead)
 		r.until(t, "the status counts the entry", func(s Status) bool { return s.Periodic == 1 && s.FailingPeriodic == 1 && s.Lost == 0 })
 		_, metrics := r.get(t, "/metrics")
-		require.Contains(t, metrics, `workpull_periodic_failing_seconds{lane="default",name="sync"}`)
+		require.Contains(t, metrics, `workpull_periodic_failing_seconds{lane="default",name="(clients)"}`)
+		require.NotContains(t, metrics, `name="sync"`, "the metrics need no credentials")
 	})
 }
 
