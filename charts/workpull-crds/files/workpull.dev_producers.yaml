@@ -489,7 +489,8 @@ spec:
                           ownNamespace, serviceAccount, apiKey and anyone, and at
                           least one role. A client has the roles of all callers that
                           it matches. A change usually takes a few seconds and at
-                          most two minutes, and replaces no pod.
+                          most two minutes. It replaces no pod, except to return the
+                          intake to a service mesh.
                         items:
                           anyOf:
                           - enum:

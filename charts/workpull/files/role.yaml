@@ -126,6 +126,12 @@ rules:
   - patch
   - watch
 - apiGroups:
+  - security.istio.io
+  resources:
+  - peerauthentications
+  verbs:
+  - list
+- apiGroups:
   - workpull.dev
   resources:
   - producers

@@ -709,9 +709,9 @@ spec:
                       with a PodDisruptionBudget: workers on a cordoned node are deleted
                       when they have finished their jobs. A change applies to existing
                       pods and restarts none. Defaults to OnUpgrade, or to Always
-                      if drain.timeout is at most 10m. Without drain.timeout, a template
-                      that selects GKE''s Spot nodes gets Always too, because Autopilot
-                      adds no such node for a protected pod.'
+                      if drain.timeout is at most 10m. Without drain.timeout, it is
+                      also Always on GKE Autopilot, and for a template that selects
+                      GKE''s Spot nodes.'
                     enum:
                     - Always
                     - OnUpgrade
