@@ -3,7 +3,10 @@
 // (docs/decisions/042-bad-releases.md).
 package canary
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // Set names the pods of one comparison, by their UIDs.
 type Set struct {
@@ -94,6 +97,12 @@ type Run struct {
 	Hurried, Repeats bool
 	// WorkedBefore is set if any pod has ever confirmed a job of the kind.
 	WorkedBefore bool
+}
+
+// lacksHandler reports whether the worker has said that its code does not have the job's kind. The words are those of the
+// dispatchers of all languages, and of the backend for Django.
+func (r *Run) lacksHandler() bool {
+	return strings.Contains(r.Reason, `unknown kind "`+r.Kind+`"`) || strings.Contains(r.Reason, "'"+r.Kind+"' is not declared as a task")
 }
 
 func (r *Run) began() time.Duration { return r.At - r.Took }

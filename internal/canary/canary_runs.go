@@ -18,6 +18,9 @@ func (c *Comparison) CanaryConfirmed(m *Mark, r Run) {
 
 // CanaryFailed counts a failed run at a canary. If it is not to be charged, the result is how long the job waits.
 func (c *Comparison) CanaryFailed(m *Mark, r Run) (wait time.Duration) {
+	if c.Against != "" && r.lacksHandler() { // a revert or a release has removed the kind, which the older template must not undo
+		return 0
+	}
 	k := c.kind(r.Kind)
 	if m.is(cleared) && (c.Final || k.confirmed > 0 || !r.WorkedBefore || r.At-k.clearedAt < clearedFor) {
 		return 0 // otherwise it may have been cleared in an outage
