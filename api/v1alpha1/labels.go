@@ -36,6 +36,16 @@ const (
 // AnnotationRestartedAt is the annotation of a template that kubectl workpull restart sets, as kubectl rollout restart does.
 const AnnotationRestartedAt = "kubectl.kubernetes.io/restartedAt"
 
+// Annotations of a WorkerPool that kubectl workpull rollout sets. They are outside the spec, so that they hold when its
+// manifest is applied again.
+const (
+	// AnnotationAccept has a revision from which the pool does not go back because of its jobs.
+	AnnotationAccept = "workpull.dev/accept"
+	// AnnotationUndo has the revision that workers get in place of spec.template, a slash, and the number that the
+	// ControllerRevision of spec.template has. Each change of the template gives that a new number, which ends the undo.
+	AnnotationUndo = "workpull.dev/undo"
+)
+
 // Values of the labels.
 const (
 	NameWorkpull      = "workpull"

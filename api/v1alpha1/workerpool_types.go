@@ -255,6 +255,7 @@ type WorkerPoolStatus struct {
 
 	// Revision of the latest earlier template that has not failed. The pool goes back to it if spec.template fails jobs that
 	// this one finishes. It becomes the revision of spec.template an hour after its rollout, if that has confirmed a job.
+	// After a rollback or `kubectl workpull rollout accept`, it does so at once.
 	// +optional
 	LastGoodRevision string `json:"lastGoodRevision,omitempty"`
 
@@ -263,6 +264,16 @@ type WorkerPoolStatus struct {
 	// +optional
 	// +listType=atomic
 	OlderRevisions []string `json:"olderRevisions,omitempty"`
+
+	// Earlier revisions that have failed, or that a rollback has replaced. If you apply one of them again, it is judged like a new template.
+	// +optional
+	// +listType=atomic
+	RejectedRevisions []string `json:"rejectedRevisions,omitempty"`
+
+	// Revision of spec.template, while `kubectl workpull rollout undo` keeps it from the workers. The other fields then
+	// describe the earlier template that they get.
+	// +optional
+	UndoneRevision string `json:"undoneRevision,omitempty"`
 
 	// Whether spec.template works. While it fails, new workers get the template of lastGoodRevision.
 	// +optional

@@ -63,12 +63,14 @@ func (p *plan) planRevisions(s state) {
 	switch {
 	case s.newRevision:
 		p.revision = s.current
-	case s.current.Revision < newestRevision(s.stored) && !s.pool.Spec.Paused:
+	case s.pool.Spec.Paused, s.undone != "":
+	case s.pool.Status.Template == nil || s.pool.Status.Template.Revision != s.specRevision: // until then, only its number shows a new operator the rollback
+	case s.current.Revision < newestRevision(s.stored):
 		p.revision, p.renumber = s.current, true // the template went back to an older one
 	}
 	if s.settled {
 		p.expired = expiredRevisions(s.stored, s.workers, int(*s.pool.Spec.RevisionHistoryLimit),
-			append(s.proof.all(), s.current.Labels[v1alpha1.LabelRevision], s.pool.Status.CurrentRevision)...)
+			append(s.proof.all(), s.current.Labels[v1alpha1.LabelRevision], s.pool.Status.CurrentRevision, s.undone)...)
 	}
 }
 

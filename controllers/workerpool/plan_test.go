@@ -294,7 +294,9 @@ func TestRevisionHistory(t *testing.T) {
 		"the oldest go; the current one and those in use stay")
 	require.Nil(t, p.revision)
 
-	s.current = s.stored[1]
+	s.current, s.specRevision = s.stored[1], "b"
+	require.False(t, makePlan(s).renumber, "until the status has the rollback, a new operator needs the old number to see it")
+	s.pool.Status.Template = &v1alpha1.TemplateStatus{Revision: "b"}
 	p = makePlan(s)
 	require.True(t, p.renumber, "a template that came back is the newest again")
 }

@@ -35,8 +35,10 @@ const (
 type proof struct {
 	revision string
 	wayBack
-	check check
-	tally canary.Tally
+	// rejected has the stored revisions that have failed, or that a rollback has replaced. To apply one again is no rollback.
+	rejected []string
+	check    check
+	tally    canary.Tally
 
 	worked bool // a canary has confirmed a job
 	// When a canary was first available, when an older worker was last seen, and when the rollout ended.
@@ -73,9 +75,11 @@ func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
 		p.restore(s, last)
 	}
 	if p.revision != s.specRevision {
-		p = proof{revision: s.specRevision, wayBack: p.after(s, p.revision, p.standing(s, last))}
+		p = p.successor(s, last)
 	}
-	p.verify(s)
+	if p.verify(s); s.chosen() {
+		p.wayBack = wayBack{lastGood: p.revision}
+	}
 	tally, heard := s.report.Tallies[s.setName(p.revision)]
 	if heard {
 		p.tally, p.worked = tally, p.worked || tally.Confirmed > 0
@@ -105,11 +109,28 @@ func (p proof) advance(s *state, last v1alpha1.TemplateStatus) proof {
 	return p
 }
 
+// successor returns the proof of spec.template, which has just replaced the template of p.
+func (p *proof) successor(s *state, last v1alpha1.TemplateStatus) proof {
+	next, failed := proof{revision: s.specRevision}, last.State == v1alpha1.TemplateFailed
+	if !failed || p.compares() { // otherwise a rollback or an accepted template has not started, and verify finds the way back
+		next.wayBack = p.after(p.revision, p.standing(s, last))
+	}
+	earlier := s.rollsBackTo(next.wayBack, p.rejected)
+	if earlier != "" {
+		next.wayBack = wayBack{lastGood: earlier}
+	}
+	next.rejected = slices.DeleteFunc(slices.Clone(p.rejected), func(r string) bool { return r == next.revision || !s.isStored(r) })
+	if (failed || earlier != "") && earlier != p.revision {
+		next.rejected = append(next.rejected, p.revision)
+	}
+	return next
+}
+
 // restore takes over from an earlier operator.
 func (p *proof) restore(s *state, last v1alpha1.TemplateStatus) {
 	status := &s.pool.Status
 	p.revision, p.wayBack = cmp.Or(last.Revision, s.specRevision), wayBack{lastGood: status.LastGoodRevision, older: status.OlderRevisions}
-	if last.RolledOutAt != nil {
+	if p.rejected = status.RejectedRevisions; last.RolledOutAt != nil {
 		p.rolledOutAt = last.RolledOutAt.Time
 	}
 	if last.Reason == v1alpha1.ReasonJobsFail {

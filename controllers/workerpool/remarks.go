@@ -17,6 +17,9 @@ const ageStep = time.Minute
 // remarks returns what the message of a Ready pool has to add. None of it is a fault of the pool.
 func (s *state) remarks(out outcome) string {
 	text := s.awaitedJob()
+	if s.undone != "" {
+		text += "; spec.template was undone, so until it changes, workers get revision " + s.specRevision
+	}
 	if out.unmarked != "" {
 		text += "; failed to update the eviction annotations of a worker pod: " + out.unmarked
 	}

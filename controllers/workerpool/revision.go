@@ -100,6 +100,8 @@ func revisionHash(data []byte) string {
 	return hex.EncodeToString(sum[:5])
 }
 
+func byNumber(a, b *appsv1.ControllerRevision) int { return cmp.Compare(a.Revision, b.Revision) }
+
 func newestRevision(stored []*appsv1.ControllerRevision) int64 {
 	var newest int64
 	for _, revision := range stored {
@@ -126,6 +128,6 @@ func expiredRevisions(stored []*appsv1.ControllerRevision, workers []worker, lim
 	if len(old) <= limit {
 		return nil
 	}
-	slices.SortFunc(old, func(a, b *appsv1.ControllerRevision) int { return cmp.Compare(a.Revision, b.Revision) })
+	slices.SortFunc(old, byNumber)
 	return old[:len(old)-limit]
 }

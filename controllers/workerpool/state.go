@@ -94,7 +94,10 @@ type state struct {
 	newRevision bool // current is not stored yet
 	// specRevision is that of spec.template. It is another one than current while the pool is paused.
 	specRevision string
+	specContent  blueprint
 	closedPort   int32 // of that revision's HTTP handler, or 0
+	// undone is the revision of the template that is really in the spec, if an undo has put an earlier one in its place.
+	undone string
 	// lastGood is the pool with the template to fall back on: that of status.currentRevision, or of status.lastGoodRevision
 	// if jobs fail. It is nil unless that differs from spec.template.
 	lastGood          *v1alpha1.WorkerPool
@@ -282,9 +285,11 @@ func (r *Reconciler) observeRevisions(ctx context.Context, s *state, pods []*cor
 		return err
 	}
 	s.blueprints = blueprintsOf(s.pool, s.stored)
+	s.undo()
 	if s.current, s.newRevision, err = currentRevision(s.pool, s.stored, s.blueprints); err != nil {
 		return err
 	}
+	s.specContent = blueprintOf(s.pool)
 	s.specRevision, s.closedPort = s.current.Labels[v1alpha1.LabelRevision], children.ClosedHandlerPort(s.pool)
 	s.chooseLastGood(s.pool.Status.CurrentRevision)
 	if s.pool.Spec.Paused && s.lastGood != nil {

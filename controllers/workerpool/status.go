@@ -51,6 +51,7 @@ func makeStatus(s state, out outcome) v1alpha1.WorkerPoolStatus {
 	if len(s.invalid) == 0 {
 		status.Template, status.CurrentRevision = &s.template, s.rolledOut()
 		status.LastGoodRevision, status.OlderRevisions = cmp.Or(s.proof.lastGood, status.CurrentRevision), s.proof.older
+		status.RejectedRevisions, status.UndoneRevision = s.proof.rejected, s.undone
 	}
 	apply.SetConditions(&status.Conditions, s.pool, s.now, ready, parts.available, parts.progressing, parts.failure, parts.degraded)
 	s.stalling(out).Set(&status.Conditions, s.now)

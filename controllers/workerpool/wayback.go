@@ -52,13 +52,10 @@ func wayBackOf(revisions []string) wayBack {
 	return wayBack{lastGood: revisions[0], older: revisions[1:]}
 }
 
-// after returns the way back of spec.template, which has replaced a revision. A user who applies one of the way back has
-// chosen it over the later ones.
-func (w wayBack) after(s *state, replaced string, was standing) wayBack {
+// after returns the way back of a new template, which has replaced a revision.
+func (w wayBack) after(replaced string, was standing) wayBack {
 	all := w.all()
-	switch i := slices.Index(all, s.specRevision); {
-	case i >= 0:
-		return wayBackOf(all[min(i+1, len(all)-1):])
+	switch {
 	case was == unfit, w.lastGood == replaced:
 		return wayBackOf(all)
 	case w.lastGood == "":
@@ -112,8 +109,14 @@ func (s *state) verdict(f canary.Finding, lastGood string) string {
 	case f.Kills:
 		then = "jobs have died, and need a redrive; " + then
 	}
-	return fmt.Sprintf("the workers of spec.template %s %s that the last good template finishes; "+display.WentBack+": %s; %s, run: %s",
-		what, jobsOfKind(f.Kind), s.describeRevision(lastGood), then, display.TopCommand(s.pool.Namespace, s.pool.Spec.ProducerRef.Name))
+	return fmt.Sprintf("the workers of spec.template %s %s that the last good template finishes; "+display.WentBack+": %s; %s, run: %s; %s",
+		what, jobsOfKind(f.Kind), s.describeRevision(lastGood), then, display.TopCommand(s.pool.Namespace, s.pool.Spec.ProducerRef.Name), s.choices())
+}
+
+// choices is the end of a message about a template that fails jobs.
+func (s *state) choices() string {
+	return fmt.Sprintf("to use spec.template anyway, run: kubectl workpull rollout accept %[1]s; to give it up, run: kubectl workpull rollout undo %[1]s",
+		"pool/"+s.pool.Name+" -n "+s.pool.Namespace)
 }
 
 // aboutFinding is the end of a message about a doubt.
@@ -130,12 +133,12 @@ func (s *state) aboutFinding() string {
 
 // lateFailure is the message about a kind that has only failed under a template which the pool can no longer leave, or "".
 func (s *state) lateFailure() string {
-	if p := &s.proof; p.compares() || p.tally.Stage != canary.Suspect {
+	if p := &s.proof; p.compares() || p.tally.Stage != canary.Suspect || s.chosen() {
 		return ""
 	}
-	return fmt.Sprintf("%s have only failed under spec.template, although they succeeded before its rollout; the pool no longer goes back by itself, "+
-		"so correct the template or apply the earlier one; to see the error, run: %s",
-		jobsOfKind(s.proof.tally.Kind), display.TopCommand(s.pool.Namespace, s.pool.Spec.ProducerRef.Name))
+	return fmt.Sprintf("%s have only failed under spec.template, although they succeeded before its rollout; the pool no longer goes back by itself; "+
+		"to see the error, run: %s; %s",
+		jobsOfKind(s.proof.tally.Kind), display.TopCommand(s.pool.Namespace, s.pool.Spec.ProducerRef.Name), s.choices())
 }
 
 func jobsOfKind(kind string) string {

@@ -35,6 +35,7 @@ const (
 	pauses      fault = "pauses"        // the worker was ready, and takes no more jobs
 	failsProbe  fault = "fails-probe"   // the worker was ready, and takes jobs although its probe fails
 	failsKind   fault = "fails-kind"    // the worker is ready, and fails the odd jobs at once
+	lacksKind   fault = "lacks-kind"    // the worker is ready, and says that it has no handler for the odd jobs
 	failsJobs   fault = "fails-jobs"    // the worker is ready, and fails every job at once
 	hangsInJobs fault = "hangs-in-jobs" // the worker is ready, and ends no job
 	hangsInKind fault = "hangs-in-kind" // the worker is ready, and ends no odd job

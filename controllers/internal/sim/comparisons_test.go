@@ -98,8 +98,10 @@ func (p *pod) isSick() bool { return p.failsJobs && faultOf(&p.Spec) != failsJob
 func (p *pod) isCold() bool { return time.Since(p.startedAt) < p.producer.warmUp }
 
 func (p *pod) fails(j *job) bool {
-	return p.failsJobs || p.isCold() || p.producer.outage || j.bad || j.odd && faultOf(&p.Spec) == failsKind
+	return p.failsJobs || p.isCold() || p.producer.outage || j.bad || j.odd && faultOf(&p.Spec) == failsKind || p.lacks(j)
 }
+
+func (p *pod) lacks(j *job) bool { return j.odd && faultOf(&p.Spec) == lacksKind }
 
 func (p *pod) hangsIn(j *job) bool {
 	return faultOf(&p.Spec) == hangsInJobs || j.odd && faultOf(&p.Spec) == hangsInKind
@@ -176,6 +178,9 @@ func (pr *producer) fail(p *pod, j *job) {
 	pr.rejected++
 	pr.noteDoubt(p)
 	run, wait := pr.runOf(j), time.Duration(0)
+	if p.lacks(j) {
+		run.Reason = `500: unknown kind "` + j.kind + `"; wanted one of "mail"`
+	}
 	switch canaryIn, lastGoodIn := p.role(); {
 	case canaryIn != nil && pr.refuses:
 		canaryIn.CanaryRefused(run)

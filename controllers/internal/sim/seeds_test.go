@@ -24,9 +24,9 @@ var (
 // TestSeeds plays random pools, loads and faults. To see one run: go test -run TestSeeds -v -args -first 7 -seeds 1 -log
 func TestSeeds(t *testing.T) { eachSeed(t, 16, playSeed) }
 
-// eachSeed plays the seeds that the flags ask for, or else the usual number. Each of its seven callers gets a seventh of -duration.
+// eachSeed plays the seeds that the flags ask for, or else the usual number. Its callers share -duration.
 func eachSeed(t *testing.T, usual uint64, play func(*testing.T, uint64) []string) {
-	end := time.Now().Add(*duration / 8)
+	end := time.Now().Add(*duration / 9)
 	for seed := *first; time.Now().Before(end) || *duration == 0 && seed < *first+cmp.Or(*seeds, usual); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { play(t, seed) })
 	}
