@@ -64,6 +64,9 @@ func (f *restartFlags) run(ctx context.Context, arguments []string) error {
 	if o.Pool != nil && o.Pool.Spec.Paused {
 		return fmt.Errorf("%s has spec.paused, so no worker would be replaced: remove that first", o)
 	}
+	if o.Pool != nil && o.Pool.Status.UndoneRevision != "" {
+		return fmt.Errorf("the template of %s was undone, and a restart would bring it back: apply the earlier template first", o)
+	}
 	if place := volatileQueue(o); place != "" {
 		loss, harmless := lossOf(ctx, f.site, o.Name)
 		if !f.yes && !harmless {
@@ -161,15 +164,15 @@ status is 1 if the rollout is stuck or paused, or after the time-out.`,
 	status.Flags().BoolVarP(&f.watch, "watch", "w", true, "wait for the end; --watch=false prints the current state")
 	status.Flags().DurationVar(&f.timeout, "timeout", 0, "how long to wait; 0 waits without a limit")
 	rollout := &cobra.Command{
-		Use:                "rollout status (PRODUCER | pool/POOL)",
-		Short:              "Wait for the rollout of a Producer or of a pool",
+		Use:                "rollout (status | undo | accept) (PRODUCER | pool/POOL)",
+		Short:              "Wait for a rollout, undo it or accept it",
 		Example:            status.Example,
 		FParseErrWhitelist: cobra.FParseErrWhitelist{UnknownFlags: true},
 		RunE: func(*cobra.Command, []string) error {
-			return errors.New("want kubectl workpull rollout status, or kubectl workpull restart")
+			return errors.New("want kubectl workpull rollout status, undo or accept, or kubectl workpull restart")
 		},
 	}
-	rollout.AddCommand(f.attach(status, poolNames, f.run))
+	rollout.AddCommand(f.attach(status, poolNames, f.run), undoCommand(), acceptCommand())
 	return rollout
 }
 
@@ -181,7 +184,13 @@ func (f *rolloutFlags) run(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
-	return f.await(ctx, o.String(), o.Rollout)
+	if err := f.await(ctx, o.String(), o.Rollout); err != nil {
+		return err
+	}
+	if o.Pool != nil && o.Pool.Status.UndoneRevision != "" {
+		f.note("Warning: spec.template was undone, so the workers get an earlier template. To return to it: %s", f.redo(o))
+	}
+	return nil
 }
 
 // await prints each new state of a rollout until it ends. It outlasts an API server that does not answer.
