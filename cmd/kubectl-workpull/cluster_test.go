@@ -199,6 +199,7 @@ func TestCommandsForTheObjectsOfACluster(t *testing.T) {
 
 	c.checkPause()
 	c.checkLanePause()
+	c.checkUndoAndAccept()
 }
 
 func TestHowLongTheWaitForARolloutLasts(t *testing.T) {
