@@ -22,7 +22,6 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/controllers/internal/apply"
 	"github.com/workpull/operator/controllers/internal/optional"
 	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/internal/trust"
@@ -30,7 +29,7 @@ import (
 
 const (
 	secretName = children.KeysSecret
-	// secretType marks the Secret as the operator's. Backup tools remove owners, and policies change labels.
+	// secretType marks the Secret as the operator's. It has no owner, and policies change labels.
 	secretType corev1.SecretType = "workpull.dev/security"
 	// keysBytes is the room in the Secret for the keys of one Producer, so that a rotation always fits.
 	keysBytes = 5700
@@ -72,10 +71,6 @@ func (s *Store) Ensure(ctx context.Context, p *v1alpha1.Producer, lanes lanes.Co
 	}
 	s.writing.LockKey(p.Namespace)
 	defer func() { _ = s.writing.UnlockKey(p.Namespace) }()
-	// A Producer that was just deleted with --cascade=orphan must not own the Secret again.
-	if exists, err := apply.StillExists(ctx, s.live, p, v1alpha1.ProducerKind); !exists {
-		return Result{}, cmp.Or(err, errors.New("the Producer is being deleted"))
-	}
 	if secret, err = s.getOrCreate(ctx, p.Namespace); err != nil {
 		return Result{}, err
 	}
@@ -89,7 +84,8 @@ func (s *Store) Ensure(ctx context.Context, p *v1alpha1.Producer, lanes lanes.Co
 	return result, nil
 }
 
-// plan returns the Secret to write, or nil. It removes no owner: the garbage collector does, and deletes the Secret with the last one.
+// plan returns the Secret to write, or nil. No Producer owns it, or the garbage collector would take the keys from a deleted
+// Producer's busy workers, which need them to report to its successor.
 func plan(secret *corev1.Secret, p *v1alpha1.Producer, lanes lanes.Config, now time.Time) (*corev1.Secret, Result, error) {
 	before := entriesOf(secret, p.Name)
 	after, event, err := before.advance(p, now)
@@ -103,8 +99,7 @@ func plan(secret *corev1.Secret, p *v1alpha1.Producer, lanes lanes.Config, now t
 		return nil, Result{}, ErrFull
 	}
 	result := Result{after.rotation, event, !bytes.Equal(after.callers, before.callers) || !bytes.Equal(after.lanes, before.lanes) || !bytes.Equal(after.periodic, before.periodic)}
-	owns := slices.ContainsFunc(secret.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == p.UID })
-	if owns && event == "" && after.rotation == before.rotation && !result.NewFiles {
+	if !slices.ContainsFunc(secret.OwnerReferences, isProducer) && event == "" && after.rotation == before.rotation && !result.NewFiles {
 		return nil, result, nil
 	}
 	data, err := after.data(p.Name)
@@ -116,11 +111,12 @@ func plan(secret *corev1.Secret, p *v1alpha1.Producer, lanes lanes.Config, now t
 		next.Data = map[string][]byte{}
 	}
 	maps.Copy(next.Data, data)
-	if !owns {
-		next.OwnerReferences = append(next.OwnerReferences,
-			metav1.OwnerReference{APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.ProducerKind, Name: p.Name, UID: p.UID})
-	}
+	next.OwnerReferences = slices.DeleteFunc(next.OwnerReferences, isProducer) // a stored Secret may have them
 	return next, result, nil
+}
+
+func isProducer(o metav1.OwnerReference) bool {
+	return o.APIVersion == v1alpha1.GroupVersion.String() && o.Kind == v1alpha1.ProducerKind
 }
 
 // Remove deletes a Producer's keys, and the Secret with the last ones. Without the permission, it does nothing.

@@ -60,6 +60,18 @@ func TestRotationMakesOneStepAtATime(t *testing.T) {
 	}
 }
 
+func TestAStoredSecretLosesTheProducersAmongItsOwners(t *testing.T) {
+	p := &v1alpha1.Producer{ObjectMeta: metav1.ObjectMeta{Name: "jobs", UID: "a"}}
+	stored, _, err := plan(&corev1.Secret{}, p, lanes.Config{}, time.Now())
+	require.NoError(t, err)
+	ours, foreign := v1alpha1.GroupVersion.String(), metav1.OwnerReference{APIVersion: "example.com/v1", Kind: v1alpha1.ProducerKind, UID: "c"}
+	stored.OwnerReferences = []metav1.OwnerReference{{APIVersion: ours, Kind: v1alpha1.ProducerKind, UID: "a"}, {APIVersion: ours, Kind: v1alpha1.ProducerKind, UID: "b"}, foreign}
+	next, _, err := plan(stored, p, lanes.Config{}, time.Now())
+	require.NoError(t, err)
+	require.Equal(t, []metav1.OwnerReference{foreign}, next.OwnerReferences)
+	require.Equal(t, stored.Data, next.Data)
+}
+
 func TestFullSecretStillRotates(t *testing.T) {
 	const maxProducers = 182
 	secret := &corev1.Secret{}

@@ -18,7 +18,6 @@ import (
 	"github.com/workpull/operator/controllers/internal/optional"
 )
 
-// Some clusters, such as OpenShift, let only those add an owner who may delete the object.
 // +kubebuilder:rbac:groups="",resources=secrets,resourceNames=workpull-security,verbs=get;list;watch;create;patch;delete
 
 // writeLocks is the number of locks that the namespaces share.
