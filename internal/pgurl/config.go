@@ -7,6 +7,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"net"
 	"net/netip"
@@ -121,6 +122,23 @@ func Parse(text string) (*Config, error) {
 		return nil
 	}
 	return &Config{Pool: c, Settings: settings, Pooled: pooler == "true"}, nil
+}
+
+// WarnIfUnverified logs a warning if a URL allows a connection to another host that does not check the server's certificate.
+// Parse reports an invalid URL.
+func WarnIfUnverified(text string, logger *slog.Logger) {
+	c, err := Parse(text)
+	if err != nil {
+		return
+	}
+	for _, target := range targets(c.Pool.ConnConfig) {
+		address, _ := netip.ParseAddr(target.Host)
+		local := strings.HasPrefix(target.Host, "/") || strings.EqualFold(target.Host, "localhost") || address.IsLoopback()
+		if t := target.TLSConfig; !local && (t == nil || t.InsecureSkipVerify && t.VerifyPeerCertificate == nil) { // pgx has the latter for verify-ca
+			logger.Warn("the database's certificate is not checked, so others on the network may read or change jobs; set sslmode=verify-full in the URL", "host", target.Host)
+			return
+		}
+	}
 }
 
 // leftover are the parameters that pgx would send to the server as settings.

@@ -1,6 +1,7 @@
 package pgurl
 
 import (
+	"log/slog"
 	"net/url"
 	"strings"
 	"testing"
@@ -42,6 +43,35 @@ func TestCertificatesImplyTLS(t *testing.T) {
 		require.NoError(t, err)
 		reason, _, _ = strings.Cut(reason, ",")
 		require.Equal(t, c.want, parsed.Query().Get("sslmode")+reason, "%+v", c)
+	}
+}
+
+func TestAnUnverifiedConnectionToAnotherHostIsWarnedOf(t *testing.T) {
+	t.Setenv("PGSSLMODE", "")
+	t.Setenv("PGSSLROOTCERT", "")
+	t.Setenv("HOME", t.TempDir())
+	for address, host := range map[string]string{
+		"db/shop":                        "db",
+		"db/shop?sslmode=disable":        "db",
+		"db/shop?sslmode=allow":          "db",
+		"10.0.0.1/shop?sslmode=require":  "10.0.0.1",
+		"db/shop?sslmode=no-verify":      "db",
+		"localhost,db/shop":              "db",
+		"db/shop?sslmode=verify-ca":      "",
+		"a,b/shop?sslmode=verify-full":   "",
+		"localhost/shop":                 "",
+		"127.0.0.1/shop?sslmode=disable": "",
+		"[::1]:5432/shop":                "",
+		"/shop?host=/run/postgresql":     "",
+	} {
+		text := "postgres://u:hunter2@" + address
+		_, err := Parse(text)
+		require.NoError(t, err, address)
+		var log strings.Builder
+		WarnIfUnverified(text, slog.New(slog.NewTextHandler(&log, nil)))
+		_, named, _ := strings.Cut(strings.TrimSpace(log.String()), " host=")
+		require.Equal(t, host, named, address)
+		require.NotContains(t, log.String(), "hunter2")
 	}
 }
 

@@ -47,6 +47,10 @@ func (q *Queue) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull
 
 // load begins an epoch, for the writer only if there is one.
 func (q *Queue) load(ctx context.Context, writer *int64) (state workpull.WorkQueueState, epoch workpull.QueueEpoch, err error) {
+	owner, err := q.ownerID(ctx)
+	if err != nil {
+		return workpull.WorkQueueState{}, workpull.QueueEpoch{}, err
+	}
 	own := q.watermark().latest()
 	// A database that went back may have an older schema, or none.
 	if p, err := q.connections(); err == nil && p.ready.Load() && q.watermark().furthest().epoch != 0 {
@@ -66,6 +70,9 @@ func (q *Queue) load(ctx context.Context, writer *int64) (state workpull.WorkQue
 				if err := checkNumber(ctx, tx, q.address.flow); err != nil {
 					return err
 				}
+				if _, err := checkOwner(ctx, tx, q.address.flow, owner); err != nil { // so a stranger's retries never lock the flow
+					return err
+				}
 				if more, err = forget(ctx, tx, q.address.flow, writer); err != nil {
 					return fmt.Errorf("delete expired completed jobs: %w", err)
 				}
@@ -81,7 +88,7 @@ func (q *Queue) load(ctx context.Context, writer *int64) (state workpull.WorkQue
 	err = q.repeat(ctx, patience, func(ctx context.Context, conn *pgx.Conn) error {
 		// What a repeatable read sees is older than the lock.
 		return transact(ctx, conn, readCommitted, func(tx pgx.Tx) error {
-			state, begun, err = q.read(ctx, tx, writer, own)
+			state, begun, err = q.read(ctx, tx, writer, own, owner)
 			failpoint.Hit("postgres-load-before-commit")
 			return err
 		})
@@ -130,7 +137,7 @@ func forget(ctx context.Context, tx pgx.Tx, flow string, writer *int64) (more bo
 }
 
 // read does a load within its transaction.
-func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64, own position) (state workpull.WorkQueueState, begun start, err error) {
+func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64, own position, owner string) (state workpull.WorkQueueState, begun start, err error) {
 	patience := longestLoad
 	if deadline, ok := ctx.Deadline(); ok {
 		patience = min(patience, max(time.Until(deadline), time.Second))
@@ -146,6 +153,9 @@ func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64, own position
 		return state, begun, err
 	}
 	if begun, err = beginEpoch(ctx, tx, q.address.flow, writer, own, q.watermark().furthest()); err != nil {
+		return state, begun, err
+	}
+	if err := claim(ctx, tx, q.address.flow, owner); err != nil {
 		return state, begun, err
 	}
 	failpoint.Hit("postgres-load-locked")

@@ -65,6 +65,7 @@ type Queue struct {
 	address address
 	budget  int64                     // bytes
 	login   *Login                    // nil if the URL never changes
+	owner   Owner                     // nil for a writer that loads any flow
 	mark    atomic.Pointer[Watermark] // nil until it is given or needed
 
 	mu     sync.Mutex

@@ -11,6 +11,9 @@ import (
 
 var _ workpull.RecordWorkQueue = (*Queue)(nil)
 
+// leastKey is the least key of a record. The row with the empty key has the flow's owner.
+const leastKey = "\x00"
+
 // Records implements workpull.RecordWorkQueue.
 func (q *Queue) Records(ctx context.Context, from, to string) (page []workpull.Record, _ error) {
 	const query = "SELECT key, value FROM workpull.records_1($1, $2, $3, $4, $5)"
@@ -24,7 +27,7 @@ func (q *Queue) Records(ctx context.Context, from, to string) (page []workpull.R
 				return nil
 			})
 			return err
-		}, query, q.address.flow, append([]byte{}, from...), append([]byte{}, to...), workpull.MaxPage, limit)
+		}, query, q.address.flow, []byte(max(from, leastKey)), append([]byte{}, to...), workpull.MaxPage, limit)
 	})
 	if err != nil {
 		return nil, q.failed("read records of", err)
@@ -49,7 +52,7 @@ func (p *planned) addRecords(batch workpull.WorkBatch) {
 	}
 	for _, s := range batch.Sweeps() {
 		c := roomFor(len(s.From) + len(s.To))
-		c.from, c.to = append(c.from, []byte(s.From)), append(c.to, []byte(s.To))
+		c.from, c.to = append(c.from, []byte(max(s.From, leastKey))), append(c.to, []byte(s.To))
 		c.limits = append(c.limits, int32(min(max(s.Limit, 0), math.MaxInt32)))
 	}
 	for _, r := range batch.Records() {

@@ -76,8 +76,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return ctrl.Result{}, nil
 }
 
-// deleted reports whether a namespace is being deleted. The operator may not read namespaces, but the refusal of a dry
-// run says so.
+// deleted reports whether a namespace is being deleted. The refusal of a dry run says so.
 func (r *Reconciler) deleted(ctx context.Context, namespace string) bool {
 	probe := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "workpull-dry-run-"}}
 	return apierrors.HasStatusCause(r.Client.Create(ctx, probe, client.DryRunAll), corev1.NamespaceTerminatingCause)
