@@ -44,12 +44,12 @@ func TestWatchNamespacesGivesRolesInThemAndNoClusterRole(t *testing.T) {
 		require.Equal(t, "true", role.Labels["rbac.authorization.k8s.io/aggregate-to-admin"], "%s is for users", role.Name)
 	}
 
-	want := slices.DeleteFunc(generatedRules(t), func(r rbacv1.PolicyRule) bool {
-		return slices.Equal(r.Resources, []string{"nodes"}) || slices.Equal(r.Resources, []string{"persistentvolumes"})
-	})
-	for _, rule := range want {
-		require.NotContains(t, rule.Resources, "nodes", "a Role cannot give what is not in a namespace")
-		require.NotContains(t, rule.Resources, "persistentvolumes")
+	var want []rbacv1.PolicyRule
+	for _, rule := range generatedRules(t) { // a Role cannot give what is not in a namespace, except the Namespace itself
+		rule.Resources = slices.DeleteFunc(rule.Resources, func(r string) bool { return r == "nodes" || r == "persistentvolumes" })
+		if len(rule.Resources) > 0 {
+			want = append(want, rule)
+		}
 	}
 	var namespaces []string
 	for _, role := range all[*rbacv1.Role](rendered) {

@@ -17,6 +17,7 @@ type account struct {
 	name      string   // of ServiceAccount, Role and RoleBinding
 	given     string   // ServiceAccount that the user's template names, or ""
 	lease     string   // that the pods are elected by, or ""
+	ownsQueue bool     // the pods read their namespace's UID, which a PostgreSQL queue stores
 	secrets   []string // that images are pulled with
 	labels    map[string]string
 	owner     *metav1ac.OwnerReferenceApplyConfiguration
@@ -37,7 +38,7 @@ func ProducerAccount(p *v1alpha1.Producer, pullSecrets ...string) []Child {
 		lease = LeaseName(p.Name)
 	}
 	return account{
-		namespace: p.Namespace, name: ProducerName(p.Name), given: given, lease: lease, secrets: pullSecrets,
+		namespace: p.Namespace, name: ProducerName(p.Name), given: given, lease: lease, ownsQueue: p.Spec.Queue.Postgres != nil, secrets: pullSecrets,
 		labels: ProducerLabels(p.Name), owner: ownerReference(p, v1alpha1.ProducerKind),
 	}.children()
 }
@@ -80,6 +81,9 @@ func (a account) role() Child {
 	if a.lease != "" {
 		config.WithRules(rbacv1ac.PolicyRule().WithAPIGroups(coordinationv1.GroupName).WithResources("leases").
 			WithResourceNames(a.lease).WithVerbs("get", "update", "watch"))
+	}
+	if a.ownsQueue {
+		config.WithRules(rbacv1ac.PolicyRule().WithAPIGroups("").WithResources("namespaces").WithResourceNames(a.namespace).WithVerbs("get"))
 	}
 	return newChild("Role", a.name, config,
 		func() *rbacv1.Role { return &rbacv1.Role{} }, rbacv1ac.ExtractRole)

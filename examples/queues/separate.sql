@@ -20,7 +20,7 @@ WHERE number = (SELECT number FROM workpull.flows WHERE flow = :'queue') \gset
 -- that knows records loads no queue with a shared number.
 SELECT to_regclass('workpull.records') IS NOT NULL AS recent, 0 AS recorded, false AS has_records \gset
 \if :recent
-    SELECT coalesce(max(flow), 0) AS recorded, EXISTS (SELECT FROM workpull.records WHERE flow = :old) AS has_records FROM workpull.records \gset
+    SELECT coalesce(max(flow), 0) AS recorded, EXISTS (SELECT FROM workpull.records WHERE flow = :old AND key <> '') AS has_records FROM workpull.records \gset
 \endif
 
 SELECT setval(pg_get_serial_sequence('workpull.flows', 'number'),

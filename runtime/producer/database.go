@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/workpull/operator/internal/pgurl"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/runtime/internal/queueurl"
@@ -24,6 +25,7 @@ const verifyTimeout = 4 * time.Second
 type database struct {
 	url, flow string
 	login     *postgres.Login // nil unless a file has the URL
+	owner     postgres.Owner  // nil outside of Kubernetes
 	watermark *postgres.Watermark
 	endpoint  *jobs.Endpoint
 
@@ -44,6 +46,7 @@ func newDatabase(s *Settings, endpoint *jobs.Endpoint, forget func(lost int), re
 		return nil
 	}
 	d := &database{url: s.QueueURL, flow: s.flow(), endpoint: endpoint}
+	pgurl.WarnIfUnverified(s.QueueURL, logger)
 	d.login = queueurl.Login(s.QueueURL, s.QueueURLFile, logger)
 	d.watermark = postgres.NewWatermark(func(gap *postgres.Gap) {
 		if gap == nil {
@@ -65,7 +68,7 @@ func newDatabase(s *Settings, endpoint *jobs.Endpoint, forget func(lost int), re
 
 // open returns a queue. It connects to nothing yet.
 func (d *database) open() *postgres.Queue {
-	return postgres.New(d.url, d.flow, postgres.WithWatermark(d.watermark), postgres.WithLogin(d.login),
+	return postgres.New(d.url, d.flow, postgres.WithWatermark(d.watermark), postgres.WithLogin(d.login), postgres.WithOwner(d.owner),
 		postgres.WithLoadBudget(0)) // the controller fetches what it needs
 }
 

@@ -60,7 +60,9 @@ func Run(ctx context.Context, s *Settings, logger *slog.Logger) error {
 		return err
 	}
 	if p.pods != nil {
-		p.keepNotes(podnotes.SharedMemory)
+		if p.keepNotes(podnotes.SharedMemory); p.database != nil {
+			p.database.owner = namespaceOwner(node.KubernetesConfig, s.PodNamespace, p.notes)
+		}
 	}
 	return p.run(ctx)
 }

@@ -30,8 +30,9 @@ subjects:
 {{- /* A Role cannot grant nodes or volumes, and an administrator of a namespace may not create one that names them. */ -}}
 {{- $namespaced := list }}
 {{- range $role.rules }}
-{{- if not (or (has "nodes" .resources) (has "persistentvolumes" .resources)) }}
-{{- $namespaced = append $namespaced . }}
+{{- $resources := without .resources "nodes" "persistentvolumes" }}
+{{- if $resources }}
+{{- $namespaced = append $namespaced (set (deepCopy .) "resources" $resources) }}
 {{- end }}
 {{- end }}
 {{- range .Values.watchNamespaces }}

@@ -30,6 +30,9 @@ func postgresCommand() *cobra.Command {
 		if config.PollInterval < shortestPoll || config.PollInterval > longestPoll {
 			return nil, fmt.Errorf("--poll-interval is %s; wanted from 10ms to 1m", config.PollInterval)
 		}
+		if text, err := url.text(); err == nil {
+			pgurl.WarnIfUnverified(text, logger)
+		}
 		config.Logger, config.Database, config.LargestRow = logger, url.read, fitContainer()
 		return outbox.New(config), cmp.Or(url.check(), outbox.CheckName(config.Table))
 	})
