@@ -71,7 +71,7 @@ func TestKeysLastAsLongAsTheirProducerAndItsPods(t *testing.T) {
 	create(t, newPool(ns, "pool", "jobs", 1), jobs, mail)
 	o, stop := operator(t, ns)
 	first := waitForKeys(t, ns, "jobs", "mail")
-	require.Len(t, first.OwnerReferences, 2)
+	require.Empty(t, first.OwnerReferences, "the garbage collector would take the keys from the workers of a deleted Producer")
 	pods := waitForPods(t, ns, "pool", "pool-0")
 	require.Equal(t, mutualTLS, children.TransportOf(&pods["pool-0"].Spec))
 	makeReady(t, pods, "pool-0")
@@ -95,7 +95,13 @@ func TestKeysLastAsLongAsTheirProducerAndItsPods(t *testing.T) {
 	require.NoError(t, api.Delete(t.Context(), mail))
 	o, _ = operator(t, ns)
 	quiet(t, o)
-	waitForKeys(t, ns, "jobs")
+	kept := waitForKeys(t, ns, "jobs")
+
+	again := producerWithTransport(ns, "jobs", mutualTLS)
+	create(t, again)
+	waitForCondition(t, again, v1alpha1.ConditionSecured, "False NotVerified")
+	require.Equal(t, kept.Data["jobs.trust"], waitForKeys(t, ns, "jobs").Data["jobs.trust"], "the new Producer trusts the old worker")
+	require.NoError(t, api.Delete(t.Context(), again))
 	end(t, pods["pool-0"])
 	waitForKeys(t, ns)
 }
