@@ -1798,6 +1798,11 @@ func (in *WorkerPoolStatus) DeepCopyInto(out *WorkerPoolStatus) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.RejectedRevisions != nil {
+		in, out := &in.RejectedRevisions, &out.RejectedRevisions
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Template != nil {
 		in, out := &in.Template, &out.Template
 		*out = new(TemplateStatus)

@@ -6503,7 +6503,8 @@ spec:
                 description: Revision of the latest earlier template that has not
                   failed. The pool goes back to it if spec.template fails jobs that
                   this one finishes. It becomes the revision of spec.template an hour
-                  after its rollout, if that has confirmed a job.
+                  after its rollout, if that has confirmed a job. After a rollback
+                  or `kubectl workpull rollout accept`, it does so at once.
                 type: string
               observedGeneration:
                 description: The metadata.generation that this status describes. It
@@ -6523,6 +6524,14 @@ spec:
                   with the producer.
                 format: int32
                 type: integer
+              rejectedRevisions:
+                description: Earlier revisions that have failed, or that a rollback
+                  has replaced. If you apply one of them again, it is judged like
+                  a new template.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               replicas:
                 description: Number of pods that are neither finished nor terminating.
                   It is capped at desiredReplicas, so that a rollout does not mislead
@@ -6586,6 +6595,11 @@ spec:
                   as capacity.
                 format: int32
                 type: integer
+              undoneRevision:
+                description: Revision of spec.template, while `kubectl workpull rollout
+                  undo` keeps it from the workers. The other fields then describe
+                  the earlier template that they get.
+                type: string
               updatedReplicas:
                 description: Number of pods that were created from the current spec.template.
                 format: int32

@@ -7,6 +7,13 @@ rules:
 - apiGroups:
   - ""
   resources:
+  - namespaces
+  - persistentvolumes
+  verbs:
+  - get
+- apiGroups:
+  - ""
+  resources:
   - nodes
   verbs:
   - list
@@ -18,12 +25,6 @@ rules:
   verbs:
   - get
   - patch
-- apiGroups:
-  - ""
-  resources:
-  - persistentvolumes
-  verbs:
-  - get
 - apiGroups:
   - ""
   resources:
