@@ -175,9 +175,13 @@ func TestSwitchEndsAlthoughTheProducerIsSilent(t *testing.T) {
 func TestWithoutKeysNoPodIsCreatedOrStopped(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
-	running, fresh := createReleased(t, ns, "postgres"), producerWithTransport(ns, "mail", "")
-	running.Status.Transport = plain
-	require.NoError(t, api.Status().Update(t.Context(), running))
+	running, fresh := producerWithTransport(ns, "jobs", plain), producerWithTransport(ns, "mail", "")
+	first, stop := operator(t, ns)
+	create(t, running)
+	waitForTemplate(t, ns, plain)
+	quiet(t, first)
+	stop()
+	require.NoError(t, api.Delete(t.Context(), waitForKeys(t, ns, "jobs")))
 	o := restrictedOperator(t, ns, "secrets")
 	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: children.KeysSecret}, Data: map[string][]byte{"jobs.txt": []byte("mine")}}
 	create(t, fresh, foreign, newPool(ns, "pool", "jobs", 1), newPool(ns, "mail", "mail", 1))

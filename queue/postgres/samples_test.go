@@ -110,7 +110,7 @@ func withTags(s sample) *sample {
 	slices.Sort(s.records)
 	s.ended["edit-1"] = endedJob{sequence: 26, dropped: true}
 	s.digests["edit-1"] = "5d8de84811db0259" + fmt.Sprintf("%x", `{"runAt":"2027-12-01T00:00:00Z","uniqueKey":"doc-7","kind":"reindex"}`)
-	page := job.Options{Tag: "doc-7"}
+	page := job.Options{Tag: "doc-7", Kind: "count"}
 	s.jobs = slices.Insert(slices.Clone(s.jobs), 2, sampleJob{
 		id: "page-4", payload: "\n\x04fail" + text + count + tenant + ":\x05doc-7", sequence: 11, fate: workpull.FateDead, reasons: []string{refused, refused}, options: page,
 	})
@@ -122,7 +122,7 @@ func withTags(s sample) *sample {
 		sampleJob{id: "total", payload: "\n\x03sum" + text + tenant + "2\x05doc-7", sequence: 25, options: job.Options{After: "doc-7"}},
 		sampleJob{
 			id: "edit-2", payload: "\n\x06edit 2" + text + "\x1a\x0f\n\x04kind\x12\x07reindex" + tenant, sequence: 27,
-			options: job.Options{RunAt: later, UniqueKey: "doc-7"},
+			options: job.Options{RunAt: later, UniqueKey: "doc-7", Kind: "reindex"},
 		})
 	return &s
 }

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/jobtext"
 	"github.com/workpull/operator/internal/podenv"
-	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/workpull"
