@@ -48,6 +48,34 @@ func TestLanesReachTheProducerAndTheirFaultsAreReported(t *testing.T) {
 	require.Equal(t, template, waitForTemplate(t, ns, mutualTLS), "no pod is replaced")
 }
 
+func TestALaneStaysDedicatedUntilItIsHandedBack(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	_, stop := operator(t, ns)
+	p, heavy := producerWithTransport(ns, "jobs", ""), newPool(ns, "heavy", "jobs", 0)
+	p.Spec.Lanes, heavy.Spec.Lanes = &[]v1alpha1.Lane{{Name: "pages"}}, []string{"pages"}
+	create(t, p, heavy, newPool(ns, "light", "jobs", 0))
+	waitForCondition(t, p, v1alpha1.ConditionLanesServed, "True AsExpected")
+	waitForFile := func(want string) {
+		eventually(t, "the lanes "+want, func(c *complaints) { assert.JSONEq(c, want, string(waitForKeys(t, ns, "jobs").Data["jobs.lanes"])) })
+	}
+
+	stop()
+	require.NoError(t, api.Delete(t.Context(), heavy))
+	operator(t, ns)
+	require.Contains(t, waitForCondition(t, p, v1alpha1.ConditionLanesServed, "False NoPool"), "give that lane dedicated: false")
+	waitForFile(`{"lanes": [{"name": "pages", "dedicated": true}], "pools": {"light": []}}`)
+
+	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Lanes = &[]v1alpha1.Lane{{Name: "pages", Dedicated: new(false)}} })
+	waitForCondition(t, p, v1alpha1.ConditionLanesServed, "True AsExpected")
+
+	change(t, p, func(p *v1alpha1.Producer) {
+		p.Spec.Lanes, p.Spec.PausedLanes = &[]v1alpha1.Lane{{Name: "scans", Aliases: []string{"pages"}}}, &[]string{"pages"}
+	})
+	require.Contains(t, waitForCondition(t, p, v1alpha1.ConditionLanesServed, "False LaneRemoved"), "remove pages from spec.pausedLanes")
+	waitForFile(`{"lanes": [{"name": "scans", "aliases": ["pages"]}], "pools": {"light": []}, "missing": [{"name": "pages", "paused": true}]}`)
+}
+
 func TestInvalidLanesAreRefused(t *testing.T) {
 	t.Parallel()
 	p := newProducer(namespace(t), "jobs")
@@ -55,6 +83,7 @@ func TestInvalidLanesAreRefused(t *testing.T) {
 	for lane, want := range map[string]string{
 		`{"name": "a b"}`:                                           "such as mails",
 		`{"name": "a"}, {"name": "a"}`:                              "Duplicate",
+		`{"name": "a", "aliases": ["b c"]}`:                         "aliases[0]",
 		`{"name": "a", "kinds": [""]}`:                              "at least 1 chars",
 		`{"name": "a", "concurrency": 0}`:                           "leave it out for no limit",
 		`{"name": "a", "jobTimeout": "5"}`:                          "such as 30s",

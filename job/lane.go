@@ -89,12 +89,18 @@ type KindStatus struct {
 // LaneStatus describes one lane. Fields that Status has too mean the same, except that Waiting includes buffered jobs.
 type LaneStatus struct {
 	Name string `json:"name"`
+	// Aliases are further names by which jobs choose the lane.
+	Aliases []string `json:"aliases,omitempty"`
 	Counts
 	// Pools are the pools that serve the lane. They are listed only if the Producer or one of its pools has lanes.
 	Pools []string `json:"pools,omitempty"`
 	// NoPool is set if no pool serves the lane, and Paused if it is paused. Its jobs wait in both cases.
 	NoPool bool `json:"noPool,omitempty"`
 	Paused bool `json:"paused,omitempty"`
+	// Dedicated is set if only a pool that names the lane may serve it.
+	Dedicated bool `json:"dedicated,omitempty"`
+	// Removed is set if the Producer lacks the lane, and keeps its jobs until it is told where they belong. NoPool is set too.
+	Removed bool `json:"removed,omitempty"`
 	// Resting is set while its waiting jobs have the detail LaneResting.
 	Resting bool `json:"resting,omitempty"`
 	// Full is set while its backlog has reached the limit at which new jobs are refused.

@@ -23,6 +23,15 @@ func WithReliableLanes(table *lanes.Table, poolOf func(identity string) string, 
 	}
 }
 
+// WithReliableLaneWatch is for the stock producer. The controller calls changed in its turn, with each table that it
+// follows. That table also has what the queue remembers of earlier lanes.
+func WithReliableLaneWatch(changed func(*lanes.Table)) ProducerOption {
+	return func(s *spec) error {
+		s.lanesChanged = changed
+		return nil
+	}
+}
+
 // withPool returns a registration with the pool of its worker.
 func (s *spec) withPool(r core.Registration) core.Registration {
 	if s.poolOf != nil {

@@ -26,6 +26,20 @@ type Lane struct {
 	// +kubebuilder:validation:items:MaxLength=200
 	Kinds []string `json:"kinds,omitempty"`
 
+	// Further names by which jobs choose the lane, such as its name before a rename, or a Django queue. Pools and
+	// pausedLanes need the lane's own name.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=63
+	// +kubebuilder:validation:items:Pattern=`^[a-zA-Z0-9][-a-zA-Z0-9._]*$`
+	Aliases []string `json:"aliases,omitempty"`
+
+	// Whether the lane's jobs wait while no pool names it. With `false`, the pools without lanes get them then. If
+	// unset, a lane is dedicated from the moment when a pool has named it.
+	// +optional
+	Dedicated *bool `json:"dedicated,omitempty"`
+
 	// Maximum number of the lane's jobs that run at once, across all workers. Defaults to no limit.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="concurrency must be between 1 and 1000000; leave it out for no limit"
@@ -50,6 +64,18 @@ type Lane struct {
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="jobTimeout must be a duration between 1s and 168h, such as 30s or 2h"
 	JobTimeout *metav1.Duration `json:"jobTimeout,omitempty"`
+}
+
+// DedicatedLane is a lane that only a pool which names it may serve.
+type DedicatedLane struct {
+	// Name of the lane.
+	// +required
+	Name string `json:"name"`
+
+	// The pools that named it last.
+	// +optional
+	// +listType=atomic
+	Pools []string `json:"pools,omitempty"`
 }
 
 // LaneBackoff is a lane's delay that doubles from Initial up to Max.

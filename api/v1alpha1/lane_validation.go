@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-const maxLanes, maxKinds, maxKindLength = 128, 256, 200
+const maxLanes, maxKinds, maxKindLength, maxAliases = 128, 256, 200, 16
 
 var laneName = regexp.MustCompile(`^[a-zA-Z0-9][-a-zA-Z0-9._]{0,62}$`)
 
@@ -44,6 +44,10 @@ func (l *Lane) validate(path *field.Path) (errs field.ErrorList) {
 			errs = append(errs, field.Invalid(path.Child("kinds").Index(i), kind, "must have 1 to 200 characters"))
 		}
 	}
+	if len(l.Aliases) > maxAliases {
+		return field.ErrorList{field.TooMany(path.Child("aliases"), len(l.Aliases), maxAliases)}
+	}
+	errs = append(errs, validateLaneNames(path.Child("aliases"), l.Aliases)...)
 	if l.Concurrency != nil {
 		errs = append(errs, between(path.Child("concurrency"), *l.Concurrency, 1, 1_000_000)...)
 	}

@@ -60,12 +60,35 @@ func TestEachPoolRunsAndScalesOnItsOwnLanes(t *testing.T) {
 	require.Equal(t, 1, strings.Count(p.log(), "| its own command"))
 }
 
+func TestALaneWhosePoolIsGoneWaitsInTheNextRun(t *testing.T) {
+	t.Parallel()
+	dir := withPool(t, projectWith(t, "lanes: [{name: pages, kinds: [ocr]}]", "replicas: 1"), "heavy", "lanes: [pages], replicas: 0")
+	run := func() *plugin {
+		p := start(t, dir, "--", "sh", "-c", `TEST_ROLE=worker exec "$TEST_PROGRAM"`)
+		p.awaitProducer(0)
+		p.finish("now")
+		return p
+	}
+	p := run()
+	p.do("submit jobs -d now --id scan --header kind=ocr")
+	p.ctrlC()
+	require.Zero(t, p.exitCode())
+
+	require.NoError(t, os.Remove(filepath.Join(dir, "heavy.yaml")))
+	p = run()
+	const remedy = "or give that lane dedicated: false"
+	p.awaitLog(remedy)
+	p.do("submit jobs -d now --wait --id mail")
+	require.Contains(t, p.do("top jobs"), remedy)
+	require.Contains(t, p.do("explain jobs scan"), remedy)
+}
+
 func TestLanesAndKindsAreShownAndSelected(t *testing.T) {
 	t.Parallel()
 	const odd, traceback = `<img src=x> & 'ü' $(exit)`, `Traceback (most recent call last):\n%s  File \"shop.py\", line 9, in send\n    mail()\nKeyError: 'to'`
 	p := startMailers(t, "pausedLanes: [later], lanes: [{name: pages, kinds: [ocr], concurrency: 1}, {name: lost}, {name: later}, {name: partner, rateLimit: {jobs: 1, interval: 1h}}]",
 		"replicas: 1, lanes: [pages, later, partner, default], worker: {concurrency: 4}, drain: {timeout: 1ms}")
-	require.Contains(t, p.log(), "No pool of Producer jobs serves the lane lost")
+	require.Contains(t, p.log(), "Producer jobs: no pool serves the lane lost")
 	p.write("jobs.jsonl", `{"id":"scan-1","json":{"hold":"x"},"header":{"kind":"ocr"}}
 {"id":"scan-2","json":{"hold":"x"},"header":{"kind":"ocr"}}
 {"id":"stray","json":1,"lane":"lost"}
@@ -90,7 +113,7 @@ func TestLanesAndKindsAreShownAndSelected(t *testing.T) {
 		"jobs --by kind --lane pages -o json": `^{"count":2,"kind":"ocr","states":{"running":1,"waiting":1}}\n$`,
 		"jobs jobs --by reason --kind mail":   ` mail +… KeyError: 'to'\n$`,
 		"explain jobs scan-2":                 `attempt 1 of 25, because its lane is at its limit\. .* Its kind is "ocr"\. It is in the lane pages\.\nThe lane may run 1 job at a time\.`,
-		"explain jobs stray":                  `because no pool serves its lane\..*\nName the lane in spec.lanes of a WorkerPool.*\n$`,
+		"explain jobs stray":                  `because no pool serves its lane\..*\nName lost in spec.lanes of a WorkerPool.*\n$`,
 		"explain jobs call-2":                 `At most 1 job may start in 1h \(the lane's rateLimit in spec.lanes\)`,
 		"top jobs": `\njobs: No pool serves the lane lost, with 1 waiting job\..*\njobs: A pause holds back 1 job of the lane later .*\n` +
 			`jobs: The rate limit holds back 1 job of the lane partner\.\njobs: The concurrency limit holds back 1 job of the lane pages\.\n\n` +
@@ -106,7 +129,7 @@ func TestLanesAndKindsAreShownAndSelected(t *testing.T) {
 
 	oddKind := "kind=" + url.QueryEscape(odd+"-")
 	for part, want := range map[string]string{
-		"overview?": `href="jobs?lane=pages&amp;producer=jobs&amp;state=running">1<`, "job?id=odd": "<dt>Kind</dt>", "job?id=stray": "Name the lane in spec.lanes",
+		"overview?": `href="jobs?lane=pages&amp;producer=jobs&amp;state=running">1<`, "job?id=odd": "<dt>Kind</dt>", "job?id=stray": "Name lost in spec.lanes",
 		"list?lane=later": "lane paused", "list?" + oddKind: "id=odd", "tabs?lane=pages": "waiting <b>1</b>",
 		"confirm?change=cancel&state=dead&lane=default&" + oddKind: "&amp;count=1&amp;kind=",
 	} {

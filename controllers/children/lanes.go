@@ -1,6 +1,7 @@
 package children
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -33,6 +34,7 @@ func Lanes(p *v1alpha1.Producer, pools PoolLanes) (c lanes.Config) {
 	if slices.Contains(paused, job.DefaultLane) && !slices.ContainsFunc(c.Lanes, func(l lanes.Lane) bool { return l.Paused && l.Name == job.DefaultLane }) {
 		c.Lanes = append(c.Lanes, lanes.Lane{Name: job.DefaultLane, Paused: true})
 	}
+	c.Missing = missingLanes(p)
 	if len(p.Spec.LaneList()) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(pools)), func(list []string) bool { return len(list) > 0 }) {
 		c.Pools = map[string][]string{}
 		for name, list := range pools {
@@ -40,6 +42,57 @@ func Lanes(p *v1alpha1.Producer, pools PoolLanes) (c lanes.Config) {
 		}
 	}
 	return c
+}
+
+// missingLanes returns the names in spec.pausedLanes and in spec.periodic that no lane has.
+func missingLanes(p *v1alpha1.Producer) (missing []lanes.Lane) {
+	known := LaneNames(p)
+	add := func(name string, paused bool) {
+		if job.ValidLane(name) && !slices.Contains(known, name) {
+			known, missing = append(known, name), append(missing, lanes.Lane{Name: name, Paused: paused})
+		}
+	}
+	for _, name := range p.Spec.PausedLaneList() {
+		add(name, true)
+	}
+	for _, e := range p.Spec.PeriodicList() {
+		if !hasAlias(p, e.Lane) {
+			add(e.Lane, false)
+		}
+	}
+	return missing
+}
+
+func hasAlias(p *v1alpha1.Producer, name string) bool {
+	return slices.ContainsFunc(p.Spec.LaneList(), func(l v1alpha1.Lane) bool { return slices.Contains(l.Aliases, name) })
+}
+
+// Dedicate continues a Producer's status.dedicatedLanes. It marks those without a pool in the Config, because a producer
+// whose queue does not outlast its pod would forget them.
+func Dedicate(c *lanes.Config, before []v1alpha1.DedicatedLane) (after []v1alpha1.DedicatedLane) {
+	table, err := lanes.New(*c)
+	if err != nil {
+		return before
+	}
+	var memory lanes.Memory
+	for _, l := range before {
+		memory = append(memory, lanes.Known{Lane: lanes.Lane{Name: l.Name}, Reserved: true, NamedBy: l.Pools})
+	}
+	table, c.Lanes = table.After(memory), slices.Clone(c.Lanes)
+	for i, name := range table.Names() {
+		k := table.Known(i)
+		if !k.Reserved {
+			continue
+		}
+		if after = append(after, v1alpha1.DedicatedLane{Name: name, Pools: k.NamedBy}); table.Served(i) {
+			continue
+		}
+		if i == len(c.Lanes) { // the default lane is not listed
+			c.Lanes = append(c.Lanes, k.Lane)
+		}
+		c.Lanes[i].Dedicated = new(true)
+	}
+	return after
 }
 
 // LaneNames returns the names of a Producer's lanes, including the default lane.
@@ -57,7 +110,7 @@ func laneOf(l *v1alpha1.Lane, paused bool) lanes.Lane {
 	duration := func(d *metav1.Duration) job.Duration { return job.Duration(ptr.Deref(d, metav1.Duration{}).Duration) }
 	out := lanes.Lane{
 		Name: l.Name, Kinds: l.Kinds, Concurrency: int(ptr.Deref(l.Concurrency, 0)), MaxAttempts: int(ptr.Deref(l.MaxAttempts, 0)),
-		JobTimeout: duration(l.JobTimeout), Paused: paused,
+		JobTimeout: duration(l.JobTimeout), Paused: paused, Aliases: l.Aliases, Dedicated: l.Dedicated,
 	}
 	if r := l.RateLimit; r != nil {
 		out.RateLimit = lanes.RateLimit{Jobs: int(r.Jobs), Interval: duration(&r.Interval)}
@@ -87,25 +140,54 @@ func (pools PoolLanes) Fault(pool string, existing []string) (reason, message st
 	return "", ""
 }
 
-// Unserved returns the names of the lanes that no pool serves. It leaves out the default lane unless withDefault is set.
-func Unserved(c lanes.Config, withDefault bool) (names []string) {
+// namedLanes bounds the lanes that LaneHolds names.
+const namedLanes = 5
+
+// LaneHolds says why the jobs of some lanes wait, and what helps. It returns the reason of a condition and a clause for
+// each lane, or none. Reported are the lanes without a pool that the producer has named, which also knows earlier lanes.
+// The default lane is left out unless withDefault is set.
+func LaneHolds(c lanes.Config, reported []string, withDefault bool) (reason string, clauses []string) {
 	table, err := lanes.New(c)
-	for i := 0; err == nil && i < len(table.Lanes()); i++ {
-		if name := table.Lanes()[i].Name; !table.Served(i) && (withDefault || name != job.DefaultLane) {
-			names = append(names, name)
+	if err != nil {
+		return "", nil
+	}
+	add := func(name string, hold lanes.Hold) {
+		if hold == lanes.Removed || hold == lanes.RemovedPaused {
+			reason = v1alpha1.ReasonLaneRemoved
+		}
+		reason, clauses = cmp.Or(reason, v1alpha1.ReasonNoPool), append(clauses, hold.Cause(name)+", so its jobs wait; "+hold.Remedy(name))
+	}
+	for i, l := range table.Lanes() {
+		k := table.Known(i)
+		if (!table.Served(i) || slices.Contains(reported, l.Name)) && (withDefault || l.Name != job.DefaultLane) {
+			add(l.Name, lanes.HoldOf(k.Reserved || table.Served(i), k.Removed, k.Paused))
 		}
 	}
-	return names
+	for _, name := range reported {
+		if !table.Has(name) {
+			add(name, lanes.Removed)
+		}
+	}
+	if more := len(clauses) - namedLanes; more > 0 {
+		clauses = append(clauses[:namedLanes], fmt.Sprintf("%d further lanes have no pool, which kubectl workpull top lists", more))
+	}
+	return reason, clauses
 }
 
 // checkedKinds bounds the work of LaneWarnings, which may compare each kind with every pattern.
 const checkedKinds = 1000
 
-// LaneWarnings names the kinds of a Producer that look like several, and those that an earlier lane takes.
+// LaneWarnings names the kinds of a Producer that look like several, and the kinds and aliases that another lane takes.
 func LaneWarnings(p *v1alpha1.Producer) (warnings []string) {
 	c, checked := Lanes(p, nil), 0
 	table, err := lanes.New(c)
 	for i := 0; err == nil && i < len(c.Lanes) && checked < checkedKinds; i++ {
+		for _, alias := range c.Lanes[i].Aliases {
+			if other := table.Of(&job.Options{Lane: alias}); other != i && !table.Known(other).Removed {
+				warnings = append(warnings, fmt.Sprintf("the lane %s gets no job that names %s, because the lane %s has that name too: remove the alias",
+					c.Lanes[i].Name, alias, table.Known(other).Name))
+			}
+		}
 		checked += len(c.Lanes[i].Kinds)
 		for _, kind := range c.Lanes[i].Kinds {
 			// An earlier pattern that matches the text of this one matches all that this one does.

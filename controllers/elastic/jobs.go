@@ -2,6 +2,7 @@ package elastic
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -42,7 +43,8 @@ func countsOf(s *control.Snapshot) *v1alpha1.JobCounts {
 		return nil
 	}
 	return &v1alpha1.JobCounts{Waiting: int64(s.Waiting + s.Dependent), Buffered: int64(s.Buffered), Running: int64(s.Running),
-		Delayed: int64(s.Delayed), Scheduled: int64(s.Scheduled), Dead: int64(s.Dead), Blocked: int64(s.Blocked + s.Dependent)}
+		Delayed: int64(s.Delayed), Scheduled: int64(s.Scheduled), Dead: int64(s.Dead), Blocked: int64(s.Blocked + s.Dependent),
+		DiscardedResults: int64(s.DiscardedResults)}
 }
 
 // Jobs is what a producer last said of its jobs.
@@ -59,6 +61,8 @@ type Jobs struct {
 	// pool, and the lanes without a pool have jobs or periodic entries.
 	LanesVersion    string
 	DefaultStranded bool
+	// Unserved has the names of the lanes without a pool, with spaces between them. UnknownQueues is as in control.Snapshot.
+	Unserved, UnknownQueues string
 	// Manifest is what the producer says of spec.periodic.
 	Manifest control.ManifestEntries
 	// Intake is what it says of the clients that it refuses.
@@ -75,10 +79,12 @@ const keptBefore = 2 * time.Minute
 func jobsOf(s *control.Snapshot) Jobs {
 	jobs := Jobs{Counts: countsOf(s)}
 	if s != nil {
-		jobs.Session, jobs.LanesVersion, jobs.Manifest, jobs.Intake = s.Session, s.LanesVersion, s.Manifest, s.Intake
-		jobs.DefaultStranded = slices.ContainsFunc(s.Sets, func(set control.Set) bool {
-			return set.Pools != nil && len(set.Pools) == 0 && slices.Contains(set.LaneNames, job.DefaultLane) && set.Unfinished()+set.Periodic > set.InFlight
-		})
+		jobs.Session, jobs.LanesVersion, jobs.Manifest = s.Session, s.LanesVersion, s.Manifest
+		jobs.UnknownQueues, jobs.Intake = s.UnknownQueues, s.Intake
+		if set := s.Unserved(); set != nil {
+			jobs.Unserved = strings.Join(set.LaneNames, " ")
+			jobs.DefaultStranded = slices.Contains(set.LaneNames, job.DefaultLane) && set.Unfinished()+set.Periodic > set.InFlight
+		}
 	}
 	return jobs
 }

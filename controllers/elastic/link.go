@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"reflect"
 	"slices"
 	"strconv"
 	"sync"
@@ -202,10 +203,7 @@ func (l *link) hear(from Control, v control.View) {
 	pause := time.Until(l.reported.Add(reportInterval))
 	if v.Snapshot != nil && v.Heard.After(l.heard) {
 		starved := l.demands.starved()
-		recounted := l.snapshot == nil || l.snapshot.Session != v.Snapshot.Session ||
-			*countsOf(l.snapshot) != *countsOf(v.Snapshot) ||
-			l.snapshot.LanesVersion != v.Snapshot.LanesVersion || l.snapshot.Manifest != v.Snapshot.Manifest ||
-			l.snapshot.Intake != v.Snapshot.Intake || time.Since(l.heard) >= control.StaleAfter
+		recounted := !reflect.DeepEqual(jobsOf(l.snapshot), jobsOf(v.Snapshot)) || time.Since(l.heard) >= control.StaleAfter
 		l.note(v)
 		if l.noteFailures() || recounted {
 			l.announceJobs(time.Now())

@@ -27,13 +27,15 @@ const lanesGrace = 10 * time.Second
 
 // laneState is what a Producer and its pools say of lanes.
 type laneState struct {
-	pools  children.PoolLanes
-	config lanes.Config
+	pools     children.PoolLanes
+	config    lanes.Config
+	dedicated []v1alpha1.DedicatedLane
 }
 
 func (r *Reconciler) observeLanes(ctx context.Context, s *state) (err error) {
 	s.lanes.pools, err = untyped.PoolLanes(ctx, cmp.Or[client.Reader](r.objects, r.Client), client.ObjectKeyFromObject(s.producer))
 	s.lanes.config = children.Lanes(s.producer, s.lanes.pools)
+	s.lanes.dedicated = children.Dedicate(&s.lanes.config, s.producer.Status.DedicatedLanes)
 	return err
 }
 
@@ -47,22 +49,32 @@ func (s *state) lanesBehind() bool {
 	return s.answers() && s.jobs.LanesVersion != s.lanes.config.Version()
 }
 
-// lanesServed returns the condition LanesServed.
+// lanesServed returns the condition LanesServed. Its message has each kind of fault, and its reason is that of the first.
 func lanesServed(s *state) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionLanesServed, Status: metav1.ConditionFalse}
-	var names []string
-	for _, l := range s.lanes.config.Lanes {
-		names = append(names, l.Name)
-	}
-	for _, pool := range slices.Sorted(maps.Keys(s.lanes.pools)) {
-		if c.Reason, c.Message = s.lanes.pools.Fault(pool, names); c.Reason != "" {
-			return c
+	var faults []string
+	add := func(reason string, messages ...string) {
+		if reason != "" {
+			c.Reason, faults = cmp.Or(c.Reason, reason), append(faults, messages...)
 		}
 	}
-	switch unserved := children.Unserved(s.lanes.config, s.jobs.DefaultStranded); {
-	case len(unserved) > 0:
-		c.Reason, c.Message = v1alpha1.ReasonNoPool, "no pool serves the lane "+strings.Join(unserved, ", nor ")+
-			", so its jobs wait; name it in spec.lanes of a WorkerPool, or add a WorkerPool without spec.lanes"
+	for _, pool := range slices.Sorted(maps.Keys(s.lanes.pools)) {
+		if add(s.lanes.pools.Fault(pool, children.LaneNames(s.producer))); c.Reason != "" {
+			break
+		}
+	}
+	var reported []string
+	if s.jobs.LanesVersion == s.lanes.config.Version() {
+		reported = strings.Fields(s.jobs.Unserved)
+	}
+	reason, holds := children.LaneHolds(s.lanes.config, reported, s.jobs.DefaultStranded)
+	add(reason, holds...)
+	if s.jobs.UnknownQueues != "" {
+		add(v1alpha1.ReasonUnknownQueue, lanes.UnknownQueue(s.jobs.UnknownQueues), lanes.UnknownQueueRemedy)
+	}
+	switch {
+	case c.Reason != "":
+		c.Message = strings.Join(faults, "; ")
 	case s.lanesBehind():
 		c.Reason, c.Message = v1alpha1.ReasonLanesPending, lanesPending
 	default:
@@ -71,7 +83,7 @@ func lanesServed(s *state) metav1.Condition {
 	return c
 }
 
-const lanesPending = "the producer has not loaded the present lanes yet; if this lasts, its image needs a release that has lanes"
+const lanesPending = "the producer has not loaded the present lanes yet; if this lasts, its pod needs a later release"
 
 // withLanes sets the condition LanesServed, or removes it if there are no lanes. It returns the condition Ready, which
 // waits for the producer to load the lanes, and mentions their faults.
@@ -80,7 +92,8 @@ func withLanes(status *v1alpha1.ProducerStatus, s *state, ready metav1.Condition
 		return ready
 	}
 	served := lanesServed(s)
-	if s.lanes.config.Version() == "" {
+	status.DedicatedLanes = s.lanes.dedicated
+	if s.lanes.config.Version() == "" && served.Reason != v1alpha1.ReasonLaneRemoved {
 		meta.RemoveStatusCondition(&status.Conditions, served.Type)
 	} else {
 		apply.SetConditions(&status.Conditions, s.producer, s.now, served)

@@ -18,15 +18,27 @@ const (
 	MaxLanes = 128
 	// MaxKinds bounds the kinds that one lane lists.
 	MaxKinds = 256
+	// MaxAliases bounds the aliases of one lane.
+	MaxAliases = 16
 )
 
 // Config has the lanes of a Producer, and the lanes that its pools name.
 type Config struct {
 	// Lanes are in the order in which their kinds are matched. The default lane exists even if it is not listed.
 	Lanes []Lane `json:"lanes,omitempty"`
-	// Pools has the lanes of each pool. A pool with an empty list serves the lanes that no pool names, and a pool that
+	// Pools has the lanes of each pool. A pool with an empty list serves the lanes that are not reserved, and a pool that
 	// is not listed serves none. If Pools is nil, every worker serves every lane.
 	Pools map[string][]string `json:"pools,omitzero"`
+	// Missing has the names that are paused or that a periodic entry names, although no lane has them. Their jobs wait.
+	Missing []Lane `json:"missing,omitempty"`
+}
+
+// missing returns an item of Missing, or nil.
+func (c Config) missing(name string) *Lane {
+	if i := slices.IndexFunc(c.Missing, func(l Lane) bool { return l.Name == name }); i >= 0 {
+		return &c.Missing[i]
+	}
+	return nil
 }
 
 // Lane is a part of a producer's jobs with its own backlog. A zero setting leaves the choice to the producer.
@@ -43,6 +55,10 @@ type Lane struct {
 	JobTimeout job.Duration `json:"jobTimeout,omitempty"`
 	// Paused is set if none of its jobs may start.
 	Paused bool `json:"paused,omitempty"`
+	// Aliases are further names by which jobs choose it.
+	Aliases []string `json:"aliases,omitempty"`
+	// Dedicated says whether it stays reserved while no pool names it. If it is nil, it does once a pool has named it.
+	Dedicated *bool `json:"dedicated,omitempty"`
 }
 
 // RateLimit lets at most Jobs attempts start in any Interval.
@@ -65,7 +81,7 @@ func (c Config) JSON() []byte {
 
 // Version identifies a Config. It is "" for the zero value.
 func (c Config) Version() string {
-	if len(c.Lanes) == 0 && c.Pools == nil {
+	if len(c.Lanes)+len(c.Missing) == 0 && c.Pools == nil {
 		return ""
 	}
 	return fmt.Sprintf("%.8x", sha256.Sum256(c.JSON()))
@@ -85,6 +101,12 @@ func (c Config) validate() error {
 	if len(c.Lanes) > MaxLanes+1 { // the operator may add the default lane, to pause it
 		return fmt.Errorf("there are %d lanes, and the limit is %d", len(c.Lanes), MaxLanes)
 	}
+	for i, l := range c.Missing {
+		isIt := func(other Lane) bool { return other.Name == l.Name }
+		if !job.ValidLane(l.Name) || l.Name == job.DefaultLane || slices.ContainsFunc(c.Lanes, isIt) || slices.ContainsFunc(c.Missing[:i], isIt) {
+			return fmt.Errorf("the missing lane %.80q needs a name that no other lane has, with %s", l.Name, job.WantedLane)
+		}
+	}
 	for i, l := range c.Lanes {
 		switch {
 		case !job.ValidLane(l.Name):
@@ -93,6 +115,8 @@ func (c Config) validate() error {
 			return fmt.Errorf("the lane %s is listed twice", l.Name)
 		case len(l.Kinds) > MaxKinds:
 			return fmt.Errorf("the lane %s lists %d kinds, and the limit is %d", l.Name, len(l.Kinds), MaxKinds)
+		case len(l.Aliases) > MaxAliases:
+			return fmt.Errorf("the lane %s has %d aliases, and the limit is %d", l.Name, len(l.Aliases), MaxAliases)
 		case min(l.Concurrency, l.MaxAttempts) < 0 || min(l.Backoff.Initial, l.Backoff.Max, l.JobTimeout) < 0:
 			return fmt.Errorf("the lane %s has a negative setting", l.Name)
 		case l.RateLimit != RateLimit{} && (l.RateLimit.Jobs < 1 || l.RateLimit.Interval <= 0):

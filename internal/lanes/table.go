@@ -14,18 +14,25 @@ const rememberedKinds = 4096
 
 // Table answers the questions about one Config. It is safe for concurrent use, and its results must not be changed.
 type Table struct {
-	lanes    []Lane
-	byName   map[string]int
+	config  Config
+	version string
+
+	// known has the present lanes, which are those of the Config, and then the removed ones.
+	known      []Known
+	present    int
+	remembered map[int]bool // the removed lanes that once were present
+	renamed    []Rename
+
+	lanes    []Lane         // those of known
+	byName   map[string]int // with the aliases
 	byKind   map[string]int // the first lane that lists the kind itself
 	patterns []pattern      // in the order of their lanes
 	sets     []Set
 	setOf    []int // by lane
 	ofPool   map[string]int
-	hasPools bool
-	version  string
 
-	matched    sync.Map // the lane of each kind
-	remembered atomic.Int64
+	matched sync.Map // the route of each kind
+	matches atomic.Int64
 }
 
 // pattern is a kind with at least one *, split there.
@@ -45,12 +52,25 @@ func New(c Config) (*Table, error) {
 	if err := c.validate(); err != nil {
 		return nil, err
 	}
-	t := &Table{version: c.Version(), lanes: slices.Clone(c.Lanes), byName: map[string]int{}, byKind: map[string]int{}}
-	if !slices.ContainsFunc(t.lanes, func(l Lane) bool { return l.Name == job.DefaultLane }) {
-		t.lanes = append(t.lanes, Lane{Name: job.DefaultLane})
+	return build(c, c.Version(), nil), nil
+}
+
+func build(c Config, version string, m Memory) *Table {
+	t := &Table{config: c, version: version, remembered: map[int]bool{}, byName: map[string]int{}, byKind: map[string]int{}}
+	for _, l := range c.Lanes {
+		t.known = append(t.known, Known{Lane: l})
 	}
-	for i, l := range t.lanes {
+	if Memory(t.known).find(job.DefaultLane) == nil {
+		t.known = append(t.known, Known{Lane: Lane{Name: job.DefaultLane}})
+	}
+	t.present = len(t.known)
+	for i, l := range t.known {
 		t.byName[l.Name] = i
+		for _, alias := range l.Aliases {
+			if _, taken := t.byName[alias]; !taken {
+				t.byName[alias] = i
+			}
+		}
 		for _, kind := range l.Kinds {
 			if strings.Contains(kind, "*") {
 				t.patterns = append(t.patterns, pattern{strings.Split(kind, "*"), i})
@@ -59,28 +79,39 @@ func New(c Config) (*Table, error) {
 			}
 		}
 	}
+	t.inherit(m)
+	t.keepRemoved(m)
 	t.divide(c.Pools)
-	return t, nil
+	for _, k := range t.known {
+		t.lanes = append(t.lanes, k.Lane)
+	}
+	return t
 }
 
-// Lanes returns all lanes, including the default lane. The other methods give lanes as indexes of this list.
+// Lanes returns all lanes, including the default lane and the removed ones. The other methods give lanes as indexes of this list.
 func (t *Table) Lanes() []Lane { return t.lanes }
 
 // Version returns that of the Config.
 func (t *Table) Version() string { return t.version }
 
-// Names returns the names of all lanes.
+// Names returns the names of the lanes that are not removed.
 func (t *Table) Names() (names []string) {
-	for _, l := range t.lanes {
+	for _, l := range t.known[:t.present] {
 		names = append(names, l.Name)
 	}
 	return names
 }
 
-// Has reports whether a lane exists.
+// Has reports whether a lane has a name, even if it is removed.
 func (t *Table) Has(name string) bool {
-	_, ok := t.byName[name]
-	return ok
+	i, ok := t.byName[name]
+	return ok && t.known[i].Name == name
+}
+
+// Accepts reports whether a new job may name a lane.
+func (t *Table) Accepts(name string) bool {
+	i, ok := t.byName[name]
+	return ok && (i < t.present || slices.ContainsFunc(t.config.Lanes, func(l Lane) bool { return slices.Contains(l.Aliases, name) }))
 }
 
 // Of returns the lane of a job: the one that its options name if that exists, or else the first that takes its kind,
@@ -92,30 +123,49 @@ func (t *Table) Of(o *job.Options) int {
 	if i, ok := t.byName[o.Lane]; ok {
 		return i
 	}
-	if o.Kind == "" {
-		return t.byName[job.DefaultLane]
-	}
-	if i, ok := t.matched.Load(o.Kind); ok {
-		return i.(int)
-	}
-	i := t.match(o.Kind)
-	if t.remembered.Add(1) <= rememberedKinds {
-		t.matched.Store(o.Kind, i)
-	}
-	return i
+	return t.ofKind(o.Kind).lane
 }
 
-func (t *Table) match(kind string) int {
-	listed, isListed := t.byKind[kind]
+// Overlooks reports whether a job is in the default lane only because none of the other lanes has the name that it gives or takes its kind.
+func (t *Table) Overlooks(name, kind string) bool {
+	_, named := t.byName[name]
+	return t.present > 1 && !named && !t.ofKind(kind).listed
+}
+
+type route struct {
+	lane   int
+	listed bool // the lane lists the kind
+}
+
+func (t *Table) ofKind(kind string) (r route) {
+	if kind == "" {
+		return route{lane: t.byName[job.DefaultLane]}
+	}
+	if known, ok := t.matched.Load(kind); ok {
+		return known.(route)
+	}
+	r.lane, r.listed = t.match(kind)
+	if removed, held := t.holder(kind, r.lane, r.listed); held {
+		r = route{removed, true}
+	}
+	if t.matches.Add(1) <= rememberedKinds {
+		t.matched.Store(kind, r)
+	}
+	return r
+}
+
+// match returns the first present lane that lists a kind, or else the default lane.
+func (t *Table) match(kind string) (lane int, listed bool) {
+	lane, listed = t.byKind[kind]
 	for _, p := range t.patterns {
-		if (!isListed || p.lane < listed) && p.matches(kind) {
-			return p.lane
+		if (!listed || p.lane < lane) && p.matches(kind) {
+			return p.lane, true
 		}
 	}
-	if isListed {
-		return listed
+	if listed {
+		return lane, true
 	}
-	return t.byName[job.DefaultLane]
+	return t.byName[job.DefaultLane], false
 }
 
 func (p pattern) matches(kind string) bool {
@@ -127,7 +177,9 @@ func (p pattern) matches(kind string) bool {
 	return ok && strings.HasSuffix(rest, p.parts[last])
 }
 
-// RoutesLike reports whether another table gives every job a lane of the same name.
+// RoutesLike reports whether another table is known to give every job a lane of the same name.
 func (t *Table) RoutesLike(other *Table) bool {
-	return slices.EqualFunc(t.lanes, other.lanes, func(a, b Lane) bool { return a.Name == b.Name && slices.Equal(a.Kinds, b.Kinds) })
+	return slices.EqualFunc(t.known, other.known, func(a, b Known) bool {
+		return !a.Removed && !b.Removed && a.Name == b.Name && slices.Equal(a.Kinds, b.Kinds) && slices.Equal(a.Aliases, b.Aliases)
+	})
 }

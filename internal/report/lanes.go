@@ -12,12 +12,15 @@ import (
 
 // Lane is the state of one lane.
 type Lane struct {
-	Name string
+	Name    string
+	Aliases []string
 	// Producer has the numbers that concern jobs, for this lane alone.
 	Producer
 	// Pools serve the lane. NoPool is set if none does. Without either, every worker serves it.
 	Pools          []string
 	NoPool, Paused bool
+	// Dedicated is set if only a pool that names it may serve it. Removed is set if the settings lack it, so that none does.
+	Dedicated, Removed bool
 	// Resting is set while its jobs keep taking workers away from other lanes. It then has one job at workers at most.
 	Resting bool
 	// Full is set while its backlog has reached the limit at which new jobs are refused.
@@ -62,7 +65,7 @@ func (p *Producer) Add(l *Producer) {
 	p.Accepted, p.Arrived, p.ArrivedBlocked, p.Adopted = p.Accepted+l.Accepted, p.Arrived+l.Arrived, p.ArrivedBlocked+l.ArrivedBlocked, p.Adopted+l.Adopted
 	p.Confirmed, p.Requeued, p.Rejected, p.Recalled = p.Confirmed+l.Confirmed, p.Requeued+l.Requeued, p.Rejected+l.Rejected, p.Recalled+l.Recalled
 	p.Snoozed, p.Canceled, p.Expired = p.Snoozed+l.Snoozed, p.Canceled+l.Canceled, p.Expired+l.Expired
-	p.Timed, p.Worked = p.Timed+l.Timed, p.Worked+l.Worked
+	p.Timed, p.Worked, p.DiscardedResults = p.Timed+l.Timed, p.Worked+l.Worked, p.DiscardedResults+l.DiscardedResults
 }
 
 // Limit says that at most so many of the jobs may be at workers. It then describes them like one full group, unless
@@ -97,7 +100,7 @@ func (p *Producer) Demands() (all []Demand) {
 	var sets [][]*Lane
 	for i := range p.Lanes {
 		l := &p.Lanes[i]
-		if at := slices.IndexFunc(sets, func(set []*Lane) bool { return slices.Equal(set[0].Pools, l.Pools) }); at >= 0 {
+		if at := slices.IndexFunc(sets, func(set []*Lane) bool { return slices.Equal(set[0].Pools, l.Pools) && set[0].NoPool == l.NoPool }); at >= 0 {
 			sets[at] = append(sets[at], l)
 		} else {
 			sets = append(sets, []*Lane{l})

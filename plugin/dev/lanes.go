@@ -30,19 +30,42 @@ func laneFaults(set *manifest.Set, p *v1alpha1.Producer) (notes []string) {
 			notes = append(notes, message+".")
 		}
 	}
-	if unserved := children.Unserved(children.Lanes(p, pools), true); len(unserved) > 0 && len(pools) > 0 {
-		notes = append(notes, fmt.Sprintf("No pool of Producer %s serves the lane %s, so its jobs will wait. "+
-			"Name it in spec.lanes of a WorkerPool, or add a WorkerPool without spec.lanes.", p.Name, strings.Join(unserved, ", nor ")))
-	}
-	for _, name := range p.Spec.PausedLaneList() {
-		if !slices.Contains(names, name) {
-			notes = append(notes, fmt.Sprintf("Ignored in spec.pausedLanes: %v.", manifest.UnknownLane(p.Name, name, names)))
-		}
+	if _, holds := children.LaneHolds(children.Lanes(p, pools), nil, true); len(pools) > 0 {
+		notes = append(notes, holdNotes(p.Name, holds)...)
 	}
 	if fault := children.PeriodicLaneFault(p); fault != "" {
 		notes = append(notes, fmt.Sprintf("Producer %s: %s.", p.Name, fault))
 	}
 	return notes
+}
+
+func holdNotes(producer string, holds []string) (notes []string) {
+	for _, hold := range holds {
+		notes = append(notes, fmt.Sprintf("Producer %s: %s.", producer, hold))
+	}
+	return notes
+}
+
+// tellOfHeldLanes says why the jobs of a lane wait, if only the queue's memory of earlier manifests explains that.
+func (p *producer) tellOfHeldLanes() {
+	s := p.snapshot()
+	if s == nil || s.Unserved() == nil {
+		return
+	}
+	state := s.LanesVersion + s.Unserved().Key()
+	if state == p.heldLanes {
+		return
+	}
+	p.heldLanes = state
+	c := children.Lanes(p.object, poolLanes(p.machine.Manifests, p.name))
+	if s.LanesVersion != c.Version() {
+		return
+	}
+	_, told := children.LaneHolds(c, nil, true)
+	_, holds := children.LaneHolds(c, s.Unserved().LaneNames, true)
+	for _, note := range holdNotes(p.name, slices.DeleteFunc(holds, func(hold string) bool { return slices.Contains(told, hold) })) {
+		p.machine.say("%s", note)
+	}
 }
 
 func (p *producer) writeLanes(object *v1alpha1.Producer) error {

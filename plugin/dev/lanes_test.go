@@ -17,10 +17,10 @@ func TestLanesThatDoNotFitThePoolsAreNamedAtTheStart(t *testing.T) {
 		want   string
 	}{
 		"they fit":       {"a", []string{"a", "a", ""}, `^$`},
-		"no pool":        {"", []string{"a"}, `^No pool of Producer jobs serves the lane b, nor default, so its jobs will wait\. .*$`},
+		"no pool":        {"", []string{"a"}, `^Producer jobs: no pool serves the lane b, so its jobs wait; .*\n.* the lane default, so .*$`},
 		"overlap":        {"", []string{"a", "a, b", ""}, `^WorkerPools pool-0 and pool-1 both name the lane a, .*$`},
 		"unknown":        {"", []string{"c", ""}, `^WorkerPool pool-0 names the lane c, .* are a, b, default\.$`},
-		"unknown paused": {"c", []string{""}, `^Ignored in spec.pausedLanes: there is no lane "c" .* a, b, default\.$`},
+		"unknown paused": {"c", []string{""}, `^Producer jobs: the lane c is not in spec.lanes, but spec.pausedLanes has its name, so its jobs wait; remove c .*$`},
 	} {
 		text := "---\n{apiVersion: workpull.dev/v1alpha1, kind: Producer, metadata: {name: jobs}, spec: {lanes: [{name: a}, {name: b}], pausedLanes: [" + test.paused + "]}}"
 		for i, lanes := range test.pools {

@@ -35,6 +35,8 @@ type producer struct {
 	advised  bool // the user was told how to see its dead jobs
 	view     atomic.Pointer[control.View]
 	control  *control.Client // nil until it has started
+	// heldLanes identifies the lanes without a pool of which the user was told last.
+	heldLanes string
 	// retryWanted is set from a restart of workers or of local mode until the failed jobs are redriven.
 	retryWanted bool
 }
@@ -153,6 +155,7 @@ func (p *producer) step(ctx context.Context, now time.Time) error {
 	switch {
 	case p.started:
 		p.retryAfterRestart(ctx)
+		p.tellOfHeldLanes()
 		if s := p.snapshot(); !p.advised && s != nil && s.Dead > 0 {
 			p.advised = true
 			p.machine.say("Producer %s has dead jobs. See why: kubectl workpull jobs %[1]s --by reason --url %s", p.name, p.url())

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
 )
@@ -24,10 +25,12 @@ func Lanes(s *job.Status) []job.LaneStatus {
 	return s.Lanes
 }
 
-// LaneNames returns the names of all lanes. It is empty for a producer that knows no lanes.
+// LaneNames returns the names that a new job may give as its lane. It is empty for a producer that knows no lanes.
 func LaneNames(s *job.Status) (names []string) {
 	for i := range s.Lanes {
-		names = append(names, s.Lanes[i].Name)
+		if l := &s.Lanes[i]; !l.Removed {
+			names = append(append(names, l.Name), l.Aliases...)
+		}
 	}
 	return names
 }
@@ -78,6 +81,7 @@ func LaneStates(l *job.LaneStatus) (states []string) {
 			states = append(states, state)
 		}
 	}
+	add(l.Removed, "removed")
 	add(l.NoPool, LaneNoPool)
 	add(l.Paused, "paused")
 	add(l.FailingJobs > 0, LaneFailing)
@@ -100,20 +104,36 @@ func LaneLimit(l *job.LaneStatus) string {
 	return strings.Join(limits, ", ")
 }
 
-// Unserved says which lanes have waiting jobs and no pool, or returns "".
+// Unserved says which lanes have waiting jobs and no pool, and what helps, or returns "".
 func Unserved(s *job.Status) string {
-	lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Waiting, l.NoPool && l.Waiting > 0 })
-	if lanes == "" {
-		return ""
+	var texts []string
+	for _, l := range Lanes(s) {
+		if l.NoPool && (l.Waiting > 0 || l.Removed) && len(texts) < namedLanes {
+			name := display.Cell(l.Name, maxLaneName)
+			texts = append(texts, fmt.Sprintf("%s, with %s. %s.", sentence(holdOf(&l).Cause(name)), display.Counted(l.Waiting, "waiting job"), sentence(holdOf(&l).Remedy(name))))
+		}
 	}
-	return fmt.Sprintf("No pool serves %s, with %s. %s", lanes, display.Counted(jobs, "waiting job"), noPoolRemedy)
+	return strings.Join(texts, " ")
 }
 
-const noPoolRemedy = "Name the lane in spec.lanes of a WorkerPool, or add a WorkerPool without spec.lanes."
+const maxLaneName = 63
+
+func holdOf(l *job.LaneStatus) lanes.Hold { return lanes.HoldOf(l.Dedicated, l.Removed, l.Paused) }
+
+// noPool says why no pool serves a lane, unless that is plain, and what helps. The lane may be nil.
+func noPool(l *job.LaneStatus, name string) string {
+	name = display.Cell(cmp.Or(name, job.DefaultLane), maxLaneName)
+	if l == nil || holdOf(l) == lanes.Unnamed {
+		return sentence(lanes.Unnamed.Remedy(name)) + "."
+	}
+	return sentence(holdOf(l).Cause(name)) + ". " + sentence(holdOf(l).Remedy(name)) + "."
+}
+
+func sentence(clause string) string { return strings.ToUpper(clause[:1]) + clause[1:] }
 
 // Paused says which lanes are paused, or returns "".
 func Paused(s *job.Status) string {
-	lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Waiting, l.Paused })
+	lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Waiting, l.Paused && !l.Removed })
 	if lanes == "" {
 		return ""
 	}

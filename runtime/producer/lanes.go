@@ -40,6 +40,5 @@ func (p *process) openLanes() (err error) {
 func (p *process) tuneLanes(ctx context.Context, table *lanes.Table) {
 	p.lanes.now = table
 	p.tuneDispatcher(ctx, p.settings)
-	p.jobs.SetLanes(table) // after the dispatcher, which must know a lane before it gets a job for it
 	p.logger.Info("lanes updated", "lanes", table.Names())
 }

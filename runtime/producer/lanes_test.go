@@ -96,6 +96,72 @@ func TestAJobReachesOnlyAPoolOfItsLane(t *testing.T) {
 	require.Equal(t, job.NoPool, r.job(t, "stranded").Detail)
 }
 
+func TestJobsWaitForTheirPoolAndTheirRenamedLaneAfterARestart(t *testing.T) {
+	t.Parallel()
+	set := embedded(t)
+	replace := withLanes(t, set, `{"lanes": [{"name": "pages", "kinds": ["ocr"]}, {"name": "calls", "kinds": ["call"], "paused": true}, {"name": "slow", "concurrency": 1}],
+		"pools": {"heavy": ["pages"], "light": []}}`)
+	_, r := ready(t, set)
+	r.submitKind(t, "page", "ocr")
+	r.submitKind(t, "call", "call")
+	r.submitKind(t, "named", "mail", laneHeader, "calls")
+	r.putEntry(t, "sync", `{"every":"1h","lane":"slow"}`)
+	require.NoError(t, r.stop())
+
+	const renamed = `{"lanes": [{"name": "pages", "kinds": ["ocr"]%s}, {"name": "phone", "kinds": ["call"]%s}, {"name": "single", "concurrency": 1%s}], "pools": {"light": []}%s}`
+	replace(fmt.Sprintf(renamed, "", "", "", `, "missing": [{"name": "calls", "paused": true}]`))
+	_, r = ready(t, set)
+	var ran ranIn
+	ran.start(t, set, "light-0")
+	require.Contains(t, r.submitKind(t, "second-page", "ocr").body, "dedicated: false")
+	require.Contains(t, r.submitKind(t, "second-call", "call").body, "remove calls from spec.pausedLanes")
+	require.Equal(t, 400, r.submitKind(t, "late", "mail", laneHeader, "slow").code)
+	r.submitKind(t, "mail", "mail")
+	r.becomes(t, "mail", job.Confirmed)
+	held := map[string]string{"page": "pages", "second-page": "pages", "call": "phone", "second-call": "phone", "named": "phone"}
+	for id := range held {
+		require.Equal(t, job.NoPool, r.job(t, id).Detail, id)
+	}
+	require.Equal(t, job.Counts{Waiting: 3}, r.count(t, "lane=calls"))
+	require.Equal(t, "slow", r.entries(t)[0].Lane)
+
+	replace(fmt.Sprintf(renamed, `, "dedicated": false`, `, "aliases": ["calls"]`, `, "aliases": ["slow"]`, ""))
+	for id, lane := range held {
+		r.becomes(t, id, job.Confirmed)
+		require.Equal(t, lane, r.job(t, id).Lane, id)
+	}
+	require.Equal(t, "single", r.entries(t)[0].Lane)
+	require.Equal(t, 202, r.submitKind(t, "late", "mail", laneHeader, "slow").code)
+}
+
+func TestADjangoQueueWithoutALaneIsReported(t *testing.T) {
+	t.Parallel()
+	const queueHeader = "Workpull-Header-Django-Queue"
+	set := map[string]string{}
+	replace := withLanes(t, set, `{}`)
+	p, r := ready(t, set)
+	require.NotContains(t, r.submitKind(t, "early", "send", queueHeader, "mail").body, "warnings", "the Producer has no lanes")
+
+	replace(`{"lanes": [{"name": "mails", "kinds": ["digest"]}]}`)
+	r.logged(t, "lanes updated")
+	require.NotContains(t, r.submitKind(t, "by-name", "send", queueHeader, "mails").body, "warnings")
+	require.NotContains(t, r.submitKind(t, "by-kind", "digest", queueHeader, "daily").body, "warnings")
+	require.Contains(t, r.submitKind(t, "typo", "send", queueHeader, "mail").body, `the Django queue \"mail\" are in the lane default`)
+	require.Contains(t, r.call(t, "POST", "/v1/batch", `{"text":"x","header":{"django-queue":"bulk mail"}}`).body, `the Django queue \"bulk mail\"`)
+	r.putEntry(t, "report", `{"every":"1h","header":{"django-queue":"reports"}}`)
+	r.logged(t, "correct queue_name")
+	reported := func() string {
+		s, err := p.control.Inspect(t.Context())
+		require.NoError(t, err)
+		return s.UnknownQueues
+	}
+	require.Equal(t, `"bulk mail", "mail", "reports"`, reported())
+
+	replace(`{"lanes": [{"name": "mails", "aliases": ["mail"]}, {"name": "default", "aliases": ["reports"]}]}`)
+	r.until(t, "the stored tasks move", func(s Status) bool { return s.Lanes[0].Aliases != nil })
+	require.Equal(t, `"bulk mail"`, reported())
+}
+
 func TestJobsAreCountedAndSelectedByKindAndLane(t *testing.T) {
 	t.Parallel()
 	set := embedded(t)

@@ -34,9 +34,12 @@ func (pr *producer) setLanes(all ...lanes.Lane) {
 		*object.Spec.Lanes = append(*object.Spec.Lanes, v1alpha1.Lane{Name: l.Name})
 	}
 	pr.w.write(object, true)
-	var err error
-	pr.table, err = lanes.New(c)
+	next, err := lanes.New(c)
 	require.NoError(pr.w.t, err)
+	if pr.table != nil {
+		next = next.After(pr.table.Memory())
+	}
+	pr.table = next
 	pr.dispatch()
 }
 
@@ -169,5 +172,23 @@ func TestALaneThatMovesToANewPoolTakesItsDemandAlong(t *testing.T) {
 		w.setLanes(lanes.Lane{Name: "pages"})
 		w.run(10 * time.Minute)
 		require.Equal(w.t, [2]int{0, 4}, [2]int{len(w.workers(mail, anyPod)), len(w.workers(gpuLane, anyPod))})
+	})
+}
+
+func TestALaneThatLosesItsPoolMakesNoOtherPoolGrow(t *testing.T) {
+	play(t, 5, func(w *world) {
+		w.addPool(mail, between(0, 4))
+		w.addPool(gpuLane, between(0, 4), serving("pages"))
+		w.setLanes(lanes.Lane{Name: "pages"})
+		edited := w.pool(gpuLane).DeepCopy()
+		edited.Spec.Lanes = nil
+		w.write(edited, true)
+		w.setLanes(lanes.Lane{Name: "pages"})
+		w.submitLike(60, job{lane: "pages", length: 2 * time.Second})
+		w.run(3 * time.Minute)
+		require.Empty(w.t, slices.Concat(w.workers(mail, anyPod), w.workers(gpuLane, anyPod)))
+
+		w.setLanes(lanes.Lane{Name: "pages", Dedicated: new(false)})
+		w.until(10*time.Minute, "the end of all jobs", func() bool { return w.totalsOf("pages").Confirmed == 60 })
 	})
 }

@@ -14,8 +14,8 @@ import (
 // Each held job is in exactly one lane, and each lane in one set. An event touches the lanes that it changes, and
 // the controller then looks only at these. So a lane without jobs costs nothing between two ticks.
 type lanes struct {
-	table *table.Table
-	all   []*lane // in the order of the table
+	table *table.Table // that of the settings, after the lanes that came before
+	all   []*lane      // in the order of the table
 	sets  []*laneSet
 	common
 	kinds
@@ -65,18 +65,22 @@ type laneSet struct {
 
 // restart begins a session without jobs.
 func (ls *lanes) restart(cfg *ProducerConfig, rates *rates) {
+	next := cfg.Lanes
+	if ls.table != nil {
+		next = next.After(ls.table.Memory())
+	}
 	*ls = lanes{kinds: kinds{byKey: map[kindKey]*kind{}}}
-	ls.configure(cfg, rates)
+	ls.configure(cfg, next, rates)
 }
 
 // configure applies new settings. A lane keeps its state if its name stays, and a set keeps its crew if its lanes stay.
 // The caller must then move the jobs and the workers that belong elsewhere now.
-func (ls *lanes) configure(cfg *ProducerConfig, rates *rates) {
+func (ls *lanes) configure(cfg *ProducerConfig, next *table.Table, rates *rates) {
 	before, setsBefore := ls.all, ls.sets
 	for _, l := range before {
 		ls.leaveTurns(l)
 	}
-	ls.table, ls.all, ls.sets, ls.turns = cfg.Lanes, nil, nil, turns{}
+	ls.table, ls.all, ls.sets, ls.turns = next, nil, nil, turns{}
 	for i, settings := range ls.table.Lanes() {
 		l := &lane{name: settings.Name}
 		if at := slices.IndexFunc(before, func(old *lane) bool { return old.name == l.name }); at >= 0 {

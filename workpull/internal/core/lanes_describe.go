@@ -18,6 +18,8 @@ func (ls *lanes) describe(now time.Duration, clock wallClock, w *workers, awaite
 		all[i] = report.Lane{Name: l.name, Pools: l.set.pools, NoPool: !l.served, Paused: l.paused, Concurrency: l.limit, OwnRate: l.rate.name != "", JobTime: l.jobTime}
 		all[i].MaxAttempts, all[i].JobTimeout, all[i].Resting = l.cfg.MaxAttempts, l.cfg.JobTimeout, l.harmful()
 		all[i].Full = ls.gate != nil && l.cfg.StoreAhead <= l.backlog.counted()
+		known := ls.table.Known(i)
+		all[i].Aliases, all[i].Dedicated, all[i].Removed = known.Aliases, known.Reserved, known.Removed
 		of[l] = &all[i]
 	}
 	running, buffered, unavailable := ls.running(w), map[*lane][]*Job{}, w.unavailableCrews()

@@ -1,8 +1,10 @@
 package core
 
 import (
+	"slices"
 	"time"
 
+	table "github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/job"
 )
 
@@ -77,15 +79,18 @@ func (p *Producer) recallMisplaced(now time.Duration) {
 	}
 }
 
-// tuneLanes applies new settings to the lanes, and moves the jobs and workers that belong elsewhere now.
-func (p *Producer) tuneLanes(now time.Duration) {
-	before := p.lanes.table
-	p.lanes.configure(&p.cfg, &p.rates)
+// tuneLanes applies the settings to the lanes that follow those of a memory, and moves the jobs and workers that belong elsewhere now.
+func (p *Producer) tuneLanes(now time.Duration, memory table.Memory) {
+	before, next := p.lanes.table, p.cfg.Lanes.After(memory)
+	p.lanes.configure(&p.cfg, next, &p.rates)
+	for _, lane := range next.Renamed() {
+		p.rates.of(lane.To).inherit(now, p.rates.of(lane.From))
+	}
 	p.workers.setCrews(now, p.lanes.crews(), p.lanes.crewOf)
-	if !p.cfg.Lanes.RoutesLike(before) {
+	if !next.RoutesLike(before) {
 		p.lanes.forgetRoutes()
 		for _, j := range p.held.bySequence.jobs {
-			if o := p.lanes.optionsOf(j); j.state != jobFinished && o.lane != p.lanes.all[p.cfg.Lanes.Of(&o.Options)] {
+			if o := p.lanes.optionsOf(j); j.state != jobFinished && o.lane != p.lanes.route(&o.Options) {
 				p.move(now, j, j.options())
 			}
 		}
@@ -95,6 +100,51 @@ func (p *Producer) tuneLanes(now time.Duration) {
 	if !p.stopped {
 		p.recallMisplaced(now)
 	}
+	p.announceLanes()
+}
+
+// announceLanes tells the queue and the intake of the present lanes.
+func (p *Producer) announceLanes() {
+	if p.pastLanes.set(p.lanes.table.Memory()); p.LanesChanged != nil {
+		p.LanesChanged(p.lanes.table)
+	}
+}
+
+// loadLanes continues from the lanes that a queue has stored. The argument is nil if it stores none.
+func (p *Producer) loadLanes(now time.Duration, stored *StoredStarts) {
+	if stored == nil {
+		return
+	}
+	if p.pastLanes.load(stored.Lanes); len(stored.Lanes) > 0 {
+		p.tuneLanes(now, stored.Lanes)
+	} else {
+		p.announceLanes()
+	}
+}
+
+// forgetEmptyLanes forgets the removed lanes that have neither jobs nor periodic entries. It waits while the lane of a loaded job is unknown.
+func (p *Producer) forgetEmptyLanes(now time.Duration) {
+	if p.storage.loading || p.held.sweeping() {
+		return
+	}
+	var empty []string
+	for i, l := range p.lanes.all {
+		if l.held == 0 && p.lanes.table.Dispensable(i) && !p.hasEntries(l) {
+			empty = append(empty, l.name)
+		}
+	}
+	if len(empty) > 0 {
+		p.tuneLanes(now, slices.DeleteFunc(p.lanes.table.Memory(), func(k table.Known) bool { return slices.Contains(empty, k.Name) }))
+	}
+}
+
+func (p *Producer) hasEntries(l *lane) bool {
+	for _, e := range p.periodic.byName {
+		if e.lane == l && !e.removed {
+			return true
+		}
+	}
+	return false
 }
 
 // move gives a held job other options, and with them perhaps another lane. The job keeps its state, and its place

@@ -134,6 +134,22 @@ func (r *limiter) setLimit(limit RateLimit) {
 	r.wake()
 }
 
+// inherit counts the starts of a lane that was renamed, as if this one had loaded them.
+func (r *limiter) inherit(now time.Duration, from *limiter) {
+	tallies := slices.Clone(from.loaded)
+	if own := from.own(); own > 0 {
+		last := now
+		if from.pending == 0 {
+			last = from.times[len(from.times)-1]
+		}
+		tallies = append(tallies, Tally{Jobs: own, At: last, Interval: from.limit.Interval})
+	}
+	for _, t := range tallies {
+		r.loaded, r.saved, r.loadedJobs = append(r.loaded, t), append(r.saved, t), r.loadedJobs+t.Jobs
+	}
+	r.tune(r.limit)
+}
+
 // untilRoom returns how long the next job must at least wait.
 func (r *limiter) untilRoom(now time.Duration) time.Duration { return r.wait(now, r.limit) }
 

@@ -50,6 +50,8 @@ const (
 	regrouped  // a kind belongs to another lane, and there is one more lane
 	pausedLane // the lane partner is paused
 	swapped    // the other pool serves the lane heavy
+	poolGone   // no pool names the lane heavy
+	renamed    // the lane partner has another name, and its old one is paused
 	variants
 )
 
@@ -68,6 +70,8 @@ func (w *World) laneOf(j *job) string {
 		return o.Lane
 	case regrouped && o.Lane == "letters":
 		return o.Lane
+	case w.variant == renamed && o.Kind == "scan.book" && w.heldIn(j) == "partner": // it had that kind before
+		return "partner"
 	case o.Kind == "call", regrouped && o.Kind == "scan.book":
 		return "partner"
 	case strings.HasPrefix(o.Kind, "scan."):
@@ -101,6 +105,9 @@ func (w *World) heavyPool() string {
 
 // serves reports whether a worker may get the jobs of a lane.
 func (w *World) serves(identity, lane string) bool {
+	if w.hasPools() && w.variant == poolGone {
+		return lane != "heavy"
+	}
 	return !w.hasPools() || (w.poolOf(identity) == w.heavyPool()) == (lane == "heavy")
 }
 
@@ -125,9 +132,13 @@ func (w *World) laneTable() *lanes.Table {
 		c.Lanes[0].Kinds = []string{"call", "*.book"}
 		c.Lanes = append(c.Lanes, lanes.Lane{Name: "letters"})
 	}
+	if w.variant == renamed {
+		c.Lanes[0].Name, c.Missing = "calls", []lanes.Lane{{Name: "partner", Paused: true}}
+	}
 	if w.hasPools() {
-		c.Pools = map[string][]string{"one": nil, "others": nil}
-		c.Pools[w.heavyPool()] = []string{"heavy"}
+		if c.Pools = (map[string][]string{"one": nil, "others": nil}); w.variant != poolGone {
+			c.Pools[w.heavyPool()] = []string{"heavy"}
+		}
 	}
 	table, _ := lanes.New(c) // it is valid
 	return table
@@ -144,7 +155,7 @@ func (w *World) mayChangeLanes() {
 	} else if w.faults {
 		next = int(d.below(variants))
 	}
-	if next == w.variant {
+	if next == w.variant || next >= poolGone && !w.remembersLanes() {
 		return
 	}
 	w.Seen[LaneChanges]++
@@ -159,6 +170,11 @@ func (w *World) mayChangeLanes() {
 		JobTimeout: cfg.JobTimeout, RateLimit: cfg.RateLimit, GroupConcurrency: cfg.GroupConcurrency, Breaker: cfg.Breaker, Lanes: cfg.Lanes,
 	})
 	w.settleProducer()
+}
+
+// remembersLanes reports whether the next controller will know the earlier lanes, from its queue or because it is the same one.
+func (w *World) remembersLanes() bool {
+	return w.queue == nil || len(w.queue.starts.Lanes) > 0 || w.opt.Rate.Jobs+w.opt.LaneRate.Jobs == 0
 }
 
 // storedOptions returns a job's options as its queue has them. An earlier release has stored a third of the jobs without their kinds.
@@ -205,7 +221,7 @@ func (w *World) judgeLane(worker string, j *job) {
 		w.fail("a job is in its lane", "%s is dispatched from the lane %s, wanted %s", j.id, w.heldIn(j), lane)
 	case !w.serves(worker, lane):
 		w.fail(ownPool, "%s of the lane %s goes to %s", j.id, lane, worker)
-	case lane == "partner" && w.variant == pausedLane:
+	case lane == "partner" && (w.variant == pausedLane || w.variant == renamed):
 		w.fail("a paused lane starts nothing", "%s is dispatched", j.id)
 	case w.hasOwnRate(j):
 		w.judgeRate(&w.ownRateTimes, w.opt.LaneRate, "dispatches of a lane")

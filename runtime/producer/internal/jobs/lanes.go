@@ -13,8 +13,7 @@ import (
 	"github.com/workpull/operator/runtime/internal/jobpb"
 )
 
-// SetLanes tells the service which lanes exist. The controller must know them already, or it would put a job of a new
-// lane into another one.
+// SetLanes tells the service which lanes the controller follows.
 func (s *Service) SetLanes(table *lanes.Table) { s.acceptor.lanes.Store(table) }
 
 // route gives a submission its kind and its lane. It refuses an option that names no lane.
@@ -22,8 +21,12 @@ func (a *acceptor) route(s *submission) error {
 	table, named := a.lanes.Load(), s.Options.Lane
 	s.Options = joboption.WithHeaders(s.Options, s.Payload.GetHeader())
 	lane := table.Of(&s.Options)
-	s.lane, s.noPool = table.Lanes()[lane].Name, !table.Served(lane)
-	if named != "" && named != s.lane {
+	k := table.Known(lane)
+	s.lane, s.noPool, s.hold = k.Name, !table.Served(lane), lanes.HoldOf(k.Reserved, k.Removed, k.Paused)
+	if queue := s.Payload.GetHeader()[joboption.QueueHeader]; queue != "" && named == "" && table.Overlooks(queue, s.Options.Kind) {
+		s.unknownQueue = fmt.Sprintf("%.64s", queue)
+	}
+	if named != "" && !table.Accepts(named) {
 		return refuse(Invalid, fmt.Sprintf("the lane %q does not exist", named), wantedLanes(table))
 	}
 	return nil
