@@ -939,6 +939,31 @@ spec:
                   description: Lane is a part of a Producer's jobs with its own backlog,
                     circuit breaker and limits.
                   properties:
+                    aliases:
+                      anyOf:
+                      - enum:
+                        - 'a list, such as aliases: [pages]'
+                      - not:
+                          maxItems: 0
+                          minItems: 1
+                      description: Further names by which jobs choose the lane, such
+                        as its name before a rename, or a Django queue. Pools and
+                        pausedLanes need the lane's own name.
+                      items:
+                        anyOf:
+                        - enum:
+                          - 'a string, such as pages: put it in quotes if it is a
+                            number or a word like true, yes or off'
+                        - not:
+                            maxLength: 0
+                            minLength: 1
+                        maxLength: 63
+                        pattern: ^[a-zA-Z0-9][-a-zA-Z0-9._]*$
+                        type: string
+                      maxItems: 16
+                      nullable: true
+                      type: array
+                      x-kubernetes-list-type: set
                     backoff:
                       anyOf:
                       - enum:
@@ -1010,6 +1035,19 @@ spec:
                       - message: concurrency must be between 1 and 1000000; leave
                           it out for no limit
                         rule: self >= 1 && self <= 1000000
+                    dedicated:
+                      anyOf:
+                      - enum:
+                        - true or false, without quotes
+                      - enum:
+                        - true
+                        - false
+                      description: Whether the lane's jobs wait while no pool names
+                        it. With `false`, the pools without lanes get them then. If
+                        unset, a lane is dedicated from the moment when a pool has
+                        named it.
+                      nullable: true
+                      type: boolean
                     jobTimeout:
                       anyOf:
                       - enum:
@@ -11494,6 +11532,29 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              dedicatedLanes:
+                description: 'The lanes whose jobs wait while no pool names them.
+                  To hand one back, give it `dedicated: false` in spec.lanes.'
+                items:
+                  description: DedicatedLane is a lane that only a pool which names
+                    it may serve.
+                  properties:
+                    name:
+                      description: Name of the lane.
+                      type: string
+                    pools:
+                      description: The pools that named it last.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
+                  required:
+                  - name
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               endpoint:
                 description: URL of the intake inside the cluster.
                 type: string
@@ -11518,6 +11579,12 @@ spec:
                     type: integer
                   delayed:
                     description: Failed or snoozed jobs that wait for their next run.
+                    format: int64
+                    type: integer
+                  discardedResults:
+                    description: Jobs that were confirmed since the producer's start,
+                      and whose result was too large or could not be encoded. Absent
+                      if there are none.
                     format: int64
                     type: integer
                   running:

@@ -729,8 +729,8 @@ spec:
                 description: Names of the Producer's lanes that this pool serves,
                   such as `[pages]`. The pool gets only their jobs, and scales on
                   them alone. The lists of two pools must be equal or disjoint. If
-                  unset, the pool serves every lane that no pool names. A change replaces
-                  no pod.
+                  unset, the pool serves every lane that is not dedicated, which a
+                  lane becomes when a pool names it. A change replaces no pod.
                 items:
                   anyOf:
                   - enum:
