@@ -88,6 +88,8 @@ type Status struct {
 	Snoozed   uint64 `json:"snoozed"`
 	Canceled  uint64 `json:"canceled"`
 	Expired   uint64 `json:"expired"`
+	// DiscardedResults is such a counter of the confirmed jobs whose result was too large, or could not be encoded.
+	DiscardedResults uint64 `json:"discardedResults,omitempty"`
 	// Lost counts the jobs that the memory queue lost because the dispatcher
 	// restarted inside this process, or that PostgreSQL lost because it went back in time.
 	Lost uint64 `json:"lost"`

@@ -130,8 +130,10 @@ type Info struct {
 	Confirmed time.Time `json:"confirmed,omitzero"`
 
 	// Result is the path at which the HTTP interface serves the result of a confirmed job. It is empty
-	// if the producer keeps no results.
+	// if the producer keeps no results, or if ResultError is set.
 	Result string `json:"result,omitempty"`
+	// ResultError says why a confirmed job's result was not kept: it was too large, or could not be encoded.
+	ResultError string `json:"resultError,omitempty"`
 	// Digest is the value that the producer actor noted with Received, or 0.
 	Digest uint64 `json:"-"`
 }

@@ -82,10 +82,8 @@ func (m *member) outcome() job.Outcome {
 	case !m.HasResult:
 	case r == nil || r == core.NoRoomForResult:
 		o.ResultError = "the queue had no room for the result"
-	case r.Exceeded > 0:
-		o.ResultError = (&ResultTooLargeError{Limit: r.Exceeded}).Error()
-	case r.Error != "":
-		o.ResultError = (&ResultEncodingError{Reason: r.Error}).Error()
+	case r.Discarded() != "":
+		o.ResultError = r.Discarded()
 	default:
 		o.Body, o.ContentType = r.Body, r.ContentType
 	}

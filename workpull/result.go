@@ -27,7 +27,7 @@ type ResultTooLargeError struct {
 }
 
 func (e *ResultTooLargeError) Error() string {
-	return fmt.Sprintf("the result had more than %d bytes, so it was not kept", e.Limit)
+	return (&core.Result{Exceeded: e.Limit}).Discarded()
 }
 
 // ResultEncodingError means that a job was confirmed, but its handler could not encode the result.
@@ -36,7 +36,7 @@ type ResultEncodingError struct {
 	Reason string
 }
 
-func (e *ResultEncodingError) Error() string { return "its result could not be encoded: " + e.Reason }
+func (e *ResultEncodingError) Error() string { return (&core.Result{Error: e.Reason}).Discarded() }
 
 // WithReliableResults keeps the result of each confirmed job for the retention, if its body has at most
 // maxBytes. The job's MessageID stays known for as long, as with WithReliableDeduplicationWindow.

@@ -118,7 +118,7 @@ const shownResultBytes = 2000
 // adviseResult prints a job's result if that is a short text, or else the command for it, if the producer keeps results.
 // It prints and returns why a result is missing, which only a request for it shows. Without a quick answer, the command is printed.
 func (c *connection) adviseResult(ctx context.Context, p *site.Producer, j job.Info) (missing *httpapi.Refusal) {
-	if j.Result == "" {
+	if j.Result == "" && j.ResultError == "" {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, topTimeout)

@@ -221,6 +221,10 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		if s := r.Status; s != nil && s.Expired > 0 {
 			fmt.Fprintf(&b, "%s: %s expired in the last %s\n", name, display.Counted(int(s.Expired), "job"), display.Since(s.Since))
 		}
+		if s := r.Status; s != nil && s.DiscardedResults > 0 {
+			fmt.Fprintf(&b, "%s: %s discarded in the last %s, for exceeding spec.delivery.results.maxBytes or failing to encode\n",
+				name, display.Counted(int(s.DiscardedResults), "result"), display.Since(s.Since))
+		}
 		for _, limit := range slices.Concat(display.Troubles(r.Status), r.templateError(), site.FailingEntries(r.Status), site.Holds(r.Status)) {
 			fmt.Fprintf(&b, "%s: %s\n", name, limit)
 		}

@@ -97,6 +97,8 @@ type Producer struct {
 	Snoozed uint64
 	// Canceled counts the canceled jobs that were dropped. Expired counts the jobs that were dropped for their deadline.
 	Canceled, Expired uint64
+	// DiscardedResults counts the confirmed jobs whose result was too large, or could not be encoded.
+	DiscardedResults uint64
 	// IllegalStateChanges counts the changes of a job's state that the protocol does not allow. Each is a bug in Workpull.
 	IllegalStateChanges uint64
 	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of

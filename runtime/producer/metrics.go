@@ -20,7 +20,7 @@ type jobMetrics struct {
 	periodic *periodicMetrics
 
 	scheduled, waiting, inFlight, delayed, dead, running, workers, processes, active, unstartedAge, runningAge,
-	blocked, groups, rateWait, jobMemory, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, illegal scraped
+	blocked, groups, rateWait, jobMemory, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, discarded, illegal scraped
 
 	failing, failingFor, tripped, open, shortOfMemory, unstored, dependent scraped
 
@@ -80,6 +80,7 @@ func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics
 		rejected:  counter("workpull_jobs_rejected_total", "Runs that a worker rejected, including those that it declared dead and those that used no attempt."),
 		snoozed:   counter("workpull_jobs_snoozed_total", "Runs that ended with a snooze, also because the handler was unavailable."),
 		canceled:  counter("workpull_jobs_canceled_total", "Jobs that were dropped because a client canceled them, or a later job with their unique key replaced them."),
+		discarded: counter("workpull_results_discarded_total", "Jobs that were confirmed without their result, because it was too large or could not be encoded."),
 		expired:   counter("workpull_jobs_expired_total", "Jobs that were dropped because their deadline had passed."),
 		illegal: counter("workpull_job_illegal_state_changes_total",
 			"Changes of a job's state that the protocol does not allow. Any value above 0 is a bug in Workpull. The producer logs the first change of each kind."),
@@ -102,7 +103,7 @@ func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics
 
 // Describe implements prometheus.Collector.
 func (m *jobMetrics) Describe(to chan<- *prometheus.Desc) {
-	for _, s := range []scraped{m.scheduled, m.expired, m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes,
+	for _, s := range []scraped{m.scheduled, m.expired, m.discarded, m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes,
 		m.failing, m.failingFor, m.tripped, m.open, m.shortOfMemory, m.unstored,
 		m.blocked, m.groups, m.rateWait, m.jobMemory, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.illegal, m.unstartedAge, m.runningAge} {
 		to <- s.desc
@@ -157,6 +158,7 @@ func (m *jobMetrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.snoozed.sample(float64(s.Snoozed))
 	to <- m.canceled.sample(float64(s.Canceled))
 	to <- m.expired.sample(float64(s.Expired))
+	to <- m.discarded.sample(float64(s.DiscardedResults))
 	to <- m.illegal.sample(float64(s.IllegalStateChanges))
 	to <- prometheus.MustNewConstSummary(m.jobTime, s.Timed, s.Worked.Seconds(), nil)
 	m.periodic.collect(ctx, to, m.endpoint, &s)

@@ -84,11 +84,14 @@ func TestResults(t *testing.T) {
 				require.Equal(t, "/v1/jobs/empty/result", r.call(t, "GET", "/v1/jobs/empty?wait=5m", "").fields(t)["result"])
 				r.call(t, "GET", "/v1/jobs/empty/result", "").hasCode(t, 204)
 				r.call(t, "GET", "/v1/jobs/large/result?wait=5m", "").isGone(t, "is confirmed, but the result had more than 100 bytes")
+				large := r.job(t, "large")
+				require.Equal(t, [2]string{"", "the result had more than 100 bytes, so it was not kept"}, [2]string{large.Result, large.ResultError})
 				r.call(t, "GET", "/v1/jobs/dead/result?wait=5m", "").isGone(t, "is dead: no such printer")
 				r.call(t, "GET", "/v1/jobs/delayed/result", "").isGone(t, "was canceled or dropped")
 				r.call(t, "GET", "/v1/jobs/none/result?wait=5m", "").hasCode(t, 404)
 			}
 			check()
+			require.EqualValues(t, 1, r.status(t).DiscardedResults)
 			if name == podenv.QueueMemory {
 				return
 			}

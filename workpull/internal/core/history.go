@@ -38,6 +38,7 @@ type finished struct {
 	at     time.Duration
 
 	result    *Result       // nil once it is forgotten
+	discarded *Result       // says why the result was never kept, or is nil
 	retention time.Duration // of the result; 0 if the job had none
 	listed    bool          // it is in the history's order
 	expired   bool
@@ -51,7 +52,7 @@ func (f *finished) size() int { return finishedBytes + len(f.job.ID) + f.result.
 
 func (f *finished) describe() job.Info {
 	info := f.job.describe(f.origin)
-	info.Confirmed = f.origin.Add(f.at).UTC()
+	info.Confirmed, info.ResultError = f.origin.Add(f.at).UTC(), f.discarded.Discarded()
 	if f.expired {
 		info.Detail = job.Expired
 	}

@@ -58,6 +58,10 @@ func (p *Producer) finish(now time.Duration, j *Job) {
 	if r := p.storage.results.of[j]; r != nil {
 		p.storage.results.set(j, nil)
 		f.retention = p.cfg.Results.Retention
+		if r.Discarded() != "" {
+			f.discarded = r
+			p.totalsOf(j).count(resultsDiscarded)
+		}
 		if !p.cfg.Durable {
 			f.result = r
 		}

@@ -2,6 +2,7 @@ package core
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -41,6 +42,18 @@ func (r *Result) Within(limit int) *Result {
 		return &Result{Exceeded: limit}
 	}
 	return r
+}
+
+// Discarded says why the handler's result is not kept. It is empty if the result is whole, or nil.
+func (r *Result) Discarded() string {
+	switch {
+	case r == nil:
+	case r.Exceeded > 0:
+		return fmt.Sprintf("the result had more than %d bytes, so it was not kept", r.Exceeded)
+	case r.Error != "":
+		return "its result could not be encoded: " + r.Error
+	}
+	return ""
 }
 
 func (r *Result) size() int {

@@ -26,6 +26,7 @@ const (
 	jobsConfirmed
 	jobsCanceled
 	jobsExpired
+	resultsDiscarded
 	counters
 )
 
@@ -79,5 +80,5 @@ func (t *totals) describe(s *Snapshot) {
 	s.Accepted, s.Arrived, s.ArrivedBlocked, s.Adopted = n[jobsAccepted], n[jobsArrived], n[jobsArrivedBlocked], n[jobsAdopted]
 	s.Recalled, s.Requeued, s.Rejected, s.Snoozed = n[jobsRecalled], n[jobsRequeued], n[jobsRejected], n[jobsSnoozed]
 	s.Confirmed, s.Canceled, s.Expired = n[jobsConfirmed], n[jobsCanceled], n[jobsExpired]
-	s.Timed, s.Worked = t.timed, t.worked
+	s.Timed, s.Worked, s.DiscardedResults = t.timed, t.worked, n[resultsDiscarded]
 }

@@ -13,9 +13,9 @@ type jobViews struct {
 	keepsResults bool
 }
 
-// addResultPath sets the path of a confirmed job's result, if the producer keeps results.
+// addResultPath sets the path of a confirmed job's result, if the producer keeps results and has not discarded this one.
 func (v jobViews) addResultPath(j *job.Info) {
-	if j.State != job.Confirmed || !v.keepsResults {
+	if j.State != job.Confirmed || !v.keepsResults || j.ResultError != "" {
 		return
 	}
 	id := url.PathEscape(j.ID)

@@ -21,6 +21,7 @@ func (h *queryHandler) job(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	h.views.pods.addPodNames(&j)
+	h.jobs.AddResultError(r.Context(), &j)
 	h.views.addResultPath(&j)
 	answer(w, http.StatusOK, j)
 }

@@ -133,6 +133,26 @@ func (s *Service) AwaitResult(ctx context.Context, id string, wait time.Duration
 	return j, err
 }
 
+// AddResultError sets the ResultError of a confirmed job that only the queue remembers. The queue has that reason in the
+// result's place, so this counts as a download. Without an answer, the job stays as it is.
+func (s *Service) AddResultError(ctx context.Context, j *job.Info) {
+	if j.State != job.Confirmed || j.Attempt != 0 || s.config.ResultRetention == 0 {
+		return
+	}
+	ctx, release := s.WithTimeout(ctx)
+	defer release()
+	if s.Bodies.Begin(ctx) != nil {
+		return
+	}
+	defer s.Bodies.End()
+	_, err := s.config.Controller.Result(ctx, j.ID)
+	if large, ok := errors.AsType[*workpull.ResultTooLargeError](err); ok {
+		j.ResultError = large.Error()
+	} else if encoding, ok := errors.AsType[*workpull.ResultEncodingError](err); ok {
+		j.ResultError = encoding.Error()
+	}
+}
+
 // Result returns the result of a confirmed job.
 func (s *Service) Result(ctx context.Context, j job.Info) (job.Result, error) {
 	result, err := s.config.Controller.Result(ctx, j.ID)
