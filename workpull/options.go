@@ -13,6 +13,7 @@ import (
 
 	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/internal/arrival"
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
@@ -76,6 +77,8 @@ type spec struct {
 
 	poolOf   func(identity string) string                // nil is none
 	classify func(job.Options, core.Payload) job.Options // nil is none
+
+	lanesChanged func(*lanes.Table) // nil is none
 	// of a worker
 	follows  string
 	consumer core.ConsumerConfig

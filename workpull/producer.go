@@ -61,7 +61,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 		return nil, err
 	}
 	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, StoresWaits: true, Budget: e.spec.budget(), History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil, OneCommit: e.spec.oneCommit}
-	machine.Gate, machine.PagesFailures, machine.Classify = e.spec.gate, e.spec.pagesFailures(), e.spec.classify
+	machine.Gate, machine.PagesFailures, machine.Classify, machine.LanesChanged = e.spec.gate, e.spec.pagesFailures(), e.spec.classify, e.spec.lanesChanged
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, actorPeer: cfg.Actor, core: machine}
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here
 	return c, nil

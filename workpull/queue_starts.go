@@ -7,12 +7,13 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
 // RateLimitWorkQueue is a DurableWorkQueue that stores how many jobs have started lately, so that a
 // rate limit outlives the controller. The count is opaque bytes, usually fewer than 8 KiB for each limit.
-// The same bytes say since when jobs have waited. They are therefore also saved every few seconds while a backlog changes.
+// The same bytes have the lanes, and say since when jobs have waited. They are therefore also saved every few seconds while a backlog changes.
 type RateLimitWorkQueue interface {
 	DurableWorkQueue
 
@@ -35,6 +36,8 @@ type startsValues struct {
 	// Lanes has the tallies of the lanes with limits of their own.
 	Lanes map[string][][3]int64 `json:"lanes,omitempty"`
 	Waits core.Waits            `json:"waits,omitzero"`
+	// Known are the lanes themselves.
+	Known lanes.Memory `json:"known,omitempty"`
 }
 
 // loadStarts returns the starts that a loaded queue has, or nil if it stores none. It marks a complete count with
@@ -59,7 +62,7 @@ func (q queueClient) loadStarts(ctx context.Context, epoch uint64) (starts *core
 		return starts, err
 	}
 	return starts, q.retry.do(ctx, func(ctx context.Context) error {
-		return retryIfFull(q.saveStarts(ctx, &core.StoredStarts{Epoch: epoch, Tallies: starts.Tallies, Waits: starts.Waits}))
+		return retryIfFull(q.saveStarts(ctx, &core.StoredStarts{Epoch: epoch, Tallies: starts.Tallies, Waits: starts.Waits, Lanes: starts.Lanes}))
 	})
 }
 
@@ -71,7 +74,7 @@ func (c clock) decodeStarts(data []byte) (*core.StoredStarts, error) {
 		}
 	}
 	now, wall := c.now()
-	starts := &core.StoredStarts{Epoch: values.Epoch, Waits: values.Waits}
+	starts := &core.StoredStarts{Epoch: values.Epoch, Waits: values.Waits, Lanes: values.Known}
 	add := func(lane string, tallies [][3]int64) {
 		for _, t := range tallies {
 			starts.Tallies = append(starts.Tallies, core.Tally{Jobs: int(t[0]), At: now + time.Unix(0, t[1]).Sub(wall), Interval: time.Duration(t[2]), Lane: lane})
@@ -86,7 +89,10 @@ func (c clock) decodeStarts(data []byte) (*core.StoredStarts, error) {
 
 func (q queueClient) saveStarts(ctx context.Context, starts *core.StoredStarts) error {
 	now, wall := q.now()
-	values := startsValues{Epoch: starts.Epoch, Waits: starts.Waits, Lanes: map[string][][3]int64{}}
+	values := startsValues{Epoch: starts.Epoch, Waits: starts.Waits, Known: starts.Lanes, Lanes: map[string][][3]int64{}}
+	if starts.Incomplete {
+		values.Epoch = 0
+	}
 	for _, t := range starts.Tallies {
 		if tally := [3]int64{int64(t.Jobs), wall.Add(t.At - now).UnixNano(), int64(t.Interval)}; t.Lane == "" {
 			values.Tallies = append(values.Tallies, tally)

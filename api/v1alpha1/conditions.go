@@ -291,11 +291,24 @@ const (
 	// Producer: Available=False, Degraded=True, Ready=False
 	ReasonQueueSecretNotFound = "QueueSecretNotFound"
 
-	// ReasonNoPool: No pool serves a lane, so its jobs wait. Name the lane in spec.lanes of a WorkerPool, or add a WorkerPool
-	// without spec.lanes. The lane `default` is reported only while it has jobs or periodic entries.
+	// ReasonNoPool: No pool serves a lane, so its jobs wait. Name the lane in spec.lanes of a WorkerPool. A WorkerPool
+	// without spec.lanes serves it too, unless a pool has named it before; `dedicated: false` in the lane undoes that.
+	// The lane `default` is reported only while it has jobs or periodic entries.
 	//
 	// Producer: LanesServed=False
 	ReasonNoPool = "NoPool"
+
+	// ReasonLaneRemoved: A lane with a limit, a pause or a pool of its own was renamed or removed, and its jobs wait. List its
+	// name in the aliases of another lane. If the name is in spec.pausedLanes, remove it there.
+	//
+	// Producer: LanesServed=False
+	ReasonLaneRemoved = "LaneRemoved"
+
+	// ReasonUnknownQueue: Django tasks run in the lane `default`, because no lane has their queue's name or takes their
+	// kind. Correct the name, or list it in the aliases of a lane. A queue is reported for a day after its last task.
+	//
+	// Producer: LanesServed=False
+	ReasonUnknownQueue = "UnknownQueue"
 
 	// ReasonLanesOverlap: Two pools name the same lane, and their lists differ. Only the pool with the shorter list serves
 	// that lane. Make the lists equal or disjoint.
@@ -311,7 +324,7 @@ const (
 	ReasonUnknownLane = "UnknownLane"
 
 	// ReasonLanesPending: The lanes or the pools have changed, and the producer has not loaded the change yet. That takes
-	// a few seconds. If it lasts, the Producer's own image needs a release that has lanes.
+	// a few seconds. If it lasts, the producer's pod needs a later release.
 	//
 	// Producer: LanesServed=False, Ready=False
 	ReasonLanesPending = "LanesPending"

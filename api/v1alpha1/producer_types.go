@@ -151,6 +151,12 @@ type ProducerStatus struct {
 	// +optional
 	Jobs *JobCounts `json:"jobs,omitempty"`
 
+	// The lanes whose jobs wait while no pool names them. To hand one back, give it `dedicated: false` in spec.lanes.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	DedicatedLanes []DedicatedLane `json:"dedicatedLanes,omitempty"`
+
 	// The state of each source in spec.sources. The counts are updated at most every 5 seconds. Absent while the spec
 	// is invalid.
 	// +optional
@@ -188,6 +194,11 @@ type JobCounts struct {
 	// Jobs that have used all their attempts, or that a handler declared dead.
 	// +optional
 	Dead int64 `json:"dead"`
+
+	// Jobs that were confirmed since the producer's start, and whose result was too large or could not be encoded. Absent if
+	// there are none.
+	// +optional
+	DiscardedResults int64 `json:"discardedResults,omitempty"`
 }
 
 // Producer is a server that holds one queue. It accepts jobs from your application over HTTP, and dispatches each

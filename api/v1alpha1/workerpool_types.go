@@ -21,8 +21,8 @@ type WorkerPoolSpec struct {
 	ProducerRef ProducerReference `json:"producerRef"`
 
 	// Names of the Producer's lanes that this pool serves, such as `[pages]`. The pool gets only their jobs, and scales
-	// on them alone. The lists of two pools must be equal or disjoint. If unset, the pool serves every lane that no pool
-	// names. A change replaces no pod.
+	// on them alone. The lists of two pools must be equal or disjoint. If unset, the pool serves every lane that is not
+	// dedicated, which a lane becomes when a pool names it. A change replaces no pod.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=128

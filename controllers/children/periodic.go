@@ -29,8 +29,8 @@ func PeriodicLaneFault(p *v1alpha1.Producer) string {
 	known := LaneNames(p)
 	var wrong []string
 	for _, e := range p.Spec.PeriodicList() {
-		if e.Lane != "" && !slices.Contains(known, e.Lane) {
-			wrong = append(wrong, fmt.Sprintf("periodic entry %s: the lane %.64q does not exist, so the kind chooses the lane of its runs", e.Name, e.Lane))
+		if e.Lane != "" && !slices.Contains(known, e.Lane) && !hasAlias(p, e.Lane) {
+			wrong = append(wrong, fmt.Sprintf("periodic entry %s: the lane %.64q does not exist, so its runs wait", e.Name, e.Lane))
 		}
 	}
 	if len(wrong) == 0 {

@@ -60,6 +60,8 @@ var examples = map[string]string{
 	"lanes[]":                              "{name: pages, kinds: [ocr]} in a Producer, or pages in a WorkerPool",
 	"lanes[].name":                         "pages",
 	"lanes[].backoff":                      "{initial: 10s, max: 1h}",
+	"aliases":                              "[pages]",
+	"aliases[]":                            "pages",
 	"kinds":                                "[ocr, 'thumbnails.*']",
 	"kinds[]":                              "ocr",
 	"pausedLanes":                          "[webhooks]",

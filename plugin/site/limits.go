@@ -50,7 +50,7 @@ func Limits(s *producer.Status) (texts []string) {
 func Limit(s *producer.Status, j *job.Info) string {
 	switch lane := Lane(s, j.Lane); {
 	case j.Detail == job.NoPool:
-		return noPoolRemedy
+		return noPool(lane, j.Lane)
 	case j.Detail == job.LanePaused:
 		return "The lane is in spec.pausedLanes, until kubectl workpull resume --lane removes it."
 	case j.Detail == job.LaneResting:

@@ -40,6 +40,7 @@ func (c *codec) state(s *Snapshot, m *controlpb.State) {
 	c.text(&s.Manifest.Fault, &m.PeriodicFault, maxFault)
 	c.text(&s.Intake.Refusals, &m.IntakeRefusals, maxFault)
 	c.flag(&s.Intake.PodsUnknown, &m.PodsUnknown)
+	c.text(&s.UnknownQueues, &m.UnknownQueues, maxFault)
 	c.count(&s.LimitedLanes, &m.LimitedLanes)
 	c.count(&s.Groups, &m.Groups)
 	c.count(&s.FullGroups, &m.FullGroups)
@@ -79,6 +80,7 @@ func (c *codec) state(s *Snapshot, m *controlpb.State) {
 	c.total(&s.Snoozed, &m.Snoozed)
 	c.total(&s.Canceled, &m.Canceled)
 	c.total(&s.Expired, &m.Expired)
+	c.total(&s.DiscardedResults, &m.DiscardedResults)
 	c.total(&s.IllegalStateChanges, &m.IllegalStateChanges)
 	c.total(&s.Timed, &m.Timed)
 	c.duration(&s.Worked, &m.WorkedUs, time.Microsecond)
@@ -133,7 +135,7 @@ func decodeState(m *controlpb.State) (s Snapshot, _ error) {
 	}
 	var c codec
 	c.state(&s, m)
-	c.check(len(m.GetSets()) <= lanes.MaxLanes+1, len(m.GetSets()))
+	c.check(len(m.GetSets()) <= lanes.MaxLanes+2, len(m.GetSets()))
 	for i := 0; c.err == nil && i < len(m.GetSets()); i++ {
 		from := m.GetSets()[i]
 		set := Set{LaneNames: from.GetLanes(), Failing: from.GetFailing()}

@@ -18,6 +18,8 @@ type Snapshot struct {
 	Manifest ManifestEntries
 	// Intake says why the intake refuses clients.
 	Intake IntakeTrouble
+	// UnknownQueues quotes the Django queues whose tasks have lately gone to the default lane because no other lane fits.
+	UnknownQueues string
 	// Sets describes each set of lanes that the same pools serve. It is nil if the producer has no lanes. Lanes itself
 	// is not sent to clients.
 	Sets []Set
@@ -38,6 +40,16 @@ type Set struct {
 	LaneNames, Failing []string
 	// Snapshot has no Workers and no Sets.
 	Snapshot
+}
+
+// Unserved returns the set of the lanes that no pool serves, or nil.
+func (s *Snapshot) Unserved() *Set {
+	for i := range s.Sets {
+		if set := &s.Sets[i]; set.Pools != nil && len(set.Pools) == 0 {
+			return set
+		}
+	}
+	return nil
 }
 
 // Rates are moving averages over meter.Window. Each is nil until it was measured.

@@ -159,7 +159,6 @@ func (p *process) startDispatch(ctx context.Context) error {
 	}
 	p.lanes.catchUp()
 	p.periodic.catchUp()
-	p.jobs.SetLanes(p.lanes.now)
 	s := p.settings
 	for len(p.failures.C()) > 0 { // discard the failures of an earlier dispatcher
 		<-p.failures.C()

@@ -37,6 +37,7 @@ type controlService struct {
 	logger *slog.Logger
 	intake *intake.Intake // its status shows the rates, and it knows the backlogs of the sources
 	guard  *auth.Guard    // nil unless the intake has callers
+	jobs   *jobs.Service
 	stop   func()
 
 	manifest atomic.Pointer[manifestEntries] // those that the dispatcher has
@@ -77,6 +78,7 @@ func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error)
 	if c.guard != nil {
 		s.Intake.Refusals, s.Intake.PodsUnknown = c.guard.Trouble()
 	}
+	s.UnknownQueues = c.jobs.UnknownQueues()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	pauses := map[string]int{}
@@ -103,7 +105,7 @@ func (c *controlService) Measured(rates control.Rates) {
 // off.
 func (p *process) startControl() *controlService {
 	whyAbsent := func() string { return p.jobs.Availability.ReasonOr(jobs.ErrNoDispatcher.Error()) }
-	c := &controlService{Current: controlendpoint.NewCurrent(p.workerPods.Connected, whyAbsent), health: p.queueHealth, logger: p.logger, intake: p.intake, guard: p.guard}
+	c := &controlService{Current: controlendpoint.NewCurrent(p.workerPods.Connected, whyAbsent), health: p.queueHealth, logger: p.logger, intake: p.intake, guard: p.guard, jobs: p.jobs}
 	c.manifest.Store(p.periodic.now)
 	ctx, cancel := context.WithCancel(context.Background())
 	var serving sync.WaitGroup

@@ -720,7 +720,8 @@ components:
         progress: {$ref: "#/components/schemas/Progress"}
         due: {type: string, format: date-time, description: When a scheduled or delayed job joins the backlog.}
         confirmed: {type: string, format: date-time, description: When the job was confirmed or dropped.}
-        result: {type: string, description: "The path of a confirmed job's result, if the producer keeps results."}
+        result: {type: string, description: "The path of a confirmed job's result, if the producer keeps results and there is no `resultError`."}
+        resultError: {type: string, description: "Why a confirmed job's result was not kept: it was too large, or could not be encoded."}
     Progress:
       type: object
       description: The latest report of a running job's handler. It is absent until the handler reports in the current attempt.
@@ -903,6 +904,7 @@ components:
         snoozed: {type: integer, format: int64, description: Total of runs that ended with a snooze.}
         canceled: {type: integer, format: int64, description: "Total of jobs that were dropped because a client canceled them, or a later job with their unique key replaced them."}
         expired: {type: integer, format: int64, description: Total of jobs that were dropped at their deadline or start-by time.}
+        discardedResults: {type: integer, format: int64, description: "Total of confirmed jobs whose result was too large, or could not be encoded."}
         lost: {type: integer, format: int64, description: Total of jobs that this process has accepted and that its memory queue or its database has lost.}
         oldestSeconds: {type: number, format: double, description: The age of the oldest waiting or buffered job.}
         acceptedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
@@ -938,6 +940,9 @@ components:
             pools: {type: array, items: {type: string}, description: "The pools that serve the lane, if the Producer or a pool has lanes."}
             noPool: {type: boolean, description: No pool serves the lane.}
             paused: {type: boolean, description: The lane is paused.}
+            aliases: {type: array, items: {type: string}, description: Further names by which jobs choose the lane.}
+            dedicated: {type: boolean, description: Only a pool that names the lane may serve it.}
+            removed: {type: boolean, description: "The Producer lacks the lane, and keeps its jobs until it is told where they belong."}
             resting: {type: boolean, description: "Its jobs keep crashing or pausing workers that other lanes need, so it runs few of them."}
             concurrency: {type: integer, description: The limit of its jobs at workers.}
             blocked: {type: integer, description: "Waiting jobs that `concurrency`, `groupConcurrency`, their unique key or a tag holds back."}

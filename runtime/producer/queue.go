@@ -44,6 +44,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableGroupConcurrency(s.GroupConcurrency),
 		workpull.WithReliableCircuitBreaker(s.circuitBreaker()),
 		workpull.WithReliableLanes(p.lanes.now, p.workerPods.PoolOf, jobs.Classify),
+		workpull.WithReliableLaneWatch(p.jobs.SetLanes),
 		workpull.WithReliablePeriodic(p.periodic.now.all...),
 		workpull.WithReliablePackedDispatch(), // surplus pods then hold no jobs
 	}

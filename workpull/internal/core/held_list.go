@@ -61,10 +61,13 @@ const maxSwept = 50_000
 // beginSweep lets sweep look at the jobs up to a store sequence.
 func (held *heldJobs) beginSweep(last uint64) { held.unswept = Span{Last: last} }
 
+// sweeping reports whether sweep has jobs left to look at.
+func (held *heldJobs) sweeping() bool { return held.unswept.After < held.unswept.Last }
+
 // sweep returns up to a page of the wanted jobs among those that were not swept. It passes over the jobs before the
 // first of them. The caller reports those that it is done with to swept.
 func (held *heldJobs) sweep(wanted func(*Job) bool) (found []*Job) {
-	if held.unswept.After >= held.unswept.Last {
+	if !held.sweeping() {
 		return nil
 	}
 	all := held.bySequence.jobs

@@ -29,6 +29,7 @@ type Producer struct {
 	storage    storage
 	rates      rates
 	waits      waits
+	pastLanes  pastLanes
 	keys       keys
 	tags       tags
 	periodic   periodic
@@ -68,6 +69,8 @@ func (p *Producer) start(now time.Duration, session uint64, queue *LoadedQueue) 
 	p.storage.restart(p.out, session, abilities{durable: cfg.Durable, batches: cfg.Batches, keeps: cfg.Keeps, reloads: cfg.Reloads, oneCommit: p.OneCommit && cfg.Batches})
 	p.workers.setCrews(now, p.lanes.crews(), p.lanes.crewOf)
 	p.rates.restart()
+	p.pastLanes = pastLanes{}
+	p.announceLanes()
 	switch {
 	case !cfg.Durable:
 		p.openGate()
@@ -126,7 +129,7 @@ func (p *Producer) fail(stage Stage, err error) {
 func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.cfg, p.lastTick = t.Over(p.cfg), now
 	p.lanes.setLimit(t.StoreAhead)
-	if p.tuneLanes(now); !p.storage.loading && !p.stopped {
+	if p.tuneLanes(now, p.lanes.table.Memory()); !p.storage.loading && !p.stopped {
 		p.followManifest(now)
 	}
 	p.pump(now)
@@ -150,6 +153,8 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.workers.forgetPods(now)
 	p.periodic.retry()
 	p.lanes.tickKinds(now)
+	p.pastLanes.tick()
+	p.forgetEmptyLanes(now)
 	p.waits.update(now, p.clock, p.storage.cursor, p.lanes.all)
 	p.expireTags(now)
 	released := p.lanes.endHoldBack(now)

@@ -93,6 +93,8 @@ type Local struct {
 	// Classify returns a job's options with the kind that its payload names. It is for the jobs that were stored without
 	// their kinds, and may be nil.
 	Classify func(job.Options, Payload) job.Options
+	// LanesChanged is told of each table that the controller follows, which includes the removed lanes. It may be nil.
+	LanesChanged func(*table.Table)
 	// StoresWaits lets waiting jobs keep their ages in a restart, if the queue stores starts.
 	StoresWaits bool
 	// Jitter varies backoffs.

@@ -35,6 +35,7 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 	p.openGate()
 	p.storage.loaded(epoch, state)
 	p.rates.takeOver(now, state.Starts, epoch, p.storage.ownEpoch)
+	p.loadLanes(now, state.Starts)
 	if p.cfg.Settle > 0 && state.Len > 0 {
 		p.lanes.holdBack(now + p.cfg.Settle)
 	}
@@ -78,6 +79,7 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 		bl.scheduled.addAll(jobs)
 	}
 	p.followManifest(now)
+	p.forgetEmptyLanes(now)
 }
 
 // enqueueLoaded blocks each join at first, because a member of its tag may be loaded after it.
@@ -169,7 +171,9 @@ func (p *Producer) writeNext(now time.Duration) {
 	}
 	switch {
 	case (!commit || s.lastWasCommit) && (p.rates.unsaved(now) || p.waits.unsaved):
-		s.beginSaveStarts(p.rates.save(now, p.clock), p.waits.save())
+		s.beginSaveStarts(StoredStarts{Tallies: p.rates.save(now, p.clock), Waits: p.waits.save(), Lanes: p.pastLanes.save()})
+	case (!commit || s.lastWasCommit) && p.pastLanes.unsaved: // the lanes cannot wait until the tallies are complete
+		s.beginSaveStarts(StoredStarts{Tallies: p.rates.save(now, p.clock), Incomplete: now < p.rates.completeFrom(), Waits: p.waits.save(), Lanes: p.pastLanes.save()})
 	case commit:
 		p.beginCommit(now)
 	}
@@ -230,6 +234,7 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	if errors.Is(err, ErrQueueFull) && o.Starts != nil && !p.rates.awaitGrant() {
 		p.storage.abandonWrite() // no job needs the waits, so they must not hold up the writes that make room
 		p.waits.refuse()
+		p.pastLanes.refuse()
 		p.pump(now)
 		return
 	}

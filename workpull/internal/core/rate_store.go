@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	table "github.com/workpull/operator/internal/lanes"
 )
 
 // The queue stores a coarse count of the starts, which is never too low. Before the controller dispatches jobs, it has
@@ -38,13 +40,18 @@ type StoredStarts struct {
 	// Epoch is the last one whose starts are all in the tallies.
 	Epoch   uint64
 	Tallies []Tally
-	// Waits shares the record, because every queue that has one keeps it as opaque bytes.
+	// Incomplete is set if they lack the starts of a program that has used the queue before.
+	Incomplete bool
+	// Waits and Lanes share the record, because every queue that has one keeps it as opaque bytes.
 	Waits Waits
+	Lanes table.Memory
 }
 
 // CompleteAt reports whether the tallies cover the epoch just before the epoch loaded. They do not if a program that
 // stores no starts has used the queue in between. It reports false for nil.
-func (s *StoredStarts) CompleteAt(loaded uint64) bool { return s != nil && s.Epoch+1 == loaded }
+func (s *StoredStarts) CompleteAt(loaded uint64) bool {
+	return s != nil && !s.Incomplete && s.Epoch+1 == loaded
+}
 
 // reservation lets a number of jobs start without another write.
 type reservation struct {

@@ -60,10 +60,10 @@ func (s *storage) takeSaves() (jobs []*Job) {
 }
 
 // beginSaveStarts begins to store the starts that count against the rate limit, and the waits.
-func (s *storage) beginSaveStarts(tallies []Tally, waits Waits) {
+func (s *storage) beginSaveStarts(starts StoredStarts) {
 	s.lastWasCommit = false
 	o := s.newOperation()
-	o.Starts = &StoredStarts{Epoch: s.epoch, Tallies: tallies, Waits: waits}
+	starts.Epoch, o.Starts = s.epoch, &starts
 	s.underWay = write{operation: o}
 	s.out.add(Effect{Kind: Save, Session: s.session, Operation: o})
 }

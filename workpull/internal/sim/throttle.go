@@ -85,11 +85,11 @@ func (w *World) judgeRate(times *[]time.Duration, limit core.RateLimit, what str
 	*times = append(*times, w.now)
 }
 
-// judgeReservation checks that the stored count stays small, and that only a limit or the waits cause a write.
+// judgeReservation checks that the stored count stays small, and that only a limit, the waits or the lanes cause a write.
 func (w *World) judgeReservation(starts *core.StoredStarts) {
 	const most = 100 + 2 // the parts of an interval, one that it overlaps, and a reservation
 	limits := min(1, w.opt.Rate.Jobs) + min(1, w.opt.LaneRate.Jobs)
-	if w.Seen[SavedStarts]++; !w.opt.Counts || limits == 0 && !w.opt.Waits || len(starts.Tallies) > limits*most {
+	if w.Seen[SavedStarts]++; !w.opt.Counts || limits == 0 && !w.opt.Waits && !w.opt.HasLanes || len(starts.Tallies) > limits*most {
 		w.fail("the queue is asked what there is to ask", "%d tallies are saved for the limit %+v", len(starts.Tallies), w.opt.Rate)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
@@ -136,7 +137,10 @@ func (v jobViews) replyTo(receipt jobs.Receipt, err error) *reply {
 	}
 	r := &reply{code: http.StatusAccepted, job: &job.Info{ID: receipt.ID, State: receipt.State}, Remarks: remarksOf(receipt.Duplicate)}
 	if r.Replaced = receipt.Replaced; receipt.Unserved != "" {
-		r.Warnings.add("no pool serves the lane %s, so the job waits; wanted a WorkerPool with this lane in spec.lanes, or one without spec.lanes", receipt.Unserved)
+		r.Warnings.add("%s, so the job waits; %s", receipt.Hold.Cause(receipt.Unserved), receipt.Hold.Remedy(receipt.Unserved))
+	}
+	if receipt.UnknownQueue != "" {
+		r.Warnings.add("%s; %s", lanes.UnknownQueue(fmt.Sprintf("%q", receipt.UnknownQueue)), lanes.UnknownQueueRemedy)
 	}
 	if receipt.State == job.Confirmed {
 		r.code = http.StatusOK

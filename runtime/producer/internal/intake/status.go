@@ -65,7 +65,7 @@ func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 	s.BreakerTripped, s.BreakerOpen, s.ShortOfMemory, s.Stuck = from.BreakerTripped, from.BreakerOpen, from.Overdrawn, from.Stuck
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
 	s.Running, s.Snoozed, s.Canceled, s.OldestSeconds = from.Running, from.Snoozed, from.Canceled, from.UnstartedAge.Seconds()
-	s.OlderThanStart = from.OlderThanStart
+	s.OlderThanStart, s.DiscardedResults = from.OlderThanStart, from.DiscardedResults
 	for i := range from.Lanes {
 		s.Lanes = append(s.Lanes, laneStatus(&from.Lanes[i]))
 	}
@@ -89,7 +89,7 @@ func rateLimitOf(s *workpull.Snapshot) job.RateLimitStatus {
 func laneStatus(l *workpull.LaneSnapshot) job.LaneStatus {
 	return job.LaneStatus{
 		Name: l.Name, Counts: job.Counts{Scheduled: l.Scheduled, Waiting: l.Waiting + l.Dependent + l.Buffered, Running: l.Running, Delayed: l.Delayed, Dead: l.Dead},
-		Pools: l.Pools, NoPool: l.NoPool, Paused: l.Paused, Full: l.Full, Concurrency: l.Concurrency, Blocked: l.Blocked + l.Dependent, RateLimit: rateLimitOf(&l.Producer),
+		Pools: l.Pools, NoPool: l.NoPool, Paused: l.Paused, Dedicated: l.Dedicated, Removed: l.Removed, Aliases: l.Aliases, Full: l.Full, Concurrency: l.Concurrency, Blocked: l.Blocked + l.Dependent, RateLimit: rateLimitOf(&l.Producer),
 		OldestSeconds: l.UnstartedAge.Seconds(), FailingJobs: l.FailingJobs, FailingSeconds: l.FailingFor.Seconds(), FailingReason: l.FailingReason,
 		BreakerTripped: l.BreakerTripped, BreakerOpen: l.BreakerOpen, Accepted: l.Accepted, Confirmed: l.Confirmed, Rejected: l.Rejected,
 		OlderThanStart: l.OlderThanStart, Dependent: l.Dependent, Resting: l.Resting, MaxAttempts: l.MaxAttempts, JobTimeout: job.Duration(l.JobTimeout), Kinds: append([]job.KindStatus{}, l.Kinds...),

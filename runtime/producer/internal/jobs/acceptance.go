@@ -43,8 +43,11 @@ type Receipt struct {
 	Duplicate *Duplicate
 	// Replaced is the id of the waiting job with the same unique key that a new job has replaced.
 	Replaced string
-	// Unserved names the lane of a new job if no pool serves that lane.
+	// Unserved names the lane of a new job if no pool serves that lane, and Hold says why.
 	Unserved string
+	Hold     lanes.Hold
+	// UnknownQueue is the Django queue of a new job that is in the default lane because no other lane fits.
+	UnknownQueue string
 }
 
 // Submit returns when a job is accepted or refused. It does not wait for room in the backlog.
@@ -81,6 +84,8 @@ type acceptor struct {
 
 	lanes      atomic.Pointer[lanes.Table]
 	maxPending atomic.Int64
+
+	unknownQueues unknownQueues
 }
 
 // ticket has the state of one job on its way from begin to finish.
@@ -204,9 +209,9 @@ func (a *acceptor) finish(ctx context.Context, t *ticket, batch *batchState) (Re
 	case t.refusal != nil:
 		return Receipt{}, t.refusal
 	}
-	receipt := Receipt{ID: t.entry.id, State: t.entry.state(), Replaced: t.entry.replaced}
-	if t.entry.noPool {
-		receipt.Unserved = t.entry.lane
+	receipt := Receipt{ID: t.entry.id, State: t.entry.state(), Replaced: t.entry.replaced, UnknownQueue: t.entry.unknownQueue}
+	if a.noteQueue(t.entry); t.entry.noPool {
+		receipt.Unserved, receipt.Hold = t.entry.lane, t.entry.hold
 	}
 	return receipt, nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull"
 )
@@ -41,7 +42,10 @@ type submission struct {
 	digest   uint64 // see digestOf
 	received time.Time
 	lane     string
-	noPool   bool // no pool serves that lane
+	noPool   bool       // no pool serves that lane,
+	hold     lanes.Hold // for this reason
+
+	unknownQueue string // the Django queue of a job that is in the default lane because no other lane fits
 
 	// The inbox's mutex guards these two fields.
 	element *list.Element // its element of inbox.unoffered, or nil

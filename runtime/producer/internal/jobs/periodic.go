@@ -45,8 +45,9 @@ func (e *Entry) Checked() (checked workpull.PeriodicEntry, _ error) {
 // Schedule makes a periodic entry or replaces the one with its name, and returns it once the queue has stored that.
 func (s *Service) Schedule(ctx context.Context, e *Entry) (job.Periodic, error) {
 	checked, err := e.Checked()
+	run := &submission{Job: e.Job}
 	if err == nil {
-		err = s.acceptor.route(&submission{Job: e.Job})
+		err = s.acceptor.route(run)
 	}
 	if err != nil {
 		return job.Periodic{}, err
@@ -56,6 +57,7 @@ func (s *Service) Schedule(ctx context.Context, e *Entry) (job.Periodic, error) 
 	if err := s.config.Controller.Schedule(ctx, checked); err != nil {
 		return job.Periodic{}, s.entryRefusal(e.Name, err)
 	}
+	s.acceptor.noteQueue(run)
 	return s.Periodic(ctx, e.Name)
 }
 
