@@ -103,7 +103,7 @@ func (e *entryFlags) parseSchedule() (s job.Schedule, err error) {
 // duration returns the value of a flag, or 0 without it.
 func (e *entryFlags) duration(name string) (job.Duration, error) {
 	flag := e.flags.Lookup(name)
-	d, _ := time.ParseDuration(inHours(flag.Value.String())) // 0 after an error
+	d, _ := time.ParseDuration(recurrence.InHours(flag.Value.String())) // 0 after an error
 	if flag.Changed && (d < time.Second || d > job.MaxAhead) {
 		return 0, fmt.Errorf("--%s is %.64q: want a duration from 1s to 366d with its unit, such as 30m", name, flag.Value)
 	}

@@ -3,15 +3,14 @@ package main
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/recurrence"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/plugin/dev/manifest"
 	"github.com/workpull/operator/plugin/site"
@@ -22,19 +21,6 @@ import (
 type optionFlag struct {
 	joboption.Option
 	name, usage string
-}
-
-// days matches a duration that begins with days, such as 2d or 1d12h.
-var days = regexp.MustCompile(`^\s*\+?(\d{1,4}(?:\.\d+)?)d(\d.*|\s*)$`)
-
-// inHours turns days into 24 hours each, because a producer knows no longer unit.
-func inHours(value string) string {
-	match := days.FindStringSubmatch(value)
-	if match == nil {
-		return value
-	}
-	n, _ := strconv.ParseFloat(match[1], 64) // the pattern admits only numbers
-	return fmt.Sprintf("%fh%s", 24*n, match[2])
 }
 
 var optionFlags = []optionFlag{
@@ -57,7 +43,7 @@ func parseOptions(flags *pflag.FlagSet, options []optionFlag, now time.Time) (o 
 		if flag := flags.Lookup(option.name); flag.Changed {
 			text, ok := flag.Value.String(), false
 			if slices.Contains([]string{"job-timeout", "run-at", "start-by", "deadline"}, option.name) {
-				text = inHours(text)
+				text = recurrence.InHours(text)
 			}
 			if o, ok = option.Parse(o, text, now); !ok {
 				return o, fmt.Errorf("--%s is %.64q: want %s", option.name, flag.Value, strings.Replace(option.Wanted, "s, m or h", "s, m, h or d", 1))

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
-	"strings"
 	"time"
 
 	"github.com/workpull/operator/job"
@@ -21,20 +19,17 @@ type Series struct {
 	zone  *time.Location
 }
 
-// macros are the names that crontab(5) and CronJobs have for expressions.
-var macros = map[string]string{
-	"@hourly": "0 * * * *", "@daily": "0 0 * * *", "@midnight": "0 0 * * *", "@weekly": "0 0 * * 0",
-	"@monthly": "0 0 1 * *", "@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *",
+// Wanted describes the schedules that Parse accepts.
+const Wanted = `either cron, such as "0 2 * * *", with an optional timeZone such as Europe/Berlin, or every, such as 15s, 6h or 7d`
+
+// Parse returns the series of a new schedule.
+func Parse(s job.Schedule) (Series, error) {
+	series, err := ParseStored(s)
+	return series, cmp.Or(err, series.Fault())
 }
 
-// longStep matches a step that its field cannot have. Cron would run */90 each hour.
-var longStep = regexp.MustCompile(`^\s*(\S*/(6[1-9]|[7-9]\d|\d{3,})\b|\S+\s+\S*/(2[5-9]|[3-9]\d|\d{3,})\b)`)
-
-// Wanted describes the schedules that Parse accepts.
-const Wanted = `either cron, such as "0 2 * * *", with an optional timeZone such as Europe/Berlin, or every, such as 15s or 6h`
-
-// Parse returns the series of a schedule.
-func Parse(s job.Schedule) (series Series, err error) {
+// ParseStored is like Parse, but also returns a series that has a Fault.
+func ParseStored(s job.Schedule) (series Series, err error) {
 	switch every := time.Duration(s.Every); {
 	case s.Cron == "" && every == 0:
 		return series, errors.New("there is neither cron nor every")
@@ -52,20 +47,31 @@ func Parse(s job.Schedule) (series Series, err error) {
 	if series.zone, err = Zone(s.TimeZone); err != nil {
 		return series, err
 	}
-	if longStep.MatchString(s.Cron) {
-		return series, fmt.Errorf("cron %.100q has a step of more than an hour in its minutes, or of more than a day in its hours; use every", s.Cron)
-	}
-	if series.cron, err = ParseCron(cmp.Or(macros[strings.TrimSpace(s.Cron)], s.Cron)); err != nil {
+	if series.cron, err = ParseCron(s.Cron); err != nil {
 		return series, fmt.Errorf("cron: %w", err)
 	}
 	return series, nil
 }
 
+// Fault returns the error for which Parse refuses a series that ParseStored takes, or nil.
+func (s Series) Fault() error {
+	if s.cron.Fault == nil {
+		return nil
+	}
+	return fmt.Errorf("cron: %w; for an interval, use every", s.cron.Fault)
+}
+
+// Warning says why the times are probably not those that the author meant, or returns "".
+func (s Series) Warning() string { return s.cron.Warning }
+
 // Next returns the due time that follows another, or the time at which the entry was made. It returns zero if there
-// is none within five years.
+// is none, as in the zero Series.
 func (s Series) Next(after time.Time) time.Time {
-	if s.every != 0 {
+	switch {
+	case s.every != 0:
 		return after.Add(s.every)
+	case s.cron.fields == nil:
+		return time.Time{}
 	}
 	local := after.In(s.zone)
 	if s.cron.hourly() {
@@ -76,7 +82,7 @@ func (s Series) Next(after time.Time) time.Time {
 		return wall
 	}
 	for { // through the zone's periods, until the clock shows that time or has passed it
-		_, end := local.ZoneBounds()
+		end := offsetEnd(local)
 		if at := local.Add(max(0, wall.Sub(asUTC(local)))); end.IsZero() || at.Before(end) {
 			return at.UTC()
 		}
@@ -91,7 +97,7 @@ func (s Series) nextInRealTime(local time.Time) time.Time {
 		if wall.IsZero() {
 			return wall
 		}
-		_, end := local.ZoneBounds()
+		end := offsetEnd(local)
 		if at := local.Add(wall.Sub(asUTC(local))); end.IsZero() || at.Before(end) {
 			return at.UTC()
 		}
