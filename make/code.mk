@@ -26,6 +26,10 @@ verify-version:
 	if git grep -nE '$(VERSION_PLACES)' -- $(VERSIONED) ':!*.go' | grep -vE "[^0-9]$$version([\" /\`]|\.tgz|$$)"; then \
 	  echo "these lines name another version than $$version, which charts/workpull/Chart.yaml has" >&2; exit 1; fi
 
+.PHONY: zones
+zones: ## Pack the time zones of this machine's package tzdata into the programs. ZONES names another folder
+	go run ./internal/tools/zonegen $(or $(ZONES),/usr/share/zoneinfo) internal/recurrence/zones.zip
+
 GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.11.0
 
 .PHONY: vulnerabilities

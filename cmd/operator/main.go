@@ -18,6 +18,7 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/workpull/operator/controllers"
+	"github.com/workpull/operator/internal/recurrence"
 )
 
 // leaderElectionID is the name of the Lease.
@@ -95,6 +96,7 @@ func run(args []string, output io.Writer) error {
 	if err := requirePods(mgr); err != nil {
 		return fmt.Errorf("add the readiness check for the pod cache: %w", err)
 	}
+	ctrl.Log.Info("starting", "timeZones", recurrence.ZoneRelease())
 	if err := mgr.Start(ctrl.SetupSignalHandler()); err != nil {
 		return fmt.Errorf("run the manager: %w", err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 
 	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/internal/recurrence"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
@@ -190,7 +191,8 @@ func (p *process) startDispatch(ctx context.Context) error {
 		message = "accepting jobs; the queue is in memory, so a restart loses all unfinished jobs"
 	}
 	p.logger.Info(message, "producer", s.Producer, "queue", s.Queue, "backlog", held.Unfinished()+held.Dead,
-		"intake", p.listener.Addr().String(), "maxPending", s.MaxPending, "maxJobBytes", s.MaxJobBytes, "memoryLimit", s.MemoryLimit)
+		"intake", p.listener.Addr().String(), "maxPending", s.MaxPending, "maxJobBytes", s.MaxJobBytes, "memoryLimit", s.MemoryLimit,
+		"timeZones", recurrence.ZoneRelease())
 	return nil
 }
 
