@@ -29,6 +29,8 @@ type Status struct {
 	Queue string `json:"queue"`
 	// Since is when this process started. The memory queue has no older jobs.
 	Since time.Time `json:"since"`
+	// Session changes whenever the totals begin again at 0, which can also happen within one process.
+	Session string `json:"session,omitempty"`
 	// Accepting is "yes", or the reason why new jobs are rejected.
 	Accepting string `json:"accepting"`
 	// Settings holds the current values of the settings that can change without a
@@ -104,6 +106,8 @@ type Status struct {
 	// Periodic is the number of periodic entries, and FailingPeriodic that of those with a Periodic.FailingSince.
 	Periodic        int `json:"periodic,omitempty"`
 	FailingPeriodic int `json:"failingPeriodic,omitempty"`
+	// PeriodicFault has the name and the Periodic.Fault of one entry that has a fault.
+	PeriodicFault string `json:"periodicFault,omitempty"`
 	// LocalMode is the URL at which local mode serves its pools to the plug-in. It is empty in a cluster.
 	LocalMode string `json:"localMode,omitempty"`
 	// Lanes describes each lane, and counts its jobs by kind. The default lane is among them.

@@ -53,6 +53,10 @@ export interface Periodic {
   lastOutcome?: { id: string; outcome: "succeeded" | "failed" | "dead" | "expired" | "canceled"; time: string; reason?: string };
   lastSuccess?: string;
   failingSince?: string;
+  /** Why it does not run as it was written. */
+  fault?: string;
+  /** Why `cron` is probably due at other times than meant. */
+  warning?: string;
   skipped: number;
 }
 

@@ -27,6 +27,8 @@ type Lane struct {
 	Full bool
 	// Concurrency is the limit of its jobs at workers, or 0. Blocked includes the jobs that it holds back.
 	Concurrency int
+	// PeriodicFault has the name and the fault of one of its periodic entries that has a fault, or is empty.
+	PeriodicFault string
 	// MaxAttempts and JobTimeout are its own, or else the producer's.
 	MaxAttempts int
 	JobTimeout  time.Duration

@@ -470,6 +470,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/UnknownPeriodic"}
+        "409": {$ref: "#/components/responses/RefusedPeriodic"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
   /v1/reasons:
@@ -649,7 +650,7 @@ components:
       description: There is no periodic entry with this name.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     RefusedPeriodic:
-      description: The entry belongs to the Producer's manifest, or the entries are at their limit.
+      description: The entry belongs to the Producer's manifest, the entries are at their limit, or the entry to run has never been valid.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     WrongState:
       description: The job's state does not allow the change.
@@ -859,6 +860,7 @@ components:
         producer: {type: string, description: The Producer's name.}
         queue: {type: string, description: "`memory`, `embedded` or `postgres`."}
         since: {type: string, format: date-time, description: The start of the process.}
+        session: {type: string, description: It changes whenever the totals begin again at 0.}
         accepting: {type: string, description: "`yes`, or why jobs are refused."}
         settings: {type: object, additionalProperties: {type: string}, description: The settings that change without a restart.}
         scheduled: {type: integer, description: Jobs whose run-at time has not come.}
@@ -902,7 +904,7 @@ components:
         requeued: {type: integer, format: int64, description: Total of jobs that returned from a worker that ended or paused.}
         rejected: {type: integer, format: int64, description: Total of runs that ended with an error.}
         snoozed: {type: integer, format: int64, description: Total of runs that ended with a snooze.}
-        canceled: {type: integer, format: int64, description: "Total of jobs that were dropped because a client canceled them, or a later job with their unique key replaced them."}
+        canceled: {type: integer, format: int64, description: "Total of jobs that were dropped because a client canceled or dropped them, or a later job with their unique key replaced them."}
         expired: {type: integer, format: int64, description: Total of jobs that were dropped at their deadline or start-by time.}
         discardedResults: {type: integer, format: int64, description: "Total of confirmed jobs whose result was too large, or could not be encoded."}
         lost: {type: integer, format: int64, description: Total of jobs that this process has accepted and that its memory queue or its database has lost.}
@@ -912,6 +914,7 @@ components:
         periodic: {type: integer, description: Periodic entries.}
         olderThanStart: {type: boolean, description: "The oldest job was loaded from the queue without its age, so `oldestSeconds` is only a lower bound."}
         failingPeriodic: {type: integer, description: Periodic entries that have a `failingSince`.}
+        periodicFault: {type: string, description: The name and the `fault` of one periodic entry that has a fault.}
         localMode: {type: string, description: The address at which the plug-in finds the pools of local mode.}
         lanes: {type: array, items: {$ref: "#/components/schemas/LaneStatus"}}
         workers: {type: array, items: {$ref: "#/components/schemas/Worker"}}
@@ -1034,7 +1037,7 @@ components:
       properties:
         cron: {type: string, maxLength: 256, example: 0 2 * * *, description: "Five fields, or a name such as `@daily`."}
         timeZone: {type: string, example: Europe/Berlin, description: The IANA zone of `cron`. The default is UTC.}
-        every: {type: string, example: 15s, description: "The time between two runs, from `1s` to 366 days."}
+        every: {type: string, example: 15s, description: "The time between two runs, from `1s` to `366d`."}
     PeriodicRequest:
       description: An entry. Its job has at most one of `json`, `text` and `base64`, and at most 64 KiB with its headers.
       allOf:
@@ -1073,6 +1076,8 @@ components:
             lastSuccess: {type: string, format: date-time, description: When a run was last confirmed.}
             failingSince: {type: string, format: date-time, description: "When a run first failed, expired or was skipped after the last success. A skip does not count while the running job has taken less than twice as long as the last successful one."}
             skipped: {type: integer, format: int64, description: Total of runs that the next one replaced before they started.}
+            fault: {type: string, description: "Why the entry does not run as it was written: it is invalid, or waits for a clock that was set back. It then has a `failingSince` too."}
+            warning: {type: string, description: Why `cron` is probably due at other times than its author meant.}
             warnings: {$ref: "#/components/schemas/Warnings"}
     RunOutcome:
       type: object

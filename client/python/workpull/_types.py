@@ -158,6 +158,8 @@ class Periodic(_Entry, total=False):
     lastOutcome: RunOutcome
     lastSuccess: str
     failingSince: str
+    fault: str
+    warning: str
 
 
 class Held(TypedDict):

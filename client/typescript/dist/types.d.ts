@@ -67,6 +67,10 @@ export interface Periodic {
     };
     lastSuccess?: string;
     failingSince?: string;
+    /** Why it does not run as it was written. */
+    fault?: string;
+    /** Why `cron` is probably due at other times than meant. */
+    warning?: string;
     skipped: number;
 }
 export type State = "scheduled" | "waiting" | "running" | "delayed" | "dead" | "confirmed" | "dropped";

@@ -3,6 +3,7 @@ package core
 import (
 	"time"
 
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/job"
 )
 
@@ -44,10 +45,10 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 		GroupConcurrency: p.cfg.GroupConcurrency, Overdrawn: p.Overdrawn(), Unstored: p.Unstored(), LanesVersion: p.cfg.Lanes.Version(), Lanes: p.lanes.describe(now, p.clock, &p.workers, p.awaited),
 		JobMemory: float64(p.JobBytes()) / float64(max(1, p.Budget.Jobs)),
 	}
-	if len(p.periodic.byName) > 0 {
-		of := make(map[*lane]*Snapshot, len(s.Lanes))
+	if len(p.periodic.byName)+len(p.periodic.invalid) > 0 {
+		of := make(map[*lane]*report.Lane, len(s.Lanes))
 		for i, l := range p.lanes.all {
-			of[l] = &s.Lanes[i].Producer
+			of[l] = &s.Lanes[i]
 		}
 		p.periodic.describe(p.clock.wall(now), of)
 	}

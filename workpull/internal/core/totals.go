@@ -53,12 +53,12 @@ func (t *totals) add(other *totals) {
 	t.timed, t.worked = t.timed+other.timed, t.worked+other.worked
 }
 
-// countFinished counts a job that is no longer held. A dead job that was dropped has no counter.
+// countFinished counts a job that is no longer held. A dead job that was dropped counts as canceled, so each end has a counter.
 func (t *totals) countFinished(j *Job, expired bool) {
 	switch {
 	case expired:
 		t.count(jobsExpired)
-	case j.canceled:
+	case j.canceled || j.dropped:
 		t.count(jobsCanceled)
 	}
 	if !j.dropped {

@@ -30,7 +30,7 @@ func TestEachTotalIsReportedUnderItsName(t *testing.T) {
 	}, all.report(99))
 }
 
-func TestAFinishedJobCountsAtMostOnce(t *testing.T) {
+func TestAFinishedJobCountsOnce(t *testing.T) {
 	for name, c := range map[string]struct {
 		job     Job
 		expired bool
@@ -39,7 +39,7 @@ func TestAFinishedJobCountsAtMostOnce(t *testing.T) {
 		"confirmed":        {want: Snapshot{Confirmed: 1}},
 		"canceled":         {job: Job{canceled: true, dropped: true}, want: Snapshot{Canceled: 1}},
 		"expired":          {job: Job{canceled: true, dropped: true}, expired: true, want: Snapshot{Expired: 1}},
-		"dead and dropped": {job: Job{dropped: true}},
+		"dead and dropped": {job: Job{dropped: true}, want: Snapshot{Canceled: 1}},
 	} {
 		var all totals
 		var s Snapshot

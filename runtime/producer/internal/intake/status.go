@@ -1,7 +1,9 @@
 package intake
 
 import (
+	"cmp"
 	"net/http"
+	"strconv"
 	"sync/atomic"
 
 	"github.com/workpull/operator/job"
@@ -65,9 +67,10 @@ func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 	s.BreakerTripped, s.BreakerOpen, s.ShortOfMemory, s.Stuck = from.BreakerTripped, from.BreakerOpen, from.Overdrawn, from.Stuck
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
 	s.Running, s.Snoozed, s.Canceled, s.OldestSeconds = from.Running, from.Snoozed, from.Canceled, from.UnstartedAge.Seconds()
-	s.OlderThanStart, s.DiscardedResults = from.OlderThanStart, from.DiscardedResults
+	s.OlderThanStart, s.DiscardedResults, s.Session = from.OlderThanStart, from.DiscardedResults, strconv.FormatUint(from.Session, 16)
 	for i := range from.Lanes {
 		s.Lanes = append(s.Lanes, laneStatus(&from.Lanes[i]))
+		s.PeriodicFault = cmp.Or(s.PeriodicFault, from.Lanes[i].PeriodicFault)
 	}
 	for _, w := range from.Workers {
 		worker := job.WorkerStatus{
