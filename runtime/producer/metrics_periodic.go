@@ -56,7 +56,9 @@ func (m *periodicMetrics) collect(ctx context.Context, to chan<- prometheus.Metr
 			}
 			m.collectFailure(to, entrySeries{e.Name, e.Lane}, failureOf(e))
 			to <- m.skipped.sample(float64(e.Skipped), e.Name, e.Lane)
-			to <- m.next.sample(float64(e.Next.Unix()), e.Name, e.Lane)
+			if !e.Next.IsZero() {
+				to <- m.next.sample(float64(e.Next.Unix()), e.Name, e.Lane)
+			}
 			if !e.LastSuccess.IsZero() {
 				to <- m.lastSuccess.sample(float64(e.LastSuccess.Unix()), e.Name, e.Lane)
 			}
