@@ -42,6 +42,10 @@ func TestPeriodicEntriesReachTheProducerAndReplaceNoPod(t *testing.T) {
 		{"name": "sync", "every": "15s", "json": {"full": false}, "header": {"a": "b"}, "deadline": "30s", "maxAttempts": 2, "timeout": "5s"},
 		{"name": "number", "every": "1s", "json": 9007199254740993}]`)
 	require.Contains(t, string(waitForKeys(t, ns, "jobs").Data["jobs.periodic"]), "9007199254740993")
+	require.NoError(t, patchPeriodic(t, p, `[{"name": "yearly", "every": "366d"}]`))
+	eventually(t, "the days in hours", func(c *complaints) {
+		assert.JSONEq(c, `[{"name": "yearly", "every": "8784h0m0s"}]`, string(waitForKeys(t, ns, "jobs").Data["jobs.periodic"]))
+	})
 	require.Empty(t, setPeriodic(t, p, `[]`))
 	quiet(t, o)
 	require.Equal(t, template, waitForTemplate(t, ns, mutualTLS))
@@ -92,5 +96,5 @@ func TestMalformedPeriodicEntriesAreRefused(t *testing.T) {
 		local.SetDefaults()
 		require.ErrorContains(t, local.Validate().ToAggregate(), want, "local mode refuses %s", entries)
 	}
-	require.ErrorContains(t, patchPeriodic(t, p, `[{"name": "a", "every": "1d"}]`), "24h for a day")
+	require.ErrorContains(t, patchPeriodic(t, p, `[{"name": "a", "every": "367d"}]`), "whole days up to 366d")
 }

@@ -77,9 +77,15 @@ type Periodic struct {
 	LastSuccess time.Time `json:"lastSuccess,omitzero"`
 	// FailingSince is the first time since LastSuccess at which a run failed or expired, or was skipped without a good
 	// reason. A good reason is an earlier run that has not yet taken twice as long as the last successful one.
+	// It is also set while the entry has a Fault.
 	FailingSince time.Time `json:"failingSince,omitzero"`
 	// Skipped counts the runs that a later one has replaced before they started.
 	Skipped uint64 `json:"skipped"`
+	// Fault says why the entry does not run as it was written: it is invalid, or waits for a clock that was set back. An
+	// invalid entry of the manifest that has never been valid has no Schedule.
+	Fault string `json:"fault,omitempty"`
+	// Warning says why Cron is probably due at other times than its author meant.
+	Warning string `json:"warning,omitempty"`
 }
 
 // RunOutcome is what last happened to a run of a periodic entry.

@@ -22,6 +22,8 @@ var (
 	ErrUnknownPeriodic = core.ErrUnknownEntry
 	// ErrFixedPeriodic means that the entry is one of WithReliablePeriodic, which only Tune can change.
 	ErrFixedPeriodic = core.ErrManifestEntry
+	// ErrInvalidPeriodic means that the entry cannot run, because it has a fault and no earlier form.
+	ErrInvalidPeriodic = core.ErrInvalidEntry
 	// ErrTooManyPeriodic means that there are job.MaxPeriodic entries, or that they have used up their share of the memory.
 	ErrTooManyPeriodic = core.ErrTooManyEntries
 	// ErrPeriodicUnsupported means that the endpoint has a queue that is no RecordWorkQueue.
@@ -68,6 +70,11 @@ func NewPeriodicEntry(name string, schedule job.Schedule, payload proto.Message,
 // UnchangedPeriodicEntry stands for the stored entry with a name in WithReliablePeriodic or Tune, and for none if there
 // is no such entry. Use it in place of an entry that is invalid, so that a mistake does not remove the last good one.
 func UnchangedPeriodicEntry(name string) PeriodicEntry { return PeriodicEntry{&core.Entry{Name: name}} }
+
+// WithFault returns an UnchangedPeriodicEntry with the same name. It is listed with the fault even if nothing is stored.
+func (e PeriodicEntry) WithFault(fault error) PeriodicEntry {
+	return PeriodicEntry{&core.Entry{Name: e.entry.Name, Fault: fault.Error()}}
+}
 
 // WithReliablePeriodic gives a producer endpoint fixed periodic entries, which Schedule and Unschedule cannot change.
 // A stored entry of an earlier list is removed if this list lacks its name. A queue must be a RecordWorkQueue. An

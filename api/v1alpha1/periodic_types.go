@@ -1,8 +1,14 @@
 package v1alpha1
 
 import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"time"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 )
 
 // PeriodicList returns the periodic entries, or nil. The field is a pointer so that specs stay comparable.
@@ -28,11 +34,11 @@ type PeriodicEntry struct {
 	// +optional
 	TimeZone *string `json:"timeZone,omitempty"`
 
-	// Time between two runs, such as `15s` or `6h`. The first run is due that long after the entry was added.
+	// Time between two runs, such as `15s`, `6h` or `7d`. A day is 24 hours. The first run is due that long after the entry was added.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('8784h')",message="every must be a duration between 1s and 8784h, such as 15s, or 24h for a day"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([1-9][0-9]?|[12][0-9]{2}|3[0-5][0-9]|36[0-6])d$') || self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('8784h')",message="every must be a duration between 1s and 8784h, such as 15s, or whole days up to 366d"
 	Every *metav1.Duration `json:"every,omitempty"`
 
 	// The header `kind` of each run, which selects its handler and its lane.
@@ -40,7 +46,8 @@ type PeriodicEntry struct {
 	Kind string `json:"kind,omitempty"`
 
 	// The payload as any JSON value, such as `{full: false}`. Set at most one of json, text and base64. Without them, the
-	// payload is empty. It may have 64 KiB together with the headers. A patch by kubectl removes the fields that are null.
+	// payload is empty. It may have 64 KiB together with the headers. Put a text in quotes if YAML would take it for
+	// something else, such as NO, on or 01234. A patch by kubectl removes the fields that are null.
 	// +optional
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:pruning:PreserveUnknownFields
@@ -100,4 +107,26 @@ type PeriodicEntry struct {
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="timeout must be a duration between 1s and 168h, such as 30s or 2h"
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
+}
+
+var wholeDays = regexp.MustCompile(`^([1-9][0-9]{0,2})d$`)
+
+// UnmarshalJSON implements json.Unmarshaler. It also takes whole days in every, which metav1.Duration does not.
+func (e *PeriodicEntry) UnmarshalJSON(data []byte) error {
+	type plain PeriodicEntry
+	entry := struct {
+		*plain
+		Every *string `json:"every"`
+	}{plain: (*plain)(e)}
+	if err := utiljson.Unmarshal(data, &entry); err != nil || entry.Every == nil {
+		return err
+	}
+	text := *entry.Every
+	if days := wholeDays.FindStringSubmatch(text); days != nil {
+		n, _ := strconv.Atoi(days[1]) // it has only digits
+		text = fmt.Sprint(24*n, "h")
+	}
+	every, err := time.ParseDuration(text)
+	e.Every = &metav1.Duration{Duration: every}
+	return err
 }

@@ -16,4 +16,12 @@ func TestLocalModeRunsPeriodicEntriesAndNamesTheirMistakes(t *testing.T) {
 	p.awaitLog("done sync@")
 	require.Regexp(t, `invalid periodic entry.*digest.*Europe/Berlim`, p.log())
 	require.Contains(t, p.log(), `periodic entry sync: the lane "mails" does not exist`)
+	out, report := p.paste(0, "kubectl workpull periodic --failing --url $URL")
+	require.Regexp(t, `\ndigest +invalid +never +failing `, out)
+	require.Contains(t, report, `digest: timeZone "Europe/Berlim" is not in`)
+	require.Regexp(t, `Periodic entries are failing: \d of 2\..*\n.*Periodic entry digest: timeZone "Europe/Berlim"`, p.do("top jobs"))
+	require.NotContains(t, p.awaitPart("periodic?prefix=digest", "Europe/Berlim"), "Run now")
+	p.awaitPart("overview?", "Europe/Berlim")
+	_, report = p.paste(0, "kubectl workpull periodic --set monday --cron '0 9 1-7 * 1' --url $URL")
+	require.Regexp(t, "Warning: .* matches either", report)
 }

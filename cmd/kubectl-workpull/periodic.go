@@ -46,7 +46,7 @@ spec.periodic can be run, but only the manifest changes or removes it.`,
 	}
 	flags := command.Flags()
 	flags.StringVar(&f.prefix, "prefix", "", "list the entries whose name begins with this `text`")
-	flags.BoolVar(&f.failing, "failing", false, "list the entries that no longer succeed")
+	flags.BoolVar(&f.failing, "failing", false, "list the entries that no longer succeed, or have a fault")
 	flags.StringVar(&f.runNow, "run", "", "run the entry with this `name` now")
 	flags.StringVar(&f.remove, "remove", "", "remove the entry with this `name`")
 	flags.StringVar(&f.set, "set", "", "create or replace the entry with this `name`")
@@ -117,9 +117,22 @@ func (f *periodicFlags) run(ctx context.Context, arguments []string) error {
 	return f.list(ctx, p)
 }
 
+// mostRemarks is how many faults and warnings of entries are printed below their table.
+const mostRemarks, remarkWidth = 20, 700
+
 func (f *periodicFlags) list(ctx context.Context, p *site.Producer) error {
 	table := f.longTable("NAME", "SCHEDULE", "NEXT", "NOW", "LAST OUTCOME", "LAST SUCCESS", "SKIPPED", "REASON")
-	defer table.flush()
+	var remarks []string
+	remarked := 0
+	defer func() {
+		table.flush()
+		for _, remark := range remarks {
+			f.note("%s", remark)
+		}
+		if remarked > mostRemarks {
+			f.note("%d more entries have a fault or a warning. --prefix or -o json shows them.", remarked-mostRemarks)
+		}
+	}()
 	for e, err := range p.ListPeriodic(ctx, f.prefix) {
 		if err = cmp.Or(err, f.writeErr()); err != nil {
 			return err
@@ -130,6 +143,11 @@ func (f *periodicFlags) list(ctx context.Context, p *site.Producer) error {
 		f.object(e)
 		table.add(display.Cell(e.Name, idWidth), display.Cell(site.Schedule(e.Schedule), 2*idWidth), site.NextRun(&e), display.Cell(strings.Join(site.EntryStates(&e), ", "), idWidth),
 			display.Cell(site.LastOutcome(&e), idWidth), display.Ago(e.LastSuccess), strconv.FormatUint(e.Skipped, 10), display.Brief(e.LastOutcome.Reason, reasonWidth))
+		if remark := site.EntryRemark(&e); remark != "" {
+			if remarked++; remarked <= mostRemarks {
+				remarks = append(remarks, display.Cell(e.Name+": "+remark, remarkWidth))
+			}
+		}
 	}
 	switch {
 	case table.count > 0:
@@ -176,6 +194,9 @@ func (f *periodicFlags) setEntry(ctx context.Context, p *site.Producer, entry []
 	}
 	f.object(e)
 	f.text("%s set; its next run is %s%s", f.set, site.NextRun(&e), display.Optional(", at %s", display.Exact(e.Next)))
+	if remark := site.EntryRemark(&e); remark != "" {
+		f.note("Warning: %s", display.Cell(remark, remarkWidth))
+	}
 	return nil
 }
 

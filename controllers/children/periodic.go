@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/recurrence"
 )
 
 // PeriodicEntry follows a Producer's name in the entry of KeysSecret with its periodic entries. They are not in the pod
@@ -37,4 +40,34 @@ func PeriodicLaneFault(p *v1alpha1.Producer) string {
 		return ""
 	}
 	return strings.Join(wrong[:min(len(wrong), namedEntries)], "; ") + "; the Producer's lanes are " + strings.Join(known, ", ")
+}
+
+// PeriodicWarnings names the periodic entries that are probably due at other times than their author meant.
+func PeriodicWarnings(p *v1alpha1.Producer) (warnings []string) {
+	for _, e := range p.Spec.PeriodicList() {
+		if c, err := recurrence.ParseCron(ptr.Deref(e.Cron, "")); err == nil && c.Warning != "" {
+			warnings = append(warnings, fmt.Sprintf("periodic entry %s: cron %s", e.Name, c.Warning))
+		}
+	}
+	return warnings[:min(len(warnings), namedEntries)]
+}
+
+// ScheduleWarnings does the same for the schedules of a pool. It includes a step that its field cannot hold: the CRD
+// refuses that, but a schedule that is stored already keeps its times.
+func ScheduleWarnings(pool *v1alpha1.WorkerPool) (warnings []string) {
+	if pool.Spec.Autoscaling == nil {
+		return nil
+	}
+	for _, s := range pool.Spec.Autoscaling.Schedules {
+		for _, expression := range []string{s.Start, s.End} {
+			c, _ := recurrence.ParseCron(expression) // the status reports an error
+			if c.Fault != nil {
+				c.Warning = c.Fault.Error()
+			}
+			if c.Warning != "" {
+				warnings = append(warnings, fmt.Sprintf("schedule %s: %s", s.Name, c.Warning))
+			}
+		}
+	}
+	return warnings
 }

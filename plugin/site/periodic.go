@@ -13,12 +13,18 @@ import (
 // lateAfter is how long a due time may have passed before an entry counts as overdue. The clocks of two machines differ.
 const lateAfter = 10 * time.Second
 
+// faultWidth bounds the text of an entry's fault.
+const faultWidth = 700
+
 // Schedule describes a schedule, as in "every 15s" or "0 2 * * * UTC".
 func Schedule(s job.Schedule) string {
-	if s.Cron == "" {
+	switch {
+	case s == job.Schedule{}:
+		return "invalid"
+	case s.Cron == "":
 		return "every " + s.Every.String()
 	}
-	return s.Cron + " " + cmp.Or(s.TimeZone, "UTC")
+	return strings.Join(strings.Fields(s.Cron), " ") + " " + cmp.Or(s.TimeZone, "UTC")
 }
 
 // NextRun says when an entry is due, as in "in 5m".
@@ -48,6 +54,9 @@ func LastOutcome(e *job.Periodic) string {
 	return e.LastOutcome.Outcome + " " + display.Ago(e.LastOutcome.Time)
 }
 
+// EntryRemark returns the fault of an entry, or else its warning, or "".
+func EntryRemark(e *job.Periodic) string { return cmp.Or(e.Fault, e.Warning) }
+
 // EntryStates returns a word for an entry that no longer succeeds, and one for each of its unfinished runs.
 func EntryStates(e *job.Periodic) (states []string) {
 	if !e.FailingSince.IsZero() {
@@ -62,10 +71,14 @@ func EntryStates(e *job.Periodic) (states []string) {
 	return states
 }
 
-// FailingEntries returns a sentence on the periodic entries that no longer succeed, or none. The status may be nil.
+// FailingEntries returns sentences on the periodic entries that no longer succeed, or none. The status may be nil.
 func FailingEntries(s *job.Status) []string {
 	if s == nil || s.FailingPeriodic == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("Periodic entries are failing: %d of %d. kubectl workpull periodic --failing lists them.", s.FailingPeriodic, s.Periodic)}
+	sentences := []string{fmt.Sprintf("Periodic entries are failing: %d of %d. kubectl workpull periodic --failing lists them.", s.FailingPeriodic, s.Periodic)}
+	if s.PeriodicFault != "" {
+		sentences = append(sentences, "Periodic entry "+display.Cell(s.PeriodicFault, faultWidth)+".")
+	}
+	return sentences
 }

@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -52,9 +53,9 @@ func (p *process) parseEntries(listed []json.RawMessage, version string) *manife
 	var faults []string
 	for _, text := range listed {
 		name, e, err := intake.ParsePeriodic(text)
-		if err != nil {
+		if err = cmp.Or(err, checkManifestJSON(text)); err != nil {
 			p.logger.Error("invalid periodic entry; keeping its last valid form, if it has had one", "name", name, "error", err)
-			e, faults = workpull.UnchangedPeriodicEntry(name), append(faults, fmt.Sprintf("periodic entry %s: %v", name, err))
+			e, faults = workpull.UnchangedPeriodicEntry(name).WithFault(err), append(faults, fmt.Sprintf("periodic entry %s: %v", name, err))
 		}
 		entries.all = append(entries.all, e)
 	}

@@ -123,7 +123,10 @@ func TestEntriesOutlastARestartAndFollowTheManifest(t *testing.T) {
 
 		replace(`[{"name":"digest","every":"1 day"}]`)
 		_, r = ready(t, set)
-		require.Equal(t, []job.Periodic{before[0], own}, r.entries(t), "an invalid entry keeps its last form")
+		after := r.entries(t)
+		require.Regexp(t, `"1 day".* earlier form`, after[0].Fault)
+		after[0].Fault, after[0].FailingSince = "", time.Time{}
+		require.Equal(t, []job.Periodic{before[0], own}, after, "an invalid entry keeps its last form")
 		r.logged(t, "invalid periodic entry")
 		require.Equal(t, own, r.putEntry(t, "report", `{"every":"6h","json":{"full":false},"deadline":"1h"}`), "its next time stays")
 		id := answerAs[job.Submitted](t, r.answers(t, 202, "POST", "/v1/periodic/report/run", "")).ID
@@ -137,6 +140,32 @@ func TestEntriesOutlastARestartAndFollowTheManifest(t *testing.T) {
 	})
 }
 
+func TestAnInvalidEntryOfTheManifestIsListedWithItsFault(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	_, r := ready(t, map[string]string{podenv.PeriodicFile: testkeys.Replace(t, folder, "periodic", []byte(`[
+		{"name":"zone","cron":"@daily","timeZone":"Europe/Berlim"}, {"name":"good","cron":"0 9 * * 7\n","json":"a text"},
+		{"name":"pasted","cron":"@daily","json":"{\"full\": true}\n"}, {"name":"key","cron":"@daily","json":[{"a":{"true":2}}]}]`))})
+	entries := r.entries(t)
+	require.Len(t, entries, 4)
+	for i, want := range []string{"^good: $", `^key: .*named "true"`, "^pasted: .*holds JSON", "^zone: .*Europe/Berlim"} {
+		require.Regexp(t, want, entries[i].Name+": "+entries[i].Fault)
+	}
+	r.until(t, "the status names a fault", func(s Status) bool {
+		return s.Periodic == 4 && s.FailingPeriodic == 3 && s.PeriodicFault == "key: "+entries[1].Fault
+	})
+	require.Contains(t, r.answers(t, 409, "POST", "/v1/periodic/zone/run", "").body, "Europe/Berlim")
+	r.answers(t, 409, "PUT", "/v1/periodic/zone", `{"every":"1h"}`)
+	r.answers(t, 409, "DELETE", "/v1/periodic/zone", "")
+
+	testkeys.Replace(t, folder, "periodic", []byte(`[{"name":"zone","cron":"@daily","timeZone":"Europe/Berlin"}]`))
+	r.untilEntry(t, "zone", "the entry is corrected", func(e job.Periodic) bool { return e.Fault == "" && e.FailingSince.IsZero() && !e.Next.IsZero() })
+	require.Len(t, r.entries(t), 1)
+
+	require.Equal(t, job.Duration(24*time.Hour), r.putEntry(t, "daily", `{"every":"1d","deadline":"1d"}`).Every)
+	require.Regexp(t, `"warnings":\[".*matches either`, r.answers(t, 200, "PUT", "/v1/periodic/monday", `{"cron":"0 9 1-7 * 1"}`).body)
+}
+
 func TestABadEntryIsRefusedWithItsCause(t *testing.T) {
 	t.Parallel()
 	_, r := ready(t, map[string]string{})
@@ -144,10 +173,11 @@ func TestABadEntryIsRefusedWithItsCause(t *testing.T) {
 		``:                                     "not one JSON object",
 		`[]`:                                   "not one JSON object",
 		`{"kind":"a"}`:                         "neither cron nor every",
-		`{"every":"1d"}`:                       "a day is 24h",
+		`{"every":"1w"}`:                       "6h or 7d",
 		`{"cron":"*/90 * * * *"}`:              "use every",
 		`{"cron":"0 */36 * * *"}`:              "use every",
-		`{"cron":"0 8 * * 7"}`:                 "Sunday is 0",
+		`{"cron":"0 0 */90 * *"}`:              "use every",
+		`{"cron":"0 8 * * 8"}`:                 "0 to 7",
 		`{"every":15}`:                         "is a number",
 		`{"schedule":"@daily"}`:                "unknown field",
 		`{"cron":"@daily","timeZone":"CET+1"}`: "IANA",

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"container/heap"
 	"fmt"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/recurrence"
+	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/job"
 )
 
@@ -21,6 +23,7 @@ type periodic struct {
 	sorted    []string          // the names, or nil if they have changed
 	timetable entryHeap         // the entries that are not due
 	unwritten []*entry
+	invalid   invalidEntries
 	failed    []*Job // the runs that were delayed or have died since the last takeUseless
 	bytes     int
 	passed    bool     // take has passed over an entry
@@ -37,6 +40,8 @@ type Entry struct {
 	Payload  Payload
 	Options  job.Options
 	Lifetime time.Duration
+	// Fault says why an entry of the manifest is invalid. Such an entry has only a name, and is not stored.
+	Fault string
 }
 
 func (e *Entry) equal(other *Entry) bool {
@@ -86,6 +91,9 @@ type entry struct {
 	series recurrence.Series
 	lane   *lane
 	dead   []*Job // its latest runs that have died, the oldest first
+
+	refused  fault // its stored schedule would be refused today
+	heldBack fault // it applies while the clock is before state.Last
 
 	next      time.Time // zero if it is never due again
 	heapIndex int       // -1 while it is due, removed or never due
@@ -143,9 +151,13 @@ func (ps *periodic) takeUseless() (useless []*Job) {
 	return useless
 }
 
-// load takes on a stored entry.
-func (ps *periodic) load(now wallTime, stored StoredEntry, series recurrence.Series, l *lane) {
+// load takes on a stored entry. One whose schedule is refused today keeps its times, or is never due if they are unknown.
+func (ps *periodic) load(now wallTime, stored StoredEntry, l *lane) {
+	series, err := recurrence.ParseStored(stored.Schedule)
 	e := &entry{Entry: stored.Entry, state: stored.State, series: series, lane: l, heapIndex: -1}
+	if err = cmp.Or(err, series.Fault()); err != nil {
+		e.refused = fault{err.Error(), now.time()}
+	}
 	ps.insert(e)
 	ps.bytes += e.size()
 	ps.plan(e)
@@ -174,7 +186,7 @@ func (ps *periodic) put(now wallTime, defined *Entry, series recurrence.Series, 
 		ps.bytes -= e.size()
 	}
 	moves := e.removed || e.Schedule != defined.Schedule
-	e.Entry, e.series, e.lane, e.removed = defined, series, l, false
+	e.Entry, e.series, e.lane, e.removed, e.refused = defined, series, l, false, fault{}
 	if ps.bytes += e.size(); moves {
 		ps.restart(e, now.time().Truncate(time.Second))
 	}
@@ -184,7 +196,7 @@ func (ps *periodic) put(now wallTime, defined *Entry, series recurrence.Series, 
 
 // restart lets an entry's series begin at a time.
 func (ps *periodic) restart(e *entry, at time.Time) {
-	e.state.Last = at
+	e.state.Last, e.heldBack = at, fault{}
 	e.rescheds++
 	ps.plan(e)
 }
@@ -258,6 +270,7 @@ func (ps *periodic) correct(now wallTime, e *entry) {
 		ps.restart(e, at.Truncate(time.Millisecond))
 		ps.change(e)
 	}
+	e.noteHoldBack(now.time())
 }
 
 // followClock notes the entries that are due.
@@ -409,12 +422,15 @@ func (e *entry) fail(now wallTime) {
 	}
 }
 
-// failingSince also covers an entry whose runs cannot be stored.
-func (e *entry) failingSince(now wallTime) time.Time {
-	if e.state.FailingSince.IsZero() && e.isDue() && now.time().Sub(e.next) > time.Minute {
+// failingSince also covers an entry whose runs cannot be stored, and one with a fault.
+func (e *entry) failingSince(now wallTime, f fault) time.Time {
+	switch {
+	case !e.state.FailingSince.IsZero():
+		return e.state.FailingSince
+	case e.isDue() && now.time().Sub(e.next) > time.Minute:
 		return e.next
 	}
-	return e.state.FailingSince
+	return f.since
 }
 
 // names returns the names of all entries, in order. The caller must not change the list.
@@ -425,21 +441,42 @@ func (ps *periodic) names() []string {
 	return ps.sorted
 }
 
-// describe adds the entries to the snapshots of their lanes.
-func (ps *periodic) describe(now wallTime, of map[*lane]*Snapshot) {
-	for _, e := range ps.byName {
-		if e.removed || e.next.IsZero() {
-			continue
+// describe adds the entries to the snapshots of their lanes. An invalid one without an earlier form counts in the default lane.
+func (ps *periodic) describe(now wallTime, of map[*lane]*report.Lane) {
+	count := func(s *report.Lane, next, failingSince time.Time) {
+		due := farAhead
+		if !next.IsZero() {
+			due = max(0, time.Duration(wallTimeOf(next)-now))
 		}
-		s := of[e.lane]
-		if due := max(0, time.Duration(wallTimeOf(e.next)-now)); !s.Expects() || due < s.NextDue {
+		if !s.Expects() || due < s.NextDue {
 			s.NextDue = due
 		}
-		if s.Periodic++; !e.failingSince(now).IsZero() {
+		if s.Periodic++; !failingSince.IsZero() {
 			s.FailingPeriodic++
 		}
 	}
+	for _, e := range ps.byName {
+		if !e.removed {
+			f := ps.faultOf(now, e)
+			count(of[e.lane], e.next, e.failingSince(now, f))
+			f.addTo(of[e.lane], e.Name)
+		}
+	}
+	for l, s := range of {
+		if l.name != job.DefaultLane {
+			continue
+		}
+		for _, e := range ps.invalid {
+			if ps.get(e.name) == nil {
+				count(s, time.Time{}, e.since)
+				e.addTo(s, e.name)
+			}
+		}
+	}
 }
+
+// farAhead stands for the due time of an entry that is never due, so that no worker is started for it.
+const farAhead = job.MaxAhead
 
 // check recounts the memory, and verifies the timetable.
 func (ps *periodic) check() error {

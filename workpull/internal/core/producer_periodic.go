@@ -18,13 +18,14 @@ import (
 var (
 	ErrUnknownEntry   = errors.New("there is no periodic entry with that name")
 	ErrManifestEntry  = errors.New("the periodic entry belongs to the manifest")
+	ErrInvalidEntry   = errors.New("the periodic entry is invalid")
 	ErrTooManyEntries = errors.New("the periodic entries are at their limit")
 )
 
 // PutEntry makes a periodic entry, or replaces the one with its name. The entry must not be changed afterwards.
 // A durable controller needs ProducerConfig.Records for this.
 func (p *Producer) PutEntry(now time.Duration, e *Entry) error {
-	if old := p.periodic.get(e.Name); old != nil && old.Manifest {
+	if old := p.periodic.get(e.Name); old != nil && old.Manifest || p.periodic.invalid.get(e.Name).text != "" {
 		return ErrManifestEntry
 	}
 	err := p.putEntry(now, e)
@@ -51,10 +52,9 @@ func (p *Producer) putEntry(now time.Duration, e *Entry) error {
 // RemoveEntry removes a periodic entry if there is one, and cancels its waiting run. A running one goes on, but is not retried.
 func (p *Producer) RemoveEntry(now time.Duration, name string) error {
 	switch e := p.periodic.get(name); {
-	case e == nil:
-	case e.Manifest:
+	case e != nil && e.Manifest || p.periodic.invalid.get(name).text != "":
 		return ErrManifestEntry
-	default:
+	case e != nil:
 		p.removeEntry(now, e)
 	}
 	p.pump(now)
@@ -101,7 +101,9 @@ func (p *Producer) dropUselessRuns(now time.Duration) {
 // RunEntry makes a run of a periodic entry now, and returns its id. The entry's next time stays.
 func (p *Producer) RunEntry(now time.Duration, name string) (id string, err error) {
 	e := p.periodic.get(name)
-	if e == nil {
+	if f := p.periodic.invalid.get(name); e == nil && f.text != "" {
+		return "", fmt.Errorf("%w: %s", ErrInvalidEntry, f.text)
+	} else if e == nil {
 		return "", ErrUnknownEntry
 	}
 	id = job.RunID(name, p.periodic.ask(p.clock.wall(now), e))
@@ -121,6 +123,7 @@ func (p *Producer) EntryVersion(name string) (changes, written uint64) {
 // followManifest makes the entries of the manifest equal to ProducerConfig.Periodic. An entry with an invalid schedule
 // stays as it was.
 func (p *Producer) followManifest(now time.Duration) {
+	p.periodic.setInvalid(p.clock.wall(now), p.cfg.Periodic)
 	listed := map[string]bool{}
 	for _, e := range p.cfg.Periodic {
 		listed[e.Name] = true
@@ -136,12 +139,7 @@ func (p *Producer) followManifest(now time.Duration) {
 // loadEntries takes on the stored entries.
 func (p *Producer) loadEntries(now time.Duration, stored []StoredEntry) {
 	for _, e := range stored {
-		series, err := recurrence.Parse(e.Schedule)
-		if err != nil {
-			p.fail(StageLoad, fmt.Errorf("the periodic entry %s, which may need a later release: %w: %w", e.Name, err, ErrQueueConflict))
-			return
-		}
-		p.periodic.load(p.clock.wall(now), e, series, p.lanes.route(&e.Options))
+		p.periodic.load(p.clock.wall(now), e, p.lanes.route(&e.Options))
 	}
 }
 
@@ -231,19 +229,27 @@ func (p *Producer) Entries(now time.Duration, prefix, after string, limit int) [
 			all = append(all, described)
 		}
 	}
-	return all
+	for _, e := range p.periodic.invalid {
+		if e.name > after && strings.HasPrefix(e.name, prefix) && p.periodic.get(e.name) == nil {
+			all = append(all, e.describe())
+		}
+	}
+	slices.SortFunc(all, func(a, b job.Periodic) int { return strings.Compare(a.Name, b.Name) })
+	return all[:min(len(all), limit)]
 }
 
 // Entry describes a periodic entry, and reports whether there is one with that name.
 func (p *Producer) Entry(now time.Duration, name string) (job.Periodic, bool) {
 	e := p.periodic.get(name)
 	if e == nil {
-		return job.Periodic{}, false
+		invalid := invalidEntry{name, p.periodic.invalid.get(name)}
+		return invalid.describe(), invalid.text != ""
 	}
-	s := &e.state
+	s, f := &e.state, p.periodic.faultOf(p.clock.wall(now), e)
 	described := job.Periodic{
 		Name: name, Schedule: e.Schedule, Manifest: e.Manifest, Kind: e.Options.Kind, Lane: e.lane.name, Next: e.next,
-		LastOutcome: s.LastOutcome, LastSuccess: s.LastSuccess, FailingSince: e.failingSince(p.clock.wall(now)), Skipped: s.Skipped,
+		LastOutcome: s.LastOutcome, LastSuccess: s.LastSuccess, FailingSince: e.failingSince(p.clock.wall(now), f), Skipped: s.Skipped,
+		Fault: f.text, Warning: e.series.Warning(),
 	}
 	for _, j := range p.keys.contenders(job.PeriodicKeyPrefix + name) {
 		if j.state == jobDispatched {

@@ -270,6 +270,8 @@ func (a *app) judgeEntries() {
 		switch moved := shown.Next.Sub(e.next); {
 		case -late > period+2*patience:
 			a.fail("an entry follows a clock that was set back", "%s is next due at %s", name, shown.Next)
+		case -late > period+2*time.Minute && shown.Fault == "":
+			a.fail("an entry that the clock holds back has a fault", "%s is next due at %s", name, shown.Next)
 		case late > retryInterval && a.now > max(a.troubleAt, a.loadedAt, a.jumpedAt)+2*retryInterval:
 			a.fail(noRunLost, "%s has been due since %s", name, shown.Next)
 		case e.next.IsZero() || moved == 0:

@@ -54,6 +54,10 @@ func (h *periodicHandler) put(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	described, err := h.jobs.Schedule(ctx, e)
+	if err == nil && described.Warning != "" {
+		answerWith(w, http.StatusOK, described, Remarks{Warnings: warnings{described.Warning}})
+		return
+	}
 	h.views.respond(w, err, http.StatusOK, described)
 }
 
@@ -126,11 +130,11 @@ func parseEntry(text []byte) (e *jobs.Entry, refused *reply) {
 		return e, refused
 	}
 	e.Schedule = job.Schedule{Cron: own["cron"], TimeZone: own["timeZone"]}
-	if every := own["every"]; every != "" && e.Schedule.Every.UnmarshalText([]byte(every)) != nil {
-		return e, badInput(fmt.Sprintf(`"every" is %.64q`, every), recurrence.Wanted+"; a day is 24h")
+	if every := own["every"]; every != "" && e.Schedule.Every.UnmarshalText([]byte(recurrence.InHours(every))) != nil {
+		return e, badInput(fmt.Sprintf(`"every" is %.64q`, every), recurrence.Wanted)
 	}
 	if deadline := own["deadline"]; deadline != "" {
-		if e.Lifetime, _ = time.ParseDuration(deadline); e.Lifetime < time.Second || e.Lifetime > job.MaxAhead {
+		if e.Lifetime, _ = time.ParseDuration(recurrence.InHours(deadline)); e.Lifetime < time.Second || e.Lifetime > job.MaxAhead {
 			return e, badInput(fmt.Sprintf(`"deadline" is %.64q`, deadline), "a duration from the due time, from 1s to 366 days, such as 30m")
 		}
 	}
@@ -145,6 +149,10 @@ func addEntryField(fields map[string][]byte, own map[string]string, name string,
 		return badInput(fmt.Sprintf("the field %q appears twice", name), "each field once")
 	case notInEntry[name] != "" && present(raw):
 		return badInput(fmt.Sprintf("a periodic entry has no field %q", name), notInEntry[name])
+	case (name == "cron" || name == "timeZone") && present(raw): // YAML's > and | end a value with a line break
+		value, refused := stringOf(`"`+name+`"`, raw)
+		own[name] = strings.TrimSpace(value)
+		return refused
 	case name == "deadline" || slices.Contains(entryFields, name):
 		if own[name] = ""; present(raw) {
 			own[name], refused = headerValue(`"`+name+`"`, raw)

@@ -100,6 +100,8 @@ func (s *Service) entryRefusal(name string, err error) error {
 		return refuse(NotFound, fmt.Sprintf("periodic entry %.110q not found", name), "a name that GET /v1/periodic lists")
 	case errors.Is(err, workpull.ErrFixedPeriodic):
 		return refuse(Conflict, fmt.Sprintf("the periodic entry %q belongs to the Producer's manifest", name), "a change of spec.periodic, or another name")
+	case errors.Is(err, workpull.ErrInvalidPeriodic):
+		return refuse(Conflict, err.Error(), "a correction of spec.periodic")
 	case errors.Is(err, workpull.ErrTooManyPeriodic):
 		return refuse(Conflict, fmt.Sprintf("the periodic entries are at their limit of %d, or have used up their share of the producer's memory limit of %d MiB", job.MaxPeriodic, s.config.Budget.Limit>>20),
 			"fewer entries, smaller bodies, or a higher memory limit")
