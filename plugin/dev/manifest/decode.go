@@ -16,6 +16,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/untyped"
 	"github.com/workpull/operator/controllers/workerpool"
+	"github.com/workpull/operator/internal/recurrence"
 	"github.com/workpull/operator/internal/wanted"
 )
 
@@ -134,5 +135,17 @@ func decodePool(object map[string]any, pool *v1alpha1.WorkerPool) error {
 		pool.Spec.Autoscaling.IdleTimeoutSeconds = nil // the scaler chooses it
 	}
 	_, errs := workerpool.AutoscalingOf(pool.Spec.Autoscaling)
-	return errs.ToAggregate()
+	return append(errs, checkSteps(pool.Spec.Autoscaling.Schedules)...).ToAggregate()
+}
+
+// checkSteps refuses a step that its field cannot hold, as the CRD does.
+func checkSteps(schedules []v1alpha1.ScalingSchedule) (errs field.ErrorList) {
+	for i, s := range schedules {
+		for _, expression := range []string{s.Start, s.End} {
+			if c, _ := recurrence.ParseCron(expression); c.Fault != nil { // AutoscalingOf reports an error
+				errs = append(errs, field.Invalid(field.NewPath("spec", "autoscaling", "schedules").Index(i), s.Name, c.Fault.Error()))
+			}
+		}
+	}
+	return errs
 }

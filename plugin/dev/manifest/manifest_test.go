@@ -82,6 +82,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		"policies[0].periodSeconds":       scaled("behavior: {scaleUp: {policies: [{type: Pods, value: 1}]}}"),
 		"maxReplicas or both":             scaled("schedules: [{name: a}]"),
 		"schedules[0]: Invalid":           scaled("schedules: [{name: a, minReplicas: 1, start: noon}]"),
+		"step of 45, which its day":       scaled("schedules: [{name: a, minReplicas: 1, start: 0 0 */45 * *, end: 0 9 * * 7}]"),
 		"Invalid value: must be base64":   "{apiVersion: v1, kind: Secret, data: {password: not-shown}}",
 	} {
 		_, err := read(text)
@@ -91,7 +92,7 @@ func TestMistakesAreNamed(t *testing.T) {
 
 func TestLinesAreCountedFromTheStartOfTheFile(t *testing.T) {
 	_, err := read("---\n# empty\n---\n" + withPool("", "") + "--- # next\nkind: Secret\nmetadata:\n\tname: a")
-	require.EqualError(t, err, "stdin: yaml: line 13: found character that cannot start any token")
+	require.ErrorContains(t, err, "stdin: yaml: line 13: found character that cannot start any token")
 }
 
 func TestForgottenSeparatorIsNamed(t *testing.T) {

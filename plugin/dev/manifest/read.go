@@ -123,6 +123,9 @@ func (s *Set) read(name string, from io.Reader) error {
 			origin = fmt.Sprintf("%s, document %d", name, i+1)
 		}
 		value, err := parse(document, before)
+		if err == nil {
+			err = checkPayloads(document, before)
+		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
@@ -189,7 +192,7 @@ func parse(document []byte, linesBefore int) (value any, err error) {
 		if document, err = yaml.YAMLToJSON(text); err != nil {
 			text = append(bytes.Repeat([]byte("\n"), linesBefore), text...)
 			_, inFile := yaml.YAMLToJSON(text)
-			return nil, cmp.Or(inFile, err)
+			return nil, withRemedy(cmp.Or(inFile, err))
 		}
 	}
 	err = utiljson.Unmarshal(document, &value)

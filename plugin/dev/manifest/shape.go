@@ -3,6 +3,7 @@ package manifest
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"reflect"
 	"regexp"
@@ -14,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/wanted"
 )
 
@@ -22,9 +24,10 @@ const mostMistakes = 10
 
 // forms are the types that parse their own text.
 var forms = map[reflect.Type]wanted.Type{
-	reflect.TypeFor[metav1.Duration]():    wanted.Duration,
-	reflect.TypeFor[resource.Quantity]():  wanted.Quantity,
-	reflect.TypeFor[intstr.IntOrString](): wanted.IntegerOrString,
+	reflect.TypeFor[metav1.Duration]():        wanted.Duration,
+	reflect.TypeFor[resource.Quantity]():      wanted.Quantity,
+	reflect.TypeFor[intstr.IntOrString]():     wanted.IntegerOrString,
+	reflect.TypeFor[v1alpha1.PeriodicEntry](): wanted.Map,
 }
 
 // patterns are those of the CRDs, which accept less than Go parses.
@@ -32,6 +35,9 @@ var patterns = map[wanted.Type]*regexp.Regexp{
 	wanted.Duration: regexp.MustCompile(wanted.DurationPattern),
 	wanted.Quantity: regexp.MustCompile(wanted.QuantityPattern),
 }
+
+// wholeDays is what the interval of a periodic entry takes beside a duration.
+var wholeDays = regexp.MustCompile(`^[1-9][0-9]{0,2}d$`)
 
 // checkShape finds the unknown fields of a workload, and the values of the wrong type. Each error
 // says what to write.
@@ -75,6 +81,7 @@ func (s *shape) checkMap(t reflect.Type, object map[string]any, path *field.Path
 		switch child, known := fields[name]; {
 		case t.Kind() == reflect.Map:
 			s.check(t.Elem(), object[name], path.Key(name))
+		case t == reflect.TypeFor[v1alpha1.PeriodicEntry]() && name == "every" && wholeDays.MatchString(fmt.Sprint(object[name])):
 		case known:
 			s.check(child, object[name], path.Child(name))
 		case object[name] != nil && len(s.errs) < mostMistakes:

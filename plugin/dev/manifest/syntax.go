@@ -2,7 +2,9 @@ package manifest
 
 import (
 	"bytes"
+	"fmt"
 	"regexp"
+	"strings"
 )
 
 // objectStart matches the fields that each object has once, at the start of a line.
@@ -38,4 +40,31 @@ func (c *lineCounter) before(document []byte) int {
 	before := c.lines + bytes.Count(skipped, []byte("\n"))
 	c.rest, c.lines = rest, before+bytes.Count(document, []byte("\n"))
 	return before
+}
+
+// remedies has the usual cure for each message of the YAML library.
+var remedies = []struct{ message, remedy string }{
+	{"expected alphabetic or numeric character", quoteStar},
+	{"unknown anchor", quoteStar + ", unless it is an alias"},
+	{"cannot start any token", `indent with spaces and not with tabs, and put a value that begins with @, % or a backtick in quotes, as in cron: "@daily"`},
+	{"found a tab character", "indent with spaces and not with tabs"},
+	{"mapping values are not allowed", `check the line's indentation, and put a value that contains ": " in quotes`},
+	{"did not find expected key", "check the indentation and the quotes of the lines that follow"},
+	{"did not find expected '-' indicator", "check the indentation of the list's items"},
+	{"did not find expected ',' or", "close each bracket, and put a value that contains a comma, a bracket or ? in quotes"},
+	{"could not find expected ':'", "put a colon and a space between each name and its value"},
+	{"unexpected end of stream", "close each quote"},
+	{"unknown escape character", "put a text with a backslash in single quotes"},
+}
+
+const quoteStar = `put a value that begins with * or & in quotes, as in cron: "*/5 * * * *"`
+
+// withRemedy adds to an error of the YAML library what to do about it.
+func withRemedy(err error) error {
+	for _, r := range remedies {
+		if strings.Contains(err.Error(), r.message) {
+			return fmt.Errorf("%w: %s", err, r.remedy)
+		}
+	}
+	return err
 }
