@@ -128,7 +128,7 @@ func TestInvalidManifestsAreRefusedWithFieldAndWish(t *testing.T) {
 		"pool: no bound":         {schedule("{name: night, start: 0 8 * * *, end: 0 9 * * *}"), []string{"schedules[0]", "must set minReplicas, maxReplicas or both"}},
 		"pool: bounds":           {schedule("{name: night, start: 0 8 * * *, end: 0 9 * * *, minReplicas: 3, maxReplicas: 2}"), []string{"schedules[0]", "minReplicas of a schedule must not be greater"}},
 		"pool: no start":         {schedule("{name: night, end: 0 9 * * *, maxReplicas: 2}"), []string{"schedules[0].start", "Required"}},
-		"pool: start in words":   {schedule("{name: night, start: '@daily', end: 0 9 * * *, maxReplicas: 2}"), []string{"schedules[0].start", "a cron expression of minute, hour,", "such as 0 8 * * 1-5"}},
+		"pool: start in words":   {schedule("{name: night, start: daily, end: 0 9 * * *, maxReplicas: 2}"), []string{"schedules[0].start", "a cron expression of minute, hour,", "such as 0 8 * * 1-5"}},
 		"pool: seconds":          {schedule("{name: night, start: 0 8 * * *, end: 0 0 9 * * *, maxReplicas: 2}"), []string{"schedules[0].end", "a cron expression of minute, hour,", "such as 0 20 * * 1-5"}},
 		"pool: hour":             {schedule("{name: night, start: 0 8 * * *, end: 0 24 * * *, maxReplicas: 2}"), []string{"schedules[0].end", "a cron expression of minute, hour,"}},
 		"pool: schedule's name":  {schedule("{name: at night, start: 0 8 * * *, end: 0 9 * * *, maxReplicas: 2}"), []string{"schedules[0].name", "such as office-hours"}},

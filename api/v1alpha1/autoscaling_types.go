@@ -162,16 +162,16 @@ type ScalingSchedule struct {
 	TimeZone string `json:"timeZone,omitempty"`
 
 	// When the schedule becomes active, as a cron expression: minute, hour, day of the month, month, and day of
-	// the week from 0 (Sunday) to 6. For example, "0 8 * * 1-5" is 08:00 from Monday to Friday.
+	// the week. For example, "0 8 * * 1-5" is 08:00 from Monday to Friday.
 	// +required
 	// +kubebuilder:validation:MaxLength=100
-	// +kubebuilder:validation:XValidation:rule="isCron(self)",message="start must be a cron expression of minute, hour, day of the month, month, and day of the week from 0 to 6, such as 0 8 * * 1-5"
+	// +kubebuilder:validation:XValidation:rule="isCron(self)",message="start must be a cron expression of minute, hour, day of the month, month, and day of the week, with values and steps that fit their fields, such as 0 8 * * 1-5"
 	Start string `json:"start"`
 
 	// When the schedule becomes inactive, as a cron expression like `start`.
 	// +required
 	// +kubebuilder:validation:MaxLength=100
-	// +kubebuilder:validation:XValidation:rule="isCron(self)",message="end must be a cron expression of minute, hour, day of the month, month, and day of the week from 0 to 6, such as 0 20 * * 1-5"
+	// +kubebuilder:validation:XValidation:rule="isCron(self)",message="end must be a cron expression of minute, hour, day of the month, month, and day of the week, with values and steps that fit their fields, such as 0 20 * * 1-5"
 	End string `json:"end"`
 
 	// Overrides autoscaling.minReplicas. If it is above the maxReplicas in effect, the maximum applies. It must not

@@ -7,6 +7,7 @@ package producer
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -130,7 +131,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.warnOfNoNode(s.producer, status)
 		r.warnOfClaim(&s, status)
 		if status.ObservedGeneration != s.producer.Status.ObservedGeneration {
-			apply.WarnOfValues(r.Recorder, s.producer, append(s.producer.Warnings(), children.LaneWarnings(s.producer)...))
+			apply.WarnOfValues(r.Recorder, s.producer, slices.Concat(s.producer.Warnings(), children.LaneWarnings(s.producer), children.PeriodicWarnings(s.producer)))
 		}
 	}
 	r.announceWrites(s.producer, out)

@@ -37,7 +37,7 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 	apply.Warn(r.Recorder, pool, pool.Status.Conditions, after.Conditions,
 		v1alpha1.ConditionReplicaFailure, v1alpha1.ConditionDegraded, v1alpha1.ConditionJobsFailing, v1alpha1.ConditionJobsStuck)
 	if after.ObservedGeneration != pool.Status.ObservedGeneration {
-		apply.WarnOfValues(r.Recorder, pool, pool.Warnings())
+		apply.WarnOfValues(r.Recorder, pool, append(pool.Warnings(), children.ScheduleWarnings(pool)...))
 		if s.replicasWarning != "" {
 			apply.Record(r.Recorder, pool, corev1.EventTypeWarning, v1alpha1.EventReplicasIgnored, "Validate", "%s", s.replicasWarning)
 		}

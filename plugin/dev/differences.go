@@ -58,7 +58,7 @@ func differences(o *Options) []string {
 		ignore("Producer "+p.Name, parts)
 		open := *p
 		open.Spec.Intake.Auth = nil // no client sends credentials here, so a warning about them would mislead
-		warn("Producer "+p.Name, append(open.Warnings(), children.LaneWarnings(p)...))
+		warn("Producer "+p.Name, slices.Concat(open.Warnings(), children.LaneWarnings(p), children.PeriodicWarnings(p)))
 	}
 	for _, p := range o.Manifests.Pools {
 		parts := ignoredInPod(&p.Spec.Template.Spec, v1alpha1.WorkerContainer, o.Run[p.Name])
@@ -72,7 +72,7 @@ func differences(o *Options) []string {
 			parts = append(parts, "recycle")
 		}
 		ignore("WorkerPool "+p.Name, parts)
-		warn("WorkerPool "+p.Name, p.Warnings())
+		warn("WorkerPool "+p.Name, append(p.Warnings(), children.ScheduleWarnings(p)...))
 	}
 	for _, b := range o.Manifests.Budgets {
 		if b.Spec.Resource != corev1.ResourcePods {
