@@ -107,6 +107,7 @@ it last. A job with --unique-key replaces the waiting job with the same key.`,
 	flags.StringVar(&f.options.Encoding, "encoding", "", "`name` of the file's encoding, such as windows-1252 (default: UTF-8 or UTF-16)")
 	flags.StringVar(&f.options.Delimiter, "delimiter", "", "`character` between CSV cells, or the word tab (default: detected)")
 	flags.IntVar(&f.options.HeaderLine, "header-line", 0, "`number` of the line with the CSV header (default: detected)")
+	flags.StringSliceVar(&f.options.Columns, "columns", nil, "`names` for the columns of a CSV file that has no header, such as name,city")
 	flags.BoolVar(&f.options.Trim, "trim", false, "remove the spaces at the ends of CSV cells")
 	flags.BoolVar(&f.options.KeepEmptyRows, "keep-empty-rows", false, "submit CSV rows whose cells are all empty")
 	flags.StringVar(&f.mediaType, "content-type", "", "media `type` of the payload of -d (default: detected as JSON, text or binary)")
@@ -132,7 +133,7 @@ func (f *submitFlags) check() (err error) {
 	case len(f.files) > 0 && f.flags.Changed("content-type"):
 		return errors.New("--content-type is for -d: the lines of a batch file have their own contentType")
 	}
-	for _, name := range []string{"format", "encoding", "delimiter", "header-line", "trim", "keep-empty-rows", "stable-ids", "results"} {
+	for _, name := range []string{"format", "encoding", "delimiter", "header-line", "columns", "trim", "keep-empty-rows", "stable-ids", "results"} {
 		if flag := f.flags.Lookup(name); len(f.data) > 0 && flag.Value.String() != flag.DefValue {
 			return fmt.Errorf("--%s is for -f: -d submits its bytes as they are, as one job", name)
 		}

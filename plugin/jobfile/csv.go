@@ -14,7 +14,7 @@ type table struct {
 	text    *text
 	in      *csv.Reader
 	o       Options
-	header  int      // its line, which is line 1 for in
+	header  int      // its line, or that of the first row without one; it is line 1 for in
 	ended   int      // the last line of the last row that was read
 	written []string // the header's cells, as they are written
 	names   []string // as in the header, so "" for a column without one; without such columns at the end
@@ -23,7 +23,8 @@ type table struct {
 	id      int      // the id's column, or -1
 	group   int      // the group's column, or -1
 	quoted  bool     // the header is, as R writes it
-	guess   string   // a warning about the header, or ""
+	titles  string   // a warning about the text above the header, or ""
+	source  string   // of the names, for errors
 	out     members
 	empty   int   // rows of empty cells that make no job
 	skipped tally // those of them that --keep-empty-rows would submit
@@ -52,14 +53,14 @@ func (r *Reader) openCSV(delimiter rune, o Options) error {
 	for i, name := range t.names {
 		shown[i] = fieldOf(name, i)
 	}
-	r.detail = fmt.Sprintf("header in line %d: %s", t.header, list(shown))
+	r.detail = strings.TrimPrefix(t.source, "the ") + ": " + list(shown)
 	return nil
 }
 
 // openTable reads up to the end of the header.
 func openTable(in *text, l layout, o Options) (*table, error) {
 	in.skipTo(l.line())
-	t := &table{text: in, in: newCSVReader(newCellScanner(in, l.delimiter), l.delimiter), o: o, header: l.line(), quoted: l.rows[0].quoted, guess: l.guess(o)}
+	t := &table{text: in, in: newCSVReader(newCellScanner(in, l.delimiter), l.delimiter), o: o, header: l.line(), quoted: l.rows[0].quoted, titles: l.skippedTitles()}
 	t.in.ReuseRecord = true
 	if err := t.readHeader(l.rowNames); err != nil {
 		return nil, err
@@ -80,9 +81,9 @@ func fieldOf(name string, column int) string {
 }
 
 func (t *table) readHeader(rowNames bool) error {
-	row, _, err := t.read()
+	row, err := t.headerCells()
 	if err != nil {
-		return cmp.Or(t.text.err, fmt.Errorf("line %d: the header has a stray quote; want quotes only around whole names", t.header))
+		return err
 	}
 	if rowNames {
 		row = slices.Insert(row, 0, "")
@@ -116,6 +117,20 @@ func (t *table) readHeader(rowNames bool) error {
 	return err
 }
 
+// headerCells reads the header, unless Options.Columns stands for it.
+func (t *table) headerCells() ([]string, error) {
+	if len(t.o.Columns) > 0 {
+		t.source, t.ended = "--columns", t.header-1
+		return t.o.Columns, nil
+	}
+	t.source = fmt.Sprint("the header in line ", t.header)
+	row, _, err := t.read()
+	if err != nil {
+		return nil, cmp.Or(t.text.err, fmt.Errorf("line %d: the header has a stray quote; want quotes only around whole names", t.header))
+	}
+	return row, nil
+}
+
 // column returns the column that a flag names, or -1 if it names none.
 func (t *table) column(flag, name string) (int, error) {
 	if name == "" {
@@ -124,7 +139,7 @@ func (t *table) column(flag, name string) (int, error) {
 	if i := slices.Index(t.names, name); i >= 0 {
 		return i, nil
 	}
-	return -1, fmt.Errorf("%s is %.64q; want a column of the header in line %d: %s", flag, name, t.header, list(t.names))
+	return -1, fmt.Errorf("%s is %.64q; want a column of %s: %s", flag, name, t.source, list(t.names))
 }
 
 func (t *table) next() (Job, error) {
@@ -135,14 +150,14 @@ func (t *table) next() (Job, error) {
 	n := len(t.names)
 	switch {
 	case len(t.keys) == 1 && filled(row[1:]) > 0 && t.in.Comma != '\t': // A spreadsheet with another delimiter does not quote this one.
-		return Job{}, &LineError{line, fmt.Sprintf("the row has %s; want 1 as in the header in line %d: add --delimiter tab if %q is part of the cell, or set --header-line",
-			cells(len(row)), t.header, t.in.Comma)}
+		return Job{}, &LineError{line, fmt.Sprintf("the row has %s; want 1 as in %s: add --delimiter tab if %q is part of the cell%s",
+			cells(len(row)), t.source, t.in.Comma, t.otherHeader())}
 	case len(row) < n:
-		return Job{}, &LineError{line, fmt.Sprintf("the row has %s; want %d as in the header in line %d: add a %q for each missing cell, or set --header-line",
-			cells(len(row)), n, t.header, t.in.Comma)}
+		return Job{}, &LineError{line, fmt.Sprintf("the row has %s; want %d as in %s: add a %q for each missing cell%s",
+			cells(len(row)), n, t.source, t.in.Comma, t.otherHeader())}
 	case len(row) > t.width || filled(row[min(len(t.keys), len(row)):]) > 0:
-		return Job{}, &LineError{line, fmt.Sprintf("the row has %s; want %d as in the header in line %d: quote cells that contain %q, or set --header-line",
-			cells(len(row)), n, t.header, t.in.Comma)}
+		return Job{}, &LineError{line, fmt.Sprintf("the row has %s; want %d as in %s: quote cells that contain %q%s",
+			cells(len(row)), n, t.source, t.in.Comma, t.otherHeader())}
 	case n > 1 && slices.Equal(row[:n], t.names):
 		return Job{}, &LineError{line, "the row repeats the header; want one header: remove this row"}
 	}
@@ -182,6 +197,14 @@ func (t *table) next() (Job, error) {
 	t.out.WriteByte('}')
 	job.Members, job.TooLarge = t.out.Bytes(), t.out.tooLarge()
 	return job, nil
+}
+
+// otherHeader ends the advice for a row that does not fit the names.
+func (t *table) otherHeader() string {
+	if len(t.o.Columns) > 0 {
+		return ", or correct --columns"
+	}
+	return ", or set --header-line"
 }
 
 // read returns the next row and its line. It passes over blank lines.
@@ -239,8 +262,8 @@ func (t *table) readRow() ([]string, int, error) {
 }
 
 func (t *table) warnings() (all []string) {
-	if t.guess != "" {
-		all = append(all, t.guess)
+	if t.titles != "" {
+		all = append(all, t.titles)
 	}
 	if t.unnamed.count > 0 && t.o.HeaderLine == 0 {
 		all = append(all, fmt.Sprintf("line %d: a column without a name has a value, which gets a field such as column2. "+

@@ -47,12 +47,16 @@ type Options struct {
 	Delimiter string
 	// HeaderLine is the line of the CSV header, from 1. 0 detects it.
 	HeaderLine int
+	// Columns are the names for a CSV file without a header.
+	Columns []string
 	// Trim removes the spaces at the ends of CSV cells.
 	Trim bool
 	// KeepEmptyRows makes a job of a CSV row whose cells are all empty.
 	KeepEmptyRows bool
 	// CopyRow, if it is set, gets each row below the header when Next reads it.
 	CopyRow func(Row)
+
+	namesCSV bool // the user has set Format to "csv", and no other flag has implied it
 }
 
 // Job is one job of a file.
@@ -107,6 +111,7 @@ func NewReader(r io.Reader, o Options) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
+	o.namesCSV = o.Format == "csv"
 	if o.Format, err = o.format(); err != nil {
 		return nil, err
 	}
@@ -143,14 +148,18 @@ func NewReader(r io.Reader, o Options) (*Reader, error) {
 
 // format returns the format that the options name or imply, or "".
 func (o Options) format() (string, error) {
-	forCSV := o.Delimiter != "" || o.HeaderLine != 0
+	forCSV := o.Delimiter != "" || o.HeaderLine != 0 || len(o.Columns) > 0
 	switch {
 	case !slices.Contains([]string{"", "csv", "json", "batch", "lines"}, o.Format):
 		return "", fmt.Errorf("--format is %.64q; want csv, json, batch or lines", o.Format)
 	case o.HeaderLine < 0:
 		return "", fmt.Errorf("--header-line is %d; want a line number from 1", o.HeaderLine)
+	case len(o.Columns) > 0 && o.HeaderLine > 0:
+		return "", errors.New("--columns is for a file without a header; want no --header-line with it")
+	case slices.ContainsFunc(o.Columns, blank), len(slices.Compact(slices.Sorted(slices.Values(o.Columns)))) < len(o.Columns):
+		return "", fmt.Errorf("--columns is %s; want a different name for each column", list(o.Columns))
 	case forCSV && o.Format != "" && o.Format != "csv":
-		return "", fmt.Errorf("--delimiter and --header-line are for CSV; want neither with --format %s", o.Format)
+		return "", fmt.Errorf("--delimiter, --header-line and --columns are for CSV; want none of them with --format %s", o.Format)
 	case o.Format == "lines" && o.ID != "", o.Format == "batch" && o.ID != "" && o.ID != "id":
 		return "", fmt.Errorf("--id is for CSV and plain JSON; want no --id with --format %s", o.Format)
 	case o.GroupBy != "" && (o.Format == "lines" || o.Format == "batch"):

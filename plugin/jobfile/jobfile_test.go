@@ -55,20 +55,19 @@ func zipped(s string) string {
 }
 
 const (
-	clean       = "order,to\n17,Zoë\n18,\"a\nb\"\n"
-	commas      = "CSV with commas, header in line 1: "
-	tabs        = "CSV with tabs, header in line 1: "
-	plain       = "JSON values, each is a payload"
-	array       = "JSON array, each is a payload"
-	batchLines  = `, each is a batch line: only its "json", "text" or "base64" is the payload (--format json submits whole objects)`
-	choose      = "; want --format batch, or --format json to submit whole objects"
-	wrapper     = "; want only the list for a job an element (jq can extract it), or --format json to submit the file as one job"
-	cutOff      = ": the file ends inside a JSON value; want a complete file: it is cut off, or a bracket is missing"
-	short       = "; want 2 as in the header in line 1: add a ',' for each missing cell, or set --header-line"
-	ragged      = "; want 2 as in the header in line 1: quote cells that contain ',', or set --header-line"
-	quoting     = `; want quotes around the whole cell, and "" for a quote in it`
-	headerOrRow = ": this could be the header, or a row below it; want --header-line with the header's line, and --delimiter if there is one column"
-	noHeader    = ": no header was found, or it has a stray quote; want column names, and --header-line if they are in another line"
+	clean      = "order,to\n17,Zoë\n18,\"a\nb\"\n"
+	commas     = "CSV with commas, header in line 1: "
+	tabs       = "CSV with tabs, header in line 1: "
+	plain      = "JSON values, each is a payload"
+	array      = "JSON array, each is a payload"
+	batchLines = `, each is a batch line: only its "json", "text" or "base64" is the payload (--format json submits whole objects)`
+	choose     = "; want --format batch, or --format json to submit whole objects"
+	wrapper    = "; want only the list for a job an element (jq can extract it), or --format json to submit the file as one job"
+	cutOff     = ": the file ends inside a JSON value; want a complete file: it is cut off, or a bracket is missing"
+	short      = "; want 2 as in the header in line 1: add a ',' for each missing cell, or set --header-line"
+	ragged     = "; want 2 as in the header in line 1: quote cells that contain ',', or set --header-line"
+	quoting    = `; want quotes around the whole cell, and "" for a quote in it`
+	noHeader   = ": no header was found, or it has a stray quote; want column names, and --header-line if they are in another line"
 )
 
 func TestFormsOfOneTableGiveTheSameJobs(t *testing.T) {
@@ -121,14 +120,14 @@ var files = []struct {
 	o          Options
 	want       []string
 }{
-	{"cells are unchanged", "b,a\n <&> ,\"0\r\"\"7\"\n", Options{}, []string{commas + "b, a", `2 <> "json":{"b":" <&> ","a":"0\r\"7"}`}},
-	{"an index without a name", ",a,b\n0,x,y\n,1,2\n", Options{}, []string{commas + `"", a, b`, `2 <> "json":{"":"0","a":"x","b":"y"}`, `3 <> "json":{"a":"1","b":"2"}`}},
+	{"cells are unchanged", "b,a\n <&> ,\"0\r\"\"7\"\n", Options{HeaderLine: 1}, []string{commas + "b, a", `2 <> "json":{"b":" <&> ","a":"0\r\"7"}`}},
+	{"an index without a name", ",a,b\n0,x,y\n,1,2\n", Options{HeaderLine: 1}, []string{commas + `"", a, b`, `2 <> "json":{"":"0","a":"x","b":"y"}`, `3 <> "json":{"a":"1","b":"2"}`}},
 	{"a comma in each row is no index", "n,to\n1,Doe, Ann\n2,Roe, Bob\n", Options{}, []string{commas + "n, to", "line 2: the row has 3 cells" + ragged, "line 3: the row has 3 cells" + ragged}},
-	{"a backslash before a closing quote", "\"a\",\"b\"\n\"C:\\\",\"D:\\\"\n", Options{}, []string{commas + "a, b", `2 <> "json":{"a":"C:\\","b":"D:\\"}`}},
-	{"decimal commas", "a;b\nx;1,5\ny;2,5\n", Options{}, []string{"CSV with semicolons, header in line 1: a, b", `2 <> "json":{"a":"x","b":"1,5"}`, `3 <> "json":{"a":"y","b":"2,5"}`}},
+	{"a backslash before a closing quote", "\"a\",\"b\"\n\"C:\\\",\"D:\\\"\n", Options{HeaderLine: 1}, []string{commas + "a, b", `2 <> "json":{"a":"C:\\","b":"D:\\"}`}},
+	{"decimal commas", "a;b\nx;1,5\ny;2,5\n", Options{HeaderLine: 1}, []string{"CSV with semicolons, header in line 1: a, b", `2 <> "json":{"a":"x","b":"1,5"}`, `3 <> "json":{"a":"y","b":"2,5"}`}},
 	{"one column by id", "url\nhttp://a\n", Options{ID: "url"}, []string{commas + "url", `2 <http://a> "json":{"url":"http://a"}`}},
-	{"one column by format", "a\nb\n", Options{Format: "csv"}, []string{commas + "a", `2 <> "json":{"a":"b"}`}},
-	{"one column with a comma", "a\nb\nc, d\ne\n", Options{Format: "csv"}, []string{commas + "a", `2 <> "json":{"a":"b"}`,
+	{"one column by format", "name\nb\n", Options{Format: "csv"}, []string{commas + "name", `2 <> "json":{"name":"b"}`}},
+	{"one column with a comma", "a\nb\nc, d\ne\n", Options{HeaderLine: 1}, []string{commas + "a", `2 <> "json":{"a":"b"}`,
 		"line 3: the row has 2 cells; want 1 as in the header in line 1: add --delimiter tab if ',' is part of the cell, or set --header-line", `4 <> "json":{"a":"e"}`}},
 	{"numbers as names", "1,\x1b\na,b\n", Options{HeaderLine: 1}, []string{commas + `1, "\x1b"`, `2 <> "json":{"1":"a","\u001b":"b"}`}},
 	{"bad rows", "a,b\n1\n1,2,3\n1,2,\n1, \"2\"\n\ufeffa,b\n1,2\n1,\"2\n3,4\n", Options{}, []string{commas + "a, b",
@@ -140,13 +139,17 @@ var files = []struct {
 	{"a quote in a cell", "sku,name\n1,27\" monitor\n2,\"a, \"\"b\"\"\"\n3,37°36'37.8\"N 121°2'17.9\"W\n", Options{}, []string{commas + "sku, name",
 		`2 <> "json":{"sku":"1","name":"27\" monitor"}`, `3 <> "json":{"sku":"2","name":"a, \"b\""}`, `4 <> "json":{"sku":"3","name":"37°36'37.8\"N 121°2'17.9\"W"}`}},
 	{"a quote in a name", "sku;size in \"\n1;27\n", Options{}, []string{`CSV with semicolons, header in line 1: sku, "size in \""`, `2 <> "json":{"sku":"1","size in \"":"27"}`}},
-	{"years as names", "country,2019,2020\nPeru,3000,7\nChad,1.5,\n", Options{}, []string{commas + "country, 2019, 2020",
+	{"years as names", "country,2019,2020\nPeru,3000,7\nChad,1.5,\n", Options{HeaderLine: 1}, []string{commas + "country, 2019, 2020",
 		`2 <> "json":{"country":"Peru","2019":"3000","2020":"7"}`, `3 <> "json":{"country":"Chad","2019":"1.5","2020":""}`}},
-	{"years as values", "Ann,2019,2020\nBob,2001,2024\nCy,,\n", Options{}, []string{
-		`stop: line 1: "2019" looks like data, not like a column's name; want a header: add one, or give its line with --header-line`}},
-	{"a quote in a cell between tabs", "a\tb\nA 27\" monitor\t\"x\"\"\ny\t\"\nsay \"hi\"\t{\"n\":1}\n", Options{}, []string{tabs + "a, b",
+	{"no header", "\nann;Rome, IT\n\nbob\nname;city\n", Options{Columns: []string{"name", " city"}, ID: "name"}, []string{"CSV with semicolons, --columns: name, city",
+		`2 <ann> "json":{"name":"ann","city":"Rome, IT"}`,
+		"line 4: the row has 1 cell; want 2 as in --columns: add a ';' for each missing cell, or correct --columns",
+		"line 5: the row repeats the header; want one header: remove this row"}},
+	{"no header and a broken first row", "\"a,b\n", Options{Columns: []string{"a", "b"}}, []string{"CSV with commas, --columns: a, b",
+		"stop: line 1: a quoted cell is not closed, or has text after its closing quote" + quoting}},
+	{"a quote in a cell between tabs", "a\tb\nA 27\" monitor\t\"x\"\"\ny\t\"\nsay \"hi\"\t{\"n\":1}\n", Options{HeaderLine: 1}, []string{tabs + "a, b",
 		`2 <> "json":{"a":"A 27\" monitor","b":"x\"\ny\t"}`, `4 <> "json":{"a":"say \"hi\"","b":"{\"n\":1}"}`}},
-	{"a quote in a name between tabs", "item\tsize (\")\nmonitor\t27\"\n", Options{}, []string{tabs + `item, "size (\")"`,
+	{"a quote in a name between tabs", "item\tsize (\")\nmonitor\t27\"\n", Options{HeaderLine: 1}, []string{tabs + `item, "size (\")"`,
 		`2 <> "json":{"item":"monitor","size (\")":"27\""}`}},
 	{"an unclosed quote between tabs swallows no row", "a\tb\n1\t2\n1\t\"big\n2\t27\" wide\n", Options{}, []string{tabs + "a, b", `2 <> "json":{"a":"1","b":"2"}`,
 		"stop: line 3: a quoted cell is not closed, or has text after its closing quote" + quoting}},
@@ -156,7 +159,7 @@ var files = []struct {
 		`4 <12e45> "json":{"a":" 12e45","b":"x"}`}},
 	{"a Unicode space is part of an id", "a,b\nx\u3000,y\n", Options{ID: "a"}, []string{commas + "a, b",
 		"2 <x\u3000> \"json\":{\"a\":\"x\u3000\",\"b\":\"y\"}"}},
-	{"only a header", "a,b\n", Options{}, []string{commas + "a, b", "stop: the file has no jobs; want at least one, or --allow-empty"}},
+	{"only a header", "a,b\n", Options{HeaderLine: 1}, []string{commas + "a, b", "stop: the file has no jobs; want at least one, or --allow-empty"}},
 	{"lines", "a, \"b\"\r\n \n\n{c", Options{Format: "lines"}, []string{"lines of text", `1 <> "text":"a, \"b\""`, `4 <> "text":"{c"`}},
 
 	{"series", "{\"b\": 1.50, \"a\": \"<\"}\n\n{\n\"n\": 12345678901234567890\n} 7\n\ufeff\"x\"", Options{}, []string{plain,
@@ -218,7 +221,7 @@ var files = []struct {
 	}},
 	{"group by an unknown column", clean, Options{GroupBy: "x"}, []string{`stop: --group-by is "x"; want a column of the header in line 1: order, to`}},
 	{"lane as data beside a text", `{"text":"a","lane":"left"}{"text":"b","lane":2,"speed":3}`, Options{}, []string{plain, `1 <> "json":{"text":"a","lane":"left"}`, `1 <> "json":{"text":"b","lane":2,"speed":3}`}},
-	{"lane as a column", "to,lane\nann,left\n", Options{Format: "csv"}, []string{`CSV with commas, header in line 1: to, lane`, `2 <> "json":{"to":"ann","lane":"left"}`}},
+	{"lane as a column", "to,lane\nann,left\n", Options{HeaderLine: 1}, []string{`CSV with commas, header in line 1: to, lane`, `2 <> "json":{"to":"ann","lane":"left"}`}},
 	{"lane in a batch line", `{"json":1,"lane":"mails"}`, Options{}, []string{"JSON values" + batchLines, `1 <> "json":1,"lane":"mails"`}},
 	{"a tag as data beside a text", `{"text":"a","tag":"noun"}{"text":"b","after":1,"unique_key":2}`, Options{}, []string{plain, `1 <> "json":{"text":"a","tag":"noun"}`, `1 <> "json":{"text":"b","after":1,"unique_key":2}`}},
 	{"a tag as data beside an id", `{"id":1,"text":"a","after":"b","uniqueKey":"c"}`, Options{ID: "id"}, []string{plain, `1 <1> "json":{"id":1,"text":"a","after":"b","uniqueKey":"c"}`}},
@@ -251,7 +254,9 @@ var refusals = []struct {
 	{clean, Options{Delimiter: ";;"}, `--delimiter is ";;"; want tab, or one character other than a quote or a line end`},
 	{clean, Options{HeaderLine: -1}, "--header-line is -1; want a line number from 1"},
 	{clean, Options{HeaderLine: 9}, "line 9" + noHeader},
-	{clean, Options{Format: "json", Delimiter: ";"}, "--delimiter and --header-line are for CSV; want neither with --format json"},
+	{clean, Options{Format: "json", Delimiter: ";"}, "--delimiter, --header-line and --columns are for CSV; want none of them with --format json"},
+	{clean, Options{Columns: []string{"a"}, HeaderLine: 1}, "--columns is for a file without a header; want no --header-line with it"},
+	{clean, Options{Columns: []string{"a", "b", "a"}}, "--columns is a, b, a; want a different name for each column"},
 	{clean, Options{Format: "lines", ID: "a"}, "--id is for CSV and plain JSON; want no --id with --format lines"},
 	{clean, Options{ID: "Order"}, `--id is "Order"; want a column of the header in line 1: order, to`},
 
@@ -266,24 +271,18 @@ var refusals = []struct {
 	{"\xff\xfea\x00b", Options{}, "line 1: the text is not valid UTF-16; want --encoding with the file's encoding, such as windows-1252"},
 	{zipped(clean)[:30], Options{}, "the gzip data is cut off or damaged (unexpected EOF); want a complete copy of the file"},
 	{"<?xml?>", Options{}, "the file looks like XML or HTML; want CSV or JSON (--format csv reads it as CSV)"},
-	{"- a: 1\n  b: [x, y]\n", Options{}, "line 2: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json"},
+	{"- a: 1\n  b: [x, y]\n", Options{}, "line 1: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json"},
 	{"jobs:\n- a: \"x\"\n", Options{}, "line 1: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json"},
 	{"```json\n{}\n```", Options{}, "line 1: \"```json\" is a comment or a Markdown fence; want only the data: remove such lines"},
 
-	{strings.Repeat("a", 99) + "\nb\n", Options{}, `line 1: "` + strings.Repeat("a", 64) +
-		`" is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter`},
-	{"Ann,17\nBob,18\n", Options{}, `line 1: "17" looks like data, not like a column's name; want a header: add one, or give its line with --header-line`},
-	{"Orders, March\n\na,b\n1,2\n", Options{}, "line 1: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it"},
-	{"item,weight\n-,kg\nx,2\n", Options{}, "line 1: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it"},
-	{"name\nSmith, Ann\nDoe, Bob\n", Options{}, "line 2" + headerOrRow},
-	{"Orders, March\nname,city\nann,berlin\n", Options{}, "line 1: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it"},
-	{"name\nann\nbob\nfoo,bar\nbaz,qux\n", Options{}, "line 4" + headerOrRow},
+	{strings.Repeat("a", 99) + "\nb\n", Options{}, `line 1: "` + strings.Repeat("a", 64) + `" could be a column's name or the first job; ` +
+		"want --header-line 1 if it is the name, or --format lines if it is a job, or --delimiter if it has several columns"},
+	{"Ann,17\nBob,18\n", Options{}, `line 1: "Ann,17" could be the header, a title or the first job; want --header-line 1 if it is the header, ` +
+		"--header-line 2 if the header is there, or --columns NAME,NAME,... if the file has no header"},
+	{"ann,Rome\n", Options{}, `line 1: "ann,Rome" could be the header or the only job; want --header-line 1 if it is the header, ` +
+		"or --columns NAME,NAME,... if the file has no header"},
 	{"a;b,c\nx;1,5\n", Options{}, "line 1: both ',' and ';' could separate the columns; want --delimiter"},
 	{"a, \"b\"\nc,d\ne,f\n", Options{}, "line 1" + noHeader},
-	{"name,\nAnn,vip\n", Options{}, "line 2" + headerOrRow},
-	{"a cat\na dog\n", Options{Name: "in.csv"},
-		`line 1: "a cat" is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter`},
-	{"\"x\"\n1,5\n2,5\n", Options{Format: "csv"}, "line 2" + headerOrRow},
 	{"\"\"\n", Options{}, ErrNoJobs.Error()},
 	{"{}", Options{Trim: true}, "--trim and --keep-empty-rows are for CSV; want neither with JSON values"},
 	{"a,a\n1,2\n", Options{}, `line 1: two columns are named "a"; want different names, or --header-line if this is not the header`},
@@ -322,7 +321,7 @@ func TestAFieldThatCanBeAnOptionOrDataNeedsAFormat(t *testing.T) {
 
 func TestLateReadErrorIsFinal(t *testing.T) {
 	row := `"` + strings.Repeat("x", headBytes/2) + "\"\n"
-	for format, start := range map[string]string{"csv": "a\n", "json": "1\n", "lines": "a\n"} {
+	for format, start := range map[string]string{"csv": "text\n", "json": "1\n", "lines": "a\n"} {
 		in := io.MultiReader(strings.NewReader(start+row+row+row+"123456789"), iotest.ErrReader(errors.New("disk failed")))
 		got := transcript(in, Options{Format: format})
 		require.Equal(t, "stop: line 5: disk failed", got[len(got)-1], format)
@@ -346,7 +345,7 @@ func TestUnclosedQuoteInAnEndlessFile(t *testing.T) {
 	in := io.MultiReader(strings.NewReader("a,b\n\n1,\""), &repeated{text: strings.Repeat("x", 4000) + "\n"})
 	require.Equal(t, []string{commas + "a, b",
 		"stop: line 3: the row, value or line has 64 MiB or more; want less: look for an unclosed quote, or an object around all jobs",
-	}, transcript(in, Options{}))
+	}, transcript(in, Options{HeaderLine: 1}))
 }
 
 func TestJobThatGrowsTooLargeAsJSON(t *testing.T) {
@@ -372,7 +371,7 @@ func TestOnlyWhatNoProducerAcceptsIsTooLarge(t *testing.T) {
 		format, start, end string
 		fits               int // so many letters between them
 	}{
-		{"csv", "a\n", "\n", MaxPayloadBytes - len(`{"a":""}`)},
+		{"csv", "text\n", "\n", MaxPayloadBytes - len(`{"text":""}`)},
 		{"lines", "", "\"\n", MaxPayloadBytes - 1},
 		{"batch", `{"text":"\u0041`, `"}`, MaxPayloadBytes - 1},
 		{"batch", `{"base64":"\n`, `"}`, MaxPayloadBytes/3*4 + 1},

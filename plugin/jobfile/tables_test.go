@@ -40,7 +40,7 @@ func TestTablesOfPandasAndRLoseNoRow(t *testing.T) {
 		"index of numbers":             {",prompt\n1,a cat\n2,a dog\n", Options{}, numbered},
 		"index with tabs":              {"\tprompt\nfirst\ta cat\nsecond\ta dog\n", Options{HeaderLine: 1}, named},
 		"index levels":                 {",,prompt\na,x,cat\na,y,dog\n", Options{ID: "prompt"}, `{"":"a","column2":"x","prompt":"cat"} {"":"a","column2":"y","prompt":"dog"}`},
-		"one named level":              {"k,,prompt\na,x,cat\n", Options{}, `{"k":"a","column2":"x","prompt":"cat"}`},
+		"one named level":              {"k,,prompt\na,x,cat\n", Options{HeaderLine: 1}, `{"k":"a","column2":"x","prompt":"cat"}`},
 		"series":                       {",0\n0,cat\n1,dog\n", Options{}, `{"":"0","0":"cat"} {"":"1","0":"dog"}`},
 		"empty last name":              {"name,\nAnn,vip\nBob,\nCy,\n", Options{HeaderLine: 1}, `{"name":"Ann","column2":"vip"} {"name":"Bob"} {"name":"Cy"}`},
 		"index and that":               {",name,\n0,Ann,vip\n", Options{}, `{"":"0","name":"Ann","column3":"vip"}`},
@@ -53,9 +53,9 @@ func TestTablesOfPandasAndRLoseNoRow(t *testing.T) {
 		"a missing id":                 {"url\n\"\"\na\n", Options{ID: "url"}, `{"url":"a"}`},
 		"margin and gap":               {",name\n,\n,ann\n,bob\n", Options{}, `{"name":"ann"} {"name":"bob"}`},
 		"title above a gap in numbers": {"Report,\nname,n\nann,\nbob,2\n", Options{}, `{"name":"ann","n":""} {"name":"bob","n":"2"}`},
-		"title above words":            {"Orders 2026,\nto,cc\nann,\n", Options{}, `{"to":"ann","cc":""}`},
-		"a tab in each row":            {"a,b,c\nx\ty,z,w\n", Options{}, `{"a":"x\ty","b":"z","c":"w"}`},
-		"empty row":                    {"a,b\n,\nx,y\n", Options{KeepEmptyRows: true}, `{"a":"","b":""} {"a":"x","b":"y"}`},
+		"title above words":            {"Orders 2026,\nto,subject\nann,\n", Options{}, `{"to":"ann","subject":""}`},
+		"a tab in each row":            {"id,b,c\nx\ty,z,w\n", Options{}, `{"id":"x\ty","b":"z","c":"w"}`},
+		"empty row":                    {"a,b\n,\nx,y\n", Options{KeepEmptyRows: true, HeaderLine: 1}, `{"a":"","b":""} {"a":"x","b":"y"}`},
 		"comments":                     {"# Exported today\nname,city\nann,rome\n", Options{}, `{"name":"ann","city":"rome"}`},
 		"write.csv":                    {"\"\",\"prompt\"\n\"first\",\"a cat\"\n\"second\",\"a dog\"\n", Options{}, named},
 		"write.csv2":                   {"\"\";\"x\"\n\"1\";1,5\n\"2\";NA\n", Options{}, `{"":"1","x":"1,5"} {"":"2","x":"NA"}`},
@@ -102,36 +102,93 @@ func TestATitleIsSkippedWithAWarning(t *testing.T) {
 	}
 }
 
-func TestAnAmbiguousFirstLineIsRefusedUntilAFlagDecides(t *testing.T) {
-	const rows, title, ann = "Ann,vip\nBob,new\n", "--header-line 1 if it is the header, or --header-line [23] if it is a title", `{"name":"Ann","column2":"vip"}`
-	for _, c := range []struct {
-		file, refusal string
-		o             Options
-		first         string
-	}{
-		{"name,\n" + rows, title, Options{HeaderLine: 1}, ann},
-		{"name,\n" + rows, title, Options{ID: "name"}, ann},
-		{"name,\n" + rows, title, Options{GroupBy: "name"}, ann},
-		{"name,\nAnn,\n" + "Bob,new\nCy,old\n", title, Options{ID: "name"}, `{"name":"Ann"}`},
-		{"name,\n\nAnn,vip\n\nBob,new\n", title, Options{HeaderLine: 1}, ann},
-		{"name of customer,\n" + rows, title, Options{HeaderLine: 1}, `{"name of customer":"Ann","column2":"vip"}`},
-		{"Customers,,\nname,city,rank\nAnn,Rome,vip\n", title, Options{HeaderLine: 2}, `{"name":"Ann","city":"Rome","rank":"vip"}`},
-		{"Customers\nname,city\nAnn,Rome\n", title, Options{ID: "city"}, `{"name":"Ann","city":"Rome"}`},
-		{",Customers\nname,city\nAnn,Rome\n", title, Options{HeaderLine: 2}, `{"name":"Ann","city":"Rome"}`},
-		{",name\n" + rows, title, Options{HeaderLine: 1}, `{"":"Ann","name":"vip"}`},
-		{"Customers,March,\nname,city,rank\nAnn,Rome,vip\n", title, Options{HeaderLine: 2}, `{"name":"Ann","city":"Rome","rank":"vip"}`},
-		{rows + "Cy,vip\n", `"vip" is also a value.* --header-line`, Options{HeaderLine: 1}, `{"Ann":"Bob","vip":"new"}`},
-		{"Ann\nBob\n", "--format csv if it is the name, or --format lines", Options{Format: "lines"}, "Ann"},
-		{"name\nAnn\n", "--format csv if it is the name, or --format lines", Options{GroupBy: "name"}, `{"name":"Ann"}`},
+// eachDelimiter calls a function with a file of commas, and with its forms that have other delimiters.
+func eachDelimiter(file string, f func(file string)) {
+	for _, delimiter := range []string{",", ";", "\t", "|"} {
+		f(strings.ReplaceAll(file, ",", delimiter))
+	}
+}
+
+func TestAFileWithoutAHeaderLosesNoRow(t *testing.T) {
+	for _, rows := range []string{
+		"ann,berlin\nbob,paris\ncy,rome\n", "Ann Lee,Berlin\nBob Ray,Paris\n", "Ann Lee,Mexico City\nBob Ray,Paris\n", `"ann","berlin"` + "\n" + `"bob","paris"`,
+		"Anna,#DIV/0!\nBob,7.25\nCarl,100.00\n", "Anna,unknown\nBob,7.25\n", "Anna,absent\nBob,7.25\n", "Anna,n/a,-\nBob,7,8\n", "Anna,\nBob,7\nCy,8\n",
+		",Berlin\n1,Paris\n2,Rome\n", "Anna,,\nBob,,\nCy,a,b\n", "Anna,\nBob,\n", "ann,user\nbob,admin\n", "ann,user,email\nbob,admin,sms\ncy,user,sms\n", "Boise,ID\nAustin,TX\n",
+		"title,Titel\nsave,Speichern\n", "Ann,2019,2020\nBob,3000,7\n", "ann,none yet\nbob,bob@example.com\n", "ann,no mail\nbob,bob@example.com\n", "Anna,late,absent\nBob,1,2\nCy,3,absent\nDi,4,5\n",
+		"Anna,no\nBob,7\n", "Anna,no date\nBob,2027-01-09\n", "Anna,price on request\nBob,7\n", "张三,北京\n李四,上海\n", "ann,berlin\n",
 	} {
-		for _, delimiter := range []string{",", ";", "\t", "|"} {
-			file := strings.ReplaceAll(c.file, ",", delimiter)
+		first, _, _ := strings.Cut(strings.ReplaceAll(rows, `"`, ""), "\n")
+		cells := strings.Split(first, ",")
+		eachDelimiter(rows, func(file string) {
+			for _, o := range []Options{{Name: "in.csv"}, {Format: "csv"}} {
+				_, err := NewReader(strings.NewReader(file), o)
+				require.ErrorContains(t, err, "want --header-line 1 if it is the header", file)
+				require.ErrorContains(t, err, "--columns", file)
+			}
+			got, _ := bodies(t, file, Options{Columns: []string{"a", "b", "c"}[:len(cells)]})
+			require.Len(t, got, len(strings.Split(strings.TrimSpace(rows), "\n")), file)
+			require.Contains(t, got[0], `{"a":"`+cells[0]+`","b":"`+cells[1]+`"`)
+		})
+	}
+}
+
+func TestAListLosesNoItem(t *testing.T) {
+	for _, list := range []string{"Ann\nBob\n", "cat\na dog\n", "a cat\na dog\n", "absent\n7\n8\n", "my first image\nmy dog\n", "Ann\nSmith, Bob\nCy\nDi\n"} {
+		for _, o := range []Options{{Name: "in.csv"}, {Delimiter: "tab"}, {Format: "csv"}} {
+			_, err := NewReader(strings.NewReader(list), o)
+			require.ErrorContains(t, err, "want --header-line 1 if it is the name, or --format lines if it is a job", list)
+		}
+	}
+}
+
+func TestAUsualNameAmongWordsNeedsTheFormat(t *testing.T) {
+	_, err := NewReader(strings.NewReader("order\nchaos\n"), Options{Name: "in.csv"})
+	require.ErrorContains(t, err, "could be a column's name or the first job")
+	got, _ := bodies(t, "order\nchaos\n", Options{Format: "csv"})
+	require.Equal(t, []string{`{"order":"chaos"}`}, got)
+}
+
+func TestAnOrdinaryHeaderNeedsNoFlag(t *testing.T) {
+	for _, table := range []string{
+		"name,amount\nAnna,#DIV/0!\nBob,7.25\nCarl,100.00\n", "name,amount\nAnna,unknown\nBob,7.25\nCarl,100.00\n", "name,amount\nAnna,#N/A\n",
+		"name,city\nann,berlin\n", "id,q\na,Rome\n", "text,label\ngood,yes\n", "First Name,Last Name\nAnn,Lee\n", "userId,imageUrl\nann,a.png\n",
+		"fruit,price\napple,1.50\n", "Kunde,Betrag\nAnna,7.25\n", "名前,年齢,得点\n太郎,30,7\n", "ticket_id,assignee\nA-1,ann\n", "item,weight\n-,kg\nx,2\n",
+		"from,to\nann@example.com,bob@example.com\n", "question,answer\nWhy,Because\n",
+	} {
+		eachDelimiter(table, func(file string) {
+			got, warnings := bodies(t, file, Options{})
+			require.Len(t, got, strings.Count(table, "\n")-1, file)
+			require.Contains(t, got[0], `{"`+strings.Split(table, ",")[0]+`":`)
+			require.Empty(t, warnings)
+		})
+	}
+}
+
+func TestAnAmbiguousFirstLineIsRefusedUntilAFlagDecides(t *testing.T) {
+	const rows, ann = "Ann,vip\nBob,new\n", `{"guest":"Ann","column2":"vip"}`
+	for _, c := range []struct {
+		file  string
+		o     Options
+		first string
+	}{
+		{"guest,\n" + rows, Options{HeaderLine: 1}, ann},
+		{"guest,\n" + rows, Options{ID: "guest"}, ann},
+		{"guest,\n" + rows, Options{GroupBy: "guest"}, ann},
+		{"guest,\nAnn,\nBob,new\nCy,old\n", Options{ID: "guest"}, `{"guest":"Ann"}`},
+		{"guest,\n\nAnn,vip\n\nBob,new\n", Options{HeaderLine: 1}, ann},
+		{",guest\n" + rows, Options{HeaderLine: 1}, `{"":"Ann","guest":"vip"}`},
+		{"Guests\nguest,rank\n" + rows, Options{ID: "rank"}, `{"guest":"Ann","rank":"vip"}`},
+		{"Customers,March,\nname,city,rank\nAnn,Rome,vip\n", Options{HeaderLine: 2}, `{"name":"Ann","city":"Rome","rank":"vip"}`},
+		{"Report date,Total\nname,amount\nAnn,1\nBob,2\n", Options{HeaderLine: 2}, `{"name":"Ann","amount":"1"}`},
+		{"a\nb\nc\nname,city\nAnn,Rome\n", Options{HeaderLine: 4}, `{"name":"Ann","city":"Rome"}`},
+	} {
+		eachDelimiter(c.file, func(file string) {
 			_, err := NewReader(strings.NewReader(file), Options{Name: "in.csv"})
 			require.Error(t, err, file)
-			require.Regexp(t, "^line 1: .*"+c.refusal, err.Error(), file)
+			require.Regexp(t, "^line 1: .*--header-line 1 if it is the header, --header-line [234] if the header is there", err.Error(), file)
 			got, _ := bodies(t, file, c.o)
 			require.Equal(t, c.first, got[0], file)
-		}
+		})
 	}
 }
 
@@ -140,8 +197,8 @@ func TestARowAcrossTheEndOfTheHeadDoesNotDecideOnATitle(t *testing.T) {
 		table := "\nname,city\nann,Rome\n" + long + ",Oslo\n"
 		got, _ := bodies(t, "Customers 2026"+table, Options{})
 		require.Len(t, got, 2)
-		_, err := NewReader(strings.NewReader(",Customers"+table), Options{})
-		require.ErrorContains(t, err, "the header or a title")
+		got, _ = bodies(t, ",Customers"+table, Options{})
+		require.Len(t, got, 2)
 	}
 }
 
@@ -160,10 +217,9 @@ func TestWarningsNameTheFlagThatEndsThem(t *testing.T) {
 		first         string
 	}{
 		{"order, to\n1, ann\n2,bob \n", "line 2: .*2 in all.* --trim", Options{Trim: true}, `{"order":"1","to":"ann"}`},
-		{"a,b\n,\n\nx,y\n", "line 2: .*1 in all.* --keep-empty-rows", Options{KeepEmptyRows: true}, `{"a":"","b":""}`},
-		{"Orders,\n1,ann\n", "line 2: .* --header-line 1", Options{HeaderLine: 1}, `{"Orders":"1","column2":"ann"}`},
-		{"Orders\n\nto,cc\nann,\n", "line 3 is the header.* --header-line 3", Options{HeaderLine: 3}, `{"to":"ann","cc":""}`},
-		{"cat\na dog\n", `line 1: "cat" .* --format lines`, Options{Format: "lines"}, "cat"},
+		{"id,b\n,\n\nx,y\n", "line 2: .*1 in all.* --keep-empty-rows", Options{KeepEmptyRows: true}, `{"id":"","b":""}`},
+		{"order,\n1,ann\n", "line 2: .* --header-line 1", Options{HeaderLine: 1}, `{"order":"1","column2":"ann"}`},
+		{"Orders\n\nto,text\nann,\n", "line 3 is the header.* --header-line 3", Options{HeaderLine: 3}, `{"to":"ann","text":""}`},
 		{`{"id":1,"text":"hello"}`, "line 1: .* --format json", Options{Format: "json"}, `{"id":1,"text":"hello"}`},
 		{`[{"base64":"aGk="}]`, "line 1: .* --format batch", Options{Format: "batch"}, "hi"},
 	} {

@@ -22,6 +22,9 @@ func tableOf(t *testing.T, path, input string, o jobfile.Options, results ...job
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, table.Close()) })
 	o.CopyRow = table.Add
+	if o.Format == "" && !strings.HasPrefix(input, "{") {
+		o.HeaderLine = max(1, o.HeaderLine)
+	}
 	r, err := jobfile.NewReader(strings.NewReader(input), o)
 	require.NoError(t, err)
 	s, err := NewSpool(r.Next, Naming{})
@@ -70,7 +73,7 @@ func TestATableHasTheRowsOfItsInput(t *testing.T) {
 		"blank lines": {"a,b\n\n\"x\n\ny\",\"z\n\"\n\n  \nv,w\n\n", jobfile.Options{},
 			"a,b" + added + "\n\"x\n\ny\",\"z\n\",ok,r1,\n\n\nv,w,ok,r2,\n"},
 		"text as it is":         {" a ,b\n 007 ,NA\n\"x\"\"y\",\"1\r2\"\n", jobfile.Options{Trim: true}, " a ,b" + added + " 007 ,NA,ok,r1,\n\"x\"\"y\",\"1\r2\",ok,r2,\n"},
-		"a title and margins":   {"Orders,,,\n,,,\na,b,,\nx,y\nv,w,,\n", jobfile.Options{}, "a,b,," + added + "x,y,,,ok,r1,\nv,w,,,ok,r2,\n"},
+		"a title and margins":   {"Orders,,,\n,,,\na,b,,\nx,y\nv,w,,\n", jobfile.Options{HeaderLine: 3}, "a,b,," + added + "x,y,,,ok,r1,\nv,w,,,ok,r2,\n"},
 		"rows end with a comma": {"a,b\nx,y,\n", jobfile.Options{}, "a,b" + added + "x,y,ok,r1,\n"},
 		"the row names of R":    {"\"a\" \"b\"\n\"1\" \"x\" 2\n", jobfile.Options{}, ",a,b" + added + "1,x,2,ok,r1,\n"},
 		"German Excel":          {"\ufeffa;b\r\nZoë;-1,5\r\n", jobfile.Options{}, "\ufeffa;b;state;result;reason\r\nZoë;\"-1,5\";ok;r1;\r\n"},
