@@ -55,7 +55,8 @@ func TestACutSubmitContinuesWithoutAJobTwice(t *testing.T) {
 	_, notes = p.paste(1, "touch -t 202601010000 "+records+"; "+line)
 	require.Contains(t, notes, "after 1200 of 1500: add --continue")
 	text, notes := p.paste(1, line+" --continue --wait")
-	require.Regexp(t, `^  line 1501  1500-\w+  413  .*\n1499 accepted, 1 refused\n1499 done in \w+\n$`, text)
+	require.Regexp(t, `^  line 1501  1500-\w+  413  .*\n1499 accepted, 1 refused\n299 done in \w+, 1200 unknown\n$`, text)
+	require.Contains(t, notes, "no longer knows whether they were done or dropped")
 	require.Contains(t, notes, "1200 of them were accepted in an earlier run")
 	runs := p.runs()
 	require.Len(t, runs, 1499)
@@ -129,6 +130,19 @@ func TestWaitCountsCanceledJobsAsDropped(t *testing.T) {
 		p.do("cancel jobs --state waiting --yes")
 		require.Regexp(t, fmt.Sprintf(`^(  \S+  dropped\n){%d}0 done in \w+, %d dropped\n$`, min(jobs, mostShown), jobs), end(1))
 	}
+}
+
+// The command is stopped while its jobs end, and the producer forgets them in a restart.
+func TestWaitCallsNoForgottenJobDoneAfterARestart(t *testing.T) {
+	t.Parallel()
+	p := startMailers(t, "delivery: {deduplicationWindow: 0s, results: {retention: 0s}}", "replicas: 0")
+	p.write("jobs.jsonl", strings.Repeat(`{"n":1}`+"\n", 3))
+	command, _, end := p.begin("-f jobs.jsonl")
+	require.NoError(t, command.Process.Signal(syscall.SIGSTOP))
+	p.do("cancel jobs --state waiting --yes")
+	p.restartProducer()
+	require.NoError(t, command.Process.Signal(syscall.SIGCONT))
+	require.Regexp(t, `(^|\n)0 done in \w+, (1 dropped, 2|3) unknown\n$`, end(1))
 }
 
 func TestOneJobKeepsItsBytes(t *testing.T) {

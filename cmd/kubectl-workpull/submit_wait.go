@@ -97,7 +97,7 @@ func ends(t *submit.Totals, began time.Time) string {
 }
 
 func disruptions(run *submit.Run, s *producer.Status) string {
-	return fmt.Sprint(s.Since.UnixNano(), s.Lost, drops(run, s))
+	return fmt.Sprint(s.Since.UnixNano(), s.Session, s.Lost, drops(run, s))
 }
 
 // drops counts the jobs that a producer has dropped, and that may be from this run. The jobs of other
@@ -109,24 +109,24 @@ func drops(run *submit.Run, s *producer.Status) uint64 {
 	return s.Canceled
 }
 
-// settleUnknown counts the unknown jobs as done, or returns why they may not be. A producer keeps
-// unfinished and dead jobs, and forgets the others.
+// settleUnknown counts the unknown jobs as done if the producer's totals prove that, or else returns what is missing. A
+// producer forgets only finished jobs. So they are done if it has counted every end since they were sent, and has dropped no others.
 func settleUnknown(ctx context.Context, p *site.Producer, before *producer.Status, run *submit.Run) (doubt string, _ error) {
 	after, err := p.Status(ctx)
 	if err != nil {
 		return "", err
 	}
 	t := &run.Totals
-	dropped, seen := drops(run, after), uint64(t.Dropped+t.Expired+t.Replaced)
-	restarted := !after.Since.Equal(before.Since) || after.Accepted < before.Accepted || dropped < drops(run, before)
-	if !restarted {
-		dropped -= drops(run, before)
-	}
+	dropped, seen := drops(run, after)-drops(run, before), uint64(t.Dropped+t.Expired+t.Replaced)
 	switch {
 	case queueKey(p, after) != queueKey(p, before):
 		return "the producer has restarted with an empty queue, so jobs may be lost", nil
-	case run.HasDeadlines() && (restarted || t.Earlier > 0):
-		return "jobs may have expired before this command or the producer started, and the producer no longer knows them", nil
+	case after.Lost > before.Lost:
+		return "the producer's queue has gone back in time, so jobs may be lost", nil
+	case !after.Since.Equal(before.Since) || after.Session != before.Session:
+		return "the producer has restarted, and no longer knows whether they were done or dropped", nil
+	case t.Earlier > 0:
+		return "an earlier command has sent jobs, and the producer no longer knows whether they were done or dropped", nil
 	case dropped > seen:
 		return fmt.Sprintf("jobs were canceled or have expired meanwhile, or were replaced, and the producer no longer knows which; at most %d of them are from this run", dropped-seen), nil
 	}

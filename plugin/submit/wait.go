@@ -21,6 +21,10 @@ const (
 	// for one job. It is also how long the producer holds each, so that the progress line stays current.
 	listInterval = 2 * time.Second
 	askInterval  = time.Second
+	// A round waits this long for slow jobs, and longer by roundPerJob for each open job. It then asks for the others
+	// without waiting, so that it sees their ends before the producer forgets them.
+	roundTime   = time.Minute
+	roundPerJob = 10 * time.Millisecond
 )
 
 // postponed marks an open job whose next attempt is distant.
@@ -43,12 +47,15 @@ func (r *Run) pass(ctx context.Context, open []byte, before string) error {
 	if err := r.waitByLists(ctx, open, before); err != nil && !httpapi.Refused(err, http.StatusForbidden) {
 		return err
 	}
-	for j, err := range r.Spool.all() {
-		if err == nil && open[j.index] == accepted {
-			err = r.waitFor(ctx, j.ID, &open[j.index])
-		}
-		if err != nil {
-			return err
+	for slices.Contains(open, accepted) {
+		until := time.Now().Add(roundTime + time.Duration(r.unended())*roundPerJob)
+		for j, err := range r.Spool.all() {
+			if err == nil && open[j.index] == accepted {
+				err = r.waitFor(ctx, j.ID, &open[j.index], until)
+			}
+			if err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -94,8 +101,9 @@ func (r *Run) count(j job.Info) {
 	r.Ended(j)
 }
 
-// waitFor asks for a job until its mark changes. The first answer comes at once, because it may show a distant attempt.
-func (r *Run) waitFor(ctx context.Context, id string, mark *byte) error {
+// waitFor asks for a job at least once, and until its mark changes or a time has passed.
+// The first answer comes at once, because it may show a distant attempt.
+func (r *Run) waitFor(ctx context.Context, id string, mark *byte, until time.Time) error {
 	defer r.Progress()
 	for held := time.Duration(0); ; held = askInterval {
 		asked := time.Now()
@@ -108,7 +116,7 @@ func (r *Run) waitFor(ctx context.Context, id string, mark *byte) error {
 		if err != nil {
 			return err
 		}
-		if r.see(j, mark); *mark != accepted {
+		if r.see(j, mark); *mark != accepted || !time.Now().Before(until) {
 			return nil
 		}
 		if err := sleep.For(ctx, held-time.Since(asked)); err != nil { // a busy producer answers at once
@@ -203,7 +211,7 @@ func (r *Run) countUnlisted(ctx context.Context, open []byte, listed []bool, dis
 		if open[j.index] != accepted || listed[j.index] {
 			continue
 		}
-		if err := r.waitFor(ctx, j.ID, &open[j.index]); err != nil {
+		if err := r.waitFor(ctx, j.ID, &open[j.index], time.Time{}); err != nil {
 			return err
 		}
 	}
