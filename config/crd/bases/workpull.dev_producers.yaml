@@ -1304,15 +1304,17 @@ spec:
                       - not:
                           maxLength: 0
                           minLength: 1
-                      description: Time between two runs, such as `15s` or `6h`. The
-                        first run is due that long after the entry was added.
+                      description: Time between two runs, such as `15s`, `6h` or `7d`.
+                        A day is 24 hours. The first run is due that long after the
+                        entry was added.
                       maxLength: 20
                       nullable: true
                       type: string
                       x-kubernetes-validations:
                       - message: every must be a duration between 1s and 8784h, such
-                          as 15s, or 24h for a day
-                        rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                          as 15s, or whole days up to 366d
+                        rule: self.matches('^([1-9][0-9]?|[12][0-9]{2}|3[0-5][0-9]|36[0-6])d$')
+                          || self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
                           && duration(self) >= duration('1s') && duration(self) <=
                           duration('8784h')
                     group:
@@ -1349,8 +1351,9 @@ spec:
                       description: 'The payload as any JSON value, such as `{full:
                         false}`. Set at most one of json, text and base64. Without
                         them, the payload is empty. It may have 64 KiB together with
-                        the headers. A patch by kubectl removes the fields that are
-                        null.'
+                        the headers. Put a text in quotes if YAML would take it for
+                        something else, such as NO, on or 01234. A patch by kubectl
+                        removes the fields that are null.'
                       nullable: true
                       x-kubernetes-preserve-unknown-fields: true
                     kind:

@@ -433,9 +433,9 @@ spec:
                           type: string
                           x-kubernetes-validations:
                           - message: end must be a cron expression of minute, hour,
-                              day of the month, month, and day of the week from 0
-                              to 6, such as 0 20 * * 1-5
-                            rule: self.matches('^(?i)[[:space:]]*([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?)*[[:space:]]*$')
+                              day of the month, month, and day of the week, with values
+                              and steps that fit their fields, such as 0 20 * * 1-5
+                            rule: self.matches('^(?i)[[:space:]]*(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*([1-9]|[1-5][0-9]|60))?)(,(([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*([1-9]|[1-5][0-9]|60))?))*[[:space:]]+(([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*([1-9]|1[0-9]|2[0-4]))?)(,(([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*([1-9]|1[0-9]|2[0-4]))?))*[[:space:]]+(([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*([1-9]|[12][0-9]|30))?|l(w|-[0-9]+)?|[0-9]+w)(,(([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*([1-9]|[12][0-9]|30))?|l(w|-[0-9]+)?|[0-9]+w))*[[:space:]]+(([*?]|(0?[1-9]|1[0-2]|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*)(-(0?[1-9]|1[0-2]|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*))?)(/0*([1-9]|1[0-2]))?)(,(([*?]|(0?[1-9]|1[0-2]|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*)(-(0?[1-9]|1[0-2]|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*))?)(/0*([1-9]|1[0-2]))?))*[[:space:]]+(([*?]|(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*)(-(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*))?)(/0*([1-7]))?|(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*)(#[1-5l]|l))(,(([*?]|(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*)(-(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*))?)(/0*([1-7]))?|(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*)(#[1-5l]|l)))*)[[:space:]]*$')
                         maxReplicas:
                           anyOf:
                           - enum:
@@ -495,15 +495,15 @@ spec:
                               minLength: 1
                           description: 'When the schedule becomes active, as a cron
                             expression: minute, hour, day of the month, month, and
-                            day of the week from 0 (Sunday) to 6. For example, "0
-                            8 * * 1-5" is 08:00 from Monday to Friday.'
+                            day of the week. For example, "0 8 * * 1-5" is 08:00 from
+                            Monday to Friday.'
                           maxLength: 100
                           type: string
                           x-kubernetes-validations:
                           - message: start must be a cron expression of minute, hour,
-                              day of the month, month, and day of the week from 0
-                              to 6, such as 0 8 * * 1-5
-                            rule: self.matches('^(?i)[[:space:]]*([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?)*[[:space:]]*$')
+                              day of the month, month, and day of the week, with values
+                              and steps that fit their fields, such as 0 8 * * 1-5
+                            rule: self.matches('^(?i)[[:space:]]*(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*([1-9]|[1-5][0-9]|60))?)(,(([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*([1-9]|[1-5][0-9]|60))?))*[[:space:]]+(([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*([1-9]|1[0-9]|2[0-4]))?)(,(([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*([1-9]|1[0-9]|2[0-4]))?))*[[:space:]]+(([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*([1-9]|[12][0-9]|30))?|l(w|-[0-9]+)?|[0-9]+w)(,(([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*([1-9]|[12][0-9]|30))?|l(w|-[0-9]+)?|[0-9]+w))*[[:space:]]+(([*?]|(0?[1-9]|1[0-2]|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*)(-(0?[1-9]|1[0-2]|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*))?)(/0*([1-9]|1[0-2]))?)(,(([*?]|(0?[1-9]|1[0-2]|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*)(-(0?[1-9]|1[0-2]|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*))?)(/0*([1-9]|1[0-2]))?))*[[:space:]]+(([*?]|(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*)(-(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*))?)(/0*([1-7]))?|(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*)(#[1-5l]|l))(,(([*?]|(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*)(-(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*))?)(/0*([1-7]))?|(0?[0-7]|(sun|mon|tue|wed|thu|fri|sat)[a-z]*)(#[1-5l]|l)))*)[[:space:]]*$')
                         timeZone:
                           anyOf:
                           - enum:
