@@ -3,6 +3,7 @@
 import { type Cleanup, newCleanup } from "./awaits";
 import { Connection, type Socket } from "./connection";
 import { builtin } from "./builtin";
+import { claim } from "./claim";
 import { type Ending, type Handler, type Hook, textAnswer } from "./handler";
 import type { ReceivedJob } from "./received";
 import { runner } from "./run";
@@ -42,17 +43,20 @@ export async function serve(handler: Handler, options: ServeOptions = {}): Promi
   if (typeof options === "function" || (around !== undefined && typeof around !== "function")) {
     throw new TypeError("the hook is invalid; wanted serve(handler, { around: (job, run) => run() })");
   }
-  const { PORT = "", WORKPULL_CONCURRENCY } = process.env;
-  if (!/^\d+$/.test(PORT) || Number(PORT) < 1 || Number(PORT) > 65535) {
-    throw new Error(`the variable PORT is "${PORT}"; wanted a port, which a pool with \`worker: {handler: {http: {}}}\` sets. ` +
+  const ownPort = await claim();
+  const variable = ownPort ? "WORKPULL_SERVE_PORT" : "PORT";
+  const { [variable]: port = "", WORKPULL_CONCURRENCY } = process.env;
+  if (!/^\d+$/.test(port) || Number(port) < 1 || Number(port) > 65535) {
+    throw new Error(`the variable ${variable} is "${port}"; wanted a port, which a pool with \`worker: {handler: {http: {}}}\` sets. ` +
       "On your machine, start this program with `kubectl workpull dev -- node worker.js`");
   }
   const server = new Server(await runner(handler, around), Number(WORKPULL_CONCURRENCY) || Infinity);
   const cleanup = await newCleanup();
   const listener = ((await builtin("node:net")) as Net).createServer({ allowHalfOpen: true, noDelay: true }, (socket) => server.accept(socket));
   await new Promise<void>((resolve, reject) => {
-    listener.on("error", (cause) => reject(new Error(`cannot listen on port ${PORT}: ${cause.message}; wanted a free port in handler.http.port`)));
-    listener.listen({ port: Number(PORT), host: "127.0.0.1", backlog }, resolve);
+    const wanted = ownPort ? "that port left to serve" : "no other server on PORT, such as one for health checks";
+    listener.on("error", (cause) => reject(new Error(`cannot listen on port ${port}: ${cause.message}; wanted ${wanted}`)));
+    listener.listen({ port: Number(port), host: "127.0.0.1", backlog }, resolve);
   });
   process.prependListener("exit", () => server.reportExit());
   await new Promise<void>((resolve) => process.prependListener("SIGTERM", () => {

@@ -165,6 +165,14 @@ func newResponseReader(from io.Reader) *responseReader {
 	return r
 }
 
+// succeeds waits for the start of the next response, and reports whether that is a 2xx.
+func (r *responseReader) succeeds() bool {
+	const start = len("HTTP/1.1 2")
+	r.limited.N = maxHeaderBytes
+	next, err := r.buffered.Peek(start) // next meets a lasting error again
+	return err == nil && next[start-1] == '2'
+}
+
 // next returns the next final response, and passes the informational ones to informed, which may be nil.
 func (r *responseReader) next(informed func(*http.Response)) (*http.Response, error) {
 	r.limited.N = maxHeaderBytes

@@ -42,13 +42,16 @@ type poster struct {
 
 	keepingStart, closingStart string // the lines that a job begins with, if its connection may be kept and if not
 
-	resendWarnings rate.Sometimes
+	probation probation
+	bodyDelay time.Duration
+
+	resendWarnings, holdWarning rate.Sometimes
 }
 
 func newPoster(to *server, s *settings, c clock.WithDelayedExecution) *poster {
 	p := &poster{
 		server: to, settings: s, clock: c, kept: keptConnections{clock: c}, logger: slog.New(slog.DiscardHandler),
-		resendWarnings: rate.Sometimes{Interval: time.Minute},
+		bodyDelay: bodyDelay, resendWarnings: rate.Sometimes{Interval: time.Minute}, holdWarning: rate.Sometimes{First: 1},
 	}
 	p.reports = newOneWayReports(p.logger)
 	p.keepingStart, p.closingStart = p.requestStart(http.MethodPost, s.Path, true), p.requestStart(http.MethodPost, s.Path, false)
@@ -76,6 +79,9 @@ func (p *poster) host() string {
 func (p *poster) post(ctx context.Context, job *worker.Job) error {
 	if err := ctx.Err(); err != nil {
 		return err
+	}
+	if p.server.claim.made() && !p.server.isServe() {
+		return unavailable(errors.New("the program has imported serve, so the server on its PORT gets no jobs"))
 	}
 	if c := p.kept.take(job.ID); c != nil {
 		if answered, err := p.send(ctx, c, job); answered {
@@ -148,7 +154,12 @@ func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job, t
 		defer p.progress.end(p.progress.begin(ctx, &c.request))
 	}
 	c.request.WriteString("\r\n")
-	c.write(job.Body)
+	onProbation, early := p.onProbation(), false
+	if onProbation {
+		early = p.writeOnProbation(ctx, c, job.Body)
+	} else {
+		c.write(job.Body)
+	}
 	stop := context.AfterFunc(ctx, tell)
 	reusable := false
 	defer func() {
@@ -172,6 +183,9 @@ func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job, t
 		return nil, err
 	}
 	p.server.failedToStart.Store(false) // a later start has worked
+	if err := p.checkSender(response); err != nil {
+		return response.Header, err
+	}
 	offered := offersConnection(response)
 	p.offered.Store(offered)
 	if p.settings.KeepAlive && c.wasKept() && refusesConnection(response) {
@@ -186,6 +200,9 @@ func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job, t
 	if err == nil && !hasLength && p.server.hasEnded(context.WithoutCancel(ctx)) && !p.settings.ConfirmOnClose {
 		err = worker.Unanswered(fmt.Errorf("%d, but the server ended with the response, which may have broken off; if it exits after a "+
 			"job on purpose, send Content-Length, or set spec.worker.handler.http.confirmOnClose: true", response.StatusCode))
+	}
+	if onProbation && err == nil && !p.probation.trusts(early && !offered) {
+		return response.Header, p.holdConfirmation(ctx, early && len(job.Body) > 0)
 	}
 	// Only a body that confirms is read to its end.
 	reusable = keep && (p.settings.KeepAlive || offered) && err == nil && !response.Close && !c.writing.Load()

@@ -25,10 +25,13 @@ type server struct {
 	// candidates are the addresses on which it may listen. "localhost" means ::1 to some servers,
 	// and others bind to the pod's host name.
 	candidates []string
-	found      atomic.Pointer[string] // the candidate that last accepted a connection
+	found      atomic.Pointer[string] // the address that last accepted a connection
+	claim      serveClaim             // once it is made, its address replaces the candidates
 
 	// first is the connection of the last call of find. It is ahead of all later jobs in the listen queue.
 	first net.Conn
+	// accepting is closed when the server has accepted first, or has ended.
+	accepting atomic.Pointer[chan struct{}]
 	// failedToStart is true if the server ended before it accepted first. It has then read none of those jobs.
 	failedToStart atomic.Bool
 	// waiting is the latest check of hasEnded, until the server accepts it or ends.
@@ -63,11 +66,15 @@ func newServer(port int, podIP string) *server {
 // find returns nil if the handler accepts a connection, and remembers the address. Calls must not overlap.
 func (s *server) find(ctx context.Context) error {
 	dialer := net.Dialer{Timeout: findTimeout}
+	candidates, claimed := s.candidates, s.claim.made()
+	if claimed {
+		candidates = []string{s.claim.address()}
+	}
 	var firstErr error
-	for i := range s.candidates {
-		connection, err := dialer.DialContext(ctx, "tcp", s.candidates[i])
+	for i := range candidates {
+		connection, err := dialer.DialContext(ctx, "tcp", candidates[i])
 		if err == nil {
-			s.found.Store(&s.candidates[i])
+			s.found.Store(&candidates[i])
 			s.watchStart(ctx, connection.(*net.TCPConn))
 			return nil
 		}
@@ -75,8 +82,14 @@ func (s *server) find(ctx context.Context) error {
 			firstErr = err
 		}
 	}
+	if claimed {
+		return s.claim.explain(&connectError{port: s.claim.port, cause: firstErr})
+	}
 	return &connectError{port: s.port, cause: firstErr}
 }
+
+// isServe reports whether find has remembered the address of serve.
+func (s *server) isServe() bool { return s.claim.seen.Load() && *s.found.Load() == s.claim.address() }
 
 // watchStart sets failedToStart. gunicorn, for example, opens its port before it imports the app.
 func (s *server) watchStart(ctx context.Context, c *net.TCPConn) {
@@ -85,7 +98,10 @@ func (s *server) watchStart(ctx context.Context, c *net.TCPConn) {
 	}
 	s.first = c
 	s.failedToStart.Store(false)
+	accepting := make(chan struct{})
+	s.accepting.Store(&accepting)
 	go func() {
+		defer close(accepting)
 		if s.endsBeforeAccepting(ctx, c) {
 			s.failedToStart.Store(true)
 		}
@@ -146,7 +162,10 @@ func portClosed(err error) bool {
 func (s *server) dial(ctx context.Context) (*net.TCPConn, error) {
 	dialer := net.Dialer{KeepAlive: -1} // within one host, a dead peer closes its connections
 	connection, err := dialer.DialContext(ctx, "tcp", *s.found.Load())
-	if err != nil {
+	switch {
+	case err != nil && s.isServe():
+		return nil, &connectError{port: s.claim.port, cause: err}
+	case err != nil:
 		return nil, &connectError{port: s.port, cause: err}
 	}
 	return connection.(*net.TCPConn), nil

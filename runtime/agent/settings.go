@@ -24,6 +24,8 @@ type settings struct {
 	Headers        poolHeader  `env:"WORKPULL_HANDLER_HEADERS" want:"a JSON object of strings" from:"spec.worker.handler.http.headers" usage:"headers of each request to an HTTP handler"`
 	ConfirmOnClose bool        `env:"WORKPULL_HANDLER_CONFIRM_ON_CLOSE" envDefault:"false" from:"spec.worker.handler.http.confirmOnClose" usage:"whether a 2xx without a length is complete even if its server ends with it"`
 	PullPort       int         `env:"WORKPULL_PULL_PORT" envDefault:"8082" min:"1" max:"65535" from:"operator" usage:"port of 127.0.0.1 on which a pull handler asks for jobs"`
+	ServeFile      string      `env:"WORKPULL_SERVE_FILE" from:"operator" usage:"file that a program creates if it uses serve; its jobs then go only to the port of serve"`
+	ServePort      int         `env:"WORKPULL_SERVE_PORT" envDefault:"8082" min:"1" max:"65535" from:"operator" usage:"port of 127.0.0.1 on which serve listens"`
 	HungFile       string      `env:"WORKPULL_HUNG_FILE" from:"operator" usage:"file in which the agent records a hung handler; while it exists, the agent exits at its start"`
 
 	StopsOnClose        bool `env:"WORKPULL_HANDLER_STOPS_ON_CLOSE" envDefault:"false" from:"spec.worker.handler.http.stopsOnClose" usage:"whether the server stops a job when its connection closes"`

@@ -3,6 +3,7 @@
 from importlib import import_module
 from typing import TYPE_CHECKING
 
+from . import _claim
 from ._types import (BatchError, Counts, IdTakenError, Job, JobInfo, JobOutcome, KindStatus, LaneStatus, Periodic, Progress, Receipt,
                      RefusedError, Result, RunOutcome, Status, UnavailableError, WorkpullError)
 
@@ -25,7 +26,10 @@ else:
     def __getattr__(name: str) -> object:
         if name not in _LAZY:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        _claim.make_if_serve_is_used()  # the caller may not be the module that has imported the package first
         return globals().setdefault(name, getattr(import_module("." + _LAZY[name], __name__), name))
 
     def __dir__() -> list[str]:
         return sorted({*globals(), *_LAZY})
+
+_claim.make_if_serve_is_used()

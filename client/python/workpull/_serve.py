@@ -14,6 +14,7 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
+from . import _claim
 from ._call import Hook
 from ._handler import Answer, RunningJob
 from ._handler_http import Connection
@@ -186,14 +187,17 @@ def _unblock_sigterm() -> None:
 
 
 def _listen() -> socket.socket:
-    port = os.environ.get("PORT", "")
+    own_port = _claim.make()
+    variable = "WORKPULL_SERVE_PORT" if own_port else "PORT"
+    port = os.environ.get(variable, "")
     if not (port.isdecimal() and 0 < int(port) < 65536):
-        raise RuntimeError(f'the variable PORT is "{port}"; wanted a port, which a pool with `worker: {{handler: {{http: {{}}}}}}` sets. '
-                           "On your machine, start this program with `kubectl workpull dev -- python3 worker.py`")
+        raise RuntimeError(f'the variable {variable} is "{port}"; wanted a port, which a pool with `worker: {{handler: {{http: {{}}}}}}` '
+                           "sets. On your machine, start this program with `kubectl workpull dev -- python3 worker.py`")
     try:
         listener = socket.create_server(("127.0.0.1", int(port)), backlog=socket.SOMAXCONN)
     except OSError as error:
-        raise RuntimeError(f"cannot listen on port {port}: {os.strerror(error.errno or 0)}; wanted a free port in handler.http.port, "
+        wanted = "that port left to serve" if own_port else "no other server on PORT, such as one for health checks"
+        raise RuntimeError(f"cannot listen on port {port}: {os.strerror(error.errno or 0)}; wanted {wanted}, "
                            'and with multiprocessing, serve under `if __name__ == "__main__":`') from None
     listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # connections inherit it
     return listener

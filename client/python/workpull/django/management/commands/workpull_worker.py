@@ -13,6 +13,7 @@ from django.db import connections
 from django.tasks import DEFAULT_TASK_BACKEND_ALIAS, task_backends
 from django.utils.module_loading import import_string
 
+from .... import _claim
 from ...._mask import mask_record
 from ...._serve import serve
 from ... import Backend, _declared, _worker
@@ -25,6 +26,7 @@ class Command(BaseCommand):
         parser.add_argument("--backend", default=DEFAULT_TASK_BACKEND_ALIAS, help="the entry of TASKS (default: %(default)s)")
 
     def handle(self, *args: Any, **options: Any) -> None:
+        _claim.make()  # a module of tasks may start a server
         alias = options["backend"]
         if alias not in task_backends or not isinstance(backend := task_backends[alias], Backend):
             raise CommandError(f"TASKS[{alias!r}] is not for Workpull; wanted an entry whose BACKEND is 'workpull.django.Backend'")
