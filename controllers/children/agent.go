@@ -39,9 +39,26 @@ func addAgent(pod *corev1.PodSpec, handler *v1alpha1.Handler, concurrency int32)
 			mainEnv = append(mainEnv, intEnv(podenv.Port, handler.HTTP.Port))
 		}
 		setEnv(main, mainEnv)
-		return addAgentBeside(pod, main, httpEnv(handler.HTTP)...)
+		agent := addAgentBeside(pod, main, httpEnv(handler.HTTP)...)
+		addServeFile(pod, agent)
+		return agent
 	}
 	return main
+}
+
+// addServeFile lets a program tell the agent that it uses serve. An agent whose image the template names may be too old
+// to look for serve on its own port, so serve then stays on PORT.
+func addServeFile(pod *corev1.PodSpec, agent *corev1.Container) {
+	const volume, dir = "workpull-serve", "/var/run/workpull-serve"
+	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
+	containers := []*corev1.Container{agent}
+	if agent.Image == "" {
+		containers = append(containers, container(pod, podenv.WorkerContainer))
+	}
+	for _, c := range containers {
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volume, MountPath: dir})
+		setEnv(c, []corev1.EnvVar{{Name: podenv.ServeFile, Value: dir + "/used"}, intEnv(podenv.ServePort, podenv.DefaultServePort)})
+	}
 }
 
 // nameSecrets tells the container of the user's handler which of its variables come from Secrets, so that their values

@@ -46,16 +46,19 @@ func TestAgentGetsTheSettingsOfAWorker(t *testing.T) {
 	pod := handlerPod(func(*corev1.PodSpec) {})
 	handler, agent, install := pod.Containers[0], pod.Containers[1], pod.InitContainers[0]
 
-	require.Equal(t, map[string]string{"PORT": "3000", podenv.Concurrency: "8"}, env(handler))
+	serve := corev1.VolumeMount{Name: pod.Volumes[1].Name, MountPath: path.Dir(env(agent)[podenv.ServeFile])}
+	require.Equal(t, map[string]string{
+		"PORT": "3000", podenv.Concurrency: "8", podenv.ServeFile: env(agent)[podenv.ServeFile], podenv.ServePort: "8082",
+	}, env(handler))
 	require.Empty(t, handler.Ports)
 	require.Equal(t, []*corev1.Probe{nil, nil, nil}, []*corev1.Probe{handler.StartupProbe, handler.ReadinessProbe, handler.LivenessProbe})
 	require.Equal(t, []string{"/var/run/workpull/workpull", "drained"}, handler.Lifecycle.PreStop.Exec.Command)
-	require.Equal(t, []corev1.VolumeMount{{Name: pod.Volumes[0].Name, MountPath: "/var/run/workpull", ReadOnly: true}}, handler.VolumeMounts)
+	require.Equal(t, []corev1.VolumeMount{{Name: pod.Volumes[0].Name, MountPath: "/var/run/workpull", ReadOnly: true}, serve}, handler.VolumeMounts)
 	require.True(t, *pod.ShareProcessNamespace)
 
 	require.Equal(t, []string{"worker"}, agent.Args)
 	require.Subset(t, env(agent), map[string]string{podenv.HandlerPort: "3000", podenv.HandlerPath: "/jobs", podenv.Concurrency: "8", podenv.DrainTimeout: "1h0m0s"})
-	require.Equal(t, []corev1.VolumeMount{{Name: pod.Volumes[0].Name, MountPath: path.Dir(env(agent)[podenv.HungFile])}}, agent.VolumeMounts,
+	require.Equal(t, []corev1.VolumeMount{{Name: pod.Volumes[0].Name, MountPath: path.Dir(env(agent)[podenv.HungFile])}, serve}, agent.VolumeMounts,
 		"the record of a hung handler must outlast the agent's container")
 	require.NotNil(t, agent.ReadinessProbe)
 	require.Nil(t, agent.Lifecycle, "the agent must get SIGTERM first")
@@ -82,6 +85,7 @@ func TestTemplateConfiguresTheAgent(t *testing.T) {
 	require.Len(t, pod.Containers, 2)
 	require.False(t, *pod.ShareProcessNamespace)
 	require.Equal(t, "4000", env(pod.Containers[0])["PORT"])
+	require.NotContains(t, env(pod.Containers[0]), podenv.ServeFile, "the template's agent may know only PORT")
 	require.Equal(t, postStart, pod.Containers[0].Lifecycle.PostStart)
 	require.Equal(t, "debug", env(pod.Containers[1])["WORKPULL_LOG_LEVEL"])
 	for _, c := range []corev1.Container{pod.Containers[1], pod.InitContainers[0]} {
@@ -95,19 +99,23 @@ func TestHostPIDIsNotCombinedWithASharedNamespace(t *testing.T) {
 	require.Nil(t, handlerPod(func(pod *corev1.PodSpec) { pod.HostPID = true }).ShareProcessNamespace)
 }
 
-func TestPullHandlerDiffersFromHTTPOnlyInItsVariables(t *testing.T) {
+func TestPullHandlerDiffersFromHTTPOnlyInItsVariablesAndTheFolderOfServe(t *testing.T) {
 	pull, http := podWith(v1alpha1.Handler{Pull: &v1alpha1.PullHandler{}}, func(*corev1.PodSpec) {}), handlerPod(func(*corev1.PodSpec) {})
 	require.Equal(t, map[string]string{podenv.AgentURL: "http://127.0.0.1:8082", podenv.Concurrency: "8"}, env(pull.Containers[0]))
 
 	want := env(http.Containers[1])
 	delete(want, podenv.HandlerPort)
 	delete(want, podenv.HandlerPath)
+	delete(want, podenv.ServeFile)
+	delete(want, podenv.ServePort)
 	want[podenv.Handler], want[podenv.PullPort] = "pull", "8082"
 	require.Equal(t, want, env(pull.Containers[1]))
 
 	for i := range pull.Containers {
 		pull.Containers[i].Env = http.Containers[i].Env
+		http.Containers[i].VolumeMounts = http.Containers[i].VolumeMounts[:1]
 	}
+	http.Volumes = http.Volumes[:1]
 	require.Equal(t, http, pull)
 }
 

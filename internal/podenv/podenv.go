@@ -74,6 +74,10 @@ const (
 	Handler = "WORKPULL_HANDLER"
 	// PullPort is where the agent serves a pull handler, on 127.0.0.1.
 	PullPort = "WORKPULL_PULL_PORT"
+	// ServeFile is a file that the Python or TypeScript package creates if its program uses serve. The agent then posts
+	// jobs only to ServePort, on 127.0.0.1, where serve listens instead of on Port.
+	ServeFile = "WORKPULL_SERVE_FILE"
+	ServePort = "WORKPULL_SERVE_PORT"
 	// HungFile is where the agent records a hung handler, for its next start in the same pod.
 	HungFile = "WORKPULL_HUNG_FILE"
 	// HandlerPort and HandlerPath tell the agent where to post jobs.
@@ -207,6 +211,8 @@ const (
 	DefaultAdminPort = 8082
 	// DefaultPullPort: HTTP on the agent of a pull handler, on 127.0.0.1 only. The handler asks for jobs here.
 	DefaultPullPort = 8082
+	// DefaultServePort: HTTP on a program that calls serve, on 127.0.0.1 only. The agent posts jobs here.
+	DefaultServePort = 8082
 	// DefaultRemotingPort: GoAkt remoting on producers and workers. Jobs and confirmations are sent here.
 	DefaultRemotingPort = 9000
 	// DefaultGossipPort: Gossip of the GoAkt cluster, TCP and UDP, on producers and Member workers.

@@ -173,7 +173,7 @@ func (p *pool) add(slot int, now time.Time) {
 		if path := handler.HTTP.ReadyPath; path != "" {
 			w.readyHint = "listen on the port in the variable PORT, which differs for each worker, and answer GET " + path + " with 2xx"
 		}
-		variables = append(variables, podenv.HandlerPort)
+		variables = append(variables, podenv.HandlerPort, podenv.ServePort)
 	}
 	w.commands = func() (c commands, err error) {
 		// Each start gets new ports, because the last one may have failed on a port that another program took.
@@ -212,7 +212,7 @@ func (p *pool) commands(pod *corev1.Pod, own portSet) (commands, error) {
 	settings[podenv.LinkPort] = strconv.Itoa(p.producer.ports[podenv.LinkPort])
 	settings[node.Seeds] = address(p.producer.ports[podenv.GossipPort])
 	user := program{container: v1alpha1.WorkerContainer, runName: p.object.Name}
-	kind, userSettings := p.object.Spec.Worker.Handler, map[string]string{podenv.Port: settings[podenv.HandlerPort]}
+	kind, userSettings := p.object.Spec.Worker.Handler, map[string]string{podenv.Port: settings[podenv.HandlerPort], podenv.ServePort: settings[podenv.ServePort]}
 	switch {
 	case kind == nil:
 		main, err := p.machine.command(pod, user, settings)

@@ -29,7 +29,7 @@ type run struct {
 	loopAwaitsRestart bool
 	main              *process.Group
 	handler           *process.Group // nil without one
-	agentDir          string         // the agent makes it when its handler is hung; "" without a handler
+	agentDir          string         // for the files of the agent and of serve; "" without a handler
 	probe             *probe
 	began             time.Time
 	explained, killed bool
@@ -46,8 +46,12 @@ func startRun(c commands, healthPort int, output func(line string), now time.Tim
 	if c.handler != nil {
 		mainOutput = output
 		r.agentDir = filepath.Join(os.TempDir(), "workpull-"+rand.Text()[:16])
-		c.main.Env = append(slices.Clip(c.main.Env), podenv.HungFile+"="+filepath.Join(r.agentDir, "hung"))
-		if r.handler, err = process.Start(*c.handler, r.complaint.reading(output)); err != nil {
+		serveFile, handler := podenv.ServeFile+"="+filepath.Join(r.agentDir, "serve"), *c.handler
+		c.main.Env = append(slices.Clip(c.main.Env), serveFile, podenv.HungFile+"="+filepath.Join(r.agentDir, "hung"))
+		if !c.pulls {
+			handler.Env = append(slices.Clip(handler.Env), serveFile)
+		}
+		if r.handler, err = process.Start(handler, r.complaint.reading(output)); err != nil {
 			return nil, err
 		}
 	}
