@@ -16,6 +16,8 @@ IMPORTS = """
 import functools, os
 from dataclasses import dataclass, field
 from datetime import date, datetime
+from decimal import Decimal
+from enum import Enum
 from typing import *
 """
 POSTPONED = "from __future__ import annotations"
@@ -59,6 +61,83 @@ class TimesTest(unittest.TestCase):
                 self.assertRaisesRegex(Dead, "wanted a time in ISO 8601", run, taking("datetime"), text)
 
 
+PAYMENTS = """
+@dataclass
+class Card: n: int
+@dataclass
+class Refund: n: int; reason: str
+@dataclass
+class Gift: n: int; note: str = ""
+@dataclass
+class Twin: n: int
+@dataclass
+class Wide: n: int | str
+@dataclass
+class Put: kind: Literal["put"]; n: int
+@dataclass
+class Drop: reason: str; kind: Literal["drop"]; n: int
+@dataclass
+class Left: next: "Left | Right | None"; left: int = 0
+@dataclass
+class Right: next: "Left | Right | None"; right: int = 0
+class Color(Enum): RED = "red"
+"""
+
+
+class ExactnessTest(unittest.TestCase):
+    def arrives(self, hint: str, body: str) -> str:
+        return repr(by_kind({"a": taking(hint, PAYMENTS)})(RunningJob(headers={"kind": "a"}, body=body.encode())))
+
+    def test_a_union_has_the_member_that_was_sent_in_any_order(self) -> None:
+        for one, other, body, want in [
+            ("Card", "Refund", '{"n": 1, "reason": "x"}', "Refund(n=1, reason='x')"),
+            ("Card", "Refund", '{"n": 1, "reason": "x", "new": 2}', "Refund(n=1, reason='x')"),
+            ("Card", "Refund", '{"n": 1}', "Card(n=1)"),
+            ("Card", "Gift", '{"n": 1}', "Card(n=1)"),
+            ("Card", "Gift", '{"n": 1, "note": ""}', "Gift(n=1, note='')"),
+            ("Put", "Drop", '{"kind": "put", "n": 1, "reason": "of a newer client"}', "Put(kind='put', n=1)"),
+            ("list[Card]", "list[Refund]", '[{"n": 1, "reason": "x"}]', "[Refund(n=1, reason='x')]"),
+            ("list[Card]", "list[Refund]", "[]", "[]"),
+            ("float", "int", "7", "7"),
+            ("float", "int", "7.0", "7.0"),
+            ("float", "int", "9007199254740993", "9007199254740993"),
+            ("list[float]", "list[int]", "[7]", "[7]"),
+            ("Decimal", "int", "7", "7"),
+            ("Decimal", "float", "0.1", "0.1"),
+            ("Decimal", "float", "99999999999999.99", "Decimal('99999999999999.99')"),
+            ("datetime", "date", f'"{TEXT}"', repr(DAY)),
+            ("Literal['a']", "str", '"a"', "'a'"),
+        ]:
+            for hint in f"Union[{one}, {other}]", f"{other} | {one}":
+                with self.subTest(hint, body=body):
+                    self.assertEqual(self.arrives(hint, body), want)
+
+    def test_a_body_that_is_in_doubt_is_refused(self) -> None:
+        for hint, body, reason in [
+            ("Card | Refund", '{"n": 1, "reason": 7}', r'"reason"\] would be lost in Card, and belongs to Refund, but .* is 7'),
+            ("Gift | Refund", '{"n": 1, "reason": "x", "note": ""}', "fits both Gift and Refund"),
+            ("Card | Wide", '{"n": 1}', "fits both Card and Wide"),
+            ("float", "9007199254740993", "is 9007199254740993; wanted a number that a float can hold"),
+            ("float", "1e400", "is 1e400; wanted a number that a float can hold"),
+        ]:
+            with self.subTest(hint, body=body):
+                self.assertRaisesRegex(Dead, reason, self.arrives, hint, body)
+
+    def test_members_that_look_alike_are_refused_before_the_first_job(self) -> None:
+        for hint in "Card | Twin", "date | str", "str | Decimal", "Color | str", "list[int] | set[int]", "list[Card | dict[str, Any]]":
+            with self.subTest(hint):
+                self.assertRaisesRegex(TypeError, "JSON cannot tell", by_kind, {"a": taking(hint, PAYMENTS)})
+
+    def test_a_decimal_keeps_its_digits(self) -> None:
+        self.assertEqual(self.arrives("list[Decimal]", '[99999999999999.99, 10.50, 1e400, "0.10", 7]'),
+                         "[Decimal('99999999999999.99'), Decimal('10.50'), Decimal('1E+400'), Decimal('0.10'), Decimal('7')]")
+        self.assertEqual(self.arrives("tuple[float, float]", "[7, 12345678901234567000]"), "(7.0, 1.2345678901234567e+19)")
+        self.assertIs(type(run(taking("tuple[Decimal, Any]"), [0.5, {"a": [0.5]}])[1]["a"][0]), float)
+
+    def test_nested_unions_take_no_exponential_time(self) -> None:
+        self.assertEqual(self.arrives("Left | Right", '{"right": 1, "next": ' * 40 + "null" + "}" * 40).count("Right("), 40)
+
+
 class AliasesTest(unittest.TestCase):
     def check(self, definitions: str, hint: str, body: object, want: object, wrong: object) -> None:
         for first in "", POSTPONED:
@@ -85,7 +164,7 @@ class AliasesTest(unittest.TestCase):
             self.check("type Same[T] = T", "tuple[Same[Same[date]], Same[None]]", [TEXT, None], (DAY, None), [TEXT, 1])
             self.check("type Map[V, K] = dict[K, tuple[V, ...]]", "Map[date, str]", {"a": [TEXT]}, {"a": (DAY,)}, {"a": [1]})
             self.check("type Many[T] = list[T]", "Many", [TEXT, 1], [TEXT, 1], 1)
-            self.check("type A[T] = list[T]", "tuple[A[date | str], A[str | date]]", [[TEXT], [TEXT]], ([DAY], [TEXT]), [[1], []])
+            self.check("type A[T] = list[T]", "tuple[A[date | None], A[str | None]]", [[TEXT], [TEXT]], ([DAY], [TEXT]), [[1], []])
             self.check("type A[T] = list['T | None'] | Literal['all']", "A[date]", [TEXT, None], [DAY, None], "some")
 
         def test_recursive_aliases(self) -> None:

@@ -143,11 +143,7 @@ class RunningJob:
 
     def json(self) -> Any:
         """Parse the body as JSON. Another body raises a ValueError, which makes the job dead."""
-        text = self.text
-        try:
-            return json.loads(text)
-        except (ValueError, RecursionError) as error:
-            raise Undecodable(f"the body is not JSON: {error}") from None
+        return parse_body(self, float)
 
     @property
     def canceled(self) -> bool:
@@ -187,6 +183,14 @@ class RunningJob:
                              "such as 0.5 for 50%%, and a string", self.id, fraction, text)
         elif self._send_progress:
             self._send_progress(number, text)
+
+
+def parse_body(job: RunningJob, parse_float: Callable[[str], float]) -> Any:
+    text = job.text
+    try:
+        return json.loads(text, parse_float=None if parse_float is float else parse_float)  # None shares one decoder
+    except (ValueError, RecursionError) as error:
+        raise Undecodable(f"the body is not JSON: {error}") from None
 
 
 class _OnceAMinute:

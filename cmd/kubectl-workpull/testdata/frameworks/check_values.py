@@ -3,13 +3,15 @@
 import unittest
 from collections import deque
 from datetime import date
+from decimal import Decimal
 from functools import partial
+from typing import Literal
 
 import numpy as np
 import pandas as pd
 import pydantic
 
-from workpull import Job, testing
+from workpull import Job, by_kind, testing
 
 SALES = pd.DataFrame({"country": ["de", "fr", "de"], "year": [1, 1, 2], "value": [1, 2, 3]})
 TIME = "2027-03-01T09:00:00.000000001"
@@ -26,6 +28,67 @@ class Login(pydantic.BaseModel, extra="forbid"):
     @pydantic.computed_field
     def size(self) -> int:
         return len(self.options)
+
+
+class Card(pydantic.BaseModel):
+    n: int
+
+
+class Twin(pydantic.BaseModel):
+    n: int
+
+
+class Named(pydantic.BaseModel):
+    n: str
+
+
+class Refund(Card):
+    reason: str
+
+
+class Put(Card):
+    kind: Literal["put"] = "put"
+
+
+class Drop(Refund):
+    kind: Literal["drop"] = "drop"
+
+
+class Line(pydantic.BaseModel, strict=True):
+    amount: Decimal = pydantic.Field(alias="Amount", decimal_places=2)
+    share: float = 0
+
+
+class Invoice(pydantic.BaseModel):
+    lines: list[Line]
+    taxes: dict[int, Decimal | None] = {}
+
+
+def taking(hint):
+    def handle(job, body):
+        return repr(body)
+
+    handle.__annotations__["body"] = hint
+    return handle
+
+
+class ModelsTest(unittest.TestCase):
+    def test_a_union_has_the_model_that_was_sent(self):
+        for one, other in (Card(n=1), Refund(n=1, reason="x")), (Card(n=1), Named(n="1")), (Put(n=1), Drop(n=1, reason="x")):
+            for hint in type(one) | type(other), type(other) | type(one):
+                for sent in one, other:
+                    self.assertEqual(testing.run(taking(hint), Job(json=sent)).result.text, repr(sent))
+        newer = Job(json={"kind": "put", "n": 1, "reason": "x"})
+        self.assertEqual(testing.run(taking(Put | Drop), newer).result.text, repr(Put(n=1)))
+        self.assertIn("would be lost in Card", testing.run(taking(Card | Refund), Job(json={"n": 1, "reason": 7})).reason)
+        self.assertRaisesRegex(TypeError, "JSON cannot tell Twin from Card", by_kind, {"a": taking(Card | Twin)})
+
+    def test_a_number_keeps_its_digits(self):
+        body = '{"lines": [{"Amount": 99999999999999.99, "share": 0.5}], "taxes": {"19": 10.50}}'
+        want = Invoice(lines=[Line(Amount=Decimal("99999999999999.99"), share=0.5)], taxes={19: Decimal("10.50")})
+        self.assertEqual(testing.run(taking(Invoice), Job(body=body)).result.text, repr(want))
+        self.assertEqual(testing.run(lambda _: want, Job(body="")).result.json()["taxes"], {"19": "10.50"})
+        self.assertIn("a float can hold", testing.run(taking(Line), Job(body='{"Amount": 1, "share": 9007199254740993}')).reason)
 
 
 class ValuesTest(unittest.TestCase):
