@@ -79,7 +79,12 @@ var (
 		newRule(nameHints, name+assigned+`\\["']`, `[^\\\n]{3,}`, ``),
 		newRule(nameHints, name+`=`, `[^\s"'\\>](?:`+word+`)?`, ``),
 		newRule(nameHints, name+`(?::| =) ?`, random, ``),
-		newRule(nameHints, `(?:[_-](?:password|passwd|passphrase|pwd|secret)|(?:api|access|auth|private|secret)[_-]?(?:key|token)): ?`, `[^\s"']{5}`+word, ``),
+		newRule(nameHints, `(?:password|passwd|passphrase|pwd|secret|(?:api|access|auth|private|secret)[_-]?(?:key|token)):[ \t]{1,20}`, `[^\s"']{5}`+word, ``),
+		// Go prints a struct or a map without a space after the colon, and a sentence has one.
+		newRule(nameHints, name+`:\[?`, `[^\s"'\\:/\[\]{}](?:`+word+`)?`, ``),
+		// A word that ends its phrase is a value, unlike the first of "token: not found".
+		newRule(nameHints, name+`(?::| {1,20}=)[ \t]{1,20}`, `[^\s"'\\,;:()<\[\]{}]{2,64}[^\s"'\\,;:()<\[\]{}.]`, `\.?(?:[\r\n,;)\]}"']|$)| \w{1,30}[:=]`),
+		newRule(nameHints, name+`(?::| =)?[ \t]{1,20}`, `[a-z\d]{20}[\w+/=-]*`, ``),
 		newRule("pass:", `-pass(?:in|out|word)?`+next+`pass:`, word, ``),
 		newRule("jdbc:oracle", `jdbc:oracle:\w{1,10}:[^\s/@:]{1,128}/`, `[^\s@:]+`, `@`),
 		newRule("--", `--[\w-]{0,30}`+name+next, `[^\s"'-][^\s"']{2}`+word, ``),
@@ -91,8 +96,10 @@ var (
 	}
 
 	// harmless matches what a rule takes for a secret by mistake: R&D=5, max_token=4096, sk-learn-2.pkl and "api_key: missing".
-	harmless = regexp.MustCompile(`(?i)^(?:[ "'(]?[a-z]{1,2}&[a-z]=.*|token=\d{1,5}|sk-` + plain +
-		`|[\w-]+: ?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed|timeout|context|connection|permission|environment|variable|parameter|header|string))$`)
+	// The head of a JSON Web Token stays too, since only the rest is secret.
+	harmless = regexp.MustCompile(`(?i)^(?:[ "'(]?[a-z]{1,2}&[a-z]=.*|token[=:]\d{1,5}|token eyj\w+|sk-` + plain +
+		`|[\w-]+(?::| =)[ \t]*\[?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed|timeout|context|connection|permission|environment|variable|parameter|header|string` +
+		`|incorrect|mismatch|malformed|revoked|unauthorized|forbidden|unexpected|secrets|empty|unset|wrong|null|none|nil|true|false|eof|basic|bearer|token)(?:\.?[\r\n,;)\]}\x22']?| \w+[:=]))$`)
 
 	// keyVariable matches a name that leaves open whether it has a secret, such as CACHE_KEY. A plain value is none.
 	keyVariable    = regexp.MustCompile(`(?i)_key$`)

@@ -34,8 +34,12 @@ _RULES = [
     (_NAME + _ASSIGNED + r"""\\["']""", r"[^\\\n]{3,}", ""),
     (_NAME + "=", rf"""[^\s"'\\>](?:{_WORD})?""", ""),
     (_NAME + "(?::| =) ?", _RANDOM, ""),
-    (r"(?:[_-](?:password|passwd|passphrase|pwd|secret)|(?:api|access|auth|private|secret)[_-]?(?:key|token)): ?",
+    (r"(?:password|passwd|passphrase|pwd|secret|(?:api|access|auth|private|secret)[_-]?(?:key|token)):[ \t]{1,20}",
      r"""[^\s"']{5}""" + _WORD, ""),
+    (_NAME + r":\[?", r"""[^\s"'\\:/\[\]{}]""" + f"(?:{_WORD})?", ""),
+    (_NAME + r"(?::| {1,20}=)[ \t]{1,20}", r"""[^\s"'\\,;:()<\[\]{}]{2,64}[^\s"'\\,;:()<\[\]{}.]""",
+     r"""\.?(?:[\r\n,;)\]}"']|$)| \w{1,30}[:=]"""),
+    (_NAME + r"(?::| =)?[ \t]{1,20}", r"[a-z\d]{20}[\w+/=-]*", ""),
     ("-pass(?:in|out|word)?" + _NEXT + "pass:", _WORD, ""),
     (r"jdbc:oracle:\w{1,10}:[^\s/@:]{1,128}/", r"[^\s@:]+", "@"),
     (r"--[\w-]{0,30}" + _NAME + _NEXT, r"""[^\s"'-][^\s"']{2}""" + _WORD, ""),
@@ -46,9 +50,11 @@ _RULES = [
      r"[\w./-]{15,}[\w-]", ""),
     (r"BEGIN [A-Z ]{0,20}PRIVATE KEY-----", r"[\s\\\w+/=]{16,}", ""),
 ]
-_HARMLESS = (r"""(?ai)[ "'(]?[a-z]{1,2}&[a-z]=.*|token=\d{1,5}|sk-""" + _PLAIN +
-             r"|[\w-]+: ?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed"
-             r"|timeout|context|connection|permission|environment|variable|parameter|header|string)")
+_HARMLESS = (r"""(?ai)[ "'(]?[a-z]{1,2}&[a-z]=.*|token[=:]\d{1,5}|token eyj\w+|sk-""" + _PLAIN +
+             r"|[\w-]+(?::| =)[ \t]*\[?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed"
+             r"|timeout|context|connection|permission|environment|variable|parameter|header|string|incorrect|mismatch|malformed|revoked"
+             r"|unauthorized|forbidden|unexpected|secrets|empty|unset|wrong|null|none|nil|true|false|eof|basic|bearer|token)"
+             r"(?:\.?[\r\n,;)\]}\x22']?| \w+[:=])")
 _COMMON_WORD = f"(?i)postgres|{_NAME}"
 _VARIABLE = (r"(?i)(?:password|passwd|passphrase|secret|token|(?:api|access|auth|private|secret|signing|encryption|master)_?key"
              r"|_(?:pass|pwd|key_base|credentials|webhook|webhook_url))$")

@@ -31,7 +31,10 @@ const rules = [
     rule(raw `${name}${assigned}\\["']`, raw `[^\\\n]{3,}`),
     rule(`${name}=`, raw `[^\s"'\\>](?:${word})?`),
     rule(`${name}(?::| =) ?`, random),
-    rule("(?:[_-](?:password|passwd|passphrase|pwd|secret)|(?:api|access|auth|private|secret)[_-]?(?:key|token)): ?", raw `[^\s"']{5}${word}`),
+    rule(raw `(?:password|passwd|passphrase|pwd|secret|(?:api|access|auth|private|secret)[_-]?(?:key|token)):[ \t]{1,20}`, raw `[^\s"']{5}${word}`),
+    rule(raw `${name}:\[?`, raw `[^\s"'\\:/\[\]{}](?:${word})?`),
+    rule(raw `${name}(?::| {1,20}=)[ \t]{1,20}`, raw `[^\s"'\\,;:()<\[\]{}]{2,64}[^\s"'\\,;:()<\[\]{}.]`, raw `\.?(?:[\r\n,;)\]}"']|$)| \w{1,30}[:=]`),
+    rule(raw `${name}(?::| =)?[ \t]{1,20}`, raw `[a-z\d]{20}[\w+/=-]*`),
     rule(`-pass(?:in|out|word)?${next}pass:`, word),
     rule(raw `jdbc:oracle:\w{1,10}:[^\s/@:]{1,128}/`, raw `[^\s@:]+`, "@"),
     rule(raw `--[\w-]{0,30}${name}${next}`, raw `[^\s"'-][^\s"']{2}${word}`),
@@ -40,8 +43,9 @@ const rules = [
     rule(raw `\.eyJ|\b(?:sk-|[sr]k_live_|gh[ps]_|github_pat_|glpat-|xox[bp]-|hooks\.slack\.com/services/|discord\.com/api/webhooks/|bot\d{6,12}:)`, raw `[\w./-]{15,}[\w-]`),
     rule("BEGIN [A-Z ]{0,20}PRIVATE KEY-----", raw `[\s\\\w+/=]{16,}`),
 ];
-const harmless = new RegExp(raw `^(?:[ "'(]?[a-z]{1,2}&[a-z]=.*|token=\d{1,5}|sk-${plain}` +
-    raw `|[\w-]+: ?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed|timeout|context|connection|permission|environment|variable|parameter|header|string))$`, "i");
+const harmless = new RegExp(raw `^(?:[ "'(]?[a-z]{1,2}&[a-z]=.*|token[=:]\d{1,5}|token eyj\w+|sk-${plain}` +
+    raw `|[\w-]+(?::| =)[ \t]*\[?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed|timeout|context|connection|permission|environment|variable|parameter|header|string` +
+    raw `|incorrect|mismatch|malformed|revoked|unauthorized|forbidden|unexpected|secrets|empty|unset|wrong|null|none|nil|true|false|eof|basic|bearer|token)(?:\.?[\r\n,;)\]}\x22']?| \w+[:=]))$`, "i");
 const plainValue = new RegExp(`^${plain}$`, "i");
 const commonWord = new RegExp(`^(?:postgres|${name})$`, "i");
 const secretVariable = /(?:password|passwd|passphrase|secret|token|(?:api|access|auth|private|secret|signing|encryption|master)_?key|_(?:pass|pwd|key_base|credentials|webhook|webhook_url))$/i;
