@@ -4,18 +4,22 @@
 from __future__ import annotations
 
 import functools
+import logging
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from datetime import timedelta
 from typing import Any
 
+from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
 from django.tasks import DEFAULT_TASK_QUEUE_NAME
 from django.tasks.backends.base import BaseTaskBackend
 from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist
 from django.tasks.signals import task_enqueued
+from django.utils import timezone
 from django.utils.json import normalize_json
 
-from .._arguments import to_seconds
+from .._arguments import check_new_id, to_seconds
 from .._client import Client
 from .._handler import due_time
 from .._types import Job, Periodic, RefusedError
@@ -28,6 +32,12 @@ _RETRY_FOR = 20  # seconds; web servers often end a request after 30
 _LEAST_TIMEOUT = 5  # seconds for one request
 
 _client = functools.cache(Client)  # Django makes a backend for each thread
+
+
+@functools.lru_cache(1000)
+def _warn_once(path: str, warning: str) -> None:
+    """A TaskResult has no place for the warnings of a receipt."""
+    logging.getLogger("workpull").warning("task %s: %s", path, warning)
 
 
 class Backend(BaseTaskBackend):
@@ -47,11 +57,11 @@ class Backend(BaseTaskBackend):
         self._producers = list({self._option("URL", queue): client for queue, client in self._clients.items()}.values())
 
     def _new_client(self, queue: str | None) -> Client:
-        settings = {name.lower(): self._option(name, queue) for name in _CLIENT_OPTIONS}
-        if not settings["url"]:
+        options = {name.lower(): self._option(name, queue) for name in _CLIENT_OPTIONS}
+        if not options["url"]:
             raise ValueError("a URL is missing; wanted a Producer's address, such as http://tasks")
         retry_for = to_seconds("RETRY_FOR", self.options.get("RETRY_FOR", _RETRY_FOR))
-        return _client(**settings, retry_for=retry_for, request_timeout=max(retry_for, _LEAST_TIMEOUT))
+        return _client(**options, retry_for=retry_for, request_timeout=max(retry_for, _LEAST_TIMEOUT))
 
     def _option(self, name: str, queue: str | None) -> Any:
         """The errors quote no value, because it may be a token."""
@@ -68,15 +78,19 @@ class Backend(BaseTaskBackend):
         _declared.note(task)
 
     def enqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
-        result = _results.new(task, _results.new_id(task), args, kwargs)
-        job = self._job_of(task, result.args, result.kwargs, id=result.id)
-        self.client(task.queue_name).submit(job)
+        id = options_of(task).get("id")
+        result = _results.new(task, _results.new_id(task) if id is None else check_new_id(id), args, kwargs)
+        _results.update(result, enqueued_at=result.enqueued_at or timezone.now())
+        for warning in self.client(task.queue_name).submit(self._job_of(task, result.args, result.kwargs, id=result.id)).warnings:
+            _warn_once(task.module_path, warning)
         task_enqueued.send(type(self), task_result=result)
         return result
 
     def schedule(self, name: str, task: Any, args: Sequence[Any] = (), kwargs: Mapping[str, Any] | None = None, *, cron: str | None = None,
                  every: float | timedelta | None = None, time_zone: str | None = None, deadline: timedelta | None = None) -> Periodic:
-        """Run a task periodically, as Client.schedule does with a job."""
+        """Run a task periodically, as Client.schedule does with a job. The zone of cron defaults to the setting TIME_ZONE."""
+        if cron is not None and time_zone is None and settings.TIME_ZONE != "UTC":  # naming UTC would change a stored entry
+            time_zone = settings.TIME_ZONE
         job = self._job_of(task, normalize_json(list(args)), normalize_json(dict(kwargs or {})), deadline=deadline)
         return self.client(task.queue_name).schedule(name, job, cron=cron, every=every, time_zone=time_zone)
 
@@ -86,13 +100,12 @@ class Backend(BaseTaskBackend):
             client.unschedule(name)
 
     def get_result(self, result_id: str) -> Any:
-        if isinstance(result_id, str) and due_time(result_id):
-            clients, task = self._producers, None
-        elif task := _results.task_of(result_id, self):
-            clients = [self.client(task.queue_name)]
-        else:
-            raise TaskResultDoesNotExist(f"{result_id!r:.100} is not the id of a task that this process has imported, in one of its QUEUES")
-        for client in clients:
+        try:
+            check_new_id(result_id)
+        except (TypeError, ValueError) as error:
+            raise TaskResultDoesNotExist(f"{result_id!r:.100} is not the id of a task: {error}") from None
+        task = _results.task_of(result_id, self)  # neither the id of a periodic run nor one of with_options names its task
+        for client in [self.client(task.queue_name)] if task else self._producers:
             try:
                 info = client.get(result_id)
                 return _results.of_job(task or self._task_of(client, result_id, info.get("kind")), info, client)
@@ -119,12 +132,15 @@ class Backend(BaseTaskBackend):
         queue = {} if task.queue_name == DEFAULT_TASK_QUEUE_NAME else {"django-queue": task.queue_name}
         return Job(json={"args": args, "kwargs": kwargs, **_results.settings_of(task)}, headers={"kind": task.module_path} | queue,
                    run_at=task.run_after and task.run_after.astimezone(),
-                   priority="high" if task.priority > 0 else "low" if task.priority < 0 else None, **options_of(task), **options)
+                   priority="high" if task.priority > 0 else "low" if task.priority < 0 else None, **options_of(task) | options)
 
     def _task_of(self, client: Client, id: str, kind: str | None) -> Any:
-        """Find a task by its job's kind. After a restart, a producer knows the kind of a finished run only from its entry."""
+        """Find a task by its job's kind. After a restart, a producer knows the kind of a finished job only from its entry or result."""
         if not kind and due_time(id):
             kind = client.periodic(id.partition("@")[0]).get("kind")
+        if not kind:
+            with suppress(AttributeError, RefusedError, TimeoutError, ValueError):
+                kind = client.get(id)["state"] == "confirmed" and client.result(id).json().get("path") or None
         _declared.discover()
         try:
             return _declared.find(kind or "").using(backend=self.alias)

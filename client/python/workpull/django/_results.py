@@ -107,7 +107,8 @@ def reason_of(error: BaseException) -> str:
 def stored(result: Any) -> _types.Result:
     """Return the job's result for a task that has returned."""
     kept = {"return_value": result._return_value, "errors": result.errors, "worker_ids": result.worker_ids,
-            "started_at": result.started_at.astimezone(), "finished_at": result.finished_at.astimezone(), **settings_of(result.task)}
+            "started_at": result.started_at.astimezone(), "finished_at": result.finished_at.astimezone(), "path": result.task.module_path,
+            **settings_of(result.task)}
     whole = _json.encode_result(kept | {"args": result.args, "kwargs": result.kwargs})
     return _types.Result(body=whole if len(whole) <= _MAX_WITH_ARGUMENTS else _json.encode_result(kept), content_type="application/json")
 
@@ -117,6 +118,7 @@ def of_job(task: Any, info: JobInfo, client: Client) -> Any:
     pods = {each["attempt"]: each.get("pod") for each in failures} | {info.get("attempt", 1): info.get("pod")}
     attempts = info.get("attempt", 1) - (state not in ("running", "confirmed", "dead"))
     last_failed = failures[-1]["time"] if failures else None  # a producer does not keep the start of a failed attempt
+    update(result, enqueued_at=result.enqueued_at or _time(info.get("accepted")))  # an id of with_options has no time
     update(result, status=_STATUSES.get(state, TaskResultStatus.READY), errors=[_error(each.get("reason", "")) for each in failures],
            worker_ids=[pods.get(n) or "unknown" for n in range(1, attempts + 1)],
            started_at=_time(failures[0]["time"] if failures else info.get("started")),

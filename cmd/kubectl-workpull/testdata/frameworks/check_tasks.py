@@ -5,9 +5,11 @@ import importlib
 import os
 import time
 import unittest
-from datetime import timedelta
+from datetime import datetime, timedelta
+from decimal import Decimal
 from pathlib import Path
 from unittest import mock
+from zoneinfo import ZoneInfo
 
 import django
 from django.core.exceptions import ImproperlyConfigured
@@ -60,7 +62,8 @@ class Default(unittest.TestCase):
     def test_the_context_and_the_arguments(self):
         result = until(tasks.describe.using(priority=9).enqueue((1, b"a"), name={2: "Zoë"}))
         self.assertEqual(result.return_value, [1, result.id, "RUNNING", 9, [[1, "a"]], {"name": {"2": "Zoë"}}])
-        self.assertRaises(TypeError, tasks.add.enqueue, timezone.now())
+        for value in timezone.now(), Decimal("10.50"):
+            self.assertRaises(TypeError, tasks.add.enqueue, value)
 
     def test_async(self):
         async def use():
@@ -118,6 +121,22 @@ class Default(unittest.TestCase):
         result = until(tasks.large.enqueue())
         self.assertEqual(result.status, TaskResultStatus.SUCCESSFUL)
         self.assertRaisesRegex(ValueError, "more than 8388608 bytes", lambda: result.return_value)
+
+    def test_an_id_of_the_caller(self):
+        once = with_options(tasks.add, id="sum/1")
+        result = until(once.enqueue(1, 2))
+        self.assertEqual((result.id, result.return_value, tasks.add.get_result("sum/1").return_value), ("sum/1", 3, 3))
+        with self.assertLogs("workpull") as logs:
+            self.assertEqual([until(once.enqueue(1, 2)).started_at for _ in range(2)], [result.started_at] * 2)
+        self.assertRegex("".join(logs.output), r"\AWARNING:workpull:task shop.tasks.add: the id belongs to a job that has finished[^:]*\Z")
+        self.assertRaises(workpull.IdTakenError, once.enqueue, 1, 3)
+        with mock.patch.object(workpull.Client, "get", return_value={"id": "sum/1", "state": "confirmed"}):  # as after a restart
+            self.assertEqual(tasks.add.get_result("sum/1").return_value, 3)
+
+    def test_a_time_out_and_a_number_of_attempts(self):
+        result = until(with_options(tasks.hang_async, timeout=timedelta(seconds=1), max_attempts=1).enqueue("timed out"))
+        self.assertEqual((result.status, result.attempts), (TaskResultStatus.FAILED, 1))
+        self.assertIn("timed out after 1s", result.errors[0].traceback)
 
     def test_a_crash_is_repeated(self):
         self.assertEqual(until(tasks.crash_once.enqueue()).return_value, 2)
@@ -230,6 +249,15 @@ class Recipes(unittest.TestCase):
         self.assertEqual(list(client.list_periodic("described")), [])
         for invalid in tasks.add.using(run_after=timezone.now()), with_options(tasks.add, unique_key="a"):
             self.assertRaisesRegex(ValueError, "periodic entry", default_task_backend.schedule, "invalid", invalid, every=60)
+
+    def test_an_entry_follows_the_setting_time_zone(self):
+        for setting, given, want in [("Europe/Berlin", None, "Europe/Berlin"), ("Europe/Berlin", "Asia/Tokyo", "Asia/Tokyo"),
+                                     ("UTC", None, "UTC")]:
+            with override_settings(TIME_ZONE=setting):
+                entry = default_task_backend.schedule("morning", tasks.cleanup, cron="0 8 * * *", time_zone=given)
+                default_task_backend.schedule("morning", tasks.cleanup, every=3600)
+            self.assertEqual(datetime.fromisoformat(entry["next"]).astimezone(ZoneInfo(want)).hour, 8)
+        default_task_backend.unschedule("morning")
 
     def test_arguments_in_the_wrong_place(self):
         for body in {"days": 1}, {"args": "1"}, {"kwargs": [1]}, None:
