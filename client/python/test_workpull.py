@@ -200,6 +200,17 @@ class ImportsTest(unittest.TestCase):
             program = f"import sys; from workpull import {name}; print(*sys.modules)"
             self.assertEqual(needless & set(subprocess.check_output([sys.executable, "-S", "-c", program], text=True).split()), set())
 
+    def test_a_frozen_caller_makes_one_more_attempt(self) -> None:
+        def frozen(*_: object) -> None:
+            clock.return_value += takes
+            raise TimeoutError
+
+        for retry_for, takes, attempts in (120, 130, 2), (60, 60, 1), (0, 130, 1):
+            with mock.patch("time.monotonic", return_value=0) as clock, mock.patch("workpull._transport.Transport.send") as send:
+                send.side_effect = frozen
+                self.assertRaisesRegex(WorkpullError, "is unavailable", Client("http://127.0.0.1", retry_for=retry_for).get, "a")
+            self.assertEqual(send.call_count, attempts)
+
     def test_the_imports_form_no_cycle(self) -> None:
         """Imports in functions and under TYPE_CHECKING count too."""
         root = Path(str(files("workpull")))

@@ -17,6 +17,15 @@ const maxPlaces = 2000; // of one job
 const maxStallMs = 30_000; // after which a clean-up is taken to wait for a promise that never settles
 const maxLines = 30;
 
+/** Returns the function that removes the hooks, or nothing in a runtime without them. Bun has the function, and throws. */
+function createHook(v8: V8, hooks: Hooks): (() => void) | undefined {
+  try {
+    return v8.promiseHooks?.createHook(hooks);
+  } catch {
+    return undefined;
+  }
+}
+
 /** The places at which one job waits. */
 export class Awaits {
   readonly places = new Map<object, Place>();
@@ -37,7 +46,7 @@ export class Awaits {
  * that `current` returns. While no job has any, promises are not followed, and cost nothing more.
  */
 export async function followAwaits(current: () => Awaits | undefined): Promise<() => Awaits | undefined> {
-  const { promiseHooks } = (await builtin("node:v8")) as V8;
+  const v8 = (await builtin("node:v8")) as V8;
   const owners = new WeakMap<object, Awaits>();
   const numbers = new WeakMap<object, number>();
   let [credit, creditedAt, count, followed] = [maxCredit, 0, 0, 0];
@@ -63,7 +72,7 @@ export async function followAwaits(current: () => Awaits | undefined): Promise<(
   }
   return () => {
     if (!hasCredit(maxCredit - maxPlaces)) return undefined; // the rest is for the jobs that have begun
-    if (followed++ === 0) stop = promiseHooks?.createHook({ init, settled: (promise) => owners.get(promise)?.places.delete(promise) });
+    if (followed++ === 0) stop = createHook(v8, { init, settled: (promise) => owners.get(promise)?.places.delete(promise) });
     return new Awaits(() => --followed === 0 && stop?.());
   };
 }
@@ -85,7 +94,7 @@ export class Cleanup {
     setImmediate(() => this.#turns--);
     if (this.#following) return;
     this.#following = true;
-    this.v8.promiseHooks?.createHook({
+    createHook(this.v8, {
       init: (promise, parent) => parent && (this.#turns > 0 || this.#inside) && this.#pending.add(promise),
       before: (promise) => {
         this.#inside = this.#pending.delete(promise);

@@ -5,7 +5,9 @@ import { checkOption, entryPath, pathOf, queryOf, signalOf } from "./arguments";
 import { type Bytes, decode, fromLatin1 } from "./bytes";
 import { Combiner } from "./combiner";
 import { BatchError, errorFor, IdTakenError, RefusedError, WorkpullError } from "./errors";
+import { endsPrerendering } from "./exchange";
 import { Joins } from "./joins";
+import { fromJson } from "./json";
 import { describe, type Pending } from "./pending";
 import { Places } from "./places";
 import { refusal, type Reply } from "./reply";
@@ -73,6 +75,7 @@ export class Client {
     try {
       for (const lines of batches(all)) await this.#transport.retry(signal, known, (retry) => this.#sendBatch(lines, retry, signal));
     } catch (cause) {
+      if (endsPrerendering(cause)) throw cause;
       ended = { cause };
     }
     const outcomes = all.map((job) => job.outcome ?? errorFor(job.id, ended?.cause));
@@ -288,7 +291,7 @@ export class Client {
 }
 
 function resultOf(body: Bytes, contentType: string): Result {
-  return { body, contentType, text: () => decode(body), json: (): unknown => JSON.parse(decode(body)) };
+  return { body, contentType, text: () => decode(body), json: (): unknown => fromJson(decode(body)) };
 }
 
 /** Yields the answers to a selection, until one has no `next`. */

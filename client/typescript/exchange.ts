@@ -25,7 +25,10 @@ export function withFetch(call: NonNullable<ClientOptions["fetch"]>, url: string
   const { method, path, headers, body } = request;
   const stop = new AbortController();
   async function exchange(): Promise<Head> {
-    const response = await call(url + path, { method, headers, body: typeof body === "string" ? encode(body) : body, redirect: "manual", signal: stop.signal });
+    const response = await call(url + path, {
+      method, headers, body: typeof body === "string" ? encode(body) : body, redirect: "manual", signal: stop.signal,
+      cache: "no-store", // the fetch of Next.js would repeat its first answer
+    });
     for await (const chunk of response.body ?? []) {
       received(chunk);
       stop.signal.throwIfAborted();
@@ -38,6 +41,9 @@ export function withFetch(call: NonNullable<ClientOptions["fetch"]>, url: string
   });
   return { answer, abort: (reason) => stop.abort(reason) };
 }
+
+/** Whether fetch has thrown to tell Next.js or React that a page cannot be rendered at build time. That must reach them as it is. */
+export const endsPrerendering = (thrown: unknown) => typeof thrown === "object" && thrown !== null && ("digest" in thrown || "$$typeof" in thrown);
 
 type Dispatcher = Record<symbol, unknown> & { dispatch: unknown };
 

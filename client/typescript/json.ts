@@ -1,4 +1,4 @@
-// Encodes the JSON of bodies and of results. A value that JSON cannot hold in full is refused.
+// Encodes and parses the JSON of bodies and of results. A value that would not arrive in full is refused.
 
 /** Unlike instanceof, it also knows the values of another realm. */
 export const typeOf = (value: unknown) => Object.prototype.toString.call(value).slice(8, -1);
@@ -8,6 +8,19 @@ class Refusal extends TypeError {}
 const refuse = (what: string): never => {
   throw new Refusal(`JSON has no ${what}`);
 };
+
+/** Like JSON.parse, but throws a RangeError for an integer that would become another one, such as an id of 64 bits. */
+export function fromJson(text: string): unknown {
+  const value: unknown = JSON.parse(text);
+  if (!/(?<![\d."])\d{16}/.test(text)) return value;
+  for (const [digits] of text.replace(/\\./g, "").matchAll(/"[^"]*"|[\d.eE+-]+/g)) {
+    const number = /^-?\d{16,}$/.test(digits) ? Number(digits) : undefined;
+    if (number !== undefined && String(number) !== digits && !(Number.isFinite(number) && BigInt(number) === BigInt(digits))) {
+      throw new RangeError(`the integer ${digits.slice(0, 100)} would become ${number}; wanted it as a string, or a parser of your own on text()`);
+    }
+  }
+  return value;
+}
 
 /** Returns the value as JSON, or throws a TypeError. In a body, a typed array is an object by its indexes, as handlers expect it. */
 export function toJson(value: unknown, use: "body" | "result"): string {

@@ -1,5 +1,6 @@
 // A job that the agent has sent, and what is known of its cancellation.
 
+import { fromJson } from "./json";
 import { Dead } from "./outcomes";
 import { type ProgressBuffer, progressKey } from "./progress";
 import type { RunningJob } from "./running";
@@ -115,9 +116,9 @@ export class ReceivedJob implements RunningJob {
   readonly json = <T>(): T => {
     const text = this.text();
     try {
-      return JSON.parse(text) as T;
+      return fromJson(text) as T;
     } catch (cause) {
-      throw new Dead(`the body is not JSON: ${(cause as Error).message}`, { cause });
+      throw new Dead(`the body ${cause instanceof RangeError ? "cannot be read" : "is not JSON"}: ${(cause as Error).message}`, { cause });
     }
   };
 

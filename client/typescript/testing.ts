@@ -3,6 +3,7 @@
 import { encode, fromLatin1, latin1 } from "./bytes";
 import { Client } from "./client";
 import type { Handler, Hook } from "./handler";
+import { fromJson } from "./json";
 import { ReceivedJob } from "./received";
 import { runner } from "./run";
 import { usualTypes } from "./submission";
@@ -83,7 +84,7 @@ async function attempt(handler: Handler, { fields, body }: Entry, { around, atte
   const text = () => new TextDecoder().decode(bytes);
   if (answer.status !== 200) return { state: states[answer.status], reason: text(), error, seconds: answer.retryAfter };
   if (answer.resultError) return { state: "confirmed", reason: answer.resultError };
-  return { state: "confirmed", result: { body: bytes, contentType: (bytes.length > 0 && answer.contentType) || "", text, json: (): unknown => JSON.parse(text()) } };
+  return { state: "confirmed", result: { body: bytes, contentType: (bytes.length > 0 && answer.contentType) || "", text, json: (): unknown => fromJson(text()) } };
 }
 
 /**

@@ -5,7 +5,7 @@ import { checkFields, checkHeaders, need } from "./arguments";
 import { byteLength, type Bytes, concat, encode, latin1 } from "./bytes";
 import { type Direct, directTo } from "./direct";
 import { UnavailableError, WorkpullError } from "./errors";
-import { fetchIsPlain, withFetch } from "./exchange";
+import { endsPrerendering, fetchIsPlain, withFetch } from "./exchange";
 import { explainTimeout } from "./pending";
 import { Places } from "./places";
 import type { Reply } from "./reply";
@@ -18,6 +18,7 @@ const maxAnswer = 64 << 20;
 const slowTransfer = 32 << 10; // bytes that add a second to a request's time
 const firstTimeoutMs = 12_000; // a producer answers a small job within 10 s
 const slowFailureMs = 1000;
+const frozenMs = 1000; // an attempt that outlasts its time-out by so much shows that this process was frozen
 const ndjson = "application/x-ndjson";
 
 export type Retry = { since: number; failures: number; last?: Temporary };
@@ -84,7 +85,9 @@ export class Transport {
 
   // Repeats an attempt that takes its own place. `known` says for the error of a time-out what is known of the job.
   async repeat<T>(signal: AbortSignal | undefined, known: () => string, attempt: (retry: Retry) => Promise<T>): Promise<T> {
+    let spared = false;
     for (const retry: Retry = { since: performance.now(), failures: 0 }; ; retry.failures++) {
+      const began = performance.now();
       try {
         return await attempt(retry);
       } catch (failure) {
@@ -93,7 +96,10 @@ export class Transport {
         }
         if (!(failure instanceof Temporary)) throw failure;
         if (!retry.last) retry.since = Math.max(retry.since, failure.began);
-        if (performance.now() - retry.since >= this.retryForMs || failure.retryAfterMs > this.retryForMs) {
+        const late = performance.now() - retry.since >= this.retryForMs;
+        const frozen = performance.now() - Math.max(began, failure.began) > this.requestTimeoutMs + frozenMs;
+        if (late && frozen && !spared && this.retryForMs > 0) spared = true; // that failure says nothing about the producer
+        else if (late || failure.retryAfterMs > this.retryForMs) {
           throw new UnavailableError(`the producer is unavailable: ${failure.message}; ${known()}`, { cause: failure.cause });
         }
         retry.last = failure;
@@ -136,7 +142,7 @@ export class Transport {
       return new Answer(await exchange.answer, concat(chunks), token ? [token, ...this.#secrets] : this.#secrets);
     } catch (error) {
       signal?.throwIfAborted();
-      throw error instanceof WorkpullError ? error : networkFailure((error ?? {}) as Error);
+      throw error instanceof WorkpullError || endsPrerendering(error) ? error : networkFailure((error ?? {}) as Error);
     } finally {
       clearTimeout(timer);
       forget();

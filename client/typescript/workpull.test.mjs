@@ -127,6 +127,36 @@ test("a result is decoded", async () => {
   assert.deepEqual([result.text(), result.json()], ['["ü"]', ["ü"]]);
 });
 
+test("an integer arrives as it was sent, or is refused", async () => {
+  const parsed = async (/** @type {string} */ text) => (await withFetch(async () => new Response(text)).result("a")).json();
+  for (const text of ['{"id":9007199254740993}', '["\\\\",-12345678901234567891]']) await assert.rejects(parsed(text), /RangeError: the integer -?\d+ would become/);
+  const exact = '[9007199254740992,18446744073709551616,12345678901234567000,0.12345678901234567891,"\\" 9007199254740993"]';
+  assert.deepEqual(await parsed(exact), JSON.parse(exact));
+});
+
+test("no answer comes from a cache, and Next.js gets the error that ends its prerendering", async () => {
+  const dynamic = Object.assign(new Error("Dynamic server usage"), { digest: "DYNAMIC_SERVER_USAGE" });
+  const client = withFetch(async (_, { cache }) => (cache === "no-store" ? Promise.reject(dynamic) : Response.json({ waiting: 0 })));
+  for (const call of [() => client.count(), () => client.submitMany([{ json: 1 }])]) await assert.rejects(call, (error) => error === dynamic);
+});
+
+test("a frozen caller makes one more attempt", async (t) => {
+  let [now, failures] = [0, 0];
+  t.mock.method(performance, "now", () => now);
+  const frozen = async () => {
+    if (failures-- === 0) return Response.json({ id: "a", state: "waiting" });
+    now += 130_000;
+    throw new Error("the connection is lost");
+  };
+  const client = new Client("http://127.0.0.1", { fetch: frozen });
+  failures = 1;
+  assert.equal((await client.submit({ id: "a", json: 1 })).state, "waiting");
+  failures = 2;
+  await assert.rejects(client.get("a"), /the producer is unavailable/);
+  failures = 1;
+  await assert.rejects(new Client("http://127.0.0.1", { fetch: frozen, retryForMs: 0 }).get("a"), /the producer is unavailable/);
+});
+
 test("an endless answer fails", async () => {
   const body = new ReadableStream({ pull: (stream) => stream.enqueue(new Uint8Array(1 << 20)) });
   await assert.rejects(withFetch(async () => new Response(body)).result("a"), /more than/);

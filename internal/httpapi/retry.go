@@ -14,6 +14,9 @@ import (
 // outage. Retry-After can lengthen it.
 const firstPause, longestPause = 100 * time.Millisecond, time.Second
 
+// frozenAfter is by how much a try must outlast its time-out to show that this process was frozen, as on a serverless host.
+const frozenAfter = time.Second
+
 // ErrUnavailable begins the error of a request that has used up the patience.
 var ErrUnavailable = errors.New("the producer is unavailable")
 
@@ -45,7 +48,9 @@ func (c *Client) Retry(ctx context.Context, try func() error) error { return c.r
 func (c *Client) retry(ctx context.Context, held time.Duration, try func() error) error {
 	since := time.Now().Add(held)
 	var last error
+	spared := c.Patience <= 0
 	for pause := firstPause; ; pause = min(pause+pause/5, longestPause) {
+		began := time.Now()
 		err := try()
 		if err == nil || isFinal(err) {
 			return err
@@ -62,7 +67,11 @@ func (c *Client) retry(ctx context.Context, held time.Duration, try func() error
 		if now := time.Now(); renewed || now.Before(since) {
 			since = now
 		}
-		if !r.endless && (time.Since(since) >= c.Patience || asked > c.Patience) {
+		switch late := time.Since(since) >= c.Patience; {
+		case r.endless:
+		case late && !spared && time.Since(began)-frozenAfter > c.timeout():
+			spared = true // that failure says nothing about the producer
+		case late, asked > c.Patience:
 			return fmt.Errorf("%w: %w", ErrUnavailable, err)
 		}
 		c.wait(err)

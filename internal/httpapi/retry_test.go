@@ -46,6 +46,23 @@ func TestThePatienceBeginsAfterAWaitAndAfterProgress(t *testing.T) {
 	}
 }
 
+func TestAFrozenCallerMakesOneMoreAttempt(t *testing.T) {
+	for _, c := range []struct {
+		patience, takes time.Duration
+		tries           int
+	}{{2 * time.Minute, 130 * time.Second, 2}, {time.Minute, requestTimeout, 1}, {0, 130 * time.Second, 1}} {
+		synctest.Test(t, func(t *testing.T) {
+			tries := 0
+			require.ErrorIs(t, (&Client{Patience: c.patience}).Retry(t.Context(), func() error {
+				tries++
+				time.Sleep(c.takes)
+				return errors.New("no answer")
+			}), ErrUnavailable)
+			require.Equal(t, c.tries, tries, c)
+		})
+	}
+}
+
 func TestPausesAddLittleToAShortOutage(t *testing.T) {
 	for outage := time.Duration(0); outage < 5*time.Second; outage += 100 * time.Millisecond {
 		synctest.Test(t, func(t *testing.T) {

@@ -26,6 +26,7 @@ from ._types import (BatchError, Counts, Held, IdTakenError, Job, JobInfo, JobOu
 
 _RESULT_WAIT = 20  # seconds
 _LAST_LOOK = 1  # seconds before its time limit at which result learns the job's state; at most half of the call's time
+_FROZEN = 1  # seconds; an attempt that outlasts its time-out by so much shows that this process was frozen
 _FIRST_TIMEOUT = 12  # seconds; a producer answers a small job within 10
 _POLL_RATE = 200  # requests a second, for all results that a client cannot wait for
 _TURN = 0.002  # seconds of computing, after which an event loop gets a turn
@@ -63,7 +64,7 @@ class Calls:
             raise ValueError("retry_for must be 0 or more, and request_timeout more than 0")
 
     def submit(self, job: Job) -> Steps[Receipt]:
-        new, retry = Submission(job, current_trace()), _Retry(self.retry_for)
+        new, retry = Submission(job, current_trace()), _Retry(self)
 
         def attempt() -> Steps[Receipt]:
             # A frozen process, or a proxy before a lost pod, keeps its connection alive.
@@ -97,7 +98,7 @@ class Calls:
             yield from turn.share()
         try:
             for lines in batches(submissions):
-                retry = _Retry(self.retry_for)
+                retry = _Retry(self)
                 yield from retry.run(lambda: _send_batch(lines, trace, retry))
         except WorkpullError as error:
             cause = error
@@ -167,7 +168,7 @@ class Calls:
             changed += parse(answer.body).get("changed", 0)  # a 503 counts the changes that are certain
             return answer.having("changed")
 
-        while after := (yield from _Retry(self.retry_for).run(attempt)).get("next"):
+        while after := (yield from _Retry(self).run(attempt)).get("next"):
             query["after"] = after
         return changed
 
@@ -197,7 +198,7 @@ class Calls:
 
         try:
             while True:
-                asked, retry = time.monotonic(), _Retry(self.retry_for, limit)
+                asked, retry = time.monotonic(), _Retry(self, limit)
                 held = min(wait, round(look - asked, 3) + 0.001) if asked < look else wait
                 if result := (yield from retry.run(lambda: attempt(retry, asked, held))):
                     return result
@@ -212,7 +213,7 @@ class Calls:
         def attempt() -> Steps[dict[str, Any]]:
             return (yield from _send(Request(method, path, body, {"content-type": "application/json"} if body else {}))).having(field)
 
-        return _Retry(self.retry_for).run(attempt)
+        return _Retry(self).run(attempt)
 
     def _page(self, path: str, field: str, query: dict[str, str], after: str) -> Page[Any]:
         page = yield from self._read(path + "?" + urlencode(query | {"limit": _PAGE} | ({"after": after} if after else {})), field)
@@ -231,7 +232,7 @@ class Calls:
             return (yield from _send(Request(method, job_path(id) + suffix, headers=headers or {}))).job(id)
 
         try:
-            return (yield from _Retry(self.retry_for).run(attempt))
+            return (yield from _Retry(self).run(attempt))
         except UnavailableError as error:
             _add_text(error, describe(id, None))
             raise
@@ -252,8 +253,8 @@ class _Turn:
 class _Retry:
     """Repeats one request. limit is the monotonic time at which the whole call ends."""
 
-    def __init__(self, retry_for: float, limit: float = math.inf) -> None:
-        self.retry_for, self.limit = retry_for, limit
+    def __init__(self, calls: Calls, limit: float = math.inf) -> None:
+        self.retry_for, self.timeout, self.limit = calls.retry_for, calls.timeout, limit
         self.restart()
 
     def restart(self) -> None:
@@ -261,12 +262,17 @@ class _Retry:
 
     def run(self, attempt: Callable[[], Steps[_T]]) -> Steps[_T]:
         last: Temporary | None = None  # the limit itself also makes a request fail
+        spared = not self.retry_for
         while True:
+            began = time.monotonic()
             try:
                 return (yield from attempt())
             except Temporary as failure:
                 now = time.monotonic()
-                if now < self.limit and (now - self.since >= self.retry_for or failure.retry_after > self.retry_for):
+                late = now - self.since >= self.retry_for
+                if late and not spared and now - began > self.timeout + _FROZEN:
+                    spared = True  # that failure says nothing about the producer
+                elif now < self.limit and (late or failure.retry_after > self.retry_for):
                     raise UnavailableError(f"the producer is unavailable: {failure}") from failure.cause
                 last = failure if now < self.limit else last
                 pause = max(min(0.1 * 1.2 ** min(self.failures, 20), 1), failure.retry_after)

@@ -10,6 +10,15 @@ const maxCredit = 10_000; // places at once
 const maxPlaces = 2000; // of one job
 const maxStallMs = 30_000; // after which a clean-up is taken to wait for a promise that never settles
 const maxLines = 30;
+/** Returns the function that removes the hooks, or nothing in a runtime without them. Bun has the function, and throws. */
+function createHook(v8, hooks) {
+    try {
+        return v8.promiseHooks?.createHook(hooks);
+    }
+    catch {
+        return undefined;
+    }
+}
 /** The places at which one job waits. */
 class Awaits {
     close;
@@ -31,7 +40,7 @@ exports.Awaits = Awaits;
  * that `current` returns. While no job has any, promises are not followed, and cost nothing more.
  */
 async function followAwaits(current) {
-    const { promiseHooks } = (await (0, builtin_1.builtin)("node:v8"));
+    const v8 = (await (0, builtin_1.builtin)("node:v8"));
     const owners = new WeakMap();
     const numbers = new WeakMap();
     let [credit, creditedAt, count, followed] = [maxCredit, 0, 0, 0];
@@ -61,7 +70,7 @@ async function followAwaits(current) {
         if (!hasCredit(maxCredit - maxPlaces))
             return undefined; // the rest is for the jobs that have begun
         if (followed++ === 0)
-            stop = promiseHooks?.createHook({ init, settled: (promise) => owners.get(promise)?.places.delete(promise) });
+            stop = createHook(v8, { init, settled: (promise) => owners.get(promise)?.places.delete(promise) });
         return new Awaits(() => --followed === 0 && stop?.());
     };
 }
@@ -84,7 +93,7 @@ class Cleanup {
         if (this.#following)
             return;
         this.#following = true;
-        this.v8.promiseHooks?.createHook({
+        createHook(this.v8, {
             init: (promise, parent) => parent && (this.#turns > 0 || this.#inside) && this.#pending.add(promise),
             before: (promise) => {
                 this.#inside = this.#pending.delete(promise);

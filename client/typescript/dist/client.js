@@ -7,7 +7,9 @@ const arguments_1 = require("./arguments");
 const bytes_1 = require("./bytes");
 const combiner_1 = require("./combiner");
 const errors_1 = require("./errors");
+const exchange_1 = require("./exchange");
 const joins_1 = require("./joins");
+const json_1 = require("./json");
 const pending_1 = require("./pending");
 const places_1 = require("./places");
 const reply_1 = require("./reply");
@@ -69,6 +71,8 @@ class Client {
                 await this.#transport.retry(signal, known, (retry) => this.#sendBatch(lines, retry, signal));
         }
         catch (cause) {
+            if ((0, exchange_1.endsPrerendering)(cause))
+                throw cause;
             ended = { cause };
         }
         const outcomes = all.map((job) => job.outcome ?? (0, errors_1.errorFor)(job.id, ended?.cause));
@@ -276,7 +280,7 @@ class Client {
 }
 exports.Client = Client;
 function resultOf(body, contentType) {
-    return { body, contentType, text: () => (0, bytes_1.decode)(body), json: () => JSON.parse((0, bytes_1.decode)(body)) };
+    return { body, contentType, text: () => (0, bytes_1.decode)(body), json: () => (0, json_1.fromJson)((0, bytes_1.decode)(body)) };
 }
 /** Yields the answers to a selection, until one has no `next`. */
 async function* parts(query, ask) {

@@ -21,6 +21,8 @@ export interface Exchange {
     abort(reason: Error): void;
 }
 export declare function withFetch(call: NonNullable<ClientOptions["fetch"]>, url: string, request: Request, received: (chunk: Uint8Array) => void): Exchange;
+/** Whether fetch has thrown to tell Next.js or React that a page cannot be rendered at build time. That must reach them as it is. */
+export declare const endsPrerendering: (thrown: unknown) => thrown is (object & Record<"digest", unknown>) | (object & Record<"$$typeof", unknown>);
 /**
  * Whether the global fetch would just connect to the URL, so that node:http can take its place. That is not so if the program
  * has a proxy, certificates, a mock or a wrapper for fetch, or if the runtime is not Node.js. Whatever is unknown counts as such.

@@ -1,6 +1,7 @@
 "use strict";
 // What a request is, whichever library makes it, and when that library must be fetch.
 Object.defineProperty(exports, "__esModule", { value: true });
+exports.endsPrerendering = void 0;
 exports.withFetch = withFetch;
 exports.fetchIsPlain = fetchIsPlain;
 const bytes_1 = require("./bytes");
@@ -8,7 +9,10 @@ function withFetch(call, url, request, received) {
     const { method, path, headers, body } = request;
     const stop = new AbortController();
     async function exchange() {
-        const response = await call(url + path, { method, headers, body: typeof body === "string" ? (0, bytes_1.encode)(body) : body, redirect: "manual", signal: stop.signal });
+        const response = await call(url + path, {
+            method, headers, body: typeof body === "string" ? (0, bytes_1.encode)(body) : body, redirect: "manual", signal: stop.signal,
+            cache: "no-store", // the fetch of Next.js would repeat its first answer
+        });
         for await (const chunk of response.body ?? []) {
             received(chunk);
             stop.signal.throwIfAborted();
@@ -21,6 +25,9 @@ function withFetch(call, url, request, received) {
     });
     return { answer, abort: (reason) => stop.abort(reason) };
 }
+/** Whether fetch has thrown to tell Next.js or React that a page cannot be rendered at build time. That must reach them as it is. */
+const endsPrerendering = (thrown) => typeof thrown === "object" && thrown !== null && ("digest" in thrown || "$$typeof" in thrown);
+exports.endsPrerendering = endsPrerendering;
 const dispatcherKeys = [1, 2, 3].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
 const verdicts = new WeakMap();
 /**

@@ -1,7 +1,8 @@
 "use strict";
-// Encodes the JSON of bodies and of results. A value that JSON cannot hold in full is refused.
+// Encodes and parses the JSON of bodies and of results. A value that would not arrive in full is refused.
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.typeOf = void 0;
+exports.fromJson = fromJson;
 exports.toJson = toJson;
 /** Unlike instanceof, it also knows the values of another realm. */
 const typeOf = (value) => Object.prototype.toString.call(value).slice(8, -1);
@@ -11,6 +12,19 @@ class Refusal extends TypeError {
 const refuse = (what) => {
     throw new Refusal(`JSON has no ${what}`);
 };
+/** Like JSON.parse, but throws a RangeError for an integer that would become another one, such as an id of 64 bits. */
+function fromJson(text) {
+    const value = JSON.parse(text);
+    if (!/(?<![\d."])\d{16}/.test(text))
+        return value;
+    for (const [digits] of text.replace(/\\./g, "").matchAll(/"[^"]*"|[\d.eE+-]+/g)) {
+        const number = /^-?\d{16,}$/.test(digits) ? Number(digits) : undefined;
+        if (number !== undefined && String(number) !== digits && !(Number.isFinite(number) && BigInt(number) === BigInt(digits))) {
+            throw new RangeError(`the integer ${digits.slice(0, 100)} would become ${number}; wanted it as a string, or a parser of your own on text()`);
+        }
+    }
+    return value;
+}
 /** Returns the value as JSON, or throws a TypeError. In a body, a typed array is an object by its indexes, as handlers expect it. */
 function toJson(value, use) {
     let lastKey = "";

@@ -2,6 +2,7 @@
 // A job that the agent has sent, and what is known of its cancellation.
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.ReceivedJob = exports.abortError = void 0;
+const json_1 = require("./json");
 const outcomes_1 = require("./outcomes");
 const progress_1 = require("./progress");
 const prefix = "workpull-header-";
@@ -104,10 +105,10 @@ class ReceivedJob {
     json = () => {
         const text = this.text();
         try {
-            return JSON.parse(text);
+            return (0, json_1.fromJson)(text);
         }
         catch (cause) {
-            throw new outcomes_1.Dead(`the body is not JSON: ${cause.message}`, { cause });
+            throw new outcomes_1.Dead(`the body ${cause instanceof RangeError ? "cannot be read" : "is not JSON"}: ${cause.message}`, { cause });
         }
     };
     cancel() {

@@ -5,6 +5,7 @@ exports.serve = serve;
 const awaits_1 = require("./awaits");
 const connection_1 = require("./connection");
 const builtin_1 = require("./builtin");
+const claim_1 = require("./claim");
 const handler_1 = require("./handler");
 const run_1 = require("./run");
 const exitGraceMs = 3000; // for canceled handlers and the program's own end, after SIGTERM
@@ -21,17 +22,20 @@ async function serve(handler, options = {}) {
     if (typeof options === "function" || (around !== undefined && typeof around !== "function")) {
         throw new TypeError("the hook is invalid; wanted serve(handler, { around: (job, run) => run() })");
     }
-    const { PORT = "", WORKPULL_CONCURRENCY } = process.env;
-    if (!/^\d+$/.test(PORT) || Number(PORT) < 1 || Number(PORT) > 65535) {
-        throw new Error(`the variable PORT is "${PORT}"; wanted a port, which a pool with \`worker: {handler: {http: {}}}\` sets. ` +
+    const ownPort = await (0, claim_1.claim)();
+    const variable = ownPort ? "WORKPULL_SERVE_PORT" : "PORT";
+    const { [variable]: port = "", WORKPULL_CONCURRENCY } = process.env;
+    if (!/^\d+$/.test(port) || Number(port) < 1 || Number(port) > 65535) {
+        throw new Error(`the variable ${variable} is "${port}"; wanted a port, which a pool with \`worker: {handler: {http: {}}}\` sets. ` +
             "On your machine, start this program with `kubectl workpull dev -- node worker.js`");
     }
     const server = new Server(await (0, run_1.runner)(handler, around), Number(WORKPULL_CONCURRENCY) || Infinity);
     const cleanup = await (0, awaits_1.newCleanup)();
     const listener = (await (0, builtin_1.builtin)("node:net")).createServer({ allowHalfOpen: true, noDelay: true }, (socket) => server.accept(socket));
     await new Promise((resolve, reject) => {
-        listener.on("error", (cause) => reject(new Error(`cannot listen on port ${PORT}: ${cause.message}; wanted a free port in handler.http.port`)));
-        listener.listen({ port: Number(PORT), host: "127.0.0.1", backlog }, resolve);
+        const wanted = ownPort ? "that port left to serve" : "no other server on PORT, such as one for health checks";
+        listener.on("error", (cause) => reject(new Error(`cannot listen on port ${port}: ${cause.message}; wanted ${wanted}`)));
+        listener.listen({ port: Number(port), host: "127.0.0.1", backlog }, resolve);
     });
     process.prependListener("exit", () => server.reportExit());
     await new Promise((resolve) => process.prependListener("SIGTERM", () => {

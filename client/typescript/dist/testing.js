@@ -5,6 +5,7 @@ exports.FakeClient = void 0;
 exports.runJob = runJob;
 const bytes_1 = require("./bytes");
 const client_1 = require("./client");
+const json_1 = require("./json");
 const received_1 = require("./received");
 const run_1 = require("./run");
 const submission_1 = require("./submission");
@@ -54,7 +55,7 @@ async function attempt(handler, { fields, body }, { around, attempt = 1, lastAtt
         return { state: states[answer.status], reason: text(), error, seconds: answer.retryAfter };
     if (answer.resultError)
         return { state: "confirmed", reason: answer.resultError };
-    return { state: "confirmed", result: { body: bytes, contentType: (bytes.length > 0 && answer.contentType) || "", text, json: () => JSON.parse(text()) } };
+    return { state: "confirmed", result: { body: bytes, contentType: (bytes.length > 0 && answer.contentType) || "", text, json: () => (0, json_1.fromJson)(text()) } };
 }
 /**
  * Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.

@@ -16,6 +16,7 @@ const maxAnswer = 64 << 20;
 const slowTransfer = 32 << 10; // bytes that add a second to a request's time
 const firstTimeoutMs = 12_000; // a producer answers a small job within 10 s
 const slowFailureMs = 1000;
+const frozenMs = 1000; // an attempt that outlasts its time-out by so much shows that this process was frozen
 const ndjson = "application/x-ndjson";
 class Transport {
     #url;
@@ -69,7 +70,9 @@ class Transport {
     }
     // Repeats an attempt that takes its own place. `known` says for the error of a time-out what is known of the job.
     async repeat(signal, known, attempt) {
+        let spared = false;
         for (const retry = { since: performance.now(), failures: 0 };; retry.failures++) {
+            const began = performance.now();
             try {
                 return await attempt(retry);
             }
@@ -81,7 +84,11 @@ class Transport {
                     throw failure;
                 if (!retry.last)
                     retry.since = Math.max(retry.since, failure.began);
-                if (performance.now() - retry.since >= this.retryForMs || failure.retryAfterMs > this.retryForMs) {
+                const late = performance.now() - retry.since >= this.retryForMs;
+                const frozen = performance.now() - Math.max(began, failure.began) > this.requestTimeoutMs + frozenMs;
+                if (late && frozen && !spared && this.retryForMs > 0)
+                    spared = true; // that failure says nothing about the producer
+                else if (late || failure.retryAfterMs > this.retryForMs) {
                     throw new errors_1.UnavailableError(`the producer is unavailable: ${failure.message}; ${known()}`, { cause: failure.cause });
                 }
                 retry.last = failure;
@@ -132,7 +139,7 @@ class Transport {
         }
         catch (error) {
             signal?.throwIfAborted();
-            throw error instanceof errors_1.WorkpullError ? error : networkFailure((error ?? {}));
+            throw error instanceof errors_1.WorkpullError || (0, exchange_1.endsPrerendering)(error) ? error : networkFailure((error ?? {}));
         }
         finally {
             clearTimeout(timer);
