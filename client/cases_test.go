@@ -73,11 +73,23 @@ var cases = []clientCase{
 		u.cancel(" lead/é ").refused(t, 404, "")
 	}},
 	{"a known id creates no job", func(t *testing.T, u *user) {
-		require.False(t, u.submit(newJob{ID: "known", Text: "first"}).ok(t).Known)
-		for _, receipt := range u.bothWays(newJob{ID: "known", Text: "first", Priority: "high"}) {
+		at := tomorrow()
+		require.False(t, u.submit(newJob{ID: "known", Text: "first", RunAt: at}).ok(t).Known)
+		for _, receipt := range u.bothWays(newJob{ID: "known", Text: "first", RunAt: at, Priority: "high"}) {
 			require.True(t, receipt.ok(t).Known)
 			require.Equal(t, client.Same, receipt.Comparison)
 			require.Len(t, receipt.Warnings, 1)
+		}
+	}},
+	{"the id of a finished job gets a warning unless the call is a retry", func(t *testing.T, u *user) {
+		asset := newJob{ID: "asset", Text: "x"}
+		u.result(u.submit(asset).ok(t).ID).ok(t)
+		for _, receipt := range u.bothWays(asset) {
+			require.Equal(t, []string{"the id belongs to a job that has finished, so nothing runs; wanted a new id for each run, or a unique key in its place"}, receipt.ok(t).Warnings)
+		}
+		u.spoil(loseAnswer, pass, loseAnswer, pass)
+		for _, receipt := range u.bothWays(asset) {
+			require.Empty(t, receipt.ok(t).Warnings)
 		}
 	}},
 	{"other work under a known id is refused", func(t *testing.T, u *user) {

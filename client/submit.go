@@ -11,6 +11,9 @@ import (
 	"github.com/workpull/operator/job"
 )
 
+// finished is the client's own warning, because the producer cannot tell a new submission from a retry.
+const finished = "the id belongs to a job that has finished, so nothing runs; wanted a new id for each run, or a unique key in its place"
+
 // Receipt is the answer for an accepted job. That of a job with an error has only the ID.
 type Receipt struct {
 	ID    string
@@ -21,7 +24,7 @@ type Receipt struct {
 	// Replaced is the id of the waiting job with the same unique key that this job has replaced. Only the answer to the
 	// request that created the job has it.
 	Replaced string
-	// Warnings name what the producer has ignored or doubts.
+	// Warnings name what the producer has ignored or doubts, and say if a known job has finished, so that nothing runs.
 	Warnings []string
 }
 
@@ -72,6 +75,9 @@ func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) 
 func publicAnswer(answer httpapi.Receipt, err error) (Receipt, error) {
 	if err != nil {
 		return Receipt{ID: answer.ID}, publicError(err)
+	}
+	if answer.Known && slices.Contains([]job.State{job.Confirmed, job.Dropped, job.Dead}, answer.State) {
+		answer.Warnings = append(answer.Warnings, finished)
 	}
 	return Receipt{ID: answer.ID, State: answer.State, Known: answer.Known, Replaced: answer.Replaced, Warnings: answer.Warnings}, nil
 }

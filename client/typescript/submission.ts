@@ -15,6 +15,7 @@ const jobFields = ["json", "body", "id", "contentType", "headers", ...optionName
 /** A line without a content type has that of its kind. */
 export const usualTypes = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" };
 const noHeaders = {};
+const finished = "the id belongs to a job that has finished, so nothing runs; wanted a new id for each run, or a unique key in its place";
 const notInEntry = { id: "each run gets its own", runAt: "cron or every gives the times", uniqueKey: "its runs have one already" };
 
 export type Line = { job: Submission; text: string; bytes: number };
@@ -88,6 +89,7 @@ export class Submission {
   receipt({ state, known, warnings, replaced }: Reply): Receipt {
     const { id } = this;
     const receipt: Receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
+    if (receipt.known && ["confirmed", "dropped", "dead"].includes(state)) receipt.warnings.push(finished);
     if (replaced) receipt.replaced = replaced;
     // The property is not enumerable, because programs compare receipts with objects that they build.
     return receipt.known ? Object.defineProperty(receipt, "comparison", { value: "same" }) : receipt;

@@ -15,6 +15,7 @@ from ._json import encode
 from ._types import Job, Receipt, RefusedError, WorkpullError, refusal
 
 _BATCH_JOBS, _BATCH_BYTES = 1000, 512 << 10
+_FINISHED = "the id belongs to a job that has finished, so nothing runs; wanted a new id for each run, or a unique key in its place"
 _NOT_IN_ENTRY = {"id": "each run gets its own", "run_at": "cron or every gives the times", "unique_key": "its runs have one already"}
 
 
@@ -75,6 +76,8 @@ class Submission:
 
     def receipt(self, reply: Mapping[str, Any]) -> Receipt:
         known, warnings = bool(reply.get("known")) and not self.in_doubt, tuple(reply.get("warnings") or ())
+        if known and reply["state"] in ("confirmed", "dropped", "dead"):
+            warnings += (_FINISHED,)
         return Receipt(id=self.id, state=reply["state"], known=known, warnings=warnings, replaced=reply.get("replaced"),
                        comparison="same" if known else None)
 

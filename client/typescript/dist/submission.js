@@ -16,6 +16,7 @@ const jobFields = ["json", "body", "id", "contentType", "headers", ...arguments_
 /** A line without a content type has that of its kind. */
 exports.usualTypes = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" };
 const noHeaders = {};
+const finished = "the id belongs to a job that has finished, so nothing runs; wanted a new id for each run, or a unique key in its place";
 const notInEntry = { id: "each run gets its own", runAt: "cron or every gives the times", uniqueKey: "its runs have one already" };
 /** A checked and encoded job, and what a call has learned about it. */
 class Submission {
@@ -89,6 +90,8 @@ class Submission {
     receipt({ state, known, warnings, replaced }) {
         const { id } = this;
         const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
+        if (receipt.known && ["confirmed", "dropped", "dead"].includes(state))
+            receipt.warnings.push(finished);
         if (replaced)
             receipt.replaced = replaced;
         // The property is not enumerable, because programs compare receipts with objects that they build.
