@@ -123,13 +123,13 @@ var cases = []clientCase{
 	}},
 	{"every option arrives", func(t *testing.T, u *user) {
 		at := tomorrow()
-		for _, receipt := range u.bothWays(newJob{Text: "x", RunAt: at, Deadline: at + 60, Timeout: 90.5, MaxAttempts: 3, Priority: "high", Group: "Müller 李"}) {
+		for _, receipt := range u.bothWays(newJob{Text: "x", RunAt: at, StartBy: at + 30, Deadline: at + 60, Timeout: 90.5, MaxAttempts: 3, Priority: "high", Group: "Müller 李"}) {
 			require.Equal(t, "scheduled", receipt.ok(t).State)
 			var stored job.Options
 			require.NoError(t, u.request(t, "GET", "/v1/jobs/"+receipt.ID, &stored))
 			require.Equal(t, job.Options{
-				RunAt: time.Unix(at, 0).UTC(), Deadline: time.Unix(at+60, 0).UTC(), Timeout: job.Duration(seconds(90.5)),
-				MaxAttempts: 3, Priority: job.High, Group: "Müller 李",
+				RunAt: time.Unix(at, 0).UTC(), StartBy: time.Unix(at+30, 0).UTC(), Deadline: time.Unix(at+60, 0).UTC(),
+				Timeout: job.Duration(seconds(90.5)), MaxAttempts: 3, Priority: job.High, Group: "Müller 李",
 			}, stored)
 		}
 		require.Len(t, u.seen(), 2)

@@ -76,8 +76,9 @@ type newJob struct {
 	Base64      []byte            `json:"base64,omitzero"`
 	ContentType string            `json:"contentType,omitempty"`
 	Headers     map[string]string `json:"headers,omitempty"`
-	// RunAt and Deadline are Unix times, and Timeout is a duration, all in seconds.
+	// RunAt, StartBy and Deadline are Unix times, and Timeout is a duration, all in seconds.
 	RunAt       int64   `json:"runAt,omitempty"`
+	StartBy     int64   `json:"startBy,omitempty"`
 	Deadline    int64   `json:"deadline,omitempty"`
 	Timeout     float64 `json:"timeout,omitempty"`
 	MaxAttempts int     `json:"maxAttempts,omitempty"`
@@ -263,6 +264,9 @@ func (n newJob) inGo() client.Job {
 	}
 	if n.RunAt != 0 {
 		j.Options.RunAt = time.Unix(n.RunAt, 0)
+	}
+	if n.StartBy != 0 {
+		j.Options.StartBy = time.Unix(n.StartBy, 0)
 	}
 	if n.Deadline != 0 {
 		j.Options.Deadline = time.Unix(n.Deadline, 0)

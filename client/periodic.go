@@ -25,7 +25,7 @@ type Schedule struct {
 // Schedule creates or replaces the periodic entry with a name, and returns it. An entry keeps its next time while its
 // schedule stays, so a program can call this at each start. An entry of the Producer's manifest is refused with the status 409.
 //
-// The job must have no ID, and no RunAt, Deadline or UniqueKey in its Options.
+// The job must have no ID, and no RunAt, StartBy, Deadline or UniqueKey in its Options.
 func (c *Client) Schedule(ctx context.Context, name string, j Job, s Schedule) (job.Periodic, error) {
 	entry, err := s.entry(j)
 	if err != nil {
@@ -68,6 +68,8 @@ func (s Schedule) entry(j Job) ([]byte, error) {
 		return nil, errors.New("the job of a periodic entry has a RunAt; wanted none, because the Schedule gives the times")
 	case j.Options.UniqueKey != "":
 		return nil, errors.New("the job of a periodic entry has a UniqueKey; wanted none, because its runs have one already")
+	case !j.Options.StartBy.IsZero():
+		return nil, errors.New("the job of a periodic entry has a StartBy; wanted none, because the next run replaces one that still waits")
 	case !j.Options.Deadline.IsZero():
 		return nil, errors.New("the job of a periodic entry has a Deadline; wanted a duration in Schedule.Deadline")
 	}

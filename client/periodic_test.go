@@ -56,7 +56,7 @@ var periodicCases = []clientCase{
 	}},
 	{"an invalid periodic entry is refused", func(t *testing.T, u *user) {
 		hourly := schedule{Every: 3600}
-		for _, j := range []newJob{{ID: "a"}, {RunAt: tomorrow()}, {UniqueKey: "a"}, {Deadline: tomorrow()}} {
+		for _, j := range []newJob{{ID: "a"}, {RunAt: tomorrow()}, {UniqueKey: "a"}, {StartBy: tomorrow()}, {Deadline: tomorrow()}} {
 			require.Regexp(t, "periodic entry .*; wanted", u.schedule("a", j, hourly).fails(t, "other", "").Message)
 		}
 		for _, s := range []schedule{{}, {Cron: "@daily", Every: 3600}} {

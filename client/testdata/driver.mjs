@@ -7,11 +7,12 @@ import { BatchError, Client, IdTakenError, RefusedError, UnavailableError } from
 const clients = new Map();
 
 /** @param {any} fields */
-function job({ text, base64, runAt, deadline, timeout, ...same }) {
+function job({ text, base64, runAt, startBy, deadline, timeout, ...same }) {
   return {
     ...same,
     body: base64 === undefined ? text : Buffer.from(base64, "base64"),
     runAt: runAt && new Date(runAt * 1000),
+    startBy: startBy && new Date(startBy * 1000),
     deadline: deadline && new Date(deadline * 1000),
     timeout: timeout && `${timeout}s`,
   };

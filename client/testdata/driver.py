@@ -24,6 +24,7 @@ def job(fields: Object) -> workpull.Job:
     convert: dict[str, Callable[[Any], Any]] = {
         "base64": base64.b64decode,
         "runAt": lambda seconds: datetime.fromtimestamp(seconds, timezone.utc),
+        "startBy": lambda seconds: datetime.fromtimestamp(seconds, timezone.utc),
         "deadline": lambda seconds: datetime.fromtimestamp(seconds, timezone.utc),
         "timeout": lambda seconds: timedelta(seconds=seconds),
     }

@@ -3,7 +3,7 @@
 import type { CallOptions, Selection } from "./types";
 
 const textOptions = ["priority", "group", "lane", "uniqueKey", "tag", "after"] as const;
-export const optionNames = ["runAt", "deadline", "timeout", "maxAttempts", ...textOptions] as const;
+export const optionNames = ["runAt", "startBy", "deadline", "timeout", "maxAttempts", ...textOptions] as const;
 const selectors = ["state", "prefix", "group", "kind", "lane", "tag"];
 
 export function need(condition: boolean, message: string): asserts condition {
@@ -80,7 +80,7 @@ export function checkOption(name: (typeof optionNames)[number] | "every", value:
     need(Number.isInteger(value), "maxAttempts must be an integer");
     return value as number;
   }
-  const isTime = name === "runAt" || name === "deadline";
+  const isTime = name === "runAt" || name === "startBy" || name === "deadline";
   if (isTime && is(value, "Date")) {
     need(!Number.isNaN(Number(value)), `${name} is an Invalid Date`);
     return (value as Date).toISOString();

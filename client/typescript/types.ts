@@ -9,7 +9,9 @@ export type Job = ({ json: unknown; body?: undefined } | { body: string | Uint8A
   headers?: Record<string, string>;
   /** A time, or a duration from the job's arrival, such as "1h30m". */
   runAt?: Date | string;
-  /** A time, or a duration from the job's arrival. */
+  /** Like runAt. No attempt starts later, and a running one goes on. */
+  startBy?: Date | string;
+  /** Like startBy, but a running attempt is stopped too. */
   deadline?: Date | string;
   /** A duration for each attempt, such as "30s". */
   timeout?: string;
@@ -27,7 +29,7 @@ export type Job = ({ json: unknown; body?: undefined } | { body: string | Uint8A
 };
 
 /** The job of a periodic entry. It needs no body. */
-export interface PeriodicJob extends Omit<Job, "id" | "runAt" | "deadline" | "uniqueKey"> {
+export interface PeriodicJob extends Omit<Job, "id" | "runAt" | "startBy" | "deadline" | "uniqueKey"> {
   /** A duration from each due time, such as "30m". */
   deadline?: string;
 }
@@ -94,6 +96,7 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
   reason?: string;
   failures?: { attempt: number; time: string; worker?: string; pod?: string; reason?: string }[];
   runAt?: string;
+  startBy?: string;
   deadline?: string;
   worker?: string;
   pod?: string;

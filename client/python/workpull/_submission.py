@@ -16,7 +16,8 @@ from ._types import Job, Receipt, RefusedError, WorkpullError, refusal
 
 _BATCH_JOBS, _BATCH_BYTES = 1000, 512 << 10
 _FINISHED = "the id belongs to a job that has finished, so nothing runs; wanted a new id for each run, or a unique key in its place"
-_NOT_IN_ENTRY = {"id": "each run gets its own", "run_at": "cron or every gives the times", "unique_key": "its runs have one already"}
+_NOT_IN_ENTRY = {"id": "each run gets its own", "run_at": "cron or every gives the times", "unique_key": "its runs have one already",
+                 "start_by": "the next run replaces one that still waits"}
 
 
 class Submission:
@@ -42,6 +43,7 @@ class Submission:
         self.header = check_headers(job.headers)
         options = {
             "runAt": format_time("run_at", job.run_at),
+            "startBy": format_time("start_by", job.start_by),
             "deadline": format_time("deadline", job.deadline),
             "timeout": None if job.timeout is None else format_duration(to_seconds("timeout", job.timeout)),
             "maxAttempts": job.max_attempts,

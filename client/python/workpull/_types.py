@@ -22,7 +22,8 @@ class Job:
     content_type: str | None = None
     headers: Mapping[str, str] | None = None
     run_at: datetime | timedelta | None = None
-    deadline: datetime | timedelta | None = None
+    start_by: datetime | timedelta | None = None  # no attempt starts later, and a running one goes on
+    deadline: datetime | timedelta | None = None  # also stops a running attempt
     timeout: timedelta | float | None = None  # of each attempt; a number is seconds
     max_attempts: int | None = None
     priority: Literal["high", "normal", "low"] | None = None
@@ -106,6 +107,7 @@ class JobInfo(_Named, total=False):
     reason: str
     failures: list[dict[str, Any]]
     runAt: str
+    startBy: str
     deadline: str
     timeout: str
     maxAttempts: int

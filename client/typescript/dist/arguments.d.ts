@@ -1,5 +1,5 @@
 import type { CallOptions, Selection } from "./types";
-export declare const optionNames: readonly ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group", "lane", "uniqueKey", "tag", "after"];
+export declare const optionNames: readonly ["runAt", "startBy", "deadline", "timeout", "maxAttempts", "priority", "group", "lane", "uniqueKey", "tag", "after"];
 export declare function need(condition: boolean, message: string): asserts condition;
 /** Unlike instanceof, it also knows the values of another realm, such as Jest's. */
 export declare const is: (value: unknown, type: string) => boolean;

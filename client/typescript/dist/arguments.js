@@ -12,7 +12,7 @@ exports.checkValue = checkValue;
 exports.checkHeaders = checkHeaders;
 exports.checkOption = checkOption;
 const textOptions = ["priority", "group", "lane", "uniqueKey", "tag", "after"];
-exports.optionNames = ["runAt", "deadline", "timeout", "maxAttempts", ...textOptions];
+exports.optionNames = ["runAt", "startBy", "deadline", "timeout", "maxAttempts", ...textOptions];
 const selectors = ["state", "prefix", "group", "kind", "lane", "tag"];
 function need(condition, message) {
     if (!condition)
@@ -81,7 +81,7 @@ function checkOption(name, value) {
         need(Number.isInteger(value), "maxAttempts must be an integer");
         return value;
     }
-    const isTime = name === "runAt" || name === "deadline";
+    const isTime = name === "runAt" || name === "startBy" || name === "deadline";
     if (isTime && (0, exports.is)(value, "Date")) {
         need(!Number.isNaN(Number(value)), `${name} is an Invalid Date`);
         return value.toISOString();

@@ -17,7 +17,9 @@ const jobFields = ["json", "body", "id", "contentType", "headers", ...arguments_
 exports.usualTypes = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" };
 const noHeaders = {};
 const finished = "the id belongs to a job that has finished, so nothing runs; wanted a new id for each run, or a unique key in its place";
-const notInEntry = { id: "each run gets its own", runAt: "cron or every gives the times", uniqueKey: "its runs have one already" };
+const notInEntry = {
+    id: "each run gets its own", runAt: "cron or every gives the times", startBy: "the next run replaces one that still waits", uniqueKey: "its runs have one already",
+};
 /** A checked and encoded job, and what a call has learned about it. */
 class Submission {
     id;

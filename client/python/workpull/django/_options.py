@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import dataclasses
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
 
 from django.tasks import Task
@@ -16,9 +16,11 @@ class _WithOptions(Task):
 
 
 def with_options(task: Any, *, id: str | None = None, max_attempts: int | None = None, timeout: float | timedelta | None = None,
-                 unique_key: str | None = None, tag: str | None = None, after: str | None = None) -> Any:
+                 start_by: datetime | timedelta | None = None, unique_key: str | None = None, tag: str | None = None,
+                 after: str | None = None) -> Any:
     """Like Task.using, return a copy of a task whose jobs have these options. Other backends ignore them."""
-    options = {"id": id, "max_attempts": max_attempts, "timeout": timeout, "unique_key": unique_key, "tag": tag, "after": after}
+    options = {"id": id, "max_attempts": max_attempts, "timeout": timeout, "start_by": start_by,
+               "unique_key": unique_key, "tag": tag, "after": after}
     given = {name: value for name, value in options.items() if value is not None}
     fields = {field.name: getattr(task, field.name) for field in dataclasses.fields(Task)}
     return _WithOptions(**fields, job_options=tuple((options_of(task) | given).items()))

@@ -151,7 +151,8 @@ def of_outcome(task: Any, outcome: JobOutcome) -> Any:
 
 
 def _dropped(detail: str | None) -> Any:
-    return _error("the job was replaced by a later one with its unique key" if detail == "replaced" else "the job was canceled or dropped")
+    reasons = {"replaced": "the job was replaced by a later one with its unique key", "expired": "the job has expired"}
+    return _error(reasons.get(detail or "", "the job was canceled or dropped"))
 
 
 def _restore(result: Any, kept: dict[str, Any]) -> None:

@@ -138,6 +138,11 @@ class Default(unittest.TestCase):
         self.assertEqual((result.status, result.attempts), (TaskResultStatus.FAILED, 1))
         self.assertIn("timed out after 1s", result.errors[0].traceback)
 
+    def test_a_start_by_time(self):
+        at = (timezone.now() + timedelta(days=1)).replace(microsecond=0)
+        result = with_options(tasks.add.using(run_after=at), start_by=at + timedelta(hours=1)).enqueue(1)
+        self.assertEqual(datetime.fromisoformat(client.get(result.id)["startBy"]), at + timedelta(hours=1))
+
     def test_a_crash_is_repeated(self):
         self.assertEqual(until(tasks.crash_once.enqueue()).return_value, 2)
 
