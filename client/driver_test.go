@@ -55,6 +55,7 @@ type schedule struct {
 	Cron     string  `json:"cron,omitempty"`
 	TimeZone string  `json:"timeZone,omitempty"`
 	Every    float64 `json:"every,omitempty"`
+	StartBy  float64 `json:"startBy,omitempty"`
 	Deadline float64 `json:"deadline,omitempty"`
 }
 
@@ -218,7 +219,7 @@ func (c call) run(ctx context.Context, jobs *client.Client) (o outcome) {
 	case "schedule":
 		s := c.Schedule
 		return outcomeOfEntry(jobs.Schedule(ctx, c.ID, c.Jobs[0].inGo(),
-			client.Schedule{Cron: s.Cron, TimeZone: s.TimeZone, Every: seconds(s.Every), Deadline: seconds(s.Deadline)}))
+			client.Schedule{Cron: s.Cron, TimeZone: s.TimeZone, Every: seconds(s.Every), StartBy: seconds(s.StartBy), Deadline: seconds(s.Deadline)}))
 	case "periodic":
 		return outcomeOfEntry(jobs.Periodic(ctx, c.ID))
 	case "unschedule":

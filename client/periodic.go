@@ -18,6 +18,8 @@ type Schedule struct {
 	TimeZone string
 	// Every is the time between two runs. The first is that long after the entry was made.
 	Every time.Duration
+	// StartBy, if set, drops a run that would start this long after its due time, or later.
+	StartBy time.Duration
 	// Deadline, if set, cancels a run that has not ended this long after its due time.
 	Deadline time.Duration
 }
@@ -69,7 +71,7 @@ func (s Schedule) entry(j Job) ([]byte, error) {
 	case j.Options.UniqueKey != "":
 		return nil, errors.New("the job of a periodic entry has a UniqueKey; wanted none, because its runs have one already")
 	case !j.Options.StartBy.IsZero():
-		return nil, errors.New("the job of a periodic entry has a StartBy; wanted none, because the next run replaces one that still waits")
+		return nil, errors.New("the job of a periodic entry has a StartBy; wanted a duration in Schedule.StartBy")
 	case !j.Options.Deadline.IsZero():
 		return nil, errors.New("the job of a periodic entry has a Deadline; wanted a duration in Schedule.Deadline")
 	}
@@ -80,8 +82,9 @@ func (s Schedule) entry(j Job) ([]byte, error) {
 	return json.Marshal(struct {
 		job.Schedule
 		content
+		StartBy  job.Duration `json:"startBy,omitzero"`
 		Deadline job.Duration `json:"deadline,omitzero"`
-	}{job.Schedule{Cron: s.Cron, TimeZone: s.TimeZone, Every: job.Duration(s.Every)}, j.content(), job.Duration(s.Deadline)})
+	}{job.Schedule{Cron: s.Cron, TimeZone: s.TimeZone, Every: job.Duration(s.Every)}, j.content(), job.Duration(s.StartBy), job.Duration(s.Deadline)})
 }
 
 // entryError is publicError for a call about a periodic entry.

@@ -29,9 +29,9 @@ var periodicCases = []clientCase{
 		const name = "digest:a.b"
 		digest := newJob{JSON: map[string]any{"to": "Zoë"}, Headers: kind("digest"), Priority: "high", Tag: "digests"}
 		u.spoil(loseAnswer, pass)
-		entry := u.schedule(name, digest, schedule{Every: 7200, Deadline: 600}).ok(t).Entries[0]
+		entry := u.schedule(name, digest, schedule{Every: 7200, StartBy: 300, Deadline: 600}).ok(t).Entries[0]
 		require.Equal(t, []any{name, job.Duration(2 * time.Hour), "digest"}, []any{entry.Name, entry.Every, entry.Kind})
-		require.Equal(t, entry, u.schedule(name, digest, schedule{Every: 7200, Deadline: 600}).ok(t).Entries[0])
+		require.Equal(t, entry, u.schedule(name, digest, schedule{Every: 7200, StartBy: 300, Deadline: 600}).ok(t).Entries[0])
 		require.Equal(t, entry, u.call("periodic", name).ok(t).Entries[0])
 
 		id := u.call("runPeriodic", name).ok(t).ID
@@ -39,6 +39,7 @@ var periodicCases = []clientCase{
 		var run job.Info
 		require.NoError(t, u.request(t, "GET", "/v1/jobs/"+id, &run))
 		require.Equal(t, []any{job.High, "digests"}, []any{run.Priority, run.Tag})
+		require.Equal(t, u.runsOf(id)[0].Due().Add(5*time.Minute), run.StartBy)
 		require.Equal(t, u.runsOf(id)[0].Due().Add(10*time.Minute), run.Deadline)
 		require.Equal(t, job.RunSucceeded, u.call("periodic", name).ok(t).Entries[0].LastOutcome.Outcome)
 

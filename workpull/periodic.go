@@ -67,6 +67,13 @@ func NewPeriodicEntry(name string, schedule job.Schedule, payload proto.Message,
 	return PeriodicEntry{&core.Entry{Name: name, Schedule: schedule, Payload: encoded, Options: options, Lifetime: lifetime}}, nil
 }
 
+// WithStartBy returns an entry whose runs have a start-by time that long after their due times. With zero or less they have none.
+func (e PeriodicEntry) WithStartBy(d time.Duration) PeriodicEntry {
+	changed := *e.entry
+	changed.StartBy = min(max(0, d), job.MaxAhead)
+	return PeriodicEntry{&changed}
+}
+
 // UnchangedPeriodicEntry stands for the stored entry with a name in WithReliablePeriodic or Tune, and for none if there
 // is no such entry. Use it in place of an entry that is invalid, so that a mistake does not remove the last good one.
 func UnchangedPeriodicEntry(name string) PeriodicEntry { return PeriodicEntry{&core.Entry{Name: name}} }

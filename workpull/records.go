@@ -32,6 +32,7 @@ type storedEntry struct {
 	Payload  []byte          `json:"payload"`
 	Options  json.RawMessage `json:"options"`
 	Lifetime time.Duration   `json:"lifetime,omitempty"`
+	StartBy  time.Duration   `json:"startBy,omitempty"`
 }
 
 // storedOutcome is the JSON form of core.TagOutcome.
@@ -85,7 +86,7 @@ func (w *recordWriter) entry(c *core.EntryChange) {
 	}
 	if w.put(stateRecord+c.Name, c.State); c.Defined {
 		options, _ := joboption.Encode(c.Options) // without a time, options can always be encoded
-		text, err := json.Marshal(storedEntry{c.Schedule, c.Manifest, c.Payload.TypeURL, c.Payload.Value, options, c.Lifetime})
+		text, err := json.Marshal(storedEntry{c.Schedule, c.Manifest, c.Payload.TypeURL, c.Payload.Value, options, c.Lifetime, c.StartBy})
 		w.add(Record{Key: entryRecord + c.Name, Value: text, Refusable: true}, err)
 	}
 }
@@ -144,7 +145,7 @@ func decodeRecord(r Record, state *core.QueueState, entries map[string]int) erro
 		options, err := joboption.Decode(stored.Options)
 		entries[name] = len(state.Entries)
 		state.Entries = append(state.Entries, core.StoredEntry{State: core.EntryState{Last: time.Now().UTC().Truncate(time.Second)}, Entry: &core.Entry{
-			Name: name, Schedule: stored.Schedule, Manifest: stored.Manifest, Options: options, Lifetime: stored.Lifetime,
+			Name: name, Schedule: stored.Schedule, Manifest: stored.Manifest, Options: options, Lifetime: stored.Lifetime, StartBy: stored.StartBy,
 			Payload: core.Payload{TypeURL: stored.TypeURL, Value: stored.Payload},
 		}})
 		return err

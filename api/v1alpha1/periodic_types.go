@@ -69,6 +69,13 @@ type PeriodicEntry struct {
 	// +optional
 	Header map[string]string `json:"header,omitempty"`
 
+	// A run no longer starts this long after its due time, such as `30m`. A running one goes on. Defaults to no limit.
+	// +optional
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('8784h')",message="startBy must be a duration between 1s and 8784h, such as 30m"
+	StartBy *metav1.Duration `json:"startBy,omitempty"`
+
 	// A run is canceled this long after its due time unless it has ended, such as `30m`. Defaults to no deadline.
 	// +optional
 	// +kubebuilder:validation:Type=string

@@ -49,6 +49,9 @@ func (e *PeriodicEntry) validateValues(path *field.Path) (errs field.ErrorList) 
 	if e.Every != nil {
 		errs = append(errs, within(path.Child("every"), e.Every.Duration, time.Second, year, "1s and 8784h")...)
 	}
+	if e.StartBy != nil {
+		errs = append(errs, within(path.Child("startBy"), e.StartBy.Duration, time.Second, year, "1s and 8784h")...)
+	}
 	if e.Deadline != nil {
 		errs = append(errs, within(path.Child("deadline"), e.Deadline.Duration, time.Second, year, "1s and 8784h")...)
 	}

@@ -70,8 +70,8 @@ async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, m
     case "redriveAll":
       return { changed: await client.redriveAll(selection) };
     case "schedule": {
-      const { every, deadline, ...cron } = schedule;
-      const periodic = { ...job(jobs[0]), ...(deadline && { deadline: `${deadline}s` }) };
+      const { every, startBy, deadline, ...cron } = schedule;
+      const periodic = { ...job(jobs[0]), ...(startBy && { startBy: `${startBy}s` }), ...(deadline && { deadline: `${deadline}s` }) };
       return { entries: [await client.schedule(id, periodic, { ...cron, every: every && `${every}s` })] };
     }
     case "periodic":

@@ -17,7 +17,7 @@ export const usualTypes = { json: "application/json", text: "text/plain; charset
 const noHeaders = {};
 const finished = "the id belongs to a job that has finished, so nothing runs; wanted a new id for each run, or a unique key in its place";
 const notInEntry = {
-  id: "each run gets its own", runAt: "cron or every gives the times", startBy: "the next run replaces one that still waits", uniqueKey: "its runs have one already",
+  id: "each run gets its own", runAt: "cron or every gives the times", uniqueKey: "its runs have one already",
 };
 
 export type Line = { job: Submission; text: string; bytes: number };
@@ -153,7 +153,9 @@ export function entryOf(job: PeriodicJob, schedule: Schedule): string {
   for (const [name, why] of Object.entries(notInEntry)) {
     need((job as Record<string, unknown>)[name] == null, `the job of a periodic entry has the option ${name}; wanted none, because ${why}`);
   }
-  need(!is(job.deadline, "Date"), 'the deadline of a periodic entry is a Date; wanted a duration from each due time, such as "30m"');
+  for (const name of ["startBy", "deadline"] as const) {
+    need(!is(job[name], "Date"), `the ${name} of a periodic entry is a Date; wanted a duration from each due time, such as "30m"`);
+  }
   const withBody = job.json === undefined ? { ...job, body: job.body ?? new Uint8Array() } : job;
   const submission = new Submission(withBody as Job, { traced: false });
   const times = { cron: cron && checkValue("cron", cron), timeZone: timeZone && checkValue("timeZone", timeZone), every: every && checkOption("every", every) };

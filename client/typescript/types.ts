@@ -30,7 +30,8 @@ export type Job = ({ json: unknown; body?: undefined } | { body: string | Uint8A
 
 /** The job of a periodic entry. It needs no body. */
 export interface PeriodicJob extends Omit<Job, "id" | "runAt" | "startBy" | "deadline" | "uniqueKey"> {
-  /** A duration from each due time, such as "30m". */
+  /** These are durations from each due time, such as "30m". */
+  startBy?: string;
   deadline?: string;
 }
 
@@ -101,6 +102,7 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
   worker?: string;
   pod?: string;
   result?: string;
+  resultError?: string;
   received?: string;
   accepted?: string;
   started?: string;
@@ -153,6 +155,9 @@ export interface LaneStatus extends Totals, Health {
   name: string;
   kinds: KindStatus[];
   pools?: string[];
+  aliases?: string[];
+  dedicated?: boolean;
+  removed?: boolean;
   noPool?: boolean;
   paused?: boolean;
   concurrency?: number;

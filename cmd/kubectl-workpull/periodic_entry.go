@@ -39,6 +39,7 @@ func (e *entryFlags) bind(command *cobra.Command) {
 	e.flags.StringVarP(&e.data, "data", "d", "", "`payload` of each run, or @PATH for the bytes of a file, or @- for stdin")
 	e.flags.StringVar(&e.mediaType, "content-type", "", "media `type` of the payload (default: detected as JSON, text or binary)")
 	e.flags.StringArrayVar(&e.headers, "header", nil, "`name=value` of a header that the handler gets with each run; can be repeated")
+	e.flags.String("start-by", "", "`duration` from its due time after which a run no longer starts")
 	e.flags.StringVar(&e.deadline, "deadline", "", "`duration` from its due time after which a run that has not ended is canceled")
 	for _, option := range entryOptions {
 		e.flags.String(option.name, "", option.usage)
@@ -63,10 +64,14 @@ func (e *entryFlags) read(c *connection) (_ []byte, err error) {
 	var entry struct {
 		job.Schedule
 		job.Options
+		StartBy  job.Duration   `json:"startBy,omitzero"`
 		Deadline job.Duration   `json:"deadline,omitzero"`
 		Header   jobfile.Header `json:"header,omitempty"`
 	}
 	if entry.Schedule, err = e.parseSchedule(); err != nil {
+		return nil, err
+	}
+	if entry.StartBy, err = e.duration("start-by"); err != nil {
 		return nil, err
 	}
 	if entry.Deadline, err = e.duration("deadline"); err != nil {

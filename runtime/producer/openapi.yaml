@@ -1050,6 +1050,7 @@ components:
             base64: {type: string, description: The payload in standard or URL-safe base64.}
             contentType: {type: string, description: As in a `BatchLine`.}
             header: {type: object, additionalProperties: {type: string}, description: Headers for the handler.}
+            startBy: {type: string, example: 30m, description: A run no longer starts this long after its due time.}
             deadline: {type: string, example: 30m, description: A run is canceled this long after its due time unless it has ended.}
             priority: {$ref: "#/components/schemas/Priority"}
             group: {$ref: "#/components/schemas/Group"}

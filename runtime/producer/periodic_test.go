@@ -115,7 +115,7 @@ func TestEntriesOutlastARestartAndFollowTheManifest(t *testing.T) {
 		replace := func(entries string) string { return testkeys.Replace(t, folder, "periodic", []byte(entries)) }
 		set[podenv.PeriodicFile] = replace(`[{"name":"digest","every":"24h","header":{"a":"1","b":"2"}},{"name":"old","every":"1h"}]`)
 		_, r := ready(t, set)
-		own := r.putEntry(t, "report", `{"every":"6h","json":{"full":true},"deadline":"1h"}`)
+		own := r.putEntry(t, "report", `{"every":"6h","json":{"full":true},"startBy":"30m","deadline":"1h"}`)
 		r.answers(t, 409, "PUT", "/v1/periodic/digest", `{"every":"1h"}`)
 		r.answers(t, 409, "DELETE", "/v1/periodic/digest", "")
 		before := r.entries(t)
@@ -128,10 +128,11 @@ func TestEntriesOutlastARestartAndFollowTheManifest(t *testing.T) {
 		after[0].Fault, after[0].FailingSince = "", time.Time{}
 		require.Equal(t, []job.Periodic{before[0], own}, after, "an invalid entry keeps its last form")
 		r.logged(t, "invalid periodic entry")
-		require.Equal(t, own, r.putEntry(t, "report", `{"every":"6h","json":{"full":false},"deadline":"1h"}`), "its next time stays")
+		require.Equal(t, own, r.putEntry(t, "report", `{"every":"6h","json":{"full":false},"startBy":"30m","deadline":"1h"}`), "its next time stays")
 		id := answerAs[job.Submitted](t, r.answers(t, 202, "POST", "/v1/periodic/report/run", "")).ID
 		due, err := time.Parse("report@"+time.RFC3339, id)
 		require.NoError(t, err)
+		require.Equal(t, due.Add(30*time.Minute), r.job(t, id).StartBy)
 		require.Equal(t, due.Add(time.Hour), r.job(t, id).Deadline)
 
 		replace(`[{"name":"report","cron":"@daily"}]`)

@@ -16,8 +16,7 @@ from ._types import Job, Receipt, RefusedError, WorkpullError, refusal
 
 _BATCH_JOBS, _BATCH_BYTES = 1000, 512 << 10
 _FINISHED = "the id belongs to a job that has finished, so nothing runs; wanted a new id for each run, or a unique key in its place"
-_NOT_IN_ENTRY = {"id": "each run gets its own", "run_at": "cron or every gives the times", "unique_key": "its runs have one already",
-                 "start_by": "the next run replaces one that still waits"}
+_NOT_IN_ENTRY = {"id": "each run gets its own", "run_at": "cron or every gives the times", "unique_key": "its runs have one already"}
 
 
 class Submission:
@@ -148,8 +147,9 @@ def entry_of(job: Job, cron: str | None, every: float | timedelta | None, time_z
     for name, why in _NOT_IN_ENTRY.items():
         if getattr(job, name) is not None:
             raise ValueError(f"the job of a periodic entry has the option {name}; wanted none, because {why}")
-    if isinstance(job.deadline, datetime):
-        raise ValueError("the deadline of a periodic entry is a datetime; wanted a timedelta, which counts from each due time")
+    for name in "start_by", "deadline":
+        if isinstance(getattr(job, name), datetime):
+            raise ValueError(f"the {name} of a periodic entry is a datetime; wanted a timedelta, which counts from each due time")
     schedule = {"cron": None if cron is None else check_value("cron", cron),
                 "every": None if every is None else format_duration(to_seconds("every", every)),
                 "timeZone": None if time_zone is None else check_value("time_zone", time_zone)}

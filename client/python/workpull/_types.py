@@ -13,7 +13,7 @@ Comparison = Literal["same", "different", "notCompared"]
 class Job:
     """A job to submit, with either json or body. A datetime needs a zone. A timedelta counts from the job's arrival.
 
-    The job of a periodic entry needs no body. Its deadline is a timedelta that counts from each due time.
+    The job of a periodic entry needs no body. Its start_by and deadline are timedeltas that count from each due time.
     """
 
     json: Any = ...  # None is JSON's null
@@ -121,6 +121,7 @@ class JobInfo(_Named, total=False):
     worker: str
     pod: str
     result: str
+    resultError: str
     received: str
     accepted: str
     started: str
@@ -214,6 +215,9 @@ class LaneStatus(_Lane, _Health, total=False):
     """One lane, as the producer sends it. An optional field is absent while it is false, zero or empty."""
 
     pools: list[str]
+    aliases: list[str]
+    dedicated: bool
+    removed: bool
     noPool: bool
     paused: bool
     concurrency: int

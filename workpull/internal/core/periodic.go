@@ -40,13 +40,15 @@ type Entry struct {
 	Payload  Payload
 	Options  job.Options
 	Lifetime time.Duration
+	// StartBy is the time from a run's due time to its start-by time, or 0.
+	StartBy time.Duration
 	// Fault says why an entry of the manifest is invalid. Such an entry has only a name, and is not stored.
 	Fault string
 }
 
 func (e *Entry) equal(other *Entry) bool {
 	return e.Schedule == other.Schedule && e.Manifest == other.Manifest && e.Options == other.Options && e.Lifetime == other.Lifetime &&
-		e.Payload.TypeURL == other.Payload.TypeURL && slices.Equal(e.Payload.Value, other.Payload.Value)
+		e.StartBy == other.StartBy && e.Payload.TypeURL == other.Payload.TypeURL && slices.Equal(e.Payload.Value, other.Payload.Value)
 }
 
 // entryBytes is about the memory of an entry, beside its payload.
@@ -382,6 +384,9 @@ func (c *EntryChange) run() (StoredJob, bool) {
 	options := c.Options
 	if options.UniqueKey = job.PeriodicKeyPrefix + c.Name; c.Lifetime > 0 {
 		options.Deadline = c.due.Add(c.Lifetime)
+	}
+	if c.StartBy > 0 {
+		options.StartBy = c.due.Add(c.StartBy)
 	}
 	return StoredJob{ID: job.RunID(c.Name, c.due), Payload: c.Payload, Options: &options}, true
 }

@@ -87,11 +87,12 @@ class Backend(BaseTaskBackend):
         return result
 
     def schedule(self, name: str, task: Any, args: Sequence[Any] = (), kwargs: Mapping[str, Any] | None = None, *, cron: str | None = None,
-                 every: float | timedelta | None = None, time_zone: str | None = None, deadline: timedelta | None = None) -> Periodic:
+                 every: float | timedelta | None = None, time_zone: str | None = None, start_by: timedelta | None = None,
+                 deadline: timedelta | None = None) -> Periodic:
         """Run a task periodically, as Client.schedule does with a job. The zone of cron defaults to the setting TIME_ZONE."""
         if cron is not None and time_zone is None and settings.TIME_ZONE != "UTC":  # naming UTC would change a stored entry
             time_zone = settings.TIME_ZONE
-        job = self._job_of(task, normalize_json(list(args)), normalize_json(dict(kwargs or {})), deadline=deadline)
+        job = self._job_of(task, normalize_json(list(args)), normalize_json(dict(kwargs or {})), start_by=start_by, deadline=deadline)
         return self.client(task.queue_name).schedule(name, job, cron=cron, every=every, time_zone=time_zone)
 
     def unschedule(self, name: str) -> None:

@@ -133,12 +133,22 @@ func parseEntry(text []byte) (e *jobs.Entry, refused *reply) {
 	if every := own["every"]; every != "" && e.Schedule.Every.UnmarshalText([]byte(recurrence.InHours(every))) != nil {
 		return e, badInput(fmt.Sprintf(`"every" is %.64q`, every), recurrence.Wanted)
 	}
-	if deadline := own["deadline"]; deadline != "" {
-		if e.Lifetime, _ = time.ParseDuration(recurrence.InHours(deadline)); e.Lifetime < time.Second || e.Lifetime > job.MaxAhead {
-			return e, badInput(fmt.Sprintf(`"deadline" is %.64q`, deadline), "a duration from the due time, from 1s to 366 days, such as 30m")
-		}
+	if e.StartBy, refused = afterDueTime(own, "startBy"); refused != nil {
+		return e, refused
+	}
+	if e.Lifetime, refused = afterDueTime(own, "deadline"); refused != nil {
+		return e, refused
 	}
 	return e, addEntryJob(e, fields, own["kind"])
+}
+
+// afterDueTime parses a field that counts from each run's due time. It returns 0 for a missing one.
+func afterDueTime(own map[string]string, name string) (time.Duration, *reply) {
+	d, _ := time.ParseDuration(recurrence.InHours(own[name]))
+	if own[name] != "" && (d < time.Second || d > job.MaxAhead) {
+		return 0, badInput(fmt.Sprintf("%q is %.64q", name, own[name]), "a duration from the due time, from 1s to 366 days, such as 30m")
+	}
+	return d, nil
 }
 
 // addEntryField adds a field either to those of the entry's job, or to its own.
@@ -153,7 +163,7 @@ func addEntryField(fields map[string][]byte, own map[string]string, name string,
 		value, refused := stringOf(`"`+name+`"`, raw)
 		own[name] = strings.TrimSpace(value)
 		return refused
-	case name == "deadline" || slices.Contains(entryFields, name):
+	case name == "startBy" || name == "deadline" || slices.Contains(entryFields, name):
 		if own[name] = ""; present(raw) {
 			own[name], refused = headerValue(`"`+name+`"`, raw)
 		}

@@ -17,8 +17,8 @@ type Entry struct {
 	Name     string
 	Schedule job.Schedule
 	Job
-	// Lifetime is the time from a run's due time to its deadline, or 0.
-	Lifetime time.Duration
+	// StartBy and Lifetime are the times from a run's due time to its start-by time and to its deadline, or 0.
+	StartBy, Lifetime time.Duration
 }
 
 // Checked returns the entry in the controller's form, or an [*Error] that says what is wrong with it.
@@ -39,7 +39,7 @@ func (e *Entry) Checked() (checked workpull.PeriodicEntry, _ error) {
 	case err != nil:
 		return checked, refuse(Invalid, err.Error(), "an entry whose job could be submitted")
 	}
-	return checked, nil
+	return checked.WithStartBy(e.StartBy), nil
 }
 
 // Schedule makes a periodic entry or replaces the one with its name, and returns it once the queue has stored that.
