@@ -845,6 +845,11 @@ func (in *PeriodicEntry) DeepCopyInto(out *PeriodicEntry) {
 			(*out)[key] = val
 		}
 	}
+	if in.StartBy != nil {
+		in, out := &in.StartBy, &out.StartBy
+		*out = new(v1.Duration)
+		**out = **in
+	}
 	if in.Deadline != nil {
 		in, out := &in.Deadline, &out.Deadline
 		*out = new(v1.Duration)

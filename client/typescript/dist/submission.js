@@ -18,7 +18,7 @@ exports.usualTypes = { json: "application/json", text: "text/plain; charset=utf-
 const noHeaders = {};
 const finished = "the id belongs to a job that has finished, so nothing runs; wanted a new id for each run, or a unique key in its place";
 const notInEntry = {
-    id: "each run gets its own", runAt: "cron or every gives the times", startBy: "the next run replaces one that still waits", uniqueKey: "its runs have one already",
+    id: "each run gets its own", runAt: "cron or every gives the times", uniqueKey: "its runs have one already",
 };
 /** A checked and encoded job, and what a call has learned about it. */
 class Submission {
@@ -158,7 +158,9 @@ function entryOf(job, schedule) {
     for (const [name, why] of Object.entries(notInEntry)) {
         (0, arguments_1.need)(job[name] == null, `the job of a periodic entry has the option ${name}; wanted none, because ${why}`);
     }
-    (0, arguments_1.need)(!(0, arguments_1.is)(job.deadline, "Date"), 'the deadline of a periodic entry is a Date; wanted a duration from each due time, such as "30m"');
+    for (const name of ["startBy", "deadline"]) {
+        (0, arguments_1.need)(!(0, arguments_1.is)(job[name], "Date"), `the ${name} of a periodic entry is a Date; wanted a duration from each due time, such as "30m"`);
+    }
     const withBody = job.json === undefined ? { ...job, body: job.body ?? new Uint8Array() } : job;
     const submission = new Submission(withBody, { traced: false });
     const times = { cron: cron && (0, arguments_1.checkValue)("cron", cron), timeZone: timeZone && (0, arguments_1.checkValue)("timeZone", timeZone), every: every && (0, arguments_1.checkOption)("every", every) };

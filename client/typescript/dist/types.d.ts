@@ -33,7 +33,8 @@ export type Job = ({
 };
 /** The job of a periodic entry. It needs no body. */
 export interface PeriodicJob extends Omit<Job, "id" | "runAt" | "startBy" | "deadline" | "uniqueKey"> {
-    /** A duration from each due time, such as "30m". */
+    /** These are durations from each due time, such as "30m". */
+    startBy?: string;
     deadline?: string;
 }
 /** When a periodic entry is due. `cron` has five fields, and its zone defaults to UTC. `every` is a duration, such as "15m". */
@@ -120,6 +121,7 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
     worker?: string;
     pod?: string;
     result?: string;
+    resultError?: string;
     received?: string;
     accepted?: string;
     started?: string;
@@ -172,6 +174,9 @@ export interface LaneStatus extends Totals, Health {
     name: string;
     kinds: KindStatus[];
     pools?: string[];
+    aliases?: string[];
+    dedicated?: boolean;
+    removed?: boolean;
     noPool?: boolean;
     paused?: boolean;
     concurrency?: number;

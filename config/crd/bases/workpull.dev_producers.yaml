@@ -1425,6 +1425,25 @@ spec:
                         Defaults to normal.'
                       nullable: true
                       type: string
+                    startBy:
+                      anyOf:
+                      - enum:
+                        - a duration with the unit ms, s, m or h, such as 30s
+                      - not:
+                          maxLength: 0
+                          minLength: 1
+                      description: A run no longer starts this long after its due
+                        time, such as `30m`. A running one goes on. Defaults to no
+                        limit.
+                      maxLength: 20
+                      nullable: true
+                      type: string
+                      x-kubernetes-validations:
+                      - message: startBy must be a duration between 1s and 8784h,
+                          such as 30m
+                        rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                          && duration(self) >= duration('1s') && duration(self) <=
+                          duration('8784h')
                     tag:
                       anyOf:
                       - enum:

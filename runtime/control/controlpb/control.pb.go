@@ -226,20 +226,22 @@ type State struct {
 	Expired             *uint64                `protobuf:"varint,56,opt,name=expired,proto3,oneof" json:"expired,omitempty"`
 	IllegalStateChanges *uint64                `protobuf:"varint,57,opt,name=illegal_state_changes,json=illegalStateChanges,proto3,oneof" json:"illegal_state_changes,omitempty"`
 	// Empty if the producer has no lanes, and in the state of a set.
-	Sets            []*Set   `protobuf:"bytes,58,rep,name=sets,proto3" json:"sets,omitempty"`
-	LanesVersion    *string  `protobuf:"bytes,59,opt,name=lanes_version,json=lanesVersion,proto3,oneof" json:"lanes_version,omitempty"`
-	LimitedLanes    *uint64  `protobuf:"varint,60,opt,name=limited_lanes,json=limitedLanes,proto3,oneof" json:"limited_lanes,omitempty"`
-	Dependent       *uint64  `protobuf:"varint,61,opt,name=dependent,proto3,oneof" json:"dependent,omitempty"`
-	Periodic        *uint64  `protobuf:"varint,62,opt,name=periodic,proto3,oneof" json:"periodic,omitempty"`
-	FailingPeriodic *uint64  `protobuf:"varint,63,opt,name=failing_periodic,json=failingPeriodic,proto3,oneof" json:"failing_periodic,omitempty"`
-	PeriodicVersion *string  `protobuf:"bytes,64,opt,name=periodic_version,json=periodicVersion,proto3,oneof" json:"periodic_version,omitempty"`
-	PeriodicFault   *string  `protobuf:"bytes,65,opt,name=periodic_fault,json=periodicFault,proto3,oneof" json:"periodic_fault,omitempty"`
-	Stuck           []*Stuck `protobuf:"bytes,66,rep,name=stuck,proto3" json:"stuck,omitempty"`
-	OlderThanStart  *bool    `protobuf:"varint,67,opt,name=older_than_start,json=olderThanStart,proto3,oneof" json:"older_than_start,omitempty"`
-	IntakeRefusals  *string  `protobuf:"bytes,68,opt,name=intake_refusals,json=intakeRefusals,proto3,oneof" json:"intake_refusals,omitempty"`
-	PodsUnknown     *bool    `protobuf:"varint,69,opt,name=pods_unknown,json=podsUnknown,proto3,oneof" json:"pods_unknown,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	Sets             []*Set   `protobuf:"bytes,58,rep,name=sets,proto3" json:"sets,omitempty"`
+	LanesVersion     *string  `protobuf:"bytes,59,opt,name=lanes_version,json=lanesVersion,proto3,oneof" json:"lanes_version,omitempty"`
+	LimitedLanes     *uint64  `protobuf:"varint,60,opt,name=limited_lanes,json=limitedLanes,proto3,oneof" json:"limited_lanes,omitempty"`
+	Dependent        *uint64  `protobuf:"varint,61,opt,name=dependent,proto3,oneof" json:"dependent,omitempty"`
+	Periodic         *uint64  `protobuf:"varint,62,opt,name=periodic,proto3,oneof" json:"periodic,omitempty"`
+	FailingPeriodic  *uint64  `protobuf:"varint,63,opt,name=failing_periodic,json=failingPeriodic,proto3,oneof" json:"failing_periodic,omitempty"`
+	PeriodicVersion  *string  `protobuf:"bytes,64,opt,name=periodic_version,json=periodicVersion,proto3,oneof" json:"periodic_version,omitempty"`
+	PeriodicFault    *string  `protobuf:"bytes,65,opt,name=periodic_fault,json=periodicFault,proto3,oneof" json:"periodic_fault,omitempty"`
+	Stuck            []*Stuck `protobuf:"bytes,66,rep,name=stuck,proto3" json:"stuck,omitempty"`
+	OlderThanStart   *bool    `protobuf:"varint,67,opt,name=older_than_start,json=olderThanStart,proto3,oneof" json:"older_than_start,omitempty"`
+	IntakeRefusals   *string  `protobuf:"bytes,68,opt,name=intake_refusals,json=intakeRefusals,proto3,oneof" json:"intake_refusals,omitempty"`
+	PodsUnknown      *bool    `protobuf:"varint,69,opt,name=pods_unknown,json=podsUnknown,proto3,oneof" json:"pods_unknown,omitempty"`
+	UnknownQueues    *string  `protobuf:"bytes,70,opt,name=unknown_queues,json=unknownQueues,proto3,oneof" json:"unknown_queues,omitempty"`
+	DiscardedResults *uint64  `protobuf:"varint,71,opt,name=discarded_results,json=discardedResults,proto3,oneof" json:"discarded_results,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *State) Reset() {
@@ -746,6 +748,20 @@ func (x *State) GetPodsUnknown() bool {
 		return *x.PodsUnknown
 	}
 	return false
+}
+
+func (x *State) GetUnknownQueues() string {
+	if x != nil && x.UnknownQueues != nil {
+		return *x.UnknownQueues
+	}
+	return ""
+}
+
+func (x *State) GetDiscardedResults() uint64 {
+	if x != nil && x.DiscardedResults != nil {
+		return *x.DiscardedResults
+	}
+	return 0
 }
 
 // Stuck has the fields of job.Stuck.
@@ -2267,7 +2283,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\x82\x1d\n" +
+	"\b_trouble\"\x89\x1e\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2343,7 +2359,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x05stuck\x18B \x03(\v2\x1a.workpull.control.v1.StuckR\x05stuck\x12-\n" +
 	"\x10older_than_start\x18C \x01(\bH>R\x0eolderThanStart\x88\x01\x01\x12,\n" +
 	"\x0fintake_refusals\x18D \x01(\tH?R\x0eintakeRefusals\x88\x01\x01\x12&\n" +
-	"\fpods_unknown\x18E \x01(\bH@R\vpodsUnknown\x88\x01\x01B\r\n" +
+	"\fpods_unknown\x18E \x01(\bH@R\vpodsUnknown\x88\x01\x01\x12*\n" +
+	"\x0eunknown_queues\x18F \x01(\tHAR\runknownQueues\x88\x01\x01\x120\n" +
+	"\x11discarded_results\x18G \x01(\x04HBR\x10discardedResults\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2423,7 +2441,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x0f_periodic_faultB\x13\n" +
 	"\x11_older_than_startB\x12\n" +
 	"\x10_intake_refusalsB\x0f\n" +
-	"\r_pods_unknownJ\x04\b\x1e\x10\x1f\"\xa1\x02\n" +
+	"\r_pods_unknownB\x11\n" +
+	"\x0f_unknown_queuesB\x14\n" +
+	"\x12_discarded_resultsJ\x04\b\x1e\x10\x1f\"\xa1\x02\n" +
 	"\x05Stuck\x12\x19\n" +
 	"\x05cause\x18\x01 \x01(\tH\x00R\x05cause\x88\x01\x01\x12\x17\n" +
 	"\x04lane\x18\x02 \x01(\tH\x01R\x04lane\x88\x01\x01\x12\x17\n" +
