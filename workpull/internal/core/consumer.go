@@ -183,10 +183,8 @@ func (c *Consumer) bufferJob(d *Delivery) {
 	}
 	*place = d
 	c.buffered++
-	if d.Sequence > c.highest {
-		c.highest = d.Sequence
-		c.noteStored(d)
-	}
+	c.highest = max(c.highest, d.Sequence)
+	c.noteStored(d)
 }
 
 func (c *Consumer) bufferPlace(sequence uint64) **Delivery {

@@ -13,7 +13,7 @@ const shortReason = 60
 // the queue's index, and the copies that exist while a restart loads the jobs.
 const (
 	jobBytes        = 256 // beside its id
-	optionsBytes    = 192
+	optionsBytes    = 176
 	ownOptionsBytes = 64
 	keyBytes        = 32 // beside the key
 	groupBytes      = 640

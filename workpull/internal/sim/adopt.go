@@ -14,6 +14,7 @@ type given struct {
 	process       int32
 	epoch, token  uint64
 	storeSequence uint64
+	place         bindingPlace
 	outcome       runOutcome
 	done          bool // once: it may have been told again since
 	void          bool // its outcome counts only in its binding
@@ -31,7 +32,8 @@ func (w *World) noteGiven(v *process, d *core.Delivery) {
 	if d.Epoch == 0 {
 		return
 	}
-	j := &w.jobs[jobNumber(d.ID)]
+	j, binding := &w.jobs[jobNumber(d.ID)], v.consumer.Status().Binding
+	v.stored = bindingPlace{binding, d.Sequence - d.Unstored}
 	if g := w.givenTo(v.address, j, d.Epoch, d.Token); g != nil && g.process == v.index { // told again
 		if g.outcome != runs && g.outcome != panicked { // its worker left the binding and came back
 			g.earlierEnds = append(g.earlierEnds, g.endedAt)
@@ -39,7 +41,7 @@ func (w *World) noteGiven(v *process, d *core.Delivery) {
 		g.outcome = runs
 		return
 	}
-	j.given = append(j.given, given{process: v.index, epoch: d.Epoch, token: d.Token, storeSequence: d.StoreSequence})
+	j.given = append(j.given, given{process: v.index, epoch: d.Epoch, token: d.Token, storeSequence: d.StoreSequence, place: bindingPlace{binding, d.Sequence}})
 }
 
 // givenTo is an attempt that somebody at an address was given, or nil.

@@ -83,7 +83,7 @@ func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	case other < 0, j.last.binding != nil && elsewhere(j.last.binding.process), elsewhere(j.announcedBy):
 	case slices.ContainsFunc(j.runs, func(r runStart) bool { return r.at > last.At && elsewhere(r.process) }):
 	case w.isWitness(d.ID):
-	case j.pastDeadline(2*w.now-last.At):
+	case j.pastDeadline(2*w.now - last.At):
 	case int(d.Attempt) == w.attemptsOf(d.ID) && w.mayMissDeadline(j):
 	case int(d.Attempt) == w.attemptsOf(d.ID) && w.failedTwice(name, job.Failures):
 		w.fail("no job dies by one pod", "%s has its last attempt at %s again, and %s is healthy", d.ID, name, s.Workers[other].Identity)

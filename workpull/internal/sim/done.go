@@ -13,11 +13,17 @@ import (
 // onItsWay is longer than a message takes that no fault strikes.
 const onItsWay = 10 * time.Millisecond
 
+// bindingPlace is a sequence of a binding.
+type bindingPlace struct{ binding, sequence uint64 }
+
 // noteTold notes that a worker tells the outcome of an attempt.
 func (w *World) noteTold(v *process, o *core.Outcome) {
 	g := w.givenTo(v.address, &w.jobs[jobNumber(o.ID)], o.Epoch, o.Token)
 	if g == nil || slices.Contains(g.earlierEnds, o.Ended) {
 		return
+	}
+	if g.place.binding == v.stored.binding && g.place.sequence <= v.stored.sequence {
+		w.fail("a stored outcome is not repeated", "%s is told again, and would end the job if the queue were restored", o.ID)
 	}
 	g.toldIn, g.unreceived = w.session, true
 	x, want := o.Declined, g.outcome.exception(jobNumber(o.ID), 0)

@@ -63,6 +63,8 @@ type process struct {
 	misledAt time.Duration
 
 	spoken core.Control // what it said last
+
+	stored bindingPlace // its latest job has said that the queue has the outcomes up to there
 }
 
 // start lets a worker begin in a slot.
