@@ -13,8 +13,8 @@ const shortReason = 60
 // the queue's index, and the copies that exist while a restart loads the jobs.
 const (
 	jobBytes        = 256 // beside its id
-	optionsBytes    = 176
-	ownOptionsBytes = 64
+	optionsBytes    = 160
+	ownOptionsBytes = 80
 	keyBytes        = 32 // beside the key
 	groupBytes      = 640
 	historyBytes    = 384 // of a job that has run without success

@@ -22,7 +22,7 @@ func TestEachTotalIsReportedUnderItsName(t *testing.T) {
 	all.describe(&s)
 	require.Equal(t, Snapshot{
 		Accepted: 1, Arrived: 2, ArrivedBlocked: 3, Adopted: 4, Recalled: 5, Requeued: 6, Rejected: 7, Snoozed: 8,
-		Confirmed: 9, Canceled: 10, Expired: 11, Timed: 12, Worked: 12 * time.Second,
+		Confirmed: 9, Canceled: 10, Expired: 11, DiscardedResults: 12, Timed: 12, Worked: 12 * time.Second,
 	}, s)
 	require.Equal(t, Totals{
 		Session: 99, Accepted: 1, Arrived: 2, ArrivedBlocked: 3, Adopted: 4, Recalled: 5, Requeued: 6, Rejected: 7,
