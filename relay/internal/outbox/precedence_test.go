@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/relay/internal/relaytest"
 )
 
 func TestRowsKeepTheOrderOfTagsAndKeys(t *testing.T) {
