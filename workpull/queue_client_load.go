@@ -29,7 +29,7 @@ func (q queueClient) stateOf(loaded WorkQueueState) (core.QueueState, error) {
 	}
 	return core.QueueState{
 		FirstEpoch: loaded.first.Value(),
-		Cursor: loaded.cursor, Len: loaded.Len(), Valid: true, // NewWorkQueueState has checked it
+		Cursor:     loaded.cursor, Len: loaded.Len(), Valid: true, // NewWorkQueueState has checked it
 		Job: func(i int) core.StoredJob {
 			at := i % partLength
 			m := &parts[i/partLength][at]

@@ -142,7 +142,8 @@ export class Transport {
       return new Answer(await exchange.answer, concat(chunks), token ? [token, ...this.#secrets] : this.#secrets);
     } catch (error) {
       signal?.throwIfAborted();
-      throw error instanceof WorkpullError || endsPrerendering(error) ? error : networkFailure((error ?? {}) as Error);
+      if (error instanceof WorkpullError || endsPrerendering(error)) throw error;
+      throw networkFailure((error ?? {}) as Error);
     } finally {
       clearTimeout(timer);
       forget();

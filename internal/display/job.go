@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/jobtext"
 	"github.com/workpull/operator/internal/podenv"
-	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 

@@ -32,9 +32,9 @@ const farthest = searchYears * 366 * 24 * time.Hour
 const syntax = cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow | cron.Extended | cron.RobfigCompat
 
 var (
-	parser = cron.NewParser(syntax).WithMaxSearchYears(searchYears)
+	parser = cron.MustNewParser(syntax).WithMaxSearchYears(searchYears)
 	// stepParser refuses a step that is too long for its range.
-	stepParser = cron.NewParser(syntax &^ cron.LenientSteps)
+	stepParser = cron.MustNewParser(syntax &^ cron.LenientSteps)
 )
 
 // macros are the names that crontab(5) and CronJobs have for expressions.

@@ -1,6 +1,13 @@
 package postgres
 
-import "github.com/workpull/operator/workpull"
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/workpull/operator/workpull"
+)
 
 // An era is a range of epochs within which the database has lost no write. A load that notices a loss or a restore skips
 // to the next era. So the epoch itself tells every later producer which of the workers' outcomes belong to a lost history.
@@ -27,3 +34,15 @@ const restoredSQL = `
 		JOIN pg_catalog.pg_constraint k ON k.conrelid = f.tableoid AND k.contype = 'p'
 		LEFT JOIN LATERAL (SELECT age(c.xmin) FROM workpull.completed c WHERE c.flow = f.number ORDER BY c.last DESC LIMIT 1) c ON true
 		WHERE f.flow = $1 AND f.epoch > 0 AND age(k.xmin) BETWEEN 0 AND least(age(f.xmin), c.age))`
+
+// noteRestore makes the next load begin an era if restoredSQL says so.
+func (w *Watermark) noteRestore(ctx context.Context, tx pgx.Tx, flow string) error {
+	var restored bool
+	if err := tx.QueryRow(ctx, restoredSQL, flow).Scan(&restored); err != nil {
+		return fmt.Errorf("look for the signs of a restore: %w", err)
+	}
+	if restored {
+		w.restored.Store(true)
+	}
+	return nil
+}

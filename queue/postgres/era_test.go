@@ -1,7 +1,9 @@
 package postgres
 
 import (
+	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -30,4 +32,24 @@ func TestAWriterThatStartsAfterARestoreBeginsAnEra(t *testing.T) {
 			require.EqualValues(t, 2, start("written"), "what its workers have done since counts")
 		})
 	}
+}
+
+// A load first deletes the completed jobs that have expired since the dump, which writes to the flow.
+func TestARestoreIsNoticedLongAfterTheDump(t *testing.T) {
+	server := pgtest.Shared(t)
+	url := server.Database(t)
+	w := newWriter(t, url, "f")
+	require.NoError(t, w.KeepCompleted(t.Context(), w.epoch, time.Hour))
+	for batch := range remembered/1000 + 2 {
+		ids := make([]string, 1000)
+		for i := range ids {
+			ids[i] = fmt.Sprint(batch, "-", i)
+		}
+		w.must(batchOf(t, "", ids, ids, nil))
+		w.must(batchOf(t, "", nil, nil, ids))
+	}
+	conn := connect(t, url)
+	advance(t, conn, 2*time.Hour)
+	server.Dump(t, conn.Config().Database)()
+	require.EqualValues(t, eraLength, newWriter(t, url, "f").epoch.Value())
 }

@@ -73,6 +73,9 @@ func (q *Queue) load(ctx context.Context, writer *int64) (state workpull.WorkQue
 				if _, err := checkOwner(ctx, tx, q.address.flow, owner); err != nil { // so a stranger's retries never lock the flow
 					return err
 				}
+				if err := q.watermark().noteRestore(ctx, tx, q.address.flow); err != nil { // before forget removes the signs
+					return err
+				}
 				if more, err = forget(ctx, tx, q.address.flow, writer); err != nil {
 					return fmt.Errorf("delete expired completed jobs: %w", err)
 				}
@@ -152,7 +155,7 @@ func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64, own position
 	if _, err := checkAccess(ctx, tx); err != nil { // or jobs would run whose outcomes cannot be stored
 		return state, begun, err
 	}
-	if begun, err = beginEpoch(ctx, tx, q.address.flow, writer, own, q.watermark().furthest()); err != nil {
+	if begun, err = beginEpoch(ctx, tx, q.address.flow, writer, own, q.watermark().furthest(), q.watermark().restored.Load()); err != nil {
 		return state, begun, err
 	}
 	if err := claim(ctx, tx, q.address.flow, owner); err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -29,8 +30,9 @@ type Gap struct {
 // Watermark remembers how far a writer has come in a flow. A queue compares it with the database in each write,
 // in each load and in Verify. It is safe for concurrent use.
 type Watermark struct {
-	broken  func(*Gap)
-	restore restoreGuard
+	broken   func(*Gap)
+	restore  restoreGuard
+	restored atomic.Bool // the flow comes from a dump, and this writer has not loaded it since
 
 	mu    sync.Mutex
 	own   position // zero before the first load
@@ -140,6 +142,7 @@ func (w *Watermark) begin(q *Queue, s start) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.restore.reset()
+	w.restored.Store(false)
 	if s.position.epoch > w.own.epoch {
 		w.own, w.queue = s.position, q
 	}
@@ -276,7 +279,7 @@ type start struct {
 //
 // After a gap or a restore, a new era begins. Its epoch and the cursor are beyond the watermark, so workers accept the
 // producer at once, and no sequence is given twice.
-func beginEpoch(ctx context.Context, tx pgx.Tx, flow string, writer *int64, own, furthest position) (s start, err error) {
+func beginEpoch(ctx context.Context, tx pgx.Tx, flow string, writer *int64, own, furthest position, restored bool) (s start, err error) {
 	if furthest.epoch != 0 {
 		if _, err := tx.Exec(ctx, "SELECT FROM workpull.flows WHERE flow = $1 FOR NO KEY UPDATE", flow); err != nil {
 			return s, err
@@ -302,14 +305,10 @@ func beginEpoch(ctx context.Context, tx pgx.Tx, flow string, writer *int64, own,
 			return s, err
 		}
 	}
-	var newEra bool
-	if err := tx.QueryRow(ctx, restoredSQL, flow).Scan(&newEra); err != nil {
-		return s, err
-	}
 	if err := tx.QueryRow(ctx, "SELECT which FROM workpull.load_1($1, $2)", flow, writer).Scan(&s.flow); err != nil {
 		return s, err
 	}
-	if newEra = newEra || s.gap != nil; s.broken || newEra {
+	if newEra := restored || s.gap != nil; s.broken || newEra {
 		if _, err := tx.Exec(ctx, raiseSQL, flow, furthest.epoch+1, furthest.cursor, newEra, eraLength); err != nil {
 			return s, err
 		}

@@ -139,7 +139,9 @@ class Transport {
         }
         catch (error) {
             signal?.throwIfAborted();
-            throw error instanceof errors_1.WorkpullError || (0, exchange_1.endsPrerendering)(error) ? error : networkFailure((error ?? {}));
+            if (error instanceof errors_1.WorkpullError || (0, exchange_1.endsPrerendering)(error))
+                throw error;
+            throw networkFailure((error ?? {}));
         }
         finally {
             clearTimeout(timer);
