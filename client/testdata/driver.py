@@ -86,8 +86,8 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
             return {"changed": await value(client.redrive_all(**call["selection"]))}
         case "schedule":
             periodic, schedule = next(jobs), {snake(name): each for name, each in call["schedule"].items()}
-            if "startBy" in schedule:
-                periodic = replace(periodic, start_by=timedelta(seconds=schedule.pop("startBy")))
+            if "start_by" in schedule:
+                periodic = replace(periodic, start_by=timedelta(seconds=schedule.pop("start_by")))
             if "deadline" in schedule:
                 periodic = replace(periodic, deadline=timedelta(seconds=schedule.pop("deadline")))
             return {"entries": [await value(client.schedule(call["id"], periodic, **schedule))]}

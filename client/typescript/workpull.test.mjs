@@ -136,7 +136,7 @@ test("an integer arrives as it was sent, or is refused", async () => {
 
 test("no answer comes from a cache, and Next.js gets the error that ends its prerendering", async () => {
   const dynamic = Object.assign(new Error("Dynamic server usage"), { digest: "DYNAMIC_SERVER_USAGE" });
-  const client = withFetch(async (_, { cache }) => (cache === "no-store" ? Promise.reject(dynamic) : Response.json({ waiting: 0 })));
+  const client = withFetch(async (_, init) => (Reflect.get(init, "cache") === "no-store" ? Promise.reject(dynamic) : Response.json({ waiting: 0 })));
   for (const call of [() => client.count(), () => client.submitMany([{ json: 1 }])]) await assert.rejects(call, (error) => error === dynamic);
 });
 
