@@ -171,7 +171,7 @@ func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter jo
 	case uncounted != nil:
 		return uncounted
 	case skipped > 0:
-		return fmt.Errorf("skipped %s whose deadline has passed: such a job cannot run again, and kubectl workpull cancel drops it", display.Counted(skipped, "dead job"))
+		return fmt.Errorf("skipped %s whose deadline or start-by time has passed: such a job cannot run again, and kubectl workpull cancel drops it", display.Counted(skipped, "dead job"))
 	case err == nil && changed == 0:
 		return f.nothingSelected(filter)
 	}

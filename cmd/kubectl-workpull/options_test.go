@@ -124,7 +124,7 @@ func TestRedriveSaysThatItSkipsDeadJobsPastTheirDeadline(t *testing.T) {
 	for _, want := range []string{`{"changed":1,"skipped":1}`, `{"changed":0,"skipped":1}`} {
 		out, report := p.paste(1, "kubectl workpull redrive jobs --state dead -o json --url $URL")
 		require.JSONEq(t, want, out)
-		require.Contains(t, report, "skipped 1 dead job whose deadline has passed")
+		require.Contains(t, report, "skipped 1 dead job whose deadline or start-by time has passed")
 	}
 	page := p.status.Load().Page
 	_, _, body := fetch(t, http.MethodPost, page+"/change?producer=jobs&change=redrive&state=dead&count=1&until=2999-01-01T00:00:00Z")

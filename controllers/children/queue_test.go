@@ -189,8 +189,9 @@ func TestStandbys(t *testing.T) {
 		return ""
 	}
 	const pods = `{"verbs":["get","list","watch"],"apiGroups":[""],"resources":["pods"]}`
-	require.JSONEq(t, "["+pods+"]", rules(producer(inPostgres(1))))
-	require.JSONEq(t, "["+pods+`,{"verbs":["get","update","watch"],"apiGroups":["coordination.k8s.io"],"resources":["leases"],"resourceNames":["thumbs-producer"]}]`, rules(p))
+	const namespace = `{"verbs":["get"],"apiGroups":[""],"resources":["namespaces"],"resourceNames":["media"]}`
+	require.JSONEq(t, "["+pods+","+namespace+"]", rules(producer(inPostgres(1))))
+	require.JSONEq(t, "["+pods+`,{"verbs":["get","update","watch"],"apiGroups":["coordination.k8s.io"],"resources":["leases"],"resourceNames":["thumbs-producer"]},`+namespace+"]", rules(p))
 
 	placed := producer(inPostgres(2), func(p *v1alpha1.Producer) {
 		p.Spec.Template = &corev1.PodTemplateSpec{}

@@ -51,7 +51,7 @@ func Zone(name string) (*time.Location, error) {
 }
 
 func loadZone(name string) (*time.Location, error) {
-	if name == "" || os.Getenv(zonesVariable) != "" {
+	if name == "" || name == "UTC" || os.Getenv(zonesVariable) != "" {
 		return time.LoadLocation(name)
 	}
 	data, err := fs.ReadFile(zoneFiles(), name)

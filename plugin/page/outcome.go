@@ -26,7 +26,7 @@ func (q *query) Outcome() (all []notice) {
 		all = []notice{{"good", done}}
 	}
 	if q.Skipped > 0 {
-		all = append(all, notice{"warn", "Skipped " + counted(q.Skipped, "dead job") + " whose deadline has passed. Such a job cannot run again."})
+		all = append(all, notice{"warn", "Skipped " + counted(q.Skipped, "dead job") + " whose deadline or start-by time has passed. Such a job cannot run again."})
 	}
 	return all
 }

@@ -139,12 +139,12 @@ func sixthSample() *sample {
 	slices.Sort(s.records)
 	later := slices.Clone(s.jobs[2:])
 	s.jobs = s.jobs[:2]
-	s.addWithOptions(11, "page-4", "fail", text+count+tenant+":\x05doc-7", page, fmt.Sprintf("dead, attempt 3, %q", []string{refused, refused}))
+	s.addWithOptions(11, "page-4", "fail", text+tenant+count+":\x05doc-7", page, fmt.Sprintf("dead, attempt 3, %q", []string{refused, refused}))
 	for i, job := range later {
 		_, rest, _ := strings.Cut(job, " ")
 		s.jobs = append(s.jobs, fmt.Sprint(12+i, " ", rest))
 	}
-	s.addWithOptions(24, "page-5", "page 5", text+tenant+count+":\x05doc-7", page, "")
+	s.addWithOptions(24, "page-5", "page 5", text+count+tenant+":\x05doc-7", page, "")
 	s.addWithOptions(25, "total", "sum", text+tenant+"2\x05doc-7", `{"after":"doc-7"}`, "")
 	s.addWithOptions(27, "edit-2", "edit 2", text+"\x1a\x0f\n\x04kind\x12\x07reindex"+tenant, edit, "")
 	return s

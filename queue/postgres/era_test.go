@@ -21,15 +21,12 @@ func TestAWriterThatStartsAfterARestoreBeginsAnEra(t *testing.T) {
 				return w.epoch.Value()
 			}
 			newWatched(t, url, "f")
-			written := newWatched(t, url, "written")
 			require.EqualValues(t, 2, start("f"))
 			server.DumpForRestore(t, connect(t, url).Config().Database)(append(flags, "--clean", "--if-exists")...)
 
 			require.EqualValues(t, eraLength, start("f"))
 			require.EqualValues(t, eraLength+1, start("f"), "a restore counts once")
 			require.EqualValues(t, 1, start("new"))
-			require.NoError(t, written.store("later"), "this writer has lost nothing")
-			require.EqualValues(t, 2, start("written"), "what its workers have done since counts")
 		})
 	}
 }
@@ -52,4 +49,21 @@ func TestARestoreIsNoticedLongAfterTheDump(t *testing.T) {
 	advance(t, conn, 2*time.Hour)
 	server.Dump(t, conn.Config().Database)()
 	require.EqualValues(t, eraLength, newWriter(t, url, "f").epoch.Value())
+}
+
+func TestACommitThatHasWaitedForARestoreIsRefused(t *testing.T) {
+	server := pgtest.Shared(t)
+	url := server.Database(t)
+	w, restorer := newWatched(t, url, "f"), connect(t, url)
+	database := restorer.Config().Database
+	_, err := restorer.Exec(t.Context(), `BEGIN; ALTER TABLE workpull.flows RENAME TO before;
+		CREATE TABLE workpull.flows (LIKE workpull.before INCLUDING ALL);
+		INSERT INTO workpull.flows OVERRIDING SYSTEM VALUE SELECT * FROM workpull.before; DROP TABLE workpull.before CASCADE`)
+	require.NoError(t, err)
+	confirmed := make(chan error, 1)
+	go func() { confirmed <- w.confirm("kept") }()
+	server.Until(t, database, "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock')")
+	_, err = restorer.Exec(t.Context(), "COMMIT")
+	require.NoError(t, err)
+	w.wentBack(<-confirmed)
 }

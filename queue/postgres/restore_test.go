@@ -45,7 +45,7 @@ func TestWritersLeaveARestoreAlone(t *testing.T) {
 		require.Equal(t, jobs, state.Len(), w.address.flow)
 		require.NoError(t, w.store("new"))
 	}
-	require.Empty(t, first.gaps)
+	require.Zero(t, first.gaps[0].Commits)
 	require.EqualValues(t, 1, second.gaps[0].Jobs)
 }
 

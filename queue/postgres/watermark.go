@@ -14,8 +14,8 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// ErrWentBack means that the database lacks writes that it has acknowledged, as after the promotion of an
-// asynchronous standby or a restore. It is no fence: the writer can load the flow again.
+// ErrWentBack means that the database was restored, or lacks writes that it has acknowledged, as after the promotion of an
+// asynchronous standby. It is no fence: the writer can load the flow again.
 var ErrWentBack = errors.New("the database went back in time")
 
 // Gap is what a database lacks of a writer's acknowledged writes.
@@ -66,6 +66,8 @@ type position struct {
 	loaded  int64
 	cursor  int64
 	written int64 // counts the commits of writers that have loaded
+	// table is the OID of the table flows. It shows the restore of a dump even if that has all of the queue's writes.
+	table int64
 }
 
 // supersedes reports whether the position belongs to a later load than own.
@@ -73,7 +75,7 @@ func (p position) supersedes(own position) bool { return p.epoch > own.epoch || 
 
 // reaches reports whether the position is own, or a later one of the same load.
 func (p position) reaches(own position) bool {
-	return p.epoch == own.epoch && p.loaded == own.loaded && p.cursor >= own.cursor && p.written >= own.written
+	return p.epoch == own.epoch && p.loaded == own.loaded && p.table == own.table && p.cursor >= own.cursor && p.written >= own.written
 }
 
 // argument returns the setting workpull.writer, which commit_2 compares with the flow. It begins with the epoch.
@@ -81,12 +83,15 @@ func (p position) argument() string {
 	if p.loaded == 0 {
 		return fmt.Sprintf("{%d}", p.epoch)
 	}
-	return fmt.Sprintf("{%d,%d,%d}", p.epoch, p.loaded, p.written)
+	return fmt.Sprintf("{%d,%d,%d,%d}", p.epoch, p.loaded, p.written, p.table)
 }
 
 // writerSQL is the epoch as an argument of a function, made of position.argument in $2. The setting carries the
-// rest, so that the functions keep their signatures and their grants.
-const writerSQL = "(pg_catalog.set_config('workpull.writer', $2, true)::bigint[])[1]"
+// rest, so that the functions keep their signatures and their grants. In a restored table it is 0, which is fenced.
+// The join reads nothing. Its lock makes the statement wait for a restore before it looks up the table.
+const writerSQL = `(
+	SELECT CASE WHEN own[4] <> 'workpull.flows'::regclass::oid::bigint THEN 0 ELSE own[1] END
+	FROM (SELECT pg_catalog.set_config('workpull.writer', $2, true)::bigint[] OFFSET 0) writer (own) LEFT JOIN workpull.flows ON false)`
 
 func (w *Watermark) latest() position {
 	w.mu.Lock()
@@ -170,11 +175,11 @@ func (s sighting) fence(own position) error {
 
 // sightSQL reads a flow with any version of the schema. A column that a table lacks is taken from absent.
 const sightSQL = `
-	SELECT f.epoch, coalesce(f.began, 0), coalesce(c.cursor, f.stored), coalesce(c.written, f.commits, 0),
+	SELECT f.epoch, coalesce(f.began, 0), coalesce(c.cursor, f.stored), coalesce(c.written, f.commits, 0), coalesce(f.oid, 0),
 		greatest(c.at, to_timestamp(nullif(f.began, 0) / 1000000)), pg_is_in_recovery(),
 		EXISTS (SELECT FROM workpull.flows WHERE number = f.number AND flow <> $1)
 	FROM (SELECT NULL::bigint AS loaded, NULL::bigint AS written, NULL::bigint AS cursor) absent
-	LEFT JOIN LATERAL (SELECT number, epoch, completed, loaded AS began, cursor AS stored, written AS commits FROM workpull.flows WHERE flow = $1) f ON true
+	LEFT JOIN LATERAL (SELECT tableoid::bigint AS oid, number, epoch, completed, loaded AS began, cursor AS stored, written AS commits FROM workpull.flows WHERE flow = $1) f ON true
 	LEFT JOIN LATERAL (SELECT cursor, written, at FROM workpull.completed WHERE flow = f.number AND last > f.completed ORDER BY last DESC LIMIT 1) c ON true`
 
 func sight(ctx context.Context, conn querier, flow string) (sighting, error) {
@@ -185,7 +190,7 @@ func scanSighting(row pgx.Row) (s sighting, err error) {
 	var epoch, cursor *int64
 	var at *time.Time
 	var standby bool
-	switch err := row.Scan(&epoch, &s.loaded, &cursor, &s.written, &at, &standby, &s.shared); {
+	switch err := row.Scan(&epoch, &s.loaded, &cursor, &s.written, &s.table, &at, &standby, &s.shared); {
 	case err != nil:
 		return sighting{}, err
 	case standby: // it may only lag

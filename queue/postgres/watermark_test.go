@@ -112,10 +112,12 @@ func TestEachLostWriteIsNoticedAfterARestore(t *testing.T) {
 		require.Len(t, w.gaps, 1)
 	}
 
-	require.NoError(t, idle.verify())
+	// The restore may have undone what this writer's running jobs did, although the queue has lost nothing.
+	idle.wentBack(idle.confirm("kept"))
+	idle.wentBack(idle.verify())
+	require.Len(t, idle.load(), 1)
+	require.EqualValues(t, eraLength, idle.epoch.Value())
 	require.ErrorIs(t, idle.confirm("unknown"), workpull.ErrQueueConflict)
-	idle.load()
-	require.Empty(t, idle.gaps)
 
 	// A successor gets the epoch that the database has lost, and writes more than its first owner did.
 	_, err := connect(t, direct).Exec(t.Context(), "UPDATE workpull.flows SET epoch = epoch") // a standby's rows show no restore either

@@ -102,7 +102,7 @@ func TestFilesOfBatches(t *testing.T) {
 			{`"id";"to"`, "kubectl workpull submit"},
 			{`{"text":"","header":[[]]}`, `"header" is an array`},
 			{`[1]`, "an array, not an object"},
-			{`{"to":"ann"}`, `unknown field "to"; only the fields "id", "contentType", "header", "timeout", "runAt", "deadline", "maxAttempts", "priority", "group", "lane", "uniqueKey", "tag", "after", and the payload in`},
+			{`{"to":"ann"}`, `unknown field "to"; only the fields "id", "contentType", "header", "timeout", "runAt", "startBy", "deadline", "maxAttempts", "priority", "group", "lane", "uniqueKey", "tag", "after", and the payload in`},
 			{`{"text":"a","delay":"1h"}`, `unknown field "delay"`},
 			{`{"ID":"a","text":"a"}`, `unknown field "ID"`},
 			{`{"text":"a","text":"b"}`, `"text" appears twice`},

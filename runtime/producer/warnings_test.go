@@ -41,7 +41,8 @@ func TestAMisspelledNameIsRefused(t *testing.T) {
 	}{
 		{both, "Workpull-Delay Workpull-RunAt Workpull_Run_At X-Workpull-Run-At Workpul-Run-At Workpull-ETA Run-At X-Delay ?runAt ?run_at ?delay ?countdown ?at ?in ?after ?Workpull-Run-At", runAt},
 		{both, "Workpull-Timout X-Workpull-Time-Out ?timeout ?timout", "Workpull-Timeout"},
-		{both, "Workpull-TTL Workpull-Expires ?deadline ?message_ttl", "Workpull-Deadline"},
+		{both, "Workpull-TTL Workpull-Expires ?startBy ?message_ttl", "Workpull-Start-By"},
+		{both, "?deadline", "Workpull-Deadline"},
 		{both, "Workpull-Retries Workpull-MaxAttempts ?max_attempts", "Workpull-Max-Attempts"},
 		{both, "Workpull-Prio ?priority", "Workpull-Priority"},
 		{both, "Workpull-Tenant-Id ?group", groupHeader},
