@@ -7,17 +7,17 @@ import (
 	"strings"
 )
 
-// No shape tells the header name,city from the row ann,berlin. So a row is the header only if the user says so, or if it
-// has several signs of one. A file with fewer is refused, which loses nothing.
+// No shape tells the header name,city from the row ann,berlin. So a row is the header only if the user says so, or if
+// several of its columns show it. Any other file is refused, which loses nothing.
 
 var (
 	// data matches what is rarely a column's name: a number, a date, a mail address or a URL.
 	data = regexp.MustCompile(`^\s*[-+$€£]?\d[-+\d.,:/ TZ%$€£]*$|\S@\S+\.|://`)
 	// noValue matches what people and programs write in place of a value.
 	noValue = regexp.MustCompile(`^\s*(?i:na|nan|nat|<na>|n/a|none|null|(no|not|unknown|missing|invalid)( .*)?|-?inf|[-?]+|#\S+[!?]|#n/a)\s*$`)
-	// firstName matches the names with which tables begin, and rows of data do not.
-	firstName = regexp.MustCompile(`^\s*(?i:name|prompt|(\w+[ _])?id)\s*$`)
-	// lastWord matches the last word of a name such as "Image URL", image_url or imageUrl.
+	// onlyName matches the usual names that no list has as an item.
+	onlyName = regexp.MustCompile(`^\s*(?i:name|prompt|(\w+[ _])?id)\s*$`)
+	// lastWord matches the last word of a name such as image_url or imageUrl.
 	lastWord = regexp.MustCompile(`(\p{Lu}?\p{Ll}+|\p{Lu}+)\d?\s*$`)
 	word     = regexp.MustCompile(`^\s*[\pL_][\pL\pM\pN_-]*\s*$`)
 )
@@ -32,8 +32,14 @@ var usualNames = strings.Fields(`
 	vorname nachname kunde nummer datum betrag preis menge ort stadt land nom prénom ville pays montant prix nombre apellido ciudad país fecha
 	importe precio nome cidade città valor`)
 
+// isUsualName reports true for "Image URL" and "First Name", but not for "Mexico City" or "Ann Price".
 func isUsualName(cell string) bool {
-	last := lastWord.FindStringSubmatch(cell)
+	parts := strings.Fields(cell)
+	return len(parts) > 0 && (onlyName.MatchString(parts[len(parts)-1]) || count(parts, endsUsually) == len(parts))
+}
+
+func endsUsually(name string) bool {
+	last := lastWord.FindStringSubmatch(name)
 	return last != nil && slices.Contains(usualNames, strings.ToLower(last[1]))
 }
 
@@ -48,30 +54,27 @@ func (l layout) isEvident(o Options) bool {
 	case len(header) == 1:
 		return l.namesItsOnlyColumn(o)
 	}
-	belowTitle := len(l.rows) > 2 && signs(l.rows[1:]) >= signs(l.rows) && !slices.Equal(header, l.rows[1].cells)
-	return l.hasIndex() || signs(l.rows) >= 2 && !belowTitle
+	belowTitle := len(l.rows) > 2 && beginsWithHeader(l.rows[1:]) && !slices.Equal(header, l.rows[1].cells)
+	return l.hasIndex() || beginsWithHeader(l.rows) && !belowTitle
 }
 
-// signs counts the signs that the first row is a header: its usual names, and its words above columns of data. It returns
-// 0 if a cell of that row looks like a value, or is also a value in its column.
-func signs(rows []row) (n int) {
-	header := rows[0].cells
-	if firstName.MatchString(header[slices.IndexFunc(header, func(cell string) bool { return !blank(cell) })]) {
-		n++
-	}
+// beginsWithHeader reports whether at least two columns show a header, by a usual name or by a word above data. The first
+// column needs a usual name, unless all columns show a header: any cell of data can have a word, as in Anna,sick.
+func beginsWithHeader(rows []row) bool {
+	header, showing, first := rows[0].cells, 0, 0
 	for i, name := range header {
 		values := column(rows, i)
-		if data.MatchString(name) || noValue.MatchString(name) || slices.Contains(values, name) {
-			return 0
-		}
-		if isUsualName(name) {
-			n++
-		}
-		if (i == 0 || !blank(name)) && 2*count(values, data.MatchString) > len(values) { // an index has no name
-			n++
+		ofData := count(values, data.MatchString)
+		switch {
+		case data.MatchString(name) || noValue.MatchString(name) || slices.Contains(values, name):
+			return false
+		case blank(name) && i == first && ofData == len(values): // an index or a margin
+			first++
+		case isUsualName(name) || !blank(name) && 2*ofData > len(values):
+			showing++
 		}
 	}
-	return n
+	return showing >= 2 && (isUsualName(header[first]) || showing == len(header))
 }
 
 // column returns the values below a cell of the first row. It leaves out blank cells, and a repeated header, which has its own error.
@@ -100,10 +103,10 @@ func (l layout) hasIndex() bool {
 
 // namesItsOnlyColumn tells a table of one column from a list, whose first item can be any word.
 func (l layout) namesItsOnlyColumn(o Options) bool {
-	name := l.rows[0].cells[0]
-	amongWords := slices.ContainsFunc(column(l.rows, 0), word.MatchString)
-	standsOut := signs(l.rows) >= 2 || word.MatchString(name) && (o.namesCSV || !amongWords)
-	return (o.namesCSV || tableFile.MatchString(o.Name)) && isUsualName(name) && standsOut
+	name, values := l.rows[0].cells[0], column(l.rows, 0)
+	standsOut := onlyName.MatchString(name) || 2*count(values, data.MatchString) > len(values) ||
+		word.MatchString(name) && (o.namesCSV || !slices.ContainsFunc(values, word.MatchString))
+	return (o.namesCSV || tableFile.MatchString(o.Name)) && isUsualName(name) && !noValue.MatchString(name) && standsOut
 }
 
 func count(cells []string, is func(string) bool) (n int) {

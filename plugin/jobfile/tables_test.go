@@ -37,7 +37,7 @@ func TestTablesOfPandasAndRLoseNoRow(t *testing.T) {
 		want string
 	}{
 		"index of text":                {",prompt\nfirst,a cat\nsecond,a dog\n", Options{HeaderLine: 1}, named},
-		"index of numbers":             {",prompt\n1,a cat\n2,a dog\n", Options{}, numbered},
+		"index of numbers":             {",prompt\n1,a cat\n2,a dog\n", Options{HeaderLine: 1}, numbered},
 		"index with tabs":              {"\tprompt\nfirst\ta cat\nsecond\ta dog\n", Options{HeaderLine: 1}, named},
 		"index levels":                 {",,prompt\na,x,cat\na,y,dog\n", Options{ID: "prompt"}, `{"":"a","column2":"x","prompt":"cat"} {"":"a","column2":"y","prompt":"dog"}`},
 		"one named level":              {"k,,prompt\na,x,cat\n", Options{HeaderLine: 1}, `{"k":"a","column2":"x","prompt":"cat"}`},
@@ -51,18 +51,20 @@ func TestTablesOfPandasAndRLoseNoRow(t *testing.T) {
 		"a missing value":              {"prompt\n\"\"\na|b\na cat\n", Options{Name: "a.csv"}, `{"prompt":""} {"prompt":"a|b"} {"prompt":"a cat"}`},
 		"another script":               {"prompt\n一只猫\n", Options{Name: "a.csv"}, `{"prompt":"一只猫"}`},
 		"a missing id":                 {"url\n\"\"\na\n", Options{ID: "url"}, `{"url":"a"}`},
-		"margin and gap":               {",name\n,\n,ann\n,bob\n", Options{}, `{"name":"ann"} {"name":"bob"}`},
+		"margin and gap":               {",name\n,\n,ann\n,bob\n", Options{HeaderLine: 1}, `{"name":"ann"} {"name":"bob"}`},
 		"title above a gap in numbers": {"Report,\nname,n\nann,\nbob,2\n", Options{}, `{"name":"ann","n":""} {"name":"bob","n":"2"}`},
 		"title above words":            {"Orders 2026,\nto,subject\nann,\n", Options{}, `{"to":"ann","subject":""}`},
-		"a tab in each row":            {"id,b,c\nx\ty,z,w\n", Options{}, `{"id":"x\ty","b":"z","c":"w"}`},
+		"a tab in each row":            {"id,to,c\nx\ty,z,w\n", Options{}, `{"id":"x\ty","to":"z","c":"w"}`},
 		"empty row":                    {"a,b\n,\nx,y\n", Options{KeepEmptyRows: true, HeaderLine: 1}, `{"a":"","b":""} {"a":"x","b":"y"}`},
 		"comments":                     {"# Exported today\nname,city\nann,rome\n", Options{}, `{"name":"ann","city":"rome"}`},
-		"write.csv":                    {"\"\",\"prompt\"\n\"first\",\"a cat\"\n\"second\",\"a dog\"\n", Options{}, named},
+		"write.csv":                    {"\"\",\"prompt\"\n\"first\",\"a cat\"\n\"second\",\"a dog\"\n", Options{HeaderLine: 1}, named},
+		"numbered by R":                {"\"\",\"prompt\"\n\"1\",\"a cat\"\n\"2\",\"a dog\"\n", Options{}, numbered},
+		"filtered":                     {",name,city\n7,ann,rome\n", Options{}, `{"":"7","name":"ann","city":"rome"}`},
 		"write.csv2":                   {"\"\";\"x\"\n\"1\";1,5\n\"2\";NA\n", Options{}, `{"":"1","x":"1,5"} {"":"2","x":"NA"}`},
-		"write.table":                  {"\"prompt\" \"n\"\n\"a\" \"a cat\" NA\n\"b\" \"a dog\" 2\n", Options{}, two},
-		"one name":                     {"\"prompt\"\n\"first\" \"a cat\"\n\"second\" \"a dog\"\n", Options{}, named},
+		"write.table":                  {"\"prompt\" \"n\"\n\"a\" \"a cat\" NA\n\"b\" \"a dog\" 2\n", Options{HeaderLine: 1}, two},
+		"one name":                     {"\"prompt\"\n\"first\" \"a cat\"\n\"second\" \"a dog\"\n", Options{HeaderLine: 1}, named},
 		"with commas":                  {"\"prompt\"\n\"1\",\"a cat\"\n\"2\",\"a dog\"\n", Options{}, numbered},
-		"without quotes":               {"prompt\tn\na\ta cat\tNA\nb\ta dog\t2\n", Options{}, two},
+		"without quotes":               {"prompt\tn\na\ta cat\tNA\nb\ta dog\t2\n", Options{HeaderLine: 1}, two},
 		"no title, by flag":            {"prompt\nfirst\ta cat\nsecond\ta dog\n", Options{HeaderLine: 1}, named},
 		"escaped quotes":               {"\"prompt\"\n\"1\" \"say \\\"hi\\\"\"\n", Options{}, `{"":"1","prompt":"say \"hi\""}`},
 	} {
@@ -116,6 +118,10 @@ func TestAFileWithoutAHeaderLosesNoRow(t *testing.T) {
 		",Berlin\n1,Paris\n2,Rome\n", "Anna,,\nBob,,\nCy,a,b\n", "Anna,\nBob,\n", "ann,user\nbob,admin\n", "ann,user,email\nbob,admin,sms\ncy,user,sms\n", "Boise,ID\nAustin,TX\n",
 		"title,Titel\nsave,Speichern\n", "Ann,2019,2020\nBob,3000,7\n", "ann,none yet\nbob,bob@example.com\n", "ann,no mail\nbob,bob@example.com\n", "Anna,late,absent\nBob,1,2\nCy,3,absent\nDi,4,5\n",
 		"Anna,no\nBob,7\n", "Anna,no date\nBob,2027-01-09\n", "Anna,price on request\nBob,7\n", "张三,北京\n李四,上海\n", "ann,berlin\n",
+		"Anna,sick,excused\nBob,7,3\nCarl,100,4\nDan,2,5\n", "Anna,free,unlimited\nBob,7,3\nCarl,100,4\nDan,2,5\n", "sick,Anna,excused\n7,Bob,3\n",
+		"Ann,phone\nBob,5551234\nCarl,5552222\n", "phone,Ann\n5551234,Bob\n", "Bob,email\nCarl,c@x.com\nDan,d@x.com\n", "Ann,\nBob,email\nCarl,c@x.com\nDan,d@x.com\n",
+		"Ann,phone,email\nBob,555,b@x.com\n", ",phone,email\nBob,555,b@x.com\n", ",sick\n7,3\n", ",sick,excused\n7,3,1\n", "ID,Boise\nTX,Austin\n", "name,Ann\ncity,Rome\n",
+		"Ann Price,Mexico City\nBob Ray,Paris\n", "Acme Company,free\nInitech,7\n",
 	} {
 		first, _, _ := strings.Cut(strings.ReplaceAll(rows, `"`, ""), "\n")
 		cells := strings.Split(first, ",")
@@ -133,7 +139,7 @@ func TestAFileWithoutAHeaderLosesNoRow(t *testing.T) {
 }
 
 func TestAListLosesNoItem(t *testing.T) {
-	for _, list := range []string{"Ann\nBob\n", "cat\na dog\n", "a cat\na dog\n", "absent\n7\n8\n", "my first image\nmy dog\n", "Ann\nSmith, Bob\nCy\nDi\n"} {
+	for _, list := range []string{"Ann\nBob\n", "cat\na dog\n", "a cat\na dog\n", "absent\n7\n8\n", "my first image\nmy dog\n", "Ann\nSmith, Bob\nCy\nDi\n", "by phone\n555\n556\n", "no id\n7\n8\n"} {
 		for _, o := range []Options{{Name: "in.csv"}, {Delimiter: "tab"}, {Format: "csv"}} {
 			_, err := NewReader(strings.NewReader(list), o)
 			require.ErrorContains(t, err, "want --header-line 1 if it is the name, or --format lines if it is a job", list)
@@ -151,9 +157,9 @@ func TestAUsualNameAmongWordsNeedsTheFormat(t *testing.T) {
 func TestAnOrdinaryHeaderNeedsNoFlag(t *testing.T) {
 	for _, table := range []string{
 		"name,amount\nAnna,#DIV/0!\nBob,7.25\nCarl,100.00\n", "name,amount\nAnna,unknown\nBob,7.25\nCarl,100.00\n", "name,amount\nAnna,#N/A\n",
-		"name,city\nann,berlin\n", "id,q\na,Rome\n", "text,label\ngood,yes\n", "First Name,Last Name\nAnn,Lee\n", "userId,imageUrl\nann,a.png\n",
-		"fruit,price\napple,1.50\n", "Kunde,Betrag\nAnna,7.25\n", "名前,年齢,得点\n太郎,30,7\n", "ticket_id,assignee\nA-1,ann\n", "item,weight\n-,kg\nx,2\n",
-		"from,to\nann@example.com,bob@example.com\n", "question,answer\nWhy,Because\n",
+		"name,city\nann,berlin\n", "id,email\n1,a@x.com\n", "to,subject\nann,Hi\n", "text,label\ngood,yes\n", "First Name,Last Name\nAnn,Lee\n", "userId,imageUrl\nann,a.png\n",
+		"item,stock\napple,15\n", "Kunde,Betrag\nAnna,7.25\n", "年齢,得点\n30,7\n", "ticket_id,assignee,status\nA-1,ann,open\n", "item,weight\n-,kg\nx,2\n",
+		"from,to\nann@example.com,bob@example.com\n", "question,answer\nWhy,Because\n", "Employee ID,Order Date\nann,today\n",
 	} {
 		eachDelimiter(table, func(file string) {
 			got, warnings := bodies(t, file, Options{})
@@ -217,8 +223,8 @@ func TestWarningsNameTheFlagThatEndsThem(t *testing.T) {
 		first         string
 	}{
 		{"order, to\n1, ann\n2,bob \n", "line 2: .*2 in all.* --trim", Options{Trim: true}, `{"order":"1","to":"ann"}`},
-		{"id,b\n,\n\nx,y\n", "line 2: .*1 in all.* --keep-empty-rows", Options{KeepEmptyRows: true}, `{"id":"","b":""}`},
-		{"order,\n1,ann\n", "line 2: .* --header-line 1", Options{HeaderLine: 1}, `{"order":"1","column2":"ann"}`},
+		{"id,to\n,\n\nx,y\n", "line 2: .*1 in all.* --keep-empty-rows", Options{KeepEmptyRows: true}, `{"id":"","to":""}`},
+		{"order,,to\n1,ann,x\n", "line 2: .* --header-line 1", Options{HeaderLine: 1}, `{"order":"1","column2":"ann","to":"x"}`},
 		{"Orders\n\nto,text\nann,\n", "line 3 is the header.* --header-line 3", Options{HeaderLine: 3}, `{"to":"ann","text":""}`},
 		{`{"id":1,"text":"hello"}`, "line 1: .* --format json", Options{Format: "json"}, `{"id":1,"text":"hello"}`},
 		{`[{"base64":"aGk="}]`, "line 1: .* --format batch", Options{Format: "batch"}, "hi"},
