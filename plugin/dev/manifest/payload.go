@@ -3,7 +3,6 @@ package manifest
 import (
 	"encoding/json"
 	"fmt"
-	"math/big"
 	"slices"
 	"strings"
 
@@ -14,7 +13,10 @@ import (
 // entry have no schema that would notice it. The document must be one that parse accepts, so it has no circle of aliases.
 func checkPayloads(document []byte, linesBefore int) error {
 	var root yamltree.Node
-	if yamltree.Unmarshal(document, &root) != nil { // some JSON is no YAML
+	if json.Valid(document) { // YAML lacks two of its escapes, and allows fewer tabs
+		document = []byte(strings.NewReplacer(`\\`, `\\`, `\/`, `/`, `\ud`, `\\ud`, `\uD`, `\\uD`, "\t", " ").Replace(string(document)))
+	}
+	if yamltree.Unmarshal(document, &root) != nil {
 		return nil
 	}
 	objects := slices.Concat(root.Content, itemsOf(valuesOf(root.Content, "items")))
@@ -63,28 +65,48 @@ func itemsOf(lists []*yamltree.Node) (items []*yamltree.Node) {
 	return items
 }
 
+const sendAsText = "send the body as text, with contentType: application/json"
+
 // changeIn returns the first node of a payload that does not arrive as it was typed, or nil.
 func changeIn(n *yamltree.Node) (at *yamltree.Node, problem string) {
 	n = resolved(n)
-	if read := readAs(n, "[%s]"); read != "" && !sameValue(n.Value, read[1:len(read)-1]) {
-		return n, fmt.Sprintf("YAML reads %.64s as %.64s: put it in quotes if it is a text, or write it as JSON does", n.Value, read[1:len(read)-1])
+	if n.Style&yamltree.TaggedStyle != 0 && n.Tag != "!!str" {
+		return n, fmt.Sprintf("YAML reads %.64s as a tag: remove it, or put the value in quotes if it is a text", n.Tag)
+	}
+	if list := readAs(n, "[%s]"); list != "" {
+		if read := list[1 : len(list)-1]; read[0] != '"' && !strings.EqualFold(n.Value, read) {
+			return n, fmt.Sprintf("YAML reads %.64s as %.64s: put it in quotes if it is a text, write %.64[2]s if you mean that, or %s", n.Value, read, sendAsText)
+		}
 	}
 	names := map[string]bool{}
 	for i, child := range n.Content {
 		if n.Kind == yamltree.MappingNode && i%2 == 0 {
-			name := resolved(child)
-			if read := readAs(name, "{%s: 0}"); read != "" && read != fmt.Sprintf("{%q:0}", name.Value) {
-				return child, fmt.Sprintf("YAML reads the name %.64s as %.64s: put it in quotes", name.Value, strings.TrimSuffix(read[1:], ":0}"))
+			if problem := changeOfField(resolved(child), resolved(n.Content[i+1]), names); problem != "" {
+				return child, problem
 			}
-			if names[name.Value] {
-				return child, fmt.Sprintf("the name %.64q appears twice, so its first value is lost: want each name once", name.Value)
-			}
-			names[name.Value] = true
+		} else if child.Tag == "!!null" && child.Value == "" {
+			return child, "YAML reads an empty item as null: put a text that begins with # in quotes, or write null"
 		} else if at, problem := changeIn(child); at != nil {
 			return at, problem
 		}
 	}
 	return nil, ""
+}
+
+// changeOfField says why a field does not arrive under its name, or returns "". It adds the name to those of its object.
+func changeOfField(name, value *yamltree.Node, names map[string]bool) string {
+	switch read := readAs(name, "{%s: 0}"); {
+	case value.Tag == "!!null" && value.Value == "":
+		return fmt.Sprintf("YAML reads %.64q as a name without a value: put a space after each colon, and put a text with a comma or # in quotes", name.Value)
+	case value.Tag == "!!null":
+		return fmt.Sprintf("kubectl apply removes the field %.64q, because it is null: leave it out, or %s", name.Value, sendAsText)
+	case read != "" && read != fmt.Sprintf("{%q:0}", name.Value):
+		return fmt.Sprintf("YAML reads the name %.64s as %.64s: put it in quotes", name.Value, strings.TrimSuffix(read[1:], ":0}"))
+	case names[name.Value]:
+		return fmt.Sprintf("the name %.64q appears twice, so its first value is lost: want each name once", name.Value)
+	}
+	names[name.Value] = true
+	return ""
 }
 
 // readAs puts a scalar without quotes into a document, and returns the JSON that results. It returns "" for a node that
@@ -104,14 +126,4 @@ func readAs(n *yamltree.Node, format string) string {
 // marksText reports whether no number, boolean or null has a character.
 func marksText(r rune) bool {
 	return (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && !strings.ContainsRune("+-._", r)
-}
-
-// sameValue reports whether a scalar was read as the text that was typed, or as the value that JSON gives it.
-func sameValue(typed, read string) bool {
-	if read[0] == '"' || strings.EqualFold(typed, read) {
-		return true
-	}
-	exact, isNumber := new(big.Rat).SetString(typed)
-	rounded, _ := new(big.Rat).SetString(read)
-	return isNumber && json.Valid([]byte(typed)) && rounded != nil && exact.Cmp(rounded) == 0
 }

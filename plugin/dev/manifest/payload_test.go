@@ -20,6 +20,18 @@ func TestAPayloadThatYAMLWouldChangeIsRefused(t *testing.T) {
 		"json: {on: call}":                   `the name on as "true": put it in quotes`,
 		"json: [{x: 1, y: 2}]":               `the name y as "true"`,
 		"json: {1.10: a}":                    `the name 1.10 as "1.1"`,
+		"json: {v: 1.10, p: 10.50}":          "1.10 as 1.1: put it in quotes if it is a text, write 1.1 if you mean that, or send the body as text",
+		"json: {f: 1.0}":                     "1.0 as 1:",
+		"json: {sha: 1234e56}":               "1234e56 as 1.234e+59",
+		"json: [1e3]":                        "1e3 as 1000",
+		"json: [-0]":                         "-0 as 0",
+		"json: [!!float 1.10]":               "!!float as a tag",
+		"json: {note: !urgent call}":         "!urgent as a tag",
+		"json: {a:1}":                        `"a:1" as a name without a value: put a space after each colon`,
+		"json: {price: 1,50}":                `"50" as a name without a value`,
+		"json:\n      color: #fff":           `"color" as a name without a value`,
+		"json:\n    - #fff":                  "an empty item as null",
+		"json: [{a: null}]":                  `kubectl apply removes the field "a"`,
 		"json: off":                          "off as false",
 		"json: {phone: +49301234}":           "+49301234 as 49301234",
 		"json: [0x1F]":                       "0x1F as 31",
@@ -37,10 +49,15 @@ func TestAPayloadThatYAMLWouldChangeIsRefused(t *testing.T) {
 	}
 }
 
+func TestAPayloadInAManifestOfJSONIsCheckedToo(t *testing.T) {
+	_, err := read("{\n\t" + `"kind": "Producer", "spec": {"periodic": [{"json": ["a\/b\\/", "\ud83c\udf89", 1.10]}]}}`)
+	require.ErrorContains(t, err, "line 2: in a periodic entry, YAML reads 1.10 as 1.1")
+}
+
 func TestAPayloadArrivesAsItWasTyped(t *testing.T) {
 	for typed, want := range map[string]string{
 		`{zip: "01234", country: 'NO', "on": call, 7: !!str 010}`:       `{"7":"010","country":"NO","on":"call","zip":"01234"}`,
-		`[1.50, -3, 1e3, 9007199254740993, True, null, ~]`:              `[1.5,-3,1000,9007199254740993,true,null,null]`,
+		`[1.5, -3, 1e-7, 9007199254740993, True, null, ~]`:              `[1.5,-3,1e-7,9007199254740993,true,null,null]`,
 		`[2027-01-09, "12:30", 1.2.3, no way, a-b, http://a/b, Nobody]`: `["2027-01-09","12:30","1.2.3","no way","a-b","http://a/b","Nobody"]`,
 	} {
 		s, err := read(withEntry("every: 1h\n    json: " + typed))
