@@ -26,8 +26,8 @@ type Lane struct {
 	// +kubebuilder:validation:items:MaxLength=200
 	Kinds []string `json:"kinds,omitempty"`
 
-	// Further names by which jobs choose the lane, such as its name before a rename, or a Django queue. Pools and
-	// pausedLanes need the lane's own name.
+	// Further names by which jobs and pools choose the lane, such as its name before a rename, or a Django queue.
+	// No pool follows an alias of the lane `default`, and pausedLanes needs the lane's own name.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=16

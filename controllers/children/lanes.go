@@ -24,6 +24,31 @@ const lanesFile = "lanes.json"
 // PoolLanes has spec.lanes of each pool of one Producer, by the pool's name.
 type PoolLanes map[string][]string
 
+// withOwnNames returns the same pools without aliases in their lists.
+func (pools PoolLanes) withOwnNames(all []v1alpha1.Lane) PoolLanes {
+	own := PoolLanes{}
+	for pool, list := range pools {
+		own[pool] = OwnNames(list, all)
+	}
+	return own
+}
+
+// OwnNames replaces the aliases in a pool's spec.lanes, and returns each name once. An alias of the default lane stays
+// unknown: it is the name of a removed lane, whose pool must not get the jobs that no lane takes.
+func OwnNames(list []string, all []v1alpha1.Lane) []string {
+	names, own := laneNames(all), []string{}
+	for _, name := range list {
+		i := slices.IndexFunc(all, func(l v1alpha1.Lane) bool { return slices.Contains(l.Aliases, name) })
+		if i >= 0 && all[i].Name != job.DefaultLane && !slices.Contains(names, name) {
+			name = all[i].Name
+		}
+		if !slices.Contains(own, name) {
+			own = append(own, name)
+		}
+	}
+	return own
+}
+
 // Lanes returns what a Producer's pods must know of its lanes and its pools. It is zero unless one of them has lanes.
 // The Producer must have its defaults.
 func Lanes(p *v1alpha1.Producer, pools PoolLanes) (c lanes.Config) {
@@ -36,10 +61,7 @@ func Lanes(p *v1alpha1.Producer, pools PoolLanes) (c lanes.Config) {
 	}
 	c.Missing = missingLanes(p)
 	if len(p.Spec.LaneList()) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(pools)), func(list []string) bool { return len(list) > 0 }) {
-		c.Pools = map[string][]string{}
-		for name, list := range pools {
-			c.Pools[name] = append([]string{}, list...)
-		}
+		c.Pools = pools.withOwnNames(p.Spec.LaneList())
 	}
 	return c
 }
@@ -96,8 +118,10 @@ func Dedicate(c *lanes.Config, before []v1alpha1.DedicatedLane) (after []v1alpha
 }
 
 // LaneNames returns the names of a Producer's lanes, including the default lane.
-func LaneNames(p *v1alpha1.Producer) (names []string) {
-	for _, l := range p.Spec.LaneList() {
+func LaneNames(p *v1alpha1.Producer) []string { return laneNames(p.Spec.LaneList()) }
+
+func laneNames(all []v1alpha1.Lane) (names []string) {
+	for _, l := range all {
 		names = append(names, l.Name)
 	}
 	if !slices.Contains(names, job.DefaultLane) {
@@ -121,12 +145,12 @@ func laneOf(l *v1alpha1.Lane, paused bool) lanes.Lane {
 	return out
 }
 
-// Fault says what is wrong with the lanes that a pool names, given the names of the Producer's lanes. It returns the
+// Fault says what is wrong with the lanes that a pool names, given the Producer's lanes. It returns the
 // reason of a condition and its message, or "".
-func (pools PoolLanes) Fault(pool string, existing []string) (reason, message string) {
+func (pools PoolLanes) Fault(pool string, all []v1alpha1.Lane) (reason, message string) {
+	pools, known := pools.withOwnNames(all), laneNames(all)
 	for _, name := range pools[pool] {
-		if name != job.DefaultLane && !slices.Contains(existing, name) {
-			known := append(slices.DeleteFunc(slices.Clone(existing), func(name string) bool { return name == job.DefaultLane }), job.DefaultLane)
+		if !slices.Contains(known, name) {
 			return v1alpha1.ReasonUnknownLane, fmt.Sprintf("WorkerPool %s names the lane %s, which its Producer lacks; the Producer's lanes are %s", pool, name, strings.Join(known, ", "))
 		}
 	}

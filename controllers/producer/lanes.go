@@ -59,7 +59,7 @@ func lanesServed(s *state) metav1.Condition {
 		}
 	}
 	for _, pool := range slices.Sorted(maps.Keys(s.lanes.pools)) {
-		if add(s.lanes.pools.Fault(pool, children.LaneNames(s.producer))); c.Reason != "" {
+		if add(s.lanes.pools.Fault(pool, s.producer.Spec.LaneList())); c.Reason != "" {
 			break
 		}
 	}

@@ -16,8 +16,8 @@ import (
 // laneFault says what is wrong with a pool's spec.lanes. It is zero if nothing is.
 type laneFault struct{ reason, message string }
 
-// lanesOf returns the names of a Producer's lanes, and the jobTimeout of each that has one.
-func lanesOf(producer *unstructured.Unstructured) (names []string, timeouts map[string]time.Duration) {
+// lanesOf returns a Producer's lanes with only their names and aliases, and the jobTimeout of each that has one.
+func lanesOf(producer *unstructured.Unstructured) (all []v1alpha1.Lane, timeouts map[string]time.Duration) {
 	field, _, _ := unstructured.NestedFieldNoCopy(producer.Object, "spec", "lanes")
 	list, _ := field.([]any)
 	timeouts = map[string]time.Duration{}
@@ -25,10 +25,11 @@ func lanesOf(producer *unstructured.Unstructured) (names []string, timeouts map[
 		lane, _ := item.(map[string]any)
 		name, _ := lane["name"].(string)
 		text, _ := lane["jobTimeout"].(string)
-		names = append(names, name)
+		aliases, _, _ := unstructured.NestedStringSlice(lane, "aliases")
+		all = append(all, v1alpha1.Lane{Name: name, Aliases: aliases})
 		timeouts[name], _ = time.ParseDuration(text)
 	}
-	return names, timeouts
+	return all, timeouts
 }
 
 // jobTimeoutOf returns the longest time-out that a Producer gives the jobs of a pool, or 0. A pool without lanes may
@@ -36,9 +37,10 @@ func lanesOf(producer *unstructured.Unstructured) (names []string, timeouts map[
 func jobTimeoutOf(producer *unstructured.Unstructured, pool *v1alpha1.WorkerPool) time.Duration {
 	text, _, _ := unstructured.NestedString(producer.Object, "spec", "delivery", "jobTimeout")
 	longest, _ := time.ParseDuration(text)
-	_, timeouts := lanesOf(producer)
+	all, timeouts := lanesOf(producer)
+	served := children.OwnNames(pool.Spec.Lanes, all)
 	for name, timeout := range timeouts {
-		if len(pool.Spec.Lanes) == 0 || slices.Contains(pool.Spec.Lanes, name) {
+		if len(served) == 0 || slices.Contains(served, name) {
 			longest = max(longest, timeout)
 		}
 	}
@@ -52,7 +54,7 @@ func (r *Reconciler) observeLanes(ctx context.Context, s *state, producer *unstr
 		return nil
 	}
 	pools, err := untyped.PoolLanes(ctx, r.objects, client.ObjectKeyFromObject(producer))
-	names, _ := lanesOf(producer)
-	s.laneFault.reason, s.laneFault.message = children.PoolLanes(pools).Fault(s.pool.Name, names)
+	all, _ := lanesOf(producer)
+	s.laneFault.reason, s.laneFault.message = children.PoolLanes(pools).Fault(s.pool.Name, all)
 	return err
 }

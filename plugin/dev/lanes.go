@@ -24,9 +24,9 @@ func poolLanes(set *manifest.Set, producer string) children.PoolLanes {
 
 // laneFaults returns sentences about the lanes of a Producer that do not fit its pools or its periodic entries. The other lanes work, as in a cluster.
 func laneFaults(set *manifest.Set, p *v1alpha1.Producer) (notes []string) {
-	pools, names := poolLanes(set, p.Name), children.LaneNames(p)
+	pools := poolLanes(set, p.Name)
 	for _, pool := range slices.Sorted(maps.Keys(pools)) {
-		if _, message := pools.Fault(pool, names); message != "" && !slices.Contains(notes, message+".") {
+		if _, message := pools.Fault(pool, p.Spec.LaneList()); message != "" && !slices.Contains(notes, message+".") {
 			notes = append(notes, message+".")
 		}
 	}

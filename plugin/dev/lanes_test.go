@@ -20,9 +20,10 @@ func TestLanesThatDoNotFitThePoolsAreNamedAtTheStart(t *testing.T) {
 		"no pool":        {"", []string{"a"}, `^Producer jobs: no pool serves the lane b, so its jobs wait; .*\n.* the lane default, so .*$`},
 		"overlap":        {"", []string{"a", "a, b", ""}, `^WorkerPools pool-0 and pool-1 both name the lane a, .*$`},
 		"unknown":        {"", []string{"c", ""}, `^WorkerPool pool-0 names the lane c, .* are a, b, default\.$`},
+		"alias":          {"", []string{"a", "old", "a, old", ""}, `^$`},
 		"unknown paused": {"c", []string{""}, `^Producer jobs: the lane c is not in spec.lanes, but spec.pausedLanes has its name, so its jobs wait; remove c .*$`},
 	} {
-		text := "---\n{apiVersion: workpull.dev/v1alpha1, kind: Producer, metadata: {name: jobs}, spec: {lanes: [{name: a}, {name: b}], pausedLanes: [" + test.paused + "]}}"
+		text := "---\n{apiVersion: workpull.dev/v1alpha1, kind: Producer, metadata: {name: jobs}, spec: {lanes: [{name: a, aliases: [old]}, {name: b}], pausedLanes: [" + test.paused + "]}}"
 		for i, lanes := range test.pools {
 			text += fmt.Sprintf("\n---\n{apiVersion: workpull.dev/v1alpha1, kind: WorkerPool, metadata: {name: pool-%d}, "+
 				"spec: {producerRef: {name: jobs}, lanes: [%s], template: {spec: {containers: [{name: worker, image: x}]}}}}", i, lanes)

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/control"
@@ -163,7 +162,7 @@ func (p *pool) status() PoolStatus {
 	if b := p.object.Spec.Budget; b != nil {
 		status.Budget = b.Name
 	}
-	_, status.LaneFault = poolLanes(p.producer.machine.Manifests, p.producer.name).Fault(p.object.Name, children.LaneNames(p.producer.object))
+	_, status.LaneFault = poolLanes(p.producer.machine.Manifests, p.producer.name).Fault(p.object.Name, p.producer.object.Spec.LaneList())
 	running := runningByPod(p.producer.snapshot())
 	for _, w := range p.workers {
 		if w.stopped() {

@@ -946,9 +946,10 @@ spec:
                       - not:
                           maxItems: 0
                           minItems: 1
-                      description: Further names by which jobs choose the lane, such
-                        as its name before a rename, or a Django queue. Pools and
-                        pausedLanes need the lane's own name.
+                      description: Further names by which jobs and pools choose the
+                        lane, such as its name before a rename, or a Django queue.
+                        No pool follows an alias of the lane `default`, and pausedLanes
+                        needs the lane's own name.
                       items:
                         anyOf:
                         - enum:
