@@ -43,7 +43,7 @@ func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 	changeMachine()
 	check(monday+"--id-prefix cut- --group blue --wait", 1, "of another group")
 	p.do("resume jobs")
-	for _, flags := range []string{monday, modelA, compared, "-f monday.csv --group red "} {
+	for _, flags := range []string{monday, modelA, compared, "-f monday.csv --header-line 1 --group red "} {
 		check(flags+"--results", 0, `"result":"monday`)
 	}
 	p.restartProducer()
@@ -59,7 +59,7 @@ func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 	require.Len(t, p.runs(), 5)
 	check(modelB+"--results", 0, `"id":"m-k1","job":"m-k1~\w{16}","state":"confirmed","result":"monday-b"`)
 	check(monday+"--id-prefix m- --results", 0, `"result":"monday"`)
-	check("-f monday.csv --group blue --results", 0, `"job":"1-\w+~`)
+	check("-f monday.csv --header-line 1 --group blue --results", 0, `"job":"1-\w+~`)
 
 	changeMachine()
 	check(modelB+"--results -o json", 0, `"notCompared":1,"renamed":1.*"result":"monday-b"`)

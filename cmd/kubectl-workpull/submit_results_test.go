@@ -195,7 +195,7 @@ func BenchmarkResults(b *testing.B) {
 			p.paste(0, fmt.Sprintf(`awk '{ print "n,result"; for (i = 1; i <= %d; i++) print i "," $0 }' result >in.csv`, c.rows))
 			for n := 0; b.Loop(); n++ {
 				require.Zero(b, n, "a second run has nothing to do: use -benchtime 1x")
-				brief := p.shell("kubectl workpull submit jobs -f in.csv --results out.jsonl --url $URL")
+				brief := p.shell("kubectl workpull submit jobs -f in.csv --header-line 1 --results out.jsonl --url $URL")
 				command, began := exec.CommandContext(b.Context(), brief.Path, brief.Args[1:]...), time.Now() // without its time limit
 				command.Dir, command.Env = brief.Dir, brief.Env
 				testchild.EndWithParent(command)

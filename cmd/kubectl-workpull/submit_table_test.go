@@ -77,7 +77,7 @@ func TestADeadRowNeverGetsTheResultOfOtherWork(t *testing.T) {
 func TestATableKeepsItsResultsAndGetsCorrectedRows(t *testing.T) {
 	t.Parallel()
 	p := startMailers(t, keepResults, "replicas: 1")
-	const submit = "kubectl workpull submit jobs -f in.csv --url $URL --results "
+	const submit = "kubectl workpull submit jobs -f in.csv --header-line 1 --url $URL --results "
 	file := func(name string) string { return strings.Join(p.lines(name), "") }
 	check := func(status int, line, want string) string {
 		t.Helper()
