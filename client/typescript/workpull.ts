@@ -1,9 +1,9 @@
 // The public names of the package.
 
-import { claimIfServeIsUsed } from "./claim";
+import { claimUnlessPlain } from "./claim";
 import * as client from "./client";
 
-claimIfServeIsUsed().catch(() => {}); // Deno can deny a client its variables
+claimUnlessPlain().catch(() => {}); // Deno can deny a client its variables
 
 // `export { Client } from` would compile to a getter, which a user's test cannot replace with a mock.
 export import Client = client.Client;

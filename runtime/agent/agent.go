@@ -49,7 +49,7 @@ func newLogger(environment map[string]string) *slog.Logger {
 
 func runHTTP(ctx context.Context, s *settings, kills *killRequests, environment map[string]string, options []worker.Option) error {
 	server := newServer(s.Port, environment[podenv.PodIP])
-	server.claim.file, server.claim.port = s.ServeFile, s.ServePort
+	server.claim.file, server.claim.port, server.claim.needsCall = s.ServeFile, s.ServePort, s.Path != "/"
 	ctx, exit := context.WithCancelCause(ctx)
 	defer exit(nil)
 	dog := &watchdog{clock: clock.RealClock{}, exit: exit}

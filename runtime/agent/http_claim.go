@@ -14,16 +14,18 @@ var errNotServe = errors.New("the program uses serve, and the answer came from a
 
 // serveClaim is the file by which the Python or TypeScript package says that its program uses serve. From then on,
 // jobs go only to the port of serve, and PORT is the program's own. The file outlasts restarts of both containers.
-// The zero value is never made.
+// It is empty after an import of the package, and has content after the call of serve. The zero value is never made.
 type serveClaim struct {
 	file string
 	port int
-	seen atomic.Bool
+	// needsCall is true if the pool names a route. Only a plain HTTP handler needs one, so an import does not count.
+	needsCall bool
+	seen      atomic.Bool
 }
 
 func (c *serveClaim) made() bool {
 	if c.file != "" && !c.seen.Load() {
-		if _, err := os.Stat(c.file); err == nil {
+		if info, err := os.Stat(c.file); err == nil && (info.Size() > 0 || !c.needsCall) {
 			c.seen.Store(true)
 		}
 	}
@@ -34,6 +36,9 @@ func (c *serveClaim) address() string { return net.JoinHostPort("127.0.0.1", str
 
 // explain adds to a failure to connect to serve why no other server gets the jobs.
 func (c *serveClaim) explain(cause error) error {
-	return fmt.Errorf("the program imports serve, which is not running, and no other server gets its jobs; call serve, "+
-		"or start a plain HTTP handler from a file that does not lead to that import: %w", cause)
+	if c.needsCall {
+		return cause
+	}
+	return fmt.Errorf("the program imports the package workpull, and serve is not running; call serve, or for a plain HTTP handler "+
+		"set spec.worker.handler.http.path to /?plain (in local mode, --env 'WORKPULL_HANDLER_PATH=/?plain'): %w", cause)
 }

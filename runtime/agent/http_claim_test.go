@@ -19,54 +19,126 @@ import (
 	"github.com/workpull/operator/internal/testing/programs"
 )
 
-// No program reaches its call of serve.
-func TestProgramClaimsItsJobsAtItsImportOnlyIfItUsesServe(t *testing.T) {
+// program is a command and its files. A line such as "-- name" begins a file.
+type program struct{ name, command, files string }
+
+// The installed package "server" imports the module that its argument names, as gunicorn does.
+const installedPackages = `
+-- site-packages/server/__init__.py
+serve = 1
+-- site-packages/server/__main__.py
+import importlib, sys
+importlib.import_module(sys.argv[1])
+-- node_modules/server/package.json
+{}
+-- node_modules/server/index.js
+exports.serve = (name) => require(name);
+-- unrelated.py
+from workpull import serve
+-- unrelated.js
+require("workpull").serve();`
+
+// claimOf runs a program, and returns its file for the agent.
+func claimOf(t *testing.T, p program) string {
 	client, err := filepath.Abs("../../client")
 	require.NoError(t, err)
-	bundled, err := exec.Command("sh", "-c", `cat "$0"/typescript/dist/*.js`, client).Output()
-	require.NoError(t, err)
-	for _, c := range []struct {
-		name, command, main, other string
-		claims                     bool
-	}{
-		{name: "by name", command: "main.py", main: "from workpull import Client, serve_async as run", claims: true},
-		{name: "as an attribute", command: "main.py", main: "import workpull as w\ndef main(): w.serve(print)", claims: true},
-		{name: "inside main", command: "main.py", main: "import other\ndef main():\n from workpull import serve", other: "import workpull", claims: true},
-		{name: "in another module", command: "main.py", main: "import workpull, other", other: "from workpull import serve", claims: true},
-		{name: "Django's worker", command: "main.py workpull_worker", main: "import workpull", claims: true},
-		{name: "all names", command: "main.py", main: "from workpull import *\n# workpull.serve(print)"},
-		{name: "waitress", command: "main.py", main: "import workpull, other\nfrom other import serve\nother.serve, workpull.Client", other: "serve = 1"},
+	dir, words := t.TempDir(), strings.Fields(p.command)
+	for _, file := range strings.Split(installedPackages+"\n"+p.files, "\n-- ")[1:] {
+		name, text, _ := strings.Cut(file, "\n")
+		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
+	}
+	require.NoError(t, os.Symlink(filepath.Join(client, "typescript"), filepath.Join(dir, "node_modules", "workpull")))
+	interpreter, file := programs.Node, filepath.Join(dir, "agent", "serve")
+	if words[0] == "python" {
+		interpreter = programs.Python
+	}
+	run := exec.Command(programs.Path(t, interpreter), words[1:]...)
+	run.Dir, run.Env = dir, append(os.Environ(), podenv.ServeFile+"="+file, "PYTHONPATH=site-packages:"+filepath.Join(client, "python"))
+	out, err := run.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return file
+}
 
-		{name: "import", command: "main.mjs", main: "import {\n  Client,\n  serve as run,\n} from 'workpull';", claims: true},
-		{name: "namespace", command: "main.mjs", main: `import * as w from "workpull"; () => w.serve();`, claims: true},
-		{name: "require", command: "main.js", main: `const { serve } = require("workpull");`, claims: true},
-		{name: "compiled", command: "main.js", main: `const w = Object(require("workpull")); () => (0, w.serve)();`, claims: true},
-		{name: "dynamic", command: "main.mjs", main: `import "workpull"; () => import("workpull").then(({ serve }) => serve());`, claims: true},
-		{name: "another file", command: "main.js", main: `require("workpull"); () => import("./other.js");`, other: `require("workpull").serve()`, claims: true},
-		{name: "bundle", command: "main.js", main: `require("workpull"); () => import_workpull2.serve();`, claims: true},
-		{name: "bundled client", command: "main.js", main: `require("workpull"); () => require("./other");`, other: string(bundled)},
-		{
-			name: "Hono", command: "main.mjs", other: `exports.serve = () => require("./main.mjs");`,
-			main: "import { serve } from './other.js';\nimport { Client } from 'workpull';\n// import { serve } from 'workpull';\n() => Bun.serve();",
-		},
+func inPython(name, main string) program {
+	return program{name, "python main.py", "-- main.py\n" + main}
+}
+
+func inNode(name, main string) program { return program{name, "node main.js", "-- main.js\n" + main} }
+
+func inModule(name, main string) program {
+	return program{name, "node main.mjs", "-- main.mjs\n" + main}
+}
+
+const (
+	pythonClient = "from workpull import Client\n"
+	nodeClient   = "const { Client } = require('workpull');\n"
+	pythonApp    = "-- app/queue.py\n" + pythonClient + "-- app/worker.py\nimport workpull\ndef run(): workpull.serve(print)\n"
+)
+
+// No program reaches its call of serve.
+func TestImportClaimsTheJobsInAnyDoubt(t *testing.T) {
+	t.Parallel()
+	for _, p := range []program{
+		inPython("by name", pythonClient+"def main():\n from workpull import serve_async as run"),
+		inPython("in a later module", "from app import queue, worker\n"+pythonApp),
+		inPython("through another module", "import other\ndef main(): other.w.serve(print)\n-- other.py\nimport workpull as w"),
+		inPython("passed on", "import workpull\ndef main(): getattr(workpull, 'serve')"),
+		inPython("star", pythonClient+"def main(): import other\n-- other.py\nfrom workpull import *"),
+		inPython("computed", pythonClient+"def main(name): __import__(name)"),
+		inPython("unresolved", pythonClient+"def main(): import elsewhere"),
+		inPython("too large", pythonClient+"def main(): import other\n-- other.py\n"+strings.Repeat("#", 4<<20)),
+		inPython("Django's commands", pythonClient+"def main(django): django.execute_from_command_line()"),
+		{"no file", "python -c __import__('workpull')", "-- main.py"},
+		{"parent first", "python -m server app.worker", pythonApp + "-- app/__init__.py\n" + pythonClient},
+
+		inModule("import", "import {\n  Client,\n  serve as run,\n} from 'workpull';"),
+		inModule("namespace", `import * as w from "workpull"; () => w.serve();`),
+		inModule("re-export", "import { Client } from './lib.mjs';\n-- lib.mjs\nexport * from 'workpull';"),
+		inNode("compiled", `const w = Object(require("workpull")); () => (0, w.serve)();`),
+		inNode("exported", `const w = require("workpull"); module.exports = { w };`),
+		inNode("dynamic", nodeClient+`() => import("workpull").then(({ serve }) => serve());`),
+		inNode("another file", nodeClient+`() => import("./unrelated.js");`),
+		inNode("alias of a path", nodeClient+`() => require("@/worker");`),
+		inNode("computed path", nodeClient+"(name) => import(`./${name}.js`);"),
+		inNode("bundle", nodeClient+`var e=()=>process.env.WORKPULL_SERVE_FILE;`),
+		inNode("imported by others", `require("server").serve("workpull");`),
+		inNode("dependent package", nodeClient+`() => require("jobs");
+-- node_modules/jobs/package.json
+{"dependencies": {"workpull": "*"}}
+-- node_modules/jobs/index.js
+exports.run = require("workpull").serve;`),
+		{"no main file", "node -e require('workpull')", "-- main.js"},
+		{"folder", "node pk", "-- pk/package.json\n{\"main\": \"w.js\"}\n-- pk/w.js\nconst { serve } = require('workpull');"},
 	} {
-		t.Run(c.name, func(t *testing.T) {
+		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
-			dir, words := t.TempDir(), strings.Fields(c.command)
-			program, other := programs.Node, "other.js"
-			if filepath.Ext(words[0]) == ".py" {
-				program, other = programs.Python, "other.py"
-			}
-			require.NoError(t, os.WriteFile(filepath.Join(dir, words[0]), []byte(c.main), 0o600))
-			require.NoError(t, os.WriteFile(filepath.Join(dir, other), []byte(c.other), 0o600))
-			require.NoError(t, os.Mkdir(filepath.Join(dir, "node_modules"), 0o700))
-			require.NoError(t, os.Symlink(filepath.Join(client, "typescript"), filepath.Join(dir, "node_modules", "workpull")))
-			claim := &serveClaim{file: filepath.Join(dir, "agent", "serve")}
-			run := exec.Command(programs.Path(t, program), words...)
-			run.Dir, run.Env = dir, append(os.Environ(), podenv.ServeFile+"="+claim.file, "PYTHONPATH="+filepath.Join(client, "python"))
-			out, err := run.CombinedOutput()
-			require.NoError(t, err, "%s", out)
-			require.Equal(t, c.claims, claim.made())
+			file := claimOf(t, p)
+			require.True(t, (&serveClaim{file: file}).made())
+			require.False(t, (&serveClaim{file: file, needsCall: true}).made(), "a pool with a path")
+		})
+	}
+}
+
+func TestPlainHandlerThatUsesTheClientClaimsNothing(t *testing.T) {
+	t.Parallel()
+	for _, p := range []program{
+		inPython("waitress", "import os.path, workpull, server\nfrom app import queue\nserver.serve, workpull.Client\n"+pythonApp),
+		{"gunicorn", "python -m server app.web", pythonApp + "-- app/web.py\nfrom . import queue"},
+		{"module", "python -m app", pythonApp + "-- app/__init__.py\n" + pythonClient + "-- app/__main__.py\nfrom .queue import *"},
+		{"installed", "python -m server shop", "-- site-packages/shop.py\n" + pythonClient},
+
+		inModule("Hono", `import { serve } from "server";
+import { Client as Queue } from "workpull"; // not import(name)
+// import { serve } from "workpull";
+import "node:http";
+() => Bun.serve('select * from "users"');`),
+		inNode("compiled", `const workpull = Object(require("workpull")); (h) => new workpull.Client("http://workpull", h["workpull-id"]);`),
+		{"folder", "node pk", "-- pk/package.json\n{\"main\": \"w.js\"}\n-- pk/w.js\nrequire('./lib');\n-- pk/lib/index.js\n" + nodeClient},
+	} {
+		t.Run(p.name, func(t *testing.T) {
+			t.Parallel()
+			require.NoFileExists(t, claimOf(t, p))
 		})
 	}
 }
@@ -118,7 +190,7 @@ func TestOnlyServeConfirmsForAProgramThatUsesIt(t *testing.T) {
 		require.ErrorIs(t, n.outcome(n.start(t.Context(), "c", body)), errNotServe, "a sidecar has taken the port of serve")
 		require.NoError(t, n.outcome(n.start(t.Context(), "d", body)))
 		serve.Close()
-		require.ErrorContains(t, n.server.find(t.Context()), "the program imports serve, which is not running")
+		require.ErrorContains(t, n.server.find(t.Context()), "set spec.worker.handler.http.path to /?plain")
 	}
 }
 

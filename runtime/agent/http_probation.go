@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// probationTime is how long a program has to import serve, once another server has got its first job.
+	// probationTime is how long a program has to import the package, once another server has got its first job.
 	probationTime = 10 * time.Second
 	// bodyDelay is how long a job's body is held back from a server on probation.
 	bodyDelay = 250 * time.Millisecond
@@ -90,7 +90,7 @@ func (p *poster) checkSender(response *http.Response) error {
 func (p *poster) holdConfirmation(ctx context.Context, ignoredBody bool) error {
 	ctx = context.WithoutCancel(ctx)
 	p.holdWarning.Do(func() {
-		p.logger.Warn("the server has answered a job at once, as one for health checks would; its first jobs count as done only if the program does not import serve meanwhile",
+		p.logger.Warn("the server has answered a job at once, as one for health checks would; its first jobs count as done only if the program does not turn out to use serve meanwhile",
 			"wait", probationTime.String(), "remedy", "read the request's body before answering, or give the route a path in spec.worker.handler.http.path")
 	})
 	for !p.server.claim.made() {

@@ -81,7 +81,7 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 		return err
 	}
 	if p.server.claim.made() && !p.server.isServe() {
-		return unavailable(errors.New("the program has imported serve, so the server on its PORT gets no jobs"))
+		return unavailable(errors.New("the program has imported the package workpull and may use serve, so the server on its PORT gets no jobs"))
 	}
 	if c := p.kept.take(job.ID); c != nil {
 		if answered, err := p.send(ctx, c, job); answered {

@@ -26,10 +26,11 @@ else:
     def __getattr__(name: str) -> object:
         if name not in _LAZY:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        _claim.make_if_serve_is_used()  # the caller may not be the module that has imported the package first
+        if _LAZY[name] == "_serve":  # a framework may have loaded a module that the first import did not lead to
+            _claim.make(certain=False)
         return globals().setdefault(name, getattr(import_module("." + _LAZY[name], __name__), name))
 
     def __dir__() -> list[str]:
         return sorted({*globals(), *_LAZY})
 
-_claim.make_if_serve_is_used()
+_claim.make_unless_plain()

@@ -1,4 +1,4 @@
-/** Creates the agent's file, and returns whether it exists. Without it, the agent posts jobs to PORT. */
-export declare function claim(): Promise<boolean>;
-/** Reads the main module, and the files that it leads to by relative paths. It ends before the program answers another request. */
-export declare function claimIfServeIsUsed(): Promise<void>;
+/** Creates the agent's file, and returns whether it exists. An empty one counts only if the pool's path is /. */
+export declare function claim(certain?: boolean): Promise<boolean>;
+/** It ends before the program answers another request. */
+export declare function claimUnlessPlain(): Promise<void>;

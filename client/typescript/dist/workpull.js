@@ -37,7 +37,7 @@ Object.defineProperty(exports, "__esModule", { value: true });
 exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.Unavailable = exports.Snooze = exports.Dead = exports.withBody = exports.byKind = exports.WorkpullError = exports.UnavailableError = exports.RefusedError = exports.IdTakenError = exports.BatchError = exports.Client = void 0;
 const claim_1 = require("./claim");
 const client = __importStar(require("./client"));
-(0, claim_1.claimIfServeIsUsed)().catch(() => { }); // Deno can deny a client its variables
+(0, claim_1.claimUnlessPlain)().catch(() => { }); // Deno can deny a client its variables
 // `export { Client } from` would compile to a getter, which a user's test cannot replace with a mock.
 exports.Client = client.Client;
 var errors_1 = require("./errors");

@@ -6,5 +6,8 @@ import { serve } from "workpull";
 
 http.createServer((request, response) => response.end("ok")).listen(Number(process.env.PORT), "127.0.0.1", () => console.log("healthy on", process.env.PORT));
 while (!existsSync("connected")) await sleep(20);
-await serve((job) => `ran ${job.id}`);
+await serve((job) => {
+  console.log("serve has a job");
+  return `ran ${job.id}`;
+});
 process.exit();

@@ -16,8 +16,13 @@ class Health(BaseHTTPRequestHandler):
     do_POST = do_GET
 
 
+def handle(job: workpull.RunningJob) -> str:
+    print("serve has a job")
+    return f"ran {job.id}"
+
+
 threading.Thread(target=HTTPServer(("127.0.0.1", int(os.environ["PORT"])), Health).serve_forever, daemon=True).start()
 print("healthy on", os.environ["PORT"])
 while not os.path.exists("connected"):
     time.sleep(0.02)
-workpull.serve(lambda job: f"ran {job.id}")
+workpull.serve(handle)
