@@ -5,7 +5,7 @@ from collections import deque
 from datetime import date
 from decimal import Decimal
 from functools import partial
-from typing import Literal
+from typing import Annotated, Literal
 
 import numpy as np
 import pandas as pd
@@ -89,6 +89,39 @@ class ModelsTest(unittest.TestCase):
         self.assertEqual(testing.run(taking(Invoice), Job(body=body)).result.text, repr(want))
         self.assertEqual(testing.run(lambda _: want, Job(body="")).result.json()["taxes"], {"19": "10.50"})
         self.assertIn("a float can hold", testing.run(taking(Line), Job(body='{"Amount": 1, "share": 9007199254740993}')).reason)
+        self.assertIn("valid number", testing.run(taking(Line), Job(body='{"Amount": 1.50, "share": "1"}')).reason)
+
+    def test_a_number_keeps_its_digits_behind_a_path(self):
+        class Order(pydantic.BaseModel):
+            first: Decimal = pydantic.Field(validation_alias=pydantic.AliasPath("x", 0))
+            share: float = pydantic.Field(0, validation_alias=pydantic.AliasPath("x", 1))
+            prices: frozenset[Decimal] = frozenset()
+
+        for number in "99999999999999.99", "10.50", "1.0", "0.1", "1E+400", "1E-7", "123456789012345678901234567890":
+            made = testing.run(taking(Order), Job(body=f'{{"x": [{number}], "prices": [{number}]}}')).result.text
+            self.assertEqual(made, f"Order(first=Decimal('{number}'), share=0, prices=frozenset({{Decimal('{number}')}}))")
+        self.assertIn("a float can hold", testing.run(taking(Order), Job(body='{"x": [1, 9007199254740993]}')).reason)
+
+    def test_a_validator_gets_a_number_once(self):
+        seen = []
+
+        class Payment(pydantic.BaseModel):
+            amount: Decimal
+            rounded: Annotated[Decimal, pydantic.BeforeValidator(lambda v: round(v, 2))]
+            day: date
+
+            @pydantic.field_validator("amount", mode="before")
+            def german(cls, v):
+                return v.replace(".", "").replace(",", ".") if isinstance(v, str) else v
+
+            @pydantic.model_validator(mode="before")
+            def positive(cls, d):
+                seen.append(d["amount"] > 0)
+                return d
+
+        made = testing.run(taking(Payment), Job(body='{"amount": 10.50, "rounded": 1.2340, "day": "2027-03-01"}')).result.text
+        self.assertEqual(made, "Payment(amount=Decimal('10.50'), rounded=Decimal('1.23'), day=datetime.date(2027, 3, 1))")
+        self.assertEqual(seen, [True])
 
 
 class ValuesTest(unittest.TestCase):
