@@ -21,7 +21,19 @@ const (
 
 // Parts of the rules. No rule may scan past a later start of itself and then fail, because the time would be quadratic.
 const (
-	name = `(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|auth|private|secret|subscription)[_-]?key)`
+	name     = `(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|auth|private|secret|subscription)[_-]?key)`
+	password = `(?:password|passwd|passphrase|pwd)`
+	// strongName is hardly ever followed by a colon in a sentence, unlike "token".
+	strongName = `(?:` + password + `|secret|(?:api|access|auth|private|secret)[_-]?(?:key|token))`
+	// nextLine stands between a name and a value that YAML has on the next line.
+	nextLine = `:(?: [|>]-?)?[ \t]{0,20}\r?\n[ \t]{1,20}`
+	// moreWords follows the first of several words, and phraseEnd the last.
+	moreWords = `(?: ` + letter + `{1,30}){1,11}`
+	letter    = `[^\s"'\\.,;:=*()<\[\]{}]`
+	phraseEnd = `\.?(?:[\r\n,;)\]}"']|$)`
+	// prose is a word that shows several words to be a message, and no passphrase.
+	prose = `(?:a|an|the|is|are|was|has|have|be|not?|too|must|should|can|could|does|did|may|will|of|to|for|in|at|or|bad|error|field|value|characters?` +
+		`|required|missing|invalid|expired|failed|denied|refused|rejected|incorrect|wrong|unknown|expected|unexpected|cannot|empty|exceeded|closed|reset|unavailable)`
 	// assigned stands between a name and the quotation mark of its value.
 	assigned = `\\?["']? ?(?:=>|[:=]) ?b?`
 	// word leaves out the punctuation at its end.
@@ -78,12 +90,18 @@ var (
 		newRule(nameHints, name+assigned+`'`, `(?:[^'\\\n]|\\.){3,}`, ``),
 		newRule(nameHints, name+assigned+`\\["']`, `[^\\\n]{3,}`, ``),
 		newRule(nameHints, name+`=`, `[^\s"'\\>](?:`+word+`)?`, ``),
+		// Several words are a passphrase if their name begins an entry, or if the first is long enough to be hidden anyway.
+		newRule("pass pwd", `(?:^|[\n{,:])[ \t]{0,20}[\w.-]{0,30}`+password+`(?::[ \t]{1,20}|`+nextLine+`)`, letter+`{1,30}`+moreWords, phraseEnd),
+		newRule("pass pwd", password+`:[ \t]{1,20}`, letter+`{6,30}`+moreWords, phraseEnd),
+		newRule(nameHints, strongName+nextLine+`["']?`, `[^\s"']{2,200}[^\s"':]`, `["']?(?:[\r\n]|$)`),
+		newRule("</", `<[\w:.-]{0,30}`+name+`(?: [^<>]{0,200})?>`, `(?:<!\[CDATA\[)?[^<]+`, `</[\w:.-]{0,30}`+name),
+		newRule(nameHints, `\(b?["'][\w-]{0,30}`+name+`["'], ?b?["']`, `[^"'\n]{3,}`, `["']\)`),
 		newRule(nameHints, name+`(?::| =) ?`, random, ``),
-		newRule(nameHints, `(?:password|passwd|passphrase|pwd|secret|(?:api|access|auth|private|secret)[_-]?(?:key|token)):[ \t]{1,20}`, `[^\s"']{5}`+word, ``),
+		newRule(nameHints, strongName+`:[ \t]{1,20}`, `[^\s"']{5}`+word, ``),
 		// Go prints a struct or a map without a space after the colon, and a sentence has one.
 		newRule(nameHints, name+`:\[?`, `[^\s"'\\:/\[\]{}](?:`+word+`)?`, ``),
 		// A word that ends its phrase is a value, unlike the first of "token: not found".
-		newRule(nameHints, name+`(?::| {1,20}=)[ \t]{1,20}`, `[^\s"'\\,;:()<\[\]{}]{2,64}[^\s"'\\,;:()<\[\]{}.]`, `\.?(?:[\r\n,;)\]}"']|$)| \w{1,30}[:=]`),
+		newRule(nameHints, name+`(?::| {1,20}=)[ \t]{1,20}`, `[^\s"'\\,;:()<\[\]{}]{2,64}[^\s"'\\,;:()<\[\]{}.]`, phraseEnd+`| \w{1,30}[:=]`),
 		newRule(nameHints, name+`(?::| =)?[ \t]{1,20}`, `[a-z\d]{20}[\w+/=-]*`, ``),
 		newRule("pass:", `-pass(?:in|out|word)?`+next+`pass:`, word, ``),
 		newRule("jdbc:oracle", `jdbc:oracle:\w{1,10}:[^\s/@:]{1,128}/`, `[^\s@:]+`, `@`),
@@ -96,9 +114,11 @@ var (
 	}
 
 	// harmless matches what a rule takes for a secret by mistake: R&D=5, max_token=4096, sk-learn-2.pkl and "api_key: missing".
-	// The head of a JSON Web Token stays too, since only the rest is secret.
+	// So do "password: is too short" and a pair of fields' names. The head of a JSON Web Token stays too, since only the rest is secret.
 	harmless = regexp.MustCompile(`(?i)^(?:[ "'(]?[a-z]{1,2}&[a-z]=.*|token[=:]\d{1,5}|token eyj\w+|sk-` + plain +
-		`|[\w-]+(?::| =)[ \t]*\[?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed|timeout|context|connection|permission|environment|variable|parameter|header|string` +
+		`|[\s{,:]*[\w.-]*` + password + `:\s+(?:(?:\S+ )+` + prose + `(?: ` + letter + `+)*|` + prose + moreWords + `)` + phraseEnd +
+		`|\(.*, ?["'][a-z_]*(?:name|user|mail|login|password|token|secret|_key|_id|confirm|confirmation|required|missing)\d?["']\)` +
+		`|[\w-]+(?::| =)\s*\[?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed|timeout|context|connection|permission|environment|variable|parameter|header|string` +
 		`|incorrect|mismatch|malformed|revoked|unauthorized|forbidden|unexpected|secrets|empty|unset|wrong|null|none|nil|true|false|eof|basic|bearer|token)(?:\.?[\r\n,;)\]}\x22']?| \w+[:=]))$`)
 
 	// keyVariable matches a name that leaves open whether it has a secret, such as CACHE_KEY. A plain value is none.

@@ -12,6 +12,14 @@ _MAX_CAUSES = 10
 
 _NAME = (r"(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie"
          r"|(?:api|access|account|auth|private|secret|subscription)[_-]?key)")
+_PASSWORD = "(?:password|passwd|passphrase|pwd)"
+_STRONG_NAME = f"(?:{_PASSWORD}|secret|(?:api|access|auth|private|secret)[_-]?(?:key|token))"
+_NEXT_LINE = r":(?: [|>]-?)?[ \t]{0,20}\r?\n[ \t]{1,20}"
+_LETTER = r"""[^\s"'\\.,;:=*()<\[\]{}]"""
+_MORE_WORDS = "(?: " + _LETTER + "{1,30}){1,11}"
+_PHRASE_END = r"""\.?(?:[\r\n,;)\]}"']|$)"""
+_PROSE = ("(?:a|an|the|is|are|was|has|have|be|not?|too|must|should|can|could|does|did|may|will|of|to|for|in|at|or|bad|error|field|value|characters?"
+          "|required|missing|invalid|expired|failed|denied|refused|rejected|incorrect|wrong|unknown|expected|unexpected|cannot|empty|exceeded|closed|reset|unavailable)")
 _ASSIGNED = r"""\\?["']? ?(?:=>|[:=]) ?b?"""
 _WORD = r"""[^\s"']*[^\s"'\\.,:;)\]}]"""
 _SIGN, _MIXED = r"[\w+/=.~!@#$%^&*-]", r"(?:[a-z]\d|\d[a-z])"
@@ -33,12 +41,17 @@ _RULES = [
     (_NAME + _ASSIGNED + "'", r"(?:[^'\\\n]|\\.){3,}", ""),
     (_NAME + _ASSIGNED + r"""\\["']""", r"[^\\\n]{3,}", ""),
     (_NAME + "=", rf"""[^\s"'\\>](?:{_WORD})?""", ""),
+    (r"(?:^|[\n{,:])[ \t]{0,20}[\w.-]{0,30}" + _PASSWORD + r"(?::[ \t]{1,20}|" + _NEXT_LINE + ")", _LETTER + "{1,30}" + _MORE_WORDS,
+     _PHRASE_END),
+    (_PASSWORD + r":[ \t]{1,20}", _LETTER + "{6,30}" + _MORE_WORDS, _PHRASE_END),
+    (_STRONG_NAME + _NEXT_LINE + """["']?""", r"""[^\s"']{2,200}[^\s"':]""", r"""["']?(?:[\r\n]|$)"""),
+    (r"<[\w:.-]{0,30}" + _NAME + "(?: [^<>]{0,200})?>", r"(?:<!\[CDATA\[)?[^<]+", r"</[\w:.-]{0,30}" + _NAME),
+    (r"""\(b?["'][\w-]{0,30}""" + _NAME + """["'], ?b?["']""", r"""[^"'\n]{3,}""", r"""["']\)"""),
     (_NAME + "(?::| =) ?", _RANDOM, ""),
-    (r"(?:password|passwd|passphrase|pwd|secret|(?:api|access|auth|private|secret)[_-]?(?:key|token)):[ \t]{1,20}",
-     r"""[^\s"']{5}""" + _WORD, ""),
+    (_STRONG_NAME + r":[ \t]{1,20}", r"""[^\s"']{5}""" + _WORD, ""),
     (_NAME + r":\[?", r"""[^\s"'\\:/\[\]{}]""" + f"(?:{_WORD})?", ""),
     (_NAME + r"(?::| {1,20}=)[ \t]{1,20}", r"""[^\s"'\\,;:()<\[\]{}]{2,64}[^\s"'\\,;:()<\[\]{}.]""",
-     r"""\.?(?:[\r\n,;)\]}"']|$)| \w{1,30}[:=]"""),
+     _PHRASE_END + r"| \w{1,30}[:=]"),
     (_NAME + r"(?::| =)?[ \t]{1,20}", r"[a-z\d]{20}[\w+/=-]*", ""),
     ("-pass(?:in|out|word)?" + _NEXT + "pass:", _WORD, ""),
     (r"jdbc:oracle:\w{1,10}:[^\s/@:]{1,128}/", r"[^\s@:]+", "@"),
@@ -51,7 +64,9 @@ _RULES = [
     (r"BEGIN [A-Z ]{0,20}PRIVATE KEY-----", r"[\s\\\w+/=]{16,}", ""),
 ]
 _HARMLESS = (r"""(?ai)[ "'(]?[a-z]{1,2}&[a-z]=.*|token[=:]\d{1,5}|token eyj\w+|sk-""" + _PLAIN +
-             r"|[\w-]+(?::| =)[ \t]*\[?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed"
+             rf"|[\s{{,:]*[\w.-]*{_PASSWORD}:\s+(?:(?:\S+ )+{_PROSE}(?: {_LETTER}+)*|{_PROSE}{_MORE_WORDS}){_PHRASE_END}"
+             r"""|\(.*, ?["'][a-z_]*(?:name|user|mail|login|password|token|secret|_key|_id|confirm|confirmation|required|missing)\d?["']\)"""
+             r"|[\w-]+(?::| =)\s*\[?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed"
              r"|timeout|context|connection|permission|environment|variable|parameter|header|string|incorrect|mismatch|malformed|revoked"
              r"|unauthorized|forbidden|unexpected|secrets|empty|unset|wrong|null|none|nil|true|false|eof|basic|bearer|token)"
              r"(?:\.?[\r\n,;)\]}\x22']?| \w+[:=])")

@@ -8,6 +8,14 @@ const builtin_1 = require("./builtin");
 const shortest = 6; // characters of a known secret
 const raw = String.raw;
 const name = raw `(?:password|passwd|passphrase|pwd|[_-]pass|secret|token|authorization|cookie|(?:api|access|account|auth|private|secret|subscription)[_-]?key)`;
+const password = "(?:password|passwd|passphrase|pwd)";
+const strongName = `(?:${password}|secret|(?:api|access|auth|private|secret)[_-]?(?:key|token))`;
+const nextLine = raw `:(?: [|>]-?)?[ \t]{0,20}\r?\n[ \t]{1,20}`;
+const letter = raw `[^\s"'\\.,;:=*()<\[\]{}]`;
+const moreWords = `(?: ${letter}{1,30}){1,11}`;
+const phraseEnd = raw `\.?(?:[\r\n,;)\]}"']|$)`;
+const prose = "(?:a|an|the|is|are|was|has|have|be|not?|too|must|should|can|could|does|did|may|will|of|to|for|in|at|or|bad|error|field|value|characters?" +
+    "|required|missing|invalid|expired|failed|denied|refused|rejected|incorrect|wrong|unknown|expected|unexpected|cannot|empty|exceeded|closed|reset|unavailable)";
 const assigned = raw `\\?["']? ?(?:=>|[:=]) ?b?`;
 const word = raw `[^\s"']*[^\s"'\\.,:;)\]}]`;
 const sign = raw `[\w+/=.~!@#$%^&*-]`;
@@ -30,10 +38,15 @@ const rules = [
     rule(`${name}${assigned}'`, raw `(?:[^'\\\n]|\\.){3,}`),
     rule(raw `${name}${assigned}\\["']`, raw `[^\\\n]{3,}`),
     rule(`${name}=`, raw `[^\s"'\\>](?:${word})?`),
+    rule(raw `(?:^|[\n{,:])[ \t]{0,20}[\w.-]{0,30}${password}(?::[ \t]{1,20}|${nextLine})`, `${letter}{1,30}${moreWords}`, phraseEnd),
+    rule(raw `${password}:[ \t]{1,20}`, `${letter}{6,30}${moreWords}`, phraseEnd),
+    rule(`${strongName}${nextLine}["']?`, raw `[^\s"']{2,200}[^\s"':]`, raw `["']?(?:[\r\n]|$)`),
+    rule(raw `<[\w:.-]{0,30}${name}(?: [^<>]{0,200})?>`, raw `(?:<!\[CDATA\[)?[^<]+`, raw `</[\w:.-]{0,30}${name}`),
+    rule(raw `\(b?["'][\w-]{0,30}${name}["'], ?b?["']`, raw `[^"'\n]{3,}`, raw `["']\)`),
     rule(`${name}(?::| =) ?`, random),
-    rule(raw `(?:password|passwd|passphrase|pwd|secret|(?:api|access|auth|private|secret)[_-]?(?:key|token)):[ \t]{1,20}`, raw `[^\s"']{5}${word}`),
+    rule(raw `${strongName}:[ \t]{1,20}`, raw `[^\s"']{5}${word}`),
     rule(raw `${name}:\[?`, raw `[^\s"'\\:/\[\]{}](?:${word})?`),
-    rule(raw `${name}(?::| {1,20}=)[ \t]{1,20}`, raw `[^\s"'\\,;:()<\[\]{}]{2,64}[^\s"'\\,;:()<\[\]{}.]`, raw `\.?(?:[\r\n,;)\]}"']|$)| \w{1,30}[:=]`),
+    rule(raw `${name}(?::| {1,20}=)[ \t]{1,20}`, raw `[^\s"'\\,;:()<\[\]{}]{2,64}[^\s"'\\,;:()<\[\]{}.]`, raw `${phraseEnd}| \w{1,30}[:=]`),
     rule(raw `${name}(?::| =)?[ \t]{1,20}`, raw `[a-z\d]{20}[\w+/=-]*`),
     rule(`-pass(?:in|out|word)?${next}pass:`, word),
     rule(raw `jdbc:oracle:\w{1,10}:[^\s/@:]{1,128}/`, raw `[^\s@:]+`, "@"),
@@ -44,7 +57,9 @@ const rules = [
     rule("BEGIN [A-Z ]{0,20}PRIVATE KEY-----", raw `[\s\\\w+/=]{16,}`),
 ];
 const harmless = new RegExp(raw `^(?:[ "'(]?[a-z]{1,2}&[a-z]=.*|token[=:]\d{1,5}|token eyj\w+|sk-${plain}` +
-    raw `|[\w-]+(?::| =)[ \t]*\[?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed|timeout|context|connection|permission|environment|variable|parameter|header|string` +
+    raw `|[\s{,:]*[\w.-]*${password}:\s+(?:(?:\S+ )+${prose}(?: ${letter}+)*|${prose}${moreWords})${phraseEnd}` +
+    raw `|\(.*, ?["'][a-z_]*(?:name|user|mail|login|password|token|secret|_key|_id|confirm|confirmation|required|missing)\d?["']\)` +
+    raw `|[\w-]+(?::| =)\s*\[?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed|timeout|context|connection|permission|environment|variable|parameter|header|string` +
     raw `|incorrect|mismatch|malformed|revoked|unauthorized|forbidden|unexpected|secrets|empty|unset|wrong|null|none|nil|true|false|eof|basic|bearer|token)(?:\.?[\r\n,;)\]}\x22']?| \w+[:=]))$`, "i");
 const plainValue = new RegExp(`^${plain}$`, "i");
 const commonWord = new RegExp(`^(?:postgres|${name})$`, "i");
