@@ -93,7 +93,7 @@ func TestImportClaimsTheJobsInAnyDoubt(t *testing.T) {
 		{"parent first", "python -m server app.worker", pythonApp + "-- app/__init__.py\n" + pythonClient},
 
 		inModule("import", "import {\n  Client,\n  serve as run,\n} from 'workpull';"),
-		inModule("namespace", `import * as w from "workpull"; () => w.serve();`),
+		inModule("default", `import w, { Client } from "workpull"; () => w.serve();`),
 		inModule("re-export", "import { Client } from './lib.mjs';\n-- lib.mjs\nexport * from 'workpull';"),
 		inNode("compiled", `const w = Object(require("workpull")); () => (0, w.serve)();`),
 		inNode("exported", `const w = require("workpull"); module.exports = { w };`),
