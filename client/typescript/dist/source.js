@@ -14,7 +14,7 @@ const computedImport = /(?:(?<![\w$.])import|require)\((?!\s*["'`][^"'`$\s]+["'`
 const loaded = raw `(?:await\s+)?(?:require|import)\(\s*["']workpull["']\s*\)`;
 const source = raw `\s*(?:from\s*["']workpull["']|=\s*${loaded}(?!\s*\.))`;
 const otherName = raw `(?!(?:serve|default|then)\b)\w+`;
-const otherNames = new RegExp(raw `\{(?:[\s,:]|\b${otherName}\b)*\}${source}|${loaded}\)?\.${otherName}`, "g");
+const otherNames = new RegExp(raw `\{(?<!,\s*\{)(?:[\s,:]|\b${otherName}\b)*\}${source}|${loaded}\)?\.${otherName}`, "g");
 const aliases = new RegExp(raw `(?<!export\s)\b(?:import\s*\*\s*as|import|const|let|var)\s+(\w+)(?:${source}|\s*=\s*\w+\(${loaded})`, "g");
 /**
  * Whether all of the program's own source is readable, and takes only other names than serve from the package.
