@@ -38,22 +38,30 @@ from workpull import serve
 -- unrelated.js
 require("workpull").serve();`
 
-// claimOf runs a program, and returns its file for the agent.
-func claimOf(t *testing.T, p program) string {
+// eachProgram runs the programs, and checks the file that each has for the agent.
+func eachProgram(t *testing.T, all []program, check func(t *testing.T, file string)) {
+	t.Parallel()
+	paths := programs.Need(t, programs.Python, programs.Node)
+	for _, p := range all {
+		t.Run(p.name, func(t *testing.T) {
+			t.Parallel()
+			check(t, p.run(t, map[string]string{"python": paths[0], "node": paths[1]}))
+		})
+	}
+}
+
+func (p program) run(t *testing.T, interpreters map[string]string) (file string) {
 	client, err := filepath.Abs("../../client")
 	require.NoError(t, err)
 	dir, words := t.TempDir(), strings.Fields(p.command)
-	for _, file := range strings.Split(installedPackages+"\n"+p.files, "\n-- ")[1:] {
-		name, text, _ := strings.Cut(file, "\n")
+	for _, each := range strings.Split(installedPackages+"\n"+p.files, "\n-- ")[1:] {
+		name, text, _ := strings.Cut(each, "\n")
 		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
 	require.NoError(t, os.Symlink(filepath.Join(client, "typescript"), filepath.Join(dir, "node_modules", "workpull")))
-	interpreter, file := programs.Node, filepath.Join(dir, "agent", "serve")
-	if words[0] == "python" {
-		interpreter = programs.Python
-	}
-	run := exec.Command(programs.Path(t, interpreter), words[1:]...)
+	file = filepath.Join(dir, "agent", "serve")
+	run := exec.Command(interpreters[words[0]], words[1:]...)
 	run.Dir, run.Env = dir, append(os.Environ(), podenv.ServeFile+"="+file, "PYTHONPATH=site-packages:"+filepath.Join(client, "python"))
 	out, err := run.CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -78,8 +86,7 @@ const (
 
 // No program reaches its call of serve.
 func TestImportClaimsTheJobsInAnyDoubt(t *testing.T) {
-	t.Parallel()
-	for _, p := range []program{
+	eachProgram(t, []program{
 		inPython("by name", pythonClient+"def main():\n from workpull import serve_async as run"),
 		inPython("in a later module", "from app import queue, worker\n"+pythonApp),
 		inPython("through another module", "import other\ndef main(): other.w.serve(print)\n-- other.py\nimport workpull as w"),
@@ -110,19 +117,14 @@ func TestImportClaimsTheJobsInAnyDoubt(t *testing.T) {
 exports.run = require("workpull").serve;`),
 		{"no main file", "node -e require('workpull')", "-- main.js"},
 		{"folder", "node pk", "-- pk/package.json\n{\"main\": \"w.js\"}\n-- pk/w.js\nconst { serve } = require('workpull');"},
-	} {
-		t.Run(p.name, func(t *testing.T) {
-			t.Parallel()
-			file := claimOf(t, p)
-			require.True(t, (&serveClaim{file: file}).made())
-			require.False(t, (&serveClaim{file: file, needsCall: true}).made(), "a pool with a path")
-		})
-	}
+	}, func(t *testing.T, file string) {
+		require.True(t, (&serveClaim{file: file}).made())
+		require.False(t, (&serveClaim{file: file, needsCall: true}).made(), "a pool with a path")
+	})
 }
 
 func TestPlainHandlerThatUsesTheClientClaimsNothing(t *testing.T) {
-	t.Parallel()
-	for _, p := range []program{
+	eachProgram(t, []program{
 		inPython("waitress", "import os.path, workpull, server\nfrom app import queue\nserver.serve, workpull.Client\n"+pythonApp),
 		{"gunicorn", "python -m server app.web", pythonApp + "-- app/web.py\nfrom . import queue"},
 		{"module", "python -m app", pythonApp + "-- app/__init__.py\n" + pythonClient + "-- app/__main__.py\nfrom .queue import *"},
@@ -135,12 +137,7 @@ import "node:http";
 () => Bun.serve('select * from "users"');`),
 		inNode("compiled", `const workpull = Object(require("workpull")); (h) => new workpull.Client("http://workpull", h["workpull-id"]);`),
 		{"folder", "node pk", "-- pk/package.json\n{\"main\": \"w.js\"}\n-- pk/w.js\nrequire('./lib');\n-- pk/lib/index.js\n" + nodeClient},
-	} {
-		t.Run(p.name, func(t *testing.T) {
-			t.Parallel()
-			require.NoFileExists(t, claimOf(t, p))
-		})
-	}
+	}, func(t *testing.T, file string) { require.NoFileExists(t, file) })
 }
 
 // newcomer is a poster that has just found a server on PORT.

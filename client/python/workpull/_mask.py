@@ -18,8 +18,9 @@ _NEXT_LINE = r":(?: [|>]-?)?[ \t]{0,20}\r?\n[ \t]{1,20}"
 _LETTER = r"""[^\s"'\\.,;:=*()<\[\]{}]"""
 _MORE_WORDS = "(?: " + _LETTER + "{1,30}){1,11}"
 _PHRASE_END = r"""\.?(?:[\r\n,;)\]}"']|$)"""
-_PROSE = ("(?:a|an|the|is|are|was|has|have|be|not?|too|must|should|can|could|does|did|may|will|of|to|for|in|at|or|bad|error|field|value|characters?"
-          "|required|missing|invalid|expired|failed|denied|refused|rejected|incorrect|wrong|unknown|expected|unexpected|cannot|empty|exceeded|closed|reset|unavailable)")
+_PROSE = ("(?:a|an|the|is|are|was|has|have|be|not?|too|must|should|can|could|does|did|may|will|of|to|for|in|at|or|bad|error|field|value"
+          "|characters?|required|missing|invalid|expired|failed|denied|refused|rejected|incorrect|wrong|unknown|expected|unexpected"
+          "|cannot|empty|exceeded|closed|reset|unavailable)")
 _ASSIGNED = r"""\\?["']? ?(?:=>|[:=]) ?b?"""
 _WORD = r"""[^\s"']*[^\s"'\\.,:;)\]}]"""
 _SIGN, _MIXED = r"[\w+/=.~!@#$%^&*-]", r"(?:[a-z]\d|\d[a-z])"
@@ -65,7 +66,8 @@ _RULES = [
 ]
 _HARMLESS = (r"""(?ai)[ "'(]?[a-z]{1,2}&[a-z]=.*|token[=:]\d{1,5}|token eyj\w+|sk-""" + _PLAIN +
              rf"|[\s{{,:]*[\w.-]*{_PASSWORD}:\s+(?:(?:\S+ )+{_PROSE}(?: {_LETTER}+)*|{_PROSE}{_MORE_WORDS}){_PHRASE_END}"
-             r"""|\(.*, ?["'][a-z_]*(?:name|user|mail|login|password|token|secret|_key|_id|confirm|confirmation|required|missing)\d?["']\)"""
+             r"""|\(.*, ?["'][a-z_]*(?:name|user|mail|login|password|token|secret|_key|_id|confirm|confirmation|required|missing)"""
+             r"""\d?["']\)"""
              r"|[\w-]+(?::| =)\s*\[?(?:required|missing|invalid|expired|undefined|unknown|expected|cannot|failed"
              r"|timeout|context|connection|permission|environment|variable|parameter|header|string|incorrect|mismatch|malformed|revoked"
              r"|unauthorized|forbidden|unexpected|secrets|empty|unset|wrong|null|none|nil|true|false|eof|basic|bearer|token)"
