@@ -5,7 +5,6 @@ from __future__ import annotations
 import dataclasses
 import functools
 import json
-import operator
 from collections import deque
 from collections.abc import Mapping
 from contextlib import suppress
@@ -125,7 +124,10 @@ def _parts(made: Any, value: dict[str, object], at: str, fit: Fit) -> Mapping[st
                 continue
             parts.setdefault(path[0], None)
             with suppress(LookupError, TypeError):
-                _compare(getattr(made, name), functools.reduce(operator.getitem, path, value), functools.reduce(place, path, at), fit)
+                sent: Any = value
+                for key in path:
+                    sent = sent[key]
+                _compare(getattr(made, name), sent, functools.reduce(place, path, at), fit)
         return parts
     if dataclasses.is_dataclass(made):
         return {each.name: getattr(made, each.name, None) for each in dataclasses.fields(made)}

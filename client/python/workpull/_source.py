@@ -120,9 +120,9 @@ class _Program:
         return folders
 
     def _check_module(self, tree: ast.Module, package: str) -> None:
-        for node in tree.body:
-            if isinstance(node, ast.If) and _name(node.test) == "TYPE_CHECKING":
-                node.body = []
+        for statement in tree.body:
+            if isinstance(statement, ast.If) and _name(statement.test) == "TYPE_CHECKING":
+                statement.body = []
         nodes = list(ast.walk(tree))
         aliases = set()
         for node in nodes:
