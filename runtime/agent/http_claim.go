@@ -40,5 +40,5 @@ func (c *serveClaim) explain(cause error) error {
 		return cause
 	}
 	return fmt.Errorf("the program imports the package workpull, and serve is not running; call serve, or for a plain HTTP handler "+
-		"set spec.worker.handler.http.path to /?plain (in local mode, --env 'WORKPULL_HANDLER_PATH=/?plain'): %w", cause)
+		"set spec.worker.handler.http.path to /?plain (without a manifest, put 'env WORKPULL_SERVE_FILE=' before its command): %w", cause)
 }
