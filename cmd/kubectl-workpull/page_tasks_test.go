@@ -163,7 +163,7 @@ func (v visit) offersNoRedriveAfterTheDeadline() {
 	v.see("confirm-past-deadline", "h1, .confirm .warn", "^Redrive 6 dead jobs of jobs\\?\nThis leaves out 1 job ")
 	for _, selection := range []string{"id=", "prefix="} {
 		v.open("confirm?producer=jobs&state=dead&change=redrive&" + selection + id)
-		v.Await("h1, .confirm button", "^[^\n]* past (its|their) deadline$")
+		v.Await("h1, .confirm button", "^[^\n]* too late for (this job|these jobs)$")
 	}
 }
 

@@ -42,6 +42,7 @@ CREATE TABLE %[1]s (
   max_attempts integer,
   timeout      interval,
   lane         text,                                    -- without it, the job's kind decides
+  workpull_start_by   timestamptz,                      -- the job no longer starts after this time
   workpull_unique_key text,                             -- the job replaces a waiting one with this key
   workpull_tag        text,
   workpull_after      text,                             -- the job waits for all jobs with this tag
