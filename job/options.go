@@ -26,6 +26,9 @@ const (
 	MaxSourceBytes = 300
 )
 
+// NoParent is the Options.Parent of a job that no handler submits.
+const NoParent = "\x00"
+
 // Options change how one job is run. A zero field leaves the choice to the producer. The JSON names
 // are those of a batch line.
 type Options struct {
@@ -53,6 +56,12 @@ type Options struct {
 	Tag string `json:"tag,omitzero"`
 	// After names a tag. The job waits until each job with that tag is confirmed, dropped or dead.
 	After string `json:"after,omitzero"`
+	// Set numbers the set of Tag to which the job belongs. The producer chooses it, and never uses a number again for
+	// that tag. It is 0 for a job that v0.6.0 has accepted.
+	Set uint64 `json:"set,omitzero"`
+	// Parent is the id of the job whose handler submits this one, or NoParent. If that job has the same Tag, this one joins
+	// its set. Empty means that the submitter does not know. It is not stored.
+	Parent string `json:"-"`
 	// Kind is the job's header "kind", which the producer copies here. Clients set the header.
 	Kind string `json:"kind,omitzero"`
 	// Source identifies the queue or table that the job came from, in printable UTF-8. The jobs of a source that
