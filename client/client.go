@@ -6,6 +6,7 @@ package client
 
 import (
 	"cmp"
+	"container/list"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -51,7 +52,8 @@ type Config struct {
 // these with package errors, because a time-out also names its job. Any other error means an invalid
 // argument or token file, a path that the producer does not have, or a server that is no producer.
 type Client struct {
-	api httpapi.Client
+	api   httpapi.Client
+	turns *turns
 }
 
 // New returns a client for the producer at a URL such as http://jobs. It sends no request.
@@ -87,7 +89,7 @@ func New(address string, config Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{api: httpapi.Client{
+	c := &Client{turns: &turns{byKey: map[string]*list.List{}}, api: httpapi.Client{
 		URL: address, Transport: transport, Header: header, Token: token,
 		RequestTimeout: config.RequestTimeout, Patience: cmp.Or(config.RetryFor, defaultRetryFor),
 	}}

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"sync"
 	"testing"
 	"time"
 
@@ -18,6 +19,8 @@ import (
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/worker"
+	"github.com/workpull/operator/runtime/worker/workertest"
 )
 
 // A driver makes calls with one client. The drivers for Python and TypeScript are processes, in
@@ -36,7 +39,15 @@ type call struct {
 	RequestTimeout float64           `json:"requestTimeout,omitempty"`
 	Headers        map[string]string `json:"headers,omitempty"`
 
-	// Method is the call's name in TypeScript.
+	// Handler, if set, is the job in whose handler the call is made. With Late, the handler has returned by then.
+	Handler *newJob `json:"handler,omitempty"`
+	Late    bool    `json:"late,omitempty"`
+	// Background makes the driver answer at once, and forget the call's outcome.
+	Background bool `json:"background,omitempty"`
+	// Join is that argument of outcomes.
+	Join string `json:"join,omitempty"`
+
+	// Method is the call's name in TypeScript. With gather, asyncio and TypeScript submit all jobs at once.
 	Method string `json:"method"`
 	// ID is a job's id, an entry's name, the prefix of listPeriodic or the tag of outcomes.
 	ID string `json:"id"`
@@ -109,6 +120,7 @@ type outcome struct {
 	Reason   string   `json:"reason"`
 	Known    bool     `json:"known"`
 	Replaced string   `json:"replaced"`
+	Kept     string   `json:"kept"`
 	Warnings []string `json:"warnings"`
 	// Comparison is that of a receipt or a refusal.
 	Comparison client.Comparison `json:"comparison"`
@@ -173,8 +185,22 @@ func goDriver(t *testing.T) driver {
 			}
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), cmp.Or(seconds(c.Limit), await.Patience))
+		if jobs := clients[key]; c.Background {
+			go func() { defer cancel(); c.run(ctx, jobs) }()
+			return outcome{}
+		}
 		defer cancel()
-		return c.run(ctx, clients[key])
+		if c.Handler == nil {
+			return c.run(ctx, clients[key])
+		}
+		var run func() outcome
+		workertest.Run(ctx, func(ctx context.Context, _ *worker.Job) error {
+			if run = sync.OnceValue(func() outcome { return c.run(ctx, clients[key]) }); !c.Late {
+				run()
+			}
+			return nil
+		}, worker.Job{ID: c.Handler.ID, Tag: c.Handler.Tag, After: c.Handler.After})
+		return run()
 	}
 }
 
@@ -207,7 +233,11 @@ func (c call) run(ctx context.Context, jobs *client.Client) (o outcome) {
 		redriven, err := jobs.RedriveAll(ctx, client.Selection(c.Selection))
 		return outcome{Changed: redriven}.with(err)
 	case "outcomes":
-		for j, err := range jobs.Outcomes(ctx, c.ID) {
+		outcomes := jobs.Outcomes(ctx, c.ID)
+		if c.Join != "" {
+			outcomes = jobs.JoinOutcomes(ctx, c.ID, c.Join)
+		}
+		for j, err := range outcomes {
 			if err != nil {
 				return o.with(err)
 			}
@@ -284,7 +314,7 @@ func outcomeOfEntry(entry job.Periodic, err error) outcome {
 }
 
 func outcomeOf(r client.Receipt, err error) outcome {
-	return outcome{ID: r.ID, State: string(r.State), Known: r.Known, Replaced: r.Replaced, Warnings: r.Warnings, Comparison: r.Comparison()}.with(err)
+	return outcome{ID: r.ID, State: string(r.State), Known: r.Known, Replaced: r.Replaced, Kept: r.Kept, Warnings: r.Warnings, Comparison: r.Comparison()}.with(err)
 }
 
 func (o outcome) with(err error) outcome {

@@ -52,6 +52,7 @@ func (j Job) complete() (Job, error) {
 		j.Body, j.ContentType = bytes.TrimSpace(text.Bytes()), cmp.Or(j.ContentType, "application/json")
 	}
 	j.Header, j.Options.Kind = j.headerWithKind(), "" // a producer refuses the kind as an option
+	j.Options.Set = 0                                 // the options may be those of a job.Info
 	for name, values := range j.requestHeader() {
 		if len(values) > 1 {
 			return j, fmt.Errorf("the job has the header %.64q twice; wanted names that differ in more than case", name)

@@ -59,6 +59,26 @@ var keyCases = []clientCase{
 			require.Equal(t, "scheduled", u.get(newer.ID).ok(t).State)
 		}
 	}},
+	{"a call waits for an earlier one with its key", func(t *testing.T, u *user) {
+		for _, methods := range [][2]string{{"submit", "submitMany"}, {"submitMany", "submit"}} {
+			older := newJob{ID: "older " + methods[0], Text: "x", UniqueKey: "turn " + methods[0], RunAt: tomorrow()}
+			newer, other := older, newJob{ID: "other " + methods[0], Text: "x", UniqueKey: "other"}
+			newer.ID = "newer " + methods[0]
+			overtaken := make(chan struct{})
+			u.spoil(func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
+				<-overtaken
+				w.WriteHeader(http.StatusServiceUnavailable)
+			}, pass)
+			u.settings.Background = true
+			u.call(methods[0], "", older)
+			u.settings.Background = false
+			await.True(t, "the older job is sent", func() bool { return len(u.seen()) == 1 })
+			u.submit(other).ok(t)
+			close(overtaken)
+			u.call(methods[1], "", newer).ok(t)
+			require.Equal(t, [][]string{{older.ID}, {other.ID}, {older.ID}, {newer.ID}}, u.submitted())
+		}
+	}},
 	{"the last job of a call with one key wins", func(t *testing.T, u *user) {
 		jobs := named("edit-1", "edit-2", "no-edit", "edit-3")
 		for _, i := range []int{0, 1, 3} {
@@ -139,4 +159,39 @@ var tagCases = []clientCase{
 		u.result(u.submit(jobs[0]).ok(t).ID).refused(t, 410, "dead")
 		u.result(u.submitMany(jobs...).fails(t, "batch", "1 of 2").Jobs[1].ok(t).ID).ok(t)
 	}},
+}
+
+// The first job is large, so that it gets a request of its own. The others would be combined.
+func TestConcurrentCallsWithOneKeyKeepTheirOrder(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, nil)
+	for name, drive := range gatheringDrivers(t) {
+		g := newGathering(t, drive, r, call{})
+		var jobs []newJob
+		var want [][]string
+		for i := range 40 {
+			jobs = append(jobs, newJob{ID: fmt.Sprint(name, i), Text: "x", UniqueKey: name, RunAt: tomorrow()})
+			want = append(want, []string{jobs[i].ID})
+		}
+		jobs[0].Text = strings.Repeat("x", 20<<10)
+		g.spoil()
+		g.call("gather", "", jobs...)
+		require.Equal(t, want, g.submitted(), name)
+
+		g.settings.RetryFor = 0.1
+		g.connect(r)
+		g.spoil(reply(http.StatusServiceUnavailable, "down"))
+		ends := g.call("gather", "", jobs...).Jobs
+		for i, o := range ends {
+			require.Equal(t, jobs[i].ID, o.fails(t, "unavailable", "").ID)
+		}
+		require.NotContains(t, g.submitted(), want[39], "each call has waited for the retries of all earlier ones")
+	}
+}
+
+func gatheringDrivers(t *testing.T) map[string]driver {
+	return map[string]driver{
+		"asyncio":    processDriver(t, asyncScript(t, "testdata/driver.py", "asyncio")),
+		"typescript": processDriver(t, nodeScript(t, "testdata/driver.mjs")),
+	}
 }

@@ -40,8 +40,14 @@ func (c *Client) List(ctx context.Context, s Selection) iter.Seq2[job.Info, erro
 
 // Outcomes yields each job of a tag with its state and its result, in the order in which they were accepted. It fetches
 // them in pages as the loop goes on, and ends after an error. It does not wait for unfinished jobs.
+// With the context of a join's handler, it yields the jobs that this join has waited for.
 func (c *Client) Outcomes(ctx context.Context, tag string) iter.Seq2[job.Outcome, error] {
 	return withPublicErrors(c.api.Outcomes(ctx, tag))
+}
+
+// JoinOutcomes is Outcomes for a handler that gets its jobs over HTTP, and so has to pass its join's id. An empty id names no join.
+func (c *Client) JoinOutcomes(ctx context.Context, tag, join string) iter.Seq2[job.Outcome, error] {
+	return withPublicErrors(c.api.JoinOutcomes(ctx, tag, join))
 }
 
 // CancelAll cancels the selected jobs, and returns how many it has certainly canceled, also with an error.

@@ -24,18 +24,27 @@ type Receipt struct {
 	// Replaced is the id of the waiting job with the same unique key that this job has replaced. Only the answer to the
 	// request that created the job has it.
 	Replaced string
+	// Kept is the id of an earlier unfinished job with that key that this job has not replaced.
+	Kept string
 	// Warnings name what the producer has ignored or doubts, and say if a known job has finished, so that nothing runs.
 	Warnings []string
 }
 
 // Submit returns when a job is accepted. A durable queue has stored it by then.
 // Other work under a known id fails with [ErrIDTaken]. Concurrent calls with small jobs can share a request.
+// A job with a unique key is sent when the client's earlier calls with that key have ended.
+//
+// In a handler, pass its context or one derived from that. A job with the handler's own tag then joins its set.
 func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
 	j, err := j.complete()
 	if err != nil {
 		return Receipt{ID: j.ID}, withDoubt(ctx, err, j.ID)
 	}
-	receipt, err := c.api.Submit(ctx, httpapi.Submission{ID: j.ID, Header: j.requestHeader(), Body: j.Body, Line: j.line})
+	receipt := httpapi.Receipt{ID: j.ID}
+	err = c.turns.do(ctx, c.api.Patience, []string{j.Options.UniqueKey}, func() (err error) {
+		receipt, err = c.api.Submit(ctx, httpapi.Submission{ID: j.ID, Header: j.requestHeader(), Body: j.Body, Line: j.line})
+		return err
+	})
 	return publicAnswer(receipt, withDoubt(ctx, err, j.ID))
 }
 
@@ -46,6 +55,7 @@ func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
 // that tag are accepted, and is refused if one of them is.
 func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) {
 	receipts, lines, errs := make([]Receipt, len(jobs)), make([]httpapi.Line, len(jobs)), make([]error, len(jobs))
+	keys := make([]string, len(jobs))
 	for i := range jobs {
 		j, err := jobs[i].complete()
 		if err == nil {
@@ -54,16 +64,18 @@ func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) 
 		if err != nil {
 			return nil, fmt.Errorf("the job at index %d: %w", i, err)
 		}
-		lines[i].ID, receipts[i].ID = j.ID, j.ID
+		lines[i].ID, receipts[i].ID, keys[i] = j.ID, j.ID, j.Options.UniqueKey
 		lines[i].UniqueKey, lines[i].Tag, lines[i].After = j.Options.UniqueKey, j.Options.Tag, j.Options.After
 	}
-	var err error
-	refusedTags := map[string]bool{}
-	for first := 0; first < len(lines) && err == nil; {
-		end := first + nextBatch(lines[first:])
-		err = c.submitBatch(ctx, httpapi.Batch{Lines: lines[first:end], RefusedTags: refusedTags}, receipts[first:end], errs[first:end])
-		first = end
-	}
+	err := c.turns.do(ctx, c.api.Patience, keys, func() (err error) {
+		refusedTags := map[string]bool{}
+		for first := 0; first < len(lines) && err == nil; {
+			end := first + nextBatch(lines[first:])
+			err = c.submitBatch(ctx, httpapi.Batch{Lines: lines[first:end], RefusedTags: refusedTags}, receipts[first:end], errs[first:end])
+			first = end
+		}
+		return err
+	})
 	failUndecided(ctx, receipts, errs, err)
 	if slices.ContainsFunc(errs, func(err error) bool { return err != nil }) {
 		return receipts, &BatchError{Errors: errs}
@@ -79,7 +91,7 @@ func publicAnswer(answer httpapi.Receipt, err error) (Receipt, error) {
 	if answer.Known && slices.Contains([]job.State{job.Confirmed, job.Dropped, job.Dead}, answer.State) {
 		answer.Warnings = append(answer.Warnings, finished)
 	}
-	return Receipt{ID: answer.ID, State: answer.State, Known: answer.Known, Replaced: answer.Replaced, Warnings: answer.Warnings}, nil
+	return Receipt{ID: answer.ID, State: answer.State, Known: answer.Known, Replaced: answer.Replaced, Kept: answer.Kept, Warnings: answer.Warnings}, nil
 }
 
 // nextBatch returns how many of the first lines make one batch.

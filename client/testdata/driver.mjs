@@ -1,7 +1,9 @@
 // Makes calls with the TypeScript client. driver_test.go describes the protocol.
 import { deepStrictEqual } from "node:assert";
+import { AsyncResource } from "node:async_hooks";
 import { createInterface } from "node:readline";
 import { BatchError, Client, IdTakenError, RefusedError, UnavailableError } from "workpull";
+import { runJob } from "workpull/testing";
 
 /** @type {Map<string, Client>} */
 const clients = new Map();
@@ -20,8 +22,8 @@ function job({ text, base64, runAt, startBy, deadline, timeout, ...same }) {
 
 /** @param {import("workpull").Receipt} fields */
 function receipt(fields) {
-  const { id, state, known, warnings, replaced, comparison } = fields;
-  deepStrictEqual(fields, { id, state, known, warnings, ...(replaced && { replaced }) }); // as a released program may
+  const { id, state, known, warnings, replaced, kept, comparison } = fields;
+  deepStrictEqual(fields, { id, state, known, warnings, ...(replaced && { replaced }), ...(kept && { kept }) }); // as a released program may
   return { ...fields, comparison };
 }
 
@@ -41,7 +43,7 @@ async function items(listed) {
 }
 
 /** @param {any} call */
-async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit, runAt, selection, schedule }) {
+async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit, runAt, selection, schedule, join }) {
   const settings = { retryForMs: retryFor && retryFor * 1000, requestTimeoutMs: requestTimeout && requestTimeout * 1000, headers };
   const key = JSON.stringify([url, token, tokenFile]);
   const client = clients.get(key) ?? new Client(url, { ...settings, token, tokenFile });
@@ -49,6 +51,8 @@ async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, m
   switch (method) {
     case "submit":
       return receipt(await client.submit(job(jobs[0])));
+    case "gather":
+      return { jobs: await Promise.all(jobs.map((/** @type {any} */ each) => client.submit(job(each)).then(receipt, failure))) };
     case "submitMany":
       return { jobs: (await client.submitMany((jobs ?? []).map(job))).map(receipt) };
     case "get":
@@ -66,7 +70,7 @@ async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, m
     case "list":
       return { jobs: await items(client.list(selection)) };
     case "outcomes":
-      return { jobs: (await items(client.outcomes(id))).map(withBase64) };
+      return { jobs: (await items(client.outcomes(id, { join }))).map(withBase64) };
     case "redriveAll":
       return { changed: await client.redriveAll(selection) };
     case "schedule": {
@@ -106,6 +110,20 @@ function failure(error) {
   return { ...outcome, error: error instanceof UnavailableError ? "unavailable" : "other" };
 }
 
+/**
+ * Makes a call in the background, in a handler, after a handler, or plainly.
+ * @param {any} call
+ */
+async function inPlace(call) {
+  const answer = () => run(call).catch(failure);
+  if (call.background) return void answer(), {};
+  if (!call.handler) return answer();
+  if (!call.late) return (await runJob(answer, job(call.handler))).result?.json();
+  let late = answer;
+  await runJob(() => void (late = AsyncResource.bind(answer)), job(call.handler));
+  return late();
+}
+
 for await (const line of createInterface({ input: process.stdin })) {
-  console.log(JSON.stringify(await run(JSON.parse(line)).catch(failure)));
+  console.log(JSON.stringify(await inPlace(JSON.parse(line))));
 }

@@ -2,18 +2,22 @@
 
 import asyncio
 import base64
+import contextvars
 import json
 import re
 import ssl
 import sys
+import threading
 from collections.abc import Callable
 from dataclasses import asdict, replace
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
 import workpull
+from workpull import testing
 
 Object = dict[str, Any]
+background: list["asyncio.Task[Object]"] = []
 
 
 def snake(name: str) -> str:
@@ -81,7 +85,7 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
             return {"jobs": await items(client.list(**call["selection"]))}
         case "outcomes":
             return {"jobs": [{"id": each.id, "state": each.state, "detail": each.detail, "kind": each.kind, "reason": each.reason}
-                             | content(each) for each in await items(client.outcomes(call["id"]))]}
+                             | content(each) for each in await items(client.outcomes(call["id"], join=call.get("join")))]}
         case "redriveAll":
             return {"changed": await value(client.redrive_all(**call["selection"]))}
         case "schedule":
@@ -120,14 +124,37 @@ def failure(error: Exception) -> Object:
     return outcome
 
 
+async def answer(clients: dict[str, Any], call: Object) -> Object:
+    try:
+        return await run(clients, call)
+    except (workpull.WorkpullError, TimeoutError, ValueError) as error:
+        return failure(error)
+
+
+async def in_place(clients: dict[str, Any], call: Object) -> Object:
+    """Make a call in the background, in a handler, after a handler, or plainly."""
+    if call.get("background"):
+        if sys.argv[1:]:
+            background.append(asyncio.create_task(answer(clients, call)))
+        else:
+            threading.Thread(target=asyncio.run, args=[answer(clients, call)], daemon=True).start()
+        return {}
+    if "handler" not in call:
+        return await answer(clients, call)
+    if call.get("late"):
+        contexts = []
+        await testing.run_async(lambda _: contexts.append(contextvars.copy_context()), job(call["handler"]))
+        task: asyncio.Task[Object] = contexts[0].run(asyncio.create_task, answer(clients, call))
+        return await task
+    ended = await testing.run_async(lambda _: answer(clients, call), job(call["handler"]))
+    assert ended.result, ended
+    return dict(ended.result.json())
+
+
 async def main() -> None:
     clients: dict[str, Any] = {}
     while line := await asyncio.to_thread(sys.stdin.buffer.readline):
-        try:
-            outcome = await run(clients, json.loads(line))
-        except (workpull.WorkpullError, TimeoutError, ValueError) as error:
-            outcome = failure(error)
-        print(json.dumps(outcome), flush=True)
+        print(json.dumps(await in_place(clients, json.loads(line))), flush=True)
 
 
 asyncio.run(main())

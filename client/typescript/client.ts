@@ -1,12 +1,12 @@
 // Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
 
 import { type Answer, Temporary, temporary } from "./answer";
-import { checkOption, entryPath, pathOf, queryOf, signalOf } from "./arguments";
+import { checkFields, checkOption, checkValue, entryPath, pathOf, queryOf, signalOf } from "./arguments";
 import { type Bytes, decode, fromLatin1 } from "./bytes";
+import { reader, workerJobHeader } from "./caller";
 import { Combiner } from "./combiner";
 import { BatchError, errorFor, IdTakenError, RefusedError, WorkpullError } from "./errors";
 import { endsPrerendering } from "./exchange";
-import { Joins } from "./joins";
 import { fromJson } from "./json";
 import { describe, type Pending } from "./pending";
 import { Places } from "./places";
@@ -14,8 +14,10 @@ import { refusal, type Reply } from "./reply";
 import { sleep } from "./signals";
 import { batches, entryOf, type Line, Submission } from "./submission";
 import { type Retry, Transport } from "./transport";
+import { Turns } from "./turns";
 import type {
-  CallOptions, ClientOptions, Counts, Job, JobInfo, JobOutcome, Periodic, PeriodicJob, Receipt, Result, Schedule, Selection, State, Status,
+  CallOptions, ClientOptions, Counts, Job, JobInfo, JobOutcome, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result, Schedule, Selection,
+  State, Status,
 } from "./types";
 
 const resultWaitMs = 20_000;
@@ -31,7 +33,7 @@ type Part<T> = T & { next?: string };
 export class Client {
   readonly #transport: Transport;
   readonly #combiner: Combiner;
-  readonly #joins = new Joins();
+  readonly #turns: Turns;
   // The producer holds the requests of a call of result that has a seat. The other calls poll, so that a short job does not
   // wait behind long ones.
   readonly #seats = new Places(256);
@@ -40,16 +42,18 @@ export class Client {
   constructor(url: string | URL, options: ClientOptions = {}) {
     this.#transport = new Transport(url, options);
     this.#combiner = new Combiner(this.#transport);
+    this.#turns = new Turns(this.#transport.retryForMs);
     this.#polls = this.#transport.newPlaces(8);
   }
 
-  /** Submits a job, and resolves when it is accepted. Concurrent calls share requests. */
+  /** Submits a job, and resolves when it is accepted. Concurrent calls share requests, and those with one unique key keep their order. */
   async submit(job: Job, options?: CallOptions): Promise<Receipt> {
     const signal = signalOf(options);
     const sent = new Submission(job);
     const known = () => `job ${JSON.stringify(sent.id)} may or may not be accepted`;
     try {
-      return await this.#joins.inTurn(sent, signal, () => this.#transport.repeat(signal, known, (retry) => this.#submitOnce(sent, retry, signal)));
+      const submit = () => this.#transport.repeat(signal, known, (retry) => this.#submitOnce(sent, retry, signal));
+      return await this.#turns.take([sent], signal, known, submit);
     } catch (error) {
       if (error instanceof WorkpullError && error !== signal?.reason) error.id = sent.id;
       throw error;
@@ -73,7 +77,9 @@ export class Client {
     let ended: ErrorOptions | undefined;
     const known = () => "the jobs without a receipt may or may not be accepted";
     try {
-      for (const lines of batches(all)) await this.#transport.retry(signal, known, (retry) => this.#sendBatch(lines, retry, signal));
+      await this.#turns.take(all, signal, known, async () => {
+        for (const lines of batches(all)) await this.#transport.retry(signal, known, (retry) => this.#sendBatch(lines, retry, signal));
+      });
     } catch (cause) {
       if (endsPrerendering(cause)) throw cause;
       ended = { cause };
@@ -165,10 +171,16 @@ export class Client {
     yield* this.#items<JobInfo>("/v1/jobs", "jobs", queryOf(selection), options);
   }
 
-  /** Yields each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs. */
-  async *outcomes(tag: string, options?: CallOptions): AsyncGenerator<JobOutcome, void> {
+  /**
+   * Yields each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs.
+   * A running join gets the jobs that it has waited for. A handler that does not use serve passes its job's id as `join`.
+   */
+  async *outcomes(tag: string, options: OutcomesOptions = {}): AsyncGenerator<JobOutcome, void> {
     type Sent = Omit<JobOutcome, keyof Result> & { base64?: string; contentType?: string };
-    for await (const { base64, contentType, ...job } of this.#items<Sent>("/v1/outcomes", "outcomes", queryOf({ tag }), options)) {
+    checkFields("the call's options", options, ["signal", "join"]);
+    const { join, ...call } = options;
+    const [query, headers] = [queryOf({ tag }), workerJobHeader([reader(tag, join === undefined ? join : checkValue("join", join))])];
+    for await (const { base64, contentType, ...job } of this.#items<Sent>("/v1/outcomes", "outcomes", query, call, headers)) {
       const noResult = (): never => {
         throw new SyntaxError([`job ${JSON.stringify(job.id)} is ${job.state}, and has no result`, job.resultError ?? job.reason].filter(Boolean).join(": "));
       };
@@ -215,13 +227,15 @@ export class Client {
   }
 
   // `known` ends the message of a call that gives up.
-  #read<T>(path: string, field: keyof T, known: string, signal?: AbortSignal): Promise<T> {
-    return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("GET", path, signal)).having<T>(field));
+  #read<T>(path: string, field: keyof T, known: string, signal?: AbortSignal, headers?: Record<string, string>): Promise<T> {
+    return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("GET", path, signal, undefined, headers)).having<T>(field));
   }
 
-  async *#items<T>(path: string, field: "jobs" | "outcomes" | "entries", query: URLSearchParams, options?: CallOptions): AsyncGenerator<T, void> {
+  async *#items<T>(
+    path: string, field: "jobs" | "outcomes" | "entries", query: URLSearchParams, options?: CallOptions, headers?: Record<string, string>,
+  ): AsyncGenerator<T, void> {
     const signal = signalOf(options);
-    const read = (query: string) => this.#read<Part<Record<typeof field, T[]>>>(`${path}?${query}`, field, "the list is incomplete", signal);
+    const read = (query: string) => this.#read<Part<Record<typeof field, T[]>>>(`${path}?${query}`, field, "the list is incomplete", signal, headers);
     query.set("limit", String(pageJobs));
     for await (const part of parts(query, read)) yield* part[field];
   }

@@ -2,6 +2,7 @@
 
 import { type Answer, Temporary } from "./answer";
 import { byteLength } from "./bytes";
+import { noJob } from "./caller";
 import { RefusedError } from "./errors";
 import type { Places } from "./places";
 import { refusal, type Reply } from "./reply";
@@ -29,13 +30,16 @@ class Batch {
   readonly abandoned = new AbortController();
   bytes = 0;
   open = true;
+  #workerJob?: string; // all jobs with a tag have the same
 
-  takes(bytes: number): boolean {
+  takes(bytes: number, job?: Submission): boolean {
+    if (job?.tag && job.workerJob !== (this.#workerJob ?? job.workerJob)) return false;
     return this.open && this.members.size < maxLines && this.bytes + bytes <= maxBytes;
   }
 
   join(entry: Entry, bytes: number, signal?: AbortSignal): Promise<Reply | undefined> {
     this.bytes += bytes;
+    if (entry.job.tag) this.#workerJob = entry.job.workerJob;
     let forget: (() => void) | undefined;
     const replied = new Promise<Reply | undefined>((resolve, reject) => {
       const member: Member = { entry, resolve, reject };
@@ -80,7 +84,8 @@ export class Combiner {
 
   takes(job: Submission): boolean {
     const allowed = this.#offered === "all" || (this.#offered === "traced" && Boolean(job.header.traceparent));
-    return allowed && job.body.length < maxLineBytes && !this.#paused;
+    const isNamed = job.workerJob !== "" && job.workerJob !== noJob; // the name would apply to the jobs of other callers
+    return allowed && !isNamed && job.body.length < maxLineBytes && !this.#paused;
   }
 
   /**
@@ -93,7 +98,7 @@ export class Combiner {
     const bytes = byteLength(line);
     if (bytes > maxLineBytes) return undefined;
     const stream = retry.last ? this.#repeated : this.#first;
-    if (!stream.last?.takes(bytes)) void this.#run(stream, (stream.last = new Batch()));
+    if (!stream.last?.takes(bytes, job)) void this.#run(stream, (stream.last = new Batch()));
     const hadNoRoom = retry.last?.status === 429 && retry.last.cause instanceof RefusedError; // so its id was not known
     return stream.last.join({ job, line, hadNoRoom }, bytes, signal);
   }

@@ -2,6 +2,7 @@
 
 import { checkFields, checkHeaders, checkNewId, checkOption, checkValue, is, need, optionNames } from "./arguments";
 import { byteLength, type Bytes, latin1 } from "./bytes";
+import { submitter, workerJobHeader } from "./caller";
 import { RefusedError, WorkpullError } from "./errors";
 import { toJson } from "./json";
 import type { Reply } from "./reply";
@@ -34,6 +35,7 @@ export class Submission {
   readonly uniqueKey: string;
   readonly tag: string;
   readonly after: string;
+  readonly workerJob: string; // it is read at the call, because a queue of requests can lose the caller's context
   inDoubt = false; // an earlier request may have created the job
   outcome?: Receipt | WorkpullError;
 
@@ -58,6 +60,7 @@ export class Submission {
     this.uniqueKey = job.uniqueKey?.trim() ?? "";
     this.tag = job.tag?.trim() ?? "";
     this.after = job.after?.trim() ?? "";
+    this.workerJob = submitter(this.tag);
   }
 
   /** Whether the job is refused. A refusal that shows the job does not count, because that job exists and has ended. */
@@ -69,7 +72,7 @@ export class Submission {
     const headers: Record<string, string> = this.contentType ? { "content-type": this.contentType } : {};
     for (const [name, value] of Object.entries(this.options)) headers[`workpull-${name.replace(/[A-Z]/, "-$&").toLowerCase()}`] = String(value);
     for (const [name, value] of Object.entries(this.header)) headers[`workpull-header-${name}`] = value;
-    return headers;
+    return this.workerJob ? { ...headers, ...workerJobHeader([this.workerJob]) } : headers;
   }
 
   line(): string {
@@ -88,11 +91,12 @@ export class Submission {
   }
 
   /** Reads an answer that accepts the job. */
-  receipt({ state, known, warnings, replaced }: Reply): Receipt {
+  receipt({ state, known, warnings, replaced, kept }: Reply): Receipt {
     const { id } = this;
     const receipt: Receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
     if (receipt.known && ["confirmed", "dropped", "dead"].includes(state)) receipt.warnings.push(finished);
     if (replaced) receipt.replaced = replaced;
+    if (kept) receipt.kept = kept;
     // The property is not enumerable, because programs compare receipts with objects that they build.
     return receipt.known ? Object.defineProperty(receipt, "comparison", { value: "same" }) : receipt;
   }

@@ -3,6 +3,7 @@
 import { Answer, Temporary } from "./answer";
 import { checkFields, checkHeaders, need } from "./arguments";
 import { byteLength, type Bytes, concat, encode, latin1 } from "./bytes";
+import { workerEnvironment, workerJobHeader } from "./caller";
 import { type Direct, directTo } from "./direct";
 import { UnavailableError, WorkpullError } from "./errors";
 import { endsPrerendering, fetchIsPlain, withFetch } from "./exchange";
@@ -162,7 +163,8 @@ export class Transport {
     const doubted = jobs.map((job) => job.inDoubt);
     for (const job of jobs) job.inDoubt = true; // until its line has a reply
     const prompt = combined !== undefined && !doubted.includes(true);
-    const answer = await this.send("POST", "/v1/batch", signal, lines.join(""), { ...combined, "content-type": ndjson }, prompt);
+    const headers = { ...combined, ...workerJobHeader(jobs.map((job) => job.workerJob)), "content-type": ndjson };
+    const answer = await this.send("POST", "/v1/batch", signal, lines.join(""), headers, prompt);
     if (!answer.contentType.startsWith(ndjson)) {
       if (answer.status >= 300 && answer.status < 500) jobs.forEach((job, i) => (job.inDoubt = doubted[i]));
       if (answer.status === 413) return { answer, replies: [] };
@@ -182,14 +184,12 @@ function networkFailure(cause: Error & { code?: string }): Error {
   return new WorkpullError(`the server's certificate is not trusted: ${cause.message}; NODE_EXTRA_CA_CERTS can name its CA`, { cause });
 }
 
-declare const process: { env?: Record<string, string | undefined> };
-
 // Returns the header by which a handler names its pod, so that its jobs have room in a full backlog.
 function workerPod(): Record<string, string> {
   try {
-    if (!process.env?.WORKPULL_CONCURRENCY && !process.env?.WORKPULL_JOB_ID) return {};
-    return { "worker-pod": /^[\w.-]{1,253}$/.exec(process.env.HOSTNAME ?? "")?.[0] ?? "unknown" };
+    const env = workerEnvironment();
+    return env ? { "worker-pod": /^[\w.-]{1,253}$/.exec(env.HOSTNAME ?? "")?.[0] ?? "unknown" } : {};
   } catch {
-    return {}; // the runtime has no environment, or forbids reading it
+    return {}; // Deno can forbid single variables
   }
 }

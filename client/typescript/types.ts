@@ -77,6 +77,8 @@ export interface Receipt {
   warnings: string[];
   /** The id of the waiting job with the same unique key, if this job has taken its place. */
   replaced?: string;
+  /** The id of an earlier unfinished job with that key that this job has not replaced. */
+  kept?: string;
   /** It is "same" if the id was known. It is not enumerable. */
   readonly comparison?: Comparison;
 }
@@ -89,6 +91,10 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
   kind?: string;
   /** It is absent for the lane "default". */
   lane?: string;
+  /** The id of the job that has replaced this one. */
+  replacedBy?: string;
+  /** Numbers the set of its tag to which the job belongs. */
+  set?: number;
   canceling?: boolean;
   attempt?: number;
   /** The latest report of a running job's handler. The fraction is from 0 to 1. */
@@ -190,6 +196,8 @@ export interface JobOutcome extends Result {
   kind?: string;
   /** The last error of a dead or delayed job. */
   reason?: string;
+  /** The id of the job that has replaced this one. */
+  replacedBy?: string;
   /** Why the result of a confirmed job is missing, although its handler returned one. */
   resultError?: string;
 }
@@ -212,4 +220,9 @@ export interface ClientOptions {
 export interface CallOptions {
   /** Ends the call with the signal's reason, or submitMany with a BatchError. No job is canceled. The message of a time-out names the job. */
   signal?: AbortSignal;
+}
+
+export interface OutcomesOptions extends CallOptions {
+  /** The id of the join that reads. A function of serve need not pass it. An empty one names no join. */
+  join?: string;
 }

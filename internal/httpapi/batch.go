@@ -101,7 +101,7 @@ func (c *Client) submitLines(ctx context.Context, b *Batch, open []int, inDoubt 
 		if ctx.Err() != nil {
 			return Final{context.Cause(ctx)}
 		}
-		outcomes, err := c.sendBatch(requestCtx, b.Lines, open, b.Options)
+		outcomes, err := c.sendBatch(requestCtx, b, open)
 		for _, i := range open[len(outcomes):] {
 			inDoubt[i] = inDoubt[i] || mayBeAccepted(err)
 		}
@@ -128,12 +128,18 @@ func (c *Client) submitLines(ctx context.Context, b *Batch, open []int, inDoubt 
 
 // sendBatch makes one request with the open lines. It returns the outcomes of the lines that the
 // producer has read, and an error unless those are all.
-func (c *Client) sendBatch(ctx context.Context, lines []Line, open []int, options job.Options) ([]Outcome, error) {
-	answer, err := c.sendLines(ctx, lines, open, OptionHeader(options))
+func (c *Client) sendBatch(ctx context.Context, b *Batch, open []int) ([]Outcome, error) {
+	var tags []string
+	for _, i := range open {
+		if _, tag, _ := b.order(i); tag != "" {
+			tags = append(tags, tag)
+		}
+	}
+	answer, err := c.sendLines(ctx, b.Lines, open, withWorkerJob(OptionHeader(b.Options), submitter(ctx, tags...)))
 	if err != nil {
 		return nil, err
 	}
-	return answer.outcomes(lines, open)
+	return answer.outcomes(b.Lines, open)
 }
 
 func (c *Client) sendLines(ctx context.Context, lines []Line, open []int, header http.Header) (*Answer, error) {

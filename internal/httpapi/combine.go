@@ -39,6 +39,9 @@ type combined struct {
 	open   []int // the lines whose callers still wait
 	bytes  int
 	timer  *time.Timer
+	// All lines with a tag have the same workerJob.
+	tagged    bool
+	workerJob string
 
 	answered chan struct{} // the fields below are final when it is closed
 	outcomes []Outcome
@@ -69,7 +72,7 @@ func (c *Combiner) submit(ctx context.Context, client *Client, s Submission, alo
 	if err != nil || len(text) > maxCombinedLine {
 		return alone(false)
 	}
-	request, index := c.add(client, Line{ID: s.ID, Text: text})
+	request, index := c.add(client, &s, Line{ID: s.ID, Text: text})
 	select {
 	case <-request.answered:
 	case <-ctx.Done():
@@ -95,10 +98,11 @@ func (c *Combiner) beginAlone() bool {
 }
 
 // add puts a line into the next request, and returns its place there.
-func (c *Combiner) add(client *Client, line Line) (*combined, int) {
+func (c *Combiner) add(client *Client, s *Submission, line Line) (*combined, int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.next != nil && (len(c.next.lines) == joboption.CombinedLines || c.next.bytes+len(line.Text) >= joboption.CombinedBytes) {
+	if c.next != nil && (len(c.next.lines) == joboption.CombinedLines || c.next.bytes+len(line.Text) >= joboption.CombinedBytes ||
+		s.tagged && c.next.tagged && s.workerJob != c.next.workerJob) {
 		c.sendNext()
 	}
 	if c.next == nil {
@@ -113,6 +117,9 @@ func (c *Combiner) add(client *Client, line Line) (*combined, int) {
 		c.next = request
 	}
 	next, index := c.next, len(c.next.lines)
+	if s.tagged {
+		next.tagged, next.workerJob = true, s.workerJob
+	}
 	next.lines, next.open, next.bytes = append(next.lines, line), append(next.open, index), next.bytes+len(line.Text)+1
 	return next, index
 }
@@ -151,7 +158,8 @@ func (c *Combiner) send(r *combined) {
 	defer c.end()
 	defer close(r.answered)
 	var answer *Answer
-	answer, r.err = r.client.firstTry().sendLines(context.Background(), r.lines, r.open, http.Header{joboption.CombineHeader: {"true"}})
+	header := withWorkerJob(http.Header{joboption.CombineHeader: {"true"}}, r.workerJob)
+	answer, r.err = r.client.firstTry().sendLines(context.Background(), r.lines, r.open, header)
 	if r.err == nil {
 		r.outcomes, r.err = answer.outcomes(r.lines, r.open)
 	}

@@ -200,11 +200,18 @@ func (c *Client) Pages(ctx context.Context, f job.Filter) iter.Seq2[job.Page, er
 	}
 }
 
-// Outcomes yields the jobs of a tag with their results, up to the first error.
+// Outcomes yields the jobs of a tag with their results, up to the first error. A running join gets those of its own sets.
 func (c *Client) Outcomes(ctx context.Context, tag string) iter.Seq2[job.Outcome, error] {
+	return c.JoinOutcomes(ctx, tag, runningJoin(ctx, tag))
+}
+
+// JoinOutcomes is Outcomes for the join with an id. An empty id names none.
+func (c *Client) JoinOutcomes(ctx context.Context, tag, join string) iter.Seq2[job.Outcome, error] {
+	named := *c
+	named.Header = withWorkerJob(c.Header, escapeJob(join))
 	return items(func(after string) ([]job.Outcome, string, error) {
 		var page job.Outcomes
-		err := c.read(ctx, "/v1/outcomes"+query(job.Filter{Tag: tag, After: after}), "outcomes", &page)
+		err := named.read(ctx, "/v1/outcomes"+query(job.Filter{Tag: tag, After: after}), "outcomes", &page)
 		return page.Outcomes, page.Next, err
 	})
 }

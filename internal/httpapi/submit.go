@@ -6,10 +6,13 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
+
+var tagHeader = joboption.Tag().Header
 
 // Receipt is the answer for an accepted job.
 type Receipt struct {
@@ -20,6 +23,8 @@ type Receipt struct {
 	Warnings []string `json:"warnings"`
 	// Replaced is the id of the waiting job with the same unique key that the job has replaced.
 	Replaced string `json:"replaced"`
+	// Kept is the id of an earlier unfinished job with that key that the job has not replaced.
+	Kept string `json:"kept"`
 	// SameBody is nil unless the producer has compared the body with that of a known id.
 	SameBody *bool `json:"sameBody"`
 }
@@ -31,12 +36,21 @@ type Submission struct {
 	Body   []byte
 	// Line returns the same job as a line of a batch. Only a Client with a Combiner needs it.
 	Line func() ([]byte, error)
+
+	tagged    bool
+	workerJob string // see submitter
 }
 
 // Submit submits one job. It is no batch of one, because a producer serves only a few batches at a time.
 // Only its first request can be a combined one.
 func (c *Client) Submit(ctx context.Context, s Submission) (r Receipt, err error) {
 	inDoubt, combiner := false, c.Combiner
+	if tag := strings.TrimSpace(s.Header.Get(tagHeader)); tag != "" {
+		s.tagged, s.workerJob = true, submitter(ctx, tag)
+		if s.Header = withWorkerJob(s.Header, s.workerJob); s.workerJob != "" && s.workerJob != joboption.NoWorkerJob {
+			combiner = nil // the name would apply to the jobs of other callers
+		}
+	}
 	alone := func(mayExist bool) (Receipt, error) {
 		if inDoubt = inDoubt || mayExist; inDoubt || len(s.Body) >= slowTransfer {
 			return c.submitAlone(ctx, s)

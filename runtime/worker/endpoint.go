@@ -170,6 +170,7 @@ func (e *endpoint) call(ctx context.Context, r *task, d delivery) (err error) {
 		ID: d.MessageID(), Attempt: d.Attempt(),
 		Body: payload.GetBody(), ContentType: payload.GetContentType(), Header: payload.GetHeader(), After: payload.GetAfter(), Tag: payload.GetTag(),
 	}
+	c.Job.ID, c.Job.Tag, c.Job.After = job.ID, job.Tag, job.After
 	r.result, err = c.Call(e.logger, e.secrets, job.ID, job.Attempt, func() error { return e.handler(c, job) })
 	return err
 }

@@ -12,7 +12,9 @@ from typing import TypeVar, cast
 
 from ._calls import Calls, Outcome, Page, Pause, Steps, advance
 from ._request import Endpoint
+from ._turns import Turn
 from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Status
+from ._worker_job import reader
 
 try:
     from ._async_pool import Pool
@@ -40,8 +42,8 @@ class AsyncClient:
         self._pools: dict[asyncio.AbstractEventLoop, tuple[Pool, AsyncGenerator[None, None]]] = {}
 
     async def submit(self, job: Job) -> Receipt:
-        """Submit a job, and return when it is accepted. Concurrent calls share requests, and their jobs have no order."""
-        return await self._run(self._calls.submit(job))
+        """Submit a job, and return when it is accepted. Concurrent calls share requests, and only those with one unique key have an order."""
+        return await self._run(self._calls.submit(job, (await self._pool()).turns))
 
     async def submit_many(self, jobs: Iterable[Job]) -> builtins.list[Receipt]:
         """Submit jobs in order, and return their receipts. Raise BatchError unless all are accepted.
@@ -49,7 +51,7 @@ class AsyncClient:
         Of several jobs with one unique key, the last wins. A job with after is sent when the earlier jobs with that tag are
         accepted, and is refused if one of them is.
         """
-        return await self._run(self._calls.submit_many(jobs))
+        return await self._run(self._calls.submit_many(jobs, (await self._pool()).turns))
 
     async def get(self, id: str) -> JobInfo:
         """Return a job's fields. An unknown id is a RefusedError with the status 404."""
@@ -86,9 +88,12 @@ class AsyncClient:
         """Yield the jobs that are selected as in count, and fetch them in pages. Without a tag, it needs the role Operate."""
         return self._items(partial(self._calls.jobs, selection))
 
-    def outcomes(self, tag: str) -> AsyncIterator[JobOutcome]:
-        """Yield each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs."""
-        return self._items(partial(self._calls.outcomes, tag))
+    def outcomes(self, tag: str, *, join: str | None = None) -> AsyncIterator[JobOutcome]:
+        """Yield each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs.
+
+        A running join gets the jobs that it has waited for. A handler that does not use serve passes its job's id as join.
+        """
+        return self._items(partial(self._calls.outcomes, tag, reader(tag, join)))
 
     async def cancel_all(self, **selection: str) -> int:
         """Cancel the jobs that are selected as in count, and return their number. Without a tag, it needs the role Operate."""
@@ -158,21 +163,27 @@ class AsyncClient:
         outcome: Outcome = None
         if seat is None:
             await pool.new_calls.enter()
-        while True:
-            try:
-                step, outcome = advance(steps, outcome), None
-            except StopIteration as end:
-                return cast(_T, end.value)
-            if not isinstance(step, Pause):
+        try:
+            while True:
                 try:
-                    places = pool.calls if seat is None else pool.held if seat.done() else pool.polls
-                    outcome = await (pool.combiner.submit(step, step.job) if step.job else pool.send(step, places))
-                except Exception as error:
-                    outcome = error
-            elif step.between_polls and seat and not seat.done():
-                await asyncio.wait([seat], timeout=step.seconds)
-            else:
-                await asyncio.sleep(step.seconds)
+                    step, outcome = advance(steps, outcome), None
+                except StopIteration as end:
+                    return cast(_T, end.value)
+                if isinstance(step, Turn):
+                    step.wake = (ready := asyncio.Event()).set
+                    await ready.wait()
+                elif not isinstance(step, Pause):
+                    try:
+                        places = pool.calls if seat is None else pool.held if seat.done() else pool.polls
+                        outcome = await (pool.combiner.submit(step, step.job) if step.job else pool.send(step, places))
+                    except Exception as error:
+                        outcome = error
+                elif step.between_polls and seat and not seat.done():
+                    await asyncio.wait([seat], timeout=step.seconds)
+                else:
+                    await asyncio.sleep(step.seconds)
+        finally:
+            steps.close()  # a canceled call gives up its turn
 
 
 async def _life(pool: "Pool") -> AsyncGenerator[None, None]:

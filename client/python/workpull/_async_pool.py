@@ -16,6 +16,7 @@ from ._answer import Answer, Temporary
 from ._async_connection import Connection, within
 from ._combiner import Combiner
 from ._request import Endpoint, Request
+from ._turns import Turns
 
 # Together they take a fifth of the usual 1,024 open files, and a small part of what a producer admits.
 # Each poll that is under way takes turns in the loop with a submission, so they are few.
@@ -49,6 +50,7 @@ class Entrance:
                 turn.set_result(None)
                 self.entered += 1
         if self.entered:
+            self.entered = _STARTS  # a new call must not overtake those that have yet to wake up
             asyncio.get_running_loop().call_soon(self._next_turn)
 
 
@@ -97,6 +99,7 @@ class Pool:
         self.repeats = Places(_REPEATS)
         self.new_results, self.new_calls = Entrance(), Entrance()
         self.combiner = Combiner(lambda request: self.send(request, self.calls), _CALLS)
+        self.turns = Turns()
         self.idle: list[Connection] = []
         self.token, self.route = _Blocking(endpoint.current_token), _Blocking(lambda: _find_route(endpoint))
 

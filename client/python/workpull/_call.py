@@ -15,6 +15,7 @@ from typing import Any, cast
 from . import _isolation, _tracing
 from ._handler import CANCELED, Answer, Canceled, Failure, RunningJob, Snooze, answer_to_error, answer_to_result, running
 from ._span import span
+from ._worker_job import Caller, caller
 
 Hook = Callable[[RunningJob], AbstractContextManager[object]]
 
@@ -29,9 +30,12 @@ class Call:
     def __init__(self, job: RunningJob, around: Hook | None, outermost: bool = True) -> None:
         self._job, self._around, self._outermost = job, around, outermost
         self._entered: list[AbstractContextManager[object]] = []
+        self._caller = Caller(job.id, job.tag, job.after)
 
     def enter(self) -> None:
         running.set(self._job)
+        if self._outermost:
+            caller.set(self._caller)
         if self._outermost and (scope := _isolation.begin_job()):
             self._enter(scope)
         if self._outermost and _tracing.is_loaded():
@@ -69,6 +73,7 @@ class Call:
             except BaseException as own:
                 if own is not error:
                     answer = self._answer_to(own)
+        self._caller.id = ""
         return answer
 
     def _answer_to(self, error: BaseException) -> Answer:

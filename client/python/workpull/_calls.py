@@ -1,6 +1,6 @@
 """The rules of the calls, for Client and AsyncClient.
 
-A call is a generator that does no I/O. It yields each request and each pause, and its client carries them out.
+A call is a generator that does no I/O. It yields each request, each pause and each wait for its turn, and its client carries them out.
 """
 
 import base64
@@ -9,18 +9,20 @@ import math
 import random
 import ssl
 import time
-from collections.abc import Callable, Generator, Iterable, Mapping
+from collections.abc import Callable, Collection, Generator, Iterable, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Any, TypeVar, cast
 from urllib.parse import quote, urlencode
 
+from . import _worker_job
 from ._answer import TEMPORARY, Answer, Temporary, parse, refusal_in
 from ._arguments import check_selection, check_value, entry_path, format_duration, format_run_at, job_path, to_seconds
 from ._pending import describe
 from ._request import SLOW_TRANSFER, Request
 from ._submission import Submission, batches, entry_of
 from ._tracing import current_trace
+from ._turns import Turn, Turns
 from ._types import (BatchError, Counts, Held, IdTakenError, Job, JobInfo, JobOutcome, Periodic, Receipt, RefusedError, Result, Status,
                      UnavailableError, WorkpullError)
 
@@ -41,7 +43,7 @@ class Pause:
 
 
 Outcome = Answer | dict[str, Any] | Exception | None  # of a step
-Steps = Generator[Request | Pause, Any, _T]
+Steps = Generator[Request | Pause | Turn, Any, _T]
 # The items of a page, and the argument after of the next page. That is empty for the first page, and after the last.
 Page = Steps[tuple[list[_T], str]]
 
@@ -50,7 +52,7 @@ def counted_states(selection: Mapping[str, str]) -> list[str]:
     return list((Counts if selection.keys() - {"state"} == {"tag"} else Held).__annotations__)
 
 
-def advance(steps: Steps[Any], outcome: Outcome) -> Request | Pause:
+def advance(steps: Steps[Any], outcome: Outcome) -> Request | Pause | Turn:
     """Give a call the outcome of its last step, and return the next. StopIteration has the call's value."""
     return steps.throw(outcome) if isinstance(outcome, Exception) else steps.send(outcome)
 
@@ -63,8 +65,8 @@ class Calls:
         if self.retry_for < 0 or self.timeout <= 0:
             raise ValueError("retry_for must be 0 or more, and request_timeout more than 0")
 
-    def submit(self, job: Job) -> Steps[Receipt]:
-        new, retry = Submission(job, current_trace()), _Retry(self)
+    def submit(self, job: Job, turns: Turns) -> Steps[Receipt]:
+        new, retry, turn, cause = Submission(job, current_trace()), _Retry(self), None, None
 
         def attempt() -> Steps[Receipt]:
             # A frozen process, or a proxy before a lost pod, keeps its connection alive.
@@ -79,35 +81,52 @@ class Calls:
             return new.receipt(answer.job(new.id))
 
         try:
+            if "uniqueKey" in new.options:
+                turn = Turn()
+                turns.enter(turn, {new.options["uniqueKey"].strip()})
+                yield from _wait_for(turn)
+                retry.restart()
             return (yield from retry.run(attempt))
         except WorkpullError as error:
+            cause = error
             if isinstance(error, UnavailableError):
                 _add_text(error, f"job {new.id!r} may or may not be accepted")
             error.id = new.id
             raise
+        finally:
+            if turn:
+                turns.leave(turn, cause, self.retry_for)
 
-    def submit_many(self, jobs: Iterable[Job]) -> Steps[list[Receipt]]:
+    def submit_many(self, jobs: Iterable[Job], turns: Turns) -> Steps[list[Receipt]]:
         submissions: list[Submission] = []
-        turn, cause, trace = _Turn(), None, current_trace()
-        for job in jobs:
-            try:
-                submissions.append(Submission(job))
-            except (TypeError, ValueError) as invalid:
-                kind = TypeError if isinstance(invalid, TypeError) else ValueError
-                raise kind(f"the job at index {len(submissions)}: {invalid}") from None
-            yield from turn.share()
+        share, cause, trace, turn = _Share(), None, current_trace(), Turn()
         try:
-            for lines in batches(submissions):
-                retry = _Retry(self)
-                yield from retry.run(lambda: _send_batch(lines, trace, retry))
-        except WorkpullError as error:
-            cause = error
+            if isinstance(jobs, Collection):  # later calls can begin while these jobs are encoded
+                turns.enter(turn, {job.unique_key.strip() for job in jobs if isinstance(job, Job) and isinstance(job.unique_key, str)})
+            for job in jobs:
+                try:
+                    submissions.append(Submission(job))
+                except (TypeError, ValueError) as invalid:
+                    kind = TypeError if isinstance(invalid, TypeError) else ValueError
+                    raise kind(f"the job at index {len(submissions)}: {invalid}") from None
+                yield from share.pause()
+            if not turn.keys:
+                turns.enter(turn, {new.options["uniqueKey"].strip() for new in submissions if "uniqueKey" in new.options})
+            try:
+                yield from _wait_for(turn)
+                for lines in batches(submissions):
+                    retry = _Retry(self)
+                    yield from retry.run(lambda: _send_batch(lines, trace, retry))
+            except WorkpullError as error:
+                cause = error
+        finally:
+            turns.leave(turn, cause, self.retry_for)
         outcomes: list[Any] = []
         for new in submissions:
             if cause:
                 new.fail(cause)
             outcomes.append(new.outcome)
-            yield from turn.share()
+            yield from share.pause()
         if failed := [outcome for outcome in outcomes if isinstance(outcome, WorkpullError)]:
             message = f"the submission of {len(failed)} of {len(outcomes)} jobs failed; job {failed[0].id!r}: {failed[0]}"
             raise BatchError(message, outcomes=outcomes) from cause
@@ -137,10 +156,10 @@ class Calls:
     def jobs(self, selection: Mapping[str, str], after: str) -> Page[JobInfo]:
         return self._page("/v1/jobs", "jobs", check_selection(selection), after)
 
-    def outcomes(self, tag: str, after: str) -> Page[JobOutcome]:
-        page, after = yield from self._page("/v1/outcomes", "outcomes", check_selection({"tag": tag}), after)
+    def outcomes(self, tag: str, reader: str, after: str) -> Page[JobOutcome]:
+        page, after = yield from self._page("/v1/outcomes", "outcomes", check_selection({"tag": tag}), after, _worker_job.header([reader]))
         return [JobOutcome(id=each["id"], state=each["state"], detail=each.get("detail", ""), kind=each.get("kind", ""),
-                           reason=each.get("reason", ""), result_error=each.get("resultError", ""),
+                           reason=each.get("reason", ""), result_error=each.get("resultError", ""), replaced_by=each.get("replacedBy", ""),
                            body=base64.b64decode(each.get("base64", "")), content_type=each.get("contentType", "")) for each in page], after
 
     def entries(self, prefix: str, after: str) -> Page[Periodic]:
@@ -209,14 +228,15 @@ class Calls:
             _add_text(error, describe(id, pending))
             raise
 
-    def _read(self, path: str, field: str, method: str = "GET", body: bytes = b"") -> Steps[dict[str, Any]]:
+    def _read(self, path: str, field: str, method: str = "GET", body: bytes = b"", headers: Mapping[str, str] = {}) -> Steps[dict[str, Any]]:
         def attempt() -> Steps[dict[str, Any]]:
-            return (yield from _send(Request(method, path, body, {"content-type": "application/json"} if body else {}))).having(field)
+            return (yield from _send(Request(method, path, body, {"content-type": "application/json"} if body else headers))).having(field)
 
         return _Retry(self).run(attempt)
 
-    def _page(self, path: str, field: str, query: dict[str, str], after: str) -> Page[Any]:
-        page = yield from self._read(path + "?" + urlencode(query | {"limit": _PAGE} | ({"after": after} if after else {})), field)
+    def _page(self, path: str, field: str, query: dict[str, str], after: str, headers: Mapping[str, str] = {}) -> Page[Any]:
+        query = query | {"limit": _PAGE} | ({"after": after} if after else {})
+        page = yield from self._read(path + "?" + urlencode(query), field, headers=headers)
         return page[field], page.get("next", "")
 
     def _about_entry(self, method: str, path: str, field: str, body: bytes = b"") -> Steps[dict[str, Any]]:
@@ -238,13 +258,13 @@ class Calls:
             raise
 
 
-class _Turn:
+class _Share:
     """Interrupts a long computation, so that an event loop can run its other tasks."""
 
     def __init__(self) -> None:
         self.ends = time.monotonic() + _TURN
 
-    def share(self) -> Steps[None]:
+    def pause(self) -> Steps[None]:
         if time.monotonic() > self.ends:
             yield Pause(0)
             self.ends = time.monotonic() + _TURN
@@ -278,6 +298,13 @@ class _Retry:
                 pause = max(min(0.1 * 1.2 ** min(self.failures, 20), 1), failure.retry_after)
                 yield from _pause(pause * random.SystemRandom().uniform(1, 1.25), self.limit, last)
                 self.failures += 1
+
+
+def _wait_for(turn: Turn) -> Steps[None]:
+    if turn.behind:
+        yield turn
+    if turn.outage:
+        raise UnavailableError("the producer is unavailable for an earlier call that this one must follow") from turn.outage
 
 
 def _pause(seconds: float, limit: float, failure: Temporary | None = None, between_polls: bool = False) -> Steps[None]:
@@ -315,7 +342,8 @@ def _send_batch(lines: dict[Submission, bytes], trace: dict[str, str], retry: _R
     """Send the undecided lines once, and note their outcomes. Raise unless all are then decided."""
     jobs = [new for new in lines if not new.outcome]
     body = b"".join(lines[new] for new in jobs)
-    answer = yield from _send(Request("POST", "/v1/batch", body, {"content-type": "application/x-ndjson"} | trace), jobs)
+    headers = {"content-type": "application/x-ndjson"} | trace | _worker_job.header(new.worker_job for new in jobs)
+    answer = yield from _send(Request("POST", "/v1/batch", body, headers), jobs)
     if answer.status == 413:
         error = answer.error()
         for new in jobs:

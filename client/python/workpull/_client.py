@@ -3,6 +3,7 @@
 import builtins
 import os
 import ssl
+import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from datetime import datetime, timedelta
@@ -12,7 +13,9 @@ from typing import TypeVar, cast
 from ._calls import Calls, Outcome, Page, Pause, Steps, advance
 from ._request import Endpoint
 from ._transport import Transport
+from ._turns import Turn, Turns
 from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Status
+from ._worker_job import reader
 
 _T = TypeVar("_T")
 
@@ -29,10 +32,11 @@ class Client:
                  token: str | None = None, token_file: str | os.PathLike[str] | None = None) -> None:
         self._calls = Calls(retry_for, request_timeout)
         self._http = Transport(Endpoint(url, self._calls.timeout, headers, ssl_context, token, token_file))
+        self._turns = Turns()
 
     def submit(self, job: Job) -> Receipt:
-        """Submit a job, and return when it is accepted."""
-        return self._run(self._calls.submit(job))
+        """Submit a job, and return when it is accepted. It is sent after the client's earlier calls with its unique key."""
+        return self._run(self._calls.submit(job, self._turns))
 
     def submit_many(self, jobs: Iterable[Job]) -> builtins.list[Receipt]:
         """Submit jobs in order, and return their receipts. Raise BatchError unless all are accepted.
@@ -40,7 +44,7 @@ class Client:
         Of several jobs with one unique key, the last wins. A job with after is sent when the earlier jobs with that tag are
         accepted, and is refused if one of them is.
         """
-        return self._run(self._calls.submit_many(jobs))
+        return self._run(self._calls.submit_many(jobs, self._turns))
 
     def get(self, id: str) -> JobInfo:
         """Return a job's fields. An unknown id is a RefusedError with the status 404."""
@@ -73,9 +77,12 @@ class Client:
         """Yield the jobs that are selected as in count, and fetch them in pages. Without a tag, it needs the role Operate."""
         return self._items(partial(self._calls.jobs, selection))
 
-    def outcomes(self, tag: str) -> Iterator[JobOutcome]:
-        """Yield each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs."""
-        return self._items(partial(self._calls.outcomes, tag))
+    def outcomes(self, tag: str, *, join: str | None = None) -> Iterator[JobOutcome]:
+        """Yield each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs.
+
+        A running join gets the jobs that it has waited for. A handler that does not use serve passes its job's id as join.
+        """
+        return self._items(partial(self._calls.outcomes, tag, reader(tag, join)))
 
     def cancel_all(self, **selection: str) -> int:
         """Cancel the jobs that are selected as in count, and return their number. Without a tag, it needs the role Operate."""
@@ -130,15 +137,22 @@ class Client:
 
     def _run(self, steps: Steps[_T]) -> _T:
         outcome: Outcome = None
-        while True:
-            try:
-                step, outcome = advance(steps, outcome), None
-            except StopIteration as end:
-                return cast(_T, end.value)
-            if isinstance(step, Pause):
-                time.sleep(step.seconds)
-                continue
-            try:
-                outcome = self._http.send(step)
-            except Exception as error:
-                outcome = error
+        try:
+            while True:
+                try:
+                    step, outcome = advance(steps, outcome), None
+                except StopIteration as end:
+                    return cast(_T, end.value)
+                if isinstance(step, Pause):
+                    time.sleep(step.seconds)
+                elif isinstance(step, Turn):
+                    step.wake = (ready := threading.Event()).set
+                    while step.behind:
+                        ready.wait(1)  # Canceled cannot interrupt a thread while it waits
+                else:
+                    try:
+                        outcome = self._http.send(step)
+                    except Exception as error:
+                        outcome = error
+        finally:
+            steps.close()  # an interrupted call gives up its turn

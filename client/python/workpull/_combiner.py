@@ -9,6 +9,7 @@ from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass
 from typing import Any
 
+from . import _worker_job
 from ._answer import Answer, Temporary
 from ._request import Request
 from ._submission import Submission
@@ -49,7 +50,8 @@ class Combiner:
 
     async def submit(self, request: Request, job: Submission) -> Answer | Reply:
         """Return the answer to a job's request, or the reply of a batch that has accepted the job."""
-        if self._has_company(job) and len(job.body) <= _MAX_LINE and len(line := job.line()) <= _MAX_LINE:
+        is_named = job.worker_job not in ("", _worker_job.NO_JOB)  # the name would apply to the jobs of other callers
+        if not is_named and self._has_company(job) and len(job.body) <= _MAX_LINE and len(line := job.line()) <= _MAX_LINE:
             context = contextvars.copy_context() if job.trace else None
             if reply := await self._wait(_Waiter(request, job, line, context, asyncio.get_running_loop().create_future())):
                 return reply
@@ -110,12 +112,16 @@ class Combiner:
     def _take(self) -> list[_Waiter]:
         """Remove the oldest submissions that fit one batch. A canceled one is dropped."""
         taken: list[_Waiter] = []
-        size = 0
+        size, worker_job = 0, None  # all jobs with a tag have the same
         while self._waiting and len(taken) < _MAX_LINES:
             waiter = self._waiting[0]
             if not waiter.reply.done():
                 if (size := size + len(waiter.line)) > _MAX_BYTES or taken and waiter.job.trace != taken[0].job.trace:
                     break
+                if "tag" in waiter.job.options:
+                    if worker_job not in (None, waiter.job.worker_job):
+                        break
+                    worker_job = waiter.job.worker_job
                 taken.append(waiter)
             self._waiting.popleft()
         return taken
@@ -138,6 +144,7 @@ class Combiner:
         """Give the accepted jobs their replies."""
         jobs, body = [waiter.job for waiter in waiters], b"".join([waiter.line for waiter in waiters])
         headers = {"content-type": "application/x-ndjson", _HEADER: "true", **jobs[0].trace}
+        headers |= _worker_job.header(job.worker_job for job in jobs)
         try:
             answer = await self._send(Request("POST", "/v1/batch", body, headers, waiters[0].request.timeout))
         except Temporary:  # it was not sent, because the producer is silent

@@ -13,6 +13,7 @@ from ._arguments import check_headers, check_value
 from ._submission import Submission
 from ._token import parse_token, read_token
 from ._types import WorkpullError
+from ._worker_job import is_worker
 
 CONNECT_TIMEOUT = 10  # seconds, for TCP and again for TLS
 MAX_IDLE = 60  # seconds; a NAT or a firewall may have silently dropped an older connection
@@ -109,7 +110,7 @@ class Endpoint:
 
 def _worker_pod() -> dict[str, str]:
     """Return the header by which a handler names its pod, so that its jobs have room in a full backlog."""
-    if not (os.environ.get("WORKPULL_CONCURRENCY") or os.environ.get("WORKPULL_JOB_ID")):
+    if not is_worker():
         return {}
     name = os.environ.get("HOSTNAME", "")
     return {"worker-pod": name if re.fullmatch(r"(?a)[\w.-]{1,253}", name) else "unknown"}

@@ -10,14 +10,16 @@ import os
 import subprocess
 import sys
 import threading
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
+from contextlib import contextmanager
 from multiprocessing.process import BaseProcess
 from typing import Any, ParamSpec, TypeVar, cast
 
 from . import _forking, _stacks
 from ._children import Children, Pool, current, owner, submitted
 from ._processes import HAS_PROC, MARK, Family
+from ._worker_job import caller
 
 _P = ParamSpec("_P")
 _T = TypeVar("_T")
@@ -27,16 +29,24 @@ _SHARING_MODULES = ("anyio.to_process", "joblib.externals.loky", "loky")  # they
 
 def outside_job(function: Callable[_P, _T], /, *args: _P.args, **kwargs: _P.kwargs) -> _T:
     """Call a plain or async function whose processes stay when the current job is canceled, such as a browser that all jobs share."""
-    value = _call_for(None, function, *args, **kwargs)
+    with _outside():
+        value = function(*args, **kwargs)
     return cast(_T, _await_outside(value)) if inspect.iscoroutine(value) else value
 
 
 async def _await_outside(work: Awaitable[_T]) -> _T:
-    before = owner.set(None)
-    try:
+    with _outside():
         return await work
+
+
+@contextmanager
+def _outside() -> Iterator[None]:
+    owned, named = owner.set(None), caller.set(None)
+    try:
+        yield
     finally:
-        owner.reset(before)
+        owner.reset(owned)
+        caller.reset(named)
 
 
 def _call_for(children: Children | None, function: Callable[..., _T], /, *args: Any, **kwargs: Any) -> _T:

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime, timedelta
 from typing import Any
 
+from . import _worker_job
 from ._arguments import check_headers, check_new_id, check_value, format_duration, format_time, to_seconds
 from ._json import encode
 from ._types import Job, Receipt, RefusedError, WorkpullError, refusal
@@ -55,6 +56,7 @@ class Submission:
         }
         self.options: dict[str, Any] = {name: value for name, value in options.items() if value is not None}
         self.trace = trace or {}  # the headers of the caller's span
+        self.worker_job = _worker_job.submitter(self.options["tag"]) if "tag" in self.options else ""
         self.in_doubt = False  # an earlier request may have created the job
         self.outcome: Receipt | WorkpullError | None = None
 
@@ -63,7 +65,7 @@ class Submission:
         headers |= {"workpull-header-" + name: value for name, value in self.header.items()}
         if self.content_type:
             headers["content-type"] = self.content_type
-        return headers | self.trace
+        return headers | self.trace | _worker_job.header([self.worker_job])
 
     def line(self) -> bytes:
         return self.encoded({"id": self.id})
@@ -80,7 +82,7 @@ class Submission:
         if known and reply["state"] in ("confirmed", "dropped", "dead"):
             warnings += (_FINISHED,)
         return Receipt(id=self.id, state=reply["state"], known=known, warnings=warnings, replaced=reply.get("replaced"),
-                       comparison="same" if known else None)
+                       kept=reply.get("kept"), comparison="same" if known else None)
 
     @property
     def missing(self) -> bool:

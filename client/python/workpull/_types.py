@@ -43,6 +43,7 @@ class Receipt:
     known: bool = False
     warnings: tuple[str, ...] = ()
     replaced: str | None = None  # the id of the waiting job with the same unique key, if this job has taken its place
+    kept: str | None = field(default=None, compare=False)  # the id of an earlier unfinished job with that key that stays; no part of ==
     comparison: Comparison | None = field(default=None, compare=False)  # "same" if known, and no part of ==
 
 
@@ -72,6 +73,7 @@ class JobOutcome(Result):
     detail: str = ""
     kind: str = ""
     reason: str = ""  # the last error of a dead or delayed job
+    replaced_by: str = ""  # the id of the job that has replaced this one
     result_error: str = ""  # why the result of a confirmed job is missing, although its handler returned one
 
     def json(self) -> Any:
@@ -116,7 +118,9 @@ class JobInfo(_Named, total=False):
     kind: str
     lane: str  # absent for the lane default
     uniqueKey: str
+    replacedBy: str  # the id of the job that has replaced this one
     tag: str
+    set: int  # numbers the set of that tag to which the job belongs
     after: str
     worker: str
     pod: str

@@ -1,9 +1,9 @@
-import type { CallOptions, ClientOptions, Counts, Job, JobInfo, JobOutcome, Periodic, PeriodicJob, Receipt, Result, Schedule, Selection, State, Status } from "./types";
+import type { CallOptions, ClientOptions, Counts, Job, JobInfo, JobOutcome, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result, Schedule, Selection, State, Status } from "./types";
 /** Calls one producer. A call rejects with a TypeError before it sends anything, and with a WorkpullError afterwards. */
 export declare class Client {
     #private;
     constructor(url: string | URL, options?: ClientOptions);
-    /** Submits a job, and resolves when it is accepted. Concurrent calls share requests. */
+    /** Submits a job, and resolves when it is accepted. Concurrent calls share requests, and those with one unique key keep their order. */
     submit(job: Job, options?: CallOptions): Promise<Receipt>;
     /**
      * Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted.
@@ -25,8 +25,11 @@ export declare class Client {
     count(selection?: Selection, options?: CallOptions): Promise<Counts>;
     /** Yields the selected jobs, and fetches them in pages as the loop goes on. Without a tag, it needs the role Operate. */
     list(selection?: Selection, options?: CallOptions): AsyncGenerator<JobInfo, void>;
-    /** Yields each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs. */
-    outcomes(tag: string, options?: CallOptions): AsyncGenerator<JobOutcome, void>;
+    /**
+     * Yields each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs.
+     * A running join gets the jobs that it has waited for. A handler that does not use serve passes its job's id as `join`.
+     */
+    outcomes(tag: string, options?: OutcomesOptions): AsyncGenerator<JobOutcome, void>;
     /** Cancels the selected jobs, and returns their number. The selection must not be empty. Without a tag, it needs the role Operate. */
     cancelAll(selection: Selection, options?: CallOptions): Promise<number>;
     /** Like cancelAll, but runs the selected dead jobs again. With the state "delayed" or "scheduled", it runs those jobs now. */

@@ -5,10 +5,10 @@ exports.Client = void 0;
 const answer_1 = require("./answer");
 const arguments_1 = require("./arguments");
 const bytes_1 = require("./bytes");
+const caller_1 = require("./caller");
 const combiner_1 = require("./combiner");
 const errors_1 = require("./errors");
 const exchange_1 = require("./exchange");
-const joins_1 = require("./joins");
 const json_1 = require("./json");
 const pending_1 = require("./pending");
 const places_1 = require("./places");
@@ -16,6 +16,7 @@ const reply_1 = require("./reply");
 const signals_1 = require("./signals");
 const submission_1 = require("./submission");
 const transport_1 = require("./transport");
+const turns_1 = require("./turns");
 const resultWaitMs = 20_000;
 const firstWaitMs = 250; // of a call with a signal
 const pollSpacingMs = 2; // between the polls of all calls of result that have no seat
@@ -25,7 +26,7 @@ const pageJobs = 1000; // a producer allows no more
 class Client {
     #transport;
     #combiner;
-    #joins = new joins_1.Joins();
+    #turns;
     // The producer holds the requests of a call of result that has a seat. The other calls poll, so that a short job does not
     // wait behind long ones.
     #seats = new places_1.Places(256);
@@ -33,15 +34,17 @@ class Client {
     constructor(url, options = {}) {
         this.#transport = new transport_1.Transport(url, options);
         this.#combiner = new combiner_1.Combiner(this.#transport);
+        this.#turns = new turns_1.Turns(this.#transport.retryForMs);
         this.#polls = this.#transport.newPlaces(8);
     }
-    /** Submits a job, and resolves when it is accepted. Concurrent calls share requests. */
+    /** Submits a job, and resolves when it is accepted. Concurrent calls share requests, and those with one unique key keep their order. */
     async submit(job, options) {
         const signal = (0, arguments_1.signalOf)(options);
         const sent = new submission_1.Submission(job);
         const known = () => `job ${JSON.stringify(sent.id)} may or may not be accepted`;
         try {
-            return await this.#joins.inTurn(sent, signal, () => this.#transport.repeat(signal, known, (retry) => this.#submitOnce(sent, retry, signal)));
+            const submit = () => this.#transport.repeat(signal, known, (retry) => this.#submitOnce(sent, retry, signal));
+            return await this.#turns.take([sent], signal, known, submit);
         }
         catch (error) {
             if (error instanceof errors_1.WorkpullError && error !== signal?.reason)
@@ -67,8 +70,10 @@ class Client {
         let ended;
         const known = () => "the jobs without a receipt may or may not be accepted";
         try {
-            for (const lines of (0, submission_1.batches)(all))
-                await this.#transport.retry(signal, known, (retry) => this.#sendBatch(lines, retry, signal));
+            await this.#turns.take(all, signal, known, async () => {
+                for (const lines of (0, submission_1.batches)(all))
+                    await this.#transport.retry(signal, known, (retry) => this.#sendBatch(lines, retry, signal));
+            });
         }
         catch (cause) {
             if ((0, exchange_1.endsPrerendering)(cause))
@@ -163,9 +168,15 @@ class Client {
     async *list(selection = {}, options) {
         yield* this.#items("/v1/jobs", "jobs", (0, arguments_1.queryOf)(selection), options);
     }
-    /** Yields each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs. */
-    async *outcomes(tag, options) {
-        for await (const { base64, contentType, ...job } of this.#items("/v1/outcomes", "outcomes", (0, arguments_1.queryOf)({ tag }), options)) {
+    /**
+     * Yields each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs.
+     * A running join gets the jobs that it has waited for. A handler that does not use serve passes its job's id as `join`.
+     */
+    async *outcomes(tag, options = {}) {
+        (0, arguments_1.checkFields)("the call's options", options, ["signal", "join"]);
+        const { join, ...call } = options;
+        const [query, headers] = [(0, arguments_1.queryOf)({ tag }), (0, caller_1.workerJobHeader)([(0, caller_1.reader)(tag, join === undefined ? join : (0, arguments_1.checkValue)("join", join))])];
+        for await (const { base64, contentType, ...job } of this.#items("/v1/outcomes", "outcomes", query, call, headers)) {
             const noResult = () => {
                 throw new SyntaxError([`job ${JSON.stringify(job.id)} is ${job.state}, and has no result`, job.resultError ?? job.reason].filter(Boolean).join(": "));
             };
@@ -204,12 +215,12 @@ class Client {
         return (await this.#aboutEntry("POST", `${(0, arguments_1.entryPath)(name)}/run`, "id", options)).id;
     }
     // `known` ends the message of a call that gives up.
-    #read(path, field, known, signal) {
-        return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("GET", path, signal)).having(field));
+    #read(path, field, known, signal, headers) {
+        return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("GET", path, signal, undefined, headers)).having(field));
     }
-    async *#items(path, field, query, options) {
+    async *#items(path, field, query, options, headers) {
         const signal = (0, arguments_1.signalOf)(options);
-        const read = (query) => this.#read(`${path}?${query}`, field, "the list is incomplete", signal);
+        const read = (query) => this.#read(`${path}?${query}`, field, "the list is incomplete", signal, headers);
         query.set("limit", String(pageJobs));
         for await (const part of parts(query, read))
             yield* part[field];

@@ -4,6 +4,7 @@ Object.defineProperty(exports, "__esModule", { value: true });
 exports.Combiner = void 0;
 const answer_1 = require("./answer");
 const bytes_1 = require("./bytes");
+const caller_1 = require("./caller");
 const errors_1 = require("./errors");
 const reply_1 = require("./reply");
 const signals_1 = require("./signals");
@@ -22,11 +23,16 @@ class Batch {
     abandoned = new AbortController();
     bytes = 0;
     open = true;
-    takes(bytes) {
+    #workerJob; // all jobs with a tag have the same
+    takes(bytes, job) {
+        if (job?.tag && job.workerJob !== (this.#workerJob ?? job.workerJob))
+            return false;
         return this.open && this.members.size < maxLines && this.bytes + bytes <= maxBytes;
     }
     join(entry, bytes, signal) {
         this.bytes += bytes;
+        if (entry.job.tag)
+            this.#workerJob = entry.job.workerJob;
         let forget;
         const replied = new Promise((resolve, reject) => {
             const member = { entry, resolve, reject };
@@ -64,7 +70,8 @@ class Combiner {
     }
     takes(job) {
         const allowed = this.#offered === "all" || (this.#offered === "traced" && Boolean(job.header.traceparent));
-        return allowed && job.body.length < maxLineBytes && !this.#paused;
+        const isNamed = job.workerJob !== "" && job.workerJob !== caller_1.noJob; // the name would apply to the jobs of other callers
+        return allowed && !isNamed && job.body.length < maxLineBytes && !this.#paused;
     }
     /**
      * Returns the reply to a job's line, or throws a Temporary. Unless a reply accepts the job, the caller sends it alone. Only a
@@ -77,7 +84,7 @@ class Combiner {
         if (bytes > maxLineBytes)
             return undefined;
         const stream = retry.last ? this.#repeated : this.#first;
-        if (!stream.last?.takes(bytes))
+        if (!stream.last?.takes(bytes, job))
             void this.#run(stream, (stream.last = new Batch()));
         const hadNoRoom = retry.last?.status === 429 && retry.last.cause instanceof errors_1.RefusedError; // so its id was not known
         return stream.last.join({ job, line, hadNoRoom }, bytes, signal);

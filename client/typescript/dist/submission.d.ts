@@ -24,6 +24,7 @@ export declare class Submission {
     readonly uniqueKey: string;
     readonly tag: string;
     readonly after: string;
+    readonly workerJob: string;
     inDoubt: boolean;
     outcome?: Receipt | WorkpullError;
     constructor(job: Job, { traced }?: {
@@ -36,7 +37,7 @@ export declare class Submission {
     /** Returns one line of JSON: some fields that are encoded already, and the job's options, headers and body. */
     encoded(fields: string): string;
     /** Reads an answer that accepts the job. */
-    receipt({ state, known, warnings, replaced }: Reply): Receipt;
+    receipt({ state, known, warnings, replaced, kept }: Reply): Receipt;
 }
 /**
  * Divides jobs into batches. The caller decides all jobs of a batch before it takes the next.

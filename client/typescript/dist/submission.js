@@ -6,6 +6,7 @@ exports.batches = batches;
 exports.entryOf = entryOf;
 const arguments_1 = require("./arguments");
 const bytes_1 = require("./bytes");
+const caller_1 = require("./caller");
 const errors_1 = require("./errors");
 const json_1 = require("./json");
 const tracing_1 = require("./tracing");
@@ -32,6 +33,7 @@ class Submission {
     uniqueKey;
     tag;
     after;
+    workerJob; // it is read at the call, because a queue of requests can lose the caller's context
     inDoubt = false; // an earlier request may have created the job
     outcome;
     constructor(job, { traced = true } = {}) {
@@ -59,6 +61,7 @@ class Submission {
         this.uniqueKey = job.uniqueKey?.trim() ?? "";
         this.tag = job.tag?.trim() ?? "";
         this.after = job.after?.trim() ?? "";
+        this.workerJob = (0, caller_1.submitter)(this.tag);
     }
     /** Whether the job is refused. A refusal that shows the job does not count, because that job exists and has ended. */
     get missing() {
@@ -70,7 +73,7 @@ class Submission {
             headers[`workpull-${name.replace(/[A-Z]/, "-$&").toLowerCase()}`] = String(value);
         for (const [name, value] of Object.entries(this.header))
             headers[`workpull-header-${name}`] = value;
-        return headers;
+        return this.workerJob ? { ...headers, ...(0, caller_1.workerJobHeader)([this.workerJob]) } : headers;
     }
     line() {
         return this.encoded(`"id":${JSON.stringify(this.id)}`);
@@ -89,13 +92,15 @@ class Submission {
         return `{${fields},"${kind}":${value}}\n`;
     }
     /** Reads an answer that accepts the job. */
-    receipt({ state, known, warnings, replaced }) {
+    receipt({ state, known, warnings, replaced, kept }) {
         const { id } = this;
         const receipt = { id, state, known: known === true && !this.inDoubt, warnings: warnings ?? [] };
         if (receipt.known && ["confirmed", "dropped", "dead"].includes(state))
             receipt.warnings.push(finished);
         if (replaced)
             receipt.replaced = replaced;
+        if (kept)
+            receipt.kept = kept;
         // The property is not enumerable, because programs compare receipts with objects that they build.
         return receipt.known ? Object.defineProperty(receipt, "comparison", { value: "same" }) : receipt;
     }

@@ -5,6 +5,7 @@ exports.Transport = void 0;
 const answer_1 = require("./answer");
 const arguments_1 = require("./arguments");
 const bytes_1 = require("./bytes");
+const caller_1 = require("./caller");
 const direct_1 = require("./direct");
 const errors_1 = require("./errors");
 const exchange_1 = require("./exchange");
@@ -160,7 +161,8 @@ class Transport {
         for (const job of jobs)
             job.inDoubt = true; // until its line has a reply
         const prompt = combined !== undefined && !doubted.includes(true);
-        const answer = await this.send("POST", "/v1/batch", signal, lines.join(""), { ...combined, "content-type": ndjson }, prompt);
+        const headers = { ...combined, ...(0, caller_1.workerJobHeader)(jobs.map((job) => job.workerJob)), "content-type": ndjson };
+        const answer = await this.send("POST", "/v1/batch", signal, lines.join(""), headers, prompt);
         if (!answer.contentType.startsWith(ndjson)) {
             if (answer.status >= 300 && answer.status < 500)
                 jobs.forEach((job, i) => (job.inDoubt = doubted[i]));
@@ -185,11 +187,10 @@ function networkFailure(cause) {
 // Returns the header by which a handler names its pod, so that its jobs have room in a full backlog.
 function workerPod() {
     try {
-        if (!process.env?.WORKPULL_CONCURRENCY && !process.env?.WORKPULL_JOB_ID)
-            return {};
-        return { "worker-pod": /^[\w.-]{1,253}$/.exec(process.env.HOSTNAME ?? "")?.[0] ?? "unknown" };
+        const env = (0, caller_1.workerEnvironment)();
+        return env ? { "worker-pod": /^[\w.-]{1,253}$/.exec(env.HOSTNAME ?? "")?.[0] ?? "unknown" } : {};
     }
     catch {
-        return {}; // the runtime has no environment, or forbids reading it
+        return {}; // Deno can forbid single variables
     }
 }

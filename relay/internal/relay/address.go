@@ -33,7 +33,9 @@ func (a Address) client() (*httpapi.Client, error) {
 		return nil, errors.New("the producer's URL is invalid; wanted one such as http://127.0.0.1:8080, without a user, a query or a fragment")
 	}
 	// wait=0 makes a full producer answer at once. A batch that waited for room would hold up the other groups and priorities.
-	c := &httpapi.Client{URL: address, Header: http.Header{"Prefer": {"wait=0"}, joboption.DurableHeader: {"true"}}}
+	c := &httpapi.Client{URL: address, Header: http.Header{
+		"Prefer": {"wait=0"}, joboption.DurableHeader: {"true"}, joboption.WorkerJobHeader: {joboption.NoWorkerJob},
+	}}
 	c.Header.Set(joboption.SourceHeader, cmp.Or(a.Name, "relay")) // the default serves only the checks
 	if a.TokenFile != "" {
 		c.Token = httpapi.FileToken(a.TokenFile)

@@ -10,6 +10,7 @@ import (
 	"runtime/debug"
 	"sync"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/mask"
 	"github.com/workpull/operator/job"
 )
@@ -17,6 +18,7 @@ import (
 // Context is a handler's context. It holds all values of the call in one allocation.
 type Context struct {
 	context.Context
+	Job                     joboption.Running
 	Epoch, Token            uint64
 	TraceParent, TraceState string
 	Draining                <-chan struct{}
@@ -52,8 +54,16 @@ func Of(ctx context.Context) (*Context, bool) {
 
 // Value implements [context.Context].
 func (c *Context) Value(k any) any {
-	if _, ok := k.(key); ok {
+	switch k.(type) {
+	case key:
 		return c
+	case joboption.RunningKey:
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if c.closed {
+			return joboption.Running{}
+		}
+		return c.Job
 	}
 	return c.Context.Value(k)
 }

@@ -112,6 +112,7 @@ func Run(ctx context.Context, handler worker.Handler, j worker.Job, opts ...Opti
 	}
 	progress := &lastProgress{id: j.ID}
 	o.call.Progress = progress
+	o.call.Job.ID, o.call.Job.Tag, o.call.Job.After = j.ID, j.Tag, j.After
 	result, err := o.call.Call(slog.Default(), nil, j.ID, j.Attempt, func() error { return handler(&o.call, &j) })
 
 	deadline, _ := ctx.Deadline()

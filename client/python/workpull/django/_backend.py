@@ -21,7 +21,7 @@ from django.utils.json import normalize_json
 
 from .._arguments import check_new_id, to_seconds
 from .._client import Client
-from .._handler import due_time
+from .._handler import current_job, due_time
 from .._types import Job, Periodic, RefusedError
 from . import _declared, _results
 from ._options import options_of
@@ -54,7 +54,7 @@ class Backend(BaseTaskBackend):
             self._clients = {queue: self._new_client(queue) for queue in self.queues or [None]}  # without QUEUES, any name is allowed
         except (TypeError, ValueError) as error:
             raise ImproperlyConfigured(f"{where} is invalid: {error}") from None
-        self._producers = list({self._option("URL", queue): client for queue, client in self._clients.items()}.values())
+        self._producers = {self._option("URL", queue): client for queue, client in self._clients.items()}
 
     def _new_client(self, queue: str | None) -> Client:
         options = {name.lower(): self._option(name, queue) for name in _CLIENT_OPTIONS}
@@ -97,7 +97,7 @@ class Backend(BaseTaskBackend):
 
     def unschedule(self, name: str) -> None:
         """Remove a periodic entry, if there is one."""
-        for client in self._producers:
+        for client in self._producers.values():
             client.unschedule(name)
 
     def get_result(self, result_id: str) -> Any:
@@ -106,7 +106,7 @@ class Backend(BaseTaskBackend):
         except (TypeError, ValueError) as error:
             raise TaskResultDoesNotExist(f"{result_id!r:.100} is not the id of a task: {error}") from None
         task = _results.task_of(result_id, self)  # neither the id of a periodic run nor one of with_options names its task
-        for client in [self.client(task.queue_name)] if task else self._producers:
+        for client in [self.client(task.queue_name)] if task else self._producers.values():
             try:
                 info = client.get(result_id)
                 return _results.of_job(task or self._task_of(client, result_id, info.get("kind")), info, client)
@@ -117,8 +117,10 @@ class Backend(BaseTaskBackend):
 
     def get_results(self, tag: str) -> Iterator[Any]:
         """Yield the result of each task with a tag. They are kept while a task waits for that tag, however long that takes."""
-        for client in self._producers:
-            for outcome in client.outcomes(tag):
+        job, urls = current_job(), self.options["URL"]
+        own = urls.get(job.headers.get("django-queue", DEFAULT_TASK_QUEUE_NAME)) if job and isinstance(urls, dict) else None
+        for url, client in self._producers.items():
+            for outcome in client.outcomes(tag, join=None if own in (None, url) else ""):  # other Producers do not know the running join
                 yield _results.of_outcome(self._task_of(client, outcome.id, outcome.kind), outcome)
 
     def client(self, queue_name: str = DEFAULT_TASK_QUEUE_NAME) -> Client:
