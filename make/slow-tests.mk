@@ -136,8 +136,10 @@ soak-pools: ## Simulate the operator with new seeds, for DURATION=1h
 	go test -count 1 -timeout 0 ./controllers/internal/sim -run TestSeeds -args -first $(or $(FIRST),100000) -duration $(or $(DURATION),10m)
 
 .PHONY: soak
-soak: ## Simulate the work-pulling protocol with new seeds, for DURATION=1h or SEEDS=100000
+soak: ## Simulate the work-pulling protocol, and compare tags and keys with their model, with new seeds, each for DURATION=1h or SEEDS=100000
 	go test -count 1 -timeout 0 ./workpull/internal/sim -run 'TestSeeds|TestApplication' -v -args -parallel 0 -first $(or $(FIRST),100000) \
+	  $(if $(SEEDS),-seeds $(SEEDS),-duration $(or $(DURATION),10m))
+	go test -count 1 -timeout 0 ./test/model -v -args -first $(or $(FIRST),100000) \
 	  $(if $(SEEDS),-seeds $(SEEDS),-duration $(or $(DURATION),10m))
 
 # The same seeds give the same figures, so the results are committed.
