@@ -18,6 +18,8 @@ type Submitted struct {
 	State State `json:"state"`
 	// Replaced is the id of the waiting job with the same unique key that a new job has replaced.
 	Replaced string `json:"replaced,omitempty"`
+	// Kept is the id of an earlier job with that key that is unfinished, and was not replaced.
+	Kept string `json:"kept,omitempty"`
 }
 
 // Status describes a producer. It is the response of GET /v1/status.

@@ -68,7 +68,7 @@ const (
 	LaneResting Detail = "laneResting"
 	// NoPool is the detail of a waiting job whose lane no pool serves.
 	NoPool Detail = "noPool"
-	// KeyRunning is the detail of a waiting job while an earlier job with its unique key runs.
+	// KeyRunning is the detail of a waiting job while another job with its unique key runs, or an earlier one waits for a worker.
 	KeyRunning Detail = "keyRunning"
 	// AwaitsTag is the detail of a waiting job while a job with the tag of its Options.After is unfinished.
 	AwaitsTag Detail = "awaitsTag"
@@ -94,6 +94,8 @@ type Info struct {
 	ID     string `json:"id"`
 	State  State  `json:"state"`
 	Detail Detail `json:"detail,omitempty"`
+	// ReplacedBy is the id of the job for which one with the detail Replaced was dropped.
+	ReplacedBy string `json:"replacedBy,omitempty"`
 	// Canceling is set for a job that was canceled or has passed its deadline, and has not ended yet.
 	Canceling bool `json:"canceling,omitempty"`
 	// Attempt counts from 1. It is the current attempt of a running job, the last

@@ -49,8 +49,8 @@ type Options struct {
 	Group string `json:"group,omitzero"`
 	// Lane names the job's lane. Without it, the job's kind decides.
 	Lane string `json:"lane,omitzero"`
-	// UniqueKey names work that waits only once. A key has at most one running and one waiting job, and a further job
-	// replaces the waiting one.
+	// UniqueKey names work that waits only once. Jobs with one key never run at the same time, and a further job
+	// replaces the waiting one with its Kind, Group, Tag, Set and After.
 	UniqueKey string `json:"uniqueKey,omitzero"`
 	// Tag names a set of jobs, such as the rows of one import. Lists, counts and cancellations can select by it.
 	Tag string `json:"tag,omitzero"`

@@ -6,6 +6,8 @@ type Outcome struct {
 	State  State  `json:"state"`
 	Detail Detail `json:"detail,omitempty"`
 	Kind   string `json:"kind,omitempty"`
+	// ReplacedBy is the id of the job for which one with the detail Replaced was dropped.
+	ReplacedBy string `json:"replacedBy,omitempty"`
 	// Reason is the error of the last failed attempt of a dead or delayed job.
 	Reason string `json:"reason,omitempty"`
 	// Body and ContentType are the result of a confirmed job. Body is empty if it has none.

@@ -124,6 +124,16 @@ func allCompleted(ctx context.Context, queue DurableWorkQueue, ids []string) (ma
 	return all, nil
 }
 
+// Replaces reports whether a job with some options would now replace a waiting job with its unique key, in its own lane.
+// Such a job does not make the backlog longer.
+func Replaces(ctx context.Context, producer *actor.PID, options job.Options) (bool, error) {
+	replaces, err := query(ctx, producer, func(p *core.Producer, _ time.Duration) (bool, error) { return p.Replaces(&options), nil })
+	if err != nil {
+		return false, fmt.Errorf("look up the unique key %q: %w", options.UniqueKey, err)
+	}
+	return replaces, nil
+}
+
 // Payload returns the payload of an unfinished job of a producer endpoint. For any other job the
 // error is ErrUnknownJob.
 func Payload(ctx context.Context, producer *actor.PID, messageID string) (ReliablePayload, error) {

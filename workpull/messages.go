@@ -134,7 +134,7 @@ type Stored struct {
 	id       string
 	sequence uint64
 	known    *job.Info
-	replaced string
+	links    core.KeyLinks
 }
 
 // MessageID of the job.
@@ -151,7 +151,10 @@ func (m *Stored) Known() (job.Info, bool) {
 }
 
 // Replaced returns the MessageID of the waiting job with the same unique key that this job has replaced, or "".
-func (m *Stored) Replaced() string { return m.replaced }
+func (m *Stored) Replaced() string { return m.links.Replaced }
+
+// Kept returns the MessageID of an earlier job with the same unique key that is unfinished and was not replaced, or "".
+func (m *Stored) Kept() string { return m.links.Kept }
 
 // StoreSequence is the job's place in the order of stored jobs.
 func (m *Stored) StoreSequence() uint64 { return m.sequence }

@@ -77,7 +77,7 @@ func (m *member) size() int {
 }
 
 func (m *member) outcome() job.Outcome {
-	o := job.Outcome{ID: m.ID, State: m.State, Detail: m.Detail, Kind: m.Kind, Reason: m.Reason}
+	o := job.Outcome{ID: m.ID, State: m.State, Detail: m.Detail, ReplacedBy: m.ReplacedBy, Kind: m.Kind, Reason: m.Reason}
 	switch r := m.result; {
 	case !m.HasResult:
 	case r == nil || r == core.NoRoomForResult:

@@ -380,10 +380,14 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 	case core.RequestNext:
 		c.tellActor(&RequestNext{parties: c.parties(), spec: c.endpoint.spec, session: e.Session, token: e.Token})
 	case core.Stored:
-		c.tellActor(&Stored{
+		m := &Stored{
 			parties: c.parties(), storedAck: storedAck{e.Session, e.Token},
-			id: e.Job.ID, sequence: e.Job.StoreSequence, known: c.known(now, e), replaced: string(e.Reason),
-		})
+			id: e.Job.ID, sequence: e.Job.StoreSequence, known: c.known(now, e),
+		}
+		if e.KeyLinks != nil {
+			m.links = *e.KeyLinks
+		}
+		c.tellActor(m)
 	case core.DeliveryConfirmed:
 		c.tellActor(&DeliveryConfirmed{
 			parties: c.parties(), session: e.Session,

@@ -185,6 +185,8 @@ type progressValues struct {
 	// completed. Both are stored as flags beside the fate.
 	Canceled bool `json:"canceled,omitempty"`
 	Done     bool `json:"done,omitempty"`
+	// ReplacedBy is the id of the later job with its unique key for which it was canceled.
+	ReplacedBy string `json:"replacedBy,omitempty"`
 	// RunAt replaces the run-at time of the options. Scheduled is set while the job waits for it. The job
 	// is then also snoozed until that time, for releases that know neither field.
 	RunAt     time.Time `json:"runAt,omitzero"`

@@ -175,6 +175,9 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.note("See those jobs: %s", f.command("jobs", p.Name, "--tag", j.After))
 	case j.Detail == job.KeyRunning:
 		f.note("See the running jobs: %s", f.command("jobs", p.Name, "--state", "running"))
+		f.note("If none has its key, an earlier job with that key waits for a worker: %s", f.command("jobs", p.Name, "--state", "waiting"))
+	case j.ReplacedBy != "":
+		f.note("See that job: %s", f.jobCommand("explain", p, j.ReplacedBy))
 	case j.Detail == job.GroupFull:
 		f.note("See what its group runs: %s", f.command("jobs", p.Name, "--group", j.Group, "--state", "running"))
 	case j.Detail == job.LanePaused:

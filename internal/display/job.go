@@ -25,7 +25,7 @@ func Activity(j *job.Info, settings map[string]string) (text string) {
 	case j.Detail == job.AwaitsTag:
 		text = fmt.Sprintf("waits until no job with the tag %q is unfinished", j.After)
 	case j.Detail == job.KeyRunning:
-		text = fmt.Sprintf("waits for the end of the running job with the unique key %q", j.UniqueKey)
+		text = fmt.Sprintf("waits for the end of another job with the unique key %q", j.UniqueKey)
 	case jobtext.WhyWaiting(j.Detail) != "":
 		text = "waits for " + attempt + ", " + jobtext.WhyWaiting(j.Detail)
 	case j.State == job.Waiting:
@@ -43,7 +43,7 @@ func Activity(j *job.Info, settings map[string]string) (text string) {
 	case j.Detail == job.Expired:
 		text = "has expired: it was dropped at its " + joboption.Expiry(j.Options) + Optional(", %s", Ago(j.Expires()))
 	case j.Detail == job.Replaced:
-		text = fmt.Sprintf("was replaced%s by a later job with the unique key %q", Optional(" %s", Ago(j.Confirmed)), j.UniqueKey)
+		text = fmt.Sprintf("was replaced%s by a later job with the unique key %q%s", Optional(" %s", Ago(j.Confirmed)), j.UniqueKey, Optional(": %s", j.ReplacedBy))
 	case j.State == job.Dropped:
 		text = "was canceled or dropped" + Optional(" %s", Ago(j.Confirmed))
 	default: // a later release

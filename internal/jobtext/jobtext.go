@@ -26,7 +26,7 @@ var whyWaiting = map[job.Detail]string{
 	job.LanePaused:    "because its lane is paused",
 	job.LaneFull:      "because its lane is at its limit",
 	job.NoPool:        "because no pool serves its lane",
-	job.KeyRunning:    "after the running job with its unique key",
+	job.KeyRunning:    "after another job with its unique key",
 	job.AwaitsTag:     "after the unfinished jobs of the tag that it waits for",
 	job.CircuitOpen:   "because no job succeeds and the circuit breaker holds back its retry",
 }

@@ -677,7 +677,7 @@ components:
     Priority: {type: string, enum: [high, normal, low], description: Which waiting jobs are dispatched first. The default is `normal`.}
     Group: {type: string, minLength: 1, maxLength: 128, description: "A tenant, customer or host, in up to 128 bytes. Groups take turns."}
     Lane: {type: string, minLength: 1, maxLength: 63, description: "One of the Producer's lanes. Without it, the job's kind decides. A job in the lane `default` is shown without it."}
-    UniqueKey: {type: string, minLength: 1, maxLength: 128, description: "Work that waits only once, in up to 128 bytes. A key has at most one running and one waiting job. A further job replaces the waiting one."}
+    UniqueKey: {type: string, minLength: 1, maxLength: 128, description: "Work that waits only once, in up to 128 bytes. Jobs with one key never run at the same time. A further job replaces the waiting one that has its kind, group, set and `after`, and expires no later."}
     Tag: {type: string, minLength: 1, maxLength: 128, description: "The name of a set of jobs, in up to 128 bytes."}
     AfterTag: {type: string, minLength: 1, maxLength: 128, description: "A tag. The job waits until each job with that tag is confirmed, dropped or dead."}
     PeriodicName: {type: string, minLength: 1, maxLength: 100, example: digest, description: "Letters, digits, dashes, dots, colons and underscores, beginning with a letter or digit."}
@@ -760,6 +760,7 @@ components:
         idTaken: {type: boolean, description: "The request is refused, because that job has another body, kind, group, `uniqueKey`, `tag` or `after`, or cannot be compared."}
         sameBody: {type: boolean, description: Whether that job has the same body and kind. It is absent if they were not compared.}
         replaced: {type: string, description: The id of the waiting job with the same unique key that the new job has replaced.}
+        kept: {type: string, description: "The id of an earlier job with that key that is unfinished, and was not replaced."}
     Submission:
       allOf:
         - $ref: "#/components/schemas/JobAnswer"

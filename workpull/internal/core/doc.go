@@ -51,6 +51,8 @@
 //     runs is a job.Progress, which no queue stores.
 //   - A line is an ordered part of the backlog, such as the waiting jobs of one priority. Groups take turns in it.
 //   - A set is the lanes that the same pools serve. Its crew is the workers of those pools.
+//   - The rivals are the jobs of a unique key that has several. Those with one kind and group are a work. Those of a work
+//     that also have one set of a tag, and wait for one tag, are a class.
 //   - A suspect is a job that may have killed its worker's process, but is not charged because the cause is unclear.
 //   - An isolated job is a repeated suspect. It is dispatched only to a process that holds no other job.
 //   - A job is adopted when a restarted producer lets a worker continue an attempt from an earlier epoch.

@@ -27,7 +27,7 @@ const (
 	// (Session, Token).
 	RequestNext Kind = iota + 1
 	// Stored: tell the producer actor that its job is stored
-	// (Session, Token, Job, Known). Reason is the id of the job that it has replaced, if any.
+	// (Session, Token, Job, Known, KeyLinks).
 	Stored
 	// DeliveryConfirmed: tell the producer actor that a worker did Job.
 	DeliveryConfirmed
@@ -121,9 +121,13 @@ type Effect struct {
 	Operation    *QueueOperation
 	Registration *Registration
 	Reason       Reason
+	KeyLinks     *KeyLinks // nil if both are empty
 	*Grant
 	*Terminal
 }
+
+// KeyLinks has the ids of earlier jobs with the unique key of a new job: one that it has replaced, and one that is still unfinished.
+type KeyLinks struct{ Replaced, Kept string }
 
 // Link holds the caller's own data for a binding, so that the caller need not look the data up for each job. A Link
 // lives as long as its binding.

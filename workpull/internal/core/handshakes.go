@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -16,8 +17,9 @@ type handshakes struct {
 
 	first     uint64 // token of list[0]
 	list      []handshake
-	open      int           // handshakes that are not complete
-	forgotten int           // completed handshakes at the front of the list
+	open      int // handshakes that are not complete
+	forgotten int // completed handshakes at the front of the list
+	withheld  []withheldReceipt
 	repeated  time.Duration // when the unanswered credits were last repeated
 }
 
@@ -28,7 +30,8 @@ type handshake struct {
 	id       string // once the producer actor has answered
 	job      *Job   // once stored
 	known    bool   // the job existed before
-	replaced string // the id of the job that it has replaced
+	withheld bool   // see withheldReceipt
+	links    *KeyLinks
 	// repeats is set if the job was already done when Stored was sent. The producer actor then gets DeliveryConfirmed
 	// again.
 	repeats bool
@@ -52,7 +55,38 @@ func (h *handshake) produced(id string, payload Payload, receipt *Receipt) {
 	h.state, h.id, h.payload, h.receipt = storing, id, payload, receipt
 }
 
-func (h *handshake) noteReplaced(id string) { h.replaced = id }
+// withheldReceipt is a handshake whose Stored is not sent before the queue has the drop of the job that it reports as replaced.
+type withheldReceipt struct {
+	token    uint64
+	replaced *Job
+}
+
+// noteLinks records the earlier jobs of its unique key that a new job has replaced and kept. Either can be nil.
+func (h *handshakes) noteLinks(at *handshake, replaced, kept *Job) {
+	if replaced == nil && kept == nil {
+		return
+	}
+	if at.links = new(KeyLinks); kept != nil {
+		at.links.Kept = kept.ID
+	}
+	if replaced != nil {
+		if at.links.Replaced, at.withheld = replaced.ID, replaced.state != jobFinished; at.withheld {
+			h.withheld = append(h.withheld, withheldReceipt{at.token, replaced})
+		}
+	}
+}
+
+// sendWithheld sends the receipts whose replaced jobs are dropped for good.
+func (h *handshakes) sendWithheld(dropped func(*Job) bool) {
+	h.withheld = slices.DeleteFunc(h.withheld, func(w withheldReceipt) bool {
+		at := h.find(w.token)
+		if at != nil && dropped(w.replaced) {
+			at.withheld = false
+			h.send(at)
+		}
+		return at == nil || !at.withheld
+	})
+}
 
 // awaitAccept keeps the handshake open until the queue has stored its acknowledgement.
 func (h *handshake) awaitAccept() { h.state = accepting }
@@ -121,11 +155,11 @@ func (h *handshakes) repeat(now, interval time.Duration) {
 
 // send sends the message to which the producer actor owes an answer, if there is one.
 func (h *handshakes) send(at *handshake) {
-	switch at.state {
-	case granted:
+	switch {
+	case at.state == granted:
 		h.out.add(Effect{Kind: RequestNext, Session: h.session, Token: at.token})
-	case stored:
-		h.out.add(Effect{Kind: Stored, Session: h.session, Token: at.token, Job: at.job, Known: at.known, Reason: Reason(at.replaced)})
+	case at.state == stored && !at.withheld:
+		h.out.add(Effect{Kind: Stored, Session: h.session, Token: at.token, Job: at.job, Known: at.known, KeyLinks: at.links})
 	}
 }
 

@@ -28,7 +28,7 @@ type residents struct {
 type payloads struct {
 	cached bool      // the queue returns payloads; otherwise none is freed before its job has finished
 	needed residents // the payloads of waiting jobs
-	spare  residents // the payloads of dispatched, delayed and dead jobs, which only a resend or a retry needs
+	spare  residents // the payloads of blocked, dispatched, delayed and dead jobs, which may not be needed soon
 }
 
 // listFor returns the list for the payloads of jobs in a state, or nil.
@@ -37,7 +37,7 @@ func (c *payloads) listFor(state jobState) *residents {
 	case !c.cached:
 	case state == jobWaiting:
 		return &c.needed
-	case state == jobDispatched, state == jobDelayed, state == jobDead:
+	case state == jobBlocked, state == jobDispatched, state == jobDelayed, state == jobDead:
 		return &c.spare
 	}
 	return nil

@@ -49,7 +49,7 @@ const (
 	jobStored jobState = iota
 	// jobScheduled means that the job waits for its run-at time.
 	jobScheduled
-	// jobBlocked means that the job waits for the jobs of a tag, or for a running job with its unique key.
+	// jobBlocked means that the job waits for the jobs of a tag, or for the turn of its unique key.
 	jobBlocked
 	// jobWaiting means that the job waits for a worker, in the list that backlog.listOf returns.
 	jobWaiting
@@ -80,11 +80,11 @@ const ends = 1<<jobEnding | 1<<jobConfirming | 1<<jobFinished
 // cancellation can end a job wherever it is. Other late outcomes apply to a waiting or delayed job.
 var transitions = [...]uint16{
 	jobStored:     1<<jobScheduled | 1<<jobBlocked | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
-	jobScheduled:  1<<jobBlocked | 1<<jobWaiting | ends,
+	jobScheduled:  1<<jobBlocked | 1<<jobWaiting | 1<<jobDelayed | ends,
 	jobBlocked:    1<<jobWaiting | 1<<jobDispatched | 1<<jobDelayed | 1<<jobDead | ends,
 	jobWaiting:    1<<jobBlocked | 1<<jobDispatched | 1<<jobDelayed | 1<<jobDead | ends,
 	jobDispatched: 1<<jobDispatched | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
-	jobDelayed:    1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
+	jobDelayed:    1<<jobBlocked | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
 	jobDead:       1<<jobBlocked | 1<<jobWaiting | ends,
 	jobEnding:     1 << jobConfirming,
 	jobConfirming: 1 << jobFinished,

@@ -56,7 +56,7 @@ func (j *Job) describe(origin time.Time) job.Info {
 	if r := j.receipt; r != nil && r.Received != 0 {
 		info.Received = at(r.Received)
 	}
-	info.Options, info.Lane = j.options(), j.shownLane()
+	info.Options, info.Lane, info.ReplacedBy = j.options(), j.shownLane(), j.replacedBy()
 	if info.State, info.Detail = j.State(); info.State.Finished() {
 		return info
 	}

@@ -33,12 +33,22 @@ type keyedReceipt struct {
 	Receipt
 	key        *byte
 	keyLength  int32
-	superseded bool // the job is or will be dropped for a later one with its key
+	superseded bool // it is part of a supersededReceipt
 }
 
-// withKey returns a copy of a receipt that has a unique key. Only such a receipt may have keyed options.
-func (r Receipt) withKey(key string, superseded bool) *Receipt {
-	return &(&keyedReceipt{r, unsafe.StringData(key), int32(len(key)), superseded}).Receipt
+// supersededReceipt is the receipt of a job that was canceled for a later one with its key.
+type supersededReceipt struct {
+	keyedReceipt
+	successor string
+}
+
+// withKey returns a copy of a receipt that has a unique key, and perhaps a successor. Only such a receipt may have keyed options.
+func (r Receipt) withKey(key, successor string) *Receipt {
+	k := keyedReceipt{r, unsafe.StringData(key), int32(len(key)), successor != ""}
+	if k.superseded {
+		return &(&supersededReceipt{k, successor}).Receipt
+	}
+	return &new(k).Receipt
 }
 
 // keyed returns the result of withKey of which the receipt is a part, or nil.
@@ -84,11 +94,25 @@ func (j *Job) uniqueKey() string {
 }
 
 // replaced reports whether the job was dropped for a later one with its unique key.
-func (j *Job) replaced() bool { return j.dropped && j.superseded() }
+func (j *Job) replaced() bool { return j.replacedBy() != "" }
 
-func (j *Job) superseded() bool { return j.receipt.keyed() != nil && j.receipt.keyed().superseded }
+// replacedBy returns the id of that job, or "".
+func (j *Job) replacedBy() string {
+	if !j.dropped {
+		return ""
+	}
+	return j.successor()
+}
 
-func (j *Job) markSuperseded() { j.receipt.keyed().superseded = true }
+// successor is replacedBy also for a job that its worker may still complete.
+func (j *Job) successor() string {
+	if k := j.receipt.keyed(); k != nil && k.superseded {
+		return (*supersededReceipt)(unsafe.Pointer(k)).successor
+	}
+	return ""
+}
+
+func (j *Job) setSuccessor(id string) { j.receipt = j.receipt.withKey(j.uniqueKey(), id) }
 
 func (j *Job) tag() string {
 	if o := j.receipt.options(); o != nil {

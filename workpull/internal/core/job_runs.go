@@ -125,7 +125,7 @@ func (j *Job) progress() *Progress {
 		Failures: append([]Failure(nil), t.failures...), Due: t.due, Revision: t.revision,
 		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
 		Snoozed: j.state == jobDelayed && t.snoozed, Canceled: j.canceled, Done: j.state == jobEnding && !j.dropped,
-		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled, Paged: t.paged,
+		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled, Paged: t.paged, ReplacedBy: j.successor(),
 	}
 }
 

@@ -116,7 +116,7 @@ func (ls *lanes) setOptions(j *Job, options *job.Options) {
 	}
 	switch {
 	case key.keyed:
-		j.receipt = own.withKey(options.UniqueKey, j.superseded())
+		j.receipt = own.withKey(options.UniqueKey, j.successor())
 	case j.loaded:
 		j.receipt = shared
 	default:

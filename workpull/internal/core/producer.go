@@ -170,7 +170,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		p.endDelays(now, l)
 	}
 	if released {
-		p.keys.unsettleAll()
+		p.keys.touchAll(p.held.bySequence.jobs)
 		p.resumeRemovals(now)
 	}
 	for b := range p.workers.all {

@@ -39,7 +39,7 @@ func (p *Producer) checkDispatch() error {
 	if p.dispatchPaused() || p.Overdrawn() || p.storage.fetch.number != 0 || p.workers.sendingFull() {
 		return nil
 	}
-	allBuffer := p.keys.newest.Len() == 0 && !slices.ContainsFunc(p.lanes.deadlines.entries, func(e timedJob) bool { return e.job.hasStartBy() })
+	allBuffer := p.keys.single.Len()+len(p.keys.rivals) == 0 && !slices.ContainsFunc(p.lanes.deadlines.entries, func(e timedJob) bool { return e.job.hasStartBy() })
 	for _, s := range p.lanes.sets {
 		for l := s.order.head; l != nil && !s.awaitsReservation(); l = l.node.next {
 			if open := l.backlog.waiting.open(); open > 0 && p.workers.nextWorker(s.crew, s.buffers() && allBuffer) != nil {

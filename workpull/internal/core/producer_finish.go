@@ -8,6 +8,7 @@ func (p *Producer) succeed(now time.Duration, j *Job, result *Result) {
 	if result = result.Within(p.cfg.Results.MaxBytes); result != nil {
 		p.storage.results.set(j, result)
 	}
+	p.endEarlier(now, j)
 	if p.noteRunEnd(now, j); !j.canceled {
 		p.complete(now, j)
 		return

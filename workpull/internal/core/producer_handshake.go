@@ -87,7 +87,8 @@ func (p *Producer) holdNew(now time.Duration, h *handshake, sequence uint64, pay
 	j := &Job{ID: h.id, StoreSequence: sequence, Attempt: 1, storedOrRunAt: int64(now), receipt: h.receipt}
 	p.hold(j, payload, h.receipt.options())
 	if admitted = j.uniqueKey() != ""; admitted {
-		h.noteReplaced(p.admitKeyed(now, j))
+		replaced, kept := p.admitKeyed(now, j)
+		p.handshakes.noteLinks(h, replaced, kept)
 	}
 	p.handshakes.markStored(h, j, false)
 	return admitted

@@ -162,10 +162,10 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 }
 
 // HeldBack reports whether a loaded job still waits for the workers to report whether they run it or have finished it.
-// That includes an earlier job with its unique key. Until that wait is over, Cancel cannot tell how the job ends.
+// Until that wait is over, Cancel cannot tell how the job ends.
 func (p *Producer) HeldBack(now time.Duration, id string) bool {
 	j := p.held.get(id)
-	return j != nil && (j.mayBeAdopted() || j.loaded && p.awaitsKey(j)) && now < p.lanes.holdBackUntil
+	return j != nil && j.mayBeAdopted() && now < p.lanes.holdBackUntil
 }
 
 // FindResult looks for a job's result without the queue.

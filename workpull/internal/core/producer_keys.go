@@ -6,92 +6,118 @@ import (
 	"time"
 )
 
-// A unique key has at most one running and one waiting job (docs/decisions/048-keys-tags-and-periodic-jobs.md).
+// The jobs of a unique key take turns (docs/decisions/048-keys-tags-and-periodic-jobs.md). While none of them runs, the
+// oldest due one is in the backlog, and the other due ones are blocked. A scheduled or delayed job is not due, and
+// neither is a join that waits for its tag. producer_keys_replace.go has the rules by which a job ends another.
 //
-// The job that was stored last wins. Each earlier one is dropped as soon as it cannot be running, and until then the
-// last one is blocked. The rule needs only the order of the stored jobs, so it also holds after a restart that has lost
-// a drop. A job with a key is never buffered at a worker, where nothing could replace it.
+// The rules need only the stored jobs and their order, so a load applies them again. A job with a key is never
+// buffered at a worker, where nothing could replace it.
 
-// admitKeyed admits a new job with a unique key as soon as it is stored, because the producer actor must be told which
-// job it replaces. It returns the id of that job, or "".
-func (p *Producer) admitKeyed(now time.Duration, j *Job) (replaced string) {
-	before := p.keys.newestOf(j.uniqueKey())
+// admitKeyed admits a new job with a unique key as soon as it is stored, because its receipt names an earlier job of the
+// key that it has replaced, and one that stays. Either can be nil.
+func (p *Producer) admitKeyed(now time.Duration, j *Job) (replaced, kept *Job) {
+	p.settleKeys(now)
 	p.admit(now, j)
-	if p.settleKeys(now); before != nil && before.replaced() {
-		return before.ID
+	r := p.keys.rivals[j]
+	if r == nil {
+		return nil, nil
 	}
-	return ""
+	earlier := slices.Clone(r.class.unfinished)
+	p.settleKeys(now)
+	for _, r := range earlier {
+		if r.replacedBy() == j.ID {
+			replaced = r.Job
+		}
+	}
+	for other := range p.keys.unfinished(j.uniqueKey()) {
+		if other != j {
+			return replaced, other
+		}
+	}
+	return replaced, nil
 }
 
 // mayRun reports whether a worker has a job, or may still report that it has.
 func (p *Producer) mayRun(j *Job) bool {
-	return j.state == jobDispatched || j.mayBeAdopted() && p.lanes.holdsBack() && !j.superseded()
+	return j.state == jobDispatched || j.mayBeAdopted() && p.lanes.holdsBack()
 }
 
-// awaitsKey reports whether another job with the unique key of j may be running.
+// awaitsKey reports whether a job that does not run must wait for another with its unique key. A new job waits until its
+// key is settled.
 func (p *Producer) awaitsKey(j *Job) bool {
-	key := j.uniqueKey()
-	if key == "" {
-		return false
+	r := p.keys.rivals[j]
+	if r == nil {
+		return j.state == jobStored && j.uniqueKey() != "" && p.keys.used(j.uniqueKey())
 	}
-	newest := p.keys.newestOf(key)
-	return newest != nil && newest != j && p.mayRun(newest) ||
-		slices.ContainsFunc(p.keys.elders[key], func(elder *Job) bool { return elder != j && p.mayRun(elder) })
+	c := r.contest()
+	if len(c.running) > 0 || c.adoptable > 0 && p.lanes.holdsBack() && !j.loaded { // a loaded job is held back itself
+		return true
+	}
+	first := c.firstDue(nil)
+	if first != nil && first.state == jobWaiting && j.after() != "" && r.covers(first) && !p.mayRun(first.Job) {
+		first = c.firstDue(first) // the join replaces it, unless its tag makes it wait
+	}
+	return first != nil && first.StoreSequence < j.StoreSequence
 }
 
-// settleKeys applies the rule to the keys whose jobs have changed.
+// settleKeys applies the rules to the keys whose jobs have changed.
 func (p *Producer) settleKeys(now time.Duration) {
-	for key := p.keys.takeUnsettled(); key != ""; key = p.keys.takeUnsettled() {
-		for _, elder := range slices.Clone(p.keys.elders[key]) {
-			if !p.mayRun(elder) {
-				p.replace(now, elder)
+	for c, changed := p.keys.takeUnsettled(); c != nil; c, changed = p.keys.takeUnsettled() {
+		for _, r := range changed {
+			if r.state == jobBlocked && p.tags.isWaiter(r.Job) {
+				r.setDue(false)
 			}
 		}
-		switch j, contested := p.keys.newestOf(key), len(p.keys.elders[key]) > 0; {
-		case j == nil:
-		case j.superseded():
-			p.replace(now, j)
-		case contested && j.state == jobWaiting:
-			p.backlogOf(j).remove(j)
-			p.setState(j, jobBlocked)
-		case !contested && j.state == jobBlocked && !p.tags.isWaiter(j):
-			p.arrive(now, j)
+		for _, r := range changed {
+			if like := r.class.unfinished; len(like) > 1 {
+				p.replaceCovered(now, like)
+			}
 		}
+		for _, r := range changed {
+			p.demote(r.Job)
+		}
+		p.demote(c.holder)
+		p.releaseNext(now, c)
+		p.keys.settled(c)
 	}
 }
 
-// replace drops a job for a later one. The queue stores that before any further confirmation. Otherwise the later job
-// could be gone after a restart, and this one would run after it.
-func (p *Producer) replace(now time.Duration, j *Job) {
-	j.markSuperseded()
-	p.cancel(now, j)
-	p.storage.saveFirst()
+// demote takes a job out of the backlog if it must wait for its key.
+func (p *Producer) demote(j *Job) {
+	if j.state == jobWaiting && p.awaitsKey(j) {
+		p.backlogOf(j).remove(j)
+		p.setState(j, jobBlocked)
+	}
 }
 
-// takePlace enqueues a job in the place of the waiting job that it is about to replace, and reports whether there is
-// one. Otherwise a key that is submitted often would never reach the head of a long backlog.
-func (p *Producer) takePlace(now time.Duration, j *Job) bool {
-	before := p.keys.newestOf(j.uniqueKey())
-	if j.state != jobStored || before == nil || before.state != jobWaiting || p.lanes.of(before) != p.lanes.of(j) {
-		return false
+// releaseNext ends the wait of the job that has the key's turn. A demoted job has waited in the backlog before, so it goes
+// to the head. Otherwise an earlier job that keeps snoozing would send it to the end each time.
+func (p *Producer) releaseNext(now time.Duration, c *contest) {
+	next := c.firstDue(nil)
+	if next != nil && next.state == jobWaiting {
+		next = c.firstDue(next)
 	}
-	p.setState(j, jobWaiting)
-	p.backlogOf(j).pushBehind(now, j, before)
-	p.held.payloads.freeIfFarBack(j, j.prev, p.payloadsBudget())
-	return true
+	switch {
+	case next == nil || next.state != jobBlocked || p.awaitsKey(next.Job):
+	case next.demoted:
+		p.requeue(now, next.Job)
+	default:
+		p.arrive(now, next.Job)
+	}
 }
 
 // checkBlocked verifies that the keys are settled, and that no job is blocked without a reason.
 func (p *Producer) checkBlocked() error {
 	for j := range p.held.jobs.All() {
-		elders := p.keys.elders[j.uniqueKey()]
-		switch isElder := slices.Contains(elders, j); {
-		case isElder && !p.mayRun(j):
-			return fmt.Errorf("job %s is %s, although a later job has its key", j.ID, j.state)
-		case !isElder && len(elders) > 0 && j.state == jobWaiting:
-			return fmt.Errorf("job %s may be dispatched while an earlier job with its key may run", j.ID)
-		case j.state == jobBlocked && len(elders) == 0 && !p.tags.isWaiter(j):
+		forKey := j.state == jobBlocked && !p.tags.isWaiter(j)
+		switch r := p.keys.rivals[j]; {
+		case forKey && !p.awaitsKey(j):
 			return fmt.Errorf("job %s is blocked without a reason", j.ID)
+		case r == nil:
+		case (r.dueIndex >= 0) != (forKey || j.state == jobWaiting):
+			return fmt.Errorf("job %s is %s, and has the place %d among the due jobs of its key", j.ID, j.state, r.dueIndex)
+		case j.state == jobWaiting && (len(r.contest().running) > 0 || r.dueIndex > 0):
+			return fmt.Errorf("job %s may be dispatched while another job has the turn of its key", j.ID)
 		}
 	}
 	return nil

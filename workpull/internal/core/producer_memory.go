@@ -4,7 +4,7 @@ import "time"
 
 // heldBytes estimates the memory of the held jobs, their groups and tags, and the periodic entries.
 func (p *Producer) heldBytes() int {
-	bytes := p.held.memory.bytes + groupBytes*p.lanes.allGroups + tagBytes*len(p.tags.byName) + p.periodic.bytes
+	bytes := p.held.memory.bytes + groupBytes*p.lanes.allGroups + tagBytes*len(p.tags.byName) + p.periodic.bytes + rivalBytes*len(p.keys.rivals)
 	if !p.cfg.Records {
 		bytes += p.tags.outcomeBytes
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// The runs of a periodic entry are ordinary jobs with one unique key. So they never overlap, and at most one waits.
+// The runs of a periodic entry are ordinary jobs with one unique key. So they never overlap, and a new one replaces the one that waits.
 
 // These errors refuse a change of a periodic entry.
 var (
@@ -70,7 +70,7 @@ func (p *Producer) removeEntry(now time.Duration, e *entry) {
 // be running, so both wait for the end of the hold-back.
 func (p *Producer) cancelWaitingRun(now time.Duration, e *entry) {
 	heldBack := false
-	for _, j := range p.keys.contenders(job.PeriodicKeyPrefix + e.Name) {
+	for j := range p.keys.unfinished(job.PeriodicKeyPrefix + e.Name) {
 		if !p.mayRun(j) {
 			p.cancel(now, j)
 		} else if j.state != jobDispatched {
@@ -205,9 +205,11 @@ func (p *Producer) noteRunEnd(now time.Duration, j *Job) {
 	case !j.dropped:
 		p.periodic.noteSuccess(wall, e, j, now-j.storedAt())
 	case j.replaced() && j.token == 0 && j.runs == nil:
-		p.periodic.noteSkip(wall, e, slices.ContainsFunc(p.keys.elders[j.uniqueKey()], func(elder *Job) bool {
-			return p.mayRun(elder) && now-elder.storedAt() < 2*e.state.Took
+		p.periodic.noteSkip(wall, e, slices.ContainsFunc(slices.Collect(p.keys.unfinished(j.uniqueKey())), func(elder *Job) bool {
+			return elder.StoreSequence < j.StoreSequence && p.mayRun(elder) && now-elder.storedAt() < 2*e.state.Took
 		}))
+	case j.replaced() && j.state == jobDelayed && j.mayHaveInherited(): // the handler has asked for the pause
+		p.periodic.noteSkip(wall, e, true)
 	case j.replaced() || !j.canceled || j.readRuns().canceledSpared: // its last failure is its outcome
 	case p.clock.hasExpired(now, j):
 		p.noteRun(now, j, job.RunExpired, "")
@@ -251,10 +253,10 @@ func (p *Producer) Entry(now time.Duration, name string) (job.Periodic, bool) {
 		LastOutcome: s.LastOutcome, LastSuccess: s.LastSuccess, FailingSince: e.failingSince(p.clock.wall(now), f), Skipped: s.Skipped,
 		Fault: f.text, Warning: e.series.Warning(),
 	}
-	for _, j := range p.keys.contenders(job.PeriodicKeyPrefix + name) {
+	for j := range p.keys.unfinished(job.PeriodicKeyPrefix + name) {
 		if j.state == jobDispatched {
 			described.Running = j.ID
-		} else {
+		} else if described.Waiting == "" {
 			described.Waiting = j.ID
 		}
 	}

@@ -15,7 +15,8 @@ func (p *Producer) enqueue(now time.Duration, j *Job) {
 
 // arrive enqueues a job that was accepted or has become due, unless a tag or its unique key blocks it.
 func (p *Producer) arrive(now time.Duration, j *Job) {
-	if j.linked() && (p.block(j) || p.takePlace(now, j)) {
+	if j.linked() && p.block(j) {
+		p.keys.noteBlocked(j)
 		return
 	}
 	l := p.lanes.of(j)
@@ -94,7 +95,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 	if j.state == jobScheduled {
 		p.totalsOf(j).countArrival(false)
 	}
-	started := j.state == jobDelayed
+	started := j.state == jobDelayed && !j.mayHaveInherited()
 	if j.state == jobDead {
 		j.Attempt, j.isolated = 1, false
 		t := j.editRuns()

@@ -52,6 +52,9 @@ func (p *Producer) release(now time.Duration, j *Job) {
 // exception is a witness: its next runs decide about a template.
 func (p *Producer) endDelay(now time.Duration, j *Job) {
 	t := j.runs
+	if j.mayHaveInherited() && p.block(j) {
+		return
+	}
 	if j.expires() || !t.snoozed && (!t.spared && j.charged() == 1 || t.canary.IsWitness()) {
 		p.requeue(now, j)
 	} else {

@@ -106,6 +106,9 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 	}
 	t.spared = len(t.failures) > 0 && t.failures[len(t.failures)-1].Attempt == j.Attempt && !k.Snoozed
 	j.isolated = k.Deaths >= deathsBeforeIsolation
+	if k.ReplacedBy != "" && j.uniqueKey() != "" {
+		j.setSuccessor(k.ReplacedBy)
+	}
 	switch {
 	case k.Dropped:
 		j.dropped, j.canceled = true, k.Canceled
@@ -272,6 +275,7 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 			p.held.pageFailures(j)
 		}
 	}
+	p.handshakes.sendWithheld(p.storage.hasDrop)
 	p.pump(now)
 }
 

@@ -11,8 +11,8 @@ func (p *Producer) awaited(now, silent time.Duration, j *Job) bool {
 	if j.uniqueKey() == "" {
 		return false
 	}
-	next := p.keys.newestOf(j.uniqueKey())
-	return next != nil && next.state == jobBlocked && !p.tags.isWaiter(next) || j.binding.successorExpired.during(now, silent)
+	r := p.keys.rivals[j]
+	return r != nil && len(r.contest().due) > 0 || j.binding.successorExpired.during(now, silent)
 }
 
 // noteExpiry notes what a job was waiting for at its deadline.
@@ -22,11 +22,9 @@ func (p *Producer) noteExpiry(now time.Duration, j *Job) {
 		p.lanes.of(j).noteExpiry(now, j)
 	case p.tags.isWaiter(j):
 		p.tags.noteExpiry(now, j)
-	default:
-		for _, elder := range p.keys.elders[j.uniqueKey()] {
-			if elder.binding != nil {
-				elder.binding.noteSuccessorExpiry(now)
-			}
+	case p.keys.rivals[j] != nil:
+		for _, r := range p.keys.rivals[j].contest().running {
+			r.binding.noteSuccessorExpiry(now)
 		}
 	}
 }

@@ -58,6 +58,8 @@ type Progress struct {
 	Snoozed bool
 	// Canceled is set with Dropped if the job was canceled.
 	Canceled bool
+	// ReplacedBy is the id of the later job with its unique key for which it was canceled, or "".
+	ReplacedBy string
 	// Done is set if a worker completed a canceled job. It replaces Dropped, and keeps a
 	// restart from running the job before the queue has its confirmation.
 	Done bool

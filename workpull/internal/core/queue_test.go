@@ -39,7 +39,7 @@ func (a args) progress(id string) *Progress {
 	k := Progress{
 		Attempt: uint32(a.num(id+".attempt", 0)), Deaths: uint32(a.num(id+".deaths", 0)), Interruptions: uint32(a.num(id+".interruptions", 0)),
 		Due: a.duration(id+".due", 0), Delayed: a.has(id + ".due"), Snoozed: a.has(id + ".snoozed"),
-		Revision: Revision(a.duration(id+".due", 0)),
+		Revision: Revision(a.duration(id+".due", 0)), ReplacedBy: a.str(id+".replacedBy", ""),
 	}
 	switch fate := a.str(id+".fate", ""); fate {
 	case "dead":

@@ -73,6 +73,11 @@ func (s *storage) kept(j *Job) bool {
 	return !s.queue.durable || !j.unsaved && !j.dropped && j.state != jobConfirming && !slices.Contains(s.underWay.saves, j)
 }
 
+// hasDrop reports whether the queue has stored that a job is dropped, although it may not have removed it yet.
+func (s *storage) hasDrop(j *Job) bool {
+	return j.state == jobFinished || j.state == jobConfirming && s.queue.keeps
+}
+
 // unsavedIDs does the work of Producer.Unsaved.
 func (s *storage) unsavedIDs() (ids []string) {
 	for _, j := range slices.Concat(s.underWay.saves, s.pending.saves) {

@@ -12,7 +12,11 @@ func describe(e Effect) string {
 	case RequestNext:
 		return fmt.Sprintf("RequestNext token=%d", e.Token)
 	case Stored:
-		return strings.TrimSuffix(fmt.Sprintf("Stored token=%d id=%s sequence=%d replaced=%s", e.Token, e.Job.ID, e.Job.StoreSequence, e.Reason), " replaced=")
+		s := fmt.Sprintf("Stored token=%d id=%s sequence=%d", e.Token, e.Job.ID, e.Job.StoreSequence)
+		if l := e.KeyLinks; l != nil {
+			s = strings.TrimSuffix(strings.TrimSuffix(s+" replaced="+l.Replaced, " replaced=")+" kept="+l.Kept, " kept=")
+		}
+		return s
 	case DeliveryConfirmed:
 		return fmt.Sprintf("DeliveryConfirmed id=%s sequence=%d", e.Job.ID, e.Job.StoreSequence)
 	case DeliveryCanceled:
@@ -87,7 +91,7 @@ func describe(e Effect) string {
 			for _, flag := range []struct {
 				name string
 				on   bool
-			}{{"delayed", k.Delayed}, {"snoozed", k.Snoozed}, {"dead", k.Dead}, {"dropped", k.Dropped}, {"canceled", k.Canceled}, {"done", k.Done}} {
+			}{{"delayed", k.Delayed}, {"snoozed", k.Snoozed}, {"dead", k.Dead}, {"dropped", k.Dropped}, {"canceled", k.Canceled}, {"done", k.Done}, {"for " + k.ReplacedBy, k.ReplacedBy != ""}} {
 				if flag.on {
 					s += " " + flag.name
 				}

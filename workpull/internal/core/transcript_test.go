@@ -514,7 +514,7 @@ func (s *producerScript) note() {
 func (s *producerScript) text(d *datadriven.TestData) string {
 	var b strings.Builder
 	for _, e := range s.pending {
-		if d.Cmd == "submit" && e.Kind == Stored && e.Reason == "" {
+		if d.Cmd == "submit" && e.Kind == Stored && e.KeyLinks == nil {
 			continue
 		}
 		if e.Kind == Stored && d.HasArg("show-known") {

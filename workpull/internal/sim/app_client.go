@@ -129,8 +129,8 @@ func (a *app) resubmit() {
 
 func (a *app) acknowledge(e *core.Effect) {
 	j := a.jobs[e.Job.ID]
-	if !j.acked && e.Reason != "" {
-		a.noteReplaced(a.jobs[string(e.Reason)], j)
+	if !j.acked && e.KeyLinks != nil {
+		a.judgeLinks(j, e.KeyLinks)
 	}
 	j.acked = true
 	session, token := e.Session, e.Token

@@ -218,9 +218,9 @@ func (a *app) judgeFinished(held *core.Job) {
 	switch expired := !j.options.Deadline.IsZero() && !j.options.Deadline.After(a.latest); {
 	case info.State == described.Confirmed && !j.done:
 		a.fail("only what was done is confirmed", "no handler has finished %s", j.id)
-	case info.State == described.Dropped && !j.givenUp && !expired && !a.hasSuccessor(j):
+	case info.Detail == described.Replaced:
+		a.judgeSuccessor(j, a.jobs[info.ReplacedBy])
+	case info.State == described.Dropped && !j.givenUp && !expired && (!j.isRun() || !j.everDead): // an entry keeps few dead runs
 		a.fail(lastWins, "%s is dropped without a reason", j.id)
-	case info.Detail == described.Replaced && !a.hasSuccessor(j):
-		a.fail(lastWins, "%s is replaced, and no later job has its key", j.id)
 	}
 }

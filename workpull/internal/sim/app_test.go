@@ -10,7 +10,8 @@ import (
 
 // appSights are the situations that the histories of applications must reach.
 var appSights = []string{
-	"a job is replaced", "a job with a key is held back", "a join runs beside a dead job", "a join reads a confirmed job", "a join reads a dropped job",
+	"a job is replaced", "a job of the key is kept", "a confirmation ends an earlier job", "a due job stays for a scheduled one",
+	"a job with a key is held back", "a join runs beside a dead job", "a join reads a confirmed job", "a join reads a dropped job",
 	"a tag is joined again", "outcomes are cut", "a sweep takes several commits", "an entry is loaded", "a run is asked for", "a late run is made up",
 }
 

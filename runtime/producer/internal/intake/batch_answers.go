@@ -42,6 +42,7 @@ type createdAnswer struct {
 	ID       string    `json:"id"`
 	State    job.State `json:"state"`
 	Replaced string    `json:"replaced,omitempty"`
+	Kept     string    `json:"kept,omitempty"`
 }
 
 // BatchTotals is the last line of the answer to a batch.
@@ -95,7 +96,7 @@ func (a *batchAnswers) addCreated(line batchLine, receipt jobs.Receipt) {
 	}
 	a.totals.Accepted++
 	a.counted.WithLabelValues("202").Inc()
-	_ = a.encoder.Encode(createdAnswer{line.number, http.StatusAccepted, receipt.ID, receipt.State, receipt.Replaced})
+	_ = a.encoder.Encode(createdAnswer{line.number, http.StatusAccepted, receipt.ID, receipt.State, receipt.Replaced, receipt.Kept})
 }
 
 // add records the answer to a line. The argument generatedID is the GeneratedID of the line's outcome.

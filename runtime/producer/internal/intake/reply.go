@@ -41,6 +41,8 @@ type Remarks struct {
 	SameBody *bool `json:"sameBody,omitempty"`
 	// Replaced is the id of the waiting job with the same unique key that a new job has replaced.
 	Replaced string `json:"replaced,omitempty"`
+	// Kept is the id of an earlier job with that key that is unfinished, and was not replaced.
+	Kept string `json:"kept,omitempty"`
 	// Warnings name what was ignored.
 	Warnings warnings `json:"warnings,omitempty"`
 }
@@ -136,7 +138,7 @@ func (v jobViews) replyTo(receipt jobs.Receipt, err error) *reply {
 		return v.refusalOf(err)
 	}
 	r := &reply{code: http.StatusAccepted, job: &job.Info{ID: receipt.ID, State: receipt.State}, Remarks: remarksOf(receipt.Duplicate)}
-	if r.Replaced = receipt.Replaced; receipt.Unserved != "" {
+	if r.Replaced, r.Kept = receipt.Replaced, receipt.Kept; receipt.Unserved != "" {
 		r.Warnings.add("%s, so the job waits; %s", receipt.Hold.Cause(receipt.Unserved), receipt.Hold.Remedy(receipt.Unserved))
 	}
 	if receipt.UnknownQueue != "" {
@@ -204,7 +206,7 @@ func answerWith(w http.ResponseWriter, code int, body any, more Remarks) {
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	_ = encoder.Encode(body) // every answer can be encoded
-	if more.Warnings = warningsOf(w, more.Warnings); more.Known || more.Replaced != "" || len(more.Warnings) > 0 {
+	if more.Warnings = warningsOf(w, more.Warnings); more.Known || more.Replaced != "" || more.Kept != "" || len(more.Warnings) > 0 {
 		end := text.Len() - len("}\n")
 		text.Truncate(end)
 		_ = encoder.Encode(more)

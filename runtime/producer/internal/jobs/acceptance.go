@@ -43,6 +43,8 @@ type Receipt struct {
 	Duplicate *Duplicate
 	// Replaced is the id of the waiting job with the same unique key that a new job has replaced.
 	Replaced string
+	// Kept is the id of an earlier job with that key that is unfinished, and was not replaced.
+	Kept string
 	// Unserved names the lane of a new job if no pool serves that lane, and Hold says why.
 	Unserved string
 	Hold     lanes.Hold
@@ -144,12 +146,31 @@ func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error
 		// The deadline may have passed since an earlier request with this id was accepted.
 		t.refusal, t.onlyIfNew = refuse(Invalid, late.Error(), joboption.WantedDeadline), true
 	default:
+		t.submitted.needsNoRoom = a.replacesInFullLane(ctx, &t.submitted, batch)
 		a.enqueue(ctx, t, batch)
 	}
 	if causeOf(t.refusal) == Invalid {
 		batch.noteInvalid(j.Options.Tag)
 	}
 	return true
+}
+
+// replacesInFullLane reports whether a job finds no room, and would replace another. If that one ends meanwhile, the
+// backlog exceeds its limit by this job.
+func (a *acceptor) replacesInFullLane(ctx context.Context, s *submission, batch *batchState) bool {
+	if s.Options.UniqueKey == "" || s.scheduled() {
+		return false
+	}
+	if has, _ := a.inbox.gate.HasRoom(s.kind(), s.Child); has {
+		return false
+	}
+	ctx, done := batch.limitLookup(ctx)
+	defer done()
+	replaces, err := a.config.Controller.Replaces(ctx, s.Options)
+	if err == nil {
+		batch.creditLookup()
+	}
+	return replaces
 }
 
 // newSubmission returns the submission of a job. It generates an id if the client gave none.
@@ -209,7 +230,7 @@ func (a *acceptor) finish(ctx context.Context, t *ticket, batch *batchState) (Re
 	case t.refusal != nil:
 		return Receipt{}, t.refusal
 	}
-	receipt := Receipt{ID: t.entry.id, State: t.entry.state(), Replaced: t.entry.replaced, UnknownQueue: t.entry.unknownQueue}
+	receipt := Receipt{ID: t.entry.id, State: t.entry.state(), Replaced: t.entry.replaced, Kept: t.entry.kept, UnknownQueue: t.entry.unknownQueue}
 	if a.noteQueue(t.entry); t.entry.noPool {
 		receipt.Unserved, receipt.Hold = t.entry.lane, t.entry.hold
 	}

@@ -128,7 +128,7 @@ func isOfFanOut(j *Job) bool { return j.Child && (j.Options.Tag != "" || j.Optio
 
 // wasReplaced is the refusal of a request for the outcome of a replaced job.
 func wasReplaced(j *job.Info, cause Cause) *Error {
-	return refuseFor(*j, cause, fmt.Sprintf("job %q was replaced by a later job with the unique key %q", j.ID, j.UniqueKey), "the outcome of that job")
+	return refuseFor(*j, cause, fmt.Sprintf("job %q was replaced by the job %q, which has the same unique key %q", j.ID, j.ReplacedBy, j.UniqueKey), "the outcome of that job")
 }
 
 // checkRunnable refuses the submission of a job that is dead, canceled or dropped, because nothing will run it.

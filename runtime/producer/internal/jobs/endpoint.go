@@ -34,6 +34,7 @@ type Controller interface {
 	Inspect(ctx context.Context) (workpull.Snapshot, error)
 	Lookup(ctx context.Context, id string) (job.Info, error)
 	LookupAll(ctx context.Context, ids []string) (map[string]job.Info, error)
+	Replaces(ctx context.Context, options job.Options) (bool, error)
 	Payload(ctx context.Context, id string) (*jobpb.Job, error)
 	Result(ctx context.Context, id string) (job.Result, error)
 	List(ctx context.Context, filter job.Filter) (job.Page, error)
@@ -146,6 +147,13 @@ func (e *Endpoint) Lookup(ctx context.Context, id string) (job.Info, error) {
 	ctx, cancel := context.WithTimeout(ctx, e.Timeout)
 	defer cancel()
 	return call(ctx, e, workpull.Lookup, id)
+}
+
+// Replaces implements Controller.
+func (e *Endpoint) Replaces(ctx context.Context, options job.Options) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, e.Timeout)
+	defer cancel()
+	return call(ctx, e, workpull.Replaces, options)
 }
 
 // LookupAll implements Controller.

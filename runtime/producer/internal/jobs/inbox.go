@@ -46,6 +46,7 @@ type submission struct {
 	hold     lanes.Hold // for this reason
 
 	unknownQueue string // the Django queue of a job that is in the default lane because no other lane fits
+	needsNoRoom  bool   // it replaces a job in a full lane
 
 	// The inbox's mutex guards these two fields.
 	element *list.Element // its element of inbox.unoffered, or nil
@@ -54,8 +55,11 @@ type submission struct {
 	settled  chan struct{} // closed when it is stored or refused; the fields below are final then
 	err      error         // why it is refused
 	original *job.Info     // the earlier job with the same id, if there is one
-	replaced string        // the id of the waiting job with the same unique key that it has replaced
+	keyLinks
 }
+
+// keyLinks has the ids of earlier jobs with the unique key of a new job: one that it has replaced, and one that stays.
+type keyLinks struct{ replaced, kept string }
 
 func (s *submission) kind() admission.Kind {
 	return admission.Kind{Lane: s.lane, Group: joboption.Turn(&s.Options), Source: s.Options.Source, Priority: s.Options.Priority}.Normalized()
@@ -132,7 +136,7 @@ func (b *inbox) reserve(s *submission, refused *refusals) error {
 		return admission.ErrNoMemory
 	case scheduled && b.full.Schedule:
 		return errScheduleFull
-	case scheduled:
+	case scheduled, s.needsNoRoom:
 		return nil
 	case b.full.TooManyGroupsIn(s.lane, s.Options.Group):
 		return errTooManyGroups
@@ -285,7 +289,7 @@ func (b *inbox) offer(token uint64) *submission {
 // endOffer settles the submission that is on offer for a credit. A nil error means that the controller has stored the
 // job, and original is then the earlier job with the same id, or nil. An error means that the job was never sent, so
 // the credit can get another job. A repeated call changes nothing.
-func (b *inbox) endOffer(token uint64, original *job.Info, replaced string, err error) {
+func (b *inbox) endOffer(token uint64, original *job.Info, links keyLinks, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s := b.offers[token]
@@ -299,6 +303,6 @@ func (b *inbox) endOffer(token uint64, original *job.Info, replaced string, err 
 	}
 	delete(b.offers, token)
 	b.bytes -= len(s.Payload.GetBody())
-	s.original, s.replaced = original, replaced
+	s.original, s.keyLinks = original, links
 	b.settle(s, err)
 }
