@@ -56,7 +56,7 @@ type Status struct {
 	// back. FullGroups is the number of groups at their limit.
 	Blocked    int `json:"blocked"`
 	FullGroups int `json:"fullGroups"`
-	// Dependent is the number of those blocked jobs that wait for a running job with their unique key, or for a tag.
+	// Dependent is the number of those blocked jobs that wait for another job with their unique key, or for a tag.
 	Dependent int `json:"dependent,omitempty"`
 	// GroupConcurrency is the limit of each group's in-flight jobs, and 0 without one.
 	GroupConcurrency int `json:"groupConcurrency,omitempty"`

@@ -19,7 +19,7 @@ const whyWaiting = new Map([
   ["lanePaused", "because its lane is paused"],
   ["laneFull", "because its lane is at its limit"],
   ["noPool", "because no pool serves its lane"],
-  ["keyRunning", "after the running job with its unique key"],
+  ["keyRunning", "after another job with its unique key"],
   ["awaitsTag", "after the unfinished jobs of the tag that it waits for"],
   ["circuitOpen", "because no job succeeds and the circuit breaker holds back its retry"],
 ]);

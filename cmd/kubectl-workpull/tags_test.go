@@ -37,8 +37,8 @@ func TestTagsAndKeysAreShownAndSelected(t *testing.T) {
 		"jobs --tag scan --outcomes --state done -o json": `^{"id":"done","state":"confirmed",.*"base64":"dGV4dA==".*}\n$`,
 		"jobs --tag scan --outcomes --limit 1":            `^ID .*\ndone .*\n$`,
 		"explain jobs join":                               `^join waits until no job with the tag "scan" is unfinished\..*\n` + progress,
-		"explain jobs edit-3":                             `^edit-3 waits for the end of the running job with the unique key "doc"\.`,
-		"explain jobs edit-2":                             `^edit-2 was replaced \w+ ago by a later job with the unique key "doc"\.`,
+		"explain jobs edit-3":                             `^edit-3 waits for the end of another job with the unique key "doc"\.`,
+		"explain jobs edit-2":                             `^edit-2 was replaced \w+ ago by a later job with the unique key "doc": edit-3\.(?s:.*)explain jobs edit-3`,
 		"top":                                             `^PRODUCER .*\njobs +2 +2 .*\njobs: No worker is needed yet for 2 waiting jobs\. [^:]*$`,
 	} {
 		require.Regexp(t, want, p.do(command), command)

@@ -24,7 +24,7 @@ type Producer struct {
 	// Waiting jobs have no worker, InFlight jobs are at one, Delayed jobs
 	// wait for their backoff or snooze, Dead jobs are dead letters.
 	Waiting, InFlight, Delayed, Dead int
-	// Dependent jobs wait for a running job with their unique key, or for the jobs of a tag. They are not among Waiting,
+	// Dependent jobs wait for another job with their unique key, or for the jobs of a tag. They are not among Waiting,
 	// because they need no worker.
 	Dependent int
 	// Scheduled jobs wait for their run-at time. Periodic counts the periodic entries, and FailingPeriodic those that no

@@ -40,5 +40,5 @@ func dependent(s *job.Status) string {
 	if s == nil || s.Dependent == 0 {
 		return ""
 	}
-	return fmt.Sprintf("No worker is needed yet for %s. Such a job waits for a tag, or for a running job with its unique key.", display.Counted(s.Dependent, "waiting job"))
+	return fmt.Sprintf("No worker is needed yet for %s. Such a job waits for a tag, or for another job with its unique key.", display.Counted(s.Dependent, "waiting job"))
 }

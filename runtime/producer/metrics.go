@@ -63,7 +63,7 @@ func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics
 		scheduled: gauge("workpull_jobs_scheduled", "Jobs whose run-at time has not come."),
 		waiting:   gauge("workpull_jobs_waiting", "Jobs that are due and not dispatched to a worker, including blocked jobs."),
 		blocked:   gauge("workpull_jobs_blocked", "Waiting jobs that cannot start because of `delivery.groupConcurrency` or their lane's `concurrency`."),
-		dependent: gauge("workpull_jobs_dependent", "Jobs that wait for the jobs of a tag, or for a running job with their unique key. They are not in `workpull_jobs_waiting`."),
+		dependent: gauge("workpull_jobs_dependent", "Jobs that wait for the jobs of a tag, or for another job with their unique key. They are not in `workpull_jobs_waiting`."),
 		groups:    gauge("workpull_groups", "Groups that have waiting, delayed or dispatched jobs."),
 		rateWait:  gauge("workpull_rate_limit_wait_seconds", "Time until `delivery.rateLimit` allows the next start. 0 if a job may start now."),
 		jobMemory: gauge("workpull_job_memory_ratio", "Part of their share of the memory limit that unfinished and dead jobs use. From 1 on, new jobs get 429."),

@@ -696,6 +696,7 @@ components:
       type: object
       properties:
         detail: {$ref: "#/components/schemas/Detail"}
+        replacedBy: {type: string, description: The id of the job for which one with the detail `replaced` was dropped.}
         canceling: {type: boolean, description: "The job was canceled or has passed its deadline, and has not ended yet."}
         attempt: {type: integer, description: "The running or next attempt, from 1. For a dead job, the last attempt. For a finished job, one more than its failed attempts."}
         interruptions: {type: integer, description: Runs that were cut short without using an attempt.}
@@ -1027,6 +1028,7 @@ components:
         id: {type: string}
         state: {$ref: "#/components/schemas/State"}
         detail: {$ref: "#/components/schemas/Detail"}
+        replacedBy: {type: string, description: The id of the job for which one with the detail `replaced` was dropped.}
         kind: {type: string, description: The job's kind.}
         reason: {type: string, description: The last error of a delayed or dead job.}
         base64: {type: string, format: byte, description: The result of a confirmed job. It is absent if the job has none.}

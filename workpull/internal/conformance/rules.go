@@ -112,7 +112,7 @@ var rules = []rule{
 	{"B14", "workers attached by address, told apart by identity"},
 	{"B15", "a restart of the producer does not rerun a job that is running or done"},
 	{"B16", "a controller that begins anew takes the queue from nobody"},
-	{"B17", "a unique key has one running and one waiting job, and the latest wins"},
+	{"B17", "the jobs of a unique key take turns, and the latest of the same work wins"},
 	{"B18", "a join waits for the jobs of a tag, and reads their outcomes"},
 	{"B19", "a periodic entry loses and doubles no due time"},
 }
