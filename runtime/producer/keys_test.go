@@ -83,7 +83,7 @@ func (r *running) submitKeyed(t *testing.T, id, body string, header ...string) j
 	return answerAs[job.Submitted](t, a)
 }
 
-func TestAKeyHasOneRunningAndOneWaitingJob(t *testing.T) {
+func TestAJobReplacesTheWaitingOneWithItsKey(t *testing.T) {
 	eachQueue(t, func(t *testing.T, set map[string]string, _ bool) {
 		_, r := ready(t, set)
 		s := newBodyHandler()
@@ -91,15 +91,18 @@ func TestAKeyHasOneRunningAndOneWaitingJob(t *testing.T) {
 		require.Equal(t, "a", r.submitKeyed(t, "b", "wait").Replaced)
 		r.becomes(t, "a", job.Dropped)
 		require.Equal(t, job.Replaced, r.job(t, "a").Detail)
+		require.Equal(t, "b", r.job(t, "a").ReplacedBy)
 		require.Equal(t, job.Dropped, r.submitKeyed(t, "a", "x", "Workpull-Run-At", "1h").State, "a repeated request changes nothing")
-		require.Contains(t, r.answers(t, 410, "GET", "/v1/jobs/a/result", "").body, "was replaced")
+		gone := r.answers(t, 410, "GET", "/v1/jobs/a/result", "")
+		require.Contains(t, gone.problem(t).Error, `was replaced by the job "b"`)
+		require.Equal(t, "b", answerAs[job.Info](t, gone).ReplacedBy)
 		require.Equal(t, 409, r.call(t, "POST", "/v1/jobs?id=b", "wait", uniqueKeyHeader, "other").code)
 		require.Equal(t, 400, r.call(t, "POST", "/v1/jobs", "x", uniqueKeyHeader, "periodic:sync").code, "only an entry makes its runs")
 
 		workerPod(t, set, "one", s.handle)
 		workerPod(t, set, "two", s.handle)
 		r.becomes(t, "b", job.Running)
-		require.Empty(t, r.submitKeyed(t, "c", "x").Replaced, "a running job is not replaced")
+		require.Equal(t, job.Submitted{ID: "c", State: job.Waiting, Kept: "b"}, r.submitKeyed(t, "c", "x"), "a running job is not replaced")
 		require.Equal(t, "c", r.submitKeyed(t, "d", "wait").Replaced)
 		require.Equal(t, job.KeyRunning, r.job(t, "d").Detail)
 		r.until(t, "the job counts as blocked", func(s Status) bool { return s.Waiting == 1 && s.Blocked == 1 })
@@ -111,10 +114,10 @@ func TestAKeyHasOneRunningAndOneWaitingJob(t *testing.T) {
 		r.becomes(t, "e", job.Dead)
 		r.becomes(t, "d", job.Dropped)
 		require.Empty(t, r.submitKeyed(t, "f", "x", "Workpull-Run-At", "1h").Replaced, "a dead job frees its key")
-		r.answers(t, 202, "POST", "/v1/jobs/e/redrive", "")
+		r.answers(t, 202, "POST", "/v1/jobs/f/redrive", "")
 		r.becomes(t, "e", job.Dropped)
-		require.Equal(t, job.Scheduled, r.job(t, "f").State, "a redrive does not undo a later submission")
-		require.Equal(t, []string{"b", "d", "e"}, s.ran())
+		require.Equal(t, "f", r.job(t, "e").ReplacedBy, "no redrive can undo the later job")
+		require.Equal(t, []string{"b", "d", "e", "f"}, s.ran())
 	})
 }
 
@@ -129,6 +132,42 @@ func TestAReplacementKeepsThePlaceOfTheWaitingJob(t *testing.T) {
 		workerPod(t, set, "one", s.handle)
 		r.becomes(t, "plain", job.Confirmed)
 		require.Equal(t, []string{"new", "plain"}, s.ran())
+	})
+}
+
+func TestAJobLeavesTheOtherWorkOfItsKey(t *testing.T) {
+	eachQueue(t, func(t *testing.T, set map[string]string, _ bool) {
+		_, r := ready(t, set)
+		s := newBodyHandler()
+		r.submitKeyed(t, "mail", "x", kindHeader, "mail")
+		answer := r.answers(t, 200, "POST", "/v1/batch", `{"id":"member","text":"x","uniqueKey":"reindex","tag":"t","runAt":"1h"}
+{"id":"join","text":"x","after":"t"}`)
+		require.Contains(t, strings.Split(answer.body, "\n")[0], `"kept":"mail"`)
+		require.Equal(t, job.Submitted{ID: "edit", State: job.Waiting, Kept: "member"}, r.submitKeyed(t, "edit", "x"))
+		require.Equal(t, job.AwaitsTag, r.job(t, "join").Detail)
+		workerPod(t, set, "one", s.handle)
+		r.becomes(t, "join", job.Confirmed)
+		require.Equal(t, []string{"mail", "edit", "join"}, s.ran())
+		require.Equal(t, []job.Outcome{{ID: "member", State: job.Dropped, Detail: job.Replaced, ReplacedBy: "edit"}}, r.outcomes(t, "t"))
+	})
+}
+
+func TestAReplacementNeedsNoRoomInAFullLane(t *testing.T) {
+	eachQueue(t, func(t *testing.T, set map[string]string, _ bool) {
+		set[podenv.MaxPending] = "1"
+		_, r := ready(t, set)
+		r.submitKeyed(t, "a", "x")
+		require.Equal(t, "a", r.submitKeyed(t, "b", "x").Replaced)
+		for _, other := range [][]string{{uniqueKeyHeader, "other"}, {uniqueKeyHeader, "reindex", kindHeader, "mail"}, {uniqueKeyHeader, "reindex", "Workpull-Deadline", "1h"}} {
+			require.Equal(t, 429, r.call(t, "POST", "/v1/jobs", "x", other...).code, other)
+		}
+		lines := strings.Split(r.call(t, "POST", "/v1/batch", `{"id":"plain","text":"x"}
+{"id":"c","text":"x","uniqueKey":"reindex"}`).body, "\n")
+		require.Contains(t, lines[0], `"status":429`)
+		require.Contains(t, lines[1], `"replaced":"b"`)
+		require.Equal(t, 429, r.call(t, "POST", "/v1/jobs", "x").code, "the lane is still full")
+		r.dropsByCancel(t, "c")
+		r.answers(t, 202, "POST", "/v1/jobs", "x")
 	})
 }
 
