@@ -11,22 +11,28 @@ import json
 from collections.abc import AsyncIterator, Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
-from typing import Literal, cast
+from typing import Any, Literal, cast
+from urllib.parse import unquote
 
 from ._arguments import check_selection, entry_path, format_run_at
 from ._async_client import AsyncClient
 from ._call import Call, Hook, await_out, in_context, run_out
 from ._calls import counted_states
 from ._client import Client
-from ._handler import CANCELED, Answer, RunningJob
+from ._fake_checks import check_schedule, checked_options, demand, expiry, is_ahead, time_of
+from ._fake_jobs import FakeJobs, Stored
+from ._handler import CANCELED, Answer, RunningJob, current_job
 from ._kinds import as_handler
 from ._submission import Submission, entry_of, join_refusal, with_body
-from ._types import BatchError, Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, RefusedError, Result, Status, WorkpullError, refusal
+from ._types import (BatchError, Counts, Job, JobInfo, JobOutcome, Periodic, Progress, Receipt, RefusedError, Result, Status, WorkpullError,
+                     refusal)
+from ._worker_job import reader
 
 __all__ = ["FakeAsyncClient", "FakeClient", "Outcome", "cancel", "run", "run_async"]
 
 _State = Literal["confirmed", "failed", "dead", "snoozed", "unavailable", "canceled"]
-_PRIORITIES = ("high", "normal", "low")
+_FINISHED = ("confirmed", "dropped")
+_JOB_STATES = {"confirmed": "confirmed", "failed": "dead", "dead": "dead", "canceled": "dropped"}
 _COMPARED = ("group", "uniqueKey", "tag", "after")  # a known id must repeat these options
 _STATES: dict[int, _State] = {200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable"}
 
@@ -40,6 +46,7 @@ class Outcome:
     reason: str = ""  # why the attempt has failed, or why the result could not be encoded
     error: BaseException | None = None  # what the handler or the hook has raised
     seconds: int = 0  # of a job that is snoozed or unavailable
+    progress: list[Progress] = dataclasses.field(default_factory=list, compare=False)  # each report of the handler
 
 
 def run(handler: Callable[..., object], job: Job | RunningJob, *, around: Hook | None = None) -> Outcome:
@@ -74,6 +81,11 @@ class _Attempt:
     def __init__(self, handler: Callable[..., object], job: Job | RunningJob, around: Hook | None) -> None:
         self._handler, self._job = as_handler(handler), job if isinstance(job, RunningJob) else _received(Submission(job))
         self._call, self._job._learned = Call(self._job, around), False
+        self._progress: list[Progress] = []
+        self._job._send_progress = self._note_progress
+
+    def _note_progress(self, fraction: float, text: str) -> None:
+        self._progress.append({"fraction": fraction, "text": text} if text else {"fraction": fraction})
 
     def begin(self) -> bool:
         """Call the handler, and return whether the attempt has ended. Otherwise finish must follow."""
@@ -106,6 +118,7 @@ class _Attempt:
         else:
             result = Result(body=answer.body, content_type=answer.content_type if answer.body else "")
             self.outcome = Outcome(state="confirmed", result=None if answer.result_error else result, reason=answer.result_error)
+        self.outcome = dataclasses.replace(self.outcome, progress=self._progress)
         return True
 
 
@@ -117,27 +130,23 @@ def _received(new: Submission) -> RunningJob:
 
 
 class FakeClient(Client):
-    """Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
+    """Takes the place of a Client, and keeps the jobs in memory. It follows a producer's rules for ids, unique keys, tags and joins.
 
-    A job runs when its result is asked for, or in run_all. Both need the handler. A job with after lets the other jobs run
-    until its tag has ended. A periodic entry makes a run only in run_periodic.
-    A job is in the lane that it names, and otherwise in the lane default.
+    A job runs when its result is asked for, or in run_all. Both need the handler. It gets one attempt. A scheduled job runs when no
+    other can, without a wait. Priorities, groups, time-outs and deadlines have no effect. A periodic entry makes a run only in
+    run_periodic. A job is in the lane that it names, and otherwise in the lane default.
     """
 
     def __init__(self, handler: Callable[..., object] | None = None, *, around: Hook | None = None) -> None:
         self.submitted: list[Job] = []  # each new job, as it was given
         self.jobs: list[RunningJob] = []  # the same jobs, as a handler gets them
         self._handler, self._around = handler, around
-        self._by_id: dict[str, RunningJob] = {}
-        self._options: dict[str, dict[str, str]] = {}
-        self._outcomes: dict[str, Outcome | None] = {}  # None while the job runs
-        self._replaced: set[str] = set()
-        self._latest: dict[str, str] = {}  # the id of the last job with each unique key
+        self._store = FakeJobs()
         self._entries: dict[str, tuple[Job, Periodic]] = {}
 
     def run_all(self) -> builtins.list[Outcome]:
         """Run the jobs that have not run, also those that they submit, and return their outcomes."""
-        return [self._attempt(job) for job in self._ready_jobs()]
+        return [self._attempt(stored) for stored in iter(self._next, None)]
 
     def submit(self, job: Job) -> Receipt:
         return self._add(job, Submission(job))
@@ -160,73 +169,82 @@ class FakeClient(Client):
         return receipts
 
     def get(self, id: str) -> JobInfo:
-        if id not in self._by_id:
-            raise refusal(404, f"job {id!r} is unknown", "the id of a submitted job")
-        options, outcome = self._options[id], self._outcomes.get(id)
-        fields = {"id": id, "state": "running" if id in self._outcomes else "waiting", "kind": self._by_id[id].headers.get("kind"),
-                  "lane": None if options.get("lane") == "default" else options.get("lane"),
-                  "detail": "replaced" if id in self._replaced else None} | {name: options.get(name) for name in _COMPARED}
-        if outcome and outcome.state in ("failed", "dead"):
-            fields |= {"state": "dead", "reason": outcome.reason}
-        elif outcome:
-            fields["state"] = {"confirmed": "confirmed", "canceled": "dropped"}.get(outcome.state, "delayed")
-        return cast(JobInfo, {name: value for name, value in fields.items() if value is not None})
+        stored = self._find(id)
+        fields = {"id": id, "state": stored.state, "kind": stored.job.headers.get("kind"), **stored.options,
+                  "resultError" if stored.state == "confirmed" else "reason": stored.reason,
+                  "detail": stored.replaced_by and "replaced", "replacedBy": stored.replaced_by}
+        return cast(JobInfo, {name: value for name, value in fields.items() if value and (name, value) != ("lane", "default")})
 
     def result(self, id: str, timeout: float | timedelta | None = None) -> Result:
-        for job in self._jobs_for(id):
-            self._attempt(job)
-        info, outcome = self.get(id), self._outcomes.get(id)
-        if id in self._replaced:
-            raise refusal(410, f"job {id!r} was replaced by a later job with its unique key", "the outcome of that job", info)
-        if not outcome or info["state"] == "delayed":
-            raise TimeoutError(f"job {id!r} is {info['state']}" + ("" if self._handler else "; wanted a FakeClient with a handler"))
-        if not outcome.result:
-            raise refusal(410, f"job {id!r} is {info['state']}, and has no result: {outcome.reason}", "a job with a result", info)
-        return outcome.result
+        for other in self._jobs_for(id):
+            self._attempt(other)
+        stored, info = self._find(id), self.get(id)
+        if stored.replaced_by:
+            raise refusal(410, f"job {id!r} was replaced by the later job {stored.replaced_by!r}", "the outcome of that job", info)
+        if stored.state not in (*_FINISHED, "dead"):
+            raise TimeoutError(f"job {id!r} is {stored.state}" + ("" if self._handler else "; wanted a FakeClient with a handler"))
+        if not stored.result:
+            raise refusal(410, f"job {id!r} is {stored.state}, and has no result: {stored.reason}", "a job with a result", info)
+        return stored.result
 
     def cancel(self, id: str) -> str:
-        if (state := self.get(id)["state"]) == "confirmed":
+        if (stored := self._find(id)).state == "confirmed":
             raise refusal(409, f"job {id!r} is confirmed", "a job that has not ended", self.get(id))
-        cancel(self._by_id[id])
-        if state != "running":
-            self._outcomes[id] = Outcome(state="canceled")
-        return self.get(id)["state"]
+        cancel(stored.job)
+        if stored.state != "running":
+            self._store.move(stored, "dropped")
+        return stored.state
 
     def reschedule(self, id: str, run_at: datetime | timedelta) -> JobInfo:
-        format_run_at(run_at)
-        if (info := self.get(id))["state"] != "waiting":
-            raise refusal(409, f"job {id!r} is {info['state']}", "a scheduled job", info)
-        return info
+        at, stored = time_of("runAt", format_run_at(run_at)), self._find(id)
+        if stored.state != "scheduled":
+            raise refusal(409, f"job {id!r} is {stored.state}", "a scheduled job", self.get(id))
+        stored.options["runAt"] = at
+        self._store.move(stored, "scheduled" if is_ahead(at) else "waiting")
+        return self.get(id)
 
     def status(self) -> Status:
         raise NotImplementedError("a FakeClient has no status; wanted count, or a mock of status")
 
     def count(self, **selection: str) -> Counts:
-        states = [info["state"] for info in self._selected(selection)]
+        selected, latest = self._selected(selection), {each.job.id for each in self._store.members(selection.get("tag", ""))}
+        states = [info["state"] for info in selected if info["state"] not in _FINISHED or info["id"] in latest]
         return cast(Counts, {state: states.count(state) for state in counted_states(selection)})
 
     def list(self, **selection: str) -> Iterator[JobInfo]:
-        return (info for info in self._selected(selection) if "state" in selection or info["state"] not in ("confirmed", "dropped"))
+        return (info for info in self._selected(selection) if "state" in selection or info["state"] not in _FINISHED)
 
-    def outcomes(self, tag: str) -> Iterator[JobOutcome]:
-        for info in self._selected({"tag": tag}):
-            outcome = self._outcomes.get(info["id"]) or Outcome(state="canceled")
-            result = outcome.result or Result(body=b"", content_type="")
+    def outcomes(self, tag: str, *, join: str | None = None) -> Iterator[JobOutcome]:
+        check_selection({"tag": tag})
+        if join and join not in self._store.by_id:
+            raise refusal(409, f"job {join!r} is unknown", "the id of a running join")
+        if len(sets := self._store.sets_read(tag, unquote(reader(tag, join)))) > 1:
+            raise refusal(409, f"joins of several sets of the tag {tag!r} are running", "the id of the join that reads")
+        for stored in self._store.members(tag, next(iter(sets), None)):
+            info, result = self.get(stored.job.id), stored.result or Result(body=b"", content_type="")
             yield JobOutcome(id=info["id"], state=info["state"], detail=info.get("detail", ""), kind=info.get("kind", ""),
-                             reason=info.get("reason", ""), result_error=outcome.reason if outcome.state == "confirmed" else "",
+                             reason=info.get("reason", ""), result_error=info.get("resultError", ""), replaced_by=stored.replaced_by,
                              body=result.body, content_type=result.content_type)
 
     def cancel_all(self, **selection: str) -> int:
-        return len([self.cancel(info["id"]) for info in self.list(**check_selection(selection, may_be_empty=False))])
+        canceled = [self.cancel(info["id"]) for info in self.list(**check_selection(selection, may_be_empty=False))]
+        if selection.keys() == {"tag"}:
+            self._store.close(selection["tag"])
+        return len(canceled)
 
     def redrive_all(self, **selection: str) -> int:
         selected = self._selected({"state": "dead"} | check_selection(selection, may_be_empty=False))
-        return len([self._outcomes.pop(info["id"]) for info in selected if info["state"] in ("dead", "delayed")])
+        redriven = [self._find(info["id"]) for info in selected if info["state"] in ("dead", "delayed", "scheduled")]
+        for stored in redriven:
+            stored.reason = ""
+            self._store.move(stored, "waiting")
+        return len(redriven)
 
     def schedule(self, name: str, job: Job, *, cron: str | None = None, every: float | timedelta | None = None,
                  time_zone: str | None = None) -> Periodic:
         entry_path(name)
-        sent = json.loads(entry_of(job, cron, every, time_zone))
+        check_schedule(sent := json.loads(entry_of(job, cron, every, time_zone)))
+        checked_options(Submission(with_body(job)).options)
         fields = {name: value for name, value in (sent["header"] | sent).items() if name in ("cron", "every", "timeZone", "kind", "lane")}
         self._entries[name] = job, cast(Periodic, {"name": name, "lane": "default", "skipped": 0} | fields)
         return self.periodic(name)
@@ -234,8 +252,9 @@ class FakeClient(Client):
     def unschedule(self, name: str) -> None:
         entry_path(name)
         self._entries.pop(name, None)
-        if run := self._waiting_with("periodic:" + name):
-            self.cancel(run)
+        for stored in self._store.by_id.values():
+            if stored.key == "periodic:" + name and stored.state in ("waiting", "delayed"):
+                self._store.move(stored, "dropped")
 
     def periodic(self, name: str) -> Periodic:
         if name not in self._entries:
@@ -248,9 +267,11 @@ class FakeClient(Client):
     def run_periodic(self, name: str) -> str:
         self.periodic(name)
         due = datetime.now(timezone.utc)
-        while (id := f"{name}@{due:%Y-%m-%dT%H:%M:%S.%f}Z") in self._by_id:
+        while (id := f"{name}@{due:%Y-%m-%dT%H:%M:%S.%f}Z") in self._store.by_id:
             due += timedelta(microseconds=1)
-        return self.submit(dataclasses.replace(with_body(self._entries[name][0]), id=id, unique_key="periodic:" + name)).id
+        new = Submission(job := dataclasses.replace(with_body(self._entries[name][0]), id=id))
+        new.worker_job, key = "", "periodic:" + name
+        return self._accept(dataclasses.replace(job, unique_key=key), new, checked_options(new.options) | {"uniqueKey": key}).id
 
     def close(self) -> None:
         pass
@@ -258,71 +279,75 @@ class FakeClient(Client):
     def _selected(self, selection: dict[str, str]) -> builtins.list[JobInfo]:
         wanted = check_selection(selection)
         prefix = wanted.pop("prefix", "")
-        return [info for info in map(self.get, self._by_id) if info["id"].startswith(prefix)
+        return [info for info in map(self.get, self._store.by_id) if info["id"].startswith(prefix)
                 and all(info.get(name, "default" if name == "lane" else None) == value for name, value in wanted.items())]
 
-    def _waiting_with(self, key: str | None) -> str | None:
-        id = self._latest.get(key or "")
-        return id if id and self.get(id)["state"] in ("waiting", "delayed") else None
+    def _find(self, id: str) -> Stored:
+        if id not in self._store.by_id:
+            raise refusal(404, f"job {id!r} is unknown", "the id of a submitted job")
+        return self._store.by_id[id]
 
-    def _is_ready(self, id: str) -> bool:
-        after = self._by_id[id].after
-        return id not in self._outcomes and not (after and any(info["state"] != "dead" for info in self.list(tag=after)))
+    def _next(self) -> Stored | None:
+        """Return a job that can run. If there is none, time passes until the next scheduled one."""
+        jobs = self._store.by_id.values()
+        while not (ready := next(filter(self._store.is_ready, jobs), None)):
+            if not (scheduled := [each for each in jobs if each.state == "scheduled"]):
+                break
+            self._store.move(min(scheduled, key=lambda each: str(each.options["runAt"])), "waiting")
+        return ready
 
-    def _ready_jobs(self) -> Iterator[RunningJob]:
-        """Yield each job when it can run. The caller runs it before it takes the next."""
-        while any(map(self._is_ready, self._by_id)):
-            yield from (job for job in self.jobs if self._is_ready(job.id))
-
-    def _jobs_for(self, id: str) -> Iterator[RunningJob]:
-        """Like _ready_jobs, up to one job."""
-        others = self._ready_jobs()
-        while self.get(id)["state"] == "waiting" and self._handler:
-            if self._is_ready(id):
-                yield self._by_id[id]
-            elif other := next(others, None):
-                yield other
-            else:
-                return
+    def _jobs_for(self, id: str) -> Iterator[Stored]:
+        """Yield a job when it can run, and before it others. The caller runs each before it takes the next."""
+        if (wanted := self._find(id)).state == "scheduled" and self._handler:
+            self._store.move(wanted, "waiting")
+        while wanted.state == "waiting" and self._handler and (stored := wanted if self._store.is_ready(wanted) else self._next()):
+            yield stored
 
     def _add(self, job: Job, new: Submission) -> Receipt:
-        if new.options.get("priority", "normal").lower() not in _PRIORITIES:
-            raise refusal(400, f"the priority is {job.priority!r}", "high, normal or low")
-        if job.after and job.after == job.tag:
-            raise refusal(400, f"the job has the tag {job.tag!r} that it waits for, so it would never run", "another tag")
-        if not (first := self._by_id.get(new.id)):
-            if replaced := self._waiting_with(job.unique_key):
-                self.cancel(replaced)
-                self._replaced.add(replaced)
-            if job.unique_key:
-                self._latest[job.unique_key] = new.id
-            self._by_id[new.id] = _received(new)
-            self._options[new.id] = new.options
-            self.submitted.append(job)
-            self.jobs.append(self._by_id[new.id])
-            return Receipt(id=new.id, state="waiting", replaced=replaced)
-        info = self.get(new.id)
-        same_options = all(info.get(name) == new.options.get(name) for name in _COMPARED)
-        if (first.body, first.headers.get("kind")) != (new.body, new.header.get("kind")) or not same_options:
-            error = refusal(409, f"the id {new.id!r} belongs to a job with another body, kind, group, key or tag", "a new id for new work")
-        elif info["state"] in ("dead", "dropped") and new.id not in self._replaced:
-            error = refusal(409, f"job {new.id!r} is {info['state']}", "a new id", info)
+        try:
+            options = checked_options(new.options)
+            return self._repeat(first, new, options) if (first := self._store.by_id.get(new.id)) else self._accept(job, new, options)
+        except RefusedError as error:
+            error.id = new.id
+            raise
+
+    def _accept(self, job: Job, new: Submission, options: dict[str, Any]) -> Receipt:
+        demand(not new.id.startswith("workpull:"), "the id", new.id, 'one that does not begin with "workpull:"')
+        demand(is_ahead(expiry(options)), "the job's last time to start", expiry(options), "a time in the future")
+        stored = Stored(_received(new), options)
+        lonely = stored.job.after and not self._store.members(stored.job.after)
+        replaced, kept = self._store.add(stored, unquote(new.worker_job))
+        self.submitted.append(job)
+        self.jobs.append(stored.job)
+        warnings = (f"no job has the tag {job.after!r}, so this job waits for nothing",) if lonely else ()
+        return Receipt(id=new.id, state=stored.state, replaced=replaced, kept=kept, warnings=warnings)
+
+    def _repeat(self, first: Stored, new: Submission, options: dict[str, Any]) -> Receipt:
+        times = [each["runAt"] for each in (first.options, options) if "runAt" in each]
+        differs = any(first.options.get(name) != options.get(name) for name in _COMPARED) or len(times) == 1 and is_ahead(times[0])
+        if differs or (first.job.body, first.job.headers.get("kind")) != (new.body, new.header.get("kind")):
+            raise refusal(409, f"the id {new.id!r} belongs to a job with another body, kind, group, key, tag or time", "a new id")
+        of_fan_out = current_job() and (first.job.tag or first.job.after)
+        if first.state in ("dead", "dropped") and not first.replaced_by and not of_fan_out:
+            error = refusal(409, f"job {new.id!r} is {first.state}", "a new id", self.get(new.id))
             error.comparison = "same"
-        else:
-            return new.receipt({**info, "known": True})
-        error.id = new.id
-        raise error
+            raise error
+        return new.receipt({"state": first.state, "known": True})
 
-    def _attempt(self, job: RunningJob) -> Outcome:
-        self._outcomes[job.id] = outcome = run(self._begin(job), job, around=self._around)
-        return outcome
+    def _attempt(self, stored: Stored) -> Outcome:
+        return self._end(stored, run(self._begin(stored), stored.job, around=self._around))
 
-    def _begin(self, job: RunningJob) -> Callable[..., object]:
+    def _begin(self, stored: Stored) -> Callable[..., object]:
         """Note that a job runs, and return the handler."""
         if not self._handler:
             raise TypeError("this FakeClient has no handler; wanted FakeClient(handler)")
-        self._outcomes[job.id], job.last_attempt = None, True
+        stored.state, stored.job.last_attempt = "running", True
         return self._handler
+
+    def _end(self, stored: Stored, outcome: Outcome) -> Outcome:
+        stored.reason, stored.result = outcome.reason, outcome.result
+        self._store.move(stored, _JOB_STATES.get(outcome.state, "delayed"))
+        return outcome
 
 
 class FakeAsyncClient(AsyncClient):
@@ -342,8 +367,8 @@ class FakeAsyncClient(AsyncClient):
 
     async def result(self, id: str, timeout: float | timedelta | None = None) -> Result:
         client = self._client
-        for job in client._jobs_for(id):
-            client._outcomes[job.id] = await run_async(client._begin(job), job, around=client._around)
+        for stored in client._jobs_for(id):
+            client._end(stored, await run_async(client._begin(stored), stored.job, around=client._around))
         return client.result(id)
 
     async def cancel(self, id: str) -> str:
@@ -368,8 +393,8 @@ class FakeAsyncClient(AsyncClient):
     async def redrive_all(self, **selection: str) -> int:
         return self._client.redrive_all(**selection)
 
-    async def outcomes(self, tag: str) -> AsyncIterator[JobOutcome]:
-        for outcome in self._client.outcomes(tag):
+    async def outcomes(self, tag: str, *, join: str | None = None) -> AsyncIterator[JobOutcome]:
+        for outcome in self._client.outcomes(tag, join=join):
             yield outcome
 
     async def schedule(self, name: str, job: Job, *, cron: str | None = None, every: float | timedelta | None = None,
