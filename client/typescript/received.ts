@@ -21,7 +21,7 @@ export class ReceivedJob implements RunningJob {
   readonly contentType: string;
   readonly headers = Object.create(null) as Record<string, string>; // a header can have the name "constructor"
   readonly trace: RunningJob["trace"] = {};
-  [progressKey]?: ProgressBuffer;
+  [progressKey]?: Pick<ProgressBuffer, "put">;
   readonly #timeoutAt: number;
   #lost = false;
   #inDoubt = false;
