@@ -39,6 +39,8 @@ type call struct {
 	RequestTimeout float64           `json:"requestTimeout,omitempty"`
 	Headers        map[string]string `json:"headers,omitempty"`
 
+	// Fake asks for a FakeClient, whose handler plays a script. It also has the method runAll.
+	Fake bool `json:"fake,omitempty"`
 	// Handler, if set, is the job in whose handler the call is made. With Late, the handler has returned by then.
 	Handler *newJob `json:"handler,omitempty"`
 	Late    bool    `json:"late,omitempty"`
@@ -131,6 +133,12 @@ type outcome struct {
 	Kind     string        `json:"kind"`
 	Lane     string        `json:"lane"`
 	RunAt    time.Time     `json:"runAt"`
+
+	// These are those of get.
+	ReplacedBy  string       `json:"replacedBy"`
+	Priority    job.Priority `json:"priority"`
+	Timeout     string       `json:"timeout"`
+	MaxAttempts int          `json:"maxAttempts"`
 
 	// Counts, Changed and Lanes are those of count, of cancelAll and redriveAll, and of status.
 	Counts  job.Counts       `json:"counts"`
@@ -306,7 +314,10 @@ func (n newJob) inGo() client.Job {
 }
 
 func outcomeOfJob(j job.Info, err error) outcome {
-	return outcome{ID: j.ID, State: string(j.State), Detail: j.Detail, Reason: j.Reason, Progress: j.Progress, Kind: j.Kind, Lane: j.Lane, RunAt: j.RunAt}.with(err)
+	return outcome{
+		ID: j.ID, State: string(j.State), Detail: j.Detail, Reason: j.Reason, Progress: j.Progress, Kind: j.Kind, Lane: j.Lane, RunAt: j.RunAt,
+		ReplacedBy: j.ReplacedBy, Priority: j.Priority, Timeout: j.Timeout.String(), MaxAttempts: j.MaxAttempts,
+	}.with(err)
 }
 
 func outcomeOfEntry(entry job.Periodic, err error) outcome {

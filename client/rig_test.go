@@ -93,11 +93,6 @@ func (r *rig) request(t *testing.T, method, path string, into any) error {
 
 // attach starts a worker that returns each job's body as its result. The bodies "die", "fail" and "hang" do what they say.
 func (r *rig) attach(t *testing.T) {
-	environment := map[string]string{
-		podenv.Producer: "jobs", podenv.ProducerHost: "127.0.0.1", node.ProducerPort: r.environment[podenv.RemotingPort],
-		podenv.LinkPort: r.environment[podenv.LinkPort], podenv.RemotingPort: freePort(t), podenv.HealthPort: freePort(t),
-		podenv.PodName: "worker", podenv.PodUID: "uid", podenv.DrainTimeout: "1ms",
-	}
 	handle := func(ctx context.Context, j *worker.Job) error {
 		r.mu.Lock()
 		r.runs[j.ID] = append(r.runs[j.ID], *j)
@@ -115,7 +110,16 @@ func (r *rig) attach(t *testing.T) {
 		worker.SetResult(ctx, j.Body, j.ContentType)
 		return nil
 	}
-	background(t, func(ctx context.Context) error {
+	r.attachHandler(t, handle)
+}
+
+func (r *rig) attachHandler(t *testing.T, handle worker.Handler) (stop func()) {
+	environment := map[string]string{
+		podenv.Producer: "jobs", podenv.ProducerHost: "127.0.0.1", node.ProducerPort: r.environment[podenv.RemotingPort],
+		podenv.LinkPort: r.environment[podenv.LinkPort], podenv.RemotingPort: freePort(t), podenv.HealthPort: freePort(t),
+		podenv.PodName: "worker", podenv.PodUID: "uid", podenv.DrainTimeout: "1ms",
+	}
+	return background(t, func(ctx context.Context) error {
 		return worker.Run(ctx, handle, worker.WithEnvironment(environment), worker.WithLogger(slog.New(slog.DiscardHandler)))
 	})
 }

@@ -86,6 +86,10 @@ class RunTest(unittest.TestCase):
             outcome = raising(error)
             self.assertEqual((outcome.state, outcome.seconds, outcome.error), (*want, error))
 
+    def test_progress(self) -> None:
+        outcome = testing.run(lambda job: [job.set_progress(0.5, "half"), job.set_progress(1)], EMPTY)
+        self.assertEqual(outcome.progress, [{"fraction": 0.5, "text": "half"}, {"fraction": 1}])
+
     def test_work_that_a_function_returns_is_done(self) -> None:
         async def one() -> int:
             return 1
@@ -237,20 +241,16 @@ class FakeClientTest(unittest.TestCase):
         client = testing.FakeClient()
         client.submit_many([Job(id="a1", body="", headers={"kind": "mail"}, lane="mails"), Job(id="a2", body=""), Job(id="b", body="")])
         self.assertEqual(list(client.list(kind="mail")), [{"id": "a1", "state": "waiting", "kind": "mail", "lane": "mails"}])
-        self.assertEqual(client.reschedule("b", timedelta(hours=1))["id"], "b")
+        self.assertRaisesRegex(RefusedError, "is waiting", client.reschedule, "b", timedelta(hours=1))
         self.assertEqual(client.cancel_all(lane="default", prefix="a"), 1)
         self.assertRaisesRegex(RefusedError, "is dropped", client.reschedule, "a2", timedelta(hours=1))
         self.assertEqual([each["id"] for each in client.list(state="dropped")], ["a2"])
         counts = asyncio.run(testing.FakeAsyncClient(client).count())
         self.assertEqual(counts, {"scheduled": 0, "waiting": 2, "running": 0, "delayed": 0, "dead": 0})
 
-    def test_unique_keys(self) -> None:
-        client, first = testing.FakeClient(lambda job: job.json()), Job(id="a", json=1, unique_key="k")
-        receipts = client.submit_many([first, Job(id="b", json=2, unique_key="k"), first])
-        self.assertEqual([each.replaced for each in receipts], [None, "a", None])
-        self.assertRaisesRegex(RefusedError, "was replaced", client.result, "a")
-        self.assertEqual(client.result("b").json(), 2)
-        self.assertIsNone(client.submit(Job(json=3, unique_key="k")).replaced)
+    def test_a_result_does_not_wait_for_its_time(self) -> None:
+        client = testing.FakeClient(lambda job: job.json())
+        self.assertEqual(client.result(client.submit(Job(json=1, run_at=timedelta(hours=1))).id).json(), 1)
 
     def test_joins(self) -> None:
         def handle(job: RunningJob) -> object:

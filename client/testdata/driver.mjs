@@ -2,8 +2,8 @@
 import { deepStrictEqual } from "node:assert";
 import { AsyncResource } from "node:async_hooks";
 import { createInterface } from "node:readline";
-import { BatchError, Client, IdTakenError, RefusedError, UnavailableError } from "workpull";
-import { runJob } from "workpull/testing";
+import { BatchError, Client, Dead, IdTakenError, RefusedError, Snooze, UnavailableError } from "workpull";
+import { FakeClient, runJob } from "workpull/testing";
 
 /** @type {Map<string, Client>} */
 const clients = new Map();
@@ -42,17 +42,38 @@ async function items(listed) {
   return all;
 }
 
+/** @type {{ id: string }[]} */
+const ran = [];
+
+/** Its handler plays a script, as in fake_cases_test.go. */
+function newFake() {
+  const runs = new Map();
+  /** @type {FakeClient} */
+  const client = new FakeClient(async ({ id, after, json }) => {
+    ran.push({ id });
+    const [{ adds, onRun, ends }, run] = [json(), runs.set(id, (runs.get(id) ?? 0) + 1).get(id)];
+    for (const child of [0, run].includes(onRun) ? adds : []) await client.submit(job(child));
+    const end = ends.slice(0, run).pop();
+    if (end === "dead" || end === "snooze") throw end === "dead" ? new Dead() : new Snooze(3600);
+    return after && (await items(client.outcomes(after))).map((each) => `${each.id}:${each.state}`).join(" ");
+  });
+  return client;
+}
+
 /** @param {any} call */
-async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit, runAt, selection, schedule, join }) {
+async function run({ url, fake, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit, runAt, selection, schedule, join }) {
   const settings = { retryForMs: retryFor && retryFor * 1000, requestTimeoutMs: requestTimeout && requestTimeout * 1000, headers };
   const key = JSON.stringify([url, token, tokenFile]);
-  const client = clients.get(key) ?? new Client(url, { ...settings, token, tokenFile });
+  const client = clients.get(key) ?? (fake ? newFake() : new Client(url, { ...settings, token, tokenFile }));
   clients.set(key, client);
   switch (method) {
     case "submit":
       return receipt(await client.submit(job(jobs[0])));
     case "gather":
       return { jobs: await Promise.all(jobs.map((/** @type {any} */ each) => client.submit(job(each)).then(receipt, failure))) };
+    case "runAll":
+      await /** @type {FakeClient} */ (client).runAll();
+      return { jobs: ran.splice(0) };
     case "submitMany":
       return { jobs: (await client.submitMany((jobs ?? []).map(job))).map(receipt) };
     case "get":

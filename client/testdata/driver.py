@@ -8,6 +8,7 @@ import re
 import ssl
 import sys
 import threading
+from collections import Counter
 from collections.abc import Callable
 from dataclasses import asdict, replace
 from datetime import datetime, timedelta, timezone
@@ -18,6 +19,7 @@ from workpull import testing
 
 Object = dict[str, Any]
 background: list["asyncio.Task[Object]"] = []
+ran: list[Object] = []
 
 
 def snake(name: str) -> str:
@@ -50,9 +52,29 @@ def content(result: workpull.Result) -> Object:
     return {"base64": base64.b64encode(result.body).decode(), "contentType": result.content_type}
 
 
+def fake() -> testing.FakeClient:
+    """Its handler plays a script, as in fake_cases_test.go."""
+    runs: Counter[str] = Counter()
+
+    def play(running: workpull.RunningJob) -> str:
+        ran.append({"id": running.id})
+        runs[running.id] += 1
+        script, run = running.json(), runs[running.id]
+        for child in script["adds"] if script["onRun"] in (0, run) else ():
+            client.submit(job(child))
+        if error := {"dead": workpull.Dead(), "snooze": workpull.Snooze(3600)}.get(script["ends"][:run][-1]):
+            raise error
+        return " ".join(f"{each.id}:{each.state}" for each in client.outcomes(running.after)) if running.after else ""
+
+    client = testing.FakeClient(play)
+    return client
+
+
 async def run(clients: dict[str, Any], call: Object) -> Object:
     key = repr([call.get(name) for name in ("url", "token", "tokenFile")])
-    if key not in clients:
+    if key not in clients and call.get("fake"):
+        clients[key] = fake()
+    elif key not in clients:
         settings = {snake(name): call[name] for name in ("retryFor", "requestTimeout", "headers", "token", "tokenFile") if name in call}
         if "caFile" in call:
             settings["ssl_context"] = ssl.create_default_context(cafile=call["caFile"])
@@ -67,6 +89,10 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
         case "gather":  # only for AsyncClient
             ends = await asyncio.gather(*map(client.submit, jobs), return_exceptions=True)
             return {"jobs": [failure(each) if isinstance(each, Exception) else asdict(each) for each in ends]}
+        case "runAll":
+            ran.clear()
+            client.run_all()
+            return {"jobs": ran}
         case "submitMany":
             return {"jobs": [asdict(receipt) for receipt in await value(client.submit_many(jobs))]}
         case "get":
@@ -106,7 +132,7 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
             return {"id": await value(client.run_periodic(call["id"]))}
         case "cancelAll":
             return {"changed": await value(client.cancel_all(**call["selection"]))}
-    raise NotImplementedError(call["method"])
+    raise LookupError(call["method"])
 
 
 def failure(error: Exception) -> Object:
@@ -127,7 +153,7 @@ def failure(error: Exception) -> Object:
 async def answer(clients: dict[str, Any], call: Object) -> Object:
     try:
         return await run(clients, call)
-    except (workpull.WorkpullError, TimeoutError, ValueError) as error:
+    except (workpull.WorkpullError, TimeoutError, ValueError, NotImplementedError) as error:
         return failure(error)
 
 

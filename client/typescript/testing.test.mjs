@@ -5,7 +5,7 @@ import { Readable } from "node:stream";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
-import { currentJob, Dead, Snooze, Unavailable } from "workpull";
+import { currentJob, Dead, setProgress, Snooze, Unavailable } from "workpull";
 import { FakeClient, runJob } from "workpull/testing";
 
 const empty = { body: "" };
@@ -177,20 +177,21 @@ test("a FakeClient counts, lists and cancels by selection", async () => {
   await client.submitMany([{ ...empty, id: "a1", headers: { kind: "mail" }, lane: "mails" }, { ...empty, id: "a2" }]);
   await client.submit({ ...empty, id: "b", lane: "pages" });
   assert.deepEqual((await client.list({ kind: "mail" }).next()).value, { id: "a1", state: "waiting", kind: "mail", lane: "mails" });
-  assert.equal((await client.reschedule("b", "1h")).lane, "pages");
+  assert.equal((await client.get("b")).lane, "pages");
   assert.equal(await client.cancelAll({ lane: "default", prefix: "a" }), 1);
   await assert.rejects(client.reschedule("a2", "1h"), /is dropped/);
   assert.deepEqual(await client.count(), { scheduled: 0, waiting: 2, running: 0, delayed: 0, dead: 0 });
   await assert.rejects(client.status(), /a FakeClient has no status/);
 });
 
-test("a FakeClient replaces the waiting job of a unique key", async () => {
-  const [client, first] = [new FakeClient((job) => job.json()), { id: "a", json: 1, uniqueKey: "k" }];
-  const receipts = await client.submitMany([first, { id: "b", json: 2, uniqueKey: "k" }, first]);
-  assert.deepEqual(receipts.map((each) => each.replaced), [undefined, "a", undefined]);
-  await assert.rejects(client.result("a"), /was replaced/);
-  assert.equal((await client.result("b")).json(), 2);
-  assert.equal((await client.submit({ json: 3, uniqueKey: "k" })).replaced, undefined);
+test("a test sees a job's options and its progress", async () => {
+  const client = new FakeClient((job) => [setProgress(job, 0.5, "half"), setProgress(job, 1)].length);
+  const options = /** @type {const} */ ({ runAt: "10s", priority: "low", timeout: "90s", maxAttempts: 2, uniqueKey: "k" });
+  const { id } = await client.submit({ ...empty, ...options });
+  await client.submitMany([{ ...empty, ...options, uniqueKey: "other" }]);
+  for (const sent of client.submitted) assert.deepEqual(sent, { ...sent, ...options, uniqueKey: sent.id === id ? "k" : "other" });
+  assert.equal((await client.result(id)).json(), 2);
+  assert.deepEqual((await client.runAll()).map((each) => each.progress), [[{ fraction: 0.5, text: "half" }, { fraction: 1 }]]);
 });
 
 test("a FakeClient runs a join after its tag", async () => {
