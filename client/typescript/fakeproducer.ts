@@ -150,7 +150,7 @@ export class FakeProducer {
       if (route === "cancel") this.#cancel(job);
       else this.jobs.move(Object.assign(job, { reason: undefined }), "waiting");
     }
-    if (route === "cancel" && [...query.keys()].join() === "tag") this.jobs.close(query.get("tag") ?? "");
+    if (route === "cancel" && /^tag=[^&]*$/.test(String(query))) this.jobs.close(query.get("tag") ?? "");
     return Response.json({ changed: changed.length });
   }
 

@@ -13,7 +13,7 @@ export declare class ReceivedJob implements RunningJob {
     readonly contentType: string;
     readonly headers: Record<string, string>;
     readonly trace: RunningJob["trace"];
-    [progressKey]?: ProgressBuffer;
+    [progressKey]?: Pick<ProgressBuffer, "put">;
     constructor(fields: Map<string, string>, body: Uint8Array);
     /** It is read from an id such as digest@2027-03-01T01:00:00Z. */
     get due(): Date | undefined;

@@ -13,6 +13,11 @@ export interface Outcome {
     error?: unknown;
     /** The time of a job that is snoozed or unavailable. */
     seconds?: number;
+    /** Each report of the handler. It is absent if there is none. */
+    progress?: {
+        fraction: number;
+        text?: string;
+    }[];
 }
 export interface RunOptions {
     around?: Hook;
@@ -24,16 +29,19 @@ export interface RunOptions {
 /** Runs one attempt as serve does. */
 export declare function runJob(handler: Handler, job: Job, options?: RunOptions): Promise<Outcome>;
 /**
- * Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
- * A job runs when its result is asked for, or in runAll. Both need the handler. A job with `after` lets the other jobs run
- * until its tag has ended. A periodic entry makes a run only in runPeriodic.
- * A job is in the lane that it names, and otherwise in the lane "default".
+ * Takes the place of a Client, and keeps the jobs in memory. It follows a producer's rules for ids, unique keys, tags and joins.
+ *
+ * A job runs when its result is asked for, or in runAll. Both need the handler. It gets one attempt. A scheduled job runs when no
+ * other can, without a wait. Priorities, groups, time-outs and deadlines have no effect. A periodic entry makes a run only in
+ * runPeriodic. A job is in the lane that it names, and otherwise in the lane "default".
  */
 export declare class FakeClient extends Client {
     #private;
     constructor(handler?: Handler, options?: Pick<RunOptions, "around">);
     /** Each new job, as a handler gets it. */
     get jobs(): RunningJob[];
+    /** The same jobs with their options, as they were sent. A body is bytes, and a Date is in RFC 3339. */
+    get submitted(): Job[];
     /** Runs the jobs that have not run, also those that they submit, and returns their outcomes. */
     runAll(): Promise<Outcome[]>;
 }

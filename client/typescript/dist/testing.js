@@ -5,48 +5,41 @@ exports.FakeClient = void 0;
 exports.runJob = runJob;
 const bytes_1 = require("./bytes");
 const client_1 = require("./client");
+const fakeproducer_1 = require("./fakeproducer");
 const json_1 = require("./json");
+const progress_1 = require("./progress");
 const received_1 = require("./received");
 const run_1 = require("./run");
-const submission_1 = require("./submission");
-/** The options that a FakeClient keeps, and their headers. */
-const keptOptions = { group: "workpull-group", lane: "workpull-lane", uniqueKey: "workpull-unique-key", tag: "workpull-tag", after: "workpull-after" };
 const states = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
 const jobStates = { confirmed: "confirmed", failed: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" };
-const stateOf = ({ outcome, running }) => (outcome ? jobStates[outcome.state] : running ? "running" : "waiting");
-function infoOf(id, entry) {
-    const kept = Object.fromEntries(Object.entries(keptOptions).map(([name, header]) => [name, entry.fields.get(header)]));
-    const [kind, detail] = [entry.fields.get("workpull-header-kind"), entry.replaced ? "replaced" : undefined];
-    return { id, state: stateOf(entry), detail, reason: entry.outcome?.reason, kind, ...kept, lane: kept.lane === "default" ? undefined : kept.lane };
-}
-function outcomeOf(id, entry) {
-    const [{ state, detail, kind, reason }, result] = [infoOf(id, entry), entry.outcome?.result];
-    const why = state === "confirmed" ? { resultError: reason } : { reason };
-    return { id, state, detail, kind, ...why, base64: result && btoa((0, bytes_1.latin1)(new Uint8Array(result.body))), contentType: result?.contentType };
-}
-function periodicOf(name, { cron, timeZone, every, header = {}, lane = "default" }) {
-    return { name, cron, timeZone, every, kind: header.kind, lane, skipped: 0 };
-}
-function cancel(entry) {
-    if (stateOf(entry) === "running")
-        entry.running?.abort();
-    else if (stateOf(entry) !== "confirmed")
-        entry.outcome = { state: "canceled" };
+function received({ sent, options }, { attempt = 1, lastAttempt } = {}) {
+    const { traceparent, tracestate } = sent.headers;
+    const fields = Object.entries({
+        ...Object.fromEntries(Object.entries(sent.headers).map(([name, value]) => [`workpull-header-${name}`, value])),
+        "workpull-id": sent.id, "workpull-tag": options.tag, "workpull-after": options.after, "content-type": sent.contentType,
+        "workpull-attempt": String(attempt), "workpull-last-attempt": String(lastAttempt), traceparent, tracestate,
+    });
+    return new received_1.ReceivedJob(new Map(fields.filter((field) => field[1] !== undefined)), sent.body);
 }
 /** Runs one attempt as serve does. */
 async function runJob(handler, job, options = {}) {
-    const producer = new FakeProducer();
+    const producer = new fakeproducer_1.FakeProducer();
     const { id } = await new client_1.Client("http://fake", { fetch: producer.fetch }).submit(job);
-    return attempt(handler, producer.entries.get(id), { lastAttempt: job.maxAttempts === (options.attempt ?? 1), ...options });
+    return attempt(handler, producer.jobs.byId.get(id), { lastAttempt: job.maxAttempts === (options.attempt ?? 1), ...options });
 }
-async function attempt(handler, { fields, body }, { around, attempt = 1, lastAttempt, signal }) {
-    const job = new received_1.ReceivedJob(new Map([...fields, ["workpull-attempt", String(attempt)], ["workpull-last-attempt", String(lastAttempt)]]), body);
+async function attempt(handler, stored, options) {
+    const [job, { around, signal }] = [received(stored, options), options];
+    const progress = [];
+    job[progress_1.progressKey] = { put: (fraction, text) => void progress.push(text ? { fraction, text } : { fraction }) };
     const [run, abort] = [await (0, run_1.runner)(handler, around), () => job.cancel()];
     signal?.addEventListener("abort", abort);
     if (signal?.aborted)
         abort();
-    const { answer, error } = await run(job);
+    const outcome = outcomeOf(await run(job));
     signal?.removeEventListener("abort", abort);
+    return progress.length > 0 ? { ...outcome, progress } : outcome;
+}
+function outcomeOf({ answer, error }) {
     if (!answer.uninterrupted)
         return { state: "canceled", error };
     const bytes = typeof answer.body === "string" ? (0, bytes_1.encode)(answer.body) : (answer.body ?? new Uint8Array());
@@ -58,211 +51,44 @@ async function attempt(handler, { fields, body }, { around, attempt = 1, lastAtt
     return { state: "confirmed", result: { body: bytes, contentType: (bytes.length > 0 && answer.contentType) || "", text, json: () => (0, json_1.fromJson)(text()) } };
 }
 /**
- * Takes the place of a Client, and keeps the jobs in memory. It runs a job once, and ignores times, priorities and groups.
- * A job runs when its result is asked for, or in runAll. Both need the handler. A job with `after` lets the other jobs run
- * until its tag has ended. A periodic entry makes a run only in runPeriodic.
- * A job is in the lane that it names, and otherwise in the lane "default".
+ * Takes the place of a Client, and keeps the jobs in memory. It follows a producer's rules for ids, unique keys, tags and joins.
+ *
+ * A job runs when its result is asked for, or in runAll. Both need the handler. It gets one attempt. A scheduled job runs when no
+ * other can, without a wait. Priorities, groups, time-outs and deadlines have no effect. A periodic entry makes a run only in
+ * runPeriodic. A job is in the lane that it names, and otherwise in the lane "default".
  */
 class FakeClient extends client_1.Client {
     #producer;
+    #run;
     constructor(handler, options = {}) {
-        const producer = new FakeProducer(handler, options.around);
+        const run = async (job) => {
+            if (!handler)
+                throw new TypeError("this FakeClient has no handler; wanted new FakeClient(handler)");
+            [job.state, job.running] = ["running", new AbortController()];
+            const outcome = await attempt(handler, job, { around: options.around, lastAttempt: true, signal: job.running.signal });
+            [job.reason, job.result] = [outcome.reason, outcome.result];
+            producer.jobs.move(job, jobStates[outcome.state]);
+            return outcome;
+        };
+        const producer = new fakeproducer_1.FakeProducer(handler && run);
         super("http://fake", { fetch: producer.fetch });
         this.#producer = producer;
+        this.#run = run;
     }
     /** Each new job, as a handler gets it. */
     get jobs() {
-        return [...this.#producer.entries.values()].map(({ fields, body }) => new received_1.ReceivedJob(fields, body));
+        return [...this.#producer.jobs.byId.values()].map((job) => received(job));
+    }
+    /** The same jobs with their options, as they were sent. A body is bytes, and a Date is in RFC 3339. */
+    get submitted() {
+        return [...this.#producer.jobs.byId.values()].map((job) => job.sent);
     }
     /** Runs the jobs that have not run, also those that they submit, and returns their outcomes. */
     async runAll() {
         const outcomes = [];
-        for (const entry of this.#producer.ready())
-            outcomes.push(await this.#producer.run(entry));
+        for (let job; (job = this.#producer.next());)
+            outcomes.push(await this.#run(job));
         return outcomes;
     }
 }
 exports.FakeClient = FakeClient;
-/** Answers a Client's requests, so that its checks and errors are the real ones. */
-class FakeProducer {
-    handler;
-    around;
-    entries = new Map();
-    #latest = new Map(); // the id of the last job with each unique key
-    #periodic = new Map();
-    constructor(handler, around) {
-        this.handler = handler;
-        this.around = around;
-    }
-    async run(entry) {
-        if (!this.handler)
-            throw new TypeError("this FakeClient has no handler; wanted new FakeClient(handler)");
-        entry.running = new AbortController();
-        return (entry.outcome = await attempt(this.handler, entry, { around: this.around, lastAttempt: true, signal: entry.running.signal }));
-    }
-    /** Yields each job when it can run. The caller runs it before it takes the next. */
-    *ready() {
-        while ([...this.entries.values()].some((entry) => this.#isReady(entry))) {
-            for (const entry of this.entries.values())
-                if (this.#isReady(entry))
-                    yield entry;
-        }
-    }
-    fetch = async (url, init) => {
-        const { pathname, searchParams } = new URL(url);
-        const [, , route, id, verb] = pathname.split("/").map(decodeURIComponent);
-        const body = init.body;
-        if (route === "batch")
-            return this.#addLines(new TextDecoder().decode(body).trimEnd().split("\n").map((line) => JSON.parse(line)));
-        if (route === "periodic" && id === undefined)
-            return this.#listPeriodic(searchParams.get("prefix") ?? "");
-        if (route === "periodic")
-            return this.#aboutPeriodic(init.method, id, body);
-        if (id !== undefined)
-            return this.#about(id, verb, searchParams.has("wait"));
-        if (route === "status")
-            return Response.json({ error: "a FakeClient has no status", wanted: "count, or a mock of status" }, { status: 501 });
-        if (route !== "jobs" || init.method === "GET")
-            return this.#select(route, searchParams);
-        const fromBytes = (text) => new TextDecoder().decode((0, bytes_1.fromLatin1)(text));
-        const fields = Object.entries(init.headers).map(([name, value]) => [name, fromBytes(value)]);
-        const reply = this.#add(searchParams.get("id") ?? "", fields, body);
-        return Response.json(reply, { status: reply.status });
-    };
-    #isReady(entry) {
-        const after = entry.fields.get(keptOptions.after);
-        const holdsBack = (other) => other.fields.get(keptOptions.tag) === after && ["waiting", "running", "delayed"].includes(stateOf(other));
-        return stateOf(entry) === "waiting" && !(after && [...this.entries.values()].some(holdsBack));
-    }
-    #addLines(lines) {
-        const replies = lines.map((line, i) => ({ line: i + 1, ...this.#addLine(line) }));
-        return new Response([...replies, {}].map((reply) => JSON.stringify(reply)).join("\n"), { headers: { "content-type": "application/x-ndjson" } });
-    }
-    #addLine(line) {
-        const { id, header = {}, json, text, base64 } = line;
-        const contentType = line.contentType ?? submission_1.usualTypes[base64 !== undefined ? "base64" : text !== undefined ? "text" : "json"];
-        const fields = Object.entries(header).map(([name, value]) => [`workpull-header-${name}`, value]);
-        for (const [name, optionHeader] of Object.entries(keptOptions)) {
-            const value = line[name];
-            if (value !== undefined)
-                fields.push([optionHeader, value]);
-        }
-        return this.#add(id, [...fields, ["content-type", contentType]], base64 === undefined ? (0, bytes_1.encode)(text ?? JSON.stringify(json)) : (0, bytes_1.fromLatin1)(atob(base64)));
-    }
-    #add(id, headers, body) {
-        const [first, fields] = [this.entries.get(id), new Map([...headers, ["workpull-id", id]])];
-        const [key, tag, after] = [keptOptions.uniqueKey, keptOptions.tag, keptOptions.after].map((name) => fields.get(name));
-        if (after && after === tag)
-            return { status: 400, error: `the job has the tag "${tag}" that it waits for, so it would never run`, wanted: "another tag" };
-        if (!first) {
-            for (const [name, value] of headers)
-                if (/^workpull-header-trace(parent|state)$/.test(name))
-                    fields.set(name.replace(/.*-/, ""), value);
-            const replaced = this.#dropWaiting(key, { replaced: true });
-            this.entries.set(id, { fields, body });
-            if (key)
-                this.#latest.set(key, id);
-            return { status: 202, id, state: "waiting", replaced };
-        }
-        const compared = ["workpull-header-kind", ...Object.values(keptOptions).filter((name) => name !== keptOptions.lane)];
-        if (String(first.body) !== String(body) || compared.some((name) => first.fields.get(name) !== fields.get(name))) {
-            return { status: 409, error: `the id "${id}" belongs to a job with another body, kind, group, key or tag`, wanted: "a new id for new work" };
-        }
-        const state = stateOf(first);
-        const known = { id, state, known: true };
-        const ended = state === "dead" || (state === "dropped" && !first.replaced);
-        return ended ? { ...known, status: 409, error: `job "${id}" is ${state}`, wanted: "a new id" } : { ...known, status: 202 };
-    }
-    /** Drops the waiting job with a unique key, if there is one, and returns its id. */
-    #dropWaiting(key, { replaced = false } = {}) {
-        const id = this.#latest.get(key);
-        const entry = this.entries.get(id ?? "");
-        if (!entry || !["waiting", "delayed"].includes(stateOf(entry)))
-            return undefined;
-        cancel(Object.assign(entry, { replaced }));
-        return id;
-    }
-    #select(route, query) {
-        if (route === "redrive" && !query.has("state"))
-            query.set("state", "dead");
-        const withEnded = query.has("state") || route === "count" || route === "outcomes";
-        const selected = [...this.entries].filter(([id, entry]) => {
-            const info = { ...infoOf(id, entry), lane: entry.fields.get(keptOptions.lane) ?? "default" };
-            const matches = ["state", "group", "kind", "lane", "tag"].every((name) => !query.has(name) || query.get(name) === info[name]);
-            return matches && id.startsWith(query.get("prefix") ?? "") && (withEnded || !["confirmed", "dropped"].includes(info.state));
-        });
-        if (route === "jobs")
-            return Response.json({ jobs: selected.map(([id, entry]) => infoOf(id, entry)) });
-        if (route === "outcomes")
-            return Response.json({ outcomes: selected.map(([id, entry]) => outcomeOf(id, entry)) });
-        if (route === "count") {
-            const count = (state) => [state, selected.filter(([, entry]) => stateOf(entry) === state).length];
-            return Response.json(Object.fromEntries(["scheduled", "waiting", "running", "delayed", "dead", "confirmed", "dropped"].map(count)));
-        }
-        for (const [, entry] of selected) {
-            if (route === "cancel")
-                cancel(entry);
-            else
-                entry.outcome = entry.running = undefined;
-        }
-        return Response.json({ changed: selected.length });
-    }
-    #listPeriodic(prefix) {
-        const selected = [...this.#periodic].filter(([name]) => name.startsWith(prefix)).sort(([a], [b]) => (a < b ? -1 : 1));
-        return Response.json({ entries: selected.map(([name, line]) => periodicOf(name, line)) });
-    }
-    #aboutPeriodic(method, name, body) {
-        const uniqueKey = `periodic:${name}`;
-        if (method === "DELETE") {
-            this.#periodic.delete(name);
-            this.#dropWaiting(uniqueKey);
-            return Response.json({ name });
-        }
-        if (method === "PUT")
-            this.#periodic.set(name, JSON.parse(new TextDecoder().decode(body)));
-        const line = this.#periodic.get(name);
-        if (!line)
-            return Response.json({ error: `the periodic entry "${name}" is unknown`, wanted: "the name of an entry" }, { status: 404 });
-        if (method !== "POST")
-            return Response.json(periodicOf(name, line));
-        for (let due = Date.now();; due++) {
-            const id = `${name}@${new Date(due).toISOString()}`;
-            if (!this.entries.has(id))
-                return Response.json(this.#addLine({ ...line, id, uniqueKey }));
-        }
-    }
-    /** Runs a job, and before it the others that it waits for. */
-    async #runThrough(entry) {
-        for (const others = this.ready(); stateOf(entry) === "waiting";) {
-            const next = this.#isReady(entry) ? entry : others.next().value;
-            if (!next)
-                break;
-            await this.run(next);
-        }
-    }
-    async #about(id, verb, held) {
-        const entry = this.entries.get(id);
-        if (!entry)
-            return Response.json({ error: `job "${id}" is unknown`, wanted: "the id of a submitted job" }, { status: 404 });
-        if (verb === "result" && stateOf(entry) === "waiting" && this.handler) {
-            const ran = this.#runThrough(entry);
-            if (!held)
-                return Response.json(infoOf(id, entry), { status: 202 }); // the handler may need this poll's place for its own calls
-            await ran;
-        }
-        if (verb === "cancel")
-            cancel(entry);
-        const info = infoOf(id, entry);
-        const refusal = (status, wanted) => Response.json({ ...info, error: [`job "${id}" ${entry.replaced ? "was replaced by a later job" : `is ${info.state}`}`, info.reason].filter(Boolean).join(": "), wanted }, { status });
-        if (verb === "cancel" && info.state === "confirmed")
-            return refusal(409, "a job that has not ended");
-        if (verb === "reschedule" && info.state !== "waiting")
-            return refusal(409, "a scheduled job");
-        if (verb !== "result" || info.state === "running")
-            return Response.json(info, { status: verb === "result" ? 202 : 200 });
-        const { result } = entry.outcome ?? {};
-        if (!result)
-            return refusal(410, this.handler ? "a job with a result" : "a FakeClient with a handler");
-        return new Response(new Uint8Array(result.body), { headers: result.contentType ? { "content-type": result.contentType } : {} });
-    }
-}

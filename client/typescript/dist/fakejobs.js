@@ -1,0 +1,112 @@
+"use strict";
+// The jobs of a FakeClient, with a producer's rules for keys and sets. client/fake_cases_test.go compares the two.
+Object.defineProperty(exports, "__esModule", { value: true });
+exports.FakeJobs = void 0;
+const errors_1 = require("./errors");
+const fakechecks_1 = require("./fakechecks");
+const isUnstarted = ({ state }) => ["scheduled", "waiting", "delayed"].includes(state);
+const isUnfinished = (job) => isUnstarted(job) || job.state === "running";
+const isRun = ({ options }) => Boolean(options.uniqueKey?.startsWith("periodic:"));
+const isDue = (job) => job.state === "running" || (job.state === "waiting" && (job.released === true || !job.options.after));
+const sameWork = (a, b) => isRun(a) || (a.sent.headers.kind === b.sent.headers.kind && a.options.group === b.options.group);
+const replace = (old, by) => Object.assign(old, { state: "dropped", replacedBy: by.sent.id });
+/** Whether a job does the work of an earlier one with its key. */
+function covers(job, old) {
+    const [a, b] = [job.options, old.options];
+    return isRun(job) || (sameWork(job, old) && a.tag === b.tag && job.set === old.set && a.after === b.after && (0, fakechecks_1.expiry)(b) <= (0, fakechecks_1.expiry)(a));
+}
+class FakeJobs {
+    byId = new Map();
+    #byKey = new Map();
+    #byTag = new Map();
+    #joins = [];
+    #latest = new Map(); // each tag's last set
+    #open = new Set(); // the tags whose last set is open
+    /** Returns the ids of a job that the new one replaces, and of one with its key that stays. */
+    add(job, submitter) {
+        const [{ uniqueKey, tag, after, runAt }, parent] = [job.options, this.byId.get(submitter)];
+        if (tag && parent?.options.tag === tag && isUnfinished(parent))
+            job.set = parent.set;
+        else if (tag) {
+            this.#latest.set(tag, (job.set = this.#lastSet(tag) + Number(!this.#open.has(tag))));
+            this.#open.add(tag);
+        }
+        if (this.#open.has(after) || !(uniqueKey ?? runAt))
+            job.reads = this.#lastSet(after);
+        this.byId.set(job.sent.id, job);
+        for (const [index, name] of [[this.#byKey, uniqueKey], [this.#byTag, tag]]) {
+            if (name && !index.get(name)?.push(job))
+                index.set(name, [job]);
+        }
+        if (after)
+            this.#joins.push(job);
+        this.move(job, (0, fakechecks_1.isAhead)(runAt) ? "scheduled" : "waiting");
+        const earlier = this.#earlier(job).reverse();
+        return { replaced: earlier.find((old) => old.replacedBy === job.sent.id)?.sent.id, kept: earlier.find(isUnfinished)?.sent.id };
+    }
+    /** Changes a job's state, with the effects on other jobs. */
+    move(job, state) {
+        job.state = state;
+        for (const old of state === "confirmed" ? this.#earlier(job) : []) {
+            if (sameWork(job, old) && (isUnstarted(old) || (old.state === "dead" && !isRun(old))))
+                replace(old, job);
+        }
+        this.#replaceAround(job);
+        for (const join of this.#joins)
+            this.#release(join);
+    }
+    close(tag) {
+        this.#open.delete(tag);
+    }
+    members(tag, set = this.#lastSet(tag)) {
+        return this.#byTag.get(tag)?.filter((each) => each.set === set) ?? [];
+    }
+    /** Returns the set of a named join, or else those of the running joins. */
+    setsRead(tag, reader) {
+        const all = this.#joins.filter((each) => each.options.after === tag);
+        const named = all.filter((each) => each.sent.id === reader);
+        const joins = named.length > 0 ? named : all.filter((each) => each.state === "running");
+        if (joins.some((each) => isRun(each) || (each.options.uniqueKey && this.#lastSet(tag) > 1))) {
+            const what = "which sets a periodic run reads, or a join with a unique key whose tag has had several";
+            throw new errors_1.RefusedError(501, `a FakeClient does not model ${what}`, "a test in local mode");
+        }
+        return [...new Set(joins.map((each) => each.reads))];
+    }
+    isReady(job) {
+        return job.state === "waiting" && isDue(job) && this.#hasKey(job);
+    }
+    #lastSet(tag) {
+        return this.#latest.get(tag) ?? 0;
+    }
+    #ofKey(job) {
+        return this.#byKey.get(job.options.uniqueKey) ?? [];
+    }
+    #earlier(job) {
+        return this.#ofKey(job).slice(0, this.#ofKey(job).indexOf(job));
+    }
+    #hasKey(job) {
+        return !this.#ofKey(job).some((each) => each.state === "running") && !this.#earlier(job).some((old) => isDue(old) && !covers(job, old));
+    }
+    /** A job that is due is replaced only by one that is due. */
+    #replaceAround(job) {
+        const line = this.#ofKey(job).filter(isUnfinished);
+        for (const [at, old] of line.entries()) {
+            const later = line.slice(at + 1).reverse().find((each) => covers(each, old) && (isDue(each) || !isDue(old)));
+            if (!later || old.state === "running")
+                continue;
+            if (old.state === "delayed" && later.state === "waiting")
+                later.state = "delayed"; // only a snooze delays a job here
+            replace(old, later);
+        }
+    }
+    #release(join) {
+        const { after } = join.options;
+        if (join.state !== "waiting" || join.released || !this.#hasKey(join) || this.members(after, join.reads).some(isUnfinished))
+            return;
+        join.released = true;
+        if ((join.reads ??= this.#lastSet(after)) === this.#lastSet(after))
+            this.close(after);
+        this.#replaceAround(join);
+    }
+}
+exports.FakeJobs = FakeJobs;

@@ -1,0 +1,226 @@
+"use strict";
+// Answers the requests of a FakeClient, so that its checks and errors are the real ones.
+Object.defineProperty(exports, "__esModule", { value: true });
+exports.FakeProducer = void 0;
+const arguments_1 = require("./arguments");
+const bytes_1 = require("./bytes");
+const errors_1 = require("./errors");
+const fakechecks_1 = require("./fakechecks");
+const fakejobs_1 = require("./fakejobs");
+const run_1 = require("./run");
+const submission_1 = require("./submission");
+const text = (bytes) => new TextDecoder().decode(bytes);
+const isFinished = ({ state }) => state === "confirmed" || state === "dropped";
+const optionsIn = (fields) => Object.fromEntries(Object.entries(fields).filter(([name]) => arguments_1.optionNames.some((each) => each === name)));
+function infoOf({ sent, options, state, reason, replacedBy }) {
+    const [why, lane] = [state === "confirmed" ? { resultError: reason } : { reason }, options.lane === "default" ? undefined : options.lane];
+    return { id: sent.id, state, detail: replacedBy && "replaced", replacedBy, ...why, kind: sent.headers.kind, ...options, lane };
+}
+function outcomeOf(job) {
+    const [{ id, state, detail, kind, reason, resultError, replacedBy }, { result }] = [infoOf(job), job];
+    return { id, state, detail, kind, reason, resultError, replacedBy, base64: result && btoa((0, bytes_1.latin1)(new Uint8Array(result.body))), contentType: result?.contentType };
+}
+function periodicOf(name, { cron, timeZone, every, header = {}, lane = "default" }) {
+    return { name, cron, timeZone, every, kind: header.kind, lane, skipped: 0 };
+}
+function sentInLine(line) {
+    const { id, header = {}, json, text, base64 } = line;
+    const contentType = line.contentType ?? submission_1.usualTypes[base64 !== undefined ? "base64" : text !== undefined ? "text" : "json"];
+    return { id, body: base64 === undefined ? (0, bytes_1.encode)(text ?? JSON.stringify(json)) : (0, bytes_1.fromLatin1)(atob(base64)), contentType, headers: header, ...optionsIn(line) };
+}
+function sentAlone(id, body, fields) {
+    const named = (prefix) => Object.entries(fields).filter(([name]) => name.startsWith(prefix))
+        .map(([name, value]) => [name.slice(prefix.length), text((0, bytes_1.fromLatin1)(value))]);
+    const options = optionsIn(Object.fromEntries(named("workpull-").map(([name, value]) => [name.replace(/-(.)/, (_, c) => c.toUpperCase()), value])));
+    if (options.maxAttempts !== undefined)
+        options.maxAttempts = Number(options.maxAttempts);
+    return { id, body, contentType: text((0, bytes_1.fromLatin1)(fields["content-type"] ?? "")), headers: Object.fromEntries(named("workpull-header-")), ...options };
+}
+function replyTo(refusal) {
+    if (!(refusal instanceof errors_1.RefusedError))
+        throw refusal;
+    return { ...refusal.job, status: refusal.status, error: refusal.error, wanted: refusal.wanted };
+}
+class FakeProducer {
+    run;
+    jobs = new fakejobs_1.FakeJobs();
+    #periodic = new Map();
+    /** `run` makes an attempt. It is absent without a handler. */
+    constructor(run) {
+        this.run = run;
+    }
+    /** Returns a job that can run. If there is none, time passes until the next scheduled one. */
+    next() {
+        const due = (job) => Date.parse(job.options.runAt ?? "");
+        for (const all = [...this.jobs.byId.values()];;) {
+            const ready = all.find((job) => this.jobs.isReady(job));
+            const scheduled = ready ? undefined : all.filter((job) => job.state === "scheduled").sort((a, b) => due(a) - due(b)).shift();
+            if (!scheduled)
+                return ready;
+            this.jobs.move(scheduled, "waiting");
+        }
+    }
+    fetch = (url, init) => this.#route(new URL(url), init.method, init.headers, init.body).catch((refusal) => {
+        const { status, ...reply } = replyTo(refusal);
+        return Response.json(reply, { status });
+    });
+    async #route({ pathname, searchParams: query }, method, fields, body) {
+        const [, , route, id, verb] = pathname.split("/").map(decodeURIComponent);
+        const caller = decodeURIComponent(fields["worker-job"] ?? "");
+        if (route === "batch")
+            return this.#addLines(text(body).trimEnd().split("\n").map((line) => JSON.parse(line)), caller);
+        if (route === "periodic" && id === undefined)
+            return this.#listPeriodic(query.get("prefix") ?? "");
+        if (route === "periodic")
+            return this.#aboutPeriodic(method, id, body);
+        if (id !== undefined)
+            return this.#about(id, verb, query.has("wait"), fields["workpull-run-at"]);
+        if (route === "status")
+            throw new errors_1.RefusedError(501, "a FakeClient has no status", "count, or a mock of status");
+        if (route === "outcomes")
+            return this.#outcomes(query.get("tag")?.trim() ?? "", caller);
+        if (route !== "jobs" || method === "GET")
+            return this.#select(route, query);
+        return Response.json(this.#add(sentAlone(query.get("id") ?? "", body, fields), caller), { status: 202 });
+    }
+    #addLines(lines, submitter) {
+        const replies = lines.map((line, i) => {
+            try {
+                return { line: i + 1, status: 202, ...this.#add(sentInLine(line), submitter) };
+            }
+            catch (refusal) {
+                return { line: i + 1, ...replyTo(refusal) };
+            }
+        });
+        return new Response([...replies, {}].map((reply) => JSON.stringify(reply)).join("\n"), { headers: { "content-type": "application/x-ndjson" } });
+    }
+    #add(sent, submitter, options = (0, fakechecks_1.checkedOptions)(optionsIn(sent))) {
+        const [{ id }, first] = [sent, this.jobs.byId.get(sent.id)];
+        if (!first) {
+            (0, fakechecks_1.demand)(!id.startsWith("workpull:"), "the id", id, 'one that does not begin with "workpull:"');
+            (0, fakechecks_1.demand)((0, fakechecks_1.isAhead)((0, fakechecks_1.expiry)(options)), "the job's last time to start", (0, fakechecks_1.expiry)(options), "a time in the future");
+            const job = { sent, options, state: "waiting" };
+            const lonely = options.after && this.jobs.members(options.after).length === 0;
+            const warnings = lonely ? [`no job has the tag "${options.after}", so this job waits for nothing`] : [];
+            return { id, ...this.jobs.add(job, submitter), state: job.state, warnings };
+        }
+        const times = [first.options.runAt, options.runAt].filter(Boolean);
+        const differs = ["group", "uniqueKey", "tag", "after"].some((name) => first.options[name] !== options[name]);
+        if (differs || (times.length === 1 && (0, fakechecks_1.isAhead)(times[0])) || String(first.sent.body) !== String(sent.body) || first.sent.headers.kind !== sent.headers.kind) {
+            throw new errors_1.RefusedError(409, `the id "${id}" belongs to a job with another body, kind, group, key, tag or time`, "a new id");
+        }
+        const known = { id, state: first.state, known: true };
+        const ofFanOut = (0, run_1.currentJob)() && (options.tag ?? options.after);
+        if (["dead", "dropped"].includes(first.state) && !first.replacedBy && !ofFanOut)
+            throw new errors_1.RefusedError(409, `job "${id}" is ${first.state}`, "a new id", known);
+        return known;
+    }
+    #cancel(job) {
+        if (job.state === "running")
+            job.running?.abort();
+        else if (!isFinished(job))
+            this.jobs.move(job, "dropped");
+    }
+    #outcomes(tag, reader) {
+        if (reader && !this.jobs.byId.has(reader) && reader !== (0, run_1.currentJob)()?.id)
+            throw new errors_1.RefusedError(409, `job "${reader}" is unknown`, "the id of a running join");
+        const sets = this.jobs.setsRead(tag, reader);
+        if (sets.length > 1)
+            throw new errors_1.RefusedError(409, `joins of several sets of the tag "${tag}" are running`, "the id of the join that reads");
+        return Response.json({ outcomes: this.jobs.members(tag, sets[0]).map(outcomeOf) });
+    }
+    #select(route, query) {
+        if (route === "redrive" && !query.has("state"))
+            query.set("state", "dead");
+        const counted = new Set(route === "count" ? this.jobs.members(query.get("tag") ?? "") : []);
+        const selected = [...this.jobs.byId.values()].filter((job) => {
+            const info = { ...infoOf(job), lane: job.options.lane ?? "default" };
+            const matches = ["state", "group", "kind", "lane", "tag"].every((name) => !query.has(name) || query.get(name) === info[name]);
+            return matches && info.id.startsWith(query.get("prefix") ?? "") && (!isFinished(job) || counted.has(job) || (route === "jobs" && query.has("state")));
+        });
+        if (route === "jobs")
+            return Response.json({ jobs: selected.map(infoOf) });
+        if (route === "count") {
+            const count = (state) => [state, selected.filter((job) => job.state === state).length];
+            return Response.json(Object.fromEntries(["scheduled", "waiting", "running", "delayed", "dead", "confirmed", "dropped"].map(count)));
+        }
+        const changed = selected.filter(({ state }) => route === "cancel" || ["dead", "delayed", "scheduled"].includes(state));
+        for (const job of changed) {
+            if (route === "cancel")
+                this.#cancel(job);
+            else
+                this.jobs.move(Object.assign(job, { reason: undefined }), "waiting");
+        }
+        if (route === "cancel" && /^tag=[^&]*$/.test(String(query)))
+            this.jobs.close(query.get("tag") ?? "");
+        return Response.json({ changed: changed.length });
+    }
+    #listPeriodic(prefix) {
+        const selected = [...this.#periodic].filter(([name]) => name.startsWith(prefix)).sort(([a], [b]) => (a < b ? -1 : 1));
+        return Response.json({ entries: selected.map(([name, line]) => periodicOf(name, line)) });
+    }
+    #aboutPeriodic(method, name, body) {
+        const uniqueKey = `periodic:${name}`;
+        if (method === "DELETE") {
+            this.#periodic.delete(name);
+            for (const job of this.jobs.byId.values())
+                if (job.options.uniqueKey === uniqueKey && ["waiting", "delayed"].includes(job.state))
+                    this.#cancel(job);
+            return Response.json({ name });
+        }
+        const line = method === "PUT" ? JSON.parse(text(body)) : this.#periodic.get(name);
+        if (!line)
+            throw new errors_1.RefusedError(404, `the periodic entry "${name}" is unknown`, "the name of an entry");
+        (0, fakechecks_1.checkSchedule)(line);
+        const options = { ...(0, fakechecks_1.checkedOptions)(optionsIn(line)), uniqueKey };
+        this.#periodic.set(name, line);
+        if (method !== "POST")
+            return Response.json(periodicOf(name, line));
+        for (let due = Date.now();; due++) {
+            const id = `${name}@${new Date(due).toISOString()}`;
+            if (!this.jobs.byId.has(id))
+                return Response.json(this.#add(sentInLine({ ...line, id }), "", options));
+        }
+    }
+    /** Runs a job, and before it the others that it waits for. */
+    async #runThrough(job) {
+        if (job.state === "scheduled")
+            this.jobs.move(job, "waiting");
+        while (job.state === "waiting") {
+            const next = this.jobs.isReady(job) ? job : this.next();
+            if (!next)
+                break;
+            await this.run?.(next);
+        }
+    }
+    async #about(id, verb, held, runAt) {
+        const job = this.jobs.byId.get(id);
+        if (!job)
+            throw new errors_1.RefusedError(404, `job "${id}" is unknown`, "the id of a submitted job");
+        const refusal = (status, wanted) => {
+            const what = job.replacedBy ? `was replaced by the later job "${job.replacedBy}"` : `is ${job.state}`;
+            return new errors_1.RefusedError(status, [`job "${id}" ${what}`, job.reason].filter(Boolean).join(": "), wanted, infoOf(job));
+        };
+        if (verb === "result" && ["scheduled", "waiting"].includes(job.state) && this.run) {
+            const ran = this.#runThrough(job);
+            if (!held)
+                return Response.json(infoOf(job), { status: 202 }); // the handler may need this poll's place for its own calls
+            await ran;
+        }
+        if (verb === "cancel" && job.state === "confirmed")
+            throw refusal(409, "a job that has not ended");
+        if (verb === "cancel")
+            this.#cancel(job);
+        if (verb === "reschedule") {
+            if (job.state !== "scheduled")
+                throw refusal(409, "a scheduled job");
+            this.jobs.move(job, (0, fakechecks_1.isAhead)((job.options.runAt = (0, fakechecks_1.timeOf)("runAt", runAt))) ? "scheduled" : "waiting");
+        }
+        if (verb !== "result" || job.state === "running")
+            return Response.json(infoOf(job), { status: verb === "result" ? 202 : 200 });
+        if (!job.result)
+            throw refusal(410, this.run ? "a job with a result" : "a FakeClient with a handler");
+        return new Response(new Uint8Array(job.result.body), { headers: job.result.contentType ? { "content-type": job.result.contentType } : {} });
+    }
+}
+exports.FakeProducer = FakeProducer;
