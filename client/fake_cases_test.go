@@ -172,6 +172,7 @@ func scriptedProducer(t *testing.T) driver {
 	}
 	return func(c call) outcome {
 		if c.URL = r.url; c.Method != "runAll" {
+			r.awaitDrops(t)
 			return drive(c)
 		}
 		stop := r.attachHandler(t, handle)
@@ -218,6 +219,15 @@ func play(ctx context.Context, jobs *client.Client, j *worker.Job, run int) erro
 	}
 	worker.SetResult(ctx, []byte(strings.Join(read, " ")), "text/plain")
 	return nil
+}
+
+// awaitDrops waits until the jobs that were replaced or canceled have ended.
+func (r *rig) awaitDrops(t *testing.T) {
+	await.True(t, "the drops are stored", func() bool {
+		var page job.Page
+		require.NoError(t, r.request(t, "GET", "/v1/jobs", &page))
+		return !slices.ContainsFunc(page.Jobs, func(j job.Info) bool { return j.Canceling || j.ReplacedBy != "" })
+	})
 }
 
 // awaitRest waits until no job can run unless time passes. It returns the id of the next scheduled job, if there is one.

@@ -48,7 +48,7 @@ var keyCases = []clientCase{
 		u.spoil()
 		waiting := u.begin("result", later[1].ID)
 		require.NoError(t, u.submitDirectly(t, keyed))
-		require.Contains(t, await.Value(t, "result returns", waiting).refused(t, 410, "dropped").Message, "was replaced by a later job")
+		require.Contains(t, await.Value(t, "result returns", waiting).refused(t, 410, "dropped").Message, "was replaced by the job")
 	}},
 	{"a repeated request does not undo a later job with its key", func(t *testing.T, u *user) {
 		for _, method := range []string{"submit", "submitMany"} {

@@ -140,12 +140,12 @@ test("each caller gets the answer of a request of its own", limit, async (t) => 
   }
 });
 
-test("the jobs of a batch know each other's ids and keys", limit, async (t) => {
+test("the jobs of a batch know each other's ids, and a key's next job follows it", limit, async (t) => {
   const { gateway, client } = await combining(t);
   const jobs = [{ id: "twice" }, { id: "twice" }, { id: "old", uniqueKey: "k" }, { id: "new", uniqueKey: "k" }];
   const receipts = await Promise.all(jobs.map((job) => client.submit({ ...job, body: "", runAt: "1h" })));
   assert.deepEqual(receipts.map(({ known, replaced }) => [known, replaced]), [[false, undefined], [true, undefined], [false, undefined], [false, "old"]]);
-  assert.equal(gateway.seen.length, 1);
+  assert.deepEqual(gateway.seen.map(({ ids }) => ids), [["twice", "twice", "old"], ["new"]]);
 });
 
 test("a join does not overtake the earlier calls with its tag", limit, async (t) => {

@@ -1,7 +1,7 @@
 // The jobs of a FakeClient, with a producer's rules for keys and sets. client/fake_cases_test.go compares the two.
 
 import { RefusedError } from "./errors";
-import { expiry, isAhead, type Options } from "./fakechecks";
+import { expiry, type Options } from "./fakechecks";
 import type { Job, Result, State } from "./types";
 
 /** A job as it was sent. */
@@ -55,7 +55,7 @@ export class FakeJobs {
       if (name && !index.get(name)?.push(job)) index.set(name, [job]);
     }
     if (after) this.#joins.push(job);
-    this.move(job, isAhead(runAt) ? "scheduled" : "waiting");
+    this.move(job, job.state);
     const earlier = this.#earlier(job).reverse();
     return { replaced: earlier.find((old) => old.replacedBy === job.sent.id)?.sent.id, kept: earlier.find(isUnfinished)?.sent.id };
   }

@@ -104,10 +104,10 @@ export class FakeProducer {
     if (!first) {
       demand(!id.startsWith("workpull:"), "the id", id, 'one that does not begin with "workpull:"');
       demand(isAhead(expiry(options)), "the job's last time to start", expiry(options), "a time in the future");
-      const job: Stored = { sent, options, state: "waiting" };
+      const job: Stored = { sent, options, state: isAhead(options.runAt) ? "scheduled" : "waiting" };
       const lonely = options.after && this.jobs.members(options.after).length === 0;
       const warnings = lonely ? [`no job has the tag "${options.after}", so this job waits for nothing`] : [];
-      return { id, ...this.jobs.add(job, submitter), state: job.state, warnings };
+      return { id, state: job.state, warnings, ...this.jobs.add(job, submitter) };
     }
     const times = [first.options.runAt, options.runAt].filter(Boolean);
     const differs = (["group", "uniqueKey", "tag", "after"] as const).some((name) => first.options[name] !== options[name]);
@@ -192,7 +192,7 @@ export class FakeProducer {
     const job = this.jobs.byId.get(id);
     if (!job) throw new RefusedError(404, `job "${id}" is unknown`, "the id of a submitted job");
     const refusal = (status: number, wanted: string) => {
-      const what = job.replacedBy ? `was replaced by the later job "${job.replacedBy}"` : `is ${job.state}`;
+      const what = job.replacedBy ? `was replaced by the job "${job.replacedBy}"` : `is ${job.state}`;
       return new RefusedError(status, [`job "${id}" ${what}`, job.reason].filter(Boolean).join(": "), wanted, infoOf(job));
     };
     if (verb === "result" && ["scheduled", "waiting"].includes(job.state) && this.run) {

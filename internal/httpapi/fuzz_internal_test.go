@@ -7,8 +7,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/workpull/operator/job"
 )
 
 // fixedAnswer is a transport that gives one response.
@@ -30,7 +28,7 @@ func FuzzBatchAnswer(f *testing.F) {
 			response.Header.Set("Content-Type", "application/x-ndjson")
 		}
 		c, sent := Client{URL: "http://producer.invalid", Transport: &response}, []Line{{ID: "a"}, {ID: "b"}}
-		outcomes, err := c.sendBatch(t.Context(), sent, []int{0, 1}, job.Options{})
+		outcomes, err := c.sendBatch(t.Context(), &Batch{Lines: sent}, []int{0, 1})
 		require.Equal(t, err == nil, len(outcomes) == len(sent))
 		for i, o := range outcomes {
 			require.Equal(t, i, o.Index)

@@ -6,7 +6,7 @@ from collections import defaultdict
 from dataclasses import dataclass
 from typing import Any
 
-from ._fake_checks import expiry, is_ahead
+from ._fake_checks import expiry
 from ._handler import RunningJob
 from ._types import Result
 
@@ -18,7 +18,7 @@ _UNFINISHED = (*_UNSTARTED, "running")
 class Stored:
     job: RunningJob
     options: dict[str, Any]
-    state: str = "waiting"
+    state: str
     reason: str = ""
     result: Result | None = None
     replaced_by: str = ""
@@ -73,7 +73,7 @@ class FakeJobs:
                 index[name].append(new)
         if after:
             self._joins.append(new)
-        self.move(new, "scheduled" if is_ahead(new.options.get("runAt", "")) else "waiting")
+        self.move(new, new.state)
         earlier = self._earlier(new)[::-1]
         return (next((old.job.id for old in earlier if old.replaced_by == new.job.id), None),
                 next((old.job.id for old in earlier if old.state in _UNFINISHED), None))

@@ -180,7 +180,7 @@ class FakeClient(Client):
             self._attempt(other)
         stored, info = self._find(id), self.get(id)
         if stored.replaced_by:
-            raise refusal(410, f"job {id!r} was replaced by the later job {stored.replaced_by!r}", "the outcome of that job", info)
+            raise refusal(410, f"job {id!r} was replaced by the job {stored.replaced_by!r}", "the outcome of that job", info)
         if stored.state not in (*_FINISHED, "dead"):
             raise TimeoutError(f"job {id!r} is {stored.state}" + ("" if self._handler else "; wanted a FakeClient with a handler"))
         if not stored.result:
@@ -314,13 +314,13 @@ class FakeClient(Client):
     def _accept(self, job: Job, new: Submission, options: dict[str, Any]) -> Receipt:
         demand(not new.id.startswith("workpull:"), "the id", new.id, 'one that does not begin with "workpull:"')
         demand(is_ahead(expiry(options)), "the job's last time to start", expiry(options), "a time in the future")
-        stored = Stored(_received(new), options)
+        stored = Stored(_received(new), options, state := "scheduled" if is_ahead(options.get("runAt", "")) else "waiting")
         lonely = stored.job.after and not self._store.members(stored.job.after)
         replaced, kept = self._store.add(stored, unquote(new.worker_job))
         self.submitted.append(job)
         self.jobs.append(stored.job)
         warnings = (f"no job has the tag {job.after!r}, so this job waits for nothing",) if lonely else ()
-        return Receipt(id=new.id, state=stored.state, replaced=replaced, kept=kept, warnings=warnings)
+        return Receipt(id=new.id, state=state, replaced=replaced, kept=kept, warnings=warnings)
 
     def _repeat(self, first: Stored, new: Submission, options: dict[str, Any]) -> Receipt:
         times = [each["runAt"] for each in (first.options, options) if "runAt" in each]

@@ -40,7 +40,7 @@ class FakeJobs {
         }
         if (after)
             this.#joins.push(job);
-        this.move(job, (0, fakechecks_1.isAhead)(runAt) ? "scheduled" : "waiting");
+        this.move(job, job.state);
         const earlier = this.#earlier(job).reverse();
         return { replaced: earlier.find((old) => old.replacedBy === job.sent.id)?.sent.id, kept: earlier.find(isUnfinished)?.sent.id };
     }

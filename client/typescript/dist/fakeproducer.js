@@ -99,10 +99,10 @@ class FakeProducer {
         if (!first) {
             (0, fakechecks_1.demand)(!id.startsWith("workpull:"), "the id", id, 'one that does not begin with "workpull:"');
             (0, fakechecks_1.demand)((0, fakechecks_1.isAhead)((0, fakechecks_1.expiry)(options)), "the job's last time to start", (0, fakechecks_1.expiry)(options), "a time in the future");
-            const job = { sent, options, state: "waiting" };
+            const job = { sent, options, state: (0, fakechecks_1.isAhead)(options.runAt) ? "scheduled" : "waiting" };
             const lonely = options.after && this.jobs.members(options.after).length === 0;
             const warnings = lonely ? [`no job has the tag "${options.after}", so this job waits for nothing`] : [];
-            return { id, ...this.jobs.add(job, submitter), state: job.state, warnings };
+            return { id, state: job.state, warnings, ...this.jobs.add(job, submitter) };
         }
         const times = [first.options.runAt, options.runAt].filter(Boolean);
         const differs = ["group", "uniqueKey", "tag", "after"].some((name) => first.options[name] !== options[name]);
@@ -198,7 +198,7 @@ class FakeProducer {
         if (!job)
             throw new errors_1.RefusedError(404, `job "${id}" is unknown`, "the id of a submitted job");
         const refusal = (status, wanted) => {
-            const what = job.replacedBy ? `was replaced by the later job "${job.replacedBy}"` : `is ${job.state}`;
+            const what = job.replacedBy ? `was replaced by the job "${job.replacedBy}"` : `is ${job.state}`;
             return new errors_1.RefusedError(status, [`job "${id}" ${what}`, job.reason].filter(Boolean).join(": "), wanted, infoOf(job));
         };
         if (verb === "result" && ["scheduled", "waiting"].includes(job.state) && this.run) {
