@@ -173,6 +173,7 @@ func (p *player) act(verb, name string, options []string) (possible bool) {
 			o, _ := p.parse(options)
 			o.Parent = ""
 			check(workpull.Schedule(p.ctx, p.producer, must(workpull.NewPeriodicEntry(name, job.Schedule{Every: job.Duration(day)}, &emptypb.Empty{}, o, 0))))
+			p.model.entries[name] = o.After
 			p.entries[name] = &entry{options: o, next: must(workpull.LookupPeriodic(p.ctx, p.producer, name)).Next}
 		}
 		return possible
@@ -264,7 +265,7 @@ func (p *player) restart(withWorkers bool) {
 	if withWorkers {
 		p.stop()
 		p.start()
-		p.model.interrupt()
+		p.model.restart(true)
 		p.properties.interrupted()
 		return
 	}
@@ -276,6 +277,8 @@ func (p *player) restart(withWorkers bool) {
 		p.passUntil(tick)
 	}
 	p.restartProducer()
+	p.model.advance(time.Now())
+	p.model.restart(false)
 	p.sleep(time.Duration(len(p.jobs)) * time.Millisecond)
 }
 
@@ -385,6 +388,7 @@ func (p *player) finish(do func(line string)) {
 		check(workpull.Unschedule(p.ctx, p.producer, name))
 	}
 	clear(p.entries)
+	clear(p.model.entries)
 	tags := map[string]bool{}
 	for _, s := range p.jobs {
 		if s.Tag != "" && !tags[s.Tag] {

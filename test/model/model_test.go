@@ -11,27 +11,30 @@ import (
 // model has the rules of tags and keys. It looks at all jobs for each decision, and keeps everything for ever.
 // It leaves open which of the jobs that may start gets a free slot.
 type model struct {
-	now    time.Time
-	tasks  []*task // in the order of their acceptance
-	byName map[string]*task
-	sets   []*set // in the order of their beginnings
+	now     time.Time
+	tasks   []*task // in the order of their acceptance
+	byName  map[string]*task
+	sets    []*set            // in the order of their beginnings
+	entries map[string]string // the tag that each waits for
 }
 
 type task struct {
 	*submission
 	state      job.State
 	due        time.Time // of a scheduled or delayed job
-	snoozed    time.Time // until when its handler, or that of a job that it replaced, wants a rest
+	snoozed    bool      // by its handler, or by that of a job that it has replaced
 	failures   int
 	canceled   bool // while it runs
-	redriven   bool
-	ended      time.Time
 	replacedBy *task
 
-	set      *set   // of which it is a member
-	reads    []*set // of a join
-	bound    bool   // the join has its own set, or is known to have none
-	released bool
+	set *set // of which it is a member
+
+	// Of a join:
+	own      []*set // the sets that it is certain to read
+	late     bool   // it gets the latest set at its release
+	released bool   // its sets are fixed
+	awaits   *set   // whose members it waits for
+	cleared  bool   // it has waited for its sets, and does not again
 }
 
 type set struct {
@@ -39,9 +42,20 @@ type set struct {
 	number  uint64 // as the producer has chosen it
 	members []*task
 	closed  bool
+	joined  bool            // a join of it was confirmed
+	doneBy  map[string]bool // the entries with such a run
+
+	began, changed time.Time // the first end of a member, and the latest of a member or a join
+	unkept         time.Time // since when the producer need not keep its outcomes, or zero
 }
 
-func newModel() *model { return &model{byName: map[string]*task{}} }
+const (
+	week = 7 * day
+	// retention is how long a joined set is kept.
+	retention = time.Hour
+)
+
+func newModel() *model { return &model{byName: map[string]*task{}, entries: map[string]string{}} }
 
 // pending reports whether a job will start without anybody's help.
 func (t *task) pending() bool {
@@ -80,8 +94,8 @@ func (m *model) accept(s *submission) {
 		t.set = m.setFor(s)
 		t.set.members = append(t.set.members, t)
 	}
-	if s.After != "" && (m.openSet(s.After) != nil || s.RunAt.IsZero() && s.UniqueKey == "") {
-		m.bind(t)
+	if t.late = s.entry != "" || m.openSet(s.After) == nil && (!s.RunAt.IsZero() || s.UniqueKey != ""); !t.late {
+		t.own = []*set{m.latestSet(s.After)}
 	}
 	m.tasks, m.byName[s.name] = append(m.tasks, t), t
 	m.settle()
@@ -95,19 +109,31 @@ func (m *model) setFor(s *submission) *set {
 	if open := m.openSet(s.Tag); open != nil {
 		return open
 	}
-	if repaired := m.find(func(t *task) bool { return t.Tag == s.Tag && t.redriven && t.state == job.Running }); repaired != nil && s.Parent == "" {
-		return repaired.set
+	for _, closed := range slices.Backward(m.sets) {
+		repairs := func(t *task) bool { return t.state == job.Running && !t.canceled }
+		if closed.tag == s.Tag && s.Parent == "" && slices.ContainsFunc(closed.members, repairs) {
+			return closed
+		}
 	}
-	m.sets = append(m.sets, &set{tag: s.Tag})
+	m.sets = append(m.sets, &set{tag: s.Tag, doneBy: map[string]bool{}})
 	return m.latestSet(s.Tag)
 }
 
-// bind gives a join the latest set of its tag.
-func (m *model) bind(t *task) {
-	if s := m.latestSet(t.After); s != nil {
-		t.reads = append(t.reads, s)
-	}
-	t.bound = true
+// setsOf returns the sets that a join reads, or would read if it were released now.
+func (m *model) setsOf(t *task) []*set {
+	return slices.DeleteFunc(slices.Clone(m.sets), func(s *set) bool {
+		switch {
+		case slices.Contains(t.own, s) && (t.released || t.entry == ""):
+			return false
+		case s.tag != t.After || t.released:
+			return true
+		case t.entry != "":
+			return s.doneBy[t.entry]
+		}
+		return !(t.late && s == m.latestSet(s.tag)) && m.find(func(old *task) bool {
+			return old.order < t.order && t.UniqueKey != "" && old.work() == t.work() && !old.state.Finished() && slices.Contains(old.own, s)
+		}) == nil
+	})
 }
 
 // end is the end of a running job's handler.
@@ -115,6 +141,9 @@ func (m *model) end(name, how string) {
 	switch t := m.byName[name]; {
 	case how == "confirm":
 		m.finish(t, job.Confirmed)
+		for _, s := range m.setsOf(t) {
+			s.joined, s.doneBy[t.entry] = true, true
+		}
 		for _, old := range m.tasks[:t.order] {
 			if t.UniqueKey != "" && old.work() == t.work() && (old.pending() || old.state == job.Dead && old.entry == "") {
 				m.replace(old, t)
@@ -123,16 +152,20 @@ func (m *model) end(name, how string) {
 	case t.canceled:
 		m.finish(t, job.Dropped)
 	case how == "snooze":
-		t.state, t.due, t.snoozed = job.Delayed, m.now.Add(snoozeTime), m.now.Add(snoozeTime)
+		t.state, t.due, t.snoozed = job.Delayed, m.now.Add(snoozeTime), true
 	case how == "fail" && t.failures+1 < maxAttempts:
-		t.state, t.due, t.failures = job.Delayed, m.now.Add(backoff), t.failures+1
+		t.state, t.due, t.snoozed, t.failures = job.Delayed, m.now.Add(backoff), false, t.failures+1
 	default:
-		m.finish(t, job.Dead)
+		t.state = job.Dead
 	}
 	m.settle()
 }
 
-func (m *model) finish(t *task, state job.State) { t.state, t.ended = state, m.now }
+func (m *model) finish(t *task, state job.State) {
+	if t.state = state; t.set != nil {
+		t.set.began, t.set.changed = cmp.Or(t.set.began, m.now), m.now
+	}
+}
 
 func (m *model) drop(t *task) {
 	if t.state == job.Running {
@@ -159,17 +192,20 @@ func (m *model) cancelTag(tag string) {
 
 func (m *model) redrive(name string) {
 	t := m.byName[name]
-	t.state, t.failures, t.redriven, t.released = job.Waiting, 0, true, false
+	t.state, t.failures, t.cleared = job.Waiting, 0, false
 	m.settle()
 }
 
-// interrupt ends all handlers without an outcome.
-func (m *model) interrupt() {
+// restart has the joins look at their sets again. Without the workers, it also ends all handlers.
+func (m *model) restart(withWorkers bool) {
 	for _, t := range m.tasks {
-		if t.state == job.Running {
+		if t.state == job.Running && withWorkers {
 			if t.state = job.Waiting; t.canceled {
 				m.drop(t)
 			}
+		}
+		if t.state == job.Waiting {
+			t.cleared, t.awaits = false, nil
 		}
 	}
 	m.settle()
@@ -187,6 +223,7 @@ func (m *model) advance(to time.Time) {
 			}
 		}
 		m.now = next
+		m.age()
 		m.settle()
 	}
 }
@@ -194,7 +231,7 @@ func (m *model) advance(to time.Time) {
 // settle applies the rules until none changes anything.
 func (m *model) settle() {
 	for changed := true; changed; {
-		changed = m.find(m.followClock) != nil || m.find(m.replaceEarlier) != nil || m.find(m.release) != nil
+		changed = m.find(m.followClock) != nil || m.find(m.giveWay) != nil || m.find(m.release) != nil
 	}
 }
 
@@ -212,18 +249,71 @@ func (m *model) followClock(t *task) (changed bool) {
 	return true
 }
 
-// replaceEarlier lets a job replace one that does the same work: a scheduled or delayed one at once, and a due one once
-// it is due itself.
-func (m *model) replaceEarlier(t *task) (changed bool) {
-	if t.UniqueKey == "" || !t.pending() {
+// age notes which sets have been kept for long enough.
+func (m *model) age() {
+	for _, s := range m.sets {
+		awaited, needed := false, false
+		for _, t := range m.tasks {
+			if t.After != s.tag || t.state.Finished() {
+				continue
+			}
+			if sets := m.setsOf(t); slices.Contains(sets, s) {
+				awaited, needed = awaited || t.state != job.Dead && s == sets[len(sets)-1], true
+			}
+		}
+		for entry, tag := range m.entries {
+			needed = needed || tag == s.tag && !s.doneBy[entry]
+		}
+		switch {
+		case awaited || !s.unkept.IsZero():
+		case !s.began.IsZero() && m.now.Sub(s.began) >= week:
+			s.unkept = s.began.Add(week)
+		case needed:
+		case s != m.latestSet(s.tag):
+			s.unkept = m.now.Add(-week) // no new join gets it, so it leaves no mark
+		case s.joined && m.now.Sub(s.changed) >= retention && !slices.ContainsFunc(s.members, func(t *task) bool { return !t.state.Finished() }):
+			s.unkept = s.changed.Add(retention)
+		}
+	}
+}
+
+// nearness says how near a job is to its start: not due, a join that has yet to look at its sets, or due.
+func (t *task) nearness() int {
+	switch {
+	case t.state == job.Running, t.state == job.Waiting && (t.After == "" || t.cleared):
+		return 2
+	case t.state == job.Waiting && t.awaits == nil:
+		return 1
+	}
+	return 0
+}
+
+// sameWork reports whether two jobs differ only in their bodies and their times.
+func (t *task) sameWork(o *task) bool {
+	return t.UniqueKey != "" && o.work() == t.work() && (t.entry != "" || o.set == t.set && o.After == t.After)
+}
+
+// covers reports whether a job can do the work of an earlier one.
+func (t *task) covers(old *task) bool {
+	outlasts := t.Expires().IsZero() || !old.Expires().IsZero() && !old.Expires().After(t.Expires())
+	return old.order < t.order && t.sameWork(old) && outlasts && !t.state.Ended() && !t.canceled
+}
+
+// giveWay lets a later job replace one that is no nearer to its start. Of jobs that each expire sooner than the one
+// before, only the first and the last stay.
+func (m *model) giveWay(old *task) (changed bool) {
+	if !old.pending() {
 		return false
 	}
-	for _, old := range m.tasks[:t.order] {
-		outlasts := t.Expires().IsZero() || !old.Expires().IsZero() && !old.Expires().After(t.Expires())
-		same := old.work() == t.work() && (t.entry != "" || old.set == t.set && old.After == t.After && outlasts)
-		if same && old.pending() && (old.state != job.Waiting || t.state == job.Waiting) {
-			if m.replace(old, t); old.snoozed.After(m.now) && old.snoozed.After(t.due) {
-				t.state, t.due, t.snoozed = job.Delayed, old.snoozed, old.snoozed
+	alike := func(t *task) bool {
+		return t.sameWork(old) && !t.state.Ended() && !t.canceled && t.nearness() == old.nearness()
+	}
+	for _, t := range slices.Backward(m.tasks[old.order+1:]) {
+		first := m.find(alike)
+		if t.covers(old) && t.nearness() >= old.nearness() || alike(t) && first != old && m.find(func(o *task) bool { return alike(o) && o.covers(first) }) == nil {
+			snoozed := old.state == job.Delayed && old.snoozed
+			if m.replace(old, t); snoozed && (t.state == job.Waiting || t.pending() && t.due.Before(old.due)) {
+				t.state, t.due, t.snoozed, t.cleared, t.awaits = job.Delayed, old.due, true, false, nil
 			}
 			return true
 		}
@@ -234,42 +324,52 @@ func (m *model) replaceEarlier(t *task) (changed bool) {
 func (m *model) replace(old, by *task) {
 	m.finish(old, job.Dropped)
 	old.replacedBy = by
+	for _, t := range m.tasks[old.order+1:] {
+		if t.work() == old.work() && t.After == old.After && !t.released {
+			t.own = slices.Concat(t.own, old.own)
+		}
+	}
 }
 
-// awaitsKey reports whether a job with the same key runs, or is due and earlier.
+// awaitsKey reports whether a job with the same key runs, or is due and earlier. A join does not wait for one that it
+// is about to replace.
 func (m *model) awaitsKey(t *task) bool {
 	return t.UniqueKey != "" && nil != m.find(func(o *task) bool {
-		return o != t && o.UniqueKey == t.UniqueKey && (o.state == job.Running || o.order < t.order && o.state == job.Waiting && (o.After == "" || o.released))
+		replaces := t.nearness() == 1 && o.cleared && t.covers(o)
+		return o != t && o.UniqueKey == t.UniqueKey && (o.state == job.Running || o.order < t.order && o.nearness() > 0 && !replaces)
 	})
 }
 
-// release lets a join go once its sets have no unfinished member, and closes them.
+// release lets a join go once its key is free and its sets have no unfinished member, and closes them.
 func (m *model) release(t *task) (changed bool) {
-	if t.After == "" || t.released || t.state != job.Waiting || m.awaitsKey(t) {
+	busy := func(s *set) bool {
+		return slices.ContainsFunc(s.members, func(t *task) bool { return !t.state.Ended() })
+	}
+	switch {
+	case t.After == "" || t.state != job.Waiting || t.cleared:
 		return false
-	}
-	candidate := *t
-	if !t.bound {
-		m.bind(&candidate)
-	}
-	for _, old := range m.tasks[:t.order] {
-		if t.UniqueKey != "" && old.work() == t.work() && old.After == t.After && old.state != job.Confirmed {
-			candidate.reads = slices.Concat(candidate.reads, old.reads)
+	case t.awaits != nil:
+		if changed = !busy(t.awaits); changed {
+			t.awaits = nil
 		}
-	}
-	if m.find(func(o *task) bool { return slices.Contains(candidate.reads, o.set) && !o.state.Ended() }) != nil {
+		return changed
+	case m.awaitsKey(t):
 		return false
 	}
-	*t = candidate
-	for _, s := range t.reads {
+	sets := m.setsOf(t)
+	if i := slices.IndexFunc(sets, busy); i >= 0 {
+		t.awaits = sets[i]
+		return true
+	}
+	for _, s := range sets {
 		s.closed = true
 	}
-	t.released = true
+	t.own, t.released, t.cleared = sets, true, true
 	return true
 }
 
 func (m *model) mayStart(t *task) bool {
-	return t.state == job.Waiting && (t.After == "" || t.released) && !m.awaitsKey(t)
+	return t.state == job.Waiting && t.nearness() == 2 && !m.awaitsKey(t)
 }
 
 // compare takes on the starts, and compares the model with the producer at rest.
@@ -289,15 +389,17 @@ func (m *model) compare(started []string, seen map[string]job.Info, read map[str
 	}
 	for _, t := range m.tasks {
 		info := seen[t.name]
-		switch resting := t.snoozed.After(m.now) && t.pending(); {
+		switch {
 		case m.mayStart(t) && free > 0 && !paused:
 			violated("%s is %s (%s), but starts in the model", t.name, info.State, info.Detail)
 		case t.pending() && t.state != job.Waiting && !info.Due.Equal(t.due):
 			violated("%s is %s and due in %v, but is %s for %v in the model", t.name, info.State, max(0, info.Due.Sub(m.now)), t.state, t.due.Sub(m.now))
-		case info.State != t.state && !resting:
+		case info.State != t.state:
 			violated("%s is %s (%s), but %s in the model", t.name, info.State, info.Detail, t.state)
-		case info.Detail == job.Replaced && t.replacedBy == nil:
-			violated("%s is replaced, but not in the model", t.name)
+		case (info.Detail == job.Replaced) != (t.replacedBy != nil):
+			violated("%s is %s (%s), but only one of the model and the producer has replaced it", t.name, info.State, info.Detail)
+		case t.replacedBy != nil && info.ReplacedBy != t.replacedBy.id:
+			violated("%s is replaced by %q, but by %s in the model", t.name, info.ReplacedBy, t.replacedBy.name)
 		}
 		if t.set != nil {
 			m.compareSet(t, info.Set)
@@ -320,10 +422,18 @@ func (m *model) compareSet(t *task, number uint64) {
 	}
 }
 
+// compareReading allows an error for a set that has been kept for long enough. A week later, its mark may be gone too.
 func (m *model) compareReading(join *task, got reading) {
 	var want reading
-	for _, t := range m.tasks {
-		if slices.Contains(join.reads, t.set) {
+	for _, s := range join.own {
+		switch {
+		case s.unkept.IsZero():
+		case got.gone:
+			return
+		case m.now.Sub(s.unkept) >= week && !slices.Contains(got.members, s.members[0].name):
+			continue
+		}
+		for _, t := range s.members {
 			want.members = append(want.members, t.name)
 		}
 	}

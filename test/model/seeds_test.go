@@ -100,10 +100,11 @@ type generator struct {
 	p     *player
 	off   map[string]bool
 	names int
+	began time.Time
 }
 
 func newGenerator(seed uint64, p *player) *generator {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), p: p, off: map[string]bool{}}
+	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), p: p, off: map[string]bool{}, began: time.Now()}
 	for _, feature := range strings.Fields("key kind group in expiry tag second unknown entry pause restart days cancel snooze") {
 		g.off[feature] = g.IntN(3) == 0
 	}
@@ -201,7 +202,7 @@ func (g *generator) next() []string {
 		add("restart", g.oneOf("restart", "crash"))
 	case n < 98:
 		add("", g.oneOf("pass 70m", "pass 190m", "pass 6h"))
-	default:
+	case time.Since(g.began) < 4*day: // after two weeks, an unjoined set leaves no mark
 		add("days", g.oneOf("pass 1d", "pass 1d", "pass 4d", "pass 8d"))
 	}
 	return steps
