@@ -45,6 +45,16 @@ func (k kitchen) python(code string) []string {
 	return strings.Fields(k.app.run("JOBS_URL=" + k.url() + " python3 -c " + guide.Quote(imports+code)))
 }
 
+// pasteAll runs the commands of a block, and returns the last one's output.
+func (k kitchen) pasteAll(block string) (out string) {
+	k.t.Helper()
+	local := strings.NewReplacer("http://mails", "$URL", "curl ", "curl --fail -sS ", "kubectl workpull", "kubectl workpull --url $URL", " app ", " ")
+	for line := range strings.Lines(block) {
+		out, _ = k.paste(0, local.Replace(line))
+	}
+	return out
+}
+
 // breaks makes the jobs of a kind die until the result is called.
 func (k kitchen) breaks(kind string) (repair func()) {
 	k.app.write("broken-"+kind, "")
@@ -70,9 +80,7 @@ func printedWith(t *testing.T, page, text string) string {
 func TestRecipeOfAFanOut(t *testing.T) {
 	k := newKitchen(t, "")
 	submit := func(document string) string {
-		commands := strings.NewReplacer("doc-7", document, "kubectl workpull", "kubectl workpull --url $URL").Replace(printedWith(t, "joins.md", "--id doc-7"))
-		out, _ := k.paste(0, commands)
-		return out
+		return k.pasteAll(strings.ReplaceAll(printedWith(t, "joins.md", "--id doc-7"), "doc-7", document))
 	}
 	for _, document := range []string{"doc-7", "doc-7", "doc-7", "doc-8"} {
 		require.Contains(t, submit(document), `{"words":3,"failed":["`+document+`-1"]}`)
@@ -155,11 +163,7 @@ func TestRecipesOfSchedules(t *testing.T) {
 	programs.Need(t, programs.Curl)
 	entries := strings.Split(strings.TrimSpace(printedWith(t, "schedules.md", "periodic:")), "\n    - ")[1:]
 	k := newKitchen(t, "periodic: ["+strings.Join(entries, ", ")+"]")
-	paste := func(text string) string {
-		out, _ := k.paste(0, strings.NewReplacer("http://mails", "$URL", "curl ", "curl --fail -sS ", "workpull periodic app", "workpull --url $URL periodic").
-			Replace(printedWith(t, "schedules.md", text)))
-		return out
-	}
+	paste := func(text string) string { return k.pasteAll(printedWith(t, "schedules.md", text)) }
 	for range 3 {
 		paste("Workpull-Run-At: 2h")
 		paste("/reschedule")
