@@ -33,12 +33,12 @@ export class Turns {
     // A call that is aborted ends before the earlier ones.
     const afterEarlier = earlier.size === 0 ? own : all(earlier).then(() => own);
     for (const key of new Set(jobs.map((job) => job.uniqueKey))) if (key) note(this.#keys, key, afterEarlier);
-    for (const tag of new Set(jobs.map((job) => job.tag))) if (tag) note(this.#tags, tag, all([this.#tags.get(tag), own]));
+    for (const tag of new Set(jobs.map((job) => job.tag))) if (tag) note(this.#tags, tag, all([this.#tags.get(tag) ?? own, own]));
     return submitted;
   }
 }
 
-const all = (ends: Iterable<End | undefined>): End => Promise.all(ends).then((outages) => outages.find(Boolean));
+const all = (ends: Iterable<End>): End => Promise.all(ends).then((outages) => outages.find(Boolean));
 
 function note(ends: Map<string, End>, name: string, end: End): void {
   ends.set(name, end);

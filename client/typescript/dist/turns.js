@@ -37,7 +37,7 @@ class Turns {
                 note(this.#keys, key, afterEarlier);
         for (const tag of new Set(jobs.map((job) => job.tag)))
             if (tag)
-                note(this.#tags, tag, all([this.#tags.get(tag), own]));
+                note(this.#tags, tag, all([this.#tags.get(tag) ?? own, own]));
         return submitted;
     }
 }

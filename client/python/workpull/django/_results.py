@@ -125,7 +125,7 @@ def of_job(task: Any, info: JobInfo, client: Client) -> Any:
            last_attempted_at=_time(info.get("started") or last_failed),
            finished_at=_time(last_failed if state == "dead" else info.get("confirmed")))
     if state == "dropped":
-        result.errors.append(_dropped(info.get("detail")))
+        result.errors.append(_dropped(info.get("detail"), info.get("replacedBy")))
     if state == "confirmed":
         try:
             _restore(result, client.result(result.id).json())
@@ -142,7 +142,7 @@ def of_outcome(task: Any, outcome: JobOutcome) -> Any:
     result = new(task, outcome.id, [], {})
     update(result, status=_STATUSES.get(outcome.state, TaskResultStatus.READY), errors=[_error(outcome.reason)] if outcome.reason else [])
     if outcome.state == "dropped":
-        result.errors.append(_dropped(outcome.detail))
+        result.errors.append(_dropped(outcome.detail, outcome.replaced_by))
     elif outcome.body:
         _restore(result, outcome.json())
     elif outcome.state == "confirmed":
@@ -150,7 +150,9 @@ def of_outcome(task: Any, outcome: JobOutcome) -> Any:
     return result
 
 
-def _dropped(detail: str | None) -> Any:
+def _dropped(detail: str | None, replaced_by: str | None) -> Any:
+    if replaced_by:
+        return _error(f"the job was replaced by the job {replaced_by!r}, which has the same unique key")
     reasons = {"replaced": "the job was replaced by a later one with its unique key", "expired": "the job has expired"}
     return _error(reasons.get(detail or "", "the job was canceled or dropped"))
 
