@@ -347,6 +347,20 @@ class CombinerTest(unittest.TestCase):
             self.assertEqual(await batch.reader.read(), b"", "the last caller ends the request")
 
     @in_loop
+    async def test_a_canceled_call_gives_up_its_turn(self) -> None:
+        async with frozen() as (port, requests), AsyncClient(f"http://127.0.0.1:{port}") as client:
+            calls = [asyncio.create_task(client.submit(Job(id=id, body="", unique_key="k"))) for id in "abc"]
+            self.assertIn(b"id=a ", await requests.get())
+            calls[1].cancel()
+            other = asyncio.create_task(client.submit(Job(id="other", body="")))
+            self.assertIn(b"id=other ", await requests.get())
+            calls[0].cancel()
+            self.assertIn(b"id=c ", await requests.get())
+            for call in calls[2], other:
+                call.cancel()
+            await asyncio.wait([*calls, other])
+
+    @in_loop
     async def test_a_batch_has_one_trace(self) -> None:
         trace: ContextVar[dict[str, str]] = ContextVar("trace", default={})
         async with Holder() as holder:

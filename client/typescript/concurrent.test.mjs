@@ -151,7 +151,7 @@ test("the jobs of a batch know each other's ids, and a key's next job follows it
 test("an aborted call lets no later one with its key overtake", limit, async (t) => {
   const { gateway, client } = await combining(t);
   gateway.handle = (request) => (gateway.seen.length === 1 ? { status: 503 } : request.pass());
-  const submit = (/** @type {string} */ id, /** @type {AbortSignal=} */ signal) => client.submit({ id, body: "", uniqueKey: "turns", runAt: "1h" }, { signal });
+  const submit = (/** @type {string} */ id, signal = new AbortController().signal) => client.submit({ id, body: "", uniqueKey: "turns", runAt: "1h" }, { signal });
   const ends = await Promise.allSettled([submit("turn-1"), submit("turn-2", AbortSignal.abort()), submit("turn-3")]);
   assert.deepEqual(ends.map(({ status }) => status), ["fulfilled", "rejected", "fulfilled"]);
   assert.deepEqual(gateway.seen.flatMap(({ ids }) => ids), ["turn-1", "turn-1", "turn-3"]);

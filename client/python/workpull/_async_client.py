@@ -42,7 +42,7 @@ class AsyncClient:
         self._pools: dict[asyncio.AbstractEventLoop, tuple[Pool, AsyncGenerator[None, None]]] = {}
 
     async def submit(self, job: Job) -> Receipt:
-        """Submit a job, and return when it is accepted. Concurrent calls share requests, and only those with one unique key have an order."""
+        """Submit a job, and return when it is accepted. Concurrent calls share requests, and those with one key keep their order."""
         return await self._run(self._calls.submit(job, (await self._pool()).turns))
 
     async def submit_many(self, jobs: Iterable[Job]) -> builtins.list[Receipt]:

@@ -228,7 +228,8 @@ class Calls:
             _add_text(error, describe(id, pending))
             raise
 
-    def _read(self, path: str, field: str, method: str = "GET", body: bytes = b"", headers: Mapping[str, str] = {}) -> Steps[dict[str, Any]]:
+    def _read(self, path: str, field: str, method: str = "GET", body: bytes = b"",
+              headers: Mapping[str, str] = {}) -> Steps[dict[str, Any]]:
         def attempt() -> Steps[dict[str, Any]]:
             return (yield from _send(Request(method, path, body, {"content-type": "application/json"} if body else headers))).having(field)
 
