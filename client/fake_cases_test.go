@@ -44,12 +44,13 @@ func TestFakesAgreeWithTheProducer(t *testing.T) {
 			if start != nil {
 				fake = start(t)
 			}
+			var producers sync.WaitGroup // their starts mostly wait, so they need no place among the parallel tests
+			defer producers.Wait()
 			for text := range strings.SplitSeq(strings.TrimSpace(string(table)), "\n\n") {
 				lines := strings.Split(text, "\n")
-				t.Run(lines[0][2:], func(t *testing.T) {
+				playCase := func(t *testing.T) {
 					drive := func(c call) outcome { c.URL, c.Fake = t.Name(), true; return fake(c) }
 					if fake == nil {
-						t.Parallel()
 						drive = scriptedProducer(t)
 					}
 					for _, line := range lines[1:] {
@@ -64,7 +65,12 @@ func TestFakesAgreeWithTheProducer(t *testing.T) {
 							require.Contains(t, o.Message, "a FakeClient does not model")
 						}
 					}
-				})
+				}
+				if fake == nil {
+					producers.Go(func() { t.Run(lines[0][2:], playCase) })
+				} else {
+					t.Run(lines[0][2:], playCase)
+				}
 			}
 		})
 	}

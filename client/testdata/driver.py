@@ -168,10 +168,9 @@ async def in_place(clients: dict[str, Any], call: Object) -> Object:
     if "handler" not in call:
         return await answer(clients, call)
     if call.get("late"):
-        contexts = []
+        contexts: list[contextvars.Context] = []
         await testing.run_async(lambda _: contexts.append(contextvars.copy_context()), job(call["handler"]))
-        task: asyncio.Task[Object] = contexts[0].run(asyncio.create_task, answer(clients, call))
-        return await task
+        return await contexts[0].run(lambda: asyncio.create_task(answer(clients, call)))
     ended = await testing.run_async(lambda _: answer(clients, call), job(call["handler"]))
     assert ended.result, ended
     return dict(ended.result.json())
