@@ -351,6 +351,9 @@ func (f *submitFlags) send(ctx context.Context, p *site.Producer, run *submit.Ru
 		case line == 0 && o.Replaced != "":
 			f.object(map[string]any{"id": id, "replaced": o.Replaced})
 			f.text("%s accepted, and has replaced the waiting job %s", where, display.Cell(o.Replaced, idWidth))
+		case line == 0 && o.Kept != "":
+			f.object(map[string]any{"id": id, "kept": o.Kept})
+			f.text("%s accepted, and has not replaced the job %s with its unique key", where, display.Cell(o.Kept, idWidth))
 		case line == 0:
 			f.object(map[string]any{"id": id})
 			f.text("%s accepted", where)

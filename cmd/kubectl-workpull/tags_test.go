@@ -19,11 +19,11 @@ func TestTagsAndKeysAreShownAndSelected(t *testing.T) {
 	p.do(`submit jobs -d '{"hold":"x"}' --id edit-1 --unique-key doc`)
 	p.awaitJob("edit-1", "running")
 	_, first, end := p.begin("-d 2 --id edit-2 --unique-key doc")
-	require.Equal(t, "edit-2 accepted\n", first)
+	require.Equal(t, "edit-2 accepted, and has not replaced the job edit-1 with its unique key\n", first)
 	require.Equal(t, "edit-3 accepted, and has replaced the waiting job edit-2\n", p.do("submit jobs -d 3 --id edit-3 --unique-key doc"))
 	require.Regexp(t, `edit-2  replaced by a later job with the unique key "doc"\n0 done in \w+, 1 replaced\n`, end(1))
 	_, report := p.paste(1, "kubectl workpull result jobs edit-2 --wait --url $URL")
-	require.Contains(t, report, `was replaced by a later job with the unique key "doc"`)
+	require.Contains(t, report, `was replaced by the job "edit-3"`)
 	p.awaitJobs(dev.Jobs{Waiting: 2, Running: 2, Dead: 1, Done: 1})
 
 	const progress = `The tag "scan" has 1 unfinished of 3 jobs: 1 done, 1 dead, 1 running.`
@@ -43,6 +43,8 @@ func TestTagsAndKeysAreShownAndSelected(t *testing.T) {
 	} {
 		require.Regexp(t, want, p.do(command), command)
 	}
+	_, report = p.paste(1, "WORKPULL_JOB_ID=forgotten WORKPULL_JOB_AFTER=scan kubectl workpull jobs jobs --tag scan --outcomes --url $URL")
+	require.Contains(t, report, "forgotten")
 	_, report = p.paste(0, "kubectl workpull jobs jobs --tag scan --url $URL")
 	require.Contains(t, report, progress)
 	for part, want := range map[string]string{
