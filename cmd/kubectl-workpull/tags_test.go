@@ -38,13 +38,15 @@ func TestTagsAndKeysAreShownAndSelected(t *testing.T) {
 		"jobs --tag scan --outcomes --limit 1":            `^ID .*\ndone .*\n$`,
 		"explain jobs join":                               `^join waits until no job with the tag "scan" is unfinished\..*\n` + progress,
 		"explain jobs edit-3":                             `^edit-3 waits for the end of another job with the unique key "doc"\.`,
-		"explain jobs edit-2":                             `^edit-2 was replaced \w+ ago by a later job with the unique key "doc": edit-3\.(?s:.*)explain jobs edit-3`,
+		"explain jobs edit-2":                             `^edit-2 was replaced \w+ ago by a later job with the unique key "doc": edit-3\.`,
 		"top":                                             `^PRODUCER .*\njobs +2 +2 .*\njobs: No worker is needed yet for 2 waiting jobs\. [^:]*$`,
 	} {
 		require.Regexp(t, want, p.do(command), command)
 	}
 	_, report = p.paste(1, "WORKPULL_JOB_ID=forgotten WORKPULL_JOB_AFTER=scan kubectl workpull jobs jobs --tag scan --outcomes --url $URL")
 	require.Contains(t, report, "forgotten")
+	_, report = p.paste(0, "kubectl workpull explain jobs edit-2 --url $URL")
+	require.Contains(t, report, "explain jobs edit-3")
 	_, report = p.paste(0, "kubectl workpull jobs jobs --tag scan --url $URL")
 	require.Contains(t, report, progress)
 	for part, want := range map[string]string{
