@@ -6,15 +6,16 @@ import unittest
 import django
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
-from django.tasks import task
+from django.tasks import task, task_backends
 from django.test import override_settings
 
 import workpull
+from workpull import testing
 
 settings.configure()
 django.setup()
 
-from workpull.django import Backend  # noqa: E402
+from workpull.django import Backend, with_options  # noqa: E402
 
 URLS = {"default": sys.argv[1], "billing": sys.argv[2]}
 TOKEN_FILES = {"default": "keys/tasks", "billing": "keys/billing"}
@@ -57,6 +58,16 @@ class Queues(unittest.TestCase):
         with backend(list(URLS), URL=URLS, TOKEN_FILE=TOKEN_FILES | {"billing": None}), self.assertRaises(workpull.RefusedError) as raised:
             greet.using(queue_name="billing").enqueue()
         self.assertEqual(raised.exception.status, 401)
+
+    def test_a_join_names_itself_only_to_its_own_producer(self):
+        def read(_):
+            return [each.id for each in task_backends["default"].get_results("t")]
+
+        with backend(list(URLS), URL=URLS, TOKEN_FILE=TOKEN_FILES):
+            member = with_options(greet.using(queue_name="billing"), tag="t").enqueue()
+            join = with_options(greet.using(queue_name="billing"), after="t").enqueue()
+            outcome = testing.run(read, workpull.RunningJob(id=join.id, after="t", headers={"django-queue": "billing"}))
+            self.assertEqual(outcome.result and outcome.result.json(), [member.id], outcome)
 
     def test_a_dict_needs_each_queue(self):
         for queues, problem in (list(URLS), "TOKEN lacks the queue 'billing'"), ([], "TOKEN is a dict, but QUEUES is empty"):
