@@ -32,6 +32,8 @@ type Filter struct {
 	Lane string
 	// Tag is the whole of Options.Tag.
 	Tag string
+	// Join is only for outcomes. It is the id of the join whose sets are read.
+	Join string
 	// Reason is a part of Info.Reason, as it is stored or as a list shows it. A space or " | " can stand for a line break.
 	// Upper and lower case differ.
 	Reason string

@@ -14,7 +14,7 @@ import (
 // CountJobs counts the unfinished and dead jobs that a filter selects, by their states. A selection by only state, kind
 // and lane is usually answered at once. Otherwise CountJobs examines as many jobs as List. Add the counts of the calls
 // that continue with Next, until that is empty. A selection by only tag and state is answered at once, and counts
-// the confirmed and dropped jobs too.
+// the confirmed and dropped jobs of the tag's latest set too.
 //
 // The error is a *job.FilterError for any other filter that selects finished jobs, and for one that selects by failures.
 func CountJobs(ctx context.Context, producer *actor.PID, filter job.Filter) (sum job.Counts, err error) {
@@ -50,7 +50,7 @@ func countTag(ctx context.Context, producer *actor.PID, filter job.Filter) (job.
 	if err := filter.Validate(); err != nil {
 		return job.Counts{}, err
 	}
-	all, err := query(ctx, producer, func(p *core.Producer, _ time.Duration) (job.Counts, error) { return p.CountByTag(filter.Tag), nil })
+	all, err := queryTag(ctx, producer, filter.Tag, func(p *core.Producer) (job.Counts, error) { return p.CountByTag(filter.Tag), nil })
 	if err != nil {
 		return job.Counts{}, fmt.Errorf("count jobs: %w", err)
 	}

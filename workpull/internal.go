@@ -128,7 +128,7 @@ type (
 	// sendsEnded wakes a producer controller for its endedSends.
 	sendsEnded struct{ internal }
 
-	// loaded, fetched and committed are a queue's answers.
+	// loaded, fetched, tagsRead and committed are a queue's answers.
 	loaded struct {
 		internal
 		session, number, epoch uint64
@@ -139,6 +139,12 @@ type (
 		internal
 		session, number uint64
 		payloads        []core.Payload
+		err             error
+	}
+	tagsRead struct {
+		internal
+		session, number uint64
+		found           *core.TagsFound
 		err             error
 	}
 	committed struct {

@@ -28,6 +28,9 @@ func (m *Produced) WithOptions(options job.Options) (*Produced, error) {
 	if err := m.spec.checkMetadata(); err != nil && !dispensable(&options) {
 		return nil, fmt.Errorf("%w: %w", ErrOptionsUnsupported, err)
 	}
+	if (options.Tag != "" || options.After != "") && m.spec != nil && m.spec.queue != nil && !m.spec.producer.Records {
+		return nil, fmt.Errorf("%w: a tag needs a RecordWorkQueue, and %T is none", ErrOptionsUnsupported, m.spec.queue)
+	}
 	with.options = core.NewOptions(options)
 	return &with, nil
 }

@@ -17,10 +17,15 @@ import (
 // query returns the result of a function that runs in a turn of a producer endpoint's controller.
 // While the controller loads its queue, query waits.
 func query[T any](ctx context.Context, producer *actor.PID, read func(p *core.Producer, now time.Duration) (T, error)) (T, error) {
+	return queryWhen(ctx, producer, func(*core.Producer, time.Duration) bool { return true }, read)
+}
+
+// queryWhen is like query, and also waits until ready reports true.
+func queryWhen[T any](ctx context.Context, producer *actor.PID, ready func(*core.Producer, time.Duration) bool, read func(*core.Producer, time.Duration) (T, error)) (T, error) {
 	var result, none T // result and failure must not be read after an error: the turn may still come
 	var failure error
 	err := orderUntil(ctx, producer, func(p *core.Producer, now time.Duration) (over bool) {
-		if over = !loading(producer, p); over {
+		if over = !loading(producer, p) && ready(p, now); over {
 			result, failure = read(p, now)
 		}
 		return over

@@ -24,7 +24,7 @@ const maxPatterns = 5000
 // that is empty.
 //
 // With the state Confirmed or Dropped, it lists the jobs of the endpoint's history, the latest first.
-// That needs WithReliableHistory. A restart ends such a list. With a Tag too, it lists that tag's jobs in
+// That needs WithReliableHistory. A restart ends such a list. With a Tag too, it lists the jobs of that tag's latest set in
 // the order in which they were stored, for as long as Outcomes has them.
 //
 // The pages have each job at most once, and no job that was stored after the list began. A

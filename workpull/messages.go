@@ -135,6 +135,8 @@ type Stored struct {
 	sequence uint64
 	known    *job.Info
 	links    core.KeyLinks
+
+	joinsNothing bool
 }
 
 // MessageID of the job.
@@ -155,6 +157,9 @@ func (m *Stored) Replaced() string { return m.links.Replaced }
 
 // Kept returns the MessageID of an earlier job with the same unique key that is unfinished and was not replaced, or "".
 func (m *Stored) Kept() string { return m.links.Kept }
+
+// JoinsNothing reports whether the job waits for a tag that no job has.
+func (m *Stored) JoinsNothing() bool { return m.joinsNothing }
 
 // StoreSequence is the job's place in the order of stored jobs.
 func (m *Stored) StoreSequence() uint64 { return m.sequence }

@@ -240,6 +240,11 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 			ctx.Logger().Errorf("%s: %v", c.endpoint.spec.name, m.err)
 		}
 		c.core.Fetched(now, m.session, m.number, m.payloads, m.err, randomID())
+	case *tagsRead:
+		if m.err != nil {
+			ctx.Logger().Errorf("%s: read tags from the queue: %v", c.endpoint.spec.name, m.err)
+		}
+		c.core.TagsRead(now, m.session, m.number, m.found, m.err, randomID())
 	case *committed:
 		c.report(m)
 		c.core.Committed(now, m.session, m.number, m.outcomes, m.err, randomID())
@@ -382,7 +387,7 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 	case core.Stored:
 		m := &Stored{
 			parties: c.parties(), storedAck: storedAck{e.Session, e.Token},
-			id: e.Job.ID, sequence: e.Job.StoreSequence, known: c.known(now, e),
+			id: e.Job.ID, sequence: e.Job.StoreSequence, known: c.known(now, e), joinsNothing: c.core.JoinsNothing(e.Job),
 		}
 		if e.KeyLinks != nil {
 			m.links = *e.KeyLinks
@@ -430,6 +435,8 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 		c.load(e)
 	case core.Fetch:
 		c.fetch(e)
+	case core.ReadTags:
+		c.readTags(e)
 	case core.Commit, core.Save:
 		c.commit(e)
 	case core.Restarted:

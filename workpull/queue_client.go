@@ -85,6 +85,7 @@ func (n *node) queueClient(s *spec) queueClient {
 // If the answer to such a conditional load is lost, the retry is fenced and the controller ends. The retry cannot tell
 // the first attempt from a load by another producer.
 func (q queueClient) load(ctx context.Context, own uint64) (state core.QueueState, epoch uint64, err error) {
+	used := usedTags{}
 	err = q.retry.within(ctx, loadTimeout, func(ctx context.Context) error {
 		ctx = q.loadContext(ctx)
 		var loaded WorkQueueState
@@ -97,7 +98,7 @@ func (q queueClient) load(ctx context.Context, own uint64) (state core.QueueStat
 		}
 		if err == nil {
 			epoch = e.Value()
-			state, err = q.stateOf(loaded)
+			state, err = q.stateOf(loaded, used)
 		}
 		return retryIfFull(err)
 	})
@@ -109,8 +110,11 @@ func (q queueClient) load(ctx context.Context, own uint64) (state core.QueueStat
 	if err == nil {
 		state.Starts, err = q.loadStarts(ctx, epoch)
 	}
-	if err == nil {
-		err = q.loadRecords(ctx, &state)
+	if err == nil && q.producer.Records {
+		err = q.loadEntries(ctx, &state)
+	}
+	if err == nil && q.producer.Records {
+		err = q.loadTags(ctx, &state, used)
 	}
 	if err != nil {
 		return state, 0, fmt.Errorf("load the queue %s: %w", q.queue.ID(), err)

@@ -9,7 +9,7 @@ import (
 
 // stateOf converts a loaded queue to the core's form. The core must read each job only once and in order, because
 // the queue's form is freed as it is read. Both forms of a long backlog would not fit in memory together.
-func (q queueClient) stateOf(loaded WorkQueueState) (core.QueueState, error) {
+func (q queueClient) stateOf(loaded WorkQueueState, used usedTags) (core.QueueState, error) {
 	now, wall := q.now()
 	options := optionsDecoder{}
 	for i := range loaded.messages {
@@ -17,9 +17,11 @@ func (q queueClient) stateOf(loaded WorkQueueState) (core.QueueState, error) {
 		if m.paged && !q.producer.Pages {
 			return core.QueueState{}, fmt.Errorf("the queue loaded a job without its payload but does not implement PagingWorkQueue: %w", ErrQueueConflict)
 		}
-		if _, err := options.of(m); err != nil { // they are decoded again later, because each job can have its own
+		o, err := options.of(m) // they are decoded again later, because each job can have its own
+		if err != nil {
 			return core.QueueState{}, err
 		}
+		used.note(m.sequence, o)
 	}
 	// The queue may still use its own slice. The copy has parts, because one slice could be freed only after its last job.
 	const partLength = 4096

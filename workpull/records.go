@@ -2,16 +2,12 @@ package workpull
 
 import (
 	"context"
-	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -19,9 +15,16 @@ import (
 const (
 	entryRecord   = "e" // + name: storedEntry
 	stateRecord   = "f" // + name: core.EntryState
-	summaryRecord = "g" // + tag: core.TagSummary
-	outcomeRecord = "o" // + tag + 0 + store sequence: storedOutcome
-	resultRecord  = "r" // + tag + 0 + store sequence: wire.Result
+	outcomeRecord = "p" // + tag + 0 + number of the set + store sequence: storedOutcome
+	resultRecord  = "q" // + the same: wire.Result
+	tagRecord     = "s" // + tag + 0 + a part of the tag
+	reviewRecord  = "t" // + shelf + time + number of the set + tag: one byte
+	shelvesRecord = "u" // core.ShelfBytes
+
+	// v0.6.0 has begun these. They belong to a tag's set 0.
+	firstSummaryRecord = "g" // + tag: firstSummary
+	firstOutcomeRecord = "o" // + tag + 0 + store sequence: storedOutcome
+	firstResultRecord  = "r" // + the same: wire.Result
 )
 
 // storedEntry is the JSON form of core.Entry.
@@ -33,21 +36,6 @@ type storedEntry struct {
 	Options  json.RawMessage `json:"options"`
 	Lifetime time.Duration   `json:"lifetime,omitempty"`
 	StartBy  time.Duration   `json:"startBy,omitempty"`
-}
-
-// storedOutcome is the JSON form of core.TagOutcome.
-type storedOutcome struct {
-	job.Info
-	HasResult bool `json:"hasResult,omitempty"`
-}
-
-// memberKey returns the key of the outcome or the result of a tag's job. No tag has a zero byte.
-func memberKey(record, tag string, sequence uint64) string {
-	return string(binary.BigEndian.AppendUint64([]byte(record+tag+"\x00"), sequence))
-}
-
-func sequenceOf(memberKey string) uint64 {
-	return binary.BigEndian.Uint64([]byte(memberKey[len(memberKey)-8:]))
 }
 
 // recordWriter collects the changes of a commit, and its first error.
@@ -62,9 +50,7 @@ func encodeRecords(o *core.QueueOperation) (w recordWriter) {
 	for _, c := range o.Entries {
 		w.entry(c)
 	}
-	for _, c := range o.Tags {
-		w.tag(c)
-	}
+	w.tags(o.Tags)
 	return w
 }
 
@@ -79,6 +65,16 @@ func (w *recordWriter) put(key string, value any) {
 	w.add(Record{Key: key, Value: text}, err)
 }
 
+func (w *recordWriter) remove(key string) { w.add(Record{Key: key}, nil) }
+
+func (w *recordWriter) putOrRemove(key string, value any, removes bool) {
+	if removes {
+		w.remove(key)
+	} else {
+		w.put(key, value)
+	}
+}
+
 func (w *recordWriter) entry(c *core.EntryChange) {
 	if c.Removed {
 		w.records = append(w.records, Record{Key: entryRecord + c.Name}, Record{Key: stateRecord + c.Name})
@@ -91,71 +87,77 @@ func (w *recordWriter) entry(c *core.EntryChange) {
 	}
 }
 
-func (w *recordWriter) tag(c *core.TagChange) {
-	for _, record := range [...]string{outcomeRecord, resultRecord} {
-		if c.Sweep > 0 {
-			w.sweeps = append(w.sweeps, Sweep{From: memberKey(record, c.Name, 0), To: memberKey(record, c.Name, c.Since+1), Limit: c.Sweep})
-		}
-	}
-	if c.Gone {
-		w.records = append(w.records, Record{Key: summaryRecord + c.Name})
-		return
-	}
-	w.put(summaryRecord+c.Name, c.TagSummary)
-	for i := range c.Added {
-		o := &c.Added[i]
-		if w.put(memberKey(outcomeRecord, c.Name, o.Sequence), storedOutcome{o.Describe(), o.Result != nil}); o.Result != nil {
-			value, err := proto.Marshal(codec.EncodeResult(o.Result))
-			w.add(Record{Key: memberKey(resultRecord, c.Name, o.Sequence), Value: value, Dispensable: true}, err)
-		}
-	}
-}
+// recordPageBytes is the size of the largest pages of records that the controller reads.
+const recordPageBytes = 4 << 20
 
-// loadRecords adds the periodic entries and the summaries of the tags to a loaded state.
-func (q queueClient) loadRecords(ctx context.Context, state *core.QueueState) error {
-	queue, ok := q.queue.(RecordWorkQueue)
-	if !ok {
-		return nil
-	}
-	entries := map[string]int{} // their indexes
-	for from := entryRecord; ; {
-		var page []Record
-		if err := q.retry.do(ctx, func(ctx context.Context) (err error) {
-			page, err = queue.Records(WithPayloadsLimit(ctx, 4<<20), from, outcomeRecord)
-			return retryIfFull(err)
-		}); err != nil || len(page) == 0 {
-			return err
-		}
-		for _, r := range page {
-			if err := decodeRecord(r, state, entries); err != nil {
-				return fmt.Errorf("the record %q, which may need a later release: %w: %w", r.Key, err, ErrQueueConflict)
+// records reads a page of records for the controller, and reports whether more may follow.
+func (q queueClient) records(ctx context.Context, from, to string, bytes int) (page []Record, more bool, err error) {
+	retry := q.retry
+	if watch := retry.watch; watch != nil { // a read that succeeds does not show that the queue can write
+		retry.watch = func(err error) {
+			if err != nil {
+				watch(err)
 			}
 		}
-		from = page[len(page)-1].Key + "\x00"
+	}
+	err = retry.do(ctx, func(ctx context.Context) (err error) {
+		page, more, err = readRecords(ctx, q.queue.(RecordWorkQueue), from, to, bytes)
+		return retryIfFull(err)
+	})
+	return page, more, err
+}
+
+func readRecords(ctx context.Context, queue RecordWorkQueue, from, to string, bytes int) (page []Record, more bool, err error) {
+	page, err = queue.Records(WithPayloadsLimit(ctx, bytes), from, to)
+	for _, r := range page {
+		bytes -= len(r.Value)
+	}
+	return page, len(page) == MaxPage || bytes <= 0, err
+}
+
+// eachRecord calls decode for the records whose keys begin with a letter.
+func (q queueClient) eachRecord(ctx context.Context, letter string, decode func(Record) error) error {
+	for from := letter; ; {
+		page, more, err := q.records(ctx, from, string(rune(letter[0]+1)), recordPageBytes)
+		for _, r := range page {
+			if err := decode(r); err != nil {
+				return unreadable(r, err)
+			}
+			from = r.Key + "\x00"
+		}
+		if err != nil || !more {
+			return err
+		}
 	}
 }
 
-func decodeRecord(r Record, state *core.QueueState, entries map[string]int) error {
-	switch name := r.Key[1:]; r.Key[:1] {
-	case entryRecord:
+func unreadable(r Record, err error) error {
+	return fmt.Errorf("the record %q, which may need a later release: %w: %w", r.Key, err, ErrQueueConflict)
+}
+
+// loadEntries adds the periodic entries to a loaded state.
+func (q queueClient) loadEntries(ctx context.Context, state *core.QueueState) error {
+	indexes := map[string]int{}
+	if err := q.eachRecord(ctx, entryRecord, func(r Record) error {
 		var stored storedEntry
 		if err := json.Unmarshal(r.Value, &stored); err != nil {
 			return err
 		}
+		name := r.Key[len(entryRecord):]
 		options, err := joboption.Decode(stored.Options)
-		entries[name] = len(state.Entries)
+		indexes[name] = len(state.Entries)
 		state.Entries = append(state.Entries, core.StoredEntry{State: core.EntryState{Last: time.Now().UTC().Truncate(time.Second)}, Entry: &core.Entry{
 			Name: name, Schedule: stored.Schedule, Manifest: stored.Manifest, Options: options, Lifetime: stored.Lifetime, StartBy: stored.StartBy,
 			Payload: core.Payload{TypeURL: stored.TypeURL, Value: stored.Payload},
 		}})
 		return err
-	case stateRecord:
-		if at, ok := entries[name]; ok { // a salvaged queue may have only one of the two
+	}); err != nil {
+		return err
+	}
+	return q.eachRecord(ctx, stateRecord, func(r Record) error {
+		if at, ok := indexes[r.Key[len(stateRecord):]]; ok { // a salvaged queue may have only one of the two
 			return json.Unmarshal(r.Value, &state.Entries[at].State)
 		}
-	case summaryRecord:
-		state.Tags = append(state.Tags, core.StoredTag{Name: name})
-		return json.Unmarshal(r.Value, &state.Tags[len(state.Tags)-1].TagSummary)
-	}
-	return nil
+		return nil
+	})
 }

@@ -54,6 +54,9 @@ func Normalize(o job.Options, now time.Time) (job.Options, error) {
 			return o, fmt.Errorf("%s is %.64s, wanted %s", option.Field, text, option.Wanted)
 		}
 	}
+	if o.Set = 0; o.Tag == "" {
+		o.Parent = ""
+	}
 	if o.Source != "" && !ValidSource(o.Source) {
 		return o, fmt.Errorf("source is %.64q, wanted %s", o.Source, WantedSource)
 	}

@@ -41,6 +41,7 @@ paths:
         - $ref: "#/components/parameters/UniqueKey"
         - $ref: "#/components/parameters/Tag"
         - $ref: "#/components/parameters/AfterTag"
+        - $ref: "#/components/parameters/WorkerJob"
         - $ref: "#/components/parameters/MaxAttempts"
         - $ref: "#/components/parameters/Timeout"
         - $ref: "#/components/parameters/Traceparent"
@@ -116,6 +117,7 @@ paths:
         - $ref: "#/components/parameters/UniqueKey"
         - $ref: "#/components/parameters/Tag"
         - $ref: "#/components/parameters/AfterTag"
+        - $ref: "#/components/parameters/WorkerJob"
         - $ref: "#/components/parameters/MaxAttempts"
         - $ref: "#/components/parameters/Timeout"
         - $ref: "#/components/parameters/Traceparent"
@@ -342,7 +344,7 @@ paths:
       operationId: countJobs
       summary: Count jobs by their states
       description: >-
-        Only a selection by `tag` alone, or by `tag` and `state`, counts confirmed and dropped jobs too.
+        Only a selection by `tag` alone, or by `tag` and `state`, counts the confirmed and dropped jobs of its latest set too.
         With `prefix`, `group`, or `tag` beside other parameters, one request examines at most 100,000 jobs. Add the answers until one has no `next`.
       parameters:
         - {name: state, in: query, schema: {$ref: "#/components/schemas/State"}, description: Jobs in this state.}
@@ -367,18 +369,22 @@ paths:
       operationId: listOutcomes
       summary: List the jobs of a tag with their results
       description: >-
-        The list has every job with the tag, in any state, in the order of their acceptance. A page ends after about 1 MiB of results.
-        Outcomes are kept while a job has the tag or waits for it, and for an hour afterwards or for the retention of results.
+        The list has every job of the sets that a join reads, in any state, in the order of their sets and their acceptance. A page ends after about 1 MiB of results.
+        A request that names no join gets the sets of the running joins, or else the latest set.
       parameters:
         - {name: tag, in: query, required: true, schema: {$ref: "#/components/schemas/Tag"}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: "At most so many. The default is 1,000."}
         - $ref: "#/components/parameters/After"
+        - $ref: "#/components/parameters/WorkerJob"
       responses:
         "200":
           description: A page of outcomes.
           content: {application/json: {schema: {$ref: "#/components/schemas/Outcomes"}}}
+        "409":
+          description: The named job has ended, or none is named and joins of different sets are running.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "410":
-          description: The tag was in use for so long without a job that waits for it that some outcomes were forgotten.
+          description: A set has lost its outcomes.
           content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -588,6 +594,7 @@ components:
     Lane: {name: Workpull-Lane, in: header, schema: {$ref: "#/components/schemas/Lane"}}
     UniqueKey: {name: Workpull-Unique-Key, in: header, schema: {$ref: "#/components/schemas/UniqueKey"}}
     Tag: {name: Workpull-Tag, in: header, schema: {$ref: "#/components/schemas/Tag"}}
+    WorkerJob: {name: Worker-Job, in: header, schema: {type: string}, description: "The percent-encoded id of the job whose handler makes the request, or `-` from a program that is no worker. A job with that job's tag joins its set, and a join reads its own sets."}
     AfterTag: {name: Workpull-After, in: header, schema: {$ref: "#/components/schemas/AfterTag"}}
     MaxAttempts: {name: Workpull-Max-Attempts, in: header, schema: {$ref: "#/components/schemas/MaxAttempts"}}
     Timeout: {name: Workpull-Timeout, in: header, schema: {$ref: "#/components/schemas/Timeout"}}
@@ -712,6 +719,7 @@ components:
         lane: {$ref: "#/components/schemas/Lane"}
         uniqueKey: {$ref: "#/components/schemas/UniqueKey"}
         tag: {$ref: "#/components/schemas/Tag"}
+        set: {type: integer, description: The number of the job's set among those of its tag.}
         after: {$ref: "#/components/schemas/AfterTag"}
         kind: {type: string, description: "The first 200 bytes of the job's header `kind`."}
         maxAttempts: {$ref: "#/components/schemas/MaxAttempts"}

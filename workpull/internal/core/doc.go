@@ -15,7 +15,7 @@
 //	backlog*.go     a lane's jobs without a worker, and their order
 //	workers*.go     the bindings, their processes and pods, and the jobs at each
 //	keys*.go        the jobs of each unique key
-//	tags*.go        the jobs of each tag, those that wait for it, and its outcomes
+//	tags*.go        the sets of each tag, and the joins that read them
 //	periodic*.go    the periodic entries
 //	storage*.go     the operations on the durable queue
 //	rate*.go        the starts that count against a rate limit
@@ -50,7 +50,8 @@
 //     dropped. See [Progress]. A worker makes progress when it confirms a job. What a handler reports while it
 //     runs is a job.Progress, which no queue stores.
 //   - A line is an ordered part of the backlog, such as the waiting jobs of one priority. Groups take turns in it.
-//   - A set is the lanes that the same pools serve. Its crew is the workers of those pools.
+//   - A set of lanes is those that the same pools serve. Its crew is the workers of those pools.
+//   - A set of a tag is the jobs with that tag which are joined together.
 //   - The rivals are the jobs of a unique key that has several. Those with one kind and group are a work. Those of a work
 //     that also have one set of a tag, and wait for one tag, are a class.
 //   - A suspect is a job that may have killed its worker's process, but is not charged because the cause is unclear.

@@ -78,6 +78,8 @@ const (
 	SetAlarm
 	// IllegalChange: log that a job changed its state in a way that is not allowed. Reason describes it.
 	IllegalChange
+	// ReadTags: answer Operation.Read from the queue's records, and call TagsRead.
+	ReadTags
 )
 
 // Effects of the consumer controller.

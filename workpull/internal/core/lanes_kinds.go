@@ -86,7 +86,7 @@ func (ls *lanes) newOptions(o job.Options) *Options {
 }
 
 func isLight(o *job.Options) bool {
-	return *o == job.Options{Kind: o.Kind, Lane: o.Lane, Tag: o.Tag}
+	return *o == job.Options{Kind: o.Kind, Lane: o.Lane, Tag: o.Tag, Set: o.Set}
 }
 
 // route returns the lane of the jobs with some options.

@@ -388,6 +388,9 @@ func (c *EntryChange) run() (StoredJob, bool) {
 	if c.StartBy > 0 {
 		options.StartBy = c.due.Add(c.StartBy)
 	}
+	if options.Tag != "" {
+		options.Parent = job.NoParent
+	}
 	return StoredJob{ID: job.RunID(c.Name, c.due), Payload: c.Payload, Options: &options}, true
 }
 
@@ -524,4 +527,15 @@ func (h *entryHeap) Pop() any {
 	e := (*h)[last]
 	e.heapIndex, *h = -1, slices.Delete(*h, last, last+1)
 	return e
+}
+
+// byAfter returns the names of the entries whose runs wait for each tag.
+func (ps *periodic) byAfter() map[string][]string {
+	all := map[string][]string{}
+	for name, e := range ps.byName {
+		if after := e.Options.After; after != "" && !e.removed {
+			all[after] = append(all[after], name)
+		}
+	}
+	return all
 }

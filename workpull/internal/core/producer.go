@@ -143,6 +143,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	}
 	p.workers.pauseLeases(now - p.lastTick - p.cfg.RetryInterval)
 	p.lastTick = now
+	p.tags.tick(p.storage.room.full)
 	p.storage.tick()
 	p.rates.tick()
 	p.repeatHandshakes(now)
@@ -156,7 +157,9 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.pastLanes.tick()
 	p.forgetEmptyLanes(now)
 	p.waits.update(now, p.clock, p.storage.cursor, p.lanes.all)
-	p.expireTags(now)
+	if p.storage.underWay.operation == nil {
+		p.tags.evict()
+	}
 	released := p.lanes.endHoldBack(now)
 	for _, l := range p.lanes.all {
 		if l.backlog.tick(); released {
@@ -171,6 +174,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	}
 	if released {
 		p.keys.touchAll(p.held.bySequence.jobs)
+		p.tags.ripen(&p.tags.heldBack)
 		p.resumeRemovals(now)
 	}
 	for b := range p.workers.all {
@@ -233,7 +237,7 @@ func (p *Producer) pump(now time.Duration) {
 	if p.lanes.scheduled+p.lanes.deadlines.Len() > 0 || p.expiring {
 		p.followClock(now)
 	}
-	if len(p.tags.byName)+len(p.keys.unsettled) > 0 {
+	if len(p.tags.byName)+len(p.keys.unsettled) > 0 || p.tags.expiry.looks {
 		p.followLinks(now)
 	}
 	p.workers.limitSending(p.Budget.Sending / p.squeeze())
@@ -256,12 +260,11 @@ func (p *Producer) pump(now time.Duration) {
 
 // followLinks releases the jobs that no tag and no key blocks any more.
 func (p *Producer) followLinks(now time.Duration) {
-	for !p.cfg.Records && len(p.tags.unwritten) > 0 {
-		p.tags.apply(p.planTags(now, nil), true)
-	}
 	p.settleKeys(now)
 	p.releaseJoins(now)
-	p.settleKeys(now)
+	if p.settleKeys(now); !p.cfg.Records {
+		p.followTagsInMemory(now)
+	}
 }
 
 // dispatchPaused reports whether every job has to wait, whichever workers are free.

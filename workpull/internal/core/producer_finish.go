@@ -50,8 +50,8 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 // finish stops holding a job whose end is final, and reports that end.
 func (p *Producer) finish(now time.Duration, j *Job) {
 	f := finished{job: j, origin: p.Origin, at: now, expired: p.clock.hasExpired(now, j)}
-	if j.linked() && !p.cfg.Records {
-		p.tags.apply(p.planTags(now, []*Job{j}), true)
+	if j.linked() && j.receipt.Options.tagged && !p.cfg.Records {
+		p.writeTagsInMemory(now, j)
 	}
 	p.follow(j, jobFinished)
 	p.held.finish(j)

@@ -63,7 +63,7 @@ func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64,
 		p.storage.store(token)
 		p.writeNext(now)
 	} else if sequence, ok := p.storage.nextSequence(); ok {
-		if p.holdNew(now, h, sequence, payload) {
+		if p.holdNew(now, h, sequence, payload, receipt.options()) {
 			p.pump(now)
 		}
 	} else {
@@ -83,9 +83,9 @@ func (p *Producer) heldOrRemembered(now time.Duration, id string) *Job {
 }
 
 // holdNew holds the job that a handshake has stored, and tells the producer actor. It reports whether it has admitted the job.
-func (p *Producer) holdNew(now time.Duration, h *handshake, sequence uint64, payload Payload) (admitted bool) {
+func (p *Producer) holdNew(now time.Duration, h *handshake, sequence uint64, payload Payload, options *job.Options) (admitted bool) {
 	j := &Job{ID: h.id, StoreSequence: sequence, Attempt: 1, storedOrRunAt: int64(now), receipt: h.receipt}
-	p.hold(j, payload, h.receipt.options())
+	p.hold(now, j, payload, options)
 	if admitted = j.uniqueKey() != ""; admitted {
 		replaced, kept := p.admitKeyed(now, j)
 		p.handshakes.noteLinks(h, replaced, kept)
@@ -95,7 +95,10 @@ func (p *Producer) holdNew(now time.Duration, h *handshake, sequence uint64, pay
 }
 
 // hold holds a job that was just stored.
-func (p *Producer) hold(j *Job, payload Payload, options *job.Options) {
+func (p *Producer) hold(now time.Duration, j *Job, payload Payload, options *job.Options) {
+	if !p.cfg.Records {
+		options = p.placeInMemory(now, j, options)
+	}
 	p.held.payloads.set(j, payload)
 	p.lanes.setOptions(j, options)
 	if p.held.add(j); j.linked() {
@@ -105,7 +108,7 @@ func (p *Producer) hold(j *Job, payload Payload, options *job.Options) {
 
 // storeCommitted continues a handshake after the queue has stored its job. It uses the store sequence and any payload
 // that the queue returned, in place of those that the controller proposed.
-func (p *Producer) storeCommitted(now time.Duration, h *handshake, s *StoreOutcome) {
+func (p *Producer) storeCommitted(now time.Duration, h *handshake, s *StoreOutcome, options *job.Options) {
 	switch j := p.held.get(h.id); {
 	case j != nil:
 		p.handshakes.markStored(h, j, true)
@@ -116,9 +119,9 @@ func (p *Producer) storeCommitted(now time.Duration, h *handshake, s *StoreOutco
 		p.held.setState(j, jobFinished)
 		p.handshakes.markStored(h, j, true)
 	case s.Payload.TypeURL != "":
-		p.holdNew(now, h, s.Sequence, s.Payload)
+		p.holdNew(now, h, s.Sequence, s.Payload, options)
 	default:
-		p.holdNew(now, h, s.Sequence, h.payload)
+		p.holdNew(now, h, s.Sequence, h.payload, options)
 	}
 	if p.storage.queue.oneCommit { // the job still needs its StoredAck
 		h.job.accepted = true

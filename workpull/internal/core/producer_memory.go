@@ -4,11 +4,7 @@ import "time"
 
 // heldBytes estimates the memory of the held jobs, their groups and tags, and the periodic entries.
 func (p *Producer) heldBytes() int {
-	bytes := p.held.memory.bytes + groupBytes*p.lanes.allGroups + tagBytes*len(p.tags.byName) + p.periodic.bytes + rivalBytes*len(p.keys.rivals)
-	if !p.cfg.Records {
-		bytes += p.tags.outcomeBytes
-	}
-	return bytes
+	return p.held.memory.bytes + groupBytes*p.lanes.allGroups + p.tags.bytes() + p.periodic.bytes + rivalBytes*len(p.keys.rivals)
 }
 
 // JobBytes returns how much of that memory counts against the budget for jobs.

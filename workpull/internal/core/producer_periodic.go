@@ -155,7 +155,7 @@ func (p *Producer) takeEntries(now time.Duration, room int) []*EntryChange {
 // holdRun holds the run that a change has stored.
 func (p *Producer) holdRun(now time.Duration, c *EntryChange, run *StoredJob) {
 	j := &Job{ID: run.ID, StoreSequence: run.Sequence, Attempt: 1, storedOrRunAt: int64(now), receipt: &Receipt{}, accepted: p.cfg.Durable}
-	p.hold(j, run.Payload, run.Options)
+	p.hold(now, j, run.Payload, run.Options)
 	if p.history != nil {
 		p.history.countRun()
 	}

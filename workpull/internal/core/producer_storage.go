@@ -40,7 +40,7 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 		p.lanes.holdBack(now + p.cfg.Settle)
 	}
 	p.held.reserve(state.Len)
-	p.tags.load(state.Tags)
+	p.tags.begin(state)
 	p.loadEntries(now, state.Entries)
 	scheduled := map[*backlog][]timedJob{}
 	for i := range state.Len {
@@ -89,7 +89,7 @@ func (p *Producer) enqueueLoaded(now time.Duration, j *Job) {
 		return
 	}
 	p.setState(j, jobBlocked)
-	p.tags.wait(j)
+	p.tags.wait(j, &p.tags.ripe)
 }
 
 // restoreProgress restores a job's progress, and reports whether the job is now dead, delayed or ended instead of
@@ -164,11 +164,12 @@ func (p *Producer) writeNext(now time.Duration) {
 	if p.stopped || !s.canWrite() {
 		return
 	}
-	commit := s.commitPending() || p.recordsPending()
-	if s.beginSave(commit) {
+	stores, entries := p.storable(now), p.cfg.Records && p.entriesReady(now)
+	commit := s.commitPending(stores) || entries || p.cfg.Records && p.tags.unwritten()
+	if !s.lastWasRead && p.beginTagRead(now) || s.beginSave(commit) { // reads take turns with writes
 		return
 	}
-	if commit && s.delaysCommit(now, p.resultsBudget()) {
+	if commit && p.tags.closing.length == 0 && s.delaysCommit(now, p.resultsBudget()) {
 		commit = false
 		p.setAlarm(now, p.clock.wall(s.delayUntil))
 	}
@@ -178,27 +179,33 @@ func (p *Producer) writeNext(now time.Duration) {
 	case (!commit || s.lastWasCommit) && p.pastLanes.unsaved: // the lanes cannot wait until the tallies are complete
 		s.beginSaveStarts(StoredStarts{Tallies: p.rates.save(now, p.clock), Incomplete: now < p.rates.completeFrom(), Waits: p.waits.save(), Lanes: p.pastLanes.save()})
 	case commit:
-		p.beginCommit(now)
+		p.beginCommit(now, stores, entries)
+	default:
+		p.beginTagRead(now)
 	}
 }
 
 // recordsPending reports whether the queue lacks changes of tags or of periodic entries.
 func (p *Producer) recordsPending() bool {
-	return p.cfg.Records && len(p.tags.unwritten)+len(p.periodic.unwritten) > 0
+	return p.cfg.Records && p.tags.closing.length+len(p.tags.expiry.pending)+len(p.periodic.unwritten) > 0
 }
 
-func (p *Producer) beginCommit(now time.Duration) {
+// beginCommit begins a commit with at most that many pending stores.
+func (p *Producer) beginCommit(now time.Duration, stores int, withEntries bool) {
 	s := &p.storage
-	entries := p.takeEntries(now, s.roomForJobs())
-	if len(entries) == 0 && !s.commitPending() && !p.recordsPending() { // the entries have no room, so other writes have the turn
-		p.writeNext(now)
+	var entries []*EntryChange
+	if withEntries {
+		entries = p.takeEntries(now, s.roomForJobs())
+	}
+	if len(entries) == 0 && withEntries && len(p.periodic.unwritten) == 0 && !s.commitPending(stores) && !p.tags.unwritten() {
+		p.writeNext(now) // the entries have no room, so other writes have the turn
 		return
 	}
-	err := s.beginCommit(&p.handshakes, entries, func(confirms []*Job) []*TagChange {
+	err := s.beginCommit(&p.handshakes, stores, entries, func(confirms []*Job, stores []StoredJob) *TagChanges {
 		if !p.cfg.Records {
 			return nil
 		}
-		return p.planTags(now, confirms)
+		return p.planTags(now, confirms, stores)
 	})
 	if err != nil {
 		p.fail(StageProtocol, err)
@@ -206,16 +213,26 @@ func (p *Producer) beginCommit(now time.Duration) {
 }
 
 // runsCommitted continues after the queue has stored the changes of entries. The outcomes are those of their runs.
-func (p *Producer) runsCommitted(now time.Duration, changes []*EntryChange, outcomes []StoreOutcome) {
+func (p *Producer) runsCommitted(now time.Duration, changes []*EntryChange, runs []StoredJob, outcomes []StoreOutcome) {
 	for _, c := range changes {
 		p.periodic.apply(p.clock.wall(now), c)
-		if run, ok := c.run(); ok {
+		if _, ok := c.run(); ok {
+			run := runs[0]
 			if run.Sequence = outcomes[0].Sequence; !outcomes[0].Already {
 				p.holdRun(now, c, &run)
 			}
-			outcomes = outcomes[1:]
+			runs, outcomes = runs[1:], outcomes[1:]
 		}
 	}
+}
+
+// awaitedOperation returns the write or the read of tags that an answer belongs to, or nil if the answer is stale.
+func (p *Producer) awaitedOperation(session, number uint64) *QueueOperation {
+	o := p.storage.underWay.operation
+	if p.stopped || session != p.session || o == nil || o.Number != number {
+		return nil
+	}
+	return o
 }
 
 // Committed answers Commit and Save, with one outcome for each job that was to be stored. A stale answer changes
@@ -223,8 +240,8 @@ func (p *Producer) runsCommitted(now time.Duration, changes []*EntryChange, outc
 // fewer new jobs. After any other error the queue's content is unknown, so the controller restarts. The argument fresh
 // is a random id for that new session.
 func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes []StoreOutcome, err error, fresh uint64) {
-	o := p.storage.underWay.operation
-	if p.stopped || session != p.session || o == nil || o.Number != number {
+	o := p.awaitedOperation(session, number)
+	if o == nil {
 		return
 	}
 	if err == nil && len(outcomes) != len(o.Stores) {
@@ -255,11 +272,12 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	if o.Starts != nil {
 		p.rates.grant()
 	}
-	p.tags.apply(o.Tags, false)
+	p.tags.apply(o.Tags)
+	p.releaseJoins(now) // before a new job of its key replaces a join that is released
 	for i, token := range c.stores {
-		p.storeCommitted(now, p.handshakes.find(token), &outcomes[i])
+		p.storeCommitted(now, p.handshakes.find(token), &outcomes[i], o.Stores[i].Options)
 	}
-	p.runsCommitted(now, o.Entries, outcomes[len(c.stores):])
+	p.runsCommitted(now, o.Entries, o.Stores[len(c.stores):], outcomes[len(c.stores):])
 	for _, a := range c.accepts {
 		p.acceptCommitted(now, a)
 	}
@@ -276,6 +294,7 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 		}
 	}
 	p.handshakes.sendWithheld(p.storage.hasDrop)
+	p.tags.evict()
 	p.pump(now)
 }
 

@@ -1,18 +1,22 @@
 package core
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // awaited reports whether a late job holds up a join of its tag, or a later job with its unique key. A job that would
 // wait anyway, for a scheduled member or for another tag, does not count.
 func (p *Producer) awaited(now, silent time.Duration, j *Job) bool {
-	if t := p.tags.byName[j.tag()]; t != nil && t.inState[jobScheduled] == 0 && (t.waiters.length > 0 || t.joinExpired.during(now, silent)) {
+	if s := p.tags.setOf(j); s != nil && s.tag.inState[jobScheduled] == 0 && (s.waiters.length > 0 || s.tag.joinExpired.during(now, silent)) {
 		return true
 	}
 	if j.uniqueKey() == "" {
 		return false
 	}
 	r := p.keys.rivals[j]
-	return r != nil && len(r.contest().due) > 0 || j.binding.successorExpired.during(now, silent)
+	ready := func(next *rival) bool { return p.tags.joins[next.Job] == nil || p.tags.joins[next.Job].busySet() == nil }
+	return r != nil && slices.ContainsFunc(r.contest().due, ready) || j.binding.successorExpired.during(now, silent)
 }
 
 // noteExpiry notes what a job was waiting for at its deadline.

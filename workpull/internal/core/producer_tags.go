@@ -1,125 +1,206 @@
 package core
 
 import (
-	"slices"
+	"errors"
+	"fmt"
 	"time"
 
 	"github.com/workpull/operator/job"
 )
 
-// A join is blocked until each member of its tag has ended, and the queue has stored that. It is not blocked again for
-// a member that arrives later, unless it is loaded or redriven.
-
-// block makes a job wait for its tag or its unique key if it has to, and reports whether it did. The job is in no list.
+// block makes a job wait for its unique key or its tag if it has to, and reports whether it did. The job is in no list.
+// The key comes first, because the running job of a join's key may still add members.
 func (p *Producer) block(j *Job) bool {
-	forTag := p.tags.busy(j, p.storage.savesStored)
-	if !forTag && !p.awaitsKey(j) {
-		return false
+	var list *jobList
+	if !p.awaitsKey(j) {
+		if list = p.tags.listFor(j, p.storage.savesStored); list == nil {
+			return false
+		}
+	}
+	if list == &p.tags.closing && p.lanes.holdsBack() && p.keys.rivals[j] != nil { // nobody knows yet which of them runs
+		list = &p.tags.heldBack
 	}
 	if j.state != jobBlocked {
 		p.setState(j, jobBlocked)
 	}
-	if forTag {
-		p.tags.wait(j)
+	if list != nil {
+		p.tags.wait(j, list)
 	}
 	return true
 }
 
-// releaseJoins lets the joins run whose tags have no unfinished jobs.
+// releaseJoins lets the joins go on whose reasons to wait may have ended.
 func (p *Producer) releaseJoins(now time.Duration) {
 	for range timedPerTurn {
-		j := p.tags.nextFree(p.storage.savesStored)
+		j := p.tags.takeRipe(p.storage.savesStored)
 		if j == nil {
 			return
 		}
-		p.tags.release(j)
 		p.arrive(now, j)
 	}
 	p.setAlarm(now, p.clock.wall(now))
 }
 
-func (p *Producer) tagRules(now time.Duration) tagRules {
-	room := storedOutcomesRoom
+// tagRooms returns the room of each shelf.
+func (p *Producer) tagRooms() ShelfBytes {
+	rooms := queueRooms
 	if !p.cfg.Records {
-		room = min(room, p.Budget.Jobs/4)
+		return ShelfBytes{recent: p.Budget.Jobs / 4, spare: p.Budget.Jobs / 8, marks: min(rooms[marks], p.Budget.Jobs/16)}
 	}
-	return tagRules{
-		now: p.clock.wall(now).time(), cursor: p.storage.cursor, retention: max(leastTagRetention, p.cfg.Results.Retention),
-		room: room, inMemory: !p.cfg.Records,
+	if p.tags.expiry.full {
+		rooms[spare] = 0
 	}
+	return rooms
 }
 
-// planTags returns the changes of the tags that go with the end of some jobs.
-func (p *Producer) planTags(now time.Duration, ending []*Job) []*TagChange {
+// planTags returns the changes of the tags that go with the end of some jobs, and all that are pending. It gives the new
+// jobs their sets. The result is nil if there is no tag.
+func (p *Producer) planTags(now time.Duration, ending []*Job, stores []StoredJob) *TagChanges {
 	if len(p.tags.byName) == 0 {
 		return nil
 	}
-	return p.tags.plan(p.tagRules(now), func(yield func(TagOutcome) bool) {
-		for _, j := range ending {
-			if j.linked() && !yield(TagOutcome{
+	var entries map[string][]string
+	plan := p.tags.plan(tagRules{
+		now: int64(p.clock.wall(now)), cursor: p.storage.cursor, saved: p.storage.savesStored,
+		retention: int64(max(leastTagRetention, p.cfg.Results.Retention)), rooms: p.tagRooms(),
+		entries: func(tag string) []string {
+			if entries == nil {
+				entries = p.periodic.byAfter()
+			}
+			return entries[tag]
+		},
+	})
+	for _, j := range ending {
+		if j.linked() {
+			plan.end(j, TagOutcome{
 				ID: j.ID, Sequence: j.StoreSequence, Result: p.storage.results.of[j],
 				options: j.receipt.Options, key: j.uniqueKey(), at: p.clock.wall(now), attempt: j.Attempt,
-				dropped: j.dropped, expired: p.clock.hasExpired(now, j), replaced: j.replaced(),
-			}) {
-				return
-			}
-		}
-	})
-}
-
-// expireTags begins to forget the idle tags that are too old or too many.
-func (p *Producer) expireTags(now time.Duration) {
-	r := p.tagRules(now)
-	p.tags.expire(r.now.Add(-r.retention), min(maxIdleTags, p.Budget.Jobs/8/tagBytes))
-}
-
-// CountByTag counts the jobs of a tag, also the finished ones.
-func (p *Producer) CountByTag(tag string) job.Counts {
-	running := 0
-	for b := range p.workers.all {
-		if j := b.first(); j != nil && j.sequence <= b.started && j.tag() == tag {
-			running++
+				dropped: j.dropped, expired: p.clock.hasExpired(now, j), replaced: j.replaced(), replacedBy: j.replacedBy(),
+			})
 		}
 	}
-	return p.tags.count(tag, running)
+	plan.release()
+	plan.review()
+	plan.finish()
+	for i := range stores {
+		if o := stores[i].Options; o != nil && o.Tag != "" {
+			stores[i].Options = plan.place(*o, p.held.get(o.Parent))
+		}
+	}
+	return plan.TagChanges
 }
 
-// TagPart is what the controller has of the jobs of a tag in a span.
-type TagPart struct {
-	// Span is the part of the requested span that Held and Kept cover, without the forgotten outcomes.
-	Span
-	// Held are the unfinished and dead jobs, and Kept the outcomes in memory. Both are in the order of their sequences.
-	// With records, the queue has the outcome of each other job of the span.
-	Held []*Job
-	Kept []TagOutcome
-	// Cut is set if outcomes were forgotten while the tag was in use.
-	Cut bool
+// LoadTag reports whether a tag is in memory. If not, it has the tag read from the queue. The tag stays in memory
+// until the next event.
+func (p *Producer) LoadTag(now time.Duration, name string) bool {
+	if !p.hasTag(now, name) {
+		p.writeNext(now)
+	}
+	return p.tags.byName[name].loaded
 }
 
-// TagSince returns a number that changes whenever outcomes of a tag are forgotten.
-func (p *Producer) TagSince(tag string) uint64 {
-	if t := p.tags.byName[tag]; t != nil {
-		return t.current().Since
+// hasTag is like LoadTag, but begins no operation on the queue.
+func (p *Producer) hasTag(now time.Duration, name string) bool {
+	t := p.tags.want(name)
+	for !t.loaded && !p.cfg.Records {
+		p.readTagsInMemory(now)
 	}
-	return 0
+	return t.loaded
 }
 
-// Tagged returns the beginning of the jobs that have a tag within a span. It examines a bounded number of jobs.
-func (p *Producer) Tagged(tag string, in Span) TagPart {
-	t := p.tags.byName[tag]
-	if t == nil {
-		return TagPart{Span: Span{After: in.Last, Last: in.Last}}
+// hasTagsOf is hasTag for both tags of a new job.
+func (p *Producer) hasTagsOf(now time.Duration, o *job.Options) bool {
+	if o == nil {
+		return true
 	}
-	s := t.current()
-	in.After = min(in.Last, max(in.After, s.Since))
-	part := TagPart{Span: in, Cut: s.Cut}
-	if part.Kept = t.kept.in(in); len(part.Kept) == MaxExamined {
-		part.Last = part.Kept[MaxExamined-1].Sequence
+	own := o.Tag == "" || p.hasTag(now, o.Tag)
+	return (o.After == "" || p.hasTag(now, o.After)) && own
+}
+
+// storable returns how many pending stores the next commit can take, because their tags are in memory.
+func (p *Producer) storable(now time.Duration) (n int) {
+	stores := p.storage.pending.stores
+	for i, token := range stores[:min(len(stores), p.storage.roomForJobs())] {
+		if p.hasTagsOf(now, p.handshakes.find(token).receipt.options()) && n == i {
+			n++
+		}
 	}
-	held, rest := p.held.list(p.tags.narrow(tag, part.Span), &job.Filter{Tag: tag}, jobFinished, MaxExamined)
-	if part.Held = held; rest.After < rest.Last {
-		part.Last = rest.After
-		part.Kept = slices.DeleteFunc(part.Kept, func(o TagOutcome) bool { return o.Sequence > part.Last })
+	return n
+}
+
+// entriesReady reports whether the next commit can take changes of periodic entries.
+func (p *Producer) entriesReady(now time.Duration) bool {
+	ready := len(p.periodic.unwritten) > 0
+	for _, e := range p.periodic.unwritten {
+		ready = p.hasTagsOf(now, &e.Options) && ready
 	}
-	return part
+	return ready
+}
+
+// beginTagRead begins to read tags or reviews from the queue, and reports whether it did.
+func (p *Producer) beginTagRead(now time.Duration) bool {
+	if !p.cfg.Records || len(p.tags.wanted) == 0 && !p.tags.expiry.looks {
+		return false
+	}
+	read := p.tags.nextRead(int64(p.clock.wall(now)), p.tagRooms())
+	if read != nil {
+		p.storage.beginTagRead(read)
+	}
+	return read != nil
+}
+
+// TagsRead answers ReadTags. It treats a stale answer and an error as Fetched does.
+func (p *Producer) TagsRead(now time.Duration, session, number uint64, found *TagsFound, err error, fresh uint64) {
+	o := p.awaitedOperation(session, number)
+	if o == nil {
+		return
+	}
+	if err == nil && len(found.Tags) != len(o.Read.Names) {
+		err = fmt.Errorf("the queue returned %d tags, wanted %d: %w", len(found.Tags), len(o.Read.Names), ErrQueueConflict)
+	}
+	switch {
+	case errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict):
+		p.fail(StageLoad, err)
+	case err != nil:
+		p.restart(now, fresh)
+	default:
+		p.storage.abandonWrite()
+		p.tags.endRead(o.Read, found)
+		p.pump(now)
+	}
+}
+
+// The next methods do without a queue what reads and commits do with one.
+
+func (p *Producer) readTagsInMemory(now time.Duration) {
+	if read := p.tags.nextRead(int64(p.clock.wall(now)), p.tagRooms()); read != nil {
+		p.tags.endRead(read, new(p.tags.memory.Read(read)))
+	}
+}
+
+func (p *Producer) writeTagsInMemory(now time.Duration, ending ...*Job) {
+	changes := p.planTags(now, ending, nil)
+	p.tags.memory.Write(changes)
+	p.tags.apply(changes)
+}
+
+// placeInMemory returns the options of a new job with its set.
+func (p *Producer) placeInMemory(now time.Duration, j *Job, o *job.Options) *job.Options {
+	if p.hasTagsOf(now, o); o == nil || o.Tag == "" {
+		return o
+	}
+	return p.tags.plan(tagRules{cursor: j.StoreSequence - 1}).place(*o, p.held.get(o.Parent))
+}
+
+func (p *Producer) followTagsInMemory(now time.Duration) {
+	p.readTagsInMemory(now) // the reviews that are due
+	p.readTagsInMemory(now) // their tags
+	if p.tags.unwritten() {
+		p.writeTagsInMemory(now)
+		p.releaseJoins(now)
+		p.settleKeys(now)
+	}
+	if p.tags.evict(); p.tags.unwritten() || p.tags.expiry.looks {
+		p.setAlarm(now, p.clock.wall(now))
+	}
 }

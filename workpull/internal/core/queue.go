@@ -82,9 +82,10 @@ type QueueState struct {
 	FirstEpoch uint64
 	// Starts is nil if the queue does not store the starts that count against the rate limit.
 	Starts *StoredStarts
-	// Tags and Entries are what a queue with records has of them.
-	Tags    []StoredTag
-	Entries []StoredEntry
+	// Entries are what a queue with records has of them. Tags has at least those of the jobs, and TagBytes the sizes of all.
+	TagBytes ShelfBytes
+	Tags     []StoredTag
+	Entries  []StoredEntry
 	// Valid is set if the state has passed Validate, so that the check is not repeated. It takes a while for a long
 	// backlog.
 	Valid bool
@@ -176,8 +177,10 @@ type QueueOperation struct {
 	// Results are those of the Confirms, by MessageID.
 	Results map[string]*Result
 	// Tags and Entries are the changes of the queue's records. The last Stores are the runs of Entries.
-	Tags    []*TagChange
+	Tags    *TagChanges
 	Entries []*EntryChange
+	// Read is set in a read of tags, which changes nothing.
+	Read *TagRead
 	// Saves are the progress of jobs.
 	Saves []SavedProgress
 	// Starts replaces the stored starts of the rate limit. An operation with Starts changes nothing else.

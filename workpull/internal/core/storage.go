@@ -40,6 +40,7 @@ type storage struct {
 	savesMarked, savesStored, savesFirst uint64
 
 	lastWasCommit bool          // the last write was a commit, so a save goes next
+	lastWasRead   bool          // tags were read since the last write, so a write goes next
 	delayUntil    time.Duration // until then, confirmations wait to share a commit
 	urgent        bool          // they do not wait, because a caller awaits one, or a worker would soon get no more jobs
 	awaited       map[*Job]bool // the jobs that were looked up before they ended; at most maxAwaited

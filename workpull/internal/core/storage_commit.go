@@ -49,9 +49,9 @@ func (s *storage) canWrite() bool {
 	return s.queue.durable && !s.loading && !s.fetch.holdsWrites && !s.room.blocked && s.underWay.operation == nil
 }
 
-// commitPending reports whether a commit would have anything to write.
-func (s *storage) commitPending() bool {
-	return len(s.pending.accepts)+len(s.pending.confirms) > 0 || len(s.pending.stores) > 0 && !s.room.full
+// commitPending reports whether a commit with that many stores would have anything to write.
+func (s *storage) commitPending(stores int) bool {
+	return stores+len(s.pending.accepts)+len(s.pending.confirms) > 0
 }
 
 // delaysCommit reports whether the pending confirmations should wait until delayUntil, to share a commit with other writes.
@@ -72,15 +72,16 @@ func (s *storage) roomForJobs() int {
 }
 
 // beginCommit gives the queue the changes of some periodic entries, and as many pending stores, accepts and
-// confirmations as it takes at once. The function tags returns the changes that go with those confirmations.
-func (s *storage) beginCommit(handshakes *handshakes, entries []*EntryChange, tags func([]*Job) []*TagChange) error {
+// confirmations as it takes at once. The function tags gives the new jobs their sets, and returns the changes that go with
+// the confirmations.
+func (s *storage) beginCommit(handshakes *handshakes, stores int, entries []*EntryChange, tags func([]*Job, []StoredJob) *TagChanges) error {
 	s.lastWasCommit, s.urgent = true, false
-	c := s.takeBatch(s.roomForJobs() - needingRoom(entries))
+	c := s.takeBatch(min(stores, s.roomForJobs()-needingRoom(entries)))
 	if uint64(len(c.stores)+len(entries)) > math.MaxUint64-s.cursor {
 		return ErrExhausted
 	}
 	o := s.newOperation()
-	o.Entries, o.Tags = entries, tags(c.confirms)
+	o.Entries = entries
 	o.Stores, o.Accepts, o.Confirms = slices.Grow(o.Stores, len(c.stores)), slices.Grow(o.Accepts, len(c.accepts)), slices.Grow(o.Confirms, len(c.confirms))
 	for i, token := range c.stores {
 		h := handshakes.find(token)
@@ -109,10 +110,17 @@ func (s *storage) beginCommit(handshakes *handshakes, entries []*EntryChange, ta
 	for _, j := range c.confirms {
 		o.Confirms = append(o.Confirms, j.ID)
 	}
-	o.Results = s.results.byID(c.confirms)
+	o.Results, o.Tags = s.results.byID(c.confirms), tags(c.confirms, o.Stores)
 	s.underWay = write{o, c}
 	s.out.add(Effect{Kind: Commit, Session: s.session, Operation: o})
 	return nil
+}
+
+// beginTagRead asks the queue for tags. It takes the place of a write, so that the answer includes all earlier writes.
+func (s *storage) beginTagRead(read *TagRead) {
+	o := s.newOperation()
+	s.lastWasRead, o.Read, s.underWay = true, read, write{operation: o}
+	s.out.add(Effect{Kind: ReadTags, Session: s.session, Operation: o})
 }
 
 // takeBatch removes the changes of the next commit from the pending ones. A queue without batches gets one change.
@@ -144,7 +152,7 @@ func split[T any](from []T, n int) (front, rest []T) {
 // endWrite notes that the write under way has succeeded, and returns its changes.
 func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
 	c, added := s.underWay.batch, s.underWay.added()
-	if s.underWay = (write{}); len(c.saves) > 0 {
+	if s.underWay, s.lastWasRead = (write{}), false; len(c.saves) > 0 {
 		s.countStoredSaves()
 	}
 	for i := range outcomes {
@@ -172,7 +180,7 @@ func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
 // make room.
 func (s *storage) retrySmaller() {
 	c, added, pending := s.underWay.batch, s.underWay.added(), &s.pending
-	s.underWay = write{}
+	s.underWay, s.lastWasRead = write{}, false
 	s.room = queueRoom{limit: max(1, added/2), full: added <= 1, blocked: added == 0}
 	pending.stores = append(c.stores, pending.stores...)
 	pending.accepts = append(c.accepts, pending.accepts...)

@@ -28,10 +28,10 @@ func newWriter(batches bool, stores ...string) *writer {
 // next begins the next write, and describes it.
 func (w *writer) next(t *testing.T) string {
 	require.True(t, w.canWrite())
-	if w.beginSave(w.commitPending()) {
+	if w.beginSave(w.commitPending(min(len(w.pending.stores), w.roomForJobs()))) {
 		return fmt.Sprint("save ", w.underWay.operation.Saves[0].ID)
 	}
-	require.NoError(t, w.beginCommit(&w.handshakes, nil, func([]*Job) []*TagChange { return nil }))
+	require.NoError(t, w.beginCommit(&w.handshakes, maxBatch, nil, func([]*Job, []StoredJob) *TagChanges { return nil }))
 	require.False(t, w.canWrite(), "two writes at once")
 	o, stores := w.underWay.operation, []string{}
 	for _, j := range o.Stores {
@@ -79,7 +79,7 @@ func TestAJobIsConfirmedOnlyAfterTheFetchOfItsPayload(t *testing.T) {
 	w.beginFetch([]*Job{j}, nil, false, 1)
 	j.state = jobConfirming
 	w.confirm(j)
-	require.False(t, w.commitPending() || w.outcomesStored())
+	require.False(t, w.commitPending(min(len(w.pending.stores), w.roomForJobs())) || w.outcomesStored())
 	w.endFetch()
 	require.Equal(t, "[] [] [a]", w.next(t))
 }

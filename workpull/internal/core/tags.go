@@ -2,72 +2,89 @@ package core
 
 import (
 	"cmp"
-	"fmt"
-	"iter"
+	"maps"
 	"slices"
-	"time"
+	"sort"
 
 	"github.com/workpull/operator/job"
 )
 
-// tags has each tag that a held job has or waits for, and those whose outcomes are still kept.
+// A member of a tag is a job that has it, and a join is a job that names it in Options.After. A tag's members form
+// sets, one after the other (docs/decisions/048-keys-tags-and-periodic-jobs.md):
 //
-// A member of a tag is a job that has it, and a join is a job that names it in Options.After. The counts of the held
-// jobs are rebuilt at each load. Only the summary is stored, and tags_outcomes.go has all that changes it.
+//	tags.go         the tags in memory, their sets, and the counts of their members
+//	tags_joins.go   the sets that each join reads, and the joins that wait
+//	tags_stored.go  what a queue has of a tag
+//	tags_plan.go    what one commit changes of that
+//	tags_expiry.go  how long a set is kept
+//	tags_memory.go  the store of a controller without a queue
+//
+// A tag is in memory only while it is in use. The counts of held jobs are rebuilt at each load.
+
+// tags has the tags that are in memory.
 type tags struct {
 	byName map[string]*tag
-	ripe   []*tag // those whose waiting joins may be free to run
+	wanted []*tag // those that are yet to be read from the queue
+	idle   []*tag // those that may have no holds
+	evicts bool   // a tick has passed since the idle ones were evicted
+	sets   int
 
-	idle      linkedList[*tag] // those without held jobs, the longest idle first
-	idleCount int
-	unwritten []*tag // those whose summaries change with the next commit, even if it confirms none of their jobs
+	joins    map[*Job]*join
+	ripe     jobList // the joins that may be free to go on
+	closing  jobList // the joins that wait for the commit that releases them
+	heldBack jobList // the joins that wait for the end of the hold-back
 
-	outcomeBytes int // the sum of the summaries' Bytes
+	expiry expiry
+	memory MemoryTags // only if the queue has no records
 }
 
 type tag struct {
-	name    string
-	summary TagSummary
+	name           string
+	loaded, isIdle bool
+	holds          int // its held jobs and its pending reviews
 
-	members, joins int // held jobs
-	unfinished     int // members that are not dead
-	liveJoins      int // joins that are not dead
-	inState        [jobDead + 1]int
-	span           Span // covers the members' store sequences
+	sets    []*set            // in the order of their numbers; only the last can be open
+	readers map[string]Reader // by the name of a periodic entry
+	stored  map[uint64]StoredJoin
 
-	waiters     jobList    // the joins that are blocked because of this tag
-	deathsSaved uint64     // the number of the save that stores the latest death of a member
-	joinExpired lastExpiry // of the waiters
+	members, unfinished int // held members, and those of them that are not dead
+	inState             [jobDead + 1]int
+	span                Span          // covers the members' store sequences
+	repairs             map[*Job]*set // the members that were dispatched after their sets had closed
+	deathsSaved         uint64        // the number of the save that stores the latest death of a member
 
-	// firstSince says what the first job after the tag's closing was.
-	firstSince tie
-
-	isRipe, isIdle, isUnwritten, expiring bool
-	node                                  listNode[*tag]
-
-	kept keptOutcomes // only if the queue has no records
+	tagJoins
 }
 
-func (t *tag) listNode() *listNode[*tag] { return &t.node }
+// set is the members of a tag that are joined together.
+type set struct {
+	tag     *tag
+	number  uint64
+	summary SetSummary
 
-// tie is what a job has to do with a tag.
-type tie uint8
+	members, unfinished  int
+	span                 Span
+	liveJoins, deadJoins int     // whose own set it is
+	waiters              jobList // the joins that wait for its members
+	closes               bool    // its tag was canceled
+}
 
-const (
-	noTie tie = iota
-	member
-	join
-)
+// These are about the memory of a tag, of a set with the options that its members share, and of a join.
+const tagBytes, setBytes, joinBytes = 448, 576, 160
 
-// tagBytes is about the memory of a tag, with the options that its members share.
-const tagBytes = 832
+// maxIdleTags bounds the tags without holds that stay in memory until the next tick.
+const maxIdleTags = 4096
 
-// ensure returns a tag, and makes it if it does not exist.
+func (ts *tags) bytes() int {
+	return tagBytes*len(ts.byName) + setBytes*ts.sets + joinBytes*len(ts.joins) + ts.memory.Bytes.sum()
+}
+
+// ensure returns a tag, which may not be loaded.
 func (ts *tags) ensure(name string) *tag {
 	t := ts.byName[name]
 	if t == nil {
 		if ts.byName == nil {
-			ts.byName = map[string]*tag{}
+			ts.byName, ts.joins = map[string]*tag{}, map[*Job]*join{}
 		}
 		t = &tag{name: name}
 		ts.byName[name] = t
@@ -75,78 +92,171 @@ func (ts *tags) ensure(name string) *tag {
 	return t
 }
 
-// load takes on the stored summaries. The caller must then add the loaded jobs.
-func (ts *tags) load(stored []StoredTag) {
-	slices.SortStableFunc(stored, func(a, b StoredTag) int { return a.Changed.Compare(b.Changed) })
-	for i := range stored {
-		t := ts.ensure(stored[i].Name)
-		t.summary, ts.outcomeBytes = stored[i].TagSummary, ts.outcomeBytes+stored[i].Bytes
-		if ts.rest(t); t.summary.Garbage > 0 {
-			ts.markUnwritten(t)
-		}
-	}
-}
-
-// add counts a job that has just been stored or loaded.
-func (ts *tags) add(j *Job) {
-	if name := j.tag(); name != "" {
-		t := ts.enter(name, j, member)
-		if t.members == 0 {
-			t.span.After = j.StoreSequence - 1
-		}
-		t.members, t.unfinished, t.span.Last = t.members+1, t.unfinished+1, j.StoreSequence
-	}
-	if name := j.after(); name != "" {
-		t := ts.enter(name, j, join)
-		t.joins, t.liveJoins = t.joins+1, t.liveJoins+1
-	}
-}
-
-func (ts *tags) enter(name string, j *Job, as tie) *tag {
-	t := ts.ensure(name)
-	if t.expiring = false; t.isIdle {
-		ts.wake(t)
-	}
-	if closed := t.summary.Closed; closed != 0 && j.StoreSequence > closed && t.firstSince == noTie {
-		t.firstSince = as
-		ts.markUnwritten(t)
+// want returns a tag, and has it read from the queue unless it is in memory.
+func (ts *tags) want(name string) *tag {
+	t := ts.byName[name]
+	if t == nil {
+		t = ts.ensure(name)
+		ts.wanted = append(ts.wanted, t)
 	}
 	return t
 }
 
-// follow is called before a member or a join changes to the state to.
-func (ts *tags) follow(j *Job, to jobState) {
-	if j.state == jobBlocked && ts.isWaiter(j) {
-		ts.byName[j.after()].waiters.remove(j)
-	}
-	was, is := j.state != jobDead, to != jobDead && to != jobFinished
-	if t := ts.byName[j.after()]; t != nil {
-		if was != is {
-			t.liveJoins += sign(is)
+// load takes on what the queue has of some tags.
+func (ts *tags) load(found []StoredTag) {
+	for _, stored := range found {
+		t := ts.ensure(stored.Name)
+		t.loaded, t.readers, t.stored = true, stored.Readers, stored.Joins
+		for _, number := range slices.Sorted(maps.Keys(stored.Sets)) {
+			s := ts.ensureSet(t, number)
+			if s.summary = stored.Sets[number]; s.summary.Due == 0 { // v0.6.0 has stored it
+				ts.review(s)
+			}
 		}
-		if to == jobFinished {
-			t.joins--
-			ts.rest(t)
-		}
+		ts.hold(t, 0)
 	}
-	t := ts.byName[j.tag()]
-	if t == nil {
+}
+
+// hold changes the number of a tag's holds.
+func (ts *tags) hold(t *tag, n int) {
+	if t.holds += n; t.holds == 0 && !t.isIdle {
+		t.isIdle, ts.idle = true, append(ts.idle, t)
+	}
+}
+
+// evict removes the idle tags from memory, if it is time for that. No write may be under way.
+func (ts *tags) evict() {
+	if !ts.evicts && len(ts.idle) <= maxIdleTags {
 		return
 	}
+	for _, t := range ts.idle {
+		if t.isIdle = false; t.holds == 0 {
+			ts.sets -= len(t.sets)
+			delete(ts.byName, t.name)
+		}
+	}
+	ts.idle, ts.evicts = nil, false
+}
+
+// index returns the place of the first set whose number is at least the given one.
+func (t *tag) index(number uint64) int {
+	return sort.Search(len(t.sets), func(i int) bool { return t.sets[i].number >= number })
+}
+
+// set returns the set with a number, or nil.
+func (t *tag) set(number uint64) *set {
+	if i := t.index(number); i < len(t.sets) && t.sets[i].number == number {
+		return t.sets[i]
+	}
+	return nil
+}
+
+// latest returns the set that has begun last, or nil.
+func (t *tag) latest() *set {
+	if len(t.sets) == 0 {
+		return nil
+	}
+	return t.sets[len(t.sets)-1]
+}
+
+func (ts *tags) ensureSet(t *tag, number uint64) *set {
+	s := t.set(number)
+	if s == nil {
+		s = &set{tag: t, number: number}
+		t.sets, ts.sets = slices.Insert(t.sets, t.index(number), s), ts.sets+1
+	}
+	return s
+}
+
+// setOf returns the set of a held job, or nil if it has no tag.
+func (ts *tags) setOf(j *Job) *set {
+	if t := ts.byName[j.tag()]; t != nil {
+		return t.set(j.receipt.Options.Set)
+	}
+	return nil
+}
+
+// add counts a job that has just been stored or loaded. Its tags are in memory, unless the queue has nothing of them.
+func (ts *tags) add(j *Job) {
+	if name := j.tag(); name != "" {
+		ts.addMember(ts.enter(name), j)
+	}
+	if name := j.after(); name != "" {
+		ts.addJoin(ts.enter(name), j)
+	}
+}
+
+func (ts *tags) enter(name string) *tag {
+	t := ts.ensure(name)
+	t.loaded = true
+	ts.hold(t, 1)
+	return t
+}
+
+func (ts *tags) addMember(t *tag, j *Job) {
+	s := t.set(j.receipt.Options.Set)
+	if s == nil {
+		s = ts.ensureSet(t, j.receipt.Options.Set)
+		s.summary.First = j.StoreSequence
+		ts.reviewSuperseded(t)
+	}
+	if t.members == 0 {
+		t.span.After = j.StoreSequence - 1
+	}
+	if s.members == 0 {
+		s.span.After = j.StoreSequence - 1
+	}
+	t.members, t.unfinished, t.span.Last = t.members+1, t.unfinished+1, j.StoreSequence
+	s.members, s.unfinished, s.span.Last = s.members+1, s.unfinished+1, j.StoreSequence
+}
+
+// follow is called before a member or a join changes to the state to.
+func (ts *tags) follow(j *Job, to jobState) {
+	if jn := ts.joins[j]; jn != nil {
+		ts.followJoin(jn, to)
+	}
+	s := ts.setOf(j)
+	if s == nil {
+		return
+	}
+	t := s.tag
 	if j.state <= jobDead {
 		t.inState[j.state]--
 	}
 	if to <= jobDead {
 		t.inState[to]++
 	}
-	if was != is {
-		t.unfinished += sign(is)
-		ts.markRipe(t)
+	if delete(t.repairs, j); to == jobDispatched && s.summary.Closed != 0 {
+		t.repairs = with(t.repairs, j, s)
+	}
+	if was, is := j.state != jobDead, to != jobDead && to != jobFinished; was != is {
+		if t.unfinished, s.unfinished = t.unfinished+sign(is), s.unfinished+sign(is); s.unfinished == 0 {
+			ts.ripen(&s.waiters)
+		}
 	}
 	if to == jobFinished {
-		t.members--
-		ts.rest(t)
+		t.members, s.members = t.members-1, s.members-1
+		ts.hold(t, -1)
 	}
+}
+
+// with adds an element to a map, which it makes if that is nil.
+func with[K comparable, V any](m map[K]V, key K, value V) map[K]V {
+	if m == nil {
+		m = map[K]V{}
+	}
+	m[key] = value
+	return m
+}
+
+// repaired returns the latest closed set with a running member that is not canceled, or nil.
+func (t *tag) repaired() (latest *set) {
+	for j, s := range t.repairs {
+		if !j.canceled && (latest == nil || s.number > latest.number) {
+			latest = s
+		}
+	}
+	return latest
 }
 
 // noteDeath keeps the joins of a member's tag waiting until a save is stored. Until then, a restart would run the
@@ -157,84 +267,10 @@ func (ts *tags) noteDeath(j *Job, save uint64) {
 	}
 }
 
-// busy reports whether a join must wait. The argument saved counts the saves that the queue has stored.
-func (ts *tags) busy(j *Job, saved uint64) bool {
-	t := ts.byName[j.after()]
-	return t != nil && (t.unfinished > 0 || t.deathsSaved > saved)
-}
-
-// wait lets a blocked join wait for its tag.
-func (ts *tags) wait(j *Job) {
-	t := ts.byName[j.after()]
-	t.waiters.pushBack(j)
-	ts.markRipe(t)
-}
-
-// isWaiter reports whether a blocked job waits for a tag.
-func (ts *tags) isWaiter(j *Job) bool {
-	t := ts.byName[j.after()]
-	return t != nil && (j.prev != nil || t.waiters.head == j)
-}
-
-func (ts *tags) markRipe(t *tag) {
-	if t.unfinished == 0 && t.waiters.length > 0 && !t.isRipe {
-		t.isRipe, ts.ripe = true, append(ts.ripe, t)
-	}
-}
-
-// nextFree returns a waiting join that may run now, or nil. The caller must change its state, or call release.
-func (ts *tags) nextFree(saved uint64) *Job {
-	for ; len(ts.ripe) > 0; ts.ripe[0], ts.ripe = nil, ts.ripe[1:] {
-		switch t := ts.ripe[0]; {
-		case t.unfinished > 0 || t.waiters.length == 0:
-			t.isRipe = false
-		case t.deathsSaved > saved:
-			return nil
-		default:
-			return t.waiters.head
-		}
-	}
-	return nil
-}
-
-// noteExpiry notes that a join has waited for its tag until its deadline.
-func (ts *tags) noteExpiry(now time.Duration, j *Job) {
-	ts.byName[j.after()].joinExpired = lastExpiry(now)
-}
-
-// release ends a join's wait for its tag.
-func (ts *tags) release(j *Job) { ts.byName[j.after()].waiters.remove(j) }
-
-// rest makes a tag idle if it has no held jobs.
-func (ts *tags) rest(t *tag) {
-	if t.members+t.joins == 0 && !t.isIdle && !t.expiring {
-		t.isIdle, ts.idleCount = true, ts.idleCount+1
-		ts.idle.put(t, false)
-	}
-}
-
-func (ts *tags) wake(t *tag) {
-	t.isIdle, ts.idleCount = false, ts.idleCount-1
-	ts.idle.remove(t)
-}
-
-// expire begins to forget the tags that have been idle since before a time, and the longest idle ones beyond a number.
-func (ts *tags) expire(before time.Time, most int) {
-	for t := ts.idle.head; t != nil && (ts.idleCount > most || t.summary.Changed.Before(before)); t = ts.idle.head {
-		ts.wake(t)
-		t.expiring = true
-		ts.markUnwritten(t)
-	}
-}
-
-// count returns the numbers of a tag's jobs, given how many of the dispatched ones run. A job whose end is not stored
-// yet counts as running, so that the total does not vary.
-func (ts *tags) count(name string, running int) job.Counts {
-	t := ts.byName[name]
-	if t == nil {
-		return job.Counts{}
-	}
-	n, s := &t.inState, t.current()
+// count returns the numbers of a tag's held jobs and of the finished ones of its latest set, given how many of the
+// dispatched ones run. A job whose end is not stored yet counts as running, so that the total does not vary.
+func (t *tag) count(running int) job.Counts {
+	n, s := &t.inState, &cmp.Or(t.latest(), &set{}).summary
 	counts := job.Counts{
 		Scheduled: n[jobScheduled], Waiting: n[jobBlocked] + n[jobWaiting] + n[jobDispatched] - running, Delayed: n[jobDelayed], Dead: n[jobDead],
 	}
@@ -244,52 +280,13 @@ func (ts *tags) count(name string, running int) job.Counts {
 
 // narrow returns the part of a span that can have held members of a tag.
 func (ts *tags) narrow(name string, in Span) Span {
-	t := ts.byName[name]
-	if t == nil || t.members == 0 {
-		return Span{After: in.Last, Last: in.Last}
+	if t := ts.byName[name]; t != nil && t.members > 0 {
+		return in.within(t.span)
 	}
-	return Span{After: min(in.Last, max(in.After, t.span.After)), Last: min(in.Last, t.span.Last)}
+	return Span{After: in.Last, Last: in.Last}
 }
 
-// check recounts the jobs of each tag.
-func (ts *tags) check(held *heldJobs, jobs iter.Seq[*Job]) error {
-	var recount tags
-	for j := range jobs {
-		if recount.add(j); j.after() != "" && j.state == jobDead {
-			recount.byName[j.after()].liveJoins--
-		}
-		if t := recount.byName[j.tag()]; t != nil && j.state <= jobDead {
-			t.inState[j.state]++
-			if own := ts.byName[j.tag()]; own == nil || j.StoreSequence <= own.span.After || j.StoreSequence > own.span.Last {
-				return fmt.Errorf("job %s is outside the span of its tag", j.ID)
-			}
-		}
-	}
-	for name := range recount.byName {
-		if ts.byName[name] == nil {
-			return fmt.Errorf("the tag %q has jobs, but is unknown", name)
-		}
-	}
-	idle, bytes := 0, 0
-	for name, t := range ts.byName {
-		r := cmp.Or(recount.byName[name], &tag{})
-		switch {
-		case t.members != r.members || t.joins != r.joins || t.liveJoins != r.liveJoins || t.unfinished != r.members-r.inState[jobDead] || !slices.Equal(t.inState[jobScheduled:], r.inState[jobScheduled:]):
-			return fmt.Errorf("the tag %q has %d members (%v) and %d joins, counted %d (%v) and %d", name, t.members, t.inState, t.joins, r.members, r.inState, r.joins)
-		case (t.members+t.joins == 0) != (t.isIdle || t.expiring):
-			return fmt.Errorf("the tag %q has %d jobs; idle: %v, expiring: %v", name, t.members+t.joins, t.isIdle, t.expiring)
-		case t.unfinished == 0 && t.waiters.length > 0 && !t.isRipe:
-			return fmt.Errorf("the joins of the tag %q wait for nothing", name)
-		case t.isIdle:
-			idle++
-		}
-		if err := t.waiters.check(held, jobBlocked); err != nil {
-			return err
-		}
-		bytes += t.summary.Bytes
-	}
-	if idle != ts.idleCount || bytes != ts.outcomeBytes {
-		return fmt.Errorf("%d tags are idle and the outcomes have %d bytes, counted %d and %d", ts.idleCount, ts.outcomeBytes, idle, bytes)
-	}
-	return nil
+// within returns the part of a span that lies in another.
+func (s Span) within(other Span) Span {
+	return Span{After: min(s.Last, max(s.After, other.After)), Last: min(s.Last, other.Last)}
 }

@@ -101,6 +101,8 @@ func describe(e Effect) string {
 		return s
 	case Commit:
 		return describeOperation(e.Operation)
+	case ReadTags:
+		return describeRead(e.Operation)
 	case Restarted:
 		return fmt.Sprintf("Restarted session=%d", e.Session)
 	case Resolve:

@@ -34,6 +34,9 @@ func (a args) options(prefix string) *job.Options {
 			o, _ = option.Parse(o, text, time.Unix(0, 0))
 		}
 	}
+	if o.Set = a.num(prefix+"set", 0); o.Tag != "" {
+		o.Parent = a.str(prefix+"parent", job.NoParent)
+	}
 	if o == (job.Options{}) {
 		return nil
 	}

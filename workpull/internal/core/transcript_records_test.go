@@ -12,7 +12,7 @@ import (
 
 // scriptRecords has the records of the commits that a transcript has answered without an error.
 type scriptRecords struct {
-	tags    map[string]StoredTag
+	tags    MemoryTags
 	entries map[string]StoredEntry
 }
 
@@ -20,13 +20,8 @@ func (r *scriptRecords) write(o *QueueOperation) {
 	if o == nil {
 		return
 	}
-	if r.tags == nil {
-		r.tags, r.entries = map[string]StoredTag{}, map[string]StoredEntry{}
-	}
-	for _, c := range o.Tags {
-		if r.tags[c.Name] = c.StoredTag; c.Gone {
-			delete(r.tags, c.Name)
-		}
+	if r.tags.Write(o.Tags); r.entries == nil {
+		r.entries = map[string]StoredEntry{}
 	}
 	for _, c := range o.Entries {
 		if r.entries[c.Name] = c.StoredEntry; c.Removed {
@@ -36,20 +31,47 @@ func (r *scriptRecords) write(o *QueueOperation) {
 }
 
 func (r *scriptRecords) addTo(state QueueState) QueueState {
-	state.Tags, state.Entries = slices.Collect(maps.Values(r.tags)), slices.Collect(maps.Values(r.entries))
+	state.Tags, state.TagBytes = r.tags.Read(&TagRead{Names: slices.Sorted(maps.Keys(r.tags.tags))}).Tags, r.tags.Bytes
+	state.Entries = slices.Collect(maps.Values(r.entries))
 	return state
 }
 
+func describeRead(o *QueueOperation) string {
+	s := fmt.Sprintf("ReadTags operation=%d %v", o.Number, o.Read.Names)
+	for shelf, asked := range o.Read.Reviews {
+		if asked.Until != 0 {
+			s += " reviews=" + shelfNames[shelf]
+		}
+	}
+	return s
+}
+
+var shelfNames = [...]string{"recent", "spare", "marks"}
+
+func describeSet(c *SetChange) string {
+	s := fmt.Sprintf(" set=%s/%d[outcomes=%d", c.Tag, c.Number, c.Outcomes)
+	if c.Closed != 0 {
+		s += " closed"
+	}
+	if c.Sweep > 0 {
+		s += fmt.Sprintf(" sweep=%d", c.Sweep)
+	}
+	if c.Gone {
+		return s + " gone]"
+	}
+	return s + " " + shelfNames[c.Shelf] + "]"
+}
+
 func describeRecords(o *QueueOperation) (s string) {
-	for _, c := range o.Tags {
-		s += fmt.Sprintf(" tag=%s[outcomes=%d", c.Name, c.Outcomes)
-		if c.Sweep > 0 {
-			s += fmt.Sprintf(" sweep=%d", c.Sweep)
+	if o.Tags != nil {
+		for _, c := range o.Tags.Sets {
+			s += describeSet(c)
 		}
-		if c.Gone {
-			s += " gone"
+		for _, c := range o.Tags.Joins {
+			if !c.Gone {
+				s += fmt.Sprintf(" join@%d=%v", c.Sequence, c.Ranges)
+			}
 		}
-		s += "]"
 	}
 	for _, c := range o.Entries {
 		if c.Removed {
@@ -101,16 +123,39 @@ func (s *producerScript) entries() string {
 	return b.String()
 }
 
-// outcomes shows what the controller has of a tag.
-func (s *producerScript) outcomes(tag string) string {
-	var b strings.Builder
-	part, n := s.p.Tagged(tag, s.p.All()), s.p.CountByTag(tag)
-	fmt.Fprintf(&b, "unfinished=%d dead=%d confirmed=%d dropped=%d cut=%v\n", n.Scheduled+n.Waiting+n.Running+n.Delayed, n.Dead, n.Confirmed, n.Dropped, part.Cut)
-	for _, o := range part.Kept {
-		fmt.Fprintf(&b, "%s %s%s\n", o.ID, o.Describe().State, describeResult(o.Result))
+// serveTags answers reads of tags and commits without new jobs, until the controller asks for no more.
+func (s *producerScript) serveTags() {
+	for o := s.p.storage.underWay.operation; o != nil; o = s.p.storage.underWay.operation {
+		if o.Read != nil {
+			s.p.TagsRead(s.now, s.p.session, o.Number, new(s.records.tags.Read(o.Read)), nil, 777)
+		} else {
+			s.records.write(o)
+			s.p.Committed(s.now, s.p.session, o.Number, nil, nil, 777)
+		}
 	}
-	for _, j := range part.Held {
-		fmt.Fprintf(&b, "%s %s\n", j.ID, j.Phase())
+}
+
+// outcomes shows the counts of a tag, and the outcomes that a job reads.
+func (s *producerScript) outcomes(tag, join string) string {
+	if !s.p.LoadTag(s.now, tag) {
+		return ""
+	}
+	var b strings.Builder
+	n := s.p.CountByTag(tag)
+	fmt.Fprintf(&b, "unfinished=%d dead=%d confirmed=%d dropped=%d\n", n.Scheduled+n.Waiting+n.Running+n.Delayed, n.Dead, n.Confirmed, n.Dropped)
+	sets, err := s.p.SetsOf(tag, join)
+	if err != nil {
+		fmt.Fprintln(&b, err)
+	}
+	for sets.Sets > 0 {
+		part := s.p.Tagged(tag, sets, s.p.All())
+		for _, o := range slices.Concat(part.Kept, s.records.tags.Outcomes(part.Set, part.Span)) {
+			fmt.Fprintf(&b, "%s %s%s\n", o.ID, o.Describe().State, describeResult(o.Result))
+		}
+		for _, j := range part.Held {
+			fmt.Fprintf(&b, "%s %s\n", j.ID, j.Phase())
+		}
+		sets = part.Rest
 	}
 	return b.String()
 }

@@ -182,6 +182,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			s.records.write(s.p.storage.underWay.operation)
 		}
 		s.p.Committed(s.now, a.num("session", s.p.session), a.num("operation", s.under()), a.outcomes(), a.err(), 777)
+	case "serve-tags":
+		s.serveTags()
 	case "fetched":
 		payloads := make([]Payload, a.num("payloads", uint64(len(s.p.storage.fetch.jobs))))
 		for i := range payloads {
@@ -305,7 +307,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "entries":
 		return s.entries()
 	case "outcomes":
-		return s.outcomes(a.first())
+		return s.outcomes(a.first(), a.str("join", ""))
 	case "held-back":
 		return strconv.FormatBool(s.p.HeldBack(s.now, a.first()))
 	case "await":

@@ -3,7 +3,7 @@ package main
 // cancelMutants are those of canceled jobs.
 var cancelMutants = []mutant{
 	{"canceling", "a job that is not accepted is canceled", "|| j.state == jobStored {", "{"},
-	{"canceling", "a confirmed job is canceled", ">= jobEnding", ">= jobEnding && j.state != jobConfirming"},
+	{"canceling", "a confirmed job is canceled", "j.canceled || j.state >= jobEnding", "j.canceled || j.state >= jobEnding && j.state != jobConfirming"},
 	{"canceling", "a canceled job is requeued when its binding ends", "if j.canceled {\n\t\tp.drop(now,", "if j.canceled && b.draining {\n\t\tp.drop(now,"},
 	{"canceling", "a canceled job is requeued by a drain", "if j.canceled {\n\t\tp.drop(now,", "if j.canceled && !b.draining {\n\t\tp.drop(now,"},
 	{"canceling", "a canceled job is retried", "case j == nil:\n\t\tcase j.canceled:", "case j == nil:\n\t\tcase j.canceled && x.Kind == Recalled:"},

@@ -140,10 +140,12 @@ func (a *app) calmDown() {
 	a.await("each job is finished or dead", func() bool { return a.unfinished(false) == nil })
 	a.await("each job is finished", func() bool { a.dropDead(); return a.unfinished(true) == nil })
 	a.await("the queue has everything", a.core.QueueSettled)
-	a.jump(tagRetention + a.latest.Sub(a.wall()) + time.Second)
-	a.playUntil(a.now+3*retryInterval, nil)
-	if left := len(a.summaries) + len(a.outcomes) + len(a.storedEntries); left > 0 || a.core.JobBytes() != 0 {
-		a.fail("nothing leaks", "the controller counts %d bytes, and the queue has %v, %d tags' outcomes and %v", a.core.JobBytes(), a.summaries, len(a.outcomes), a.storedEntries)
+	for range 3 { // a set may be kept, and then its mark
+		a.jump(longestUnjoined + a.latest.Sub(a.wall()) + time.Second)
+		a.playUntil(a.now+3*retryInterval, nil)
+	}
+	if a.tags.Len()+len(a.storedEntries) > 0 || a.tags.Bytes != (core.ShelfBytes{}) || a.core.JobBytes() != 0 {
+		a.fail("nothing leaks", "the controller counts %d bytes, and the queue has %+v and %v", a.core.JobBytes(), a.tags, a.storedEntries)
 	}
 }
 
@@ -222,7 +224,6 @@ func (a *app) tick() {
 	if a.strikes(fullQueue) {
 		a.fill()
 	}
-	a.noteIdleTags()
 	a.toCore(func(p *core.Producer) { p.Tick(a.now, p.Generation()) })
 	if !a.up() {
 		return

@@ -34,6 +34,8 @@ type appJob struct {
 	verdict    described.State
 	barred     string // the invariant that another dispatch would break
 
+	appLinks
+
 	everDead  bool
 	dead      bool   // as far as the queue keeps that
 	revivedAt uint64 // the highest sequence when it last stopped being dead
@@ -42,7 +44,9 @@ type appJob struct {
 func (a *app) startClients() {
 	a.jobs = map[string]*appJob{}
 	for range a.opt.fanOut {
-		a.submit(described.Options{Tag: "t0"})
+		if a.storesTags() {
+			a.submit(described.Options{Tag: "t0"})
+		}
 	}
 	for n := 0; n < a.opt.jobs; {
 		burst := oneOf(a.rand, 1, 1, 3, 10)
@@ -74,6 +78,9 @@ func (a *app) drawLinks() (o described.Options) {
 	case 5:
 		o.After, o.Tag = "t"+strconv.Itoa(tag), "t"+strconv.Itoa(tag+1)
 	}
+	if !a.storesTags() {
+		o.Tag, o.After = "", ""
+	}
 	if a.opt.lanes {
 		o.Kind, o.Group = oneOf(a.rand, "", "scan", "mail"), oneOf(a.rand, "", "", "a", "b")
 		o.Priority = oneOf(a.rand, "", "", described.High, described.Low)
@@ -83,6 +90,7 @@ func (a *app) drawLinks() (o described.Options) {
 
 func (a *app) drawOptions() described.Options {
 	o, at := a.drawLinks(), a.wall()
+	o.Parent = a.drawParent(o.Tag)
 	if a.oneIn(2) {
 		o.UniqueKey = "k" + strconv.Itoa(a.rand.IntN(a.opt.keys))
 	}

@@ -105,6 +105,7 @@ func (a *app) toCore(event func(*core.Producer)) {
 	effects := p.Take()
 	if a.opt.queue == inMemory {
 		a.meetRuns(effects)
+		a.meetSets()
 	}
 	for _, e := range effects {
 		a.carryOutEffect(p, e)
@@ -128,7 +129,7 @@ func (a *app) carryOutEffect(p *core.Producer, e core.Effect) {
 		if !a.opt.keeps {
 			a.noteDead(a.jobs[e.Job.ID], true)
 		}
-	case core.Load, core.Commit, core.Save, core.Fetch:
+	case core.Load, core.Commit, core.Save, core.Fetch, core.ReadTags:
 		a.launch(&e)
 	case core.Restarted:
 		a.beginSession(e.Session)
@@ -208,12 +209,10 @@ func (a *app) judgeDispatch(j *appJob) {
 // judgeFinished checks that a job ends for a reason.
 func (a *app) judgeFinished(held *core.Job) {
 	j, info := a.jobs[held.ID], a.core.Describe(held)
+	a.meetSet(held)
 	a.say("%s is %s %s", j.id, info.State, info.Detail)
-	if !a.opt.records {
-		a.noteEnded(j, a.wall())
-		a.noteJoinsEnd([]*appJob{j})
-	}
-	j.verdict = info.State
+	j.ended = j.ended || !a.opt.records
+	j.verdict, j.replacedBy = info.State, info.ReplacedBy
 	a.wall()
 	switch expired := !j.options.Deadline.IsZero() && !j.options.Deadline.After(a.latest); {
 	case info.State == described.Confirmed && !j.done:

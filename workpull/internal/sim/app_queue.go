@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -14,8 +15,7 @@ import (
 // appQueue is the model queue with records. It never forgets an id.
 type appQueue struct {
 	queue         *queue
-	summaries     map[string]core.TagSummary
-	outcomes      map[string][]core.TagOutcome // in the order of their sequences
+	tags          core.MemoryTags
 	storedEntries map[string]core.StoredEntry
 
 	fullUntil time.Duration
@@ -25,14 +25,11 @@ type appQueue struct {
 
 type appOperation struct {
 	operation
-	askedAt time.Time
+	found core.TagsFound
 }
 
 func (a *app) openQueue() {
-	a.appQueue = appQueue{
-		queue: newQueue(math.MaxInt64), summaries: map[string]core.TagSummary{}, outcomes: map[string][]core.TagOutcome{},
-		storedEntries: map[string]core.StoredEntry{},
-	}
+	a.appQueue = appQueue{queue: newQueue(math.MaxInt64), storedEntries: map[string]core.StoredEntry{}}
 }
 
 // fill makes the queue refuse some writes for a while.
@@ -48,7 +45,7 @@ func (a *app) fill() {
 
 // launch sends an operation to the queue, which carries it out even if its controller has ended by then.
 func (a *app) launch(e *core.Effect) {
-	o := &appOperation{operation{session: e.Session, QueueOperation: e.Operation, load: e.Kind == core.Load, fetch: e.Kind == core.Fetch}, a.wall()}
+	o := &appOperation{operation: operation{session: e.Session, QueueOperation: e.Operation, load: e.Kind == core.Load, fetch: e.Kind == core.Fetch}}
 	before, after := a.upTo(time.Millisecond), a.upTo(2*time.Millisecond)
 	if a.strikes(slowWrite) {
 		before, after = a.upTo(time.Second), a.upTo(time.Second)
@@ -73,7 +70,7 @@ func (a *app) reach(o *appOperation) {
 		o.err = errUnavailable
 	case o.load:
 		o.state, o.epoch = a.load()
-	case !o.fetch && a.now < a.fullUntil && a.refuses(o.QueueOperation):
+	case !o.fetch && o.Read == nil && a.now < a.fullUntil && a.refuses(o.QueueOperation):
 		o.err = errFull
 	default:
 		o.err = a.queue.befall(o.fate, func() error { return a.carryOut(o) })
@@ -89,6 +86,8 @@ func (a *app) answer(p *core.Producer, o *appOperation) {
 		a.loading, a.loadedAt = false, a.now
 		a.noteLoaded()
 		p.Loaded(a.now, o.session, o.Number, o.state, o.epoch, o.err)
+	case o.Read != nil:
+		p.TagsRead(a.now, o.session, o.Number, &o.found, o.err, a.session+1)
 	case o.fetch:
 		p.Fetched(a.now, o.session, o.Number, o.payloads, o.err, a.session+1)
 	case !o.load:
@@ -106,9 +105,14 @@ func (a *app) load() (core.QueueState, uint64) {
 		}
 	}
 	state := core.StateOf(cursor, loaded)
-	for _, name := range slices.Sorted(maps.Keys(a.summaries)) {
-		state.Tags = append(state.Tags, core.StoredTag{Name: name, TagSummary: a.summaries[name]})
+	used := map[string]bool{}
+	for _, s := range jobs {
+		if s.options != nil {
+			used[s.options.Tag], used[s.options.After] = true, true
+		}
 	}
+	delete(used, "")
+	state.Tags, state.TagBytes = a.tags.Read(&core.TagRead{Names: slices.Sorted(maps.Keys(used))}).Tags, a.tags.Bytes
 	for _, name := range slices.Sorted(maps.Keys(a.storedEntries)) {
 		state.Entries = append(state.Entries, a.storedEntries[name])
 	}
@@ -122,11 +126,6 @@ func (a *app) noteLoaded() {
 			j.dead, j.revivedAt = false, 0
 		}
 	}
-	if !a.opt.records {
-		for _, t := range a.tagged {
-			t.lose()
-		}
-	}
 	a.judgeLoadedEntries()
 }
 
@@ -135,6 +134,8 @@ func (a *app) carryOut(o *appOperation) (err error) {
 	switch {
 	case !q.owned(o.Epoch):
 		return errFenced
+	case o.Read != nil:
+		o.found = a.tags.Read(o.Read)
 	case o.fetch:
 		o.payloads, err = q.payloads(o.Epoch, o.Fetches)
 	case len(o.Saves) > 0:
@@ -153,19 +154,15 @@ func (a *app) carryOut(o *appOperation) (err error) {
 
 func (a *app) commit(o *appOperation) (err error) {
 	q := a.queue
-	var ended []*appJob
 	for _, id := range o.Confirms {
-		ended, err = append(ended, a.jobs[id]), cmp.Or(err, q.confirm(o.Epoch, id))
-		a.noteEnded(a.jobs[id], o.askedAt)
-	}
-	if a.opt.records {
-		a.noteJoinsEnd(ended)
+		a.jobs[id].ended, err = true, cmp.Or(err, q.confirm(o.Epoch, id))
 	}
 	for _, s := range o.Stores {
 		first, already, refused := q.store(o.Epoch, cmp.Or(s.Sequence, q.cursor+1), s.ID, s.Payload.Value)
 		if err = cmp.Or(err, refused); !already && refused == nil {
 			q.known[s.ID].options = s.Options
 			a.noteStored(s.ID, first.seq, *cmp.Or(s.Options, &described.Options{}))
+			a.noteSet(a.jobs[s.ID], cmp.Or(s.Options, &described.Options{}).Set)
 		}
 		again := o.fate == OperationRepeated
 		o.outcomes = append(o.outcomes, core.StoreOutcome{Sequence: first.seq, Already: already || again, Dropped: first.dropped(), Unclear: again})
@@ -173,37 +170,25 @@ func (a *app) commit(o *appOperation) (err error) {
 	for _, id := range o.Accepts {
 		err = cmp.Or(err, q.accept(o.Epoch, id))
 	}
-	for _, c := range o.Tags {
-		a.writeTag(c)
-	}
+	a.writeTags(o.Tags)
 	for _, c := range o.Entries {
 		a.writeEntry(c)
 	}
 	return err
 }
 
-func (a *app) writeTag(c *core.TagChange) {
-	kept := a.outcomes[c.Name]
-	for n := 0; n < c.Sweep && len(kept) > 0 && kept[0].Sequence <= c.Since; n++ {
-		kept = kept[1:]
+func (a *app) writeTags(changes *core.TagChanges) {
+	if changes.Empty() {
+		return
 	}
-	if c.Garbage > 0 {
-		a.seen["a sweep takes several commits"]++
-	}
-	for _, o := range c.Added {
-		at, twice := slices.BinarySearchFunc(kept, o.Sequence, func(o core.TagOutcome, n uint64) int { return cmp.Compare(o.Sequence, n) })
-		if kept = slices.Insert(kept, at, o); twice {
-			a.fail(wholeOutcomes, "the outcome of %s is stored twice", o.ID)
+	a.tags.Write(changes)
+	for _, c := range changes.Sets {
+		if c.Sweep > 0 && c.Outcomes > 0 {
+			a.seen["a sweep takes several commits"]++
 		}
-	}
-	if a.outcomes[c.Name], a.summaries[c.Name] = kept, c.TagSummary; len(kept) == 0 {
-		delete(a.outcomes, c.Name)
-	}
-	if c.Gone {
-		delete(a.summaries, c.Name)
-	}
-	if len(kept) != c.Outcomes+c.Garbage {
-		a.fail("nothing leaks", "the queue has %d outcomes of the tag %+v", len(kept), c.StoredTag)
+		if n := len(a.tags.Outcomes(c.SetID, core.Span{Last: math.MaxUint64})); n != min(c.Outcomes, core.MaxExamined) {
+			a.fail("nothing leaks", "the queue has %d outcomes of the set %+v", n, *c)
+		}
 	}
 }
 
@@ -231,8 +216,11 @@ func describeWrite(o *core.QueueOperation) (text string) {
 	for _, k := range o.Saves {
 		text += " save " + k.ID
 	}
-	for _, c := range o.Tags {
-		text += " tag " + c.Name
+	if o.Read != nil {
+		text += fmt.Sprintf(" read %+v", *o.Read)
+	}
+	for _, c := range cmp.Or(o.Tags, &core.TagChanges{}).Sets {
+		text += fmt.Sprintf(" set %v %+v", c.SetID, c.SetSummary)
 	}
 	for _, c := range o.Entries {
 		text += " entry " + c.Name

@@ -27,7 +27,19 @@ func optionsOf(header http.Header) (job.Options, *reply) {
 			return options, badInput(fmt.Sprintf("the header %s is %.64q", option.Header, values[0]), option.Wanted)
 		}
 	}
-	return options, nil
+	var refused *reply
+	options.Parent, refused = workerJobOf(header)
+	return options, refused
+}
+
+// workerJobOf returns the job that a request names as its sender, in the form of job.Options.Parent.
+func workerJobOf(header http.Header) (string, *reply) {
+	text := header.Get(joboption.WorkerJobHeader)
+	id, err := joboption.Parent(text)
+	if err != nil {
+		return "", badInput(fmt.Sprintf("the header %s is %.64q", joboption.WorkerJobHeader, text), "the id of the running job, with %25 for %")
+	}
+	return id, nil
 }
 
 // optionsOfLine returns the options of one line of a batch, or refuses them. The line's fields override the given

@@ -3,6 +3,7 @@ package intake
 import (
 	"net/http"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
@@ -60,7 +61,13 @@ func (h *queryHandler) outcomes(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer h.jobs.Bodies.End()
-	if page, ok := querySelection(h.views, w, r, h.jobs.Outcomes); ok {
+	asSender := func(f *job.Filter) (refused *reply) {
+		if f.Join, refused = workerJobOf(r.Header); f.Join == job.NoParent {
+			f.Join = ""
+		}
+		return refused
+	}
+	if page, ok := querySelection(h.views, w, r, h.jobs.Outcomes, asSender); ok {
 		answer(w, http.StatusOK, page)
 	}
 }

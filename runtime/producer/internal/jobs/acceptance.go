@@ -45,6 +45,8 @@ type Receipt struct {
 	Replaced string
 	// Kept is the id of an earlier job with that key that is unfinished, and was not replaced.
 	Kept string
+	// EmptyTag is the tag that a new job waits for, if no job has that tag.
+	EmptyTag string
 	// Unserved names the lane of a new job if no pool serves that lane, and Hold says why.
 	Unserved string
 	Hold     lanes.Hold
@@ -231,6 +233,9 @@ func (a *acceptor) finish(ctx context.Context, t *ticket, batch *batchState) (Re
 		return Receipt{}, t.refusal
 	}
 	receipt := Receipt{ID: t.entry.id, State: t.entry.state(), Replaced: t.entry.replaced, Kept: t.entry.kept, UnknownQueue: t.entry.unknownQueue}
+	if t.entry.joinsNothing {
+		receipt.EmptyTag = t.entry.Options.After
+	}
 	if a.noteQueue(t.entry); t.entry.noPool {
 		receipt.Unserved, receipt.Hold = t.entry.lane, t.entry.hold
 	}

@@ -162,7 +162,7 @@ func (s *Service) changeAll(ctx context.Context, selected []workpull.SelectedJob
 const windDown, windDownPause = 2 * time.Second, 20 * time.Millisecond
 
 // CancelAdded completes the cancellation of a whole tag, whose running jobs may have added others meanwhile. It cancels
-// those too, until the tag has no job, or only canceled ones that do not stop. It does nothing for another selection.
+// those too, until the tag has no job, or only canceled ones that do not stop, and then closes its set. It does nothing for another selection.
 func (s *Service) CancelAdded(ctx context.Context, selection job.Filter) (changed int, err error) {
 	filter := job.Filter{Tag: selection.Tag, Limit: job.MaxLimit}
 	if selection.Tag == "" || selection != (job.Filter{Tag: selection.Tag, After: selection.After}) {
@@ -182,9 +182,18 @@ func (s *Service) CancelAdded(ctx context.Context, selection job.Filter) (change
 		}
 		switch late := time.Now().After(end); {
 		case left == 0, late && changed == before:
-			return changed, nil
+			return changed, s.closeSet(ctx, filter.Tag)
 		case late:
 			return changed, refuse(Unavailable, fmt.Sprintf("jobs with the tag %q still arrive", filter.Tag), "the same request again")
 		}
 	}
+}
+
+func (s *Service) closeSet(ctx context.Context, tag string) error {
+	ctx, release := s.WithTimeout(ctx)
+	defer release()
+	if s.config.Controller.CloseSet(ctx, tag) != nil {
+		return refuse(Unavailable, fmt.Sprintf("the jobs with the tag %q are canceled, but new ones may still join their set: %s", tag, s.Availability.ReasonOr("the queue has not answered")), "the same request later")
+	}
+	return nil
 }

@@ -95,7 +95,7 @@ func (d *dispatcher) serve(ctx *actor.ReceiveContext) {
 		}
 		produced, err := s.produce(c.request)
 		if err != nil {
-			d.inbox.endOffer(c.request.Token(), nil, keyLinks{}, err)
+			d.inbox.endOffer(c.request.Token(), nil, links{}, err)
 			continue
 		}
 		d.credits = d.credits[1:]
@@ -114,7 +114,7 @@ func (d *dispatcher) stored(ctx *actor.ReceiveContext, m *workpull.Stored) {
 	if info, ok := m.Known(); ok {
 		original = new(info)
 	}
-	d.inbox.endOffer(m.Token(), original, keyLinks{m.Replaced(), m.Kept()}, nil)
+	d.inbox.endOffer(m.Token(), original, links{m.Replaced(), m.Kept(), m.JoinsNothing()}, nil)
 	d.serve(ctx) // the limit of the bytes on offer may have held back the next job
 }
 

@@ -42,6 +42,7 @@ type Controller interface {
 	CountReasons(ctx context.Context, filter job.Filter) (job.Reasons, error)
 	CountJobs(ctx context.Context, filter job.Filter) (job.Counts, error)
 	Outcomes(ctx context.Context, filter job.Filter) (job.Outcomes, error)
+	CloseSet(ctx context.Context, tag string) error
 	AwaitStored(ctx context.Context) error
 	Redrive(ctx context.Context, id string) error
 	Drop(ctx context.Context, id string) error
@@ -196,6 +197,11 @@ func (e *Endpoint) CountReasons(ctx context.Context, filter job.Filter) (job.Rea
 // CountJobs implements Controller.
 func (e *Endpoint) CountJobs(ctx context.Context, filter job.Filter) (job.Counts, error) {
 	return call(ctx, e, workpull.CountJobs, filter)
+}
+
+// CloseSet implements Controller.
+func (e *Endpoint) CloseSet(ctx context.Context, tag string) error {
+	return e.do(func(pid *actor.PID) error { return workpull.CloseSet(ctx, pid, tag) })
 }
 
 // AwaitStored implements Controller.

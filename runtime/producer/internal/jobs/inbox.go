@@ -55,11 +55,14 @@ type submission struct {
 	settled  chan struct{} // closed when it is stored or refused; the fields below are final then
 	err      error         // why it is refused
 	original *job.Info     // the earlier job with the same id, if there is one
-	keyLinks
+	links
 }
 
-// keyLinks has the ids of earlier jobs with the unique key of a new job: one that it has replaced, and one that stays.
-type keyLinks struct{ replaced, kept string }
+// links says how a new job relates to earlier ones.
+type links struct {
+	replaced, kept string // the ids of jobs with its unique key: one that it has replaced, and one that stays
+	joinsNothing   bool
+}
 
 func (s *submission) kind() admission.Kind {
 	return admission.Kind{Lane: s.lane, Group: joboption.Turn(&s.Options), Source: s.Options.Source, Priority: s.Options.Priority}.Normalized()
@@ -289,7 +292,7 @@ func (b *inbox) offer(token uint64) *submission {
 // endOffer settles the submission that is on offer for a credit. A nil error means that the controller has stored the
 // job, and original is then the earlier job with the same id, or nil. An error means that the job was never sent, so
 // the credit can get another job. A repeated call changes nothing.
-func (b *inbox) endOffer(token uint64, original *job.Info, links keyLinks, err error) {
+func (b *inbox) endOffer(token uint64, original *job.Info, linked links, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s := b.offers[token]
@@ -303,6 +306,6 @@ func (b *inbox) endOffer(token uint64, original *job.Info, links keyLinks, err e
 	}
 	delete(b.offers, token)
 	b.bytes -= len(s.Payload.GetBody())
-	s.original, s.keyLinks = original, links
+	s.original, s.links = original, linked
 	b.settle(s, err)
 }

@@ -31,13 +31,13 @@ func TestCreditIsAnsweredOnce(t *testing.T) {
 	again, answered := b.offerFor(7)
 	require.True(t, answered)
 	require.Same(t, jobs[0], again)
-	b.endOffer(7, nil, keyLinks{}, nil)
+	b.endOffer(7, nil, links{}, nil)
 	again, answered = b.offerFor(7)
 	require.True(t, answered)
 	require.Nil(t, again)
 
 	require.Same(t, jobs[1], b.offer(8))
-	b.endOffer(8, nil, keyLinks{}, errors.New("too large"))
+	b.endOffer(8, nil, links{}, errors.New("too large"))
 	_, answered = b.offerFor(8)
 	require.False(t, answered, "a job that cannot be encoded uses no credit")
 }
@@ -47,9 +47,9 @@ func TestANewSessionIsOfferedWhatWasNotStored(t *testing.T) {
 	for token := range uint64(3) {
 		b.offer(token + 1)
 	}
-	b.endOffer(1, nil, keyLinks{}, nil)
-	b.endOffer(1, nil, keyLinks{}, nil)
-	b.endOffer(2, &job.Info{}, keyLinks{}, nil)
+	b.endOffer(1, nil, links{}, nil)
+	b.endOffer(1, nil, links{}, nil)
+	b.endOffer(2, &job.Info{}, links{}, nil)
 	require.EqualValues(t, 1, b.createdJobs())
 	require.False(t, b.enterSession(1))
 	require.True(t, b.enterSession(2))
@@ -81,8 +81,8 @@ func TestNoLineOvertakesOneOfItsKindThatFoundNoRoom(t *testing.T) {
 func TestAJobThatIsNotCreatedGivesUpItsPlace(t *testing.T) {
 	b := newInbox(1)
 	for token, end := range []func(token uint64){
-		func(token uint64) { b.endOffer(token, &job.Info{}, keyLinks{}, nil) },
-		func(token uint64) { b.endOffer(token, nil, keyLinks{}, errors.New("too large")) },
+		func(token uint64) { b.endOffer(token, &job.Info{}, links{}, nil) },
+		func(token uint64) { b.endOffer(token, nil, links{}, errors.New("too large")) },
 		func(uint64) { b.abandon() },
 		func(uint64) {},
 	} {
@@ -100,7 +100,7 @@ func TestAnAbandonedInboxAnswersWhoWaits(t *testing.T) {
 	b, jobs := inboxOf("stored", "offered", "queued")
 	b.offer(1)
 	b.offer(2)
-	b.endOffer(1, nil, keyLinks{}, nil)
+	b.endOffer(1, nil, links{}, nil)
 	b.abandon()
 	for n, want := range []error{nil, errAbandoned, errAbandoned} {
 		<-jobs[n].settled
@@ -135,7 +135,7 @@ func TestOffersAreBoundedInBytes(t *testing.T) {
 				token++
 			}
 			require.Len(t, b.offers, want)
-			b.endOffer(1, nil, keyLinks{}, nil)
+			b.endOffer(1, nil, links{}, nil)
 			require.NotNil(t, b.offer(token))
 		}
 	}

@@ -73,7 +73,7 @@ func (s *Service) Outcomes(ctx context.Context, filter job.Filter) (job.Outcomes
 	return selectJobs(ctx, s, filter, s.config.Controller.Outcomes)
 }
 
-// selectJobs runs a query with a time limit. It turns every failure except a bad filter and forgotten outcomes into
+// selectJobs runs a query with a time limit. It turns every failure except a bad filter and a refusal of outcomes into
 // Unavailable.
 func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query func(context.Context, job.Filter) (T, error)) (none T, _ error) {
 	if err := s.checkLane(&filter); err != nil {
@@ -83,10 +83,15 @@ func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query
 	ctx, release := s.WithTimeout(ctx)
 	defer release()
 	result, err := query(ctx, filter)
-	if errors.Is(err, workpull.ErrOutcomesGone) {
-		err = refuse(Gone, fmt.Sprintf("the tag %q was in use for so long without a job that waits for it that some of its outcomes were forgotten", filter.Tag),
-			"a new tag for each set of jobs, and the job with after as soon as they are submitted")
-	} else if _, badFilter := errors.AsType[*job.FilterError](err); err != nil && !badFilter {
+	switch _, badFilter := errors.AsType[*job.FilterError](err); {
+	case errors.Is(err, workpull.ErrOutcomesGone):
+		err = refuse(Gone, fmt.Sprintf("outcomes of the tag %q are no longer kept", filter.Tag),
+			"a join within seven days of a set's first outcome, a second join within an hour of the first, and a queue with room for the results")
+	case errors.Is(err, workpull.ErrJoinEnded):
+		err = refuse(Conflict, fmt.Sprintf("the request comes from job %.200q, which has ended or is unknown", filter.Join), "the id of an unfinished join in the header "+joboption.WorkerJobHeader+", or no such header")
+	case errors.Is(err, workpull.ErrSetsDiffer):
+		err = refuse(Conflict, fmt.Sprintf("joins of different sets of the tag %q are running", filter.Tag), "the id of the join in the header "+joboption.WorkerJobHeader)
+	case err != nil && !badFilter:
 		err = unavailable("the jobs are temporarily unavailable: " + s.Availability.ReasonOr("the queue has not answered, or too many lists run at once"))
 	}
 	return result, err

@@ -1,0 +1,258 @@
+package workpull
+
+import (
+	"context"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/codec"
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// The records of a tag begin with tagRecord, the tag and a zero byte, which no tag has. One of these letters follows.
+const (
+	joinPart    = "j" // + store sequence: core.StoredJoin
+	readersPart = "r" // core.Reader by the names of entries
+	setPart     = "s" // + number: core.SetSummary
+)
+
+// storedOutcome is the JSON form of core.TagOutcome.
+type storedOutcome struct {
+	job.Info
+	HasResult bool `json:"hasResult,omitempty"`
+}
+
+func withNumber(key string, n uint64) string {
+	return string(binary.BigEndian.AppendUint64([]byte(key), n))
+}
+
+// lastNumber returns the number with which a key ends.
+func lastNumber(key string) uint64 { return binary.BigEndian.Uint64([]byte(key[len(key)-8:])) }
+
+func tagKey(tag, part string) string { return tagRecord + tag + "\x00" + part }
+
+// memberKeys returns what the keys of a set's outcomes and results begin with. A store sequence follows.
+func memberKeys(set core.SetID) (outcomes, results string) {
+	if set.Number == 0 {
+		return firstOutcomeRecord + set.Tag + "\x00", firstResultRecord + set.Tag + "\x00"
+	}
+	name := withNumber(set.Tag+"\x00", set.Number)
+	return outcomeRecord + name, resultRecord + name
+}
+
+func reviewKey(r core.Review) string {
+	return withNumber(withNumber(reviewRecord+string(rune('0'+r.Shelf)), uint64(r.Due)), r.Number) + r.Tag
+}
+
+// reviewKeyBytes is the length of a review's key without the tag.
+const reviewKeyBytes = 18
+
+func (w *recordWriter) tags(changes *core.TagChanges) {
+	if changes.Empty() {
+		return
+	}
+	for _, c := range changes.Sets {
+		w.set(c)
+	}
+	for _, c := range changes.Joins {
+		w.putOrRemove(withNumber(tagKey(c.Tag, joinPart), c.Sequence), c.StoredJoin, c.Gone)
+	}
+	for tag, readers := range changes.Readers {
+		w.putOrRemove(tagKey(tag, readersPart), readers, len(readers) == 0)
+	}
+	for _, r := range changes.Unlisted {
+		w.remove(reviewKey(r))
+	}
+	for _, r := range changes.Listed {
+		w.add(Record{Key: reviewKey(r), Value: []byte{1}}, nil)
+	}
+	w.putOrRemove(shelvesRecord, changes.Bytes, changes.Bytes == core.ShelfBytes{})
+}
+
+func (w *recordWriter) set(c *core.SetChange) {
+	outcomes, results := memberKeys(c.SetID)
+	for _, prefix := range [...]string{outcomes, results} {
+		if c.Sweep > 0 {
+			w.sweeps = append(w.sweeps, Sweep{From: prefix, To: prefix + "\xff", Limit: c.Sweep})
+		}
+	}
+	if c.New && c.Number == 0 {
+		w.remove(firstSummaryRecord + c.Tag)
+	}
+	w.putOrRemove(withNumber(tagKey(c.Tag, setPart), c.Number), c.SetSummary, c.Gone)
+	for i := range c.Added {
+		o := &c.Added[i]
+		if w.put(withNumber(outcomes, o.Sequence), storedOutcome{o.Describe(), o.Result != nil}); o.Result != nil {
+			value, err := proto.Marshal(codec.EncodeResult(o.Result))
+			w.add(Record{Key: withNumber(results, o.Sequence), Value: value, Dispensable: true}, err)
+		}
+	}
+}
+
+// readTags answers a read of the controller.
+func (q queueClient) readTags(ctx context.Context, read *core.TagRead) (found core.TagsFound, err error) {
+	if found.Tags, err = q.findTags(ctx, read.Names); err != nil {
+		return found, err
+	}
+	for shelf := range core.Shelves {
+		asked := read.Reviews[shelf]
+		if asked.Until == 0 {
+			continue
+		}
+		page, _, err := q.records(ctx, reviewKey(core.Review{Shelf: shelf, Due: asked.From}), reviewKey(core.Review{Shelf: shelf + 1}), core.MaxReviews+1)
+		if err != nil {
+			return found, err
+		}
+		for _, r := range page {
+			if len(r.Key) <= reviewKeyBytes {
+				return found, unreadable(r, fmt.Errorf("its key has %d bytes", len(r.Key)))
+			}
+			set := core.SetID{Tag: r.Key[reviewKeyBytes:], Number: lastNumber(r.Key[:reviewKeyBytes])}
+			found.Reviews[shelf] = append(found.Reviews[shelf], core.Review{Shelf: shelf, Due: int64(lastNumber(r.Key[:reviewKeyBytes-8])), SetID: set})
+		}
+	}
+	return found, nil
+}
+
+// leastTagPage is the size in bytes of the first page in which findTags looks for a tag.
+const leastTagPage = 512
+
+// findTags returns what the queue has of some tags. It reads once through their range and skips what lies between them,
+// so tags that are new or adjacent share a read.
+func (q queueClient) findTags(ctx context.Context, names []string) ([]core.StoredTag, error) {
+	names = slices.Sorted(slices.Values(names))
+	tags := make([]core.StoredTag, len(names))
+	for i, name := range names {
+		tags[i].Name = name
+	}
+	for next, from, bytes := 0, "", leastTagPage; next < len(names); {
+		page, more, err := q.records(ctx, max(from, tagKey(names[next], "")), tagKey(names[len(names)-1], "\xff"), bytes)
+		if err != nil {
+			return nil, err
+		}
+		wanted := 0
+		for _, r := range page {
+			name, part, _ := strings.Cut(r.Key[len(tagRecord):], "\x00")
+			var found bool
+			if next, found = slices.BinarySearch(names, name); found {
+				if wanted++; decodeTagPart(&tags[next], part, r.Value) != nil {
+					return nil, unreadable(r, fmt.Errorf("it is no part of a tag: %.100q", r.Value))
+				}
+			}
+			from = r.Key + "\x00"
+		}
+		if bytes = min(4*bytes, recordPageBytes); !more {
+			break
+		} else if 2*wanted < len(page) {
+			bytes = leastTagPage
+		}
+	}
+	return tags, nil
+}
+
+func decodeTagPart(t *core.StoredTag, part string, value []byte) error {
+	switch {
+	case part == readersPart:
+		return json.Unmarshal(value, &t.Readers)
+	case len(part) == 9 && part[:1] == setPart:
+		return decodeInto(&t.Sets, lastNumber(part), value)
+	case len(part) == 9 && part[:1] == joinPart:
+		return decodeInto(&t.Joins, lastNumber(part), value)
+	}
+	return ErrQueueConflict
+}
+
+func decodeInto[V any](m *map[uint64]V, key uint64, text []byte) error {
+	var value V
+	err := json.Unmarshal(text, &value)
+	if *m == nil {
+		*m = map[uint64]V{}
+	}
+	(*m)[key] = value
+	return err
+}
+
+// usedTags has the tags of the loaded jobs. Its values are the store sequences of their last members in the set 0.
+type usedTags map[string]uint64
+
+func (used usedTags) note(sequence uint64, o *job.Options) {
+	if o == nil {
+		return
+	}
+	if o.After != "" {
+		used[o.After] += 0
+	}
+	if o.Tag != "" && o.Set == 0 {
+		used[o.Tag] = sequence
+	} else if o.Tag != "" {
+		used[o.Tag] += 0
+	}
+}
+
+// firstSummary is what v0.6.0 has stored of a tag. Its outcomes become the tag's set 0.
+type firstSummary struct {
+	Confirmed, Dropped, Outcomes, Garbage, Bytes int
+	Since, Closed                                uint64
+	Cut                                          bool
+	Began, Changed                               time.Time
+}
+
+// convert takes the store sequence of the last member that is still held.
+func (s firstSummary) convert(lastMember uint64) core.SetSummary {
+	if s.Closed != 0 && lastMember > s.Closed { // that member has begun the tag again
+		s = firstSummary{Since: s.Closed, Garbage: s.Garbage + s.Outcomes, Changed: s.Changed}
+	}
+	set := core.SetSummary{
+		Closed: s.Closed, Joined: s.Closed != 0, Taken: s.Closed != 0, Confirmed: s.Confirmed, Dropped: s.Dropped,
+		Outcomes: s.Outcomes + s.Garbage, Bytes: s.Bytes, Lost: s.Cut, Since: s.Since,
+	}
+	if s.Changed.IsZero() {
+		s.Changed = time.Now()
+	}
+	if set.Changed, set.Began = s.Changed.UnixNano(), s.Changed.UnixNano(); !s.Began.IsZero() {
+		set.Began = s.Began.UnixNano()
+	}
+	return set
+}
+
+// loadTags adds the tags of the loaded jobs to a state, and those that only v0.6.0 has written.
+func (q queueClient) loadTags(ctx context.Context, state *core.QueueState, used usedTags) error {
+	first := map[string]core.SetSummary{}
+	err := q.eachRecord(ctx, firstSummaryRecord, func(r Record) error {
+		var s firstSummary
+		name, err := r.Key[len(firstSummaryRecord):], json.Unmarshal(r.Value, &s)
+		first[name] = s.convert(used[name])
+		used[name] += 0
+		return err
+	})
+	if err == nil {
+		err = q.eachRecord(ctx, shelvesRecord, func(r Record) error { return json.Unmarshal(r.Value, &state.TagBytes) })
+	}
+	if err == nil {
+		state.Tags, err = q.findTags(ctx, slices.Collect(maps.Keys(used)))
+	}
+	for i, t := range state.Tags {
+		if s, ok := first[t.Name]; ok {
+			state.Tags[i].Sets = map[uint64]core.SetSummary{0: s}
+			maps.Copy(state.Tags[i].Sets, t.Sets)
+		}
+	}
+	return err
+}
+
+// readTags reads tags in a goroutine, as load, fetch and commit do.
+func (c *producerController) readTags(e *core.Effect) {
+	ctx, queue, self, session, o := c.queueCtx, c.node.queueClient(c.endpoint.spec), c.self, e.Session, e.Operation
+	go func() {
+		found, err := queue.readTags(ctx, o.Read)
+		_ = self.Tell(context.Background(), self, &tagsRead{session: session, number: o.Number, found: &found, err: err})
+	}()
+}
