@@ -107,6 +107,8 @@ type Explanation struct {
 	Alone, Canceled bool
 	// Blocked is set if the job waits for a tag or for its unique key.
 	Blocked bool
+	// Releasing is set for a join that waits for its tag, but for none of its members.
+	Releasing bool
 	// Spared is set if the latest failure was not charged, and Withheld if the circuit breaker delays the job.
 	Spared, Withheld bool
 	// LongDelay is set if the job is delayed, and does not count against the limit of the backlog.

@@ -60,6 +60,7 @@ func (p *Producer) Explain(id string) (Explanation, bool) {
 	}
 	s := Explanation{State: j.Phase(), Worker: j.Worker(), Attempt: j.Attempt, Interruptions: j.Interruptions(), Failures: j.Failures(), Alone: j.isolated, Canceled: j.canceled}
 	s.Spared, s.Withheld, s.Blocked = j.readRuns().spared, j.readRuns().withheld, j.state == jobBlocked
+	s.Releasing = s.Blocked && p.tags.isWaiter(j) && !p.tags.awaitsMembers(j)
 	if j.state == jobDelayed {
 		s.Due, s.LongDelay = j.runs.due, j.runs.longDelay
 	}

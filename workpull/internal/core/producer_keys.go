@@ -8,7 +8,7 @@ import (
 
 // The jobs of a unique key take turns (docs/decisions/048-keys-tags-and-periodic-jobs.md). While none of them runs, the
 // oldest due one is in the backlog, and the other due ones are blocked. A scheduled or delayed job is not due, and
-// neither is a join that waits for its tag. producer_keys_replace.go has the rules by which a job ends another.
+// neither is a join that waits for members. producer_keys_replace.go has the rules by which a job ends another.
 //
 // The rules need only the stored jobs and their order, so a load applies them again. A job with a key is never
 // buffered at a worker, where nothing could replace it.
@@ -64,7 +64,7 @@ func (p *Producer) awaitsKey(j *Job) bool {
 func (p *Producer) settleKeys(now time.Duration) {
 	for c, changed := p.keys.takeUnsettled(); c != nil; c, changed = p.keys.takeUnsettled() {
 		for _, r := range changed {
-			if r.state == jobBlocked && p.tags.isWaiter(r.Job) {
+			if r.state == jobBlocked && p.tags.awaitsMembers(r.Job) {
 				r.setDue(false)
 			}
 		}
@@ -98,7 +98,7 @@ func (p *Producer) releaseNext(now time.Duration, c *contest) {
 		next = c.firstDue(next)
 	}
 	switch {
-	case next == nil || next.state != jobBlocked || p.awaitsKey(next.Job):
+	case next == nil || next.state != jobBlocked || p.tags.isWaiter(next.Job) || p.awaitsKey(next.Job):
 	case next.demoted:
 		p.requeue(now, next.Job)
 	default:
@@ -113,7 +113,7 @@ func (p *Producer) checkBlocked() error {
 		switch r := p.keys.rivals[j]; {
 		case forKey && !p.awaitsKey(j):
 			return fmt.Errorf("job %s is blocked without a reason", j.ID)
-		case r == nil:
+		case r == nil, j.state == jobBlocked && !forKey && !p.tags.awaitsMembers(j): // it is due once it has arrived again
 		case (r.dueIndex >= 0) != (forKey || j.state == jobWaiting):
 			return fmt.Errorf("job %s is %s, and has the place %d among the due jobs of its key", j.ID, j.state, r.dueIndex)
 		case j.state == jobWaiting && (len(r.contest().running) > 0 || r.dueIndex > 0):

@@ -18,7 +18,7 @@ type readiness uint8
 
 const (
 	notDue readiness = iota
-	// mayBeDue is for a join that waits for its key, and may then have to wait for its tag.
+	// mayBeDue is for a join that waits for its key or its release, and may then have to wait for members.
 	mayBeDue
 	isDue
 )

@@ -300,6 +300,11 @@ func (ts *tags) isWaiter(j *Job) bool {
 	return j.after() != "" && ts.joins[j] != nil && ts.joins[j].waitsIn != nil
 }
 
+// awaitsMembers reports whether a blocked job waits for the members of a set. The other waits for a tag need no job to run.
+func (ts *tags) awaitsMembers(j *Job) bool {
+	return ts.isWaiter(j) && !slices.Contains([]*jobList{&ts.ripe, &ts.closing, &ts.heldBack}, ts.joins[j].waitsIn)
+}
+
 // takeRipe ends the wait of a join that may be free to go on, and returns it. It returns nil if there is none.
 func (ts *tags) takeRipe(saved uint64) *Job {
 	jn := ts.joins[ts.ripe.head]

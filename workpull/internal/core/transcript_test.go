@@ -294,7 +294,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		if !ok {
 			return "not held"
 		}
-		return strings.NewReplacer(" Spared:false Withheld:false", "", " LongDelay:false", "", " LongDelay:true", "", " Canceled:false", "", " Blocked:false", "").Replace(fmt.Sprintf("%+v", state))
+		return strings.NewReplacer(" Spared:false Withheld:false", "", " LongDelay:false", "", " LongDelay:true", "", " Canceled:false", "", " Blocked:false", "", " Releasing:false", "").Replace(fmt.Sprintf("%+v", state))
 	case "cancel":
 		if s.p.Cancel(s.now, a.first()) == nil {
 			return "no such job"

@@ -8,6 +8,7 @@ var linkedMutants = []mutant{
 	{"keys", "a job stays in the backlog beside an earlier one", "p.demote(c.holder)", ""},
 	{"keys", "a demoted job goes to the end of the backlog", "case next.demoted:", "case false:"},
 	{"keys", "a join that waits for its tag holds up its key", "r.setDue(false)", ""},
+	{"keys", "a later job passes a join that is being released", "jobBlocked && p.tags.awaitsMembers(r.Job)", "jobBlocked && p.tags.isWaiter(r.Job)"},
 	{"keys", "a running job is replaced", "return j.state == jobDispatched || j.mayBeAdopted()", "return j.mayBeAdopted()"},
 	{"keys", "a held-back job is replaced", "|| j.mayBeAdopted() && p.lanes.holdsBack()", ""},
 	{"keys", "the end of the hold-back settles no key", "p.keys.touchAll(p.held.bySequence.jobs)", ""},

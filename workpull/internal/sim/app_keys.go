@@ -121,6 +121,9 @@ func (a *app) judgeWaiting() {
 				a.seen["a job with a key is held back"]++
 			default:
 				info := a.core.Describe(a.core.Job(j.id))
+				if s.Releasing { // it counts like a join that waits for its key
+					info.Detail = described.KeyRunning
+				}
 				a.judgeEarlier(info, waiting)
 				waiting = append(waiting, info)
 			}
