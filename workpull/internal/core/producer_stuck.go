@@ -15,7 +15,9 @@ func (p *Producer) awaited(now, silent time.Duration, j *Job) bool {
 		return false
 	}
 	r := p.keys.rivals[j]
-	ready := func(next *rival) bool { return p.tags.joins[next.Job] == nil || p.tags.joins[next.Job].busySet() == nil }
+	ready := func(next *rival) bool {
+		return p.tags.joins[next.Job] == nil || p.tags.joins[next.Job].busySet() == nil
+	}
 	return r != nil && slices.ContainsFunc(r.contest().due, ready) || j.binding.successorExpired.during(now, silent)
 }
 
