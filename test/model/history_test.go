@@ -271,7 +271,11 @@ func (p *player) restart(withWorkers bool) {
 	}
 	for { // until just before a tick of the workers, with no event close behind it
 		tick := p.nextTick()
-		if p.passUntil(tick.Add(-settling / 4)); time.Until(tick) == settling/4 && time.Until(p.nextEvent()) > 3*settling {
+		p.passUntil(tick.Add(-settling / 4))
+		// A new producer does not wait for the handler of a canceled job.
+		if i := slices.IndexFunc(p.jobs, func(s *submission) bool { return p.seen[s.name].Canceling && p.runs(s.name) }); i >= 0 {
+			p.play("fail " + p.jobs[i].name)
+		} else if time.Until(tick) == settling/4 && time.Until(p.nextEvent()) > 3*settling {
 			break
 		}
 		p.passUntil(tick)

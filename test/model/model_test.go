@@ -237,7 +237,7 @@ func (m *model) settle() {
 
 func (m *model) followClock(t *task) (changed bool) {
 	switch {
-	case t.pending() && expired(t.Options, m.now), t.state == job.Delayed && !t.StartBy.IsZero() && expired(t.Options, t.due):
+	case t.pending() && expired(t.Options, m.now):
 		m.drop(t)
 	case t.state == job.Running && !t.canceled && !t.Deadline.IsZero() && !t.Deadline.After(m.now):
 		m.drop(t)

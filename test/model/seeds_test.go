@@ -17,7 +17,7 @@ var (
 	seeds          = flag.Uint64("seeds", 8, "the number of seeds for each queue")
 	soak           = flag.Duration("duration", 0, "play new seeds for this time on all queues together, in place of -seeds")
 	onlyProperties = flag.Bool("properties", false, "check only the properties, and not the model")
-	without = flag.String("without", "", "features that no history has, such as \"tag second restart\"")
+	without        = flag.String("without", "", "features that no history has, such as \"tag second restart\"")
 	mostFailures   = flag.Int("failures", 3, "stop after this many failing seeds of a queue")
 )
 
