@@ -252,11 +252,12 @@ func die(d *workpull.Delivery) proto.Message { return must(workpull.NewDead(d, "
 func (r *rig) cancelTag(tag string) {
 	selected := must(workpull.Select(r.ctx, r.producer, job.Filter{Tag: tag, Limit: job.MaxLimit}))
 	must(workpull.CancelAll(r.ctx, r.producer, selected.Jobs))
+	check(workpull.CloseSet(r.ctx, r.producer, tag))
 }
 
 // outcomes returns what a join reads, in pages of a size.
 func (r *rig) outcomes(tag, join string, limit int) (all []job.Outcome, gone bool) {
-	for filter := (job.Filter{Tag: tag, Limit: limit}); ; {
+	for filter := (job.Filter{Tag: tag, Join: join, Limit: limit}); ; {
 		page, err := workpull.Outcomes(r.ctx, r.producer, filter)
 		if errors.Is(err, workpull.ErrOutcomesGone) {
 			return nil, true
