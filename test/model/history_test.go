@@ -88,7 +88,7 @@ type player struct {
 
 func newPlayer(r *rig) *player {
 	return &player{
-		rig: r, model: newModel(), properties: newProperties(),
+		rig: r, model: newModel(r.queue != nil), properties: newProperties(),
 		byName: map[string]*submission{}, byID: map[string]*submission{}, seen: map[string]job.Info{}, entries: map[string]*entry{},
 	}
 }
@@ -343,8 +343,12 @@ func (p *player) observe() {
 	}
 	found := must(workpull.LookupAll(p.ctx, p.producer, ids))
 	for _, id := range ids {
-		if p.seen[p.byID[id].name] = found[id]; found[id].State == "" {
-			violated("the producer does not know %s", id)
+		info, name := found[id], p.byID[id].name
+		if info.Detail == job.Buffered && p.runs(name) { // a worker may take its time to report a start
+			info.State = job.Running
+		}
+		if p.seen[name] = info; info.State == "" {
+			violated("the producer does not know %s", name)
 		}
 	}
 	for i, id := range started {

@@ -11,11 +11,13 @@ import (
 // model has the rules of tags and keys. It looks at all jobs for each decision, and keeps everything for ever.
 // It leaves open which of the jobs that may start gets a free slot.
 type model struct {
-	now     time.Time
-	tasks   []*task // in the order of their acceptance
-	byName  map[string]*task
-	sets    []*set            // in the order of their beginnings
-	entries map[string]string // the tag that each waits for
+	now time.Time
+	// storing is set from a step until the queue has its effects. Jobs may start meanwhile, but no join is released.
+	storing, durable bool
+	tasks            []*task // in the order of their acceptance
+	byName           map[string]*task
+	sets             []*set            // in the order of their beginnings
+	entries          map[string]string // the tag that each waits for
 }
 
 type task struct {
@@ -26,6 +28,7 @@ type task struct {
 	failures   int
 	canceled   bool // while it runs
 	replacedBy *task
+	unstored   bool // its end
 
 	set *set // of which it is a member
 
@@ -55,7 +58,9 @@ const (
 	retention = time.Hour
 )
 
-func newModel() *model { return &model{byName: map[string]*task{}, entries: map[string]string{}} }
+func newModel(durable bool) *model {
+	return &model{storing: durable, durable: durable, byName: map[string]*task{}, entries: map[string]string{}}
+}
 
 // pending reports whether a job will start without anybody's help.
 func (t *task) pending() bool {
@@ -156,13 +161,13 @@ func (m *model) end(name, how string) {
 	case how == "fail" && t.failures+1 < maxAttempts:
 		t.state, t.due, t.snoozed, t.failures = job.Delayed, m.now.Add(backoff), false, t.failures+1
 	default:
-		t.state = job.Dead
+		t.state, t.unstored = job.Dead, true
 	}
 	m.settle()
 }
 
 func (m *model) finish(t *task, state job.State) {
-	if t.state = state; t.set != nil {
+	if t.state, t.unstored = state, true; t.set != nil {
 		t.set.began, t.set.changed = cmp.Or(t.set.began, m.now), m.now
 	}
 }
@@ -343,7 +348,7 @@ func (m *model) awaitsKey(t *task) bool {
 // release lets a join go once its key is free and its sets have no unfinished member, and closes them.
 func (m *model) release(t *task) (changed bool) {
 	busy := func(s *set) bool {
-		return slices.ContainsFunc(s.members, func(t *task) bool { return !t.state.Ended() })
+		return slices.ContainsFunc(s.members, func(t *task) bool { return !t.state.Ended() || t.unstored && m.storing })
 	}
 	switch {
 	case t.After == "" || t.state != job.Waiting || t.cleared:
@@ -361,6 +366,9 @@ func (m *model) release(t *task) (changed bool) {
 		t.awaits = sets[i]
 		return true
 	}
+	if m.storing && !t.released {
+		return false
+	}
 	for _, s := range sets {
 		s.closed = true
 	}
@@ -374,16 +382,25 @@ func (m *model) mayStart(t *task) bool {
 
 // compare takes on the starts, and compares the model with the producer at rest.
 func (m *model) compare(started []string, seen map[string]job.Info, read map[string]reading, paused bool) {
-	for _, name := range started {
+	start := func(name string) bool {
 		t := m.byName[name]
-		if paused || !m.mayStart(t) {
-			violated("%s starts, but the model has it %s and held back", name, t.state)
+		may := !paused && m.mayStart(t)
+		if may {
+			t.state = job.Running
 		}
-		t.state = job.Running
+		return may
 	}
+	started = slices.DeleteFunc(started, start)
+	m.storing = false
+	m.settle()
+	if wrong := slices.DeleteFunc(started, start); len(wrong) > 0 {
+		violated("%s starts, but the model has it %s and held back", wrong[0], m.byName[wrong[0]].state)
+	}
+	m.settle()
+	m.storing = m.durable
 	free := slots
 	for _, t := range m.tasks {
-		if t.state == job.Running {
+		if t.unstored = false; t.state == job.Running {
 			free--
 		}
 	}
