@@ -235,8 +235,9 @@ func (m *model) advance(to time.Time) {
 
 // settle applies the rules until none changes anything.
 func (m *model) settle() {
+	releaseAgain := func(t *task) bool { return t.released && m.release(t) }
 	for changed := true; changed; {
-		changed = m.find(m.followClock) != nil || m.find(m.giveWay) != nil || m.find(m.release) != nil
+		changed = m.find(m.followClock) != nil || m.find(releaseAgain) != nil || m.find(m.giveWay) != nil || m.find(m.release) != nil
 	}
 }
 
@@ -348,7 +349,7 @@ func (m *model) awaitsKey(t *task) bool {
 // release lets a join go once its key is free and its sets have no unfinished member, and closes them.
 func (m *model) release(t *task) (changed bool) {
 	busy := func(s *set) bool {
-		return slices.ContainsFunc(s.members, func(t *task) bool { return !t.state.Ended() || t.unstored && m.storing })
+		return slices.ContainsFunc(s.members, func(t *task) bool { return !t.state.Ended() || t.unstored && m.durable })
 	}
 	switch {
 	case t.After == "" || t.state != job.Waiting || t.cleared:
@@ -393,6 +394,10 @@ func (m *model) compare(started []string, seen map[string]job.Info, read map[str
 	started = slices.DeleteFunc(started, start)
 	m.storing = false
 	m.settle()
+	for _, t := range m.tasks {
+		t.unstored = false
+	}
+	m.settle()
 	if wrong := slices.DeleteFunc(started, start); len(wrong) > 0 {
 		violated("%s starts, but the model has it %s and held back", wrong[0], m.byName[wrong[0]].state)
 	}
@@ -400,7 +405,7 @@ func (m *model) compare(started []string, seen map[string]job.Info, read map[str
 	m.storing = m.durable
 	free := slots
 	for _, t := range m.tasks {
-		if t.unstored = false; t.state == job.Running {
+		if t.state == job.Running {
 			free--
 		}
 	}
