@@ -270,15 +270,20 @@ func (m *model) age() {
 		for entry, tag := range m.entries {
 			needed = needed || tag == s.tag && !s.doneBy[entry]
 		}
+		giveUp := func(at time.Time) {
+			if !at.After(m.now) && (s.unkept.IsZero() || at.Before(s.unkept)) {
+				s.unkept = at
+			}
+		}
+		if !awaited && !s.began.IsZero() {
+			giveUp(s.began.Add(week))
+		}
 		switch {
-		case awaited || !s.unkept.IsZero():
-		case !s.began.IsZero() && m.now.Sub(s.began) >= week:
-			s.unkept = s.began.Add(week)
 		case needed:
 		case s != m.latestSet(s.tag):
-			s.unkept = m.now.Add(-week) // no new join gets it, so it leaves no mark
-		case s.joined && m.now.Sub(s.changed) >= retention && !slices.ContainsFunc(s.members, func(t *task) bool { return !t.state.Finished() }):
-			s.unkept = s.changed.Add(retention)
+			giveUp(m.now.Add(-week)) // no new join gets it, so it leaves no mark
+		case s.joined && !slices.ContainsFunc(s.members, func(t *task) bool { return !t.state.Finished() }):
+			giveUp(s.changed.Add(retention))
 		}
 	}
 }
