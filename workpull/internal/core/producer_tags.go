@@ -12,7 +12,8 @@ import (
 // The key comes first, because the running job of a join's key may still add members.
 func (p *Producer) block(j *Job) bool {
 	var list *jobList
-	if !p.awaitsKey(j) {
+	awaitsKey := p.awaitsKey(j)
+	if p.tags.revokeOvertaken(j, awaitsKey); !awaitsKey {
 		if list = p.tags.listFor(j, p.storage.savesStored); list == nil {
 			return false
 		}
@@ -62,7 +63,7 @@ func (p *Producer) planTags(now time.Duration, ending []*Job, stores []StoredJob
 	var entries map[string][]string
 	plan := p.tags.plan(tagRules{
 		now: int64(p.clock.wall(now)), cursor: p.storage.cursor, saved: p.storage.savesStored,
-		retention: int64(max(leastTagRetention, p.cfg.Results.Retention)), rooms: p.tagRooms(),
+		retention: int64(max(leastTagRetention, p.cfg.Results.Retention)), rooms: p.tagRooms(), awaitsKey: p.awaitsKey,
 		entries: func(tag string) []string {
 			if entries == nil {
 				entries = p.periodic.byAfter()

@@ -12,7 +12,7 @@ import (
 )
 
 // A join is blocked until no member of its sets is unfinished. A commit then releases it: it closes the open set, and
-// stores which sets the join reads. Those never change afterwards.
+// stores which sets the join reads. Those never change once it has started.
 
 // join is a held job that waits for a tag.
 type join struct {
@@ -274,6 +274,15 @@ func (ts *tags) listFor(j *Job, saved uint64) *jobList {
 		return &ts.closing
 	}
 	return nil
+}
+
+// revokeOvertaken takes back the release of a periodic run if the run before it has started while the queue stored that.
+// Otherwise both would read the same sets.
+func (ts *tags) revokeOvertaken(j *Job, awaitsKey bool) {
+	jn := ts.joins[j]
+	if _, isRun := entryOf(j); isRun && jn != nil && jn.Sets > 0 && j.token == 0 && !j.loaded && (awaitsKey || jn.tag.endingRuns > 0) {
+		jn.Released = false
+	}
 }
 
 // wait lets a blocked join wait in a list.

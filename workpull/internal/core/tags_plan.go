@@ -23,6 +23,8 @@ type tagRules struct {
 	rooms     ShelfBytes
 	// entries returns the names of the periodic entries whose runs wait for a tag.
 	entries func(tag string) []string
+	// awaitsKey reports whether another job has the turn of a job's key.
+	awaitsKey func(*Job) bool
 }
 
 func (ts *tags) plan(r tagRules) *plan {
@@ -139,11 +141,12 @@ func (p *plan) bequeath(jn *join) {
 	}
 }
 
-// release adds the releases of the joins that wait for a commit. A member may have arrived since they began to.
+// release adds the releases of the joins that wait for a commit. A member may have arrived since they began to, or a
+// job of their key may have started.
 func (p *plan) release() {
 	for j := p.tags.closing.head; j != nil && len(p.closing) < maxBatch; j = j.next {
 		jn := p.tags.joins[j]
-		if p.closing = append(p.closing, jn); p.tags.listFor(j, p.saved) != &p.tags.closing {
+		if p.closing = append(p.closing, jn); p.tags.listFor(j, p.saved) != &p.tags.closing || p.awaitsKey(j) {
 			continue
 		}
 		if _, isRun := entryOf(j); isRun && jn.tag.endingRuns > 0 { // it must not read what the run before it has confirmed

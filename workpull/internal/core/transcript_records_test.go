@@ -89,7 +89,7 @@ func sinceZero(t time.Time) time.Duration { return t.Sub(time.Unix(0, 0)) }
 func (s *producerScript) changeEntry(a args) (answer string) {
 	e := &Entry{
 		Schedule: job.Schedule{Every: job.Duration(a.duration("every", 0))}, Manifest: a.d.Cmd == "manifest", Lifetime: a.duration("lifetime", 0),
-		Payload: Payload{TypeURL: "job", Value: make([]byte, a.num("size", 0))},
+		Payload: Payload{TypeURL: "job", Value: make([]byte, a.num("size", 0))}, Options: job.Options{After: a.str("joins", "")},
 	}
 	var err error
 	switch a.d.Cmd {
