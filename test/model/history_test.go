@@ -1,6 +1,7 @@
 package model
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strconv"
@@ -162,10 +163,10 @@ func (p *player) act(verb, name string, options []string) (possible bool) {
 		p.model.cancelTag(name)
 		p.properties.canceledTag(name, p.seen)
 	case "redrive":
-		if possible = state == job.Dead && !expired(s.Options, time.Now()); possible {
+		if possible = (state == job.Dead || state == job.Delayed || state == job.Scheduled) && !expired(s.Options, time.Now()); possible {
 			check(workpull.Redrive(p.ctx, p.producer, s.id))
 			p.model.redrive(name)
-			p.properties.redriven(s)
+			p.properties.redriven(s, state == job.Dead)
 		}
 		return possible
 	case "schedule":
@@ -368,6 +369,7 @@ func (p *player) observe() {
 			p.properties.read(s, p.read[s.name])
 		}
 	}
+	p.readWithoutName()
 	p.properties.check(p.seen)
 	if !*onlyProperties {
 		p.model.advance(now)
@@ -386,6 +388,19 @@ func (p *player) readAs(join *submission) (r reading) {
 	}
 	r.gone = gone
 	return r
+}
+
+// readWithoutName checks that a request without a join's name gets what all running joins get, or an error.
+func (p *player) readWithoutName() {
+	for name, want := range p.read {
+		page, err := workpull.Outcomes(p.ctx, p.producer, job.Filter{Tag: p.byName[name].After})
+		if errors.Is(err, workpull.ErrSetsDiffer) && len(p.read) > 1 || want.gone {
+			continue
+		}
+		if !slices.EqualFunc(must(page, err).Outcomes, want.members, func(o job.Outcome, name string) bool { return o.ID == p.byName[name].id }) && page.Next == "" {
+			violated("property 1: a request without a name gets %d outcomes, but %s reads [%s]", len(page.Outcomes), name, want)
+		}
+	}
 }
 
 // finish confirms all jobs that are left, lets a last join read each tag, and checks that nothing was lost.

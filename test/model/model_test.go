@@ -197,7 +197,10 @@ func (m *model) cancelTag(tag string) {
 
 func (m *model) redrive(name string) {
 	t := m.byName[name]
-	t.state, t.failures, t.cleared = job.Waiting, 0, false
+	if t.state == job.Dead {
+		t.failures, t.cleared = 0, false
+	}
+	t.state = job.Waiting
 	m.settle()
 }
 

@@ -103,7 +103,11 @@ func (p *properties) interrupted() {
 	}
 }
 
-func (p *properties) redriven(s *submission) { p.byName[s.name].redriven = true }
+func (p *properties) redriven(s *submission, dead bool) {
+	f := p.byName[s.name]
+	f.redriven = f.redriven || dead
+}
+
 func (p *properties) canceled(s *submission) { p.byName[s.name].canceled = true }
 
 func (p *properties) canceledTag(tag string, seen map[string]job.Info) {

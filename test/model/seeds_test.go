@@ -189,11 +189,13 @@ func (g *generator) next() []string {
 		add("", g.oneOf("fail ", "die ", "die ")+g.job(job.Running).name)
 	case n < 73:
 		add("snooze", "snooze "+g.job(job.Running).name)
-	case n < 79:
+	case n < 77:
 		add("", "redrive "+g.job(job.Dead).name)
-	case n < 82:
+	case n < 78:
+		add("", "redrive "+g.job(job.Dead, job.Delayed, job.Scheduled).name)
+	case n < 80:
 		add("cancel", "cancel "+g.job(job.Scheduled, job.Waiting, job.Running, job.Delayed, job.Dead).name)
-	case n < 83:
+	case n < 81:
 		add("cancel", "cancelTag "+tag)
 	case n < 87:
 		add("entry", "schedule e "+g.oneOf("after=t", "after=t", "after=t tag=u", "tag=t", "kind=run"))
