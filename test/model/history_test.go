@@ -174,7 +174,7 @@ func (p *player) act(verb, name string, options []string) (possible bool) {
 			o, _ := p.parse(options)
 			o.Parent = ""
 			check(workpull.Schedule(p.ctx, p.producer, must(workpull.NewPeriodicEntry(name, job.Schedule{Every: job.Duration(day)}, &emptypb.Empty{}, o, 0))))
-			p.model.entries[name] = o.After
+			p.model.entries[name] = reader{o.After, time.Now()}
 			p.entries[name] = &entry{options: o, next: must(workpull.LookupPeriodic(p.ctx, p.producer, name)).Next}
 		}
 		return possible

@@ -16,8 +16,14 @@ type model struct {
 	storing, durable bool
 	tasks            []*task // in the order of their acceptance
 	byName           map[string]*task
-	sets             []*set            // in the order of their beginnings
-	entries          map[string]string // the tag that each waits for
+	sets             []*set // in the order of their beginnings
+	entries          map[string]reader
+}
+
+// reader is a periodic entry.
+type reader struct {
+	after string
+	made  time.Time
 }
 
 type task struct {
@@ -59,7 +65,7 @@ const (
 )
 
 func newModel(durable bool) *model {
-	return &model{storing: durable, durable: durable, byName: map[string]*task{}, entries: map[string]string{}}
+	return &model{storing: durable, durable: durable, byName: map[string]*task{}, entries: map[string]reader{}}
 }
 
 // pending reports whether a job will start without anybody's help.
@@ -146,9 +152,6 @@ func (m *model) end(name, how string) {
 	switch t := m.byName[name]; {
 	case how == "confirm":
 		m.finish(t, job.Confirmed)
-		for _, s := range m.setsOf(t) {
-			s.joined, s.doneBy[t.entry] = true, true
-		}
 		for _, old := range m.tasks[:t.order] {
 			if t.UniqueKey != "" && old.work() == t.work() && (old.pending() || old.state == job.Dead && old.entry == "") {
 				m.replace(old, t)
@@ -161,15 +164,28 @@ func (m *model) end(name, how string) {
 	case how == "fail" && t.failures+1 < maxAttempts:
 		t.state, t.due, t.snoozed, t.failures = job.Delayed, m.now.Add(backoff), false, t.failures+1
 	default:
-		t.state, t.unstored = job.Dead, true
+		m.finish(t, job.Dead)
 	}
 	m.settle()
 }
 
 func (m *model) finish(t *task, state job.State) {
-	if t.state, t.unstored = state, true; t.set != nil {
+	if t.state, t.unstored = state, true; t.set != nil && state.Finished() {
 		t.set.began, t.set.changed = cmp.Or(t.set.began, m.now), m.now
 	}
+	if !m.durable {
+		m.store(t)
+	}
+}
+
+// store applies what follows from a job's end once the queue has that.
+func (m *model) store(t *task) {
+	if t.unstored && t.state == job.Confirmed {
+		for _, s := range m.setsOf(t) {
+			s.joined, s.doneBy[t.entry] = true, true
+		}
+	}
+	t.unstored = false
 }
 
 func (m *model) drop(t *task) {
@@ -238,9 +254,11 @@ func (m *model) advance(to time.Time) {
 
 // settle applies the rules until none changes anything.
 func (m *model) settle() {
+	newestFirst := slices.Clone(m.tasks)
+	slices.Reverse(newestFirst)
 	releaseAgain := func(t *task) bool { return t.released && m.release(t) }
 	for changed := true; changed; {
-		changed = m.find(m.followClock) != nil || m.find(releaseAgain) != nil || m.find(m.giveWay) != nil || m.find(m.release) != nil
+		changed = m.find(m.followClock) != nil || m.find(releaseAgain) != nil || slices.ContainsFunc(newestFirst, m.giveWay) || m.find(m.release) != nil
 	}
 }
 
@@ -270,8 +288,8 @@ func (m *model) age() {
 				awaited, needed = awaited || t.state != job.Dead && s == sets[len(sets)-1], true
 			}
 		}
-		for entry, tag := range m.entries {
-			needed = needed || tag == s.tag && !s.doneBy[entry]
+		for entry, r := range m.entries {
+			needed = needed || r.after == s.tag && !s.doneBy[entry]
 		}
 		giveUp := func(at time.Time) {
 			if !at.After(m.now) && (s.unkept.IsZero() || at.Before(s.unkept)) {
@@ -357,7 +375,7 @@ func (m *model) awaitsKey(t *task) bool {
 // release lets a join go once its key is free and its sets have no unfinished member, and closes them.
 func (m *model) release(t *task) (changed bool) {
 	busy := func(s *set) bool {
-		return slices.ContainsFunc(s.members, func(t *task) bool { return !t.state.Ended() || t.unstored && m.durable })
+		return slices.ContainsFunc(s.members, func(t *task) bool { return !t.state.Ended() || t.unstored })
 	}
 	switch {
 	case t.After == "" || t.state != job.Waiting || t.cleared:
@@ -375,7 +393,7 @@ func (m *model) release(t *task) (changed bool) {
 		t.awaits = sets[i]
 		return true
 	}
-	if m.storing && !t.released {
+	if !t.released && (m.storing || t.entry != "" && m.find(func(o *task) bool { return o.entry == t.entry && o.unstored }) != nil) {
 		return false
 	}
 	for _, s := range sets {
@@ -403,7 +421,7 @@ func (m *model) compare(started []string, seen map[string]job.Info, read map[str
 	m.storing = false
 	m.settle()
 	for _, t := range m.tasks {
-		t.unstored = false
+		m.store(t)
 	}
 	m.settle()
 	if wrong := slices.DeleteFunc(started, start); len(wrong) > 0 {
@@ -452,7 +470,8 @@ func (m *model) compareSet(t *task, number uint64) {
 	}
 }
 
-// compareReading allows an error for a set that has been kept for long enough. A week later, its mark may be gone too.
+// compareReading allows an error for a set that has been kept for long enough. Its mark may be gone a week later,
+// and is of no concern to a later entry.
 func (m *model) compareReading(join *task, got reading) {
 	var want reading
 	for _, s := range join.own {
@@ -460,7 +479,7 @@ func (m *model) compareReading(join *task, got reading) {
 		case s.unkept.IsZero():
 		case got.gone:
 			return
-		case m.now.Sub(s.unkept) >= week && !slices.Contains(got.members, s.members[0].name):
+		case (m.now.Sub(s.unkept) >= week || s.unkept.Before(m.entries[join.entry].made)) && !slices.Contains(got.members, s.members[0].name):
 			continue
 		}
 		for _, t := range s.members {
