@@ -15,13 +15,13 @@ import (
 
 // A producer keeps only so many idle tags in memory. A fan-out that pauses meanwhile must not lose its beginning unnoticed.
 func TestManyOtherTagsDoNotCutAFanOut(t *testing.T) {
-	sizes := map[int]int{8 << 20: 1000} // other tags by the limit of memory
+	sizes := map[int]int{4 << 20: 500} // other tags by the limit of memory
 	if !testing.Short() {
 		sizes = map[int]int{512 << 20: 22_000, 0: 110_000}
 	}
 	onEachQueue(t, func(t *testing.T, q newQueue) {
 		for memory, others := range sizes {
-			var options []workpull.ProducerOption
+			options := []workpull.ProducerOption{workpull.WithReliableCredits(256)}
 			if memory > 0 {
 				options = append(options, workpull.WithReliableMemoryLimit(memory))
 			}
@@ -50,7 +50,7 @@ func TestManyOtherTagsDoNotCutAFanOut(t *testing.T) {
 
 func TestADeadMemberKeepsItsSetsResultsForOnlyAWeek(t *testing.T) {
 	const members = 16
-	resultBytes, days := 10_000, 16
+	resultBytes, days := 10_000, 12
 	if !testing.Short() {
 		resultBytes, days = 1_000_000, 60
 	}

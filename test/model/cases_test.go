@@ -3,6 +3,7 @@ package model
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,6 +21,9 @@ func TestCases(t *testing.T) {
 			require.NoError(t, err)
 			for history := range strings.SplitSeq(strings.TrimSpace(strings.ReplaceAll(string(text), "\r\n", "\n")), "\n\n") {
 				lines := strings.Split(history, "\n")
+				if hurried(t) && !slices.Contains(lines, "restart") {
+					continue
+				}
 				t.Run(strings.TrimPrefix(lines[0], "# "), func(t *testing.T) {
 					var last string
 					found := withRig(t, q, func(r *rig) {

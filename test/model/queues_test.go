@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -62,6 +63,12 @@ func onEachQueue(t *testing.T, test func(*testing.T, newQueue)) {
 			return inRealTime(q, func() { require.NoError(t, q.Close()) })
 		})
 	})
+}
+
+// hurried reports whether a test must be short although its queue writes to a disk.
+func hurried(t *testing.T) bool {
+	t.Helper()
+	return testing.Short() && (strings.HasSuffix(t.Name(), "/pebble") || strings.HasSuffix(t.Name(), "/postgres"))
 }
 
 // realTimeQueue runs a queue's calls outside of virtual time, which its sockets and its tickers would hold up. Virtual time

@@ -114,7 +114,7 @@ func (r *rig) start() {
 // startProducer gives it the options of the stock producer.
 func (r *rig) startProducer() {
 	options := append([]workpull.ProducerOption{
-		workpull.WithReliableStoreAhead(1_000_000), workpull.WithReliableCredits(256), workpull.WithReliableHistory(r.history),
+		workpull.WithReliableStoreAhead(1_000_000), workpull.WithReliableHistory(r.history),
 		workpull.WithReliableRetryPolicy(maxAttempts, backoff), workpull.WithReliableRetryInterval(frequentTick),
 		workpull.WithReliableLease(100 * rareTick), workpull.WithReliableResults(time.Hour, job.MaxResultBytes),
 		workpull.WithReliableLanes(r.lanes(), func(string) string { return "pool" }, func(o job.Options, _ []byte) job.Options { return o }),

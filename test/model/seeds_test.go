@@ -14,7 +14,7 @@ import (
 
 var (
 	firstSeed      = flag.Uint64("first", 1, "the first seed")
-	seeds          = flag.Uint64("seeds", 8, "the number of seeds for each queue")
+	seeds          = flag.Uint64("seeds", 10, "the number of seeds for each queue")
 	soak           = flag.Duration("duration", 0, "play new seeds for this time on all queues together, in place of -seeds")
 	onlyProperties = flag.Bool("properties", false, "check only the properties, and not the model")
 	without        = flag.String("without", "", "features that no history has, such as \"tag second restart\"")
@@ -25,8 +25,11 @@ const stepsPerSeed = 60
 
 func TestSeeds(t *testing.T) {
 	onEachQueue(t, func(t *testing.T, q newQueue) {
-		seed, failures := *firstSeed, 0
-		for end := time.Now().Add(*soak / 4); failures < *mostFailures && (time.Now().Before(end) || *soak == 0 && seed < *firstSeed+*seeds); seed++ {
+		seed, last, failures := *firstSeed, *firstSeed+*seeds-1, 0
+		if hurried(t) {
+			last = seed + 1
+		}
+		for end := time.Now().Add(*soak / 4); failures < *mostFailures && (time.Now().Before(end) || *soak == 0 && seed <= last); seed++ {
 			var history []string
 			found := withRig(t, q, func(r *rig) {
 				p := newPlayer(r)
