@@ -719,7 +719,7 @@ components:
         lane: {$ref: "#/components/schemas/Lane"}
         uniqueKey: {$ref: "#/components/schemas/UniqueKey"}
         tag: {$ref: "#/components/schemas/Tag"}
-        set: {type: integer, description: The number of the job's set among those of its tag.}
+        set: {type: integer, format: int64, description: The number of the job's set among those of its tag.}
         after: {$ref: "#/components/schemas/AfterTag"}
         kind: {type: string, description: "The first 200 bytes of the job's header `kind`."}
         maxAttempts: {$ref: "#/components/schemas/MaxAttempts"}
