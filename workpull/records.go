@@ -15,6 +15,7 @@ import (
 const (
 	entryRecord   = "e" // + name: storedEntry
 	stateRecord   = "f" // + name: core.EntryState
+	knownRecord   = "n" // + tag + 0 + number of the set + id, or the hash of a long one: core.KnownMember
 	outcomeRecord = "p" // + tag + 0 + number of the set + store sequence: storedOutcome
 	resultRecord  = "q" // + the same: wire.Result
 	tagRecord     = "s" // + tag + 0 + a part of the tag
@@ -115,20 +116,44 @@ func readRecords(ctx context.Context, queue RecordWorkQueue, from, to string, by
 	return page, len(page) == MaxPage || bytes <= 0, err
 }
 
-// eachRecord calls decode for the records whose keys begin with a letter.
-func (q queueClient) eachRecord(ctx context.Context, letter string, decode func(Record) error) error {
-	for from := letter; ; {
-		page, more, err := q.records(ctx, from, string(rune(letter[0]+1)), recordPageBytes)
+// keyRange has the keys that are at least from and below to.
+type keyRange struct{ from, to string }
+
+// leastPageBytes is the size of the first page in which eachInRanges looks for a range.
+const leastPageBytes = 512
+
+// eachInRanges calls decode for the records in ascending ranges, with the index of their range. It reads once through
+// all of them, so ranges that are empty or adjacent share a read. Its pages stay small while most of their records lie
+// between the ranges.
+func (q queueClient) eachInRanges(ctx context.Context, ranges []keyRange, decode func(int, Record) error) error {
+	for next, from, bytes := 0, "", leastPageBytes; next < len(ranges); {
+		page, more, err := q.records(ctx, max(from, ranges[next].from), ranges[len(ranges)-1].to, bytes)
+		wanted := 0
 		for _, r := range page {
-			if err := decode(r); err != nil {
+			for r.Key >= ranges[next].to {
+				next++
+			}
+			if from = r.Key + "\x00"; r.Key < ranges[next].from {
+				continue
+			}
+			if err := decode(next, r); err != nil {
 				return unreadable(r, err)
 			}
-			from = r.Key + "\x00"
+			wanted++
 		}
 		if err != nil || !more {
 			return err
 		}
+		if bytes = min(4*bytes, recordPageBytes); 2*wanted < len(page) {
+			bytes = leastPageBytes
+		}
 	}
+	return nil
+}
+
+// eachRecord calls decode for the records whose keys begin with a letter.
+func (q queueClient) eachRecord(ctx context.Context, letter string, decode func(Record) error) error {
+	return q.eachInRanges(ctx, []keyRange{{letter, string(rune(letter[0] + 1))}}, func(_ int, r Record) error { return decode(r) })
 }
 
 func unreadable(r Record, err error) error {

@@ -2,12 +2,13 @@ package workpull
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -48,6 +49,18 @@ func memberKeys(set core.SetID) (outcomes, results string) {
 	return outcomeRecord + name, resultRecord + name
 }
 
+// maxKeyedID is the length of the longest id that fits a key beside the longest tag.
+const maxKeyedID = 100
+
+// knownKey returns the key of a member's id. No id is empty, so the key of "" is below all keys of the set.
+func knownKey(m core.MemberID) string {
+	if len(m.ID) > maxKeyedID {
+		sum := sha256.Sum256([]byte(m.ID))
+		m.ID = m.ID[:maxKeyedID+1-len(sum)] + string(sum[:]) // longer than any id that is its own key
+	}
+	return withNumber(knownRecord+m.Tag+"\x00", m.Number) + m.ID
+}
+
 func reviewKey(r core.Review) string {
 	return withNumber(withNumber(reviewRecord+string(rune('0'+r.Shelf)), uint64(r.Due)), r.Number) + r.Tag
 }
@@ -79,10 +92,10 @@ func (w *recordWriter) tags(changes *core.TagChanges) {
 
 func (w *recordWriter) set(c *core.SetChange) {
 	outcomes, results := memberKeys(c.SetID)
-	for _, prefix := range [...]string{outcomes, results} {
-		if c.Sweep > 0 {
-			w.sweeps = append(w.sweeps, Sweep{From: prefix, To: prefix + "\xff", Limit: c.Sweep})
-		}
+	if c.Sweep > 0 {
+		next := core.SetID{Tag: c.Tag, Number: c.Number + 1}
+		w.sweeps = append(w.sweeps, Sweep{outcomes, outcomes + "\xff", c.Sweep}, Sweep{results, results + "\xff", c.Sweep},
+			Sweep{knownKey(core.MemberID{SetID: c.SetID}), knownKey(core.MemberID{SetID: next}), c.Sweep})
 	}
 	if c.New && c.Number == 0 {
 		w.remove(firstSummaryRecord + c.Tag)
@@ -90,6 +103,7 @@ func (w *recordWriter) set(c *core.SetChange) {
 	w.putOrRemove(withNumber(tagKey(c.Tag, setPart), c.Number), c.SetSummary, c.Gone)
 	for i := range c.Added {
 		o := &c.Added[i]
+		w.put(knownKey(core.MemberID{SetID: c.SetID, ID: o.ID}), o.Known())
 		if w.put(withNumber(outcomes, o.Sequence), storedOutcome{o.Describe(), o.Result != nil}); o.Result != nil {
 			value, err := proto.Marshal(codec.EncodeResult(o.Result))
 			w.add(Record{Key: withNumber(results, o.Sequence), Value: value, Dispensable: true}, err)
@@ -100,6 +114,9 @@ func (w *recordWriter) set(c *core.SetChange) {
 // readTags answers a read of the controller.
 func (q queueClient) readTags(ctx context.Context, read *core.TagRead) (found core.TagsFound, err error) {
 	if found.Tags, err = q.findTags(ctx, read.Names); err != nil {
+		return found, err
+	}
+	if found.Members, err = q.findMembers(ctx, read.Members); err != nil {
 		return found, err
 	}
 	for shelf := range core.Shelves {
@@ -122,40 +139,33 @@ func (q queueClient) readTags(ctx context.Context, read *core.TagRead) (found co
 	return found, nil
 }
 
-// leastTagPage is the size in bytes of the first page in which findTags looks for a tag.
-const leastTagPage = 512
-
-// findTags returns what the queue has of some tags. It reads once through their range and skips what lies between them,
-// so tags that are new or adjacent share a read.
+// findTags returns what the queue has of some tags.
 func (q queueClient) findTags(ctx context.Context, names []string) ([]core.StoredTag, error) {
 	names = slices.Sorted(slices.Values(names))
-	tags := make([]core.StoredTag, len(names))
+	tags, ranges := make([]core.StoredTag, len(names)), make([]keyRange, len(names))
 	for i, name := range names {
-		tags[i].Name = name
+		tags[i].Name, ranges[i] = name, keyRange{tagKey(name, ""), tagKey(name, "\xff")}
 	}
-	for next, from, bytes := 0, "", leastTagPage; next < len(names); {
-		page, more, err := q.records(ctx, max(from, tagKey(names[next], "")), tagKey(names[len(names)-1], "\xff"), bytes)
-		if err != nil {
-			return nil, err
-		}
-		wanted := 0
-		for _, r := range page {
-			name, part, _ := strings.Cut(r.Key[len(tagRecord):], "\x00")
-			var found bool
-			if next, found = slices.BinarySearch(names, name); found {
-				if wanted++; decodeTagPart(&tags[next], part, r.Value) != nil {
-					return nil, unreadable(r, fmt.Errorf("it is no part of a tag: %.100q", r.Value))
-				}
-			}
-			from = r.Key + "\x00"
-		}
-		if bytes = min(4*bytes, recordPageBytes); !more {
-			break
-		} else if 2*wanted < len(page) {
-			bytes = leastTagPage
-		}
+	return tags, q.eachInRanges(ctx, ranges, func(i int, r Record) error {
+		return decodeTagPart(&tags[i], r.Key[len(ranges[i].from):], r.Value)
+	})
+}
+
+// findMembers returns what the sets of some members have under their ids.
+func (q queueClient) findMembers(ctx context.Context, members []core.MemberID) ([]core.KnownMember, error) {
+	byKey, ranges := map[string]*core.KnownMember{}, []keyRange{}
+	for _, m := range members {
+		byKey[knownKey(m)] = &core.KnownMember{}
 	}
-	return tags, nil
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		ranges = append(ranges, keyRange{key, key + "\x00"})
+	}
+	err := q.eachInRanges(ctx, ranges, func(_ int, r Record) error { return json.Unmarshal(r.Value, byKey[r.Key]) })
+	known := make([]core.KnownMember, len(members))
+	for i, m := range members {
+		known[i] = *byKey[knownKey(m)]
+	}
+	return known, err
 }
 
 func decodeTagPart(t *core.StoredTag, part string, value []byte) error {
@@ -167,7 +177,7 @@ func decodeTagPart(t *core.StoredTag, part string, value []byte) error {
 	case len(part) == 9 && part[:1] == joinPart:
 		return decodeInto(&t.Joins, lastNumber(part), value)
 	}
-	return ErrQueueConflict
+	return errors.New("it is no part of a tag")
 }
 
 func decodeInto[V any](m *map[uint64]V, key uint64, text []byte) error {

@@ -33,7 +33,7 @@ UPDATE workpull.jobs SET flow = :new WHERE flow = :old AND (:jobs);
         UPDATE workpull.records SET flow = :new WHERE flow = :old AND :'records'::boolean;
     \else
         SELECT encode(substr(key, 2), 'escape') AS "periodic entry or tag" FROM workpull.records
-        WHERE flow = :old AND substr(key, 1, 1) IN ('e', 'g') ORDER BY key LIMIT 20;
+        WHERE flow = :old AND substr(key, 1, 1) IN ('e', 'g', 's') ORDER BY key LIMIT 20;
         DO $$ BEGIN RAISE 'one of the queues has periodic entries or tags: add -v records=yes if it is the queue that moves, or else -v records=no'; END $$;
     \endif
 \endif

@@ -2,6 +2,7 @@ package model
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -107,4 +108,37 @@ func (r *rig) recordBytes() (bytes int) {
 		}
 	}
 	return bytes
+}
+
+// A parent that is retried or redriven submits its first jobs again, maybe after the deduplication window.
+func TestAFanOutThatIsRepeatedDaysLaterCountsNothingTwice(t *testing.T) {
+	long := strings.Repeat("x", 200)
+	onEachQueue(t, func(t *testing.T, q newQueue) {
+		require.Empty(t, withRig(t, q, func(r *rig) {
+			runs := 0
+			r.handle(func(d *workpull.Delivery) proto.Message {
+				if d.MessageID() == "join" {
+					return nil
+				}
+				runs++
+				return confirm("1")(d)
+			})
+			pages := func(n int) []offer {
+				tagged := func(string) job.Options { return job.Options{Tag: "doc"} }
+				return slices.Concat(offers("page-", n, tagged), offers(long, n, tagged))
+			}
+			r.submit(pages(40)...)
+			r.sleep(3 * day)
+			if r.history.Forget(); r.queue != nil {
+				r.restartProducer()
+				r.sleep(time.Until(r.nextTick()))
+			}
+			r.submit(pages(50)...)
+			r.submit(offer{"join", job.Options{After: "doc"}})
+			r.sleep(settling)
+			if got, _ := r.outcomes("doc", "join", 0); len(got) != 100 || runs != 100 {
+				violated("the join reads %d outcomes of %d runs, wanted 100", len(got), runs)
+			}
+		}))
+	})
 }

@@ -67,6 +67,7 @@ func TestTheTagsAndKeysThatV060HasStoredKeepTheirMeaning(t *testing.T) {
 					violated("the stored job of the key is not replaced")
 				}
 				r.restartProducer()
+				r.sleep(settling)
 				r.reads("doc-7", "total", pages+"dropped, page-6 dropped")
 				r.reads("doc-7", "", "next waiting")
 			}, noJobRuns))

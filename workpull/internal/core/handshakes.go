@@ -32,6 +32,7 @@ type handshake struct {
 	known    bool   // the job existed before
 	withheld bool   // see withheldReceipt
 	links    *KeyLinks
+	isNew    bool // the job repeats no member of its set
 	// repeats is set if the job was already done when Stored was sent. The producer actor then gets DeliveryConfirmed
 	// again.
 	repeats bool
@@ -87,6 +88,8 @@ func (h *handshakes) sendWithheld(dropped func(*Job) bool) {
 		return at == nil || !at.withheld
 	})
 }
+
+func (h *handshake) markNew() { h.isNew = true }
 
 // awaitAccept keeps the handshake open until the queue has stored its acknowledgement.
 func (h *handshake) awaitAccept() { h.state = accepting }

@@ -62,6 +62,8 @@ func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64,
 	} else if p.cfg.Durable {
 		p.storage.store(token)
 		p.writeNext(now)
+	} else if p.answerIfKnownInMemory(now, h) {
+		return
 	} else if sequence, ok := p.storage.nextSequence(); ok {
 		if p.holdNew(now, h, sequence, payload, receipt.options()) {
 			p.pump(now)

@@ -2,7 +2,6 @@ package core
 
 import (
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/workpull/operator/job"
@@ -18,7 +17,7 @@ func (p *Producer) block(j *Job) bool {
 			return false
 		}
 	}
-	if list == &p.tags.closing && p.lanes.holdsBack() && p.keys.rivals[j] != nil { // nobody knows yet which of them runs
+	if list == &p.tags.closing && p.lanes.holdsBack() && p.keys.rivals[j] != nil { // the workers have yet to say which job of its key runs
 		list = &p.tags.heldBack
 	}
 	if j.state != jobBlocked {
@@ -75,7 +74,7 @@ func (p *Producer) planTags(now time.Duration, ending []*Job, stores []StoredJob
 		if j.linked() {
 			plan.end(j, TagOutcome{
 				ID: j.ID, Sequence: j.StoreSequence, Result: p.storage.results.of[j],
-				options: j.receipt.Options, key: j.uniqueKey(), at: p.clock.wall(now), attempt: j.Attempt,
+				options: j.receipt.Options, key: j.uniqueKey(), at: p.clock.wall(now), attempt: j.Attempt, digest: j.receipt.digest(),
 				dropped: j.dropped, expired: p.clock.hasExpired(now, j), replaced: j.replaced(), replacedBy: j.replacedBy(),
 			})
 		}
@@ -118,15 +117,20 @@ func (p *Producer) hasTagsOf(now time.Duration, o *job.Options) bool {
 	return (o.After == "" || p.hasTag(now, o.After)) && own
 }
 
-// storable returns how many pending stores the next commit can take, because their tags are in memory.
-func (p *Producer) storable(now time.Duration) (n int) {
+// storable returns how many pending stores the next commit can take, because nothing has to be read for them.
+func (p *Producer) storable(now time.Duration) int {
 	stores := p.storage.pending.stores
-	for i, token := range stores[:min(len(stores), p.storage.roomForJobs())] {
-		if p.hasTagsOf(now, p.handshakes.find(token).receipt.options()) && n == i {
-			n++
+	stores = stores[:min(len(stores), p.storage.roomForJobs())]
+	for i, token := range stores {
+		h := p.handshakes.find(token)
+		if !p.hasTagsOf(now, h.receipt.options()) {
+			return i
+		}
+		if _, doubtful := p.doubt(now, h.id, h.receipt.options()); doubtful && !h.isNew && p.cfg.Records {
+			return i
 		}
 	}
-	return n
+	return len(stores)
 }
 
 // entriesReady reports whether the next commit can take changes of periodic entries.
@@ -138,12 +142,13 @@ func (p *Producer) entriesReady(now time.Duration) bool {
 	return ready
 }
 
-// beginTagRead begins to read tags or reviews from the queue, and reports whether it did.
+// beginTagRead begins to read tags, members or reviews from the queue, and reports whether it did.
 func (p *Producer) beginTagRead(now time.Duration) bool {
-	if !p.cfg.Records || len(p.tags.wanted) == 0 && !p.tags.expiry.looks {
+	if !p.cfg.Records || len(p.tags.byName) == 0 && !p.tags.expiry.looks {
 		return false
 	}
-	read := p.tags.nextRead(int64(p.clock.wall(now)), p.tagRooms())
+	members, tokens := p.doubts(now)
+	read := p.tags.nextRead(int64(p.clock.wall(now)), p.tagRooms(), members, tokens)
 	if read != nil {
 		p.storage.beginTagRead(read)
 	}
@@ -156,9 +161,6 @@ func (p *Producer) TagsRead(now time.Duration, session, number uint64, found *Ta
 	if o == nil {
 		return
 	}
-	if err == nil && len(found.Tags) != len(o.Read.Names) {
-		err = fmt.Errorf("the queue returned %d tags, wanted %d: %w", len(found.Tags), len(o.Read.Names), ErrQueueConflict)
-	}
 	switch {
 	case errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict):
 		p.fail(StageLoad, err)
@@ -167,6 +169,11 @@ func (p *Producer) TagsRead(now time.Duration, session, number uint64, found *Ta
 	default:
 		p.storage.abandonWrite()
 		p.tags.endRead(o.Read, found)
+		for i, token := range o.Read.tokens {
+			if p.answerIfKnown(now, p.handshakes.find(token), found.Members[i]) {
+				p.storage.withdraw(token)
+			}
+		}
 		p.pump(now)
 	}
 }
@@ -174,7 +181,7 @@ func (p *Producer) TagsRead(now time.Duration, session, number uint64, found *Ta
 // The next methods do without a queue what reads and commits do with one.
 
 func (p *Producer) readTagsInMemory(now time.Duration) {
-	if read := p.tags.nextRead(int64(p.clock.wall(now)), p.tagRooms()); read != nil {
+	if read := p.tags.nextRead(int64(p.clock.wall(now)), p.tagRooms(), nil, nil); read != nil {
 		p.tags.endRead(read, new(p.tags.memory.Read(read)))
 	}
 }

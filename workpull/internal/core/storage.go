@@ -124,6 +124,11 @@ func (s *storage) nextSequence() (uint64, bool) {
 // store adds the job of a handshake to the pending writes.
 func (s *storage) store(token uint64) { s.pending.stores = append(s.pending.stores, token) }
 
+// withdraw removes the job of a handshake from the pending writes.
+func (s *storage) withdraw(token uint64) {
+	s.pending.stores = slices.DeleteFunc(s.pending.stores, func(t uint64) bool { return t == token })
+}
+
 // accept adds a pending write which records that the producer actor has acknowledged a job.
 func (s *storage) accept(a acceptance) {
 	a.job.accepting = true

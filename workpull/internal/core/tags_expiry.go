@@ -89,10 +89,10 @@ func (ts *tags) closeSet(s *set) {
 	}
 }
 
-// nextRead returns what should be read from the queue, or nil.
-func (ts *tags) nextRead(now int64, rooms ShelfBytes) *TagRead {
-	var read TagRead
-	x, some := &ts.expiry, len(ts.wanted) > 0
+// nextRead returns what should be read from the queue beside some members, or nil.
+func (ts *tags) nextRead(now int64, rooms ShelfBytes, members []MemberID, tokens []uint64) *TagRead {
+	read := TagRead{Members: members, tokens: tokens}
+	x, some := &ts.expiry, len(ts.wanted)+len(members) > 0
 	if x.looks && len(x.pending) == 0 {
 		x.looks = false
 		for shelf, bytes := range x.bytes {

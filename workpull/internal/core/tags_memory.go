@@ -14,6 +14,7 @@ type MemoryTags struct {
 
 	tags     map[string]StoredTag
 	outcomes map[SetID]*btree.Map[uint64, TagOutcome]
+	members  map[MemberID]KnownMember
 	reviews  *btree.BTreeG[Review]
 }
 
@@ -22,7 +23,7 @@ func (m *MemoryTags) Len() int {
 	if m.reviews == nil {
 		return 0
 	}
-	return len(m.tags) + len(m.outcomes) + m.reviews.Len()
+	return len(m.tags) + len(m.outcomes) + len(m.members) + m.reviews.Len()
 }
 
 // Write stores the changes of a commit.
@@ -70,10 +71,12 @@ func (m *MemoryTags) edit(name string, change func(*StoredTag)) {
 func (m *MemoryTags) writeOutcomes(c *SetChange) {
 	kept := cmp.Or(m.outcomes[c.SetID], &btree.Map[uint64, TagOutcome]{})
 	for range c.Sweep {
-		kept.PopMin()
+		_, o, _ := kept.PopMin()
+		delete(m.members, MemberID{c.SetID, o.ID})
 	}
 	for _, o := range c.Added {
 		kept.Set(o.Sequence, o)
+		m.members = with(m.members, MemberID{c.SetID, o.ID}, o.Known())
 	}
 	m.outcomes = withOrWithout(m.outcomes, c.SetID, kept, kept.Len() == 0)
 }
@@ -83,6 +86,9 @@ func (m *MemoryTags) Read(read *TagRead) (found TagsFound) {
 	for _, name := range read.Names {
 		t := m.tags[name]
 		found.Tags = append(found.Tags, StoredTag{name, maps.Clone(t.Sets), maps.Clone(t.Joins), maps.Clone(t.Readers)})
+	}
+	for _, id := range read.Members {
+		found.Members = append(found.Members, m.members[id])
 	}
 	for shelf := range Shelves {
 		if asked, to := read.Reviews[shelf], &found.Reviews[shelf]; asked.Until != 0 {

@@ -181,24 +181,26 @@ func (p *plan) finish() {
 
 // place returns the options with which a new job is stored. The argument parent is the held job that they name, or nil.
 func (p *plan) place(o job.Options, parent *Job) *job.Options {
-	t, unnamed := p.tags.byName[o.Tag], o.Parent == ""
-	o.Parent, o.Set = "", p.cursor+1
-	switch latest := t.latest(); {
-	case parent != nil && parent.tag() == o.Tag:
-		o.Set = parent.receipt.Options.Set
-	case latest != nil && p.staysOpen(latest):
-		o.Set = latest.number
-	case unnamed && t.repaired() != nil:
-		o.Set = t.repaired().number
+	s := p.tags.setFor(&o, parent, p.bySet)
+	if o.Parent, o.Set = "", p.cursor+1; s != nil {
+		o.Set = s.number
 	}
 	return &o
 }
 
-func (p *plan) staysOpen(s *set) bool {
-	if c := p.bySet[s]; c != nil {
-		return c.Closed == 0 && !c.Gone
+// setFor returns the set that a new job would join after some changes, or nil if it would begin one.
+func (ts *tags) setFor(o *job.Options, parent *Job, changes map[*set]*SetChange) *set {
+	t := ts.byName[o.Tag]
+	latest := t.latest()
+	switch c := changes[latest]; {
+	case parent != nil && parent.tag() == o.Tag:
+		return ts.setOf(parent)
+	case latest != nil && latest.summary.Closed == 0 && (c == nil || c.Closed == 0 && !c.Gone):
+		return latest
+	case o.Parent == "":
+		return t.repaired()
 	}
-	return s.summary.Closed == 0
+	return nil
 }
 
 // Empty reports whether the queue has nothing to write.

@@ -94,10 +94,27 @@ type StoredTag struct {
 	Readers map[string]Reader
 }
 
-// TagRead asks a queue for what it has of some tags, and for the reviews of each shelf whose times are within a range.
+// MemberID names a member of a set.
+type MemberID struct {
+	SetID
+	ID string
+}
+
+// KnownMember is what a set keeps under the id of a finished member. The zero value is none.
+type KnownMember struct {
+	Sequence uint64 `json:"sequence"`
+	Ended    int64  `json:"ended"`
+	Digest   uint64 `json:"digest,omitempty"`
+	Dropped  bool   `json:"dropped,omitempty"`
+}
+
+// TagRead asks a queue for what it has of some tags and members, and for the reviews of each shelf whose times are within a range.
 type TagRead struct {
 	Names   []string
+	Members []MemberID
 	Reviews [Shelves]struct{ From, Until int64 } // an Until of 0 asks for none
+
+	tokens []uint64 // of the handshakes that may repeat Members
 }
 
 // MaxReviews is how many reviews of a shelf one TagRead returns.
@@ -105,8 +122,9 @@ const MaxReviews = 256
 
 // TagsFound is the answer to a TagRead.
 type TagsFound struct {
-	// Tags has an element for each name.
-	Tags []StoredTag
+	// Tags and Members have an element for each one that was asked for. Only Members keeps the order.
+	Tags    []StoredTag
+	Members []KnownMember
 	// Reviews has the first reviews of each shelf that was asked for, from the beginning of the range on and in order. It
 	// has at least one beyond the range or beyond MaxReviews, if there is one.
 	Reviews [Shelves][]Review
@@ -161,6 +179,7 @@ type TagOutcome struct {
 	options                    *Options
 	key, replacedBy            string
 	at                         wallTime
+	digest                     uint64
 	attempt                    uint32
 	dropped, expired, replaced bool
 }
@@ -182,8 +201,13 @@ func (o *TagOutcome) Describe() job.Info {
 	return info
 }
 
+// Known returns what the job's set keeps under its id.
+func (o *TagOutcome) Known() KnownMember {
+	return KnownMember{o.Sequence, int64(o.at), o.digest, o.dropped}
+}
+
 // These are about what an outcome takes beside its id and its result, and a summary with its review beside the tag.
-const outcomeBytes, summaryBytes = 192, 192
+const outcomeBytes, summaryBytes = 320, 192
 
 func (o *TagOutcome) size() int { return outcomeBytes + len(o.ID) + o.Result.size() }
 
