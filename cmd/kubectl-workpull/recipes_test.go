@@ -37,6 +37,13 @@ func newKitchen(t *testing.T, producerFields string) kitchen {
 	return k
 }
 
+func skipLongRecipe(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("it starts many programs; run make test-long")
+	}
+}
+
 // python runs code that has a client called jobs, and returns the words that it prints.
 func (k kitchen) python(code string) []string {
 	k.t.Helper()
@@ -78,6 +85,7 @@ func printedWith(t *testing.T, page, text string) string {
 }
 
 func TestRecipeOfAFanOut(t *testing.T) {
+	skipLongRecipe(t)
 	k := newKitchen(t, "")
 	submit := func(document string) string {
 		return k.pasteAll(strings.ReplaceAll(printedWith(t, "joins.md", "--id doc-7"), "doc-7", document))
@@ -99,6 +107,7 @@ jobs.submit(Job(id="again", json={}, headers={"kind": "total"}, after="doc-9"))`
 }
 
 func TestRecipeOfAWebhook(t *testing.T) {
+	skipLongRecipe(t)
 	k := newKitchen(t, "")
 	submit := func(id string) {
 		k.python(fmt.Sprintf("import webhook\nwebhook.submit_with_webhook(Job(id=%q, json=1, headers={'kind': 'mail'}), %q)", id, k.hook.URL+"/"))
@@ -121,6 +130,7 @@ func TestRecipeOfAWebhook(t *testing.T) {
 }
 
 func TestRecipesOfADebounce(t *testing.T) {
+	skipLongRecipe(t)
 	k := newKitchen(t, "")
 	soon := printedWith(t, "unique.md", "def reindex_soon")
 	eachMinute := strings.Replace(soon, "    jobs.submit(", "    "+printedWith(t, "unique.md", "second=0")+"    jobs.submit(", 1)
@@ -160,6 +170,7 @@ print(*ids)`)
 }
 
 func TestRecipesOfSchedules(t *testing.T) {
+	skipLongRecipe(t)
 	programs.Need(t, programs.Curl)
 	entries := strings.Split(strings.TrimSpace(printedWith(t, "schedules.md", "periodic:")), "\n    - ")[1:]
 	k := newKitchen(t, "periodic: ["+strings.Join(entries, ", ")+"]")
@@ -171,17 +182,17 @@ func TestRecipesOfSchedules(t *testing.T) {
 		for _, option := range []string{"Workpull-Group", "Workpull-Start-By"} {
 			k.awaitJob(firstMatch(t, paste(option), `"id":"([^"]+)"`), "confirmed")
 		}
-		k.awaitJob(firstMatch(t, paste("--run digest"), `(digest@\S+)\s*$`), "confirmed")
+		k.awaitJob(firstMatch(t, paste("--run digest"), `(digest@\S+) accepted`), "confirmed")
 	}
 	makeAndRemove := strings.Replace(printedWith(t, "schedules.md", "jobs.unschedule"), "jobs.unschedule",
 		"print(len(list(jobs.list_periodic('report-'))))\njobs.unschedule", 1) + "print(len(list(jobs.list_periodic('report-'))))\n"
 	require.Equal(t, strings.Fields("1 0  1 0  1 0"), k.python("class user: id = 7\n"+strings.Repeat(makeAndRemove, 3)))
 
 	repair := k.breaks("digest")
-	dead := firstMatch(t, paste("--run digest"), `(digest@\S+)\s*$`)
+	dead := firstMatch(t, paste("--run digest"), `(digest@\S+) accepted`)
 	k.awaitJob(dead, "dead")
 	repair()
-	k.awaitJob(firstMatch(t, paste("--run digest"), `(digest@\S+)\s*$`), "confirmed")
+	k.awaitJob(firstMatch(t, paste("--run digest"), `(digest@\S+) accepted`), "confirmed")
 	k.awaitJob(dead, "dead")
 }
 
