@@ -141,8 +141,12 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	if p.stopped || generation != p.generation {
 		return
 	}
+	// 1. Excuse the time for which the controller could not hear its workers, before step 5 judges their leases.
 	p.workers.pauseLeases(now - p.lastTick - p.cfg.RetryInterval)
 	p.lastTick = now
+
+	// 2. Let each part try again what was refused or not answered, and forget what is too old. The tags come first,
+	// because the storage then forgets that the queue was full.
 	p.tags.tick(p.storage.room.full)
 	p.storage.tick()
 	p.rates.tick()
@@ -160,6 +164,8 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	if p.storage.underWay.operation == nil {
 		p.tags.evict()
 	}
+
+	// 3. End the hold-back, and update the breakers and the comparisons of releases. They decide which delays step 4 ends.
 	released := p.lanes.endHoldBack(now)
 	for _, l := range p.lanes.all {
 		if l.backlog.tick(); released {
@@ -168,6 +174,8 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		l.breaker.tick(now, p.running(now, l), l.backlog.length()+l.backlog.delayedJobs() == 0)
 	}
 	p.compareRunning(now)
+
+	// 4. Return delayed jobs to the backlog, and settle what had to wait until the workers had said what they run.
 	p.retryForLastGood(now)
 	for _, l := range p.lanes.all {
 		p.endDelays(now, l)
@@ -177,6 +185,8 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		p.tags.ripen(&p.tags.heldBack)
 		p.resumeRemovals(now)
 	}
+
+	// 5. End the bindings of silent workers. Their jobs return to the backlog, so this comes before the backlog is judged.
 	for b := range p.workers.all {
 		if p.workers.leaseExpired(now, b) {
 			p.endBinding(now, b, ReasonLease)
@@ -184,6 +194,8 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 			p.workers.tick(now, b, p.runsCanceled(b), p.misplaced(b))
 		}
 	}
+
+	// 6. Look at the jobs that still wait, and dispatch what all these steps have freed.
 	for _, l := range p.lanes.all {
 		p.tickLane(now, l)
 	}
@@ -228,18 +240,26 @@ func (p *Producer) pump(now time.Duration) {
 	if p.stopped || p.storage.loading {
 		return
 	}
-	if len(p.periodic.byName) > 0 { // first, because a late run may be past its deadline
+	// 1. Make the periodic runs that are due, and drop the failed ones that have become useless. A late run may be past
+	// its deadline, so this comes before the clock.
+	if len(p.periodic.byName) > 0 {
 		p.followEntries(now)
 	}
 	if len(p.periodic.failed) > 0 {
 		p.dropUselessRuns(now)
 	}
+
+	// 2. Cancel the expired jobs, so that none is dispatched, and enqueue the scheduled ones that are due.
 	if p.lanes.scheduled+p.lanes.deadlines.Len() > 0 || p.expiring {
 		p.followClock(now)
 	}
+
+	// 3. Settle keys and joins. Each earlier step can change them, and dispatch trusts that no job in the backlog must wait.
 	if len(p.tags.byName)+len(p.keys.unsettled) > 0 || p.tags.expiry.looks {
 		p.followLinks(now)
 	}
+
+	// 4. Find out what the workers may get now, and which lanes have a turn. Then dispatch.
 	p.workers.limitSending(p.Budget.Sending / p.squeeze())
 	p.inviteResults()
 	p.forgetStored()
@@ -250,11 +270,17 @@ func (p *Producer) pump(now time.Duration) {
 	if p.stopped {
 		return
 	}
+
+	// 5. Ask for new jobs. Their room depends on what dispatch has left in the backlog.
 	p.lanes.setMemory(p.JobBytes(), p.Budget.Jobs, p.squeeze())
 	p.settleTouched(now)
 	p.handshakes.grantUpTo(min(p.cfg.Credits, p.creditsWanted()))
+
+	// 6. Read the payloads that are next now, and write last, so that one commit has all changes of the event.
 	p.prefetch()
 	p.writeNext(now)
+
+	// 7. A worker that is still idle has found nothing in the backlog, so a buffered job may be recalled for it.
 	p.considerRecall(now)
 }
 
