@@ -279,10 +279,11 @@ class Recipes(unittest.TestCase):
         self.assertEqual((failed.status, failed.errors[0].exception_class), (TaskResultStatus.FAILED, AttributeError))
 
     def test_a_unique_key(self):
-        later = with_options(tasks.add, unique_key="sum").using(run_after=timezone.now() + timedelta(hours=1))
-        first, second = later.enqueue(1), with_options(later, tag="sums").enqueue(2)
-        self.assertIn("was replaced", until(first).errors[0].traceback)
-        self.assertEqual([(each.id, each.status) for each in default_task_backend.get_results("sums")], [(second.id, "READY")])
+        later = with_options(tasks.add, unique_key="sum", tag="sums").using(run_after=timezone.now() + timedelta(hours=1))
+        first, second = later.enqueue(1), later.enqueue(2)
+        self.assertIn(f"was replaced by the job {second.id!r}", until(first).errors[0].traceback)
+        self.assertEqual([(each.id, each.status) for each in default_task_backend.get_results("sums")],
+                         [(first.id, "FAILED"), (second.id, "READY")])
         self.assertEqual(client.get(importlib.import_module("shop.counting").count_soon(7, "a").id)["uniqueKey"], "count-7")
 
     def test_another_backend_ignores_the_options(self):
