@@ -20,6 +20,7 @@ import (
 //
 //	submit JOB [tag=] [after=] [key=] [kind=] [group=] [in=DURATION] [startBy=DURATION] [deadline=DURATION] [by=JOB]
 //	                     by names the running job that submits it. With by=? the submitter does not know.
+//	repeat JOB           submits a member of an open set again, which changes nothing
 //	confirm JOB, fail JOB, die JOB, snooze JOB    end a running handler
 //	cancel JOB, cancelTag TAG, redrive JOB
 //	schedule ENTRY [tag=] [after=]    makes an entry that runs daily. Its runs are called ENTRY1, ENTRY2 and so on.
@@ -142,6 +143,13 @@ func (p *player) act(verb, name string, options []string) (possible bool) {
 		if possible = ok && s == nil; possible {
 			p.submit(offer{name, o})
 			p.accepted(&submission{name: name, id: name, Options: o})
+		}
+		return possible
+	case "repeat":
+		if possible = s != nil && s.entry == "" && s.RunAt.IsZero() && s.Expires().IsZero() && p.model.knows(name); possible {
+			again := offer{s.id, s.Options}
+			again.options.Parent = job.NoParent
+			p.submit(again)
 		}
 		return possible
 	case "confirm", "fail", "die", "snooze":

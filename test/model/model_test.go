@@ -130,6 +130,12 @@ func (m *model) setFor(s *submission) *set {
 	return m.latestSet(s.Tag)
 }
 
+// knows reports whether a job's id is known because of its set.
+func (m *model) knows(name string) bool {
+	s := m.byName[name].set
+	return s != nil && !s.closed && s.unkept.IsZero()
+}
+
 // setsOf returns the sets that a join reads, or would read if it were released now.
 func (m *model) setsOf(t *task) []*set {
 	return slices.DeleteFunc(slices.Clone(m.sets), func(s *set) bool {

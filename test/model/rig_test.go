@@ -83,7 +83,7 @@ func withRig(t *testing.T, newQueue newQueue, f func(*rig), options ...workpull.
 	defer remove()
 	defer emptyPools()
 	synctest.Test(t, func(t *testing.T) {
-		r := &rig{ctx: t.Context(), queue: q, options: options, history: workpull.NewHistory(10_000, 0)}
+		r := &rig{ctx: t.Context(), queue: q, options: options, history: workpull.NewHistory(10_000, time.Hour)}
 		defer func() {
 			p := recover()
 			r.stop()

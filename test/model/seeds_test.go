@@ -186,6 +186,8 @@ func (g *generator) next() []string {
 		add("tag", g.submit("after="+tag, g.extras(2)))
 	case n < 40:
 		add("second", g.submit("tag=u after=t", g.extras(3)))
+	case n < 42:
+		add("tag", "repeat "+g.job(job.Confirmed, job.Dropped, job.Dead).name)
 	case n < 62:
 		add("", "confirm "+g.job(job.Running).name)
 	case n < 71:
