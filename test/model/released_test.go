@@ -101,7 +101,7 @@ func TestEachStateOfATagOfV060IsReadAndRemoved(t *testing.T) {
 				r.reads("t", "join", c.after)
 				r.end("join", confirm("1"))
 				if r.sleep(7*day + 3*time.Hour); r.recordBytes() > 0 {
-					violated("the queue still has the records %q", must(r.queue.Records(r.ctx, "", "~")))
+					violated("the queue still has the records %v", must(r.queue.Records(r.ctx, "", "~")))
 				}
 			}))
 		})

@@ -276,7 +276,7 @@ func (ts *tags) listFor(j *Job, saved uint64) *jobList {
 	return nil
 }
 
-// revokeOvertaken takes back the release of a periodic run if the run before it has started while the queue stored that.
+// revokeOvertaken undoes the release of a periodic run if the run before it has started while the queue stored that.
 // Otherwise both would read the same sets.
 func (ts *tags) revokeOvertaken(j *Job, awaitsKey bool) {
 	jn := ts.joins[j]
