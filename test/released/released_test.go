@@ -55,12 +55,8 @@ var scenarios = []scenario{
 // accepted has patterns of the intended differences from the release, each with its reason.
 // They are matched against "test: step: difference".
 var accepted = []string{
-	// The defaults of results, the backlog and the circuit breaker have changed.
-	`\.(maxResultBytes|settings\.WORKPULL_(MAX_PENDING|BREAKER_FAILED_JOBS)) was "(262144|10000|0)"`,
-	// The breaker spares no attempts, so it has no time limit.
-	`(WORKPULL_BREAKER_MAX_DURATION|--breaker-max-duration) was `,
-	// A server that stops on a close is declared with stopsOnClose, so its time-outs carry no warning.
-	`reason was "timed out after 1s; the server closed the connection .*", and is "timed out after 1s"`,
+	// A dead job that is dropped counts as canceled.
+	`routes/.*/v1/status: stdout\[0\]\.canceled was "1", and is "2"`,
 }
 
 func TestReleased(t *testing.T) {
