@@ -28,7 +28,7 @@ func (e *RefusedError) Comparison() Comparison {
 	switch {
 	case e.Is(ErrIDTaken):
 		return Different
-	case e.Status == http.StatusConflict && !e.aboutEntry:
+	case e.Status == http.StatusConflict && !e.aboutNoJob:
 		return Same
 	}
 	return ""

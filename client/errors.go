@@ -28,14 +28,14 @@ type RefusedError struct {
 	// Job is set if the job's state is the cause. After SubmitMany it has only ID and State.
 	Job *job.Info
 
-	aboutEntry bool // the call was about a periodic entry
+	aboutNoJob bool // the call was about a periodic entry, or was a list
 }
 
 func (e *RefusedError) Error() string { return e.Problem + "; wanted " + e.Wanted }
 
 // Is matches ErrIDTaken, which is the only conflict of a job that shows none.
 func (e *RefusedError) Is(target error) bool {
-	return target == ErrIDTaken && e.Status == http.StatusConflict && e.Job == nil && !e.aboutEntry
+	return target == ErrIDTaken && e.Status == http.StatusConflict && e.Job == nil && !e.aboutNoJob
 }
 
 // BatchError says for which jobs SubmitMany has failed. Such a job may still be accepted, so keep
@@ -78,7 +78,7 @@ func withDoubt(ctx context.Context, err error, id string) error {
 // withPublicErrors applies publicError to the errors of a sequence.
 func withPublicErrors[T any](items iter.Seq2[T, error]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		items(func(item T, err error) bool { return yield(item, publicError(err)) })
+		items(func(item T, err error) bool { return yield(item, errorAboutNoJob(err)) })
 	}
 }
 

@@ -247,7 +247,7 @@ func (r *rig) awaitRest(t *testing.T) (next string) {
 		}
 		return !slices.ContainsFunc(page.Jobs, func(j job.Info) bool {
 			awaits := j.After != "" && slices.ContainsFunc(later, func(member job.Info) bool { return member.Tag == j.After })
-			return j.State == job.Running || j.State == job.Waiting && !(awaits && j.Detail == job.AwaitsTag)
+			return j.State == job.Running || j.State == job.Waiting && (!awaits || j.Detail != job.AwaitsTag)
 		})
 	})
 	return next

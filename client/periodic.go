@@ -34,18 +34,18 @@ func (c *Client) Schedule(ctx context.Context, name string, j Job, s Schedule) (
 		return job.Periodic{}, err
 	}
 	p, err := c.api.Schedule(ctx, name, entry)
-	return p, entryError(err)
+	return p, errorAboutNoJob(err)
 }
 
 // Unschedule removes a periodic entry and its waiting run. It also succeeds if there is no such entry.
 func (c *Client) Unschedule(ctx context.Context, name string) error {
-	return entryError(c.api.Unschedule(ctx, name))
+	return errorAboutNoJob(c.api.Unschedule(ctx, name))
 }
 
 // Periodic returns a periodic entry. An unknown name is refused with the status 404.
 func (c *Client) Periodic(ctx context.Context, name string) (job.Periodic, error) {
 	p, err := c.api.Periodic(ctx, name)
-	return p, entryError(err)
+	return p, errorAboutNoJob(err)
 }
 
 // ListPeriodic yields the periodic entries whose names begin with a prefix, which may be empty. It ends after an error.
@@ -56,7 +56,7 @@ func (c *Client) ListPeriodic(ctx context.Context, prefix string) iter.Seq2[job.
 // RunPeriodic makes a run of a periodic entry now, and returns the id of that job. The entry's next time stays.
 func (c *Client) RunPeriodic(ctx context.Context, name string) (string, error) {
 	id, err := c.api.RunPeriodic(ctx, name)
-	return id, entryError(err)
+	return id, errorAboutNoJob(err)
 }
 
 // entry returns the body of PUT /v1/periodic/{name}.
@@ -87,11 +87,11 @@ func (s Schedule) entry(j Job) ([]byte, error) {
 	}{job.Schedule{Cron: s.Cron, TimeZone: s.TimeZone, Every: job.Duration(s.Every)}, j.content(), job.Duration(s.StartBy), job.Duration(s.Deadline)})
 }
 
-// entryError is publicError for a call about a periodic entry.
-func entryError(err error) error {
+// errorAboutNoJob is publicError for a call about a periodic entry.
+func errorAboutNoJob(err error) error {
 	err = publicError(err)
 	if refused, ok := errors.AsType[*RefusedError](err); ok {
-		refused.aboutEntry = true
+		refused.aboutNoJob = true
 	}
 	return err
 }

@@ -46,6 +46,12 @@ var workerJobCases = []clientCase{
 		u.settings.Join = "a join"
 		require.Equal(t, "a%20join", u.workerJobOf("outcomes", "awaited"))
 	}},
+	{"a refused read of outcomes is no conflict of an id", func(t *testing.T, u *user) {
+		u.settings.Join = "ended"
+		refused := u.call("outcomes", "awaited")
+		require.Equal(t, 409, refused.Status)
+		require.False(t, refused.IDTaken)
+	}},
 	{"a handler names its job while it runs", func(t *testing.T, u *user) {
 		for id, name := range map[string]string{"Zoë 50%/7": "Zo%C3%AB%2050%25%2F7", "-": "%2D"} {
 			u.settings.Handler = &newJob{ID: id, Text: "x", Tag: "own", After: "awaited"}

@@ -136,7 +136,7 @@ type Stored struct {
 	known    *job.Info
 	links    core.KeyLinks
 
-	joinsNothing bool
+	doubt core.JoinDoubt
 }
 
 // MessageID of the job.
@@ -159,7 +159,10 @@ func (m *Stored) Replaced() string { return m.links.Replaced }
 func (m *Stored) Kept() string { return m.links.Kept }
 
 // JoinsNothing reports whether the job waits for a tag that no job has.
-func (m *Stored) JoinsNothing() bool { return m.joinsNothing }
+func (m *Stored) JoinsNothing() bool { return m.doubt == core.JoinsNothing }
+
+// JoinsEarlierJobs reports whether the job also waits for the jobs of an earlier join, which has not closed their set.
+func (m *Stored) JoinsEarlierJobs() bool { return m.doubt == core.JoinsEarlierJobs }
 
 // StoreSequence is the job's place in the order of stored jobs.
 func (m *Stored) StoreSequence() uint64 { return m.sequence }

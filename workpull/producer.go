@@ -387,7 +387,7 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 	case core.Stored:
 		m := &Stored{
 			parties: c.parties(), storedAck: storedAck{e.Session, e.Token},
-			id: e.Job.ID, sequence: e.Job.StoreSequence, known: c.known(now, e), joinsNothing: c.core.JoinsNothing(e.Job),
+			id: e.Job.ID, sequence: e.Job.StoreSequence, known: c.known(now, e), doubt: c.core.DoubtOf(e.Job),
 		}
 		if e.KeyLinks != nil {
 			m.links = *e.KeyLinks

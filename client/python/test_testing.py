@@ -4,10 +4,12 @@ import asyncio
 import contextvars
 import importlib
 import logging
+import pickle
 import sys
 import unittest
 import urllib.request
 from collections.abc import AsyncIterator, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta, timezone
@@ -273,6 +275,25 @@ class FakeClientTest(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "is dead, and has no result: ZeroDivisionError", list(client.outcomes("t"))[-1].json)
         self.assertEqual((client.redrive_all(tag="t"), len(client.run_all())), (1, 1))
         self.assertRaisesRegex(BatchError, "2 of 2", client.submit_many, [Job(id="join", json=1, tag="u"), Job(json=1, after="u")])
+
+    def test_a_tag_names_its_job_in_another_thread(self) -> None:
+        def handle(job: RunningJob) -> object:
+            with ThreadPoolExecutor() as threads:
+                if job.after:
+                    return threads.submit(lambda: [each.id for each in client.outcomes(job.after)]).result()
+                if job.id == "parent" and not repaired:
+                    raise Dead("not yet")
+                if job.id == "parent":
+                    threads.submit(client.submit, Job(id="child", json=1, tag=job.tag)).result()
+            self.assertIs(type(pickle.loads(pickle.dumps(job.tag))), str)
+            return None
+
+        client, repaired = testing.FakeClient(handle), False
+        client.submit_many([Job(id="parent", json=1, tag="t"), Job(json=1, after="t")])
+        client.run_all()
+        repaired = True
+        client.redrive_all(tag="t")
+        self.assertEqual(client.result(client.submit(Job(json=1, after="t")).id).json(), ["parent", "child"])
 
     def test_periodic_entries(self) -> None:
         client = testing.FakeClient(lambda job: job.due and job.due.tzname())

@@ -235,7 +235,8 @@ export class Client {
     path: string, field: "jobs" | "outcomes" | "entries", query: URLSearchParams, options?: CallOptions, headers?: Record<string, string>,
   ): AsyncGenerator<T, void> {
     const signal = signalOf(options);
-    const read = (query: string) => this.#read<Part<Record<typeof field, T[]>>>(`${path}?${query}`, field, "the list is incomplete", signal, headers);
+    const read = (query: string) => this.#read<Part<Record<typeof field, T[]>>>(`${path}?${query}`, field, "the list is incomplete", signal, headers)
+      .catch(aboutNoId);
     query.set("limit", String(pageJobs));
     for await (const part of parts(query, read)) yield* part[field];
   }
@@ -259,7 +260,7 @@ export class Client {
     try {
       return await this.#transport.retry(signal, () => "the state of the periodic entry is unknown", async () => (await send()).having<T>(field));
     } catch (error) {
-      throw error instanceof IdTakenError ? new RefusedError(error.status, error.error, error.wanted) : error; // it is about no id
+      return aboutNoId(error);
     }
   }
 
@@ -316,4 +317,9 @@ async function* parts<T extends Part<object>>(query: URLSearchParams, ask: (quer
     if (!part.next) return;
     query.set("after", part.next);
   }
+}
+
+/** Keeps a conflict from looking like one of an id. */
+function aboutNoId(error: unknown): never {
+  throw error instanceof IdTakenError ? new RefusedError(error.status, error.error, error.wanted) : error;
 }

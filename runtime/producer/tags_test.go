@@ -137,3 +137,34 @@ func TestAJoinIsRefusedIfItWouldRunEarlyOrNever(t *testing.T) {
 {"id":"later","text":"x","runAt":"1h","uniqueKey":"k"}
 {"id":"join-c","text":"x","after":"c"}`).statuses())
 }
+
+func TestAReceiptWarnsOfADoubtfulJoin(t *testing.T) {
+	t.Parallel()
+	_, r := ready(t, map[string]string{})
+	warning := func(header ...string) string { return r.call(t, "POST", "/v1/jobs", "x", header...).body }
+	require.Contains(t, warning(afterHeader, "nihgt"), "no job has the tag")
+	require.Contains(t, r.answers(t, 200, "POST", "/v1/batch", `{"text":"x","after":"nihgt"}`).body, "no job has the tag")
+	for _, header := range []string{tagHeader, afterHeader, afterHeader, tagHeader} {
+		require.NotContains(t, warning(header, "night"), "warnings")
+	}
+	require.Contains(t, warning(afterHeader, "night"), "also reads that join's jobs")
+}
+
+func TestARequestNamesItsJob(t *testing.T) {
+	eachQueue(t, func(t *testing.T, set map[string]string, _ bool) {
+		_, r := ready(t, set)
+		read := func(status int, name string) string {
+			answer := r.call(t, "GET", "/v1/outcomes?tag=t", "", "Worker-Job", name)
+			require.Equal(t, status, answer.code, answer.body)
+			return answer.body
+		}
+		r.answers(t, 200, "POST", "/v1/batch", `{"id":"first","text":"x","tag":"t"}`+"\n"+`{"id":"a join","text":"x","after":"t"}`)
+		r.answers(t, 200, "POST", "/v1/cancel?tag=t", "")
+		require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=second", "x", tagHeader, "t", "Worker-Job", "-").code)
+		require.JSONEq(t, `{"outcomes":[{"id":"first","state":"dropped"}]}`, read(200, "a%20join"))
+		require.JSONEq(t, `{"outcomes":[{"id":"second","state":"waiting"}]}`, read(200, "-"))
+		require.Contains(t, read(409, "first"), "has ended")
+		require.Contains(t, read(400, "50%"), "%25 for %")
+		r.answers(t, 400, "GET", "/v1/outcomes?tag=t&after=1.2.3.0~e30", "")
+	})
+}

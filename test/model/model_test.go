@@ -51,6 +51,7 @@ type set struct {
 	number  uint64 // as the producer has chosen it
 	members []*task
 	closed  bool
+	drained bool            // a periodic run has closed it
 	joined  bool            // a join of it was confirmed
 	doneBy  map[string]bool // the entries with such a run
 
@@ -114,7 +115,7 @@ func (m *model) accept(s *submission) {
 
 // setFor returns the set of a new member.
 func (m *model) setFor(s *submission) *set {
-	if parent := m.find(func(t *task) bool { return t.id == s.Parent && t.Tag == s.Tag }); parent != nil {
+	if parent := m.find(func(t *task) bool { return t.id == s.Parent && t.Tag == s.Tag }); parent != nil && !parent.set.drained {
 		return parent.set
 	}
 	if open := m.openSet(s.Tag); open != nil {
@@ -122,7 +123,7 @@ func (m *model) setFor(s *submission) *set {
 	}
 	for _, closed := range slices.Backward(m.sets) {
 		repairs := func(t *task) bool { return t.state == job.Running && !t.canceled }
-		if closed.tag == s.Tag && s.Parent == "" && slices.ContainsFunc(closed.members, repairs) {
+		if closed.tag == s.Tag && !closed.drained && s.Parent == "" && slices.ContainsFunc(closed.members, repairs) {
 			return closed
 		}
 	}
@@ -147,7 +148,7 @@ func (m *model) setsOf(t *task) []*set {
 		case t.entry != "":
 			return s.doneBy[t.entry]
 		}
-		return !(t.late && s == m.latestSet(s.tag)) && m.find(func(old *task) bool {
+		return (!t.late || s != m.latestSet(s.tag)) && m.find(func(old *task) bool {
 			return old.order < t.order && t.UniqueKey != "" && old.work() == t.work() && !old.state.Finished() && slices.Contains(old.own, s)
 		}) == nil
 	})
@@ -403,7 +404,7 @@ func (m *model) release(t *task) (changed bool) {
 		return false
 	}
 	for _, s := range sets {
-		s.closed = true
+		s.drained, s.closed = s.drained || !s.closed && t.entry != "", true
 	}
 	t.own, t.released, t.cleared = sets, true, true
 	return true

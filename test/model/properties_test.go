@@ -51,7 +51,10 @@ func (p *properties) accepted(s, parent *submission, seen map[string]job.Info) {
 	if s.Tag != "" {
 		unknown := s.Parent == "" && slices.ContainsFunc(p.jobs, func(o *facts) bool { return o.Tag == s.Tag && o.redriven && o.running })
 		joined := slices.ContainsFunc(p.jobs, func(o *facts) bool { return o.After == s.Tag && !seen[o.name].State.Finished() })
+		drained := slices.ContainsFunc(p.jobs, func(o *facts) bool { return o.After == s.Tag && o.entry != "" })
 		switch {
+		case parent != nil && parent.Tag == s.Tag && p.byName[parent.name].redriven && drained: // the next run may have to read it
+			f.fanOut = &fanOut{}
 		case parent != nil && parent.Tag == s.Tag:
 			f.fanOut = p.byName[parent.name].fanOut
 		case unknown || joined:

@@ -15,7 +15,7 @@ from typing import Any, cast
 from . import _isolation, _tracing
 from ._handler import CANCELED, Answer, Canceled, Failure, RunningJob, Snooze, answer_to_error, answer_to_result, running
 from ._span import span
-from ._worker_job import Caller, caller
+from ._worker_job import Caller, caller, own_tag
 
 Hook = Callable[[RunningJob], AbstractContextManager[object]]
 
@@ -31,6 +31,9 @@ class Call:
         self._job, self._around, self._outermost = job, around, outermost
         self._entered: list[AbstractContextManager[object]] = []
         self._caller = Caller(job.id, job.tag, job.after)
+        if outermost and (job.tag or job.after):
+            for name in "tag", "after":
+                object.__setattr__(job, name, own_tag(getattr(job, name), self._caller))
 
     def enter(self) -> None:
         running.set(self._job)

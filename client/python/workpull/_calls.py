@@ -157,7 +157,8 @@ class Calls:
         return self._page("/v1/jobs", "jobs", check_selection(selection), after)
 
     def outcomes(self, tag: str, reader: str, after: str) -> Page[JobOutcome]:
-        page, after = yield from self._page("/v1/outcomes", "outcomes", check_selection({"tag": tag}), after, _worker_job.header([reader]))
+        steps = self._page("/v1/outcomes", "outcomes", check_selection({"tag": tag}), after, _worker_job.header([reader]))
+        page, after = yield from _about_no_id(steps)
         return [JobOutcome(id=each["id"], state=each["state"], detail=each.get("detail", ""), kind=each.get("kind", ""),
                            reason=each.get("reason", ""), result_error=each.get("resultError", ""), replaced_by=each.get("replacedBy", ""),
                            body=base64.b64decode(each.get("base64", "")), content_type=each.get("contentType", "")) for each in page], after
@@ -241,12 +242,7 @@ class Calls:
         return page[field], page.get("next", "")
 
     def _about_entry(self, method: str, path: str, field: str, body: bytes = b"") -> Steps[dict[str, Any]]:
-        try:
-            return (yield from self._read(path, field, method, body))
-        except IdTakenError as conflict:  # it is about no id
-            refused = RefusedError(str(conflict), status=conflict.status, error=conflict.error, wanted=conflict.wanted)
-            refused.comparison = None
-            raise refused from None
+        return _about_no_id(self._read(path, field, method, body))
 
     def _about(self, id: str, method: str, suffix: str, headers: dict[str, str] | None = None) -> Steps[JobInfo]:
         def attempt() -> Steps[JobInfo]:
@@ -365,3 +361,13 @@ def _send_batch(lines: dict[Submission, bytes], trace: dict[str, str], retry: _R
             new.outcome = new.receipt(reply)
     if failure:
         raise failure
+
+
+def _about_no_id(steps: Steps[_T]) -> Steps[_T]:
+    """Keep a conflict from looking like one of an id."""
+    try:
+        return (yield from steps)
+    except IdTakenError as conflict:
+        refused = RefusedError(str(conflict), status=conflict.status, error=conflict.error, wanted=conflict.wanted)
+        refused.comparison = None
+        raise refused from None

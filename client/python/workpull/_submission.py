@@ -56,7 +56,7 @@ class Submission:
         }
         self.options: dict[str, Any] = {name: value for name, value in options.items() if value is not None}
         self.trace = trace or {}  # the headers of the caller's span
-        self.worker_job = _worker_job.submitter(self.options["tag"]) if "tag" in self.options else ""
+        self.worker_job = _worker_job.submitter(job.tag) if job.tag else ""
         self.in_doubt = False  # an earlier request may have created the job
         self.outcome: Receipt | WorkpullError | None = None
 

@@ -21,13 +21,32 @@ class Caller:
 caller: ContextVar[Caller | None] = ContextVar("workpull_caller", default=None)
 
 
+class OwnTag(str):
+    """A running job's tag, or the tag that it has waited for. It names that job in any thread or task that it is passed to."""
+
+    of: Caller
+
+    def __reduce__(self) -> tuple[type[str], tuple[str]]:
+        return str, (str(self),)
+
+
+def own_tag(tag: str, of: Caller) -> str:
+    if not tag:
+        return tag
+    own = OwnTag(tag)
+    own.of = of
+    return own
+
+
 def is_worker() -> bool:
     """Every handler's environment has one of the two variables."""
     return bool(os.environ.get("WORKPULL_CONCURRENCY") or os.environ.get("WORKPULL_JOB_ID"))
 
 
-def _running() -> Caller | None:
-    """Return None in a program that is no worker."""
+def _running(tag: str) -> Caller | None:
+    """Return the job that uses a tag, or None in a program that is no worker."""
+    if isinstance(tag, OwnTag) and tag.of.id:
+        return tag.of
     if (own := caller.get()) or not is_worker():
         return own
     return Caller(*(os.environ.get("WORKPULL_JOB_" + name, "") for name in ("ID", "TAG", "AFTER")))
@@ -35,15 +54,15 @@ def _running() -> Caller | None:
 
 def submitter(tag: str) -> str:
     """Return the header's value for a job with a tag. It is empty in a worker that cannot tell its job."""
-    if (own := _running()) and not own.id:
+    if (own := _running(tag)) and not own.id:
         return ""
-    return escape(own.id) if own and own.tag == tag else NO_JOB
+    return escape(own.id) if own and own.tag == tag.strip() else NO_JOB
 
 
 def reader(tag: str, join: str | None) -> str:
     """Return the header's value for the outcomes of a tag."""
     if join is None:
-        join = own.id if (own := _running()) and isinstance(tag, str) and own.after == tag.strip() else ""
+        join = own.id if (own := _running(tag)) and isinstance(tag, str) and own.after == tag.strip() else ""
     if not isinstance(join, str):
         raise TypeError(f"join must be a job's id, not {type(join).__name__}")
     return escape(join)

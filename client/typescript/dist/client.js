@@ -220,7 +220,8 @@ class Client {
     }
     async *#items(path, field, query, options, headers) {
         const signal = (0, arguments_1.signalOf)(options);
-        const read = (query) => this.#read(`${path}?${query}`, field, "the list is incomplete", signal, headers);
+        const read = (query) => this.#read(`${path}?${query}`, field, "the list is incomplete", signal, headers)
+            .catch(aboutNoId);
         query.set("limit", String(pageJobs));
         for await (const part of parts(query, read))
             yield* part[field];
@@ -245,7 +246,7 @@ class Client {
             return await this.#transport.retry(signal, () => "the state of the periodic entry is unknown", async () => (await send()).having(field));
         }
         catch (error) {
-            throw error instanceof errors_1.IdTakenError ? new errors_1.RefusedError(error.status, error.error, error.wanted) : error; // it is about no id
+            return aboutNoId(error);
         }
     }
     async #submitOnce(job, retry, signal) {
@@ -302,4 +303,8 @@ async function* parts(query, ask) {
             return;
         query.set("after", part.next);
     }
+}
+/** Keeps a conflict from looking like one of an id. */
+function aboutNoId(error) {
+    throw error instanceof errors_1.IdTakenError ? new errors_1.RefusedError(error.status, error.error, error.wanted) : error;
 }

@@ -28,10 +28,27 @@ func (p *Producer) CountByTag(tag string) job.Counts {
 	return p.tags.byName[tag].count(running)
 }
 
-// JoinsNothing reports whether a job is a held join whose tag has no job.
-func (p *Producer) JoinsNothing(j *Job) bool {
-	jn := p.tags.joins[j]
-	return jn != nil && len(jn.tag.sets) == 0
+// JoinDoubt says why a new join may not read what its submitter expects.
+type JoinDoubt uint8
+
+// The doubts about a join. The zero value is none.
+const (
+	// JoinsNothing means that no job has its tag.
+	JoinsNothing JoinDoubt = iota + 1
+	// JoinsEarlierJobs means that its set is still open, and has had a join before its latest member.
+	JoinsEarlierJobs
+)
+
+// DoubtOf returns the doubt about a job that was just stored.
+func (p *Producer) DoubtOf(j *Job) JoinDoubt {
+	switch jn := p.tags.joins[j]; {
+	case jn == nil:
+	case len(jn.tag.sets) == 0:
+		return JoinsNothing
+	case jn.own != nil && jn.own.summary.Closed == 0 && jn.own.firstJoin != 0 && jn.own.firstJoin < jn.own.span.Last && j.uniqueKey() == "":
+		return JoinsEarlierJobs
+	}
+	return 0
 }
 
 // LatestSet returns the view of a tag's latest set. It is empty if the tag has none.

@@ -66,6 +66,7 @@ type set struct {
 	span                 Span
 	liveJoins, deadJoins int     // whose own set it is
 	waiters              jobList // the joins that wait for its members
+	firstJoin            uint64  // the store sequence of its first join without a key
 	closes               bool    // its tag was canceled
 }
 
@@ -226,7 +227,7 @@ func (ts *tags) follow(j *Job, to jobState) {
 	if to <= jobDead {
 		t.inState[to]++
 	}
-	if delete(t.repairs, j); to == jobDispatched && s.summary.Closed != 0 {
+	if delete(t.repairs, j); to == jobDispatched && s.summary.Closed != 0 && !s.summary.Drained {
 		t.repairs = with(t.repairs, j, s)
 	}
 	if was, is := j.state != jobDead, to != jobDead && to != jobFinished; was != is {

@@ -52,6 +52,9 @@ func (ts *tags) addJoin(t *tag, j *Job) {
 	if jn.late = isRun || !wasOpen && (j.runAt() != 0 || j.uniqueKey() != ""); jn.late {
 		jn.own = nil
 	}
+	if jn.own != nil && jn.own.firstJoin == 0 && j.uniqueKey() == "" {
+		jn.own.firstJoin = j.StoreSequence
+	}
 	if key := j.uniqueKey(); key != "" && !isRun {
 		t.keyed = with(t.keyed, key, append(t.keyed[key], jn))
 	}

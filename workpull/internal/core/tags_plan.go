@@ -153,8 +153,9 @@ func (p *plan) release() {
 			continue
 		}
 		v := jn.reads()
-		if latest := jn.tag.latest(); latest != nil && v.has(latest.number) {
+		if latest := jn.tag.latest(); latest != nil && v.has(latest.number) && latest.summary.Closed == 0 {
 			p.close(latest)
+			_, p.change(latest).Drained = entryOf(j)
 		}
 		p.changeJoin(jn).StoredJoin = StoredJoin{View: v, Released: true}
 	}
@@ -192,8 +193,9 @@ func (p *plan) place(o job.Options, parent *Job) *job.Options {
 func (ts *tags) setFor(o *job.Options, parent *Job, changes map[*set]*SetChange) *set {
 	t := ts.byName[o.Tag]
 	latest := t.latest()
+	drained := func(s *set) bool { return s.summary.Drained || changes[s] != nil && changes[s].Drained }
 	switch c := changes[latest]; {
-	case parent != nil && parent.tag() == o.Tag:
+	case parent != nil && parent.tag() == o.Tag && !drained(ts.setOf(parent)):
 		return ts.setOf(parent)
 	case latest != nil && latest.summary.Closed == 0 && (c == nil || c.Closed == 0 && !c.Gone):
 		return latest

@@ -29,6 +29,8 @@ type SetSummary struct {
 	// Joined is set if a join of the set was confirmed, and Lost if its outcomes are given up.
 	Joined bool `json:"joined,omitempty"`
 	Lost   bool `json:"lost,omitempty"`
+	// Drained is set if a periodic run has closed the set. The later runs would miss a job that joins it, so none does.
+	Drained bool `json:"drained,omitempty"`
 	// Began is when the first outcome was stored. Changed is when a member or a join last ended.
 	Began   int64 `json:"began,omitempty"`
 	Changed int64 `json:"changed,omitempty"`

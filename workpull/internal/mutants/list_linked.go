@@ -41,6 +41,7 @@ var linkedMutants = []mutant{
 	{"joins", "a restart forgets the sets", "p.tags.begin(state)", ""},
 	{"joins", "a restart forgets which sets a join reads", "jn.take(t.stored[j.StoreSequence])", ""},
 	{"joins", "a join closes no set", "p.close(latest)", ""},
+	{"joins", "a child joins a set that a run has read", "_, p.change(latest).Drained = entryOf(j)", ""},
 	{"joins", "a child begins another set", "return ts.setOf(parent)", "return nil"},
 	{"joins", "a child without a name begins another set", "return t.repaired()", "return nil"},
 	{"joins", "any job joins a set that is being repaired", "case o.Parent == \"\":", "default:"},

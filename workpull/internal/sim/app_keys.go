@@ -22,11 +22,6 @@ func (j *appJob) isRun() bool {
 	return strings.HasPrefix(j.options.UniqueKey, described.PeriodicKeyPrefix)
 }
 
-func (a *app) hasSuccessor(j *appJob) bool {
-	all := a.keyed[j.options.UniqueKey]
-	return len(all) > 0 && all[len(all)-1] != j
-}
-
 // sameWork reports whether two jobs have one key, kind and group. All runs of an entry do the same work.
 func sameWork(j, other *appJob) bool {
 	a, b := &j.options, &other.options

@@ -99,7 +99,7 @@ func (a *app) noteSet(j *appJob, set uint64) {
 	}
 	t, parent := a.tag(j.options.Tag), a.jobs[j.options.Parent]
 	switch latest := t.latestSet(j); {
-	case parent != nil && !parent.ended && set != parent.set:
+	case parent != nil && !parent.ended && set != parent.set && (!parent.everDead || !slices.ContainsFunc(t.joins, (*appJob).isRun)):
 		a.fail(oneSet, "%s is in the set %d, and its parent in %d", j.id, set, parent.set)
 	case parent != nil && set == parent.set:
 		if t.joined[set] {

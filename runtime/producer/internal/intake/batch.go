@@ -277,7 +277,7 @@ func (b *batchRequest) checkHeaders(payload *jobpb.Job) (notes warnings) {
 func (b *batchRequest) answerOldest(ctx context.Context) {
 	line, outcome := b.unanswered[0], b.batch.Next(ctx)
 	b.unanswered = b.unanswered[1:]
-	if outcome.Err == nil && outcome.Receipt.Duplicate == nil && b.answers.isPlain(line) && outcome.Receipt.Unserved == "" && outcome.Receipt.UnknownQueue == "" && outcome.Receipt.EmptyTag == "" {
+	if outcome.Err == nil && outcome.Receipt.Duplicate == nil && b.answers.isPlain(line) && outcome.Receipt.Unserved == "" && outcome.Receipt.UnknownQueue == "" && outcome.Receipt.JoinWarning == "" {
 		b.answers.addCreated(line, outcome.Receipt)
 		return
 	}

@@ -144,8 +144,8 @@ func (v jobViews) replyTo(receipt jobs.Receipt, err error) *reply {
 	if receipt.UnknownQueue != "" {
 		r.Warnings.add("%s; %s", lanes.UnknownQueue(fmt.Sprintf("%q", receipt.UnknownQueue)), lanes.UnknownQueueRemedy)
 	}
-	if receipt.EmptyTag != "" {
-		r.Warnings.add("no job has the tag %q, so this job waits for nothing and reads no outcomes; wanted it after the jobs with that tag", receipt.EmptyTag)
+	if receipt.JoinWarning != "" {
+		r.Warnings.add("%s", receipt.JoinWarning)
 	}
 	if receipt.State == job.Confirmed {
 		r.code = http.StatusOK

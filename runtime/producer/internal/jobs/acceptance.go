@@ -45,8 +45,8 @@ type Receipt struct {
 	Replaced string
 	// Kept is the id of an earlier job with that key that is unfinished, and was not replaced.
 	Kept string
-	// EmptyTag is the tag that a new job waits for, if no job has that tag.
-	EmptyTag string
+	// JoinWarning says why a new join may not read what its client expects.
+	JoinWarning string
 	// Unserved names the lane of a new job if no pool serves that lane, and Hold says why.
 	Unserved string
 	Hold     lanes.Hold
@@ -233,13 +233,22 @@ func (a *acceptor) finish(ctx context.Context, t *ticket, batch *batchState) (Re
 		return Receipt{}, t.refusal
 	}
 	receipt := Receipt{ID: t.entry.id, State: t.entry.state(), Replaced: t.entry.replaced, Kept: t.entry.kept, UnknownQueue: t.entry.unknownQueue}
-	if t.entry.joinsNothing {
-		receipt.EmptyTag = t.entry.Options.After
-	}
+	receipt.JoinWarning = t.entry.joinWarning()
 	if a.noteQueue(t.entry); t.entry.noPool {
 		receipt.Unserved, receipt.Hold = t.entry.lane, t.entry.hold
 	}
 	return receipt, nil
+}
+
+func (s *submission) joinWarning() string {
+	switch {
+	case s.joinsNothing:
+		return fmt.Sprintf("no job has the tag %q, so this job waits for nothing and reads no outcomes; wanted it after the jobs with that tag", s.Options.After)
+	case s.joinsEarlier:
+		return fmt.Sprintf("an earlier join of the tag %q had not started when further jobs arrived, so this job also reads that join's jobs; "+
+			"wanted a tag of its own for each fan-out that can overlap another", s.Options.After)
+	}
+	return ""
 }
 
 // noteInboxResult sets the ticket's refusal or original, unless its entry was stored as a new job.

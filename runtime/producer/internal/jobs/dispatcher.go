@@ -114,7 +114,7 @@ func (d *dispatcher) stored(ctx *actor.ReceiveContext, m *workpull.Stored) {
 	if info, ok := m.Known(); ok {
 		original = new(info)
 	}
-	d.inbox.endOffer(m.Token(), original, links{m.Replaced(), m.Kept(), m.JoinsNothing()}, nil)
+	d.inbox.endOffer(m.Token(), original, links{m.Replaced(), m.Kept(), m.JoinsNothing(), m.JoinsEarlierJobs()}, nil)
 	d.serve(ctx) // the limit of the bytes on offer may have held back the next job
 }
 

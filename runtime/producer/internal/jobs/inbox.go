@@ -60,8 +60,8 @@ type submission struct {
 
 // links says how a new job relates to earlier ones.
 type links struct {
-	replaced, kept string // the ids of jobs with its unique key: one that it has replaced, and one that stays
-	joinsNothing   bool
+	replaced, kept             string // the ids of jobs with its unique key: one that it has replaced, and one that stays
+	joinsNothing, joinsEarlier bool
 }
 
 func (s *submission) kind() admission.Kind {

@@ -90,7 +90,7 @@ func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query
 	case errors.Is(err, workpull.ErrJoinEnded):
 		err = refuse(Conflict, fmt.Sprintf("the request comes from job %.200q, which has ended or is unknown", filter.Join), "the id of an unfinished join in the header "+joboption.WorkerJobHeader+", or no such header")
 	case errors.Is(err, workpull.ErrSetsDiffer):
-		err = refuse(Conflict, fmt.Sprintf("joins of different sets of the tag %q are running", filter.Tag), "the id of the join in the header "+joboption.WorkerJobHeader)
+		err = refuse(Conflict, fmt.Sprintf("joins of different sets of the tag %q are running", filter.Tag), "the id of the join in a client's argument join, or in the header "+joboption.WorkerJobHeader)
 	case err != nil && !badFilter:
 		err = unavailable("the jobs are temporarily unavailable: " + s.Availability.ReasonOr("the queue has not answered, or too many lists run at once"))
 	}
