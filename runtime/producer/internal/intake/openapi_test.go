@@ -48,6 +48,9 @@ func TestOpenAPIListsEachRouteWithWhatItReads(t *testing.T) {
 
 // inputsOf returns the parts of a request that a route reads.
 func inputsOf(to route) (names []string) {
+	if to.reads.submits() || to.path[1] == "outcomes" {
+		names = append(names, "header "+joboption.WorkerJobHeader)
+	}
 	if to.reads == selectionInput {
 		only := map[string][]string{ // these routes refuse the other parameters
 			"count":    {"State", "Prefix", "Group", "Tag", "Kind", "Lane", "After"},
@@ -55,7 +58,7 @@ func inputsOf(to route) (names []string) {
 			"periodic": {"Prefix", "After", "Limit"},
 		}[to.path[1]]
 		for field := range reflect.TypeFor[job.Filter]().Fields() {
-			if only == nil || slices.Contains(only, field.Name) {
+			if only == nil && field.Name != "Join" || slices.Contains(only, field.Name) {
 				names = append(names, "query "+strings.ToLower(field.Name))
 			}
 		}
