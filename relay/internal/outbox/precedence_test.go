@@ -48,12 +48,13 @@ func TestRowsKeepTheOrderOfTagsAndKeys(t *testing.T) {
 		assert.Equal(t, job.AwaitsTag, r.producer.Job(t, "join").Detail)
 	})
 
-	t.Run("the newest row of a key wins, whatever its priority and group", func(t *testing.T) {
+	t.Run("the rows of a key keep their order whatever their priority and group, and the newest of each group wins", func(t *testing.T) {
 		r := s.usual(t, insert+`SELECT 'edit-' || i, '{}', (ARRAY['low', 'normal', 'high'])[1 + i / 100], 'g' || 9 - i / 30, NULL, NULL, 'doc'
 			FROM generate_series(1, 299) i`)
 		r.start()
 		r.leaves()
-		assert.Equal(t, []string{"edit-299"}, ids(r, job.Filter{Prefix: "edit-", State: job.Waiting}))
+		assert.Equal(t, strings.Fields("edit-29 edit-59 edit-89 edit-119 edit-149 edit-179 edit-209 edit-239 edit-269 edit-299"),
+			ids(r, job.Filter{Prefix: "edit-", State: job.Waiting}))
 	})
 
 	t.Run("no row overtakes one that another relay has", func(t *testing.T) {
