@@ -15,7 +15,7 @@ import (
 const (
 	entryRecord   = "e" // + name: storedEntry
 	stateRecord   = "f" // + name: core.EntryState
-	knownRecord   = "n" // + tag + 0 + number of the set + id, or the hash of a long one: core.KnownMember
+	knownRecord   = "n" // + tag + 0 + number of the set + id, or the hash of a long one: core.KnownMember, big endian
 	outcomeRecord = "p" // + tag + 0 + number of the set + store sequence: storedOutcome
 	resultRecord  = "q" // + the same: wire.Result
 	tagRecord     = "s" // + tag + 0 + a part of the tag

@@ -103,7 +103,8 @@ func (w *recordWriter) set(c *core.SetChange) {
 	w.putOrRemove(withNumber(tagKey(c.Tag, setPart), c.Number), c.SetSummary, c.Gone)
 	for i := range c.Added {
 		o := &c.Added[i]
-		w.put(knownKey(core.MemberID{SetID: c.SetID, ID: o.ID}), o.Known())
+		known, err := binary.Append(nil, binary.BigEndian, o.Known())
+		w.add(Record{Key: knownKey(core.MemberID{SetID: c.SetID, ID: o.ID}), Value: known}, err)
 		if w.put(withNumber(outcomes, o.Sequence), storedOutcome{o.Describe(), o.Result != nil}); o.Result != nil {
 			value, err := proto.Marshal(codec.EncodeResult(o.Result))
 			w.add(Record{Key: withNumber(results, o.Sequence), Value: value, Dispensable: true}, err)
@@ -160,7 +161,10 @@ func (q queueClient) findMembers(ctx context.Context, members []core.MemberID) (
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {
 		ranges = append(ranges, keyRange{key, key + "\x00"})
 	}
-	err := q.eachInRanges(ctx, ranges, func(_ int, r Record) error { return json.Unmarshal(r.Value, byKey[r.Key]) })
+	err := q.eachInRanges(ctx, ranges, func(_ int, r Record) error {
+		_, err := binary.Decode(r.Value, binary.BigEndian, byKey[r.Key])
+		return err
+	})
 	known := make([]core.KnownMember, len(members))
 	for i, m := range members {
 		known[i] = *byKey[knownKey(m)]

@@ -45,7 +45,7 @@ func (p *Producer) releaseJoins(now time.Duration) {
 func (p *Producer) tagRooms() ShelfBytes {
 	rooms := queueRooms
 	if !p.cfg.Records {
-		return ShelfBytes{recent: p.Budget.Jobs / 4, spare: p.Budget.Jobs / 8, marks: min(rooms[marks], p.Budget.Jobs/16)}
+		return ShelfBytes{recent: p.Budget.Jobs / 3, spare: p.Budget.Jobs / 8, marks: min(rooms[marks], p.Budget.Jobs/16)}
 	}
 	if p.tags.expiry.full {
 		rooms[spare] = 0

@@ -63,5 +63,5 @@ func (p *Producer) answerIfKnown(now time.Duration, h *handshake, m KnownMember)
 func (p *Producer) answerIfKnownInMemory(now time.Duration, h *handshake) bool {
 	p.hasTagsOf(now, h.receipt.options())
 	m, ok := p.doubt(now, h.id, h.receipt.options())
-	return ok && p.answerIfKnown(now, h, p.tags.memory.members[m])
+	return ok && p.answerIfKnown(now, h, p.tags.memory.member(m))
 }

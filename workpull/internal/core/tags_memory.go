@@ -13,9 +13,13 @@ type MemoryTags struct {
 	Bytes ShelfBytes
 
 	tags     map[string]StoredTag
-	outcomes map[SetID]*btree.Map[uint64, TagOutcome]
-	members  map[MemberID]KnownMember
+	outcomes map[SetID]*keptOutcomes
 	reviews  *btree.BTreeG[Review]
+}
+
+type keptOutcomes struct {
+	bySequence btree.Map[uint64, TagOutcome]
+	sequences  map[string]uint64 // by id
 }
 
 // Len counts all that is stored.
@@ -23,7 +27,7 @@ func (m *MemoryTags) Len() int {
 	if m.reviews == nil {
 		return 0
 	}
-	return len(m.tags) + len(m.outcomes) + len(m.members) + m.reviews.Len()
+	return len(m.tags) + len(m.outcomes) + m.reviews.Len()
 }
 
 // Write stores the changes of a commit.
@@ -69,16 +73,27 @@ func (m *MemoryTags) edit(name string, change func(*StoredTag)) {
 }
 
 func (m *MemoryTags) writeOutcomes(c *SetChange) {
-	kept := cmp.Or(m.outcomes[c.SetID], &btree.Map[uint64, TagOutcome]{})
+	kept := m.outcomes[c.SetID]
+	if kept == nil {
+		kept = &keptOutcomes{}
+	}
 	for range c.Sweep {
-		_, o, _ := kept.PopMin()
-		delete(m.members, MemberID{c.SetID, o.ID})
+		_, o, _ := kept.bySequence.PopMin()
+		delete(kept.sequences, o.ID)
 	}
 	for _, o := range c.Added {
-		kept.Set(o.Sequence, o)
-		m.members = with(m.members, MemberID{c.SetID, o.ID}, o.Known())
+		kept.bySequence.Set(o.Sequence, o)
+		kept.sequences = with(kept.sequences, o.ID, o.Sequence)
 	}
-	m.outcomes = withOrWithout(m.outcomes, c.SetID, kept, kept.Len() == 0)
+	m.outcomes = withOrWithout(m.outcomes, c.SetID, kept, kept.bySequence.Len() == 0)
+}
+
+func (m *MemoryTags) member(id MemberID) KnownMember {
+	var o TagOutcome
+	if kept := m.outcomes[id.SetID]; kept != nil {
+		o, _ = kept.bySequence.Get(kept.sequences[id.ID])
+	}
+	return o.Known()
 }
 
 // Read answers a read.
@@ -88,7 +103,7 @@ func (m *MemoryTags) Read(read *TagRead) (found TagsFound) {
 		found.Tags = append(found.Tags, StoredTag{name, maps.Clone(t.Sets), maps.Clone(t.Joins), maps.Clone(t.Readers)})
 	}
 	for _, id := range read.Members {
-		found.Members = append(found.Members, m.members[id])
+		found.Members = append(found.Members, m.member(id))
 	}
 	for shelf := range Shelves {
 		if asked, to := read.Reviews[shelf], &found.Reviews[shelf]; asked.Until != 0 {
@@ -106,7 +121,7 @@ func (m *MemoryTags) Read(read *TagRead) (found TagsFound) {
 // Outcomes returns the first MaxExamined outcomes of a set within a span.
 func (m *MemoryTags) Outcomes(of SetID, in Span) (found []TagOutcome) {
 	if kept := m.outcomes[of]; kept != nil {
-		kept.Ascend(in.After+1, func(sequence uint64, o TagOutcome) bool {
+		kept.bySequence.Ascend(in.After+1, func(sequence uint64, o TagOutcome) bool {
 			found = append(found, o)
 			return sequence < in.Last && len(found) < MaxExamined
 		})

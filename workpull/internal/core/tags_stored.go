@@ -7,7 +7,7 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// Queues store the JSON forms of these types. Their times are nanoseconds since 1970.
+// Queues store these types, most of them as JSON. Their times are nanoseconds since 1970.
 
 // SetID names a set.
 type SetID struct {
@@ -104,10 +104,10 @@ type MemberID struct {
 
 // KnownMember is what a set keeps under the id of a finished member. The zero value is none.
 type KnownMember struct {
-	Sequence uint64 `json:"sequence"`
-	Ended    int64  `json:"ended"`
-	Digest   uint64 `json:"digest,omitempty"`
-	Dropped  bool   `json:"dropped,omitempty"`
+	Sequence uint64
+	Ended    int64
+	Digest   uint64
+	Dropped  bool
 }
 
 // TagRead asks a queue for what it has of some tags and members, and for the reviews of each shelf whose times are within a range.
@@ -209,7 +209,7 @@ func (o *TagOutcome) Known() KnownMember {
 }
 
 // These are about what an outcome takes beside its id and its result, and a summary with its review beside the tag.
-const outcomeBytes, summaryBytes = 320, 192
+const outcomeBytes, summaryBytes = 256, 192
 
 func (o *TagOutcome) size() int { return outcomeBytes + len(o.ID) + o.Result.size() }
 
