@@ -43,11 +43,18 @@ func TestAMillionKeys(t *testing.T) {
 				s.timed("the first keys", 100_000, func() { s.submitPlain(100_000, keyed(0), kind) })
 				s.timed("the other keys", keys-100_000, func() { s.submitPlain(keys-100_000, keyed(100_000), kind) })
 				s.timed("replacements", 100_000, func() { s.submitPlain(100_000, keyed(400_000), kind) })
+				_, err := s.client().Submit(s.Context(), client.Job{ID: "witness", JSON: 1})
+				require.NoError(s, err)
 				s.restartProducer()
-				await.True(s, "each key has one job", func() bool { // a replaced job may be held back with the others at first
-					status, err := s.status()
-					return err == nil && c.held(status) == keys
+				await.True(s, "the jobs are no longer held back", func() bool { // until then they may be running, and none is replaced
+					witness, err := s.client().Get(s.Context(), "witness")
+					return err == nil && witness.Detail != job.HeldBack
 				})
+				_, err = s.client().Cancel(s.Context(), "witness")
+				require.NoError(s, err)
+				status, err := s.status()
+				require.NoError(s, err)
+				require.Equal(s, keys, c.held(status), "each key has one job")
 				if s.submitPlain(10_000, keyed(0), kind); c.runAt == "" {
 					s.addWorkers(1, 8)
 					s.timed("runs", 50_000, func() { s.awaitCount("jobs end", 50_000, confirmed) })
