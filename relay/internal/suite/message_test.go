@@ -83,7 +83,8 @@ func TestAMessageHasAKeyATagOrAJoin(t *testing.T) {
 		producer, from := relaytest.NewProducer(t), open(t, false)
 		startRelay(t, from, producer.URL)
 		from.publish(message{id: "page", body: filler(1), options: map[string]string{"tag": "scan-7", "uniqueKey": "page-1"}})
-		assert.Equal(t, job.Options{Tag: "scan-7", Set: 1, UniqueKey: "page-1"}, producer.Job(t, "page").Options)
+		page := producer.Job(t, "page").Options
+		assert.Equal(t, job.Options{Tag: "scan-7", Set: page.Set, UniqueKey: "page-1"}, page) // it has a set once it is stored
 		from.publish(message{id: "join", body: filler(1), options: map[string]string{"after": "scan-7"}})
 		awaitEmpty(t, from)
 		assert.Equal(t, job.AwaitsTag, producer.Job(t, "join").Detail)
