@@ -61,6 +61,7 @@ type store struct {
 	tally        tally
 	digests      digestCache
 	free         free
+	measured     atomic.Pointer[free] // for who has no turn
 	giveBack     giveBack
 	lost         lostResults
 }

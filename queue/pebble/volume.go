@@ -54,24 +54,61 @@ func (s *store) sizeMemtables() error {
 
 // free is what the volume had when it was last asked.
 type free struct {
-	asked         time.Time
-	written       uint64 // since
-	left, reserve uint64
+	asked               time.Time
+	written             uint64 // since
+	size, left, reserve uint64
+}
+
+// Volume describes the room of a store, in bytes.
+type Volume struct {
+	// Size is that of the volume, or of the part that WithEphemeralLimit allows.
+	Size int64
+	// Free is what is free above the reserve. It is negative while less than the reserve is free. New jobs need it.
+	Free int64
+}
+
+// Volume returns the room of the store as it was at most a second ago. It waits for no other operation. It reports
+// false if the store is not open, or if its volume cannot be asked.
+func (q *Queue) Volume() (Volume, bool) {
+	q.mu.Lock()
+	s := q.store
+	q.mu.Unlock()
+	if s == nil || !s.opened.Load() {
+		return Volume{}, false
+	}
+	last := s.measured.Load()
+	if last == nil || s.now().Sub(last.asked).Abs() >= time.Second {
+		var err error
+		if last, err = s.measure(); err != nil {
+			return Volume{}, false
+		}
+	}
+	return Volume{Size: int64(last.size), Free: int64(last.left) - int64(last.reserve)}, true
+}
+
+// measure asks the volume. It needs no turn.
+func (s *store) measure() (*free, error) {
+	usage, err := s.usageOf(s.dir)
+	if err != nil {
+		return nil, err
+	}
+	f := &free{asked: s.now(), size: usage.TotalBytes, left: usage.AvailBytes, reserve: s.reserveOf(usage)}
+	s.measured.Store(f)
+	return f, nil
 }
 
 // look asks what is free, if that was a second ago or an eighth of the reserve was
 // stored since: each job is written to a log, to a table, and again when tables are
 // merged.
 func (s *store) look() error {
-	now := s.now()
-	if !s.free.asked.IsZero() && s.free.written <= s.free.reserve/8 && now.Sub(s.free.asked).Abs() < time.Second {
+	if !s.free.asked.IsZero() && s.free.written <= s.free.reserve/8 && s.now().Sub(s.free.asked).Abs() < time.Second {
 		return nil
 	}
-	usage, err := s.usageOf(s.dir)
+	f, err := s.measure()
 	if err != nil {
 		return err
 	}
-	s.free = free{asked: now, left: usage.AvailBytes, reserve: s.reserveOf(usage)}
+	s.free = *f
 	s.disk.kept.Store(s.free.reserve / 2)
 	return nil
 }

@@ -356,3 +356,24 @@ func TestFailuresAreShortenedBeforeTheyFillTheVolume(t *testing.T) {
 	}
 	require.Equal(t, map[int]bool{32: true, 1: true}, kept)
 }
+
+func TestTheVolumeTellsWhatIsFreeAboveTheReserve(t *testing.T) {
+	var seconds atomic.Int64
+	disk := newVolume(64 << 20)
+	q := pebble.New(storeDir, pebble.WithFS(disk), pebble.WithReserve(8<<20), pebble.WithClock(func() time.Time { return time.Unix(seconds.Load(), 0) }))
+	defer closeQueue(t, q)
+	_, known := q.Volume()
+	require.False(t, known)
+	loadNew(t, q)
+	first, known := q.Volume()
+	require.True(t, known)
+	require.EqualValues(t, 64<<20, first.Size)
+	require.InDelta(t, 56<<20, first.Free, 1<<20)
+
+	disk.leave(t, 5<<20)
+	cached, _ := q.Volume()
+	require.Equal(t, first, cached)
+	seconds.Add(1)
+	later, _ := q.Volume()
+	require.InDelta(t, -3<<20, later.Free, 1<<16)
+}
