@@ -114,6 +114,7 @@ func TestValuesAsPeopleTypeThem(t *testing.T) {
 		{typedProducer("delivery: {results: {retention: @}}"), "results.retention", "such as 1h", "0s | 1s | 168h", "1d | 0"},
 		{typedProducer("delivery: {results: {retention: @}}"), "results.retention", "between 1s and 168h", "", "999ms | 169h"},
 		{typedProducer("delivery: {results: {maxBytes: @}}"), "results.maxBytes", "such as 256Ki", "1 | 8Mi | 0.1Mi | 500k", `256m | 4096m | 0 | -1Ki | 10Mi | 256KB | "1.5"`},
+		{typedProducer("delivery: {history: @}"), "delivery.history", "such as 24h", "0s | 1s | 168h", "7d | 0 | false | 999ms | 169h"},
 		{typedQueue("@"), "spec.queue", "queue: {memory: {}}", "{embedded: {ephemeral: yes}}", "memory | [memory] | {memory: null} | {}"},
 		{typedQueue("{memory: @}"), "queue.memory", "memory: {}", "", `true | ""`},
 		{typedQueue("{embedded: @}"), "queue.embedded", "storage: 10Gi", "", "true | 10Gi | {}"},

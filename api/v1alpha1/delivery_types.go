@@ -5,7 +5,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Delivery configures how jobs are limited, retried and deduplicated, and whether their results are kept.
+// Delivery configures how jobs are limited, retried and deduplicated, and what is kept of finished ones.
 type Delivery struct {
 	// Maximum number of attempts of a job. An attempt counts if the handler fails, or the worker dies while it runs the
 	// job. After the last attempt the job is dead: it is kept, and not retried. A job that crashes its worker can run
@@ -53,6 +53,15 @@ type Delivery struct {
 	// results.
 	// +optional
 	Results *Results `json:"results,omitempty"`
+
+	// How long the summary of a finished job is kept, such as `24h`. Lookups and the lists of finished jobs read it. A
+	// body of up to 16 KiB is kept for as long as results. The history yields its room to jobs, and blocks no id. With
+	// `0s`, neither summaries nor bodies are kept. A change replaces the producer's pods. Defaults to 168h.
+	// +optional
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && (duration(self) >= duration('1s') || duration(self) == duration('0s')) && duration(self) <= duration('168h')",message="history must be a duration between 1s and 168h, such as 24h, or 0s to keep no history"
+	History *metav1.Duration `json:"history,omitempty"`
 
 	// How long the producer remembers a finished job, such as `5m` or `24h`, also across restarts. If a client
 	// submits the same id within this time, the job does not run again. It does not apply to queue.memory, which

@@ -122,6 +122,9 @@ func (d *Delivery) validate(path *field.Path) field.ErrorList {
 	}
 	errs = append(errs, between(path.Child("circuitBreaker", "failedJobs"), d.CircuitBreaker.FailedJobs, 2, 1_000_000)...)
 	errs = append(errs, d.Results.validate(path.Child("results"))...)
+	if d.History.Duration != 0 {
+		errs = append(errs, within(path.Child("history"), d.History.Duration, time.Second, 168*time.Hour, "1s and 168h, or 0s to keep no history")...)
+	}
 	errs = append(errs, within(path.Child("deduplicationWindow"), d.DeduplicationWindow.Duration, 0, 168*time.Hour, "0s and 168h")...)
 	errs = append(errs, within(path.Child("retryInterval"), d.RetryInterval.Duration, 10*time.Millisecond, time.Minute, "10ms and 1m")...)
 	retry := path.Child("queueRetry")

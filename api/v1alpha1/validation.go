@@ -34,6 +34,7 @@ const (
 	DefaultBackoffMax                    = time.Hour
 	DefaultDeduplicationWindow           = 5 * time.Minute
 	DefaultResultRetention               = time.Hour
+	DefaultHistory                       = 168 * time.Hour
 	DefaultRateInterval                  = time.Second
 	DefaultBreakerFailedJobs             = 10
 	DefaultMaxResultBytes                = 8 << 20
@@ -88,6 +89,7 @@ func (p *Producer) SetDefaults() {
 	fillPointer(&delivery.Results, Results{})
 	fillPointer(&delivery.Results.Retention, metav1.Duration{Duration: DefaultResultRetention})
 	fillPointer(&delivery.Results.MaxBytes, *resource.NewQuantity(DefaultMaxResultBytes, resource.BinarySI))
+	fillPointer(&delivery.History, metav1.Duration{Duration: DefaultHistory})
 	if embedded := spec.Queue.Embedded; embedded != nil && embedded.PersistentVolumeClaimRetentionPolicy != nil {
 		fill(&embedded.PersistentVolumeClaimRetentionPolicy.WhenDeleted, appsv1.RetainPersistentVolumeClaimRetentionPolicyType)
 	}

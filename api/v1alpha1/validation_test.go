@@ -48,6 +48,7 @@ func TestValidQueues(t *testing.T) {
 			postgres(func(*SecretKeyRef) {})(p)
 			p.Spec.Replicas = ptr.To[int32](3)
 		},
+		"no history":       func(p *Producer) { p.Spec.Delivery.History = &metav1.Duration{} },
 		"no deduplication": func(p *Producer) { p.Spec.Delivery.DeduplicationWindow = &metav1.Duration{} },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -160,6 +161,7 @@ func TestInvalidProducersAreNamedWithFieldAndAllowedValues(t *testing.T) {
 		"group limit":      {func(p *Producer) { p.Spec.Delivery.GroupConcurrency = new(int32) }, []string{"spec.delivery.groupConcurrency", "between 1 and 1000000"}},
 		"breaker's jobs":   {func(p *Producer) { p.Spec.Delivery.CircuitBreaker.FailedJobs = 1 }, []string{"circuitBreaker.failedJobs", "between 2 and 1000000"}},
 		"retention":        {func(p *Producer) { p.Spec.Delivery.Results.Retention.Duration = 1 }, []string{"results.retention", "between 1s and 168h, or 0s"}},
+		"history":          {func(p *Producer) { p.Spec.Delivery.History.Duration = 1 }, []string{"spec.delivery.history", "between 1s and 168h, or 0s"}},
 		"window":           {func(p *Producer) { p.Spec.Delivery.DeduplicationWindow.Duration = -1 }, []string{"spec.delivery.deduplicationWindow", "between 0s and 168h"}},
 		"queue attempts":   {func(p *Producer) { p.Spec.Delivery.QueueRetry.Attempts = 101 }, []string{"spec.delivery.queueRetry.attempts", "between 1 and 100"}},
 		"queue backoff":    {func(p *Producer) { p.Spec.Delivery.QueueRetry.Backoff.Duration = time.Hour }, []string{"spec.delivery.queueRetry.backoff", "between 1ms and 1m"}},

@@ -323,6 +323,11 @@ func (in *Delivery) DeepCopyInto(out *Delivery) {
 		*out = new(Results)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.History != nil {
+		in, out := &in.History, &out.History
+		*out = new(v1.Duration)
+		**out = **in
+	}
 	if in.DeduplicationWindow != nil {
 		in, out := &in.DeduplicationWindow, &out.DeduplicationWindow
 		*out = new(v1.Duration)

@@ -164,6 +164,7 @@ var envFields = map[string]string{
 	podenv.BreakerFailedJobs:   "spec.delivery.circuitBreaker.failedJobs",
 	podenv.ResultRetention:     "spec.delivery.results.retention",
 	podenv.MaxResultBytes:      "spec.delivery.results.maxBytes",
+	podenv.History:             "spec.delivery.history",
 	podenv.DeduplicationWindow: "spec.delivery.deduplicationWindow",
 	podenv.QueueAttempts:       "spec.delivery.queueRetry.attempts",
 	podenv.QueueBackoff:        "spec.delivery.queueRetry.backoff",

@@ -49,6 +49,7 @@ func TestChangesThatReplaceThePods(t *testing.T) {
 		}},
 		"no more results": {none, func(p *v1alpha1.Producer) { p.Spec.Delivery.Results.Retention.Duration = 0 },
 			[]string{"spec.delivery.results.retention"}},
+		"no more history":          {none, func(p *v1alpha1.Producer) { p.Spec.Delivery.History.Duration = 0 }, []string{"spec.delivery.history"}},
 		"smaller results":          {none, results("256Ki"), []string{"spec.delivery.results.maxBytes"}},
 		"the same size of results": {results("1Mi"), results("1048576"), nil},
 		"a first standby":          {inPostgres(1), inPostgres(2), []string{"spec.replicas"}},

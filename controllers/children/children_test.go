@@ -76,7 +76,7 @@ func TestProducerWithoutTemplateRunsTheStockImage(t *testing.T) {
 		podenv.PodUID: "metadata.uid", podenv.PodIP: "status.podIP", podenv.NodeName: "spec.nodeName",
 		podenv.Membership: "Member", podenv.Queue: "memory", podenv.IntakePort: "8080", podenv.LinkPort: "9003",
 		podenv.MaxAttempts: "25", podenv.Backoff: "1s", podenv.BackoffMax: "1h0m0s", podenv.DeduplicationWindow: "5m0s",
-		podenv.QueueAttempts: "3", podenv.QueueBackoff: "100ms",
+		podenv.QueueAttempts: "3", podenv.QueueBackoff: "100ms", podenv.History: "168h0m0s",
 		podenv.MaxPending: "1000000", podenv.MaxJobBytes: "1048576", podenv.RetryInterval: "500ms",
 	} {
 		require.Equal(t, want, got[name], name)

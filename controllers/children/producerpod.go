@@ -202,6 +202,7 @@ func deliveryEnv(d *v1alpha1.Delivery) []corev1.EnvVar {
 		intEnv(podenv.BreakerFailedJobs, d.CircuitBreaker.FailedJobs),
 		durationEnv(podenv.ResultRetention, d.Results.Retention.Duration),
 		corev1.EnvVar{Name: podenv.MaxResultBytes, Value: strconv.FormatInt(d.Results.MaxBytes.Value(), 10)},
+		durationEnv(podenv.History, d.History.Duration),
 	)
 }
 

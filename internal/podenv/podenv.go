@@ -146,6 +146,8 @@ const (
 	// MaxResultBytes bounds a result.
 	ResultRetention = "WORKPULL_RESULT_RETENTION"
 	MaxResultBytes  = "WORKPULL_MAX_RESULT_BYTES"
+	// History is how long the summary of a finished job is kept, as a Go duration. 0s keeps none.
+	History = "WORKPULL_HISTORY"
 	// DeduplicationWindow is how long a finished job is remembered, as a
 	// Go duration.
 	DeduplicationWindow = "WORKPULL_DEDUPLICATION_WINDOW"

@@ -52,6 +52,7 @@ var examples = map[string]string{
 	"results":                              "{retention: 1h, maxBytes: 256Ki}",
 	"results.retention":                    "1h",
 	"results.maxBytes":                     "256Ki",
+	"history":                              "24h",
 	"deduplicationWindow":                  "5m",
 	"retryInterval":                        "500ms",
 	"queueRetry":                           "{attempts: 3, backoff: 100ms}",

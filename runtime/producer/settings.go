@@ -41,6 +41,7 @@ type Settings struct {
 
 	ResultRetention time.Duration `env:"WORKPULL_RESULT_RETENTION" envDefault:"1h" min:"0s" max:"168h" from:"spec.delivery.results.retention" usage:"how long the result of a job is kept; 0s keeps none"`
 	MaxResultBytes  int           `env:"WORKPULL_MAX_RESULT_BYTES" envDefault:"8388608" min:"1" max:"8388608" from:"spec.delivery.results.maxBytes" usage:"maximum size of a result in bytes; a larger one is not kept, and its job is still confirmed"`
+	History         time.Duration `env:"WORKPULL_HISTORY" envDefault:"168h" min:"0s" max:"168h" from:"spec.delivery.history" usage:"how long the summary of a finished job is kept; 0s keeps neither summaries nor bodies"`
 
 	Queue               string        `env:"WORKPULL_QUEUE" envDefault:"memory" oneof:"memory,embedded,postgres" from:"spec.queue" usage:"kind of queue that stores accepted jobs"`
 	QueueDir            string        `env:"WORKPULL_QUEUE_DIR" folder:"true" want:"a folder on a disk that outlives this process" from:"operator" usage:"folder of the embedded queue; required with that queue"`

@@ -216,6 +216,28 @@ spec:
                     - message: groupConcurrency must be between 1 and 1000000; leave
                         it out for no limit
                       rule: self >= 1 && self <= 1000000
+                  history:
+                    anyOf:
+                    - enum:
+                      - a duration with the unit ms, s, m or h, such as 24h
+                    - not:
+                        maxLength: 0
+                        minLength: 1
+                    description: How long the summary of a finished job is kept, such
+                      as `24h`. Lookups and the lists of finished jobs read it. A
+                      body of up to 16 KiB is kept for as long as results. The history
+                      yields its room to jobs, and blocks no id. With `0s`, neither
+                      summaries nor bodies are kept. A change replaces the producer's
+                      pods. Defaults to 168h.
+                    maxLength: 20
+                    nullable: true
+                    type: string
+                    x-kubernetes-validations:
+                    - message: history must be a duration between 1s and 168h, such
+                        as 24h, or 0s to keep no history
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                        && (duration(self) >= duration('1s') || duration(self) ==
+                        duration('0s')) && duration(self) <= duration('168h')
                   jobTimeout:
                     anyOf:
                     - enum:

@@ -168,7 +168,7 @@ func TestTagsMatchPodenv(t *testing.T) {
 		podenv.LinkPort, podenv.IntakePort, podenv.HealthPort, podenv.ControlPort, podenv.AdminPort, podenv.Concurrency, podenv.FlowControlWindow,
 		podenv.Weight, podenv.DrainTimeout, podenv.MaxPending, podenv.MaxJobBytes, podenv.RetryInterval, podenv.Queue,
 		podenv.QueueDir, podenv.QueueURL, podenv.QueueURLFile, podenv.QueueAttempts, podenv.QueueBackoff, podenv.MaxAttempts, podenv.Backoff,
-		podenv.BackoffMax, podenv.JobTimeout, podenv.DeduplicationWindow, podenv.Lease, podenv.PodIPs, podenv.ResultRetention, podenv.MaxResultBytes,
+		podenv.BackoffMax, podenv.JobTimeout, podenv.DeduplicationWindow, podenv.Lease, podenv.PodIPs, podenv.ResultRetention, podenv.MaxResultBytes, podenv.History,
 		podenv.RateLimitJobs, podenv.RateLimitInterval, podenv.GroupConcurrency, podenv.BreakerFailedJobs, podenv.TLSDir,
 		podenv.IntakeTLSDir, podenv.CallersFile, podenv.LanesFile, podenv.PeriodicFile, podenv.APIKeysDir, podenv.EphemeralStorage,
 	}
