@@ -94,6 +94,34 @@ func TestATagOfAHundredThousandJobs(t *testing.T) {
 	t.Run(podenv.QueueMemory, func(t *testing.T) { test(start(t, podenv.QueueMemory, nil)) })
 }
 
+func TestManyClientsReadTheLargestOutcomes(t *testing.T) {
+	for _, keys := range []int{0, 300_000} {
+		t.Run(fmt.Sprint(keys, "keys"), func(t *testing.T) {
+			settings := map[string]string{podenv.MaxResultBytes: "8000000", podenv.ResultRetention: "1h"}
+			onEachQueue(t, settings, func(s *system) {
+				const members, readers = 32, 24
+				s.submitPlain(keys, func(n int) string { return fmt.Sprintf(`"runAt":"24h","uniqueKey":"reindex-%d",`, n) }, `"kind":"reindex"`)
+				s.submit(1, members, 1, "Workpull-Tag", "large", result, "8000000")
+				s.addWorkers(2, 8)
+				s.awaitConfirmed(members)
+				s.logPeak("the results")
+				jobs := s.client()
+				inParallel(readers, readers, func(int) {
+					bytes := 0
+					for o, err := range jobs.Outcomes(s.Context(), "large") {
+						if bytes += len(o.Body); err != nil {
+							s.Error(err)
+						}
+					}
+					if bytes != members*8_000_000 {
+						s.Errorf("read %d bytes", bytes)
+					}
+				})
+			})
+		})
+	}
+}
+
 func TestTenThousandEntries(t *testing.T) {
 	onEachQueue(t, nil, func(s *system) {
 		const entries = 10_000

@@ -24,11 +24,20 @@ func download(w http.ResponseWriter, contentType string, body []byte) {
 	header.Set("Content-Security-Policy", "sandbox; default-src 'none'")
 	header.Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(http.StatusOK)
-	for part := range slices.Chunk(body, downloadPart) {
+	_, _ = downloader{w}.Write(body) // it fails only if the client is gone
+}
+
+// downloader writes a long answer.
+type downloader struct{ w http.ResponseWriter }
+
+func (d downloader) Write(data []byte) (written int, err error) {
+	for part := range slices.Chunk(data, downloadPart) {
 		// If the deadline cannot be set, the write fails too.
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(httpserver.WriteTimeout))
-		if _, err := w.Write(part); err != nil {
-			return
+		_ = http.NewResponseController(d.w).SetWriteDeadline(time.Now().Add(httpserver.WriteTimeout))
+		n, err := d.w.Write(part)
+		if written += n; err != nil {
+			return written, err
 		}
 	}
+	return written, nil
 }

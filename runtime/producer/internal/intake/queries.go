@@ -3,9 +3,7 @@ package intake
 import (
 	"net/http"
 
-	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
-	"github.com/workpull/operator/workpull"
 )
 
 // queryHandler serves the routes that read jobs.
@@ -46,30 +44,6 @@ func (h *queryHandler) list(w http.ResponseWriter, r *http.Request) {
 		h.views.addResultPath(&page.Jobs[n])
 	}
 	answerWith(w, http.StatusOK, page, warnIfNoMatch(r, len(page.Jobs), page.Next))
-}
-
-// outcomes answers with a page of the jobs of a tag, and their results.
-func (h *queryHandler) outcomes(w http.ResponseWriter, r *http.Request) {
-	ctx, release := h.jobs.WithTimeout(r.Context())
-	defer release()
-	err := h.jobs.AwaitMemory(ctx, workpull.OutcomesBytes)
-	if err == nil {
-		err = h.jobs.Bodies.Begin(ctx)
-	}
-	if err != nil {
-		h.views.refusalOf(err).write(w)
-		return
-	}
-	defer h.jobs.Bodies.End()
-	asSender := func(f *job.Filter) (refused *reply) {
-		if f.Join, refused = workerJobOf(r.Header); f.Join == job.NoParent {
-			f.Join = ""
-		}
-		return refused
-	}
-	if page, ok := querySelection(h.views, w, r, h.jobs.Outcomes, asSender); ok {
-		answer(w, http.StatusOK, page)
-	}
 }
 
 // count answers with the numbers of the selected jobs.

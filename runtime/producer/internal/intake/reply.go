@@ -219,9 +219,13 @@ func answerWith(w http.ResponseWriter, code int, body any, more Remarks) {
 }
 
 func writeJSON(w http.ResponseWriter, code int, text []byte) {
+	beginJSON(w, code, len(text))
+	_, _ = w.Write(text) // it fails only if the client is gone
+}
+
+func beginJSON(w http.ResponseWriter, code, length int) {
 	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Content-Length", strconv.Itoa(len(text)))
+	w.Header().Set("Content-Length", strconv.Itoa(length))
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(code)
-	_, _ = w.Write(text) // it fails only if the client is gone
 }

@@ -20,7 +20,7 @@ const (
 	smallResult = 32 << 10
 )
 
-// resultHandler serves the results of jobs. It bounds the number and the total size of the results that are being read
+// resultHandler serves results and outcomes. It bounds the number and the total size of the results that are being read
 // from the queue. It bounds the results that are being sent in the same way.
 type resultHandler struct {
 	jobs             *jobs.Service
@@ -107,6 +107,8 @@ func (h *resultHandler) read(ctx context.Context, j job.Info) (job.Result, error
 		return job.Result{}, err
 	}
 	result, err := h.jobs.Result(ctx, j)
-	h.largest.Store(max(int64(len(result.Body)), h.largest.Load()/8*7))
+	h.noteSize(len(result.Body))
 	return result, err
 }
+
+func (h *resultHandler) noteSize(bytes int) { h.largest.Store(max(int64(bytes), h.largest.Load()/8*7)) }

@@ -32,7 +32,7 @@ func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandle
 		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, change.checked(change.drop), auth.Change, false},
 		{"GET", []string{"v1", "status"}, noInput, status.status, auth.Read, false},
 		{"GET", []string{"v1", "count"}, selectionInput, query.count, auth.Read, false},
-		{"GET", []string{"v1", "outcomes"}, selectionInput, query.outcomes, auth.Read, false},
+		{"GET", []string{"v1", "outcomes"}, selectionInput, results.outcomes, auth.Read, false},
 		{"GET", []string{"v1", "periodic"}, selectionInput, periodic.list, auth.Read, false},
 		{"GET", []string{"v1", "periodic", "{name}"}, noInput, periodic.get, auth.Read, false},
 		{"PUT", []string{"v1", "periodic", "{name}"}, entryInput, change.checked(periodic.put), auth.Submit, false},
