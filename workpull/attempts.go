@@ -59,7 +59,7 @@ func (c *producerController) reportDead(j *core.Job) {
 	go func() {
 		ctx, cancel := context.WithTimeout(ctx, queueTimeout)
 		defer cancel()
-		if payload, err := stored(ctx, e.spec.queue.(PagingWorkQueue), epoch, letter.MessageID); err == nil {
+		if payload, err := stored(ctx, e.spec.store, epoch, letter.MessageID); err == nil {
 			letter.TypeURL, letter.Payload = payload.TypeURL, payload.Value
 		}
 		n.events.publishDead(DeadLettered{endpoint: e.spec.name, job: letter})

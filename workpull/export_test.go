@@ -42,7 +42,10 @@ func QueueSettled(ctx context.Context, producer *actor.PID) (settled bool, err e
 // AcceptFinished has a queueClient accept jobs that were done before they were
 // submitted, in one commit.
 func AcceptFinished(ctx context.Context, queue DurableWorkQueue, epoch QueueEpoch, ids ...string) error {
-	c := queueClient{spec: &spec{queue: queue}}
+	c := queueClient{spec: &spec{}}
+	if err := c.keepIn(queue); err != nil {
+		return err
+	}
 	_, err := c.commit(ctx, &core.QueueOperation{Epoch: epoch.value, Accepts: ids, Finished: ids})
 	return err
 }

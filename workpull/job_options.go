@@ -25,32 +25,18 @@ func (m *Produced) WithOptions(options job.Options) (*Produced, error) {
 	if err != nil {
 		return nil, &MessageError{Message: "Produced", Field: "options", Reason: "are invalid: " + err.Error()}
 	}
-	if err := m.spec.checkMetadata(); err != nil && !dispensable(&options) {
-		return nil, fmt.Errorf("%w: %w", ErrOptionsUnsupported, err)
-	}
-	if (options.Tag != "" || options.After != "") && m.spec != nil && m.spec.queue != nil && !m.spec.producer.Records {
-		return nil, fmt.Errorf("%w: a tag needs a RecordWorkQueue, and %T is none", ErrOptionsUnsupported, m.spec.queue)
+	if err := m.spec.refusePlain(ErrOptionsUnsupported); err != nil && !dispensable(&options) {
+		return nil, err
 	}
 	with.options = core.NewOptions(options)
 	return &with, nil
-}
-
-// checkMetadata returns why the endpoint's queue would lose options and results, or nil.
-func (s *spec) checkMetadata() error {
-	if s == nil || s.queue == nil {
-		return nil
-	}
-	if queue, ok := s.queue.(MetadataWorkQueue); ok {
-		return queue.CheckMetadata()
-	}
-	return fmt.Errorf("%T does not implement MetadataWorkQueue", s.queue)
 }
 
 // storeRequest returns the request to store a job with its options and its digest.
 func (s *spec) storeRequest(j *core.StoredJob) (request StoreRequest, err error) {
 	request = StoreRequest{id: j.ID, sequence: j.Sequence, payload: ReliablePayload{j.Payload}}
 	var options []byte
-	if j.Options != nil && (!dispensable(j.Options) || s.checkMetadata() == nil) {
+	if j.Options != nil && s.store != nil {
 		if options, err = joboption.Encode(*j.Options); err != nil {
 			return request, err
 		}

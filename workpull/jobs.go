@@ -37,7 +37,7 @@ func queryWhen[T any](ctx context.Context, producer *actor.PID, ready func(*core
 }
 
 // Lookup describes a job of a producer endpoint. It finds a finished job for as long as the endpoint's
-// History, its deduplication window or its DeduplicatingWorkQueue has it. Otherwise the error is ErrUnknownJob.
+// History, its deduplication window or its CompleteWorkQueue has it. Otherwise the error is ErrUnknownJob.
 func Lookup(ctx context.Context, producer *actor.PID, messageID string) (job.Info, error) {
 	found, err := describe(ctx, producer, []string{messageID}, describeTries)
 	if err != nil {
@@ -46,7 +46,7 @@ func Lookup(ctx context.Context, producer *actor.PID, messageID string) (job.Inf
 	info := found[0]
 	if info.State == "" { // a job leaves the controller only after the queue has it as finished
 		e, _ := endpointOf(producer)
-		info, err = completed(ctx, e.spec.queue, messageID)
+		info, err = completed(ctx, e.spec.store, messageID)
 	}
 	if err != nil {
 		return job.Info{}, fmt.Errorf("look up %s: %w", messageID, err)
@@ -54,12 +54,11 @@ func Lookup(ctx context.Context, producer *actor.PID, messageID string) (job.Inf
 	return info, nil
 }
 
-func completed(ctx context.Context, queue DurableWorkQueue, id string) (job.Info, error) {
-	remembering, ok := queue.(DeduplicatingWorkQueue)
-	if !ok {
+func completed(ctx context.Context, store CompleteWorkQueue, id string) (job.Info, error) {
+	if store == nil {
 		return job.Info{}, ErrUnknownJob
 	}
-	m, ok, err := remembering.Completed(ctx, id)
+	m, ok, err := store.Completed(ctx, id)
 	if err != nil || !ok {
 		return job.Info{}, cmp.Or(err, ErrUnknownJob)
 	}
@@ -78,7 +77,7 @@ func (m CompletedMessage) describe(id string) job.Info {
 	return info
 }
 
-// LookupAll is Lookup for up to a few thousand jobs, and leaves out the unknown ones. It calls a DigestWorkQueue at most
+// LookupAll is Lookup for up to a few thousand jobs, and leaves out the unknown ones. It calls the queue at most
 // once. It also gets the digest of a job that was loaded from that queue and has finished since, which Lookup lacks.
 func LookupAll(ctx context.Context, producer *actor.PID, messageIDs []string) (map[string]job.Info, error) {
 	described, err := describe(ctx, producer, messageIDs, describeTries)
@@ -92,7 +91,7 @@ func LookupAll(ctx context.Context, producer *actor.PID, messageIDs []string) (m
 		}
 	}
 	e, _ := endpointOf(producer)
-	stored, err := allCompleted(ctx, e.spec.queue, slices.DeleteFunc(slices.Clone(messageIDs), func(id string) bool {
+	stored, err := allCompleted(ctx, e.spec.store, slices.DeleteFunc(slices.Clone(messageIDs), func(id string) bool {
 		info, ok := found[id]
 		return ok && (info.Digest != 0 || !info.State.Finished() && info.Detail != job.Confirming)
 	}))
@@ -110,23 +109,11 @@ func LookupAll(ctx context.Context, producer *actor.PID, messageIDs []string) (m
 	return found, nil
 }
 
-func allCompleted(ctx context.Context, queue DurableWorkQueue, ids []string) (map[string]CompletedMessage, error) {
-	if digests, ok := queue.(DigestWorkQueue); ok && len(ids) > 0 {
-		return digests.AllCompleted(ctx, ids)
+func allCompleted(ctx context.Context, store CompleteWorkQueue, ids []string) (map[string]CompletedMessage, error) {
+	if store == nil || len(ids) == 0 {
+		return nil, nil
 	}
-	all := map[string]CompletedMessage{}
-	remembering, ok := queue.(DeduplicatingWorkQueue)
-	if !ok {
-		return all, nil
-	}
-	for _, id := range ids {
-		if m, ok, err := remembering.Completed(ctx, id); err != nil {
-			return nil, err
-		} else if ok {
-			all[id] = m
-		}
-	}
-	return all, nil
+	return store.AllCompleted(ctx, ids)
 }
 
 // Replaces reports whether a job with some options would now replace a waiting job with its unique key, in its own lane.
@@ -152,7 +139,7 @@ func Payload(ctx context.Context, producer *actor.PID, messageID string) (Reliab
 	})
 	if err == nil && held.TypeURL == "" {
 		e, _ := endpointOf(producer)
-		held, err = stored(ctx, e.spec.queue.(PagingWorkQueue), QueueEpoch{epoch}, messageID)
+		held, err = stored(ctx, e.spec.store, QueueEpoch{epoch}, messageID)
 	}
 	if err != nil {
 		return ReliablePayload{}, fmt.Errorf("read the payload of %s: %w", messageID, err)

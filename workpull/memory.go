@@ -32,7 +32,7 @@ func WithReliableMemoryLimit(bytes int) ProducerOption {
 }
 
 func (s *spec) budget() budget.Budget {
-	if !s.producer.Pages {
+	if s.store == nil {
 		return budget.Of(s.memoryLimit).WithoutQueue()
 	}
 	return budget.Of(s.memoryLimit)

@@ -63,7 +63,8 @@ type spec struct {
 
 	// of a producer
 	producer      core.ProducerConfig
-	queue         DurableWorkQueue // nil is none
+	queue         DurableWorkQueue  // nil is none
+	store         CompleteWorkQueue // the same queue, or nil if it is plain
 	retry         queueRetry
 	oneCommit     bool
 	storesDigests bool

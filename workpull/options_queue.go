@@ -32,8 +32,8 @@ type queueRetry struct {
 
 // WithReliableDurableWorkQueue keeps accepted jobs in a queue that outlives the
 // controller. The queue is loaded before the endpoint is spawned, and becomes
-// one of its dependencies. What else it can do (BatchWorkQueue and the others) is
-// made use of.
+// one of its dependencies. It is either a plain DurableWorkQueue or a CompleteWorkQueue.
+// A queue with only some parts of that interface gets an *OptionError.
 func WithReliableDurableWorkQueue(queue DurableWorkQueue) ProducerOption {
 	return func(s *spec) error {
 		const option = "WithReliableDurableWorkQueue"
@@ -47,8 +47,7 @@ func WithReliableDurableWorkQueue(queue DurableWorkQueue) ProducerOption {
 			return &OptionError{Option: option, Got: "a queue without an ID", Want: "an ID that no other dependency has"}
 		}
 		s.dependencies = append(s.dependencies, queue)
-		s.keepIn(queue)
-		return nil
+		return s.keepIn(queue)
 	}
 }
 
@@ -63,21 +62,17 @@ func checkDependency(option string, d extension.Dependency) error {
 	return nil
 }
 
-// keepIn sets the endpoint's queue, and notes which optional interfaces it implements.
-func (s *spec) keepIn(queue DurableWorkQueue) {
+// keepIn sets the endpoint's queue.
+func (s *spec) keepIn(queue DurableWorkQueue) (err error) {
 	s.queue = queue
-	s.producer.Durable = true
-	_, s.producer.Batches = queue.(BatchWorkQueue)
-	_, s.producer.Pages = queue.(PagingWorkQueue)
-	_, s.producer.Keeps = queue.(AttemptWorkQueue)
-	_, s.producer.Remembers = queue.(DeduplicatingWorkQueue)
-	_, s.producer.Reloads = queue.(ConditionalWorkQueue)
-	_, s.producer.Records = queue.(RecordWorkQueue)
+	s.store, err = AsCompleteWorkQueue(queue)
+	s.producer.Durable, s.producer.Complete = true, s.store != nil
+	return err
 }
 
 // WithReliableDeduplicationWindow keeps the MessageID of a job that is done
 // known for at least so long: one that is submitted again runs nothing, and
-// DeliveryConfirmed is repeated. A DeduplicatingWorkQueue remembers it across
+// DeliveryConfirmed is repeated. A CompleteWorkQueue remembers it across
 // restarts, by its own clock; without one the controller does for as long as it
 // lives, in memory. The default is no window: a MessageID is then known while
 // its job is not done, and for as long as the queue wants.
@@ -91,7 +86,7 @@ func WithReliableDeduplicationWindow(window time.Duration) ProducerOption {
 	}
 }
 
-// WithReliableOneCommit makes a job cost a busy BatchWorkQueue one commit, and an idle one two, in place of three. The commit
+// WithReliableOneCommit makes a job cost a busy CompleteWorkQueue one commit, and an idle one two, in place of three. The commit
 // that stores a job also accepts it. Confirmations wait to ride in a later commit, until 2 ms after the last
 // store or 10 ms after the last commit of confirmations.
 //

@@ -118,7 +118,7 @@ func (e *endpoint) readTag(ctx context.Context, producer *actor.PID, filter job.
 	if err == nil && len(found.held.paged) > 0 {
 		err = e.completePart(ctx, producer, &found.held, nil)
 	}
-	if queue, ok := e.spec.queue.(RecordWorkQueue); ok && err == nil && found.After < found.Last {
+	if queue := e.spec.store; queue != nil && err == nil && found.After < found.Last {
 		if err = found.addStored(ctx, queue); err == nil && whole {
 			err = found.addResults(ctx, queue)
 		}

@@ -26,7 +26,7 @@ var (
 	ErrInvalidPeriodic = core.ErrInvalidEntry
 	// ErrTooManyPeriodic means that there are job.MaxPeriodic entries, or that they have used up their share of the memory.
 	ErrTooManyPeriodic = core.ErrTooManyEntries
-	// ErrPeriodicUnsupported means that the endpoint has a queue that is no RecordWorkQueue.
+	// ErrPeriodicUnsupported means that the endpoint has a queue that is no CompleteWorkQueue.
 	ErrPeriodicUnsupported = errors.New("the queue cannot store periodic entries")
 )
 
@@ -136,7 +136,7 @@ func changeEntry(ctx context.Context, producer *actor.PID, what, name string, ch
 	var refused error // not to be read after an error: the order may still be under way
 	var session, version uint64
 	err := orderUntil(ctx, producer, func(p *core.Producer, now time.Duration) (over bool) {
-		if e, _ := endpointOf(producer); e.spec.producer.Durable && !e.spec.producer.Records {
+		if e, _ := endpointOf(producer); e.spec.plainQueue() {
 			refused = ErrPeriodicUnsupported
 			return true
 		}

@@ -11,8 +11,6 @@ import (
 
 	"github.com/workpull/operator/internal/sleep"
 
-	"github.com/tochemey/goakt/v3/log"
-
 	"github.com/workpull/operator/internal/growstack"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -72,15 +70,14 @@ func attemptOnce(ctx context.Context, timeout time.Duration, operation func(ctx 
 type queueClient struct {
 	*spec
 	clock
-	logger log.Logger
 }
 
 func (n *node) queueClient(s *spec) queueClient {
-	return queueClient{s, clock{n.origin}, n.system.Logger()}
+	return queueClient{s, clock{n.origin}}
 }
 
 // load loads the queue, which begins a new epoch. The argument own is the controller's last epoch, or 0 if it has none.
-// With an own epoch, a ConditionalWorkQueue is loaded only if it is still in that epoch.
+// With an own epoch, a complete queue is loaded only if it is still in that epoch.
 //
 // If the answer to such a conditional load is lost, the retry is fenced and the controller ends. The retry cannot tell
 // the first attempt from a load by another producer.
@@ -91,8 +88,8 @@ func (q queueClient) load(ctx context.Context, own uint64) (state core.QueueStat
 		var loaded WorkQueueState
 		var e QueueEpoch
 		var err error
-		if queue, ok := q.queue.(ConditionalWorkQueue); ok && own != 0 {
-			loaded, e, err = queue.Reload(ctx, QueueEpoch{own})
+		if q.store != nil && own != 0 {
+			loaded, e, err = q.store.Reload(ctx, QueueEpoch{own})
 		} else {
 			loaded, e, err = q.queue.Load(ctx)
 		}
@@ -102,24 +99,30 @@ func (q queueClient) load(ctx context.Context, own uint64) (state core.QueueStat
 		}
 		return retryIfFull(err)
 	})
-	if queue, ok := q.queue.(DeduplicatingWorkQueue); ok && err == nil {
-		err = q.retry.do(ctx, func(ctx context.Context) error {
-			return retryIfFull(queue.KeepCompleted(ctx, QueueEpoch{epoch}, q.producer.Remembered()))
-		})
-	}
-	if err == nil {
-		state.Starts, err = q.loadStarts(ctx, epoch)
-	}
-	if err == nil && q.producer.Records {
-		err = q.loadEntries(ctx, &state)
-	}
-	if err == nil && q.producer.Records {
-		err = q.loadTags(ctx, &state, used)
+	if err == nil && q.store != nil {
+		err = q.loadRest(ctx, epoch, &state, used)
 	}
 	if err != nil {
 		return state, 0, fmt.Errorf("load the queue %s: %w", q.queue.ID(), err)
 	}
 	return state, epoch, nil
+}
+
+// loadRest sets the window of a complete queue that has just been loaded, and reads what it stores beside its jobs.
+func (q queueClient) loadRest(ctx context.Context, epoch uint64, state *core.QueueState, used usedTags) error {
+	err := q.retry.do(ctx, func(ctx context.Context) error {
+		return retryIfFull(q.store.KeepCompleted(ctx, QueueEpoch{epoch}, q.producer.Remembered()))
+	})
+	if err == nil {
+		state.Starts, err = q.loadStarts(ctx, epoch)
+	}
+	if err == nil {
+		err = q.loadEntries(ctx, state)
+	}
+	if err == nil {
+		err = q.loadTags(ctx, state, used)
+	}
+	return err
 }
 
 // commit writes an operation to the queue, and returns an outcome for each job that it stores.
@@ -183,7 +186,7 @@ func (q queueClient) write(ctx context.Context, o *core.QueueOperation, accepts 
 			return nil, err
 		}
 	}
-	if batches, ok := q.queue.(BatchWorkQueue); ok {
+	if q.store != nil {
 		results, err := q.storedResults(o.Results)
 		if err != nil {
 			return nil, err
@@ -192,9 +195,9 @@ func (q queueClient) write(ctx context.Context, o *core.QueueOperation, accepts 
 		if changes.err != nil {
 			return nil, fmt.Errorf("encode a record: %w: %w", changes.err, ErrQueueConflict)
 		}
-		return batches.Commit(ctx, epoch, WorkBatch{stores, accepts, o.Confirms, results, changes.sweeps, changes.records})
+		return q.store.Commit(ctx, epoch, WorkBatch{stores, accepts, o.Confirms, results, changes.sweeps, changes.records})
 	}
-	switch { // for a queue without batches, an operation has only one change
+	switch { // for a plain queue, an operation has only one change
 	case len(stores) > 0:
 		result, err := q.queue.Store(ctx, epoch, stores[0])
 		return []StoreResult{result}, err
@@ -209,12 +212,8 @@ func (q queueClient) write(ctx context.Context, o *core.QueueOperation, accepts 
 // fetch reads the payloads of jobs from the queue. The queue may leave out the remaining payloads once it has read
 // maxBytes.
 func (q queueClient) fetch(ctx context.Context, epoch uint64, ids []string, maxBytes int) (payloads []core.Payload, err error) {
-	queue, ok := q.queue.(PagingWorkQueue)
-	if !ok {
-		return nil, fmt.Errorf("queue %s does not implement PagingWorkQueue: %w", q.queue.ID(), ErrQueueConflict)
-	}
 	err = q.retry.do(ctx, func(ctx context.Context) error {
-		pages, err := queue.Payloads(WithPayloadsLimit(ctx, maxBytes), QueueEpoch{epoch}, ids)
+		pages, err := q.store.Payloads(WithPayloadsLimit(ctx, maxBytes), QueueEpoch{epoch}, ids)
 		if err == nil {
 			payloads = make([]core.Payload, len(pages))
 			for i := range pages {
@@ -238,7 +237,7 @@ func (q queueClient) withPayloads(ctx context.Context, epoch uint64, letters []D
 			paged = append(paged, i)
 		}
 	}
-	if !q.producer.Pages || len(paged) == 0 {
+	if q.store == nil || len(paged) == 0 {
 		return letters, nil
 	}
 	gone := map[string]bool{}

@@ -14,8 +14,8 @@ func (q queueClient) stateOf(loaded WorkQueueState, used usedTags) (core.QueueSt
 	options := optionsDecoder{}
 	for i := range loaded.messages {
 		m := &loaded.messages[i]
-		if m.paged && !q.producer.Pages {
-			return core.QueueState{}, fmt.Errorf("the queue loaded a job without its payload but does not implement PagingWorkQueue: %w", ErrQueueConflict)
+		if m.paged && q.store == nil {
+			return core.QueueState{}, fmt.Errorf("the queue loaded a job without its payload but is no CompleteWorkQueue: %w", ErrQueueConflict)
 		}
 		o, err := options.of(m) // they are decoded again later, because each job can have its own
 		if err != nil {
@@ -37,7 +37,7 @@ func (q queueClient) stateOf(loaded WorkQueueState, used usedTags) (core.QueueSt
 			m := &parts[i/partLength][at]
 			j := core.StoredJob{ID: m.id, Sequence: m.sequence, Payload: m.Payload().payload, Accepted: m.accepted, Paged: m.paged}
 			j.Options, _ = options.of(m)
-			if kept := m.readDetails().progress; kept != nil && q.producer.Keeps {
+			if kept := m.readDetails().progress; kept != nil && q.store != nil {
 				j.Progress = q.resume(kept, now, wall)
 			}
 			if at == partLength-1 {

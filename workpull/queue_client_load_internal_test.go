@@ -35,7 +35,7 @@ func pagedState(t *testing.T, jobs int) core.QueueState {
 	}
 	loaded, err := NewWorkQueueState(uint64(jobs), messages)
 	require.NoError(t, err)
-	state, err := queueClient{spec: &spec{producer: core.ProducerConfig{Pages: true}}}.stateOf(loaded, usedTags{})
+	state, err := queueClient{spec: &spec{store: struct{ CompleteWorkQueue }{}}}.stateOf(loaded, usedTags{})
 	require.NoError(t, err)
 	return state
 }

@@ -47,7 +47,7 @@ func (m CompletedMessage) WithDigest(digest string) CompletedMessage {
 // Digest returns the digest of the job's first write, or "".
 func (m CompletedMessage) Digest() string { return m.digest }
 
-// WithReliableStoredDigests has a DigestWorkQueue keep the digest of Produced.WithReceipt, and the job's options, after
+// WithReliableStoredDigests has a CompleteWorkQueue keep the digest of Produced.WithReceipt, and the job's options, after
 // the job has finished. Stored.Known and LookupAll then report them after a restart too, so every process must compute
 // the same digest for the same work. The option does not move with a relocated endpoint.
 func WithReliableStoredDigests() ProducerOption {

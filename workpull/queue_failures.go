@@ -20,7 +20,7 @@ type FailureWorkQueue interface {
 	StoredProgress(ctx context.Context, messageIDs []string) (map[string][]byte, error)
 }
 
-// WithReliablePagedFailures leaves the failures of jobs to a FailureWorkQueue, once the jobs use a sixteenth of their
+// WithReliablePagedFailures leaves the failures of jobs to a CompleteWorkQueue, once the jobs use a sixteenth of their
 // part of WithReliableMemoryLimit. A dead letter then takes as much memory as a waiting job.
 //
 // The functions that describe jobs read such failures from the queue, and fail if it does not answer. Stored.Known and
@@ -32,10 +32,7 @@ func WithReliablePagedFailures() ProducerOption {
 	}
 }
 
-func (s *spec) pagesFailures() bool {
-	_, able := s.queue.(FailureWorkQueue)
-	return able && s.pagedFailures
-}
+func (s *spec) pagesFailures() bool { return s.store != nil && s.pagedFailures }
 
 // WithStoredProgress returns the same job with the progress that JobProgress.MarshalJSON has encoded as data. The
 // context must be that of the load. If the controller pages failures, most are left out, so that the load fits its memory.
@@ -173,7 +170,7 @@ func (q queueClient) saveProgress(ctx context.Context, epoch QueueEpoch, saves [
 	if err != nil {
 		return err
 	}
-	return q.queue.(AttemptWorkQueue).SaveProgress(ctx, epoch, progress)
+	return q.store.SaveProgress(ctx, epoch, progress)
 }
 
 // Shortened returns the same progress with only the latest failure, and the beginning of its reason. A queue that is

@@ -34,11 +34,6 @@ type MetadataWorkQueue interface {
 	BatchWorkQueue
 	DeduplicatingWorkQueue
 
-	// CheckMetadata returns why the store that was loaded last cannot keep options and results, or
-	// nil. It does no I/O. The error tells a person what to do. While there is one, a write with
-	// options or results is ErrQueueConflict.
-	CheckMetadata() error
-
 	// Result returns the result of a job that Completed reports. It reports false for any other job,
 	// and for one that was confirmed without a result. It returns ErrResultGone, possibly wrapped, if the
 	// result has expired or the queue had no room for it.

@@ -10,9 +10,7 @@ import (
 	"unique"
 )
 
-// What a queue may offer beyond DurableWorkQueue. Each interface stands alone;
-// a controller uses those that its queue has, and docs/library/queues.md says
-// what is missing without each.
+// These are parts of CompleteWorkQueue. A queue that has one of them must have all.
 
 // BatchWorkQueue is a DurableWorkQueue that carries out many operations in one
 // commit. A controller uses neither Store, Accept nor ConfirmMessage of it

@@ -70,7 +70,7 @@ func (q queueClient) readProgressPage(ctx context.Context, ids []string, with fu
 	offer.Store(spare)
 	ctx, cancel := context.WithCancel(context.WithValue(ctx, progressRowsKey{}, offer))
 	defer cancel()
-	rows, err := q.queue.(FailureWorkQueue).StoredProgress(ctx, ids)
+	rows, err := q.store.StoredProgress(ctx, ids)
 	if err != nil {
 		return err
 	}

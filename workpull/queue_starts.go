@@ -3,7 +3,6 @@ package workpull
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"time"
 
@@ -22,9 +21,6 @@ type RateLimitWorkQueue interface {
 
 	// Starts returns the count that was saved last, in any epoch. It is empty if none was saved.
 	// Like a write, it is ErrQueueFenced for every epoch but the latest.
-	//
-	// The error wraps errors.ErrUnsupported if this store cannot keep a count, and tells a person what
-	// to do. The controller then logs it, and goes on as with a queue without this interface.
 	Starts(ctx context.Context, epoch QueueEpoch) ([]byte, error)
 }
 
@@ -40,19 +36,11 @@ type startsValues struct {
 	Known lanes.Memory `json:"known,omitempty"`
 }
 
-// loadStarts returns the starts that a loaded queue has, or nil if it stores none. It marks a complete count with
+// loadStarts returns the starts that a loaded queue has. It marks a complete count with
 // the new epoch. So the next controller can tell an idle predecessor from one that stores no starts.
 func (q queueClient) loadStarts(ctx context.Context, epoch uint64) (starts *core.StoredStarts, err error) {
-	queue, ok := q.queue.(RateLimitWorkQueue)
-	if !ok {
-		return nil, nil
-	}
 	err = q.retry.do(ctx, func(ctx context.Context) error {
-		data, err := queue.Starts(ctx, QueueEpoch{epoch})
-		if errors.Is(err, errors.ErrUnsupported) {
-			q.logger.Warnf("%s: a rate limit will not outlive a restart: %v", q.name, err)
-			return nil
-		}
+		data, err := q.store.Starts(ctx, QueueEpoch{epoch})
 		if err == nil {
 			starts, err = q.decodeStarts(data)
 		}
@@ -104,5 +92,5 @@ func (q queueClient) saveStarts(ctx context.Context, starts *core.StoredStarts) 
 	if err != nil {
 		return err
 	}
-	return q.queue.(RateLimitWorkQueue).SaveStarts(ctx, QueueEpoch{starts.Epoch}, data)
+	return q.store.SaveStarts(ctx, QueueEpoch{starts.Epoch}, data)
 }

@@ -20,14 +20,14 @@ import (
 
 // troubled is a queue that fails as a test wants it to.
 type troubled struct {
-	workpull.BatchWorkQueue
+	workpull.CompleteWorkQueue
 	mu     sync.Mutex
 	fail   func(operation string) error
 	called map[string]int
 }
 
 func newTroubled(t *testing.T) *troubled {
-	return &troubled{BatchWorkQueue: newQueue(t), called: map[string]int{}}
+	return &troubled{CompleteWorkQueue: newQueue(t), called: map[string]int{}}
 }
 
 func newQueue(t *testing.T) *memory.Queue {
@@ -62,17 +62,17 @@ func (q *troubled) Load(ctx context.Context) (workpull.WorkQueueState, workpull.
 	if err := q.trouble("load"); err != nil {
 		return workpull.WorkQueueState{}, workpull.QueueEpoch{}, err
 	}
-	return q.BatchWorkQueue.Load(ctx)
+	return q.CompleteWorkQueue.Load(ctx)
 }
 
 func (q *troubled) Commit(ctx context.Context, epoch workpull.QueueEpoch, b workpull.WorkBatch) ([]workpull.StoreResult, error) {
 	if err := q.trouble("commit"); err != nil {
 		return nil, err
 	}
-	return q.BatchWorkQueue.Commit(ctx, epoch, b)
+	return q.CompleteWorkQueue.Commit(ctx, epoch, b)
 }
 
-// plain hides that a queue takes batches.
+// plain hides that a queue is complete.
 type plain struct{ workpull.DurableWorkQueue }
 
 func durable(q workpull.DurableWorkQueue, options ...workpull.ProducerOption) []workpull.ProducerOption {
@@ -92,7 +92,7 @@ func leftIn(t *testing.T, q workpull.DurableWorkQueue) int {
 
 // Jobs that were stored and had no worker are done after a restart of their
 // producer, in store order, and "confirmed" is durable (rules 55, 59, B10); the
-// same with a queue that has none of the optional interfaces.
+// same with a plain queue.
 func TestJobsOutliveTheirController(t *testing.T) {
 	for name, of := range map[string]func(*memory.Queue) workpull.DurableWorkQueue{
 		"batches": func(q *memory.Queue) workpull.DurableWorkQueue { return q },
@@ -160,7 +160,7 @@ func TestAFencedControllerEnds(t *testing.T) {
 	awaitProducer(t, pid, "1 job waits", func(s workpull.Snapshot) bool { return s.Waiting == 1 })
 	settled(t, pid) // no commit is on its way
 	commits := q.count("commit")
-	require.Equal(t, 1, leftIn(t, q.BatchWorkQueue), "by another writer")
+	require.Equal(t, 1, leftIn(t, q.CompleteWorkQueue), "by another writer")
 
 	spawnWorker(t, system, "w", &worker{})
 	failed := await.Value(t, "the controller fails", events.C())
@@ -202,7 +202,7 @@ func TestAQueueThatFailsForAWhile(t *testing.T) {
 	awaitConfirmations(t, d, 20)
 	require.Equal(t, 20, l.distinct())
 	require.GreaterOrEqual(t, q.count("load"), 3)
-	require.Zero(t, leftIn(t, q.BatchWorkQueue))
+	require.Zero(t, leftIn(t, q.CompleteWorkQueue))
 	select {
 	case f := <-events.C():
 		t.Fatalf("told of a failure: %v", f)
@@ -267,4 +267,15 @@ func TestQueueOptionsRefuse(t *testing.T) {
 		var refused *workpull.OptionError
 		require.ErrorAs(t, err, &refused, name)
 	}
+}
+
+// partial is a queue with some parts of a complete one.
+type partial struct{ workpull.RecordWorkQueue }
+
+func TestPartialQueueIsRefused(t *testing.T) {
+	_, err := workpull.Spawn(t.Context(), startSystem(t), "dispatcher", newDispatcher(),
+		workpull.AsReliableWorkPullingProducer(workpull.WithReliableDurableWorkQueue(&partial{newQueue(t)})))
+	require.ErrorAs(t, err, new(*workpull.OptionError))
+	require.ErrorContains(t, err, "a *workpull_test.partial, which lacks PagingWorkQueue, AttemptWorkQueue, FailureWorkQueue, "+
+		"DeduplicatingWorkQueue, DigestWorkQueue, MetadataWorkQueue, RateLimitWorkQueue, ConditionalWorkQueue")
 }

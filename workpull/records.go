@@ -102,7 +102,7 @@ func (q queueClient) records(ctx context.Context, from, to string, bytes int) (p
 		}
 	}
 	err = retry.do(ctx, func(ctx context.Context) (err error) {
-		page, more, err = readRecords(ctx, q.queue.(RecordWorkQueue), from, to, bytes)
+		page, more, err = readRecords(ctx, q.store, from, to, bytes)
 		return retryIfFull(err)
 	})
 	return page, more, err

@@ -31,17 +31,22 @@ type seed struct {
 	Kind     string               `json:"kind"`
 	Options  bool                 `json:"options,omitempty"` // it has actor options
 	Follows  string               `json:"follows,omitempty"`
-	Producer *core.ProducerConfig `json:"producer,omitempty"`
+	Producer *producerSeed        `json:"producer,omitempty"`
 	Queue    string               `json:"queue,omitempty"` // its ID among the dependencies
 	Retry    queueRetry           `json:"retry,omitzero"`
 	Consumer *core.ConsumerConfig `json:"consumer,omitempty"`
 }
 
+// producerSeed also takes the fields in which a member of v0.6.0 describes its queue. They are ignored.
+type producerSeed struct {
+	core.ProducerConfig
+	Batches, Pages, Keeps, Remembers, Reloads, Records bool `json:",omitempty"`
+}
+
 func newSeed(s *spec) *seed {
 	d := &seed{Version: seedVersion, Name: s.name, Kind: kindOf(reflect.TypeOf(s.inner)), Options: len(s.actor) > 0, Follows: s.follows}
 	if s.role == producerRole {
-		producer := s.producer
-		d.Producer, d.Retry = &producer, s.retry
+		d.Producer, d.Retry = &producerSeed{ProducerConfig: s.producer}, s.retry
 		if s.queue != nil {
 			d.Queue = s.queue.ID()
 		}
@@ -58,14 +63,13 @@ func (d *seed) into(s *spec) error {
 		s.role, s.follows, s.consumer = workerRole, d.Follows, *d.Consumer
 		return nil
 	}
-	s.role, s.producer, s.retry = producerRole, *d.Producer, d.Retry
+	s.role, s.producer, s.retry = producerRole, d.Producer.ProducerConfig, d.Retry
 	if d.Queue == "" {
 		return nil
 	}
 	for _, dependency := range s.dependencies {
 		if queue, ok := dependency.(DurableWorkQueue); ok && queue.ID() == d.Queue {
-			s.keepIn(queue)
-			return nil
+			return s.keepIn(queue)
 		}
 	}
 	return fmt.Errorf("%w: its queue %q is not among its dependencies", errSeed, d.Queue)
@@ -118,7 +122,7 @@ func (d *seed) validate() error {
 	case (d.Producer == nil) == (d.Consumer == nil):
 		return errors.New("wanted a producer or a worker")
 	case d.Producer != nil:
-		cfg := *d.Producer
+		cfg := d.Producer.ProducerConfig
 		if cfg.Name != "" || cfg.Actor != "" {
 			return errors.New("must not name the producer's actor, which changes on relocation")
 		}

@@ -41,7 +41,7 @@ func (e *ResultEncodingError) Error() string { return (&core.Result{Error: e.Rea
 // WithReliableResults keeps the result of each confirmed job for the retention, if its body has at most
 // maxBytes. The job's MessageID stays known for as long, as with WithReliableDeduplicationWindow.
 //
-// A queue must be a MetadataWorkQueue. It stores a result in the commit that confirms the job. Without
+// A queue must be a CompleteWorkQueue. It stores a result in the commit that confirms the job. Without
 // a queue, the latest 64 MiB of results stay in memory, in the endpoint's History if it has one.
 func WithReliableResults(retention time.Duration, maxBytes int) ProducerOption {
 	return func(s *spec) error {
@@ -126,7 +126,7 @@ func findResult(ctx context.Context, producer *actor.PID, id string) (*core.Resu
 	case found.State == job.Confirmed:
 		return nil, nil
 	}
-	info, err := completed(ctx, e.spec.queue, id) // afterwards, because the queue may just have forgotten the job
+	info, err := completed(ctx, e.spec.store, id) // afterwards, because the queue may just have forgotten the job
 	if err == nil && info.State != job.Confirmed {
 		err = ErrUnknownJob
 	}
@@ -135,13 +135,10 @@ func findResult(ctx context.Context, producer *actor.PID, id string) (*core.Resu
 
 // readResult returns the result that the queue has, or nil.
 func (s *spec) readResult(ctx context.Context, id string) (*core.Result, error) {
-	if err := s.checkMetadata(); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrResultsUnsupported, err)
+	if err := s.refusePlain(ErrResultsUnsupported); err != nil || s.store == nil {
+		return nil, err
 	}
-	if s.queue == nil {
-		return nil, nil
-	}
-	value, ok, err := s.queue.(MetadataWorkQueue).Result(ctx, id)
+	value, ok, err := s.store.Result(ctx, id)
 	if !ok {
 		return nil, err
 	}
@@ -152,11 +149,10 @@ func (s *spec) readResult(ctx context.Context, id string) (*core.Result, error) 
 	return codec.DecodeResult(&m), nil
 }
 
-// storedResults encodes results for the queue. If the queue cannot store any, its jobs are confirmed
-// without them, and Result says why.
+// storedResults encodes results for the queue.
 func (s *spec) storedResults(results map[string]*core.Result) (map[string]JobResult, error) {
-	if len(results) == 0 || s.checkMetadata() != nil {
-		return nil, nil //nolint:nilerr // Result reports it
+	if len(results) == 0 {
+		return nil, nil
 	}
 	stored := make(map[string]JobResult, len(results))
 	for id, r := range results {

@@ -13,14 +13,9 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// outdatedQueue is a queue whose store is too old for results.
-type outdatedQueue struct{ *memory.Queue }
-
-func (*outdatedQueue) CheckMetadata() error { return errors.New("migrate it") }
-
 func TestResults(t *testing.T) {
 	for name, queue := range map[string]workpull.DurableWorkQueue{
-		"no queue": nil, "a queue": memory.New(t.Name()), "an outdated queue": &outdatedQueue{memory.New(t.Name() + "-outdated")},
+		"no queue": nil, "a queue": memory.New(t.Name()),
 	} {
 		t.Run(name, func(t *testing.T) {
 			system, options := startSystem(t), []workpull.ProducerOption{workpull.WithReliableResults(time.Hour, 4)}
@@ -39,11 +34,6 @@ func TestResults(t *testing.T) {
 			awaitProducer(t, producer, "both jobs are confirmed", func(s workpull.Snapshot) bool { return s.Confirmed == 2 })
 
 			result, err := workpull.Result(t.Context(), producer, "fits")
-			if _, outdated := queue.(*outdatedQueue); outdated {
-				require.ErrorIs(t, err, workpull.ErrResultsUnsupported)
-				require.ErrorContains(t, err, "migrate it")
-				return
-			}
 			require.NoError(t, err)
 			require.Equal(t, job.Result{Body: []byte("fits")}, result)
 			_, err = workpull.Result(t.Context(), producer, "large")

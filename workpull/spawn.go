@@ -79,7 +79,6 @@ func SpawnActor(ctx context.Context, system actor.ActorSystem, name string, a ac
 }
 
 func (s *spec) validate(system actor.ActorSystem) error {
-	_, storesMetadata := s.queue.(MetadataWorkQueue)
 	switch {
 	case s.inner == nil:
 		return &OptionError{Option: "actor", Got: "nil", Want: "an actor"}
@@ -89,10 +88,10 @@ func (s *spec) validate(system actor.ActorSystem) error {
 		return &OptionError{Option: "endpoint", Got: "no role", Want: "AsReliableWorkPullingProducer or AsReliableWorkPullingWorker"}
 	case s.role == workerRole && s.follows == s.name:
 		return &OptionError{Option: "AsReliableWorkPullingWorker", Got: "the endpoint's own name", Want: "the name of a producer endpoint"}
-	case s.history != nil && s.producer.Window > 0 && !s.producer.Remembers:
-		return &OptionError{Option: "WithReliableHistory", Got: "a deduplication window that no queue keeps", Want: "a history or the window, or a DeduplicatingWorkQueue"}
-	case s.producer.Results != core.Results{} && s.queue != nil && !storesMetadata:
-		return &OptionError{Option: "WithReliableResults", Got: fmt.Sprintf("a queue of type %T", s.queue), Want: "a MetadataWorkQueue, or no queue"}
+	case s.history != nil && s.producer.Window > 0 && s.store == nil:
+		return &OptionError{Option: "WithReliableHistory", Got: "a deduplication window that no queue keeps", Want: "a history or the window, or a CompleteWorkQueue"}
+	case s.producer.Results != core.Results{} && s.plainQueue():
+		return &OptionError{Option: "WithReliableResults", Got: fmt.Sprintf("a queue of type %T", s.queue), Want: "a CompleteWorkQueue, or no queue"}
 	case s.backlogWatch != nil && s.producer.StoreAhead == 0:
 		return &OptionError{Option: "WithReliableBacklogLimit", Got: "a limit of 0 jobs", Want: "WithReliableStoreAhead of at least 1"}
 	case s.gate != nil && s.backlogWatch == nil:

@@ -53,7 +53,7 @@ func Tune(ctx context.Context, producer *actor.PID, t Tuning) error {
 	if err == nil && t.Periodic != nil {
 		err = WithReliablePeriodic(*t.Periodic...)(&s)
 	}
-	if e, ok := endpointOf(producer); err == nil && ok && len(s.producer.Periodic) > 0 && e.spec.producer.Durable && !e.spec.producer.Records {
+	if e, ok := endpointOf(producer); err == nil && ok && len(s.producer.Periodic) > 0 && e.spec.plainQueue() {
 		err = ErrPeriodicUnsupported
 	}
 	if err == nil {

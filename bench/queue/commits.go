@@ -9,15 +9,6 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// wholeQueue is what the queues of the project offer.
-type wholeQueue interface {
-	workpull.RecordWorkQueue
-	workpull.PagingWorkQueue
-	workpull.AttemptWorkQueue
-	workpull.DeduplicatingWorkQueue
-	workpull.ConditionalWorkQueue
-}
-
 // commit is how much one commit held, and when it was over.
 type commit struct {
 	stores, accepts, confirms int
@@ -27,7 +18,7 @@ type commit struct {
 
 // watched is a queue of which every commit is noted.
 type watched struct {
-	wholeQueue
+	workpull.CompleteWorkQueue
 
 	mu      sync.Mutex
 	commits []commit
@@ -36,7 +27,7 @@ type watched struct {
 // Commit implements workpull.BatchWorkQueue.
 func (w *watched) Commit(ctx context.Context, epoch workpull.QueueEpoch, batch workpull.WorkBatch) ([]workpull.StoreResult, error) {
 	begun := time.Now()
-	results, err := w.wholeQueue.Commit(ctx, epoch, batch)
+	results, err := w.CompleteWorkQueue.Commit(ctx, epoch, batch)
 	if err == nil {
 		now := time.Now()
 		w.mu.Lock()

@@ -12,7 +12,7 @@ import (
 // A watched queue notes what was committed, and nothing of what was refused.
 func TestCommitsAreNoted(t *testing.T) {
 	defer memory.Drop(t.Name())
-	w := &watched{wholeQueue: memory.New(t.Name())}
+	w := &watched{CompleteWorkQueue: memory.New(t.Name())}
 	begun := time.Now()
 	if err := play(t.Context(), w, history); err != nil {
 		t.Fatal(err)

@@ -48,7 +48,7 @@ func (f *flow) options(queue workpull.DurableWorkQueue) []workpull.ProducerOptio
 
 // run has the jobs flow through a queue, which it fills first, and gives the
 // rate and the commits that were measured.
-func (f *flow) run(ctx context.Context, r *series.Run, over testbed.Span, queue wholeQueue) (rate float64, commits []commit, err error) {
+func (f *flow) run(ctx context.Context, r *series.Run, over testbed.Span, queue workpull.CompleteWorkQueue) (rate float64, commits []commit, err error) {
 	if f.backlog > 0 {
 		if err := fill(ctx, queue, f.backlog); err != nil {
 			return 0, nil, err
@@ -59,7 +59,7 @@ func (f *flow) run(ctx context.Context, r *series.Run, over testbed.Span, queue 
 		return 0, nil, err
 	}
 	defer func() { err = errors.Join(err, n.Stop(ctx)) }()
-	w := &watched{wholeQueue: queue}
+	w := &watched{CompleteWorkQueue: queue}
 	s := testbed.NewSourceOf(newJobs().next)
 	if err := n.Produce(ctx, s, f.options(w)...); err != nil {
 		return 0, nil, err

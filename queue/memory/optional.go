@@ -156,9 +156,6 @@ func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[stri
 	return all, nil
 }
 
-// CheckMetadata implements workpull.MetadataWorkQueue. It always returns nil.
-func (q *Queue) CheckMetadata() error { return nil }
-
 // Result implements workpull.MetadataWorkQueue. The next Load frees an expired result.
 func (q *Queue) Result(ctx context.Context, messageID string) ([]byte, bool, error) {
 	s, err := q.lock(ctx)

@@ -71,14 +71,7 @@ type Queue struct {
 	closed bool
 }
 
-var _ interface {
-	workpull.BatchWorkQueue
-	workpull.PagingWorkQueue
-	workpull.FailureWorkQueue
-	workpull.DeduplicatingWorkQueue
-	workpull.ConditionalWorkQueue
-	workpull.MetadataWorkQueue
-} = (*Queue)(nil)
+var _ workpull.CompleteWorkQueue = (*Queue)(nil)
 
 // New returns a writer of the store in that directory, and opens nothing. The
 // directory is made when the queue is first used. Of several queues of one

@@ -185,10 +185,6 @@ func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[stri
 	})
 }
 
-// CheckMetadata implements workpull.MetadataWorkQueue. It always returns nil. The first commit
-// with options or a result raises the store to format 2.
-func (q *Queue) CheckMetadata() error { return nil }
-
 // Result implements workpull.MetadataWorkQueue. It waits for the commit in progress, as Completed
 // does. A result is left out if less than three quarters of the reserve are free.
 func (q *Queue) Result(ctx context.Context, messageID string) ([]byte, bool, error) {

@@ -9,9 +9,6 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// CheckMetadata implements workpull.MetadataWorkQueue. It always returns nil, because a load migrates the schema or fails.
-func (q *Queue) CheckMetadata() error { return nil }
-
 // Result implements workpull.MetadataWorkQueue. The retention is rounded up to a microsecond, and
 // runs by the server's clock. Later commits delete expired results.
 func (q *Queue) Result(ctx context.Context, messageID string) (value []byte, ok bool, err error) {

@@ -108,7 +108,6 @@ func TestReleasedProgramsShareTheDatabase(t *testing.T) {
 			require.NoError(t, migrate(t.Context(), old.Conn, first(t, version)), "it starts")
 
 			w := newWriter(t, as, "f")
-			require.NoError(t, w.CheckMetadata())
 			w.must(batchOf(t, "run at", []string{"later", "unaccepted"}, []string{"later"}, nil))
 			_, err = old.load(t)
 			require.ErrorContains(t, err, "unfinished jobs have options, which this version of Workpull would ignore: upgrade the producer")

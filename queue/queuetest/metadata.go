@@ -15,9 +15,6 @@ func (s *store) metadata() *history {
 	s.Helper()
 	h := s.begin()
 	s.needs(h.model.offers.metadata, "to keep options and results")
-	if err := h.queue.(workpull.MetadataWorkQueue).CheckMetadata(); err != nil {
-		s.Fatalf("a new store cannot keep options and results: %v", err)
-	}
 	h.want(done, h.keep(longWindow))
 	return h
 }

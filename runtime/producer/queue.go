@@ -8,15 +8,9 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// durable is a queue that outlives this process. It implements all the optional interfaces that the producer uses.
+// durable is a queue that outlives this process.
 type durable interface {
-	workpull.MetadataWorkQueue
-	workpull.PagingWorkQueue
-	workpull.FailureWorkQueue
-	workpull.ConditionalWorkQueue
-	workpull.RateLimitWorkQueue
-	workpull.DigestWorkQueue
-	workpull.RecordWorkQueue
+	workpull.CompleteWorkQueue
 	io.Closer
 }
 

@@ -20,14 +20,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(pgtest.Main(m)) }
 
-// queue is what the stock producer uses of a queue, if it has no rate limit.
-type queue interface {
-	workpull.RecordWorkQueue
-	workpull.MetadataWorkQueue
-	workpull.DigestWorkQueue
-	workpull.FailureWorkQueue
-	workpull.PagingWorkQueue
-}
+type queue = workpull.CompleteWorkQueue
 
 // newQueue returns an empty queue, or nil for a producer without one. It must be called outside of virtual time.
 type newQueue func() (q queue, remove func())
@@ -101,6 +94,21 @@ func (r *realTimeQueue) call(ctx context.Context, f func(context.Context)) {
 func (r *realTimeQueue) Load(ctx context.Context) (state workpull.WorkQueueState, epoch workpull.QueueEpoch, err error) {
 	r.call(ctx, func(ctx context.Context) { state, epoch, err = r.queue.Load(ctx) })
 	return state, epoch, err
+}
+
+func (r *realTimeQueue) Reload(ctx context.Context, own workpull.QueueEpoch) (state workpull.WorkQueueState, epoch workpull.QueueEpoch, err error) {
+	r.call(ctx, func(ctx context.Context) { state, epoch, err = r.queue.Reload(ctx, own) })
+	return state, epoch, err
+}
+
+func (r *realTimeQueue) Starts(ctx context.Context, epoch workpull.QueueEpoch) (starts []byte, err error) {
+	r.call(ctx, func(ctx context.Context) { starts, err = r.queue.Starts(ctx, epoch) })
+	return starts, err
+}
+
+func (r *realTimeQueue) SaveStarts(ctx context.Context, epoch workpull.QueueEpoch, starts []byte) (err error) {
+	r.call(ctx, func(ctx context.Context) { err = r.queue.SaveStarts(ctx, epoch, starts) })
+	return err
 }
 
 func (r *realTimeQueue) Commit(ctx context.Context, epoch workpull.QueueEpoch, batch workpull.WorkBatch) (results []workpull.StoreResult, err error) {

@@ -51,7 +51,7 @@ func scaled[T int | time.Duration](n T) T {
 }
 
 func durable(cfg *ProducerConfig) {
-	cfg.Durable, cfg.Batches, cfg.Keeps, cfg.Pages = true, true, true, true
+	cfg.Durable, cfg.Complete = true, true
 }
 
 func tenants(n int) func(int) job.Options {

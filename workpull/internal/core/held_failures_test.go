@@ -12,7 +12,7 @@ import (
 
 // withPagedDeadJob returns a producer that has loaded the dead job "a".
 func withPagedDeadJob(t *testing.T, options *job.Options) *Producer {
-	p, err := NewProducer(ProducerConfig{Name: "jobs", Actor: self, RetryInterval: time.Second, Durable: true, Pages: true, Keeps: true})
+	p, err := NewProducer(ProducerConfig{Name: "jobs", Actor: self, RetryInterval: time.Second, Durable: true, Complete: true})
 	require.NoError(t, err)
 	p.PagesFailures = true
 	progress := &Progress{Attempt: 3, Interruptions: 7, Deaths: 2, Dead: true, Paged: true}

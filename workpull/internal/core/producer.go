@@ -62,11 +62,11 @@ func (p *Producer) start(now time.Duration, session uint64, queue *LoadedQueue) 
 	p.stopped, p.lastTick, p.alarm, p.expiring = false, now, 0, false
 	p.history, p.lastCanceled = p.sessionHistory(), NewHistory(maxCanceled, 0)
 	p.handshakes = handshakes{out: p.out, session: session}
-	p.held = newHeldJobs(p.out, cfg.Pages)
+	p.held = newHeldJobs(p.out, cfg.Complete)
 	p.keys, p.tags, p.periodic, p.waits = keys{}, tags{}, periodic{}, waits{}
 	p.lanes.restart(cfg, &p.rates)
 	p.workers.restart(p.out, session, workerLimits{lease: cfg.Lease, packed: cfg.Packed, bufferBytes: p.Budget.Slot, sendingBytes: p.Budget.Sending})
-	p.storage.restart(p.out, session, abilities{durable: cfg.Durable, batches: cfg.Batches, keeps: cfg.Keeps, reloads: cfg.Reloads, oneCommit: p.OneCommit && cfg.Batches})
+	p.storage.restart(p.out, session, queueMode{durable: cfg.Durable, complete: cfg.Complete, oneCommit: p.OneCommit && cfg.Complete})
 	p.workers.setCrews(now, p.lanes.crews(), p.lanes.crewOf)
 	p.rates.restart()
 	p.pastLanes = pastLanes{}
@@ -96,7 +96,7 @@ func (p *Producer) restart(now time.Duration, session uint64) {
 // history and the queue does not remember finished jobs, the controller creates a history for deduplication and
 // results.
 func (p *Producer) sessionHistory() *History {
-	if p.History == nil && p.cfg.Remembered() > 0 && !p.cfg.Remembers {
+	if p.History == nil && p.cfg.Remembered() > 0 && !p.cfg.Complete {
 		return NewHistory(0, p.cfg.Remembered())
 	}
 	return p.History
@@ -288,7 +288,7 @@ func (p *Producer) pump(now time.Duration) {
 func (p *Producer) followLinks(now time.Duration) {
 	p.settleKeys(now)
 	p.releaseJoins(now)
-	if p.settleKeys(now); !p.cfg.Records {
+	if p.settleKeys(now); !p.cfg.Complete {
 		p.followTagsInMemory(now)
 	}
 }

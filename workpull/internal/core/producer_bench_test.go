@@ -8,7 +8,7 @@ import (
 
 // BenchmarkOneJob measures all that the producer controller does for a job, with a queue and 64 workers.
 func BenchmarkOneJob(b *testing.B) {
-	p, err := NewProducer(ProducerConfig{Name: "jobs", Actor: self, RetryInterval: time.Second, StoreAhead: 100, Packed: true, Durable: true, Batches: true, Keeps: true})
+	p, err := NewProducer(ProducerConfig{Name: "jobs", Actor: self, RetryInterval: time.Second, StoreAhead: 100, Packed: true, Durable: true, Complete: true})
 	if err != nil {
 		b.Fatal(err)
 	}

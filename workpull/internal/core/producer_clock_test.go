@@ -43,7 +43,7 @@ func TestScheduledJobsTakeNoMoreMemoryThanWaitingOnes(t *testing.T) {
 			accept(p, strconv.Itoa(n), nil, options(n))
 			stored[n] = StoredJob{ID: strconv.Itoa(n), Sequence: uint64(n + 1), Paged: true, Options: options(n)}
 		}
-		loaded := started(t, ProducerConfig{Durable: true, Pages: true}, stored)
+		loaded := started(t, ProducerConfig{Durable: true, Complete: true}, stored)
 		after := heap()
 		require.NoError(t, p.Check())
 		require.NoError(t, loaded.Check())

@@ -26,15 +26,12 @@ type ProducerConfig struct {
 	// Lease is how long a worker may be silent before it loses its binding; 0 is DefaultLease.
 	Lease time.Duration
 	// Durable is set if jobs are stored in a queue. The controller loads the queue first, and has it store, accept and
-	// confirm each job. Batches is set if the queue takes many such changes in one commit. The queue then chooses the
-	// store sequences.
-	Durable, Batches bool
-	// Pages is set if the queue can return payloads on request. Keeps is set if it stores the progress of jobs.
-	// Remembers is set if it remembers finished jobs. Reloads is set if it can refuse a load when its epoch has
-	// changed.
-	Pages, Keeps, Remembers, Reloads bool
-	// Records is set if its commits store periodic entries and the outcomes of tags.
-	Records bool `json:",omitempty"`
+	// confirm each job.
+	Durable bool
+	// Complete is set if that queue takes many changes in one commit, chooses the store sequences, and returns payloads
+	// on request. It also stores the progress of jobs, the ids of finished ones, periodic entries and tags, and can refuse
+	// a load when its epoch has changed. A plain queue does none of this.
+	Complete bool `json:"-"`
 	// PageBytes is about how many bytes of payloads are fetched at once; 0 is 4 MiB.
 	PageBytes int
 	// Window is how long the MessageID of a finished job stays known. With 0, the queue decides.
@@ -84,9 +81,9 @@ type Local struct {
 	// Gate is the admission gate at which the producer actor reserves a place for each job. It needs Limited, and is
 	// nil if the producer actor reserves no places.
 	Gate *admission.Gate
-	// OneCommit stores and accepts a job in one commit, if the queue takes batches.
+	// OneCommit stores and accepts a job in one commit, if the queue is complete.
 	OneCommit bool
-	// PagesFailures lets failures leave memory once the queue has stored them. It needs ProducerConfig.Keeps.
+	// PagesFailures lets failures leave memory once the queue has stored them. It needs ProducerConfig.Complete.
 	PagesFailures bool
 	// ReportsFinished asks for the effect Finished.
 	ReportsFinished bool
@@ -126,12 +123,10 @@ func withDefaults(cfg ProducerConfig) (ProducerConfig, error) {
 		return cfg, fmt.Errorf("attempts: at most %d, wanted at least one, or zero for no end", cfg.MaxAttempts)
 	case cfg.FirstBackoff < 0 || cfg.LastBackoff < 0:
 		return cfg, fmt.Errorf("backoff: from %v to %v, wanted more than zero", cfg.FirstBackoff, cfg.LastBackoff)
-	case cfg.Batches && !cfg.Durable:
-		return cfg, fmt.Errorf("batches: there is no queue that takes them")
-	case cfg.Records && !cfg.Batches || cfg.Durable && !cfg.Records && len(cfg.Periodic) > 0:
-		return cfg, fmt.Errorf("records: the queue does not store them in its commits")
-	case (cfg.Pages || cfg.Keeps || cfg.Remembers || cfg.Reloads || cfg.Settle != 0) && !cfg.Durable:
+	case (cfg.Complete || cfg.Settle != 0) && !cfg.Durable:
 		return cfg, fmt.Errorf("a queue's abilities: there is no queue")
+	case cfg.Durable && !cfg.Complete && len(cfg.Periodic) > 0:
+		return cfg, fmt.Errorf("periodic entries: the queue is no CompleteWorkQueue")
 	case cfg.PageBytes < 0:
 		return cfg, fmt.Errorf("page: is %d bytes, wanted more than zero", cfg.PageBytes)
 	case cfg.Window < 0 || cfg.Settle < 0:

@@ -20,7 +20,7 @@ func (p *Producer) succeed(now time.Duration, j *Job, result *Result) {
 // completeOnceSaved completes a job. If the queue keeps progress, the job first waits until the queue has stored
 // whether it was dropped.
 func (p *Producer) completeOnceSaved(now time.Duration, j *Job) {
-	if !p.cfg.Keeps {
+	if !p.cfg.Complete {
 		p.complete(now, j)
 		return
 	}
@@ -50,7 +50,7 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 // finish stops holding a job whose end is final, and reports that end.
 func (p *Producer) finish(now time.Duration, j *Job) {
 	f := finished{job: j, origin: p.Origin, at: now, expired: p.clock.hasExpired(now, j)}
-	if j.linked() && j.receipt.Options.tagged && !p.cfg.Records {
+	if j.linked() && j.receipt.Options.tagged && !p.cfg.Complete {
 		p.writeTagsInMemory(now, j)
 	}
 	p.follow(j, jobFinished)

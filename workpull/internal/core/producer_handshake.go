@@ -98,7 +98,7 @@ func (p *Producer) holdNew(now time.Duration, h *handshake, sequence uint64, pay
 
 // hold holds a job that was just stored.
 func (p *Producer) hold(now time.Duration, j *Job, payload Payload, options *job.Options) {
-	if !p.cfg.Records {
+	if !p.cfg.Complete {
 		options = p.placeInMemory(now, j, options)
 	}
 	p.held.payloads.set(j, payload)
@@ -173,7 +173,7 @@ func (p *Producer) accept(now time.Duration, h *handshake) {
 		return
 	}
 	p.storage.accept(a)
-	if p.cfg.Batches {
+	if p.cfg.Complete {
 		p.handshakes.complete(h)
 		p.admit(now, j)
 		return

@@ -36,7 +36,7 @@ func (p *Producer) applyLate(now time.Duration, from Peer, b *binding, o *Outcom
 	case o.Declined == nil:
 		p.confirmLate(now, b, j, o.Result)
 	case b == nil: // the worker repeats the outcome once it has a binding
-	case o.Session != p.session && !p.cfg.Keeps: // the restart has reset the attempts, and lost any record of a redrive
+	case o.Session != p.session && !p.cfg.Complete: // the restart has reset the attempts, and lost any record of a redrive
 	default:
 		p.declineLate(now, b, j, o)
 	}

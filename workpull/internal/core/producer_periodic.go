@@ -23,7 +23,7 @@ var (
 )
 
 // PutEntry makes a periodic entry, or replaces the one with its name. The entry must not be changed afterwards.
-// A durable controller needs ProducerConfig.Records for this.
+// A durable controller needs ProducerConfig.Complete for this.
 func (p *Producer) PutEntry(now time.Duration, e *Entry) error {
 	if old := p.periodic.get(e.Name); old != nil && old.Manifest || p.periodic.invalid.get(e.Name).text != "" {
 		return ErrManifestEntry
@@ -167,7 +167,7 @@ func (p *Producer) holdRun(now time.Duration, c *EntryChange, run *StoredJob) {
 // followEntries notes the entries that are due, and sets the alarm for the next.
 func (p *Producer) followEntries(now time.Duration) {
 	p.periodic.followClock(p.clock.wall(now))
-	if !p.cfg.Records {
+	if !p.cfg.Complete {
 		p.changeEntriesInMemory(now)
 	}
 	if len(p.periodic.timetable) > 0 {

@@ -107,7 +107,7 @@ func (p *Producer) adopt(now time.Duration, b *binding) {
 	if j == nil || j.state != jobWaiting && j.state != jobBlocked || !h.of(j) {
 		return
 	}
-	if p.cfg.Keeps && h.current(j) {
+	if p.cfg.Complete && h.current(j) {
 		p.catchUp(j, h)
 	}
 	p.backlogOf(j).remove(j)

@@ -164,8 +164,8 @@ func (p *Producer) writeNext(now time.Duration) {
 	if p.stopped || !s.canWrite() {
 		return
 	}
-	stores, entries := p.storable(now), p.cfg.Records && p.entriesReady(now)
-	commit := s.commitPending(stores) || entries || p.cfg.Records && p.tags.unwritten()
+	stores, entries := p.storable(now), p.cfg.Complete && p.entriesReady(now)
+	commit := s.commitPending(stores) || entries || p.cfg.Complete && p.tags.unwritten()
 	if !s.lastWasRead && p.beginTagRead(now) || s.beginSave(commit) { // reads take turns with writes
 		return
 	}
@@ -187,7 +187,7 @@ func (p *Producer) writeNext(now time.Duration) {
 
 // recordsPending reports whether the queue lacks changes of tags or of periodic entries.
 func (p *Producer) recordsPending() bool {
-	return p.cfg.Records && p.tags.closing.length+len(p.tags.expiry.pending)+len(p.periodic.unwritten) > 0
+	return p.cfg.Complete && p.tags.closing.length+len(p.tags.expiry.pending)+len(p.periodic.unwritten) > 0
 }
 
 // beginCommit begins a commit with at most that many pending stores.
@@ -202,7 +202,7 @@ func (p *Producer) beginCommit(now time.Duration, stores int, withEntries bool) 
 		return
 	}
 	err := s.beginCommit(&p.handshakes, stores, entries, func(confirms []*Job, stores []StoredJob) *TagChanges {
-		if !p.cfg.Records {
+		if !p.cfg.Complete {
 			return nil
 		}
 		return p.planTags(now, confirms, stores)
@@ -317,7 +317,7 @@ func (p *Producer) pageBytes() int {
 
 // prefetch frees the payloads beyond the budget, and begins the next fetch unless one is under way. Payloads that workers lack come first.
 func (p *Producer) prefetch() {
-	if !p.cfg.Pages {
+	if !p.cfg.Complete {
 		return
 	}
 	p.held.payloads.trim(p.payloadsBudget())

@@ -44,7 +44,7 @@ func (p *Producer) releaseJoins(now time.Duration) {
 // tagRooms returns the room of each shelf.
 func (p *Producer) tagRooms() ShelfBytes {
 	rooms := queueRooms
-	if !p.cfg.Records {
+	if !p.cfg.Complete {
 		return ShelfBytes{recent: p.Budget.Jobs / 3, spare: p.Budget.Jobs / 8, marks: min(rooms[marks], p.Budget.Jobs/16)}
 	}
 	if p.tags.expiry.full {
@@ -102,7 +102,7 @@ func (p *Producer) LoadTag(now time.Duration, name string) bool {
 // hasTag is like LoadTag, but begins no operation on the queue.
 func (p *Producer) hasTag(now time.Duration, name string) bool {
 	t := p.tags.want(name)
-	for !t.loaded && !p.cfg.Records {
+	for !t.loaded && !p.cfg.Complete {
 		p.readTagsInMemory(now)
 	}
 	return t.loaded
@@ -126,7 +126,7 @@ func (p *Producer) storable(now time.Duration) int {
 		if !p.hasTagsOf(now, h.receipt.options()) {
 			return i
 		}
-		if _, doubtful := p.doubt(now, h.id, h.receipt.options()); doubtful && !h.isNew && p.cfg.Records {
+		if _, doubtful := p.doubt(now, h.id, h.receipt.options()); doubtful && !h.isNew && p.cfg.Complete {
 			return i
 		}
 	}
@@ -144,7 +144,7 @@ func (p *Producer) entriesReady(now time.Duration) bool {
 
 // beginTagRead begins to read tags, members or reviews from the queue, and reports whether it did.
 func (p *Producer) beginTagRead(now time.Duration) bool {
-	if !p.cfg.Records || len(p.tags.byName) == 0 && !p.tags.expiry.looks {
+	if !p.cfg.Complete || len(p.tags.byName) == 0 && !p.tags.expiry.looks {
 		return false
 	}
 	members, tokens := p.doubts(now)

@@ -14,7 +14,7 @@ const clockSlack = time.Minute
 
 // mayHaveForgotten reports whether the id of a job that ended at a wall time may no longer be known.
 func (p *Producer) mayHaveForgotten(now time.Duration, ended int64) bool {
-	return !p.cfg.Remembers || time.Duration(int64(p.clock.wall(now))-ended) >= p.cfg.Remembered()-clockSlack
+	return !p.cfg.Complete || time.Duration(int64(p.clock.wall(now))-ended) >= p.cfg.Remembered()-clockSlack
 }
 
 // doubt returns the member that a new job may repeat, and reports whether only its set can tell. The job's tag is in memory.

@@ -156,14 +156,14 @@ func NewLoadedQueue(state QueueState, epoch uint64) (*LoadedQueue, error) {
 	return &LoadedQueue{State: state, Epoch: epoch}, nil
 }
 
-// QueueOperation is one request to the queue: a load, a commit, a fetch or a save. If the queue takes no batches, a
+// QueueOperation is one request to the queue: a load, a commit, a fetch or a save. If the queue is plain, a
 // commit has exactly one store, accept or confirmation. The queue applies the changes of a commit in the order of the
 // fields.
 type QueueOperation struct {
 	// Number identifies the operation within its session. Epoch is the epoch under which the controller loaded the
 	// queue.
 	Number, Epoch uint64
-	// Stores are the new jobs. If the queue takes no batches, the job proposes the store sequence after the cursor.
+	// Stores are the new jobs. If the queue is plain, the job proposes the store sequence after the cursor.
 	// Otherwise the queue chooses the store sequences.
 	Stores []StoredJob
 	// Accepts, Confirms and Fetches are the MessageIDs of the jobs to accept, of the jobs to confirm, and of the jobs

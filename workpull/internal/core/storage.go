@@ -12,14 +12,14 @@ import (
 // their results on.
 //
 // At most one write is under way, and beside it at most one fetch. Stores and accepts go before confirmations, and
-// confirmations keep their order. A queue that takes batches gets all pending writes in one commit. A write is
+// confirmations keep their order. A complete queue gets all pending writes in one commit. A write is
 // pending or under way until the queue has answered it, so none is lost when the queue is full.
 //
 // The caller retries the operations, so an error that arrives here is final.
 type storage struct {
 	out     *effects
 	session uint64
-	queue   abilities
+	queue   queueMode
 
 	loading    bool
 	epoch      uint64 // under which the queue was loaded
@@ -45,13 +45,13 @@ type storage struct {
 	urgent        bool          // they do not wait, because a caller awaits one, or a worker would soon get no more jobs
 	awaited       map[*Job]bool // the jobs that were looked up before they ended; at most maxAwaited
 
-	// dropped has the MessageIDs of dropped jobs if the queue keeps no progress. Such a queue records these jobs as
+	// dropped has the MessageIDs of dropped jobs if the queue is plain. Such a queue records these jobs as
 	// confirmed, but a resubmission of one must not get DeliveryConfirmed.
 	dropped map[string]struct{}
 }
 
-// abilities says what a queue can do. ProducerConfig and Local describe each.
-type abilities struct{ durable, batches, keeps, reloads, oneCommit bool }
+// queueMode says how the queue is used. ProducerConfig and Local describe each field.
+type queueMode struct{ durable, complete, oneCommit bool }
 
 // batch is a set of changes to the queue.
 type batch struct {
@@ -75,7 +75,7 @@ type acceptance struct {
 }
 
 // restart begins a session without operations. It keeps only the epoch, on which the next load depends.
-func (s *storage) restart(out *effects, session uint64, queue abilities) {
+func (s *storage) restart(out *effects, session uint64, queue queueMode) {
 	own := s.epoch
 	if s.loading {
 		own = s.ownEpoch
@@ -92,12 +92,12 @@ func (s *storage) newOperation() *QueueOperation {
 	return &QueueOperation{Number: s.lastNumber, Epoch: s.epoch}
 }
 
-// load asks the caller to load the queue under a new epoch. After a restart, a queue that supports Reloads is loaded
+// load asks the caller to load the queue under a new epoch. After a restart, a complete queue is loaded
 // only if no other writer has taken it since.
 func (s *storage) load() {
 	s.loading = true
 	o := s.newOperation()
-	if s.queue.reloads {
+	if s.queue.complete {
 		o.Epoch = s.ownEpoch
 	}
 	s.out.add(Effect{Kind: Load, Session: s.session, Operation: o})
@@ -153,12 +153,12 @@ func (s *storage) confirm(j *Job) {
 // keepsPlace reports whether no later confirmation may pass that of a job. After a restart, the job could otherwise run
 // after a later one with its unique key.
 func (s *storage) keepsPlace(j *Job) bool {
-	return j.uniqueKey() != "" && (!j.dropped || !s.queue.keeps)
+	return j.uniqueKey() != "" && (!j.dropped || !s.queue.complete)
 }
 
 // rememberDrop notes that the queue has removed a dropped job, unless the queue remembers that itself.
 func (s *storage) rememberDrop(j *Job) {
-	if j.dropped && !s.queue.keeps {
+	if j.dropped && !s.queue.complete {
 		s.dropped[j.ID] = struct{}{}
 	}
 }

@@ -65,7 +65,7 @@ func (s *storage) roomForJobs() int {
 	switch {
 	case s.room.full:
 		return 0
-	case !s.queue.batches:
+	case !s.queue.complete:
 		return 1
 	}
 	return cmp.Or(s.room.limit, maxBatch)
@@ -86,7 +86,7 @@ func (s *storage) beginCommit(handshakes *handshakes, stores int, entries []*Ent
 	for i, token := range c.stores {
 		h := handshakes.find(token)
 		j := StoredJob{ID: h.id, Payload: h.payload, Options: h.receipt.options(), Digest: h.receipt.digest()}
-		if !s.queue.batches {
+		if !s.queue.complete {
 			j.Sequence = s.cursor + 1 + uint64(i)
 		}
 		o.Stores = append(o.Stores, j)
@@ -123,19 +123,19 @@ func (s *storage) beginTagRead(read *TagRead) {
 	s.out.add(Effect{Kind: ReadTags, Session: s.session, Operation: o})
 }
 
-// takeBatch removes the changes of the next commit from the pending ones. A queue without batches gets one change.
+// takeBatch removes the changes of the next commit from the pending ones. A plain queue gets one change.
 func (s *storage) takeBatch(stores int) (c batch) {
 	n, pending := 1, &s.pending
-	if s.queue.batches {
+	if s.queue.complete {
 		n = maxBatch
 	}
 	if stores > 0 {
 		c.stores, pending.stores = split(pending.stores, stores)
 	}
-	if s.queue.batches || len(c.stores) == 0 {
+	if s.queue.complete || len(c.stores) == 0 {
 		c.accepts, pending.accepts = split(pending.accepts, n)
 	}
-	if s.queue.batches || len(c.stores)+len(c.accepts) == 0 {
+	if s.queue.complete || len(c.stores)+len(c.accepts) == 0 {
 		c.confirms, pending.confirms = split(pending.confirms, s.results.fitting(pending.confirms, n))
 	}
 	return c

@@ -8,7 +8,7 @@ import "slices"
 
 // markUnsaved notes that the queue has to store the job's progress.
 func (s *storage) markUnsaved(j *Job) {
-	if s.queue.keeps && !j.unsaved {
+	if s.queue.complete && !j.unsaved {
 		j.unsaved, s.savesMarked = true, s.savesMarked+1
 		s.pending.saves = append(s.pending.saves, j)
 	}
@@ -75,7 +75,7 @@ func (s *storage) kept(j *Job) bool {
 
 // hasDrop reports whether the queue has stored that a job is dropped, although it may not have removed it yet.
 func (s *storage) hasDrop(j *Job) bool {
-	return j.state == jobFinished || j.state == jobConfirming && s.queue.keeps
+	return j.state == jobFinished || j.state == jobConfirming && s.queue.complete
 }
 
 // unsavedIDs does the work of Producer.Unsaved.

@@ -15,7 +15,7 @@ type writer struct {
 
 func newWriter(batches bool, stores ...string) *writer {
 	w := &writer{handshakes: handshakes{out: &effects{}}}
-	w.restart(&effects{}, 1, abilities{durable: true, keeps: true, batches: batches})
+	w.restart(&effects{}, 1, queueMode{durable: true, complete: batches})
 	w.loaded(1, &QueueState{})
 	for _, id := range stores {
 		h := grantOne(&w.handshakes)

@@ -216,7 +216,7 @@ func TestRateLimitChangesWhileJobsRun(t *testing.T) {
 
 // usePages gives the controller a queue that returns payloads, and memory for eight pages of a number of jobs.
 func (w *throttled) usePages(jobs int) {
-	w.p.cfg.Pages, w.p.held.payloads.cached, w.p.Budget.Payloads = true, true, 8*jobs*(payloadOverhead+1)
+	w.p.cfg.Complete, w.p.held.payloads.cached, w.p.Budget.Payloads = true, true, 8*jobs*(payloadOverhead+1)
 }
 
 func TestPayloadsOfManyGroupsAreFetchedInPagesAndBounded(t *testing.T) {

@@ -151,9 +151,9 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			RetryInterval: a.duration("retry", 500*time.Millisecond),
 			Credits:       int(a.num("credits", 0)), StoreAhead: int(a.num("store-ahead", 0)),
 			Packed: a.has("packed"), Lease: a.duration("lease", 0), Confirmations: a.has("confirmations"),
-			MaxAttempts: int(a.num("attempts", 0)), Durable: a.has("durable"), Batches: a.has("batches"),
-			Pages: a.has("pages"), PageBytes: int(a.num("page-bytes", 0)), Keeps: a.has("keeps"), Remembers: a.has("remembers"), Reloads: a.has("reloads"), Records: a.has("records"),
-			Window: a.duration("window", 0), Settle: a.duration("settle", 0), FirstBackoff: a.duration("first-backoff", 0), LastBackoff: a.duration("last-backoff", 0),
+			MaxAttempts: int(a.num("attempts", 0)), Durable: a.has("durable") || a.has("complete"), Complete: a.has("complete"),
+			PageBytes: int(a.num("page-bytes", 0)),
+			Window:    a.duration("window", 0), Settle: a.duration("settle", 0), FirstBackoff: a.duration("first-backoff", 0), LastBackoff: a.duration("last-backoff", 0),
 			Results:   Results{Retention: a.duration("retention", 0), MaxBytes: int(a.num("max-result", 0))},
 			RateLimit: RateLimit{Jobs: int(a.num("rate", 0)), Interval: a.duration("interval", 0)}, GroupConcurrency: int(a.num("group-concurrency", 0)),
 		})

@@ -145,7 +145,7 @@ var mutants = append([]mutant{
 	{"56", "a failed load is an empty queue", "if err != nil {\n\t\tp.fail(StageLoad, err)\n\t\treturn", "if err != nil {\n\t\tqueue = &LoadedQueue{Epoch: 1}"},
 	{"57", "a stale answer counts", "|| o.Number != number {", "{"},
 	{"57", "two operations at a time", "!s.room.blocked && s.underWay.operation == nil", "!s.room.blocked"},
-	{"58", "confirmations go first", "s.queue.batches || len(c.stores)+len(c.accepts) == 0", "true"},
+	{"58", "confirmations go first", "s.queue.complete || len(c.stores)+len(c.accepts) == 0", "true"},
 	{"59", "the latest confirmation goes first", "p.storage.confirm(j)", "if n := &p.storage.pending; !j.fetching { n.confirms = append([]*Job{j}, n.confirms...) }"},
 	{"63", "the answer for an older incarnation counts", "session != p.session || o", "o"},
 	{"63", "the load of an older incarnation counts", "session != p.session || !p.storage.loading", "!p.storage.loading"},

@@ -28,6 +28,6 @@ var outcomeMutants = []mutant{
 	{"late outcomes", "a snooze counts from its arrival", "p.snooze(o.Ended,", "p.snooze(now,"},
 	{"late outcomes", "a backoff counts from its arrival", "p.retry(o.Ended,", "p.retry(now,"},
 	{"late outcomes", "the outcome of the next run is ignored", "j.runs.revision = o.Revision + 1", "p.revise(j, now)"},
-	{"late outcomes", "a queue without progress takes them", "o.Session != p.session && !p.cfg.Keeps:", "false:"},
+	{"late outcomes", "a queue without progress takes them", "o.Session != p.session && !p.cfg.Complete:", "false:"},
 	{"late outcomes", "a job without an answer is charged", "|| x.Unanswered {", "{"},
 }

@@ -53,9 +53,9 @@ var queueMutants = []mutant{
 	{"62", "a store whose answer was lost counts as done before", "nil || p.unclear(o, outcomes)", "nil"},
 
 	// Saved progress.
-	{"B3", "no progress is saved", "s.queue.keeps && !j.unsaved", "false"},
-	{"B3", "a job is saved once for each change", "s.queue.keeps && !j.unsaved", "s.queue.keeps"},
-	{"B3", "a dead letter is confirmed before its drop is saved", "!p.cfg.Keeps {", "true {"},
+	{"B3", "no progress is saved", "s.queue.complete && !j.unsaved", "false"},
+	{"B3", "a job is saved once for each change", "s.queue.complete && !j.unsaved", "s.queue.complete"},
+	{"B3", "a dead letter is confirmed before its drop is saved", "!p.cfg.Complete {", "true {"},
 	{"B3", "a dead letter is confirmed when its death is saved", "jobEnding && !j.unsaved {", "jobEnding {"},
 	{"B3", "the progress of a finished job is saved", "j.state != jobConfirming && j.state", "j.state"},
 	{"B3", "saved attempts start from one", "max(1, k.Attempt)", "1"},
@@ -72,7 +72,7 @@ var queueMutants = []mutant{
 	// Deduplication.
 	{"B9", "a MessageID stays known for ever", "now.Sub(f.origin)-f.at >= age", "now.Sub(f.origin)-f.at < 0"},
 	{"B9", "a window ends late", "now.Sub(f.origin)-f.at >=", "now.Sub(f.origin)-f.at >"},
-	{"B9", "jobs that the queue remembers take memory", "0 && !p.cfg.Remembers", "0"},
+	{"B9", "jobs that the queue remembers take memory", "0 && !p.cfg.Complete", "0"},
 	{"B9", "a finished job is not remembered", "p.history.add(f)", ""},
 	{"B9", "a resubmission of a finished job runs", "p.heldOrRemembered(now, id);", "p.held.get(id);"},
 	{"B9, 53", "a resubmission gets no confirmation", "p.repeatConfirmation(a)\n\t}", "\n\t}"},
@@ -88,8 +88,8 @@ var queueMutants = []mutant{
 	{"B9", "a finished job keeps its payload", "c.cached || state == jobFinished", "c.cached"},
 
 	// Reload.
-	{"B16", "a reload takes the queue from another writer", "s.queue.reloads", "false"},
-	{"B16", "a queue that knows no conditions is given one", "s.queue.reloads", "true"},
+	{"B16", "a reload takes the queue from another writer", "s.queue.complete", "false"},
+	{"B16", "a queue that knows no conditions is given one", "s.queue.complete", "true"},
 	{"B16", "a restart during a load takes the queue", "own = s.ownEpoch", ""},
 
 	// Adoption.

@@ -9,7 +9,6 @@ import (
 // Abilities are what the queue can do beside storing jobs, and what of it the
 // controller is set to.
 type Abilities struct {
-	Pages, Keeps, Remembers, Reloads bool
 	// Page is about how many bytes of payloads are asked for at once.
 	Page int
 	// Sizes gives some jobs a large payload, and the controller a budget that holds few of them.
@@ -37,8 +36,6 @@ type Abilities struct {
 	// Groups is the number of small groups. With 0, no job has a group.
 	Groups, GroupConcurrency int
 	Rate                     core.RateLimit
-	// Counts is set if the queue stores the starts that count against the rate limit.
-	Counts bool
 	// Waits also stores since when jobs have waited. No seed draws it, because its writes would change the known histories.
 	Waits bool
 	// StartBy turns some deadlines into start-by times. No seed draws it, for the same reason.
@@ -71,12 +68,11 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead, jobs int) Abilities {
 	if mode == inMemory {
 		return a
 	}
-	a.Pages, a.Keeps, a.Remembers, a.Reloads = d.below(2) == 0, d.below(2) == 0, d.below(2) == 0, d.below(2) == 0
-	a.Tight = a.Pages && sizes.below(4) == 0
-	a.PagesFailures = a.Tight && a.Keeps && sizes.below(4) > 0
+	a.Tight = mode == inBatches && sizes.below(4) == 0
+	a.PagesFailures = a.Tight && sizes.below(4) > 0
 	a.OneCommit = mode == inBatches && local.below(2) == 0
 	a.Settle = []time.Duration{0, 2, 5}[d.below(3)] * time.Second
-	if a.Counts = limits.below(3) > 0; a.Counts && a.Rate.Jobs > 0 && limits.below(2) == 0 {
+	if mode == inBatches && a.Rate.Jobs > 0 && limits.below(2) == 0 {
 		a.Rate = core.RateLimit{Jobs: jobs * 2 / 3, Interval: quotaInterval}
 	}
 	return a

@@ -8,8 +8,7 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// TestWorlds: the seeds of a usual run have plain queues and those that take
-// batches, with each ability and without, and controllers that remember and adopt
+// TestWorlds: the seeds of a usual run have plain queues and complete ones, with controllers that remember and adopt
 // and that do not.
 func TestWorlds(t *testing.T) {
 	type world struct {
@@ -21,17 +20,13 @@ func TestWorlds(t *testing.T) {
 	for seed := uint64(1); seed <= fullSeeds; seed++ {
 		o := OptionsFor(seed)
 		for ability, has := range map[string]bool{
-			"pages": o.Pages, "keeps": o.Keeps, "remembers": o.Remembers, "reloads": o.Reloads,
-			"window": o.Known > 0, "settle": o.Settle > 0, "remembers for a while": o.Remembers && o.Known > 0, "adopts and pages": o.Settle > 0 && o.Pages,
-			"keeps and remembers": o.Keeps && o.Remembers && o.Known > 0,
+			"window": o.Known > 0, "settle": o.Settle > 0,
 		} {
 			count[world{o.Queue, ability, has}]++
 		}
 	}
 	for mode := inMemory; mode < queueModes; mode++ {
-		for _, ability := range []string{
-			"pages", "keeps", "remembers", "reloads", "window", "settle", "remembers for a while", "adopts and pages", "keeps and remembers",
-		} {
+		for _, ability := range []string{"window", "settle"} {
 			for _, has := range []bool{true, false} {
 				possible := mode != inMemory || !has || ability == "window"
 				if n := count[world{mode, ability, has}]; possible != (n >= fullSeeds/50) {

@@ -194,7 +194,7 @@ func (w *World) lookAtDead(n int32) {
 		w.Seen[Redriven]++
 		w.noteRedriven(j)
 		j.state, j.attempt = jobHeld, 1
-		if !w.opt.Keeps { // else the attempts may come back, if the queue does not hear of this
+		if !w.opt.complete() { // else the attempts may come back, if the queue does not hear of this
 			j.starts, j.announced = 0, 0
 		}
 	}
@@ -211,7 +211,7 @@ func (w *World) redriveDelayed(j *job, before *core.Explanation) {
 	if !found || s.State != core.StateWaiting && s.State != core.StateBuffered || s.Attempt != before.Attempt || len(s.Failures) != len(before.Failures) {
 		w.fail("a redrive ends only the delay", "%s was %+v and is %+v", j.id, *before, s)
 	}
-	if w.opt.Keeps && w.core.Kept(j.id) {
+	if w.opt.complete() && w.core.Kept(j.id) {
 		w.fail("what was kept is not forgotten", "the redrive of %s counts as kept before the queue was asked", j.id)
 	}
 }
@@ -224,7 +224,7 @@ func (w *World) noteDropped(n int32) {
 	switch {
 	case w.queue == nil:
 		w.noteDone(j)
-	case w.opt.Keeps: // the queue has to know first that it was given up
+	case w.opt.complete(): // the queue has to know first that it was given up
 		j.completing = true
 	default:
 		w.noteCompleted(n)

@@ -16,7 +16,7 @@ type appOptions struct {
 	seed  uint64
 	queue queueMode
 
-	records, keeps, pages, oneCommit, limited, lanes, packed, rateLimit bool
+	oneCommit, limited, lanes, packed, rateLimit bool
 
 	workers, window, credits, attempts int
 	jobs, keys, tags, entries          int
@@ -28,6 +28,8 @@ type appOptions struct {
 	// rates has the chance of each fault in ten thousand.
 	rates [appFaults]int
 }
+
+func (o *appOptions) complete() bool { return o.queue == inBatches }
 
 // appFault is one way in which something goes wrong for an application.
 type appFault uint8
@@ -63,12 +65,12 @@ func appOptionsFor(seed uint64) appOptions {
 		work: oneOf[time.Duration](r, 2, 100, 700, 2000) * time.Millisecond,
 	}
 	if o.queue != inMemory {
-		o.keeps, o.pages, o.settle = r.IntN(5) > 0, r.IntN(2) == 0, oneOf[time.Duration](r, 0, 5, 5)*time.Second
+		o.settle = oneOf[time.Duration](r, 0, 5, 5) * time.Second
 	}
 	if o.queue == inBatches {
-		o.records, o.oneCommit = r.IntN(6) > 0, r.IntN(2) == 0
+		o.oneCommit = r.IntN(2) == 0
 	}
-	if o.records || o.queue == inMemory {
+	if o.queue != inQueue {
 		o.entries = oneOf(r, 0, 1, 3)
 	}
 	if r.IntN(40) == 0 || seed%12 == 3 { // more outcomes than one commit sweeps

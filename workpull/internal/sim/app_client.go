@@ -197,7 +197,7 @@ func (a *app) intervene() {
 func (a *app) redrive(j *appJob) {
 	if a.core.Redrive(a.now, j.id) {
 		a.say("%s is redriven", j.id)
-		if !a.opt.keeps {
+		if !a.opt.complete() {
 			a.noteDead(j, false)
 		}
 	}

@@ -61,7 +61,7 @@ func (a *app) startProducer() {
 	o := &a.opt
 	cfg := a.tuning().Over(core.ProducerConfig{
 		Name: "jobs", Actor: "actor", Credits: o.credits, Lease: lease, Settle: o.settle, PageBytes: 2 << 10, Window: time.Hour, Packed: o.packed,
-		Durable: o.queue != inMemory, Batches: o.queue == inBatches, Records: o.records, Keeps: o.keeps, Pages: o.pages, Remembers: o.queue != inMemory,
+		Durable: o.queue != inMemory, Complete: o.complete(),
 		Results: core.Results{Retention: time.Second, MaxBytes: 100},
 	})
 	p, err := core.NewProducer(cfg)
@@ -126,7 +126,7 @@ func (a *app) carryOutEffect(p *core.Producer, e core.Effect) {
 	case core.DeadLettered:
 		a.say("%s is dead", e.Job.ID)
 		a.jobs[e.Job.ID].everDead = true
-		if !a.opt.keeps {
+		if !a.opt.complete() {
 			a.noteDead(a.jobs[e.Job.ID], true)
 		}
 	case core.Load, core.Commit, core.Save, core.Fetch, core.ReadTags:
@@ -211,7 +211,7 @@ func (a *app) judgeFinished(held *core.Job) {
 	j, info := a.jobs[held.ID], a.core.Describe(held)
 	a.meetSet(held)
 	a.say("%s is %s %s", j.id, info.State, info.Detail)
-	j.ended = j.ended || !a.opt.records
+	j.ended = j.ended || !a.opt.complete()
 	j.verdict, j.replacedBy = info.State, info.ReplacedBy
 	a.wall()
 	switch expired := !j.options.Deadline.IsZero() && !j.options.Deadline.After(a.latest); {

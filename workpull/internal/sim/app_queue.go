@@ -99,8 +99,8 @@ func (a *app) load() (core.QueueState, uint64) {
 	epoch, cursor, jobs := a.queue.load()
 	loaded := make([]core.StoredJob, len(jobs))
 	for i, s := range jobs {
-		loaded[i] = core.StoredJob{ID: s.id, Sequence: s.seq, Accepted: s.accepted, Progress: s.progress, Options: s.options, Paged: a.opt.pages}
-		if !a.opt.pages {
+		loaded[i] = core.StoredJob{ID: s.id, Sequence: s.seq, Accepted: s.accepted, Progress: s.progress, Options: s.options, Paged: a.opt.complete()}
+		if !a.opt.complete() {
 			loaded[i].Payload = core.Payload{TypeURL: "job", Value: s.payload}
 		}
 	}
@@ -122,7 +122,7 @@ func (a *app) load() (core.QueueState, uint64) {
 // noteLoaded forgets what the queue does not keep.
 func (a *app) noteLoaded() {
 	for _, j := range a.stored {
-		if j.adopted = false; !a.opt.keeps {
+		if j.adopted = false; !a.opt.complete() {
 			j.dead, j.revivedAt = false, 0
 		}
 	}

@@ -33,7 +33,7 @@ type appLinks struct {
 	replacedBy string
 }
 
-func (a *app) storesTags() bool { return a.opt.records || a.opt.queue == inMemory }
+func (a *app) storesTags() bool { return a.opt.complete() || a.opt.queue == inMemory }
 
 func (a *app) tag(name string) *appTag {
 	if a.tagged[name] == nil {
@@ -231,7 +231,7 @@ func (a *app) judgeOutcome(m *appJob, o *core.TagOutcome) {
 	state := o.Describe().State
 	a.seen["a join reads a "+string(state)+" job"]++
 	switch confirmed := state == described.Confirmed; {
-	case !m.ended || m.verdict != "" && state != m.verdict, a.opt.keeps && confirmed == a.queue.known[m.id].dropped():
+	case !m.ended || m.verdict != "" && state != m.verdict, a.opt.complete() && confirmed == a.queue.known[m.id].dropped():
 		a.fail(wholeOutcomes, "the outcome of %s is %s: %+v", m.id, state, *m)
 	case confirmed != (o.Result != nil), confirmed && string(o.Result.Body) != m.id:
 		a.fail(wholeOutcomes, "%s is %s with the result %+v", m.id, state, o.Result)

@@ -137,7 +137,7 @@ func (w *World) noteCanceledEnds() {
 		switch c.dropped = c.held.Dropped(); {
 		case c.dropped:
 			w.noteDropped(c.job)
-		case w.opt.Keeps: // the queue has to know first that it was not dropped
+		case w.opt.complete(): // the queue has to know first that it was not dropped
 			j.completing = true
 		}
 	}
@@ -155,7 +155,7 @@ func (w *World) judgeCancellations() {
 			c.judged = true
 			w.judgeCanceledEnd(j, c)
 		}
-		if w.opt.Keeps && w.core.Kept(j.id) {
+		if w.opt.complete() && w.core.Kept(j.id) {
 			j.barred = c.storeSequence
 			if q := w.queue.known[j.id]; q != nil && !q.confirmed && !q.dropped() {
 				w.fail("what was kept is not forgotten", "%s is canceled and counts as kept, but the queue has %+v", j.id, q.progress)

@@ -58,7 +58,7 @@ func (w *World) judgeDone(j *job, d *core.Delivery) {
 			w.fail("what was done is not given out again", "%s is given out and %s told that it did it", j.id, name)
 		case v.takenAt-g.endedAt > core.CommitTime: // the worker may have taken it for stored
 		case g.outcome.declined() && j.verdicts.changed > j.dispatches[j.dispatchOf(0, g.epoch, g.token)].changed: // it is stored, or a later change is
-		case g.outcome.declined() && !w.opt.Keeps: // such a queue stores no failure, and a new controller counts none of an earlier one
+		case g.outcome.declined() && !w.opt.complete(): // such a queue stores no failure, and a new controller counts none of an earlier one
 		case g.unreceived && w.displaced(j, g): // a controller cannot withhold jobs for an outcome that it does not know of
 		case v.alive && v.takenIn == w.session && v.misledAt < g.endedAt && v.takenAt > g.endedAt && v.takenAt+onItsWay < w.now && g.toldIn != w.session:
 			w.fail("a worker tells what it did", "%s is given out, it is %s at %s, which was bound %s ago", j.id, g.outcome, name, w.now-v.takenAt)

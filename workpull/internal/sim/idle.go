@@ -23,7 +23,7 @@ func (w *World) judgeWait(j *job, s *core.Explanation) {
 		return
 	}
 	detail := w.core.Describe(w.core.Job(j.id)).Detail
-	transient := w.opt.Pages || w.opt.Sizes || w.opt.Times // a fetch, a send or an expiry may come first
+	transient := w.opt.complete() || w.opt.Sizes || w.opt.Times // a fetch, a send or an expiry may come first
 	if detail == "" && !transient && w.waitsNew(j) && w.idleFor(j) {
 		w.fail(noSlotIdles, "%s waits without a reason: %s", j.id, w.backlog())
 	}

@@ -321,7 +321,7 @@ func (w *World) judgeRun(v *process, d *core.Delivery, b *binding) {
 		w.fail("payloads stay", "%s was sent as sequence %d of binding %d and arrives as %s with the payload of %.10s", j.id, d.Sequence, b.id, d.ID, d.Payload.Value)
 	}
 	if j.life != en.life { // of an earlier session, or done long since
-		if w.opt.Keeps && j.stored && w.queue.known[j.id].seq == d.StoreSequence { // its failure still counts
+		if w.opt.complete() && j.stored && w.queue.known[j.id].seq == d.StoreSequence { // its failure still counts
 			j.starts++
 			j.runsAt(v.identity)
 		}

@@ -81,7 +81,7 @@ func (w *World) judgeSave(e *core.Effect) {
 		w.judgeReservation(o.Starts)
 		return
 	}
-	if len(o.Saves) == 0 || !w.opt.Keeps {
+	if len(o.Saves) == 0 || !w.opt.complete() {
 		w.fail("the queue is asked what there is to ask", "operation %d saves %d", o.Number, len(o.Saves))
 	}
 	for i := range o.Saves {
@@ -115,7 +115,7 @@ func (w *World) noteSaved(o *operation) {
 // interruptions since its last charge (rule 47).
 func (w *World) judgeKept(j *job, s *core.Explanation) {
 	q := w.queue.known[j.id]
-	if !w.opt.Keeps || w.foreign || w.full || w.under != none || q == nil || s.State == core.StateConfirming {
+	if !w.opt.complete() || w.foreign || w.full || w.under != none || q == nil || s.State == core.StateConfirming {
 		return
 	}
 	k := q.progress

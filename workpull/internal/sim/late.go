@@ -143,7 +143,7 @@ func (w *World) judgeLateDecline(l *lateDecline) {
 	switch {
 	case slices.Contains(j.verdicts.counted, l.dispatch):
 		w.fail(countsOnce, "%s is told %+v of attempt %d again, and is %+v", j.id, l.Exception, d.attempt, s)
-	case d.at < j.verdicts.redrivenAt, d.session != w.session && !w.opt.Keeps && !l.bound:
+	case d.at < j.verdicts.redrivenAt, d.session != w.session && !w.opt.complete() && !l.bound:
 		w.fail("a redrive stays", "%s is told %+v of a dispatch at %s, and is %+v", j.id, l.Exception, d.at, s)
 	case l.Unanswered:
 		w.fail("only a job that ran alone is charged", "%s got no answer outside a binding, and is %+v", j.id, s)
@@ -158,7 +158,7 @@ func (w *World) judgeLateDecline(l *lateDecline) {
 
 // undecided reports whether a job's progress is still that of a dispatch.
 func (w *World) undecided(j *job, d dispatch, s *core.Explanation) bool {
-	return w.opt.Keeps && j.verdicts.changed == d.changed && s.Attempt == d.attempt
+	return w.opt.complete() && j.verdicts.changed == d.changed && s.Attempt == d.attempt
 }
 
 // judgeLateEffect checks the charge, and that a delay counts from the worker's answer.
@@ -193,7 +193,7 @@ func (w *World) judgeCaughtUp(j *job, en *entry, s *core.Explanation) {
 		return
 	}
 	d := j.dispatches[en.dispatch]
-	if w.opt.Keeps && j.verdicts.changed == 0 && s.Attempt < d.attempt {
+	if w.opt.complete() && j.verdicts.changed == 0 && s.Attempt < d.attempt {
 		w.fail(countsLate, "%s goes on in attempt %d, and is %+v", j.id, d.attempt, *s)
 	}
 	if d.changed != j.verdicts.changed || int(s.Attempt) > len(s.Failures)+1 {

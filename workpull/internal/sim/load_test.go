@@ -34,7 +34,7 @@ func overloaded(t *testing.T, load Load, times float64, duration time.Duration) 
 	}
 	w, err := Run(Options{
 		Seed: 1, Workers: loadSlots, Window: 2, Credits: 8, StoreAhead: jobs, Packed: true, Queue: inBatches, Jobs: jobs, Burst: 1,
-		Abilities: Abilities{Times: true, Pages: true, Keeps: true, OneCommit: true, Page: 8 << 10},
+		Abilities: Abilities{Times: true, OneCommit: true, Page: 8 << 10},
 		Faulty:    duration, Only: map[Key]bool{}, Load: load, stopAt: duration,
 		sabotage: func(w *World) {
 			if before == 0 && w.now >= duration/3 {

@@ -8,7 +8,7 @@ type again struct {
 }
 
 // remembersItself tells whether the controller remembers what is done (B9).
-func (w *World) remembersItself() bool { return w.opt.History || w.opt.Known > 0 && !w.opt.Remembers }
+func (w *World) remembersItself() bool { return w.opt.History || w.opt.Known > 0 && !w.opt.complete() }
 
 // noteDone notes when a job was done, or given up.
 func (w *World) noteDone(j *job) {

@@ -147,7 +147,7 @@ func (w *World) judgeFailure(j *job, attempt uint32, s *core.Explanation, late b
 	case slices.Contains(o.canaries, pod) && w.attemptsOf(j.id) != 1, slices.Contains(o.lastGood, pod) && w.met(j, true): // a witness
 		w.Seen[SparedWitness]++
 		runs.atCanaries++
-	case w.opt.Keeps && w.epoch > 1 && o.canaries == nil && runs.unnamed < 6: // a new producer knows no canaries yet
+	case w.opt.complete() && w.epoch > 1 && o.canaries == nil && runs.unnamed < 6: // a new producer knows no canaries yet
 		runs.unnamed++
 	default:
 		w.fail("a spared failure has a cause", "%s is %+v", j.id, *s)

@@ -6,7 +6,7 @@ import "github.com/workpull/operator/workpull/internal/core"
 func (w *World) fetch(e *core.Effect) {
 	o := e.Operation
 	w.judgeEpoch(o)
-	if len(o.Fetches) == 0 || !w.opt.Pages {
+	if len(o.Fetches) == 0 || !w.opt.complete() {
 		w.fail("the queue is asked what there is to ask", "operation %d fetches %d", o.Number, len(o.Fetches))
 	}
 	for _, id := range o.Fetches {

@@ -143,8 +143,7 @@ func (w *World) producerConfig() core.ProducerConfig {
 	return core.ProducerConfig{
 		Name: "jobs", Actor: "actor", RetryInterval: retryInterval,
 		Credits: w.opt.Credits, StoreAhead: w.opt.StoreAhead, Lease: lease, Confirmations: true, Packed: w.opt.Packed,
-		Durable: w.opt.Queue != inMemory, Batches: w.opt.Queue == inBatches,
-		Pages: w.opt.Pages, PageBytes: w.opt.Page, Keeps: w.opt.Keeps, Remembers: w.opt.Remembers, Reloads: w.opt.Reloads,
+		Durable: w.opt.Queue != inMemory, Complete: w.opt.complete(), PageBytes: w.opt.Page,
 		Window: w.opt.Known, Settle: w.opt.Settle,
 		MaxAttempts: w.opt.Attempts, FirstBackoff: firstBackoff, LastBackoff: w.opt.lastBackoff(), JobTimeout: w.opt.JobTimeout, Results: w.results(),
 		RateLimit: w.opt.Rate, GroupConcurrency: w.opt.GroupConcurrency, Breaker: w.opt.Breaker, Lanes: w.laneTable(),

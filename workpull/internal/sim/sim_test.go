@@ -114,7 +114,7 @@ func TestSeedsWithStoredWaits(t *testing.T) {
 	}
 	for _, s := range seeds {
 		opt := OptionsFor(s)
-		if opt.Waits = true; !opt.Counts {
+		if opt.Waits = true; !opt.complete() {
 			continue
 		}
 		w, err := Run(opt)

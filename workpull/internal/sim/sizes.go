@@ -106,7 +106,7 @@ func (w *World) judgePayloads() {
 	if w.core.Overdrawn() {
 		w.Seen[Overdrawn]++
 	}
-	if held := w.core.PayloadBytes(); w.opt.Pages && held > w.core.Budget.Payloads {
+	if held := w.core.PayloadBytes(); w.opt.complete() && held > w.core.Budget.Payloads {
 		w.fail(boundsMemory, "%d bytes of payloads are in memory, wanted at most %d", held, w.core.Budget.Payloads)
 	}
 }

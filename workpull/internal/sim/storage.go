@@ -89,7 +89,7 @@ func (w *World) openQueue() *core.LoadedQueue {
 		return nil
 	}
 	w.queue, w.verdicts = newQueue(0), map[*core.Progress]verdicts{}
-	if w.opt.Remembers {
+	if w.opt.complete() {
 		w.queue.window = w.opt.Known
 	}
 	return w.loadNow()
@@ -150,12 +150,12 @@ func (w *World) respawn(session uint64) {
 	}
 	w.Seen[Respawns]++
 	d, _ := w.roll(placeQueue)
-	w.restartProducer(w.opt.Reloads || d.below(2) == 0)
+	w.restartProducer(w.opt.complete() || d.below(2) == 0)
 }
 
 // askToLoad: a controller that begins anew loads only what is its own (B16).
 func (w *World) askToLoad(e *core.Effect) {
-	if want := w.epoch; e.Operation.Epoch != want && (w.opt.Reloads || e.Operation.Epoch != 0) {
+	if want := w.epoch; e.Operation.Epoch != want && (w.opt.complete() || e.Operation.Epoch != 0) {
 		w.fail("one writer", "the queue is loaded if its epoch is %d, the controller had %d", e.Operation.Epoch, want)
 	}
 	w.loading = true
@@ -265,7 +265,7 @@ func (w *World) load() (core.QueueState, uint64) {
 			w.fail("no stored job is lost", "%s is loaded, the books do not have it", s.id)
 		}
 		job := core.StoredJob{ID: s.id, Sequence: s.seq, Payload: core.Payload{TypeURL: "job", Value: s.payload}, Accepted: s.accepted, Progress: s.progress, Options: w.storedOptions(s.id, s.options)}
-		if w.opt.Pages && i >= first {
+		if w.opt.complete() && i >= first {
 			job.Payload, job.Paged = core.Payload{}, true
 		}
 		loaded = append(loaded, job)
@@ -280,7 +280,7 @@ func (w *World) load() (core.QueueState, uint64) {
 		w.fail("no stored job is lost", "%d jobs are loaded, the books have %d", len(jobs), held)
 	}
 	state := core.StateOf(cursor, loaded)
-	if w.opt.Counts {
+	if w.opt.complete() {
 		if state.Starts = new(w.queue.starts); state.Starts.CompleteAt(epoch) {
 			w.queue.starts.Epoch = epoch
 		}
@@ -337,7 +337,7 @@ func (w *World) carryOut(o *operation) error {
 		}
 		j := &w.jobs[jobNumber(id)]
 		j.stored, j.confirmed = false, true
-		if dropped := q.known[id].dropped(); w.opt.Keeps && o.session == w.session && dropped != (j.state == jobDropped) {
+		if dropped := q.known[id].dropped(); w.opt.complete() && o.session == w.session && dropped != (j.state == jobDropped) {
 			w.fail("the truth is kept", "%s ends in state %d, the queue has it as dropped: %v", id, j.state, dropped)
 		}
 	}

@@ -127,7 +127,7 @@ func (w *World) takeOverQueue(state *core.QueueState) {
 			w.undone++
 		}
 		ran := j.starts > 0
-		if w.opt.Keeps {
+		if w.opt.complete() {
 			j.beginAgain(jobHeld)
 		} else {
 			j.begin(jobHeld)
@@ -140,7 +140,7 @@ func (w *World) takeOverQueue(state *core.QueueState) {
 		j := &w.jobs[i]
 		switch {
 		case j.stored:
-		case j.state == jobDropped && !w.opt.Keeps: // for the queue it is done
+		case j.state == jobDropped && !w.opt.complete(): // for the queue it is done
 			j.state = jobConfirmed
 		case j.state == jobStored || j.state == jobHeld || j.state == jobDead:
 			if !j.confirmed {

@@ -144,7 +144,7 @@ func (w *World) judgeCommit(e *core.Effect) {
 	for _, id := range o.Confirms {
 		j := &w.jobs[jobNumber(id)]
 		at := slices.Index(w.completed, id)
-		if at < 0 || w.overtakes(at) && !w.opt.Pages { // rule 59; one whose payload is asked for waits for that
+		if at < 0 || w.overtakes(at) && !w.opt.complete() { // rule 59; one whose payload is asked for waits for that
 			w.fail("confirmations keep their order", "%s is confirmed, %s comes first", id, w.completed[0])
 			return
 		}
@@ -248,7 +248,7 @@ func (w *World) judgeStored(e *core.Effect) {
 	case !held:
 		known := w.queue.known[j.id]
 		t.finished, t.ofMemory = true, t.remembered
-		t.dropped = j.state == jobDropped || w.opt.Keeps && known != nil && known.dropped()
+		t.dropped = j.state == jobDropped || w.opt.complete() && known != nil && known.dropped()
 		if t.ofMemory {
 			t.dropped = j.doneDropped
 		}

@@ -89,7 +89,7 @@ func (w *World) judgeRate(times *[]time.Duration, limit core.RateLimit, what str
 func (w *World) judgeReservation(starts *core.StoredStarts) {
 	const most = 100 + 2 // the parts of an interval, one that it overlaps, and a reservation
 	limits := min(1, w.opt.Rate.Jobs) + min(1, w.opt.LaneRate.Jobs)
-	if w.Seen[SavedStarts]++; !w.opt.Counts || limits == 0 && !w.opt.Waits && !w.opt.HasLanes || len(starts.Tallies) > limits*most {
+	if w.Seen[SavedStarts]++; !w.opt.complete() || limits == 0 && !w.opt.Waits && !w.opt.HasLanes || len(starts.Tallies) > limits*most {
 		w.fail("the queue is asked what there is to ask", "%d tallies are saved for the limit %+v", len(starts.Tallies), w.opt.Rate)
 	}
 }

@@ -44,6 +44,9 @@ type Options struct {
 	stopAt   time.Duration // not played beyond; 0 is to the end
 }
 
+// complete reports whether there is a queue that is more than a plain one.
+func (o *Options) complete() bool { return o.Queue == inBatches }
+
 // OptionsFor is the run that belongs to a seed.
 func OptionsFor(seed uint64) Options {
 	d := draw(seed, Key{Place: placeConfig})
