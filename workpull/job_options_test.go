@@ -36,7 +36,7 @@ func TestOptionsThatWouldBeLostAreRefused(t *testing.T) {
 	produced := firstProduced(t, workpull.WithReliableDurableWorkQueue(&plain{memory.New(t.Name())}))
 	_, err := produced.WithOptions(minute)
 	require.ErrorIs(t, err, workpull.ErrOptionsUnsupported)
-	require.ErrorContains(t, err, "does not implement MetadataWorkQueue")
+	require.ErrorContains(t, err, "is no CompleteWorkQueue")
 	_, err = produced.WithOptions(job.Options{})
 	require.NoError(t, err)
 

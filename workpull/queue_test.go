@@ -65,6 +65,13 @@ func (q *troubled) Load(ctx context.Context) (workpull.WorkQueueState, workpull.
 	return q.CompleteWorkQueue.Load(ctx)
 }
 
+func (q *troubled) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull.WorkQueueState, workpull.QueueEpoch, error) {
+	if err := q.trouble("load"); err != nil {
+		return workpull.WorkQueueState{}, workpull.QueueEpoch{}, err
+	}
+	return q.CompleteWorkQueue.Reload(ctx, epoch)
+}
+
 func (q *troubled) Commit(ctx context.Context, epoch workpull.QueueEpoch, b workpull.WorkBatch) ([]workpull.StoreResult, error) {
 	if err := q.trouble("commit"); err != nil {
 		return nil, err

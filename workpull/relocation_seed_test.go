@@ -45,6 +45,14 @@ func TestASeedCarriesEveryOption(t *testing.T) {
 	}
 }
 
+// The seed of a member of v0.6.0 says which parts its queue has.
+func TestAReleasedSeedIsTaken(t *testing.T) {
+	var d seed
+	require.NoError(t, d.UnmarshalBinary([]byte(`{"version":1,"name":"e","kind":"k","queue":"q","retry":{"Attempts":3,"Delay":1},"producer":{
+		"RetryInterval":1,"Lease":15000000000,"Durable":true,"Batches":true,"Pages":true,"Keeps":true,"Remembers":true,"Reloads":true,"Records":true}}`)))
+	require.True(t, d.Producer.Durable)
+}
+
 // Every field of a configuration is one that JSON carries: none is hidden, a
 // function or an interface.
 func TestConfigurationsAreValues(t *testing.T) {
@@ -55,6 +63,9 @@ func TestConfigurationsAreValues(t *testing.T) {
 func requireValues(t *testing.T, c reflect.Type) {
 	for f := range c.Fields() {
 		if f.Name == "Lanes" || f.Name == "Periodic" { // an endpoint with these is not relocated
+			continue
+		}
+		if f.Name == "Complete" { // the queue comes along, and says so itself
 			continue
 		}
 		require.True(t, f.IsExported(), "%s.%s", c, f.Name)

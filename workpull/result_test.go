@@ -48,5 +48,5 @@ func TestResultsThatWouldBeLostAreRefused(t *testing.T) {
 	_, err := workpull.Spawn(t.Context(), startSystem(t), "dispatcher", newDispatcher(), workpull.AsReliableWorkPullingProducer(
 		workpull.WithReliableResults(time.Hour, 1), workpull.WithReliableDurableWorkQueue(&plain{memory.New(t.Name())})))
 	require.ErrorAs(t, err, new(*workpull.OptionError))
-	require.ErrorContains(t, err, "MetadataWorkQueue")
+	require.ErrorContains(t, err, "CompleteWorkQueue")
 }
