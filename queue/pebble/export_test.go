@@ -68,6 +68,9 @@ func Merge(q *Queue) error {
 	return q.store.db.Compact(context.Background(), []byte{0}, []byte{0xff}, false)
 }
 
+// MergedBytes returns how many bytes the merges of the queue's open store have written.
+func MergedBytes(q *Queue) uint64 { return q.store.db.Metrics().Total().TableBytesCompacted }
+
 // StepsToFirst returns how many rows Pebble passes to find the first of a tag.
 func StepsToFirst(q *Queue, tag byte) (int, error) {
 	rows, err := q.store.db.NewIter(&pebble.IterOptions{LowerBound: []byte{tag}, UpperBound: after(tag)})

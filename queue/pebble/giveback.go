@@ -18,14 +18,38 @@ type giveBack struct {
 	counted bool      // the spans have all jobs: they were loaded since the store was opened
 	next    time.Time // not before then
 
-	untold   int    // jobs that were done since Pebble was told of gaps
-	unmerged int    // jobs that were done since all tables were merged
-	freed    uint64 // bytes of records that were removed or replaced since their tables were merged
+	untold   int // jobs that were done since Pebble was told of gaps
+	unmerged int // jobs that were done since their tables were merged
+	freed    freedRecords
 
 	merge   chan error // nil, or what tells how the merge under way ended
 	merging int        // jobs that it counts as merged then
-	freeing uint64     // bytes of records that it counts as merged then
+	freeing freedRange // records that it counts as merged meanwhile
 	cancel  context.CancelFunc
+}
+
+// freedRecords has the records that were removed or replaced since their tables were merged.
+type freedRecords struct {
+	ranges  map[byte]freedRange // by family
+	cleared uint64              // the bytes that sweeps have removed with rows that no table has yet
+}
+
+type freedRange struct {
+	keyRange
+	bytes uint64
+}
+
+func (f *freedRecords) add(r freedRange) {
+	if r.bytes == 0 {
+		return
+	}
+	if f.ranges == nil {
+		f.ranges = map[byte]freedRange{}
+	}
+	if old, ok := f.ranges[r.from[1]]; ok {
+		r = freedRange{keyRange{min(r.from, old.from), max(r.to, old.to)}, r.bytes + old.bytes}
+	}
+	f.ranges[r.from[1]] = r
 }
 
 const (
@@ -56,49 +80,55 @@ func (s *store) makeRoom() {
 		}
 		g.untold = 0
 	}
+	if s.freeRecords(toldShare) && g.unmerged > s.live.jobs.Len() {
+		g.merging = g.unmerged
+		s.beginMerge([]byte{0}, []byte{tagResult - 1}) // results and records follow
+	}
+}
+
+// noteMerged notes the end of the merge under way, if it has come, and reports whether the next one may begin.
+func (s *store) noteMerged() bool {
+	g := &s.giveBack
 	select {
 	case err := <-g.merge:
-		g.merge = nil
 		if err != nil { // there was no room for it
 			s.mergeFailed(err)
-			g.next = now.Add(mergePause)
-			return
+			g.freed.add(g.freeing)
+			g.next = s.now().Add(mergePause)
+		} else {
+			g.unmerged -= g.merging
 		}
-		g.unmerged, g.freed = g.unmerged-g.merging, g.freed-g.freeing
+		g.merge, g.merging, g.freeing = nil, 0, freedRange{}
+		return err == nil
 	default:
-	}
-	switch {
-	case g.merge != nil:
-	case g.unmerged > s.live.jobs.Len() && !s.mostlyResults():
-		g.merging, g.freeing = g.unmerged, g.freed
-		s.beginMerge([]byte{0}, []byte{0xff})
-	case s.manyRecordsGone():
-		g.merging, g.freeing = 0, g.freed
-		s.beginMerge([]byte{tagRecord}, after(tagRecord))
+		return g.merge == nil
 	}
 }
 
-// manyRecordsGone reports whether a merge of the records' tables pays.
-func (s *store) manyRecordsGone() bool {
-	if s.giveBack.freed < leastFreed {
-		return false
+// freeRecords has Pebble give back the room of removed records. It first flushes the rows of large sweeps. A later call
+// merges what is left of one family, between its first and its last removed record, if one of share bytes there is gone.
+// It reports whether another merge may begin.
+func (s *store) freeRecords(share uint64) bool {
+	g := &s.giveBack
+	idle := s.noteMerged()
+	if g.freed.cleared >= leastFreed {
+		g.freed.cleared = 0
+		if _, err := s.db.AsyncFlush(); err != nil {
+			s.log.Error(err, "Cannot free the disk space of removed records", "directory", s.dir)
+		}
+		return idle
 	}
-	all, err := s.tableBytes([]byte{tagRecord}, after(tagRecord))
-	return err == nil && s.giveBack.freed*toldShare > all
-}
-
-// mostlyResults reports whether results and records take more than half of the tables. A merge would then
-// copy more than it frees, and its copy would take the room of new results.
-func (s *store) mostlyResults() bool {
-	if !s.hasMetadata() {
-		return false
+	for first, r := range g.freed.ranges {
+		if !idle || r.bytes < leastFreed {
+			continue
+		}
+		if all, err := s.tableBytes([]byte(r.from), []byte(r.to)); err == nil && r.bytes*share > all {
+			delete(g.freed.ranges, first)
+			g.freeing, idle = r, false
+			s.beginMerge([]byte(r.from), []byte(r.to))
+		}
 	}
-	results, err := s.tableBytes([]byte{tagResult}, after(tagRecord)) // no tag lies between them
-	if err != nil {
-		return false
-	}
-	all, err := s.tableBytes([]byte{0}, []byte{0xff})
-	return err == nil && results > all/2
+	return idle
 }
 
 // tableBytes estimates the size of a range of keys in the tables. It avoids EstimateDiskUsage, which

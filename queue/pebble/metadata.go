@@ -136,9 +136,8 @@ func (s *store) sweep() {
 		case turn <- struct{}{}:
 			_, _ = guarded(s, func() (none, error) { // a broken store has logged why
 				s.expireResults()
-				if s.giveBack.freed >= leastFreed { // the last sweep may have come while no merge could begin
-					s.makeRoomIfLow()
-				}
+				s.makeRoomIfLow() // the last sweep may have come while no merge could begin
+				s.freeRecords(2)
 				return none{}, nil
 			})
 			<-turn

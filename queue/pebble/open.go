@@ -166,9 +166,9 @@ func (s *store) options() *pebble.Options {
 	// Small tables, most of which have payloads only: those go without a merge once all of
 	// their jobs are done.
 	o.TargetFileSizes[0] = min(2<<20, int64(s.memory)/8)
-	// A table has rows of one tag. Most tags grow at their end, so their new tables overlap no others and need no merge.
+	// A table has rows of one family. Most families grow at one end, so their new tables overlap no others and need no merge.
 	o.Experimental.SpanPolicyFunc = func(first []byte) (pebble.SpanPolicy, []byte, error) {
-		return pebble.SpanPolicy{}, after(first[0]), nil
+		return pebble.SpanPolicy{}, []byte(family(first).to), nil
 	}
 	for i := range o.Levels {
 		// A MessageID that is not known is looked up for each job.

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -105,6 +106,41 @@ func TestSweptRecordsMakeRoomForJobs(t *testing.T) {
 	})
 }
 
+// One family of records is swept from its beginning, and another from its end. Each sweep begins where the last one has
+// ended, and takes less than a table.
+func TestSweptRecordsLeaveWithoutACopyOfTheOthers(t *testing.T) {
+	t.Parallel()
+	const size, count, step = 100_000, 120, 3
+	for name, free := range map[string]uint64{"with ample room": 1 << 30, "without room for a merge": 3 << 20} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			disk := newVolume(1 << 30)
+			q := pebble.New(storeDir, pebble.WithFS(disk), pebble.WithMemory(4<<20), pebble.WithReserve(16<<20), pebble.WithSweeps(20*time.Millisecond))
+			defer closeQueue(t, q)
+			epoch := loadNew(t, q)
+			for n := 0; n < count; n += step {
+				commit(t, q, epoch, numbered("h", count-n-step, count-n, size), numbered("q", n, n+step, size), numbered("v", n, n+step, size))
+			}
+			require.NoError(t, pebble.Merge(q))
+			disk.leave(t, free)
+			before, _ := disk.GetDiskUsage(storeDir)
+			merged := pebble.MergedBytes(q)
+			sweep := func(prefix string, n int) workpull.Sweep {
+				return workpull.Sweep{From: fmt.Sprintf("%s%06d", prefix, n), To: fmt.Sprintf("%s%06d", prefix, n+step), Limit: count}
+			}
+			for n := 0; n < count/2; n += step {
+				commit(t, q, epoch, workpull.WorkBatch{}.WithRecords([]workpull.Sweep{sweep("h", count-n-step), sweep("v", n)}, nil))
+			}
+			await.True(t, "the room is back", func() bool {
+				now, _ := disk.GetDiskUsage(storeDir)
+				return now.UsedBytes < before.UsedBytes-count*size*3/4
+			})
+			require.Less(t, pebble.MergedBytes(q)-merged, uint64(count*size/2))
+			require.Len(t, recordsOf(t, q), 2*count)
+		})
+	}
+}
+
 // Each sweep begins at the same key, and must not pass the rows of all earlier ones.
 func TestASweepPassesFewRowsOfEarlierSweeps(t *testing.T) {
 	t.Parallel()
@@ -173,7 +209,7 @@ func TestASalvageCountsTheRecordsOfALostTable(t *testing.T) {
 			require.NoError(t, os.Remove(filepath.Join(dir, "workpull-closed.json.gz")))
 		}
 		found, _ := salvaged(t, dir)
-		require.Equal(t, map[string]string{"logged": "x", "swept 000400": records["swept 000400"]}, recordsIn(t, dir))
-		require.Equal(t, len(records)-2, found.LostRecords)
+		require.Equal(t, map[string]string{"logged": "x", "replaced": "new", "swept 000400": records["swept 000400"]}, recordsIn(t, dir))
+		require.Equal(t, len(records)-3, found.LostRecords)
 	}
 }

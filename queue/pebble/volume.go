@@ -130,14 +130,16 @@ func (s *store) room(bytes uint64) error {
 	return nil
 }
 
-// finished notes jobs that are done and the bytes of records that are gone.
-func (s *store) finished(jobs, recordBytes int) {
-	if jobs+recordBytes == 0 {
+// finished notes jobs that are done and records that are gone.
+func (s *store) finished(jobs int, records freedRecords) {
+	if jobs+len(records.ranges) == 0 {
 		return
 	}
-	s.giveBack.untold += jobs
-	s.giveBack.unmerged += jobs
-	s.giveBack.freed += uint64(recordBytes)
+	g := &s.giveBack
+	g.untold, g.unmerged, g.freed.cleared = g.untold+jobs, g.unmerged+jobs, g.freed.cleared+records.cleared
+	for _, r := range records.ranges {
+		g.freed.add(r)
+	}
 	s.makeRoomIfLow()
 }
 
