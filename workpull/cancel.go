@@ -17,7 +17,7 @@ import (
 // actor gets Canceled. That job is confirmed if the worker confirms it, and is dropped otherwise.
 // A worker that has lost its connection can still start a job that it had received.
 //
-// With an AttemptWorkQueue, Cancel returns when the queue has stored the change. After a restart,
+// With a CompleteWorkQueue, Cancel returns when the queue has stored the change. After a restart,
 // it also waits for the time of WithReliableAdoption, unless a worker reports the job sooner. When
 // ctx ends first, the change may still be made. The error is ErrUnknownJob if the job was never
 // accepted, had ended before, or was confirmed before it could be stopped.

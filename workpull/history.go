@@ -33,7 +33,7 @@ func (h *History) Total() uint64 { return h.jobs.Total() }
 // produced while the history has its MessageID does not run again. Only one endpoint at a time may
 // use a history. It does not move with a relocated endpoint.
 //
-// WithReliableDeduplicationWindow can be added only with a DeduplicatingWorkQueue.
+// WithReliableDeduplicationWindow can be added only with a CompleteWorkQueue.
 func WithReliableHistory(history *History) ProducerOption {
 	return func(s *spec) error {
 		if history == nil || history.jobs == nil {

@@ -9,7 +9,7 @@ import (
 )
 
 // MaxScheduled is the limit of unfinished jobs that have a run-at time. MaxScheduledBytes is the limit of their
-// payloads, unless a PagingWorkQueue keeps these.
+// payloads, unless a CompleteWorkQueue keeps these.
 const (
 	MaxScheduled      = core.MaxScheduled
 	MaxScheduledBytes = core.MaxScheduledBytes

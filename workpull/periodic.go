@@ -84,7 +84,7 @@ func (e PeriodicEntry) WithFault(fault error) PeriodicEntry {
 }
 
 // WithReliablePeriodic gives a producer endpoint fixed periodic entries, which Schedule and Unschedule cannot change.
-// A stored entry of an earlier list is removed if this list lacks its name. A queue must be a RecordWorkQueue. An
+// A stored entry of an earlier list is removed if this list lacks its name. A queue must be a CompleteWorkQueue. An
 // endpoint with such entries is not relocated.
 func WithReliablePeriodic(entries ...PeriodicEntry) ProducerOption {
 	return func(s *spec) error {

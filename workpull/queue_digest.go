@@ -12,7 +12,7 @@ import (
 // a later job with that MessageID is the same work. It is a string of any bytes, and less than 2 KiB long.
 //
 // Store and Commit write a request's digest with the job, and the first write counts. Once the job is confirmed, each
-// StoreResult and CompletedMessage for it has that digest. A store that cannot keep digests ignores them.
+// StoreResult and CompletedMessage for it has that digest.
 type DigestWorkQueue interface {
 	DeduplicatingWorkQueue
 

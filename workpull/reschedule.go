@@ -19,7 +19,7 @@ var ErrNotRescheduled = errors.New("the job is not scheduled, or its deadline is
 // time already is left as it is, in any state, so a call can be repeated. The error is a *MessageError for the
 // zero time or one beyond job.MaxAhead, and ErrNotRescheduled if the job cannot be moved.
 //
-// With an AttemptWorkQueue, Reschedule returns when the queue has stored the change. When ctx ends first,
+// With a CompleteWorkQueue, Reschedule returns when the queue has stored the change. When ctx ends first,
 // the change may still be made.
 func Reschedule(ctx context.Context, producer *actor.PID, messageID string, runAt time.Time) error {
 	if runAt.IsZero() || time.Until(runAt) > job.MaxAhead {

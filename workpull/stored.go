@@ -36,7 +36,7 @@ func AwaitStored(ctx context.Context, producer *actor.PID) error {
 
 // Reload makes the controller of a producer endpoint discard its jobs and load its queue again, as it does after a
 // failed write. Call it when the queue may no longer have what the controller remembers. It has no effect if the
-// controller has left that epoch, and does not wait for the load. A ConditionalWorkQueue that another writer has
+// controller has left that epoch, and does not wait for the load. A CompleteWorkQueue that another writer has
 // loaded ends the controller.
 func Reload(ctx context.Context, producer *actor.PID, epoch QueueEpoch) error {
 	if err := order(ctx, producer, func(p *core.Producer, now time.Duration) { p.Reload(now, epoch.Value(), randomID()) }); err != nil {

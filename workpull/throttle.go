@@ -19,7 +19,7 @@ const (
 type RateLimit = report.RateLimit
 
 // WithReliableRateLimit sets a rate limit. A retry counts like a first attempt. A worker that takes more than
-// a second to receive a job starts it outside the limit. With a RateLimitWorkQueue, the limit also
+// a second to receive a job starts it outside the limit. With a CompleteWorkQueue, the limit also
 // holds across restarts. With another queue, a controller that follows another first pauses for one interval,
 // but for at most a minute.
 func WithReliableRateLimit(limit RateLimit) ProducerOption {

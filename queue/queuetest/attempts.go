@@ -84,7 +84,7 @@ func someProgress(dice *rand.Rand, id string) workpull.JobProgress {
 func (s *store) attempts() *history {
 	s.Helper()
 	h := s.begin()
-	s.needs(h.model.offers.attempts, "to keep attempts")
+	s.needsComplete()
 	return h
 }
 
@@ -107,9 +107,7 @@ func progressKept(s *store) {
 		h.want(done, h.save(p, attempt("b", uint32(i+1))))
 		h.want(done, h.accept("b"))
 		again(canonical(p))
-		if h.model.offers.reloads {
-			h.reload()
-		}
+		h.reload()
 		s.closeAll()
 		h = h.other(s.open())
 		again(canonical(p))
@@ -203,8 +201,7 @@ func droppedKnown(s *store) {
 // progressReturned checks that StoredProgress has the latest progress of unfinished jobs, and nothing of other jobs.
 func progressReturned(s *store) {
 	h := s.attempts()
-	queue, ok := h.queue.(workpull.FailureWorkQueue)
-	s.needs(ok, "to return progress")
+	queue := h.queue.(workpull.CompleteWorkQueue)
 	id := strings.Repeat("long\x00", 20)
 	h.next(id, "none", "done")
 	h.want(done, h.save(attempt("done", 2)))

@@ -3,7 +3,7 @@ package queuetest
 // batchAtomic: a batch with one part that is refused does nothing at all (B8).
 func batchAtomic(s *store) {
 	h := s.begin()
-	s.batches(h)
+	s.needsComplete()
 	h.next("a", "b")
 	fresh := []job{{"c", 0, text("c")}, {"d", 0, text("d")}}
 	h.want(conflict, h.commit(fresh, []string{"a", "never"}, []string{"b"}))
@@ -23,7 +23,7 @@ func batchAtomic(s *store) {
 // repeated (B8).
 func batchOrder(s *store) {
 	h := s.begin()
-	s.batches(h)
+	s.needsComplete()
 	stores := []job{{"a", 0, text("a")}, {"b", 0, text("b")}, {"c", 0, text("c")}, {"d", 0, text("d")}}
 	h.wantFirst(h.commit(stores, []string{"d", "b"}, []string{"d", "c", "d"}),
 		first{1, text("a"), false}, first{2, text("b"), false}, first{3, text("c"), false}, first{4, text("d"), false})
@@ -40,7 +40,7 @@ func batchOrder(s *store) {
 // shifts nothing, whether from before or from the same batch (rules 68, 69).
 func batchSequences(s *store) {
 	h := s.begin()
-	s.batches(h)
+	s.needsComplete()
 	h.next("a", "b")
 	h.confirm("b")
 	other := text("other")
@@ -56,7 +56,7 @@ func batchSequences(s *store) {
 // batchFenced: nothing of a batch of an older writer is done (rule 65).
 func batchFenced(s *store) {
 	old := s.begin()
-	s.batches(old)
+	s.needsComplete()
 	old.next("a")
 	young := old.other(s.open())
 	young.load()

@@ -35,7 +35,7 @@ func linearizable(s *store) {
 		}
 		past := in.record(seed)
 		// The search has no deadline: a busy machine must not fail it.
-		if !porcupine.CheckOperations(sequential(offersOf(in.open())), past) {
+		if !porcupine.CheckOperations(sequential(isComplete(in.open())), past) {
 			slices.SortFunc(past, func(a, b porcupine.Operation) int { return int(a.Call - b.Call) })
 			var b strings.Builder
 			for _, o := range past {
@@ -47,9 +47,9 @@ func linearizable(s *store) {
 }
 
 // sequential is the model as porcupine wants it.
-func sequential(has offers) porcupine.Model {
+func sequential(complete bool) porcupine.Model {
 	return porcupine.Model{
-		Init: func() any { return model{offers: has} },
+		Init: func() any { return model{complete: complete} },
 		Step: func(state, input, output any) (bool, any) {
 			next, err := state.(model).step(input.(call), output.(reply))
 			return err == nil, next
@@ -98,12 +98,12 @@ func (s *store) record(seed uint64) []porcupine.Operation {
 		if client >= clients/2 {
 			q = s.open()
 		}
-		has := offersOf(q)
+		complete := isComplete(q)
 		dice := rand.New(rand.NewPCG(seed, uint64(client)))
 		mine := epoch
 		all.Go(func() {
 			for round := range rounds {
-				c := someCall(dice, has, fmt.Sprintf("%d of %d", round, client), cursor.Load()+1)
+				c := someCall(dice, complete, fmt.Sprintf("%d of %d", round, client), cursor.Load()+1)
 				c.epoch = mine
 				together[round].Done()
 				together[round].Wait()
@@ -129,24 +129,24 @@ var contended = []string{"a", "b", "c", "d", "e"}
 
 // someCall is any operation on the contended jobs. Writer is the value that it
 // stores.
-func someCall(dice *rand.Rand, has offers, writer string, next uint64) call {
-	c := somePlainCall(dice, has, writer, next)
-	if has.metadata {
+func someCall(dice *rand.Rand, complete bool, writer string, next uint64) call {
+	c := somePlainCall(dice, complete, writer, next)
+	if complete {
 		return withMetadata(dice, c, writer)
 	}
 	return c
 }
 
 // somePlainCall is someCall without options and results.
-func somePlainCall(dice *rand.Rand, has offers, writer string, next uint64) call {
+func somePlainCall(dice *rand.Rand, complete bool, writer string, next uint64) call {
 	some := func() string { return contended[dice.IntN(len(contended))] }
 	n := dice.IntN(30)
 	switch {
 	case n == 0:
 		return call{kind: load}
-	case n == 1 && has.reloads:
+	case n == 1 && complete:
 		return call{kind: reload}
-	case n < 4 && has.attempts:
+	case n < 4 && complete:
 		c := call{kind: save}
 		for range 1 + dice.IntN(2) {
 			if id := some(); len(c.progress) == 0 || id != c.progress[0].MessageID() {
@@ -154,17 +154,17 @@ func somePlainCall(dice *rand.Rand, has offers, writer string, next uint64) call
 			}
 		}
 		return c
-	case n < 7 && has.pages:
+	case n < 7 && complete:
 		return call{kind: payloads, ids: []string{some(), some()}}
-	case n == 7 && has.deduplicates:
+	case n == 7 && complete:
 		return call{kind: keep, window: time.Duration(dice.IntN(2)) * longWindow}
-	case n < 10 && has.deduplicates:
+	case n < 10 && complete:
 		return call{kind: completed, ids: []string{some()}}
 	case n < 18:
 		return call{kind: put, stores: []job{{some(), next, text(writer)}}}
 	case n < 21:
 		return call{kind: accept, accepts: []string{some()}}
-	case n < 25 || !has.batches:
+	case n < 25 || !complete:
 		return call{kind: confirm, confirms: []string{some()}}
 	}
 	c := call{kind: commit}
@@ -238,7 +238,7 @@ func racingWriters(s *store) {
 			case r.wrote.verdict != fenced:
 				s.Fatalf("store under epoch %d of %d: %s", r.loaded.epoch, last.loaded.epoch, r.wrote)
 			}
-			if _, ok := r.queue.(workpull.BatchWorkQueue); ok && r != last {
+			if isComplete(r.queue) && r != last {
 				batch := call{kind: commit, epoch: r.loaded.epoch, stores: []job{{"batch of " + r.id, 0, text("late")}}}
 				if late := perform(ctx, r.queue, batch); late.verdict != fenced {
 					s.Fatalf("commit under epoch %d of %d: %s", r.loaded.epoch, last.loaded.epoch, late)

@@ -11,7 +11,7 @@ import (
 func (s *store) reloading() *history {
 	s.Helper()
 	h := s.begin()
-	s.needs(h.model.offers.reloads, "to be reloaded")
+	s.needsComplete()
 	return h
 }
 
@@ -34,9 +34,7 @@ func ownerReloads(s *store) {
 		h.wantFirst(h.put("c", 5, text("x")), first{3, text("c"), true})
 	}
 	h.next("e")
-	if h.model.offers.attempts {
-		h.want(done, h.save(attempt("e", 3)))
-	}
+	h.want(done, h.save(attempt("e", 3)))
 	h.wantJobs(h.reload(), h.model.cursor, "a", "d?", "e?")
 	h.want(done, h.accept("e"))
 	h = h.other(s.open())

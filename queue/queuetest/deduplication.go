@@ -11,7 +11,7 @@ const longWindow = 24 * time.Hour
 func (s *store) deduplicated() *history {
 	s.Helper()
 	h := s.begin()
-	s.needs(h.model.offers.deduplicates, "to keep completed MessageIDs")
+	s.needsComplete()
 	return h
 }
 
@@ -44,13 +44,11 @@ func completedKept(s *store) {
 			}
 		}
 	}
-	if h.model.offers.batches {
-		r := h.commit([]job{{"b", 0, text("x")}, {"c", 0, text("c")}, {"a", 0, text("x")}}, []string{"a"}, nil)
-		if h.want(done, r); r.results[1].sequence != 5 {
-			s.Fatalf("%s, wanted 5 for the only new one", r)
-		}
-		h.finish("c")
+	r := h.commit([]job{{"b", 0, text("x")}, {"c", 0, text("c")}, {"a", 0, text("x")}}, []string{"a"}, nil)
+	if h.want(done, r); r.results[1].sequence != 5 {
+		s.Fatalf("%s, wanted 5 for the only new one", r)
 	}
+	h.finish("c")
 	h.want(done, h.keep(2*longWindow)) // it holds for those as well
 	h = h.other(s.open())
 	h.load()
@@ -65,7 +63,6 @@ func completedKept(s *store) {
 // (B3, B9).
 func completedDropped(s *store) {
 	h := s.deduplicated()
-	s.needs(h.model.offers.attempts, "to keep attempts")
 	h.want(done, h.keep(longWindow))
 	h.next("dropped", "done")
 	h.want(done, h.save(dropping("dropped"), attempt("done", 2)))

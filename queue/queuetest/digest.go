@@ -20,8 +20,8 @@ type digester struct {
 func (s *store) digester() *digester {
 	s.Helper()
 	s.closeAll()
-	queue, ok := s.open().(workpull.DigestWorkQueue)
-	s.needs(ok, "to keep digests")
+	queue, _ := s.open().(workpull.CompleteWorkQueue)
+	s.needsComplete()
 	ctx, cancel := bounded()
 	defer cancel()
 	state, epoch, err := queue.Load(ctx)
@@ -90,10 +90,6 @@ func (d *digester) want(digests map[string]string, others ...string) {
 // digestsKept checks that a job keeps the digest of its first write, whenever its writer restarts.
 func digestsKept(s *store) {
 	d := s.digester()
-	d.put("probe", "digest")
-	d.confirm(true, "probe")
-	s.needs(d.put("probe", "") != "", "to keep digests in this store") // as a wrapper that makes its own requests
-
 	long := strings.Repeat("long", 50)
 	digests := map[string]string{"early": "\x00\xff'", "unaccepted": "b", "none": "", long: strings.Repeat("\x80", 2047)}
 	for id, digest := range digests {

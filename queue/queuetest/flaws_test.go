@@ -46,6 +46,7 @@ var flaws = map[string]struct {
 	"looked at the epoch too early": {open: named[tardy], noticed: "rule 65 only", rare: true},
 	"batches are not fenced":        {open: named[unfenced], noticed: "B8 a batch is fenced"},
 	"a failed load fences":          {open: named[hasty], noticed: "rule 66"},
+	"only some parts":               {open: named[partial], noticed: "rule 66"},
 	"the cursor goes back":          {open: named[shrinking], noticed: "rule 67 the state"},
 	"the cursor is forgotten":       {open: named[shrinking], noticed: "rule 67 reload"},
 	"any proposal will do":          {open: named[obliging], noticed: "rule 68"},

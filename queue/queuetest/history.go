@@ -30,7 +30,7 @@ type history struct {
 func (h *history) do(c call) reply {
 	h.Helper()
 	if h.model == nil {
-		h.model, h.lines = &model{offers: offersOf(h.queue)}, &[]string{}
+		h.model, h.lines = &model{complete: isComplete(h.queue)}, &[]string{}
 	}
 	if c.kind.fenceable() {
 		c.epoch = h.epoch

@@ -58,7 +58,7 @@ func identifiers(s *store) {
 	h.wantJobs(h.load(), uint64(len(ids)))
 
 	h = s.another().begin()
-	if _, ok := h.queue.(workpull.BatchWorkQueue); ok {
+	if isComplete(h.queue) {
 		var stores []job
 		for _, id := range ids {
 			stores = append(stores, job{id: id, payload: text(id)})
@@ -91,7 +91,7 @@ func largeValues(s *store) {
 	h.wantJobs(h.load(), 5, "nothing?", "noise?", "zeroes?", "text?", "odd?")
 
 	h = s.another().begin()
-	if _, ok := h.queue.(workpull.BatchWorkQueue); ok {
+	if isComplete(h.queue) {
 		h.want(done, h.commit(jobs, []string{"noise"}, []string{"text"}))
 		h.wantJobs(h.load(), 5, "nothing?", "noise", "zeroes?", "odd?")
 	}
@@ -105,23 +105,12 @@ func (h *history) calls() []call {
 		{kind: accept, accepts: []string{"a"}},
 		{kind: confirm, confirms: []string{"a"}},
 	}
-	has := offersOf(h.queue)
-	if has.batches {
+	if isComplete(h.queue) {
 		all = append(all, call{kind: commit, stores: []job{{"new", 0, text("new")}}, accepts: []string{"a"}, confirms: []string{"a"}})
-	}
-	if has.attempts {
 		all = append(all, call{kind: save, progress: []workpull.JobProgress{attempt("new", 3)}})
-	}
-	if has.pages {
 		all = append(all, call{kind: payloads, ids: []string{"new"}})
-	}
-	if has.deduplicates {
 		all = append(all, call{kind: keep, window: longWindow}, call{kind: completed, ids: []string{"a"}})
-	}
-	if has.reloads {
 		all = append(all, call{kind: reload})
-	}
-	if has.metadata {
 		all = append(all,
 			call{kind: commit, stores: []job{{"new", 0, text("new")}}, options: []string{"options"}, confirms: []string{"a"}, outputs: map[string]string{"a": "result"}},
 			call{kind: result, ids: []string{"a"}})

@@ -14,7 +14,7 @@ import (
 func (s *store) metadata() *history {
 	s.Helper()
 	h := s.begin()
-	s.needs(h.model.offers.metadata, "to keep options and results")
+	s.needsComplete()
 	h.want(done, h.keep(longWindow))
 	return h
 }
@@ -93,12 +93,8 @@ func optionsKept(s *store) {
 		h.wantKnown(h.putWith("none", "late"), 2, false)
 		h.wantKnown(h.putWith("twice", "third"), 3, false)
 		h.want(done, h.accept("stored"))
-		if h.model.offers.attempts {
-			h.want(done, h.save(attempt("stored", 2), attempt("none", 2)))
-		}
-		if h.model.offers.reloads {
-			h.reload()
-		}
+		h.want(done, h.save(attempt("stored", 2), attempt("none", 2)))
+		h.reload()
 		h = s.restart(h)
 		h.wantOptions("first", "", "earlier", "at once")
 	}
@@ -160,7 +156,6 @@ func resultFirst(s *store) {
 // resultDropped: a dropped job gets no result. A job whose drop was revoked gets one.
 func resultDropped(s *store) {
 	h := s.metadata()
-	s.needs(h.model.offers.attempts, "to keep attempts")
 	h.next("accepted", "unaccepted", "revoked")
 	h.want(done, h.accept("accepted"))
 	h.want(done, h.save(dropping("accepted"), dropping("unaccepted"), dropping("revoked")))

@@ -12,7 +12,7 @@ import (
 // another one. Windows of completed jobs are either zero or longer than a
 // history lasts, and so are retentions, so that it needs no clock.
 type model struct {
-	offers        offers
+	complete      bool
 	epoch, cursor uint64
 	window        time.Duration
 	jobs          map[string]entry
@@ -180,11 +180,11 @@ func (m model) load(r reply) (model, error) {
 	case r.cursor != m.cursor || !m.same(r.jobs, wanted): // rule 67
 		return m, fmt.Errorf("%s, wanted %s", r, reply{verdict: done, epoch: r.epoch, cursor: m.cursor, jobs: wanted})
 	}
-	n := model{offers: m.offers, epoch: r.epoch, cursor: m.cursor, window: m.window, jobs: map[string]entry{}}
+	n := model{complete: m.complete, epoch: r.epoch, cursor: m.cursor, window: m.window, jobs: map[string]entry{}}
 	for id, e := range m.jobs {
 		switch {
 		case !e.compacted():
-		case m.window == 0 && m.offers.deduplicates:
+		case m.window == 0 && m.complete:
 			continue // B9: forgotten
 		default:
 			e.earlier = true
@@ -199,7 +199,7 @@ func (m model) load(r reply) (model, error) {
 // are paged are asked for later.
 func (m model) same(got, wanted []held) bool {
 	return slices.EqualFunc(got, wanted, func(g, w held) bool {
-		if g.paged && m.offers.pages {
+		if g.paged && m.complete {
 			g.paged, g.payload = false, w.payload
 		}
 		return g == w

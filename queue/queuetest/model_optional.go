@@ -8,22 +8,6 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// offers tells which of the optional interfaces a queue has.
-type offers struct {
-	batches, pages, attempts, deduplicates, reloads, metadata bool
-}
-
-func offersOf(q workpull.DurableWorkQueue) offers {
-	var o offers
-	_, o.batches = q.(workpull.BatchWorkQueue)
-	_, o.pages = q.(workpull.PagingWorkQueue)
-	_, o.attempts = q.(workpull.AttemptWorkQueue)
-	_, o.deduplicates = q.(workpull.DeduplicatingWorkQueue)
-	_, o.reloads = q.(workpull.ConditionalWorkQueue)
-	_, o.metadata = q.(workpull.MetadataWorkQueue)
-	return o
-}
-
 // payloads tells why the rules do not allow the reply to such a call (B11).
 func (m model) payloads(c call, r reply) error {
 	var allowed verdicts

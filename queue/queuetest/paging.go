@@ -13,7 +13,7 @@ import (
 func (s *store) paged() *history {
 	s.Helper()
 	h := s.begin()
-	s.needs(h.model.offers.pages, "paging")
+	s.needsComplete()
 	return h
 }
 
@@ -105,10 +105,7 @@ func payloadsLimited(s *store) {
 // be had, with the load or in pages of MaxPage, as it was stored (B11).
 func longBacklog(s *store) {
 	h := s.paged()
-	jobs := backlog(1_200, 4<<10)
-	if h.model.offers.batches {
-		jobs = backlog(3_000, 8<<10)
-	}
+	jobs := backlog(3_000, 8<<10)
 	var holes []string
 	var left []job
 	for i, j := range jobs { // at the front and in between
@@ -118,17 +115,10 @@ func longBacklog(s *store) {
 			left = append(left, j)
 		}
 	}
-	if h.model.offers.batches {
-		for some := range slices.Chunk(jobs, 500) {
-			h.want(done, h.commit(some, nil, nil))
-		}
-		h.want(done, h.commit(nil, holes, holes))
-	} else {
-		for i, j := range jobs {
-			h.want(done, h.put(j.id, uint64(i+1), j.payload))
-		}
-		h.finish(holes...)
+	for some := range slices.Chunk(jobs, 500) {
+		h.want(done, h.commit(some, nil, nil))
 	}
+	h.want(done, h.commit(nil, holes, holes))
 	h = h.other(s.open())
 	r := h.load() // which asks for the pages, and the model knows what is in them
 	if len(r.jobs) != len(left) {

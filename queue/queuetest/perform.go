@@ -36,60 +36,45 @@ func perform(ctx context.Context, q workpull.DurableWorkQueue, c call) reply {
 	case confirm:
 		r.err = q.ConfirmMessage(ctx, epoch, c.confirms[0])
 	default:
-		r.offered(ctx, q, epoch, c, requests)
+		r.offered(ctx, q.(workpull.CompleteWorkQueue), epoch, c, requests)
 	}
 	return r.judged()
 }
 
-// offered does a call that not every queue takes.
-func (r *reply) offered(ctx context.Context, q workpull.DurableWorkQueue, epoch workpull.QueueEpoch, c call, requests []workpull.StoreRequest) {
-	r.err = fmt.Errorf("%T does not offer to %s", q, c.kind)
+// offered does a call that only a complete queue takes.
+func (r *reply) offered(ctx context.Context, q workpull.CompleteWorkQueue, epoch workpull.QueueEpoch, c call, requests []workpull.StoreRequest) {
 	switch c.kind {
 	case commit:
-		if q, ok := q.(workpull.BatchWorkQueue); ok {
-			var batch workpull.WorkBatch
-			if batch, r.err = c.batch(requests); r.err == nil {
-				r.stored(q.Commit(ctx, epoch, batch))
-			}
+		var batch workpull.WorkBatch
+		if batch, r.err = c.batch(requests); r.err == nil {
+			r.stored(q.Commit(ctx, epoch, batch))
 		}
 	case payloads:
-		if q, ok := q.(workpull.PagingWorkQueue); ok {
-			var page []workpull.ReliablePayload
-			page, r.err = q.Payloads(ctx, epoch, c.ids)
-			for _, p := range page {
-				r.payloads = append(r.payloads, payloadOf(p))
-			}
+		var page []workpull.ReliablePayload
+		page, r.err = q.Payloads(ctx, epoch, c.ids)
+		for _, p := range page {
+			r.payloads = append(r.payloads, payloadOf(p))
 		}
 	case save:
-		if q, ok := q.(workpull.AttemptWorkQueue); ok {
-			r.err = q.SaveProgress(ctx, epoch, c.progress)
-		}
+		r.err = q.SaveProgress(ctx, epoch, c.progress)
 	case keep:
-		if q, ok := q.(workpull.DeduplicatingWorkQueue); ok {
-			r.err = q.KeepCompleted(ctx, epoch, c.window)
-		}
+		r.err = q.KeepCompleted(ctx, epoch, c.window)
 	case completed:
-		if q, ok := q.(workpull.DeduplicatingWorkQueue); ok {
-			var m workpull.CompletedMessage
-			m, r.completed.found, r.err = q.Completed(ctx, c.ids[0])
-			r.completed.sequence, r.completed.dropped, r.time = m.Sequence(), m.Dropped(), m.Time()
-		}
+		var m workpull.CompletedMessage
+		m, r.completed.found, r.err = q.Completed(ctx, c.ids[0])
+		r.completed.sequence, r.completed.dropped, r.time = m.Sequence(), m.Dropped(), m.Time()
 	case result:
-		if q, ok := q.(workpull.MetadataWorkQueue); ok {
-			value, found, err := q.Result(ctx, c.ids[0])
-			if r.gone = errors.Is(err, workpull.ErrResultGone); r.gone {
-				err = nil
-			}
-			if err == nil && found != (len(value) > 0) {
-				err = fmt.Errorf("the result has %d bytes, but ok is %t", len(value), found)
-			}
-			r.output, r.err = string(value), err
+		value, found, err := q.Result(ctx, c.ids[0])
+		if r.gone = errors.Is(err, workpull.ErrResultGone); r.gone {
+			err = nil
 		}
+		if err == nil && found != (len(value) > 0) {
+			err = fmt.Errorf("the result has %d bytes, but ok is %t", len(value), found)
+		}
+		r.output, r.err = string(value), err
 	case reload:
-		if q, ok := q.(workpull.ConditionalWorkQueue); ok {
-			state, epoch, err := q.Reload(ctx, epoch)
-			r.loaded(state, epoch, err)
-		}
+		state, epoch, err := q.Reload(ctx, epoch)
+		r.loaded(state, epoch, err)
 	}
 }
 

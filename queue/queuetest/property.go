@@ -46,62 +46,52 @@ func histories(s *store) {
 			"accept":  func(t *rapid.T) { any1().accept(id.Draw(t, "id")) },
 			"confirm": func(t *rapid.T) { any1().confirm(id.Draw(t, "id")) },
 		}
-		offered(writers[0].model.offers, actions, any1, id, value)
+		if writers[0].model.complete {
+			offered(actions, any1, id, value)
+		}
 		t.Repeat(actions)
 	})
 }
 
-// offered adds what not every queue takes to the actions of a history.
-func offered(has offers, actions map[string]func(*rapid.T), writer func() *history, id *rapid.Generator[string], value *rapid.Generator[payload]) {
+// offered adds what only a complete queue takes to the actions of a history.
+func offered(actions map[string]func(*rapid.T), writer func() *history, id *rapid.Generator[string], value *rapid.Generator[payload]) {
 	some := rapid.SliceOfN(id, 0, 4)
-	if has.batches {
-		actions["commit"] = func(t *rapid.T) {
-			var stores []job
-			for _, id := range some.Draw(t, "stores") {
-				stores = append(stores, job{id, 0, value.Draw(t, "value")})
-			}
-			writer().commit(stores, some.Draw(t, "accepts"), some.Draw(t, "confirms"))
+	actions["commit"] = func(t *rapid.T) {
+		var stores []job
+		for _, id := range some.Draw(t, "stores") {
+			stores = append(stores, job{id, 0, value.Draw(t, "value")})
 		}
+		writer().commit(stores, some.Draw(t, "accepts"), some.Draw(t, "confirms"))
 	}
-	if has.pages {
-		actions["payloads"] = func(t *rapid.T) { writer().payloads(some.Draw(t, "ids")...) }
-	}
-	if has.attempts {
-		actions["save"] = func(t *rapid.T) {
-			dice := rand.New(rand.NewPCG(rapid.Uint64Max(1_000).Draw(t, "progress"), 3))
-			var saves []workpull.JobProgress
-			for _, id := range rapid.SliceOfNDistinct(id, 0, 3, rapid.ID).Draw(t, "of") {
-				saves = append(saves, someProgress(dice, id))
-			}
-			writer().save(saves...)
+	actions["payloads"] = func(t *rapid.T) { writer().payloads(some.Draw(t, "ids")...) }
+	actions["save"] = func(t *rapid.T) {
+		dice := rand.New(rand.NewPCG(rapid.Uint64Max(1_000).Draw(t, "progress"), 3))
+		var saves []workpull.JobProgress
+		for _, id := range rapid.SliceOfNDistinct(id, 0, 3, rapid.ID).Draw(t, "of") {
+			saves = append(saves, someProgress(dice, id))
 		}
+		writer().save(saves...)
 	}
-	if has.deduplicates {
-		actions["keep"] = func(t *rapid.T) {
-			writer().keep(rapid.SampledFrom([]time.Duration{0, longWindow, 2 * longWindow}).Draw(t, "window"))
+	actions["keep"] = func(t *rapid.T) {
+		writer().keep(rapid.SampledFrom([]time.Duration{0, longWindow, 2 * longWindow}).Draw(t, "window"))
+	}
+	actions["completed"] = func(t *rapid.T) { writer().completed(id.Draw(t, "id")) }
+	blob := rapid.Map(rapid.SliceOfN(rapid.Byte(), 0, 8), func(b []byte) string { return string(b) })
+	actions["commit with metadata"] = func(t *rapid.T) {
+		c := call{kind: commit, accepts: some.Draw(t, "accepts"), confirms: some.Draw(t, "confirms"), outputs: map[string]string{}}
+		for _, id := range some.Draw(t, "stores") {
+			c.stores = append(c.stores, job{id, 0, value.Draw(t, "value")})
+			c.options = append(c.options, blob.Draw(t, "options"))
 		}
-		actions["completed"] = func(t *rapid.T) { writer().completed(id.Draw(t, "id")) }
-	}
-	if has.metadata {
-		blob := rapid.Map(rapid.SliceOfN(rapid.Byte(), 0, 8), func(b []byte) string { return string(b) })
-		actions["commit with metadata"] = func(t *rapid.T) {
-			c := call{kind: commit, accepts: some.Draw(t, "accepts"), confirms: some.Draw(t, "confirms"), outputs: map[string]string{}}
-			for _, id := range some.Draw(t, "stores") {
-				c.stores = append(c.stores, job{id, 0, value.Draw(t, "value")})
-				c.options = append(c.options, blob.Draw(t, "options"))
+		for _, id := range c.confirms {
+			if output := blob.Draw(t, "result"); output != "" {
+				c.outputs[id] = output
 			}
-			for _, id := range c.confirms {
-				if output := blob.Draw(t, "result"); output != "" {
-					c.outputs[id] = output
-				}
-			}
-			writer().do(c)
 		}
-		actions["result"] = func(t *rapid.T) { writer().result(id.Draw(t, "id")) }
+		writer().do(c)
 	}
-	if has.reloads {
-		actions["reload"] = func(*rapid.T) { writer().reload() }
-	}
+	actions["result"] = func(t *rapid.T) { writer().result(id.Draw(t, "id")) }
+	actions["reload"] = func(*rapid.T) { writer().reload() }
 }
 
 // everyPrefix: wherever a history ends, the next writer finds what was done up
@@ -114,7 +104,7 @@ func everyPrefix(s *store) {
 			h := in.begin()
 			dice := rand.New(rand.NewPCG(seed, 7))
 			for range end {
-				c := someCall(dice, h.model.offers, "first", h.model.cursor+1)
+				c := someCall(dice, h.model.complete, "first", h.model.cursor+1)
 				if h.do(c); c.kind == load || c.kind == reload {
 					h.want(fenced, (&history{tb: h.tb, queue: h.queue, epoch: h.epoch - 1, model: h.model, lines: h.lines}).accept("a"))
 				}
@@ -123,11 +113,11 @@ func everyPrefix(s *store) {
 			h = h.other(in.open())
 			h.load()
 			for _, id := range contended {
-				if h.model.offers.metadata {
+				if h.model.complete {
 					h.result(id)
 				}
 				if e, known := h.model.jobs[id]; known && !e.forgettable {
-					if h.model.offers.attempts && !e.compacted() {
+					if h.model.complete && !e.compacted() {
 						h.want(done, h.save(attempt(id, 1)))
 					}
 					h.want(done, h.put(id, 0, text("second")))

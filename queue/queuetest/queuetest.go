@@ -1,7 +1,7 @@
 // Package queuetest is the conformance suite for durable work queues. It has at
 // least one subtest for each rule of the queue contract (docs/library/queues.md).
-// It tests any workpull.DurableWorkQueue, and also tests Commit if the queue is a
-// workpull.BatchWorkQueue:
+// It tests a workpull.CompleteWorkQueue, or the rules that hold for a plain
+// workpull.DurableWorkQueue. A queue with only some parts of a complete one fails:
 //
 //	func TestQueue(t *testing.T) {
 //		queuetest.Run(t, func(t *testing.T) queuetest.Open {
@@ -115,9 +115,10 @@ func Run(t *testing.T, factory Factory) {
 // store is one of the factory's, with the writers that are open.
 type store struct {
 	*testing.T
-	factory Factory
-	enter   Open
-	closers map[workpull.DurableWorkQueue]io.Closer
+	factory  Factory
+	enter    Open
+	complete bool // known once a writer is open
+	closers  map[workpull.DurableWorkQueue]io.Closer
 }
 
 func newStore(t *testing.T, factory Factory) *store {
@@ -138,6 +139,10 @@ func (s *store) open() workpull.DurableWorkQueue {
 	s.Helper()
 	q := s.enter(s.T)
 	s.keep(q)
+	if _, err := workpull.AsCompleteWorkQueue(q); err != nil {
+		s.Fatal(err)
+	}
+	s.complete = isComplete(q)
 	return q
 }
 
@@ -167,18 +172,17 @@ func (s *store) begin() *history {
 	return h
 }
 
-// needs skips the subtest for a queue that does not offer what it is about.
-func (s *store) needs(offered bool, what string) {
+// needsComplete skips the subtest for a plain queue. A writer must be open.
+func (s *store) needsComplete() {
 	s.Helper()
-	if !offered {
-		s.Skipf("the queue does not offer %s", what)
+	if !s.complete {
+		s.Skip("the queue is plain")
 	}
 }
 
-// batches skips the subtest for a queue that takes none.
-func (s *store) batches(h *history) {
-	s.Helper()
-	s.needs(h.model.offers.batches, "batches")
+func isComplete(q workpull.DurableWorkQueue) bool {
+	_, ok := q.(workpull.CompleteWorkQueue)
+	return ok
 }
 
 // bounded is a context that ends what would never end.

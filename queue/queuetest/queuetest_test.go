@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testchild"
@@ -74,38 +73,6 @@ func (q *plain) filled(ctx context.Context, state workpull.WorkQueueState, epoch
 	return workpull.NewWorkQueueState(state.Cursor(), messages)
 }
 
-// Queues that offer one thing each.
-type (
-	paging        struct{ plain }
-	attempts      struct{ plain }
-	deduplicating struct{ plain }
-	conditional   struct{ plain }
-)
-
-func (q *paging) Payloads(ctx context.Context, epoch workpull.QueueEpoch, ids []string) ([]workpull.ReliablePayload, error) {
-	return q.all().Payloads(ctx, epoch, ids)
-}
-
-func (q *attempts) SaveProgress(ctx context.Context, epoch workpull.QueueEpoch, progress []workpull.JobProgress) error {
-	return q.all().SaveProgress(ctx, epoch, progress)
-}
-
-func (q *deduplicating) KeepCompleted(ctx context.Context, epoch workpull.QueueEpoch, window time.Duration) error {
-	return q.all().KeepCompleted(ctx, epoch, window)
-}
-
-func (q *deduplicating) Completed(ctx context.Context, id string) (workpull.CompletedMessage, bool, error) {
-	return q.all().Completed(ctx, id)
-}
-
-func (q *conditional) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull.WorkQueueState, workpull.QueueEpoch, error) {
-	state, epoch, err := q.all().Reload(ctx, epoch)
-	if err == nil {
-		state, err = q.filled(ctx, state, epoch)
-	}
-	return state, epoch, err
-}
-
 // frugal leaves every payload with the queue.
 type frugal struct{ memory.Queue }
 
@@ -143,23 +110,17 @@ func left(state workpull.WorkQueueState) (workpull.WorkQueueState, error) {
 	return workpull.NewWorkQueueState(state.Cursor(), messages)
 }
 
-// TestPlain: a queue that offers nothing beyond the contract passes
-// (rules 64-72), and each of the optional interfaces stands alone (B3, B9, B11,
-// B16).
-func TestPlain(t *testing.T) {
-	for _, queue := range []struct {
-		offers string
-		open   func(name string) workpull.DurableWorkQueue
-	}{
-		{"nothing", named[plain]},
-		{"paging", named[paging]},
-		{"attempts", named[attempts]},
-		{"deduplication", named[deduplicating]},
-		{"conditional reload", named[conditional]},
-		{"everything, and pages from the first job", named[frugal]},
-	} {
-		t.Run(queue.offers, func(t *testing.T) { queuetest.Run(t, factory(queue.open)) })
-	}
+// TestPlain: a queue that offers nothing beyond the contract passes (rules 64-72).
+func TestPlain(t *testing.T) { queuetest.Run(t, factory(named[plain])) }
+
+// TestFrugal: a queue may page from the first job (B11).
+func TestFrugal(t *testing.T) { queuetest.Run(t, factory(named[frugal])) }
+
+// partial has only one part of a complete queue.
+type partial struct{ plain }
+
+func (q *partial) Payloads(ctx context.Context, epoch workpull.QueueEpoch, ids []string) ([]workpull.ReliablePayload, error) {
+	return q.all().Payloads(ctx, epoch, ids)
 }
 
 // closing counts how often it was closed, and answers nobody from then on.

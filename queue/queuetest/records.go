@@ -47,8 +47,8 @@ func numberedKey(n int) string { return fmt.Sprintf("key %04d", n) }
 // recorder opens the store and loads it.
 func (s *store) recorder() recorder {
 	s.Helper()
-	queue, ok := s.open().(workpull.RecordWorkQueue)
-	s.needs(ok, "records")
+	queue, _ := s.open().(workpull.CompleteWorkQueue)
+	s.needsComplete()
 	ctx, cancel := bounded()
 	defer cancel()
 	state, epoch, err := queue.Load(ctx)

@@ -51,23 +51,14 @@ func (h *history) refused(s *store) {
 		h.want(fenced, h.accept(id))
 		h.want(fenced, h.confirm(id))
 	}
-	has := offersOf(h.queue)
-	if has.batches {
+	if isComplete(h.queue) {
 		h.want(fenced, h.commit([]job{{"new", 0, text("new")}}, []string{"a"}, []string{"b"}))
 		h.want(fenced, h.commit(nil, nil, []string{"never"}))
-	}
-	if has.pages {
 		h.want(fenced, h.payloads("a"))
 		h.want(fenced, h.payloads("never"))
-	}
-	if has.attempts {
 		h.want(fenced, h.save(attempt("a", 7)))
 		h.want(fenced, h.save(attempt("never", 7)))
-	}
-	if has.deduplicates {
 		h.want(fenced, h.keep(longWindow))
-	}
-	if has.reloads {
 		h.want(fenced, h.reload())
 	}
 }

@@ -17,8 +17,8 @@ type counter struct {
 // counter opens the store and loads it.
 func (s *store) counter() counter {
 	s.Helper()
-	queue, ok := s.open().(workpull.RateLimitWorkQueue)
-	s.needs(ok, "to store starts")
+	queue, _ := s.open().(workpull.CompleteWorkQueue)
+	s.needsComplete()
 	ctx, cancel := bounded()
 	defer cancel()
 	_, epoch, err := queue.Load(ctx)

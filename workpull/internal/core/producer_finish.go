@@ -17,7 +17,7 @@ func (p *Producer) succeed(now time.Duration, j *Job, result *Result) {
 	p.completeOnceSaved(now, j)
 }
 
-// completeOnceSaved completes a job. If the queue keeps progress, the job first waits until the queue has stored
+// completeOnceSaved completes a job. If the queue is complete, the job first waits until the queue has stored
 // whether it was dropped.
 func (p *Producer) completeOnceSaved(now time.Duration, j *Job) {
 	if !p.cfg.Complete {

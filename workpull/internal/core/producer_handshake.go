@@ -160,7 +160,7 @@ func (p *Producer) StoredAck(now time.Duration, from Peer, session, token uint64
 	p.pump(now)
 }
 
-// accept asks the queue to record that the producer actor has acknowledged the job. If the queue takes batches, the
+// accept asks the queue to record that the producer actor has acknowledged the job. If the queue is complete, the
 // handshake completes at once. The record can be part of any later commit, because a stored job is not lost.
 func (p *Producer) accept(now time.Duration, h *handshake) {
 	j, a := h.job, h.acceptance()

@@ -152,9 +152,7 @@ func (s *storage) confirm(j *Job) {
 
 // keepsPlace reports whether no later confirmation may pass that of a job. After a restart, the job could otherwise run
 // after a later one with its unique key.
-func (s *storage) keepsPlace(j *Job) bool {
-	return j.uniqueKey() != "" && (!j.dropped || !s.queue.complete)
-}
+func (s *storage) keepsPlace(j *Job) bool { return j.uniqueKey() != "" && !j.dropped }
 
 // rememberDrop notes that the queue has removed a dropped job, unless the queue remembers that itself.
 func (s *storage) rememberDrop(j *Job) {

@@ -13,9 +13,9 @@ type writer struct {
 	handshakes handshakes
 }
 
-func newWriter(batches bool, stores ...string) *writer {
+func newWriter(complete bool, stores ...string) *writer {
 	w := &writer{handshakes: handshakes{out: &effects{}}}
-	w.restart(&effects{}, 1, queueMode{durable: true, complete: batches})
+	w.restart(&effects{}, 1, queueMode{durable: true, complete: complete})
 	w.loaded(1, &QueueState{})
 	for _, id := range stores {
 		h := grantOne(&w.handshakes)
@@ -40,12 +40,12 @@ func (w *writer) next(t *testing.T) string {
 	return fmt.Sprint(stores, o.Accepts, o.Confirms)
 }
 
-func TestAQueueWithoutBatchesGetsOneChangeAtATimeAndConfirmationsLast(t *testing.T) {
-	for batches, want := range map[bool][]string{
-		false: {"[a] [] []", "save e", "[] [b] []", "[] [] [c]", "[] [] [d]"},
+func TestAPlainQueueGetsOneChangeAtATimeAndConfirmationsLast(t *testing.T) {
+	for complete, want := range map[bool][]string{
+		false: {"[a] [] []", "[] [b] []", "[] [] [c]", "[] [] [d]"},
 		true:  {"[a] [b] [c d]", "save e"},
 	} {
-		w := newWriter(batches, "a")
+		w := newWriter(complete, "a")
 		w.confirm(&Job{ID: "c"})
 		w.confirm(&Job{ID: "d"})
 		w.markUnsaved(&Job{ID: "e"})

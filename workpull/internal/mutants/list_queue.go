@@ -55,7 +55,7 @@ var queueMutants = []mutant{
 	// Saved progress.
 	{"B3", "no progress is saved", "s.queue.complete && !j.unsaved", "false"},
 	{"B3", "a job is saved once for each change", "s.queue.complete && !j.unsaved", "s.queue.complete"},
-	{"B3", "a dead letter is confirmed before its drop is saved", "!p.cfg.Complete {", "true {"},
+	{"B3", "a dead letter is confirmed before its drop is saved", "!p.cfg.Complete {\n\t\tp.complete(", "true {\n\t\tp.complete("},
 	{"B3", "a dead letter is confirmed when its death is saved", "jobEnding && !j.unsaved {", "jobEnding {"},
 	{"B3", "the progress of a finished job is saved", "j.state != jobConfirming && j.state", "j.state"},
 	{"B3", "saved attempts start from one", "max(1, k.Attempt)", "1"},
@@ -88,8 +88,8 @@ var queueMutants = []mutant{
 	{"B9", "a finished job keeps its payload", "c.cached || state == jobFinished", "c.cached"},
 
 	// Reload.
-	{"B16", "a reload takes the queue from another writer", "s.queue.complete", "false"},
-	{"B16", "a queue that knows no conditions is given one", "s.queue.complete", "true"},
+	{"B16", "a reload takes the queue from another writer", "o.Epoch = s.ownEpoch", ""},
+	{"B16", "a queue that is plain is given a condition", "s.queue.complete {\n\t\to.Epoch", "true {\n\t\to.Epoch"},
 	{"B16", "a restart during a load takes the queue", "own = s.ownEpoch", ""},
 
 	// Adoption.

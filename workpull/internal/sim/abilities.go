@@ -6,8 +6,7 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// Abilities are what the queue can do beside storing jobs, and what of it the
-// controller is set to.
+// Abilities are what the controller is set to, and which options its jobs have.
 type Abilities struct {
 	// Page is about how many bytes of payloads are asked for at once.
 	Page int
@@ -42,9 +41,7 @@ type Abilities struct {
 	StartBy bool
 }
 
-// abilitiesFor are those that belong to a seed. Each is there or not whatever
-// the others are, so that plain queues and those that take batches are seen with
-// each and without.
+// abilitiesFor are those that belong to a seed. Each is there or not whatever the others are.
 func abilitiesFor(seed uint64, mode queueMode, storeAhead, jobs int) Abilities {
 	d := draw(seed, Key{Place: placeConfig, Number: 1})
 	a := Abilities{Page: []int{300, 2 << 10, 40 << 10}[d.below(3)], Known: []time.Duration{0, 0, 4, 30}[d.below(4)] * time.Second}
@@ -68,6 +65,8 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead, jobs int) Abilities {
 	if mode == inMemory {
 		return a
 	}
+	d.below(16) // unused draws keep the histories of the seeds that have found faults
+	limits.below(3)
 	a.Tight = mode == inBatches && sizes.below(4) == 0
 	a.PagesFailures = a.Tight && sizes.below(4) > 0
 	a.OneCommit = mode == inBatches && local.below(2) == 0

@@ -37,7 +37,7 @@ func TestWorlds(t *testing.T) {
 	}
 }
 
-// TestQueueOffers: the model queue keeps what the optional interfaces of a queue
+// TestQueueOffers: the model queue keeps what the parts of a complete queue
 // promise (B3, B9, B11, B16).
 func TestQueueOffers(t *testing.T) {
 	q := newQueue(10 * time.Second)
