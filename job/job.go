@@ -84,6 +84,10 @@ const (
 	Snoozed Detail = "snoozed"
 	// Expired is the detail of a job that was dropped because its deadline had passed.
 	Expired Detail = "expired"
+	// Canceled is the detail of a job that was dropped because someone canceled it, or removed its periodic entry.
+	Canceled Detail = "canceled"
+	// Discarded is the detail of a dead job that was dropped, on request or because its periodic entry had too many.
+	Discarded Detail = "discarded"
 )
 
 // MaxFailures is how many failures an Info has at most.
@@ -100,31 +104,35 @@ type Info struct {
 	Canceling bool `json:"canceling,omitempty"`
 	// Attempt counts from 1. It is the current attempt of a running job, the last
 	// attempt of a dead job, and otherwise the next attempt. For a finished job, it is
-	// one more than its failed attempts, or 0 if only the queue remembers the job.
+	// one more than its failed attempts, or 0 if only its id is still known.
 	Attempt int `json:"attempt,omitempty"`
 	// Progress is the latest report of a running job's handler in this attempt, or nil.
 	Progress *Progress `json:"progress,omitempty"`
 	// Interruptions counts the runs that were cut short without using an attempt, as by an eviction.
 	Interruptions int `json:"interruptions,omitempty"`
-	// Reason is the error of the last failed attempt of a delayed or dead job.
+	// Reason is the error of the last failed attempt of a delayed, dead or dropped job.
 	Reason string `json:"reason,omitempty"`
-	// Failures are the last failed runs of an unfinished job, the oldest first.
+	// Failures are the last failed runs, the oldest first.
 	Failures []Failure `json:"failures,omitempty"`
-	// Worker is the identity of the worker endpoint that runs the job.
+	// Worker is the identity of the worker endpoint that runs the job, or that ran a finished one last.
 	Worker string `json:"worker,omitempty"`
 	// Pod is the name of that worker's pod. For a delayed or dead job, it is the pod of
 	// the last failed attempt. Only the HTTP interface knows pods.
 	Pod string `json:"pod,omitempty"`
+
+	// Revision names the pool's template from which the pod of a finished job was made, if it is known.
+	Revision string `json:"revision,omitempty"`
 
 	// Lane is the lane that the job is in. It is empty for the default lane.
 	Lane string `json:"lane,omitempty"`
 	// Options are those with which the job was submitted. The producer's defaults are not among them.
 	Options
 
-	// Received and Accepted are zero for a job that was loaded from a queue.
+	// Received and Accepted are zero for a job that was loaded from a queue. When such a job has finished, Accepted is
+	// right to a second.
 	Received time.Time `json:"received,omitzero"`
 	Accepted time.Time `json:"accepted,omitzero"`
-	// Started is when the producer learned that a running job had started.
+	// Started is when the producer learned that a running job had started, or about when a finished one last began.
 	Started time.Time `json:"started,omitzero"`
 	// Due is when a scheduled or delayed job begins to wait for a worker.
 	Due time.Time `json:"due,omitzero"`
@@ -154,7 +162,9 @@ type Failure struct {
 	// Worker is the identity of the worker endpoint that had the job.
 	Worker string `json:"worker,omitempty"`
 	// Pod is the name of that worker's pod, if it is known.
-	Pod    string    `json:"pod,omitempty"`
-	Time   time.Time `json:"time"`
-	Reason string    `json:"reason,omitempty"`
+	Pod string `json:"pod,omitempty"`
+	// Started is about when the attempt began, if that is known. Time is when it failed.
+	Started time.Time `json:"started,omitzero"`
+	Time    time.Time `json:"time"`
+	Reason  string    `json:"reason,omitempty"`
 }

@@ -1,0 +1,157 @@
+package ended
+
+import (
+	"encoding/binary"
+
+	"github.com/cespare/xxhash/v2"
+	"github.com/klauspost/compress/s2"
+)
+
+// A block has at most 1<<placeBits jobs. It also ends at these sizes, because a read of one job reads its whole row.
+const (
+	placeBits        = 7
+	blockBytes       = 64 << 10
+	blockResultBytes = 16 << 10
+)
+
+// Ending is a job that a commit ends.
+type Ending struct {
+	*Record
+	// Body is empty if it is not kept.
+	Body Body
+	// Result is the encoded result. If another row of the commit has it, ResultKey is the key of that row instead.
+	Result    []byte
+	ResultKey string
+}
+
+// hash is what the index has of a job: the bucket in its highest byte, 31 more bits of the id's hash, and hasResult.
+type hash uint64
+
+const (
+	hashBytes      = 5
+	hasResult hash = 1
+)
+
+func hashOf(id string) hash { return hash(xxhash.Sum64String(id)>>(64-8*hashBytes)) &^ hasResult }
+
+func (h hash) bucket() byte { return byte(h >> 32) }
+
+// block is the row with the summaries of some jobs that have ended together. It is written even if no summaries are
+// kept, because a start rebuilds the open segment from the blocks.
+type block struct {
+	hashes    []byte // of the jobs that the index has
+	dropped   int    // jobs
+	others    sizes  // of its other rows
+	summaries []byte // compressed
+	marked    bool
+	mark      mark
+}
+
+func (b *block) fields(f *fields) {
+	f.bytes(1, &b.hashes)
+	f.count(2, &b.dropped)
+	f.count(3, &b.others[bodies])
+	f.count(4, &b.others[results])
+	f.flag(5, &b.marked)
+	f.number(6, &b.mark.cursor)
+	f.number(7, &b.mark.milli)
+	f.bytes(8, &b.summaries)
+}
+
+func decodeBlock(data []byte) (b block, _ error) {
+	f := reader(data)
+	b.fields(f)
+	return b, f.err()
+}
+
+func (b *block) jobs() int { return len(b.hashes) / hashBytes }
+
+func (b *block) hash(i int) hash {
+	h := b.hashes[i*hashBytes:]
+	return hash(h[0])<<32 | hash(binary.BigEndian.Uint32(h[1:]))
+}
+
+// items is a list of encoded summaries, bodies or results. Each begins with the id of its job.
+func items(data []byte) ([][]byte, error) {
+	f := reader(data)
+	all := f.messages(1)
+	return all, f.err()
+}
+
+func compressedItems(data []byte) ([][]byte, error) {
+	if len(data) == 0 {
+		return nil, nil
+	}
+	data, err := s2.Decode(nil, data)
+	if err != nil {
+		return nil, errDamaged
+	}
+	return items(data)
+}
+
+// itemOf returns the item of a job, or nil.
+func itemOf(all [][]byte, id string) []byte {
+	for _, item := range all {
+		if string(idOf(item)) == id {
+			return item
+		}
+	}
+	return nil
+}
+
+func (e *Ending) bodyFields(f *fields) {
+	f.text(1, &e.ID)
+	f.text(2, &e.Body.TypeURL)
+	f.bytes(3, &e.Body.Value)
+}
+
+func (e *Ending) resultFields(f *fields) {
+	f.text(1, &e.ID)
+	f.text(2, &e.ResultKey)
+	f.bytes(3, &e.Result)
+}
+
+// blockWriter collects the jobs of one block.
+type blockWriter struct {
+	block
+	rows [parts]fields
+	item fields
+}
+
+// full reports whether a job belongs into the next block.
+func (w *blockWriter) full(e *Ending) bool {
+	return w.jobs() == 1<<placeBits || len(w.rows[summaries].data) > blockBytes || len(w.rows[bodies].data) > blockBytes ||
+		len(w.rows[results].data) > 0 && len(w.rows[results].data)+len(e.Result) > blockResultBytes
+}
+
+func (w *blockWriter) addItem(to part) {
+	w.rows[to].bytes(1, &w.item.data)
+	w.item.data = w.item.data[:0]
+}
+
+func (w *blockWriter) addHash(e *Ending) {
+	h := hashOf(e.ID)
+	if e.HasResult {
+		h |= hasResult
+	}
+	w.hashes = binary.BigEndian.AppendUint32(append(w.hashes, h.bucket()), uint32(h))
+}
+
+// finish returns the block with its rows, and begins the next.
+func (w *blockWriter) finish(at stamp) (b block, rows []Row) {
+	if data := w.rows[results].data; len(data) > 0 {
+		rows, w.others[results] = append(rows, Row{results.key(at), data}), rowBytes+len(data)
+	}
+	if data := w.rows[bodies].data; len(data) > 0 {
+		data = s2.Encode(nil, data)
+		rows, w.others[bodies] = append(rows, Row{bodies.key(at), data}), rowBytes+len(data)
+	}
+	if data := w.rows[summaries].data; len(data) > 0 {
+		w.summaries = s2.Encode(nil, data)
+	}
+	b, w.block = w.block, block{}
+	w.rows[summaries].data, w.rows[bodies].data, w.rows[results].data = w.rows[summaries].data[:0], w.rows[bodies].data[:0], nil
+	row := fields{data: make([]byte, 0, 64+len(b.hashes)+len(b.summaries))}
+	b.fields(&row)
+	return b, append(rows, Row{summaries.key(at), row.data})
+}

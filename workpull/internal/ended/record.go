@@ -1,0 +1,105 @@
+// Package ended keeps the record of each job that has ended. The controller makes a record once, for the commit that
+// ends the job, and every later answer about the job reads it.
+//
+// A [Journal] keeps the records in a complete queue. An endpoint without one has a [Memory].
+package ended
+
+import (
+	"fmt"
+
+	"github.com/workpull/operator/job"
+)
+
+// MaxBodyBytes is the size of the largest payload that a record keeps. It has room for a body of 16 KiB with its usual headers.
+const MaxBodyBytes = 16<<10 + 768
+
+// Record describes a job that has ended. Its Info is the summary.
+type Record struct {
+	job.Info
+	// Sequence is the job's store sequence.
+	Sequence uint64
+	// HasResult is set if the job was confirmed with a result, even one that was discarded.
+	HasResult bool
+	// Acknowledged is set if the queue has stored that the producer actor acknowledged the job. A Journal does not keep it.
+	Acknowledged bool
+}
+
+// Body is a job's payload.
+type Body struct {
+	TypeURL string
+	Value   []byte
+}
+
+// resultOverhead is the memory of a result beside its bytes.
+const resultOverhead = 64
+
+// Result is a job's result, or the reason why its body is missing. It must not be changed.
+type Result struct {
+	job.Result
+	// Exceeded is the limit in bytes that the body was above, or 0.
+	Exceeded int
+	// Error is why the handler could not encode its result, or empty.
+	Error string
+}
+
+// Within returns what is kept of a result under a limit. That is nil for a limit of 0.
+func (r *Result) Within(limit int) *Result {
+	switch {
+	case r == nil || limit == 0:
+		return nil
+	case len(r.Body) > limit:
+		return &Result{Exceeded: limit}
+	}
+	return r
+}
+
+// Discarded says why the handler's result is not kept. It is empty if the result is whole, or nil.
+func (r *Result) Discarded() string {
+	switch {
+	case r == nil:
+	case r.Exceeded > 0:
+		return fmt.Sprintf("the result had more than %d bytes, so it was not kept", r.Exceeded)
+	case r.Error != "":
+		return "its result could not be encoded: " + r.Error
+	}
+	return ""
+}
+
+// Size is about the memory that the result takes. It is 0 for nil.
+func (r *Result) Size() int {
+	if r == nil {
+		return 0
+	}
+	return len(r.Body) + len(r.ContentType) + len(r.Error) + resultOverhead
+}
+
+// Selection says which records a list wants. They come in the order of their ends, the latest first.
+type Selection struct {
+	*job.Filter
+	// From is the position of the first record to examine, or above it. Positions are above 0.
+	From uint64
+	// Limit bounds the records that are found, and Examined about how many are looked at.
+	Limit, Examined int
+}
+
+// Page is a part of a list.
+type Page struct {
+	Jobs []job.Info
+	// Next is the From of the next page, or 0 at the end.
+	Next uint64
+	// Examined counts the records that were looked at.
+	Examined int
+}
+
+// add examines the record at a position, and reports whether the page takes more.
+func (p *Page) add(s *Selection, r *Record, position uint64) bool {
+	if p.Examined++; s.Matches(&r.Info) {
+		if len(p.Jobs) == s.Limit {
+			p.Next = position
+			return false
+		}
+		p.Jobs = append(p.Jobs, r.Info)
+	}
+	p.Next = position - 1
+	return true
+}

@@ -1,0 +1,106 @@
+package ended
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/job"
+)
+
+// Queues store these fields, so their numbers must never change.
+
+// AppendSummary appends the encoded summary, which begins with a line feed. It lacks the digest, which the queue has.
+func (r *Record) AppendSummary(to []byte) []byte {
+	f, rare := fields{data: to}, r.Options
+	var options []byte
+	rare.Kind, rare.Group, rare.Tag, rare.Set, rare.UniqueKey, rare.Source = "", "", "", 0, "", ""
+	if rare != (job.Options{}) {
+		options, _ = joboption.Encode(rare) // the queue has stored them in the same way
+	}
+	r.summary(&f, new(r.State == job.Dropped), &options)
+	for i := range r.Failures {
+		var one fields
+		failure(&one, &r.Failures[i], r.Confirmed)
+		f.bytes(failuresField, &one.data)
+	}
+	return f.data
+}
+
+// DecodeSummary replaces the record by one that AppendSummary has encoded. The record does not refer to the data.
+func (r *Record) DecodeSummary(data []byte) (err error) {
+	f, dropped := fields{data: data, reads: true}, false
+	var options []byte
+	*r = Record{Info: job.Info{State: job.Confirmed}}
+	if r.summary(&f, &dropped, &options); dropped {
+		r.State = job.Dropped
+	}
+	if common := r.Options; len(options) > 0 {
+		r.Options, err = joboption.Decode(options)
+		r.Kind, r.Group, r.Tag, r.Set, r.UniqueKey, r.Source = common.Kind, common.Group, common.Tag, common.Set, common.UniqueKey, common.Source
+	}
+	for i, data := range f.messages(failuresField) {
+		one := reader(data)
+		r.Failures = append(r.Failures, job.Failure{})
+		failure(one, &r.Failures[i], r.Confirmed)
+		err = cmp.Or(err, one.err())
+	}
+	r.SetFailures(r.Failures)
+	return cmp.Or(err, f.err())
+}
+
+// idOf returns the id with which an encoded summary, result or body begins.
+func idOf(data []byte) (id []byte) {
+	reader(data).bytes(1, &id)
+	return id
+}
+
+const failuresField = 25
+
+func (r *Record) summary(f *fields, dropped *bool, options *[]byte) {
+	f.text(1, &r.ID)
+	f.number(2, &r.Sequence)
+	f.time(3, &r.Confirmed, time.Unix(0, 0))
+	f.time(4, &r.Accepted, r.Confirmed)
+	f.time(5, &r.Received, r.Confirmed)
+	f.time(6, &r.Started, r.Confirmed)
+	f.count(7, &r.Attempt)
+	f.flag(8, &r.HasResult)
+	f.text(9, &r.Kind)
+	f.text(10, &r.Lane)
+	f.text(11, &r.Group)
+	f.text(12, &r.Pod)
+	f.text(13, &r.Revision)
+	f.text(14, &r.Worker)
+	f.text(15, &r.Tag)
+	f.number(16, &r.Set)
+	f.text(17, &r.UniqueKey)
+	f.text(18, &r.Source)
+	f.bytes(19, options)
+	f.flag(20, dropped)
+	f.text(21, (*string)(&r.Detail))
+	f.text(22, &r.ReplacedBy)
+	f.text(23, &r.ResultError)
+	f.count(24, &r.Interruptions)
+}
+
+func failure(f *fields, of *job.Failure, end time.Time) {
+	f.count(1, &of.Attempt)
+	f.time(2, &of.Time, end)
+	f.time(3, &of.Started, end)
+	f.text(4, &of.Pod)
+	f.text(5, &of.Worker)
+	f.text(6, &of.Reason)
+}
+
+// SetFailures gives the record the last of its job's failures. A dropped job also gets the reason of the latest, and
+// its run if there was none after it.
+func (r *Record) SetFailures(failures []job.Failure) {
+	if r.Failures = failures[max(0, len(failures)-job.MaxFailures):]; len(failures) == 0 || r.State != job.Dropped {
+		return
+	}
+	last := &failures[len(failures)-1]
+	if r.Reason = last.Reason; r.Worker == "" {
+		r.Worker, r.Pod, r.Started = last.Worker, last.Pod, last.Started
+	}
+}
