@@ -18,9 +18,6 @@ func (c clock) now() (time.Duration, time.Time) {
 	return wall.Sub(c.origin), wall.Round(0)
 }
 
-// passed returns the wall time of a past moment, for people to read.
-func (c clock) passed(at time.Duration) time.Time { return c.origin.Round(0).Add(at) }
-
 // resume converts a job's stored attempts into the core's form.
 func (c clock) resume(v *progressValues, now time.Duration, wall time.Time) *core.Progress {
 	k := &core.Progress{
@@ -30,7 +27,11 @@ func (c clock) resume(v *progressValues, now time.Duration, wall time.Time) *cor
 	}
 	k.Failures = slices.Grow(k.Failures, len(v.Failures))
 	for _, f := range v.Failures {
-		k.Failures = append(k.Failures, core.Failure{Attempt: uint32(f.Attempt), Worker: f.Worker, At: f.Time.Sub(c.origin.Round(0)), Reason: f.Reason})
+		held := core.Failure{Attempt: uint32(f.Attempt), Worker: f.Worker, At: f.Time.Sub(c.origin.Round(0)), Reason: f.Reason}
+		if !f.Started.IsZero() {
+			held.Ran = f.Time.Sub(f.Started)
+		}
+		k.Failures = append(k.Failures, held)
 	}
 	if v.RetryAt != nil {
 		k.Delayed, k.Snoozed, k.Due = true, v.Snoozed, now+v.RetryAt.Sub(wall)
@@ -43,10 +44,7 @@ func (c clock) resume(v *progressValues, now time.Duration, wall time.Time) *cor
 func (c clock) progress(saves []core.SavedProgress) ([]JobProgress, error) {
 	list := make([]JobProgress, len(saves))
 	for i, k := range saves {
-		failures := make([]FailedAttempt, len(k.Failures))
-		for n, f := range k.Failures {
-			failures[n] = FailedAttempt{Attempt: int(f.Attempt), Worker: f.Worker, Time: c.passed(f.At), Reason: f.Reason}
-		}
+		failures := core.DescribeFailures(c.origin.Round(0), k.Failures)
 		var retryAt time.Time
 		if k.Scheduled {
 			retryAt = k.RunAt

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
@@ -32,6 +33,8 @@ type endpoint struct {
 	pulses    pulses
 	scans     *rate.Limiter
 	scanReads chan struct{} // has a value while a scan reads paged failures
+
+	records atomic.Pointer[endedRecords] // of the controller, as of its last tick or commit
 
 	// Of the actor's own turns.
 	start    *actor.Context

@@ -12,6 +12,7 @@ import (
 
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
+	"github.com/workpull/operator/workpull/internal/ended"
 )
 
 // query returns the result of a function that runs in a turn of a producer endpoint's controller.
@@ -36,28 +37,43 @@ func queryWhen[T any](ctx context.Context, producer *actor.PID, ready func(*core
 	return result, failure
 }
 
-// Lookup describes a job of a producer endpoint. It finds a finished job for as long as the endpoint's
-// History, its deduplication window or its CompleteWorkQueue has it. Otherwise the error is ErrUnknownJob.
+// whereEnded is where a controller has the records of its finished jobs. Each field may be nil. A job leaves the
+// controller only after its record is there, so a reader looks at the controller first.
+type whereEnded struct {
+	memory  *ended.Memory
+	records *endedRecords
+}
+
+func endedIn(p *core.Producer) whereEnded { return whereEnded{p.Finished(), recordsOf(p)} }
+
+// Lookup describes a job of a producer endpoint. It finds a finished job for as long as its record stays, or its
+// MessageID is known. Otherwise the error is ErrUnknownJob. So a job may be found although its MessageID is free again.
 func Lookup(ctx context.Context, producer *actor.PID, messageID string) (job.Info, error) {
 	found, err := describe(ctx, producer, []string{messageID}, describeTries)
-	if err != nil {
-		return job.Info{}, fmt.Errorf("look up %s: %w", messageID, err)
-	}
-	info := found[0]
-	if info.State == "" { // a job leaves the controller only after the queue has it as finished
+	if err == nil && found.jobs[0].State == "" {
 		e, _ := endpointOf(producer)
-		info, err = completed(ctx, e.spec.store, messageID)
+		found.jobs[0], err = lookUpFinished(ctx, e.spec.store, found.records, messageID)
 	}
 	if err != nil {
 		return job.Info{}, fmt.Errorf("look up %s: %w", messageID, err)
 	}
-	return info, nil
+	return found.jobs[0], nil
+}
+
+func lookUpFinished(ctx context.Context, store CompleteWorkQueue, records *endedRecords, id string) (job.Info, error) {
+	if records == nil {
+		return job.Info{}, ErrUnknownJob
+	}
+	switch r, err := records.Find(ctx, id); {
+	case err != nil:
+		return job.Info{}, err
+	case r != nil:
+		return r.Info, nil
+	}
+	return completed(ctx, store, id)
 }
 
 func completed(ctx context.Context, store CompleteWorkQueue, id string) (job.Info, error) {
-	if store == nil {
-		return job.Info{}, ErrUnknownJob
-	}
 	m, ok, err := store.Completed(ctx, id)
 	if err != nil || !ok {
 		return job.Info{}, cmp.Or(err, ErrUnknownJob)
@@ -77,7 +93,7 @@ func (m CompletedMessage) describe(id string) job.Info {
 	return info
 }
 
-// LookupAll is Lookup for up to a few thousand jobs, and leaves out the unknown ones. It calls the queue at most
+// LookupAll is Lookup for up to a few thousand jobs, and leaves out those whose MessageIDs are not known any more. It calls the queue at most
 // once. It also gets the digest of a job that was loaded from that queue and has finished since, which Lookup lacks.
 func LookupAll(ctx context.Context, producer *actor.PID, messageIDs []string) (map[string]job.Info, error) {
 	described, err := describe(ctx, producer, messageIDs, describeTries)
@@ -85,7 +101,7 @@ func LookupAll(ctx context.Context, producer *actor.PID, messageIDs []string) (m
 		return nil, fmt.Errorf("look up jobs: %w", err)
 	}
 	found := map[string]job.Info{}
-	for _, info := range described {
+	for _, info := range described.jobs {
 		if info.State != "" {
 			found[info.ID] = info
 		}
@@ -126,18 +142,22 @@ func Replaces(ctx context.Context, producer *actor.PID, options job.Options) (bo
 	return replaces, nil
 }
 
-// Payload returns the payload of an unfinished job of a producer endpoint. For any other job the
-// error is ErrUnknownJob.
+// Payload returns the payload of an unfinished job of a producer endpoint, or the one in the record of a finished job.
+// If there is neither, the error is ErrUnknownJob.
 func Payload(ctx context.Context, producer *actor.PID, messageID string) (ReliablePayload, error) {
 	var epoch uint64
+	var records *endedRecords
 	held, err := query(ctx, producer, func(p *core.Producer, _ time.Duration) (*core.Payload, error) {
-		j := p.Job(messageID)
-		if epoch = p.Epoch(); j == nil {
-			return nil, ErrUnknownJob
+		if epoch, records = p.Epoch(), recordsOf(p); p.Job(messageID) == nil {
+			return nil, nil
 		}
-		return new(j.Body()), nil
+		return new(p.Job(messageID).Body()), nil
 	})
-	if err == nil && held.TypeURL == "" {
+	switch {
+	case err != nil:
+	case held == nil:
+		held, err = keptBody(ctx, records, messageID)
+	case held.TypeURL == "":
 		e, _ := endpointOf(producer)
 		held, err = stored(ctx, e.spec.store, QueueEpoch{epoch}, messageID)
 	}
@@ -145,6 +165,17 @@ func Payload(ctx context.Context, producer *actor.PID, messageID string) (Reliab
 		return ReliablePayload{}, fmt.Errorf("read the payload of %s: %w", messageID, err)
 	}
 	return ReliablePayload{*held}, nil
+}
+
+func keptBody(ctx context.Context, records *endedRecords, id string) (*core.Payload, error) {
+	if records == nil {
+		return nil, ErrUnknownJob
+	}
+	body, err := records.Body(ctx, id)
+	if body.TypeURL == "" || err != nil {
+		return nil, cmp.Or(err, ErrUnknownJob)
+	}
+	return new(core.Payload(body)), nil
 }
 
 // stored reads a payload from the queue. The queue's watch is not told of a failure, which would stop the producer from taking jobs.

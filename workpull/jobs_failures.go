@@ -83,14 +83,15 @@ func (all *pagedJobs) read(ctx context.Context, producer *actor.PID, short short
 
 // descriptions are jobs as one turn has described them. An unknown job has no state.
 type descriptions struct {
-	jobs  []job.Info
-	paged pagedJobs
+	jobs    []job.Info
+	paged   pagedJobs
+	records *endedRecords // may have the unknown ones
 }
 
 // describe returns the descriptions of the jobs that the controller holds or remembers, in the order of the ids.
-func describe(ctx context.Context, producer *actor.PID, ids []string, tries int) ([]job.Info, error) {
+func describe(ctx context.Context, producer *actor.PID, ids []string, tries int) (descriptions, error) {
 	d, err := query(ctx, producer, func(p *core.Producer, now time.Duration) (descriptions, error) {
-		d := descriptions{jobs: make([]job.Info, len(ids))}
+		d := descriptions{jobs: make([]job.Info, len(ids)), records: recordsOf(p)}
 		for i, id := range ids {
 			d.jobs[i], _ = p.Lookup(now, id)
 			if len(ids) == 1 { // a caller that asks for one job usually waits for its end
@@ -100,10 +101,10 @@ func describe(ctx context.Context, producer *actor.PID, ids []string, tries int)
 		}
 		return d, nil
 	})
-	if err != nil {
-		return nil, err
+	if err == nil {
+		err = d.addFailures(ctx, producer, nil, tries)
 	}
-	return d.jobs, d.addFailures(ctx, producer, nil, tries)
+	return d, err
 }
 
 // addFailures completes the descriptions with the paged failures.
@@ -126,7 +127,7 @@ func (d *descriptions) addFailures(ctx context.Context, producer *actor.PID, sho
 		ids[i] = j.id
 	}
 	again, err := describe(ctx, producer, ids, tries-1)
-	for i, info := range again {
+	for i, info := range again.jobs {
 		d.jobs[gone[i].index] = info
 	}
 	return err

@@ -23,15 +23,19 @@ const maxPatterns = 5000
 // about 5 s. So a page can be short or empty although more jobs match. Continue with its Next until
 // that is empty.
 //
-// With the state Confirmed or Dropped, it lists the jobs of the endpoint's history, the latest first.
-// That needs WithReliableHistory. A restart ends such a list. With a Tag too, it lists the jobs of that tag's latest set in
+// With the state Confirmed or Dropped, it lists the records of finished jobs, the latest first.
+// That needs WithReliableRecords or WithReliableHistory. With a Tag too, it lists the jobs of that tag's latest set in
 // the order in which they were stored, for as long as Outcomes has them.
 //
 // The pages have each job at most once, and no job that was stored after the list began. A
 // DurableWorkQueue keeps Next valid across restarts. The error is a *job.FilterError for a bad filter.
 func List(ctx context.Context, producer *actor.PID, filter job.Filter) (job.Page, error) {
-	if filter.Tag != "" && filter.State.Finished() {
-		page, err := listFinishedMembers(ctx, producer, filter)
+	if filter.State.Finished() {
+		list := listFinished
+		if filter.Tag != "" {
+			list = listFinishedMembers
+		}
+		page, err := list(ctx, producer, filter)
 		if err != nil {
 			return job.Page{}, fmt.Errorf("list jobs: %w", err)
 		}

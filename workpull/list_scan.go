@@ -53,7 +53,7 @@ type visitor struct {
 
 var spareParts = sync.Pool{New: func() any { return new(part) }}
 
-// scan visits the selected jobs, and returns where the next scan continues.
+// scan visits the selected unfinished jobs, and returns where the next scan continues.
 func scan(ctx context.Context, producer *actor.PID, filter job.Filter, v visitor) (next string, err error) {
 	e, ok := endpointOf(producer)
 	if !ok {
@@ -71,11 +71,8 @@ func scan(ctx context.Context, producer *actor.PID, filter job.Filter, v visitor
 		if err := e.scans.WaitN(ctx, turnCost); err != nil {
 			return "", fmt.Errorf("wait for other lists: %w", err)
 		}
-		rest, err := query(ctx, producer, func(p *core.Producer, now time.Duration) (cursor, error) {
-			switch {
-			case filter.State.Finished():
-				return part.examineHistory(p, now, filter, v.limit)
-			case byFailures:
+		rest, err := query(ctx, producer, func(p *core.Producer, _ time.Duration) (cursor, error) {
+			if byFailures {
 				return part.examine(p, filter, searched)
 			}
 			return part.examine(p, filter, v.limit)
@@ -96,7 +93,7 @@ func scan(ctx context.Context, producer *actor.PID, filter job.Filter, v visitor
 		}
 		for i := range part.jobs { // reasons can be long, so they are compared after the turn
 			j := &part.jobs[i]
-			if ended := j.State == "" || j.State.Finished() && filter.State == ""; ended || !filter.Matches(j) {
+			if j.State == "" || j.State.Finished() || !filter.Matches(j) {
 				continue
 			}
 			if v.limit == 0 {
@@ -130,7 +127,7 @@ func (e *endpoint) completePart(ctx context.Context, producer *actor.PID, p *par
 // overwrites it.
 type part struct {
 	descriptions
-	sequences []uint64 // only of unfinished jobs, whose number can exceed the limit
+	sequences []uint64
 
 	// The descriptions point into these after addLastFailure.
 	lastFailures []job.Failure
@@ -156,20 +153,6 @@ func (part *part) describe(p *core.Producer, found []*core.Job) {
 		part.jobs, part.sequences = append(part.jobs, p.Describe(j)), append(part.sequences, j.StoreSequence)
 		part.paged.note(i, j)
 	}
-}
-
-// examineHistory is like examine, for finished jobs.
-func (part *part) examineHistory(p *core.Producer, now time.Duration, filter job.Filter, limit int) (rest cursor, err error) {
-	history := p.Finished()
-	if history == nil {
-		return rest, &job.FilterError{Problem: fmt.Sprintf("%s jobs are not kept", filter.State), Wanted: "an endpoint with WithReliableHistory"}
-	}
-	if rest, err = parseCursor(filter, cursor{Span: core.Span{Last: history.Total()}, session: p.Session()}); err != nil {
-		return rest, err
-	}
-	part.paged = part.paged[:0]
-	part.jobs, rest.Span = history.List(p.Origin.Add(now), rest.Span, &filter, limit)
-	return rest, nil
 }
 
 // addLastFailure gives a job the reason and the time of its last failure, and reports whether it could.

@@ -17,6 +17,7 @@ import (
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
+	"github.com/workpull/operator/workpull/internal/ended"
 )
 
 // Defaults of the options.
@@ -69,10 +70,13 @@ type spec struct {
 	oneCommit     bool
 	storesDigests bool
 	pagedFailures bool
-	memoryLimit   int             // 0 is none
-	history       *core.History   // nil is none
-	backlogWatch  func(Full)      // nil without a limit
-	gate          *admission.Gate // nil unless the program reserves places
+	memoryLimit   int           // 0 is none
+	history       *ended.Memory // nil is none
+	recordLimits  RecordLimits
+	podOf         func(identity string) (pod, revision string) // may be nil
+	finishWatch   func(FinishedJob)                            // may be nil
+	backlogWatch  func(Full)                                   // nil without a limit
+	gate          *admission.Gate                              // nil unless the program reserves places
 	arrivals      *arrival.Gate
 	endWatch      func(messageID string) // nil is none
 

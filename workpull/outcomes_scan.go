@@ -150,7 +150,7 @@ func examineTag(p *core.Producer, filter job.Filter, whole bool) (*tagPart, erro
 	found.held.describe(p, found.Held)
 	for i := range found.Kept {
 		o := &found.Kept[i]
-		found.members = append(found.members, member{storedOutcome{o.Describe(), o.Result != nil}, o.Sequence, o.Result})
+		found.members = append(found.members, member{storedOutcome{o.Info, o.HasResult}, o.Sequence, o.Result})
 	}
 	return found, nil
 }
@@ -169,7 +169,7 @@ func (p *tagPart) addStored(ctx context.Context, queue RecordWorkQueue) error {
 	records, err := p.read(ctx, queue, prefix)
 	p.members = make([]member, len(records))
 	for i := 0; err == nil && i < len(records); i++ {
-		p.members[i].sequence, err = lastNumber(records[i].Key), json.Unmarshal(records[i].Value, &p.members[i].storedOutcome)
+		p.members[i].sequence, err = lastNumber(records[i].Key), p.members[i].decode(records[i].Value)
 	}
 	return err
 }

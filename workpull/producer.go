@@ -60,7 +60,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 	if err != nil {
 		return nil, err
 	}
-	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, StoresWaits: true, Budget: e.spec.budget(), History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil, OneCommit: e.spec.oneCommit}
+	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, StoresWaits: true, Budget: e.spec.budget(), History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil || e.spec.finishWatch != nil, OneCommit: e.spec.oneCommit}
 	machine.Gate, machine.PagesFailures, machine.Classify, machine.LanesChanged = e.spec.gate, e.spec.pagesFailures(), e.spec.classify, e.spec.lanesChanged
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, actorPeer: cfg.Actor, core: machine}
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here
@@ -181,6 +181,7 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 		c.sends.report(now, c.core) // a restart of the actor loses the notice
 		c.excuseWaiting(now)
 		c.core.Tick(now, m.generation)
+		c.tidy(now)
 		c.warnIfOverdrawn()
 		c.warnIfStalled()
 		if m.generation == c.core.Generation() {
@@ -248,6 +249,7 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 	case *committed:
 		c.report(m)
 		c.core.Committed(now, m.session, m.number, m.outcomes, m.err, randomID())
+		c.tidy(now)
 	case *halt:
 	case *panicked:
 		panic(m.String())
@@ -445,6 +447,9 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 		c.reportDead(e.Job)
 		c.reportEnd(e.Job.ID)
 	case core.Finished:
+		if watch := c.endpoint.spec.finishWatch; watch != nil {
+			watch(FinishedJob{e.Ended})
+		}
 		c.reportEnd(e.Job.ID)
 	case core.IllegalChange:
 		c.node.system.Logger().Errorf("%s: illegal change of state: %s; this is a bug in Workpull, please report it", c.endpoint.spec.name, e.Reason)

@@ -97,6 +97,9 @@ func (q queueClient) load(ctx context.Context, own uint64) (state core.QueueStat
 			epoch = e.Value()
 			state, err = q.stateOf(loaded, used)
 		}
+		if err == nil && q.store != nil {
+			state.Records, err = q.loadEnded(ctx, loaded.messages)
+		}
 		return retryIfFull(err)
 	})
 	if err == nil && q.store != nil {
@@ -127,13 +130,21 @@ func (q queueClient) loadRest(ctx context.Context, epoch uint64, state *core.Que
 
 // commit writes an operation to the queue, and returns an outcome for each job that it stores.
 func (q queueClient) commit(ctx context.Context, o *core.QueueOperation) (outcomes []core.StoreOutcome, err error) {
-	attempts := 0
+	attempts, changes, stored := 0, &recordWriter{}, func() {}
 	err = q.retry.do(ctx, func(ctx context.Context) error {
+		if attempts == 0 && o.Records != nil { // each attempt must write the same records
+			planned, apply, err := q.planRecords(ctx, o)
+			if err != nil {
+				return retryIfFull(err)
+			}
+			changes, stored = planned, apply
+		}
 		attempts++
-		results, err := q.commitOnce(ctx, o)
+		results, err := q.commitOnce(ctx, o, changes)
 		if err != nil {
 			return err
 		}
+		stored()
 		outcomes = make([]core.StoreOutcome, len(results))
 		for i, r := range results {
 			outcomes[i] = core.StoreOutcome{
@@ -155,23 +166,23 @@ func (q queueClient) commit(ctx context.Context, o *core.QueueOperation) (outcom
 // A finished job may be submitted again, and the queue may forget that job before the operation marks it as accepted.
 // The queue then reports a conflict, which is harmless. A conflict does not name its job. So commitOnce then accepts
 // the finished jobs one at a time and ignores their conflicts. It repeats the rest of the operation without them.
-func (q queueClient) commitOnce(ctx context.Context, o *core.QueueOperation) ([]StoreResult, error) {
-	results, err := q.write(ctx, o, o.Accepts)
+func (q queueClient) commitOnce(ctx context.Context, o *core.QueueOperation, changes *recordWriter) ([]StoreResult, error) {
+	results, err := q.write(ctx, o, o.Accepts, changes)
 	if len(o.Finished) == 0 || !errors.Is(err, ErrQueueConflict) {
 		return results, err
 	}
 	for _, id := range o.Finished {
-		_, err := q.write(ctx, &core.QueueOperation{Epoch: o.Epoch}, []string{id})
+		_, err := q.write(ctx, &core.QueueOperation{Epoch: o.Epoch}, []string{id}, &recordWriter{})
 		if err != nil && !errors.Is(err, ErrQueueConflict) {
 			return nil, err
 		}
 	}
 	known := slices.DeleteFunc(slices.Clone(o.Accepts), func(id string) bool { return slices.Contains(o.Finished, id) })
-	return q.write(ctx, o, known)
+	return q.write(ctx, o, known, changes)
 }
 
 // write translates an operation into one call of the queue. The argument accepts replaces o.Accepts.
-func (q queueClient) write(ctx context.Context, o *core.QueueOperation, accepts []string) ([]StoreResult, error) {
+func (q queueClient) write(ctx context.Context, o *core.QueueOperation, accepts []string, changes *recordWriter) ([]StoreResult, error) {
 	epoch := QueueEpoch{o.Epoch}
 	if o.Starts != nil {
 		return nil, q.saveStarts(ctx, o.Starts)
@@ -187,15 +198,7 @@ func (q queueClient) write(ctx context.Context, o *core.QueueOperation, accepts 
 		}
 	}
 	if q.store != nil {
-		results, err := q.storedResults(o.Results)
-		if err != nil {
-			return nil, err
-		}
-		changes := encodeRecords(o)
-		if changes.err != nil {
-			return nil, fmt.Errorf("encode a record: %w: %w", changes.err, ErrQueueConflict)
-		}
-		return q.store.Commit(ctx, epoch, WorkBatch{stores, accepts, o.Confirms, results, changes.sweeps, changes.records})
+		return q.store.Commit(ctx, epoch, WorkBatch{stores: stores, accepts: accepts, confirms: o.Confirms, sweeps: changes.sweeps, records: changes.records})
 	}
 	switch { // for a plain queue, an operation has only one change
 	case len(stores) > 0:

@@ -133,8 +133,8 @@ func keepFailures(data []byte, n int) ([]byte, bool) {
 // joinFailures adds the failures that the controller holds to the stored ones. An attempt has one failure, so a stored one
 // is replaced: it was not charged, or an earlier try of the same save has written it.
 func (c clock) joinFailures(stored []FailedAttempt, held []core.Failure) []FailedAttempt {
-	for _, f := range held {
-		failure := FailedAttempt{Attempt: int(f.Attempt), Worker: f.Worker, Time: c.passed(f.At).UTC(), Reason: f.Reason}
+	for n, failure := range core.DescribeFailures(c.origin.Round(0), held) {
+		f := held[n]
 		switch i := slices.IndexFunc(stored, func(s FailedAttempt) bool { return s.Attempt == failure.Attempt }); {
 		case f.Amends():
 			if i >= 0 && stored[i].Time.Equal(failure.Time) {

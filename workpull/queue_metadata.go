@@ -2,11 +2,12 @@ package workpull
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/workpull/operator/workpull/internal/ended"
 )
 
 // Limits of what a MetadataWorkQueue stores for one job, in bytes.
@@ -15,9 +16,8 @@ const (
 	MaxResultBytes  = MaxPayloadBytes
 )
 
-// ErrResultGone means that a job was confirmed with a result which has expired, or for which the
-// queue had no room.
-var ErrResultGone = errors.New("the result has expired, or the queue had no room for it")
+// ErrResultGone means that a job was confirmed with a result which has expired.
+var ErrResultGone = ended.ErrResultGone
 
 // MetadataWorkQueue is a queue that stores a job's options and its result. Both are opaque bytes.
 //

@@ -217,7 +217,7 @@ func NewJobProgress(messageID string, counts ProgressCounts, failures []FailedAt
 	}
 	for i := range p.values.Failures { // as they come back
 		f := &p.values.Failures[i]
-		f.Time = f.Time.UTC().Round(0)
+		f.Started, f.Time = f.Started.UTC().Round(0), f.Time.UTC().Round(0)
 	}
 	return p, p.check()
 }

@@ -3,6 +3,7 @@ package workpull
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -11,16 +12,18 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// The keys of the records begin with one of these letters. Queues store them, so they must never change.
+// The keys of the records begin with one of these letters. Queues store them, so they must never change. Package
+// ended has the letters a, h, j, k, m, v and w.
 const (
-	entryRecord   = "e" // + name: storedEntry
-	stateRecord   = "f" // + name: core.EntryState
-	knownRecord   = "n" // + tag + 0 + number of the set + id, or the hash of a long one: core.KnownMember, big endian
-	outcomeRecord = "p" // + tag + 0 + number of the set + store sequence: storedOutcome
-	resultRecord  = "q" // + the same: wire.Result
-	tagRecord     = "s" // + tag + 0 + a part of the tag
-	reviewRecord  = "t" // + shelf + time + number of the set + tag: one byte
-	shelvesRecord = "u" // core.ShelfBytes
+	entryRecord    = "e" // + name: storedEntry
+	stateRecord    = "f" // + name: core.EntryState
+	leftoverRecord = "l" // + time + a number + what the keys of a set's results begin with: how many to sweep
+	knownRecord    = "n" // + tag + 0 + number of the set + id, or the hash of a long one: core.KnownMember, big endian
+	outcomeRecord  = "p" // + tag + 0 + number of the set + store sequence: the summary of an ended.Record
+	resultRecord   = "q" // + the same: wire.Result
+	tagRecord      = "s" // + tag + 0 + a part of the tag
+	reviewRecord   = "t" // + shelf + time + number of the set + tag: one byte
+	shelvesRecord  = "u" // core.ShelfBytes
 
 	// v0.6.0 has begun these. They belong to a tag's set 0.
 	firstSummaryRecord = "g" // + tag: firstSummary
@@ -44,15 +47,10 @@ type recordWriter struct {
 	sweeps  []Sweep
 	records []Record
 	err     error
-}
 
-// encodeRecords returns the records that an operation changes.
-func encodeRecords(o *core.QueueOperation) (w recordWriter) {
-	for _, c := range o.Entries {
-		w.entry(c)
-	}
-	w.tags(o.Tags)
-	return w
+	retention    time.Duration          // of results
+	resultKeys   map[*core.Ended]string // of the results that are stored in their sets
+	leftoversDue []int64
 }
 
 func (w *recordWriter) add(r Record, err error) {
@@ -155,6 +153,8 @@ func (q queueClient) eachInRanges(ctx context.Context, ranges []keyRange, decode
 func (q queueClient) eachRecord(ctx context.Context, letter string, decode func(Record) error) error {
 	return q.eachInRanges(ctx, []keyRange{{letter, string(rune(letter[0] + 1))}}, func(_ int, r Record) error { return decode(r) })
 }
+
+var errShortKey = errors.New("its key is too short")
 
 func unreadable(r Record, err error) error {
 	return fmt.Errorf("the record %q, which may need a later release: %w: %w", r.Key, err, ErrQueueConflict)

@@ -6,16 +6,13 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
+	"github.com/workpull/operator/workpull/internal/ended"
 )
 
 // The records of a tag begin with tagRecord, the tag and a zero byte, which no tag has. One of these letters follows.
@@ -25,10 +22,20 @@ const (
 	setPart     = "s" // + number: core.SetSummary
 )
 
-// storedOutcome is the JSON form of core.TagOutcome.
+// storedOutcome is a member of a set. v0.6.0 has stored it as JSON.
 type storedOutcome struct {
 	job.Info
 	HasResult bool `json:"hasResult,omitempty"`
+}
+
+func (o *storedOutcome) decode(value []byte) error {
+	if value[0] == '{' {
+		return json.Unmarshal(value, o)
+	}
+	var r ended.Record
+	err := r.DecodeSummary(value)
+	*o = storedOutcome{r.Info, r.HasResult}
+	return err
 }
 
 func withNumber(key string, n uint64) string {
@@ -72,6 +79,7 @@ func (w *recordWriter) tags(changes *core.TagChanges) {
 	if changes.Empty() {
 		return
 	}
+	w.resultKeys = map[*core.Ended]string{}
 	for _, c := range changes.Sets {
 		w.set(c)
 	}
@@ -94,20 +102,19 @@ func (w *recordWriter) set(c *core.SetChange) {
 	outcomes, results := memberKeys(c.SetID)
 	if c.Sweep > 0 {
 		next := core.SetID{Tag: c.Tag, Number: c.Number + 1}
-		w.sweeps = append(w.sweeps, Sweep{outcomes, outcomes + "\xff", c.Sweep}, Sweep{results, results + "\xff", c.Sweep},
-			Sweep{knownKey(core.MemberID{SetID: c.SetID}), knownKey(core.MemberID{SetID: next}), c.Sweep})
+		w.sweeps = append(w.sweeps, Sweep{outcomes, outcomes + "\xff", c.Sweep}, Sweep{knownKey(core.MemberID{SetID: c.SetID}), knownKey(core.MemberID{SetID: next}), c.Sweep})
+		w.sweepResults(results, c.Sweep, c.LastResult, c.Outcomes)
 	}
 	if c.New && c.Number == 0 {
 		w.remove(firstSummaryRecord + c.Tag)
 	}
 	w.putOrRemove(withNumber(tagKey(c.Tag, setPart), c.Number), c.SetSummary, c.Gone)
-	for i := range c.Added {
-		o := &c.Added[i]
-		known, err := binary.Append(nil, binary.BigEndian, o.Known())
+	for _, o := range c.Added {
+		known, err := binary.Append(nil, binary.BigEndian, c.Known(o))
 		w.add(Record{Key: knownKey(core.MemberID{SetID: c.SetID, ID: o.ID}), Value: known}, err)
-		if w.put(withNumber(outcomes, o.Sequence), storedOutcome{o.Describe(), o.Result != nil}); o.Result != nil {
-			value, err := proto.Marshal(codec.EncodeResult(o.Result))
-			w.add(Record{Key: withNumber(results, o.Sequence), Value: value, Dispensable: true}, err)
+		if w.add(Record{Key: withNumber(outcomes, o.Sequence), Value: o.AppendOutcome(nil)}, nil); o.HasResult {
+			w.resultKeys[o] = withNumber(results, o.Sequence)
+			w.add(Record{Key: w.resultKeys[o], Value: w.encodeResult(o.Result), Dispensable: true}, nil)
 		}
 	}
 }
@@ -131,7 +138,7 @@ func (q queueClient) readTags(ctx context.Context, read *core.TagRead) (found co
 		}
 		for _, r := range page {
 			if len(r.Key) <= reviewKeyBytes {
-				return found, unreadable(r, fmt.Errorf("its key has %d bytes", len(r.Key)))
+				return found, unreadable(r, errShortKey)
 			}
 			set := core.SetID{Tag: r.Key[reviewKeyBytes:], Number: lastNumber(r.Key[:reviewKeyBytes])}
 			found.Reviews[shelf] = append(found.Reviews[shelf], core.Review{Shelf: shelf, Due: int64(lastNumber(r.Key[:reviewKeyBytes-8])), SetID: set})

@@ -41,7 +41,7 @@ func (e *ResultEncodingError) Error() string { return (&core.Result{Error: e.Rea
 // WithReliableResults keeps the result of each confirmed job for the retention, if its body has at most
 // maxBytes. The job's MessageID stays known for as long, as with WithReliableDeduplicationWindow.
 //
-// A queue must be a CompleteWorkQueue. It stores a result in the commit that confirms the job. Without
+// A queue must be a CompleteWorkQueue. It stores a result with the record of the job's end. Without
 // a queue, the latest 64 MiB of results stay in memory, in the endpoint's History if it has one.
 func WithReliableResults(retention time.Duration, maxBytes int) ProducerOption {
 	return func(s *spec) error {
@@ -102,44 +102,64 @@ func Result(ctx context.Context, producer *actor.PID, messageID string) (job.Res
 	return job.Result{}, fmt.Errorf("read the result of %s: %w", messageID, err)
 }
 
-// findResult returns nil for a confirmed job without a result. The history can know a job for longer
-// than the queue does.
+// findResult returns nil for a confirmed job without a result.
 func findResult(ctx context.Context, producer *actor.PID, id string) (*core.Result, error) {
-	found, err := query(ctx, producer, func(p *core.Producer, now time.Duration) (core.Finding, error) {
-		return p.FindResult(now, id), nil
+	where, err := query(ctx, producer, func(p *core.Producer, _ time.Duration) (whereEnded, error) {
+		if p.Job(id) != nil {
+			return whereEnded{}, ErrUnknownJob
+		}
+		return endedIn(p), nil
 	})
+	if err != nil {
+		return nil, err
+	}
+	e, _ := endpointOf(producer)
+	if err := e.spec.refusePlain(ErrResultsUnsupported); err != nil {
+		return nil, err
+	}
+	record, result := where.memory.Find(time.Now(), id)
+	if where.records != nil {
+		value, err := where.records.Result(ctx, id)
+		if value != nil || err != nil {
+			return decodeResult(value, err)
+		}
+		if record == nil {
+			if record, err = where.records.Find(ctx, id); err != nil {
+				return nil, err
+			}
+		}
+	}
+	switch {
+	case record == nil && where.records != nil:
+		return e.spec.resultWithoutRecord(ctx, where.records, id)
+	case record == nil || record.State != job.Confirmed:
+		return nil, ErrUnknownJob
+	case record.HasResult && result == nil:
+		return nil, ErrResultGone
+	}
+	return result, nil
+}
+
+// resultWithoutRecord is findResult for a job of which at most the id is known. v0.6.0 has stored its result with that id.
+func (s *spec) resultWithoutRecord(ctx context.Context, records *endedRecords, id string) (*core.Result, error) {
+	if value, ok, err := s.store.Result(ctx, id); ok || err != nil {
+		return decodeResult(value, err)
+	}
+	info, err := completed(ctx, s.store, id)
 	switch {
 	case err != nil:
 		return nil, err
-	case found.Result != nil:
-		return found.Result, nil
-	case found.State != "" && found.State != job.Confirmed:
+	case info.State != job.Confirmed:
 		return nil, ErrUnknownJob
-	}
-	e, _ := endpointOf(producer)
-	r, err := e.spec.readResult(ctx, id)
-	switch {
-	case r != nil || err != nil:
-		return r, err
-	case found.Had:
+	case s.producer.Results.Retention > 0 && info.Confirmed.Before(records.ResultsSince()):
 		return nil, ErrResultGone
-	case found.State == job.Confirmed:
-		return nil, nil
 	}
-	info, err := completed(ctx, e.spec.store, id) // afterwards, because the queue may just have forgotten the job
-	if err == nil && info.State != job.Confirmed {
-		err = ErrUnknownJob
-	}
-	return nil, err
+	return nil, nil
 }
 
-// readResult returns the result that the queue has, or nil.
-func (s *spec) readResult(ctx context.Context, id string) (*core.Result, error) {
-	if err := s.refusePlain(ErrResultsUnsupported); err != nil || s.store == nil {
-		return nil, err
-	}
-	value, ok, err := s.store.Result(ctx, id)
-	if !ok {
+// decodeResult takes the answer of a read.
+func decodeResult(value []byte, err error) (*core.Result, error) {
+	if err != nil {
 		return nil, err
 	}
 	var m wire.Result
@@ -147,20 +167,4 @@ func (s *spec) readResult(ctx context.Context, id string) (*core.Result, error) 
 		return nil, fmt.Errorf("decode the stored result: %w", err)
 	}
 	return codec.DecodeResult(&m), nil
-}
-
-// storedResults encodes results for the queue.
-func (s *spec) storedResults(results map[string]*core.Result) (map[string]JobResult, error) {
-	if len(results) == 0 {
-		return nil, nil
-	}
-	stored := make(map[string]JobResult, len(results))
-	for id, r := range results {
-		value, err := proto.Marshal(codec.EncodeResult(r))
-		if err != nil {
-			return nil, fmt.Errorf("encode the result of %q: %w", id, err)
-		}
-		stored[id] = JobResult{string(value), s.producer.Results.Retention}
-	}
-	return stored, nil
 }

@@ -90,6 +90,8 @@ func (s *spec) validate(system actor.ActorSystem) error {
 		return &OptionError{Option: "AsReliableWorkPullingWorker", Got: "the endpoint's own name", Want: "the name of a producer endpoint"}
 	case s.history != nil && s.producer.Window > 0 && s.store == nil:
 		return &OptionError{Option: "WithReliableHistory", Got: "a deduplication window that no queue keeps", Want: "a history or the window, or a CompleteWorkQueue"}
+	case s.producer.HistoryAge > 0 && s.store == nil:
+		return &OptionError{Option: "WithReliableRecords", Got: fmt.Sprintf("a queue of type %T", s.queue), Want: "a CompleteWorkQueue, or WithReliableHistory instead"}
 	case s.producer.Results != core.Results{} && s.plainQueue():
 		return &OptionError{Option: "WithReliableResults", Got: fmt.Sprintf("a queue of type %T", s.queue), Want: "a CompleteWorkQueue, or no queue"}
 	case s.backlogWatch != nil && s.producer.StoreAhead == 0:

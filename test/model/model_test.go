@@ -404,7 +404,7 @@ func (m *model) release(t *task) (changed bool) {
 		return false
 	}
 	for _, s := range sets {
-		s.drained, s.closed = s.drained || !s.closed && t.entry != "", true
+		s.drained, s.closed = s.drained || t.entry != "", true
 	}
 	t.own, t.released, t.cleared = sets, true, true
 	return true

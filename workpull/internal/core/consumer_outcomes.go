@@ -92,7 +92,7 @@ func (o *outcomes) note(x outcome) {
 		o.shortenReason()
 	}
 	o.list[place] = x
-	o.results.add(place, x.Result.size())
+	o.results.add(place, x.Result.Size())
 	o.reasons.add(place, x.longReason())
 }
 
@@ -100,7 +100,7 @@ func (o *outcomes) note(x outcome) {
 // job runs again.
 func (o *outcomes) forgetResult() {
 	x := &o.list[o.results.places[0]]
-	o.results.removeOldest(x.Result.size())
+	o.results.removeOldest(x.Result.Size())
 	*x = outcome{}
 }
 
@@ -114,7 +114,7 @@ func (o *outcomes) shortenReason() {
 
 // keepResults forgets the oldest results for as long as the later ones exceed a size in bytes.
 func (o *outcomes) keepResults(bytes int) {
-	for len(o.results.places) > 0 && o.results.bytes-o.list[o.results.places[0]].Result.size() > bytes {
+	for len(o.results.places) > 0 && o.results.bytes-o.list[o.results.places[0]].Result.Size() > bytes {
 		o.forgetResult()
 	}
 }
@@ -126,7 +126,7 @@ func (o *outcomes) resultsAfter(sequence uint64) (bytes int) {
 		if x.sequence <= sequence {
 			break
 		}
-		bytes += x.Result.size()
+		bytes += x.Result.Size()
 	}
 	return bytes
 }

@@ -43,7 +43,7 @@ type sentResult struct {
 func (u *unacknowledged) add(sequence uint64, r *Result) {
 	if r != nil {
 		u.list = append(u.list, sentResult{SequenceResult: SequenceResult{sequence, r}})
-		u.bytes += r.size()
+		u.bytes += r.Size()
 	}
 }
 
@@ -88,10 +88,10 @@ func (u *unacknowledged) release(control, confirmed uint64) {
 	u.list = slices.DeleteFunc(u.list, func(r sentResult) bool {
 		arrived := r.control != 0 && r.control <= control || r.Sequence <= confirmed
 		if arrived {
-			u.bytes -= r.size()
+			u.bytes -= r.Size()
 		}
 		if arrived && r.control != 0 {
-			u.sentBytes -= r.size()
+			u.sentBytes -= r.Size()
 		}
 		return arrived
 	})

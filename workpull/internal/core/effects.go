@@ -72,7 +72,7 @@ const (
 	Cancel
 	// DeliveryCanceled: tell the producer actor that the canceled Job was dropped.
 	DeliveryCanceled
-	// Finished: report that Job was confirmed or dropped. It needs Local.ReportsFinished.
+	// Finished: report that Job was confirmed or dropped, with its record in Ended. It needs Local.ReportsFinished.
 	Finished
 	// SetAlarm: call AlarmDue at the time that Alarm returns. This replaces any earlier alarm.
 	SetAlarm
@@ -115,6 +115,7 @@ type Effect struct {
 	Sequence uint64
 	Control  uint64
 	Job      *Job
+	Ended    *Ended
 	// Link is set in everything that is sent on a binding.
 	Link         *Link
 	Delivery     *Delivery

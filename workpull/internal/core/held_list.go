@@ -10,7 +10,7 @@ import (
 // MaxExamined bounds the jobs that one call of List looks at.
 const MaxExamined = 1000
 
-// Span is a range of store sequences, or of the numbers in a History. It excludes After and includes Last.
+// Span is a range of store sequences. It excludes After and includes Last.
 type Span struct{ After, Last uint64 }
 
 // sequenceIndex has every held job in the order of store sequences, so that a listing can continue anywhere. A finished

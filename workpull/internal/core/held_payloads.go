@@ -1,5 +1,11 @@
 package core
 
+import (
+	"math/bits"
+
+	"github.com/workpull/operator/workpull/internal/ended"
+)
+
 // If the queue returns payloads, those in memory are only a cache. Any of them can be freed at the
 // end of a turn, and is fetched when it is needed again.
 
@@ -26,9 +32,11 @@ type residents struct {
 
 // payloads owns the payloads of all jobs.
 type payloads struct {
-	cached bool      // the queue returns payloads; otherwise none is freed before its job has finished
-	needed residents // the payloads of waiting jobs
-	spare  residents // the payloads of blocked, dispatched, delayed and dead jobs, which may not be needed soon
+	cached bool // the queue returns payloads; otherwise none is freed before its job has finished
+	// keepsBodies is set if the records of ended jobs need the payloads.
+	keepsBodies bool
+	needed      residents // the payloads of waiting jobs
+	spare       residents // the payloads of blocked, dispatched, delayed, dead and ending jobs, which may not be needed soon
 }
 
 // listFor returns the list for the payloads of jobs in a state, or nil.
@@ -37,7 +45,8 @@ func (c *payloads) listFor(state jobState) *residents {
 	case !c.cached:
 	case state == jobWaiting:
 		return &c.needed
-	case state == jobBlocked, state == jobDispatched, state == jobDelayed, state == jobDead:
+	case state == jobBlocked, state == jobDispatched, state == jobDelayed, state == jobDead,
+		c.keepsBodies && (state == jobEnding || state == jobConfirming):
 		return &c.spare
 	}
 	return nil
@@ -45,11 +54,14 @@ func (c *payloads) listFor(state jobState) *residents {
 
 // set gives a job its payload.
 func (c *payloads) set(j *Job, payload Payload) {
-	j.payload = &resident{Payload: payload, job: j}
+	j.payload, j.sizeBits = &resident{Payload: payload, job: j}, uint8(bits.Len(uint(len(payload.Value))))
 	if j.state != jobStored { // until then, the producer actor's credits bound the payloads
 		c.link(j, j.state)
 	}
 }
+
+// large reports whether the job's payload is known to be too large for its record.
+func (j *Job) large() bool { return 1<<j.sizeBits > 2*ended.MaxBodyBytes }
 
 // move follows a job to its next state.
 func (c *payloads) move(j *Job, to jobState) {

@@ -27,7 +27,7 @@ type Job struct {
 	loaded        bool     // it came from the queue when this session began
 	fetching      bool     // its payload is being fetched
 	unsaved       bool     // the queue has yet to store its progress
-	sizeBits      uint8    // while it is dispatched, its payload counts as 1<<sizeBits bytes
+	sizeBits      uint8    // its payload has fewer than 1<<sizeBits bytes, and counts as so many at a worker; 0 until it is read
 	cohort        uint16   // number of its cohort from 1, while it is waiting or buffered; else 0
 	binding       *binding // while dispatched
 	sequence      uint64   // while dispatched; a dead job without runs has its interruptions and deaths here

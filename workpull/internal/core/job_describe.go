@@ -45,18 +45,22 @@ func (j *Job) State() (job.State, job.Detail) {
 	return job.Confirmed, ""
 }
 
-// describe returns the public description of the job. For a finished job it reads only fields that no longer change,
-// because any goroutine may describe the jobs in a History.
-func (j *Job) describe(origin time.Time) job.Info {
-	at := func(d time.Duration) time.Time { return origin.Add(d).UTC() }
-	info := job.Info{ID: j.ID, Attempt: int(j.Attempt), Digest: j.receipt.digest()}
+// describeSubmission fills in what the description of a held job shares with the record of an ended one.
+func (j *Job) describeSubmission(origin time.Time, info *job.Info) {
+	info.ID, info.Attempt, info.Digest = j.ID, int(j.Attempt), j.receipt.digest()
 	if stored := j.storedAt(); stored != 0 {
-		info.Accepted = at(stored)
+		info.Accepted = origin.Add(stored).UTC()
 	}
 	if r := j.receipt; r != nil && r.Received != 0 {
-		info.Received = at(r.Received)
+		info.Received = origin.Add(r.Received).UTC()
 	}
 	info.Options, info.Lane, info.ReplacedBy = j.options(), j.shownLane(), j.replacedBy()
+}
+
+// describe returns the public description of the job.
+func (j *Job) describe(origin time.Time) (info job.Info) {
+	at := func(d time.Duration) time.Time { return origin.Add(d).UTC() }
+	j.describeSubmission(origin, &info)
 	if info.State, info.Detail = j.State(); info.State.Finished() {
 		return info
 	}
@@ -87,6 +91,9 @@ func DescribeFailures(origin time.Time, failures []Failure) []job.Failure {
 	list := make([]job.Failure, len(failures))
 	for i, f := range failures {
 		list[i] = job.Failure{Attempt: int(f.Attempt), Worker: f.Worker, Time: origin.Add(f.At).UTC(), Reason: f.Reason}
+		if f.Ran != 0 {
+			list[i].Started = list[i].Time.Add(-f.Ran)
+		}
 	}
 	return list
 }

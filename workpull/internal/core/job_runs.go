@@ -44,7 +44,9 @@ type Failure struct {
 	// Worker is the identity of the worker that had it.
 	Worker string
 	// At is when the producer learned of it, or when the worker answered if the outcome was late.
-	At     time.Duration
+	At time.Duration
+	// Ran is about how long before At it began, or 0 if that is unknown.
+	Ran    time.Duration
 	Reason string
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/internal/budget"
+	"github.com/workpull/operator/workpull/internal/ended"
 )
 
 // Producer is the producer controller. It handles each event by consulting its parts and moving jobs between them. Each
@@ -34,8 +35,8 @@ type Producer struct {
 	tags       tags
 	periodic   periodic
 
-	history      *History // nil if no finished job is remembered
-	lastCanceled *History
+	history      *ended.Memory // nil unless the program has supplied one, or no queue can keep the window
+	lastCanceled *ended.Memory
 }
 
 // NewProducer returns a producer controller that waits for Start. It refuses an invalid configuration.
@@ -60,9 +61,10 @@ func (p *Producer) start(now time.Duration, session uint64, queue *LoadedQueue) 
 	cfg := &p.cfg
 	p.session, p.generation = session, p.generation+1
 	p.stopped, p.lastTick, p.alarm, p.expiring = false, now, 0, false
-	p.history, p.lastCanceled = p.sessionHistory(), NewHistory(maxCanceled, 0)
+	p.history, p.lastCanceled = p.sessionHistory(), ended.NewMemory(maxCanceled, 0)
 	p.handshakes = handshakes{out: p.out, session: session}
 	p.held = newHeldJobs(p.out, cfg.Complete)
+	p.held.payloads.keepsBodies = cfg.Complete && cfg.HistoryAge > 0 && cfg.Results.Retention > 0
 	p.keys, p.tags, p.periodic, p.waits = keys{}, tags{}, periodic{}, waits{}
 	p.lanes.restart(cfg, &p.rates)
 	p.workers.restart(p.out, session, workerLimits{lease: cfg.Lease, packed: cfg.Packed, bufferBytes: p.Budget.Slot, sendingBytes: p.Budget.Sending})
@@ -95,9 +97,9 @@ func (p *Producer) restart(now time.Duration, session uint64) {
 // sessionHistory returns the history for a new session, or nil if the session needs none. If the caller has supplied no
 // history and the queue does not remember finished jobs, the controller creates a history for deduplication and
 // results.
-func (p *Producer) sessionHistory() *History {
+func (p *Producer) sessionHistory() *ended.Memory {
 	if p.History == nil && p.cfg.Remembered() > 0 && !p.cfg.Complete {
-		return NewHistory(0, p.cfg.Remembered())
+		return ended.NewMemory(0, p.cfg.Remembered())
 	}
 	return p.History
 }
@@ -152,7 +154,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.rates.tick()
 	p.repeatHandshakes(now)
 	if p.history != nil {
-		p.history.expire(p.Origin.Add(now))
+		p.history.Expire(p.Origin.Add(now))
 	}
 	p.workers.forgetEnded(now)
 	p.workers.forgetPods(now)

@@ -138,7 +138,11 @@ func (p *Producer) recordFailure(now time.Duration, b *binding, j *Job, reason s
 	if last := len(t.failures) - 1; last >= 0 && t.failures[last].Attempt == j.Attempt {
 		t.failures = t.failures[:last]
 	}
-	p.addFailure(j, Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason})
+	f := Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}
+	if began := b.beganAt(); began != 0 && j.state == jobDispatched {
+		f.Ran = max(0, now-max(began, j.storedAt()))
+	}
+	p.addFailure(j, f)
 	p.noteRun(now, j, job.RunFailed, reason)
 	b.countFailure()
 }

@@ -51,6 +51,9 @@ func (p *Producer) dropReturned(now time.Duration, b *binding, x Exception, j *J
 	if x.Kind != Recalled && p.clock.pastDeadline(now, j) {
 		p.backlogOf(j).overload.cutOff(now, p.clock.lifetime(j), now-b.progressedAt)
 	}
+	if x.Kind != Recalled {
+		p.noteLastRun(b, j, b.beganAt(), now)
+	}
 	p.workers.endRecalls(b, func(r recall) bool { return r.sequence == x.Sequence })
 	p.drop(now, j)
 }
@@ -64,5 +67,6 @@ func (p *Producer) runsCanceled(b *binding) bool {
 	if j := p.held.get(b.reg.RunningID); j != nil {
 		return j.canceled
 	}
-	return p.lastCanceled.find(p.Origin, b.reg.RunningID) != nil
+	r, _ := p.lastCanceled.Find(p.Origin, b.reg.RunningID)
+	return r != nil
 }

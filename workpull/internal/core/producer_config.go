@@ -9,6 +9,7 @@ import (
 	"github.com/workpull/operator/internal/budget"
 	table "github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/ended"
 )
 
 // ProducerConfig is the configuration of a producer controller.
@@ -55,6 +56,8 @@ type ProducerConfig struct {
 	JobTimeout time.Duration
 	// Results says which results are kept.
 	Results Results
+	// HistoryAge is how long a complete queue keeps the summaries of finished jobs.
+	HistoryAge time.Duration `json:",omitempty"`
 	// RateLimit bounds how many jobs start in an interval. GroupConcurrency bounds the dispatched jobs of each group.
 	// Zero means no limit.
 	RateLimit        RateLimit
@@ -73,7 +76,7 @@ type Local struct {
 	Origin time.Time
 	// History remembers finished jobs across sessions. If it is set, the controller keeps no history of its own for
 	// ProducerConfig.Window. It may be nil.
-	History *History
+	History *ended.Memory
 	// Budget bounds the controller's memory. NewProducer sets it to the budget of a process without a memory limit.
 	Budget budget.Budget
 	// Limited makes StoreAhead a limit of the waiting and delayed jobs, whatever the demand is.

@@ -114,6 +114,11 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 	took := elapsed / time.Duration(upTo-b.confirmed)          // by each job
 	share := elapsed / time.Duration(max(1, b.heldUpTo(upTo))) // the same, if the returned jobs took no time
 	for b.confirmed < upTo {
+		ended := now - took*time.Duration(upTo-b.confirmed-1)
+		began := ended - took
+		if b.runsAdopted() {
+			began = 0
+		}
 		j := b.confirmNext(now)
 		if j == nil {
 			continue
@@ -130,6 +135,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		p.lanes.countConfirmedRun(now, j, max(b.ranFor(now, j), min(share, time.Second))) // a worker reports the start of a longer run
 		result := resultOf(results, b.confirmed)
 		p.noteOutcome(now, b, j, result)
+		p.noteLastRun(b, j, began, ended)
 		p.succeed(now, j, result)
 	}
 	if held > b.held && !adopted {

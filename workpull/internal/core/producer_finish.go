@@ -1,6 +1,11 @@
 package core
 
-import "time"
+import (
+	"time"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/ended"
+)
 
 // succeed ends a job that a worker has confirmed. If the job was canceled, the queue has recorded it as dropped. That
 // record is changed to done first.
@@ -41,40 +46,45 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 		p.setState(j, jobConfirming)
 	}
 	if !p.cfg.Durable {
-		p.finish(now, j)
+		p.finish(now, j, nil)
 		return
 	}
 	p.storage.confirm(j)
 }
 
-// finish stops holding a job whose end is final, and reports that end.
-func (p *Producer) finish(now time.Duration, j *Job) {
-	f := finished{job: j, origin: p.Origin, at: now, expired: p.clock.hasExpired(now, j)}
-	if j.linked() && j.receipt.Options.tagged && !p.cfg.Complete {
-		p.writeTagsInMemory(now, j)
+// finish stops holding a job whose end is final, and reports that end. The record is nil unless a commit has stored it.
+func (p *Producer) finish(now time.Duration, j *Job, e *Ended) {
+	inSet := j.linked() && j.receipt.Options.tagged && !p.cfg.Complete
+	if e == nil && (inSet || p.history != nil || p.ReportsFinished) {
+		e = new(Ended)
+		p.record(now, j, e)
+	}
+	expired := p.clock.hasExpired(now, j)
+	if inSet {
+		p.writeTagsInMemory(now, []*Job{j}, []Ended{*e})
 	}
 	p.follow(j, jobFinished)
 	p.held.finish(j)
-	p.totalsOf(j).countFinished(j, f.expired)
-	if r := p.storage.results.of[j]; r != nil {
-		p.storage.results.set(j, nil)
-		f.retention = p.cfg.Results.Retention
-		if r.Discarded() != "" {
-			f.discarded = r
+	p.totalsOf(j).countFinished(j, expired)
+	delete(p.storage.lastRuns, j)
+	r := p.storage.results.of[j]
+	if r != nil {
+		if p.storage.results.set(j, nil); r.Discarded() != "" {
 			p.totalsOf(j).count(resultsDiscarded)
 		}
-		if !p.cfg.Durable {
-			f.result = r
-		}
+	}
+	if p.cfg.Durable { // the queue has it
+		r = nil
 	}
 	if p.history != nil {
-		p.history.add(f)
+		e.Acknowledged = j.accepted
+		p.history.Add(p.Origin.Add(now), &e.Record, r, p.cfg.Results.Retention)
 	}
 	if p.ReportsFinished {
-		p.out.add(Effect{Kind: Finished, Session: p.session, Job: j})
+		p.out.add(Effect{Kind: Finished, Session: p.session, Job: j, Ended: e})
 	}
 	if j.canceled {
-		p.lastCanceled.add(f)
+		p.lastCanceled.Add(p.Origin, &ended.Record{Info: job.Info{ID: j.ID}}, nil, 0)
 		if p.cfg.Confirmations {
 			p.out.add(Effect{Kind: DeliveryCanceled, Session: p.session, Job: j})
 		}

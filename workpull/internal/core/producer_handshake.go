@@ -75,11 +75,11 @@ func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64,
 
 // heldOrRemembered returns the job that is held or remembered under an id, or nil.
 func (p *Producer) heldOrRemembered(now time.Duration, id string) *Job {
-	if j := p.held.get(id); j != nil || p.history == nil {
+	if j := p.held.get(id); j != nil {
 		return j
 	}
-	if f := p.history.find(p.Origin.Add(now), id); f != nil {
-		return f.job
+	if r, _ := p.history.Find(p.Origin.Add(now), id); r != nil {
+		return p.finishedJob(id, r.Sequence, r.Digest, &r.Options, r.State == job.Dropped, r.Acknowledged)
 	}
 	return nil
 }
@@ -116,10 +116,7 @@ func (p *Producer) storeCommitted(now time.Duration, h *handshake, s *StoreOutco
 		p.handshakes.markStored(h, j, true)
 	case s.Already: // it is not held, so it has finished and does not run again
 		_, dropped := p.storage.dropped[h.id]
-		j = &Job{ID: h.id, StoreSequence: s.Sequence, dropped: dropped || s.Dropped, receipt: &Receipt{Digest: s.Digest}}
-		p.lanes.setOptions(j, s.FirstOptions)
-		p.held.setState(j, jobFinished)
-		p.handshakes.markStored(h, j, true)
+		p.handshakes.markStored(h, p.finishedJob(h.id, s.Sequence, s.Digest, s.FirstOptions, dropped || s.Dropped, false), true)
 	case s.Payload.TypeURL != "":
 		p.holdNew(now, h, s.Sequence, s.Payload, options)
 	default:

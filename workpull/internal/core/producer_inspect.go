@@ -5,6 +5,7 @@ import (
 
 	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/ended"
 )
 
 // Session returns the current session.
@@ -22,8 +23,8 @@ func (p *Producer) Stopped() bool { return p.stopped }
 // RetryInterval returns the time from one tick to the next.
 func (p *Producer) RetryInterval() time.Duration { return p.cfg.RetryInterval }
 
-// Finished returns the history of this session, or nil if it has none.
-func (p *Producer) Finished() *History { return p.history }
+// Finished returns the records that this session has in memory, or nil.
+func (p *Producer) Finished() *ended.Memory { return p.history }
 
 // Totals returns the totals. It costs time in proportion to the kinds.
 func (p *Producer) Totals() Totals { return p.lanes.totals().report(p.session) }
@@ -106,10 +107,10 @@ func (p *Producer) Lookup(now time.Duration, id string) (job.Info, bool) {
 	if j := p.held.get(id); j != nil {
 		return p.Describe(j), true
 	}
-	if p.history == nil {
-		return job.Info{}, false
+	if r, _ := p.history.Find(p.Origin.Add(now), id); r != nil {
+		return r.Info, true
 	}
-	return p.history.Lookup(p.Origin.Add(now), id)
+	return job.Info{}, false
 }
 
 // Describe returns the description of a job.
@@ -166,16 +167,6 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 func (p *Producer) HeldBack(now time.Duration, id string) bool {
 	j := p.held.get(id)
 	return j != nil && j.mayBeAdopted() && now < p.lanes.holdBackUntil
-}
-
-// FindResult looks for a job's result without the queue.
-func (p *Producer) FindResult(now time.Duration, id string) (found Finding) {
-	if j := p.held.get(id); j != nil {
-		found.State, _ = j.State()
-	} else if p.history != nil {
-		found = p.history.findResult(p.Origin.Add(now), id)
-	}
-	return found
 }
 
 // All returns the span that covers every job stored so far.

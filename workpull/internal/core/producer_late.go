@@ -97,6 +97,7 @@ func (p *Producer) confirmLate(now time.Duration, b *binding, j *Job, result *Re
 	}
 	if b != nil {
 		p.noteLateOutcome(now, b, j, result)
+		p.noteLastRun(b, j, 0, now)
 	}
 	p.lanes.optionsOf(j).kind.failures.countSuccess()
 	p.succeed(now, j, result)

@@ -92,7 +92,10 @@ func (p *Producer) resumeRemovals(now time.Duration) {
 
 func (p *Producer) dropUselessRuns(now time.Duration) {
 	for _, j := range p.periodic.takeUseless() {
-		if !p.mayRun(j) {
+		if j.state == jobDead {
+			p.backlogOf(j).remove(j)
+			p.drop(now, j)
+		} else if !p.mayRun(j) {
 			p.cancel(now, j)
 		}
 	}
@@ -156,9 +159,6 @@ func (p *Producer) takeEntries(now time.Duration, room int) []*EntryChange {
 func (p *Producer) holdRun(now time.Duration, c *EntryChange, run *StoredJob) {
 	j := &Job{ID: run.ID, StoreSequence: run.Sequence, Attempt: 1, storedOrRunAt: int64(now), receipt: &Receipt{}, accepted: p.cfg.Durable}
 	p.hold(now, j, run.Payload, run.Options)
-	if p.history != nil {
-		p.history.countRun()
-	}
 	if p.admitKeyed(now, j); c.entry.removed {
 		p.cancelWaitingRun(now, c.entry)
 	}

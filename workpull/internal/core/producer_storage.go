@@ -201,11 +201,11 @@ func (p *Producer) beginCommit(now time.Duration, stores int, withEntries bool) 
 		p.writeNext(now) // the entries have no room, so other writes have the turn
 		return
 	}
-	err := s.beginCommit(&p.handshakes, stores, entries, func(confirms []*Job, stores []StoredJob) *TagChanges {
-		if !p.cfg.Complete {
-			return nil
+	err := s.beginCommit(&p.handshakes, stores, entries, func(o *QueueOperation, confirms []*Job) {
+		if p.cfg.Complete {
+			o.Ended = p.records(now, confirms)
+			o.Tags = p.planTags(now, confirms, o.Ended, o.Stores)
 		}
-		return p.planTags(now, confirms, stores)
 	})
 	if err != nil {
 		p.fail(StageProtocol, err)
@@ -281,9 +281,12 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	for _, a := range c.accepts {
 		p.acceptCommitted(now, a)
 	}
-	for _, j := range c.confirms {
-		p.storage.rememberDrop(j)
-		p.finish(now, j)
+	for i, j := range c.confirms {
+		if p.storage.rememberDrop(j); p.cfg.Complete {
+			p.finish(now, j, &o.Ended[i])
+		} else {
+			p.finish(now, j, nil)
+		}
 	}
 	for _, j := range c.saves {
 		if j.state == jobEnding && !j.unsaved { // otherwise it has changed since the write began

@@ -55,7 +55,7 @@ func (p *Producer) tagRooms() ShelfBytes {
 
 // planTags returns the changes of the tags that go with the end of some jobs, and all that are pending. It gives the new
 // jobs their sets. The result is nil if there is no tag.
-func (p *Producer) planTags(now time.Duration, ending []*Job, stores []StoredJob) *TagChanges {
+func (p *Producer) planTags(now time.Duration, ending []*Job, records []Ended, stores []StoredJob) *TagChanges {
 	if len(p.tags.byName) == 0 {
 		return nil
 	}
@@ -70,13 +70,9 @@ func (p *Producer) planTags(now time.Duration, ending []*Job, stores []StoredJob
 			return entries[tag]
 		},
 	})
-	for _, j := range ending {
+	for i, j := range ending {
 		if j.linked() {
-			plan.end(j, TagOutcome{
-				ID: j.ID, Sequence: j.StoreSequence, Result: p.storage.results.of[j],
-				options: j.receipt.Options, key: j.uniqueKey(), at: p.clock.wall(now), attempt: j.Attempt, digest: j.receipt.digest(),
-				dropped: j.dropped, expired: p.clock.hasExpired(now, j), replaced: j.replaced(), replacedBy: j.replacedBy(),
-			})
+			plan.end(j, &records[i])
 		}
 	}
 	plan.release()
@@ -186,8 +182,8 @@ func (p *Producer) readTagsInMemory(now time.Duration) {
 	}
 }
 
-func (p *Producer) writeTagsInMemory(now time.Duration, ending ...*Job) {
-	changes := p.planTags(now, ending, nil)
+func (p *Producer) writeTagsInMemory(now time.Duration, ending []*Job, records []Ended) {
+	changes := p.planTags(now, ending, records, nil)
 	p.tags.memory.Write(changes)
 	p.tags.apply(changes)
 }
@@ -204,7 +200,7 @@ func (p *Producer) followTagsInMemory(now time.Duration) {
 	p.readTagsInMemory(now) // the reviews that are due
 	p.readTagsInMemory(now) // their tags
 	if p.tags.unwritten() {
-		p.writeTagsInMemory(now)
+		p.writeTagsInMemory(now, nil, nil)
 		p.releaseJoins(now)
 		p.settleKeys(now)
 	}

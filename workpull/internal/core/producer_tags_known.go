@@ -52,10 +52,7 @@ func (p *Producer) answerIfKnown(now time.Duration, h *handshake, m KnownMember)
 	if m.Digest == 0 { // the member was loaded
 		m.Digest = h.receipt.digest()
 	}
-	j := &Job{ID: h.id, StoreSequence: m.Sequence, accepted: true, dropped: m.Dropped, receipt: &Receipt{Digest: m.Digest}}
-	p.lanes.setOptions(j, h.receipt.options())
-	p.held.setState(j, jobFinished)
-	p.handshakes.markStored(h, j, true)
+	p.handshakes.markStored(h, p.finishedJob(h.id, m.Sequence, m.Digest, h.receipt.options(), m.Dropped, true), true)
 	return true
 }
 

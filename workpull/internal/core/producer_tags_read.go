@@ -115,7 +115,7 @@ type TagPart struct {
 	// Held are the unfinished and dead jobs, and Kept the outcomes in memory. Both are in the order of their sequences.
 	// With records, the queue has the outcome of each other member in the span.
 	Held []*Job
-	Kept []TagOutcome
+	Kept []Ended
 	// Rest has the sets of the view that follow this one.
 	Rest View
 }
@@ -154,7 +154,7 @@ func (p *Producer) members(s *set, in Span) TagPart {
 	held, rest := p.held.list(part.within(s.span), &job.Filter{Tag: s.tag.name}, jobFinished, MaxExamined)
 	if part.Held = slices.DeleteFunc(held, func(j *Job) bool { return j.receipt.Options.Set != s.number }); rest.After < rest.Last {
 		part.Last = rest.After
-		part.Kept = slices.DeleteFunc(part.Kept, func(o TagOutcome) bool { return o.Sequence > part.Last })
+		part.Kept = slices.DeleteFunc(part.Kept, func(o Ended) bool { return o.Sequence > part.Last })
 	}
 	return part
 }

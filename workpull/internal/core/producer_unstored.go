@@ -15,8 +15,8 @@ const StalledAfter = 2 * time.Second
 // noteOutcome counts a job's outcome against its worker. The caller must then call index.
 func (p *Producer) noteOutcome(now time.Duration, b *binding, j *Job, result *Result) {
 	if p.cfg.Durable {
-		b.countUnstored(1, result.size())
-		p.storage.noteUnstored(unstoredOutcome{job: j, from: b, at: now, bytes: result.size(), confirmed: b.confirmed}, b.memoryHalfFull())
+		b.countUnstored(1, result.Size())
+		p.storage.noteUnstored(unstoredOutcome{job: j, from: b, at: now, bytes: result.Size(), confirmed: b.confirmed}, b.memoryHalfFull())
 	}
 }
 

@@ -86,6 +86,8 @@ type QueueState struct {
 	TagBytes ShelfBytes
 	Tags     []StoredTag
 	Entries  []StoredEntry
+	// Records is what the caller has read of the records of ended jobs. Each commit under this load carries it.
+	Records any
 	// Valid is set if the state has passed Validate, so that the check is not repeated. It takes a while for a long
 	// backlog.
 	Valid bool
@@ -174,8 +176,12 @@ type QueueOperation struct {
 	// Finished lists the Accepts whose jobs had already finished when they were submitted again. The queue may have
 	// forgotten these jobs since.
 	Finished []string
-	// Results are those of the Confirms, by MessageID.
-	Results map[string]*Result
+	// Ended has the records of the Confirms, in their order, if the queue is complete. Cursor is the highest store
+	// sequence before the commit.
+	Ended  []Ended
+	Cursor uint64
+	// Records is that of the QueueState.
+	Records any
 	// Tags and Entries are the changes of the queue's records. The last Stores are the runs of Entries.
 	Tags    *TagChanges
 	Entries []*EntryChange

@@ -28,10 +28,13 @@ type storage struct {
 	lastNumber uint64 // the number of the latest operation
 	cursor     uint64 // the highest store sequence
 
+	records any // of the QueueState
+
 	pending  batch
 	underWay write
 	fetch    fetch
 	results  pendingResults
+	lastRuns map[*Job]lastRun // of the jobs that have ended at a worker, and are not finished
 	room     queueRoom
 	unstored []unstoredOutcome // in the order of their arrival
 
@@ -39,6 +42,7 @@ type storage struct {
 	// No commit begins until it has savesFirst of them.
 	savesMarked, savesStored, savesFirst uint64
 
+	tidies        bool          // the caller wants a commit, even one without jobs
 	lastWasCommit bool          // the last write was a commit, so a save goes next
 	lastWasRead   bool          // tags were read since the last write, so a write goes next
 	delayUntil    time.Duration // until then, confirmations wait to share a commit
@@ -82,7 +86,7 @@ func (s *storage) restart(out *effects, session uint64, queue queueMode) {
 	}
 	*s = storage{
 		out: out, session: session, queue: queue, ownEpoch: own,
-		results: pendingResults{of: map[*Job]*Result{}}, dropped: map[string]struct{}{}, awaited: map[*Job]bool{},
+		results: pendingResults{of: map[*Job]*Result{}}, lastRuns: map[*Job]lastRun{}, dropped: map[string]struct{}{}, awaited: map[*Job]bool{},
 	}
 }
 
@@ -106,6 +110,7 @@ func (s *storage) load() {
 // loaded continues from the state of a loaded queue.
 func (s *storage) loaded(epoch uint64, state *QueueState) {
 	s.loading, s.epoch, s.cursor, s.firstEpoch = false, epoch, state.Cursor, max(1, state.FirstEpoch)
+	s.records = state.Records
 }
 
 // continues reports whether an epoch is an earlier one, whose writes the queue has all kept. Only then do its attempts
@@ -189,7 +194,7 @@ func (s *storage) check(jobs iter.Seq[*Job]) error {
 	}
 	bytes := 0
 	for j, r := range s.results.of {
-		if bytes += r.size(); j.dropped || j.state != jobEnding && j.state != jobConfirming {
+		if bytes += r.Size(); j.dropped || j.state != jobEnding && j.state != jobConfirming {
 			return fmt.Errorf("job %s has an unstored result in state %d; dropped: %v", j.ID, j.state, j.dropped)
 		}
 	}

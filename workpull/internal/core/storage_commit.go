@@ -51,7 +51,7 @@ func (s *storage) canWrite() bool {
 
 // commitPending reports whether a commit with that many stores would have anything to write.
 func (s *storage) commitPending(stores int) bool {
-	return stores+len(s.pending.accepts)+len(s.pending.confirms) > 0
+	return stores+len(s.pending.accepts)+len(s.pending.confirms) > 0 || s.tidies
 }
 
 // delaysCommit reports whether the pending confirmations should wait until delayUntil, to share a commit with other writes.
@@ -72,16 +72,16 @@ func (s *storage) roomForJobs() int {
 }
 
 // beginCommit gives the queue the changes of some periodic entries, and as many pending stores, accepts and
-// confirmations as it takes at once. The function tags gives the new jobs their sets, and returns the changes that go with
+// confirmations as it takes at once. The function records gives the new jobs their sets, and adds what goes with
 // the confirmations.
-func (s *storage) beginCommit(handshakes *handshakes, stores int, entries []*EntryChange, tags func([]*Job, []StoredJob) *TagChanges) error {
-	s.lastWasCommit, s.urgent = true, false
+func (s *storage) beginCommit(handshakes *handshakes, stores int, entries []*EntryChange, records func(*QueueOperation, []*Job)) error {
+	s.lastWasCommit, s.urgent, s.tidies = true, false, false
 	c := s.takeBatch(min(stores, s.roomForJobs()-needingRoom(entries)))
 	if uint64(len(c.stores)+len(entries)) > math.MaxUint64-s.cursor {
 		return ErrExhausted
 	}
 	o := s.newOperation()
-	o.Entries = entries
+	o.Entries, o.Cursor, o.Records = entries, s.cursor, s.records
 	o.Stores, o.Accepts, o.Confirms = slices.Grow(o.Stores, len(c.stores)), slices.Grow(o.Accepts, len(c.accepts)), slices.Grow(o.Confirms, len(c.confirms))
 	for i, token := range c.stores {
 		h := handshakes.find(token)
@@ -110,7 +110,7 @@ func (s *storage) beginCommit(handshakes *handshakes, stores int, entries []*Ent
 	for _, j := range c.confirms {
 		o.Confirms = append(o.Confirms, j.ID)
 	}
-	o.Results, o.Tags = s.results.byID(c.confirms), tags(c.confirms, o.Stores)
+	records(o, c.confirms)
 	s.underWay = write{o, c}
 	s.out.add(Effect{Kind: Commit, Session: s.session, Operation: o})
 	return nil

@@ -19,7 +19,7 @@ type pendingResults struct {
 
 // set replaces a job's result. Nil removes it.
 func (all *pendingResults) set(j *Job, r *Result) {
-	all.bytes += r.size() - all.of[j].size()
+	all.bytes += r.Size() - all.of[j].Size()
 	if r == nil {
 		delete(all.of, j)
 		return
@@ -34,24 +34,11 @@ func (all *pendingResults) full(budget int) bool { return all.bytes+all.refusals
 func (all *pendingResults) fitting(jobs []*Job, n int) int {
 	bytes := 0
 	for i := 0; all.bytes > maxCommitted && i < min(n, len(jobs)); i++ {
-		if bytes += all.of[jobs[i]].size(); bytes > maxCommitted {
+		if bytes += all.of[jobs[i]].Size(); bytes > maxCommitted {
 			return i + 1
 		}
 	}
 	return n
-}
-
-// byID returns the results of some jobs, or nil if they have none.
-func (all *pendingResults) byID(jobs []*Job) (results map[string]*Result) {
-	for _, j := range jobs {
-		if r := all.of[j]; r != nil {
-			if results == nil {
-				results = make(map[string]*Result, len(jobs))
-			}
-			results[j.ID] = r
-		}
-	}
-	return results
 }
 
 // refusals has the workers whose results were refused for lack of memory. A worker repeats its results when its
@@ -88,7 +75,7 @@ func (all *pendingResults) refuses(b *binding, m *Control, budget int) bool {
 	if r == nil {
 		r = &refusal{}
 		for _, result := range m.Results {
-			r.bytes += result.size()
+			r.bytes += result.Size()
 		}
 		if s.of == nil {
 			s.of = map[*binding]*refusal{}

@@ -3,7 +3,6 @@ package core
 import (
 	"cmp"
 	"maps"
-	"slices"
 
 	"github.com/tidwall/btree"
 )
@@ -18,8 +17,14 @@ type MemoryTags struct {
 }
 
 type keptOutcomes struct {
-	bySequence btree.Map[uint64, TagOutcome]
-	sequences  map[string]uint64 // by id
+	bySequence btree.Map[uint64, keptOutcome]
+	byID       map[string]KnownMember
+}
+
+type keptOutcome struct {
+	id      string
+	summary []byte
+	result  *Result
 }
 
 // Len counts all that is stored.
@@ -79,21 +84,20 @@ func (m *MemoryTags) writeOutcomes(c *SetChange) {
 	}
 	for range c.Sweep {
 		_, o, _ := kept.bySequence.PopMin()
-		delete(kept.sequences, o.ID)
+		delete(kept.byID, o.id)
 	}
 	for _, o := range c.Added {
-		kept.bySequence.Set(o.Sequence, o)
-		kept.sequences = with(kept.sequences, o.ID, o.Sequence)
+		kept.bySequence.Set(o.Sequence, keptOutcome{o.ID, o.AppendOutcome(nil), o.Result})
+		kept.byID = with(kept.byID, o.ID, c.Known(o))
 	}
 	m.outcomes = withOrWithout(m.outcomes, c.SetID, kept, kept.bySequence.Len() == 0)
 }
 
 func (m *MemoryTags) member(id MemberID) KnownMember {
-	var o TagOutcome
 	if kept := m.outcomes[id.SetID]; kept != nil {
-		o, _ = kept.bySequence.Get(kept.sequences[id.ID])
+		return kept.byID[id.ID]
 	}
-	return o.Known()
+	return KnownMember{}
 }
 
 // Read answers a read.
@@ -119,12 +123,15 @@ func (m *MemoryTags) Read(read *TagRead) (found TagsFound) {
 }
 
 // Outcomes returns the first MaxExamined outcomes of a set within a span.
-func (m *MemoryTags) Outcomes(of SetID, in Span) (found []TagOutcome) {
+func (m *MemoryTags) Outcomes(of SetID, in Span) (found []Ended) {
 	if kept := m.outcomes[of]; kept != nil {
-		kept.bySequence.Ascend(in.After+1, func(sequence uint64, o TagOutcome) bool {
-			found = append(found, o)
+		kept.bySequence.Ascend(in.After+1, func(sequence uint64, o keptOutcome) bool {
+			if sequence <= in.Last {
+				found = append(found, Ended{Result: o.result})
+				_ = found[len(found)-1].DecodeSummary(o.summary) // writeOutcomes has encoded it
+			}
 			return sequence < in.Last && len(found) < MaxExamined
 		})
 	}
-	return slices.DeleteFunc(found, func(o TagOutcome) bool { return o.Sequence > in.Last })
+	return found
 }

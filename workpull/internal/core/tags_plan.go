@@ -74,7 +74,7 @@ func (p *plan) readers(t *tag) map[string]Reader {
 }
 
 // end adds the changes that go with the end of a job.
-func (p *plan) end(j *Job, o TagOutcome) {
+func (p *plan) end(j *Job, o *Ended) {
 	if s := p.tags.setOf(j); s != nil {
 		p.endMember(s, o)
 	}
@@ -83,12 +83,12 @@ func (p *plan) end(j *Job, o TagOutcome) {
 	}
 }
 
-func (p *plan) endMember(s *set, o TagOutcome) {
+func (p *plan) endMember(s *set, o *Ended) {
 	c := p.touch(s)
 	switch {
 	case o.Sequence <= c.Since && !c.Lost:
 		return
-	case o.dropped:
+	case o.State == job.Dropped:
 		c.Dropped++
 	default:
 		c.Confirmed++
@@ -99,10 +99,13 @@ func (p *plan) endMember(s *set, o TagOutcome) {
 	if o.Result != nil && p.Bytes[recent] > p.rooms[recent] {
 		o.Result = NoRoomForResult
 	}
+	if o.HasResult {
+		c.LastResult = p.now
+	}
 	if c.Began == 0 {
 		c.Began = p.now
 	}
-	c.Outcomes, c.Bytes, c.Added = c.Outcomes+1, c.Bytes+o.size(), append(c.Added, o)
+	c.Outcomes, c.Bytes, c.Added = c.Outcomes+1, c.Bytes+outcomeBytes+len(o.ID)+len(o.Reason)+o.Result.Size(), append(c.Added, o)
 }
 
 func (p *plan) endJoin(jn *join) {
@@ -155,7 +158,11 @@ func (p *plan) release() {
 		v := jn.reads()
 		if latest := jn.tag.latest(); latest != nil && v.has(latest.number) && latest.summary.Closed == 0 {
 			p.close(latest)
-			_, p.change(latest).Drained = entryOf(j)
+		}
+		if _, isRun := entryOf(j); isRun {
+			for s := range jn.tag.setsIn(v) {
+				p.change(s).Drained = true
+			}
 		}
 		p.changeJoin(jn).StoredJoin = StoredJoin{View: v, Released: true}
 	}

@@ -29,11 +29,13 @@ type SetSummary struct {
 	// Joined is set if a join of the set was confirmed, and Lost if its outcomes are given up.
 	Joined bool `json:"joined,omitempty"`
 	Lost   bool `json:"lost,omitempty"`
-	// Drained is set if a periodic run has closed the set. The later runs would miss a job that joins it, so none does.
+	// Drained is set if a periodic run was released for the set. The later runs would miss a job that joins it, so none does.
 	Drained bool `json:"drained,omitempty"`
 	// Began is when the first outcome was stored. Changed is when a member or a join last ended.
 	Began   int64 `json:"began,omitempty"`
 	Changed int64 `json:"changed,omitempty"`
+	// LastResult is when a member last stored a result. The results stay for their retention, even if the set does not.
+	LastResult int64 `json:"lastResult,omitempty"`
 	// Shelf and Due are the set's place among the reviews. Due is 0 until the queue has this summary.
 	Shelf Shelf `json:"shelf,omitempty"`
 	Due   int64 `json:"due,omitempty"`
@@ -154,7 +156,7 @@ type SetChange struct {
 	SetID
 	SetSummary
 	// Added are the new outcomes. Sweep is how many of the stored ones the queue removes, at most.
-	Added []TagOutcome
+	Added []*Ended
 	Sweep int
 	// New is set if the queue has no summary yet, and Gone if it removes the summary.
 	New, Gone bool
@@ -172,46 +174,13 @@ type JoinChange struct {
 	join *join
 }
 
-// TagOutcome is a job that has ended. It has nothing that can change, so any goroutine may read it.
-type TagOutcome struct {
-	ID       string
-	Sequence uint64
-	Result   *Result // nil if it has none
-
-	options                    *Options
-	key, replacedBy            string
-	at                         wallTime
-	digest                     uint64
-	attempt                    uint32
-	dropped, expired, replaced bool
-}
-
-// Describe returns the description of the job.
-func (o *TagOutcome) Describe() job.Info {
-	info := job.Info{ID: o.ID, State: job.Confirmed, Attempt: int(o.attempt), Options: o.options.Options, Confirmed: o.at.time()}
-	if info.UniqueKey = o.key; o.options.lane.name != job.DefaultLane {
-		info.Lane = o.options.lane.name
-	}
-	switch {
-	case o.expired:
-		info.State, info.Detail = job.Dropped, job.Expired
-	case o.replaced:
-		info.State, info.Detail, info.ReplacedBy = job.Dropped, job.Replaced, o.replacedBy
-	case o.dropped:
-		info.State = job.Dropped
-	}
-	return info
-}
-
-// Known returns what the job's set keeps under its id.
-func (o *TagOutcome) Known() KnownMember {
-	return KnownMember{o.Sequence, int64(o.at), o.digest, o.dropped}
+// Known returns what the set keeps under the id of a member that the change adds.
+func (c *SetChange) Known(o *Ended) KnownMember {
+	return KnownMember{o.Sequence, c.Changed, o.Digest, o.State == job.Dropped}
 }
 
 // These are about what an outcome takes beside its id and its result, and a summary with its review beside the tag.
 const outcomeBytes, summaryBytes = 256, 192
-
-func (o *TagOutcome) size() int { return outcomeBytes + len(o.ID) + o.Result.size() }
 
 // NoRoomForResult stands for the result of an outcome that was kept without it.
 var NoRoomForResult = &Result{}

@@ -145,8 +145,10 @@ func describeOperation(o *QueueOperation) string {
 	for _, id := range o.Accepts {
 		s += " accept=" + id
 	}
-	for _, id := range o.Confirms {
-		s += " confirm=" + id + describeResult(o.Results[id])
+	for i, id := range o.Confirms {
+		if s += " confirm=" + id; o.Ended != nil {
+			s += describeResult(o.Ended[i].Result)
+		}
 	}
 	return s + describeRecords(o)
 }

@@ -165,7 +165,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			*share = int(a.num(name+"-budget", uint64(*share)))
 		}
 		if p.Limited = a.has("limited"); a.has("history") {
-			p.History = NewHistory(int(a.num("history", 0)), a.duration("age", 0))
+			p.History = ended.NewMemory(int(a.num("history", 0)), a.duration("age", 0))
 		}
 		*s = producerScript{p: p, workers: map[string]*worker{}, next: 10}
 		s.p.Start(s.now, session1, nil)
@@ -396,8 +396,12 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			Session: a.num("session", s.p.session), Declined: a.declined(), Result: a.result(), Ended: s.now - a.duration("age", 0),
 		})
 	case "result":
-		found := s.p.FindResult(s.now, a.first())
-		return fmt.Sprintf("state=%q had=%v%s", found.State, found.Had, describeResult(found.Result))
+		info, _ := s.p.Lookup(s.now, a.first())
+		record, result := s.p.Finished().Find(s.p.Origin.Add(s.now), a.first())
+		if s.p.Job(a.first()) != nil {
+			record, result = nil, nil
+		}
+		return fmt.Sprintf("state=%q had=%v%s", info.State, record != nil && record.HasResult, describeResult(result))
 	case "snapshot":
 		return s.snapshot()
 	case "inspect":

@@ -1,7 +1,6 @@
 package core
 
 import (
-	"math/bits"
 	"slices"
 	"time"
 )
@@ -103,7 +102,6 @@ func (w *workers) place(now time.Duration, b *binding, j *Job, buffers bool) {
 	j.binding, j.sequence, j.token = b, b.dispatched, w.lastToken
 	b.jobs.push(j)
 	b.held++
-	j.sizeBits = uint8(bits.Len(uint(len(j.Body().Value))))
 	b.bytes += 1 << j.sizeBits
 	if b.held == 1 {
 		b.progressedAt = now

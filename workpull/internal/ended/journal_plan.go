@@ -18,6 +18,9 @@ const (
 	segmentsInRoom = 16
 )
 
+// MaxSwept is above the number of rows that a sweep removes.
+const MaxSwept = 1 << 20
+
 // CommitBodyBytes bounds the bodies of one commit.
 const CommitBodyBytes = 4 << 20
 

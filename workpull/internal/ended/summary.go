@@ -27,6 +27,13 @@ func (r *Record) AppendSummary(to []byte) []byte {
 	return f.data
 }
 
+// AppendOutcome is AppendSummary for the job's set, whose room it would otherwise fill. It keeps only the last failure.
+func (r *Record) AppendOutcome(to []byte) []byte {
+	short := *r
+	short.Failures = r.Failures[max(0, len(r.Failures)-1):]
+	return short.AppendSummary(to)
+}
+
 // DecodeSummary replaces the record by one that AppendSummary has encoded. The record does not refer to the data.
 func (r *Record) DecodeSummary(data []byte) (err error) {
 	f, dropped := fields{data: data, reads: true}, false

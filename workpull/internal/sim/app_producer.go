@@ -62,7 +62,7 @@ func (a *app) startProducer() {
 	cfg := a.tuning().Over(core.ProducerConfig{
 		Name: "jobs", Actor: "actor", Credits: o.credits, Lease: lease, Settle: o.settle, PageBytes: 2 << 10, Window: time.Hour, Packed: o.packed,
 		Durable: o.queue != inMemory, Complete: o.complete(),
-		Results: core.Results{Retention: time.Second, MaxBytes: 100},
+		Results: core.Results{Retention: time.Second, MaxBytes: 100}, HistoryAge: time.Hour,
 	})
 	p, err := core.NewProducer(cfg)
 	if err != nil {

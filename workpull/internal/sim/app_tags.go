@@ -144,8 +144,8 @@ func (a *app) judgeRunningJoins() {
 }
 
 // readSets reads the jobs of some sets as the shell does. A job that is still held has nil, unless the queue has its outcome.
-func (a *app) readSets(name string, view core.View) (sets map[uint64]bool, found map[string]*core.TagOutcome) {
-	sets, found = map[uint64]bool{}, map[string]*core.TagOutcome{}
+func (a *app) readSets(name string, view core.View) (sets map[uint64]bool, found map[string]*core.Ended) {
+	sets, found = map[uint64]bool{}, map[string]*core.Ended{}
 	for in := a.core.All(); view.Sets > 0; {
 		part := a.core.Tagged(name, view, in)
 		stored := a.tags.Outcomes(part.Set, part.Span)
@@ -227,8 +227,8 @@ func (a *app) judgeSets(j *appJob, sets map[uint64]bool) {
 	}
 }
 
-func (a *app) judgeOutcome(m *appJob, o *core.TagOutcome) {
-	state := o.Describe().State
+func (a *app) judgeOutcome(m *appJob, o *core.Ended) {
+	state := o.State
 	a.seen["a join reads a "+string(state)+" job"]++
 	switch confirmed := state == described.Confirmed; {
 	case !m.ended || m.verdict != "" && state != m.verdict, a.opt.complete() && confirmed == a.queue.known[m.id].dropped():

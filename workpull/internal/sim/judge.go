@@ -381,7 +381,8 @@ func (w *World) judgeConfirmed(c *core.Job) {
 	}
 	if w.queue == nil {
 		w.noteDone(j)
-		w.judgeResult(j, w.core.FindResult(w.now, j.id).Result)
+		_, result := w.core.Finished().Find(w.core.Origin.Add(w.now), j.id)
+		w.judgeResult(j, result)
 	}
 	if m := w.handling.message; w.queue == nil && w.handling.kind == arriveAtProducer && m.kind == core.SendLate && m.outcome.ID == c.ID {
 		w.judgeLate(m)

@@ -7,6 +7,7 @@ import (
 
 	described "github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
+	"github.com/workpull/operator/workpull/internal/ended"
 )
 
 // producer is the producer's side: its actor, its controller, and what the
@@ -156,7 +157,7 @@ func (w *World) startProducer() error {
 		return err
 	}
 	if p.Limited = w.opt.Limited; w.opt.History {
-		p.History = core.NewHistory(0, w.opt.Known)
+		p.History = ended.NewMemory(0, w.opt.Known)
 	}
 	w.core, w.session, w.address = p, 1<<40, "controller0"
 	p.Jitter, p.OneCommit, p.StoresWaits, p.Budget = true, w.opt.OneCommit, w.opt.Waits, w.budget()

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	described "github.com/workpull/operator/job"
+	public "github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -82,4 +83,16 @@ func (w *World) judgeSentResults(before, m *core.Control) {
 	if bytes > 64<<10 || !w.opt.Results && len(m.Results) > 0 {
 		w.fail(boundedResults, "a message has %d results, with %d bytes before the last", len(m.Results), bytes)
 	}
+}
+
+// judgeRecord checks the record that a commit stores with the end of a job.
+func (w *World) judgeRecord(j *job, e *core.Ended) {
+	const rule = "a record tells how its job ended"
+	switch dropped := e.State == public.Dropped; {
+	case e.ID != j.id, dropped == (e.Detail == ""), dropped && e.HasResult, !dropped && !w.everDone(j):
+		w.fail(rule, "%s has the record %+v", j.id, e.Info)
+	case !e.Started.IsZero() && (e.Started.Before(e.Accepted) || e.Confirmed.Before(e.Started)):
+		w.fail(rule, "%s was accepted at %v, started at %v and ended at %v", j.id, e.Accepted, e.Started, e.Confirmed)
+	}
+	w.judgeResult(j, e.Result)
 }

@@ -141,7 +141,7 @@ func (w *World) judgeCommit(e *core.Effect) {
 			w.fail("the queue is asked what there is to ask", "%s is accepted, %s comes first", id, want)
 		}
 	}
-	for _, id := range o.Confirms {
+	for i, id := range o.Confirms {
 		j := &w.jobs[jobNumber(id)]
 		at := slices.Index(w.completed, id)
 		if at < 0 || w.overtakes(at) && !w.opt.complete() { // rule 59; one whose payload is asked for waits for that
@@ -149,7 +149,9 @@ func (w *World) judgeCommit(e *core.Effect) {
 			return
 		}
 		w.completed = slices.Delete(w.completed, at, at+1)
-		w.judgeResult(j, o.Results[id])
+		if w.opt.complete() {
+			w.judgeRecord(j, &o.Ended[i])
+		}
 		if !w.everDone(j) && j.state != jobDropped {
 			w.fail("only what was done is confirmed", "%s is confirmed in the queue and no handler finished it", id)
 		}

@@ -29,7 +29,7 @@ func (c *lossCounter) onlyInMemory() uint64 {
 	if !c.inMemory {
 		return 0
 	}
-	return c.inbox.createdJobs() + c.history.Runs() - c.history.Total() - c.lost.Load()
+	return c.inbox.createdJobs() - c.history.Total() - c.lost.Load()
 }
 
 // noteRestart counts the jobs that were lost with the previous controller.

@@ -1,0 +1,108 @@
+package core
+
+import (
+	"time"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/ended"
+)
+
+// Ended is the record of a job, with what is stored beside it. The controller makes it for the commit that ends the job.
+// The caller may complete it until it answers that commit. Afterwards nothing changes it, so any goroutine may read it.
+type Ended struct {
+	ended.Record
+	Result *Result // nil if it has none
+	Body   Payload // empty unless the history keeps bodies
+	// These are set if only the queue has the body, or some of the failures.
+	BodyPaged, FailuresPaged bool
+}
+
+// lastRun is the run with which a job has ended. Its times are estimates if the worker has reported several jobs at
+// once. The beginning is 0 if it is unknown.
+type lastRun struct {
+	worker       string
+	began, ended time.Duration
+}
+
+// noteLastRun keeps the run of a job that is about to end, until its record is made.
+func (p *Producer) noteLastRun(b *binding, j *Job, began, ended time.Duration) {
+	if began != 0 {
+		began = max(began, j.storedAt())
+	}
+	if p.cfg.Complete || p.history != nil {
+		p.storage.lastRuns[j] = lastRun{b.reg.Identity, began, max(began, ended)}
+	}
+}
+
+// beganAt returns about when the worker began its oldest job, or 0 if that was under an earlier binding.
+func (b *binding) beganAt() time.Duration {
+	if b.runsAdopted() {
+		return 0
+	}
+	return b.progressedAt
+}
+
+// record fills in the record of a job that is ending.
+func (p *Producer) record(now time.Duration, j *Job, e *Ended) {
+	origin := p.Origin
+	if present := time.Unix(0, int64(p.clock)); p.clock != 0 && present.Sub(origin).Abs() > time.Second { // someone has set the clock
+		origin = present
+	}
+	j.describeSubmission(origin, &e.Info)
+	e.Sequence, e.Confirmed = j.StoreSequence, origin.Add(now).UTC()
+	if run, ok := p.storage.lastRuns[j]; ok {
+		if e.Worker, e.Confirmed = run.worker, origin.Add(run.ended).UTC(); run.began != 0 {
+			e.Started = origin.Add(run.began).UTC()
+		}
+	}
+	e.State, e.Detail = p.endOf(now, j)
+	e.Interruptions, e.FailuresPaged = int(j.Interruptions()), j.FailuresPaged()
+	if failures := j.Failures(); len(failures) > 0 && !e.FailuresPaged {
+		e.SetFailures(DescribeFailures(origin, failures))
+	}
+	e.Result = p.storage.results.of[j]
+	if e.HasResult, e.ResultError = e.Result != nil, e.Result.Discarded(); p.held.payloads.keepsBodies {
+		e.Body, e.BodyPaged = j.Body(), j.payload == nil && !j.large()
+	}
+}
+
+// endOf returns the final state of a job that is ending, and its cause.
+func (p *Producer) endOf(now time.Duration, j *Job) (job.State, job.Detail) {
+	switch {
+	case !j.dropped:
+		return job.Confirmed, ""
+	case j.replaced():
+		return job.Dropped, job.Replaced
+	case p.clock.hasExpired(now, j):
+		return job.Dropped, job.Expired
+	case j.canceled:
+		return job.Dropped, job.Canceled
+	}
+	return job.Dropped, job.Discarded
+}
+
+// records returns the records of the jobs that a commit ends.
+func (p *Producer) records(now time.Duration, jobs []*Job) []Ended {
+	all := make([]Ended, len(jobs))
+	for i, j := range jobs {
+		p.record(now, j, &all[i])
+	}
+	return all
+}
+
+// finishedJob returns a job that stands for one which has finished, for the handshake of a submission with its id.
+func (p *Producer) finishedJob(id string, sequence, digest uint64, options *job.Options, dropped, accepted bool) *Job {
+	j := &Job{ID: id, StoreSequence: sequence, accepted: accepted, dropped: dropped, receipt: &Receipt{Digest: digest}}
+	p.lanes.setOptions(j, options)
+	p.held.setState(j, jobFinished)
+	return j
+}
+
+// Tidy has a commit follow even if it has no job, so that the caller can remove old records with it.
+func (p *Producer) Tidy(now time.Duration) {
+	p.storage.tidies = true
+	p.writeNext(now)
+}
+
+// Records returns QueueState.Records, or nil while no queue is loaded.
+func (p *Producer) Records() any { return p.storage.records }
