@@ -104,7 +104,9 @@ func (r *rig) recordBytes() (bytes int) {
 			break
 		}
 		for _, record := range records {
-			bytes, from = bytes+len(record.Value), record.Key+"\x00"
+			if from = record.Key + "\x00"; record.Key != "m" { // which says how far the records of ended jobs are swept
+				bytes += len(record.Value)
+			}
 		}
 	}
 	return bytes

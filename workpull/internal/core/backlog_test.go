@@ -22,7 +22,7 @@ type shelf struct {
 }
 
 func newShelf() *shelf {
-	s := &shelf{held: newHeldJobs(&effects{}, false)}
+	s := &shelf{held: heldJobs{out: &effects{}}}
 	s.lanes.restart(&ProducerConfig{Lanes: table.None()}, &rates{})
 	s.backlog = &s.lanes.plain.lane.backlog
 	return s

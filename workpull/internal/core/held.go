@@ -23,11 +23,6 @@ type heldJobs struct {
 	illegal    illegalChanges
 }
 
-// newHeldJobs returns an empty set of jobs. The argument paged is true if the queue can return payloads.
-func newHeldJobs(out *effects, paged bool) heldJobs {
-	return heldJobs{out: out, payloads: payloads{cached: paged}}
-}
-
 // get returns the job with an id, or nil.
 func (held *heldJobs) get(id string) *Job { return held.jobs.Get(id) }
 

@@ -140,7 +140,7 @@ func (p *Producer) recordFailure(now time.Duration, b *binding, j *Job, reason s
 	}
 	f := Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}
 	if began := b.beganAt(); began != 0 && j.state == jobDispatched {
-		f.Ran = max(0, now-max(began, j.storedAt()))
+		f.Ran = max(0, now-max(began, j.readyAt(now)))
 	}
 	p.addFailure(j, f)
 	p.noteRun(now, j, job.RunFailed, reason)

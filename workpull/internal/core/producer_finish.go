@@ -66,7 +66,7 @@ func (p *Producer) finish(now time.Duration, j *Job, e *Ended) {
 	p.follow(j, jobFinished)
 	p.held.finish(j)
 	p.totalsOf(j).countFinished(j, expired)
-	delete(p.storage.lastRuns, j)
+	p.storage.forgetLastRun(j)
 	r := p.storage.results.of[j]
 	if r != nil {
 		if p.storage.results.set(j, nil); r.Discarded() != "" {

@@ -27,11 +27,19 @@ type lastRun struct {
 // noteLastRun keeps the run of a job that is about to end, until its record is made.
 func (p *Producer) noteLastRun(b *binding, j *Job, began, ended time.Duration) {
 	if began != 0 {
-		began = max(began, j.storedAt())
+		began = max(began, j.readyAt(ended))
 	}
 	if p.cfg.Complete || p.history != nil {
-		p.storage.lastRuns[j] = lastRun{b.reg.Identity, began, max(began, ended)}
+		p.storage.keepLastRun(j, lastRun{b.reg.Identity, began, max(began, ended)})
 	}
+}
+
+// readyAt returns a time before which the job's present run cannot have begun. A redrive can end a backoff early.
+func (j *Job) readyAt(now time.Duration) time.Duration {
+	if j.runs != nil && j.runs.due <= now {
+		return max(j.runs.due, j.storedAt())
+	}
+	return j.storedAt()
 }
 
 // beganAt returns about when the worker began its oldest job, or 0 if that was under an earlier binding.
@@ -100,7 +108,7 @@ func (p *Producer) finishedJob(id string, sequence, digest uint64, options *job.
 
 // Tidy has a commit follow even if it has no job, so that the caller can remove old records with it.
 func (p *Producer) Tidy(now time.Duration) {
-	p.storage.tidies = true
+	p.storage.tidy()
 	p.writeNext(now)
 }
 

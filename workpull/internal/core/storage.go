@@ -166,6 +166,12 @@ func (s *storage) rememberDrop(j *Job) {
 	}
 }
 
+func (s *storage) keepLastRun(j *Job, run lastRun) { s.lastRuns[j] = run }
+
+func (s *storage) forgetLastRun(j *Job) { delete(s.lastRuns, j) }
+
+func (s *storage) tidy() { s.tidies = true }
+
 // tick allows writes to a full queue again. It also releases the memory that was reserved for results which workers
 // have not sent.
 func (s *storage) tick() {

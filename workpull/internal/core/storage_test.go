@@ -31,7 +31,7 @@ func (w *writer) next(t *testing.T) string {
 	if w.beginSave(w.commitPending(min(len(w.pending.stores), w.roomForJobs()))) {
 		return fmt.Sprint("save ", w.underWay.operation.Saves[0].ID)
 	}
-	require.NoError(t, w.beginCommit(&w.handshakes, maxBatch, nil, func([]*Job, []StoredJob) *TagChanges { return nil }))
+	require.NoError(t, w.beginCommit(&w.handshakes, maxBatch, nil, func(*QueueOperation, []*Job) {}))
 	require.False(t, w.canWrite(), "two writes at once")
 	o, stores := w.underWay.operation, []string{}
 	for _, j := range o.Stores {

@@ -100,7 +100,7 @@ func (p *plan) endMember(s *set, o *Ended) {
 		o.Result = NoRoomForResult
 	}
 	if o.HasResult {
-		c.LastResult = p.now
+		c.LastResult = max(c.LastResult, p.now)
 	}
 	if c.Began == 0 {
 		c.Began = p.now

@@ -150,7 +150,7 @@ func (s *producerScript) outcomes(tag, join string) string {
 	for sets.Sets > 0 {
 		part := s.p.Tagged(tag, sets, s.p.All())
 		for _, o := range slices.Concat(part.Kept, s.records.tags.Outcomes(part.Set, part.Span)) {
-			fmt.Fprintf(&b, "%s %s%s\n", o.ID, o.Describe().State, describeResult(o.Result))
+			fmt.Fprintf(&b, "%s %s%s\n", o.ID, o.State, describeResult(o.Result))
 		}
 		for _, j := range part.Held {
 			fmt.Fprintf(&b, "%s %s\n", j.ID, j.Phase())

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+
+	"github.com/workpull/operator/workpull/internal/ended"
 )
 
 // TestTranscripts runs the files under testdata. Each is a conversation: a
@@ -294,7 +296,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		if !ok {
 			return "not held"
 		}
-		return strings.NewReplacer(" Spared:false Withheld:false", "", " LongDelay:false", "", " LongDelay:true", "", " Canceled:false", "", " Blocked:false", "", " Releasing:false", "").Replace(fmt.Sprintf("%+v", state))
+		return strings.NewReplacer(" Spared:false Withheld:false", "", " LongDelay:false", "", " LongDelay:true", "", " Canceled:false", "", " Blocked:false", "", " Releasing:false", "", " Ran:0s", "").Replace(fmt.Sprintf("%+v", state))
 	case "cancel":
 		if s.p.Cancel(s.now, a.first()) == nil {
 			return "no such job"
@@ -376,11 +378,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		}
 		return b.String()
 	case "remembered":
-		h, bytes := cmp.Or(s.p.history, &History{}), 0
-		for _, f := range h.byID {
-			bytes += len(f.job.Body().TypeURL) + len(f.job.Body().Value)
-		}
-		return fmt.Sprintf("%d jobs, payloads of %d bytes", len(h.byID), bytes)
+		return fmt.Sprintf("%d jobs", cmp.Or(s.p.history, ended.NewMemory(0, 0)).Len())
 	case "hold":
 		s.p.Hold(s.now, a.duration("for", 0))
 	case "alarm-due":

@@ -17,7 +17,7 @@ type roster struct {
 }
 
 func newRoster(packed bool) *roster {
-	c := &roster{held: newHeldJobs(&effects{}, false)}
+	c := &roster{held: heldJobs{out: &effects{}}}
 	c.restart(c.held.out, 1, workerLimits{lease: testLease, packed: packed, bufferBytes: 1 << 20, sendingBytes: 1 << 20})
 	c.setCrews(0, nil, func(string) *crew { return nil })
 	return c

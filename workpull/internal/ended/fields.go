@@ -80,7 +80,7 @@ func (f *fields) flag(number protowire.Number, v *bool) {
 func (f *fields) time(number protowire.Number, t *time.Time, origin time.Time) {
 	var n uint64
 	if !t.IsZero() {
-		n = protowire.EncodeZigZag(t.UnixNano()-origin.UnixNano()) + 1
+		n = protowire.EncodeZigZag(int64(t.Sub(origin))) + 1
 	}
 	if f.number(number, &n); f.reads && n != 0 {
 		*t = origin.Add(time.Duration(protowire.DecodeZigZag(n - 1))).UTC()

@@ -140,3 +140,10 @@ func (m *Memory) Total() uint64 {
 	defer m.mu.Unlock()
 	return m.total
 }
+
+// Len counts the records that are kept.
+func (m *Memory) Len() int {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.byID)
+}

@@ -62,33 +62,38 @@ func idOf(data []byte) (id []byte) {
 	return id
 }
 
-const failuresField = 25
+const failuresField = 26
 
 func (r *Record) summary(f *fields, dropped *bool, options *[]byte) {
 	f.text(1, &r.ID)
 	f.number(2, &r.Sequence)
-	f.time(3, &r.Confirmed, time.Unix(0, 0))
-	f.time(4, &r.Accepted, r.Confirmed)
-	f.time(5, &r.Received, r.Confirmed)
-	f.time(6, &r.Started, r.Confirmed)
-	f.count(7, &r.Attempt)
-	f.flag(8, &r.HasResult)
-	f.text(9, &r.Kind)
-	f.text(10, &r.Lane)
-	f.text(11, &r.Group)
-	f.text(12, &r.Pod)
-	f.text(13, &r.Revision)
-	f.text(14, &r.Worker)
-	f.text(15, &r.Tag)
-	f.number(16, &r.Set)
-	f.text(17, &r.UniqueKey)
-	f.text(18, &r.Source)
-	f.bytes(19, options)
-	f.flag(20, dropped)
-	f.text(21, (*string)(&r.Detail))
-	f.text(22, &r.ReplacedBy)
-	f.text(23, &r.ResultError)
-	f.count(24, &r.Interruptions)
+	var second int
+	if !f.reads {
+		second = int(r.Confirmed.Unix())
+	}
+	f.count(3, &second)
+	f.time(4, &r.Confirmed, time.Unix(int64(second), 0))
+	f.time(5, &r.Accepted, r.Confirmed)
+	f.time(6, &r.Received, r.Confirmed)
+	f.time(7, &r.Started, r.Confirmed)
+	f.count(8, &r.Attempt)
+	f.flag(9, &r.HasResult)
+	f.text(10, &r.Kind)
+	f.text(11, &r.Lane)
+	f.text(12, &r.Group)
+	f.text(13, &r.Pod)
+	f.text(14, &r.Revision)
+	f.text(15, &r.Worker)
+	f.text(16, &r.Tag)
+	f.number(17, &r.Set)
+	f.text(18, &r.UniqueKey)
+	f.text(19, &r.Source)
+	f.bytes(20, options)
+	f.flag(21, dropped)
+	f.text(22, (*string)(&r.Detail))
+	f.text(23, &r.ReplacedBy)
+	f.text(24, &r.ResultError)
+	f.count(25, &r.Interruptions)
 }
 
 func failure(f *fields, of *job.Failure, end time.Time) {

@@ -155,7 +155,7 @@ var mutants = append([]mutant{
 	{"62", "a restart does not report the end of its bindings", "p.workers.reportEnd(b, ReasonProducer, 0)", "_ = b"},
 	{"61", "a fence is an error like others", "if errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict) {\n\t\tp.fail(o.stage(),", "if errors.Is(err, ErrQueueConflict) {\n\t\tp.fail(o.stage(),"},
 	{"62", "an error is ignored", "if err != nil || p.unclear(o, outcomes) {\n\t\tp.restart(now, fresh)\n\t\treturn", "if err != nil || p.unclear(o, outcomes) {\n\t\t"},
-	{"12", "the proposal counts, not the answer", "s.Sequence, dropped:", "p.storage.cursor, dropped:"},
+	{"12", "the proposal counts, not the answer", "h.id, s.Sequence, s.Digest", "h.id, p.storage.cursor, s.Digest"},
 	{"13", "a known job moves the cursor down", "max(s.cursor, outcomes[i].Sequence)", "outcomes[i].Sequence"},
 	{"16", "a finished job that is resubmitted runs again", "s.Already:", "false:"},
 	{"16", "a dropped job is reported as confirmed when it is submitted again", "jobFinished && !j.dropped", "jobFinished"},

@@ -70,10 +70,8 @@ var queueMutants = []mutant{
 	{"B3, 16", "a job that the queue knows as dropped is reported as confirmed", "dropped || s.Dropped,", "dropped,"},
 
 	// Deduplication.
-	{"B9", "a MessageID stays known for ever", "now.Sub(f.origin)-f.at >= age", "now.Sub(f.origin)-f.at < 0"},
-	{"B9", "a window ends late", "now.Sub(f.origin)-f.at >=", "now.Sub(f.origin)-f.at >"},
 	{"B9", "jobs that the queue remembers take memory", "0 && !p.cfg.Complete", "0"},
-	{"B9", "a finished job is not remembered", "p.history.add(f)", ""},
+	{"B9", "a finished job is not remembered", "p.history.Add(p.Origin.Add(now), &e.Record, r, p.cfg.Results.Retention)", ""},
 	{"B9", "a resubmission of a finished job runs", "p.heldOrRemembered(now, id);", "p.held.get(id);"},
 	{"B9, 53", "a resubmission gets no confirmation", "p.repeatConfirmation(a)\n\t}", "\n\t}"},
 	{"B9, 53", "a resubmission of an accepted job gets no confirmation", "\t\tp.repeatConfirmation(a)\n\t\treturn", "\t\treturn"},

@@ -20,5 +20,4 @@ var resultMutants = []mutant{
 	{"results", "unstored results are not bounded", "p.storage.results.full(p.resultsBudget()) || p.Unstored", "p.Unstored"},
 	{"results", "the results of buffered jobs are not bounded", "all.bytes <= refusedResults*budget", "true"},
 	{"results", "a canceled job is confirmed without its result after a restart", "k.Done && p.cfg.Results.MaxBytes > 0:", "false:"},
-	{"results", "the history is not bounded in bytes", "h.bytes <= MaxHistoryBytes && ", ""},
 }

@@ -101,6 +101,7 @@ type app struct {
 
 	ahead    time.Duration // of the wall clock
 	latest   time.Time     // that the wall clock has shown
+	setBack  time.Duration // how far the clock has ever been before its first time
 	jumpedAt time.Duration
 
 	appProducer
@@ -197,6 +198,7 @@ func (a *app) strikes(fault appFault) bool {
 // wall returns what the wall clock shows.
 func (a *app) wall() time.Time {
 	now := wall(a.now + a.ahead)
+	a.setBack = max(a.setBack, wall(0).Sub(now))
 	if now.After(a.latest) {
 		a.latest = now
 	}

@@ -43,7 +43,7 @@ func (a *app) tag(name string) *appTag {
 }
 
 // aged reports whether the clock has gone far enough for a set to lose its outcomes.
-func (a *app) aged() bool { return a.latest.Sub(wall(0)) >= tagRetention }
+func (a *app) aged() bool { return a.latest.Sub(wall(0))+a.setBack >= tagRetention }
 
 // drawParent returns the name that a submitter gives.
 func (a *app) drawParent(tag string) string {
