@@ -353,6 +353,9 @@ func (p *player) observe() {
 	found := must(workpull.LookupAll(p.ctx, p.producer, ids))
 	for _, id := range ids {
 		info, name := found[id], p.byID[id].name
+		if info.State == "" || info.State.Finished() { // only its record has the details
+			info = p.lookUp(id)
+		}
 		if info.Detail == job.Buffered && p.runs(name) { // a worker may take its time to report a start
 			info.State = job.Running
 		}

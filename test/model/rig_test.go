@@ -113,17 +113,19 @@ func (r *rig) start() {
 
 // startProducer gives it the options of the stock producer.
 func (r *rig) startProducer() {
-	options := append([]workpull.ProducerOption{
-		workpull.WithReliableStoreAhead(1_000_000), workpull.WithReliableHistory(r.history),
+	options := []workpull.ProducerOption{
+		workpull.WithReliableStoreAhead(1_000_000),
 		workpull.WithReliableRetryPolicy(maxAttempts, backoff), workpull.WithReliableRetryInterval(frequentTick),
 		workpull.WithReliableLease(100 * rareTick), workpull.WithReliableResults(time.Hour, job.MaxResultBytes),
 		workpull.WithReliableLanes(r.lanes(), func(string) string { return "pool" }, func(o job.Options, _ []byte) job.Options { return o }),
-	}, r.options...)
-	if r.queue != nil {
-		options = append(options, workpull.WithReliableDurableWorkQueue(r.queue), workpull.WithReliableOneCommit(),
+	}
+	if r.queue == nil {
+		options = append(options, workpull.WithReliableHistory(r.history))
+	} else {
+		options = append(options, workpull.WithReliableRecords(workpull.RecordLimits{Age: 7 * day}), workpull.WithReliableDurableWorkQueue(r.queue), workpull.WithReliableOneCommit(),
 			workpull.WithReliableStoredDigests(), workpull.WithReliablePagedFailures(), workpull.WithReliableAdoption(settling/2))
 	}
-	r.producer = must(workpull.Spawn(r.ctx, r.system, "producer", r.dispatcher(), workpull.AsReliableWorkPullingProducer(options...)))
+	r.producer = must(workpull.Spawn(r.ctx, r.system, "producer", r.dispatcher(), workpull.AsReliableWorkPullingProducer(append(options, r.options...)...)))
 }
 
 func (r *rig) stop() {
