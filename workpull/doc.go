@@ -51,8 +51,8 @@
 //   - [Subscribe] delivers an event when a controller fails permanently or a job
 //     becomes a dead letter.
 //   - [Inspect] returns the state of a producer, and [WorkerStatus] that of a worker.
-//   - [Lookup] describes one job, and [Payload] returns its payload. A [History]
-//     remembers finished jobs.
+//   - [Lookup] describes one job, and [Payload] returns its payload. [WithReliableRecords]
+//     lets both find finished jobs.
 //   - [Delivery.SetProgress] lets a worker report how far its job has come.
 //   - [List] pages through unfinished jobs, and [CountReasons] groups their failures.
 //   - [Redrive] runs a dead, delayed or scheduled job now, and [RetryFailed] every job that waits for a retry.
