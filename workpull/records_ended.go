@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
 	"github.com/workpull/operator/workpull/internal/ended"
@@ -121,8 +122,9 @@ func (q queueClient) completeRecords(ctx context.Context, o *core.QueueOperation
 		}
 	}
 	err := q.readProgress(ctx, idsOf(failed), func(i int, row progressRow) error {
-		stored, err := row.decode()
-		failed[i].SetFailures(stored.Failures)
+		last, _ := keepFailures(row, job.MaxFailures)
+		stored, err := progressRow(last).decode()
+		failed[i].SetFailures(q.joinFailures(stored.Failures, failed[i].Unpaged))
 		return err
 	})
 	if err != nil {

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"slices"
 	"time"
 
 	"github.com/workpull/operator/job"
@@ -15,6 +16,8 @@ type Ended struct {
 	Body   Payload // empty unless the history keeps bodies
 	// These are set if only the queue has the body, or some of the failures.
 	BodyPaged, FailuresPaged bool
+	// Unpaged are the failures in memory, if the queue has the others.
+	Unpaged []Failure
 }
 
 // lastRun is the run with which a job has ended. Its times are estimates if the worker has reported several jobs at
@@ -65,8 +68,10 @@ func (p *Producer) record(now time.Duration, j *Job, e *Ended) {
 	}
 	e.State, e.Detail = p.endOf(now, j)
 	e.Interruptions, e.FailuresPaged = int(j.Interruptions()), j.FailuresPaged()
-	if failures := j.Failures(); len(failures) > 0 && !e.FailuresPaged {
-		e.SetFailures(DescribeFailures(origin, failures))
+	if failures := j.Failures(); e.FailuresPaged {
+		e.Unpaged = slices.Clone(failures)
+	} else if len(failures) > 0 {
+		e.SetFailures(DescribeFailures(origin, failures[max(0, len(failures)-job.MaxFailures):]))
 	}
 	e.Result = p.storage.results.of[j]
 	if e.HasResult, e.ResultError = e.Result != nil, e.Result.Discarded(); p.held.payloads.keepsBodies {

@@ -2,9 +2,11 @@ package ended
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/klauspost/compress/s2"
+	"google.golang.org/protobuf/encoding/protowire"
 )
 
 // A block has at most 1<<placeBits jobs. It also ends at these sizes, because a read of one job reads its whole row.
@@ -19,7 +21,7 @@ type Ending struct {
 	*Record
 	// Body is empty if it is not kept.
 	Body Body
-	// Result is the encoded result. If another row of the commit has it, ResultKey is the key of that row instead.
+	// Result is the encoded result, which Plan takes away. If another row of the commit has it, ResultKey is the key of that row instead.
 	Result    []byte
 	ResultKey string
 }
@@ -105,10 +107,12 @@ func (e *Ending) bodyFields(f *fields) {
 	f.bytes(3, &e.Body.Value)
 }
 
+const resultField = 3
+
 func (e *Ending) resultFields(f *fields) {
 	f.text(1, &e.ID)
 	f.text(2, &e.ResultKey)
-	f.bytes(3, &e.Result)
+	f.bytes(resultField, &e.Result)
 }
 
 // blockWriter collects the jobs of one block.
@@ -127,6 +131,18 @@ func (w *blockWriter) full(e *Ending) bool {
 func (w *blockWriter) addItem(to part) {
 	w.rows[to].bytes(1, &w.item.data)
 	w.item.data = w.item.data[:0]
+}
+
+// addResult adds the item of resultFields. It copies a result only once, because that can have megabytes.
+func (w *blockWriter) addResult(e *Ending) {
+	result, row := e.Result, &w.rows[results]
+	e.Result = nil
+	if e.resultFields(&w.item); len(result) > 0 {
+		w.item.data = protowire.AppendVarint(protowire.AppendTag(w.item.data, resultField, protowire.BytesType), uint64(len(result)))
+	}
+	size := len(w.item.data) + len(result)
+	row.data = protowire.AppendVarint(protowire.AppendTag(slices.Grow(row.data, size+binary.MaxVarintLen64), 1, protowire.BytesType), uint64(size))
+	row.data, w.item.data = append(append(row.data, w.item.data...), result...), w.item.data[:0]
 }
 
 func (w *blockWriter) addHash(e *Ending) {

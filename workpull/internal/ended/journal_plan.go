@@ -127,8 +127,7 @@ func (p *plan) write(w *blockWriter, endings []Ending) {
 			finish()
 		}
 		if w.addHash(e); e.HasResult {
-			e.resultFields(&w.item)
-			w.addItem(results)
+			w.addResult(e)
 		}
 		if p.room == 0 {
 			continue

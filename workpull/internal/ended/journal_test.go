@@ -61,7 +61,7 @@ func (r *rig) page(_ context.Context, in Range, bytes int) (rows []Row, more boo
 }
 
 func (r *rig) commit(stores int, endings ...Ending) {
-	c, seen := r.Plan(endings, r.cursor, stores > 0), map[string]bool{}
+	c, seen := r.Plan(slices.Clone(endings), r.cursor, stores > 0), map[string]bool{}
 	r.cursor += uint64(stores)
 	for _, in := range c.Sweeps {
 		for {
