@@ -40,7 +40,8 @@ func pagedDeadLetters(t *testing.T, ids ...string) (*actor.PID, *hesitant) {
 		ids = append(ids, fmt.Sprint(strings.Repeat("x", 800), n))
 	}
 	pid := spawnProducer(t, system, newDispatcher(ids...), durable(q, workpull.WithReliableRetryPolicy(2, time.Millisecond),
-		workpull.WithReliableStoreAhead(100), workpull.WithReliableMemoryLimit(1<<20), workpull.WithReliablePagedFailures())...)
+		workpull.WithReliableStoreAhead(100), workpull.WithReliableMemoryLimit(1<<20), workpull.WithReliablePagedFailures(),
+		workpull.WithReliableRecords(workpull.RecordLimits{Age: time.Hour}))...)
 	waiting := awaitProducer(t, pid, "the jobs wait", func(s workpull.Snapshot) bool { return s.Waiting == len(ids) })
 	w := spawnWorker(t, system, "w", &reject{after: 2 * len(ids)})
 	awaitProducer(t, pid, "the jobs are dead", func(s workpull.Snapshot) bool { return s.Dead == len(ids) })
@@ -75,6 +76,16 @@ func TestEachDescriptionHasThePagedFailures(t *testing.T) {
 	q.before.Store(new(func() error { return lost }))
 	_, err = workpull.Lookup(ctx, pid, "a")
 	require.ErrorIs(t, err, lost)
+}
+
+func TestTheRecordOfADroppedJobHasItsPagedFailures(t *testing.T) {
+	pid, _ := pagedDeadLetters(t, "a")
+	dead, err := workpull.Lookup(t.Context(), pid, "a")
+	require.NoError(t, err)
+	require.NoError(t, workpull.Drop(t.Context(), pid, "a"))
+	dropped, err := workpull.Lookup(t.Context(), pid, "a")
+	require.NoError(t, err)
+	require.Equal(t, []any{job.Discarded, dead.Reason, dead.Failures}, []any{dropped.Detail, dropped.Reason, dropped.Failures})
 }
 
 func TestAJobThatChangesWhileItsFailuresAreReadIsDescribedAgain(t *testing.T) {

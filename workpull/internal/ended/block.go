@@ -3,6 +3,7 @@ package ended
 import (
 	"encoding/binary"
 	"slices"
+	"sync"
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/klauspost/compress/s2"
@@ -118,8 +119,19 @@ func (e *Ending) resultFields(f *fields) {
 // blockWriter collects the jobs of one block.
 type blockWriter struct {
 	block
-	rows [parts]fields
-	item fields
+	rows   [parts]fields
+	item   fields
+	packed []byte
+}
+
+// spareWriters saves each commit the growth of the buffers.
+var spareWriters = sync.Pool{New: func() any { return new(blockWriter) }}
+
+// compress returns a part, which is valid until the next call.
+func (w *blockWriter) compress(p part) []byte {
+	w.packed = s2.Encode(w.packed[:cap(w.packed)], w.rows[p].data)
+	w.rows[p].data = w.rows[p].data[:0]
+	return w.packed
 }
 
 // full reports whether a job belongs into the next block.
@@ -153,20 +165,22 @@ func (w *blockWriter) addHash(e *Ending) {
 	w.hashes = binary.BigEndian.AppendUint32(append(w.hashes, h.bucket()), uint32(h))
 }
 
-// finish returns the block with its rows, and begins the next.
+// finish returns the block with its rows, and begins the next. The block is valid until the next call.
 func (w *blockWriter) finish(at stamp) (b block, rows []Row) {
 	if data := w.rows[results].data; len(data) > 0 {
+		if w.rows[results].data = nil; cap(data) <= blockBytes {
+			data, w.rows[results].data = slices.Clone(data), data[:0]
+		}
 		rows, w.others[results] = append(rows, Row{results.key(at), data}), rowBytes+len(data)
 	}
-	if data := w.rows[bodies].data; len(data) > 0 {
-		data = s2.Encode(nil, data)
+	if len(w.rows[bodies].data) > 0 {
+		data := slices.Clone(w.compress(bodies))
 		rows, w.others[bodies] = append(rows, Row{bodies.key(at), data}), rowBytes+len(data)
 	}
-	if data := w.rows[summaries].data; len(data) > 0 {
-		w.summaries = s2.Encode(nil, data)
+	if len(w.rows[summaries].data) > 0 {
+		w.summaries = w.compress(summaries)
 	}
 	b, w.block = w.block, block{}
-	w.rows[summaries].data, w.rows[bodies].data, w.rows[results].data = w.rows[summaries].data[:0], w.rows[bodies].data[:0], nil
 	row := fields{data: make([]byte, 0, 64+len(b.hashes)+len(b.summaries))}
 	b.fields(&row)
 	return b, append(rows, Row{summaries.key(at), row.data})

@@ -77,11 +77,12 @@ func (j *Journal) Plan(endings []Ending, cursor uint64, stores bool) *Changes {
 		p.Rows, s.closed = append(p.Rows, rows...), append(s.closed, closed)
 		s.open = openSegment{segment: segment{earlier: closed.earlier.plus(closed.bytes)}}
 	}
-	var w blockWriter
+	w := spareWriters.Get().(*blockWriter)
+	defer spareWriters.Put(w)
 	if stores {
 		w.mark, w.marked = p.mark(cursor)
 	}
-	p.write(&w, endings)
+	p.write(w, endings)
 	return &p.Changes
 }
 
