@@ -59,6 +59,8 @@ const (
 	ShortOfMemory Detail = "shortOfMemory"
 	// QueueStalled is the detail of a waiting job while the queue stores no outcomes, so that no job is dispatched.
 	QueueStalled Detail = "queueStalled"
+	// NoRoom is the detail of a waiting job whose tag's results have taken the room that they may have.
+	NoRoom Detail = "noRoom"
 	// LanePaused is the detail of a waiting job whose lane is paused.
 	LanePaused Detail = "lanePaused"
 	// LaneFull is the detail of a waiting job whose lane is at its limit of running jobs.

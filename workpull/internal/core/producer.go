@@ -34,6 +34,7 @@ type Producer struct {
 	keys       keys
 	tags       tags
 	periodic   periodic
+	room       Room
 
 	history      *ended.Memory // nil unless the program has supplied one, or no queue can keep the window
 	lastCanceled *ended.Memory
@@ -148,7 +149,8 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 
 	// 2. Let each part try again what was refused or not answered, and forget what is too old. The tags come first,
 	// because the storage then forgets that the queue was full.
-	p.tags.tick(p.storage.room.full)
+	p.tags.tick(p.storage.room.full || len(p.tags.crowded) > 0)
+	p.measureRoom()
 	p.storage.tick()
 	p.rates.tick()
 	p.repeatHandshakes(now)
@@ -178,6 +180,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 
 	// 4. Return delayed jobs to the backlog, and settle what had to wait until the workers had said what they run.
 	p.retryForLastGood(now)
+	p.releaseForRoom(now)
 	for _, l := range p.lanes.all {
 		p.endDelays(now, l)
 	}
@@ -268,6 +271,10 @@ func (p *Producer) pump(now time.Duration) {
 	for s := p.lanes.active.head; s != nil && !p.stopped && !p.dispatchPaused(); s = s.node.next {
 		p.dispatch(now, s)
 	}
+	var joins []*Job
+	if p.storage.defers() {
+		joins = p.dispatchJoins(now)
+	}
 	if p.stopped {
 		return
 	}
@@ -278,7 +285,7 @@ func (p *Producer) pump(now time.Duration) {
 	p.handshakes.grantUpTo(min(p.cfg.Credits, p.creditsWanted()))
 
 	// 6. Read the payloads that are next now, and write last, so that one commit has all changes of the event.
-	p.prefetch()
+	p.prefetch(joins)
 	p.writeNext(now)
 
 	// 7. A worker that is still idle has found nothing in the backlog, so a buffered job may be recalled for it.
@@ -294,9 +301,9 @@ func (p *Producer) followLinks(now time.Duration) {
 	}
 }
 
-// dispatchPaused reports whether every job has to wait, whichever workers are free.
+// dispatchPaused reports whether the lanes get no turns, whichever workers are free.
 func (p *Producer) dispatchPaused() bool {
-	return p.expiring || p.storage.results.full(p.resultsBudget()) || p.Unstored() > 0
+	return p.expiring || p.storage.defers() || p.storage.results.full(p.resultsBudget()) || p.Unstored() > 0
 }
 
 // setState changes the state of a job that is in no list of the backlog.

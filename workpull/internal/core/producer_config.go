@@ -95,6 +95,8 @@ type Local struct {
 	Classify func(job.Options, Payload) job.Options
 	// LanesChanged is told of each table that the controller follows, which includes the removed lanes. It may be nil.
 	LanesChanged func(*table.Table)
+	// Room returns the room of the queue. It must be quick, and may be nil.
+	Room func() Room
 	// StoresWaits lets waiting jobs keep their ages in a restart, if the queue stores starts.
 	StoresWaits bool
 	// Jitter varies backoffs.

@@ -20,7 +20,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		p.endBinding(now, b, ReasonIllegal)
 		p.pump(now)
 		return
-	case p.storage.results.refuses(b, m, p.resultsBudget()): // the worker repeats the message
+	case p.storage.results.refuses(b, m, p.resultsBudgetOf(b)): // the worker repeats the message
 		w.hear(now, b)
 		return
 	}

@@ -29,7 +29,7 @@ func (p *Producer) dispatch(now time.Duration, s *laneSet) {
 	p.lanes.restore(passed)
 }
 
-// dispatchNext assigns the next job of a lane, and reports whether it could.
+// dispatchNext assigns the next job of a lane or blocks it, and reports whether it could.
 func (p *Producer) dispatchNext(now time.Duration, l *lane) bool {
 	w, bl := &p.workers, &l.backlog
 	turns := bl.turns
@@ -38,9 +38,9 @@ func (p *Producer) dispatchNext(now time.Duration, l *lane) bool {
 	if b == nil {
 		return false
 	}
-	if !p.sendable(now, j) || p.lacksMemoryFor(now, j) {
+	if held := p.holdForRoom(j); held || !p.sendable(now, j) || p.lacksMemoryFor(now, j) {
 		bl.restoreTurns(turns)
-		return false
+		return held
 	}
 	if w.canaries.steers {
 		if other := w.forComparison(now, j, b, p.kindName(j), p.onlyAttempt(j)); other.held == 0 || j.buffers() {

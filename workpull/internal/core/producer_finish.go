@@ -12,6 +12,7 @@ import (
 func (p *Producer) succeed(now time.Duration, j *Job, result *Result) {
 	if result = result.Within(p.cfg.Results.MaxBytes); result != nil {
 		p.storage.results.set(j, result)
+		p.tags.noteResult(j, result)
 	}
 	p.endEarlier(now, j)
 	if p.noteRunEnd(now, j); !j.canceled {

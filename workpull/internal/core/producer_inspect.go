@@ -44,7 +44,7 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	s := Snapshot{
 		At: p.Origin.Add(now), Session: p.session, Epoch: p.storage.epoch, IllegalStateChanges: p.held.illegal.count,
 		GroupConcurrency: p.cfg.GroupConcurrency, Overdrawn: p.Overdrawn(), Unstored: p.Unstored(), LanesVersion: p.cfg.Lanes.Version(), Lanes: p.lanes.describe(now, p.clock, &p.workers, p.awaited),
-		JobMemory: float64(p.JobBytes()) / float64(max(1, p.Budget.Jobs)),
+		Room: p.describeRoom(), JobMemory: float64(p.JobBytes()) / float64(max(1, p.Budget.Jobs)),
 	}
 	if len(p.periodic.byName)+len(p.periodic.invalid) > 0 {
 		of := make(map[*lane]*report.Lane, len(s.Lanes))
@@ -121,6 +121,8 @@ func (p *Producer) Describe(j *Job) job.Info {
 		info.Detail = p.whyWaiting(j)
 	case j.replaced():
 		info.Detail = job.Replaced
+	case p.tags.awaitsRoom(j):
+		info.Detail = job.NoRoom
 	case j.state == jobBlocked && p.tags.isWaiter(j):
 		info.Detail = job.AwaitsTag
 	case j.state == jobBlocked:
@@ -136,7 +138,7 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 		return job.NoPool
 	case l.paused:
 		return job.LanePaused
-	case p.Unstored() > 0:
+	case p.Unstored() > 0 || p.storage.defers():
 		return job.QueueStalled
 	case p.backlogOf(j).listOf(j).closed:
 		return job.GroupFull

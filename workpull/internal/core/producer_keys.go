@@ -98,7 +98,7 @@ func (p *Producer) releaseNext(now time.Duration, c *contest) {
 		next = c.firstDue(next)
 	}
 	switch {
-	case next == nil || next.state != jobBlocked || p.tags.isWaiter(next.Job) || p.awaitsKey(next.Job):
+	case next == nil || next.state != jobBlocked || p.tags.isWaiter(next.Job) || p.tags.awaitsRoom(next.Job) || p.awaitsKey(next.Job):
 	case next.demoted:
 		p.requeue(now, next.Job)
 	default:
@@ -109,7 +109,7 @@ func (p *Producer) releaseNext(now time.Duration, c *contest) {
 // checkBlocked verifies that the keys are settled, and that no job is blocked without a reason.
 func (p *Producer) checkBlocked() error {
 	for j := range p.held.jobs.All() {
-		forKey := j.state == jobBlocked && !p.tags.isWaiter(j)
+		forKey := j.state == jobBlocked && !p.tags.isWaiter(j) && !p.tags.awaitsRoom(j)
 		switch r := p.keys.rivals[j]; {
 		case forKey && !p.awaitsKey(j):
 			return fmt.Errorf("job %s is blocked without a reason", j.ID)

@@ -34,6 +34,14 @@ func (p *Producer) payloadsBudget() int { return p.Budget.Payloads / p.squeeze()
 
 func (p *Producer) resultsBudget() int { return p.Budget.Results / p.squeeze() }
 
+// resultsBudgetOf is resultsBudget for a worker. Deferred results must not keep a join from ending.
+func (p *Producer) resultsBudgetOf(b *binding) int {
+	if p.storage.defers() && b.held > 0 && b.first().after() != "" {
+		return p.resultsBudget() * refusedLateResults / refusedResults
+	}
+	return p.resultsBudget()
+}
+
 // TakesResults reports whether a control message with results would be accepted now.
 func (p *Producer) TakesResults() bool {
 	return p.storage.results.bytes <= refusedResults*p.resultsBudget()

@@ -41,6 +41,7 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 	}
 	p.held.reserve(state.Len)
 	p.tags.begin(state)
+	p.measureRoom()
 	p.loadEntries(now, state.Entries)
 	scheduled := map[*backlog][]timedJob{}
 	for i := range state.Len {
@@ -164,6 +165,7 @@ func (p *Producer) writeNext(now time.Duration) {
 	if p.stopped || !s.canWrite() {
 		return
 	}
+	s.deferRefused()
 	stores, entries := p.storable(now), p.cfg.Complete && p.entriesReady(now)
 	commit := s.commitPending(stores) || entries || p.cfg.Complete && p.tags.unwritten()
 	if !s.lastWasRead && p.beginTagRead(now) || s.beginSave(commit) { // reads take turns with writes
@@ -272,7 +274,9 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	if o.Starts != nil {
 		p.rates.grant()
 	}
-	p.tags.apply(o.Tags)
+	if p.tags.apply(o.Tags); o.Need != NeedsNoRoom {
+		p.measureRoom()
+	}
 	p.releaseJoins(now) // before a new job of its key replaces a join that is released
 	for i, token := range c.stores {
 		p.storeCommitted(now, p.handshakes.find(token), &outcomes[i], o.Stores[i].Options)
@@ -318,8 +322,9 @@ func (p *Producer) pageBytes() int {
 	return max(1, min(p.cfg.PageBytes, p.payloadsBudget()/max(8, 4*p.lanes.waiting)))
 }
 
-// prefetch frees the payloads beyond the budget, and begins the next fetch unless one is under way. Payloads that workers lack come first.
-func (p *Producer) prefetch() {
+// prefetch frees the payloads beyond the budget, and begins the next fetch unless one is under way. Payloads that
+// workers lack come first, and then those of some joins.
+func (p *Producer) prefetch(joins []*Job) {
 	if !p.cfg.Complete {
 		return
 	}
@@ -329,6 +334,9 @@ func (p *Producer) prefetch() {
 	}
 	var of *readAhead
 	jobs := p.workers.resendsWithoutPayload()
+	if len(jobs) == 0 {
+		jobs = joins
+	}
 	if len(jobs) == 0 {
 		jobs, of = p.lanes.nextPage(p.pageBytes())
 	}

@@ -180,6 +180,8 @@ type QueueOperation struct {
 	// sequence before the commit.
 	Ended  []Ended
 	Cursor uint64
+	// Need is the room that the results of Ended need.
+	Need Need
 	// Records is that of the QueueState.
 	Records any
 	// Tags and Entries are the changes of the queue's records. The last Stores are the runs of Entries.

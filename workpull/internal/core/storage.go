@@ -12,7 +12,7 @@ import (
 // their results on.
 //
 // At most one write is under way, and beside it at most one fetch. Stores and accepts go before confirmations, and
-// confirmations keep their order. A complete queue gets all pending writes in one commit. A write is
+// confirmations keep their order unless they are deferred. A complete queue gets all pending writes in one commit. A write is
 // pending or under way until the queue has answered it, so none is lost when the queue is full.
 //
 // The caller retries the operations, so an error that arrives here is final.
@@ -30,13 +30,14 @@ type storage struct {
 
 	records any // of the QueueState
 
-	pending  batch
-	underWay write
-	fetch    fetch
-	results  pendingResults
-	lastRuns map[*Job]lastRun // of the jobs that have ended at a worker, and are not finished
-	room     queueRoom
-	unstored []unstoredOutcome // in the order of their arrival
+	pending   batch
+	underWay  write
+	fetch     fetch
+	results   pendingResults
+	lastRuns  map[*Job]lastRun // of the jobs that have ended at a worker, and are not finished
+	room      queueRoom
+	deferrals deferrals
+	unstored  []unstoredOutcome // in the order of their arrival
 
 	// savesMarked counts the jobs that were added to the pending saves, and savesStored those of them that the queue has.
 	// No commit begins until it has savesFirst of them.
@@ -176,18 +177,19 @@ func (s *storage) tidy() { s.tidies = true }
 // have not sent.
 func (s *storage) tick() {
 	s.room.full, s.room.blocked = false, false
+	s.retryDeferred()
 	s.results.refusals.expire()
 }
 
 // idle reports whether no load or write is pending.
 func (s *storage) idle() bool {
 	n := &s.pending
-	return !s.loading && s.underWay.operation == nil && len(n.stores)+len(n.accepts)+len(n.confirms)+len(n.saves) == 0
+	return !s.loading && !s.defers() && s.underWay.operation == nil && len(n.stores)+len(n.accepts)+len(n.confirms)+len(n.saves) == 0
 }
 
 // outcomesStored reports whether the queue has every confirmation and all progress.
 func (s *storage) outcomesStored() bool {
-	return len(s.pending.confirms)+len(s.underWay.confirms)+len(s.pending.saves)+len(s.underWay.saves) == 0 &&
+	return !s.defers() && len(s.pending.confirms)+len(s.underWay.confirms)+len(s.pending.saves)+len(s.underWay.saves) == 0 &&
 		!slices.ContainsFunc(s.fetch.jobs, func(j *Job) bool { return j.state == jobConfirming })
 }
 

@@ -40,7 +40,7 @@ func (s *storage) await(j *Job) {
 // queueRoom limits the writes to a queue that has answered ErrQueueFull.
 type queueRoom struct {
 	full    bool // it has refused a single new job, so it is offered none until the next tick
-	blocked bool // it has refused a write without new jobs, so it gets no write until the next tick
+	blocked bool // it has refused a write without new jobs and results, so it gets no write until the next tick
 	limit   int  // the most new jobs in a commit, since the queue may have room for only a few; 0 is no limit
 }
 
@@ -108,7 +108,7 @@ func (s *storage) beginCommit(handshakes *handshakes, stores int, entries []*Ent
 		}
 	}
 	for _, j := range c.confirms {
-		o.Confirms = append(o.Confirms, j.ID)
+		o.Confirms, o.Need = append(o.Confirms, j.ID), max(o.Need, s.results.need(j))
 	}
 	records(o, c.confirms)
 	s.underWay = write{o, c}
@@ -155,6 +155,9 @@ func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
 	if s.underWay, s.lastWasRead = (write{}), false; len(c.saves) > 0 {
 		s.countStoredSaves()
 	}
+	for i := 0; s.defers() && i < len(c.confirms); i++ {
+		delete(s.results.deferred, c.confirms[i])
+	}
 	for i := range outcomes {
 		s.cursor = max(s.cursor, outcomes[i].Sequence)
 	}
@@ -177,11 +180,12 @@ func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
 
 // retrySmaller returns a write that a full queue has refused to the pending writes. The next commit has half as many
 // new jobs. If the queue refused a single new job, the other changes are tried without new jobs, because confirmations
-// make room.
+// make room. If it refused those too, they are tried without the results that need the most room.
 func (s *storage) retrySmaller() {
 	c, added, pending := s.underWay.batch, s.underWay.added(), &s.pending
+	need := s.underWay.operation.Need
 	s.underWay, s.lastWasRead = write{}, false
-	s.room = queueRoom{limit: max(1, added/2), full: added <= 1, blocked: added == 0}
+	s.room = queueRoom{limit: max(1, added/2), full: added <= 1, blocked: added == 0 && need == NeedsNoRoom}
 	pending.stores = append(c.stores, pending.stores...)
 	pending.accepts = append(c.accepts, pending.accepts...)
 	pending.confirms = append(c.confirms, pending.confirms...)
@@ -189,6 +193,10 @@ func (s *storage) retrySmaller() {
 		j.unsaved = true // if it has changed again, it is listed twice
 	}
 	pending.saves = append(c.saves, pending.saves...)
+	if added == 0 && need != NeedsNoRoom {
+		s.deferrals.refused = need
+		s.deferRefused()
+	}
 }
 
 // added counts what a write adds to the queue, and so needs room for.

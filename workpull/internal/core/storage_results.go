@@ -15,6 +15,8 @@ type pendingResults struct {
 	of       map[*Job]*Result
 	bytes    int
 	refusals refusals
+	deferred map[*Job]bool // the jobs whose confirmations have been deferred for lack of room
+	few      bool          // the queue has few results
 }
 
 // set replaces a job's result. Nil removes it.

@@ -17,6 +17,7 @@ import (
 //	tags_stored.go  what a queue has of a tag
 //	tags_plan.go    what one commit changes of that
 //	tags_expiry.go  how long a set is kept
+//	tags_room.go    the members that wait for room for their results
 //	tags_memory.go  the store of a controller without a queue
 //
 // A tag is in memory only while it is in use. The counts of held jobs are rebuilt at each load.
@@ -30,9 +31,12 @@ type tags struct {
 	sets   int
 
 	joins    map[*Job]*join
-	ripe     jobList // the joins that may be free to go on
-	closing  jobList // the joins that wait for the commit that releases them
-	heldBack jobList // the joins that wait for the end of the hold-back
+	ripe     jobList           // the joins that may be free to go on
+	closing  jobList           // the joins that wait for the commit that releases them
+	heldBack jobList           // the joins that wait for the end of the hold-back
+	ready    linkedList[*join] // the joins in the backlog
+
+	crowded []*set // those that may have members without room
 
 	expiry expiry
 	memory MemoryTags // only if the queue has no records
@@ -68,10 +72,12 @@ type set struct {
 	waiters              jobList // the joins that wait for its members
 	firstJoin            uint64  // the store sequence of its first join without a key
 	closes               bool    // its tag was canceled
+
+	setRoom
 }
 
 // These are about the memory of a tag, of a set with the options that its members share, and of a join.
-const tagBytes, setBytes, joinBytes = 448, 576, 160
+const tagBytes, setBytes, joinBytes = 448, 640, 176
 
 // maxIdleTags bounds the tags without holds that stay in memory until the next tick.
 const maxIdleTags = 4096
@@ -221,6 +227,7 @@ func (ts *tags) follow(j *Job, to jobState) {
 		return
 	}
 	t := s.tag
+	s.followRoom(j, to)
 	if j.state <= jobDead {
 		t.inState[j.state]--
 	}

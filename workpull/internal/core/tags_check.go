@@ -9,7 +9,7 @@ import (
 
 // check recounts the jobs of each tag and each set.
 func (ts *tags) check(held *heldJobs, jobs iter.Seq[*Job]) error {
-	type counts struct{ holds, members, unfinished, live, dead int }
+	type counts struct{ holds, members, unfinished, live, dead, started int }
 	ofTag, ofSet, joins := map[*tag]*counts{}, map[*set]*counts{nil: {}}, 0
 	for _, t := range ts.byName {
 		ofTag[t] = &counts{}
@@ -26,7 +26,9 @@ func (ts *tags) check(held *heldJobs, jobs iter.Seq[*Job]) error {
 			return fmt.Errorf("job %s is missing from its set", j.ID)
 		}
 		if s != nil {
-			ofTag[s.tag].holds++
+			if ofTag[s.tag].holds++; j.state.started() {
+				ofSet[s].started++
+			}
 			for _, n := range []*counts{ofTag[s.tag], ofSet[s]} {
 				n.members, n.unfinished = n.members+1, n.unfinished+alive
 			}
@@ -40,14 +42,15 @@ func (ts *tags) check(held *heldJobs, jobs iter.Seq[*Job]) error {
 		}
 	}
 	for t, n := range ofTag {
-		if *n != (counts{t.holds, t.members, t.unfinished, t.lateJoins, 0}) || t.holds == 0 && t.loaded && !t.isIdle || !t.loaded && !slices.Contains(ts.wanted, t) {
+		if *n != (counts{t.holds, t.members, t.unfinished, t.lateJoins, 0, 0}) || t.holds == 0 && t.loaded && !t.isIdle || !t.loaded && !slices.Contains(ts.wanted, t) {
 			return fmt.Errorf("the tag %+v has the counts %+v", *t, *n)
 		}
 		for _, s := range t.sets {
-			if *ofSet[s] != (counts{0, s.members, s.unfinished, s.liveJoins, s.deadJoins}) || s.unfinished == 0 && s.waiters.length > 0 || s != t.latest() && s.summary.Closed == 0 {
+			if *ofSet[s] != (counts{0, s.members, s.unfinished, s.liveJoins, s.deadJoins, s.started}) || s.withoutRoom.length > 0 && !slices.Contains(ts.crowded, s) ||
+				s.unfinished == 0 && s.waiters.length > 0 || s != t.latest() && s.summary.Closed == 0 {
 				return fmt.Errorf("the set %+v of the tag %q has the counts %+v", *s, t.name, *ofSet[s])
 			}
-			if err := s.waiters.check(held, jobBlocked); err != nil {
+			if err := cmp.Or(s.waiters.check(held, jobBlocked), s.withoutRoom.check(held, jobBlocked)); err != nil {
 				return err
 			}
 		}

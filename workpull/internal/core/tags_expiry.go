@@ -16,9 +16,12 @@ const (
 	longestUnjoined = int64(7 * 24 * time.Hour)
 	// maxUnreadSets bounds the sets of a tag that are kept only for a periodic entry.
 	maxUnreadSets = 10_000
+	// sweptBytes is the size of the results that a commit removes, divided by maxBatch. A queue may have to read them.
+	sweptBytes = 32 << 10
 )
 
 // Shelf says why a set is kept. Each shelf has its own room. Beyond it, the sets that are due first go early.
+// Recent results go only if a join has read them.
 type Shelf uint8
 
 const (
@@ -52,7 +55,7 @@ type expiry struct {
 	next    [Shelves]int64 // the queue has no earlier review that is not pending
 	pending []Review       // each holds its tag; Due is 0 if it does not come from the queue
 	looks   bool           // the queue's reviews may be read
-	full    bool           // the queue had no room for a job before the last tick
+	full    bool           // a job or a result had no room before the last tick
 }
 
 // begin takes on a loaded queue.
@@ -165,7 +168,7 @@ func (p *plan) reviewSet(s *set, sweeps *int, bytes *ShelfBytes) bool {
 	if c.Gone {
 		return true
 	}
-	crowded := bytes[c.Shelf] > p.rooms[c.Shelf]
+	crowded := bytes[c.Shelf] > p.rooms[c.Shelf] && (c.Shelf != recent || c.Joined || c.ResultBytes == 0)
 	shelf, due, keeps := p.keep(s, &c.SetSummary, crowded)
 	if keeps {
 		c.Shelf, c.Due, p.advances = shelf, due, p.advances || c.Due <= p.now
@@ -180,8 +183,10 @@ func (p *plan) reviewSet(s *set, sweeps *int, bytes *ShelfBytes) bool {
 		}
 	}
 	c.Outcomes, c.Added, p.advances = c.Outcomes-len(c.Added), nil, true
-	swept := min(c.Outcomes, *sweeps)
-	c.Lost, c.Sweep, c.Outcomes, c.Bytes, *sweeps = true, c.Sweep+swept, c.Outcomes-swept, 0, *sweeps-swept
+	each := 1 + c.ResultBytes/max(1, c.Outcomes)/sweptBytes // a large outcome counts as several
+	swept := min(c.Outcomes, (*sweeps+each-1)/each)
+	c.ResultBytes -= c.ResultBytes / max(1, c.Outcomes) * swept
+	c.Lost, c.Sweep, c.Outcomes, c.Bytes, *sweeps = true, c.Sweep+swept, c.Outcomes-swept, 0, max(0, *sweeps-swept*each)
 	if c.Outcomes > 0 {
 		c.Shelf, c.Due = recent, p.now // a restart finds it at once
 		return false

@@ -24,7 +24,10 @@ type join struct {
 	late, dead bool
 	StoredJoin
 	waitsIn *jobList // nil unless it is blocked because of its tag
+	node    listNode[*join]
 }
+
+func (jn *join) listNode() *listNode[*join] { return &jn.node }
 
 // tagJoins has the joins of a tag that are looked for.
 type tagJoins struct {
@@ -92,7 +95,12 @@ func (jn *join) take(stored StoredJoin) {
 
 func (ts *tags) followJoin(jn *join, to jobState) {
 	t := jn.tag
-	ts.move(jn, nil)
+	if ts.move(jn, nil); jn.job.state == jobWaiting {
+		ts.ready.remove(jn)
+	}
+	if to == jobWaiting {
+		ts.ready.put(jn, false)
+	}
 	if delete(t.running, jn); to == jobDispatched {
 		t.running = with(t.running, jn, true)
 	}

@@ -96,11 +96,8 @@ func (p *plan) endMember(s *set, o *Ended) {
 	if c.Lost {
 		return
 	}
-	if o.Result != nil && p.Bytes[recent] > p.rooms[recent] {
-		o.Result = NoRoomForResult
-	}
 	if o.HasResult {
-		c.LastResult = max(c.LastResult, p.now)
+		c.LastResult, c.ResultBytes = max(c.LastResult, p.now), c.ResultBytes+o.Result.Size()
 	}
 	if c.Began == 0 {
 		c.Began = p.now

@@ -23,9 +23,10 @@ type SetSummary struct {
 	// Confirmed and Dropped count the finished members.
 	Confirmed int `json:"confirmed,omitempty"`
 	Dropped   int `json:"dropped,omitempty"`
-	// Outcomes counts those that the queue has, and Bytes is about their size.
-	Outcomes int `json:"outcomes,omitempty"`
-	Bytes    int `json:"bytes,omitempty"`
+	// Outcomes counts those that the queue has, and Bytes is about their size. ResultBytes is that of their results.
+	Outcomes    int `json:"outcomes,omitempty"`
+	Bytes       int `json:"bytes,omitempty"`
+	ResultBytes int `json:"resultBytes,omitempty"`
 	// Joined is set if a join of the set was confirmed, and Lost if its outcomes are given up.
 	Joined bool `json:"joined,omitempty"`
 	Lost   bool `json:"lost,omitempty"`
@@ -181,6 +182,3 @@ func (c *SetChange) Known(o *Ended) KnownMember {
 
 // These are about what an outcome takes beside its id and its result, and a summary with its review beside the tag.
 const outcomeBytes, summaryBytes = 256, 192
-
-// NoRoomForResult stands for the result of an outcome that was kept without it.
-var NoRoomForResult = &Result{}

@@ -184,6 +184,13 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			s.records.write(s.p.storage.underWay.operation)
 		}
 		s.p.Committed(s.now, a.num("session", s.p.session), a.num("operation", s.under()), a.outcomes(), a.err(), 777)
+	case "room":
+		room := Room{int(a.num("size", 0)), int(a.num("free", 0)), int(a.num("results", 0))}
+		s.p.Room = func() Room { return room }
+	case "describe-room":
+		return fmt.Sprintf("%+v", s.p.Snapshot(s.now).Room)
+	case "tags-read":
+		s.p.TagsRead(s.now, s.p.session, s.under(), new(s.records.tags.Read(s.p.storage.underWay.operation.Read)), nil, 777)
 	case "serve-tags":
 		s.serveTags()
 	case "fetched":

@@ -186,6 +186,12 @@ func (b *binding) memoryHalfFull() bool {
 	return b.unstored.outcomes > Outcomes(b.window)/2 || b.unstored.bytes > maxRepeatable/2
 }
 
+// takesJoin reports whether the worker is idle, and may get a join beside its deferred results. The join tells it to keep those.
+func (b *binding) takesJoin(maxResult int) bool {
+	return b.held == 0 && b.takesJobs() && !b.process.congested && b.requested > b.dispatched &&
+		b.unstored.outcomes < Outcomes(b.window) && b.unstored.bytes <= maxRepeatable+2*maxResult
+}
+
 // freeDemand returns how many more jobs the worker may be sent.
 func (b *binding) freeDemand() int {
 	if !b.takesJobs() || b.process.congested || b.requested <= b.dispatched || b.memoryFull() {

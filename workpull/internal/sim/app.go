@@ -23,7 +23,9 @@ type appOptions struct {
 	// together is the number of workers in a process.
 	together int
 	// fanOut is the number of jobs with one tag that are there at the start.
-	fanOut       int
+	fanOut int
+	// setRoom is the free room in bytes while the queue has little. With it, some results are large. It is 0 in most histories.
+	setRoom      int
 	settle, work time.Duration
 	// rates has the chance of each fault in ten thousand.
 	rates [appFaults]int
@@ -78,6 +80,9 @@ func appOptionsFor(seed uint64) appOptions {
 	}
 	for fault, rate := range usualAppRates {
 		o.rates[fault] = rate * oneOf(r, 0, 0, 1, 1, 3)
+	}
+	if o.queue == inBatches && seed%3 == 1 {
+		o.setRoom, o.rates[fullQueue] = oneOf(r, 1, 1000, 5000), 600
 	}
 	return o
 }
@@ -236,6 +241,7 @@ func (a *app) tick() {
 		a.fail("the producer's sums agree with a recount", "%v", err)
 	}
 	a.judgeWaiting()
+	a.judgeRoom()
 	a.judgeRunningJoins()
 	a.judgeEntries()
 	a.mayTune()

@@ -62,7 +62,7 @@ func (a *app) startProducer() {
 	cfg := a.tuning().Over(core.ProducerConfig{
 		Name: "jobs", Actor: "actor", Credits: o.credits, Lease: lease, Settle: o.settle, PageBytes: 2 << 10, Window: time.Hour, Packed: o.packed,
 		Durable: o.queue != inMemory, Complete: o.complete(),
-		Results: core.Results{Retention: time.Second, MaxBytes: 100}, HistoryAge: time.Hour,
+		Results: core.Results{Retention: time.Second, MaxBytes: 2 * largeResult}, HistoryAge: time.Hour,
 	})
 	p, err := core.NewProducer(cfg)
 	if err != nil {
@@ -71,6 +71,9 @@ func (a *app) startProducer() {
 	}
 	p.Limited, p.OneCommit, p.ReportsFinished, p.Jitter, p.Budget.Payloads = o.limited, o.oneCommit, true, true, 8*cfg.PageBytes
 	p.SetClock(a.now, a.wall())
+	if o.setRoom > 0 {
+		p.Room = a.room
+	}
 	a.core = p
 	a.beginSession(a.session + 1)
 	a.toCore(func(p *core.Producer) { p.Start(a.now, a.session, nil) })
@@ -201,6 +204,7 @@ func (a *app) judgeDispatch(j *appJob) {
 	case !j.options.Deadline.IsZero() && !j.options.Deadline.After(a.wall()):
 		a.fail(expires, "%s is dispatched after its deadline", j.id)
 	}
+	a.judgeDeferral(j, j.dispatched)
 	j.dispatched = true
 	a.judgeKey(j)
 	a.judgeJoin(j)

@@ -36,6 +36,11 @@ func (a *app) openQueue() {
 func (a *app) fill() {
 	a.fullUntil = a.now + a.upTo(8*time.Second)
 	a.troubleAt = max(a.troubleAt, a.fullUntil)
+	if a.opt.setRoom > 0 {
+		least := oneOf(a.rand, core.NeedsResultRoom, core.NeedsResultRoom, core.NeedsLastRoom)
+		a.refuses = func(o *core.QueueOperation) bool { return len(o.Stores) > 0 || o.Need >= least }
+		return
+	}
 	a.refuses = oneOf(a.rand,
 		func(o *core.QueueOperation) bool { return len(o.Stores) > 0 },
 		func(o *core.QueueOperation) bool { return len(o.Stores) > 1 || len(o.Saves) > 0 },
@@ -154,6 +159,7 @@ func (a *app) carryOut(o *appOperation) (err error) {
 
 func (a *app) commit(o *appOperation) (err error) {
 	q := a.queue
+	a.judgeResults(o.QueueOperation)
 	for _, id := range o.Confirms {
 		a.jobs[id].ended, err = true, cmp.Or(err, q.confirm(o.Epoch, id))
 	}

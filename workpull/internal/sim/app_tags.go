@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"bytes"
 	"maps"
 	"slices"
 	"strings"
@@ -233,7 +234,7 @@ func (a *app) judgeOutcome(m *appJob, o *core.Ended) {
 	switch confirmed := state == described.Confirmed; {
 	case !m.ended || m.verdict != "" && state != m.verdict, a.opt.complete() && confirmed == a.queue.known[m.id].dropped():
 		a.fail(wholeOutcomes, "the outcome of %s is %s: %+v", m.id, state, *m)
-	case confirmed != (o.Result != nil), confirmed && string(o.Result.Body) != m.id:
+	case confirmed != (o.Result != nil), confirmed && !bytes.Equal(o.Result.Body, a.resultOf(m.id).Body):
 		a.fail(wholeOutcomes, "%s is %s with the result %+v", m.id, state, o.Result)
 	}
 }

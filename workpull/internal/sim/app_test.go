@@ -13,6 +13,7 @@ var appSights = []string{
 	"a job is replaced", "a job of the key is kept", "a confirmation ends an earlier job", "a due job stays for a scheduled one",
 	"a job with a key is held back", "a join runs beside a dead job", "a join reads a confirmed job", "a join reads a dropped job",
 	"a tag begins another set", "a child joins a closed set", "a join reads the sets of another", "outcomes are lost", "a sweep takes several commits", "an entry is loaded", "a run is asked for", "a late run is made up",
+	"a job waits for the room of its set", "a result is deferred", "a join starts beside deferred results", "a confirmation passes a deferred one",
 }
 
 // TestApplicationSeeds plays histories with unique keys, tags and periodic entries (B17, B18, B19). It takes the

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"time"
 
-	described "github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -165,6 +164,6 @@ func (a *app) endRun(v *appWorker, run *core.Effect, declined core.ExceptionKind
 			return
 		}
 		a.jobs[d.ID].done = true
-		c.Confirmed(a.now, "worker", run.Session, run.Binding, d.Sequence, d.ID, &core.Result{Result: described.Result{Body: []byte(d.ID)}})
+		c.Confirmed(a.now, "worker", run.Session, run.Binding, d.Sequence, d.ID, a.resultOf(d.ID))
 	})
 }
