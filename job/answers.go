@@ -56,7 +56,8 @@ type Status struct {
 	// back. FullGroups is the number of groups at their limit.
 	Blocked    int `json:"blocked"`
 	FullGroups int `json:"fullGroups"`
-	// Dependent is the number of those blocked jobs that wait for another job with their unique key, or for a tag.
+	// Dependent is the number of those blocked jobs that wait for another job with their unique key, for a tag, or for
+	// room for their tag's results.
 	Dependent int `json:"dependent,omitempty"`
 	// GroupConcurrency is the limit of each group's in-flight jobs, and 0 without one.
 	GroupConcurrency int `json:"groupConcurrency,omitempty"`
@@ -78,8 +79,10 @@ type Status struct {
 	// ShortOfMemory is true while failed jobs have used up the producer's memory, so that few new jobs start.
 	ShortOfMemory bool `json:"shortOfMemory,omitempty"`
 	// Unstored counts the outcomes of jobs that the queue has not stored, once one of them has waited for 2 s.
-	// No job is dispatched unless it is 0.
+	// No job is dispatched unless it is 0, except joins while results wait for room.
 	Unstored int `json:"unstored,omitempty"`
+	// Room says what takes the room of the queue, and what waits for room.
+	Room Room `json:"room,omitzero"`
 	// ResultRetention and MaxResultBytes say which results are kept. They are 0 if none are.
 	ResultRetention Duration `json:"resultRetention,omitempty"`
 	MaxResultBytes  int      `json:"maxResultBytes,omitempty"`

@@ -53,8 +53,8 @@ const (
 	// WorkerPool: yes
 	ConditionJobsFailing = "JobsFailing"
 
-	// ConditionJobsStuck: Jobs have run far longer than their kind usually does, while others wait. The condition is Unknown
-	// while such jobs run long, and their usual time is not known yet. In all else it is like JobsFailing.
+	// ConditionJobsStuck: Jobs have run far longer than their kind usually does while others wait, or jobs wait for room
+	// for their results. The condition is Unknown while jobs run long, and their usual time is not known yet. In all else it is like JobsFailing.
 	//
 	// Producer: yes
 	// WorkerPool: yes
@@ -389,6 +389,12 @@ const (
 	// Producer: JobsStuck=True
 	// WorkerPool: JobsStuck=True
 	ReasonJobsOverdue = "JobsOverdue"
+
+	// ReasonNoRoomForResults: Jobs wait because the queue has no room for their results, or for those of their tag.
+	//
+	// Producer: JobsStuck=True
+	// WorkerPool: JobsStuck=True
+	ReasonNoRoomForResults = "NoRoomForResults"
 
 	// ReasonUsualTimeUnknown: Jobs have gone without progress for over a minute while others wait, but the producer has seen
 	// too few like them finish. They may hang, or be long jobs.

@@ -173,6 +173,8 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.note("Try again: %s", f.jobCommand("redrive", p, id))
 	case j.Detail == job.AwaitsTag:
 		f.note("See those jobs: %s", f.command("jobs", p.Name, "--tag", j.After))
+	case j.Detail == job.NoRoom:
+		f.note("See the jobs of its tag: %s", f.command("jobs", p.Name, "--tag", j.Tag))
 	case j.Detail == job.KeyRunning:
 		f.note("See the running jobs: %s", f.command("jobs", p.Name, "--state", "running"))
 		f.note("If none has its key, an earlier job with that key waits for a worker: %s", f.command("jobs", p.Name, "--state", "waiting"))

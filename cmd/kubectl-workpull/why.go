@@ -120,7 +120,7 @@ func (e *explainer) explain(ctx context.Context) {
 	j, full := e.seen, e.full
 	e.seen, e.full = nil, false
 	e.mu.Unlock()
-	needsWorker := full || j != nil && j.State == job.Waiting && !slices.Contains([]job.Detail{job.Buffered, job.AwaitsTag, job.KeyRunning}, j.Detail)
+	needsWorker := full || j != nil && j.State == job.Waiting && !slices.Contains([]job.Detail{job.Buffered, job.AwaitsTag, job.KeyRunning, job.NoRoom}, j.Detail)
 	fresh := (needsWorker || e.readAt.IsZero()) && e.read(ctx, j)
 
 	var notes []note

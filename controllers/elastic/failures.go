@@ -18,6 +18,8 @@ type Failures struct {
 	Tripped bool
 	// Overdrawn is true while failures have used up the producer's memory.
 	Overdrawn bool
+	// ResultsDeferred is true while results wait for room in the queue, and TagHeld while a tag's jobs do.
+	ResultsDeferred, TagHeld bool
 	// Lanes names the lanes whose jobs fail. It is empty for a producer without lanes.
 	Lanes string
 	// FailingKinds, Overdue and Unjudged describe the kinds that are stuck for each job.StuckCause, or are empty.
@@ -31,6 +33,7 @@ func (l *link) noteFailures() (changed bool) {
 		return false // a restart does not end an outage
 	}
 	next := Failures{Failing: s.FailingJobs > 0, Tripped: s.FailingJobs > 0 && s.BreakerTripped, Overdrawn: s.Overdrawn}
+	next.ResultsDeferred, next.TagHeld = s.Room.DeferredResults > 0, s.Room.HeldJobs > 0
 	var lanes []string
 	for i := range s.Sets {
 		lanes = append(lanes, s.Sets[i].Failing...)

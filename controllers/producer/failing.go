@@ -54,7 +54,12 @@ func jobsFailing(s *state) metav1.Condition {
 func jobsStuck(s *state) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionJobsStuck, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonAsExpected, Message: "the producer reports no stuck jobs"}
 	advice := "; to see the jobs, run: " + display.TopCommand(s.producer.Namespace, s.producer.Name)
+	roomAdvice := "; to see what takes the room, run: " + display.TopCommand(s.producer.Namespace, s.producer.Name)
 	switch f := s.jobs.Failures; {
+	case f.ResultsDeferred:
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonNoRoomForResults, "the queue has no room for results, so only joins start"+roomAdvice
+	case f.TagHeld:
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonNoRoomForResults, "the results of a tag have no more room, so its jobs wait"+roomAdvice
 	case f.Overdue != "":
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonJobsOverdue, f.Overdue+advice
 	case f.Unjudged != "":

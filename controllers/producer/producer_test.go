@@ -368,6 +368,21 @@ func TestStatusIsStable(t *testing.T) {
 	require.Equal(t, s.producer.Status, makeStatus(s, outcome{}))
 }
 
+func TestJobsThatWaitForRoomAreStuck(t *testing.T) {
+	for message, lacks := range map[string]func(*state){
+		"so only joins start; to see what takes the room": func(s *state) { s.jobs.Failures.ResultsDeferred = true },
+		"so its jobs wait; to see what takes the room":    func(s *state) { s.jobs.Failures.TagHeld = true },
+	} {
+		s := testState(deployed)
+		s.jobs.Counts = &v1alpha1.JobCounts{}
+		lacks(s)
+		stuck := meta.FindStatusCondition(makeStatus(s, outcome{}).Conditions, v1alpha1.ConditionJobsStuck)
+		require.Equal(t, metav1.ConditionTrue, stuck.Status)
+		require.Equal(t, v1alpha1.ReasonNoRoomForResults, stuck.Reason)
+		require.Contains(t, stuck.Message, message)
+	}
+}
+
 func TestJobsFailingChangesNoOtherCondition(t *testing.T) {
 	s := testState(deployed)
 	others := makeStatus(s, outcome{}).Conditions

@@ -23,7 +23,7 @@ func Failing(s *job.Status) (texts []string) {
 	if s == nil {
 		return nil
 	}
-	if s.Unstored > 0 {
+	if texts = LacksRoom(&s.Room); s.Unstored > 0 && s.Room.DeferredResults == 0 {
 		texts = append(texts, fmt.Sprintf("The queue has not stored the outcomes of %s, so no job starts. "+
 			"If its volume or database is full, enlarge it or delete other data there. "+
 			"Keep the workers running meanwhile, because they remember the outcomes.", Counted(s.Unstored, "job")))

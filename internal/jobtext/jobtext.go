@@ -22,6 +22,7 @@ var whyWaiting = map[job.Detail]string{
 	job.ShortOfTime:   "behind later jobs, because it would probably miss its deadline",
 	job.ShortOfMemory: "because failed jobs have used up the producer's memory",
 	job.QueueStalled:  "because the queue is full or too slow to store outcomes",
+	job.NoRoom:        "because the results of its tag have no more room",
 	job.LaneResting:   "because the jobs of its lane keep crashing or pausing workers",
 	job.LanePaused:    "because its lane is paused",
 	job.LaneFull:      "because its lane is at its limit",

@@ -24,8 +24,8 @@ type Producer struct {
 	// Waiting jobs have no worker, InFlight jobs are at one, Delayed jobs
 	// wait for their backoff or snooze, Dead jobs are dead letters.
 	Waiting, InFlight, Delayed, Dead int
-	// Dependent jobs wait for another job with their unique key, or for the jobs of a tag. They are not among Waiting,
-	// because they need no worker.
+	// Dependent jobs wait for another job with their unique key, for the jobs of a tag, or for room for their tag's
+	// results. They are not among Waiting, because they need no worker.
 	Dependent int
 	// Scheduled jobs wait for their run-at time. Periodic counts the periodic entries, and FailingPeriodic those that no
 	// longer succeed. NextDue is the time until the first scheduled job or entry is due, or 0.
@@ -57,7 +57,7 @@ type Producer struct {
 	// Overdrawn is true while failures have used up the memory, so that few new jobs start.
 	Overdrawn bool
 	// Unstored counts the outcomes that workers have reported and the queue lacks, once one of them has waited for 2 s.
-	// No job is dispatched unless it is 0.
+	// No job is dispatched unless it is 0, except joins while results wait for room.
 	Unstored int
 	// Room says what takes the room of the queue, and what waits for room.
 	Room job.Room

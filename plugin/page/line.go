@@ -100,6 +100,7 @@ func (l *line) noteJobs() {
 	}
 	l.noteIf(l.Refusal() != "", refusing, "accepts no jobs", l.Refusal())
 	l.noteIf(s.Unstored > 0, refusing, "queue stalled", l.Failing())
+	l.noteIf(s.Room.HeldJobs > 0, refusing, "no room for results", l.Failing())
 	l.noteIf(s.FailingJobs > 0, failingJobs, "jobs failing", l.Failing())
 	for _, r := range l.Stuck() {
 		l.noteIf(true, r.trouble, r.Text, r.Cause)

@@ -56,6 +56,8 @@ func Limit(s *producer.Status, j *job.Info) string {
 	case j.Detail == job.LaneResting:
 		return "The lane runs one job at a time, with pauses, until one succeeds. To postpone only a job, a handler should snooze it."
 	case s == nil:
+	case j.Detail == job.NoRoom, j.Detail == job.QueueStalled:
+		return strings.Join(display.LacksRoom(&s.Room), " ")
 	case j.Detail == job.LaneFull && lane != nil:
 		return fmt.Sprintf("The lane may run %s at a time. To run more, raise its concurrency in spec.lanes.", display.Counted(lane.Concurrency, "job"))
 	case j.Detail == job.CircuitOpen && lane != nil:

@@ -37,8 +37,8 @@ func Awaited(ctx context.Context, p *Producer, j *job.Info) string {
 
 // dependent explains the waiting jobs that need no worker, or returns "". The status may be nil.
 func dependent(s *job.Status) string {
-	if s == nil || s.Dependent == 0 {
+	if s == nil || s.Dependent <= s.Room.HeldJobs {
 		return ""
 	}
-	return fmt.Sprintf("No worker is needed yet for %s. Such a job waits for a tag, or for another job with its unique key.", display.Counted(s.Dependent, "waiting job"))
+	return fmt.Sprintf("No worker is needed yet for %s. Such a job waits for a tag, or for another job with its unique key.", display.Counted(s.Dependent-s.Room.HeldJobs, "waiting job"))
 }

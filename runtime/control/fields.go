@@ -63,6 +63,17 @@ func (c *codec) state(s *Snapshot, m *controlpb.State) {
 	c.count(&s.Unstored, &m.Unstored)
 	c.real(&s.JobMemory, &m.JobMemory)
 
+	c.count(&s.Room.Size, &m.RoomSize)
+	c.count(&s.Room.Free, &m.RoomFree)
+	c.count(&s.Room.Jobs, &m.RoomJobs)
+	c.count(&s.Room.Results, &m.RoomResults)
+	c.count(&s.Room.Outcomes, &m.RoomOutcomes)
+	c.count(&s.Room.History, &m.RoomHistory)
+	c.count(&s.Room.DeferredResults, &m.RoomDeferredResults)
+	c.count(&s.Room.HeldJobs, &m.RoomHeldJobs)
+	c.count(&s.Room.HeldTagBytes, &m.RoomHeldTagBytes)
+	c.text(&s.Room.HeldTag, &m.RoomHeldTag, maxText)
+
 	c.count(&s.DeadlineSlots, &m.DeadlineSlots)
 	c.count(&s.Urgent, &m.Urgent)
 	c.millis(&s.UrgentLifetime, &m.UrgentLifetimeMs)

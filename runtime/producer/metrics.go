@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer/internal/intake"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
@@ -23,6 +24,8 @@ type jobMetrics struct {
 	blocked, groups, rateWait, jobMemory, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, discarded, illegal scraped
 
 	failing, failingFor, tripped, open, shortOfMemory, unstored, dependent scraped
+
+	queueBytes, deferred, withoutRoom scraped
 
 	jobTime *prometheus.Desc
 }
@@ -97,14 +100,19 @@ func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics
 		tripped:       gauge("workpull_circuit_breaker_tripped", "1 while the circuit breaker assumes an outage."),
 		open:          gauge("workpull_circuit_breaker_open", "1 while the circuit breaker holds back retries."),
 		shortOfMemory: gauge("workpull_producer_short_of_memory", "1 while failed jobs have used up the producer's memory, so that few new jobs start."),
-		unstored:      gauge("workpull_outcomes_unstored", "Outcomes of jobs that the queue has not stored, once one of them has waited for 2 s. No job is dispatched unless it is 0."),
+		unstored:      gauge("workpull_outcomes_unstored", "Outcomes of jobs that the queue has not stored, once one of them has waited for 2 s. No job is dispatched unless it is 0, except joins while results wait for room."),
+
+		queueBytes: gauge("workpull_queue_bytes",
+			"Estimated room in the queue by `use`: `results` of untagged jobs, `outcomes` of tags and `history`. An embedded queue also has `jobs`, and what is `free` for new ones.", "use"),
+		deferred:    gauge("workpull_results_deferred", "Finished jobs whose results wait for room in the queue. Only joins start unless it is 0."),
+		withoutRoom: gauge("workpull_jobs_without_room", "Jobs that wait because the results of their tag have no more room. They are in `workpull_jobs_dependent` too."),
 	}
 }
 
 // Describe implements prometheus.Collector.
 func (m *jobMetrics) Describe(to chan<- *prometheus.Desc) {
 	for _, s := range []scraped{m.scheduled, m.expired, m.discarded, m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes,
-		m.failing, m.failingFor, m.tripped, m.open, m.shortOfMemory, m.unstored,
+		m.failing, m.failingFor, m.tripped, m.open, m.shortOfMemory, m.unstored, m.queueBytes, m.deferred, m.withoutRoom,
 		m.blocked, m.groups, m.rateWait, m.jobMemory, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.illegal, m.unstartedAge, m.runningAge} {
 		to <- s.desc
 	}
@@ -143,6 +151,7 @@ func (m *jobMetrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.open.flag(s.BreakerOpen)
 	to <- m.shortOfMemory.flag(s.Overdrawn)
 	to <- m.unstored.sample(float64(s.Unstored))
+	m.collectRoom(to, &s.Room)
 	to <- m.jobMemory.sample(s.JobMemory)
 	to <- m.inFlight.sample(float64(s.InFlight))
 	to <- m.delayed.sample(float64(s.Delayed))
@@ -164,6 +173,18 @@ func (m *jobMetrics) Collect(to chan<- prometheus.Metric) {
 	m.periodic.collect(ctx, to, m.endpoint, &s)
 	for i := range s.Lanes {
 		m.lanes.collect(to, &s.Lanes[i])
+	}
+}
+
+func (m *jobMetrics) collectRoom(to chan<- prometheus.Metric, r *job.Room) {
+	to <- m.deferred.sample(float64(r.DeferredResults))
+	to <- m.withoutRoom.sample(float64(r.HeldJobs))
+	to <- m.queueBytes.sample(float64(r.Results), "results")
+	to <- m.queueBytes.sample(float64(r.Outcomes), "outcomes")
+	to <- m.queueBytes.sample(float64(r.History), "history")
+	if r.Size > 0 {
+		to <- m.queueBytes.sample(float64(r.Jobs), "jobs")
+		to <- m.queueBytes.sample(float64(r.Free), "free")
 	}
 }
 

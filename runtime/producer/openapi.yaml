@@ -693,7 +693,7 @@ components:
     State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
     Detail:
       type: string
-      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, lanePaused, laneFull, laneResting, noPool, keyRunning, awaitsTag, replaced, circuitOpen, confirming, backoff, snoozed, expired]
+      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, noRoom, lanePaused, laneFull, laneResting, noPool, keyRunning, awaitsTag, replaced, circuitOpen, confirming, backoff, snoozed, expired]
       description: Why the job is in its state.
     Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
     Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}
@@ -906,7 +906,21 @@ components:
         breakerTripped: {type: boolean, description: "The circuit breaker assumes an outage."}
         breakerOpen: {type: boolean, description: The circuit breaker holds back retries.}
         shortOfMemory: {type: boolean, description: "Failed jobs have used up the producer's memory, so few new jobs start."}
-        unstored: {type: integer, description: "The outcomes of jobs that the queue has not stored, once one of them has waited for 2 s. No job is dispatched meanwhile. If the queue's disk is full, enlarge it or delete other data there."}
+        unstored: {type: integer, description: "The outcomes of jobs that the queue has not stored, once one of them has waited for 2 s. No job is dispatched meanwhile, except joins while results wait for room. If the queue's disk is full, enlarge it or delete other data there."}
+        room:
+          type: object
+          description: What takes the room of the queue, and what waits for room. The sizes are estimates in bytes.
+          properties:
+            size: {type: integer, description: The size of an embedded queue's volume.}
+            free: {type: integer, description: What new jobs may still take of that volume.}
+            jobs: {type: integer, description: What the unfinished and dead jobs take of that volume.}
+            results: {type: integer, description: "The results of untagged jobs, before any compression."}
+            outcomes: {type: integer, description: "The outcomes of tagged jobs with their results, before any compression."}
+            history: {type: integer, description: The summaries and bodies of finished jobs.}
+            deferredResults: {type: integer, description: The finished jobs whose results wait for room. Only joins start while there are any.}
+            heldJobs: {type: integer, description: The jobs with the detail `noRoom`.}
+            heldTag: {type: string, description: The tag among theirs whose set takes the most room.}
+            heldTagBytes: {type: integer, description: The room that this set takes.}
         resultRetention: {type: string, description: "How long a result is kept, such as `1h`. It is absent if none are kept."}
         maxResultBytes: {type: integer, description: The size of the largest result that is kept.}
         accepted: {type: integer, format: int64, description: Total of accepted jobs.}

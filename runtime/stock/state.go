@@ -73,7 +73,7 @@ func troubles(s *control.Snapshot) []string {
 		workers = append(workers, job.WorkerStatus{Identity: s.Workers[i].Identity, Unavailable: s.Workers[i].Unavailable})
 	}
 	return display.Troubles(&job.Status{
-		FailingJobs: s.FailingJobs, FailingSeconds: s.FailingFor.Seconds(), FailingReason: s.FailingReason, Unstored: s.Unstored,
+		FailingJobs: s.FailingJobs, FailingSeconds: s.FailingFor.Seconds(), FailingReason: s.FailingReason, Unstored: s.Unstored, Room: s.Room,
 		BreakerTripped: s.BreakerTripped, BreakerOpen: s.BreakerOpen, ShortOfMemory: s.Overdrawn, Stuck: s.Stuck, Workers: workers,
 	})
 }

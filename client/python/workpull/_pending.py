@@ -15,6 +15,7 @@ _WHY_WAITING = {
     "shortOfTime": "behind later jobs, because it would probably miss its deadline",
     "shortOfMemory": "because failed jobs have used up the producer's memory",
     "queueStalled": "because the queue is full or too slow to store outcomes",
+    "noRoom": "because the results of its tag have no more room",
     "laneResting": "because the jobs of its lane keep crashing or pausing workers",
     "lanePaused": "because its lane is paused",
     "laneFull": "because its lane is at its limit",

@@ -240,8 +240,19 @@ type State struct {
 	PodsUnknown      *bool    `protobuf:"varint,69,opt,name=pods_unknown,json=podsUnknown,proto3,oneof" json:"pods_unknown,omitempty"`
 	UnknownQueues    *string  `protobuf:"bytes,70,opt,name=unknown_queues,json=unknownQueues,proto3,oneof" json:"unknown_queues,omitempty"`
 	DiscardedResults *uint64  `protobuf:"varint,71,opt,name=discarded_results,json=discardedResults,proto3,oneof" json:"discarded_results,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The fields of job.Room.
+	RoomSize            *uint64 `protobuf:"varint,72,opt,name=room_size,json=roomSize,proto3,oneof" json:"room_size,omitempty"`
+	RoomFree            *uint64 `protobuf:"varint,73,opt,name=room_free,json=roomFree,proto3,oneof" json:"room_free,omitempty"`
+	RoomJobs            *uint64 `protobuf:"varint,74,opt,name=room_jobs,json=roomJobs,proto3,oneof" json:"room_jobs,omitempty"`
+	RoomResults         *uint64 `protobuf:"varint,75,opt,name=room_results,json=roomResults,proto3,oneof" json:"room_results,omitempty"`
+	RoomOutcomes        *uint64 `protobuf:"varint,76,opt,name=room_outcomes,json=roomOutcomes,proto3,oneof" json:"room_outcomes,omitempty"`
+	RoomHistory         *uint64 `protobuf:"varint,77,opt,name=room_history,json=roomHistory,proto3,oneof" json:"room_history,omitempty"`
+	RoomDeferredResults *uint64 `protobuf:"varint,78,opt,name=room_deferred_results,json=roomDeferredResults,proto3,oneof" json:"room_deferred_results,omitempty"`
+	RoomHeldJobs        *uint64 `protobuf:"varint,79,opt,name=room_held_jobs,json=roomHeldJobs,proto3,oneof" json:"room_held_jobs,omitempty"`
+	RoomHeldTagBytes    *uint64 `protobuf:"varint,80,opt,name=room_held_tag_bytes,json=roomHeldTagBytes,proto3,oneof" json:"room_held_tag_bytes,omitempty"`
+	RoomHeldTag         *string `protobuf:"bytes,81,opt,name=room_held_tag,json=roomHeldTag,proto3,oneof" json:"room_held_tag,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *State) Reset() {
@@ -762,6 +773,76 @@ func (x *State) GetDiscardedResults() uint64 {
 		return *x.DiscardedResults
 	}
 	return 0
+}
+
+func (x *State) GetRoomSize() uint64 {
+	if x != nil && x.RoomSize != nil {
+		return *x.RoomSize
+	}
+	return 0
+}
+
+func (x *State) GetRoomFree() uint64 {
+	if x != nil && x.RoomFree != nil {
+		return *x.RoomFree
+	}
+	return 0
+}
+
+func (x *State) GetRoomJobs() uint64 {
+	if x != nil && x.RoomJobs != nil {
+		return *x.RoomJobs
+	}
+	return 0
+}
+
+func (x *State) GetRoomResults() uint64 {
+	if x != nil && x.RoomResults != nil {
+		return *x.RoomResults
+	}
+	return 0
+}
+
+func (x *State) GetRoomOutcomes() uint64 {
+	if x != nil && x.RoomOutcomes != nil {
+		return *x.RoomOutcomes
+	}
+	return 0
+}
+
+func (x *State) GetRoomHistory() uint64 {
+	if x != nil && x.RoomHistory != nil {
+		return *x.RoomHistory
+	}
+	return 0
+}
+
+func (x *State) GetRoomDeferredResults() uint64 {
+	if x != nil && x.RoomDeferredResults != nil {
+		return *x.RoomDeferredResults
+	}
+	return 0
+}
+
+func (x *State) GetRoomHeldJobs() uint64 {
+	if x != nil && x.RoomHeldJobs != nil {
+		return *x.RoomHeldJobs
+	}
+	return 0
+}
+
+func (x *State) GetRoomHeldTagBytes() uint64 {
+	if x != nil && x.RoomHeldTagBytes != nil {
+		return *x.RoomHeldTagBytes
+	}
+	return 0
+}
+
+func (x *State) GetRoomHeldTag() string {
+	if x != nil && x.RoomHeldTag != nil {
+		return *x.RoomHeldTag
+	}
+	return ""
 }
 
 // Stuck has the fields of job.Stuck.
@@ -2283,7 +2364,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\x89\x1e\n" +
+	"\b_trouble\"\xdf\"\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2361,7 +2442,17 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x0fintake_refusals\x18D \x01(\tH?R\x0eintakeRefusals\x88\x01\x01\x12&\n" +
 	"\fpods_unknown\x18E \x01(\bH@R\vpodsUnknown\x88\x01\x01\x12*\n" +
 	"\x0eunknown_queues\x18F \x01(\tHAR\runknownQueues\x88\x01\x01\x120\n" +
-	"\x11discarded_results\x18G \x01(\x04HBR\x10discardedResults\x88\x01\x01B\r\n" +
+	"\x11discarded_results\x18G \x01(\x04HBR\x10discardedResults\x88\x01\x01\x12 \n" +
+	"\troom_size\x18H \x01(\x04HCR\broomSize\x88\x01\x01\x12 \n" +
+	"\troom_free\x18I \x01(\x04HDR\broomFree\x88\x01\x01\x12 \n" +
+	"\troom_jobs\x18J \x01(\x04HER\broomJobs\x88\x01\x01\x12&\n" +
+	"\froom_results\x18K \x01(\x04HFR\vroomResults\x88\x01\x01\x12(\n" +
+	"\rroom_outcomes\x18L \x01(\x04HGR\froomOutcomes\x88\x01\x01\x12&\n" +
+	"\froom_history\x18M \x01(\x04HHR\vroomHistory\x88\x01\x01\x127\n" +
+	"\x15room_deferred_results\x18N \x01(\x04HIR\x13roomDeferredResults\x88\x01\x01\x12)\n" +
+	"\x0eroom_held_jobs\x18O \x01(\x04HJR\froomHeldJobs\x88\x01\x01\x122\n" +
+	"\x13room_held_tag_bytes\x18P \x01(\x04HKR\x10roomHeldTagBytes\x88\x01\x01\x12'\n" +
+	"\rroom_held_tag\x18Q \x01(\tHLR\vroomHeldTag\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2443,7 +2534,20 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x10_intake_refusalsB\x0f\n" +
 	"\r_pods_unknownB\x11\n" +
 	"\x0f_unknown_queuesB\x14\n" +
-	"\x12_discarded_resultsJ\x04\b\x1e\x10\x1f\"\xa1\x02\n" +
+	"\x12_discarded_resultsB\f\n" +
+	"\n" +
+	"_room_sizeB\f\n" +
+	"\n" +
+	"_room_freeB\f\n" +
+	"\n" +
+	"_room_jobsB\x0f\n" +
+	"\r_room_resultsB\x10\n" +
+	"\x0e_room_outcomesB\x0f\n" +
+	"\r_room_historyB\x18\n" +
+	"\x16_room_deferred_resultsB\x11\n" +
+	"\x0f_room_held_jobsB\x16\n" +
+	"\x14_room_held_tag_bytesB\x10\n" +
+	"\x0e_room_held_tagJ\x04\b\x1e\x10\x1f\"\xa1\x02\n" +
 	"\x05Stuck\x12\x19\n" +
 	"\x05cause\x18\x01 \x01(\tH\x00R\x05cause\x88\x01\x01\x12\x17\n" +
 	"\x04lane\x18\x02 \x01(\tH\x01R\x04lane\x88\x01\x01\x12\x17\n" +

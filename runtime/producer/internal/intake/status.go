@@ -60,7 +60,7 @@ func (h *statusHandler) summary(w http.ResponseWriter, r *http.Request) {
 
 func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting+from.Dependent, from.InFlight, from.Delayed, from.Dead
-	s.Scheduled, s.Expired, s.Unstored = from.Scheduled, from.Expired, from.Unstored
+	s.Scheduled, s.Expired, s.Unstored, s.Room = from.Scheduled, from.Expired, from.Unstored, from.Room
 	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked+from.Dependent, from.FullGroups, from.GroupConcurrency
 	s.RateLimit, s.Dependent, s.Periodic, s.FailingPeriodic = rateLimitOf(&from), from.Dependent, from.Periodic, from.FailingPeriodic
 	s.FailingJobs, s.FailingSeconds, s.FailingReason = from.FailingJobs, from.FailingFor.Seconds(), from.FailingReason
