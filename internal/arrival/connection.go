@@ -101,7 +101,7 @@ func (c *connection) begin() error {
 		return err
 	}
 	r := c.gate.newRequest(Sender{Host: goaktcompat.FrameSender(c.ahead), Late: bytes.Contains(c.ahead, []byte(lateType))}, size)
-	if c.gate.Brake.Squeeze() > 1 || !r.room.free.TryAcquire(r.weight) {
+	if c.gate.Brake.MayDelay(size) || !r.room.free.TryAcquire(r.weight) {
 		if err := c.await(r); err != nil {
 			return err
 		}

@@ -1,4 +1,5 @@
-// Package brake slows down a producer's large transfers and fast submissions while its jobs have borrowed the memory of the buffers.
+// Package brake slows down a producer's large transfers near its memory limit, and also its fast submissions while its jobs
+// have borrowed the memory of the buffers.
 //
 // Smaller buffers are not enough then. Each large job or result leaves several copies as garbage, and a collection takes
 // long with a million jobs. Go lets the heap pass GOMEMLIMIT rather than stop the program, so the transfers have to wait.
@@ -30,7 +31,8 @@ type Brake struct {
 	cycle    uint64
 }
 
-// New returns a brake that acts while Go's runtime holds more bytes than the ceiling, and squeeze returns more than 1.
+// New returns a brake that acts while Go's runtime would hold more bytes than the ceiling. It slows down small transfers
+// only while squeeze returns more than 1.
 func New(ceiling int, squeeze func() int) *Brake {
 	return &Brake{squeeze: squeeze, ceiling: ceiling, turn: make(chan struct{}, 1)}
 }
@@ -38,10 +40,13 @@ func New(ceiling int, squeeze func() int) *Brake {
 // Squeeze returns the number by which the shares of the buffers are divided at the moment.
 func (b *Brake) Squeeze() int { return b.squeeze() }
 
+// MayDelay reports whether Await may have to wait for a transfer of a size in bytes.
+func (b *Brake) MayDelay(bytes int) bool { return need(bytes) > 0 || b.squeeze() > 1 }
+
 // Await returns when a transfer of a size in bytes may begin. Its only error is that of ctx. Callers take turns, so that
 // they begin one by one if collections do not help.
 func (b *Brake) Await(ctx context.Context, bytes int) error {
-	if b.squeeze() == 1 || need(bytes) == 0 && b.fits(0) {
+	if !b.MayDelay(bytes) || need(bytes) == 0 && b.fits(0) {
 		return nil
 	}
 	select {

@@ -21,8 +21,10 @@ func TestATransferWaitsUntilTheGarbageIsGone(t *testing.T) {
 	require.NoError(t, b.Await(t.Context(), 0))
 	require.True(t, b.fits(0))
 
-	require.True(t, b.fits(need(4<<20)))
+	squeeze = 1
+	runtime.KeepAlive(make([]byte, 64<<20))
 	require.NoError(t, b.Await(t.Context(), 4<<20))
+	require.True(t, b.fits(0), "a large transfer waits without a loan too")
 	require.False(t, b.fits(need(4<<20)), "the copies of the first transfer are still to come")
 }
 
