@@ -19,6 +19,7 @@ type WorkerSnapshot = report.Worker
 
 func (c *producerController) snapshot(now time.Duration) Snapshot {
 	s := c.core.Snapshot(now)
+	c.describeRoom(&s.Room)
 	for i := range s.Workers {
 		s.Workers[i].Progress = shortened(s.Workers[i].Progress)
 	}

@@ -96,7 +96,7 @@ func (m *member) outcome() job.Outcome {
 	o := job.Outcome{ID: m.ID, State: m.State, Detail: m.Detail, ReplacedBy: m.ReplacedBy, Kind: m.Kind, Reason: m.Reason}
 	switch r := m.result; {
 	case !m.HasResult:
-	case r == nil:
+	case r == nil: // v0.6.0 has left it out
 		o.ResultError = "the queue had no room for the result"
 	case r.Discarded() != "":
 		o.ResultError = r.Discarded()

@@ -3,6 +3,8 @@ package workpull
 import (
 	"context"
 	"slices"
+
+	"github.com/workpull/operator/workpull/internal/core"
 )
 
 // RecordWorkQueue is a queue that keeps records beside its jobs. The controller stores the periodic entries and the
@@ -25,11 +27,26 @@ const MaxRecordKeyBytes = 256
 type Record struct {
 	Key   string
 	Value []byte
-	// A queue that lacks room may commit the batch without a Dispensable record. It may refuse a batch with a Refusable
-	// one, as it refuses new jobs. It should take the other records, because they come with the confirmations that make
-	// room. Records returns neither flag.
-	Dispensable, Refusable bool
+	// Need says when a queue that lacks room may refuse the batch with ErrQueueFull. It must not leave the record out.
+	// Records does not return it.
+	Need Need
 }
+
+// Need says how much room a queue must have for a record. A queue that fills up should refuse the greater needs first.
+// The controller then commits the rest without them, and offers them again later.
+type Need = core.Need
+
+// The needs, in ascending order.
+const (
+	// NeedsNoRoom is for the records that come with the confirmations and sweeps that make room.
+	NeedsNoRoom = core.NeedsNoRoom
+	// NeedsLastRoom is for results on which more room depends. A queue should refuse them only to stay usable.
+	NeedsLastRoom = core.NeedsLastRoom
+	// NeedsResultRoom is for other results. A queue should take them for longer than new jobs, so that its jobs can end.
+	NeedsResultRoom = core.NeedsResultRoom
+	// NeedsJobRoom is for the records that a queue refuses as it refuses new jobs.
+	NeedsJobRoom = core.NeedsJobRoom
+)
 
 // Sweep removes the first Limit records whose keys are at least From and below To, or all of them if there are fewer.
 // The ranges of a batch's sweeps do not overlap.

@@ -48,6 +48,7 @@ type recordWriter struct {
 	records []Record
 	err     error
 
+	need         Need                   // of the results
 	retention    time.Duration          // of results
 	resultKeys   map[*core.Ended]string // of the results that are stored in their sets
 	leftoversDue []int64
@@ -82,7 +83,7 @@ func (w *recordWriter) entry(c *core.EntryChange) {
 	if w.put(stateRecord+c.Name, c.State); c.Defined {
 		options, _ := joboption.Encode(c.Options) // without a time, options can always be encoded
 		text, err := json.Marshal(storedEntry{c.Schedule, c.Manifest, c.Payload.TypeURL, c.Payload.Value, options, c.Lifetime, c.StartBy})
-		w.add(Record{Key: entryRecord + c.Name, Value: text, Refusable: true}, err)
+		w.add(Record{Key: entryRecord + c.Name, Value: text, Need: NeedsJobRoom}, err)
 	}
 }
 

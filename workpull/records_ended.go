@@ -62,7 +62,7 @@ func (q queueClient) planRecords(ctx context.Context, o *core.QueueOperation) (w
 	if err := q.completeRecords(ctx, o, records); err != nil {
 		return nil, nil, err
 	}
-	w = &recordWriter{retention: q.producer.Results.Retention}
+	w = &recordWriter{need: o.Need, retention: q.producer.Results.Retention}
 	for _, c := range o.Entries {
 		w.entry(c)
 	}
@@ -90,7 +90,7 @@ func (q queueClient) planRecords(ctx context.Context, o *core.QueueOperation) (w
 		w.add(Record{Key: row.Key, Value: row.Value}, nil)
 	}
 	for _, row := range changes.Results {
-		w.add(Record{Key: row.Key, Value: row.Value, Dispensable: true}, nil)
+		w.add(Record{Key: row.Key, Value: row.Value, Need: w.need}, nil)
 	}
 	return w, func() {
 		records.Apply(changes)

@@ -114,7 +114,7 @@ func (w *recordWriter) set(c *core.SetChange) {
 		w.add(Record{Key: knownKey(core.MemberID{SetID: c.SetID, ID: o.ID}), Value: known}, err)
 		if w.add(Record{Key: withNumber(outcomes, o.Sequence), Value: o.AppendOutcome(nil)}, nil); o.HasResult {
 			w.resultKeys[o] = withNumber(results, o.Sequence)
-			w.add(Record{Key: w.resultKeys[o], Value: w.encodeResult(o.Result), Dispensable: true}, nil)
+			w.add(Record{Key: w.resultKeys[o], Value: w.encodeResult(o.Result), Need: w.need}, nil)
 		}
 	}
 }

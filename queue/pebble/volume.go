@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/workpull/operator/workpull"
 )
 
 // What a store takes of its volume follows from the volume's size, unless it was set
@@ -54,18 +57,14 @@ func (s *store) sizeMemtables() error {
 
 // free is what the volume had when it was last asked.
 type free struct {
-	asked               time.Time
-	written             uint64 // since
-	size, left, reserve uint64
+	asked                     time.Time
+	written                   uint64 // since
+	size, left, reserve, jobs uint64
 }
 
-// Volume describes the room of a store, in bytes.
-type Volume struct {
-	// Size is that of the volume, or of the part that WithEphemeralLimit allows.
-	Size int64
-	// Free is what is free above the reserve. It is negative while less than the reserve is free. New jobs need it.
-	Free int64
-}
+// Volume describes the room of a store. Its Size is that of the volume, or of the part that WithEphemeralLimit allows.
+// Free is what is free above the reserve. Jobs counts the tables without results and records.
+type Volume = workpull.Volume
 
 // Volume returns the room of the store as it was at most a second ago. It waits for no other operation. It reports
 // false if the store is not open, or if its volume cannot be asked.
@@ -83,7 +82,7 @@ func (q *Queue) Volume() (Volume, bool) {
 			return Volume{}, false
 		}
 	}
-	return Volume{Size: int64(last.size), Free: int64(last.left) - int64(last.reserve)}, true
+	return Volume{Size: int64(last.size), Free: int64(last.left) - int64(last.reserve), Jobs: int64(last.jobs)}, true
 }
 
 // measure asks the volume. It needs no turn.
@@ -92,9 +91,27 @@ func (s *store) measure() (*free, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &free{asked: s.now(), size: usage.TotalBytes, left: usage.AvailBytes, reserve: s.reserveOf(usage)}
+	f := &free{asked: s.now(), size: usage.TotalBytes, left: usage.AvailBytes, reserve: s.reserveOf(usage), jobs: s.jobBytes()}
 	s.measured.Store(f)
 	return f, nil
+}
+
+// jobBytes returns the size of the tables of jobs, without reading any. It needs no turn.
+func (s *store) jobBytes() (sum uint64) {
+	if !s.reading.TryRLock() { // the store is closing
+		return 0
+	}
+	defer s.reading.RUnlock()
+	if s.closed || !s.opened.Load() {
+		return 0
+	}
+	levels, _ := s.db.SSTables(pebble.WithKeyRangeFilter([]byte{0}, []byte{tagResult - 1})) // only other options can fail
+	for _, tables := range levels {
+		for i := range tables {
+			sum += tables[i].Size
+		}
+	}
+	return sum
 }
 
 // look asks what is free, if that was a second ago or an eighth of the reserve was

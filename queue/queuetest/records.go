@@ -83,7 +83,7 @@ func (r recorder) wantPage(from, to string, limit int, wanted values) {
 	}
 	for i, key := range slices.Sorted(maps.Keys(wanted)) {
 		got := page[i]
-		if got.Key != key || !bytes.Equal(got.Value, []byte(wanted[key])) || got.Dispensable || got.Refusable {
+		if got.Key != key || !bytes.Equal(got.Value, []byte(wanted[key])) || got.Need != workpull.NeedsNoRoom {
 			r.Fatalf("record %d is %s with %s, wanted %s with %s and no flag", i, short(got.Key), short(string(got.Value)), short(key), short(wanted[key]))
 		}
 		clear(got.Value) // the queue must have given a copy
@@ -104,9 +104,9 @@ func recordsKept(s *store) {
 	r.change(kept)
 	r.commit(workpull.WorkBatch{}.WithRecords(nil, []workpull.Record{
 		{Key: "removed"}, {Key: "emptied", Value: []byte{}}, {Key: "absent"},
-		{Key: "dispensable", Value: []byte("d"), Dispensable: true}, {Key: "refusable", Value: []byte("r"), Refusable: true},
+		{Key: "result", Value: []byte("r"), Need: workpull.NeedsResultRoom}, {Key: "entry", Value: []byte("e"), Need: workpull.NeedsJobRoom},
 	}), nil)
-	kept["dispensable"], kept["refusable"] = "d", "r"
+	kept["result"], kept["entry"] = "r", "e"
 	r.want(kept)
 	s.recorder().want(kept)
 	s.closeAll()

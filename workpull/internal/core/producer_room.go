@@ -31,7 +31,7 @@ const (
 	// leastShare is the part of a queue's size that a set, and all results together, may take even if jobs have filled it.
 	leastShare = 128
 	// smallResult is the size up to which a result takes no more room than the end of its job frees, beside the payload.
-	smallResult = 2 * resultOverhead
+	smallResult = 128
 	// largestRoom keeps the products of sizes from overflowing.
 	largestRoom = math.MaxInt >> 8
 )

@@ -5,15 +5,11 @@ import "slices"
 // Need says how much room a queue must have for a write. A queue that fills up refuses the greater needs first.
 type Need uint8
 
-// The needs, in ascending order.
+// The needs, in ascending order. Package workpull describes each.
 const (
-	// NeedsNoRoom is for what makes room, or comes with the confirmations that do.
 	NeedsNoRoom Need = iota
-	// NeedsLastRoom is for results on which more room depends. A queue refuses them only to stay usable.
 	NeedsLastRoom
-	// NeedsResultRoom is for other results. A queue should take them for longer than new jobs, so that its jobs can end.
 	NeedsResultRoom
-	// NeedsJobRoom is for what a queue refuses like a new job.
 	NeedsJobRoom
 )
 

@@ -1,0 +1,45 @@
+package workpull
+
+import (
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// Volume describes the room of a queue, in bytes.
+//
+// A CompleteWorkQueue that knows its size should have the method Volume() (Volume, bool), which returns at once and
+// reports whether it knows. The controller then keeps the results of one tag from filling the queue.
+type Volume struct {
+	// Size is the whole room.
+	Size int64
+	// Free is what new jobs may still take. It is negative while the queue lacks room that it needs for itself.
+	Free int64
+	// Jobs is about what the unfinished and dead jobs take.
+	Jobs int64
+}
+
+// usage returns what takes the queue's room. It is zero as far as that is not known.
+func (c *producerController) usage() (v Volume, records RecordUsage) {
+	if queue, ok := c.endpoint.spec.queue.(interface{ Volume() (Volume, bool) }); ok {
+		if known, ok := queue.Volume(); ok {
+			v = known
+		}
+	}
+	if r := recordsOf(c.core); r != nil {
+		records = RecordUsage(r.Usage())
+	}
+	return v, records
+}
+
+// room is the core's Room. The history counts as free, because it yields.
+func (c *producerController) room() core.Room {
+	v, records := c.usage()
+	return core.Room{Size: int(v.Size), Free: int(v.Free + records.Summaries + records.Bodies), Results: int(records.Results)}
+}
+
+// describeRoom adds what the core does not know.
+func (c *producerController) describeRoom(r *job.Room) {
+	v, records := c.usage()
+	r.Size, r.Free, r.Jobs = int(v.Size), int(max(0, v.Free)), int(v.Jobs)
+	r.Results, r.History = int(records.Results), int(records.Summaries+records.Bodies)
+}
