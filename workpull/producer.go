@@ -155,7 +155,7 @@ func (c *producerController) report(m *committed) {
 func (c *producerController) warnIfStalled() {
 	if n := c.core.Unstored(); n > 0 && time.Since(c.stalledWarned) >= time.Minute {
 		c.stalledWarned = time.Now()
-		c.node.system.Logger().Warnf("%s: the queue has not stored %d outcomes, so no job is dispatched; "+
+		c.node.system.Logger().Warnf("%s: the queue has not stored %d outcomes, so no job is dispatched, except joins if only results lack room; "+
 			"if its disk is full, enlarge it or delete other data there", c.endpoint.spec.name, n)
 	}
 }

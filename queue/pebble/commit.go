@@ -45,7 +45,7 @@ type change struct {
 	cursor  uint64
 	jobs    []touched
 	byID    map[string]int
-	bytes   int // of new payloads, options and refusable records
+	bytes   int // of new payloads, options and records
 	options []newOptions
 	results []newResult
 	records recordChanges
@@ -101,17 +101,7 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 		}
 	}
 	c.records.written = batch.Records()
-	for _, r := range c.records.written {
-		if r.Refusable {
-			c.bytes += recordSize(r)
-		}
-	}
-	if c.bytes > 0 {
-		if err := s.room(uint64(c.bytes)); err != nil {
-			return nil, err
-		}
-	}
-	if err := c.fitResults(); err != nil {
+	if err := c.fit(); err != nil {
 		return nil, err
 	}
 	if err := c.findRecords(batch.Sweeps()); err != nil {
@@ -121,6 +111,18 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 		return nil, err
 	}
 	return results, nil
+}
+
+// fit refuses the commit unless the volume has the room that its jobs and records need.
+func (c *change) fit() error {
+	need := workpull.NeedsNoRoom
+	if c.bytes > 0 {
+		need = workpull.NeedsJobRoom
+	}
+	for _, r := range c.records.written {
+		need, c.bytes = max(need, r.Need), c.bytes+recordSize(r)
+	}
+	return c.room(need, uint64(c.bytes))
 }
 
 // find is what is known of a MessageID, the commit's own stores included. The
@@ -240,7 +242,7 @@ func (c *change) confirm(t *touched, now uint64) (err error) {
 // apply writes what the commit changes, and takes it into memory. Nothing is
 // refused any more: after an error the store is broken.
 func (c *change) apply(now uint64) error {
-	b := c.newBatch(c.bytes + c.unrefusedBytes() + 64*len(c.jobs) + 128*len(c.results) + 16*len(c.records.written) + 1024)
+	b := c.newBatch(c.bytes + 64*len(c.jobs) + 128*len(c.results) + 16*len(c.records.written) + 1024)
 	defer b.Close()
 	w := c.newWriter(b)
 	c.writeOptions(&w)

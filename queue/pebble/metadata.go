@@ -2,7 +2,6 @@ package pebble
 
 import (
 	"bytes"
-	"slices"
 	"time"
 
 	"github.com/workpull/operator/workpull"
@@ -41,66 +40,6 @@ type newResult struct {
 	job int // index in change.jobs
 	workpull.JobResult
 	omitted bool // for lack of room
-}
-
-// unrefusedBytes returns the size of the results and the records for which no commit is refused.
-func (c *change) unrefusedBytes() (sum int) {
-	for _, r := range c.results {
-		sum += r.Size()
-	}
-	for _, r := range c.records.written {
-		if !r.Refusable {
-			sum += recordSize(r)
-		}
-	}
-	return sum
-}
-
-// fitResults leaves out the results and the dispensable records for which the volume has no room. Their jobs are still
-// confirmed, because confirmations make room. Results may use a quarter of the reserve. Merges
-// need the second quarter, and the log needs the rest.
-func (c *change) fitResults() error {
-	size := c.unrefusedBytes()
-	if size == 0 {
-		return nil
-	}
-	c.free.written += uint64(size)
-	if err := c.store.look(); err != nil {
-		return err
-	}
-	lost, needed := 0, c.free.reserve-c.free.reserve/4+uint64(c.bytes)
-	omits := func(size int) bool {
-		if needed+uint64(size) > c.free.left {
-			lost++
-			return true
-		}
-		needed += uint64(size)
-		return false
-	}
-	for i, r := range c.results {
-		c.results[i].omitted = omits(r.Size())
-	}
-	c.records.written = slices.DeleteFunc(c.records.written, func(r workpull.Record) bool { return r.Dispensable && omits(recordSize(r)) })
-	if lost > 0 {
-		c.reportLost(lost)
-	}
-	return nil
-}
-
-// reportLost logs results that were left out, at most once in sweepInterval.
-func (s *store) reportLost(results int) {
-	s.free.asked = time.Time{} // there may be room at any moment
-	s.lost.results += results
-	if now := s.now(); now.Sub(s.lost.reported).Abs() >= sweepInterval {
-		s.lost.reported = now
-		s.log.Error(ErrDiskFull, "Jobs are confirmed without their results: enlarge the volume, or shorten both the retention and the deduplication window", "directory", s.dir, "results", s.lost.results)
-	}
-}
-
-// lostResults counts the results that were left out since the store was opened.
-type lostResults struct {
-	results  int
-	reported time.Time
 }
 
 // writeResults writes the results. An omitted one needs format 2 as well, because its job's row

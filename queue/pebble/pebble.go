@@ -53,7 +53,7 @@ var (
 	// ErrFormat: the store has a format that this version does not know.
 	ErrFormat = errors.New("unknown format")
 	// ErrDiskFull: less is free than the reserve, so that no job is stored.
-	// Jobs can still be confirmed, which makes room.
+	// Jobs can still be confirmed, which makes room, but their results may be refused too.
 	ErrDiskFull = fmt.Errorf("disk is full: %w", workpull.ErrQueueFull)
 )
 

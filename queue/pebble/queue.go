@@ -186,7 +186,7 @@ func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[stri
 }
 
 // Result implements workpull.MetadataWorkQueue. It waits for the commit in progress, as Completed
-// does. A result is left out if less than three quarters of the reserve are free.
+// does.
 func (q *Queue) Result(ctx context.Context, messageID string) ([]byte, bool, error) {
 	s, err := q.use(ctx)
 	var f found

@@ -14,7 +14,7 @@ import (
 var _ workpull.RecordWorkQueue = (*Queue)(nil)
 
 // Records implements workpull.RecordWorkQueue. It waits for no other operation. The first commit with a record raises
-// the store to format 4. A refusable record needs room as a job does, and a dispensable one as a result does.
+// the store to format 4.
 func (q *Queue) Records(ctx context.Context, from, to string) (page []workpull.Record, _ error) {
 	s, err := q.use(ctx)
 	if err == nil {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -72,16 +73,33 @@ func TestOnlyAChangeOfARecordRaisesTheFormat(t *testing.T) {
 	requireFormat(t, q, 4)
 }
 
-func TestAFullVolumeTakesOnlyTheRecordsThatMustBeWritten(t *testing.T) {
-	q := pebble.New(t.TempDir(), pebble.WithReserve(1<<60))
+func TestAVolumeThatFillsUpRefusesTheGreaterNeedsFirst(t *testing.T) {
+	var seconds atomic.Int64
+	disk := newVolume(1 << 30)
+	q := pebble.New(storeDir, pebble.WithFS(disk), pebble.WithReserve(16<<20), pebble.WithClock(func() time.Time { return time.Unix(seconds.Load(), 0) }))
 	defer closeQueue(t, q)
-	epoch, value := loadNew(t, q), []byte("x")
-	_, err := q.Commit(within(t), epoch, changing(workpull.Record{Key: "entry", Value: value, Refusable: true}, workpull.Record{Key: "state", Value: value}))
-	require.ErrorIs(t, err, workpull.ErrQueueFull)
-	commit(t, q, epoch, changing(workpull.Record{Key: "result", Value: value, Dispensable: true}, workpull.Record{Key: "outcome", Value: value}))
-	require.Equal(t, map[string]string{"outcome": "x"}, recordsOf(t, q))
-	commit(t, q, epoch, writing("outcome", ""))
-	require.Empty(t, recordsOf(t, q))
+	epoch := loadNew(t, q)
+	for _, c := range []struct {
+		free, bytes int
+		most        workpull.Need
+	}{
+		{17 << 20, 1, workpull.NeedsJobRoom}, {13 << 20, 1, workpull.NeedsResultRoom}, {11 << 20, 1, workpull.NeedsLastRoom},
+		{5 << 20, 2 << 20, workpull.NeedsNoRoom}, {3 << 20, 1, workpull.NeedsNoRoom},
+	} {
+		disk.leave(t, uint64(c.free))
+		seconds.Add(1)
+		for need := workpull.NeedsJobRoom; ; need-- {
+			key := fmt.Sprint(c.free)
+			_, err := q.Commit(within(t), epoch, changing(workpull.Record{Key: key, Value: make([]byte, c.bytes), Need: need}, workpull.Record{Key: key + " outcome", Value: []byte{1}}))
+			if need == c.most {
+				require.NoError(t, err)
+				require.Len(t, recordsOf(t, q)[key], c.bytes)
+				break
+			}
+			require.ErrorIs(t, err, workpull.ErrQueueFull, "%+v", c)
+			require.NotContains(t, recordsOf(t, q), key+" outcome")
+		}
+	}
 }
 
 // No job finishes here, so only the removal of the records can make Pebble give their room back.

@@ -63,7 +63,6 @@ type store struct {
 	free         free
 	measured     atomic.Pointer[free] // for who has no turn
 	giveBack     giveBack
-	lost         lostResults
 }
 
 func newStore(at place, with settings) *store {

@@ -130,19 +130,30 @@ func (s *store) look() error {
 	return nil
 }
 
-// room refuses to store where less than the reserve would be free.
-func (s *store) room(bytes uint64) error {
-	s.free.written += bytes
-	if s.ephemeral > 0 {
-		bytes *= ephemeralCopies
+// room refuses a write of some bytes if too little of the reserve would be left for its need. New jobs leave all of it.
+// Results may begin while three quarters are free, because merges need the second quarter, and the log needs the rest.
+// No result may take the last quarter, unless the store is ephemeral: its writes do not fail, and others can take its room.
+func (s *store) room(need workpull.Need, bytes uint64) error {
+	if s.free.written += bytes; need == workpull.NeedsNoRoom || need == workpull.NeedsLastRoom && s.ephemeral > 0 {
+		return nil
 	}
 	if err := s.look(); err != nil {
 		return err
 	}
-	if s.free.left < s.free.reserve+bytes {
+	reserve := s.free.reserve
+	wanted := reserve/4 + bytes
+	switch {
+	case need == workpull.NeedsResultRoom:
+		wanted = max(wanted, reserve-reserve/4)
+	case need == workpull.NeedsJobRoom && s.ephemeral > 0:
+		wanted = reserve + bytes*ephemeralCopies
+	case need == workpull.NeedsJobRoom:
+		wanted = reserve + bytes
+	}
+	if s.free.left < wanted {
 		s.makeRoom()
 		s.free.asked = time.Time{} // that may be over at any moment
-		return fmt.Errorf("%d bytes are free, wanted a reserve of %d and %d for the jobs: %w", s.free.left, s.free.reserve, bytes, ErrDiskFull)
+		return fmt.Errorf("%d bytes are free, wanted %d with the reserve: %w", s.free.left, wanted, ErrDiskFull)
 	}
 	return nil
 }

@@ -1,0 +1,109 @@
+package producer
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/worker"
+)
+
+const roomResultBytes = 200_000
+
+// returnNoise returns a result that cannot be compressed, unless the job's body is "plain".
+func returnNoise(ctx context.Context, j *worker.Job) error {
+	if string(j.Body) != "plain" {
+		result := make([]byte, roomResultBytes)
+		_, _ = rand.Read(result)
+		worker.SetResult(ctx, result, "application/octet-stream")
+	}
+	return nil
+}
+
+// smallVolume returns the settings of a producer whose queue has a volume of 128 MiB, or a quarter of that in a short
+// test. The results of the returned number of jobs do not fit into it.
+func smallVolume(t *testing.T) (set map[string]string, jobs int) {
+	size, jobs := 128<<20, 700
+	if testing.Short() {
+		size, jobs = size/4, jobs/4
+	}
+	set = embedded(t)
+	set[podenv.RemotingPort], set[podenv.LinkPort] = free(t), free(t)
+	set[podenv.EphemeralStorage], set[podenv.ResultRetention] = strconv.Itoa(size/9*10), "1h"
+	return set, jobs
+}
+
+func (r *running) submitNumbered(t *testing.T, jobs int, options string) {
+	t.Helper()
+	var lines strings.Builder
+	for n := range jobs {
+		fmt.Fprintf(&lines, "{\"id\":\"%d\",\"text\":\"x\"%s}\n", n, options)
+	}
+	r.answers(t, 200, "POST", "/v1/batch", lines.String())
+}
+
+func TestAFanOutThatCannotFitStopsOnlyItsOwnJobs(t *testing.T) {
+	t.Parallel()
+	set, jobs := smallVolume(t)
+	_, r := ready(t, set)
+	r.submitNumbered(t, jobs, `,"tag":"scan"`)
+	r.answers(t, 200, "POST", "/v1/batch", `{"id":"join","text":"plain","after":"scan"}`)
+	stop := workerPod(t, set, "one", returnNoise)
+	s, _ := r.until(t, "the tag's jobs wait for room", func(s Status) bool {
+		return s.Room.HeldJobs > 0 && s.Room.HeldJobs+int(s.Confirmed) == jobs
+	})
+	t.Logf("%d jobs are done: %+v", s.Confirmed, s.Room)
+	require.Equal(t, "scan", s.Room.HeldTag)
+	require.Greater(t, s.Room.Outcomes, s.Room.Size/3)
+	require.Equal(t, job.NoRoom, r.job(t, strconv.Itoa(jobs-1)).Detail)
+
+	r.answers(t, 200, "POST", "/v1/batch", `{"id":"other","text":"x"}
+{"id":"member","text":"x","tag":"small"}
+{"id":"small join","text":"plain","after":"small"}`)
+	r.becomes(t, "other", job.Confirmed)
+	r.becomes(t, "small%20join", job.Confirmed)
+	require.Equal(t, job.AwaitsTag, r.job(t, "join").Detail)
+
+	stop()
+	require.NoError(t, r.stop())
+	set[podenv.EphemeralStorage] = strconv.Itoa(4 * s.Room.Size)
+	_, r = ready(t, set)
+	workerPod(t, set, "two", returnNoise)
+	r.becomes(t, "join", job.Confirmed)
+	outcomes := r.outcomes(t, "scan")
+	require.Len(t, outcomes, jobs)
+	for _, o := range outcomes {
+		require.Len(t, o.Body, roomResultBytes, o.ID)
+	}
+}
+
+func TestDispatchPausesUntilResultsHaveRoom(t *testing.T) {
+	t.Parallel()
+	set, jobs := smallVolume(t)
+	_, r := ready(t, set)
+	r.submitNumbered(t, jobs, "")
+	r.answers(t, 200, "POST", "/v1/batch", `{"id":"join","text":"plain","after":"none","runAt":"1h"}`)
+	workerPod(t, set, "one", returnNoise)
+	s, _ := r.until(t, "results wait for room", func(s Status) bool { return s.Room.DeferredResults > 0 && s.Unstored > 0 })
+	t.Logf("%d jobs are done: %+v", s.Confirmed, s.Room)
+	require.Greater(t, s.Room.Results, s.Room.Size/2)
+	require.Equal(t, job.QueueStalled, r.job(t, strconv.Itoa(jobs-1)).Detail)
+	for n := range s.Confirmed {
+		require.Len(t, r.answers(t, 200, "GET", fmt.Sprintf("/v1/jobs/%d/result", n), "").body, roomResultBytes)
+	}
+	redrive := r.call(t, "POST", "/v1/jobs/join/redrive", "")
+	require.Less(t, redrive.code, 300, redrive.body)
+	r.becomes(t, "join", job.Confirmed)
+
+	require.NoError(t, r.stop())
+	set[podenv.ResultRetention] = "1ms" // so they have all expired
+	_, r = ready(t, set)
+	r.until(t, "all jobs are done", func(s Status) bool { return s.Waiting+s.InFlight == 0 })
+}
