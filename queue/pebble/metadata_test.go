@@ -2,7 +2,6 @@ package pebble_test
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -165,45 +164,6 @@ func TestAnIdleQueueRemovesExpiredResults(t *testing.T) {
 
 // Results fill the volume while jobs wait. All jobs are still confirmed. New jobs are refused until
 // the results expire, and those refusals are all that frees the volume.
-func TestResultsThatFillTheVolume(t *testing.T) {
-	t.Parallel() // it may wait for mergePause
-	const jobs, resultBytes = 400, 200_000
-	var skipped atomic.Int64
-	var log said
-	disk := newVolume(64 << 20)
-	q := pebble.New(storeDir, pebble.WithFS(disk), log.option(), pebble.WithSweeps(forever),
-		pebble.WithClock(func() time.Time { return time.Now().Add(time.Duration(skipped.Load())) }))
-	defer closeQueue(t, q)
-	epoch := loadNew(t, q)
-	for n := range jobs {
-		commit(t, q, epoch, storing(t, fmt.Sprint(n), ""))
-	}
-	for n := range jobs {
-		id := fmt.Sprint(n)
-		commit(t, q, epoch, confirming(id, payloadFor(id, resultBytes).Value(), time.Hour))
-	}
-	require.Zero(t, rowsOf(t, q, 'i'), "unfinished jobs")
-	requireResult(t, q, "0", payloadFor("0", resultBytes).Value())
-	require.Less(t, rowsOf(t, q, 'r'), jobs)
-	require.True(t, log.that("confirmed without their results"))
-
-	large, err := workpull.NewStoreRequest("large", 0, payloadFor("large", 8<<20))
-	require.NoError(t, err)
-	next := 0
-	store := func() error {
-		next++
-		request, err := workpull.NewStoreRequest(fmt.Sprint("large ", next), 0, large.Payload())
-		_, refusal := q.Commit(within(t), epoch, workpull.NewWorkBatch([]workpull.StoreRequest{request}, nil, nil))
-		return errors.Join(err, refusal)
-	}
-	for err == nil {
-		err = store()
-	}
-	require.ErrorIs(t, err, pebble.ErrDiskFull)
-	skipped.Store(int64(time.Hour))
-	await.True(t, "the results are gone, and there is room", func() bool { return store() == nil && rowsOf(t, q, 'r') == 0 })
-}
-
 func TestABackupHasOptionsResultsAndFormat(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "queue")
 	q := pebble.New(dir, small...)

@@ -98,8 +98,7 @@ func TestDispatchPausesUntilResultsHaveRoom(t *testing.T) {
 	for n := range s.Confirmed {
 		require.Len(t, r.answers(t, 200, "GET", fmt.Sprintf("/v1/jobs/%d/result", n), "").body, roomResultBytes)
 	}
-	redrive := r.call(t, "POST", "/v1/jobs/join/redrive", "")
-	require.Less(t, redrive.code, 300, redrive.body)
+	r.answers(t, 202, "POST", "/v1/jobs/join/redrive", "")
 	r.becomes(t, "join", job.Confirmed)
 
 	require.NoError(t, r.stop())
