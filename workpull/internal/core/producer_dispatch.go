@@ -38,9 +38,13 @@ func (p *Producer) dispatchNext(now time.Duration, l *lane) bool {
 	if b == nil {
 		return false
 	}
-	if held := p.holdForRoom(j); held || !p.sendable(now, j) || p.lacksMemoryFor(now, j) {
+	if p.holdForRoom(j) {
 		bl.restoreTurns(turns)
-		return held
+		return true
+	}
+	if !p.sendable(now, j) || p.lacksMemoryFor(now, j) {
+		bl.restoreTurns(turns)
+		return false
 	}
 	if w.canaries.steers {
 		if other := w.forComparison(now, j, b, p.kindName(j), p.onlyAttempt(j)); other.held == 0 || j.buffers() {

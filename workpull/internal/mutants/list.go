@@ -185,5 +185,5 @@ var mutants = append([]mutant{
 	{"packed", "a recalled job wakes an idle process", "p.cfg.Packed || ", ""},
 }, slices.Concat(
 	queueMutants, cancelMutants, retryMutants, jobMutants, timeoutMutants, progressMutants, resultMutants, optionMutants, throttleMutants,
-	overloadMutants, quotaMutants, outcomeMutants, linkMutants, breakerMutants, laneMutants, linkedMutants,
+	overloadMutants, quotaMutants, outcomeMutants, linkMutants, breakerMutants, laneMutants, linkedMutants, roomMutants,
 )...)

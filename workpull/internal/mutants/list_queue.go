@@ -45,7 +45,7 @@ var queueMutants = []mutant{
 
 	// A queue without room, and one whose answer was lost.
 	{"B8", "a full queue is asked for the same again", "added <= 1,", "s.room.full,"},
-	{"B8", "a queue that takes nothing is asked again at once", "added == 0}", "false}"},
+	{"B8", "a queue that takes nothing is asked again at once", "added == 0 && need == NeedsNoRoom}", "false}"},
 	{"B8", "the stores that a full queue refused are forgotten", "pending.stores = append(c.stores, pending.stores...)", ""},
 	{"B8", "a full queue is asked for as many jobs again", "max(1, added/2),", "s.room.limit,"},
 	{"B8", "a queue that was full stores few jobs at a time for ever", "r.limit *= 2; r.limit > maxBatch", "false"},
