@@ -7,8 +7,8 @@ type Room struct {
 	Size int `json:"size,omitempty"`
 	Free int `json:"free,omitempty"`
 	Jobs int `json:"jobs,omitempty"`
-	// Results are those of untagged jobs, and Outcomes those of tagged ones with their results. History has the summaries
-	// and bodies of finished jobs. These three are counted before the queue compresses them.
+	// Outcomes are those of tags with their results, and Results all other results. History has the summaries and bodies
+	// of finished jobs. These three are counted before the queue compresses them.
 	Results  int `json:"results,omitempty"`
 	Outcomes int `json:"outcomes,omitempty"`
 	History  int `json:"history,omitempty"`

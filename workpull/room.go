@@ -14,8 +14,8 @@ type Volume struct {
 	Size int64
 	// Free is what new jobs may still take. It is negative while the queue lacks room that it needs for itself.
 	Free int64
-	// Jobs is about what the unfinished and dead jobs take.
-	Jobs int64
+	// Jobs is about what the unfinished and dead jobs take, and Records what the records take. Both may be 0.
+	Jobs, Records int64
 }
 
 // usage returns what takes the queue's room. It is zero as far as that is not known.
@@ -28,6 +28,8 @@ func (c *producerController) usage() (v Volume, records RecordUsage) {
 	if r := recordsOf(c.core); r != nil {
 		records = RecordUsage(r.Usage())
 	}
+	// Only the queue counts the results that have outlasted their sets.
+	records.Results = max(records.Results, v.Records-records.Summaries-records.Bodies-int64(c.core.TagBytes()))
 	return v, records
 }
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/workpull/operator/workpull"
@@ -57,13 +56,14 @@ func (s *store) sizeMemtables() error {
 
 // free is what the volume had when it was last asked.
 type free struct {
-	asked                     time.Time
-	written                   uint64 // since
-	size, left, reserve, jobs uint64
+	asked               time.Time
+	written             uint64 // since
+	size, left, reserve uint64
+	jobs, records       uint64 // in tables
 }
 
 // Volume describes the room of a store. Its Size is that of the volume, or of the part that WithEphemeralLimit allows.
-// Free is what is free above the reserve. Jobs counts the tables without results and records.
+// Free is what is free above the reserve. Jobs and Records count only what is in tables.
 type Volume = workpull.Volume
 
 // Volume returns the room of the store as it was at most a second ago. It waits for no other operation. It reports
@@ -82,7 +82,7 @@ func (q *Queue) Volume() (Volume, bool) {
 			return Volume{}, false
 		}
 	}
-	return Volume{Size: int64(last.size), Free: int64(last.left) - int64(last.reserve), Jobs: int64(last.jobs)}, true
+	return Volume{Size: int64(last.size), Free: int64(last.left) - int64(last.reserve), Jobs: int64(last.jobs), Records: int64(last.records)}, true
 }
 
 // measure asks the volume. It needs no turn.
@@ -91,27 +91,32 @@ func (s *store) measure() (*free, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &free{asked: s.now(), size: usage.TotalBytes, left: usage.AvailBytes, reserve: s.reserveOf(usage), jobs: s.jobBytes()}
+	f := &free{asked: s.now(), size: usage.TotalBytes, left: usage.AvailBytes, reserve: s.reserveOf(usage)}
+	f.jobs, f.records = s.tableUse()
 	s.measured.Store(f)
 	return f, nil
 }
 
-// jobBytes returns the size of the tables of jobs, without reading any. It needs no turn.
-func (s *store) jobBytes() (sum uint64) {
+// tableUse returns the size of the tables of jobs, and of those of results and records. It reads none, and needs no turn.
+func (s *store) tableUse() (jobs, records uint64) {
 	if !s.reading.TryRLock() { // the store is closing
-		return 0
+		return 0, 0
 	}
 	defer s.reading.RUnlock()
 	if s.closed || !s.opened.Load() {
-		return 0
+		return 0, 0
 	}
-	levels, _ := s.db.SSTables(pebble.WithKeyRangeFilter([]byte{0}, []byte{tagResult - 1})) // only other options can fail
+	levels, _ := s.db.SSTables() // only its options can fail
 	for _, tables := range levels {
 		for i := range tables {
-			sum += tables[i].Size
+			if t := &tables[i]; t.Smallest.UserKey[0] < tagResult {
+				jobs += t.Size
+			} else {
+				records += t.Size
+			}
 		}
 	}
-	return sum
+	return jobs, records
 }
 
 // look asks what is free, if that was a second ago or an eighth of the reserve was

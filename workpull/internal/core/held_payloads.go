@@ -54,7 +54,9 @@ func (c *payloads) listFor(state jobState) *residents {
 
 // set gives a job its payload.
 func (c *payloads) set(j *Job, payload Payload) {
-	j.payload, j.sizeBits = &resident{Payload: payload, job: j}, uint8(bits.Len(uint(len(payload.Value))))
+	if j.payload = (&resident{Payload: payload, job: j}); j.state != jobDispatched { // its worker has counted the earlier size
+		j.sizeBits = uint8(bits.Len(uint(len(payload.Value))))
+	}
 	if j.state != jobStored { // until then, the producer actor's credits bound the payloads
 		c.link(j, j.state)
 	}

@@ -21,7 +21,7 @@ type Room struct {
 	Size int
 	// Free includes what would yield to results. It can be negative.
 	Free int
-	// Results is what the results of untagged jobs take.
+	// Results is what the results outside of sets take.
 	Results int
 }
 
@@ -40,7 +40,7 @@ const (
 func (p *Producer) measureRoom() {
 	if p.Room != nil {
 		p.room = p.Room()
-		p.storage.noteFewResults(p.room.Results+p.tags.expiry.bytes.sum() < p.room.Size/leastShare)
+		p.storage.noteFewResults(p.room.Results+p.TagBytes() < p.room.Size/leastShare)
 	}
 }
 
@@ -124,9 +124,12 @@ func (p *Producer) dispatchJoins(now time.Duration) (lacking []*Job) {
 	return lacking
 }
 
+// TagBytes returns about how much room the sets take.
+func (p *Producer) TagBytes() int { return p.tags.expiry.bytes.sum() }
+
 // describeRoom says what waits for room.
 func (p *Producer) describeRoom() job.Room {
-	r := job.Room{Outcomes: p.tags.expiry.bytes.sum(), DeferredResults: len(p.storage.results.deferred)}
+	r := job.Room{Outcomes: p.TagBytes(), DeferredResults: len(p.storage.results.deferred)}
 	for _, s := range p.tags.crowded {
 		if r.HeldJobs += s.withoutRoom.length; s.withoutRoom.length > 0 && (r.HeldTag == "" || s.summary.Bytes > r.HeldTagBytes) {
 			r.HeldTag, r.HeldTagBytes = s.tag.name, s.summary.Bytes
