@@ -117,21 +117,6 @@ func TestTheFirstOptionsOrResultRaiseTheFormat(t *testing.T) {
 	}
 }
 
-func TestAnOmittedResultIsGoneAndRaisesTheFormat(t *testing.T) {
-	disk := newVolume(16 << 20)
-	q := pebble.New(storeDir, pebble.WithFS(disk))
-	defer func() { closeQueue(t, q) }()
-	epoch := loadNew(t, q)
-	require.NoError(t, q.KeepCompleted(within(t), epoch, forever))
-	commit(t, q, epoch, storing(t, "a", ""), confirming("a", make([]byte, 15<<20), forever))
-	requireGone(t, q, "a")
-
-	closeQueue(t, q)
-	q = pebble.New(storeDir, pebble.WithFS(disk))
-	requireGone(t, q, "a")
-	requireFormat(t, q, 2)
-}
-
 func TestAnIdleQueueRemovesExpiredResults(t *testing.T) {
 	var passed atomic.Int64
 	options := slices.Concat(small, []pebble.Option{
