@@ -31,8 +31,22 @@ func WithReliableMemoryLimit(bytes int) ProducerOption {
 	}
 }
 
+// WithReliableQueueInMemory tells a producer endpoint that its CompleteWorkQueue is in the memory of its own process, as
+// that of memory.NewBounded is. Payloads and the outcomes of tagged jobs then count against WithReliableMemoryLimit. The
+// queue must load every payload, and must never wait. Bound its other records with WithReliableRecords.
+// The option does not move with a relocated endpoint.
+func WithReliableQueueInMemory() ProducerOption {
+	return func(s *spec) error {
+		s.queueInMemory = true
+		return nil
+	}
+}
+
+// pagesPayloads reports whether it saves memory to leave payloads and failures to the queue.
+func (s *spec) pagesPayloads() bool { return s.store != nil && !s.queueInMemory }
+
 func (s *spec) budget() budget.Budget {
-	if s.store == nil {
+	if !s.pagesPayloads() {
 		return budget.Of(s.memoryLimit).WithoutQueue()
 	}
 	return budget.Of(s.memoryLimit)

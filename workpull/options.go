@@ -70,6 +70,7 @@ type spec struct {
 	oneCommit     bool
 	storesDigests bool
 	pagedFailures bool
+	queueInMemory bool
 	memoryLimit   int           // 0 is none
 	history       *ended.Memory // nil is none
 	recordLimits  RecordLimits

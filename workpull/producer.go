@@ -62,6 +62,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 	}
 	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, StoresWaits: true, Budget: e.spec.budget(), History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil || e.spec.finishWatch != nil, OneCommit: e.spec.oneCommit}
 	machine.Gate, machine.PagesFailures, machine.Classify, machine.LanesChanged = e.spec.gate, e.spec.pagesFailures(), e.spec.classify, e.spec.lanesChanged
+	machine.QueueInMemory = e.spec.queueInMemory
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, actorPeer: cfg.Actor, core: machine}
 	machine.Room = c.room
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here

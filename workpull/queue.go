@@ -265,7 +265,7 @@ func (s WorkQueueState) Messages() []UnconfirmedMessage {
 type WorkBatch struct {
 	stores            []StoreRequest
 	accepts, confirms []string
-	results           map[string]JobResult
+	resultIDs         []string
 	sweeps            []Sweep
 	records           []Record
 }

@@ -198,7 +198,7 @@ func (q queueClient) write(ctx context.Context, o *core.QueueOperation, accepts 
 		}
 	}
 	if q.store != nil {
-		return q.store.Commit(ctx, epoch, WorkBatch{stores: stores, accepts: accepts, confirms: o.Confirms, sweeps: changes.sweeps, records: changes.records})
+		return q.store.Commit(ctx, epoch, WorkBatch{stores: stores, accepts: accepts, confirms: o.Confirms, resultIDs: changes.resultIDs, sweeps: changes.sweeps, records: changes.records})
 	}
 	switch { // for a plain queue, an operation has only one change
 	case len(stores) > 0:

@@ -14,8 +14,8 @@ func (q queueClient) stateOf(loaded WorkQueueState, used usedTags) (core.QueueSt
 	options := optionsDecoder{}
 	for i := range loaded.messages {
 		m := &loaded.messages[i]
-		if m.paged && q.store == nil {
-			return core.QueueState{}, fmt.Errorf("the queue loaded a job without its payload but is no CompleteWorkQueue: %w", ErrQueueConflict)
+		if m.paged && !q.pagesPayloads() {
+			return core.QueueState{}, fmt.Errorf("the queue loaded a job without its payload but is plain or in memory: %w", ErrQueueConflict)
 		}
 		o, err := options.of(m) // they are decoded again later, because each job can have its own
 		if err != nil {

@@ -32,7 +32,7 @@ func WithReliablePagedFailures() ProducerOption {
 	}
 }
 
-func (s *spec) pagesFailures() bool { return s.store != nil && s.pagedFailures }
+func (s *spec) pagesFailures() bool { return s.pagesPayloads() && s.pagedFailures }
 
 // WithStoredProgress returns the same job with the progress that JobProgress.MarshalJSON has encoded as data. The
 // context must be that of the load. If the controller pages failures, most are left out, so that the load fits its memory.

@@ -51,6 +51,7 @@ type recordWriter struct {
 	need         Need                   // of the results
 	retention    time.Duration          // of results
 	resultKeys   map[*core.Ended]string // of the results that are stored in their sets
+	resultIDs    []string               // of the jobs that have a result
 	leftoversDue []int64
 }
 

@@ -63,10 +63,16 @@ func (q queueClient) planRecords(ctx context.Context, o *core.QueueOperation) (w
 		return nil, nil, err
 	}
 	w = &recordWriter{need: o.Need, retention: q.producer.Results.Retention}
+	if q.queueInMemory { // each room must bound its own bytes, so a set and the journal share no result
+		w.retention = 0
+	}
 	for _, c := range o.Entries {
 		w.entry(c)
 	}
 	w.tags(o.Tags)
+	if q.queueInMemory {
+		w.resultKeys = nil
+	}
 	next, err := records.leftovers.sweep(ctx, q.store, w)
 	if err != nil {
 		return nil, nil, err
@@ -75,6 +81,9 @@ func (q queueClient) planRecords(ctx context.Context, o *core.QueueOperation) (w
 	for i := range o.Ended {
 		e := &o.Ended[i]
 		endings[i] = ended.Ending{Record: &e.Record, Body: ended.Body(e.Body), ResultKey: w.resultKeys[e]}
+		if e.HasResult {
+			w.resultIDs = append(w.resultIDs, e.ID)
+		}
 		if e.Body = (core.Payload{}); e.HasResult && endings[i].ResultKey == "" {
 			endings[i].Result = w.encodeResult(e.Result)
 		}

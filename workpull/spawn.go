@@ -94,6 +94,8 @@ func (s *spec) validate(system actor.ActorSystem) error {
 		return &OptionError{Option: "WithReliableRecords", Got: fmt.Sprintf("a queue of type %T", s.queue), Want: "a CompleteWorkQueue, or WithReliableHistory instead"}
 	case s.producer.Results != core.Results{} && s.plainQueue():
 		return &OptionError{Option: "WithReliableResults", Got: fmt.Sprintf("a queue of type %T", s.queue), Want: "a CompleteWorkQueue, or no queue"}
+	case s.queueInMemory && s.store == nil:
+		return &OptionError{Option: "WithReliableQueueInMemory", Got: "no complete queue", Want: "a CompleteWorkQueue"}
 	case s.backlogWatch != nil && s.producer.StoreAhead == 0:
 		return &OptionError{Option: "WithReliableBacklogLimit", Got: "a limit of 0 jobs", Want: "WithReliableStoreAhead of at least 1"}
 	case s.gate != nil && s.backlogWatch == nil:

@@ -40,6 +40,8 @@ type Budget struct {
 	Unread int
 	// Downloads is for the results that are being sent to clients.
 	Downloads int
+	// History is for the summaries and bodies of finished jobs, if the queue is in memory.
+	History int
 	// Slot is for the payloads that one slot of a worker holds. It is the worker's memory.
 	Slot int
 	// Pressure is the memory in use from which a producer with many clients refuses new requests.
@@ -55,7 +57,7 @@ type Budget struct {
 // of the cache and of the queue.
 func (b Budget) WithoutQueue() Budget {
 	b.Jobs += min(b.Limit, usualLimit) / 4
-	b.Loan = 0
+	b.Loan, b.History = 0, min(b.Limit, usualLimit)/32
 	return b
 }
 

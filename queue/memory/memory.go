@@ -1,5 +1,5 @@
-// Package memory implements the durable work queue interfaces in process memory,
-// for tests and examples. Jobs survive restarts of controllers, endpoints and
+// Package memory implements workpull.CompleteWorkQueue in process memory.
+// Jobs survive restarts of controllers, endpoints and
 // actor systems, and are lost when the process exits.
 //
 // Within a process, all queues with the same name share one store, including
@@ -12,11 +12,8 @@
 //		workpull.AsReliableWorkPullingProducer(
 //			workpull.WithReliableDurableWorkQueue(queue)))
 //
-// The queue supports every optional feature: batches, paging, attempts,
-// deduplication, conditional reload, options, results and records. It keeps the ids and
-// results of all completed jobs in memory until the next Load, or for the window
-// set with [Queue.KeepCompleted].
-// That memory use makes it unsuitable for production.
+// A store of [New] keeps the ids of all completed jobs until the next Load, which suits
+// tests and examples. A process that runs for long needs [NewBounded].
 package memory
 
 import (
@@ -139,5 +136,6 @@ func (q *Queue) lock(ctx context.Context) (*store, error) {
 	}
 	s := find(q.name)
 	s.Lock()
+	s.now = s.clock().UnixNano()
 	return s, nil
 }

@@ -15,12 +15,17 @@ import (
 
 // TestQueue: the memory queue is one as the contract wants it (rules 64-72), and
 // offers all that a queue may.
-func TestQueue(t *testing.T) {
+func TestQueue(t *testing.T) { runSuite(t, memory.New) }
+
+func TestBounded(t *testing.T) { runSuite(t, memory.NewBounded) }
+
+func runSuite(t *testing.T, open func(name string) *memory.Queue) {
+	t.Helper()
 	var stores atomic.Int64
 	queuetest.Run(t, func(t *testing.T) queuetest.Open {
 		name := fmt.Sprintf("%s %d", t.Name(), stores.Add(1))
 		t.Cleanup(func() { memory.Drop(name) })
-		return func(*testing.T) workpull.DurableWorkQueue { return memory.New(name) }
+		return func(*testing.T) workpull.DurableWorkQueue { return open(name) }
 	})
 }
 

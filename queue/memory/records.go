@@ -1,14 +1,15 @@
 package memory
 
 import (
-	"bytes"
 	"context"
 	"fmt"
+	"math"
+	"strings"
+
+	"github.com/tidwall/btree"
 
 	"github.com/workpull/operator/workpull"
 )
-
-var _ workpull.RecordWorkQueue = (*Queue)(nil)
 
 // Records implements workpull.RecordWorkQueue.
 func (q *Queue) Records(ctx context.Context, from, to string) (page []workpull.Record, _ error) {
@@ -17,38 +18,56 @@ func (q *Queue) Records(ctx context.Context, from, to string) (page []workpull.R
 		return nil, fmt.Errorf("read records from queue %q: %w", q.name, err)
 	}
 	defer s.Unlock()
-	left := workpull.PayloadsLimit(ctx)
-	for _, r := range s.firstRecords(from, to, workpull.MaxPage) {
-		page = append(page, workpull.Record{Key: r.Key, Value: bytes.Clone(r.Value)})
-		if left -= len(r.Value); left <= 0 {
-			break
-		}
+	for _, r := range s.records.first(from, to, workpull.MaxPage, workpull.PayloadsLimit(ctx)) {
+		page = append(page, workpull.Record{Key: strings.Clone(r.key()), Value: []byte(r.value())})
 	}
 	return page, nil
 }
 
-func (s *store) firstRecords(from, to string, limit int) (records []workpull.Record) {
-	s.records.Ascend(from, func(key string, value []byte) bool {
-		if key >= to || len(records) >= limit {
-			return false
-		}
-		records = append(records, workpull.Record{Key: key, Value: value})
-		return true
-	})
-	return records
+// record is the length of a key in two bytes, the key and its value. Most records are so short that separate
+// allocations would double their memory.
+type record string
+
+func newRecord(key string, value []byte) record {
+	return record(string([]byte{byte(len(key) >> 8), byte(len(key))}) + key + string(value))
 }
 
-func (s *store) changeRecords(batch workpull.WorkBatch) {
+func (r record) valueAt() int { return 2 + int(r[0])<<8 + int(r[1]) }
+
+func (r record) key() string { return string(r[2:r.valueAt()]) }
+
+func (r record) value() string { return string(r[r.valueAt():]) }
+
+// records are in the order of their keys.
+type records struct{ tree *btree.BTreeG[record] }
+
+func newRecords() records {
+	return records{btree.NewBTreeGOptions(func(a, b record) bool { return a.key() < b.key() }, btree.Options{NoLocks: true})}
+}
+
+// first returns at most limit records of a range, up to the one at which their values reach some bytes.
+func (all records) first(from, to string, limit, bytes int) (found []record) {
+	all.tree.Ascend(newRecord(from, nil), func(r record) bool {
+		if r.key() >= to || len(found) >= limit {
+			return false
+		}
+		found, bytes = append(found, r), bytes-len(r.value())
+		return bytes > 0
+	})
+	return found
+}
+
+func (all records) change(batch workpull.WorkBatch) {
 	for _, sweep := range batch.Sweeps() {
-		for _, r := range s.firstRecords(sweep.From, sweep.To, sweep.Limit) {
-			s.records.Delete(r.Key)
+		for _, r := range all.first(sweep.From, sweep.To, sweep.Limit, math.MaxInt) {
+			all.tree.Delete(r)
 		}
 	}
 	for _, r := range batch.Records() {
 		if len(r.Value) == 0 {
-			s.records.Delete(r.Key)
+			all.tree.Delete(newRecord(r.Key, nil))
 		} else {
-			s.records.Set(r.Key, r.Value)
+			all.tree.Set(newRecord(r.Key, r.Value))
 		}
 	}
 }

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
-	"github.com/tidwall/btree"
-
+	"github.com/workpull/operator/internal/idindex"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -25,7 +25,7 @@ func find(name string) *store {
 	defer stores.Unlock()
 	s := stores.named[name]
 	if s == nil {
-		s = &store{jobs: map[string]*job{}, now: time.Now}
+		s = &store{clock: time.Now, records: newRecords()}
 		stores.named[name] = s
 	}
 	return s
@@ -37,46 +37,67 @@ type store struct {
 	epoch, cursor uint64
 	// jobs are those that are not compacted, those that were in this epoch
 	// and those that the window keeps.
-	jobs   map[string]*job
-	window time.Duration
-	now    func() time.Time
-	starts []byte
-
-	records btree.Map[string, []byte]
+	jobs    idindex.Index[*job]
+	bounds  *bounds // nil unless the store is bounded
+	window  time.Duration
+	clock   func() time.Time
+	now     int64 // when the lock was taken; all times are in nanoseconds since 1970
+	starts  []byte
+	records records
 }
 
 // job is a stored one.
 type job struct {
-	sequence            uint64
-	payload             workpull.ReliablePayload // the zero value once it is compacted
-	options             []byte                   // nil once it is compacted
-	digest              string
-	output              workpull.JobResult // of its first confirmation, or the zero value
-	outputFreed         bool               // after it expired
-	accepted, confirmed bool
-	progress            *workpull.JobProgress
-	dropped             bool
-	confirmedAt         time.Time
+	id, digest string
+	sequence   uint64
+	*contents  // nil once it is compacted
 	// compactedAt and compactedIn, an epoch, are when it was both accepted and
 	// confirmed.
-	compactedAt time.Time
-	compactedIn uint64
+	confirmedAt, compactedAt int64
+	compactedIn              uint64
+
+	accepted, confirmed, dropped, hasResult bool
 }
 
-func (j *job) compacted() bool { return j.accepted && j.confirmed }
+// contents is what only a job needs that may still run. The payload shares its bytes with the request.
+type contents struct {
+	payload  workpull.ReliablePayload
+	options  string
+	progress *workpull.JobProgress
+}
+
+func newJob(request workpull.StoreRequest, sequence uint64) *job {
+	digest, options := request.Digest(), string(request.Options())
+	if strings.HasSuffix(digest, options) { // as that of a controller does
+		options = digest[len(digest)-len(options):]
+	}
+	return &job{id: request.MessageID(), digest: digest, sequence: sequence, contents: &contents{payload: request.Payload(), options: options}}
+}
+
+// Key implements idindex.Keyed.
+func (j *job) Key() string { return j.id }
+
+func (j *job) compacted() bool { return j.contents == nil }
 
 // known returns the job of that MessageID unless it is forgotten.
 func (s *store) known(id string) *job {
-	j := s.jobs[id]
-	if j == nil || s.forgets(j, s.epoch) {
+	j := s.jobs.Get(id)
+	if j == nil || s.forgets(j) {
 		return nil
 	}
 	return j
 }
 
-// forgets tells whether the job is none that the store knows in that epoch.
-func (s *store) forgets(j *job, epoch uint64) bool {
-	return j.compacted() && j.compactedIn != epoch && !s.now().Before(j.compactedAt.Add(s.window))
+// forgets tells whether the job is none that the store knows.
+func (s *store) forgets(j *job) bool {
+	return j.compacted() && (j.compactedIn != s.epoch || s.bounds != nil && s.window > 0) && time.Duration(s.now-j.compactedAt) >= s.window
+}
+
+// remove removes a job, unless a later one has its MessageID.
+func (s *store) remove(j *job) {
+	if s.jobs.Get(j.id) == j {
+		s.jobs.Delete(j.id)
+	}
 }
 
 // owns fails for an epoch that is not the latest.
@@ -89,7 +110,8 @@ func (s *store) owns(epoch workpull.QueueEpoch) error {
 
 // load begins an epoch, which fences all before.
 func (s *store) load() (workpull.WorkQueueState, workpull.QueueEpoch, error) {
-	messages, err := s.messages()
+	all := slices.Collect(s.jobs.All())
+	messages, err := s.messages(slices.DeleteFunc(slices.Clone(all), func(j *job) bool { return j.confirmed }))
 	if err != nil {
 		return workpull.WorkQueueState{}, workpull.QueueEpoch{}, err
 	}
@@ -103,52 +125,42 @@ func (s *store) load() (workpull.WorkQueueState, workpull.QueueEpoch, error) {
 	}
 	// From here on nothing fails, because a failed load must change nothing.
 	s.epoch++
-	for id, j := range s.jobs {
-		if s.forgets(j, s.epoch) {
-			delete(s.jobs, id)
-		} else if s.expired(j) {
-			j.output, j.outputFreed = workpull.JobResult{}, true
+	for _, j := range all {
+		if s.forgets(j) {
+			s.remove(j)
 		}
 	}
 	return state, epoch, nil
 }
 
 // Of a backlog the first jobs are loaded with their payloads, up to so many and
-// so many bytes; the others are paged.
+// so many bytes; the others are paged. A bounded store pages none.
 const (
 	loadedJobs  = workpull.MaxPage
 	loadedBytes = 1 << 20
 )
 
-// messages are the jobs that are not confirmed, in the order of their
-// sequences.
-func (s *store) messages() ([]workpull.UnconfirmedMessage, error) {
-	var ids []string
-	for id, j := range s.jobs {
-		if !j.confirmed {
-			ids = append(ids, id)
-		}
-	}
-	slices.SortFunc(ids, func(a, b string) int { return cmp.Compare(s.jobs[a].sequence, s.jobs[b].sequence) })
-	messages := make([]workpull.UnconfirmedMessage, len(ids))
+// messages returns some jobs in the order of their sequences.
+func (s *store) messages(jobs []*job) ([]workpull.UnconfirmedMessage, error) {
+	slices.SortFunc(jobs, func(a, b *job) int { return cmp.Compare(a.sequence, b.sequence) })
+	messages := make([]workpull.UnconfirmedMessage, len(jobs))
 	size := 0
-	for i, id := range ids {
-		j := s.jobs[id]
+	for i, j := range jobs {
 		size += j.payload.Size()
 		var err error
-		if i < loadedJobs && size <= loadedBytes {
-			messages[i], err = workpull.NewUnconfirmedMessage(id, j.sequence, j.payload, j.accepted)
+		if s.bounds != nil || i < loadedJobs && size <= loadedBytes {
+			messages[i], err = workpull.NewUnconfirmedMessage(j.id, j.sequence, j.payload, j.accepted)
 		} else {
-			messages[i], err = workpull.NewPagedMessage(id, j.sequence, j.accepted)
+			messages[i], err = workpull.NewPagedMessage(j.id, j.sequence, j.accepted)
 		}
 		if err == nil && j.progress != nil {
 			messages[i], err = messages[i].WithProgress(*j.progress)
 		}
-		if err == nil {
-			messages[i], err = messages[i].WithOptions(j.options)
+		if err == nil && j.options != "" {
+			messages[i], err = messages[i].WithOptions([]byte(j.options))
 		}
 		if err != nil {
-			return nil, fmt.Errorf("load job %q: %w", id, err)
+			return nil, fmt.Errorf("load job %q: %w", j.id, err)
 		}
 	}
 	return messages, nil
@@ -160,66 +172,75 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 	if err := s.owns(epoch); err != nil {
 		return nil, err
 	}
-	// What is new waits here until nothing can go wrong any more.
-	added := map[string]*job{}
-	find := func(id string) *job {
-		if j := added[id]; j != nil {
-			return j
-		}
-		return s.known(id)
+	stores, accepts, confirms, before := batch.Stores(), batch.Accepts(), batch.Confirms(), s.cursor
+	results, err := s.add(stores, proposed)
+	if err == nil {
+		err = cmp.Or(s.checkKnown(accepts), s.checkKnown(confirms))
 	}
-	cursor := s.cursor
-	var results []workpull.StoreResult
-	for _, request := range batch.Stores() {
-		j := find(request.MessageID())
+	if err != nil {
+		for _, request := range stores {
+			if j := s.jobs.Get(request.MessageID()); j != nil && j.sequence > before {
+				s.remove(j)
+			}
+		}
+		s.cursor = before
+		return nil, err
+	}
+	s.records.change(batch)
+	for _, id := range batch.ResultIDs() {
+		s.jobs.Get(id).hasResult = true
+	}
+	for _, id := range accepts {
+		s.mark(s.jobs.Get(id), true, false)
+	}
+	for _, id := range confirms {
+		s.mark(s.jobs.Get(id), false, true)
+	}
+	if s.bounds != nil {
+		s.bounds.trim(s.forgets, s.remove)
+	}
+	return results, nil
+}
+
+// add stores the jobs that are new.
+func (s *store) add(stores []workpull.StoreRequest, proposed bool) (results []workpull.StoreResult, err error) {
+	results = make([]workpull.StoreResult, len(stores))
+	for i, request := range stores {
+		j := s.known(request.MessageID())
 		already := j != nil
 		if !already {
-			if proposed && request.Sequence() != cursor+1 {
-				return nil, fmt.Errorf("job %q proposes sequence %d, but the cursor is %d: %w", request.MessageID(), request.Sequence(), cursor, workpull.ErrQueueConflict)
+			if proposed && request.Sequence() != s.cursor+1 {
+				return nil, fmt.Errorf("job %q proposes sequence %d, but the cursor is %d: %w", request.MessageID(), request.Sequence(), s.cursor, workpull.ErrQueueConflict)
 			}
 			if request.MessageID() == "" {
 				return nil, fmt.Errorf("request without a MessageID: %w", workpull.ErrQueueConflict)
 			}
-			cursor++
-			j = &job{sequence: cursor, payload: request.Payload(), options: request.Options(), digest: request.Digest()}
-			added[request.MessageID()] = j
+			s.cursor++
+			j = newJob(request, s.cursor)
+			s.jobs.Put(j)
 		}
-		result, err := j.result(request, already)
-		if err != nil {
+		if results[i], err = j.result(request, already); err != nil {
 			return nil, fmt.Errorf("job %q: %w", request.MessageID(), err)
 		}
-		results = append(results, result)
-	}
-	accepts, confirms := batch.Accepts(), batch.Confirms()
-	for _, id := range slices.Concat(accepts, confirms) {
-		if find(id) == nil {
-			return nil, fmt.Errorf("job %q was never stored: %w", id, workpull.ErrQueueConflict)
-		}
-	}
-	s.cursor = cursor
-	s.changeRecords(batch)
-	for id, j := range added {
-		s.jobs[id] = j
-	}
-	for _, id := range accepts {
-		s.mark(s.jobs[id], true, false)
-	}
-	for _, id := range confirms {
-		j := s.jobs[id]
-		if !j.confirmed && !j.dropped {
-			j.output, _ = batch.Result(id)
-		}
-		s.mark(j, false, true)
 	}
 	return results, nil
+}
+
+func (s *store) checkKnown(ids []string) error {
+	for _, id := range ids {
+		if s.known(id) == nil {
+			return fmt.Errorf("job %q was never stored: %w", id, workpull.ErrQueueConflict)
+		}
+	}
+	return nil
 }
 
 // result is the answer to a request. The payload of a job that is
 // compacted is gone, and the request's serves as well.
 func (j *job) result(request workpull.StoreRequest, already bool) (workpull.StoreResult, error) {
-	payload := j.payload
-	if j.compacted() {
-		payload = request.Payload()
+	payload := request.Payload()
+	if !j.compacted() {
+		payload = j.payload
 	}
 	result, err := workpull.NewStoreResult(j.sequence, payload, already)
 	if err == nil && j.confirmed && j.dropped {
@@ -238,12 +259,13 @@ func (s *store) mark(j *job, accepted, confirmed bool) {
 		return
 	}
 	if confirmed && !j.confirmed {
-		j.confirmedAt = s.now().UTC().Round(0)
+		j.confirmedAt = s.now
 	}
 	j.accepted = j.accepted || accepted
 	j.confirmed = j.confirmed || confirmed
-	if j.compacted() {
-		j.payload, j.options, j.progress = workpull.ReliablePayload{}, nil, nil
-		j.compactedAt, j.compactedIn = s.now().Round(0), s.epoch
+	if j.accepted && j.confirmed {
+		if j.contents, j.compactedAt, j.compactedIn = nil, s.now, s.epoch; s.bounds != nil {
+			s.bounds.add(j)
+		}
 	}
 }

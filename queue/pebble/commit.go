@@ -47,7 +47,6 @@ type change struct {
 	byID    map[string]int
 	bytes   int // of new payloads, options and records
 	options []newOptions
-	results []newResult
 	records recordChanges
 	// noneCompleted is a range of MessageIDs in which the disk has no completed job.
 	noneCompleted idRange
@@ -94,10 +93,6 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 		}
 		if err := c.confirm(t, now); err != nil {
 			return nil, err
-		}
-		if result, ok := batch.Result(id); ok && !t.dropped {
-			t.expires = now + uint64(result.Retention())
-			c.results = append(c.results, newResult{job: c.byID[id], JobResult: result})
 		}
 	}
 	c.records.written = batch.Records()
@@ -242,11 +237,10 @@ func (c *change) confirm(t *touched, now uint64) (err error) {
 // apply writes what the commit changes, and takes it into memory. Nothing is
 // refused any more: after an error the store is broken.
 func (c *change) apply(now uint64) error {
-	b := c.newBatch(c.bytes + 64*len(c.jobs) + 128*len(c.results) + 16*len(c.records.written) + 1024)
+	b := c.newBatch(c.bytes + 64*len(c.jobs) + 16*len(c.records.written) + 1024)
 	defer b.Close()
 	w := c.newWriter(b)
 	c.writeOptions(&w)
-	c.writeResults(&w)
 	c.writeRecords(&w)
 	finished := 0
 	c.live.mu.Lock()

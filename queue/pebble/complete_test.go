@@ -17,7 +17,7 @@ func TestALargeBatchFindsACompletedJobAnywhereInItsRange(t *testing.T) {
 		q := pebble.New(t.TempDir(), small...)
 		epoch := loadNew(t, q)
 		require.NoError(t, q.KeepCompleted(within(t), epoch, time.Hour))
-		commit(t, q, epoch, storing(t, finished, ""), confirming(finished, nil, 0))
+		commit(t, q, epoch, storing(t, finished, ""), confirming(finished))
 		_, epoch, err := q.Load(within(t)) // only the disk knows the job now
 		require.NoError(t, err)
 

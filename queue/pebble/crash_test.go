@@ -105,7 +105,7 @@ func TestACrashAtAnyMoment(t *testing.T) {
 			q := pebble.New(storeDir, append([]pebble.Option{pebble.WithFS(errorfs.Wrap(m.disk, m))}, small...)...)
 			epoch := loadNew(t, q)
 			l := newLedger(100+seed, 5000)
-			if l.window = seed == 1; l.window {
+			if seed == 1 {
 				if err := q.KeepCompleted(within(t), epoch, forever); err != nil {
 					t.Fatal(err)
 				}

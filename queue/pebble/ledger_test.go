@@ -40,8 +40,6 @@ type ledger struct {
 	size   int // of payloads
 	// onlyStores leaves out the marks.
 	onlyStores bool
-	// window reports that the queue keeps completed jobs.
-	window bool
 }
 
 func newLedger(seed uint64, size int) *ledger {
@@ -106,11 +104,7 @@ func (l *ledger) batch() workpull.WorkBatch {
 		}
 	}
 	l.states = append(l.states, then)
-	results := map[string][]byte{}
-	for _, id := range confirms {
-		results[id] = resultFor(id)
-	}
-	return withResults(workpull.NewWorkBatch(stores, accepts, confirms), forever, results).WithRecords(changeRecords(then.records, l.done()))
+	return workpull.NewWorkBatch(stores, accepts, confirms).WithRecords(changeRecords(then.records, l.done()))
 }
 
 // changeRecords applies the changes of a ledger's nth batch, and returns them. The first batch has none.
@@ -143,14 +137,6 @@ func optionsFor(id string) []byte {
 	return []byte("options of " + id)
 }
 
-// resultFor returns the result of a ledger's job. Half of the jobs have one.
-func resultFor(id string) []byte {
-	if id[len(id)-1] < '5' {
-		return nil
-	}
-	return []byte("result of " + id)
-}
-
 // done is how many batches were made.
 func (l *ledger) done() int { return len(l.states) - 1 }
 
@@ -176,7 +162,7 @@ func (l *ledger) matches(n int, state workpull.WorkQueueState) bool {
 }
 
 // check finds which of the states from..to the queue is in, and that it is whole:
-// all payloads, options and results are there, and jobs that are confirmed and not
+// all payloads and options are there, and jobs that are confirmed and not
 // accepted are known.
 func (l *ledger) check(t *testing.T, q *pebble.Queue, from, to int, afterEpoch uint64) {
 	t.Helper()
@@ -212,34 +198,20 @@ func (l *ledger) check(t *testing.T, q *pebble.Queue, from, to int, afterEpoch u
 	l.checkMetadata(t, q, l.states[n])
 }
 
-// checkMetadata checks that exactly the confirmed jobs have their results, and that the store has its records
-// and its format. Without a window, a compacted job's result is only a row.
+// checkMetadata checks that the store has its options, its records and its format.
 func (l *ledger) checkMetadata(t *testing.T, q *pebble.Queue, state held) {
 	t.Helper()
-	options, results := 0, 0
-	for n := range state.cursor {
-		id := fmt.Sprintf("job %d", n+1)
-		j, live := state.jobs[id]
-		var want []byte
-		if !live || j.confirmed {
-			want = resultFor(id)
-		}
-		if want != nil {
-			results++
-		}
-		if live && optionsFor(id) != nil {
+	options := 0
+	for id := range state.jobs {
+		if optionsFor(id) != nil {
 			options++
-		}
-		if live || l.window {
-			requireResult(t, q, id, want)
 		}
 	}
 	require.Equal(t, options, rowsOf(t, q, 'o'), "rows of options")
-	require.Equal(t, results, rowsOf(t, q, 'r'), "rows of results")
 	require.Equal(t, state.records, recordsOf(t, q))
 	if len(state.records) > 0 {
 		requireFormat(t, q, 4)
-	} else if options+results > 0 {
+	} else if options > 0 {
 		requireFormat(t, q, 2)
 	}
 }

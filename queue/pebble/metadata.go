@@ -3,8 +3,6 @@ package pebble
 import (
 	"bytes"
 	"time"
-
-	"github.com/workpull/operator/workpull"
 )
 
 // sweepInterval is how often expired results are removed while the volume has room. Each removal
@@ -35,25 +33,7 @@ func (c *change) writeOptions(w *writer) {
 	}
 }
 
-// newResult is a result that a commit writes.
-type newResult struct {
-	job int // index in change.jobs
-	workpull.JobResult
-	omitted bool // for lack of room
-}
-
-// writeResults writes the results. An omitted one needs format 2 as well, because its job's row
-// has the expiry.
-func (c *change) writeResults(w *writer) {
-	for _, r := range c.results {
-		if t := &c.jobs[r.job]; !r.omitted {
-			w.set(timeKey(tagResult, t.expires, t.sequence), r.Value())
-		}
-		w.needs = max(w.needs, metadataFormat)
-	}
-}
-
-// result reads a job's result, or returns nil if it was omitted or removed. It needs no turn.
+// result reads a result that v0.6.0 has stored, or returns nil if it was omitted or removed. It needs no turn.
 func (s *store) result(job completed) (value []byte, err error) {
 	_, err = s.get(timeKey(tagResult, job.expires, job.sequence), func(v []byte) error {
 		value = bytes.Clone(v)

@@ -232,13 +232,13 @@ func TestStoresOfReleases(t *testing.T) {
 			require.NoError(t, err)
 			s.restore(t, archive.Bytes())
 
-			commit(t, q, epoch, storing(t, "ends", "options"), confirming("ends", []byte("result"), time.Hour), storing(t, "waits", "options"))
+			commit(t, q, epoch, storing(t, "ends", "options"), confirming("ends"), storing(t, "waits", "options"))
 			closeQueue(t, q)
 			q = pebble.New(dir, s.clock())
 			s.cursor += 2
 			s.jobs = append(s.jobs, fmt.Sprintf(`%d waits true type.test/waits %q "options" `, s.cursor, payloadFor("waits", 10).Value()))
 			s.load(t, q, 3)
-			requireResult(t, q, "ends", []byte("result"))
+			requireResult(t, q, "ends", nil)
 			requireFormat(t, q, max(2, s.format))
 
 			commit(t, q, s.load(t, q, 4), writing("key", "value"))

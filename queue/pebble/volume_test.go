@@ -196,8 +196,8 @@ func TestAVolumeWithoutRoomForMergesIsFreed(t *testing.T) {
 		payload, result int
 		stays           int // each job with a multiple of this number stays
 	}{
-		"expired results":               {10, bytes, jobs},
-		"expired results beside jobs":   {bytes / 4, bytes, 3},
+		"swept results":                 {10, bytes, jobs},
+		"swept results beside jobs":     {bytes / 4, bytes, 3},
 		"finished jobs":                 {bytes, 0, jobs},
 		"finished jobs, and a few stay": {bytes, 0, 10},
 	} {
@@ -224,14 +224,15 @@ func TestAVolumeWithoutRoomForMergesIsFreed(t *testing.T) {
 					disk.leave(t, 5<<20)
 					skipped.Add(int64(time.Second)) // so that the queue looks at the volume
 				}
-				var result []byte
+				var result []workpull.Record
 				if c.result > 0 {
-					result = payloadFor(fmt.Sprint(n), c.result).Value()
+					result = append(result, workpull.Record{Key: fmt.Sprint("result ", n), Value: payloadFor(fmt.Sprint(n), c.result).Value()})
 				}
 				if n%c.stays != 0 {
-					commit(t, q, epoch, confirming(fmt.Sprint(n), result, time.Hour))
+					commit(t, q, epoch, confirming(fmt.Sprint(n)).WithRecords(nil, result))
 				}
 			}
+			commit(t, q, epoch, sweeping("result ", jobs))
 			skipped.Add(int64(time.Hour))
 			await.Until(t, "there is room again", func() error { return store("new", 10) })
 		})

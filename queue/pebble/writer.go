@@ -12,7 +12,7 @@ import (
 // writer collects the rows of a batch, and the first error. It keeps the rows of each tag together and in their order,
 // because Pebble inserts a key without a search if it comes right after the key before.
 type writer struct {
-	batch *pebble.Batch // has the payloads and results, and after flush all rows
+	batch *pebble.Batch // has the payloads and records, and after flush all rows
 	db    *pebble.DB
 	byTag ['z' - 'a' + 1]*pebble.Batch
 	dirty map[uint64]*marks
@@ -43,7 +43,7 @@ func (w *writer) failed(err error) {
 }
 
 func (w *writer) rowsOf(tag byte) *pebble.Batch {
-	if tag == tagPayload || tag == tagResult || tag == tagRecord { // they are too large to copy
+	if tag == tagPayload || tag == tagRecord { // they are too large to copy
 		return w.batch
 	}
 	rows := &w.byTag[tag-'a']

@@ -100,9 +100,9 @@ type querier interface {
 }
 
 const (
-	commitSQL = "SELECT before, known, sequences, states, types, payloads, digests FROM workpull.commit_3($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)"
+	commitSQL = "SELECT before, known, sequences, states, types, payloads, digests FROM workpull.commit_3($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9, $10, $11, NULL, NULL, $12)"
 	// The server evaluates the list of a SELECT after its FROM, so the records change under the flow's lock.
-	commitRecordsSQL = "SELECT c.*, workpull.change_records_1($1, $15, $16, $17, $18, $19) FROM (" + commitSQL + ") c"
+	commitRecordsSQL = "SELECT c.*, workpull.change_records_1($1, $13, $14, $15, $16, $17) FROM (" + commitSQL + ") c"
 )
 
 // execute does one statement, and appends what became of its stores.
@@ -113,7 +113,7 @@ func (q *Queue) execute(ctx context.Context, conn querier, own position, s *stat
 	var states []int16
 	var types, payloads, digests [][]byte
 	query, into := commitSQL, []any{&before, &known, &sequences, &states, &types, &payloads, &digests}
-	arguments := []any{q.address.flow, own.argument(), proposed, s.keys, s.ids, s.types, s.payloads, s.marked, s.bits, s.accepted, s.options, s.results, s.retentions, s.digests}
+	arguments := []any{q.address.flow, own.argument(), proposed, s.keys, s.ids, s.types, s.payloads, s.marked, s.bits, s.accepted, s.options, s.digests}
 	if r := s.records; r != nil {
 		query, into, arguments = commitRecordsSQL, append(into, nil), append(arguments, r.from, r.to, r.limits, r.keys, r.values)
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// Result implements workpull.MetadataWorkQueue. The retention is rounded up to a microsecond, and
-// runs by the server's clock. Later commits delete expired results.
+// Result implements workpull.MetadataWorkQueue. The retention runs by the server's clock, and later commits
+// delete expired results.
 func (q *Queue) Result(ctx context.Context, messageID string) (value []byte, ok bool, err error) {
 	key, _ := keyOf(messageID)
 	err = q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {

@@ -1,7 +1,6 @@
 package postgres
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -65,20 +64,6 @@ func batchOf(t *testing.T, options string, stores, accepts, confirms []string) w
 	return workpull.NewWorkBatch(requests, accepts, confirms)
 }
 
-// withResults gives each confirmation of the batch a result.
-func withResults(t *testing.T, batch workpull.WorkBatch, value string, retention time.Duration) workpull.WorkBatch {
-	t.Helper()
-	result, err := workpull.NewJobResult([]byte(value), retention)
-	require.NoError(t, err)
-	results := map[string]workpull.JobResult{}
-	for _, id := range batch.Confirms() {
-		results[id] = result
-	}
-	batch, err = batch.WithResults(results)
-	require.NoError(t, err)
-	return batch
-}
-
 func count(t *testing.T, conn *pgx.Conn, from string) (n int) {
 	t.Helper()
 	require.NoError(t, conn.QueryRow(t.Context(), "SELECT count(*) FROM "+from).Scan(&n))
@@ -92,46 +77,6 @@ func advance(t *testing.T, conn *pgx.Conn, d time.Duration) {
 		WITH moved AS (UPDATE workpull.completed SET at = at - $1::interval, results_until = results_until - $1::interval)
 		UPDATE workpull.jobs SET confirmed_at = confirmed_at - $1::interval, result_until = result_until - $1::interval`, d)
 	require.NoError(t, err)
-}
-
-func TestCommitsDeleteExpiredResultsInSteps(t *testing.T) {
-	url := pgtest.Shared(t).Database(t)
-	w, conn := newWriter(t, url, "f"), connect(t, url)
-	require.NoError(t, w.KeepCompleted(t.Context(), w.epoch, 168*time.Hour))
-	finish := func(ids string, retention time.Duration) {
-		for id := range strings.FieldsSeq(ids) {
-			one := []string{id}
-			batch := batchOf(t, "options", one, one, one)
-			if retention > 0 {
-				batch = withResults(t, batch, "result", retention)
-			}
-			w.must(batch)
-		}
-	}
-	afterACommit := func() int {
-		w.must(workpull.WorkBatch{})
-		return count(t, conn, "workpull.jobs WHERE result IS NOT NULL")
-	}
-	finish("1 2 3 4 5", 0) // these delay no deletion
-	finish("a b c d e f", 2*time.Hour)
-	finish("long", 5*time.Hour)
-	require.Zero(t, count(t, conn, "workpull.jobs WHERE options IS NOT NULL"))
-
-	advance(t, conn, time.Hour)
-	require.Equal(t, 7, afterACommit())
-	require.Equal(t, "result", w.result("a"))
-
-	advance(t, conn, time.Hour)
-	_, _, err := w.Result(t.Context(), "a")
-	require.ErrorIs(t, err, workpull.ErrResultGone, "it has expired, and is not deleted yet")
-	require.Equal(t, []int{3, 1, 1}, []int{afterACommit(), afterACommit(), afterACommit()})
-	require.Equal(t, "result", w.result("long"))
-
-	advance(t, conn, 3*time.Hour)
-	require.Zero(t, afterACommit())
-	require.Equal(t, 12, count(t, conn, "workpull.jobs"), "the jobs stay known")
-	_, _, err = w.Result(t.Context(), "a")
-	require.ErrorIs(t, err, workpull.ErrResultGone, "it is deleted")
 }
 
 func TestAJobThatIsStoredAndAcceptedIsWrittenOnce(t *testing.T) {
@@ -151,17 +96,15 @@ func TestAJobThatIsStoredAndAcceptedIsWrittenOnce(t *testing.T) {
 	require.Equal(t, map[string]bool{"known": true, "a": true, "not accepted": false, "b": true, "c": true}, accepted)
 }
 
-func TestLargeResultsAreCommittedInSeveralStatements(t *testing.T) {
+func TestLargeRecordsAreCommittedInSeveralStatements(t *testing.T) {
 	w := newWriter(t, pgtest.Shared(t).Database(t), "f")
-	ids, value := []string{"a", "b", "c"}, strings.Repeat("x", 11<<20)
-	batch := withResults(t, batchOf(t, "", ids, ids, ids), value, time.Hour)
+	ids, value := []string{"a", "b", "c"}, make([]byte, 11<<20)
+	batch := batchOf(t, "", ids, ids, ids).WithRecords(nil, []workpull.Record{{Key: "a", Value: value}, {Key: "b", Value: value}, {Key: "c", Value: value}})
 	p, err := plan(batch)
 	require.NoError(t, err)
 	require.Len(t, p.statements, 2)
 	w.must(batch)
-	for _, id := range ids {
-		require.True(t, w.result(id) == value, id)
-	}
+	require.Equal(t, ids, w.recordKeys())
 }
 
 func TestMigrationReadsNoTable(t *testing.T) {

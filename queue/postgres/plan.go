@@ -2,14 +2,13 @@ package postgres
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/workpull/operator/workpull"
 )
 
-// statementBytes is how many bytes of jobs, results and records go into one statement. The server holds
+// statementBytes is how many bytes of jobs and records go into one statement. The server holds
 // several copies of it, and takes at most a GiB. A larger batch has several statements in one transaction.
 const statementBytes = 32 << 20
 
@@ -23,11 +22,9 @@ type statement struct {
 	bits                       []int16
 
 	// Each of these ends with its last value, so a batch without such values sends none.
-	accepted   []bool     // by keys
-	options    [][]byte   // by keys
-	results    [][]byte   // by marked
-	retentions []*int64   // by marked, in microseconds
-	digests    byteaArray // by keys
+	accepted []bool     // by keys
+	options  [][]byte   // by keys
+	digests  byteaArray // by keys
 
 	records *recordChanges // nil if it changes none
 
@@ -82,8 +79,7 @@ func plan(batch workpull.WorkBatch) (*planned, error) {
 	}
 	for _, m := range marks {
 		if m.bits != 0 {
-			result, _ := batch.Result(m.id)
-			p.roomFor(result.Size()).mark(m, result)
+			p.roomFor(0).mark(m)
 		}
 	}
 	p.addRecords(batch)
@@ -135,12 +131,7 @@ func (s *statement) store(id string, payload workpull.ReliablePayload, options [
 	s.named = append(s.named, id)
 }
 
-// mark adds a mark. The zero result is none.
-func (s *statement) mark(m mark, result workpull.JobResult) {
-	if result.Size() > 0 {
-		retention := int64((result.Retention()-1)/time.Microsecond + 1) // rounded up
-		s.results, s.retentions = put(s.results, len(s.marked), result.Value()), put(s.retentions, len(s.marked), &retention)
-	}
+func (s *statement) mark(m mark) {
 	key, _ := keyOf(m.id)
 	s.marked, s.bits, s.named = append(s.marked, key), append(s.bits, m.bits), append(s.named, m.id)
 }

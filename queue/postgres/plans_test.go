@@ -35,10 +35,9 @@ func TestOperationsReadOnlyTheirJobs(t *testing.T) {
 	q := New(url, "planned") // it opens no connection
 	epoch, err := workpull.NewQueueEpoch(uint64(s.epoch))
 	require.NoError(t, err)
-	// Its results have expired at the next commit, which deletes them.
 	commit := func(stores, done []string) {
 		t.Helper()
-		p, err := plan(withResults(t, batchOf(t, "options", stores, stores, done), "result", 1))
+		p, err := plan(batchOf(t, "options", stores, stores, done).WithRecords(nil, []workpull.Record{{Key: stores[0], Value: []byte("summary")}}))
 		require.NoError(t, err)
 		require.NoError(t, q.execute(t.Context(), s.Conn, q.watermark().at(epoch), p.statements[0], nil, new(progress)))
 	}

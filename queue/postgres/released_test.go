@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
@@ -115,15 +114,14 @@ func TestReleasedProgramsShareTheDatabase(t *testing.T) {
 			_, err = beside.load(t)
 			require.NoError(t, err, "another flow stays open")
 
-			w.must(withResults(t, batchOf(t, "", nil, nil, []string{"later", "unaccepted"}), "result", time.Hour)) // it was not fenced
+			w.must(batchOf(t, "", nil, nil, []string{"later", "unaccepted"})) // it was not fenced
 			keys, err := old.load(t)
 			require.NoError(t, err)
 			require.Equal(t, []string{"b", "c"}, keys)
 			require.NoError(t, old.commit(t, []string{"unaccepted"}, []string{"unaccepted", "b", "c"}))
-			require.Equal(t, "result", w.result("unaccepted"))
 			_, err = old.load(t)
 			require.NoError(t, err)
-			require.Zero(t, count(t, old.Conn, "workpull.jobs")+count(t, old.Conn, "workpull.completed"), "it deletes results with their jobs")
+			require.Zero(t, count(t, old.Conn, "workpull.jobs")+count(t, old.Conn, "workpull.completed"))
 		})
 	}
 }
@@ -147,8 +145,8 @@ func TestQueueThatMayNotMigrateWaitsForTheCommand(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, []string{"stored"}, w.loadIDs())
 			w.must(batchOf(t, "options", []string{"a"}, []string{"a"}, nil))
-			w.must(withResults(t, batchOf(t, "", nil, nil, []string{"a"}), "result", time.Hour))
-			require.Equal(t, "result", w.result("a"))
+			w.must(batchOf(t, "", nil, nil, []string{"a"}))
+			require.Empty(t, w.result("a"))
 			w.requireTakesRecords()
 		})
 	}

@@ -156,15 +156,38 @@ func TestStoresOfReleasesOpenWhole(t *testing.T) {
 			added := w.load()[len(want.jobs)]
 			require.Equal(t, want.cursor+1, added.Sequence())
 			require.Equal(t, "options", string(added.Options()))
-			w.must(withResults(t, batchOf(t, "", nil, nil, ids), "result", time.Hour))
+			w.must(batchOf(t, "", nil, nil, ids))
 			require.Equal(t, want.jobs, sampleJobs(t, w.load()))
-			require.Equal(t, "result", w.result("new"))
+			require.Empty(t, w.result("new"))
 			require.Equal(t, want.records, w.recordKeys())
 			if want.records == nil {
 				w.requireTakesRecords()
 			}
 		})
 	}
+}
+
+func TestResultsOfTheLastReleaseExpire(t *testing.T) {
+	const file = "schema-8.sql"
+	url := pgtest.Shared(t).Restore(t, "testdata/"+file)
+	conn := connect(t, url)
+	var left time.Duration
+	require.NoError(t, conn.QueryRow(t.Context(), "SELECT max(result_until) - now() FROM workpull.jobs").Scan(&left))
+	advance(t, conn, left-time.Hour)
+	w := newWriter(t, url, "default/sample")
+	require.NoError(t, w.KeepCompleted(t.Context(), w.epoch, 1000*time.Hour))
+	w.must(workpull.WorkBatch{})
+	require.NotEmpty(t, w.result("page-1"))
+
+	advance(t, conn, time.Hour)
+	_, _, err := w.Result(t.Context(), "page-1")
+	require.ErrorIs(t, err, workpull.ErrResultGone, "it has expired, and is not deleted yet")
+	for range count(t, conn, "workpull.completed") {
+		w.must(workpull.WorkBatch{})
+	}
+	require.Zero(t, count(t, conn, "workpull.jobs WHERE result IS NOT NULL"))
+	_, _, err = w.Result(t.Context(), "page-1")
+	require.ErrorIs(t, err, workpull.ErrResultGone, "it is deleted, and its job is still known")
 }
 
 func sampleJobs(t *testing.T, messages []workpull.UnconfirmedMessage) (jobs []sampleJob) {

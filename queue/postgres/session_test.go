@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
@@ -33,16 +32,12 @@ func exercise(t *testing.T, q *postgres.Queue) {
 	must("save the starts", q.SaveStarts(ctx, epoch, []byte("starts")))
 	_, err = q.Starts(ctx, epoch)
 	must("read the starts", err)
-	result, err := workpull.NewJobResult([]byte("result"), time.Hour)
-	must("make a result", err)
-	batch, err := workpull.NewWorkBatch(nil, ids, ids).WithResults(map[string]workpull.JobResult{"a": result})
-	must("add the result", err)
-	_, err = q.Commit(ctx, epoch, batch.WithRecords(nil, []workpull.Record{{Key: "a", Value: []byte("outcome")}}))
+	_, err = q.Commit(ctx, epoch, workpull.NewWorkBatch(nil, ids, ids).WithRecords(nil, []workpull.Record{{Key: "a", Value: []byte("outcome")}}))
 	must("confirm", err)
 	if records, err := q.Records(ctx, "a", "b"); err != nil || len(records) != 1 {
 		t.Fatalf("%d records: %v", len(records), err)
 	}
-	if value, _, err := q.Result(ctx, "a"); err != nil || string(value) != "result" {
+	if value, ok, err := q.Result(ctx, "a"); err != nil || ok {
 		t.Fatalf("result %q: %v", value, err)
 	}
 	if _, known, err := q.Completed(ctx, "a"); err != nil || !known {

@@ -3,8 +3,6 @@ package queuetest
 import (
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -25,11 +23,10 @@ const (
 	keep      kind = "keep completed"
 	completed kind = "completed"
 	reload    kind = "reload"
-	result    kind = "result"
 )
 
 // fenceable reports whether the operation takes an epoch.
-func (k kind) fenceable() bool { return k != load && k != completed && k != result }
+func (k kind) fenceable() bool { return k != load && k != completed }
 
 // payload of a job. It is comparable.
 type payload struct{ url, value string }
@@ -50,10 +47,8 @@ type call struct {
 	epoch             uint64
 	stores            []job
 	accepts, confirms []string
-	ids               []string          // of payloads, or the one of completed and result
-	options           []string          // of the first stores, in their order
-	outputs           map[string]string // results of the confirmations, by MessageID
-	retention         time.Duration     // of those results; zero is longWindow
+	ids               []string // of payloads, or the one of completed
+	options           []string // of the first stores, in their order
 	progress          []workpull.JobProgress
 	window            time.Duration
 }
@@ -76,9 +71,6 @@ func (c call) String() string {
 	few(&b, c.accepts, func(id string) string { return "accept " + short(id) })
 	few(&b, c.confirms, func(id string) string { return "confirm " + short(id) })
 	few(&b, c.options, func(o string) string { return "options " + short(o) })
-	few(&b, slices.Sorted(maps.Keys(c.outputs)), func(id string) string {
-		return fmt.Sprintf("result %s of %s", short(c.outputs[id]), short(id))
-	})
 	few(&b, c.ids, short)
 	few(&b, c.progress, func(p workpull.JobProgress) string {
 		return fmt.Sprintf("%s of %s", short(canonical(p)), short(p.MessageID()))
@@ -167,9 +159,6 @@ type reply struct {
 	// of completed; the time is not the model's
 	completed told
 	time      time.Time
-	// of result; empty if there is none
-	output string
-	gone   bool // the error was ErrResultGone
 	// of a load
 	epoch, cursor uint64
 	jobs          []held
@@ -188,12 +177,6 @@ func (r reply) String() string {
 	few(&b, r.payloads, func(p payload) string { return short(p.value) })
 	if r.completed.found {
 		fmt.Fprintf(&b, ", %d is completed, dropped %t", r.completed.sequence, r.completed.dropped)
-	}
-	if r.output != "" {
-		fmt.Fprintf(&b, ", result %s", short(r.output))
-	}
-	if r.gone {
-		b.WriteString(", the result is gone")
 	}
 	if r.epoch != 0 {
 		fmt.Fprintf(&b, ", epoch %d, cursor %d", r.epoch, r.cursor)

@@ -137,7 +137,7 @@ func someCall(dice *rand.Rand, complete bool, writer string, next uint64) call {
 	return c
 }
 
-// somePlainCall is someCall without options and results.
+// somePlainCall is someCall without options.
 func somePlainCall(dice *rand.Rand, complete bool, writer string, next uint64) call {
 	some := func() string { return contended[dice.IntN(len(contended))] }
 	n := dice.IntN(30)

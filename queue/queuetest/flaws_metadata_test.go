@@ -3,7 +3,6 @@ package queuetest_test
 import (
 	"bytes"
 	"context"
-	"errors"
 	"sync"
 
 	"github.com/workpull/operator/workpull"
@@ -38,45 +37,29 @@ func (q *bare) Load(ctx context.Context) (workpull.WorkQueueState, workpull.Queu
 	return state, epoch, err
 }
 
-// caching answers from a map of each result that the writer was given, by MessageID.
+// caching gives a MessageID the first options that the writer has seen for it, as a C string.
 type caching struct {
 	whole
-	results sync.Map
+	options sync.Map
+}
+
+func (q *caching) cached(r workpull.StoreRequest) workpull.StoreRequest {
+	text, _, _ := bytes.Cut(r.Options(), []byte{0})
+	first, _ := q.options.LoadOrStore(r.MessageID(), text)
+	r, _ = r.WithOptions(first.([]byte)) // they were valid before
+	return r
+}
+
+func (q *caching) Store(ctx context.Context, epoch workpull.QueueEpoch, r workpull.StoreRequest) (workpull.StoreResult, error) {
+	return q.whole.Store(ctx, epoch, q.cached(r))
 }
 
 func (q *caching) Commit(ctx context.Context, epoch workpull.QueueEpoch, b workpull.WorkBatch) ([]workpull.StoreResult, error) {
-	for _, id := range b.Confirms() {
-		if result, ok := b.Result(id); ok {
-			q.results.Store(id, result.Value())
-		}
+	stores := b.Stores()
+	for i, r := range stores {
+		stores[i] = q.cached(r)
 	}
-	return q.whole.Commit(ctx, epoch, b)
-}
-
-func (q *caching) Result(_ context.Context, id string) ([]byte, bool, error) {
-	stored, ok := q.results.Load(id)
-	value, _ := stored.([]byte)
-	return value, ok, nil
-}
-
-// textual takes a result for a C string.
-type textual struct{ whole }
-
-func (q *textual) Result(ctx context.Context, id string) ([]byte, bool, error) {
-	value, _, err := q.whole.Result(ctx, id)
-	value, _, _ = bytes.Cut(value, []byte{0})
-	return value, len(value) > 0, err
-}
-
-// silent reports a result that is gone as none.
-type silent struct{ whole }
-
-func (q *silent) Result(ctx context.Context, id string) ([]byte, bool, error) {
-	value, ok, err := q.whole.Result(ctx, id)
-	if errors.Is(err, workpull.ErrResultGone) {
-		err = nil
-	}
-	return value, ok, err
+	return q.whole.Commit(ctx, epoch, workpull.NewWorkBatch(stores, b.Accepts(), b.Confirms()))
 }
 
 // undigested leaves the digest out of Completed.

@@ -101,14 +101,9 @@ var flaws = map[string]struct {
 
 	"Store loses options":           {open: named[optionless], noticed: "options of the first"},
 	"paged jobs have no options":    {open: named[bare], noticed: "options are loaded"},
-	"the last result wins":          {open: named[caching], noticed: "results come"},
-	"dropped jobs have results":     {open: named[caching], noticed: "results of dropped"},
-	"results are in one writer":     {open: named[caching], noticed: "results are kept"},
-	"results never expire":          {open: named[caching], noticed: "results expire"},
-	"expired results are none":      {open: named[silent], noticed: "results expire"},
-	"refused results are written":   {open: named[caching], noticed: "metadata is written"},
-	"results are kept by MessageID": {open: named[caching], noticed: "metadata of a former"},
-	"results end at NUL":            {open: named[textual], noticed: "metadata of any"},
+	"refused options are written":   {open: named[caching], noticed: "metadata is written"},
+	"options are kept by MessageID": {open: named[caching], noticed: "metadata of a former"},
+	"options end at NUL":            {open: named[caching], noticed: "metadata of any"},
 
 	"a digest is lost":      {open: named[undigested], noticed: "digests stay"},
 	"the first starts stay": {open: named[stale], noticed: "starts are kept"},

@@ -112,8 +112,7 @@ func (h *history) calls() []call {
 		all = append(all, call{kind: keep, window: longWindow}, call{kind: completed, ids: []string{"a"}})
 		all = append(all, call{kind: reload})
 		all = append(all,
-			call{kind: commit, stores: []job{{"new", 0, text("new")}}, options: []string{"options"}, confirms: []string{"a"}, outputs: map[string]string{"a": "result"}},
-			call{kind: result, ids: []string{"a"}})
+			call{kind: commit, stores: []job{{"new", 0, text("new")}}, options: []string{"options"}, confirms: []string{"a"}})
 	}
 	for i := range all {
 		if all[i].kind.fenceable() {

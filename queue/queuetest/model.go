@@ -10,7 +10,7 @@ import (
 
 // model is what a queue holds, by the rules. It is a value: a step returns
 // another one. Windows of completed jobs are either zero or longer than a
-// history lasts, and so are retentions, so that it needs no clock.
+// history lasts, so that it needs no clock.
 type model struct {
 	complete      bool
 	epoch, cursor uint64
@@ -23,11 +23,7 @@ type entry struct {
 	sequence            uint64
 	payload             payload
 	accepted, confirmed bool
-	// options are those of the first write, and output is the result of the first
-	// confirmation. Each is empty if there is none.
-	options, output string
-	// gone is a result that has expired.
-	gone bool
+	options             string // of the first write; empty if there are none
 	// progress is the canonical form of what was saved of it, and dropped its
 	// fate, which Store tells of once it is confirmed (B3).
 	progress string
@@ -57,8 +53,6 @@ func (m model) step(c call, r reply) (model, error) {
 		return m.load(r)
 	case c.kind == completed:
 		return m, m.completed(c, r)
-	case c.kind == result:
-		return m, m.result(c, r)
 	case c.epoch == 0 || c.epoch != m.epoch: // rule 65
 		if r.verdict != fenced {
 			return m, fmt.Errorf("epoch %d in epoch %d: %s, wanted %s", c.epoch, m.epoch, r, fenced)
@@ -83,13 +77,8 @@ func (m model) step(c call, r reply) (model, error) {
 	}
 	wanted, breach := n.store(c, r)
 	allowed := verdicts{breach: breach}
-	n.mark(c.accepts, &allowed, func(_ string, e *entry) { e.accepted = true })
-	n.mark(c.confirms, &allowed, func(id string, e *entry) {
-		if !e.confirmed && !e.dropped {
-			e.output = c.outputs[id]
-		}
-		e.confirmed = true
-	})
+	n.mark(c.accepts, &allowed, func(e *entry) { e.accepted = true })
+	n.mark(c.confirms, &allowed, func(e *entry) { e.confirmed = true })
 	if r.verdict == done && breach == nil && !slices.Equal(r.results, wanted) {
 		return m, fmt.Errorf("%s, wanted %s", r, reply{verdict: done, results: wanted})
 	}
@@ -120,7 +109,7 @@ func (m model) unless(n model, r reply, allowed verdicts) (model, error) {
 func unknown(id string) error { return fmt.Errorf("%s was never stored", short(id)) }
 
 // mark accepts or confirms the jobs (rule 70).
-func (m *model) mark(ids []string, allowed *verdicts, set func(string, *entry)) {
+func (m *model) mark(ids []string, allowed *verdicts, set func(*entry)) {
 	for _, id := range ids {
 		e, known := m.jobs[id]
 		switch {
@@ -129,7 +118,7 @@ func (m *model) mark(ids []string, allowed *verdicts, set func(string, *entry)) 
 		case e.forgettable:
 			allowed.forgotten = true
 		case !e.compacted():
-			set(id, &e)
+			set(&e)
 			e.loose = e.compacted() && m.window == 0
 			m.jobs[id] = e
 		}

@@ -86,17 +86,6 @@ func (m model) completed(c call, r reply) error {
 	return nil
 }
 
-// result returns why the rules do not allow the reply to such a call. A queue may lack the result
-// of a job that it may have forgotten, or that was dropped after its confirmation.
-func (m model) result(c call, r reply) error {
-	e := m.jobs[c.ids[0]]
-	lacks := r.output == "" && !r.gone && (e.unsure || e.compacted() && (e.loose || e.forgettable))
-	if r.verdict != done || !lacks && (r.output != e.output || r.gone != e.gone) {
-		return fmt.Errorf("%s, wanted %s", r, reply{verdict: done, output: e.output, gone: e.gone})
-	}
-	return nil
-}
-
 // canonical is the form in which two progresses of a job are compared: what
 // comes back of MarshalJSON, which mends what is no UTF-8.
 func canonical(p workpull.JobProgress) string {

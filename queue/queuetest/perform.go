@@ -1,10 +1,7 @@
 package queuetest
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
 
 	"github.com/workpull/operator/workpull"
 )
@@ -45,10 +42,7 @@ func perform(ctx context.Context, q workpull.DurableWorkQueue, c call) reply {
 func (r *reply) offered(ctx context.Context, q workpull.CompleteWorkQueue, epoch workpull.QueueEpoch, c call, requests []workpull.StoreRequest) {
 	switch c.kind {
 	case commit:
-		var batch workpull.WorkBatch
-		if batch, r.err = c.batch(requests); r.err == nil {
-			r.stored(q.Commit(ctx, epoch, batch))
-		}
+		r.stored(q.Commit(ctx, epoch, workpull.NewWorkBatch(requests, c.accepts, c.confirms)))
 	case payloads:
 		var page []workpull.ReliablePayload
 		page, r.err = q.Payloads(ctx, epoch, c.ids)
@@ -63,15 +57,6 @@ func (r *reply) offered(ctx context.Context, q workpull.CompleteWorkQueue, epoch
 		var m workpull.CompletedMessage
 		m, r.completed.found, r.err = q.Completed(ctx, c.ids[0])
 		r.completed.sequence, r.completed.dropped, r.time = m.Sequence(), m.Dropped(), m.Time()
-	case result:
-		value, found, err := q.Result(ctx, c.ids[0])
-		if r.gone = errors.Is(err, workpull.ErrResultGone); r.gone {
-			err = nil
-		}
-		if err == nil && found != (len(value) > 0) {
-			err = fmt.Errorf("the result has %d bytes, but ok is %t", len(value), found)
-		}
-		r.output, r.err = string(value), err
 	case reload:
 		state, epoch, err := q.Reload(ctx, epoch)
 		r.loaded(state, epoch, err)
@@ -116,18 +101,6 @@ func (j job) request(options string) (workpull.StoreRequest, error) {
 		return request, err
 	}
 	return request.WithOptions([]byte(options))
-}
-
-func (c call) batch(requests []workpull.StoreRequest) (workpull.WorkBatch, error) {
-	batch := workpull.NewWorkBatch(requests, c.accepts, c.confirms)
-	results := map[string]workpull.JobResult{}
-	for id, value := range c.outputs {
-		var err error
-		if results[id], err = workpull.NewJobResult([]byte(value), cmp.Or(c.retention, longWindow)); err != nil {
-			return batch, err
-		}
-	}
-	return batch.WithResults(results)
 }
 
 func payloadOf(p workpull.ReliablePayload) payload {

@@ -78,19 +78,13 @@ func offered(actions map[string]func(*rapid.T), writer func() *history, id *rapi
 	actions["completed"] = func(t *rapid.T) { writer().completed(id.Draw(t, "id")) }
 	blob := rapid.Map(rapid.SliceOfN(rapid.Byte(), 0, 8), func(b []byte) string { return string(b) })
 	actions["commit with metadata"] = func(t *rapid.T) {
-		c := call{kind: commit, accepts: some.Draw(t, "accepts"), confirms: some.Draw(t, "confirms"), outputs: map[string]string{}}
+		c := call{kind: commit, accepts: some.Draw(t, "accepts"), confirms: some.Draw(t, "confirms")}
 		for _, id := range some.Draw(t, "stores") {
 			c.stores = append(c.stores, job{id, 0, value.Draw(t, "value")})
 			c.options = append(c.options, blob.Draw(t, "options"))
 		}
-		for _, id := range c.confirms {
-			if output := blob.Draw(t, "result"); output != "" {
-				c.outputs[id] = output
-			}
-		}
 		writer().do(c)
 	}
-	actions["result"] = func(t *rapid.T) { writer().result(id.Draw(t, "id")) }
 	actions["reload"] = func(*rapid.T) { writer().reload() }
 }
 
@@ -113,9 +107,6 @@ func everyPrefix(s *store) {
 			h = h.other(in.open())
 			h.load()
 			for _, id := range contended {
-				if h.model.complete {
-					h.result(id)
-				}
 				if e, known := h.model.jobs[id]; known && !e.forgettable {
 					if h.model.complete && !e.compacted() {
 						h.want(done, h.save(attempt(id, 1)))

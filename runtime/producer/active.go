@@ -94,7 +94,7 @@ func (p *process) serveActive(ctx context.Context) error {
 			return nil
 		case errors.Is(err, workpull.ErrQueueFenced):
 			return fmt.Errorf("%w: %w", errSuperseded, err)
-		case errors.Is(err, workpull.ErrNameTaken) && p.queue != nil:
+		case errors.Is(err, workpull.ErrNameTaken) && p.settings.Queue != podenv.QueueMemory:
 			// An earlier producer still holds the dispatcher's name in the cluster of actors. Once that producer is
 			// fenced, its next queue operation ends it.
 			err = errors.Join(err, p.fence(ctx))
@@ -269,6 +269,7 @@ func (p *process) stopDispatch(ctx context.Context) {
 // next producer starts only after this one has stopped.
 func (p *process) release(ctx context.Context) {
 	p.stopDispatch(ctx)
+	p.memory.drop()
 	p.jobs.Abandon()
 	p.stopActors(ctx)
 	if p.term != nil {

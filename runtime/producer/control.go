@@ -43,7 +43,7 @@ type controlService struct {
 	manifest atomic.Pointer[manifestEntries] // those that the dispatcher has
 
 	mu     sync.Mutex
-	queue  durable        // nil with the memory queue, and while there is no dispatcher
+	queue  durable        // nil while there is no dispatcher
 	pauses map[string]int // each pod's number of pauses at the last Inspect, by the pod's UID
 }
 

@@ -8,13 +8,13 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// durable is a queue that outlives this process.
+// durable is a queue that outlives the dispatcher and its controller.
 type durable interface {
 	workpull.CompleteWorkQueue
 	io.Closer
 }
 
-// openQueue returns the durable queue that the settings name, or nil for the memory queue. It connects to nothing yet.
+// openQueue returns the queue that the settings name. It connects to nothing yet.
 func (p *process) openQueue() durable {
 	switch p.settings.Queue {
 	case podenv.QueueEmbedded:
@@ -22,7 +22,7 @@ func (p *process) openQueue() durable {
 	case podenv.QueuePostgres:
 		return p.database.open()
 	}
-	return nil
+	return p.memory.open()
 }
 
 // endpointOptions translates the settings into options for the dispatcher's controller.
@@ -54,10 +54,9 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	if s.ResultRetention > 0 {
 		options = append(options, workpull.WithReliableResults(s.ResultRetention, s.MaxResultBytes))
 	}
-	if queue == nil {
-		return options
-	}
-	if s.DeduplicationWindow > 0 {
+	if s.Queue == podenv.QueueMemory {
+		options = append(options, memoryOptions(s)...)
+	} else if s.DeduplicationWindow > 0 {
 		options = append(options, workpull.WithReliableDeduplicationWindow(s.DeduplicationWindow))
 	}
 	watch := p.queueHealth.Note

@@ -103,6 +103,7 @@ type process struct {
 	endpoint        *jobs.Endpoint
 	queueHealth     *jobs.QueueHealth
 	database        *database // nil unless the queue is in PostgreSQL
+	memory          memoryStore
 	restore         restoreCheck
 	workerPods      *intake.WorkerPods
 	intake          *intake.Intake
@@ -130,7 +131,7 @@ type process struct {
 	links      *node.LinkServer
 	failures   *workpull.Subscription
 	stopSearch func()  // ends the dispatcher's search for workers
-	queue      durable // nil with the memory queue
+	queue      durable // nil while it is closed
 	wasActive  bool    // this process has started dispatch at least once
 }
 
@@ -139,7 +140,7 @@ func newProcess(s *Settings, logger *slog.Logger) *process {
 	p := &process{
 		lanes: newFollowed(lanes.None()), periodic: newFollowed(&manifestEntries{}),
 		settings: s, logger: logger, podStarted: time.Now(), clock: clock.RealClock{}, searchTime: searchTime,
-		endpoint: jobs.NewEndpoint(), workerPods: new(intake.WorkerPods), served: make(chan error, 1), pendingSettings: make(chan *Settings, 1),
+		memory: newMemoryStore(), endpoint: jobs.NewEndpoint(), workerPods: new(intake.WorkerPods), served: make(chan error, 1), pendingSettings: make(chan *Settings, 1),
 	}
 	p.controller, p.newQueue, p.finish = p.endpoint, p.openQueue, sync.OnceFunc(p.sealAndRelease)
 	if s.Lease != "" {
@@ -270,16 +271,17 @@ func (p *process) sealAndRelease() {
 	}
 	kept, err := p.endpoint.Inspect(ctx)
 	p.release(ctx)
-	lost := p.jobs.OnlyInMemory()
+	unfinished := kept.Unfinished() + kept.Dead
 	switch {
 	case !p.wasActive:
 	case p.settings.Queue != podenv.QueueMemory && err != nil:
 		p.logger.Info("producer stopped; unfinished jobs remain in the queue", "queue", p.settings.Queue)
 	case p.settings.Queue != podenv.QueueMemory:
-		p.logger.Info("producer stopped; unfinished jobs remain in the queue", "queue", p.settings.Queue,
-			"kept", kept.Unfinished()+kept.Dead)
-	case lost > 0:
-		p.logger.Error("producer stopped; unfinished jobs are lost because the queue is in memory", "queue", p.settings.Queue, "lost", lost)
+		p.logger.Info("producer stopped; unfinished jobs remain in the queue", "queue", p.settings.Queue, "kept", unfinished)
+	case err != nil:
+		p.logger.Error("producer stopped; unfinished jobs are lost because the queue is in memory", "queue", p.settings.Queue)
+	case unfinished > 0:
+		p.logger.Error("producer stopped; unfinished jobs are lost because the queue is in memory", "queue", p.settings.Queue, "lost", unfinished)
 	default:
 		p.logger.Info("producer stopped; no jobs were unfinished", "queue", p.settings.Queue, "lost", 0)
 	}

@@ -28,7 +28,7 @@ func (s *Settings) changeable() map[string]string {
 		podenv.GroupConcurrency:  strconv.Itoa(s.GroupConcurrency),
 		podenv.BreakerFailedJobs: strconv.Itoa(s.BreakerFailedJobs),
 	}
-	if s.Queue == podenv.QueueMemory { // only a durable queue uses these, so changing them needs no restart
+	if s.Queue == podenv.QueueMemory { // the memory queue has a window of its own and never fails, so changing them needs no restart
 		set[podenv.DeduplicationWindow] = s.DeduplicationWindow.String()
 		set[podenv.QueueAttempts] = strconv.Itoa(s.QueueAttempts)
 		set[podenv.QueueBackoff] = s.QueueBackoff.String()

@@ -11,7 +11,7 @@ func (held *heldJobs) check() error {
 	if held.illegal.last != nil {
 		return held.illegal.last
 	}
-	recount := heldJobs{out: nil, payloads: payloads{cached: held.payloads.cached, keepsBodies: held.payloads.keepsBodies}}
+	recount := heldJobs{payloads: payloads{cached: held.payloads.cached, keepsBodies: held.payloads.keepsBodies}, memory: memoryEstimate{queued: held.memory.queued}}
 	for j := range held.jobs.All() {
 		if !held.has(j) {
 			return fmt.Errorf("job %s is not found by its id", j.ID)

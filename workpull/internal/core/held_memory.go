@@ -12,21 +12,24 @@ const shortReason = 60
 // Each job that the controller holds takes memory, also a scheduled or a dead one. These estimates include
 // the queue's index, and the copies that exist while a restart loads the jobs.
 const (
-	jobBytes        = 256 // beside its id
-	optionsBytes    = 160
-	ownOptionsBytes = 80
-	keyBytes        = 32 // beside the key
-	groupBytes      = 640
-	historyBytes    = 384 // of a job that has run without success
-	failureBytes    = 192 // beside its reason
-	podFailureBytes = 48
+	jobBytes           = 256 // beside its id
+	optionsBytes       = 160
+	ownOptionsBytes    = 80
+	keyBytes           = 32 // beside the key
+	groupBytes         = 640
+	historyBytes       = 384 // of a job that has run without success
+	failureBytes       = 192 // beside its reason
+	podFailureBytes    = 48
+	queuedBytes        = 192 // in a queue in memory, beside the options
+	queuedOptionsBytes = 64  // beside their names
 )
 
 // memoryEstimate estimates the memory of the held jobs, in bytes.
 type memoryEstimate struct {
 	bytes    int
-	failures int // the part that failures take
-	plain    int // the part that the jobs with light options take, apart from their histories and payloads
+	failures int  // the part that failures take
+	plain    int  // the part that the jobs with light options take, apart from their histories and payloads
+	queued   bool // a queue in memory has each job too
 }
 
 // count adds a job without its history if n is 1, and removes it if n is -1.
@@ -46,6 +49,12 @@ func (m *memoryEstimate) count(j *Job, withPayload bool, n int) {
 	}
 	if withPayload {
 		m.bytes += n * len(j.Body().Value)
+	}
+	if m.queued {
+		m.bytes += n * queuedBytes
+	}
+	if o := j.receipt.options(); m.queued && o != nil {
+		m.bytes += n * (queuedOptionsBytes + len(j.kindName()) + len(key) + len(o.Group) + len(o.Tag) + len(o.After))
 	}
 }
 

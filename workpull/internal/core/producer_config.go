@@ -86,6 +86,9 @@ type Local struct {
 	Gate *admission.Gate
 	// OneCommit stores and accepts a job in one commit, if the queue is complete.
 	OneCommit bool
+	// QueueInMemory is set if a complete queue is in the controller's process. What it stores then counts against the
+	// budget, and no payload is freed early.
+	QueueInMemory bool
 	// PagesFailures lets failures leave memory once the queue has stored them. It needs ProducerConfig.Complete.
 	PagesFailures bool
 	// ReportsFinished asks for the effect Finished.

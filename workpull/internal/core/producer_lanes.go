@@ -25,7 +25,7 @@ func (p *Producer) settleTouched(now time.Duration) {
 		p.lanes.index(l)
 		l.backlog.updateGate(p.lanes.dominates(l) && p.lanes.state.Memory > 0)
 	}
-	p.lanes.forgetTouched(p.cfg.Complete)
+	p.lanes.forgetTouched(p.held.payloads.cached)
 	if len(p.lanes.parked) > 0 {
 		p.setAlarm(now, p.clock.wall(p.lanes.unparkAt))
 	}

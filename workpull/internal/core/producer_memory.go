@@ -4,7 +4,11 @@ import "time"
 
 // heldBytes estimates the memory of the held jobs, their groups and tags, and the periodic entries.
 func (p *Producer) heldBytes() int {
-	return p.held.memory.bytes + groupBytes*p.lanes.allGroups + p.tags.bytes() + p.periodic.bytes + rivalBytes*len(p.keys.rivals)
+	bytes := p.held.memory.bytes + groupBytes*p.lanes.allGroups + p.tags.bytes() + p.periodic.bytes + rivalBytes*len(p.keys.rivals)
+	if !p.held.payloads.cached { // nothing is stored outside the process
+		bytes += p.tags.expiry.bytes.sum()
+	}
+	return bytes
 }
 
 // JobBytes returns how much of that memory counts against the budget for jobs.

@@ -325,7 +325,7 @@ func (p *Producer) pageBytes() int {
 // prefetch frees the payloads beyond the budget, and begins the next fetch unless one is under way. Payloads that
 // workers lack come first, and then those of some joins.
 func (p *Producer) prefetch(joins []*Job) {
-	if !p.cfg.Complete {
+	if !p.held.payloads.cached {
 		return
 	}
 	p.held.payloads.trim(p.payloadsBudget())

@@ -44,7 +44,7 @@ func (p *Producer) releaseJoins(now time.Duration) {
 // tagRooms returns the room of each shelf.
 func (p *Producer) tagRooms() ShelfBytes {
 	rooms := queueRooms
-	if !p.cfg.Complete {
+	if !p.held.payloads.cached {
 		return ShelfBytes{recent: p.Budget.Jobs / 3, spare: p.Budget.Jobs / 8, marks: min(rooms[marks], p.Budget.Jobs/16)}
 	}
 	if p.tags.expiry.full {

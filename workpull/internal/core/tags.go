@@ -83,7 +83,7 @@ const tagBytes, setBytes, joinBytes = 448, 640, 176
 const maxIdleTags = 4096
 
 func (ts *tags) bytes() int {
-	return tagBytes*len(ts.byName) + setBytes*ts.sets + joinBytes*len(ts.joins) + ts.memory.Bytes.sum()
+	return tagBytes*len(ts.byName) + setBytes*ts.sets + joinBytes*len(ts.joins)
 }
 
 // ensure returns a tag, which may not be loaded.

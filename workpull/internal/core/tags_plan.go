@@ -102,7 +102,7 @@ func (p *plan) endMember(s *set, o *Ended) {
 	if c.Began == 0 {
 		c.Began = p.now
 	}
-	c.Outcomes, c.Bytes, c.Added = c.Outcomes+1, c.Bytes+outcomeBytes+len(o.ID)+len(o.Reason)+o.Result.Size(), append(c.Added, o)
+	c.Outcomes, c.Bytes, c.Added = c.Outcomes+1, c.Bytes+outcomeBytes+3*len(c.Tag)+2*len(o.ID)+len(o.Kind)+len(o.Group)+len(o.Reason)+o.Result.Size(), append(c.Added, o)
 }
 
 func (p *plan) endJoin(jn *join) {

@@ -17,7 +17,6 @@ import (
 // unanswered credit.
 type dispatcher struct {
 	inbox  *inbox
-	losses *lossCounter
 	logger *slog.Logger
 
 	credits []credit // the unanswered credits, in the order of their tokens
@@ -62,7 +61,6 @@ func (d *dispatcher) Receive(ctx *actor.ReceiveContext) {
 func (d *dispatcher) request(ctx *actor.ReceiveContext, m *workpull.RequestNext) {
 	if d.inbox.enterSession(m.Session()) {
 		d.credits = nil
-		d.losses.noteRestart()
 	}
 	if s, answered := d.inbox.offerFor(m.Token()); answered {
 		d.answerAgain(ctx, m, s)

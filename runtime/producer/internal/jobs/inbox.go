@@ -94,7 +94,6 @@ type inbox struct {
 	wakeDue      bool                   // the dispatcher has found nothing to offer, and was not woken since
 	session      uint64
 	lastAnswered uint64 // the highest token of this session that was answered with a job
-	created      uint64 // the number of stored jobs, without duplicates
 
 	full workpull.Full
 	gate *admission.Gate // reserves a place in the backlog for each submission that is not scheduled
@@ -228,13 +227,6 @@ func (b *inbox) size() (all, offered int) {
 	return len(b.byID), len(b.offers)
 }
 
-// createdJobs counts the jobs that submissions have created.
-func (b *inbox) createdJobs() uint64 {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.created
-}
-
 // enterSession records the controller's session, and reports whether it is a new one. A new session knows nothing of
 // the earlier offers, so they return to the head of the unoffered submissions.
 func (b *inbox) enterSession(session uint64) bool {
@@ -296,13 +288,11 @@ func (b *inbox) endOffer(token uint64, original *job.Info, linked links, err err
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s := b.offers[token]
-	switch {
-	case s == nil:
+	if s == nil {
 		return
-	case err != nil:
+	}
+	if err != nil {
 		b.lastAnswered = token - 1
-	case original == nil:
-		b.created++
 	}
 	delete(b.offers, token)
 	b.bytes -= len(s.Payload.GetBody())

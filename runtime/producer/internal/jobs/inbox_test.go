@@ -50,7 +50,6 @@ func TestANewSessionIsOfferedWhatWasNotStored(t *testing.T) {
 	b.endOffer(1, nil, links{}, nil)
 	b.endOffer(1, nil, links{}, nil)
 	b.endOffer(2, &job.Info{}, links{}, nil)
-	require.EqualValues(t, 1, b.createdJobs())
 	require.False(t, b.enterSession(1))
 	require.True(t, b.enterSession(2))
 	require.Equal(t, "offered", b.offer(1).id)

@@ -10,6 +10,7 @@ package jobs
 import (
 	"context"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
@@ -88,7 +89,7 @@ type Service struct {
 	history  *workpull.History
 	waiters  *waiters
 	verifier *verifier
-	losses   *lossCounter
+	lost     *atomic.Uint64
 }
 
 // Durable reports whether the queue keeps its jobs when the producer restarts.
@@ -103,11 +104,10 @@ func New(ctx context.Context, c Config) *Service {
 		Bodies:       make(Downloads, maxBodies),
 
 		config: &c, inbox: newInbox(c.MaxPending), batches: newBatchSlots(), history: workpull.NewHistory(historyJobs, c.historyAge()),
-		waiters: newWaiters(c.Budget.Connections), verifier: newVerifier(c.Verify),
+		waiters: newWaiters(c.Budget.Connections), verifier: newVerifier(c.Verify), lost: new(atomic.Uint64),
 	}
 	s.Brake = brake.New(c.Budget.Ceiling, s.inbox.gate.Squeeze)
 	s.Arrivals = arrival.New(c.Budget, s.Brake)
-	s.losses = &lossCounter{inMemory: c.inMemory(), inbox: s.inbox, history: s.history, logger: c.Logger}
 	s.acceptor = &acceptor{
 		config: s.config, timeouts: s.Timeouts, availability: s.Availability, inbox: s.inbox, history: s.history,
 		verifier: s.verifier, bodies: s.Bodies, brake: s.Brake,
@@ -120,7 +120,7 @@ func New(ctx context.Context, c Config) *Service {
 // NewDispatcher returns the actor that offers submitted jobs to the controller, and the options with which it must
 // be spawned as a work-pulling producer.
 func (s *Service) NewDispatcher() (actor.Actor, []workpull.ProducerOption) {
-	return &dispatcher{inbox: s.inbox, losses: s.losses, logger: s.config.Logger}, []workpull.ProducerOption{
+	return &dispatcher{inbox: s.inbox, logger: s.config.Logger}, []workpull.ProducerOption{
 		workpull.WithReliableHistory(s.history),
 		workpull.WithReliableBacklogLimit(s.inbox.setFull),
 		workpull.WithReliableAdmission(s.inbox.gate),
@@ -141,8 +141,11 @@ func (s *Service) Abandon() { s.inbox.abandon() }
 func (s *Service) Forget(lost int) {
 	s.history.Forget()
 	s.verifier.noteReload()
-	s.losses.lost.Add(uint64(lost))
+	s.lost.Add(uint64(lost))
 }
+
+// Lost returns the number of accepted jobs that a database has lost while this process ran, as in a restore.
+func (s *Service) Lost() uint64 { return s.lost.Load() }
 
 // WithTimeout returns a context for one change or read. The context ends after [Timeouts.Accept], or with
 // [Availability.Abort]. The caller must call release.

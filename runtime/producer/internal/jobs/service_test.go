@@ -147,20 +147,6 @@ func TestFullScheduleRefusesOnlyNewScheduledJobs(t *testing.T) {
 	require.NoError(t, b.Next(t.Context()).Err)
 }
 
-func TestARestartOfTheControllerCountsWhatAMemoryQueueLoses(t *testing.T) {
-	s := dispatching(t, nil)
-	for _, id := range []string{"a", "b", "c"} {
-		_, err := submit(t, s, id, jobWith("x", job.Options{}))
-		require.NoError(t, err)
-	}
-	_, err := s.Cancel(t.Context(), "a")
-	require.NoError(t, err)
-	for range 2 {
-		s.losses.noteRestart() // as the dispatcher does in a new session
-	}
-	require.EqualValues(t, 2, s.Lost())
-}
-
 // unreadable is a controller whose queue returns no body.
 type unreadable struct{ Controller }
 

@@ -9,23 +9,15 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-var (
-	_ workpull.BatchWorkQueue         = (*Queue)(nil)
-	_ workpull.PagingWorkQueue        = (*Queue)(nil)
-	_ workpull.FailureWorkQueue       = (*Queue)(nil)
-	_ workpull.DeduplicatingWorkQueue = (*Queue)(nil)
-	_ workpull.ConditionalWorkQueue   = (*Queue)(nil)
-	_ workpull.MetadataWorkQueue      = (*Queue)(nil)
-	_ workpull.RateLimitWorkQueue     = (*Queue)(nil)
-)
+var _ workpull.CompleteWorkQueue = (*Queue)(nil)
 
 // SetClock sets the wall clock of the store of that name, for tests of the
-// window of KeepCompleted and of a result's retention. Now is called with the store locked.
+// window of KeepCompleted. Now is called with the store locked.
 func SetClock(name string, now func() time.Time) {
 	s := find(name)
 	s.Lock()
 	defer s.Unlock()
-	s.now = now
+	s.clock = now
 }
 
 // Commit implements workpull.BatchWorkQueue. Sequences that the requests
@@ -90,7 +82,7 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 		}
 	}
 	for _, p := range progress {
-		if j := s.jobs[p.MessageID()]; !j.compacted() {
+		if j := s.jobs.Get(p.MessageID()); !j.compacted() {
 			j.progress, j.dropped = &p, p.Fate() == workpull.FateDropped
 		}
 	}
@@ -146,7 +138,7 @@ func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[stri
 	all := map[string]workpull.CompletedMessage{}
 	for _, id := range messageIDs {
 		if j := s.known(id); j != nil && j.confirmed {
-			m, err := workpull.NewCompletedMessage(j.sequence, j.confirmedAt, j.dropped)
+			m, err := workpull.NewCompletedMessage(j.sequence, time.Unix(0, j.confirmedAt).UTC(), j.dropped)
 			if err != nil {
 				return nil, err
 			}
@@ -156,27 +148,8 @@ func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[stri
 	return all, nil
 }
 
-// Result implements workpull.MetadataWorkQueue. The next Load frees an expired result.
-func (q *Queue) Result(ctx context.Context, messageID string) ([]byte, bool, error) {
-	s, err := q.lock(ctx)
-	if err != nil {
-		return nil, false, fmt.Errorf("read a result from queue %q: %w", q.name, err)
-	}
-	defer s.Unlock()
-	j := s.known(messageID)
-	switch {
-	case j != nil && (j.outputFreed || s.expired(j)):
-		return nil, false, workpull.ErrResultGone
-	case j == nil || j.output.Size() == 0:
-		return nil, false, nil
-	}
-	return j.output.Value(), true, nil
-}
-
-// expired reports whether the retention of the job's result is over.
-func (s *store) expired(j *job) bool {
-	return j.output.Size() > 0 && s.now().Sub(j.confirmedAt) >= j.output.Retention()
-}
+// Result implements workpull.MetadataWorkQueue. No store in memory has a result of v0.6.0.
+func (q *Queue) Result(context.Context, string) ([]byte, bool, error) { return nil, false, nil }
 
 // Reload implements workpull.ConditionalWorkQueue.
 func (q *Queue) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull.WorkQueueState, workpull.QueueEpoch, error) {
