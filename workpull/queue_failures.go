@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -163,6 +164,9 @@ func (q queueClient) saveProgress(ctx context.Context, epoch QueueEpoch, saves [
 		}
 	}
 	err = q.readProgress(ctx, ids, func(i int, row progressRow) error {
+		if saves[paged[i]].Dropped { // its record takes no more
+			row, _ = keepFailures(row, job.MaxFailures)
+		}
 		stored, err := row.decode()
 		progress[paged[i]].values.Failures = q.joinFailures(stored.Failures, saves[paged[i]].Failures)
 		return err

@@ -75,12 +75,15 @@ func (held *heldJobs) setState(j *Job, to jobState) {
 		}
 	}
 	held.payloads.move(j, to)
+	if j.state == jobDead && ends&(1<<to) != 0 {
+		j.editRuns() // only the state implies them
+	}
 	if t := j.runs; t != nil {
 		if t.countedBytes == 0 { // its first run without success
 			held.trials.fail()
 		}
 		if t.paged && ends&(1<<to) != 0 { // the queue is about to remove the failures
-			t.failures, t.paged = nil, false
+			t.paged, t.pagedAtEnd = false, true
 		}
 		t.awaitsResend = false
 		held.memory.recount(t, to)

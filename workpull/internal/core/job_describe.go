@@ -66,6 +66,9 @@ func (j *Job) describe(origin time.Time) (info job.Info) {
 	}
 	info.Interruptions, info.Canceling = int(j.Interruptions()), j.canceled
 	failures := j.Failures()
+	if j.readRuns().pagedAtEnd {
+		failures = nil
+	}
 	info.Failures = DescribeFailures(origin, failures[max(0, len(failures)-job.MaxFailures):])
 	switch j.state {
 	case jobScheduled:

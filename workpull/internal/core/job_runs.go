@@ -26,6 +26,7 @@ type runHistory struct {
 	overflow       bool // it is a child job beyond the limit, and waits in the overflow
 	canceledSpared bool // it was canceled while it could not expire, because it was dead or had started
 	paged          bool // the queue has failures that are not in memory
+	pagedAtEnd     bool // it was paged when it ended; only its save and its record read those failures
 	heapIndex      int
 	podFailures    []podFailure  // the last maxHistory
 	waitsSince     time.Duration // when it began to wait for another pod, 0 before that
@@ -127,7 +128,7 @@ func (j *Job) progress() *Progress {
 		Failures: append([]Failure(nil), t.failures...), Due: t.due, Revision: t.revision,
 		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
 		Snoozed: j.state == jobDelayed && t.snoozed, Canceled: j.canceled, Done: j.state == jobEnding && !j.dropped,
-		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled, Paged: t.paged, ReplacedBy: j.successor(),
+		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled, Paged: t.paged || t.pagedAtEnd, ReplacedBy: j.successor(),
 	}
 }
 

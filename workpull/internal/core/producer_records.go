@@ -67,7 +67,7 @@ func (p *Producer) record(now time.Duration, j *Job, e *Ended) {
 		}
 	}
 	e.State, e.Detail = p.endOf(now, j)
-	e.Interruptions, e.FailuresPaged = int(j.Interruptions()), j.FailuresPaged()
+	e.Interruptions, e.FailuresPaged = int(j.Interruptions()), j.readRuns().pagedAtEnd
 	if failures := j.Failures(); e.FailuresPaged {
 		e.Unpaged = slices.Clone(failures)
 	} else if len(failures) > 0 {

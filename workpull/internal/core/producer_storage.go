@@ -110,6 +110,9 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 	if k.ReplacedBy != "" && j.uniqueKey() != "" {
 		j.setSuccessor(k.ReplacedBy)
 	}
+	if k.Paged && (k.Dropped || k.Done) { // they lack their reasons
+		t.failures = nil
+	}
 	switch {
 	case k.Dropped:
 		j.dropped, j.canceled = true, k.Canceled

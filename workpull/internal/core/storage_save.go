@@ -52,7 +52,7 @@ func (s *storage) takeSaves() (jobs []*Job) {
 			jobs = append(jobs, j)
 		}
 		j.unsaved = false
-		if j.FailuresPaged() {
+		if t := j.readRuns(); t.paged || t.pagedAtEnd {
 			paged += min(j.charged(), maxHistory)
 		}
 	}

@@ -33,7 +33,7 @@ var queueMutants = []mutant{
 	{"memory", "histories grow in scarce memory", "used >= limit/2", "false"},
 	{"memory", "reasons stay whole in full memory", "used >= limit &&", "false &&"},
 	{"memory", "failures are paged before they are saved", "p.PagesFailures && !j.unsaved", "p.PagesFailures"},
-	{"memory", "a save replaces the paged failures", " Paged: t.paged,", ""},
+	{"memory", "a save replaces the paged failures", " Paged: t.paged || t.pagedAtEnd,", ""},
 	{"memory", "a redrive keeps the paged failures", "t.paged = false", ""},
 	{"memory", "plain jobs get no loan", " - p.Budget.Lent(p.held.memory.plain)", ""},
 	{"memory", "sends lend nothing", "p.Budget.Sending / p.squeeze()", "p.Budget.Sending"},

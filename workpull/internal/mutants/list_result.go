@@ -2,6 +2,7 @@ package main
 
 // resultMutants are those of results.
 var resultMutants = []mutant{
+	{"results", "a record lacks the paged failures", "t.paged, t.pagedAtEnd = false, true", "t.paged = false"},
 	{"results", "a result is not acknowledged", "|| len(m.Results) > 0 {", "{"},
 	{"results", "any acknowledgement releases a result", "r.control != 0 && r.control <= control", "control > 0"},
 	{"results", "a tick does not repeat a result", "|| len(c.results.list) > 0 ||", "||"},
