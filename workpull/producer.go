@@ -48,6 +48,9 @@ type producerController struct {
 	reportedFull Full       // as the watch was last told
 	full         bool       // the queue had no room for the last job
 
+	committedHere   *committed // the answer to a commit of this turn, until the core has it
+	committedHereAt time.Duration
+
 	overdrawnWarned, stalledWarned time.Time
 }
 
@@ -134,6 +137,13 @@ func (c *producerController) Receive(ctx *actor.ReceiveContext) {
 	if c.turn(ctx) {
 		ctx.Shutdown()
 	}
+}
+
+// endCommit gives the core the answer of the queue.
+func (c *producerController) endCommit(now time.Duration, m *committed) {
+	c.report(m)
+	c.core.Committed(now, m.session, m.number, m.outcomes, m.err, randomID())
+	c.tidy(now)
 }
 
 // report logs how an operation of the queue ended, if that is news. A full queue is
@@ -249,9 +259,7 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 		}
 		c.core.TagsRead(now, m.session, m.number, m.found, m.err, randomID())
 	case *committed:
-		c.report(m)
-		c.core.Committed(now, m.session, m.number, m.outcomes, m.err, randomID())
-		c.tidy(now)
+		c.endCommit(now, m)
 	case *halt:
 	case *panicked:
 		panic(m.String())
@@ -369,6 +377,10 @@ func (c *producerController) carryOut(now time.Duration) {
 		for i := range effects {
 			c.do(now, &effects[i])
 		}
+		if m := c.committedHere; m != nil {
+			c.committedHere = nil
+			c.endCommit(now, m)
+		}
 		c.reportBacklog(false)
 	}
 	for i, from := range c.unbound {
@@ -442,7 +454,7 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 	case core.ReadTags:
 		c.readTags(e)
 	case core.Commit, core.Save:
-		c.commit(e)
+		c.commit(now, e)
 	case core.Restarted:
 		c.arm()
 	case core.DeadLettered:

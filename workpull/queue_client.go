@@ -302,8 +302,18 @@ func (c *producerController) fetch(e *core.Effect) {
 	}()
 }
 
-func (c *producerController) commit(e *core.Effect) {
+// commitHereGap is the least time between two commits that a controller makes in its own turn.
+const commitHereGap = 100 * time.Microsecond
+
+// commit calls a queue in memory at once, which costs less than a goroutine and a message. In a burst it uses the
+// goroutine too, so that the jobs which arrive meanwhile share the next commit.
+func (c *producerController) commit(now time.Duration, e *core.Effect) {
 	ctx, queue, self, session, o := c.queueCtx, c.node.queueClient(c.endpoint.spec), c.self, e.Session, e.Operation
+	if queue.queueInMemory && now-c.committedHereAt >= commitHereGap {
+		outcomes, err := queue.commit(ctx, o)
+		c.committedHereAt, c.committedHere = now, &committed{session: session, number: o.Number, outcomes: outcomes, err: err}
+		return
+	}
 	go func() {
 		growstack.Now()
 		outcomes, err := queue.commit(ctx, o)
