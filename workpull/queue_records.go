@@ -30,6 +30,9 @@ type Record struct {
 	// Need says when a queue that lacks room may refuse the batch with ErrQueueFull. It must not leave the record out.
 	// Records does not return it.
 	Need Need
+	// Once promises that no other commit gives the key another value. A late repetition of the commit can then replace
+	// nothing, so a queue need not guard against it. Records does not return it.
+	Once bool
 }
 
 // Need says how much room a queue must have for a record. A queue that fills up should refuse the greater needs first.

@@ -96,10 +96,10 @@ func (q queueClient) planRecords(ctx context.Context, o *core.QueueOperation) (w
 		w.sweeps = append(w.sweeps, Sweep{in.From, in.To, ended.MaxSwept})
 	}
 	for _, row := range changes.Rows {
-		w.add(Record{Key: row.Key, Value: row.Value}, nil)
+		w.add(Record{Key: row.Key, Value: row.Value, Once: len(changes.Sweeps) == 0}, nil) // only a sweep comes with a new value of a row
 	}
 	for _, row := range changes.Results {
-		w.add(Record{Key: row.Key, Value: row.Value, Need: w.need}, nil)
+		w.add(Record{Key: row.Key, Value: row.Value, Need: w.need, Once: true}, nil)
 	}
 	return w, func() {
 		records.Apply(changes)

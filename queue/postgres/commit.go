@@ -66,7 +66,7 @@ func (q *Queue) commit(ctx context.Context, epoch workpull.QueueEpoch, batch wor
 		defer failpoint.Hit("postgres-after-commit")
 		switch s := p.statements[0]; {
 		case len(p.statements) > 1:
-		case s.records != nil:
+		case s.records != nil && s.records.replaces:
 			return q.execute(ctx, overwriting{conn}, own, s, proposed, &done)
 		default:
 			return q.execute(ctx, alone{conn}, own, s, proposed, &done)
@@ -103,6 +103,10 @@ const (
 	commitSQL = "SELECT before, known, sequences, states, types, payloads, digests FROM workpull.commit_3($1, " + writerSQL + ", $3, $4, $5, $6, $7, $8, $9, $10, $11, NULL, NULL, $12)"
 	// The server evaluates the list of a SELECT after its FROM, so the records change under the flow's lock.
 	commitRecordsSQL = "SELECT c.*, workpull.change_records_1($1, $13, $14, $15, $16, $17) FROM (" + commitSQL + ") c"
+	// This is the same for records that are only added. It saves the function's settings, and its search for rows to delete.
+	commitNewRecordsSQL = "WITH c AS MATERIALIZED (" + commitSQL + "), added AS (INSERT INTO workpull.records (flow, key, value) " +
+		"SELECT (SELECT w.number FROM workpull.flows w WHERE w.flow = $1), pg_catalog.unnest($13::bytea[]), pg_catalog.unnest($14::bytea[]) FROM c " +
+		"ON CONFLICT DO NOTHING) SELECT * FROM c"
 )
 
 // execute does one statement, and appends what became of its stores.
@@ -114,7 +118,9 @@ func (q *Queue) execute(ctx context.Context, conn querier, own position, s *stat
 	var types, payloads, digests [][]byte
 	query, into := commitSQL, []any{&before, &known, &sequences, &states, &types, &payloads, &digests}
 	arguments := []any{q.address.flow, own.argument(), proposed, s.keys, s.ids, s.types, s.payloads, s.marked, s.bits, s.accepted, s.options, s.digests}
-	if r := s.records; r != nil {
+	if r := s.records; r != nil && !r.replaces {
+		query, arguments = commitNewRecordsSQL, append(arguments, r.keys, r.values)
+	} else if r != nil {
 		query, into, arguments = commitRecordsSQL, append(into, nil), append(arguments, r.from, r.to, r.limits, r.keys, r.values)
 	}
 	if err := conn.QueryRow(ctx, query, arguments...).Scan(into...); err != nil {

@@ -37,7 +37,7 @@ func TestOperationsReadOnlyTheirJobs(t *testing.T) {
 	require.NoError(t, err)
 	commit := func(stores, done []string) {
 		t.Helper()
-		p, err := plan(batchOf(t, "options", stores, stores, done).WithRecords(nil, []workpull.Record{{Key: stores[0], Value: []byte("summary")}}))
+		p, err := plan(batchOf(t, "options", stores, stores, done).WithRecords(nil, []workpull.Record{{Key: stores[0], Value: []byte("summary"), Once: true}}))
 		require.NoError(t, err)
 		require.NoError(t, q.execute(t.Context(), s.Conn, q.watermark().at(epoch), p.statements[0], nil, new(progress)))
 	}

@@ -39,6 +39,8 @@ func (q *Queue) Records(ctx context.Context, from, to string) (page []workpull.R
 type recordChanges struct {
 	from, to, keys, values byteaArray
 	limits                 []int32
+	// replaces is set unless all changes are new records that are written once.
+	replaces bool
 }
 
 // addRecords lays a batch's sweeps and records out after its jobs.
@@ -53,7 +55,7 @@ func (p *planned) addRecords(batch workpull.WorkBatch) {
 	for _, s := range batch.Sweeps() {
 		c := roomFor(len(s.From) + len(s.To))
 		c.from, c.to = append(c.from, []byte(max(s.From, leastKey))), append(c.to, []byte(s.To))
-		c.limits = append(c.limits, int32(min(max(s.Limit, 0), math.MaxInt32)))
+		c.limits, c.replaces = append(c.limits, int32(min(max(s.Limit, 0), math.MaxInt32))), true
 	}
 	for _, r := range batch.Records() {
 		if r.Value == nil { // which would be NULL
@@ -61,5 +63,6 @@ func (p *planned) addRecords(batch workpull.WorkBatch) {
 		}
 		c := roomFor(len(r.Key) + len(r.Value))
 		c.keys, c.values = append(c.keys, []byte(r.Key)), append(c.values, r.Value)
+		c.replaces = c.replaces || !r.Once || len(r.Value) == 0
 	}
 }

@@ -196,3 +196,31 @@ func TestOperationsReadOnlyTheirRecords(t *testing.T) {
 		require.LessOrEqual(t, read()-before, o.rows, name)
 	}
 }
+
+func TestRecordsThatAreWrittenOnceGoWithTheirBatchOrNotAtAll(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	old, w, beside := newWriter(t, url, "f"), newWriter(t, url, "f"), newWriter(t, url, "beside")
+	once := func(batch workpull.WorkBatch, keys ...string) workpull.WorkBatch {
+		var records []workpull.Record
+		for _, key := range keys {
+			records = append(records, workpull.Record{Key: key, Value: []byte("value of " + key), Once: true})
+		}
+		return batch.WithRecords(nil, records)
+	}
+	_, err := old.Commit(t.Context(), old.epoch, once(workpull.WorkBatch{}, "fenced"))
+	require.ErrorIs(t, err, workpull.ErrQueueFenced)
+	_, err = w.Commit(t.Context(), w.epoch, once(batchOf(t, "", nil, nil, []string{"never"}), "refused"))
+	require.ErrorIs(t, err, workpull.ErrQueueConflict)
+
+	ids := []string{"job"}
+	batch := once(batchOf(t, "", ids, ids, ids), "a", "b")
+	p, err := plan(batch)
+	require.NoError(t, err)
+	require.False(t, p.statements[0].records.replaces, "it needs no second round trip")
+	w.must(batch)
+	w.must(batch) // as after a lost answer
+	records, err := w.Records(t.Context(), "", "z")
+	require.NoError(t, err)
+	require.Equal(t, []workpull.Record{{Key: "a", Value: []byte("value of a")}, {Key: "b", Value: []byte("value of b")}}, records)
+	require.Empty(t, beside.recordKeys())
+}

@@ -32,8 +32,10 @@ func exercise(t *testing.T, q *postgres.Queue) {
 	must("save the starts", q.SaveStarts(ctx, epoch, []byte("starts")))
 	_, err = q.Starts(ctx, epoch)
 	must("read the starts", err)
-	_, err = q.Commit(ctx, epoch, workpull.NewWorkBatch(nil, ids, ids).WithRecords(nil, []workpull.Record{{Key: "a", Value: []byte("outcome")}}))
+	_, err = q.Commit(ctx, epoch, workpull.NewWorkBatch(nil, ids, ids).WithRecords(nil, []workpull.Record{{Key: "a", Value: []byte("outcome"), Once: true}}))
 	must("confirm", err)
+	_, err = q.Commit(ctx, epoch, workpull.WorkBatch{}.WithRecords(nil, []workpull.Record{{Key: "a", Value: []byte("other")}}))
+	must("replace a record", err)
 	if records, err := q.Records(ctx, "a", "b"); err != nil || len(records) != 1 {
 		t.Fatalf("%d records: %v", len(records), err)
 	}
