@@ -97,8 +97,7 @@ type Status struct {
 	Expired   uint64 `json:"expired"`
 	// DiscardedResults is such a counter of the confirmed jobs whose result was too large, or could not be encoded.
 	DiscardedResults uint64 `json:"discardedResults,omitempty"`
-	// Lost counts the jobs that the memory queue lost because the dispatcher
-	// restarted inside this process, or that PostgreSQL lost because it went back in time.
+	// Lost counts the jobs that PostgreSQL lost because it went back in time.
 	Lost uint64 `json:"lost"`
 	// OldestSeconds is the age of the oldest waiting or buffered job, and 0 without one.
 	OldestSeconds float64 `json:"oldestSeconds,omitempty"`

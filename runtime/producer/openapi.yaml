@@ -931,7 +931,7 @@ components:
         canceled: {type: integer, format: int64, description: "Total of jobs that were dropped because a client canceled or dropped them, or a later job with their unique key replaced them."}
         expired: {type: integer, format: int64, description: Total of jobs that were dropped at their deadline or start-by time.}
         discardedResults: {type: integer, format: int64, description: "Total of confirmed jobs whose result was too large, or could not be encoded."}
-        lost: {type: integer, format: int64, description: Total of jobs that this process has accepted and that its memory queue or its database has lost.}
+        lost: {type: integer, format: int64, description: Total of jobs that this process has accepted and that its database has lost.}
         oldestSeconds: {type: number, format: double, description: The age of the oldest waiting or buffered job.}
         acceptedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
         confirmedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
