@@ -198,6 +198,21 @@ func TestAMemoryQueueRefusesAndRecovers(t *testing.T) {
 	s.awaitConfirmed(s.awaitRest().Accepted)
 }
 
+// The results, the finished ids and the history are all at their limits when small jobs fill the rest.
+func TestAMemoryQueueHoldsSmallJobsBesideAllThatItKeeps(t *testing.T) {
+	const finished = 200_000
+	s := start(t, podenv.QueueMemory, map[string]string{podenv.ResultRetention: "1h"})
+	s.addWorkers(1, 8)
+	s.submitPlain(finished, func(int) string { return "" }, `"result":"400"`)
+	s.awaitConfirmed(finished)
+	s.stopWorkers()
+	s.logPeak("the finished jobs")
+	s.fillMemory(`{"text":"x"}`, 1000)
+	status, err := s.status()
+	require.NoError(s, err)
+	s.Logf("%d jobs wait", status.Waiting)
+}
+
 func TestHTTPSClientsWithManyHeadersWaitBesideABacklog(t *testing.T) {
 	for queue, size := range map[string]int{podenv.QueueEmbedded: 16_000, podenv.QueueMemory: 100_000} {
 		t.Run(queue, func(t *testing.T) {
