@@ -83,6 +83,8 @@ type Page struct {
 	Jobs []Info `json:"jobs"`
 	// Next is the Filter.After of the next page. It is empty in the last page.
 	Next string `json:"next,omitempty"`
+	// Since is set in a list of finished jobs from the history, which lacks those that ended before it.
+	Since time.Time `json:"since,omitzero"`
 }
 
 // Changes is the answer of POST /v1/redrive and POST /v1/cancel.

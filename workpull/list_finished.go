@@ -47,5 +47,9 @@ func listFinished(ctx context.Context, producer *actor.PID, filter job.Filter) (
 		jobs, at.Last = append(jobs, page.Jobs...), page.Next
 		e.scans.ReserveN(time.Now(), page.Examined+encodeCost*len(page.Jobs))
 	}
-	return job.Page{Jobs: jobs, Next: at.String()}, err
+	page := job.Page{Jobs: jobs, Next: at.String()}
+	if err == nil && where.records != nil {
+		page.Since = where.records.Usage().Since
+	}
+	return page, err
 }

@@ -101,6 +101,7 @@ func workerEnv(w *v1alpha1.WorkerPool) []corev1.EnvVar {
 	env := append(identityEnv(),
 		fieldEnv(podenv.Producer, "metadata.labels['"+v1alpha1.LabelProducer+"']"),
 		fieldEnv(podenv.Pool, "metadata.labels['"+v1alpha1.LabelPool+"']"),
+		fieldEnv(podenv.Revision, "metadata.labels['"+v1alpha1.LabelRevision+"']"),
 		corev1.EnvVar{Name: podenv.System, Value: SystemName(ownNamespace, producer)},
 		corev1.EnvVar{Name: podenv.Membership, Value: string(w.Spec.Worker.Membership)},
 		corev1.EnvVar{Name: podenv.ProducerHost, Value: ProducerHost(ownNamespace, producer)},

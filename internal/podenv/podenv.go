@@ -16,6 +16,8 @@ const (
 	Producer = "WORKPULL_PRODUCER"
 	// Pool is the name of the WorkerPool; unset in producer pods.
 	Pool = "WORKPULL_POOL"
+	// Revision names the template from which a worker's pod was made.
+	Revision = "WORKPULL_REVISION"
 
 	// PodName, PodNamespace, PodUID, PodIP and NodeName come from the
 	// downward API.

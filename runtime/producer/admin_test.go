@@ -81,7 +81,7 @@ func TestOnlyTheAdminPortReadsAndEmptiesTheQueue(t *testing.T) {
 			require.Equal(t, 404, admin.call(t, "GET", "/v1/jobs/b/body", "").code, "each request frees its place")
 		}
 		require.Equal(t, 200, intake.call(t, "POST", "/v1/jobs/a/cancel", "").code)
-		require.Equal(t, 410, admin.call(t, "GET", "/v1/jobs/a/body", "").code)
+		require.Equal(t, page, admin.call(t, "GET", "/v1/jobs/a/body", "").body, "the history keeps it")
 	})
 }
 

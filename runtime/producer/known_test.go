@@ -88,7 +88,7 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 
 				a = r.call(t, "POST", "/v1/jobs?id=dropped", "x")
 				require.Equal(t, 409, a.code, a.body)
-				require.Equal(t, `job "dropped" was dropped`, a.problem(t).Error)
+				require.Equal(t, `job "dropped" was dead, and was dropped; its last error was: no such printer`, a.problem(t).Error)
 				require.Equal(t, "dropped", a.fields(t)["state"])
 				require.Equal(t, Dropped, r.job(t, "dropped").State)
 
@@ -138,8 +138,7 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 			s, again := r.status(t), r.job(t, "done")
 			require.Equal(t, Done, again.State)
 			require.True(t, again.Confirmed.Before(s.Since), "when it was done, not when it was posted again")
-			require.Zero(t, again.Received)
-			require.Zero(t, again.Accepted)
+			require.WithinRange(t, again.Accepted, again.Received, again.Confirmed)
 			require.Equal(t, []int{0, 1}, []int{s.Waiting, s.Dead}, "nothing runs again")
 			require.Equal(t, 202, r.call(t, "POST", "/v1/jobs/dead/redrive", "").code, "it can be redriven still")
 			require.Equal(t, Waiting, r.job(t, "dead").State)

@@ -65,5 +65,6 @@ func (p *process) mayAllLeave(ctx context.Context, workers []workpull.WorkerSnap
 		return true
 	}
 	uid, _, _ := strings.Cut(workers[i].Identity, "/")
-	return p.pods.Deleted(ctx, p.workerPods.PodOf(workers[i].Identity), uid)
+	pod, _ := p.workerPods.PodOf(workers[i].Identity)
+	return p.pods.Deleted(ctx, pod, uid)
 }

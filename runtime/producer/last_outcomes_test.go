@@ -137,7 +137,7 @@ func (d sceneDispatcher) Inspect(ctx context.Context) (s workpull.Snapshot, _ er
 
 type sceneLinks struct{ intake.Links }
 
-func (sceneLinks) Pods() map[string]string { return map[string]string{"uid/process": "worker-0"} }
+func (sceneLinks) PodOf(string) (pod, revision string) { return "worker-0", "" }
 
 type sceneAPI struct {
 	corev1client.PodInterface

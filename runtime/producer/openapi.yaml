@@ -80,8 +80,8 @@ paths:
           in: query
           schema: {$ref: "#/components/schemas/State"}
           description: >-
-            Jobs in this state. Without it, the list has the unfinished and dead jobs. `confirmed` and `dropped` select among the
-            last 10,000 finished jobs, the latest first. With `reason` or `pattern`, it is `dead`, the default, or `delayed`.
+            Jobs in this state. Without it, the list has the unfinished and dead jobs. `confirmed` and `dropped` select from the
+            history of finished jobs, the latest first. With `reason` or `pattern`, it is `dead`, the default, or `delayed`.
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
         - $ref: "#/components/parameters/SelectTag"
@@ -96,6 +96,9 @@ paths:
         "200":
           description: A page of the selected jobs.
           content: {application/json: {schema: {$ref: "#/components/schemas/Page"}}}
+        "410":
+          description: The list is of finished jobs, but the history is off, or the outcomes of the tag are no longer kept.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -516,7 +519,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Download"}
         "410":
-          description: The job is confirmed or dropped, so its body is not kept.
+          description: The job is confirmed or dropped, and its body is not kept.
           content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -651,7 +654,7 @@ components:
         The admin port refuses web pages of another origin, and a `Host` that is not local.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NotFound:
-      description: The id is not known. A finished job is known only for a limited time.
+      description: The id is not known. A finished job is found only while the history has it, or its id is still taken.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     UnknownPeriodic:
       description: There is no periodic entry with this name.
@@ -693,7 +696,7 @@ components:
     State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
     Detail:
       type: string
-      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, noRoom, lanePaused, laneFull, laneResting, noPool, keyRunning, awaitsTag, replaced, circuitOpen, confirming, backoff, snoozed, expired]
+      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, noRoom, lanePaused, laneFull, laneResting, noPool, keyRunning, awaitsTag, replaced, circuitOpen, confirming, backoff, snoozed, expired, canceled, discarded]
       description: Why the job is in its state.
     Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
     Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}
@@ -707,10 +710,11 @@ components:
         canceling: {type: boolean, description: "The job was canceled or has passed its deadline, and has not ended yet."}
         attempt: {type: integer, description: "The running or next attempt, from 1. For a dead job, the last attempt. For a finished job, one more than its failed attempts."}
         interruptions: {type: integer, description: Runs that were cut short without using an attempt.}
-        reason: {type: string, description: The last error of a delayed or dead job.}
+        reason: {type: string, description: "The last error of a delayed, dead or dropped job."}
         failures: {type: array, items: {$ref: "#/components/schemas/Failure"}, description: "The last five failed runs, the oldest first."}
-        worker: {type: string, description: The slot of a running job.}
-        pod: {type: string, description: "The pod of a running job, or of the last failure of a delayed or dead job."}
+        worker: {type: string, description: "The slot of a running job, or of a finished job's last attempt."}
+        pod: {type: string, description: "The pod of a running job, or of the last attempt of a delayed, dead or finished job."}
+        revision: {type: string, description: The revision of the pool's template under which a finished job ran last.}
         runAt: {type: string, format: date-time, description: The earliest start.}
         startBy: {type: string, format: date-time, description: The latest start of an attempt.}
         deadline: {type: string, format: date-time, description: When the job is canceled unless it has ended.}
@@ -724,13 +728,13 @@ components:
         kind: {type: string, description: "The first 200 bytes of the job's header `kind`."}
         maxAttempts: {$ref: "#/components/schemas/MaxAttempts"}
         timeout: {$ref: "#/components/schemas/Timeout"}
-        received: {type: string, format: date-time, description: When this process received the job.}
-        accepted: {type: string, format: date-time, description: When this process accepted the job.}
-        started: {type: string, format: date-time, description: When the producer learned that a running job had started.}
+        received: {type: string, format: date-time, description: When the producer received the job. It is absent if the producer has restarted while the job was unfinished.}
+        accepted: {type: string, format: date-time, description: "When the producer accepted the job. After a restart, it is absent until the job has finished."}
+        started: {type: string, format: date-time, description: "When the running attempt, or the last one of a finished job, has started."}
         progress: {$ref: "#/components/schemas/Progress"}
         due: {type: string, format: date-time, description: When a scheduled or delayed job joins the backlog.}
         confirmed: {type: string, format: date-time, description: When the job was confirmed or dropped.}
-        result: {type: string, description: "The path of a confirmed job's result, if the producer keeps results and there is no `resultError`."}
+        result: {type: string, description: "The path of a confirmed job's result, within the retention of results, unless there is a `resultError`."}
         resultError: {type: string, description: "Why a confirmed job's result was not kept: it was too large, or could not be encoded."}
     Progress:
       type: object
@@ -744,6 +748,7 @@ components:
       required: [attempt, time]
       properties:
         attempt: {type: integer, description: "The number of the attempt. If the failure was not counted, as in an outage, the next run has the same number."}
+        started: {type: string, format: date-time, description: "When it began, if that is known."}
         time: {type: string, format: date-time, description: When it failed.}
         worker: {type: string, description: The slot that had the job.}
         pod: {type: string, description: That slot's pod.}
@@ -1036,6 +1041,7 @@ components:
       properties:
         jobs: {type: array, items: {$ref: "#/components/schemas/Job"}, description: The oldest is first. An empty page can still have `next`.}
         next: {$ref: "#/components/schemas/Next"}
+        since: {type: string, format: date-time, description: A list from the history lacks the jobs that finished before this time.}
         warnings: {$ref: "#/components/schemas/Warnings"}
     Outcomes:
       type: object

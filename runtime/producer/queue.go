@@ -39,6 +39,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableCircuitBreaker(s.circuitBreaker()),
 		workpull.WithReliableLanes(p.lanes.now, p.workerPods.PoolOf, jobs.Classify),
 		workpull.WithReliableLaneWatch(p.jobs.SetLanes),
+		workpull.WithReliableWorkerPods(p.workerPods.PodOf),
 		workpull.WithReliablePeriodic(p.periodic.now.all...),
 		workpull.WithReliablePackedDispatch(), // surplus pods then hold no jobs
 	}
@@ -56,8 +57,11 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	}
 	if s.Queue == podenv.QueueMemory {
 		options = append(options, memoryOptions(s)...)
-	} else if s.DeduplicationWindow > 0 {
-		options = append(options, workpull.WithReliableDeduplicationWindow(s.DeduplicationWindow))
+	} else {
+		options = append(options, workpull.WithReliableRecords(historyLimits(s, queue)))
+		if s.DeduplicationWindow > 0 {
+			options = append(options, workpull.WithReliableDeduplicationWindow(s.DeduplicationWindow))
+		}
 	}
 	watch := p.queueHealth.Note
 	if p.fitness != nil {

@@ -110,11 +110,11 @@ func TestTheDeadJobsOfOneReasonRunAgainAfterARestart(t *testing.T) {
 	require.Equal(t, Dropped, second.job(t, "job-7").State)
 
 	require.ElementsMatch(t, smtp, listed(t, admin, "state=confirmed&limit=700"))
-	require.ElementsMatch(t, others, listed(t, admin, "state=dropped&limit=150"))
+	require.ElementsMatch(t, append(others, "last7"), listed(t, admin, "state=dropped&limit=150"))
 	require.Equal(t, 200, second.call(t, "POST", "/v1/jobs?id=latest&wait=50s", "x").code)
 	require.Equal(t, []job.Info{second.job(t, "latest")}, decoded[job.Page](t, admin, "GET", "/v1/jobs?state=confirmed&limit=1").Jobs)
 	next := decoded[job.Page](t, admin, "GET", "/v1/jobs?state=confirmed&limit=1").Next
-	for _, query := range []string{"dropped&after=" + next, "confirmed&after=0.ffff" + next[strings.LastIndex(next[:strings.LastIndex(next, ".")], "."):], "confirmed&reason=smtp", "dropped&until=2027-01-01T00:00:00Z"} {
+	for _, query := range []string{"dropped&after=" + next, "confirmed&after=x" + next, "confirmed&reason=smtp", "dropped&until=2027-01-01T00:00:00Z"} {
 		require.Equal(t, 400, admin.call(t, "GET", "/v1/jobs?state="+query, "").code, query)
 	}
 }

@@ -87,7 +87,7 @@ func TestResults(t *testing.T) {
 				large := r.job(t, "large")
 				require.Equal(t, [2]string{"", "the result had more than 100 bytes, so it was not kept"}, [2]string{large.Result, large.ResultError})
 				r.call(t, "GET", "/v1/jobs/dead/result?wait=5m", "").isGone(t, "is dead: no such printer")
-				r.call(t, "GET", "/v1/jobs/delayed/result", "").isGone(t, "was canceled or dropped")
+				r.call(t, "GET", "/v1/jobs/delayed/result", "").isGone(t, "was canceled")
 				r.call(t, "GET", "/v1/jobs/none/result?wait=5m", "").hasCode(t, 404)
 			}
 			check()
@@ -96,16 +96,20 @@ func TestResults(t *testing.T) {
 				return
 			}
 			require.NoError(t, r.stop())
-			set[podenv.ResultRetention], set[podenv.MaxResultBytes] = "1ms", "5" // the deduplication window keeps the stored results
+			set[podenv.MaxResultBytes] = "5"
 			r = withEcho(t, set)
 			check()
 
+			require.NoError(t, r.stop())
+			set[podenv.ResultRetention] = "1ms"
+			r = withEcho(t, set)
 			r.call(t, "POST", "/v1/jobs?wait=5m&id=brief", "x").hasCode(t, 200)
 			await.True(t, "the result expires", func() bool {
 				a = r.call(t, "GET", "/v1/jobs/brief/result", "")
 				return a.code != 200
 			})
 			a.isGone(t, "its result has expired")
+			require.Empty(t, r.job(t, "brief").Result)
 		})
 	}
 }

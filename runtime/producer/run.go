@@ -195,7 +195,7 @@ func (p *process) buildIntake(registry prometheus.Registerer) {
 	p.server = httpserver.New(memory.Connections, p.logger)
 	p.queueHealth = jobs.NewQueueHealth(newQueueErrors(registry))
 	config := jobs.Config{
-		Queue: s.Queue, MaxPending: s.MaxPending, Budget: memory, DeduplicationWindow: s.DeduplicationWindow, ResultRetention: s.ResultRetention,
+		Queue: s.Queue, MaxPending: s.MaxPending, Budget: memory, DeduplicationWindow: s.DeduplicationWindow, ResultRetention: s.ResultRetention, History: s.History,
 		Started: started, Controller: p.controller, Health: p.queueHealth, Logger: p.logger,
 	}
 	p.database = newDatabase(s, p.endpoint, func(lost int) { p.jobs.Forget(lost) }, registry, p.logger)
@@ -219,7 +219,7 @@ func (p *process) buildIntake(registry prometheus.Registerer) {
 // function makes the controller probe the workers of the process.
 func (p *process) linkLostHandler(system actor.ActorSystem) func(node.Hello) {
 	return func(worker node.Hello) {
-		p.workerPods.NoteDeparture(worker.Process, worker.Pod)
+		p.workerPods.NoteDeparture(worker.Process, worker.Pod, worker.Revision)
 		ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 		defer cancel()
 		if err := workpull.PeerLost(ctx, system, worker.Host, worker.Port); err != nil {

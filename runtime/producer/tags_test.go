@@ -53,7 +53,7 @@ func TestAJoinRunsAfterItsTagAndReadsTheOutcomes(t *testing.T) {
 			{ID: "good", State: job.Confirmed, Kind: "ocr", Body: []byte("page 1"), ContentType: "text/plain"},
 			{ID: "dead", State: job.Dead, Reason: "it died"},
 			{ID: "large", State: job.Confirmed, ResultError: "the result had more than 10 bytes, so it was not kept"},
-			{ID: "late", State: job.Dropped},
+			{ID: "late", State: job.Dropped, Detail: job.Canceled},
 		}, r.outcomes(t, "scan 7"))
 		require.Len(t, answerAs[job.Page](t, r.answers(t, 200, "GET", "/v1/jobs?tag=scan+7&state=confirmed", "")).Jobs, 2)
 		s.release <- nil
@@ -161,7 +161,7 @@ func TestARequestNamesItsJob(t *testing.T) {
 		r.answers(t, 200, "POST", "/v1/batch", `{"id":"first","text":"x","tag":"t"}`+"\n"+`{"id":"a join","text":"x","after":"t"}`)
 		r.answers(t, 200, "POST", "/v1/cancel?tag=t", "")
 		require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=second", "x", tagHeader, "t", "Worker-Job", "-").code)
-		require.JSONEq(t, `{"outcomes":[{"id":"first","state":"dropped"}]}`, read(200, "a%20join"))
+		require.JSONEq(t, `{"outcomes":[{"id":"first","state":"dropped","detail":"canceled"}]}`, read(200, "a%20join"))
 		require.JSONEq(t, `{"outcomes":[{"id":"second","state":"waiting"}]}`, read(200, "-"))
 		require.Contains(t, read(409, "first"), "has ended")
 		require.Contains(t, read(400, "50%"), "%25 for %")

@@ -137,7 +137,7 @@ func TestAWaitEndsIfOnlyTheQueueKnowsOfTheConfirmation(t *testing.T) {
 	await.Value(t, "the job is looked up", looked)
 	confirm()
 	end().has(t, 200, Done)
-	require.Zero(t, r.job(t, "a").Attempt, "only the queue remembers the job")
+	require.Equal(t, 1, r.job(t, "a").Attempt, "its record was in that commit")
 }
 
 // looking is a controller with another lookup.

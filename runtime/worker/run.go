@@ -202,7 +202,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	// The link ends last: the probe that follows must find nobody.
 	defer n.Stop(context.WithoutCancel(ctx))
 	p.setLink(&node.Link{
-		Hello: node.Hello{System: s.System, Host: s.PodIP, Port: s.RemotingPort, Process: p.id, Pod: s.PodName},
+		Hello: node.Hello{System: s.System, Host: s.PodIP, Port: s.RemotingPort, Process: p.id, Pod: s.PodName, Revision: s.Revision},
 		Find:  p.findLink(locator), Port: s.LinkPort, TLS: n.TLS, Logger: p.logger, OtherProducer: s.otherProducer,
 		Deleted: func() {
 			p.logger.Info("pod is being deleted; shutting down")

@@ -18,6 +18,7 @@ type Settings struct {
 	node.Settings
 
 	Pool              string        `env:"WORKPULL_POOL" from:"pod" usage:"name of the WorkerPool"`
+	Revision          string        `env:"WORKPULL_REVISION" from:"pod" usage:"revision of the pool's template, for the history of finished jobs"`
 	Membership        string        `env:"WORKPULL_MEMBERSHIP" envDefault:"Attached" oneof:"Attached,Member" from:"spec.worker.membership" usage:"whether the worker only connects to the producer, or joins its GoAkt cluster"`
 	ProducerHost      string        `env:"WORKPULL_PRODUCER_HOST" want:"a DNS name or an address of the producer" from:"operator" usage:"DNS name or IPv4 address of the producer's pods; required for Attached workers"`
 	ProducerPort      int           `env:"WORKPULL_PRODUCER_PORT" envDefault:"0" min:"0" max:"65535" usage:"remoting port of the producer; 0 means the same as WORKPULL_REMOTING_PORT"`

@@ -239,7 +239,7 @@ func TestAMessageWhoseJobWillNotRunIsSetAside(t *testing.T) {
 		require.NoError(t, producer.Admin.Call(t.Context(), http.MethodPost, "/v1/jobs/"+mail.id+"/cancel", new(job.Info)))
 		from.publish(mail)
 		awaitEmpty(t, from)
-		require.Contains(t, from.setAside()[mail.id], "was dropped")
+		require.Contains(t, from.setAside()[mail.id], "was canceled")
 	})
 }
 

@@ -48,8 +48,9 @@ type Hello struct {
 	Port int    `json:"port"`
 	// Process begins the identity of each of its worker endpoints.
 	Process string `json:"process"`
-	// Pod is the name of its pod.
-	Pod string `json:"pod"`
+	// Pod is the name of its pod, and Revision that of the pod's template.
+	Pod      string `json:"pod"`
+	Revision string `json:"revision,omitempty"`
 	// AskDeleted asks whether the pod is being deleted. The answer is a line of
 	// JSON that follows the one to the greeting. Earlier producers give none.
 	AskDeleted bool `json:"askDeleted,omitempty"`

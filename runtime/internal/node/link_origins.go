@@ -41,20 +41,20 @@ func (l *LinkServer) FromWorker(address, pod string) bool {
 type podsOfProcesses map[string]podLinks
 
 type podLinks struct {
-	pod   string
-	links int
+	pod, revision string
+	links         int
 }
 
 // count adds a worker's link if n is 1, and removes it if n is -1.
 func (p podsOfProcesses) count(worker Hello, n int) {
-	if p[worker.Process] = (podLinks{worker.Pod, p[worker.Process].links + n}); p[worker.Process].links <= 0 {
+	if p[worker.Process] = (podLinks{worker.Pod, worker.Revision, p[worker.Process].links + n}); p[worker.Process].links <= 0 {
 		delete(p, worker.Process)
 	}
 }
 
-// PodOf returns the name of the pod of a process whose link is open, or "".
-func (l *LinkServer) PodOf(process string) string {
+// PodOf returns the name and the revision of the pod of a process whose link is open, or "".
+func (l *LinkServer) PodOf(process string) (pod, revision string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.pods[process].pod
+	return l.pods[process].pod, l.pods[process].revision
 }

@@ -163,7 +163,7 @@ func TestAQueueInAFolderWithALineBreakIsFound(t *testing.T) {
 // uses, so this test does.
 func TestTagsMatchPodenv(t *testing.T) {
 	contract := []string{
-		podenv.System, podenv.Producer, podenv.Pool, podenv.PodName, podenv.PodNamespace, podenv.PodUID, podenv.PodIP,
+		podenv.System, podenv.Producer, podenv.Pool, podenv.Revision, podenv.PodName, podenv.PodNamespace, podenv.PodUID, podenv.PodIP,
 		podenv.NodeName, podenv.Membership, podenv.ProducerHost, podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort,
 		podenv.LinkPort, podenv.IntakePort, podenv.HealthPort, podenv.ControlPort, podenv.AdminPort, podenv.Concurrency, podenv.FlowControlWindow,
 		podenv.Weight, podenv.DrainTimeout, podenv.MaxPending, podenv.MaxJobBytes, podenv.RetryInterval, podenv.Queue,

@@ -60,7 +60,7 @@ func New(c Config) *Intake {
 		status:  &statusHandler{jobs: c.Jobs, pods: c.Pods, fixed: c.Status},
 		shedder: &loadShedder{server: c.Server, pacing: new(pacing), limit: c.Budget.Pressure, used: usedMemory, brake: c.Jobs.Brake},
 	}
-	views := jobViews{pods: c.Pods, keepsResults: c.Status.ResultRetention > 0}
+	views := jobViews{pods: c.Pods, retention: time.Duration(c.Status.ResultRetention)}
 	i.submissions = &submitHandler{
 		jobs: c.Jobs, server: c.Server, views: views, timeouts: i.Timeouts, uploads: newUploads(c.Budget, c.Jobs.Brake), pacing: i.shedder.pacing, lines: i.metrics.lines,
 		backlogs: i.Sources,

@@ -100,11 +100,12 @@ func TestTheCheapAnswerToALineIsTheUsualOne(t *testing.T) {
 func TestTheNamesOfDepartedPodsAreBounded(t *testing.T) {
 	var pods WorkerPods
 	for n := range 2*departedKept + 1 {
-		pods.NoteDeparture(strconv.Itoa(n), "pod")
+		pods.NoteDeparture(strconv.Itoa(n), "pod", "abc")
 	}
-	name := pods.podLookup()
-	require.Empty(t, name(fmt.Sprint(departedKept-1, "/0")))
-	require.Equal(t, "pod", name(fmt.Sprint(departedKept, "/0")))
+	name, _ := pods.PodOf(fmt.Sprint(departedKept-1, "/0"))
+	require.Empty(t, name)
+	name, revision := pods.PodOf(fmt.Sprint(departedKept, "/0"))
+	require.Equal(t, []string{"pod", "abc"}, []string{name, revision})
 }
 
 func TestALongLineIsNotKept(t *testing.T) {

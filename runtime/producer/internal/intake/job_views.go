@@ -3,19 +3,20 @@ package intake
 import (
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/workpull/operator/job"
 )
 
 // jobViews adds to a job what only the HTTP interface knows: the names of pods, and the path of the result.
 type jobViews struct {
-	pods         *WorkerPods
-	keepsResults bool
+	pods      *WorkerPods
+	retention time.Duration // of results
 }
 
-// addResultPath sets the path of a confirmed job's result, if the producer keeps results and has not discarded this one.
+// addResultPath sets the path of a confirmed job's result, unless that was discarded or has expired.
 func (v jobViews) addResultPath(j *job.Info) {
-	if j.State != job.Confirmed || !v.keepsResults || j.ResultError != "" {
+	if j.State != job.Confirmed || v.retention == 0 || time.Since(j.Confirmed) >= v.retention || j.ResultError != "" {
 		return
 	}
 	id := url.PathEscape(j.ID)

@@ -20,7 +20,6 @@ func (h *queryHandler) job(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	h.views.pods.addPodNames(&j)
-	h.jobs.AddResultError(r.Context(), &j)
 	h.views.addResultPath(&j)
 	answer(w, http.StatusOK, j)
 }
@@ -38,9 +37,8 @@ func (h *queryHandler) list(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	podOf := h.views.pods.podLookup()
 	for n := range page.Jobs {
-		namePods(&page.Jobs[n], podOf)
+		h.views.pods.addPodNames(&page.Jobs[n])
 		h.views.addResultPath(&page.Jobs[n])
 	}
 	answerWith(w, http.StatusOK, page, warnIfNoMatch(r, len(page.Jobs), page.Next))

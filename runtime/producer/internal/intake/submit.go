@@ -98,7 +98,6 @@ func (h *submitHandler) awaitEnd(w http.ResponseWriter, r *http.Request, receipt
 	if warning != "" {
 		answered.Warnings.add("%s", warning)
 	} else if j.State == job.Confirmed {
-		h.jobs.AddResultError(r.Context(), &j)
 		h.views.addResultPath(&j)
 		answered.code, answered.allFields = http.StatusOK, true
 	}

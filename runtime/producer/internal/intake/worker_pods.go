@@ -21,8 +21,8 @@ const departedKept = 5000
 type Links interface {
 	// Pods maps the connected worker processes to the names of their pods.
 	Pods() map[string]string
-	// PodOf returns the name of a connected worker process's pod, or "".
-	PodOf(process string) string
+	// PodOf returns the name and the revision of a connected worker process's pod, or "".
+	PodOf(process string) (pod, revision string)
 	// FromWorker reports whether an IP address or a pod's name is that of a connected worker.
 	FromWorker(address, pod string) bool
 }
@@ -32,10 +32,12 @@ type Links interface {
 type WorkerPods struct {
 	mu    sync.Mutex
 	links Links
-	// departed and earlier map ended worker processes to the names of their pods. When departed is full, it replaces
+	// departed and earlier map ended worker processes to their pods. When departed is full, it replaces
 	// earlier, and a new departed begins.
-	departed, earlier map[string]string
+	departed, earlier map[string]workerPod
 }
+
+type workerPod struct{ name, revision string }
 
 // SetLinks sets the source of the connected workers. Nil means that no worker is connected.
 func (p *WorkerPods) SetLinks(links Links) {
@@ -60,13 +62,13 @@ func (p *WorkerPods) Connected() map[string]string {
 
 // NoteDeparture remembers the pod of a process whose connection has ended, so that the failed attempts of jobs can
 // still name the pod.
-func (p *WorkerPods) NoteDeparture(process, pod string) {
+func (p *WorkerPods) NoteDeparture(process, pod, revision string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.departed == nil || len(p.departed) == departedKept {
-		p.earlier, p.departed = p.departed, map[string]string{}
+		p.earlier, p.departed = p.departed, map[string]workerPod{}
 	}
-	p.departed[process] = pod
+	p.departed[process] = workerPod{pod, revision}
 }
 
 // isFromWorker reports whether a request comes from a connected worker. The jobs of such a request are child jobs.
@@ -76,42 +78,43 @@ func (p *WorkerPods) isFromWorker(r *http.Request) bool {
 	return links != nil && links.FromWorker(address, r.Header.Get(joboption.WorkerPodHeader))
 }
 
-// podLookup returns a function that finds the pod's name for a worker's identity, even after the worker has ended. The
-// function returns "" for an unknown worker.
-func (p *WorkerPods) podLookup() func(identity string) string {
-	connected := sync.OnceValue(p.Connected) // Connected copies a map, so it is called at most once
-	return func(identity string) string {
-		if identity == "" {
-			return ""
-		}
-		pod := podOf(identity, connected())
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		return cmp.Or(pod, podOf(identity, p.departed), podOf(identity, p.earlier))
+// PodOf returns the name and the revision of a worker's pod, even after the worker has ended, or "" for an unknown worker.
+func (p *WorkerPods) PodOf(identity string) (pod, revision string) {
+	if identity == "" {
+		return "", ""
 	}
+	process := processOf(identity)
+	if links := p.currentLinks(); links != nil {
+		pod, revision = links.PodOf(process)
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	found := cmp.Or(workerPod{pod, revision}, p.departed[process], p.earlier[process])
+	return found.name, found.revision
 }
-
-// PodOf returns the name of a worker's pod, or "" for an unknown worker.
-func (p *WorkerPods) PodOf(identity string) string { return p.podLookup()(identity) }
 
 // PoolOf returns the name of a connected worker's pool, or "". The pod's name tells it, so it is known for every
 // program that a pool may run.
 func (p *WorkerPods) PoolOf(identity string) string {
 	if links := p.currentLinks(); links != nil {
-		return podenv.PoolOf(links.PodOf(processOf(identity)))
+		pod, _ := links.PodOf(processOf(identity))
+		return podenv.PoolOf(pod)
 	}
 	return ""
 }
 
-// addPodNames adds the names of pods to one job.
-func (p *WorkerPods) addPodNames(j *job.Info) { namePods(j, p.podLookup()) }
-
-// namePods adds the names of pods to a job and to its failures. The function podOf comes from podLookup.
-func namePods(j *job.Info, podOf func(identity string) string) {
-	j.Pod, j.Failures = podOf(j.Worker), slices.Clone(j.Failures) // other requests may share the slice
+// addPodNames adds the names of pods to a job and to its failures, unless its record has them.
+func (p *WorkerPods) addPodNames(j *job.Info) {
+	if j.Pod == "" {
+		j.Pod, _ = p.PodOf(j.Worker)
+	}
+	j.Failures = slices.Clone(j.Failures) // other requests may share the slice
 	for n := range j.Failures {
 		f := &j.Failures[n]
-		if f.Pod = podOf(f.Worker); j.State == job.Delayed || j.State == job.Dead {
+		if f.Pod == "" {
+			f.Pod, _ = p.PodOf(f.Worker)
+		}
+		if j.State == job.Delayed || j.State == job.Dead {
 			j.Pod = f.Pod
 		}
 	}

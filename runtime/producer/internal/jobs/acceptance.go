@@ -82,7 +82,6 @@ type acceptor struct {
 	timeouts     *Timeouts
 	availability *Availability
 	inbox        *inbox
-	history      *workpull.History
 	verifier     *verifier
 	bodies       Downloads
 
@@ -114,17 +113,14 @@ func (t *ticket) noRoom() bool {
 	return t.entry != nil && isClosed(t.entry.settled) && errors.Is(t.entry.err, admission.ErrNoRoom)
 }
 
-// begin checks a job, and gives it to the inbox if it passes. The result is true if the producer accepts jobs, the job
-// could be read, and its id is not in the history.
-func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error), batch *batchState) (isNew bool) {
+// begin checks a job, and gives it to the inbox if it passes. The result is true if the producer accepts jobs, and the
+// job could be read.
+func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error), batch *batchState) (wasRead bool) {
 	if a.begun.Add(1)%jobsBetweenBrakes == 0 {
 		_ = a.brake.Await(ctx, 0) // the next steps notice the end of ctx
 	}
-	finished, known := a.history.Lookup(t.ID)
-	if !known {
-		if t.refusal = a.availability.Check(); t.refusal != nil {
-			return false
-		}
+	if t.refusal = a.availability.Check(); t.refusal != nil {
+		return false
 	}
 	j, err := read()
 	if t.refusal = err; err != nil {
@@ -133,10 +129,6 @@ func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error
 	}
 	t.submitted = a.newSubmission(t.ID, j)
 	unknownLane := a.route(&t.submitted)
-	if known {
-		t.original = new(finished)
-		return false
-	}
 	switch late, badAfter := joboption.CheckDeadline(j.Options, t.submitted.received), joboption.CheckAfter(j.Options, t.submitted.received); {
 	case batch != nil && batch.halted != nil:
 		t.refusal = batch.halted

@@ -8,9 +8,8 @@ import (
 )
 
 const (
-	// MaxBatchJobs bounds the jobs of a batch. It must not exceed the size of the history. Otherwise a memory queue
-	// would forget the first jobs of a batch, and run them again if the batch were repeated.
-	MaxBatchJobs = historyJobs
+	// MaxBatchJobs bounds the jobs of a batch.
+	MaxBatchJobs = 10_000
 	// A batch's pipeline holds the jobs that wait to be stored. It has room for pipelineJobs jobs, or for more if
 	// longestPipeline allows them. It is also full once its jobs have pipelineBytes in total.
 	pipelineJobs  = 256
@@ -18,8 +17,8 @@ const (
 	// batchLookupTime bounds the total time that a batch spends on lookups of ids and of stored bodies. A slow queue
 	// must not use up the time for the upload.
 	batchLookupTime = 5 * time.Second
-	// answeredLookupTime is added to that for each job whose digest or failures were read, because a whole batch may
-	// repeat jobs from before a restart, or dead jobs.
+	// answeredLookupTime is added to that for each job whose digest, failures or record were read, because a whole batch may
+	// repeat jobs from before a restart, or dead or dropped jobs.
 	answeredLookupTime = 3 * time.Millisecond
 )
 
@@ -132,11 +131,10 @@ func (s *Service) BeginBatch(ctx context.Context, combined bool) (*Batch, error)
 func (b *Batch) NeverWait() { b.doneWaiting = true }
 
 // Add begins to submit a job, with the checks of [Service.Submit]. The size is the number of bytes that the job counts
-// towards the pipeline's limit. Add returns true if the producer accepts jobs, the job could be read, and its id is not
-// in the history.
-func (b *Batch) Add(ctx context.Context, r Request, size int, read func() (Job, error)) (isNew bool) {
+// towards the pipeline's limit. Add returns true if the producer accepts jobs, and the job could be read.
+func (b *Batch) Add(ctx context.Context, r Request, size int, read func() (Job, error)) (wasRead bool) {
 	j := &batchJob{ticket: ticket{Request: r}}
-	if isNew = b.acceptor.begin(ctx, &j.ticket, read, &b.state); isNew {
+	if wasRead = b.acceptor.begin(ctx, &j.ticket, read, &b.state); wasRead {
 		j.bytes = size
 		if j.ticket.submitted.Options.Group != "" && !b.state.combined {
 			b.markContended()
@@ -146,7 +144,7 @@ func (b *Batch) Add(ctx context.Context, r Request, size int, read func() (Job, 
 		b.finish(ctx, j)
 	}
 	b.pipeline, b.bytes = append(b.pipeline, j), b.bytes+j.bytes
-	return isNew
+	return wasRead
 }
 
 // AddRefused adds a job that the caller has refused, so that its outcome keeps its place in the order. The tag is that
@@ -195,9 +193,6 @@ func (b *Batch) End() { b.slots.release(b.state.combined, b.contended) }
 
 func (b *Batch) finish(ctx context.Context, j *batchJob) {
 	j.outcome.Receipt, j.outcome.Err = b.acceptor.finish(ctx, &j.ticket, &b.state)
-	// The job may stay in the pipeline for a while. Its body is freed now, because the size of a job from the history
-	// does not count towards the pipeline's limit.
-	j.ticket.submitted.Payload = nil
 	b.accepted = b.accepted || j.outcome.Err == nil
 	b.state.haltAfter(j.outcome.Err)
 }

@@ -27,7 +27,7 @@ type Duplicate struct {
 	options job.Options // of the earlier job
 }
 
-// findOriginal withdraws a refusal if the controller already has a job with the same id.
+// findOriginal withdraws a refusal if the controller still knows the id.
 //
 // The lookup may fail, or an earlier submission of the id may still be in the inbox. A refusal with the cause Full
 // stands in these cases, because it tells the client to try again. Any other refusal would tell the client that the job
@@ -37,31 +37,31 @@ func (a *acceptor) findOriginal(ctx context.Context, t *ticket, batch *batchStat
 	defer done()
 	// The inbox is read first, because a job moves from the inbox to the controller.
 	unstored := a.inbox.find(t.ID)
-	switch original, err := a.config.Controller.Lookup(ctx, t.ID); {
+	switch original, err := a.config.Controller.LookupKnown(ctx, t.ID); {
 	case err == nil:
-		t.original, t.refusal = new(original), nil
+		t.original, t.refusal = a.withStoredDetails(ctx, &original, nil), nil
 	case causeOf(t.refusal) != Full && (unstored != nil || !errors.Is(err, workpull.ErrUnknownJob)):
 		t.refusal = stateUnavailable(t.ID)
 	}
 }
 
-// withStoredDetails looks up what the refusal of a duplicate shows, if only the queue has it. That is the time at which
-// a job was dropped, or the failures of a dead or canceled job.
+// withStoredDetails looks up what the refusal of a duplicate shows, if only the queue has it. That is the record of a
+// dropped job, or the failures of a dead or canceled job.
 func (a *acceptor) withStoredDetails(ctx context.Context, original *job.Info, batch *batchState) *job.Info {
-	lacksTime := original.State == job.Dropped && original.Confirmed.IsZero()
+	lacksRecord := original.State == job.Dropped && original.Detail == ""
 	lacksFailures := (original.State == job.Dead || original.Canceling && original.Attempt > 1) && len(original.Failures) < min(original.Attempt, job.MaxFailures)
-	if !lacksTime && !lacksFailures {
+	if !lacksRecord && !lacksFailures {
 		return original
 	}
 	ctx, done := batch.limitLookup(ctx)
 	defer done()
-	if found, err := a.config.Controller.Lookup(ctx, original.ID); err == nil {
-		if lacksFailures {
-			batch.creditLookup()
-		}
-		return &found
+	found, err := a.config.Controller.Lookup(ctx, original.ID)
+	if err != nil {
+		return original
 	}
-	return original
+	batch.creditLookup()
+	found.Digest = cmp.Or(found.Digest, original.Digest) // a record has none
+	return &found
 }
 
 // answerDuplicate returns the outcome of a job whose id was accepted before. The producer knows the earlier job from
@@ -117,26 +117,42 @@ func onlyOneIsForLater(a, b time.Time) bool {
 }
 
 // mayBeReplaced reports whether a later job with its unique key has taken a job's place. The repetition of its
-// submission then succeeds, as the first did. The queue does not remember why a job was dropped.
+// submission then succeeds, as the first did. Without its record, nobody knows why a job was dropped.
 func mayBeReplaced(j *job.Info) bool {
-	return j.Detail == job.Replaced || j.State == job.Dropped && j.UniqueKey != "" && j.Attempt == 0
+	return j.Detail == job.Replaced || j.State == job.Dropped && j.UniqueKey != "" && j.Detail == ""
 }
 
 // isOfFanOut reports whether a handler submits a job with a tag, or its join. Its repetition succeeds however the job
 // has ended, because that is for the join to judge. Otherwise one dead child would fail each retry of its parent.
 func isOfFanOut(j *Job) bool { return j.Child && (j.Options.Tag != "" || j.Options.After != "") }
 
-// wasReplaced is the refusal of a request for the outcome of a replaced job.
-func wasReplaced(j *job.Info, cause Cause) *Error {
-	return refuseFor(*j, cause, fmt.Sprintf("job %q was replaced by the job %q, which has the same unique key %q", j.ID, j.ReplacedBy, j.UniqueKey), "the outcome of that job")
+// wasDropped is the refusal of a request that needs a job to be done. It names the cause of the drop, and the last error.
+func wasDropped(j *job.Info, cause Cause, wanted string) *Error {
+	how := "canceled or dropped"
+	switch {
+	case j.Detail == job.Replaced:
+		return refuseFor(*j, cause, fmt.Sprintf("job %q was replaced by the job %q, which has the same unique key %q", j.ID, j.ReplacedBy, j.UniqueKey), "the outcome of that job")
+	case j.Detail == job.Expired:
+		how = "dropped at its " + joboption.Expiry(j.Options)
+	case j.Detail == job.Canceled:
+		how = "canceled"
+	case j.Detail == job.Discarded:
+		how = "dead, and was dropped"
+	case mayBeReplaced(j):
+		how += ", or a later job with its unique key has replaced it"
+	}
+	if j.Reason != "" {
+		how += "; its last error was: " + jobtext.Reason(j.Reason)
+	}
+	return refuseFor(*j, cause, fmt.Sprintf("job %q was %s", j.ID, how), wanted)
 }
 
 // checkRunnable refuses the submission of a job that is dead, canceled or dropped, because nothing will run it.
 func checkRunnable(j *job.Info) *Error {
 	const newID = "a new id: the producer still remembers this one and will not run it again"
 	switch {
-	case j.Detail == job.Replaced:
-		return wasReplaced(j, Conflict)
+	case j.State == job.Dropped:
+		return wasDropped(j, Conflict, newID)
 	case j.Canceling:
 		return refuseFor(*j, Conflict, fmt.Sprintf("job %q is being canceled", j.ID), newID)
 	case j.State == job.Dead:
@@ -145,10 +161,6 @@ func checkRunnable(j *job.Info) *Error {
 			attempts = "attempt"
 		}
 		return refuseFor(*j, Dead, fmt.Sprintf("job %q is dead after %d %s: %s", j.ID, j.Attempt, attempts, jobtext.Reason(j.Reason)), "")
-	case j.Detail == job.Expired:
-		return refuseFor(*j, Conflict, fmt.Sprintf("job %q was dropped at its %s", j.ID, joboption.Expiry(j.Options)), newID)
-	case j.State == job.Dropped:
-		return refuseFor(*j, Conflict, fmt.Sprintf("job %q was dropped", j.ID), newID)
 	}
 	return nil
 }

@@ -26,14 +26,17 @@ const (
 // ErrNoDispatcher is the error of an Endpoint that is not connected.
 var ErrNoDispatcher = errors.New("the dispatcher is starting")
 
-// Controller is the service's view of the controller of package workpull, which owns the stored jobs. Except for Wake,
-// each method calls the function of the same name in that package.
+// Controller is the service's view of the controller of package workpull, which owns the stored jobs. Except for Wake
+// and LookupKnown, each method calls the function of the same name in that package.
 type Controller interface {
 	// Wake tells the dispatcher that the inbox has a job.
 	Wake(ctx context.Context) error
 	Inspect(ctx context.Context) (workpull.Snapshot, error)
 	Lookup(ctx context.Context, id string) (job.Info, error)
+	// LookupKnown is Lookup without the history, which also has jobs whose ids are free again.
+	LookupKnown(ctx context.Context, id string) (job.Info, error)
 	LookupAll(ctx context.Context, ids []string) (map[string]job.Info, error)
+	RecordsOf() workpull.RecordUsage
 	Replaces(ctx context.Context, options job.Options) (bool, error)
 	Payload(ctx context.Context, id string) (*jobpb.Job, error)
 	Result(ctx context.Context, id string) (job.Result, error)
@@ -148,6 +151,26 @@ func (e *Endpoint) Lookup(ctx context.Context, id string) (job.Info, error) {
 	ctx, cancel := context.WithTimeout(ctx, e.Timeout)
 	defer cancel()
 	return call(ctx, e, workpull.Lookup, id)
+}
+
+// LookupKnown implements Controller.
+func (e *Endpoint) LookupKnown(ctx context.Context, id string) (job.Info, error) {
+	ctx, cancel := context.WithTimeout(ctx, e.Timeout)
+	defer cancel()
+	known, err := e.LookupAll(ctx, []string{id})
+	j, ok := known[id]
+	if err == nil && !ok {
+		err = workpull.ErrUnknownJob
+	}
+	return j, err
+}
+
+// RecordsOf implements Controller.
+func (e *Endpoint) RecordsOf() (usage workpull.RecordUsage) {
+	if pid := e.PID(); pid != nil {
+		usage = workpull.RecordsOf(pid)
+	}
+	return usage
 }
 
 // Replaces implements Controller.

@@ -14,15 +14,19 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// find returns a job from the history, the controller or the inbox.
-func (s *Service) find(ctx context.Context, id string) (job.Info, error) {
+// find returns the latest job with an id. That is one in the inbox if the id is free, although the history may have an
+// earlier one.
+func (s *Service) find(ctx context.Context, id string) (j job.Info, err error) {
 	s.verifier.noteRead()
-	if finished, ok := s.history.Lookup(id); ok { // the history answers even while there is no controller
-		return finished, nil
-	}
 	// The inbox is read before the controller, because a job moves from the inbox to the controller.
 	unstored := s.inbox.find(id)
-	switch j, err := s.config.Controller.Lookup(ctx, id); {
+	if unstored != nil {
+		_, err = s.config.Controller.LookupKnown(ctx, id)
+	}
+	if err == nil {
+		j, err = s.config.Controller.Lookup(ctx, id)
+	}
+	switch {
 	case err == nil:
 		return j, nil
 	case !errors.Is(err, workpull.ErrUnknownJob):
@@ -34,18 +38,20 @@ func (s *Service) find(ctx context.Context, id string) (job.Info, error) {
 		}
 		return j, nil
 	}
-	return job.Info{}, &Error{Cause: NotFound, Problem: fmt.Sprintf("job %q not found", id), Wanted: s.config.rememberedJobs(), ID: id}
+	return job.Info{}, &Error{Cause: NotFound, Problem: fmt.Sprintf("job %q not found", id), Wanted: s.foundJobs(), ID: id}
 }
 
-// rememberedJobs returns the advice for an unknown id, which says what jobs the producer remembers.
-func (c *Config) rememberedJobs() string {
-	since := c.Started.Format(time.RFC3339)
-	if c.inMemory() {
-		return fmt.Sprintf("the id of a job accepted since %s (the queue is in memory); only the last %d finished jobs are remembered, for %s each",
-			since, historyJobs, c.historyAge())
+// foundJobs returns the advice for an unknown id, which says what jobs the producer finds.
+func (s *Service) foundJobs() string {
+	c := s.config
+	since := time.Now().Add(-max(c.DeduplicationWindow, c.ResultRetention))
+	if history := c.Controller.RecordsOf().Since; !history.IsZero() && history.Before(since) {
+		since = history
 	}
-	return fmt.Sprintf("the id of a job that is in the %s queue or finished within the last %s; this process also remembers the last %d jobs finished since %s, for %s each",
-		c.Queue, max(c.DeduplicationWindow, c.ResultRetention), historyJobs, since, c.historyAge())
+	if c.inMemory() && since.Before(c.Started) {
+		return fmt.Sprintf("the id of a job accepted since %s (the queue is in memory)", c.Started.Format(time.RFC3339))
+	}
+	return fmt.Sprintf("the id of a job that is in the %s queue, or has finished since %s", c.Queue, since.UTC().Format(time.RFC3339))
 }
 
 // Inspect returns the controller's counts and workers. Its error is not an [*Error].
@@ -55,7 +61,19 @@ func (s *Service) Inspect(ctx context.Context) (workpull.Snapshot, error) {
 
 // List returns a page of jobs. The error is a *job.FilterError for a bad filter.
 func (s *Service) List(ctx context.Context, filter job.Filter) (job.Page, error) {
-	return selectJobs(ctx, s, filter, s.config.Controller.List)
+	if filter.State.Finished() && filter.Tag == "" && s.config.History == 0 {
+		return job.Page{}, keepsNo("history of finished jobs", "history", podenv.History)
+	}
+	page, err := selectJobs(ctx, s, filter, s.config.Controller.List)
+	if s.config.inMemory() && !page.Since.IsZero() && page.Since.Before(s.config.Started) {
+		page.Since = s.config.Started.UTC()
+	}
+	return page, err
+}
+
+// keepsNo refuses a request for what a field of spec.delivery has turned off.
+func keepsNo(what, field, variable string) error {
+	return refuse(Gone, "this producer keeps no "+what, fmt.Sprintf("a spec.delivery.%s above 0s in the Producer, or such a %s outside Kubernetes", field, variable))
 }
 
 // Reasons returns the most frequent reasons of the selected jobs. The error is a *job.FilterError for a bad filter.
@@ -97,8 +115,13 @@ func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query
 	return result, err
 }
 
-// Payload returns an unfinished or dead job as it was submitted. The caller holds a token of Bodies.
+// Payload returns a job as it was submitted. The caller holds a token of Bodies.
 func (s *Service) Payload(ctx context.Context, id string) (*jobpb.Job, error) {
+	if s.inbox.find(id) != nil {
+		if _, err := s.config.Controller.LookupKnown(ctx, id); err != nil { // the history may have the body of an earlier job
+			return nil, stateUnavailable(id)
+		}
+	}
 	payload, err := s.config.Controller.Payload(ctx, id)
 	if err == nil {
 		return payload, nil
@@ -108,7 +131,8 @@ func (s *Service) Payload(ctx context.Context, id string) (*jobpb.Job, error) {
 		case err != nil:
 			return nil, err
 		case j.State.Finished():
-			return nil, refuse(Gone, fmt.Sprintf("job %q is %s, and its body is not kept", id, j.State), "an unfinished or dead job")
+			return nil, refuse(Gone, fmt.Sprintf("job %q is %s, and its body is not kept", id, j.State),
+				"an unfinished or dead job, or a body of up to 16 KiB within the retention of results")
 		}
 	}
 	return nil, stateUnavailable(id)
@@ -118,44 +142,17 @@ func (s *Service) Payload(ctx context.Context, id string) (*jobpb.Job, error) {
 // Without an error, the job is therefore confirmed or has not ended yet.
 func (s *Service) AwaitResult(ctx context.Context, id string, wait time.Duration) (job.Info, error) {
 	if s.config.ResultRetention == 0 {
-		return job.Info{}, refuse(Gone, "this producer keeps no results",
-			fmt.Sprintf("a spec.delivery.results.retention above 0s in the Producer, or such a %s outside Kubernetes", podenv.ResultRetention))
+		return job.Info{}, keepsNo("results", "results.retention", podenv.ResultRetention)
 	}
 	j, err := s.Await(ctx, id, wait)
 	switch {
 	case err != nil, j.State == job.Confirmed:
 	case j.State == job.Dead:
 		err = refuseFor(j, Gone, fmt.Sprintf("job %q is dead: %s", j.ID, jobtext.Reason(j.Reason)), "a confirmed job; a redrive runs this one again")
-	case j.State == job.Dropped && j.Detail == job.Replaced:
-		err = wasReplaced(&j, Gone)
-	case j.Detail == job.Expired:
-		err = refuseFor(j, Gone, fmt.Sprintf("job %q was dropped at its %s", j.ID, joboption.Expiry(j.Options)), "a confirmed job")
-	case j.State == job.Dropped && j.Attempt == 0: // only the queue remembers the job, and not why it was dropped
-		err = refuseFor(j, Gone, fmt.Sprintf("job %q was canceled or dropped, or a later job with its unique key has replaced it", j.ID), "a confirmed job")
 	case j.State == job.Dropped:
-		err = refuseFor(j, Gone, fmt.Sprintf("job %q was canceled or dropped", j.ID), "a confirmed job")
+		err = wasDropped(&j, Gone, "a confirmed job")
 	}
 	return j, err
-}
-
-// AddResultError sets the ResultError of a confirmed job that only the queue remembers. The queue has that reason in the
-// result's place, so this counts as a download. Without an answer, the job stays as it is.
-func (s *Service) AddResultError(ctx context.Context, j *job.Info) {
-	if j.State != job.Confirmed || j.Attempt != 0 || s.config.ResultRetention == 0 {
-		return
-	}
-	ctx, release := s.WithTimeout(ctx)
-	defer release()
-	if s.Bodies.Begin(ctx) != nil {
-		return
-	}
-	defer s.Bodies.End()
-	_, err := s.config.Controller.Result(ctx, j.ID)
-	if large, ok := errors.AsType[*workpull.ResultTooLargeError](err); ok {
-		j.ResultError = large.Error()
-	} else if encoding, ok := errors.AsType[*workpull.ResultEncodingError](err); ok {
-		j.ResultError = encoding.Error()
-	}
 }
 
 // Result returns the result of a confirmed job.

@@ -23,14 +23,6 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// The history remembers the last historyJobs finished jobs, each for historyAge or for the retention of results if that
-// is longer. A client can look these jobs up. A job that is submitted again while it is in the history does not run
-// twice.
-const (
-	historyJobs = 10_000
-	historyAge  = time.Hour
-)
-
 // AcceptTimeout is the default of [Timeouts.Accept].
 const AcceptTimeout = 10 * time.Second
 
@@ -43,7 +35,9 @@ type Config struct {
 	// DeduplicationWindow is how long a durable queue remembers a finished job. ResultRetention is how long a result is
 	// kept; with 0, no results are kept.
 	DeduplicationWindow, ResultRetention time.Duration
-	Started                              time.Time
+	// History is how long the summary of a finished job is kept.
+	History time.Duration
+	Started time.Time
 
 	Controller Controller
 	Health     *QueueHealth
@@ -54,8 +48,6 @@ type Config struct {
 }
 
 func (c *Config) inMemory() bool { return c.Queue == podenv.QueueMemory }
-
-func (c *Config) historyAge() time.Duration { return max(historyAge, c.ResultRetention) }
 
 // Timeouts are the time limits of a Service. Tests change them while no request is in progress.
 type Timeouts struct {
@@ -86,7 +78,6 @@ type Service struct {
 	acceptor *acceptor
 	inbox    *inbox
 	batches  *batchSlots
-	history  *workpull.History
 	waiters  *waiters
 	verifier *verifier
 	lost     *atomic.Uint64
@@ -103,13 +94,13 @@ func New(ctx context.Context, c Config) *Service {
 		Timeouts:     &Timeouts{Accept: AcceptTimeout, Compare: QueryTimeout, BatchSlot: 5 * time.Second, LineRoom: 2 * time.Second, BatchRoom: 20 * time.Second},
 		Bodies:       make(Downloads, maxBodies),
 
-		config: &c, inbox: newInbox(c.MaxPending), batches: newBatchSlots(), history: workpull.NewHistory(historyJobs, c.historyAge()),
+		config: &c, inbox: newInbox(c.MaxPending), batches: newBatchSlots(),
 		waiters: newWaiters(c.Budget.Connections), verifier: newVerifier(c.Verify), lost: new(atomic.Uint64),
 	}
 	s.Brake = brake.New(c.Budget.Ceiling, s.inbox.gate.Squeeze)
 	s.Arrivals = arrival.New(c.Budget, s.Brake)
 	s.acceptor = &acceptor{
-		config: s.config, timeouts: s.Timeouts, availability: s.Availability, inbox: s.inbox, history: s.history,
+		config: s.config, timeouts: s.Timeouts, availability: s.Availability, inbox: s.inbox,
 		verifier: s.verifier, bodies: s.Bodies, brake: s.Brake,
 	}
 	s.SetMaxPending(c.MaxPending)
@@ -121,7 +112,7 @@ func New(ctx context.Context, c Config) *Service {
 // be spawned as a work-pulling producer.
 func (s *Service) NewDispatcher() (actor.Actor, []workpull.ProducerOption) {
 	return &dispatcher{inbox: s.inbox, logger: s.config.Logger}, []workpull.ProducerOption{
-		workpull.WithReliableHistory(s.history),
+		workpull.WithReliableFinishWatch(s.waiters.finish),
 		workpull.WithReliableBacklogLimit(s.inbox.setFull),
 		workpull.WithReliableAdmission(s.inbox.gate),
 		workpull.WithReliableArrivals(s.Arrivals),
@@ -136,10 +127,9 @@ func (s *Service) SetMaxPending(jobs int) { s.acceptor.maxPending.Store(int64(jo
 // Abandon refuses the submissions that are not stored yet. The producer calls it when it has given up the queue.
 func (s *Service) Abandon() { s.inbox.abandon() }
 
-// Forget discards the history. The producer calls it when the database has lost writes or has had another writer. The
+// Forget distrusts the answers that are under way. The producer calls it when the database has lost writes or has had another writer. The
 // argument is the number of accepted jobs that the database lacks.
 func (s *Service) Forget(lost int) {
-	s.history.Forget()
 	s.verifier.noteReload()
 	s.lost.Add(uint64(lost))
 }

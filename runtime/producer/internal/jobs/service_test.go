@@ -46,7 +46,7 @@ func dispatching(t *testing.T, verify func(context.Context) bool) *Service {
 	s := openService(t, endpoint, verify)
 	endpoint.Timeout, s.Timeouts.Accept = await.Patience, await.Patience
 	dispatcher, options := s.NewDispatcher()
-	options = append(options, workpull.WithReliableStoreAhead(s.config.MaxPending))
+	options = append(options, workpull.WithReliableStoreAhead(s.config.MaxPending), workpull.WithReliableDeduplicationWindow(time.Hour))
 	pid, err := workpull.Spawn(t.Context(), system, "producer", dispatcher, workpull.AsReliableWorkPullingProducer(options...))
 	require.NoError(t, err)
 	endpoint.Connect(pid)
@@ -101,10 +101,10 @@ func TestASingleJobAndABatchPassTheSameChecks(t *testing.T) {
 		{name: "a duplicate is never too late", id: "a", read: late},
 		{name: "unreadable", id: "new", read: broken, problem: unread.Error()},
 		{name: "finished and unreadable", id: "dropped", read: broken, problem: unread.Error()},
+		{name: "a dropped job needs no room", id: "dropped", read: plain, cause: Conflict, problem: "was canceled"},
 		{name: "other work", id: "a", read: jobWith("other", job.Options{}), cause: IDTaken, problem: "another body"},
 		{name: "an unverified duplicate", id: "a", read: plain, cause: Undecided, problem: unverified, before: func() { verified = false }},
 		{name: "closed", id: "new", cause: Unavailable, problem: "is stopping", before: func() { verified = true; s.Availability.Close(ErrStopping) }},
-		{name: "closed and finished", id: "dropped", read: plain, cause: Conflict, problem: "was dropped"},
 	} {
 		if test.before != nil {
 			test.before()

@@ -18,7 +18,7 @@ func (s *Service) noteEnd(id string) {
 		s.waiters.wakeAll()
 		return
 	}
-	s.waiters.wake(id, s.history.Lookup)
+	s.waiters.wake(id, nil)
 }
 
 // Await returns a job when the job has ended, the wait is over or ctx ends. A wait of 0 returns the job as it is now.

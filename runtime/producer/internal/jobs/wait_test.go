@@ -22,6 +22,8 @@ type looking struct {
 
 func (l looking) Lookup(_ context.Context, id string) (job.Info, error) { return l.look(id) }
 
+func (looking) RecordsOf() workpull.RecordUsage { return workpull.RecordUsage{} }
+
 // backlogged returns a service whose jobs wait for ever, and its count of lookups.
 func backlogged(t *testing.T) (*Service, *atomic.Int64) {
 	lookups := new(atomic.Int64)
@@ -69,7 +71,7 @@ func TestAWaiterGetsAJobThatTheHistoryHasForgottenSince(t *testing.T) {
 		s, _ := backlogged(t)
 		go func() {
 			synctest.Wait()
-			s.waiters.wake("a", func(id string) (job.Info, bool) { return job.Info{ID: id, State: job.Confirmed}, true })
+			s.waiters.wake("a", func() job.Info { return job.Info{ID: "a", State: job.Confirmed} })
 		}()
 		j, err := s.Await(t.Context(), "a", time.Hour)
 		require.NoError(t, err)

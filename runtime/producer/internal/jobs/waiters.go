@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull"
 )
 
 // maxWaiters bounds the requests that wait for a job's end. Each holds a connection and two goroutines.
@@ -29,8 +30,8 @@ func newWaiters(connections int) *waiters {
 type waiter struct {
 	id    string
 	woken chan struct{} // has a token if the job may have changed
-	// finished is the job, once it is confirmed or dropped. The waiter keeps this copy, because a busy producer's
-	// history may forget the job before the request runs again.
+	// finished is the job, once it is confirmed or dropped. The waiter keeps this copy, because the history
+	// may be off, and a new job may have the id before the request runs again.
 	finished atomic.Pointer[job.Info]
 }
 
@@ -60,8 +61,15 @@ func (ws *waiters) leave(w *waiter) {
 	ws.count.Add(-1)
 }
 
-// wake wakes the waiters of a job. If lookup finds the job among the finished ones, each waiter gets a copy of it.
-func (ws *waiters) wake(id string, lookup func(id string) (job.Info, bool)) {
+// finish gives a finished job to its waiters.
+func (ws *waiters) finish(j workpull.FinishedJob) {
+	if ws.count.Load() > 0 {
+		ws.wake(j.ID(), j.Describe)
+	}
+}
+
+// wake wakes the waiters of a job. If describe is not nil, each waiter gets its result as the finished job.
+func (ws *waiters) wake(id string, describe func() job.Info) {
 	if ws.count.Load() == 0 {
 		return
 	}
@@ -70,11 +78,12 @@ func (ws *waiters) wake(id string, lookup func(id string) (job.Info, bool)) {
 	if len(ws.byID[id]) == 0 {
 		return
 	}
-	finished, ok := lookup(id)
+	var finished *job.Info
+	if describe != nil {
+		finished = new(describe())
+	}
 	for w := range ws.byID[id] {
-		if ok {
-			w.finished.Store(&finished)
-		}
+		w.finished.CompareAndSwap(nil, finished)
 		w.wake()
 	}
 }

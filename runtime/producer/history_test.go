@@ -1,0 +1,143 @@
+package producer
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/queue/pebble"
+)
+
+func TestTheHistoryLeavesTheVolumeToJobs(t *testing.T) {
+	const mib = 1 << 20
+	for _, c := range []struct{ size, free, want int64 }{
+		{1000, 700, 100}, {1000, 200, 100}, {1000, 150, 50}, {1000, 100, 0}, {1000, -20, 0},
+		{1_000_000, 50_256, 50_000}, // a disk that others have nearly filled
+	} {
+		require.Equal(t, c.want*mib, historyRoom(pebble.Volume{Size: c.size * mib, Free: c.free * mib}), c)
+	}
+}
+
+func (r *running) lists(t *testing.T, query string) (page job.Page) {
+	t.Helper()
+	require.NoError(t, json.Unmarshal([]byte(r.answers(t, 200, "GET", "/v1/jobs?"+query, "").body), &page))
+	return page
+}
+
+// failsAndExpires returns the id of a job that has expired after a failure. A slow machine needs a later deadline for that.
+func (r *running) failsAndExpires(t *testing.T) string {
+	t.Helper()
+	for deadline := time.Second; ; deadline *= 2 {
+		id := "expired-" + deadline.String()
+		r.call(t, "POST", "/v1/jobs?id="+id, "", "Workpull-Deadline", deadline.String()).hasCode(t, 202)
+		if r.becomes(t, id, Dropped); r.job(t, id).Reason != "" {
+			return id
+		}
+		require.Less(t, deadline, time.Minute)
+	}
+}
+
+func TestARestartKeepsTheCauseOfEachEnd(t *testing.T) {
+	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
+		set[podenv.Backoff], set[podenv.BackoffMax] = "1h", "1h"
+		first, worker := withPrinter(t, set)
+		options := map[string][]string{
+			"done": {"Workpull-Header-Kind", "export"}, "canceled": nil, "discarded": {"Workpull-Max-Attempts", "1"},
+			"replaced": {"Workpull-Unique-Key", "k"},
+		}
+		for id, header := range options {
+			first.call(t, "POST", "/v1/jobs?id="+id, "body of "+id, header...).hasCode(t, 202)
+			first.becomes(t, id, map[bool]State{true: Dead, false: job.Delayed}[id == "discarded"])
+		}
+		expired := first.failsAndExpires(t)
+		worker.broken.Store(false)
+		first.call(t, "POST", "/v1/jobs?id=later", strings.Repeat("x", 20<<10), options["replaced"]...).hasCode(t, 202)
+		first.call(t, "POST", "/v1/jobs/done/redrive", "").hasCode(t, 202)
+		first.call(t, "POST", "/v1/jobs/canceled/cancel", "").hasCode(t, 200)
+		first.call(t, "POST", "/v1/jobs/discarded/drop", "").hasCode(t, 200)
+		first.becomes(t, "done", Done)
+		first.becomes(t, "later", Done)
+		if !testing.Short() { // later jobs push no dropped one out of its list
+			first.batch(t, jobLines(1, 10_000)).hasCode(t, 200)
+			first.until(t, "all jobs are done", func(s Status) bool { return s.Confirmed == 10_002 })
+		}
+		require.NoError(t, first.stop())
+
+		_, r, admin := withAdmin(t, set)
+		for id, problem := range map[string]string{
+			"canceled": "was canceled; its last error was: no such printer", "discarded": "was dead, and was dropped; its last error was: no such printer",
+			"replaced": `was replaced by the job "later"`,
+		} {
+			j := r.job(t, id)
+			require.Equal(t, job.Detail(id), j.Detail)
+			require.Equal(t, "no such printer", j.Reason)
+			require.Len(t, j.Failures, 1)
+			r.call(t, "GET", "/v1/jobs/"+id+"/result", "").isGone(t, problem)
+			again := r.call(t, "POST", "/v1/jobs?id="+id, "body of "+id, options[id]...)
+			if id == "replaced" {
+				again.has(t, 202, Dropped)
+				continue
+			}
+			again.has(t, 409, Dropped)
+			require.Contains(t, again.problem(t).Error, problem)
+		}
+		r.call(t, "GET", "/v1/jobs/"+expired+"/result", "").isGone(t, "was dropped at its deadline; its last error was: no such printer")
+		done := r.job(t, "done")
+		require.Equal(t, "export", done.Kind)
+		require.Len(t, done.Failures, 1)
+		require.NotZero(t, done.Accepted)
+		require.WithinRange(t, done.Started, done.Accepted, done.Confirmed)
+
+		dropped := admin.lists(t, "state=dropped&prefix=canceled")
+		require.Equal(t, []job.Info{r.job(t, "canceled")}, dropped.Jobs)
+		require.NotZero(t, dropped.Since)
+		require.Len(t, admin.lists(t, "state=confirmed&kind=export").Jobs, 1)
+		body := admin.call(t, "GET", "/v1/jobs/done/body", "")
+		require.Equal(t, []string{"body of done", "export"}, []string{body.body, body.header.Get("Workpull-Header-Kind")})
+		r.call(t, "GET", "/v1/jobs/done/body", "").hasCode(t, 403)
+		admin.call(t, "GET", "/v1/jobs/later/body", "").isGone(t, "its body is not kept")
+	})
+}
+
+func TestTheHistoryBlocksNoID(t *testing.T) {
+	t.Parallel()
+	set := embedded(t)
+	set[podenv.DeduplicationWindow], set[podenv.ResultRetention], set[podenv.MaxPending] = "0s", "0s", "1"
+	first := start(t, set)
+	first.call(t, "POST", "/v1/jobs?id=a", "old").hasCode(t, 202)
+	first.dropsByCancel(t, "a")
+	require.NoError(t, first.stop()) // a queue knows its latest ids beyond the window
+
+	p, r, admin := withAdmin(t, set)
+	require.Equal(t, job.Canceled, r.job(t, "a").Detail)
+	admin.call(t, "GET", "/v1/jobs/a/body", "").isGone(t, "its body is not kept")
+
+	r.call(t, "POST", "/v1/jobs?id=other", "").hasCode(t, 202)
+	r.call(t, "POST", "/v1/jobs?id=a", "old").hasCode(t, 429)
+	r.call(t, "POST", "/v1/jobs?id=a", "old", "Workpull-Deadline", time.Now().Add(-time.Hour).Format(time.RFC3339)).hasCode(t, 400)
+	r.dropsByCancel(t, "other")
+
+	end := r.waits(t, p, "POST", "/v1/jobs?id=a&wait=5m")
+	require.Equal(t, Waiting, r.job(t, "a").State)
+	spawnHandler(t, p, &handler{})
+	end().has(t, 200, Done)
+	require.Equal(t, Done, r.job(t, "a").State)
+}
+
+func TestWithoutAHistoryOnlyAWaitGetsTheSummary(t *testing.T) {
+	t.Parallel()
+	set := embedded(t)
+	set[podenv.History] = "0s"
+	p, r, admin := withAdmin(t, set)
+	end := r.waits(t, p, "POST", "/v1/jobs?id=a&wait=5m")
+	spawnHandler(t, p, &handler{})
+	require.Contains(t, end().fields(t), "accepted")
+	require.Zero(t, r.job(t, "a").Accepted)
+	admin.call(t, "GET", "/v1/jobs/a/body", "").isGone(t, "its body is not kept")
+	admin.call(t, "GET", "/v1/jobs?state=confirmed", "").isGone(t, "keeps no history")
+}
