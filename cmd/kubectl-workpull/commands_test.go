@@ -214,7 +214,7 @@ func TestDeadJobsOfOneReasonRunAgainAfterARestart(t *testing.T) {
 	require.Equal(t, "error: this would cancel 800 dead jobs of jobs in local mode: add --yes to do it\n", report)
 	require.Equal(t, `{"changed":800}`+"\n", p.do("cancel --reason good --yes -o json"))
 	p.awaitJobs(dev.Jobs{Done: 1200})
-	require.Regexp(t, `^ID +ENDED +TOOK +ATTEMPT\nmail-1999 +\w+ ago +\S+ +1\n$`, p.do("jobs --state done --prefix mail-1999"))
+	require.Regexp(t, `^ID +ENDED +TOOK +ATTEMPT +POD\nmail-1999 +\w+ ago +\S+ +1 +mailers-0\n$`, p.do("jobs --state done --prefix mail-1999"))
 	require.Equal(t, 800, strings.Count(p.do("jobs --state dropped --limit 0 -o json"), `"state":"dropped"`))
 }
 

@@ -49,6 +49,8 @@ func (f *jobsFlags) countBy(ctx context.Context, p *site.Producer, filter job.Fi
 	headings, atOnce := []string{"COUNT", "WAITING", "RUNNING", "DELAYED", "DEAD", "SCHEDULED"}, f.countInStatus
 	if f.by == "tag" && onlyTag(filter) {
 		states, headings, atOnce = append(states, job.Confirmed, job.Dropped), append(headings, "DONE", "DROPPED"), countTag
+	} else if filter.State.Finished() {
+		states, headings = nil, headings[:1]
 	}
 	byName, err := atOnce(ctx, p, filter)
 	if byName == nil && err == nil {
@@ -105,7 +107,7 @@ func (f *jobsFlags) countInStatus(ctx context.Context, p *site.Producer, filter 
 }
 
 func (f *jobsFlags) countInList(ctx context.Context, p *site.Producer, filter job.Filter) (counts, error) {
-	all, field, counted := counts{}, fieldOf(f.by), 0
+	all, field, counted, reach := counts{}, fieldOf(f.by), 0, ""
 	filter.Limit = job.MaxLimit
 	for page, err := range p.Pages(ctx, filter) {
 		if err != nil {
@@ -114,8 +116,9 @@ func (f *jobsFlags) countInList(ctx context.Context, p *site.Producer, filter jo
 		for i := range page.Jobs {
 			all.add(field(&page.Jobs[i]), page.Jobs[i].State, 1)
 		}
-		counted += len(page.Jobs)
+		counted, reach = counted+len(page.Jobs), display.CompleteSince(page)
 		f.progress(counted, 0, "jobs counted")
 	}
+	f.noteReach(reach)
 	return all, nil
 }

@@ -132,7 +132,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	if err != nil {
 		return err
 	}
-	header := f.header(ctx, p, &j)
+	header := f.header(ctx, p, j.ID)
 	f.object(struct {
 		job.Info
 		Header map[string]string `json:"header,omitzero"`
@@ -209,11 +209,8 @@ func workersOf(status *producer.Status, lane *job.LaneStatus) []producer.WorkerS
 }
 
 // header returns a job's headers, or nil if they are not kept or cannot be read.
-func (f *explainFlags) header(ctx context.Context, p *site.Producer, j *job.Info) map[string]string {
-	if j.State.Finished() {
-		return nil
-	}
-	header, err := p.JobHeader(ctx, j.ID)
+func (f *explainFlags) header(ctx context.Context, p *site.Producer, id string) map[string]string {
+	header, err := p.JobHeader(ctx, id)
 	if err != nil {
 		f.note("Note: %s.", err)
 	}

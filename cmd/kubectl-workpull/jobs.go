@@ -35,9 +35,9 @@ func jobsCommand() *cobra.Command {
 tag, kind or lane.
 
 --state done and --state dropped list finished jobs, the latest first. The HTTP
-API calls a done job confirmed, and --state takes that word too. The producer
-remembers the last 10,000 finished jobs for at least an hour, unless it
-restarts. TOOK is the time from a job's acceptance to its end.
+API calls a done job confirmed, and --state takes that word too. They come from
+the producer's history, which by default has up to seven days. TOOK is the time
+from a job's acceptance to its end.
 
 With --tag, the command also says how far the jobs of that tag have come, and
 --by tag prints these numbers, including the done and dropped jobs. --outcomes
@@ -103,12 +103,13 @@ func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
 
 // list prints each page as it comes, so a million jobs take no more memory than a thousand.
 func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filter) error {
-	columns, shown := columnsOf(filter.State), 0
+	columns, shown, reach := columnsOf(filter.State), 0, ""
 	filter.Limit = min(f.limit, job.MaxLimit-1) + 1 // one more shows whether the list is cut
 	for page, err := range p.Pages(ctx, filter) {
 		if err != nil {
 			return err
 		}
+		reach = display.CompleteSince(page)
 		jobs := page.Jobs[:min(len(page.Jobs), f.limit-shown)]
 		var headings []string
 		if shown == 0 && len(jobs) > 0 {
@@ -148,7 +149,14 @@ func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filte
 	if shown == 0 {
 		f.note("%s", f.selection.noMatch(filter))
 	}
+	f.noteReach(reach)
 	return nil
+}
+
+func (f *jobsFlags) noteReach(sentence string) {
+	if sentence != "" {
+		f.note("%s", sentence)
+	}
 }
 
 func columnsOf(state job.State) []string {
@@ -164,9 +172,9 @@ func columnsOf(state job.State) []string {
 	case job.Dead:
 		return []string{"ID", "FAILED", "ATTEMPT", "POD", "REASON"}
 	case job.Confirmed:
-		return []string{"ID", "ENDED", "TOOK", "ATTEMPT"}
+		return []string{"ID", "ENDED", "TOOK", "ATTEMPT", "POD"}
 	case job.Dropped:
-		return []string{"ID", "STATE", "ENDED", "TOOK"}
+		return []string{"ID", "STATE", "ENDED", "TOOK", "REASON"}
 	default:
 		return []string{"ID", "STATE", "AGE", "ATTEMPT", "POD", "REASON"}
 	}

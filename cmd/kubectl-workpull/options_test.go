@@ -97,7 +97,7 @@ func TestExpiredJobsAreNeverDone(t *testing.T) {
 
 func TestACutWaitContinuesPastTheDeadline(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "delivery: {deduplicationWindow: 0s, results: {retention: 0s}}", "replicas: 0")
+	p := startMailers(t, "delivery: {history: 0s, deduplicationWindow: 0s, results: {retention: 0s}}", "replicas: 0")
 	p.write("jobs.jsonl", `{"id":"late","json":1}`)
 	command, _, end := p.begin("-f jobs.jsonl --deadline 1h")
 	require.NoError(t, command.Process.Signal(os.Interrupt))

@@ -232,5 +232,5 @@ func TestPageFollowsAStandbyThatTakesOver(t *testing.T) {
 	c.do(0, "submit jobs -d x --id after")
 	page.await(http.MethodGet, "part/list?producer=jobs", " before waiting .* after waiting ")
 	page.await(http.MethodPost, "change?producer=jobs&change=cancel&state=waiting&id=before&count=1", " before ")
-	page.await(http.MethodGet, "part/list?producer=jobs&state=dropped", " before dropped ")
+	page.await(http.MethodGet, "part/list?producer=jobs&state=dropped", " before canceled ")
 }

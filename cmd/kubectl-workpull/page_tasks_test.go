@@ -50,7 +50,7 @@ func TestPageFinishesTasksAndClaimsOnlyWhatHappened(t *testing.T) {
 	v.Await("[role=status].note, .job .badge", "^The job is told to stop.*\ncanceling$")
 	v.finish("step")
 	v.Click("summary")
-	v.see("finished-first", "[role=status].note, .job .badge, details .quiet", "^The job was told to stop, but it finished first.\nconfirmed\n.*its body is not kept.$")
+	v.see("finished-first", "[role=status].note, .job .badge, details .quiet", "^The job was told to stop, but it finished first.\nconfirmed\nJSON, 16 bytes. Download$")
 	v.Await(".good, .bad", "^$")
 
 	t.Log("a search finds finished jobs")

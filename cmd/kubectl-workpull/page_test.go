@@ -93,7 +93,7 @@ func TestPageInABrowser(t *testing.T) {
 	b.Click(".job .final")
 	b.Await("h1", `^Cancel 1 running job of jobs\?$`)
 	b.Click(".confirm button")
-	b.Await(".good, .job .badge", "^1 job canceled.\ndropped$")
+	b.Await(".good, .job .badge", "^1 job canceled.\ncanceled$")
 	p.do("cancel jobs --prefix held --yes")
 
 	t.Log("dead jobs are redriven in two clicks")
@@ -165,7 +165,7 @@ func TestPageInABrowser(t *testing.T) {
 		require.Contains(t, header.Get("Content-Disposition"), "attachment")
 		b.Click(".job .final")
 		b.Click(".confirm button")
-		b.Await("h1, .job .badge", "^"+regexp.QuoteMeta(id)+"\ndropped$")
+		b.Await("h1, .job .badge", "^"+regexp.QuoteMeta(id)+"\ndiscarded$")
 	}
 
 	t.Log("a confirmed job shows its result as text, or why it has none")
@@ -185,7 +185,7 @@ func TestPageInABrowser(t *testing.T) {
 	}
 
 	t.Log("scheduled jobs show their options, and are run now or canceled")
-	for button, outcome := range map[string]string{"main": "^1 job will run now.\nconfirmed$", "final": "^1 job canceled.\ndropped$"} {
+	for button, outcome := range map[string]string{"main": "^1 job will run now.\nconfirmed$", "final": "^1 job canceled.\ncanceled$"} {
 		p.do("submit jobs -d x --run-at 24h --deadline 48h --priority high --max-attempts 3 --id " + button)
 		b.Open(address + "job?producer=jobs&id=" + button)
 		b.Await(".job .actions, .job dl", "^Run now Cancel\nAttempt 1 of 3 Priority high Accepted .* Due .* Deadline ")

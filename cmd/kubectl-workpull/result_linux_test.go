@@ -49,7 +49,7 @@ func TestResultKeepsItsBytesOrSaysWhyThereIsNone(t *testing.T) {
 	}
 	p.do("cancel jobs held")
 	out, _ := p.paste(1, result+"held --wait -o json")
-	require.Contains(t, out, `{"id":"held","status":410,"error":"job \"held\" was canceled or dropped"`)
+	require.Contains(t, out, `{"id":"held","status":410,"error":"job \"held\" was canceled"`)
 
 	kill(t, p.awaitProducer(0).PID)
 	p.awaitProducer(1)

@@ -72,11 +72,8 @@ func (s *selection) hasText() bool {
 // noMatch says that a filter selects no job, and names likely causes.
 func (s *selection) noMatch(f job.Filter) string {
 	subject := strings.TrimSpace(string(f.State) + " job")
-	if f.State.Finished() {
-		subject = "recently " + subject
-	}
 	if !s.hasText() && f.State == "" {
-		return "There is no unfinished or dead job. --state done lists those that were done recently."
+		return "There is no unfinished or dead job. --state done and --state dropped list the finished ones."
 	}
 	if !s.hasText() {
 		return "There is no " + subject + "."
@@ -91,6 +88,9 @@ func (s *selection) noMatch(f job.Filter) string {
 		text += " If the list has shortened the line, jobs --by reason -o json has the whole pattern."
 	case f.Pattern != "":
 		text += " --pattern wants a whole line of jobs --by reason, and --reason takes a part."
+	}
+	if f.State == "" {
+		text += " jobs lists finished ones only with --state done or --state dropped."
 	}
 	if s.state == "" && f.State == job.Dead {
 		text += " Jobs that wait for a retry need --state delayed."

@@ -249,9 +249,14 @@ func recordDir(p *site.Producer) (dir string, err error) {
 	return filepath.Join(dir, "kubectl-workpull"), err
 }
 
-func (f *submitFlags) openLedger(spool *submit.Spool, p *site.Producer, status *producer.Status) *submit.Ledger {
+// knownFor returns about how long a producer knows the id of a finished job.
+func knownFor(status *producer.Status) time.Duration {
 	const window = 5 * time.Minute // the default of deduplicationWindow, which the status of a durable queue lacks
-	ledger := &submit.Ledger{Spool: spool, Queue: queueKey(p, status), Window: max(window, time.Duration(status.ResultRetention)), Now: time.Now}
+	return max(window, time.Duration(status.ResultRetention))
+}
+
+func (f *submitFlags) openLedger(spool *submit.Spool, p *site.Producer, status *producer.Status) *submit.Ledger {
+	ledger := &submit.Ledger{Spool: spool, Queue: queueKey(p, status), Window: knownFor(status), Now: time.Now}
 	if dir, err := recordDir(p); err == nil && !f.naming.Random {
 		ledger.Share(dir)
 	}
@@ -287,7 +292,7 @@ func (f *submitFlags) openRecord(ctx context.Context, spool *submit.Spool, p *si
 	doubt := ""
 	switch {
 	case time.Since(last) > submit.FreshRun, status.Producer == "": // an empty status does not show a restart
-	case status.Since.After(last) && !knowsLastJob(ctx, p, spool, record): // its queue may be new, or restored from a backup
+	case status.Since.After(last) && !knowsLastJob(ctx, p, spool, record, last.Add(-knownFor(status))): // its queue may be new, or restored from a backup
 		doubt = ", and the producer has restarted and may have lost them"
 	default:
 		return record, nil
@@ -297,12 +302,14 @@ func (f *submitFlags) openRecord(ctx context.Context, spool *submit.Spool, p *si
 }
 
 // knowsLastJob reports whether a producer is shown to have the last job of a record, and so to have had the earlier ones.
-func knowsLastJob(ctx context.Context, p *site.Producer, spool *submit.Spool, record *submit.Record) bool {
+// A job that has finished before the given time is from another run with the same ids.
+func knowsLastJob(ctx context.Context, p *site.Producer, spool *submit.Spool, record *submit.Record, since time.Time) bool {
 	id, err := record.LastID(spool)
-	if err == nil {
-		_, err = p.Get(ctx, id)
+	if err != nil {
+		return false
 	}
-	return err == nil
+	j, err := p.Get(ctx, id)
+	return err == nil && (!j.State.Finished() || j.Confirmed.After(since))
 }
 
 // whereIs names a job. The line is 0 for the job of -d.

@@ -26,7 +26,7 @@ import (
 // The producer forgets each finished id at its restart, so only the plug-in's record keeps those jobs from running twice.
 func TestACutSubmitContinuesWithoutAJobTwice(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "intake: {maxPending: 1200, maxJobBytes: 100}, delivery: {deduplicationWindow: 0s, results: {retention: 0s}}", "replicas: 1, suspend: true")
+	p := startMailers(t, "intake: {maxPending: 1200, maxJobBytes: 100}, delivery: {history: 0s, deduplicationWindow: 0s, results: {retention: 0s}}", "replicas: 1, suspend: true")
 	p.write("same.csv", "to,text\n"+strings.Repeat("ann,hello\n", 1499)+"ann,"+strings.Repeat("x", 100)+"\n")
 	const line = "kubectl workpull submit jobs -f same.csv --url $URL"
 
@@ -128,14 +128,14 @@ func TestWaitCountsCanceledJobsAsDropped(t *testing.T) {
 		p.write("jobs.jsonl", strings.Repeat(fmt.Sprintf(`{"of":%d}`+"\n", jobs), jobs))
 		_, _, end := p.begin("-f jobs.jsonl")
 		p.do("cancel jobs --state waiting --yes")
-		require.Regexp(t, fmt.Sprintf(`^(  \S+  dropped\n){%d}0 done in \w+, %d dropped\n$`, min(jobs, mostShown), jobs), end(1))
+		require.Regexp(t, fmt.Sprintf(`^(  \S+  canceled\n){%d}0 done in \w+, %d dropped\n$`, min(jobs, mostShown), jobs), end(1))
 	}
 }
 
 // The command is stopped while its jobs end, and the producer forgets them in a restart.
 func TestWaitCallsNoForgottenJobDoneAfterARestart(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "delivery: {deduplicationWindow: 0s, results: {retention: 0s}}", "replicas: 0")
+	p := startMailers(t, "delivery: {history: 0s, deduplicationWindow: 0s, results: {retention: 0s}}", "replicas: 0")
 	p.write("jobs.jsonl", strings.Repeat(`{"n":1}`+"\n", 3))
 	command, _, end := p.begin("-f jobs.jsonl")
 	require.NoError(t, command.Process.Signal(syscall.SIGSTOP))

@@ -44,6 +44,10 @@ func Activity(j *job.Info, settings map[string]string) (text string) {
 		text = "has expired: it was dropped at its " + joboption.Expiry(j.Options) + Optional(", %s", Ago(j.Expires()))
 	case j.Detail == job.Replaced:
 		text = fmt.Sprintf("was replaced%s by a later job with the unique key %q%s", Optional(" %s", Ago(j.Confirmed)), j.UniqueKey, Optional(": %s", j.ReplacedBy))
+	case j.Detail == job.Canceled:
+		text = "was canceled" + Optional(" %s", Ago(j.Confirmed))
+	case j.Detail == job.Discarded:
+		text = "was dead, and was dropped" + Optional(" %s", Ago(j.Confirmed))
 	case j.State == job.Dropped:
 		text = "was canceled or dropped" + Optional(" %s", Ago(j.Confirmed))
 	default: // a later release
@@ -61,6 +65,9 @@ func Job(j *job.Info, settings map[string]string) string {
 	text = text + "." + Optional(" It was accepted %s", Ago(j.Accepted)) + Optional(", and ended %s later", Took(j))
 	if !j.Accepted.IsZero() {
 		text += "."
+	}
+	if j.State.Finished() {
+		text += lastRun(j)
 	}
 	if j.Kind != "" {
 		text += fmt.Sprintf(" Its kind is %q.", j.Kind)
@@ -92,6 +99,18 @@ func Job(j *job.Info, settings map[string]string) string {
 	return text
 }
 
+// lastRun returns a sentence on the last attempt of a finished job, if it had one.
+func lastRun(j *job.Info) string {
+	if j.Started.IsZero() {
+		return ""
+	}
+	text := " Its last attempt began " + Ago(j.Started) + Optional(" on %s", j.Pod) + Optional(" with the revision %s", j.Revision)
+	if j.State == job.Confirmed {
+		text += Optional(", and took %s", between(j.Started, j.Confirmed))
+	}
+	return text + "."
+}
+
 // ties returns sentences on the job's tag, unique key and awaited tag, unless its Activity names them.
 func ties(j *job.Info) (text string) {
 	if j.Tag != "" {
@@ -107,9 +126,11 @@ func ties(j *job.Info) (text string) {
 }
 
 // Took returns the time from a finished job's acceptance to its end, or a dash if that is unknown.
-func Took(j *job.Info) string {
-	switch d := max(0, j.Confirmed.Sub(j.Accepted)).Round(time.Millisecond); {
-	case j.Accepted.IsZero() || j.Confirmed.IsZero():
+func Took(j *job.Info) string { return between(j.Accepted, j.Confirmed) }
+
+func between(from, to time.Time) string {
+	switch d := max(0, to.Sub(from)).Round(time.Millisecond); {
+	case from.IsZero() || to.IsZero():
 		return "-"
 	case d < time.Second:
 		return fmt.Sprint(d.Milliseconds(), "ms")
@@ -120,10 +141,15 @@ func Took(j *job.Info) string {
 	}
 }
 
-// State returns a job's state in one word, which tells an expired or replaced job from other dropped ones.
+// CompleteSince returns a sentence on how far a list of finished jobs reaches back, or "" for another list.
+func CompleteSince(p job.Page) string {
+	return Optional("The history has the jobs that have finished since %s.", Exact(p.Since))
+}
+
+// State returns a job's state in one word. For a dropped job, that is the cause if it is known.
 func State(j job.Info) string {
-	if j.Detail == job.Expired || j.Detail == job.Replaced {
-		return string(j.Detail)
+	if j.State == job.Dropped && j.Detail != "" {
+		return Cell(string(j.Detail), IDWidth)
 	}
 	return Cell(string(j.State), IDWidth)
 }

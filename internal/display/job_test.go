@@ -17,8 +17,8 @@ func TestJobNamesItsTimeout(t *testing.T) {
 	require.Contains(t, Job(j, settings), "It is past its time-out of 1m.")
 	j.Timeout = job.Duration(24 * time.Hour)
 	require.Contains(t, Job(j, settings), "An attempt times out after 24h.")
-	j.State = job.Confirmed
-	require.Equal(t, "was done.", Job(j, settings))
+	j.State, j.Confirmed, j.Pod, j.Revision = job.Confirmed, j.Started.Add(time.Second), "mailers-0", "abc"
+	require.Equal(t, "was done 60m ago. Its last attempt began 60m ago on mailers-0 with the revision abc, and took 1s.", Job(j, settings))
 }
 
 func TestJobNamesItsOptions(t *testing.T) {

@@ -57,7 +57,7 @@ func (c *Client) get(ctx context.Context, path string, wait time.Duration) (answ
 	return answer, err
 }
 
-// Body returns the payload of an unfinished job.
+// Body returns the payload of an unfinished job, or of a finished one while it is kept.
 func (c *Client) Body(ctx context.Context, id string) ([]byte, error) {
 	answer, err := c.get(ctx, jobPath(id)+"/body", 0)
 	if err != nil {

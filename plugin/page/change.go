@@ -28,11 +28,11 @@ func (q *query) Action() action {
 	case q.Change == httpapi.Redrive:
 		return action{"Redrive", "redriven", "A redriven job waits for a worker again, with all its attempts.", false}
 	case q.State == job.Dead:
-		return action{"Drop", "dropped", "A dropped job is deleted with its body. This cannot be undone.", true}
+		return action{"Drop", "dropped", "A dropped job never runs again. This cannot be undone.", true}
 	case q.ID == "" && !q.Failed():
-		return action{"Cancel", "canceled", "Canceled jobs are deleted with their bodies, and running ones are told to stop. Jobs that arrive from now on stay. This cannot be undone.", true}
+		return action{"Cancel", "canceled", "Canceled jobs never start again, and running ones are told to stop. Jobs that arrive from now on stay. This cannot be undone.", true}
 	default:
-		return action{"Cancel", "canceled", "A canceled job is deleted with its body, and its handler is told to stop. This cannot be undone.", true}
+		return action{"Cancel", "canceled", "A canceled job never starts again, and its handler is told to stop. This cannot be undone.", true}
 	}
 }
 

@@ -159,7 +159,7 @@ func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 // ifUnknown replaces the producer's answer for an unknown id, which is written for the authors of clients.
 func ifUnknown(err error) error {
 	if httpapi.Refused(err, http.StatusNotFound) {
-		return errors.New("the producer does not know this job. It was never accepted, or it has ended and is no longer remembered")
+		return errors.New("the producer does not know this job. It was never accepted, or it has ended and has left the history")
 	}
 	return err
 }

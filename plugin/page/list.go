@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/job"
 )
@@ -15,7 +16,7 @@ type list struct {
 	job.Page
 	// Exact is the job whose id is the searched text, if the rest of the query leaves it out.
 	Exact *job.Info
-	// MoreIn has the finished states of which more jobs match than the list has room for.
+	// MoreIn has the finished states of which more jobs may match than the list has.
 	MoreIn []job.State
 	// Problem is why there is no list, although there is Exact.
 	Problem string
@@ -46,6 +47,9 @@ func (l list) HasProgress() bool {
 	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Progress != nil })
 }
 
+// Reach says from when the list has the finished jobs.
+func (l list) Reach() string { return display.CompleteSince(l.Page) }
+
 // HasOuterSpaces reports whether the searched id has spaces that are easy to overlook.
 func (l list) HasOuterSpaces() bool { return strings.TrimSpace(l.Prefix) != l.Prefix }
 
@@ -74,19 +78,19 @@ func (l *list) addFinished(ctx context.Context, c *httpapi.Client) error {
 	f.After = ""
 	for _, f.State = range []job.State{job.Confirmed, job.Dropped} {
 		page, err := fullPage(ctx, c, f, listedJobs+1)
-		if err != nil && !httpapi.Refused(err, http.StatusGone) { // the outcomes of a tag can be forgotten
+		if err != nil && !httpapi.Refused(err, http.StatusGone) { // the outcomes of a tag can be forgotten, and the history off
 			return err
 		}
-		if len(page.Jobs) > listedJobs {
-			page.Jobs, l.MoreIn = page.Jobs[:listedJobs], append(l.MoreIn, f.State)
+		if l.Since = page.Since; len(page.Jobs) > listedJobs || page.Next != "" {
+			page.Jobs, l.MoreIn = page.Jobs[:min(len(page.Jobs), listedJobs)], append(l.MoreIn, f.State)
 		}
 		l.Jobs = append(l.Jobs, slices.DeleteFunc(page.Jobs, func(j job.Info) bool { return l.has(j.ID) })...) // one may have just finished
 	}
 	return nil
 }
 
-// addExact looks the searched text up as a whole id. That also finds a job in another state, and one that only the queue
-// remembers. A pasted id often has spaces around it, so the text is also tried without them.
+// addExact looks the searched text up as a whole id. That also finds a job in another state, and an old
+// one. A pasted id often has spaces around it, so the text is also tried without them.
 func (l *list) addExact(ctx context.Context, c *httpapi.Client) {
 	for _, id := range slices.Compact([]string{l.Prefix, strings.TrimSpace(l.Prefix)}) {
 		if l.has(id) {
@@ -105,15 +109,16 @@ func (l *list) addExact(ctx context.Context, c *httpapi.Client) {
 	}
 }
 
-// fullPage continues a search until it has so many jobs, because a page of the producer can be empty.
+// fullPage continues a search until it has so many jobs, because a page of the producer can be empty. It takes one page
+// of the history, because a week is too much to search at each refresh.
 func fullPage(ctx context.Context, c *httpapi.Client, f job.Filter, jobs int) (all job.Page, err error) {
-	for more := true; more; more = all.Next != "" && len(all.Jobs) < jobs {
+	for more := true; more; more = all.Next != "" && len(all.Jobs) < jobs && all.Since.IsZero() {
 		f.Limit = jobs - len(all.Jobs)
 		page, err := c.List(ctx, f)
 		if err != nil {
 			return job.Page{}, err
 		}
-		all.Jobs, all.Next, f.After = append(all.Jobs, page.Jobs...), page.Next, page.Next
+		all.Jobs, all.Next, all.Since, f.After = append(all.Jobs, page.Jobs...), page.Next, page.Since, page.Next
 	}
 	return all, nil
 }

@@ -31,7 +31,7 @@ func CheckResults(ctx context.Context, c *httpapi.Client) error {
 }
 
 // Collection submits the rows that a file of results lacks, and adds a line for each. It replaces the line of a changed row,
-// and of a dead row that has been redriven. Only a window of jobs is open at a time, so that each result is fetched before the producer forgets it.
+// and of a dead row that has been redriven. Only a window of jobs is open at a time, so that each result is fetched before it expires.
 type Collection struct {
 	Client  *httpapi.Client
 	Spool   *Spool

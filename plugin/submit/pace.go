@@ -8,8 +8,7 @@ import (
 )
 
 const (
-	// mostOpen bounds the jobs that are submitted and have no line yet. Between two requests for one of them, at
-	// most twice as many jobs end, and spareBytes more. That is less than the 10,000 that a producer remembers.
+	// mostOpen bounds the jobs that are submitted and have no line yet, and so the results that an interrupted run leaves to expire.
 	mostOpen = 4000
 	// memoryBytes is what a memory queue keeps of results. Each counts up to resultOverhead more than its size.
 	memoryBytes, resultOverhead = 64 << 20, 1 << 10
@@ -49,6 +48,8 @@ func (k Keeping) windowFor(size int) int {
 	return min(mostOpen, (memoryBytes-spareBytes)/2/(size+resultOverhead))
 }
 
+func (k Keeping) retention() time.Duration { return cmp.Or(k.Retention, defaultRetention) }
+
 func (k Keeping) maxBytes() int { return cmp.Or(k.MaxBytes, job.MaxResultBytes) }
 
 func (k Keeping) leastExpected() int { return min(k.maxBytes(), usualBytes) }
@@ -67,7 +68,7 @@ func newPace(k Keeping) pace {
 }
 
 // patience is how long a result may wait to be noticed, and how long all open ones may take to be collected.
-func (p *pace) patience() time.Duration { return cmp.Or(p.Retention, defaultRetention) / 4 }
+func (p *pace) patience() time.Duration { return p.retention() / 4 }
 
 func (p *pace) window() int {
 	return min(p.windowFor(p.expected), max(mostFetches, int(p.patience()/max(1, p.perResult))))

@@ -3,6 +3,7 @@ package submit
 import (
 	"context"
 	"net/http"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -58,6 +59,10 @@ func (c *Collection) findRedriven(ctx context.Context) error {
 			}
 			if err == nil && info.State == job.Dropped {
 				row.lost = &lostJob{line, id, "the job was canceled or dropped"}
+				return nil
+			}
+			if err == nil && info.State == job.Confirmed && time.Since(info.Confirmed) >= c.Keeping.retention() { // its id may be free again
+				row.lost = &lostJob{line, id, "the job was done after a redrive, but its result has expired"}
 				return nil
 			}
 			diedAgain := info.Reason != "" && c.Spool.hash(info.Reason) != row.reason
