@@ -101,12 +101,14 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
   progress?: { fraction: number; text?: string };
   interruptions?: number;
   reason?: string;
-  failures?: { attempt: number; time: string; worker?: string; pod?: string; reason?: string }[];
+  failures?: { attempt: number; started?: string; time: string; worker?: string; pod?: string; reason?: string }[];
   runAt?: string;
   startBy?: string;
   deadline?: string;
   worker?: string;
   pod?: string;
+  /** Names the pool's template under which a finished job ran last. */
+  revision?: string;
   result?: string;
   resultError?: string;
   received?: string;

@@ -124,6 +124,7 @@ class JobInfo(_Named, total=False):
     after: str
     worker: str
     pod: str
+    revision: str  # of the pool's template under which a finished job ran last
     result: str
     resultError: str
     received: str

@@ -13,6 +13,7 @@ export interface Stored {
     state: State;
     reason?: string;
     result?: Result;
+    detail?: string;
     replacedBy?: string;
     running?: AbortController;
     set?: number;

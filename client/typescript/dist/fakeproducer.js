@@ -12,9 +12,9 @@ const submission_1 = require("./submission");
 const text = (bytes) => new TextDecoder().decode(bytes);
 const isFinished = ({ state }) => state === "confirmed" || state === "dropped";
 const optionsIn = (fields) => Object.fromEntries(Object.entries(fields).filter(([name]) => arguments_1.optionNames.some((each) => each === name)));
-function infoOf({ sent, options, state, reason, replacedBy }) {
+function infoOf({ sent, options, state, reason, detail, replacedBy }) {
     const [why, lane] = [state === "confirmed" ? { resultError: reason } : { reason }, options.lane === "default" ? undefined : options.lane];
-    return { id: sent.id, state, detail: replacedBy && "replaced", replacedBy, ...why, kind: sent.headers.kind, ...options, lane };
+    return { id: sent.id, state, detail, replacedBy, ...why, kind: sent.headers.kind, ...options, lane };
 }
 function outcomeOf(job) {
     const [{ id, state, detail, kind, reason, resultError, replacedBy }, { result }] = [infoOf(job), job];

@@ -116,6 +116,7 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
     reason?: string;
     failures?: {
         attempt: number;
+        started?: string;
         time: string;
         worker?: string;
         pod?: string;
@@ -126,6 +127,8 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
     deadline?: string;
     worker?: string;
     pod?: string;
+    /** Names the pool's template under which a finished job ran last. */
+    revision?: string;
     result?: string;
     resultError?: string;
     received?: string;

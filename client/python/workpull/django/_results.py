@@ -13,6 +13,7 @@ from typing import Any
 from django.conf import settings
 from django.tasks import TaskResult, TaskResultStatus
 from django.tasks.base import TaskError
+from django.tasks.exceptions import TaskResultDoesNotExist
 
 from .. import _json, _types
 from .._client import Client
@@ -117,11 +118,11 @@ def of_job(task: Any, info: JobInfo, client: Client) -> Any:
     result, state, failures = new(task, info["id"], [], {}), info["state"], info.get("failures", [])
     pods = {each["attempt"]: each.get("pod") for each in failures} | {info.get("attempt", 1): info.get("pod")}
     attempts = info.get("attempt", 1) - (state not in ("running", "confirmed", "dead"))
-    last_failed = failures[-1]["time"] if failures else None  # a producer does not keep the start of a failed attempt
+    last_failed = failures[-1]["time"] if failures else None
     update(result, enqueued_at=result.enqueued_at or _time(info.get("accepted")))  # an id of with_options has no time
     update(result, status=_STATUSES.get(state, TaskResultStatus.READY), errors=[_error(each.get("reason", "")) for each in failures],
            worker_ids=[pods.get(n) or "unknown" for n in range(1, attempts + 1)],
-           started_at=_time(failures[0]["time"] if failures else info.get("started")),
+           started_at=_time(failures[0].get("started", failures[0]["time"]) if failures else info.get("started")),
            last_attempted_at=_time(info.get("started") or last_failed),
            finished_at=_time(last_failed if state == "dead" else info.get("confirmed")))
     if state == "dropped":
@@ -132,6 +133,8 @@ def of_job(task: Any, info: JobInfo, client: Client) -> Any:
         except RefusedError as error:
             if error.status not in (410, 501):
                 raise
+            if "result" not in info and "its result has expired" in str(error):  # only the history is left
+                raise TaskResultDoesNotExist(f"the result of the task {result.id} has expired") from None
             update(result, _return_value=_Missing(str(error)))
         except ValueError:  # the body is empty
             update(result, _return_value=_Missing(_NOT_KEPT))
@@ -153,7 +156,8 @@ def of_outcome(task: Any, outcome: JobOutcome) -> Any:
 def _dropped(detail: str | None, replaced_by: str | None) -> Any:
     if replaced_by:
         return _error(f"the job was replaced by the job {replaced_by!r}, which has the same unique key")
-    reasons = {"replaced": "the job was replaced by a later one with its unique key", "expired": "the job has expired"}
+    reasons = {"replaced": "the job was replaced by a later one with its unique key", "expired": "the job has expired",
+               "canceled": "the job was canceled"}
     return _error(reasons.get(detail or "", "the job was canceled or dropped"))
 
 
