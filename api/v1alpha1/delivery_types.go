@@ -63,9 +63,9 @@ type Delivery struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && (duration(self) >= duration('1s') || duration(self) == duration('0s')) && duration(self) <= duration('168h')",message="history must be a duration between 1s and 168h, such as 24h, or 0s to keep no history"
 	History *metav1.Duration `json:"history,omitempty"`
 
-	// How long the producer remembers a finished job, such as `5m` or `24h`, also across restarts. If a client
-	// submits the same id within this time, the job does not run again. It does not apply to queue.memory, which
-	// remembers the last 10,000 jobs of the last hour.
+	// How long the id of a finished job stays taken, such as `5m` or `24h`, also across restarts. If a client submits
+	// the same id within this time, the job does not run again. It does not apply to queue.memory, which knows the
+	// last 10,000 ids for an hour.
 	// +optional
 	// +kubebuilder:default="5m"
 	// +kubebuilder:validation:Type=string

@@ -139,7 +139,7 @@ func TestPageInABrowser(t *testing.T) {
 
 	t.Log("finished jobs are listed")
 	b.Click(".tabs .confirmed")
-	b.Await(".list tbody tr", `^mail-999 confirmed 1 ended \w+ ago, \S+ after its acceptance$`)
+	b.Await(".list tbody tr", `^mail-999 confirmed 1 mailers-\d ended \w+ ago, \S+ after its acceptance$`)
 
 	t.Log("ids, headers, reasons and bodies stay text")
 	p.submitWithHeaders()

@@ -150,7 +150,7 @@ const (
 	MaxResultBytes  = "WORKPULL_MAX_RESULT_BYTES"
 	// History is how long the summary of a finished job is kept, as a Go duration. 0s keeps none.
 	History = "WORKPULL_HISTORY"
-	// DeduplicationWindow is how long a finished job is remembered, as a
+	// DeduplicationWindow is how long a finished job's id is known, as a
 	// Go duration.
 	DeduplicationWindow = "WORKPULL_DEDUPLICATION_WINDOW"
 	// Lease is the name of the Lease by which the active producer is elected,

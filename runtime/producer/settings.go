@@ -50,7 +50,7 @@ type Settings struct {
 	QueueURLFile        string        `env:"WORKPULL_QUEUE_URL_FILE" from:"spec.queue.postgres.urlSecretKeyRef" usage:"file with the URL of the PostgreSQL database, from which each new connection takes its user and password; it also stands in for a missing URL"`
 	QueueAttempts       int           `env:"WORKPULL_QUEUE_ATTEMPTS" envDefault:"3" min:"1" max:"100" from:"spec.delivery.queueRetry.attempts" usage:"attempts of one queue operation"`
 	QueueBackoff        time.Duration `env:"WORKPULL_QUEUE_BACKOFF" envDefault:"100ms" min:"1ms" max:"1m" from:"spec.delivery.queueRetry.backoff" usage:"delay between two attempts of a queue operation"`
-	DeduplicationWindow time.Duration `env:"WORKPULL_DEDUPLICATION_WINDOW" envDefault:"5m" min:"0s" max:"168h" from:"spec.delivery.deduplicationWindow" usage:"how long an embedded or PostgreSQL queue remembers a finished job"`
+	DeduplicationWindow time.Duration `env:"WORKPULL_DEDUPLICATION_WINDOW" envDefault:"5m" min:"0s" max:"168h" from:"spec.delivery.deduplicationWindow" usage:"how long an embedded or PostgreSQL queue knows the id of a finished job"`
 	Lease               string        `env:"WORKPULL_LEASE" from:"spec.replicas" usage:"name of the Lease that elects the active producer; set only with standbys"`
 	LocalMode           string        `env:"WORKPULL_LOCAL_MODE" usage:"URL at which local mode serves its pools, for the producer's status; set only by local mode"`
 

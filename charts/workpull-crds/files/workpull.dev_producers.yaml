@@ -185,11 +185,11 @@ spec:
                         maxLength: 0
                         minLength: 1
                     default: 5m
-                    description: How long the producer remembers a finished job, such
+                    description: How long the id of a finished job stays taken, such
                       as `5m` or `24h`, also across restarts. If a client submits
                       the same id within this time, the job does not run again. It
-                      does not apply to queue.memory, which remembers the last 10,000
-                      jobs of the last hour.
+                      does not apply to queue.memory, which knows the last 10,000
+                      ids for an hour.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:

@@ -117,7 +117,7 @@ func onlyOneIsForLater(a, b time.Time) bool {
 }
 
 // mayBeReplaced reports whether a later job with its unique key has taken a job's place. The repetition of its
-// submission then succeeds, as the first did. Without its record, nobody knows why a job was dropped.
+// submission then succeeds, as the first did. Without its record, the cause of a drop is unknown.
 func mayBeReplaced(j *job.Info) bool {
 	return j.Detail == job.Replaced || j.State == job.Dropped && j.UniqueKey != "" && j.Detail == ""
 }

@@ -32,7 +32,7 @@ type Config struct {
 	Queue      string
 	MaxPending int
 	Budget     budget.Budget
-	// DeduplicationWindow is how long a durable queue remembers a finished job. ResultRetention is how long a result is
+	// DeduplicationWindow is how long a durable queue knows a finished id. ResultRetention is how long a result is
 	// kept; with 0, no results are kept.
 	DeduplicationWindow, ResultRetention time.Duration
 	// History is how long the summary of a finished job is kept.
