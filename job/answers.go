@@ -81,7 +81,7 @@ type Status struct {
 	// Unstored counts the outcomes of jobs that the queue has not stored, once one of them has waited for 2 s.
 	// No job is dispatched unless it is 0, except joins while results wait for room.
 	Unstored int `json:"unstored,omitempty"`
-	// Room says what takes the room of the queue, and what waits for room.
+	// Room says what takes the room of the queue, and which jobs wait for room.
 	Room Room `json:"room,omitzero"`
 	// ResultRetention and MaxResultBytes say which results are kept. They are 0 if none are.
 	ResultRetention Duration `json:"resultRetention,omitempty"`

@@ -1,6 +1,6 @@
 package job
 
-// Room says what takes the room of a producer's queue, and what waits for room. The sizes are estimates in bytes.
+// Room says what takes the room of a producer's queue, and which jobs wait for room. The sizes are estimates in bytes.
 type Room struct {
 	// Size is that of the queue's volume, and Free what new jobs may still take of it. Jobs is what the unfinished and
 	// dead ones take. Only an embedded queue has these three.

@@ -375,7 +375,7 @@ func TestJobsThatWaitForRoomAreStuck(t *testing.T) {
 	} {
 		s := testState(deployed)
 		s.jobs.Counts = &v1alpha1.JobCounts{}
-		lacks(s)
+		lacks(&s)
 		stuck := meta.FindStatusCondition(makeStatus(s, outcome{}).Conditions, v1alpha1.ConditionJobsStuck)
 		require.Equal(t, metav1.ConditionTrue, stuck.Status)
 		require.Equal(t, v1alpha1.ReasonNoRoomForResults, stuck.Reason)

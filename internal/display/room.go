@@ -7,7 +7,8 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// LacksRoom returns sentences about what waits for room in a queue and what takes that room, or none if nothing lacks any.
+// LacksRoom returns sentences about the jobs that wait for room in a queue, and about the use of that room. It returns
+// none while the queue has room.
 func LacksRoom(r *job.Room) (texts []string) {
 	if r.DeferredResults > 0 {
 		texts = append(texts, fmt.Sprintf("The queue has no room for the results of %s, so only joins start until older results expire. "+

@@ -59,7 +59,7 @@ type Producer struct {
 	// Unstored counts the outcomes that workers have reported and the queue lacks, once one of them has waited for 2 s.
 	// No job is dispatched unless it is 0, except joins while results wait for room.
 	Unstored int
-	// Room says what takes the room of the queue, and what waits for room.
+	// Room says what takes the room of the queue, and which jobs wait for room.
 	Room job.Room
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int

@@ -914,7 +914,7 @@ components:
         unstored: {type: integer, description: "The outcomes of jobs that the queue has not stored, once one of them has waited for 2 s. No job is dispatched meanwhile, except joins while results wait for room. If the queue's disk is full, enlarge it or delete other data there."}
         room:
           type: object
-          description: What takes the room of the queue, and what waits for room. The sizes are estimates in bytes.
+          description: What takes the room of the queue, and which jobs wait for room. The sizes are estimates in bytes.
           properties:
             size: {type: integer, description: The size of an embedded queue's volume.}
             free: {type: integer, description: What new jobs may still take of that volume.}

@@ -84,6 +84,26 @@ func TestAFanOutThatCannotFitStopsOnlyItsOwnJobs(t *testing.T) {
 	}
 }
 
+func TestAFanOutInMemoryKeepsItsResults(t *testing.T) {
+	t.Parallel()
+	const jobs = 175
+	set := map[string]string{podenv.RemotingPort: free(t), podenv.LinkPort: free(t), podenv.ResultRetention: "1h", podenv.MemoryLimit: strconv.Itoa(128 << 20)}
+	_, r := ready(t, set)
+	r.submitNumbered(t, jobs, `,"tag":"scan"`)
+	r.answers(t, 200, "POST", "/v1/batch", `{"id":"join","text":"plain","after":"scan"}
+{"id":"other","text":"x"}`)
+	workerPod(t, set, "one", returnNoise)
+	r.becomes(t, "other", job.Confirmed)
+	s, _ := r.until(t, "the tag's jobs wait for room", func(s Status) bool { return s.Room.HeldJobs+int(s.Confirmed) == jobs+1 })
+	require.Positive(t, s.Room.HeldJobs)
+
+	r.answers(t, 200, "POST", "/v1/cancel?tag=scan", "")
+	r.becomes(t, "join", job.Confirmed)
+	for _, o := range r.outcomes(t, "scan")[:jobs-s.Room.HeldJobs] {
+		require.Len(t, o.Body, roomResultBytes, o.ID)
+	}
+}
+
 func TestDispatchPausesUntilResultsHaveRoom(t *testing.T) {
 	t.Parallel()
 	set, jobs := smallVolume(t)

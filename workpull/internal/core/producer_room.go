@@ -127,7 +127,7 @@ func (p *Producer) dispatchJoins(now time.Duration) (lacking []*Job) {
 // TagBytes returns about how much room the sets take.
 func (p *Producer) TagBytes() int { return p.tags.expiry.bytes.sum() }
 
-// describeRoom says what waits for room.
+// describeRoom counts the jobs that wait for room.
 func (p *Producer) describeRoom() job.Room {
 	r := job.Room{Outcomes: p.TagBytes(), DeferredResults: len(p.storage.results.deferred)}
 	for _, s := range p.tags.crowded {
