@@ -169,12 +169,12 @@ func (s *Service) Result(ctx context.Context, j job.Info) (job.Result, error) {
 		err = refuseFor(j, Gone, fmt.Sprintf("job %q is confirmed, but %v", j.ID, large),
 			"a result within spec.delivery.results.maxBytes, which is at most 8Mi; store larger data elsewhere, and return its address")
 	case errors.Is(err, workpull.ErrResultGone), errors.Is(err, workpull.ErrUnknownJob):
-		room := "the queue had no room for it"
+		early := ""
 		if s.config.inMemory() {
-			room = "newer results have filled the 64 MiB of a memory queue"
+			early = ", or newer results have filled the 64 MiB of a memory queue"
 		}
-		err = refuseFor(j, Gone, fmt.Sprintf("job %q is confirmed, but its result has expired, or %s", j.ID, room),
-			fmt.Sprintf("a request within %s of the confirmation, and a queue with room for the result", job.Duration(s.config.ResultRetention)))
+		err = refuseFor(j, Gone, fmt.Sprintf("job %q is confirmed, but its result has expired%s", j.ID, early),
+			fmt.Sprintf("a request within %s of the confirmation", job.Duration(s.config.ResultRetention)))
 	default:
 		err = unavailable(fmt.Sprintf("the result of job %q is temporarily unavailable", j.ID))
 	}
