@@ -33,10 +33,15 @@ func (c *producerController) usage() (v Volume, records RecordUsage) {
 	return v, records
 }
 
+// A volume shows the room of a write only later, when the queue has moved it from its log. So one part in lagShare does
+// not count as free, up to largestLag bytes.
+const lagShare, largestLag = 16, 64 << 20
+
 // room is the core's Room. The history counts as free, because it yields.
 func (c *producerController) room() core.Room {
 	v, records := c.usage()
-	return core.Room{Size: int(v.Size), Free: int(v.Free + records.Summaries + records.Bodies), Results: int(records.Results)}
+	free := v.Free + records.Summaries + records.Bodies - min(v.Size/lagShare, largestLag)
+	return core.Room{Size: int(v.Size), Free: int(free), Results: int(records.Results)}
 }
 
 // describeRoom adds what the core does not know.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/client"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/worker"
@@ -49,6 +50,19 @@ func (r *running) submitNumbered(t *testing.T, jobs int, options string) {
 	r.answers(t, 200, "POST", "/v1/batch", lines.String())
 }
 
+// wholeResults counts the outcomes of a tag that have their results. A check against the schema would take seconds.
+func (r *running) wholeResults(t *testing.T, tag string) (n int) {
+	t.Helper()
+	jobs, err := client.New(r.base, client.Config{})
+	require.NoError(t, err)
+	for o, err := range jobs.Outcomes(t.Context(), tag) {
+		if require.NoError(t, err); len(o.Body) == roomResultBytes {
+			n++
+		}
+	}
+	return n
+}
+
 func TestAFanOutThatCannotFitStopsOnlyItsOwnJobs(t *testing.T) {
 	t.Parallel()
 	set, jobs := smallVolume(t)
@@ -77,11 +91,7 @@ func TestAFanOutThatCannotFitStopsOnlyItsOwnJobs(t *testing.T) {
 	_, r = ready(t, set)
 	workerPod(t, set, "two", returnNoise)
 	r.becomes(t, "join", job.Confirmed)
-	outcomes := r.outcomes(t, "scan")
-	require.Len(t, outcomes, jobs)
-	for _, o := range outcomes {
-		require.Len(t, o.Body, roomResultBytes, o.ID)
-	}
+	require.Equal(t, jobs, r.wholeResults(t, "scan"))
 }
 
 func TestAFanOutInMemoryKeepsItsResults(t *testing.T) {
@@ -99,9 +109,7 @@ func TestAFanOutInMemoryKeepsItsResults(t *testing.T) {
 
 	r.answers(t, 200, "POST", "/v1/cancel?tag=scan", "")
 	r.becomes(t, "join", job.Confirmed)
-	for _, o := range r.outcomes(t, "scan")[:jobs-s.Room.HeldJobs] {
-		require.Len(t, o.Body, roomResultBytes, o.ID)
-	}
+	require.Equal(t, jobs-s.Room.HeldJobs, r.wholeResults(t, "scan"))
 }
 
 func TestDispatchPausesUntilResultsHaveRoom(t *testing.T) {
