@@ -41,8 +41,9 @@ type Abilities struct {
 	StartBy bool
 }
 
-// abilitiesFor are those that belong to a seed. Each is there or not whatever the others are.
-func abilitiesFor(seed uint64, mode queueMode, storeAhead, jobs int) Abilities {
+// abilitiesFor are those that belong to a seed. Each is there or not whatever the others are. It makes half of the
+// plain queues complete ones without results, because a complete queue has more states.
+func abilitiesFor(seed uint64, mode queueMode, storeAhead, jobs int) (Abilities, queueMode) {
 	d := draw(seed, Key{Place: placeConfig, Number: 1})
 	a := Abilities{Page: []int{300, 2 << 10, 40 << 10}[d.below(3)], Known: []time.Duration{0, 0, 4, 30}[d.below(4)] * time.Second}
 	local := draw(seed, Key{Place: placeConfig, Number: 3})
@@ -63,16 +64,18 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead, jobs int) Abilities {
 	sizes := draw(seed, Key{Place: placeConfig, Number: 8})
 	a.Sizes, a.Link = sizes.below(3) == 0, []int{1 << 20, 100 << 20}[sizes.below(2)]
 	if mode == inMemory {
-		return a
+		return a, mode
 	}
-	d.below(16) // unused draws keep the histories of the seeds that have found faults
-	limits.below(3)
+	a.OneCommit = mode == inBatches && local.below(2) == 0
+	limits.below(3) // the seeds that have found faults depend on the order of the draws
+	if d.below(16)&2 == 0 {
+		mode = inBatches
+	}
 	a.Tight = mode == inBatches && sizes.below(4) == 0
 	a.PagesFailures = a.Tight && sizes.below(4) > 0
-	a.OneCommit = mode == inBatches && local.below(2) == 0
 	a.Settle = []time.Duration{0, 2, 5}[d.below(3)] * time.Second
 	if mode == inBatches && a.Rate.Jobs > 0 && limits.below(2) == 0 {
 		a.Rate = core.RateLimit{Jobs: jobs * 2 / 3, Interval: quotaInterval}
 	}
-	return a
+	return a, mode
 }

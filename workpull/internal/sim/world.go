@@ -62,7 +62,7 @@ func OptionsFor(seed uint64) Options {
 	o.Work = []time.Duration{2, 50, 400, 12_000, 30_000}[pace] * time.Millisecond
 	o.Jobs = []int{800, 600, 400, 60, 40}[pace]
 	o.Queue = queueMode(d.below(uint64(queueModes)))
-	o.Abilities = abilitiesFor(seed, o.Queue, o.StoreAhead, o.Jobs)
+	o.Abilities, o.Queue = abilitiesFor(seed, o.Queue, o.StoreAhead, o.Jobs)
 	o.Incidents = incidentsFor(seed)
 	together := draw(seed, Key{Place: placeConfig, Number: 2})
 	o.Together = []int{1, 1, 2, 4}[together.below(4)]
