@@ -20,7 +20,7 @@ const (
 	historyBytes       = 384 // of a job that has run without success
 	failureBytes       = 192 // beside its reason
 	podFailureBytes    = 48
-	queuedBytes        = 192 // in a queue in memory, beside the options
+	queuedBytes        = 256 // in a queue in memory, beside the options
 	queuedOptionsBytes = 64  // beside their names
 )
 
