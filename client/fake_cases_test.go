@@ -122,7 +122,7 @@ func parseStep(t *testing.T, step string) call {
 		j.ID = ""
 	}
 	return call{
-		Method: cmp.Or(map[string]string{"options": "get", "redrive": "redriveAll", "run": "runAll"}[words[0]], words[0]),
+		Method: cmp.Or(map[string]string{"options": "get", "cause": "get", "redrive": "redriveAll", "run": "runAll"}[words[0]], words[0]),
 		ID:     set["id"], Jobs: []newJob{j}, Join: set["join"], RunAt: time.Now().Add(time.Hour).Unix(),
 		Selection: selection{Prefix: set["prefix"], Tag: set["tag"]},
 		Schedule:  schedule{Cron: strings.ReplaceAll(set["cron"], "_", " "), Every: duration("every").Seconds()},
@@ -142,6 +142,8 @@ func summary(step string, o outcome) string {
 		add(true, o.Error, " ", o.Status, " ", o.State)
 	case method == "options":
 		add(true, "in=", time.Until(o.RunAt).Round(time.Hour).Hours(), "h priority=", o.Priority, " timeout=", o.Timeout, " attempts=", o.MaxAttempts)
+	case method == "cause":
+		add(true, o.Detail)
 	case method == "redrive", method == "cancelAll":
 		add(true, o.Changed)
 	default:

@@ -13,7 +13,6 @@ export interface Stored {
   state: State;
   reason?: string;
   result?: Result;
-  detail?: string; // why it was dropped
   replacedBy?: string;
   running?: AbortController;
   set?: number; // of its tag
@@ -26,7 +25,7 @@ const isUnfinished = (job: Stored) => isUnstarted(job) || job.state === "running
 const isRun = ({ options }: Stored) => Boolean(options.uniqueKey?.startsWith("periodic:"));
 const isDue = (job: Stored) => job.state === "running" || (job.state === "waiting" && (job.released === true || !job.options.after));
 const sameWork = (a: Stored, b: Stored) => isRun(a) || (a.sent.headers.kind === b.sent.headers.kind && a.options.group === b.options.group);
-const replace = (old: Stored, by: Stored) => Object.assign(old, { state: "dropped", detail: "replaced", replacedBy: by.sent.id });
+const replace = (old: Stored, by: Stored) => Object.assign(old, { state: "dropped", replacedBy: by.sent.id });
 
 /** Whether a job does the work of an earlier one with its key. */
 function covers(job: Stored, old: Stored): boolean {
@@ -63,7 +62,6 @@ export class FakeJobs {
 
   /** Changes a job's state, with the effects on other jobs. */
   move(job: Stored, state: State): void {
-    if (state === "dropped") job.detail ??= job.state === "dead" ? "discarded" : "canceled";
     job.state = state;
     for (const old of state === "confirmed" ? this.#earlier(job) : []) {
       if (sameWork(job, old) && (isUnstarted(old) || (old.state === "dead" && !isRun(old)))) replace(old, job);

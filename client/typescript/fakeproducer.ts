@@ -18,7 +18,8 @@ const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 const isFinished = ({ state }: Stored) => state === "confirmed" || state === "dropped";
 const optionsIn = (fields: object) => Object.fromEntries(Object.entries(fields).filter(([name]) => optionNames.some((each) => each === name))) as Options;
 
-function infoOf({ sent, options, state, reason, detail, replacedBy }: Stored): JobInfo {
+function infoOf({ sent, options, state, reason, replacedBy }: Stored): JobInfo {
+  const detail = state !== "dropped" ? undefined : replacedBy ? "replaced" : "canceled";
   const [why, lane] = [state === "confirmed" ? { resultError: reason } : { reason }, options.lane === "default" ? undefined : options.lane];
   return { id: sent.id, state, detail, replacedBy, ...why, kind: sent.headers.kind, ...options, lane };
 }

@@ -21,7 +21,6 @@ class Stored:
     state: str
     reason: str = ""
     result: Result | None = None
-    detail: str = ""  # why it was dropped
     replaced_by: str = ""
     set: int = 0  # of its tag
     reads: int | None = None  # the set of a join, once that is decided
@@ -81,12 +80,10 @@ class FakeJobs:
 
     def move(self, stored: Stored, state: str) -> None:
         """Change a job's state, with the effects on other jobs."""
-        if state == "dropped" and not stored.detail:
-            stored.detail = "discarded" if stored.state == "dead" else "canceled"
         stored.state = state
         for old in self._earlier(stored) if state == "confirmed" else ():
             if old.work == stored.work and (old.state in _UNSTARTED or old.state == "dead" and not old.is_run):
-                old.state, old.detail, old.replaced_by = "dropped", "replaced", stored.job.id
+                old.state, old.replaced_by = "dropped", stored.job.id
         self._replace(stored.key)
         for join in self._joins:
             self._release(join)
@@ -125,7 +122,7 @@ class FakeJobs:
             if new and old.state != "running":
                 if old.state == "delayed" and new.state == "waiting":  # only a snooze delays a job here
                     new.state = "delayed"
-                old.state, old.detail, old.replaced_by = "dropped", "replaced", new.job.id
+                old.state, old.replaced_by = "dropped", new.job.id
 
     def _release(self, join: Stored) -> None:
         tag = join.job.after

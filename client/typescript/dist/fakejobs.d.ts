@@ -13,7 +13,6 @@ export interface Stored {
     state: State;
     reason?: string;
     result?: Result;
-    detail?: string;
     replacedBy?: string;
     running?: AbortController;
     set?: number;

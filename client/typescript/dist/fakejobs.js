@@ -9,7 +9,7 @@ const isUnfinished = (job) => isUnstarted(job) || job.state === "running";
 const isRun = ({ options }) => Boolean(options.uniqueKey?.startsWith("periodic:"));
 const isDue = (job) => job.state === "running" || (job.state === "waiting" && (job.released === true || !job.options.after));
 const sameWork = (a, b) => isRun(a) || (a.sent.headers.kind === b.sent.headers.kind && a.options.group === b.options.group);
-const replace = (old, by) => Object.assign(old, { state: "dropped", detail: "replaced", replacedBy: by.sent.id });
+const replace = (old, by) => Object.assign(old, { state: "dropped", replacedBy: by.sent.id });
 /** Whether a job does the work of an earlier one with its key. */
 function covers(job, old) {
     const [a, b] = [job.options, old.options];
@@ -46,8 +46,6 @@ class FakeJobs {
     }
     /** Changes a job's state, with the effects on other jobs. */
     move(job, state) {
-        if (state === "dropped")
-            job.detail ??= job.state === "dead" ? "discarded" : "canceled";
         job.state = state;
         for (const old of state === "confirmed" ? this.#earlier(job) : []) {
             if (sameWork(job, old) && (isUnstarted(old) || (old.state === "dead" && !isRun(old))))

@@ -12,7 +12,8 @@ const submission_1 = require("./submission");
 const text = (bytes) => new TextDecoder().decode(bytes);
 const isFinished = ({ state }) => state === "confirmed" || state === "dropped";
 const optionsIn = (fields) => Object.fromEntries(Object.entries(fields).filter(([name]) => arguments_1.optionNames.some((each) => each === name)));
-function infoOf({ sent, options, state, reason, detail, replacedBy }) {
+function infoOf({ sent, options, state, reason, replacedBy }) {
+    const detail = state !== "dropped" ? undefined : replacedBy ? "replaced" : "canceled";
     const [why, lane] = [state === "confirmed" ? { resultError: reason } : { reason }, options.lane === "default" ? undefined : options.lane];
     return { id: sent.id, state, detail, replacedBy, ...why, kind: sent.headers.kind, ...options, lane };
 }
