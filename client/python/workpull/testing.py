@@ -172,7 +172,8 @@ class FakeClient(Client):
         stored = self._find(id)
         fields = {"id": id, "state": stored.state, "kind": stored.job.headers.get("kind"), **stored.options,
                   "resultError" if stored.state == "confirmed" else "reason": stored.reason,
-                  "detail": stored.state == "dropped" and ("replaced" if stored.replaced_by else "canceled"), "replacedBy": stored.replaced_by}
+                  "detail": stored.state == "dropped" and ("replaced" if stored.replaced_by else "canceled"),
+                  "replacedBy": stored.replaced_by}
         return cast(JobInfo, {name: value for name, value in fields.items() if value and (name, value) != ("lane", "default")})
 
     def result(self, id: str, timeout: float | timedelta | None = None) -> Result:
