@@ -168,7 +168,7 @@ func (q queueClient) addBodies(ctx context.Context, epoch QueueEpoch, jobs []*co
 	}
 }
 
-// addPods names the pods of the workers, which nobody could tell once those are gone.
+// addPods names the pods of the workers, because the producer forgets them once they are gone.
 func (q queueClient) addPods(all []core.Ended) {
 	if q.podOf == nil {
 		return

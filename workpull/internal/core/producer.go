@@ -64,8 +64,7 @@ func (p *Producer) start(now time.Duration, session uint64, queue *LoadedQueue) 
 	p.stopped, p.lastTick, p.alarm, p.expiring = false, now, 0, false
 	p.history, p.lastCanceled = p.sessionHistory(), ended.NewMemory(maxCanceled, 0)
 	p.handshakes = handshakes{out: p.out, session: session}
-	p.held = heldJobs{out: p.out, payloads: payloads{cached: cfg.Complete && !p.QueueInMemory, keepsBodies: cfg.Complete && cfg.HistoryAge > 0 && cfg.Results.Retention > 0}}
-	p.held.memory.queued = p.QueueInMemory
+	p.held = heldJobs{out: p.out, memory: memoryEstimate{queued: p.QueueInMemory}, payloads: payloads{cached: cfg.Complete && !p.QueueInMemory, keepsBodies: cfg.Complete && cfg.HistoryAge > 0 && cfg.Results.Retention > 0}}
 	p.keys, p.tags, p.periodic, p.waits = keys{}, tags{}, periodic{}, waits{}
 	p.lanes.restart(cfg, &p.rates)
 	p.workers.restart(p.out, session, workerLimits{lease: cfg.Lease, packed: cfg.Packed, bufferBytes: p.Budget.Slot, sendingBytes: p.Budget.Sending})

@@ -171,7 +171,7 @@ func (p *plan) expire() {
 	i, bytes := s.oldest(summaries)
 	if bytes > 0 && i < len(s.closed) && (s.closed[i].last < before(p.now, p.Age) || crowded && !bodiesYield) {
 		end := s.closed[i].last + 1
-		if p.sweepTo(summaries, end); s.swept[bodies] < end && s.used(bodies) > 0 { // nobody would find them
+		if p.sweepTo(summaries, end); s.swept[bodies] < end && s.used(bodies) > 0 { // no read finds them without their summaries
 			p.sweepTo(bodies, end)
 		}
 		p.remove(i)

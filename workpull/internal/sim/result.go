@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	described "github.com/workpull/operator/job"
-	public "github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -88,7 +87,7 @@ func (w *World) judgeSentResults(before, m *core.Control) {
 // judgeRecord checks the record that a commit stores with the end of a job.
 func (w *World) judgeRecord(j *job, e *core.Ended) {
 	const rule = "a record tells how its job ended"
-	switch dropped := e.State == public.Dropped; {
+	switch dropped := e.State == described.Dropped; {
 	case e.ID != j.id, dropped == (e.Detail == ""), dropped && e.HasResult, !dropped && !w.everDone(j):
 		w.fail(rule, "%s has the record %+v", j.id, e.Info)
 	case e.Attempt > 1 && len(e.Failures) == 0 && (!e.FailuresPaged || len(w.queue.known[e.ID].withPaged(e.Unpaged)) == 0):
