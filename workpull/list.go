@@ -125,7 +125,7 @@ func (c cursor) String() string {
 // firstCursor returns the place at which a new list of unfinished jobs begins.
 func firstCursor(p *core.Producer) cursor {
 	first := cursor{Span: p.All()}
-	if p.Epoch() == 0 {
+	if p.Epoch() == 0 || p.QueueInMemory {
 		first.session = p.Session()
 	}
 	return first

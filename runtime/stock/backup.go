@@ -81,7 +81,7 @@ workpull restore reads the file.`,
 func describeLoss(found pebble.Salvage) string {
 	text := fmt.Sprintf("Readable jobs: %d. Lost jobs: at least %d.", found.Jobs, found.Lost)
 	if found.Records+found.LostRecords > 0 {
-		text += fmt.Sprintf(" Readable records of periodic entries and tags: %d. Lost records: at least %d.", found.Records, found.LostRecords)
+		text += fmt.Sprintf(" Readable records of periodic entries, tags and finished jobs: %d. Lost records: at least %d.", found.Records, found.LostRecords)
 	}
 	if len(found.Damaged) > 0 {
 		text += " Damaged files: " + display.Plain(strings.Join(found.Damaged, ", "), 2*shownText) + "."

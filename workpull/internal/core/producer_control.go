@@ -113,16 +113,15 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 	adopted := b.runsAdopted()                                 // it began before this controller did
 	took := elapsed / time.Duration(upTo-b.confirmed)          // by each job
 	share := elapsed / time.Duration(max(1, b.heldUpTo(upTo))) // the same, if the returned jobs took no time
+	// A worker reports the start of a long job together with the ends before it, so only the first job can be long.
+	began, later := b.beganAt(), b.heldUpTo(upTo)
 	for b.confirmed < upTo {
-		ended := now - took*time.Duration(upTo-b.confirmed-1)
-		began := ended - took
-		if b.runsAdopted() {
-			began = 0
-		}
 		j := b.confirmNext(now)
 		if j == nil {
 			continue
 		}
+		later--
+		ended := now - time.Duration(later)*min(share, shortRun)
 		l := p.lanes.of(j)
 		p.held.trials.succeed()
 		p.backlogOf(j).overload.completed(now, p.clock.lifetime(j), took)
@@ -137,6 +136,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		p.noteOutcome(now, b, j, result)
 		p.noteLastRun(b, j, began, ended)
 		p.succeed(now, j, result)
+		began = ended
 	}
 	if held > b.held && !adopted {
 		b.measure(share)

@@ -174,7 +174,7 @@ func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
 func (p *Producer) send(b *binding, j *Job) {
 	e := p.workers.send(Dispatch, b)
 	e.Sequence, e.Delivery = j.sequence, &Delivery{
-		Sequence: j.sequence, ID: j.ID, Attempt: j.Attempt, Token: j.token, Epoch: p.storage.epoch, StoreSequence: j.StoreSequence,
+		Sequence: j.sequence, ID: j.ID, Attempt: j.Attempt, Token: j.token, Epoch: p.lastingEpoch(), StoreSequence: j.StoreSequence,
 		Revision: j.Revision(), Payload: j.Body(), Announce: j.isolated, Timeout: p.cfgOf(j).timeout(j), ResultLimit: p.cfg.Results.MaxBytes,
 		Last: p.cfgOf(j).lastAttempt(j), Unstored: j.sequence - b.storedUpTo(),
 	}

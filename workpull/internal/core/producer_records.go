@@ -20,6 +20,9 @@ type Ended struct {
 	Unpaged []Failure
 }
 
+// shortRun is the longest run that is assumed for a job whose end a worker has reported together with that of an earlier one.
+const shortRun = 10 * time.Millisecond
+
 // lastRun is the run with which a job has ended. Its times are estimates if the worker has reported several jobs at
 // once. The beginning is 0 if it is unknown.
 type lastRun struct {

@@ -34,7 +34,7 @@ func (p *Producer) acknowledge(b *binding) {
 		adopted = nil
 	}
 	p.workers.send(RegisterAck, b).Grant = &Grant{
-		Confirmed: b.confirmed, Nonce: b.reg.Nonce, Lease: p.cfg.Lease, Retired: b.retired, Epoch: p.storage.epoch,
+		Confirmed: b.confirmed, Nonce: b.reg.Nonce, Lease: p.cfg.Lease, Retired: b.retired, Epoch: p.lastingEpoch(),
 		Adopted: adopted, Announces: p.cfg.Announces, Stalled: p.storage.outcomeWait(p.lastTick), Stored: b.storedUpTo(),
 	}
 }
@@ -209,4 +209,13 @@ func (p *Producer) Terminated(now time.Duration, peer Peer) {
 func (p *Producer) SetUnready(now time.Duration, pods []string) {
 	p.workers.setUnready(pods)
 	p.pump(now)
+}
+
+// lastingEpoch returns the epoch that workers are told. It is 0 if the queue ends with the process, so that no worker
+// keeps an outcome for the next producer.
+func (p *Producer) lastingEpoch() uint64 {
+	if p.QueueInMemory {
+		return 0
+	}
+	return p.storage.epoch
 }

@@ -3,6 +3,7 @@ package ended
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"sort"
 	"sync"
@@ -47,14 +48,28 @@ type Journal struct {
 type state struct {
 	closed []segment // the oldest first
 	open   openSegment
-	free   stamp        // is above those of all blocks
-	swept  [parts]stamp // the rows of a part below its stamp are gone
+	// Every job that has ended from the stamp whole on has its summary. Earlier ones are not read, because a later job
+	// with the same id may have none. It is never while no summaries are written.
+	whole stamp
+	free  stamp        // is above those of all blocks
+	swept [parts]stamp // the rows of a part below its stamp are gone
 }
 
 func (s *state) fields(f *fields) {
 	f.number(1, &s.swept[summaries])
 	f.number(2, &s.swept[bodies])
 	f.number(3, &s.swept[results])
+	f.number(4, &s.whole)
+}
+
+const never = math.MaxInt64 >> placeBits
+
+// since returns the stamp of the oldest summaries that may be read.
+func (s *state) since(now stamp, age time.Duration) stamp {
+	if age == 0 {
+		return never
+	}
+	return max(before(now, age), s.whole)
 }
 
 // Load returns the journal that a queue has. The function held returns the first store sequence of a loaded job that
@@ -195,7 +210,7 @@ func (j *Journal) Usage() Usage {
 	s, now := j.view()
 	u := Usage{Summaries: s.used(summaries), Bodies: s.used(bodies), Results: s.used(results)}
 	if i, _ := s.oldest(summaries); j.Age > 0 {
-		u.Since = wallTime(max(before(now, j.Age), cmp.Or(s.segment(i).first, now)), now)
+		u.Since = wallTime(min(now, max(s.since(now, j.Age), cmp.Or(s.segment(i).first, now))), now)
 	}
 	return u
 }

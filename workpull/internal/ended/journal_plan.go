@@ -60,19 +60,25 @@ func (j *Journal) plan() *plan {
 func (j *Journal) Due() bool {
 	p := j.plan()
 	p.expire()
-	return len(p.Sweeps)+len(p.Rows) > 0 || p.closes()
+	return len(p.Sweeps)+len(p.Rows) > 0 || p.closes() || p.Age == 0 && p.beginsGap(nil)
 }
 
 // Plan returns the changes of a commit that ends some jobs, and may store others. The cursor is the queue's before the commit.
 func (j *Journal) Plan(endings []Ending, cursor uint64, stores bool) *Changes {
 	p := j.plan()
-	s, swept := &p.next, p.next.swept
-	if p.expire(); s.swept != swept {
+	s, swept, whole := &p.next, p.next.swept, p.next.whole
+	gap := (p.Age == 0 || len(endings) > 0) && p.beginsGap(endings)
+	if gap {
+		s.whole = never
+	} else if p.room > 0 && whole == never {
+		s.whole = max(p.now, s.free)
+	}
+	if p.expire(); s.swept != swept || s.whole != whole {
 		var f fields
 		s.fields(&f)
 		p.Rows = append(p.Rows, Row{sweptRow, f.data})
 	}
-	if p.closes() {
+	if p.closes() || gap && s.open.first != 0 { // only a closed segment gives up its summaries
 		closed, rows := s.open.close(cursor)
 		p.Rows, s.closed = append(p.Rows, rows...), append(s.closed, closed)
 		s.open = openSegment{segment: segment{earlier: closed.earlier.plus(closed.bytes)}}
@@ -84,6 +90,12 @@ func (j *Journal) Plan(endings []Ending, cursor uint64, stores bool) *Changes {
 	}
 	p.write(w, endings)
 	return &p.Changes
+}
+
+// beginsGap reports whether jobs that end now are the first without summaries. That need not be stored while there is no block.
+func (p *plan) beginsGap(endings []Ending) bool {
+	return p.room == 0 && p.next.whole != never &&
+		(p.Age > 0 || p.next.used(summaries) > 0 || slices.ContainsFunc(endings, func(e Ending) bool { return e.HasResult }))
 }
 
 // Apply takes on changes that the queue has stored.
@@ -169,7 +181,7 @@ func (p *plan) expire() {
 	}
 	p.sweep(results, before(p.now, p.Retention), p.ResultRoom > 0 && s.used(results) > p.ResultRoom+p.ResultRoom/segmentsInRoom)
 	i, bytes := s.oldest(summaries)
-	if bytes > 0 && i < len(s.closed) && (s.closed[i].last < before(p.now, p.Age) || crowded && !bodiesYield) {
+	if bytes > 0 && i < len(s.closed) && (s.closed[i].last < s.since(p.now, p.Age) || crowded && !bodiesYield) {
 		end := s.closed[i].last + 1
 		if p.sweepTo(summaries, end); s.swept[bodies] < end && s.used(bodies) > 0 { // no read finds them without their summaries
 			p.sweepTo(bodies, end)

@@ -47,12 +47,10 @@ func (j *Journal) Find(ctx context.Context, id string) (*Record, error) {
 }
 
 func (j *Journal) find(ctx context.Context, id string) (found *Record, at stamp, err error) {
-	if j.Age == 0 {
-		return nil, 0, nil
-	}
 	s, now := j.view()
-	err = j.search(ctx, &s, id, new(before(now, j.Age)), func(e entry) (bool, error) {
-		if e.block < before(now, j.Age) {
+	since := s.since(now, j.Age)
+	err = j.search(ctx, &s, id, &since, func(e entry) (bool, error) {
+		if e.block < since {
 			return false, nil
 		}
 		value, readErr := j.read.value(ctx, summaries.key(e.block))
@@ -62,7 +60,7 @@ func (j *Journal) find(ctx context.Context, id string) (found *Record, at stamp,
 			found, at = new(Record), e.block
 			return false, found.DecodeSummary(item)
 		}
-		return len(all) > 0, cmp.Or(readErr, blockErr, err) // without summaries, an older record might be of an earlier job with the id
+		return true, cmp.Or(readErr, blockErr, err)
 	})
 	return found, at, err
 }
@@ -120,7 +118,7 @@ func (j *Journal) ResultsSince() time.Time {
 // List returns a page of records. A position is the stamp of a block, and the record's place in it.
 func (j *Journal) List(ctx context.Context, sel *Selection) (page Page, err error) {
 	s, now := j.view()
-	from, until := max(before(now, j.Age), s.swept[summaries]), sel.From>>placeBits
+	from, until := max(s.since(now, j.Age), s.swept[summaries]), sel.From>>placeBits
 	page.Next = max(1, from<<placeBits) - 1
 	if sel.State == job.Dropped { // most segments have no such job
 		i := sort.Search(len(s.closed)+1, func(i int) bool { return s.segment(i).first > until || s.segment(i).first == 0 }) - 1

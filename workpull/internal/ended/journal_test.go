@@ -288,6 +288,8 @@ func TestWithoutHistoryOnlyResultsAreKept(t *testing.T) {
 		r.commit(1, done("earlier", "1", []byte("secret")))
 		r.limits.Age = 0
 		r.restart()
+		r.pass(time.Second)
+		require.Zero(t, r.stored(summaryRow+bodyRow), "what was kept goes at once")
 		r.commit(1, done("a", "2", []byte("secret")))
 		written := r.written
 		r.commit(1, done("b", "", nil))
@@ -300,6 +302,34 @@ func TestWithoutHistoryOnlyResultsAreKept(t *testing.T) {
 		r.pass(time.Hour)
 		require.Equal(t, []string{sweptRow}, r.rows.Keys())
 	})
+}
+
+// A job without a summary may have the id of an earlier one, and a list must not seem complete across it.
+func TestNoSummaryIsReadFromBeforeAGap(t *testing.T) {
+	for name, begin := range map[string]func(*Limits){
+		"the history is off": func(l *Limits) { l.Age = 0 },
+		"the volume is full": func(l *Limits) { l.Room = func(int64) int64 { return 0 } },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := newRig(t, week, time.Second, 1<<30)
+			usual := r.limits
+			r.commit(1, done("a", "", nil))
+			begin(&r.limits)
+			r.restart()
+			r.commit(1, dropped("a"))
+			ended := time.Now()
+			time.Sleep(time.Second)
+			r.limits = usual
+			r.restart()
+			for _, listed := range [][]string{nil, {"b"}} {
+				require.Nil(t, r.find("a"), name)
+				require.Equal(t, listed, r.list(job.Confirmed, 5), name)
+				require.True(t, r.Usage().Since.After(ended), name)
+				r.commit(1, done("b", "", nil))
+				r.restart()
+			}
+		})
+	}
 }
 
 func TestWithoutRetentionNoBodyIsWritten(t *testing.T) {
