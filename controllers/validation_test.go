@@ -257,6 +257,8 @@ func TestSchemaDefaults(t *testing.T) {
 	p.SetDefaults()
 	require.Equal(t, v1alpha1.DefaultMaxPending, p.Spec.Intake.MaxPending)
 	delivery := &p.Spec.Delivery
+	require.Equal(t, v1alpha1.DefaultHistory, delivery.History.Duration)
+	delivery.History = nil // a default in the schema would replace the pods of every Producer at an upgrade
 	p.Spec.Intake.MaxPending, delivery.MaxAttempts, delivery.Backoff.Max, delivery.CircuitBreaker, delivery.Results = 0, 0, nil, nil, nil
 	require.Equal(t, stored.Spec, p.Spec, "the schema sets every default but those that decide whether work is lost")
 
