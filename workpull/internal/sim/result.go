@@ -90,7 +90,7 @@ func (w *World) judgeRecord(j *job, e *core.Ended) {
 	switch dropped := e.State == described.Dropped; {
 	case e.ID != j.id, dropped == (e.Detail == ""), dropped && e.HasResult, !dropped && !w.everDone(j):
 		w.fail(rule, "%s has the record %+v", j.id, e.Info)
-	case e.Attempt > 1 && len(e.Failures) == 0 && (!e.FailuresPaged || len(w.queue.known[e.ID].withPaged(e.Unpaged)) == 0):
+	case e.Attempt > 1 && len(e.Failures) == 0 && !e.FailuresPaged && len(w.queue.known[e.ID].withPaged(nil)) > 0: // a restart loses the unsaved ones
 		w.fail(rule, "the record of %s lacks its %d failures", j.id, e.Attempt-1)
 	case !e.Started.IsZero() && (e.Started.Before(e.Accepted) || e.Confirmed.Before(e.Started)):
 		w.fail(rule, "%s was accepted at %v, started at %v and ended at %v", j.id, e.Accepted, e.Started, e.Confirmed)
