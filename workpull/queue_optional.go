@@ -83,9 +83,10 @@ type AttemptWorkQueue interface {
 type DeduplicatingWorkQueue interface {
 	DurableWorkQueue
 
-	// KeepCompleted sets for how long a job that is both accepted and confirmed
-	// stays known to Store, from the moment that it became so; zero, the
-	// default, keeps it only as long as a repeated Accept needs it.
+	// KeepCompleted sets for how long a job that is both accepted and confirmed stays known to Store. The window
+	// begins with the confirmation, or with a later acceptance if the queue prefers that. After it, Completed does not
+	// know the MessageID, and Store takes it for a new job, also in the same epoch.
+	// Zero, the default, keeps a job only as long as a repeated Accept needs it.
 	// The window is kept with the jobs, and holds for those that completed before as well.
 	KeepCompleted(ctx context.Context, epoch QueueEpoch, window time.Duration) error
 

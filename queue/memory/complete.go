@@ -137,7 +137,7 @@ func (q *Queue) AllCompleted(ctx context.Context, messageIDs []string) (map[stri
 	defer s.Unlock()
 	all := map[string]workpull.CompletedMessage{}
 	for _, id := range messageIDs {
-		if j := s.known(id); j != nil && j.confirmed {
+		if j := s.known(id); j != nil && j.confirmed && !s.expired(j) {
 			m, err := workpull.NewCompletedMessage(j.sequence, time.Unix(0, j.confirmedAt).UTC(), j.dropped)
 			if err != nil {
 				return nil, err

@@ -155,15 +155,17 @@ func TestWindow(t *testing.T) {
 		}
 	}
 	store(2, false)
-	// In the epoch of its completion it is known whatever the clock says (rule
-	// 70), in a later one until the window is over, load or no load.
-	for _, mark := range []func(context.Context, workpull.QueueEpoch, string) error{q.Accept, q.ConfirmMessage} {
-		if err := mark(ctx, epoch, "job"); err != nil {
-			t.Fatal(err)
+	// In the epoch of its completion, its marks may be repeated whatever the clock says (rule 70).
+	finish := func() {
+		for _, mark := range []func(context.Context, workpull.QueueEpoch, string) error{q.Accept, q.ConfirmMessage} {
+			if err := mark(ctx, epoch, "job"); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
+	finish()
 	now = now.Add(48 * time.Hour)
-	store(0, true)
+	finish()
 	now = now.Add(-48 * time.Hour)
 	epoch = holds(t, q, 0)
 	store(0, true)

@@ -90,7 +90,15 @@ func (s *store) known(id string) *job {
 
 // forgets tells whether the job is none that the store knows.
 func (s *store) forgets(j *job) bool {
-	return j.compacted() && (j.compactedIn != s.epoch || s.bounds != nil && s.window > 0) && time.Duration(s.now-j.compactedAt) >= s.window
+	if j.compactedIn == s.epoch {
+		return s.bounds != nil && s.expired(j)
+	}
+	return j.compacted() && s.window <= 0 || s.expired(j)
+}
+
+// expired tells whether the job has outlived a window, so that a new job may take its MessageID.
+func (s *store) expired(j *job) bool {
+	return j.compacted() && s.window > 0 && time.Duration(s.now-j.compactedAt) >= s.window
 }
 
 // remove removes a job, unless a later one has its MessageID.
@@ -173,7 +181,7 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 		return nil, err
 	}
 	stores, accepts, confirms, before := batch.Stores(), batch.Accepts(), batch.Confirms(), s.cursor
-	results, err := s.add(stores, proposed)
+	results, expired, err := s.add(stores, proposed)
 	if err == nil {
 		err = cmp.Or(s.checkKnown(accepts), s.checkKnown(confirms))
 	}
@@ -182,6 +190,9 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 			if j := s.jobs.Get(request.MessageID()); j != nil && j.sequence > before {
 				s.remove(j)
 			}
+		}
+		for _, j := range expired {
+			s.jobs.Put(j)
 		}
 		s.cursor = before
 		return nil, err
@@ -202,28 +213,31 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 	return results, nil
 }
 
-// add stores the jobs that are new.
-func (s *store) add(stores []workpull.StoreRequest, proposed bool) (results []workpull.StoreResult, err error) {
+// add stores the jobs that are new. It returns the expired jobs whose MessageIDs they took, also with an error.
+func (s *store) add(stores []workpull.StoreRequest, proposed bool) (results []workpull.StoreResult, expired []*job, err error) {
 	results = make([]workpull.StoreResult, len(stores))
 	for i, request := range stores {
 		j := s.known(request.MessageID())
-		already := j != nil
+		already := j != nil && !s.expired(j)
 		if !already {
 			if proposed && request.Sequence() != s.cursor+1 {
-				return nil, fmt.Errorf("job %q proposes sequence %d, but the cursor is %d: %w", request.MessageID(), request.Sequence(), s.cursor, workpull.ErrQueueConflict)
+				return nil, expired, fmt.Errorf("job %q proposes sequence %d, but the cursor is %d: %w", request.MessageID(), request.Sequence(), s.cursor, workpull.ErrQueueConflict)
 			}
 			if request.MessageID() == "" {
-				return nil, fmt.Errorf("request without a MessageID: %w", workpull.ErrQueueConflict)
+				return nil, expired, fmt.Errorf("request without a MessageID: %w", workpull.ErrQueueConflict)
+			}
+			if j != nil {
+				expired = append(expired, j)
 			}
 			s.cursor++
 			j = newJob(request, s.cursor)
 			s.jobs.Put(j)
 		}
 		if results[i], err = j.result(request, already); err != nil {
-			return nil, fmt.Errorf("job %q: %w", request.MessageID(), err)
+			return nil, expired, fmt.Errorf("job %q: %w", request.MessageID(), err)
 		}
 	}
-	return results, nil
+	return results, expired, nil
 }
 
 func (s *store) checkKnown(ids []string) error {

@@ -167,6 +167,9 @@ func (c *change) add(request workpull.StoreRequest, proposed bool) (workpull.Sto
 	if err != nil {
 		return none, err
 	}
+	if err := c.forgetIfExpired(t); err != nil {
+		return none, fmt.Errorf("job %q: %w", t.id, err)
+	}
 	payload, already := request.Payload(), true
 	switch t.knowledge {
 	case unknown:

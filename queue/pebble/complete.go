@@ -97,6 +97,15 @@ func (c *change) lookCompleted(t *touched) error {
 	return nil
 }
 
+// forgetIfExpired makes a job unknown that the epoch remembers beyond its window, only so that its marks may be repeated.
+func (c *change) forgetIfExpired(t *touched) error {
+	if t.knowledge != compacted || c.window == 0 || !c.expired(t.row, nanos(c.now())) {
+		return nil
+	}
+	*t = touched{id: t.id}
+	return c.lookCompleted(t) // a new job's commit must remove the rows that the disk still has
+}
+
 // expired reports whether the window of a completed job is over.
 func (s *store) expired(row completed, now uint64) bool {
 	return row.at+uint64(s.window) <= now
@@ -188,6 +197,9 @@ func (s *store) lookUp(id string) (found, error) {
 	c := change{store: s}
 	t := touched{id: id}
 	if err := c.look(&t); err != nil {
+		return found{}, err
+	}
+	if err := c.forgetIfExpired(&t); err != nil {
 		return found{}, err
 	}
 	if t.knowledge == stored && t.wasConfirmed {

@@ -20,7 +20,7 @@ const closePatience = 10 * time.Second
 
 // Bounds of what is remembered of jobs beside the store.
 const (
-	// doneJobs are the latest compacted jobs of the epoch, and at
+	// doneJobs are the latest compacted jobs of the epoch, whose marks may be repeated. They are at
 	// least as many as the last batch had.
 	doneJobs, doneBytes = 1 << 16, 32 << 20
 )

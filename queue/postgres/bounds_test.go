@@ -94,7 +94,9 @@ func TestS35Window(t *testing.T) {
 		t.Error("a job is forgotten within the window")
 	}
 	// Half of it becomes two hours old.
-	ask[int](t, url, `WITH older AS (UPDATE workpull.completed SET at = at - interval '2 hours' WHERE last <= 5000 RETURNING 1) SELECT count(*) FROM older`)
+	ask[int](t, url, `WITH older AS (UPDATE workpull.completed SET at = at - interval '2 hours' WHERE last <= 5000 RETURNING 1),
+		jobs AS (UPDATE workpull.jobs SET confirmed_at = confirmed_at - interval '2 hours' WHERE sequence <= 5000)
+		SELECT count(*) FROM older`)
 	finish(t, q, epoch, "more ", 5_000) // in ten commits, each of which may forget four
 	if n := ask[int](t, url, "SELECT count(*) FROM workpull.jobs"); n != 10_000 {
 		t.Errorf("%d rows, wanted those of the last hour, 10000", n)

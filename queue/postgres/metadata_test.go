@@ -79,6 +79,35 @@ func advance(t *testing.T, conn *pgx.Conn, d time.Duration) {
 	require.NoError(t, err)
 }
 
+func TestForgettingAJobSparesTheNextOneWithItsID(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	conn, w := connect(t, url), newWriter(t, url, "f")
+	require.NoError(t, w.KeepCompleted(t.Context(), w.epoch, time.Hour))
+	nightly := []string{"nightly"}
+	w.must(batchOf(t, "", nightly, nightly, nightly))
+	advance(t, conn, 24*time.Hour)
+	w.must(batchOf(t, "", nightly, nightly, nightly))
+	w.load()
+	m, known, err := w.Completed(t.Context(), "nightly")
+	require.NoError(t, err)
+	require.True(t, known)
+	require.EqualValues(t, 2, m.Sequence())
+
+	advance(t, conn, 24*time.Hour)
+	w.load()
+	require.Zero(t, count(t, conn, "workpull.jobs"))
+}
+
+func TestACompletedJobKeepsNoErrors(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	conn, w, a := connect(t, url), newWriter(t, url, "f"), []string{"a"}
+	w.must(batchOf(t, "", a, a, nil))
+	_, err := conn.Exec(t.Context(), "UPDATE workpull.jobs SET progress = 'an error'")
+	require.NoError(t, err)
+	w.must(batchOf(t, "", nil, nil, a))
+	require.Equal(t, 1, count(t, conn, "workpull.jobs WHERE progress = ''"))
+}
+
 func TestAJobThatIsStoredAndAcceptedIsWrittenOnce(t *testing.T) {
 	url := pgtest.Shared(t).Database(t)
 	w := newWriter(t, url, "f")

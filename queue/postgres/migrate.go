@@ -35,7 +35,7 @@ const lock = 0x776f726b70756c6c // "workpull"
 // compatible are the versions that older programs can use, because their statements keep their
 // meaning. These numbers are stored as negative ones, which older programs do not count. So an
 // older program can start beside a newer one.
-var compatible = map[int]bool{3: true, 4: true, 5: true, 6: true, 7: true, 8: true}
+var compatible = map[int]bool{3: true, 4: true, 5: true, 6: true, 7: true, 8: true, 9: true}
 
 // migrationPause is how long producers work undisturbed between two tries of Migrate.
 const migrationPause = time.Second

@@ -21,9 +21,9 @@
 // A queue notices a database that has lost acknowledged writes, as an asynchronous standby has after its
 // promotion. Its writes then fail with [ErrWentBack] until it is loaded again. See [Watermark].
 //
-// The queue remembers the last 8192 completed (accepted and confirmed) jobs until
-// it is next loaded. It also remembers the jobs completed within the window set
-// with [Queue.KeepCompleted].
+// The queue remembers the jobs that were completed (accepted and confirmed) within the window set with
+// [Queue.KeepCompleted]. It also remembers the last 8192 until it is next loaded, but a new job takes the id
+// of one whose window is over.
 package postgres
 
 import (

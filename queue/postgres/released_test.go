@@ -95,7 +95,7 @@ func restricted(t *testing.T, url string, version int) (as, role string) {
 }
 
 func TestReleasedProgramsShareTheDatabase(t *testing.T) {
-	for _, version := range []int{2, 3, 4, 5, 7} {
+	for _, version := range []int{2, 3, 4, 5, 7, 8} {
 		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
 			url := pgtest.Shared(t).Database(t)
 			as, role := restricted(t, url, version)
@@ -139,10 +139,12 @@ func TestQueueThatMayNotMigrateWaitsForTheCommand(t *testing.T) {
 			require.NotErrorIs(t, err, workpull.ErrQueueConflict, "the producer retries, and shows the error")
 
 			require.NoError(t, Migrate(t.Context(), url))
-			_, _, err = w.Load(t.Context())
-			require.ErrorContains(t, err, "--grant "+role, "this database lets only granted roles call new functions")
-			_, err = MigrateAndGrant(t.Context(), url, role)
-			require.NoError(t, err)
+			if version < 8 { // the next version has no new function
+				_, _, err = w.Load(t.Context())
+				require.ErrorContains(t, err, "--grant "+role, "this database lets only granted roles call new functions")
+				_, err = MigrateAndGrant(t.Context(), url, role)
+				require.NoError(t, err)
+			}
 			require.Equal(t, []string{"stored"}, w.loadIDs())
 			w.must(batchOf(t, "options", []string{"a"}, []string{"a"}, nil))
 			w.must(batchOf(t, "", nil, nil, []string{"a"}))

@@ -147,6 +147,43 @@ func shortWindow(s *store) {
 	}
 }
 
+// freeAfterWindow: a new job takes the MessageID of one whose window is over, however quiet the queue is. Forgetting
+// the old job harms neither a new one that waits nor the window of one that is done (B9).
+func freeAfterWindow(s *store) {
+	h := s.deduplicated()
+	h.want(done, h.keep(time.Millisecond))
+	h.next("waits", "again")
+	h.finish("waits", "again")
+	ctx, cancel := bounded()
+	defer cancel()
+	// From here on the model, which has no clock, is of no use.
+	do := func(c call) reply {
+		s.Helper()
+		c.epoch = h.epoch
+		r := perform(ctx, h.queue, c)
+		if r.verdict != done {
+			s.Fatalf("%s: %s", c, r)
+		}
+		return r
+	}
+	for i, id := range []string{"waits", "again"} {
+		s.eventually(func() bool { return !do(call{kind: completed, ids: []string{id}}).completed.found }, id+" is unknown")
+		if r := do(call{kind: put, stores: []job{{id, uint64(i + 3), text("new")}}}); r.results[0].already {
+			s.Fatalf("store %s: %s, wanted it new", id, r)
+		}
+	}
+	h.epoch = do(call{kind: load}).epoch
+	do(call{kind: keep, window: longWindow})
+	do(call{kind: commit, accepts: []string{"again"}, confirms: []string{"again"}})
+	r := do(call{kind: load})
+	if h.epoch = r.epoch; len(r.jobs) != 1 {
+		s.Fatalf("%s, wanted only the new job that waits", r)
+	}
+	if r := do(call{kind: put, stores: []job{{"again", 0, text("x")}}}); !r.results[0].already || r.results[0].sequence != 4 {
+		s.Fatalf("store: %s, wanted it known as 4", r)
+	}
+}
+
 // eventually tries until it holds, again and again as only a clock makes it so.
 // Each of the tries is five of the short windows after the last.
 func (s *store) eventually(holds func() bool, what string) {

@@ -118,7 +118,9 @@ func (w *recorder) job(t *testing.T, id string) (job *jobpb.Job) {
 func patient(t *testing.T, set map[string]string) (*process, *running) {
 	t.Helper()
 	s := settings(t, set)
-	s.WorkerLease, s.DeduplicationWindow = await.Patience, time.Hour
+	if s.WorkerLease = await.Patience; set[podenv.DeduplicationWindow] == "" {
+		s.DeduplicationWindow = time.Hour
+	}
 	p, r := inProcess(t, s)
 	limits := p.jobs.Timeouts
 	for _, limit := range []*time.Duration{

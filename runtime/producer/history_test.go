@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/queue/pebble"
 )
@@ -111,14 +112,13 @@ func TestTheHistoryBlocksNoID(t *testing.T) {
 	first := start(t, set)
 	first.call(t, "POST", "/v1/jobs?id=a", "old").hasCode(t, 202)
 	first.dropsByCancel(t, "a")
-	require.NoError(t, first.stop()) // a queue knows its latest ids beyond the window
+	require.NoError(t, first.stop())
 
 	p, r, admin := withAdmin(t, set)
+	r.call(t, "POST", "/v1/jobs?id=other", "").hasCode(t, 202)
+	await.True(t, "the id is free, and the backlog is full", func() bool { return r.call(t, "POST", "/v1/jobs?id=a", "old").code == 429 })
 	require.Equal(t, job.Canceled, r.job(t, "a").Detail)
 	admin.call(t, "GET", "/v1/jobs/a/body", "").isGone(t, "its body is not kept")
-
-	r.call(t, "POST", "/v1/jobs?id=other", "").hasCode(t, 202)
-	r.call(t, "POST", "/v1/jobs?id=a", "old").hasCode(t, 429)
 	r.call(t, "POST", "/v1/jobs?id=a", "old", "Workpull-Deadline", time.Now().Add(-time.Hour).Format(time.RFC3339)).hasCode(t, 400)
 	r.dropsByCancel(t, "other")
 

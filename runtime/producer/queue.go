@@ -2,6 +2,7 @@ package producer
 
 import (
 	"io"
+	"time"
 
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
@@ -58,10 +59,9 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	if s.Queue == podenv.QueueMemory {
 		options = append(options, memoryOptions(s)...)
 	} else {
-		options = append(options, workpull.WithReliableRecords(historyLimits(s, queue)))
-		if s.DeduplicationWindow > 0 {
-			options = append(options, workpull.WithReliableDeduplicationWindow(s.DeduplicationWindow))
-		}
+		// Without any window, a queue would know its latest ids until the next restart.
+		options = append(options, workpull.WithReliableRecords(historyLimits(s, queue)),
+			workpull.WithReliableDeduplicationWindow(max(s.DeduplicationWindow, time.Second)))
 	}
 	watch := p.queueHealth.Note
 	if p.fitness != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/job"
 )
@@ -158,6 +159,19 @@ func eachDurableQueue(t *testing.T, test func(t *testing.T, set map[string]strin
 
 func inPostgres(t *testing.T) map[string]string {
 	return map[string]string{podenv.Queue: podenv.QueuePostgres, podenv.QueueURL: pgtest.Shared(t).Database(t), podenv.DeduplicationWindow: "1h"}
+}
+
+func TestANightlyJobWithAFixedIDRunsAgain(t *testing.T) {
+	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
+		set[podenv.DeduplicationWindow], set[podenv.ResultRetention] = "0s", "0s"
+		p, r, admin := withAdmin(t, set)
+		spawnRecorder(t, p, r)
+		for range 2 {
+			await.True(t, "the id is free", func() bool { return r.call(t, "POST", "/v1/jobs?id=nightly", "report").code == 202 })
+			r.becomes(t, "nightly", job.Confirmed)
+		}
+		require.Len(t, admin.lists(t, "state=confirmed").Jobs, 2)
+	})
 }
 
 func TestARestartChangesNoAnswerToAResubmission(t *testing.T) {

@@ -74,7 +74,7 @@ func (q *queue) store(epoch, seq uint64, id string, payload []byte) (first store
 	if !q.owned(epoch) {
 		return stored{}, false, errFenced
 	}
-	if s := q.known[id]; s != nil {
+	if s := q.known[id]; s != nil && (!s.compacted || q.window == 0 || q.now-s.doneAt < q.window) {
 		return *s, true, nil
 	}
 	if seq != q.cursor+1 {
