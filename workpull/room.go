@@ -33,15 +33,16 @@ func (c *producerController) usage() (v Volume, records RecordUsage) {
 	return v, records
 }
 
-// A volume shows the room of a write only later, when the queue has moved it from its log. So one part in lagShare does
-// not count as free, up to largestLag bytes.
-const lagShare, largestLag = 16, 64 << 20
+// A volume shows the room of a write only later, when the queue has moved it from its log. Other jobs also need
+// room beside the sets. So one part in lagShare does not count as free, up to largestLag bytes.
+const lagShare, largestLag = 8, 128 << 20
 
 // room is the core's Room. The history counts as free, because it yields.
 func (c *producerController) room() core.Room {
 	v, records := c.usage()
-	free := v.Free + records.Summaries + records.Bodies - min(v.Size/lagShare, largestLag)
-	return core.Room{Size: int(v.Size), Free: int(free), Results: int(records.Results)}
+	margin := min(v.Size/lagShare, largestLag)
+	free := v.Free + records.Summaries + records.Bodies - margin
+	return core.Room{Size: int(v.Size), Free: int(free), Spare: int(margin / 4), Results: int(records.Results)}
 }
 
 // describeRoom adds what the core does not know.

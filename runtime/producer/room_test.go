@@ -94,6 +94,30 @@ func TestAFanOutThatCannotFitStopsOnlyItsOwnJobs(t *testing.T) {
 	require.Equal(t, jobs, r.wholeResults(t, "scan"))
 }
 
+func TestSeveralFanOutsThatCannotFitLeaveRoomForOtherJobs(t *testing.T) {
+	t.Parallel()
+	set, _ := smallVolume(t)
+	_, r := ready(t, set)
+	size := r.status(t).Room.Size
+	workerPod(t, set, "one", func(ctx context.Context, j *worker.Job) error {
+		if string(j.Body) == "large" {
+			result := make([]byte, size/80)
+			_, _ = rand.Read(result)
+			worker.SetResult(ctx, result, "application/octet-stream")
+		}
+		return nil
+	})
+	const members = 80
+	for i := range 8 {
+		tag := fmt.Sprint("scan", i)
+		r.answers(t, 200, "POST", "/v1/batch", strings.Repeat(`{"text":"large","tag":"`+tag+`"}`+"\n", members)+`{"text":"join","after":"`+tag+`"}`)
+		s, _ := r.until(t, "the tag's jobs wait for room", func(s Status) bool { return s.Room.HeldJobs+int(s.Confirmed) == (i+1)*members+i })
+		t.Logf("%d jobs are done: %+v", s.Confirmed, s.Room)
+		r.answers(t, 202, "POST", "/v1/jobs?id=after-"+tag, strings.Repeat("x", size/400))
+		r.becomes(t, "after-"+tag, job.Confirmed)
+	}
+}
+
 func TestAFanOutInMemoryKeepsItsResults(t *testing.T) {
 	t.Parallel()
 	const jobs = 175

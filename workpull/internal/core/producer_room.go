@@ -21,6 +21,8 @@ type Room struct {
 	Size int
 	// Free includes what would yield to results. It can be negative.
 	Free int
+	// Spare is further room, which only the first member of a set may use.
+	Spare int
 	// Results is what the results outside of sets take.
 	Results int
 }
@@ -53,12 +55,18 @@ func (p *Producer) roomFor(s *set, grows bool) int {
 			return 0
 		}
 	}
+	least := 0
+	if s.untried() {
+		if each, grows = p.tags.latestSize, p.tags.latestSize > smallResult; each <= free+p.room.Spare {
+			least = 1 // that member shows what the others need
+		}
+	}
 	if size == 0 || each == 0 || !grows {
 		return math.MaxInt
 	}
 	each += outcomeBytes
 	taken := s.summary.Bytes
-	return max((setShare*min(free, largestRoom)-taken)/((setShare+1)*each), (size/leastShare-taken)/each) - s.started
+	return max((setShare*min(free, largestRoom)-taken)/((setShare+1)*each), (size/leastShare-taken)/each, least) - s.started
 }
 
 // holdForRoom blocks the next job of a lane if its set has no room for another result, and reports whether it did. A

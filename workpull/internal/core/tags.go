@@ -36,7 +36,8 @@ type tags struct {
 	heldBack jobList           // the joins that wait for the end of the hold-back
 	ready    linkedList[*join] // the joins in the backlog
 
-	crowded []*set // those that may have members without room
+	crowded    []*set // those that may have members without room
+	latestSize int    // the size of the latest result of any set
 
 	expiry expiry
 	memory MemoryTags // only if the queue has no records

@@ -25,9 +25,12 @@ func (s *set) followRoom(j *Job, to jobState) {
 // noteResult is called when a worker has confirmed a job with a result.
 func (ts *tags) noteResult(j *Job, r *Result) {
 	if j.tag() != "" {
-		ts.setOf(j).latestSize = r.Size()
+		ts.setOf(j).latestSize, ts.latestSize = r.Size(), r.Size()
 	}
 }
+
+// untried reports whether no member has ended, so that nothing is known of the set's results.
+func (s *set) untried() bool { return s.summary.Outcomes == 0 && s.latestSize == 0 && !s.summary.Lost }
 
 // expectedResult returns the size of a member's result, or 0 if there is none or it is not known.
 func (s *set) expectedResult() int {

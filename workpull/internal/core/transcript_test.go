@@ -185,7 +185,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		}
 		s.p.Committed(s.now, a.num("session", s.p.session), a.num("operation", s.under()), a.outcomes(), a.err(), 777)
 	case "room":
-		room := Room{int(a.num("size", 0)), int(a.num("free", 0)), int(a.num("results", 0))}
+		room := Room{int(a.num("size", 0)), int(a.num("free", 0)), int(a.num("spare", 0)), int(a.num("results", 0))}
 		s.p.Room = func() Room { return room }
 	case "describe-room":
 		return fmt.Sprintf("%+v", s.p.Snapshot(s.now).Room)
