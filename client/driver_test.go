@@ -80,6 +80,9 @@ type selection struct {
 	Kind   string    `json:"kind,omitempty"`
 	Lane   string    `json:"lane,omitempty"`
 	Tag    string    `json:"tag,omitempty"`
+	// A driver gives From as a duration ago if its client takes one, and To as its language's time.
+	From time.Time `json:"from,omitzero"`
+	To   time.Time `json:"to,omitzero"`
 }
 
 // newJob has one of JSON, Text and Base64. A driver converts each field to its language's own type.
@@ -142,6 +145,7 @@ type outcome struct {
 
 	// Counts, Changed and Lanes are those of count, of cancelAll and redriveAll, and of status.
 	Counts  job.Counts       `json:"counts"`
+	Rows    []job.StatsRow   `json:"rows"` // of stats
 	Changed int              `json:"changed"`
 	Lanes   []job.LaneStatus `json:"lanes"`
 
@@ -226,6 +230,9 @@ func (c call) run(ctx context.Context, jobs *client.Client) (o outcome) {
 	case "count":
 		counts, err := jobs.Count(ctx, client.Selection(c.Selection))
 		return outcome{Counts: counts}.with(err)
+	case "stats":
+		stats, err := jobs.Stats(ctx, client.Selection(c.Selection), job.Grouping{By: []string{"kind", "lane"}, Step: 1000 * time.Hour})
+		return outcome{Rows: stats.Rows}.with(err)
 	case "list":
 		for j, err := range jobs.List(ctx, client.Selection(c.Selection)) {
 			if err != nil {

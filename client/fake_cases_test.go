@@ -124,7 +124,7 @@ func parseStep(t *testing.T, step string) call {
 	return call{
 		Method: cmp.Or(map[string]string{"options": "get", "cause": "get", "redrive": "redriveAll", "run": "runAll"}[words[0]], words[0]),
 		ID:     set["id"], Jobs: []newJob{j}, Join: set["join"], RunAt: time.Now().Add(time.Hour).Unix(),
-		Selection: selection{Prefix: set["prefix"], Tag: set["tag"]},
+		Selection: selection{State: job.State(set["state"]), Prefix: set["prefix"], Tag: set["tag"]},
 		Schedule:  schedule{Cron: strings.ReplaceAll(set["cron"], "_", " "), Every: duration("every").Seconds()},
 	}
 }

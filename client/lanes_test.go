@@ -83,6 +83,29 @@ var laneCases = []clientCase{
 		require.Equal(t, 2, u.selected("cancelAll", selection{Lane: "mails"}).ok(t).Changed)
 		require.Equal(t, []string{"b", "c"}, u.selected("list", selection{}).ok(t).ids())
 	}},
+	{"times and the state all find finished jobs, and stats sums them up", func(t *testing.T, u *user) {
+		u.connect(newLaneRig(t))
+		u.submitMany(newJob{ID: "gone", Text: "x", Headers: kind("mail.send")}, newJob{ID: "waits", Text: "x"}).ok(t)
+		u.call("cancel", "gone").ok(t)
+		before, after := time.Now().Add(-time.Hour).Truncate(time.Second), time.Now().Add(time.Hour).Truncate(time.Second)
+		for s, want := range map[selection][]string{
+			{State: job.All}: {"waits", "gone"}, {From: before}: {"waits", "gone"}, {To: after, Kind: "mail.send"}: {"gone"},
+			{State: job.Dropped}: {"gone"}, {To: before}: nil,
+		} {
+			require.Equal(t, want, u.selected("list", s).ok(t).ids(), "%+v", s)
+			counts := u.selected("count", s).ok(t).Counts
+			require.Equal(t, len(want), counts.Total(), "%+v", s)
+			require.NotZero(t, counts.Since)
+		}
+		rows := u.selected("stats", selection{From: before}).ok(t).Rows
+		require.Len(t, rows, 1)
+		require.NotZero(t, rows[0].Time)
+		require.Equal(t, job.StatsRow{Time: rows[0].Time, Kind: "mail.send", Lane: "mails", Dropped: 1}, rows[0])
+		for _, s := range []selection{{State: job.All}, {Lane: "default", To: before}} {
+			require.Zero(t, u.selected("cancelAll", s).Changed)
+		}
+		require.Equal(t, []string{"waits"}, u.selected("list", selection{}).ok(t).ids())
+	}},
 	{"a selection goes on after its first page", func(t *testing.T, u *user) {
 		u.connect(newLaneRig(t))
 		ids := make([]string, job.MaxLimit+50)

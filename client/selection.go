@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"time"
 
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/job"
@@ -11,20 +12,22 @@ import (
 
 // Selection selects the jobs that match each of its fields. An empty field matches every job.
 type Selection struct {
-	// State is one state. Without it, confirmed and dropped jobs are left out, except in the count of a Tag.
+	// State is one state, or job.All. Without it, confirmed and dropped jobs are left out, except with From or To, and in the count of a Tag.
 	State job.State
 	// Prefix is the beginning of the id.
 	Prefix string
 	// Group, Kind, Lane and Tag must match exactly.
 	Group, Kind, Lane, Tag string
+	// From and To select the jobs that were accepted, last ran or ended between them. CancelAll and RedriveAll refuse them.
+	From, To time.Time
 }
 
 func (s Selection) filter() job.Filter {
-	return job.Filter{State: s.State, Prefix: s.Prefix, Group: s.Group, Kind: s.Kind, Lane: s.Lane, Tag: s.Tag}
+	return job.Filter{State: s.State, Prefix: s.Prefix, Group: s.Group, Kind: s.Kind, Lane: s.Lane, Tag: s.Tag, From: s.From, To: s.To}
 }
 
 // Count returns the numbers of the selected jobs in each state. A selection of only a Tag, with or without a State, also
-// counts confirmed and dropped jobs.
+// counts confirmed and dropped jobs. Counts.Since says from when the history has finished jobs.
 func (c *Client) Count(ctx context.Context, s Selection) (job.Counts, error) {
 	counts, err := c.api.Count(ctx, s.filter())
 	return counts, publicError(err)
@@ -36,6 +39,13 @@ func (c *Client) List(ctx context.Context, s Selection) iter.Seq2[job.Info, erro
 	filter := s.filter()
 	filter.Limit = job.MaxLimit
 	return withPublicErrors(c.api.Jobs(ctx, filter))
+}
+
+// Stats sums up the selected finished jobs: their numbers, their failed attempts, and how long they have waited and run.
+// Without a Tag, it needs the role Operate.
+func (c *Client) Stats(ctx context.Context, s Selection, by job.Grouping) (job.Stats, error) {
+	stats, err := c.api.Stats(ctx, s.filter(), by)
+	return stats, publicError(err)
 }
 
 // Outcomes yields each job of a tag with its state and its result, in the order in which they were accepted. It fetches

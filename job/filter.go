@@ -3,6 +3,7 @@ package job
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -13,6 +14,9 @@ const (
 	MaxLimit     = 1000
 )
 
+// All is no state of a job. In a Filter, it selects the jobs of every state.
+const All State = "all"
+
 // FilterError says what is wrong with a Filter.
 type FilterError struct{ Problem, Wanted string }
 
@@ -20,7 +24,7 @@ func (e *FilterError) Error() string { return e.Problem + "; wanted " + e.Wanted
 
 // Filter selects jobs. A job must match every field that is set.
 type Filter struct {
-	// State is any state. Without one, the filter selects no finished job.
+	// State is any state, or All. Without one, the filter selects finished jobs only if it has From or To.
 	State State
 	// Prefix is the beginning of the id.
 	Prefix string
@@ -41,6 +45,8 @@ type Filter struct {
 	Pattern string
 	// Until leaves out the jobs whose last failure is later.
 	Until time.Time
+	// From and To select the jobs that were accepted, last ran or ended between them. Both are included, and either may be zero.
+	From, To time.Time
 
 	// After is the Next of the page before, which had the same selection.
 	After string
@@ -51,16 +57,19 @@ type Filter struct {
 // Validate returns a *FilterError if no list can have this filter.
 func (f *Filter) Validate() error {
 	switch f.State {
-	case "", Delayed, Dead:
-	case Scheduled, Waiting, Running, Confirmed, Dropped:
+	case "", All, Delayed, Dead, Dropped:
+	case Scheduled, Waiting, Running, Confirmed:
 		if f.Reason != "" || f.Pattern != "" {
-			return &FilterError{fmt.Sprintf("a %s job has no reason", f.State), "the state delayed or dead with a reason or a pattern"}
-		}
-		if f.State.Finished() && !f.Until.IsZero() {
-			return &FilterError{fmt.Sprintf("a %s job has no time of failure", f.State), "no until with this state"}
+			return &FilterError{fmt.Sprintf("a %s job has no reason", f.State), "the state delayed, dead or dropped with a reason or a pattern"}
 		}
 	default:
-		return &FilterError{fmt.Sprintf("the state %.64q is unknown", f.State), "scheduled, waiting, running, delayed, dead, confirmed or dropped"}
+		return &FilterError{fmt.Sprintf("the state %.64q is unknown", f.State), "scheduled, waiting, running, delayed, dead, confirmed, dropped or all"}
+	}
+	if f.State.Finished() && !f.Until.IsZero() {
+		return &FilterError{fmt.Sprintf("until is only for unfinished jobs, and the state is %s", f.State), "to instead of until"}
+	}
+	if !f.To.IsZero() && f.To.Before(f.From) {
+		return &FilterError{fmt.Sprintf("from is %s after to", f.From.Sub(f.To).Round(time.Millisecond)), "the earlier time first, as in from=2h and to=1h"}
 	}
 	if f.Limit < 0 || f.Limit > MaxLimit {
 		return &FilterError{fmt.Sprintf("the limit is %d", f.Limit), fmt.Sprintf("1 to %d", MaxLimit)}
@@ -68,22 +77,41 @@ func (f *Filter) Validate() error {
 	return nil
 }
 
+// Timed reports whether the filter has From or To.
+func (f *Filter) Timed() bool { return !f.From.IsZero() || !f.To.IsZero() }
+
+// AllStates reports whether the filter selects both finished and unfinished jobs.
+func (f *Filter) AllStates() bool { return f.State == All || f.State == "" && f.Timed() }
+
+// HasState reports whether the filter allows a state. A filter without one allows each.
+func (f *Filter) HasState(s State) bool { return f.State == "" || f.State == All || f.State == s }
+
+// Overlaps reports whether a part of a span lies between From and To.
+func (f *Filter) Overlaps(s Span) bool {
+	return !s.To.Before(f.From) && (f.To.IsZero() || !s.From.After(f.To))
+}
+
+func (f *Filter) hasTimes(j *Info) bool {
+	activity := j.Activity()
+	return slices.ContainsFunc(activity[:], f.Overlaps)
+}
+
 // Matches reports whether the filter selects a job.
 func (f *Filter) Matches(j *Info) bool {
-	return (f.State == "" || j.State == f.State) && strings.HasPrefix(j.ID, f.Prefix) && (f.Group == "" || j.Group == f.Group) &&
+	return f.HasState(j.State) && strings.HasPrefix(j.ID, f.Prefix) && (f.Group == "" || j.Group == f.Group) &&
 		(f.Tag == "" || j.Tag == f.Tag) && (f.Kind == "" || j.Kind == f.Kind) && (f.Lane == "" || cmp.Or(j.Lane, DefaultLane) == f.Lane) &&
 		reasonHas(j.Reason, f.Reason) && (f.Pattern == "" || j.hasPattern(f.Pattern)) &&
-		(f.Until.IsZero() || !j.LastFailure().After(f.Until))
+		(f.Until.IsZero() || !j.LastFailure().After(f.Until)) && (!f.Timed() || f.hasTimes(j))
 }
 
 // Page is a part of a list. It is the answer of GET /v1/jobs.
 type Page struct {
-	// Jobs are in the order in which they were accepted. Finished jobs are in the reverse order of their ends.
+	// Jobs are in the order in which they were accepted. Finished jobs come last, in the reverse order of their ends.
 	// A page can be empty and still have a Next.
 	Jobs []Info `json:"jobs"`
 	// Next is the Filter.After of the next page. It is empty in the last page.
 	Next string `json:"next,omitempty"`
-	// Since is set in a list of finished jobs from the history, which lacks those that ended before it.
+	// Since is set if the list reads the history. It lacks the jobs that have finished before that time.
 	Since time.Time `json:"since,omitzero"`
 }
 

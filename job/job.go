@@ -2,7 +2,10 @@
 // answers of a producer's HTTP interface into them. It imports only the standard library.
 package job
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // State is the state of a job.
 type State string
@@ -130,15 +133,16 @@ type Info struct {
 	// Options are those with which the job was submitted. The producer's defaults are not among them.
 	Options
 
-	// Received and Accepted are zero for a job that was loaded from a queue. When such a job has finished, Accepted is
-	// right to a second.
+	// Received is zero for a job that was loaded from a queue. Its Accepted is right to a second, or zero without a history.
 	Received time.Time `json:"received,omitzero"`
 	Accepted time.Time `json:"accepted,omitzero"`
-	// Started is when the producer learned that a running job had started, or about when a finished one last began.
+	// Started is when the producer learned that a running job had started, or about when any other job last began.
 	Started time.Time `json:"started,omitzero"`
 	// Due is when a scheduled or delayed job begins to wait for a worker.
 	Due time.Time `json:"due,omitzero"`
-	// Confirmed is when the job was confirmed or dropped.
+	// Ended is when the job was confirmed or dropped, or has died.
+	Ended time.Time `json:"ended,omitzero"`
+	// Confirmed is Ended, except that a dead job has none.
 	Confirmed time.Time `json:"confirmed,omitzero"`
 
 	// Result is the path at which the HTTP interface serves the result of a confirmed job. It is empty
@@ -158,6 +162,42 @@ func (j *Info) LastFailure() time.Time {
 	return j.Failures[len(j.Failures)-1].Time
 }
 
+// NoteLastFailure gives a delayed or dead job the reason and the times of the last of its Failures.
+func (j *Info) NoteLastFailure() {
+	if n := len(j.Failures); n > 0 && (j.State == Delayed || j.State == Dead) {
+		last := &j.Failures[n-1]
+		if j.Reason = last.Reason; j.Detail != Snoozed { // a snoozed job has run since
+			j.Started = last.Started
+		}
+		if j.State == Dead {
+			j.Ended = last.Time
+		}
+	}
+}
+
+// Span is the time from one moment to another.
+type Span struct{ From, To time.Time }
+
+// Activity returns the times by which a Filter selects the job. These are its acceptance, and its last run or else
+// its last failure, and its end. A zero time stands for one before all others.
+func (j *Info) Activity() [3]Span {
+	last := cmp.Or(j.Confirmed, j.LastFailure(), j.Accepted)
+	run := Span{last, last}
+	switch {
+	case j.Started.IsZero():
+	case j.State == Running:
+		run = Span{j.Started, time.Now()}
+	case j.State == Confirmed:
+		run.From = j.Started
+	case j.State == Dropped:
+		run = Span{j.Started, j.Started}
+		if failed := j.LastFailure(); failed.After(j.Started) {
+			run.To = failed
+		}
+	}
+	return [...]Span{{j.Accepted, j.Accepted}, run, {last, last}}
+}
+
 // Failure is one failed run of a job. If it was not counted, as in an outage, the next run has the same Attempt.
 type Failure struct {
 	Attempt int `json:"attempt"`
@@ -165,6 +205,8 @@ type Failure struct {
 	Worker string `json:"worker,omitempty"`
 	// Pod is the name of that worker's pod, if it is known.
 	Pod string `json:"pod,omitempty"`
+	// Revision names the pool's template from which that pod was made. Only a finished job has it.
+	Revision string `json:"revision,omitempty"`
 	// Started is about when the attempt began, if that is known. Time is when it failed.
 	Started time.Time `json:"started,omitzero"`
 	Time    time.Time `json:"time"`

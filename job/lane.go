@@ -1,5 +1,7 @@
 package job
 
+import "time"
+
 // DefaultLane is the lane of the jobs that no other lane takes. Every producer has it.
 const DefaultLane = "default"
 
@@ -18,7 +20,7 @@ const MaxKinds = 1000
 // ReservedKinds is how many kinds each lane may have, even beyond MaxKinds.
 const ReservedKinds = 10
 
-// Counts has the numbers of unfinished and dead jobs in each State. It is the answer of GET /v1/count.
+// Counts has the numbers of jobs in each State. It is the answer of GET /v1/count.
 type Counts struct {
 	Scheduled int `json:"scheduled"`
 	// Waiting includes the jobs that a worker has received and not started.
@@ -26,9 +28,11 @@ type Counts struct {
 	Running int `json:"running"`
 	Delayed int `json:"delayed"`
 	Dead    int `json:"dead"`
-	// Confirmed and Dropped are counted only for a selection by tag alone, for as long as the tag's outcomes are kept.
+	// Confirmed and Dropped are counted only for a selection of finished jobs, and for one by tag alone.
 	Confirmed int `json:"confirmed,omitempty"`
 	Dropped   int `json:"dropped,omitempty"`
+	// Since is set if the count reads the history. It lacks the jobs that have finished before that time.
+	Since time.Time `json:"since,omitzero"`
 	// Next is set if only a part of the jobs was examined. It is the Filter.After of the next part.
 	Next string `json:"next,omitempty"`
 }
@@ -59,7 +63,7 @@ func (c Counts) Only(s State) (only Counts) {
 	if c.Of(s) == nil {
 		return c
 	}
-	*only.Of(s) = *c.Of(s)
+	*only.Of(s), only.Since = *c.Of(s), c.Since
 	return only
 }
 
@@ -68,6 +72,9 @@ func (c *Counts) Add(other Counts) {
 	c.Scheduled, c.Waiting, c.Running = c.Scheduled+other.Scheduled, c.Waiting+other.Waiting, c.Running+other.Running
 	c.Delayed, c.Dead = c.Delayed+other.Delayed, c.Dead+other.Dead
 	c.Confirmed, c.Dropped = c.Confirmed+other.Confirmed, c.Dropped+other.Dropped
+	if other.Since.After(c.Since) {
+		c.Since = other.Since
+	}
 }
 
 // Total returns the number of jobs in all states.

@@ -82,7 +82,7 @@ func completed(ctx context.Context, store CompleteWorkQueue, id string) (job.Inf
 }
 
 func (m CompletedMessage) describe(id string) job.Info {
-	info := job.Info{ID: id, State: job.Confirmed, Confirmed: m.time.UTC()}
+	info := job.Info{ID: id, State: job.Confirmed, Confirmed: m.time.UTC(), Ended: m.time.UTC()}
 	if m.dropped {
 		info.State = job.Dropped
 	}

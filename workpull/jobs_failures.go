@@ -112,9 +112,7 @@ func (d *descriptions) addFailures(ctx context.Context, producer *actor.PID, sho
 	gone, err := d.paged.read(ctx, producer, short, func(i int, failures []FailedAttempt) {
 		info := &d.jobs[i]
 		info.Failures = slices.Clone(failures[max(0, len(failures)-job.MaxFailures):])
-		if len(failures) > 0 && (info.State == job.Delayed || info.State == job.Dead) {
-			info.Reason = failures[len(failures)-1].Reason
-		}
+		info.NoteLastFailure()
 	})
 	if len(gone) == 0 {
 		return err

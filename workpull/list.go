@@ -7,6 +7,7 @@ import (
 	"hash/fnv"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
@@ -24,32 +25,46 @@ const maxPatterns = 5000
 // that is empty.
 //
 // With the state Confirmed or Dropped, it lists the records of finished jobs, the latest first.
-// That needs WithReliableRecords or WithReliableHistory. With a Tag too, it lists the jobs of that tag's latest set in
+// That needs WithReliableRecords or WithReliableHistory. With a Tag and no times, it lists the jobs of that tag's latest set in
 // the order in which they were stored, for as long as Outcomes has them.
 //
-// The pages have each job at most once, and no job that was stored after the list began. A
+// With the state All, or with times and no state, the finished jobs follow the unfinished ones. A job that finishes
+// meanwhile can then be in two pages.
+//
+// Otherwise the pages have each job at most once, and no job that was stored after the list began. A
 // DurableWorkQueue keeps Next valid across restarts. The error is a *job.FilterError for a bad filter.
-func List(ctx context.Context, producer *actor.PID, filter job.Filter) (job.Page, error) {
-	if filter.State.Finished() {
-		list := listFinished
-		if filter.Tag != "" {
-			list = listFinishedMembers
-		}
-		page, err := list(ctx, producer, filter)
-		if err != nil {
-			return job.Page{}, fmt.Errorf("list jobs: %w", err)
-		}
-		return page, nil
+func List(ctx context.Context, producer *actor.PID, filter job.Filter) (page job.Page, err error) {
+	switch {
+	case filter.State.Finished() && filter.Tag != "" && !filter.Timed():
+		page, err = listFinishedMembers(ctx, producer, filter)
+	case readsHistory(&filter):
+		page, err = listFinished(ctx, producer, filter, []job.Info{}, nil)
+	default:
+		page, err = listUnfinished(ctx, producer, filter)
 	}
-	jobs := []job.Info{}
-	next, err := scan(ctx, producer, filter, visitor{
-		limit: cmp.Or(filter.Limit, job.DefaultLimit), cost: encodeCost, needs: allFailures,
-		visit: func(j *job.Info) { jobs = append(jobs, *j) },
-	})
 	if err != nil {
 		return job.Page{}, fmt.Errorf("list jobs: %w", err)
 	}
-	return job.Page{Jobs: jobs, Next: next}, nil
+	return page, nil
+}
+
+// readsHistory reports whether a list or a count has only finished jobs left.
+func readsHistory(f *job.Filter) bool {
+	return f.State.Finished() || f.AllStates() && strings.HasPrefix(f.After, historyMark)
+}
+
+// listUnfinished goes on with the finished jobs after its last one, if the filter has all states.
+func listUnfinished(ctx context.Context, producer *actor.PID, filter job.Filter) (job.Page, error) {
+	jobs, listed := []job.Info{}, map[uint64]bool{}
+	next, err := scan(ctx, producer, filter, visitor{
+		limit: cmp.Or(filter.Limit, job.DefaultLimit), cost: encodeCost, needs: allFailures,
+		visit: func(j *job.Info, sequence uint64) { jobs, listed[sequence] = append(jobs, *j), true },
+	})
+	if err != nil || next != "" || !filter.AllStates() {
+		return job.Page{Jobs: jobs, Next: next}, err
+	}
+	filter.After = ""
+	return listFinished(ctx, producer, filter, jobs, listed)
 }
 
 // CountReasons groups the selected jobs by the patterns of their reasons, and returns the most frequent
@@ -64,7 +79,7 @@ func CountReasons(ctx context.Context, producer *actor.PID, filter job.Filter) (
 		reason []byte // most jobs replace it
 	}
 	groups, others, pastDeadline, pattern := map[string]*group{}, 0, 0, []byte{}
-	next, err := scan(ctx, producer, filter, visitor{limit: math.MaxInt, needs: lastFailure, visit: func(j *job.Info) {
+	next, err := scan(ctx, producer, filter, visitor{limit: math.MaxInt, needs: lastFailure, visit: func(j *job.Info, _ uint64) {
 		pattern = j.AppendPattern(pattern[:0])
 		if len(pattern) == 0 {
 			return
@@ -135,6 +150,9 @@ func firstCursor(p *core.Producer) cursor {
 func parseCursor(f job.Filter, first cursor) (cursor, error) {
 	hash := fnv.New32a()
 	_, _ = fmt.Fprintf(hash, "%q%q%q%q%q%q%q%q%s", f.State, f.Prefix, f.Group, f.Tag, f.Kind, f.Lane, f.Reason, f.Pattern, f.Until.UTC()) // a hash returns no error
+	if f.Timed() {                                                                                                                        // the times themselves move from page to page if a client gives them as durations
+		_, _ = fmt.Fprint(hash, f.From.IsZero(), f.To.IsZero())
+	}
 	first.selection = hash.Sum32()
 	if f.After == "" {
 		return first, nil
@@ -145,7 +163,7 @@ func parseCursor(f job.Filter, first cursor) (cursor, error) {
 	case err != nil || c.String() != f.After:
 		return c, &job.FilterError{Problem: fmt.Sprintf("after is %.80q", f.After), Wanted: "the field next of the previous answer"}
 	case c.selection != first.selection:
-		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, group, tag, kind, lane, reason, pattern and until as in the previous request"}
+		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, group, tag, kind, lane, reason, pattern, until, from and to as in the previous request"}
 	case c.session != first.session || c.Last > first.Last:
 		return c, &job.FilterError{Problem: "after belongs to another producer, or to jobs that are lost or forgotten", Wanted: "a request without after"}
 	}

@@ -48,7 +48,7 @@ type visitor struct {
 	limit int // of the jobs
 	cost  int // of each job
 	needs need
-	visit func(*job.Info)
+	visit func(j *job.Info, sequence uint64)
 }
 
 var spareParts = sync.Pool{New: func() any { return new(part) }}
@@ -62,7 +62,7 @@ func scan(ctx context.Context, producer *actor.PID, filter job.Filter, v visitor
 	if err := filter.Validate(); err != nil {
 		return "", err
 	}
-	byFailures := filter.Reason != "" || filter.Pattern != "" || !filter.Until.IsZero()
+	byFailures := filter.Reason != "" || filter.Pattern != "" || !filter.Until.IsZero() || filter.Timed()
 	part := spareParts.Get().(*part) // not to be used again after an error: a turn may still fill it
 	// The turn cannot tell which jobs such a filter selects. What a full page leaves over is read again for the next one,
 	// so a search begins with few jobs, and doubles their number in each turn.
@@ -100,7 +100,7 @@ func scan(ctx context.Context, producer *actor.PID, filter job.Filter, v visitor
 				rest.After = part.sequences[i] - 1
 				break
 			}
-			v.visit(j)
+			v.visit(j, part.sequences[i])
 			v.limit, cost = v.limit-1, cost+v.cost
 		}
 		e.scans.ReserveN(time.Now(), cost)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sort"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -17,7 +18,8 @@ import (
 // endedRecords is what a controller knows of the records of ended jobs, for one load of a complete queue.
 type endedRecords struct {
 	*ended.Journal
-	leftovers leftovers
+	leftovers  leftovers
+	cataloging atomic.Bool
 }
 
 // recordsOf returns the records of a controller that has loaded a complete queue, or nil.
@@ -177,7 +179,7 @@ func (q queueClient) addPods(all []core.Ended) {
 	for i := range all {
 		e := &all[i]
 		for n := range e.Failures {
-			e.Failures[n].Pod, _ = q.podOf(e.Failures[n].Worker)
+			e.Failures[n].Pod, e.Failures[n].Revision = q.podOf(e.Failures[n].Worker)
 		}
 		if e.Worker != worker { // a worker confirms many jobs at once
 			worker = e.Worker
@@ -192,5 +194,21 @@ func (c *producerController) tidy(now time.Duration) {
 	records := recordsOf(c.core)
 	if c.endpoint.records.Store(records); records != nil && records.due() {
 		c.core.Tidy(now)
+	}
+	if records != nil && records.LacksCatalog() && records.cataloging.CompareAndSwap(false, true) {
+		go records.catalog(c.queueCtx)
+	}
+}
+
+// catalogTimeout bounds the reading of one segment.
+const catalogTimeout = time.Minute
+
+// catalog makes the catalog of a segment. After an error, which a search reports too, it lets some time pass before the next try.
+func (r *endedRecords) catalog(ctx context.Context) {
+	defer r.cataloging.Store(false)
+	ctx, cancel := context.WithTimeout(ctx, catalogTimeout)
+	defer cancel()
+	if r.MakeCatalog(ctx) != nil {
+		<-ctx.Done()
 	}
 }

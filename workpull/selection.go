@@ -31,7 +31,7 @@ type SelectedJob struct {
 // Select pages through unfinished jobs as List does, for RedriveAll and CancelAll. It reads failures from the queue only
 // if the filter selects by them.
 func Select(ctx context.Context, producer *actor.PID, filter job.Filter) (s Selection, err error) {
-	s.Next, err = scan(ctx, producer, filter, visitor{limit: cmp.Or(filter.Limit, job.DefaultLimit), cost: encodeCost, visit: func(j *job.Info) {
+	s.Next, err = scan(ctx, producer, filter, visitor{limit: cmp.Or(filter.Limit, job.DefaultLimit), cost: encodeCost, visit: func(j *job.Info, _ uint64) {
 		s.Jobs = append(s.Jobs, SelectedJob{ID: j.ID, Dead: j.State == job.Dead, Canceling: j.Canceling})
 	}})
 	if err != nil {

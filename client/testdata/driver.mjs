@@ -61,6 +61,8 @@ function newFake() {
 }
 
 /** @param {any} call */
+const search = ({ from, to, ...rest }) => ({ ...rest, ...(from && { from: `${Date.now() - Date.parse(from)}ms` }), ...(to && { to: new Date(to) }) });
+
 async function run({ url, fake, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit, runAt, selection, schedule, join }) {
   const settings = { retryForMs: retryFor && retryFor * 1000, requestTimeoutMs: requestTimeout && requestTimeout * 1000, headers };
   const key = JSON.stringify([url, token, tokenFile]);
@@ -87,9 +89,11 @@ async function run({ url, fake, retryFor, requestTimeout, headers, token, tokenF
     case "status":
       return { lanes: (await client.status()).lanes };
     case "count":
-      return { counts: await client.count(selection) };
+      return { counts: await client.count(search(selection)) };
     case "list":
-      return { jobs: await items(client.list(selection)) };
+      return { jobs: await items(client.list(search(selection))) };
+    case "stats":
+      return client.stats({ ...search(selection), by: ["kind", "lane"], step: "1000h" });
     case "outcomes":
       return { jobs: (await items(client.outcomes(id, { join }))).map(withBase64) };
     case "redriveAll":

@@ -70,6 +70,11 @@ def fake() -> testing.FakeClient:
     return client
 
 
+def search(selection: Object) -> Object:
+    times = {name: datetime.strptime(selection.pop(name), "%Y-%m-%dT%H:%M:%S%z") for name in ("from", "to") if name in selection}
+    return selection | ({"from_": datetime.now(timezone.utc) - times.pop("from")} if "from" in times else {}) | times
+
+
 async def run(clients: dict[str, Any], call: Object) -> Object:
     key = repr([call.get(name) for name in ("url", "token", "tokenFile")])
     if key not in clients and call.get("fake"):
@@ -106,9 +111,11 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
         case "status":
             return {"lanes": (await value(client.status()))["lanes"]}
         case "count":
-            return {"counts": await value(client.count(**call["selection"]))}
+            return {"counts": await value(client.count(**search(call["selection"])))}
         case "list":
-            return {"jobs": await items(client.list(**call["selection"]))}
+            return {"jobs": await items(client.list(**search(call["selection"])))}
+        case "stats":
+            return dict(await value(client.stats(by=["kind", "lane"], step=timedelta(hours=1000), **search(call["selection"]))))
         case "outcomes":
             return {"jobs": [{"id": each.id, "state": each.state, "detail": each.detail, "kind": each.kind, "reason": each.reason}
                              | content(each) for each in await items(client.outcomes(call["id"], join=call.get("join")))]}

@@ -1,6 +1,6 @@
 // Checks the arguments of calls. An invalid one is a TypeError.
 
-import type { CallOptions, Selection } from "./types";
+import type { CallOptions, Search } from "./types";
 
 const textOptions = ["priority", "group", "lane", "uniqueKey", "tag", "after"] as const;
 export const optionNames = ["runAt", "startBy", "deadline", "timeout", "maxAttempts", ...textOptions] as const;
@@ -48,11 +48,16 @@ export function entryPath(name: string): string {
 }
 
 /** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */
-export function queryOf(selection: Selection, { mayBeEmpty = true } = {}): URLSearchParams {
-  checkFields("a selection", selection, selectors);
-  const fields = Object.entries(selection).map(([name, value]) => [name, checkValue(name, value)]);
+export function queryOf(selection: Search, { changes = false } = {}): URLSearchParams {
+  checkFields("a selection", selection, changes ? selectors : [...selectors, "from", "to"]);
+  const fields = Object.entries(selection).map(([name, value]) => {
+    const isTime = (name === "from" || name === "to") && is(value, "Date");
+    need(!isTime || !Number.isNaN(Number(value)), `${name} is an Invalid Date`);
+    return [name, isTime ? (value as Date).toISOString() : checkValue(name, value)];
+  });
   for (const [name, value] of fields) need(value.trim() !== "", `${name} is empty; wanted a value, or no such field`);
-  need(mayBeEmpty || fields.length > 0, `the selection is empty; wanted at least one of ${selectors.join(", ")}`);
+  need(!changes || fields.length > 0, `the selection is empty; wanted at least one of ${selectors.join(", ")}`);
+  need(!changes || selection.state !== "all", 'the state is "all", but finished jobs cannot be changed; wanted one state, or none');
   return new URLSearchParams(fields);
 }
 

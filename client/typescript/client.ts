@@ -1,7 +1,7 @@
 // Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
 
 import { type Answer, Temporary, temporary } from "./answer";
-import { checkFields, checkOption, checkValue, entryPath, pathOf, queryOf, signalOf } from "./arguments";
+import { checkFields, checkOption, checkValue, entryPath, is, need, pathOf, queryOf, signalOf } from "./arguments";
 import { type Bytes, decode, fromLatin1 } from "./bytes";
 import { reader, workerJobHeader } from "./caller";
 import { Combiner } from "./combiner";
@@ -16,7 +16,8 @@ import { batches, entryOf, type Line, Submission } from "./submission";
 import { type Retry, Transport } from "./transport";
 import { Turns } from "./turns";
 import type {
-  CallOptions, ClientOptions, Counts, Job, JobInfo, JobOutcome, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result, Schedule, Selection,
+  CallOptions, ClientOptions, Counts, Grouping, Job, JobInfo, JobOutcome, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result, Schedule,
+  Search, Selection, Stats,
   State, Status,
 } from "./types";
 
@@ -154,20 +155,33 @@ export class Client {
   }
 
   /** Returns the numbers of the selected jobs in each state. */
-  async count(selection: Selection = {}, options?: CallOptions): Promise<Counts> {
+  async count(selection: Search = {}, options?: CallOptions): Promise<Counts> {
     const signal = signalOf(options);
     const query = queryOf(selection);
     const byTagAlone = Object.keys(selection).filter((name) => name !== "state").join() === "tag";
-    const counts = { scheduled: 0, waiting: 0, running: 0, delayed: 0, dead: 0, ...(byTagAlone && { confirmed: 0, dropped: 0 }) };
+    const finished = byTagAlone || ["confirmed", "dropped", "all"].includes(selection.state ?? (selection.from || selection.to ? "all" : ""));
+    const counts = { scheduled: 0, waiting: 0, running: 0, delayed: 0, dead: 0, ...(finished && { confirmed: 0, dropped: 0 }) };
     const read = (query: string) => this.#read<Part<Counts>>(`/v1/count?${query}`, "waiting", "the jobs are not counted", signal);
+    let since;
     for await (const part of parts(query, read)) {
       for (const state of Object.keys(counts) as State[]) counts[state] = (counts[state] ?? 0) + (part[state] ?? 0);
+      since = part.since;
     }
-    return counts;
+    return { ...counts, ...(since && { since }) };
+  }
+
+  /** Sums up the selected finished jobs: their numbers, their failed attempts and their times. It needs the role of list. */
+  async stats(selection: Search & Grouping = {}, options?: CallOptions): Promise<Stats> {
+    need(is(selection, "Object"), "a selection must be a plain object");
+    const { by = [], step, ...search } = selection;
+    const query = queryOf(search);
+    if (by.length > 0) query.set("by", String(by));
+    if (step !== undefined) query.set("step", checkValue("step", step));
+    return this.#read<Stats>(`/v1/stats?${query.toString()}`, "rows", "the jobs are not summed up", signalOf(options));
   }
 
   /** Yields the selected jobs, and fetches them in pages as the loop goes on. Without a tag, it needs the role Operate. */
-  async *list(selection: Selection = {}, options?: CallOptions): AsyncGenerator<JobInfo, void> {
+  async *list(selection: Search = {}, options?: CallOptions): AsyncGenerator<JobInfo, void> {
     yield* this.#items<JobInfo>("/v1/jobs", "jobs", queryOf(selection), options);
   }
 
@@ -250,7 +264,7 @@ export class Client {
       if (answer.status >= 300) certain += answer.fields<Changes>().changed ?? 0; // a 503 counts the changes that are certain
       return answer.having<Changes>("changed");
     });
-    for await (const { changed } of parts(queryOf(selection, { mayBeEmpty: false }), change)) certain += changed;
+    for await (const { changed } of parts(queryOf(selection, { changes: true }), change)) certain += changed;
     return certain;
   }
 

@@ -94,6 +94,8 @@ func (f *changeFlags) run(ctx context.Context, arguments []string) error {
 		return err
 	case filter.State.Finished():
 		return fmt.Errorf("a %s job cannot be changed: want scheduled, waiting, running, delayed or dead", filter.State)
+	case filter.State == job.All:
+		return errors.New("--state is all, but finished jobs cannot be changed: want one state, or another selection without --state")
 	case slices.Contains(ids, ""):
 		return errors.New("an id is empty: want the id of a job")
 	}

@@ -23,7 +23,22 @@ func TestFinishedJobsAreExplainedAfterARestart(t *testing.T) {
 	out, report := p.paste(0, "kubectl workpull --url $URL jobs jobs --state dropped --group acme")
 	require.Regexp(t, `\nexport +export +acme +canceled .* S3 said SlowDown\n$`, out)
 	require.Contains(t, report, "The history has the jobs that have finished since")
-	require.Regexp(t, `^COUNT +KIND\n1 +mail\n$`, p.do("jobs jobs --state done --by kind"))
+	const sums, times = `DONE +DROPPED +FAILURES +WAIT-P50 +WAIT-P95 +RUN-P50 +RUN-P95`, `(\d\S*s +){2}`
+	for command, want := range map[string]string{
+		"--group acme --from 1h --to 0s": `^ID +KIND +GROUP +STATE +ACCEPTED .*\nexport +export +acme +canceled +\d{4}-.* S3 said SlowDown\n`,
+		"--state all":                    `\nmail .*\nexport .*\n`,
+		"--to 2020-01-01":                `^There is no job up to 2020-01-02 00:00:00 `,
+		"--state done --by kind":         `^COUNT +` + sums + ` +KIND\n1 +1 +0 +0 +` + times + times + `mail\n`,
+		"--by kind":                      `^UNFINISHED +WAITING .* ` + sums + ` +KIND\n0 .* mail\n(0 +){7}1 +1 +` + times + `- +- +export\n`,
+		"--by kind,revision --from 1d":   `^` + sums + ` +KIND +REVISION\n0 +1 +1 .* export +local\n1 +0 +0 .* mail +local\n`,
+		"--by group --state all":         `^COUNT .* DONE +DROPPED +GROUP\n1 .* 1 +0 +-\n1 .* 0 +1 +acme\n`,
+	} {
+		out, report := p.paste(0, "kubectl workpull --url $URL jobs jobs "+command)
+		require.Regexp(t, want, out+report, command)
+		require.Contains(t, report, "The history has the jobs that have finished since", command)
+	}
+	_, report = p.paste(1, "kubectl workpull --url $URL jobs jobs --from tuesday")
+	require.Contains(t, report, `--from is "tuesday"; wanted a duration ago`)
 }
 
 // The history shows that the job is done, but its id is free, so the row would run a second time.

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -30,14 +31,19 @@ func jobsCommand() *cobra.Command {
 	f := new(jobsFlags)
 	command := &cobra.Command{
 		Use:   "jobs PRODUCER",
-		Short: "List jobs, or count them by reason, group, tag, kind or lane",
+		Short: "List jobs, or count them by reason, group, tag, kind, lane or revision",
 		Long: `List unfinished and dead jobs, the oldest first, or count them by reason, group,
-tag, kind or lane.
+tag, kind, lane or revision.
 
 --state done and --state dropped list finished jobs, the latest first. The HTTP
 API calls a done job confirmed, and --state takes that word too. They come from
 the producer's history, which by default has up to seven days. TOOK is the time
-from a job's acceptance to its end.
+from a job's acceptance to its end. --state all, --from and --to list the
+finished jobs after the unfinished ones.
+
+--by kind and --by lane also sum up the finished jobs: their failed attempts,
+and the median and 95th percentile of their waits and runs. --by kind,revision
+compares these between the releases of a pool.
 
 With --tag, the command also says how far the jobs of that tag have come, and
 --by tag prints these numbers, including the done and dropped jobs. --outcomes
@@ -45,6 +51,8 @@ lists every job of the tag with its result or its last error.`,
 		Example: `  kubectl workpull jobs mails --state running
   kubectl workpull jobs mails --state dead --by reason
   kubectl workpull jobs mails --state done --prefix offer-
+  kubectl workpull jobs mails --group acme --from 'yesterday 13:30' --to 'yesterday 15:00'
+  kubectl workpull jobs mails --by kind,revision --from 3d
   kubectl workpull jobs mails --by group
   kubectl workpull jobs mails --lane newsletters --by kind
   kubectl workpull jobs scans --tag scan-7 --by tag
@@ -52,19 +60,21 @@ lists every job of the tag with its result or its last error.`,
   kubectl workpull jobs mails --reason smtp --limit 0 -o json | jq -r .id`,
 		Args: takes(1, 1),
 	}
-	f.selection.bind(command, "scheduled", "waiting", "running", "delayed", "dead", "confirmed", "dropped")
-	command.Flags().StringVar(&f.by, "by", "", "count jobs by this `field`: group, tag, kind, lane, or reason for dead or delayed jobs")
+	f.selection.bind(command, "scheduled", "waiting", "running", "delayed", "dead", "confirmed", "dropped", "all")
+	f.selection.bindTimes()
+	command.Flags().StringVar(&f.by, "by", "", "count jobs by this `field`: group, tag, reason for dead or delayed jobs, or any of kind, lane and revision, with commas")
 	command.Flags().BoolVar(&f.outcomes, "outcomes", false, "with --tag, list all its jobs with their results, in the order of their acceptance")
 	command.Flags().IntVar(&f.limit, "limit", job.DefaultLimit, "highest number of lines; 0 for all")
-	offer(command, "by", "reason", "group", "tag", "kind", "lane")
+	offer(command, "by", "reason", "group", "tag", "kind", "lane", "kind,revision")
 	f.bePatient(command)
 	return f.attach(command, nothing, f.run)
 }
 
 func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
+	grouping, sums := job.Grouping{By: strings.Split(f.by, ",")}, f.flags.Changed("by") && f.by != "reason" && fieldOf(f.by) == nil
 	switch {
-	case f.flags.Changed("by") && f.by != "reason" && fieldOf(f.by) == nil:
-		return fmt.Errorf("--by is %q: want reason, group, tag, kind or lane", f.by)
+	case sums && grouping.Validate() != nil:
+		return fmt.Errorf("--by is %q: want reason, group, tag, kind, lane or revision, or several of the last three, as in kind,revision", f.by)
 	case f.limit < 0:
 		return fmt.Errorf("--limit is %d: want a number of lines, or 0 for all", f.limit)
 	case f.limit == 0:
@@ -88,6 +98,8 @@ func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
 	switch {
 	case f.by == "reason":
 		return f.countReasons(ctx, p, filter)
+	case sums:
+		return f.printStats(ctx, p, filter, grouping)
 	case f.by != "":
 		return f.countBy(ctx, p, filter)
 	case f.outcomes:
@@ -103,13 +115,13 @@ func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
 
 // list prints each page as it comes, so a million jobs take no more memory than a thousand.
 func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filter) error {
-	columns, shown, reach := columnsOf(filter.State), 0, ""
+	columns, shown, reach := columnsOf(filter), 0, ""
 	filter.Limit = min(f.limit, job.MaxLimit-1) + 1 // one more shows whether the list is cut
 	for page, err := range p.Pages(ctx, filter) {
 		if err != nil {
 			return err
 		}
-		reach = display.CompleteSince(page)
+		reach = display.CompleteSince(page.Since)
 		jobs := page.Jobs[:min(len(page.Jobs), f.limit-shown)]
 		var headings []string
 		if shown == 0 && len(jobs) > 0 {
@@ -159,8 +171,11 @@ func (f *jobsFlags) noteReach(sentence string) {
 	}
 }
 
-func columnsOf(state job.State) []string {
-	switch state {
+func columnsOf(f job.Filter) []string {
+	if f.AllStates() {
+		return []string{"ID", "STATE", "ACCEPTED", "TOOK", "POD", "REASON"}
+	}
+	switch f.State {
 	case job.Scheduled:
 		return []string{"ID", "DUE", "AT"}
 	case job.Waiting:
@@ -185,7 +200,7 @@ func cellsOf(j *job.Info, columns []string) []string {
 		"ID": display.Cell(j.ID, idWidth), "STATE": display.State(*j), "AGE": display.Since(j.Accepted), "FOR": display.Since(j.Started),
 		"DUE": display.In(j.Due), "AT": display.Exact(j.Due), "FAILED": display.Ago(j.LastFailure()), "ATTEMPT": strconv.Itoa(j.Attempt),
 		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Brief(j.Reason, reasonWidth), "PRIORITY": display.Cell(string(j.Priority), idWidth),
-		"GROUP": display.Cell(j.Group, idWidth), "ENDED": display.Ago(j.Confirmed), "TOOK": display.Took(j),
+		"GROUP": display.Cell(j.Group, idWidth), "ENDED": display.Ago(j.Confirmed), "TOOK": display.Took(j), "ACCEPTED": display.Exact(j.Accepted),
 		"PROGRESS": display.Progress(j.Progress, progressWidth), "KIND": display.Cell(j.Kind, idWidth), "LANE": display.Cell(laneOf(j), idWidth),
 		"TAG": display.Cell(j.Tag, idWidth), "AFTER": display.Cell(j.After, idWidth), "KEY": display.Cell(site.ShownKey(*j), idWidth),
 	}
@@ -220,7 +235,7 @@ func (f *jobsFlags) countReasons(ctx context.Context, p *site.Producer, filter j
 	if all.Others > 0 {
 		f.note("Other reasons: %s.", display.Counted(all.Others, "job"))
 	}
-	if !f.json {
+	if !f.json && !filter.Timed() { // redrive takes no times
 		f.note("Try the first again: %s", f.command(redriveWords(p.Name, filter, all.Reasons[0].Pattern)...))
 	}
 	return nil

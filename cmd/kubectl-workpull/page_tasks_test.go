@@ -60,6 +60,17 @@ func TestPageFinishesTasksAndClaimsOnlyWhatHappened(t *testing.T) {
 		v.see("search-finished", "[aria-current], .list tbody tr, .empty", "^All\nstubborn confirmed [^\n]*$")
 	}
 
+	t.Log("the history has plots and sums, which lead to their jobs")
+	v.open("")
+	v.Await(".day figcaption b", "^Per hour\nWaiting\nRunning$")
+	v.Click("[data-key=history]")
+	v.see("history", ".list tbody tr", `^no kind local 1 0 0 \d`)
+	v.Click(".list .figure a")
+	v.see("search-times", ".list tbody tr", "^stubborn confirmed ")
+	v.Click("[name=to]")
+	v.Press("2h" + browser.Enter)
+	v.Await(".empty strong", "^No confirmed job matches.$")
+
 	t.Log("an id is shown with all its spaces")
 	v.do("submit jobs -d x --id 'two  spaces' --wait")
 	v.open("jobs?producer=jobs&prefix=" + url.QueryEscape("two  "))
@@ -104,7 +115,7 @@ func (v visit) cancelsASearch() {
 	v.do("cancel jobs news-7 news-8")
 	submit("news-late-", 2)
 	v.Click(".confirm button")
-	v.see("canceled", ".good, .list td:first-child, .pages a", "^2,998 jobs canceled.*\nnews-late-0\nnews-late-1\n(?s:.*)More dropped jobs$")
+	v.see("canceled", ".good, .list td:first-child, .pages a", "^2,998 jobs canceled.*\nnews-late-0\nnews-late-1\n(?s:.*)Next page$")
 	v.awaitJobs(dev.Jobs{Waiting: 3, Done: 2})
 }
 

@@ -5,16 +5,19 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/job"
 )
 
 // selection has the flags that select jobs. They mean the same in jobs, redrive and cancel.
 type selection struct {
 	state, prefix, group, tag, kind, lane, reason, pattern string
+	from, to                                               string // only in jobs
 	flags                                                  *pflag.FlagSet
 }
 
@@ -31,18 +34,29 @@ func (s *selection) bind(command *cobra.Command, states ...string) {
 	offer(command, "state", states...)
 }
 
+func (s *selection) bindTimes() {
+	s.flags.StringVar(&s.from, "from", "", "jobs that were accepted, last ran or ended from this `time` on, such as 2h, 3d, 14:00 or '2027-03-01 14:00'")
+	s.flags.StringVar(&s.to, "to", "", "like --from, but up to this `time`")
+}
+
 var selectionFlags = []string{"state", "prefix", "group", "tag", "kind", "lane", "reason", "pattern"}
 
 // filter returns the selection. If only has states, it must have one of them, and dead is the default.
 func (s *selection) filter(only []job.State) (job.Filter, error) {
-	for _, name := range selectionFlags {
-		if f := s.flags.Lookup(name); f.Changed && strings.TrimSpace(f.Value.String()) == "" { // probably a variable that is not set
+	for _, name := range append([]string{"from", "to"}, selectionFlags...) {
+		if f := s.flags.Lookup(name); f != nil && f.Changed && strings.TrimSpace(f.Value.String()) == "" { // probably a variable that is not set
 			return job.Filter{}, fmt.Errorf("--%s is empty: want a value, or no such flag", name)
 		}
 	}
 	f := job.Filter{
 		State: job.State(strings.ToLower(s.state)), Prefix: s.prefix, Group: strings.TrimSpace(s.group), Kind: s.kind, Lane: strings.TrimSpace(s.lane),
 		Tag: strings.TrimSpace(s.tag), Reason: s.reason, Pattern: s.pattern,
+	}
+	var badFrom, badTo error
+	now := time.Now()
+	f.From, badFrom = display.ParsePast("from", s.from, now)
+	if f.To, badTo = display.ParsePast("to", s.to, now); badFrom != nil || badTo != nil {
+		return f, fmt.Errorf("--%w", cmp.Or(badFrom, badTo))
 	}
 	if f.State == "done" { // the word of the plug-in's own output
 		f.State = job.Confirmed
@@ -71,8 +85,11 @@ func (s *selection) hasText() bool {
 
 // noMatch says that a filter selects no job, and names likely causes.
 func (s *selection) noMatch(f job.Filter) string {
-	subject := strings.TrimSpace(string(f.State) + " job")
-	if !s.hasText() && f.State == "" {
+	subject := strings.TrimSpace(strings.TrimPrefix(string(f.State), string(job.All)) + " job")
+	if f.Timed() {
+		subject += display.Optional(" from %s", display.Exact(f.From)) + display.Optional(" up to %s", display.Exact(f.To))
+	}
+	if !s.hasText() && f.State == "" && !f.Timed() {
 		return "There is no unfinished or dead job. --state done and --state dropped list the finished ones."
 	}
 	if !s.hasText() {
@@ -89,8 +106,8 @@ func (s *selection) noMatch(f job.Filter) string {
 	case f.Pattern != "":
 		text += " --pattern wants a whole line of jobs --by reason, and --reason takes a part."
 	}
-	if f.State == "" {
-		text += " jobs lists finished ones only with --state done or --state dropped."
+	if f.State == "" && !f.Timed() {
+		text += " jobs lists finished ones only with --from, or with --state all, done or dropped."
 	}
 	if s.state == "" && f.State == job.Dead {
 		text += " Jobs that wait for a retry need --state delayed."

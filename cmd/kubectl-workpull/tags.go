@@ -10,7 +10,9 @@ import (
 )
 
 // onlyTag reports whether a filter has a tag, and otherwise at most a state. The producer knows the finished jobs of such a selection.
-func onlyTag(f job.Filter) bool { return f.Tag != "" && f == job.Filter{Tag: f.Tag, State: f.State} }
+func onlyTag(f job.Filter) bool {
+	return f.Tag != "" && f.State != job.All && f == job.Filter{Tag: f.Tag, State: f.State}
+}
 
 // countTag needs one request for any number of jobs.
 func countTag(ctx context.Context, p *site.Producer, filter job.Filter) (counts, error) {

@@ -129,21 +129,15 @@ func ties(j *job.Info) (text string) {
 func Took(j *job.Info) string { return between(j.Accepted, j.Confirmed) }
 
 func between(from, to time.Time) string {
-	switch d := max(0, to.Sub(from)).Round(time.Millisecond); {
-	case from.IsZero() || to.IsZero():
+	if from.IsZero() || to.IsZero() {
 		return "-"
-	case d < time.Second:
-		return fmt.Sprint(d.Milliseconds(), "ms")
-	case d < 10*time.Second:
-		return d.Round(100 * time.Millisecond).String()
-	default:
-		return Span(d)
 	}
+	return Short(to.Sub(from))
 }
 
-// CompleteSince returns a sentence on how far a list of finished jobs reaches back, or "" for another list.
-func CompleteSince(p job.Page) string {
-	return Optional("The history has the jobs that have finished since %s.", Exact(p.Since))
+// CompleteSince returns a sentence on how far an answer about finished jobs reaches back, or "" for the zero time.
+func CompleteSince(since time.Time) string {
+	return Optional("The history has the jobs that have finished since %s.", Exact(since))
 }
 
 // State returns a job's state in one word. For a dropped job, that is the cause if it is known.

@@ -134,8 +134,10 @@ func query(f job.Filter) string {
 			values.Set(name, value)
 		}
 	}
-	if !f.Until.IsZero() {
-		values.Set("until", f.Until.UTC().Format(time.RFC3339Nano))
+	for name, at := range map[string]time.Time{"until": f.Until, "from": f.From, "to": f.To} {
+		if !at.IsZero() {
+			values.Set(name, at.UTC().Format(time.RFC3339Nano))
+		}
 	}
 	if f.Limit > 0 {
 		values.Set("limit", strconv.Itoa(f.Limit))
@@ -161,6 +163,16 @@ func (c *Client) Count(ctx context.Context, f job.Filter) (sum job.Counts, _ err
 			return sum, nil
 		}
 	}
+}
+
+// Stats sums up the selected finished jobs.
+func (c *Client) Stats(ctx context.Context, f job.Filter, by job.Grouping) (stats job.Stats, err error) {
+	path := "/v1/stats" + query(f) + "&step=" + url.QueryEscape(by.Step.String())
+	if len(by.By) > 0 {
+		path += "&by=" + url.QueryEscape(strings.Join(by.By, ","))
+	}
+	err = c.read(ctx, path, "rows", &stats)
+	return stats, err
 }
 
 // Status returns the producer's status, once that has counts.

@@ -1,6 +1,7 @@
 package joboption
 
 import (
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -181,6 +182,22 @@ func parseTime(text string, now time.Time) (time.Time, bool) {
 		}
 	}
 	return time.Time{}, false
+}
+
+// WantedPast says what ParsePast takes.
+const WantedPast = "a duration ago in s, m, h or d, such as 90m or 2d, or an RFC 3339 time such as 2027-03-01T09:00:00Z"
+
+// ParsePast takes a time as the options do, or a duration before now. That may have a minus, or be a number of days.
+func ParsePast(text string, now time.Time) (time.Time, bool) {
+	ago, unit := strings.TrimPrefix(text, "-"), time.Duration(1)
+	if days, ok := strings.CutSuffix(ago, "d"); ok && strings.Trim(days, "0123456789.") == "" {
+		ago, unit = days+"h", 24
+	}
+	if d, err := time.ParseDuration(ago); err == nil {
+		return now.Add(-d * unit).UTC(), d >= 0 && d <= math.MaxInt64/unit && ago[0] != '+'
+	}
+	at, ok := parseTime(text, now)
+	return at, ok && !at.IsZero()
 }
 
 func formatTime(at time.Time) string {

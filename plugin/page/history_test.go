@@ -29,8 +29,8 @@ func TestAHistoryOfHoursIsSmallAndKeepsItsPeak(t *testing.T) {
 	require.Greater(t, len(h.samples), maxSamples/2)
 	require.Equal(t, noon, h.samples[0].at)
 	jobs := h.plots(noon.Add(3*time.Hour), true)[0]
-	require.Equal(t, 5000, jobs.Series[0].Peak)
-	require.Equal(t, 5000, jobs.Top)
+	require.Equal(t, "5,000", jobs.Series[0].Peak)
+	require.Equal(t, "5,000", jobs.Top)
 	require.Contains(t, jobs.Series[0].Line, "V0.0H", "the peak is drawn, although a reading beside it has failed")
 	require.Equal(t, []string{"4h ago", "120m ago", "now"}, jobs.Ticks)
 }

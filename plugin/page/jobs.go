@@ -30,7 +30,7 @@ type tabs struct {
 
 func (s *server) tabs(ctx context.Context, q *query) (any, error) {
 	t := tabs{query: q, States: stateCounts(job.Counts{}), Finished: []job.State{job.Confirmed, job.Dropped}}
-	search := job.Filter{Prefix: q.Prefix, Group: q.Group, Tag: q.Tag, Kind: q.Kind, Lane: q.Lane}
+	search := job.Filter{Prefix: q.Prefix, Group: q.Group, Tag: q.Tag, Kind: q.Kind, Lane: q.Lane, From: q.From, To: q.To}
 	if t.Narrowed = search != (job.Filter{}); !t.Narrowed {
 		if p, err := s.watches.producer(ctx, q.Producer); err == nil {
 			t.Known, t.States = p.status != nil, p.summary().States()
@@ -39,7 +39,7 @@ func (s *server) tabs(ctx context.Context, q *query) (any, error) {
 	}
 	n, err := s.count(ctx, q, search)
 	t.Known, t.States = err == nil, stateCounts(n) // the list has the error
-	if search == (job.Filter{Tag: q.Tag}) {
+	if search == (job.Filter{Tag: q.Tag}) || search.Timed() {
 		t.States, t.Finished = append(t.States, stateCount{job.Confirmed, n.Confirmed}, stateCount{job.Dropped, n.Dropped}), nil
 	}
 	return t, nil

@@ -2,7 +2,6 @@ package page
 
 import (
 	"context"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -16,8 +15,6 @@ type list struct {
 	job.Page
 	// Exact is the job whose id is the searched text, if the rest of the query leaves it out.
 	Exact *job.Info
-	// MoreIn has the finished states of which more jobs may match than the list has.
-	MoreIn []job.State
 	// Problem is why there is no list, although there is Exact.
 	Problem string
 }
@@ -48,7 +45,7 @@ func (l list) HasProgress() bool {
 }
 
 // Reach says from when the list has the finished jobs.
-func (l list) Reach() string { return display.CompleteSince(l.Page) }
+func (l list) Reach() string { return display.CompleteSince(l.Since) }
 
 // HasOuterSpaces reports whether the searched id has spaces that are easy to overlook.
 func (l list) HasOuterSpaces() bool { return strings.TrimSpace(l.Prefix) != l.Prefix }
@@ -59,10 +56,11 @@ func (l list) has(id string) bool {
 
 func loadList(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	l := list{query: q}
-	l.Page, err = fullPage(ctx, &p.Client, q.Filter, listedJobs)
-	if err == nil && q.SearchesAll() && l.Next == "" {
-		err = l.addFinished(ctx, &p.Client)
+	f := q.Filter
+	if q.SearchesAll() {
+		f.State = job.All
 	}
+	l.Page, err = fullPage(ctx, &p.Client, f, listedJobs)
 	if hasNoLists(err) {
 		l.Problem, err = err.Error(), nil
 	}
@@ -70,23 +68,6 @@ func loadList(ctx context.Context, p *reading, q *query) (_ any, err error) {
 		l.addExact(ctx, &p.Client)
 	}
 	return l, err
-}
-
-// addFinished adds the finished jobs that match, after the unfinished ones.
-func (l *list) addFinished(ctx context.Context, c *httpapi.Client) error {
-	f := l.Filter
-	f.After = ""
-	for _, f.State = range []job.State{job.Confirmed, job.Dropped} {
-		page, err := fullPage(ctx, c, f, listedJobs+1)
-		if err != nil && !httpapi.Refused(err, http.StatusGone) { // the outcomes of a tag can be forgotten, and the history off
-			return err
-		}
-		if l.Since = page.Since; len(page.Jobs) > listedJobs || page.Next != "" {
-			page.Jobs, l.MoreIn = page.Jobs[:min(len(page.Jobs), listedJobs)], append(l.MoreIn, f.State)
-		}
-		l.Jobs = append(l.Jobs, slices.DeleteFunc(page.Jobs, func(j job.Info) bool { return l.has(j.ID) })...) // one may have just finished
-	}
-	return nil
 }
 
 // addExact looks the searched text up as a whole id. That also finds a job in another state, and an old
@@ -100,7 +81,7 @@ func (l *list) addExact(ctx context.Context, c *httpapi.Client) {
 		if err != nil {
 			continue
 		}
-		if l.State == "" && l.Problem == "" && l.Group+l.Tag+l.Kind+l.Lane == "" {
+		if l.State == "" && l.Problem == "" && l.Group+l.Tag+l.Kind+l.Lane == "" && !l.Timed() {
 			l.Jobs = slices.Insert(l.Jobs, 0, j)
 		} else {
 			l.Exact = &j

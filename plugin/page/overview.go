@@ -44,6 +44,7 @@ type summary struct {
 type producerView struct {
 	summary
 	Plots   []plot
+	LastDay []plot
 	Pools   []poolView
 	Sources []sourceView
 	Lanes   laneTable
@@ -99,6 +100,7 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 		}
 		if len(shown) <= mostCards {
 			v.Plots = p.history.plots(time.Now(), !errors.Is(r.poolsErr, site.ErrNoPools))
+			v.LastDay = s.days.plots(s.ctx, p)
 			o.Producers = append(o.Producers, v)
 		}
 	}

@@ -34,16 +34,18 @@ type server struct {
 	ctx     context.Context // ends with the server
 	site    site.Site
 	watches watches
+	days    lastDays
 }
 
 // Handler returns the page of a site. Its work ends with ctx.
 func Handler(ctx context.Context, where site.Site) http.Handler {
-	s := &server{ctx: ctx, site: where, watches: watches{ctx: ctx, site: where}}
+	s := &server{ctx: ctx, site: where, watches: watches{ctx: ctx, site: where}, days: lastDays{of: map[string]lastDay{}}}
 	routes := http.NewServeMux()
 	routes.Handle("GET /static/{name}", http.FileServerFS(files))
 	routes.Handle("GET /{$}", s.document("overview"))
 	routes.Handle("GET /jobs", s.document("jobs"))
 	routes.Handle("GET /job", s.document("job"))
+	routes.Handle("GET /history", s.document("history"))
 	routes.Handle("GET /confirm", s.document("confirm"))
 	routes.Handle("GET /periodic", s.document("periodic"))
 	routes.Handle("GET /run", s.document("run"))
@@ -53,6 +55,7 @@ func Handler(ctx context.Context, where site.Site) http.Handler {
 	routes.Handle("GET /part/matches", s.part("matches", s.matches))
 	routes.Handle("GET /part/list", s.part("list", s.asking(loadList)))
 	routes.Handle("GET /part/job", s.part("job", s.asking(loadJob)))
+	routes.Handle("GET /part/history", s.part("history", s.asking(loadPast)))
 	routes.Handle("GET /part/header", s.part("header", s.asking(loadHeader)))
 	routes.Handle("GET /part/body", s.part("body", s.asking(orAbsent(loadBody))))
 	routes.Handle("GET /part/result", s.part("result", s.asking(orAbsent(loadResult))))

@@ -16,7 +16,7 @@ type plot struct {
 	Title  string
 	Series []series
 	// Top and Middle label the axis of the counts. Ticks label that of time, from the left.
-	Top, Middle int
+	Top, Middle string
 	Ticks       []string
 	// Silent is the path of the times without an answer.
 	Silent string
@@ -24,9 +24,9 @@ type plot struct {
 
 // series has the paths of one count.
 type series struct {
-	Name       string
+	Name, Tone string
 	Line, Area string
-	Peak       int
+	Peak       string
 }
 
 type count struct {
@@ -108,17 +108,16 @@ func (d *drawing) plot(title string, counts ...count) plot {
 	}
 	peak := 0
 	for n, c := range counts {
-		s := &p.Series[n]
-		s.Name = c.name
+		highest := 0
 		for i := range d.samples {
-			s.Peak = max(s.Peak, c.of(&d.samples[i]))
+			highest = max(highest, c.of(&d.samples[i]))
 		}
-		peak = max(peak, s.Peak)
+		p.Series[n], peak = series{Name: c.name, Tone: c.name, Peak: number(highest)}, max(peak, highest)
 	}
-	p.Top = topFor(peak)
-	p.Middle = p.Top / 2
+	top := topFor(peak)
+	p.Top, p.Middle = number(top), number(top/2)
 	for n, c := range counts {
-		p.Series[n].Line, p.Series[n].Area = d.paths(func(s *sample) float64 { return plotHeight * (1 - float64(c.of(s))/float64(p.Top)) })
+		p.Series[n].Line, p.Series[n].Area = d.paths(func(s *sample) float64 { return plotHeight * (1 - float64(c.of(s))/float64(top)) })
 	}
 	return p
 }

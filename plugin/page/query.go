@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/job"
 )
@@ -30,6 +32,9 @@ type query struct {
 	First string
 	// Skipped counts the dead jobs that a redrive has left out for their deadline.
 	Skipped int
+	// FromText and ToText are From and To as the user has typed them, so that a duration stays one.
+	FromText, ToText string
+	span             pastSpan
 }
 
 // parse returns a query also with an error.
@@ -90,6 +95,20 @@ func (q *query) set(name, value string) (err error) {
 		if q.Until, err = time.Parse(time.RFC3339, value); err != nil {
 			return fmt.Errorf("until is %.64q; wanted a time", value)
 		}
+	case "from":
+		q.FromText = strings.TrimSpace(value)
+		q.From, err = display.ParsePast(name, value, time.Now())
+		return err
+	case "to":
+		q.ToText = strings.TrimSpace(value)
+		q.To, err = display.ParsePast(name, value, time.Now())
+		return err
+	case "span":
+		at := slices.IndexFunc(pastSpans, func(s pastSpan) bool { return s.Name == value })
+		if at < 0 {
+			return fmt.Errorf("the span is %.64q; wanted 1h, 6h, 24h or 7d", value)
+		}
+		q.span = pastSpans[at]
 	case "done":
 		q.Done = true
 	case "change":
@@ -105,7 +124,7 @@ func (q *query) set(name, value string) (err error) {
 			return fmt.Errorf("skipped is %.64q; wanted a number of jobs", value)
 		}
 	default:
-		return fmt.Errorf("the address has the unknown parameter %.64q; wanted producer, state, prefix, group, tag, kind, lane, reason, pattern or id", name)
+		return fmt.Errorf("the address has the unknown parameter %.64q; wanted producer, state, prefix, group, tag, kind, lane, from, to, reason, pattern or id", name)
 	}
 	return nil
 }
@@ -122,6 +141,8 @@ func (q *query) suits(document string) error {
 		return errors.New("the address names no periodic entry")
 	case document == "confirm" && q.State.Finished():
 		return fmt.Errorf("a %s job cannot be changed", q.State)
+	case document == "confirm" && (q.Timed() || q.State == job.All):
+		return errors.New("jobs cannot be changed by their times, or in all states")
 	case document == "confirm" && (q.Change == "" || q.ID == "" && !q.Failed() && (q.Change != httpapi.Cancel || !q.Searches())):
 		return errors.New("the address names no change; wanted redrive or cancel with an id or the state dead or delayed, or cancel with a search")
 	}
@@ -131,17 +152,19 @@ func (q *query) suits(document string) error {
 // Failed reports whether the selected jobs have reasons.
 func (q *query) Failed() bool { return q.State == job.Dead || q.State == job.Delayed }
 
-// Searches reports whether a text narrows the selection.
-func (q *query) Searches() bool { return q.Prefix+q.Group+q.Tag+q.Kind+q.Lane+q.Reason+q.Pattern != "" }
+// Searches reports whether a text or a time narrows the selection.
+func (q *query) Searches() bool {
+	return q.Prefix+q.Group+q.Tag+q.Kind+q.Lane+q.Reason+q.Pattern != "" || q.Timed()
+}
 
 // SearchesAll reports whether the query searches the jobs of all states, including finished ones.
-func (q *query) SearchesAll() bool { return q.State == "" && q.Searches() }
+func (q *query) SearchesAll() bool { return q.State == job.All || q.State == "" && q.Searches() }
 
 // Link returns the address of a document or a part for the same jobs. Names and values in pairs change the query.
 func (q *query) Link(path string, pairs ...any) string {
 	same := []any{
 		"producer", q.Producer, "state", q.State, "prefix", q.Prefix, "group", q.Group, "tag", q.Tag, "kind", q.Kind, "lane", q.Lane,
-		"reason", q.Reason, "pattern", q.Pattern, "id", q.ID,
+		"reason", q.Reason, "pattern", q.Pattern, "id", q.ID, "from", q.FromText, "to", q.ToText,
 	}
 	return link(path, append(same, pairs...)...)
 }

@@ -42,6 +42,8 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"percent":  jobtext.Percent,
 	"key":      site.ShownKey,
 	"link":     link,
+
+	"percentiles": display.Percentiles,
 }).ParseFS(files, "templates/*.html"))
 
 // limits names what keeps a pool from growing. For other limits, the sentence of the decision is enough.

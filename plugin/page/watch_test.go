@@ -65,7 +65,9 @@ func (s *scripted) RoundTrip(r *http.Request) (*http.Response, error) {
 		<-r.Context().Done()
 		return nil, context.Cause(r.Context())
 	}
-	s.requests.Add(1)
+	if r.URL.Path == "/v1/status" {
+		s.requests.Add(1)
+	}
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(`{"producer":"mails","accepting":"yes","dead":4711` + s.fields + "}"))}, nil
 }
 

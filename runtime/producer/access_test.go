@@ -44,6 +44,7 @@ var admitted = map[string]string{
 	"POST /v1/jobs/{id}/redrive": "operate",
 	"POST /v1/jobs/{id}/drop":    "operate",
 	"GET /v1/jobs":               "operate",
+	"GET /v1/stats":              "operate",
 	"GET /v1/reasons":            "operate",
 	"GET /v1/jobs/{id}/body":     "operate",
 	"POST /v1/redrive":           "operate",

@@ -26,7 +26,7 @@ func withAdmin(t *testing.T, set map[string]string) (p *process, intake, admin *
 }
 
 var adminRequests = [][2]string{
-	{"GET", "/v1/jobs"}, {"GET", "/v1/reasons"}, {"GET", "/v1/jobs/a/body"}, {"POST", "/v1/redrive?state=dead"}, {"POST", "/v1/cancel?state=waiting"},
+	{"GET", "/v1/jobs"}, {"GET", "/v1/reasons"}, {"GET", "/v1/stats"}, {"GET", "/v1/jobs/a/body"}, {"POST", "/v1/redrive?state=dead"}, {"POST", "/v1/cancel?state=waiting"},
 }
 
 func TestOnlyTheAdminPortReadsAndEmptiesTheQueue(t *testing.T) {

@@ -105,6 +105,71 @@ func TestARestartKeepsTheCauseOfEachEnd(t *testing.T) {
 	})
 }
 
+func TestJobsAreFoundByTheirTimesAndSummedUp(t *testing.T) {
+	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
+		const kind, group = "Workpull-Header-Kind", "Workpull-Group"
+		p, r, _ := withAdmin(t, set)
+		spawnHandler(t, p, &handler{})
+		var times []string
+		for _, id := range []string{"early", "wanted", "late"} {
+			times = append(times, time.Now().UTC().Format(time.RFC3339Nano))
+			r.call(t, "POST", "/v1/jobs?id="+id, "", kind, "export", group, "17").hasCode(t, 202)
+			r.call(t, "POST", "/v1/jobs?id=other-"+id, "", kind, "mail", "Workpull-Run-At", "24h").hasCode(t, 202)
+			r.becomes(t, id, job.Confirmed)
+		}
+		r.dropsByCancel(t, "other-early")
+		_, metrics := r.get(t, "/metrics")
+		require.Contains(t, metrics, `workpull_kind_run_seconds_count{kind="export"} 3`)
+		require.NoError(t, r.stop())
+
+		_, r, admin := withAdmin(t, set)
+		ids := func(query string) (all []string) {
+			for after := ""; ; {
+				page := admin.lists(t, query+"&limit=1&after="+after)
+				for _, j := range page.Jobs {
+					all = append(all, j.ID)
+					require.NotZero(t, j.Accepted, j.ID)
+					require.Equal(t, j.State.Finished(), !j.Ended.IsZero(), j.ID)
+				}
+				if after = page.Next; after == "" {
+					require.NotZero(t, page.Since)
+					return all
+				}
+			}
+		}
+		require.Equal(t, []string{"wanted"}, ids("group=17&from="+times[1]+"&to="+times[2]))
+		require.Equal(t, []string{"other-wanted", "other-late", "other-early", "late", "wanted", "early"}, ids("state=all"))
+		require.Equal(t, []string{"other-wanted", "other-late", "other-early"}, ids("kind=mail&from=1d"))
+		require.Equal(t, []string{"other-early"}, ids("state=dropped&from="+times[2]))
+		require.Empty(t, ids("to=1h"))
+		require.Len(t, admin.lists(t, "kind=mail").Jobs, 2, "a request without times has no finished jobs")
+
+		for query, want := range map[string]job.Counts{
+			"state=all": {Scheduled: 2, Confirmed: 3, Dropped: 1}, "state=confirmed&group=17": {Confirmed: 3}, "from=2h&kind=mail": {Scheduled: 2, Dropped: 1}, "to=1h": {},
+		} {
+			got := r.count(t, query)
+			require.NotZero(t, got.Since, query)
+			want.Since = got.Since
+			require.Equal(t, want, got, query)
+		}
+
+		var stats job.Stats
+		require.NoError(t, json.Unmarshal([]byte(admin.answers(t, 200, "GET", "/v1/stats?by=kind,revision&from=1h", "").body), &stats))
+		require.Len(t, stats.Rows, 2)
+		require.Equal(t, job.StatsRow{Kind: "mail", Dropped: 1}, stats.Rows[1])
+		require.Equal(t, 3, stats.Rows[0].Confirmed)
+		require.NotNil(t, stats.Rows[0].Running)
+		r.call(t, "GET", "/v1/stats", "").hasCode(t, 403)
+
+		for _, bad := range []string{"jobs?from=yesterday", "jobs?from=1h&to=2h", "stats?by=group", "stats?step=1d", "stats?state=dead", "count?by=kind"} {
+			admin.call(t, "GET", "/v1/"+bad, "").hasCode(t, 400)
+		}
+		for _, bad := range []string{"cancel?state=all", "cancel?to=1s", "redrive?from=1h"} {
+			admin.call(t, "POST", "/v1/"+bad, "").hasCode(t, 400)
+		}
+	})
+}
+
 func TestTheHistoryBlocksNoID(t *testing.T) {
 	t.Parallel()
 	set := embedded(t)

@@ -76,12 +76,9 @@ paths:
       operationId: listJobs
       summary: List jobs
       parameters:
-        - name: state
-          in: query
-          schema: {$ref: "#/components/schemas/State"}
-          description: >-
-            Jobs in this state. Without it, the list has the unfinished and dead jobs. `confirmed` and `dropped` select from the
-            history of finished jobs, the latest first. With `reason` or `pattern`, it is `dead`, the default, or `delayed`.
+        - $ref: "#/components/parameters/SearchState"
+        - $ref: "#/components/parameters/SelectFrom"
+        - $ref: "#/components/parameters/SelectTo"
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
         - $ref: "#/components/parameters/SelectTag"
@@ -347,10 +344,12 @@ paths:
       operationId: countJobs
       summary: Count jobs by their states
       description: >-
-        Only a selection by `tag` alone, or by `tag` and `state`, counts the confirmed and dropped jobs of its latest set too.
-        With `prefix`, `group`, or `tag` beside other parameters, one request examines at most 100,000 jobs. Add the answers until one has no `next`.
+        It counts the jobs that a list would have. A selection by `tag` alone also counts the confirmed and dropped jobs of its latest set.
+        One request examines a bounded number of jobs. Add the answers until one has no `next`.
       parameters:
-        - {name: state, in: query, schema: {$ref: "#/components/schemas/State"}, description: Jobs in this state.}
+        - $ref: "#/components/parameters/SearchState"
+        - $ref: "#/components/parameters/SelectFrom"
+        - $ref: "#/components/parameters/SelectTo"
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
         - $ref: "#/components/parameters/SelectTag"
@@ -361,6 +360,7 @@ paths:
         "200":
           description: The numbers of the selected jobs.
           content: {application/json: {schema: {$ref: "#/components/schemas/Counts"}}}
+        "410": {$ref: "#/components/responses/NoHistory"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -482,6 +482,34 @@ paths:
         "409": {$ref: "#/components/responses/RefusedPeriodic"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
+  /v1/stats:
+    get:
+      tags: [admin]
+      operationId: sumUpJobs
+      summary: Sum up finished jobs, with their failures and their times
+      parameters:
+        - {name: by, in: query, schema: {type: string, minLength: 1}, description: "Any of `kind`, `lane` and `revision`, with commas. Without it, one row has all jobs."}
+        - {name: step, in: query, schema: {type: string, minLength: 1}, description: "A duration such as `1h`. It divides the jobs by the times of their ends."}
+        - {name: state, in: query, schema: {type: string, enum: [confirmed, dropped, all]}, description: Jobs in this state. The default is both.}
+        - $ref: "#/components/parameters/SelectFrom"
+        - $ref: "#/components/parameters/SelectTo"
+        - $ref: "#/components/parameters/SelectPrefix"
+        - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectTag"
+        - $ref: "#/components/parameters/SelectKind"
+        - $ref: "#/components/parameters/SelectLane"
+        - $ref: "#/components/parameters/SelectReason"
+        - $ref: "#/components/parameters/SelectPattern"
+      responses:
+        "200":
+          description: The sums of the selected jobs.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Stats"}}}
+        "410": {$ref: "#/components/responses/NoHistory"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
   /v1/reasons:
     get:
       tags: [admin]
@@ -489,6 +517,8 @@ paths:
       summary: Count the reasons of dead or delayed jobs
       parameters:
         - {name: state, in: query, schema: {type: string, enum: [dead, delayed]}, description: Jobs in this state. The default is `dead`.}
+        - $ref: "#/components/parameters/SelectFrom"
+        - $ref: "#/components/parameters/SelectTo"
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
         - $ref: "#/components/parameters/SelectTag"
@@ -608,6 +638,15 @@ components:
       in: query
       schema: {type: string, enum: [scheduled, waiting, running, delayed, dead]}
       description: Jobs in this state. With `reason` or `pattern`, it is `dead`, the default, or `delayed`.
+    SearchState:
+      name: state
+      in: query
+      schema: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped, all]}
+      description: >-
+        Jobs in this state. `confirmed` and `dropped` jobs come from the history. The default is `all` with `from` or `to`, and `dead`
+        with `reason` or `pattern`. Otherwise it is the unfinished and dead jobs.
+    SelectFrom: {name: from, in: query, schema: {type: string, minLength: 1}, description: "Jobs that were accepted, last ran or ended from this time on. It is in RFC 3339, or a duration ago such as `90m` or `2d`."}
+    SelectTo: {name: to, in: query, schema: {type: string, minLength: 1}, description: "Like `from`, but up to this time."}
     SelectPrefix: {name: prefix, in: query, schema: {type: string, minLength: 1}, description: Jobs whose id begins with this text.}
     SelectGroup: {name: group, in: query, schema: {type: string, minLength: 1}, description: Jobs of this group.}
     SelectTag: {name: tag, in: query, schema: {type: string, minLength: 1}, description: "Jobs with this tag. With it, reading needs only the role `Read`, and a change as much as that of one job."}
@@ -641,6 +680,9 @@ components:
       description: Some jobs may not be changed. Repeat the same request.
       headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/PartialChanges"}}}
+    NoHistory:
+      description: The request is about finished jobs, but the history is off.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     BadRequest:
       description: A parameter, a header or the body is invalid.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
@@ -729,8 +771,9 @@ components:
         maxAttempts: {$ref: "#/components/schemas/MaxAttempts"}
         timeout: {$ref: "#/components/schemas/Timeout"}
         received: {type: string, format: date-time, description: When the producer received the job. It is absent if the producer has restarted while the job was unfinished.}
-        accepted: {type: string, format: date-time, description: "When the producer accepted the job. After a restart, it is absent until the job has finished."}
-        started: {type: string, format: date-time, description: "When the running attempt, or the last one of a finished job, has started."}
+        accepted: {type: string, format: date-time, description: "When the producer accepted the job. After a restart, it is right to a second, or absent if the history is off."}
+        started: {type: string, format: date-time, description: "When the running attempt, or otherwise the last one, has started."}
+        ended: {type: string, format: date-time, description: "When the job was confirmed or dropped, or has died."}
         progress: {$ref: "#/components/schemas/Progress"}
         due: {type: string, format: date-time, description: When a scheduled or delayed job joins the backlog.}
         confirmed: {type: string, format: date-time, description: When the job was confirmed or dropped.}
@@ -752,6 +795,7 @@ components:
         time: {type: string, format: date-time, description: When it failed.}
         worker: {type: string, description: The slot that had the job.}
         pod: {type: string, description: That slot's pod.}
+        revision: {type: string, description: The pool's template from which that pod was made. Only a finished job has it.}
         reason: {type: string, description: The error.}
     Job:
       allOf:
@@ -958,8 +1002,9 @@ components:
         running: {type: integer}
         delayed: {type: integer}
         dead: {type: integer}
-        confirmed: {type: integer, description: "The confirmed jobs. Only a count that selects by `tag` alone has it, and only if it is above 0."}
+        confirmed: {type: integer, description: "The confirmed jobs. Only a count of finished jobs, or by `tag` alone, has it, and only if it is above 0."}
         dropped: {type: integer, description: "The same for canceled, replaced and expired jobs."}
+        since: {type: string, format: date-time, description: A count from the history lacks the jobs that finished before this time.}
         next: {$ref: "#/components/schemas/Next"}
     LaneStatus:
       description: One lane. Fields that the status has too mean the same.
@@ -1039,10 +1084,36 @@ components:
       type: object
       required: [jobs]
       properties:
-        jobs: {type: array, items: {$ref: "#/components/schemas/Job"}, description: The oldest is first. An empty page can still have `next`.}
+        jobs: {type: array, items: {$ref: "#/components/schemas/Job"}, description: "The oldest is first, but finished jobs come last and the latest of them first. An empty page can still have `next`."}
         next: {$ref: "#/components/schemas/Next"}
         since: {type: string, format: date-time, description: A list from the history lacks the jobs that finished before this time.}
         warnings: {$ref: "#/components/schemas/Warnings"}
+    Stats:
+      type: object
+      required: [rows]
+      properties:
+        rows: {type: array, items: {$ref: "#/components/schemas/StatsRow"}, description: "They are ordered by time, kind, lane and revision."}
+        since: {type: string, format: date-time, description: The sums lack the jobs that finished before this time. It is later than the history's beginning if the request ran out of time.}
+    StatsRow:
+      type: object
+      required: [confirmed, dropped, failures]
+      properties:
+        time: {type: string, format: date-time, description: The beginning of the step.}
+        kind: {type: string}
+        lane: {type: string}
+        revision: {type: string}
+        confirmed: {type: integer}
+        dropped: {type: integer}
+        failures: {type: integer, description: The failed attempts of these jobs. Each counts for the revision under which it failed.}
+        waitingSeconds: {$ref: "#/components/schemas/Percentiles"}
+        runningSeconds: {$ref: "#/components/schemas/Percentiles"}
+    Percentiles:
+      description: The median and the 95th percentile of the waits for the first start, or of the successful attempts.
+      type: object
+      required: [p50, p95]
+      properties:
+        p50: {type: number}
+        p95: {type: number}
     Outcomes:
       type: object
       required: [outcomes]

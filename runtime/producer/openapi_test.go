@@ -167,6 +167,7 @@ func TestOpenAPIAndTheProducerAgreeOnRequests(t *testing.T) {
 		{"GET /v1/jobs", "", nil, 200, true},
 		{"GET /v1/jobs" + selection, "", nil, 200, true},
 		{"GET /v1/jobs?state=finished", "", nil, 400, false},
+		{"GET /v1/stats?by=kind,revision&step=1h&from=2d&to=0s", "", nil, 200, true},
 		{"GET /v1/reasons", "", nil, 200, true},
 		{"GET /v1/reasons" + selection, "", nil, 200, true},
 		{"GET /v1/reasons?state=scheduled", "", nil, 400, false},

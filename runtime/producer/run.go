@@ -196,7 +196,7 @@ func (p *process) buildIntake(registry prometheus.Registerer) {
 	p.queueHealth = jobs.NewQueueHealth(newQueueErrors(registry))
 	config := jobs.Config{
 		Queue: s.Queue, MaxPending: s.MaxPending, Budget: memory, DeduplicationWindow: s.DeduplicationWindow, ResultRetention: s.ResultRetention, History: s.History,
-		Started: started, Controller: p.controller, Health: p.queueHealth, Logger: p.logger,
+		Started: started, Controller: p.controller, Health: p.queueHealth, Finished: newTimeMetrics(registry).observe, Logger: p.logger,
 	}
 	p.database = newDatabase(s, p.endpoint, func(lost int) { p.jobs.Forget(lost) }, registry, p.logger)
 	if p.database != nil {

@@ -4,9 +4,13 @@ import math
 import re
 from collections.abc import Mapping
 from datetime import datetime, timedelta, timezone
+from typing import cast
 from urllib.parse import quote
 
 _SELECTORS = ("state", "prefix", "group", "kind", "lane", "tag")
+_TIMES = ("from_", "to")
+
+Bound = str | datetime | timedelta  # a value of a search
 
 
 def check_id(id: str) -> str:
@@ -55,16 +59,29 @@ def check_headers(headers: Mapping[str, str] | None) -> dict[str, str]:
     return checked
 
 
-def check_selection(selection: Mapping[str, str], may_be_empty: bool = True) -> dict[str, str]:
+def check_selection(selection: Mapping[str, str], may_be_empty: bool = True, also: tuple[str, ...] = ()) -> dict[str, str]:
     """None is refused, because leaving it out would select more jobs than the caller has meant."""
     for name, value in selection.items():
         if name not in _SELECTORS:
-            raise TypeError(f"unknown argument {name!r} in a selection; wanted only {', '.join(_SELECTORS)}")
+            raise TypeError(f"unknown argument {name!r} in a selection; wanted only {', '.join(_SELECTORS + also)}")
         if not check_value(name, value):
             raise ValueError(f"{name} is empty; wanted a value, or no such argument")
+    if selection.get("state") == "all" and not may_be_empty:
+        raise ValueError("the state is all, but finished jobs cannot be changed; wanted one state, or none")
     if not selection and not may_be_empty:
         raise ValueError(f"the selection is empty; wanted at least one of {', '.join(_SELECTORS)}")
     return dict(selection)
+
+
+def check_search(search: Mapping[str, Bound]) -> dict[str, str]:
+    """Like check_selection, but it also takes the times from_ and to, which only a call that changes nothing may have."""
+    query = check_selection(cast(dict[str, str], {name: value for name, value in search.items() if name not in _TIMES}), also=_TIMES)
+    for name in search.keys() & _TIMES:
+        value = search[name]
+        if not (text := check_value(name, value) if isinstance(value, str) else format_time(name, value)):
+            raise ValueError(f"{name} is empty; wanted a datetime, a timedelta before now, or no such argument")
+        query[name.rstrip("_")] = text
+    return query
 
 
 def format_run_at(value: datetime | timedelta) -> str:

@@ -10,10 +10,11 @@ from datetime import datetime, timedelta
 from functools import partial
 from typing import TypeVar, cast
 
+from ._arguments import Bound
 from ._calls import Calls, Outcome, Page, Pause, Steps, advance
 from ._request import Endpoint
 from ._turns import Turn
-from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Status
+from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Stats, Status
 from ._worker_job import reader
 
 try:
@@ -80,11 +81,19 @@ class AsyncClient:
         """Return the producer's counts, its lanes with their kinds, and its workers."""
         return await self._run(self._calls.status())
 
-    async def count(self, **selection: str) -> Counts:
-        """Return the numbers of jobs in each state. The arguments state, prefix, group, kind, lane and tag select the jobs."""
+    async def count(self, **selection: Bound) -> Counts:
+        """Return the numbers of jobs in each state. The arguments state, prefix, group, kind, lane and tag select the jobs.
+
+        from_ and to select those that were accepted, last ran or ended between two times. Each is a datetime, or a timedelta
+        before now. With them, or with the state all, finished jobs count too.
+        """
         return await self._run(self._calls.count(selection))
 
-    def list(self, **selection: str) -> AsyncIterator[JobInfo]:
+    async def stats(self, *, by: str | Iterable[str] = (), step: float | timedelta = 0, **selection: Bound) -> Stats:
+        """Sum up the selected finished jobs, by any of kind, lane and revision, and by steps of time. It needs the role of list."""
+        return await self._run(self._calls.stats(by, step, selection))
+
+    def list(self, **selection: Bound) -> AsyncIterator[JobInfo]:
         """Yield the jobs that are selected as in count, and fetch them in pages. Without a tag, it needs the role Operate."""
         return self._items(partial(self._calls.jobs, selection))
 
@@ -96,7 +105,7 @@ class AsyncClient:
         return self._items(partial(self._calls.outcomes, tag, reader(tag, join)))
 
     async def cancel_all(self, **selection: str) -> int:
-        """Cancel the jobs that are selected as in count, and return their number. Without a tag, it needs the role Operate."""
+        """Cancel the jobs that are selected as in count, but not by times, and return their number. It needs a tag or the role Operate."""
         return await self._run(self._calls.change_all("cancel", selection))
 
     async def redrive_all(self, **selection: str) -> int:

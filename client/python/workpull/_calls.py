@@ -17,14 +17,15 @@ from urllib.parse import quote, urlencode
 
 from . import _worker_job
 from ._answer import TEMPORARY, Answer, Temporary, parse, refusal_in
-from ._arguments import check_selection, check_value, entry_path, format_duration, format_run_at, job_path, to_seconds
+from ._arguments import (Bound, check_search, check_selection, check_value, entry_path, format_duration, format_run_at, job_path,
+                         to_seconds)
 from ._pending import describe
 from ._request import SLOW_TRANSFER, Request
 from ._submission import Submission, batches, entry_of
 from ._tracing import current_trace
 from ._turns import Turn, Turns
-from ._types import (BatchError, Counts, Held, IdTakenError, Job, JobInfo, JobOutcome, Periodic, Receipt, RefusedError, Result, Status,
-                     UnavailableError, WorkpullError)
+from ._types import (BatchError, Counts, Held, IdTakenError, Job, JobInfo, JobOutcome, Periodic, Receipt, RefusedError, Result, Stats,
+                     Status, UnavailableError, WorkpullError)
 
 _RESULT_WAIT = 20  # seconds
 _LAST_LOOK = 1  # seconds before its time limit at which result learns the job's state; at most half of the call's time
@@ -46,10 +47,12 @@ Outcome = Answer | dict[str, Any] | Exception | None  # of a step
 Steps = Generator[Request | Pause | Turn, Any, _T]
 # The items of a page, and the argument after of the next page. That is empty for the first page, and after the last.
 Page = Steps[tuple[list[_T], str]]
+_WITH_FINISHED = ("confirmed", "dropped", "all")
 
 
-def counted_states(selection: Mapping[str, str]) -> list[str]:
-    return list((Counts if selection.keys() - {"state"} == {"tag"} else Held).__annotations__)
+def counted_states(query: Mapping[str, str]) -> list[str]:
+    finished = query.keys() - {"state"} == {"tag"} or query.get("state", "all" if query.keys() & {"from", "to"} else "") in _WITH_FINISHED
+    return [*Held.__annotations__, *(["confirmed", "dropped"] if finished else [])]
 
 
 def advance(steps: Steps[Any], outcome: Outcome) -> Request | Pause | Turn:
@@ -144,17 +147,24 @@ class Calls:
     def status(self) -> Steps[Status]:
         return cast(Status, (yield from self._read("/v1/status", "accepting")))
 
-    def count(self, selection: Mapping[str, str]) -> Steps[Counts]:
-        query, counts = check_selection(selection), dict.fromkeys(counted_states(selection), 0)
+    def count(self, selection: Mapping[str, Bound]) -> Steps[Counts]:
+        query = check_search(selection)
+        counts = dict.fromkeys(counted_states(query), 0)
         while True:
             part = yield from self._read("/v1/count?" + urlencode(query), "waiting")
             counts = {state: number + part.get(state, 0) for state, number in counts.items()}
             if not part.get("next"):
-                return cast(Counts, counts)
+                return cast(Counts, counts | ({"since": part["since"]} if "since" in part else {}))
             query["after"] = part["next"]
 
-    def jobs(self, selection: Mapping[str, str], after: str) -> Page[JobInfo]:
-        return self._page("/v1/jobs", "jobs", check_selection(selection), after)
+    def stats(self, by: str | Iterable[str], step: float | timedelta, selection: Mapping[str, Bound]) -> Steps[Stats]:
+        query = check_search(selection) | {"step": format_duration(to_seconds("step", step))}
+        if fields := by if isinstance(by, str) else ",".join(by):
+            query["by"] = fields
+        return cast(Stats, (yield from self._read("/v1/stats?" + urlencode(query), "rows")))
+
+    def jobs(self, selection: Mapping[str, Bound], after: str) -> Page[JobInfo]:
+        return self._page("/v1/jobs", "jobs", check_search(selection), after)
 
     def outcomes(self, tag: str, reader: str, after: str) -> Page[JobOutcome]:
         steps = self._page("/v1/outcomes", "outcomes", check_selection({"tag": tag}), after, _worker_job.header([reader]))

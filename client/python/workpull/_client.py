@@ -10,11 +10,12 @@ from datetime import datetime, timedelta
 from functools import partial
 from typing import TypeVar, cast
 
+from ._arguments import Bound
 from ._calls import Calls, Outcome, Page, Pause, Steps, advance
 from ._request import Endpoint
 from ._transport import Transport
 from ._turns import Turn, Turns
-from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Status
+from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Stats, Status
 from ._worker_job import reader
 
 _T = TypeVar("_T")
@@ -69,11 +70,19 @@ class Client:
         """Return the producer's counts, its lanes with their kinds, and its workers."""
         return self._run(self._calls.status())
 
-    def count(self, **selection: str) -> Counts:
-        """Return the numbers of jobs in each state. The arguments state, prefix, group, kind, lane and tag select the jobs."""
+    def count(self, **selection: Bound) -> Counts:
+        """Return the numbers of jobs in each state. The arguments state, prefix, group, kind, lane and tag select the jobs.
+
+        from_ and to select those that were accepted, last ran or ended between two times. Each is a datetime, or a timedelta
+        before now. With them, or with the state all, finished jobs count too.
+        """
         return self._run(self._calls.count(selection))
 
-    def list(self, **selection: str) -> Iterator[JobInfo]:
+    def stats(self, *, by: str | Iterable[str] = (), step: float | timedelta = 0, **selection: Bound) -> Stats:
+        """Sum up the selected finished jobs, by any of kind, lane and revision, and by steps of time. It needs the role of list."""
+        return self._run(self._calls.stats(by, step, selection))
+
+    def list(self, **selection: Bound) -> Iterator[JobInfo]:
         """Yield the jobs that are selected as in count, and fetch them in pages. Without a tag, it needs the role Operate."""
         return self._items(partial(self._calls.jobs, selection))
 
@@ -85,7 +94,7 @@ class Client:
         return self._items(partial(self._calls.outcomes, tag, reader(tag, join)))
 
     def cancel_all(self, **selection: str) -> int:
-        """Cancel the jobs that are selected as in count, and return their number. Without a tag, it needs the role Operate."""
+        """Cancel the jobs that are selected as in count, but not by times, and return their number. It needs a tag or the role Operate."""
         return self._run(self._calls.change_all("cancel", selection))
 
     def redrive_all(self, **selection: str) -> int:

@@ -131,6 +131,7 @@ class JobInfo(_Named, total=False):
     accepted: str
     started: str
     due: str
+    ended: str  # when it was confirmed or dropped, or has died
     confirmed: str
 
 
@@ -181,10 +182,45 @@ class Held(TypedDict):
 
 
 class Counts(Held, total=False):
-    """The numbers of jobs in each state. Only a selection by tag alone, or by tag and state, has confirmed and dropped."""
+    """The numbers of jobs in each state. Only a selection of finished jobs, or by tag alone, has confirmed and dropped."""
 
     confirmed: int
     dropped: int
+    since: str  # jobs that have finished before this time are not counted
+
+
+class Percentiles(TypedDict):
+    """The median and the 95th percentile of some times, in seconds."""
+
+    p50: float
+    p95: float
+
+
+class _Sums(TypedDict):
+    confirmed: int
+    dropped: int
+    failures: int  # the failed attempts of these jobs
+
+
+class StatsRow(_Sums, total=False):
+    """The finished jobs that have the same time, kind, lane and revision, as far as they are grouped by these."""
+
+    time: str
+    kind: str
+    lane: str
+    revision: str
+    waitingSeconds: Percentiles
+    runningSeconds: Percentiles
+
+
+class _Rows(TypedDict):
+    rows: list[StatsRow]
+
+
+class Stats(_Rows, total=False):
+    """The sums of finished jobs. Those that have finished before since are missing."""
+
+    since: str
 
 
 class _Totals(Held):
@@ -281,5 +317,6 @@ def refusal(status: int, error: str, wanted: str, job: JobInfo | None = None) ->
 
 # Pickles and tracebacks have the public names, which every release knows.
 for _class in (Job, Receipt, Result, JobOutcome, JobInfo, Progress, Periodic, RunOutcome, Counts, KindStatus, LaneStatus, Status,
+               Stats, StatsRow,
                WorkpullError, RefusedError, IdTakenError, UnavailableError, BatchError):
     _class.__module__ = __package__ or __name__

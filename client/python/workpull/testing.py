@@ -14,7 +14,7 @@ from datetime import datetime, timedelta, timezone
 from typing import Any, Literal, cast
 from urllib.parse import unquote
 
-from ._arguments import check_selection, entry_path, format_run_at
+from ._arguments import Bound, check_search, check_selection, entry_path, format_run_at
 from ._async_client import AsyncClient
 from ._call import Call, Hook, await_out, in_context, run_out
 from ._calls import counted_states
@@ -24,8 +24,8 @@ from ._fake_jobs import FakeJobs, Stored
 from ._handler import CANCELED, Answer, RunningJob, current_job
 from ._kinds import as_handler
 from ._submission import Submission, entry_of, join_refusal, with_body
-from ._types import (BatchError, Counts, Job, JobInfo, JobOutcome, Periodic, Progress, Receipt, RefusedError, Result, Status, WorkpullError,
-                     refusal)
+from ._types import (BatchError, Counts, Job, JobInfo, JobOutcome, Periodic, Progress, Receipt, RefusedError, Result, Stats, Status,
+                     WorkpullError, refusal)
 from ._worker_job import reader
 
 __all__ = ["FakeAsyncClient", "FakeClient", "Outcome", "cancel", "run", "run_async"]
@@ -207,13 +207,18 @@ class FakeClient(Client):
     def status(self) -> Status:
         raise NotImplementedError("a FakeClient has no status; wanted count, or a mock of status")
 
-    def count(self, **selection: str) -> Counts:
-        selected, latest = self._selected(selection), {each.job.id for each in self._store.members(selection.get("tag", ""))}
-        states = [info["state"] for info in selected if info["state"] not in _FINISHED or info["id"] in latest]
-        return cast(Counts, {state: states.count(state) for state in counted_states(selection)})
+    def stats(self, *, by: str | Iterable[str] = (), step: float | timedelta = 0, **selection: Bound) -> Stats:
+        raise NotImplementedError("a FakeClient keeps no times; wanted count, or a mock of stats")
 
-    def list(self, **selection: str) -> Iterator[JobInfo]:
-        return (info for info in self._selected(selection) if "state" in selection or info["state"] not in _FINISHED)
+    def count(self, **selection: Bound) -> Counts:
+        query = check_search(selection)
+        by_tag = query.keys() - {"state"} == {"tag"} and query.get("state") != "all"
+        latest = {each.job.id for each in self._store.members(query.get("tag", ""))}
+        states = [info["state"] for info in self._selected(query) if info["state"] not in _FINISHED or not by_tag or info["id"] in latest]
+        return cast(Counts, {state: states.count(state) for state in counted_states(query)})
+
+    def list(self, **selection: Bound) -> Iterator[JobInfo]:
+        return (info for info in self._selected(check_search(selection)) if "state" in selection or info["state"] not in _FINISHED)
 
     def outcomes(self, tag: str, *, join: str | None = None) -> Iterator[JobOutcome]:
         check_selection({"tag": tag})
@@ -278,7 +283,9 @@ class FakeClient(Client):
         pass
 
     def _selected(self, selection: dict[str, str]) -> builtins.list[JobInfo]:
-        wanted = check_selection(selection)
+        if selection.keys() & {"from", "to"}:
+            raise NotImplementedError("a FakeClient keeps no times; wanted a selection without from_ and to")
+        wanted = {name: value for name, value in selection.items() if (name, value) != ("state", "all")}
         prefix = wanted.pop("prefix", "")
         return [info for info in map(self.get, self._store.by_id) if info["id"].startswith(prefix)
                 and all(info.get(name, "default" if name == "lane" else None) == value for name, value in wanted.items())]
@@ -381,10 +388,13 @@ class FakeAsyncClient(AsyncClient):
     async def status(self) -> Status:
         return self._client.status()
 
-    async def count(self, **selection: str) -> Counts:
+    async def stats(self, *, by: str | Iterable[str] = (), step: float | timedelta = 0, **selection: Bound) -> Stats:
+        return self._client.stats(by=by, step=step, **selection)
+
+    async def count(self, **selection: Bound) -> Counts:
         return self._client.count(**selection)
 
-    async def list(self, **selection: str) -> AsyncIterator[JobInfo]:
+    async def list(self, **selection: Bound) -> AsyncIterator[JobInfo]:
         for info in self._client.list(**selection):
             yield info
 

@@ -116,7 +116,7 @@ async function followServer() {
 }
 
 /**
- * Loads a part repeatedly. With data-once, it stops after the first answer that is no error.
+ * Loads a part repeatedly. With data-once, it stops after the first answer that is no error. data-interval is a longer pause.
  * @param {HTMLElement} part
  */
 async function follow(part) {
@@ -132,7 +132,7 @@ async function follow(part) {
     const took = failed ? 0 : performance.now() - began;
     const rest = restFactor * Math.min(took, tookBefore); // one slow answer may have been a stall
     tookBefore = took;
-    await sleep(!failed && part.querySelector(".loading") ? shortInterval : Math.max(interval, rest));
+    await sleep(!failed && part.querySelector(".loading") ? shortInterval : Math.max(failed ? interval : Number(part.dataset.interval ?? interval), rest));
   }
   // Only the browser knows from which list a confirmation was opened.
   if (document.referrer.startsWith(`${location.origin}/`)) part.querySelector("[data-back]")?.setAttribute("href", document.referrer);

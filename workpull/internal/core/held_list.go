@@ -3,8 +3,6 @@ package core
 import (
 	"slices"
 	"sort"
-
-	"github.com/workpull/operator/job"
 )
 
 // MaxExamined bounds the jobs that one call of List looks at.
@@ -36,15 +34,14 @@ func (x *sequenceIndex) countFinished() {
 }
 
 // list does the work of Producer.List, for the jobs in the states before ended.
-func (held *heldJobs) list(in Span, f *job.Filter, ended jobState, limit int) (found []*Job, rest Span) {
+func (held *heldJobs) list(in Span, ended jobState, limit int, selects func(*Job) bool) (found []*Job, rest Span) {
 	all := held.bySequence.jobs
 	first := sort.Search(len(all), func(i int) bool { return all[i].StoreSequence > in.After })
 	for i, j := range all[first:] {
 		if j.StoreSequence > in.Last {
 			break
 		}
-		is, _ := j.State()
-		selected := j.state < ended && (f.State == "" || is == f.State) && j.matches(f)
+		selected := j.state < ended && selects(j)
 		if i == MaxExamined || selected && len(found) == limit {
 			return found, in
 		}

@@ -83,9 +83,7 @@ func (j *Job) describe(origin time.Time) (info job.Info) {
 			info.Progress = j.binding.reported.of(j)
 		}
 	}
-	if len(failures) > 0 && (j.state == jobDelayed || j.state == jobDead) {
-		info.Reason = failures[len(failures)-1].Reason
-	}
+	info.NoteLastFailure()
 	return info
 }
 

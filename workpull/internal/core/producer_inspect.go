@@ -116,7 +116,7 @@ func (p *Producer) Lookup(now time.Duration, id string) (job.Info, bool) {
 // Describe returns the description of a job.
 func (p *Producer) Describe(j *Job) job.Info {
 	info := j.describe(p.Origin)
-	switch {
+	switch info.Accepted = p.accepted(j); {
 	case j.state == jobWaiting:
 		info.Detail = p.whyWaiting(j)
 	case j.replaced():
@@ -129,6 +129,19 @@ func (p *Producer) Describe(j *Job) job.Info {
 		info.Detail = job.KeyRunning
 	}
 	return info
+}
+
+// accepted returns when a job was accepted, or the zero time. For a loaded job, only the records know that.
+func (p *Producer) accepted(j *Job) time.Time {
+	if stored := j.storedAt(); stored != 0 {
+		return p.Origin.Add(stored).UTC()
+	}
+	if records, ok := p.storage.records.(interface {
+		Accepted(sequence uint64) time.Time
+	}); ok && j.loaded {
+		return records.Accepted(j.StoreSequence)
+	}
+	return time.Time{}
 }
 
 // whyWaiting returns what keeps a waiting job from an idle worker, or lets younger jobs pass it.
@@ -178,16 +191,26 @@ func (p *Producer) All() Span { return Span{Last: p.storage.cursor} }
 // also returns the part of the span that it has not examined, which is empty at the end.
 //
 // A filtered list omits the jobs whose end the queue is storing, because nothing can change them. An unfiltered list
-// includes them, so that a job missing from it is known to be finished.
+// and one of all states include them, so that a job missing from it is known to be finished.
 func (p *Producer) List(in Span, f *job.Filter, limit int) (found []*Job, rest Span) {
 	ended := jobEnding
-	if f.State == "" && f.Prefix == "" && f.Group == "" && f.Tag == "" && f.Kind == "" && f.Lane == "" {
+	if f.AllStates() || f.State == "" && f.Prefix == "" && f.Group == "" && f.Tag == "" && f.Kind == "" && f.Lane == "" {
 		ended = jobFinished
 	}
 	if f.Tag != "" {
 		in = p.tags.narrow(f.Tag, in)
 	}
-	return p.held.list(in, f, ended, limit)
+	timed := f.Timed()
+	return p.held.list(in, ended, limit, func(j *Job) bool {
+		if is, _ := j.State(); !f.HasState(is) || !j.matches(f) {
+			return false
+		}
+		if !timed || j.runs != nil || j.state.started() { // the caller compares the times of runs
+			return true
+		}
+		accepted := p.accepted(j)
+		return f.Overlaps(job.Span{From: accepted, To: accepted})
+	})
 }
 
 // CountByKind counts the jobs that have the state, kind and lane of a filter, without looking at each. It reports false

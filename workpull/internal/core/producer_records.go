@@ -69,6 +69,7 @@ func (p *Producer) record(now time.Duration, j *Job, e *Ended) {
 			e.Started = origin.Add(run.began).UTC()
 		}
 	}
+	e.Ended = e.Confirmed
 	e.State, e.Detail = p.endOf(now, j)
 	e.Interruptions, e.FailuresPaged = int(j.Interruptions()), j.readRuns().pagedAtEnd
 	if failures := j.Failures(); e.FailuresPaged {

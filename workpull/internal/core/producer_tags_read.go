@@ -151,7 +151,7 @@ func (p *Producer) members(s *set, in Span) TagPart {
 	if s.members == 0 {
 		return part
 	}
-	held, rest := p.held.list(part.within(s.span), &job.Filter{Tag: s.tag.name}, jobFinished, MaxExamined)
+	held, rest := p.held.list(part.within(s.span), jobFinished, MaxExamined, func(j *Job) bool { return j.tag() == s.tag.name })
 	if part.Held = slices.DeleteFunc(held, func(j *Job) bool { return j.receipt.Options.Set != s.number }); rest.After < rest.Last {
 		part.Last = rest.After
 		part.Kept = slices.DeleteFunc(part.Kept, func(o Ended) bool { return o.Sequence > part.Last })

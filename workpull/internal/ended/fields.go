@@ -3,6 +3,7 @@ package ended
 import (
 	"errors"
 	"time"
+	"unsafe"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -16,8 +17,11 @@ var errDamaged = errors.New("a record of ended jobs is damaged")
 type fields struct {
 	data    []byte // what was written, or is left to read
 	reads   bool
+	shares  bool // the texts that it reads refer to the data, which must never change
 	damaged bool
 }
+
+type fieldNumber = protowire.Number
 
 func reader(data []byte) *fields { return &fields{data: data, reads: true} }
 
@@ -103,7 +107,11 @@ func (f *fields) text(number protowire.Number, v *string) {
 	if f.reads {
 		var b []byte
 		f.bytes(number, &b)
-		*v = string(b)
+		if f.shares {
+			*v = unsafe.String(unsafe.SliceData(b), len(b))
+		} else {
+			*v = string(b)
+		}
 	} else if *v != "" {
 		f.data = protowire.AppendString(protowire.AppendTag(f.data, number, protowire.BytesType), *v)
 	}

@@ -30,7 +30,7 @@ func (l *Limits) KeepsBodies() bool { return l.Age > 0 && l.Retention > 0 }
 // The jobs that a commit ends share a few rows, which form a block: one with their summaries, one with their results and
 // one with their bodies. The keys are times, so the oldest rows leave with one sweep. Blocks form segments. The open
 // segment has its index by id in memory. When it closes, the index is stored in 256 rows, and a search reads one of them
-// for each segment. So a job costs no row of its own, however long the history is.
+// for each segment. So a job costs no row of its own, however long the history is. A closed segment also gets a catalog, for searches.
 //
 // One goroutine at a time may plan and apply changes. Any goroutine may read.
 type Journal struct {
@@ -42,6 +42,7 @@ type Journal struct {
 	mu sync.Mutex
 	state
 	latest, ahead stamp // see now
+	made          *madeCatalog
 }
 
 // state is a value, so that a plan can change a copy. Its slices are only appended to.
@@ -73,7 +74,7 @@ func (s *state) since(now stamp, age time.Duration) stamp {
 }
 
 // Load returns the journal that a queue has. The function held returns the first store sequence of a loaded job that
-// is above another, or 0. Load reads one short row for each segment, and the blocks of the open one.
+// is above another, or 0. Load reads two short rows for each segment, and the blocks of the open one.
 func Load(ctx context.Context, read Reader, limits Limits, held func(after uint64) uint64) (*Journal, error) {
 	j := &Journal{Limits: limits, read: read}
 	value, err := read.value(ctx, sweptRow)
@@ -85,7 +86,11 @@ func Load(ctx context.Context, read Reader, limits Limits, held func(after uint6
 		return nil, errDamaged
 	}
 	j.latest = j.swept[summaries]
-	if err := read.each(ctx, all(segmentRow), j.loadSegment); err != nil {
+	catalogs, err := j.loadCatalogs(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := read.each(ctx, all(segmentRow), func(row Row) (bool, error) { return true, j.loadSegment(row, catalogs) }); err != nil {
 		return nil, err
 	}
 	if err := j.loadOpenSegment(ctx); err != nil {
@@ -96,11 +101,14 @@ func Load(ctx context.Context, read Reader, limits Limits, held func(after uint6
 	return j, j.loadMarks(ctx, held)
 }
 
-func (j *Journal) loadSegment(row Row) (bool, error) {
+func (j *Journal) loadSegment(row Row, catalogs map[stamp]*catalog) error {
 	s, f := segment{first: lastNumber(row.Key), earlier: j.open.earlier}, reader(row.Value)
 	s.fields(f)
+	if s.catalog = catalogs[s.first]; s.catalog != nil {
+		s.bytes[summaries] += s.catalog.bytes
+	}
 	j.closed, j.open.earlier, j.latest = append(j.closed, s), s.earlier.plus(s.bytes), max(j.latest, s.last+1)
-	return true, f.err()
+	return f.err()
 }
 
 func (j *Journal) loadOpenSegment(ctx context.Context) error {

@@ -37,7 +37,8 @@ type Changes struct {
 	// Results has the rows with results. They never yield, so a queue without room has to refuse them.
 	Results []Row
 
-	next state
+	next    state
+	catalog *madeCatalog // that the commit takes
 }
 
 // plan makes Changes. It changes only its copy of the state, so that a full queue can refuse the commit.
@@ -56,11 +57,17 @@ func (j *Journal) plan() *plan {
 	return p
 }
 
-// Due reports whether a commit should follow even if it has no job, because it would remove something.
+// Due reports whether a commit should follow even if it has no job, because it would remove something or store a catalog.
 func (j *Journal) Due() bool {
 	p := j.plan()
 	p.expire()
-	return len(p.Sweeps)+len(p.Rows) > 0 || p.closes() || p.Age == 0 && p.beginsGap(nil)
+	return j.waitingCatalog() != nil || len(p.Sweeps)+len(p.Rows) > 0 || p.closes() || p.Age == 0 && p.beginsGap(nil)
+}
+
+func (j *Journal) waitingCatalog() *madeCatalog {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.made
 }
 
 // Plan returns the changes of a commit that ends some jobs, and may store others. The cursor is the queue's before the commit.
@@ -77,6 +84,9 @@ func (j *Journal) Plan(endings []Ending, cursor uint64, stores bool) *Changes {
 		var f fields
 		s.fields(&f)
 		p.Rows = append(p.Rows, Row{sweptRow, f.data})
+	}
+	if m := j.waitingCatalog(); m != nil {
+		p.addCatalog(m)
 	}
 	if p.closes() || gap && s.open.first != 0 { // only a closed segment gives up its summaries
 		closed, rows := s.open.close(cursor)
@@ -102,7 +112,9 @@ func (p *plan) beginsGap(endings []Ending) bool {
 func (j *Journal) Apply(c *Changes) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.state = c.next
+	if j.state = c.next; c.catalog != nil {
+		j.made = nil
+	}
 }
 
 // mark returns a mark for the jobs after a cursor, and reports whether the last mark is too old for them.
@@ -164,7 +176,10 @@ func (p *plan) write(w *blockWriter, endings []Ending) {
 func (p *plan) closes() bool {
 	s := &p.next.open
 	share := func(room int64) int { return int(min(segmentBytes, max(leastSegmentBytes, room/segmentsInRoom))) }
-	span := min(time.Hour, max(sweepInterval, max(p.Age, p.Retention)/8))
+	span, hour := min(time.Hour, max(sweepInterval, max(p.Age, p.Retention)/8)), stamp(time.Hour.Microseconds())
+	if s.first != 0 && s.first/hour < p.now/hour { // so that its totals serve a plot by hours
+		return true
+	}
 	return s.first != 0 && (len(s.entries) >= segmentJobs || s.blocks >= segmentBlocks || s.first < before(p.now, span) ||
 		p.Age > 0 && s.bytes[summaries]+s.bytes[bodies] >= share(p.room) || s.bytes[results] >= share(cmp.Or(p.ResultRoom, segmentBytes*segmentsInRoom)))
 }

@@ -5,10 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sort"
 	"time"
-
-	"github.com/workpull/operator/job"
 )
 
 // ErrResultGone means that a job was confirmed with a result which has expired.
@@ -113,55 +110,4 @@ func (j *Journal) ResultsSince() time.Time {
 		return wallTime(yielded, now).Add(time.Second) // the queue notes its time after the block has got its stamp
 	}
 	return wallTime(since, now)
-}
-
-// List returns a page of records. A position is the stamp of a block, and the record's place in it.
-func (j *Journal) List(ctx context.Context, sel *Selection) (page Page, err error) {
-	s, now := j.view()
-	from, until := max(s.since(now, j.Age), s.swept[summaries]), sel.From>>placeBits
-	page.Next = max(1, from<<placeBits) - 1
-	if sel.State == job.Dropped { // most segments have no such job
-		i := sort.Search(len(s.closed)+1, func(i int) bool { return s.segment(i).first > until || s.segment(i).first == 0 }) - 1
-		for i >= 0 && s.segment(i).dropped == 0 {
-			i--
-		}
-		if i < 0 {
-			return Page{}, nil
-		}
-		until, from = min(until, s.segment(i).last), max(from, s.segment(i).first)
-	}
-	end, more := page.Next, true
-	err = j.read.each(ctx, summaries.between(from, until+1), func(row Row) (_ bool, err error) {
-		more, err = page.addBlock(sel, row)
-		more = more && page.Examined < sel.Examined
-		return more, err
-	})
-	if more {
-		page.Next = max(1, from<<placeBits) - 1
-	}
-	if page.Next <= end {
-		page.Next = 0
-	}
-	return page, err
-}
-
-// addBlock examines the records of a block, and reports whether the page takes more.
-func (p *Page) addBlock(sel *Selection, row Row) (bool, error) {
-	first := ^lastNumber(row.Key) << placeBits
-	b, err := decodeBlock(row.Value)
-	var all [][]byte
-	if err == nil && (b.dropped > 0 || sel.State != job.Dropped) {
-		all, err = compressedItems(b.summaries)
-	}
-	var r Record
-	for i, item := range slices.Backward(all) {
-		if first+uint64(i) > sel.From {
-			continue
-		}
-		if err := r.DecodeSummary(item); err != nil || !p.add(sel, &r, first+uint64(i)) {
-			return false, err
-		}
-	}
-	p.Next, p.Examined = first-1, p.Examined+1
-	return true, err
 }

@@ -91,7 +91,8 @@ func (r *rig) commit(stores int, endings ...Ending) {
 func (r *rig) pass(d time.Duration) {
 	for range 20 {
 		time.Sleep(d / 20)
-		for commits := 0; r.Due(); commits++ {
+		for commits := 0; r.Due() || r.LacksCatalog(); commits++ {
+			require.NoError(r.t, r.MakeCatalog(r.t.Context()))
 			require.Less(r.t, commits, 10_000, "the commits remove nothing")
 			r.commit(0)
 		}
@@ -131,13 +132,18 @@ func (r *rig) body(id string) []byte {
 
 func (r *rig) list(state job.State, limit int) (ids []string) {
 	for from := uint64(math.MaxInt64); from != 0; {
-		page, err := r.List(r.t.Context(), &Selection{Filter: &job.Filter{State: state}, From: from, Limit: limit, Examined: 300})
+		found, cost := 0, 0
+		var err error
+		from, err = r.Search(r.t.Context(), &Search{
+			Filter: &job.Filter{State: state}, At: from, Pace: func(more int) bool { cost += more; return cost < 1000 },
+			Visit: func(record *Record, _ uint64) bool {
+				if found++; found <= limit {
+					ids = append(ids, record.Clone().ID)
+				}
+				return found <= limit
+			},
+		})
 		require.NoError(r.t, err)
-		require.LessOrEqual(r.t, len(page.Jobs), limit)
-		for i := range page.Jobs {
-			ids = append(ids, page.Jobs[i].ID)
-		}
-		from = page.Next
 	}
 	return ids
 }
@@ -178,8 +184,8 @@ func TestASummaryKeepsEveryField(t *testing.T) {
 	want := Record{Sequence: 7, HasResult: true, Info: job.Info{
 		ID: "a\x00\xff", State: job.Dropped, Detail: job.Replaced, ReplacedBy: "b", Attempt: 3, Interruptions: 1, Reason: "late",
 		Worker: "w/1", Pod: "mail-1", Revision: "mail-abc", Lane: "slow", ResultError: "too large",
-		Received: end.Add(-time.Hour), Accepted: end, Started: end.Add(time.Second), Confirmed: end,
-		Failures: []job.Failure{{Attempt: 1, Time: end}, {Attempt: 2, Worker: "w/2", Pod: "mail-2", Started: end.Add(-2), Time: end.Add(-1), Reason: "late"}},
+		Received: end.Add(-time.Hour), Accepted: end, Started: end.Add(time.Second), Confirmed: end, Ended: end,
+		Failures: []job.Failure{{Attempt: 1, Time: end}, {Attempt: 2, Worker: "w/2", Pod: "mail-2", Revision: "mail-old", Started: end.Add(-2), Time: end.Add(-1), Reason: "late"}},
 		Options:  job.Options{Kind: "mail", Group: "g", Tag: "t", Set: 4, After: "u", UniqueKey: "k", Source: "s", Lane: "l", Deadline: end, Priority: job.High},
 	}}
 	data := want.AppendSummary(nil)
@@ -464,11 +470,17 @@ func TestAListOfAMemoryGoesBackWhileJobsFinishAndAreForgotten(t *testing.T) {
 	}
 	from := uint64(math.MaxInt64)
 	list := func(prefix string, limit int) (ids []string) {
-		page := m.List(now, &Selection{Filter: &job.Filter{State: job.Confirmed, Prefix: prefix}, From: from, Limit: limit, Examined: 1000})
-		for i := range page.Jobs {
-			ids = append(ids, page.Jobs[i].ID)
-		}
-		from = page.Next
+		examined := 0
+		from = m.Search(now, &Search{
+			Filter: &job.Filter{State: job.Confirmed, Prefix: prefix}, At: from, Pace: func(more int) bool { examined += more; return examined < 1000 },
+			Visit: func(r *Record, _ uint64) bool {
+				if len(ids) == limit {
+					return false
+				}
+				ids = append(ids, r.ID)
+				return true
+			},
+		})
 		return ids
 	}
 	finish(3000)

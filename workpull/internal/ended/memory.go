@@ -1,6 +1,7 @@
 package ended
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
@@ -10,6 +11,8 @@ const (
 	MemoryResultBytes = 64 << 20
 	// keptBytes is about what a record takes beside its summary and its result.
 	keptBytes = 256
+	// partRecords is how many records a search takes each time that it holds the lock.
+	partRecords = 100
 )
 
 // Memory has the latest records of an endpoint without a complete queue. It is safe for concurrent use. A record whose
@@ -112,19 +115,34 @@ func (m *Memory) forget(k *kept) {
 	}
 }
 
-// List returns a page of records. Their positions count from 1.
-func (m *Memory) List(now time.Time, s *Selection) (page Page) {
+// Search is like that of a Journal. The positions count from 1.
+func (m *Memory) Search(now time.Time, s *Search) (next uint64) {
+	for next = s.At; ; {
+		var part []*kept
+		if part, next = m.part(now, next); len(part) == 0 {
+			return 0
+		}
+		for _, k := range slices.Backward(part) {
+			if r := k.decode(); s.Matches(&r.Info) && !s.Visit(r, next) {
+				return next
+			}
+			next--
+		}
+		if !s.goesOn(len(part)) {
+			return next
+		}
+	}
+}
+
+// part returns some records up to a position, and the position of the last one.
+func (m *Memory) part(now time.Time, from uint64) (_ []*kept, last uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.trim(now)
 	forgotten := m.total - uint64(len(m.order))
-	for at := min(s.From, m.total); at > forgotten; at-- {
-		if page.Examined == s.Examined || !page.add(s, m.order[at-forgotten-1].decode(), at) {
-			return page
-		}
-	}
-	page.Next = 0
-	return page
+	last = max(forgotten, min(from, m.total))
+	end := int(last - forgotten)
+	return slices.Clone(m.order[max(0, end-partRecords):end]), last
 }
 
 // Forget removes all records and their results. The total stays.

@@ -72,34 +72,3 @@ func (r *Result) Size() int {
 	}
 	return len(r.Body) + len(r.ContentType) + len(r.Error) + resultOverhead
 }
-
-// Selection says which records a list wants. They come in the order of their ends, the latest first.
-type Selection struct {
-	*job.Filter
-	// From is the position of the first record to examine, or above it. Positions are above 0.
-	From uint64
-	// Limit bounds the records that are found, and Examined about how many are looked at.
-	Limit, Examined int
-}
-
-// Page is a part of a list.
-type Page struct {
-	Jobs []job.Info
-	// Next is the From of the next page, or 0 at the end.
-	Next uint64
-	// Examined counts the records that were looked at.
-	Examined int
-}
-
-// add examines the record at a position, and reports whether the page takes more.
-func (p *Page) add(s *Selection, r *Record, position uint64) bool {
-	if p.Examined++; s.Matches(&r.Info) {
-		if len(p.Jobs) == s.Limit {
-			p.Next = position
-			return false
-		}
-		p.Jobs = append(p.Jobs, r.Info)
-	}
-	p.Next = position - 1
-	return true
-}

@@ -10,7 +10,10 @@ import (
 // The keys of a journal's rows begin with one of these letters. Queues store them, so they must never change.
 const (
 	marksRow   = "a" // + cursor at the end of a segment: its marks
+	catalogRow = "c" // + stamp of a segment's beginning: its catalog
+	totalsRow  = "d" // + the same, inverted: the totals of that catalog
 	summaryRow = "h" // + inverted stamp, so that the latest comes first: a block
+	termRow    = "i" // + bucket + inverted stamp of a segment's beginning: the terms of its catalog in that bucket
 	indexRow   = "j" // + bucket + inverted stamp of a segment's beginning: the segment's entries in that bucket
 	segmentRow = "k" // + stamp of its beginning: a closed segment
 	sweptRow   = "m" // for each part, the stamp below which its rows are gone

@@ -15,7 +15,8 @@ type segment struct {
 	dropped     int    // jobs
 	cursor      uint64 // of the queue when it was closed; 0 if it has no marks
 	bytes       sizes
-	earlier     sizes // the bytes of all segments before it since the start
+	earlier     sizes    // the bytes of all segments before it since the start
+	catalog     *catalog // nil until one is stored
 }
 
 func (s *segment) fields(f *fields) {
@@ -100,7 +101,12 @@ func (s *openSegment) close(cursor uint64) (closed segment, rows []Row) {
 // removal returns the changes that remove a segment whose blocks are gone.
 func (s *segment) removal() (rows []Row) {
 	for bucket := range math.MaxUint8 + 1 {
-		rows = append(rows, Row{Key: s.indexKey(bucket)})
+		if rows = append(rows, Row{Key: s.indexKey(bucket)}); s.catalog != nil {
+			rows = append(rows, Row{Key: withNumber(termKey(byte(bucket)), ^s.first)})
+		}
+	}
+	if s.catalog != nil {
+		rows = append(rows, Row{Key: withNumber(catalogRow, s.first)}, Row{Key: withNumber(totalsRow, ^s.first)})
 	}
 	return append(rows, Row{Key: s.marksKey()}, Row{Key: withNumber(segmentRow, s.first)})
 }

@@ -35,8 +35,17 @@ func (r *Record) AppendOutcome(to []byte) []byte {
 }
 
 // DecodeSummary replaces the record by one that AppendSummary has encoded. The record does not refer to the data.
-func (r *Record) DecodeSummary(data []byte) (err error) {
-	f, dropped := fields{data: data, reads: true}, false
+func (r *Record) DecodeSummary(data []byte) error { return r.decode(data, false) }
+
+// Clone returns a copy that does not refer to the block of a search.
+func (r *Record) Clone() *Record {
+	clone := new(Record)
+	_ = clone.DecodeSummary(r.AppendSummary(nil)) // it was just encoded
+	return clone
+}
+
+func (r *Record) decode(data []byte, shares bool) (err error) {
+	f, dropped := fields{data: data, reads: true, shares: shares}, false
 	var options []byte
 	*r = Record{Info: job.Info{State: job.Confirmed}}
 	if r.summary(&f, &dropped, &options); dropped {
@@ -52,6 +61,7 @@ func (r *Record) DecodeSummary(data []byte) (err error) {
 		failure(one, &r.Failures[i], r.Confirmed)
 		err = cmp.Or(err, one.err())
 	}
+	r.Ended = r.Confirmed
 	r.SetFailures(r.Failures)
 	return cmp.Or(err, f.err())
 }
@@ -103,6 +113,7 @@ func failure(f *fields, of *job.Failure, end time.Time) {
 	f.text(4, &of.Pod)
 	f.text(5, &of.Worker)
 	f.text(6, &of.Reason)
+	f.text(7, &of.Revision)
 }
 
 // SetFailures gives the record the last of its job's failures. A dropped job also gets the reason of the latest, and
@@ -113,6 +124,6 @@ func (r *Record) SetFailures(failures []job.Failure) {
 	}
 	last := &failures[len(failures)-1]
 	if r.Reason = last.Reason; r.Worker == "" {
-		r.Worker, r.Pod, r.Started = last.Worker, last.Pod, last.Started
+		r.Worker, r.Pod, r.Revision, r.Started = last.Worker, last.Pod, last.Revision, last.Started
 	}
 }

@@ -74,7 +74,7 @@ func (h *changeHandler) cancelAll(w http.ResponseWriter, r *http.Request) {
 		if err != nil || page.Next != "" {
 			return changed, err
 		}
-		filter, _ := parseFilter(r) // it has selected the page
+		filter, _ := parseFilter(r, nil) // it has selected the page
 		added, err := h.jobs.CancelAdded(r.Context(), filter)
 		return changed + added, err
 	}, requireSelection)

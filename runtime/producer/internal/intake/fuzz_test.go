@@ -79,7 +79,7 @@ func FuzzRequest(f *testing.F) {
 		require.LessOrEqual(t, len(notes), maxWarnings+1)
 		wait, _ := waitOf(r.URL)
 		require.True(t, wait >= 0 && wait <= maxWait, wait)
-		if filter, refused := parseFilter(r); refused == nil {
+		if filter, refused := parseFilter(r, nil); refused == nil {
 			query := r.URL.Query()
 			query.Del("after") // it may be empty
 			filter.After = ""

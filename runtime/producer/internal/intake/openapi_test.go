@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"net/http"
 	"net/http/httptest"
 	"reflect"
 	"slices"
@@ -53,14 +54,19 @@ func inputsOf(to route) (names []string) {
 	}
 	if to.reads == selectionInput {
 		only := map[string][]string{ // these routes refuse the other parameters
-			"count":    {"State", "Prefix", "Group", "Tag", "Kind", "Lane", "After"},
+			"count":    {"State", "Prefix", "Group", "Tag", "Kind", "Lane", "From", "To", "After"},
+			"stats":    {"State", "Prefix", "Group", "Tag", "Kind", "Lane", "From", "To", "Reason", "Pattern"},
 			"outcomes": {"Tag", "After", "Limit"},
 			"periodic": {"Prefix", "After", "Limit"},
 		}[to.path[1]]
 		for field := range reflect.TypeFor[job.Filter]().Fields() {
-			if only == nil && field.Name != "Join" || slices.Contains(only, field.Name) {
+			isTime := field.Name == "From" || field.Name == "To"
+			if only == nil && field.Name != "Join" && (!isTime || to.method == http.MethodGet) || slices.Contains(only, field.Name) {
 				names = append(names, "query "+strings.ToLower(field.Name))
 			}
+		}
+		if to.path[1] == "stats" {
+			names = append(names, "query by", "query step")
 		}
 		return names
 	}

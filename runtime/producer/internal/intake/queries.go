@@ -1,8 +1,13 @@
 package intake
 
 import (
+	"cmp"
+	"fmt"
 	"net/http"
+	"strings"
+	"time"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
 
@@ -49,6 +54,27 @@ func (h *queryHandler) count(w http.ResponseWriter, r *http.Request) {
 	if counts, ok := querySelection(h.views, w, r, h.jobs.Count); ok {
 		answer(w, http.StatusOK, counts)
 	}
+}
+
+// stats answers with the sums of the selected finished jobs.
+func (h *queryHandler) stats(w http.ResponseWriter, r *http.Request) {
+	var by, step string
+	filter, refused := parseFilter(r, map[string]*string{"by": &by, "step": &step})
+	grouping := job.Grouping{By: strings.FieldsFunc(by, func(r rune) bool { return r == ',' || r == ' ' })}
+	var err error
+	if grouping.Step, err = time.ParseDuration(cmp.Or(step, "0")); err != nil {
+		refused = cmp.Or(refused, badInput(fmt.Sprintf("the step is %.64q", step), "a duration in s, m or h, such as 5m or 24h"))
+	}
+	var stats job.Stats
+	if refused == nil {
+		stats, err = h.jobs.Sum(r.Context(), filter, grouping)
+		refused = h.views.refusalOf(err)
+	}
+	if refused != nil {
+		refused.write(w)
+		return
+	}
+	answer(w, http.StatusOK, stats)
 }
 
 // reasons answers with the most frequent reasons.

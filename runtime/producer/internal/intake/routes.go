@@ -40,6 +40,7 @@ func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandle
 		{"POST", []string{"v1", "periodic", "{name}", "run"}, noInput, change.checked(periodic.run), auth.Submit, false},
 		{"GET", []string{"v1", "openapi.json"}, noInput, openAPI, auth.AnyRole, false},
 		{"GET", []string{"v1", "jobs"}, selectionInput, query.list, auth.Operate, true},
+		{"GET", []string{"v1", "stats"}, selectionInput, query.stats, auth.Operate, true},
 		{"GET", []string{"v1", "reasons"}, selectionInput, query.reasons, auth.Operate, true},
 		{"GET", []string{"v1", "jobs", "{id}", "body"}, noInput, query.body, auth.Operate, true},
 		{"POST", []string{"v1", "redrive"}, selectionInput, change.checked(change.redriveAll), auth.Operate, true},

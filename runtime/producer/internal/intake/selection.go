@@ -18,8 +18,8 @@ import (
 )
 
 // parseFilter reads the query parameters that select jobs. It refuses everything that it does not understand, because
-// an ignored parameter would select more jobs than the client meant.
-func parseFilter(r *http.Request) (job.Filter, *reply) {
+// an ignored parameter would select more jobs than the client meant. The route's own parameters go into more.
+func parseFilter(r *http.Request, more map[string]*string) (job.Filter, *reply) {
 	var f job.Filter
 	if r.ContentLength != 0 {
 		return f, badInput("the request has a body", "the selection in the query, as in ?state=dead&reason=smtp; with curl, use -G")
@@ -28,15 +28,16 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 	if err != nil {
 		return f, badInput(fmt.Sprintf("the query is malformed: %v", err), "percent-encoded values, with %25 for % and %3B for ;")
 	}
-	var limit, until string
+	var limit, until, from, to string
 	fields := map[string]*string{
 		"state": (*string)(&f.State), "prefix": &f.Prefix, "group": &f.Group, "tag": &f.Tag, "kind": &f.Kind, "lane": &f.Lane, "reason": &f.Reason, "pattern": &f.Pattern,
-		"until": &until, "limit": &limit, "after": &f.After,
+		"until": &until, "limit": &limit, "after": &f.After, "from": &from, "to": &to,
 	}
+	maps.Copy(fields, more)
 	for _, name := range slices.Sorted(maps.Keys(query)) {
 		switch values := query[name]; {
 		case fields[name] == nil:
-			return f, badInput(fmt.Sprintf("the query parameter %.64q is unknown", name), "state, prefix, group, tag, kind, lane, reason, pattern, until, limit or after, with %26 for an & in a value")
+			return f, badInput(fmt.Sprintf("the query parameter %.64q is unknown", name), strings.Join(append(slices.Sorted(maps.Keys(more)), "state"), ", ")+", prefix, group, tag, kind, lane, from, to, reason, pattern, until, limit or after, with %26 for an & in a value")
 		case len(values) > 1:
 			return f, badInput(fmt.Sprintf("the query parameter %s appears %d times", name, len(values)), "each parameter once")
 		case strings.TrimSpace(values[0]) == "" && name != "after": // probably a variable that is not set
@@ -62,12 +63,25 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 			return f, badInput(fmt.Sprintf("until is %.64q", until), "a time such as 2026-01-31T09:00:00Z, with %2B for a +")
 		}
 	}
+	now := time.Now()
+	if refused := cmp.Or(parsePast("from", from, now, &f.From), parsePast("to", to, now, &f.To)); refused != nil {
+		return f, refused
+	}
 	if limit != "" {
 		if f.Limit, err = strconv.Atoi(limit); err != nil || f.Limit < 1 {
 			return f, badInput(fmt.Sprintf("the limit is %.64q", limit), fmt.Sprintf("1 to %d", job.MaxLimit))
 		}
 	}
 	return f, nil
+}
+
+func parsePast(name, text string, now time.Time, into *time.Time) *reply {
+	at, ok := joboption.ParsePast(text, now)
+	if !ok && text != "" {
+		return badInput(fmt.Sprintf("%s is %.64q", name, text), joboption.WantedPast+", with %2B for a +")
+	}
+	*into = at
+	return nil
 }
 
 // warnIfNoMatch returns a warning if a request selects by prefix, group, tag, kind, lane, reason or pattern, and no job matches.
@@ -100,6 +114,9 @@ func requireRedrivable(f *job.Filter) *reply {
 // requireSelection is the rule of a route that changes jobs. It refuses an empty selection, so that no request changes
 // all jobs by accident.
 func requireSelection(f *job.Filter) *reply {
+	if f.AllStates() || f.Timed() {
+		return badInput("jobs cannot be changed by from, to or the state all", "a selection by state, prefix, group, tag, kind, lane, reason, pattern or until")
+	}
 	if f.State == "" && f.Prefix == "" && f.Group == "" && f.Tag == "" && f.Kind == "" && f.Lane == "" {
 		return badInput("the request selects no jobs", "at least one of state, prefix, group, tag, kind, lane, reason and pattern; ?state=dead selects all dead jobs")
 	}
@@ -112,7 +129,7 @@ func requireSelection(f *job.Filter) *reply {
 
 // querySelection runs a query with the request's selection. If that fails, it writes the refusal and returns false.
 func querySelection[T any](v jobViews, w http.ResponseWriter, r *http.Request, query func(context.Context, job.Filter) (T, error), rules ...filterRule) (result T, ok bool) {
-	filter, refused := parseFilter(r)
+	filter, refused := parseFilter(r, nil)
 	for _, rule := range rules {
 		refused = cmp.Or(refused, rule(&filter))
 	}

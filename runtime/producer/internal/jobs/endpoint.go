@@ -44,6 +44,7 @@ type Controller interface {
 	Select(ctx context.Context, filter job.Filter) (workpull.Selection, error)
 	CountReasons(ctx context.Context, filter job.Filter) (job.Reasons, error)
 	CountJobs(ctx context.Context, filter job.Filter) (job.Counts, error)
+	Stats(ctx context.Context, filter job.Filter, by job.Grouping) (job.Stats, error)
 	Outcomes(ctx context.Context, filter job.Filter) (job.Outcomes, error)
 	CloseSet(ctx context.Context, tag string) error
 	AwaitStored(ctx context.Context) error
@@ -215,6 +216,13 @@ func (e *Endpoint) Select(ctx context.Context, filter job.Filter) (workpull.Sele
 // CountReasons implements Controller.
 func (e *Endpoint) CountReasons(ctx context.Context, filter job.Filter) (job.Reasons, error) {
 	return call(ctx, e, workpull.CountReasons, filter)
+}
+
+// Stats implements Controller.
+func (e *Endpoint) Stats(ctx context.Context, filter job.Filter, by job.Grouping) (job.Stats, error) {
+	return call(ctx, e, func(ctx context.Context, producer *actor.PID, filter job.Filter) (job.Stats, error) {
+		return workpull.Stats(ctx, producer, filter, by)
+	}, filter)
 }
 
 // CountJobs implements Controller.

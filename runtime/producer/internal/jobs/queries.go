@@ -61,14 +61,40 @@ func (s *Service) Inspect(ctx context.Context) (workpull.Snapshot, error) {
 
 // List returns a page of jobs. The error is a *job.FilterError for a bad filter.
 func (s *Service) List(ctx context.Context, filter job.Filter) (job.Page, error) {
-	if filter.State.Finished() && filter.Tag == "" && s.config.History == 0 {
-		return job.Page{}, keepsNo("history of finished jobs", "history", podenv.History)
+	if err := s.checkHistory(&filter); err != nil {
+		return job.Page{}, err
 	}
 	page, err := selectJobs(ctx, s, filter, s.config.Controller.List)
-	if s.config.inMemory() && !page.Since.IsZero() && page.Since.Before(s.config.Started) {
-		page.Since = s.config.Started.UTC()
-	}
+	page.Since = s.completeSince(page.Since)
 	return page, err
+}
+
+// Sum sums up the selected finished jobs. The error is a *job.FilterError for a bad filter or grouping.
+func (s *Service) Sum(ctx context.Context, filter job.Filter, by job.Grouping) (job.Stats, error) {
+	if err := s.checkHistory(&job.Filter{State: job.Confirmed}); err != nil {
+		return job.Stats{}, err
+	}
+	stats, err := selectJobs(ctx, s, filter, func(ctx context.Context, f job.Filter) (job.Stats, error) {
+		return s.config.Controller.Stats(ctx, f, by)
+	})
+	stats.Since = s.completeSince(stats.Since)
+	return stats, err
+}
+
+// checkHistory refuses a selection that only the history could answer, if that is off.
+func (s *Service) checkHistory(f *job.Filter) error {
+	if f.State.Finished() && (f.Tag == "" || f.Timed()) && s.config.History == 0 {
+		return keepsNo("history of finished jobs", "history", podenv.History)
+	}
+	return nil
+}
+
+// completeSince corrects the beginning of a history in memory, which has nothing from before the start.
+func (s *Service) completeSince(since time.Time) time.Time {
+	if s.config.inMemory() && !since.IsZero() && since.Before(s.config.Started) {
+		return s.config.Started.UTC()
+	}
+	return since
 }
 
 // keepsNo refuses a request for what a field of spec.delivery has turned off.
@@ -83,7 +109,12 @@ func (s *Service) Reasons(ctx context.Context, filter job.Filter) (job.Reasons, 
 
 // Count counts the selected jobs by their states. The error is a *job.FilterError for a bad filter.
 func (s *Service) Count(ctx context.Context, filter job.Filter) (job.Counts, error) {
-	return selectJobs(ctx, s, filter, s.config.Controller.CountJobs)
+	if err := s.checkHistory(&filter); err != nil {
+		return job.Counts{}, err
+	}
+	counts, err := selectJobs(ctx, s, filter, s.config.Controller.CountJobs)
+	counts.Since = s.completeSince(counts.Since)
+	return counts, err
 }
 
 // Outcomes returns a page of the jobs of a tag with their results. The error is a *job.FilterError for a bad filter.

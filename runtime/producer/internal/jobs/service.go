@@ -20,6 +20,7 @@ import (
 	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/internal/podenv"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -44,7 +45,9 @@ type Config struct {
 	// Verify reports whether the database still has every write that it has acknowledged. It is nil for a queue that
 	// cannot lose such writes.
 	Verify func(context.Context) bool
-	Logger *slog.Logger
+	// Finished, if set, is told of each job that is confirmed or dropped. It has to return at once, and must not keep the job.
+	Finished func(*job.Info)
+	Logger   *slog.Logger
 }
 
 func (c *Config) inMemory() bool { return c.Queue == podenv.QueueMemory }
@@ -112,12 +115,22 @@ func New(ctx context.Context, c Config) *Service {
 // be spawned as a work-pulling producer.
 func (s *Service) NewDispatcher() (actor.Actor, []workpull.ProducerOption) {
 	return &dispatcher{inbox: s.inbox, logger: s.config.Logger}, []workpull.ProducerOption{
-		workpull.WithReliableFinishWatch(s.waiters.finish),
+		workpull.WithReliableFinishWatch(s.finishWatch()),
 		workpull.WithReliableBacklogLimit(s.inbox.setFull),
 		workpull.WithReliableAdmission(s.inbox.gate),
 		workpull.WithReliableArrivals(s.Arrivals),
 		workpull.WithReliableEndWatch(s.noteEnd),
 		workpull.WithReliableCredits(credits),
+	}
+}
+
+func (s *Service) finishWatch() func(workpull.FinishedJob) {
+	described := new(job.Info) // the controller's turns do not overlap
+	return func(j workpull.FinishedJob) {
+		if s.waiters.finish(j); s.config.Finished != nil {
+			*described = j.Describe()
+			s.config.Finished(described)
+		}
 	}
 }
 
