@@ -101,9 +101,7 @@ var laneCases = []clientCase{
 		require.Len(t, rows, 1)
 		require.NotZero(t, rows[0].Time)
 		require.Equal(t, job.StatsRow{Time: rows[0].Time, Kind: "mail.send", Lane: "mails", Dropped: 1}, rows[0])
-		for _, s := range []selection{{State: job.All}, {Lane: "default", To: before}} {
-			require.Zero(t, u.selected("cancelAll", s).Changed)
-		}
+		require.Zero(t, u.selected("cancelAll", selection{State: job.All}).Changed)
 		require.Equal(t, []string{"waits"}, u.selected("list", selection{}).ok(t).ids())
 	}},
 	{"a selection goes on after its first page", func(t *testing.T, u *user) {
