@@ -58,7 +58,7 @@ func TestFakesAgreeWithTheProducer(t *testing.T) {
 						o := drive(parseStep(t, step))
 						switch want = strings.TrimSpace(want); {
 						case want != "unmodeled":
-							require.Equal(t, want, summary(step, o), "%s: %s", step, o.Message)
+							require.Equal(t, want, summary(step, o), "%s: %s", step, o.Message+o.Reason)
 						case fake == nil:
 							o.ok(t)
 						default:

@@ -136,7 +136,7 @@ export class FakeProducer {
 
   #select(route: string, query: URLSearchParams): Response {
     if (route === "redrive" && !query.has("state")) query.set("state", "dead");
-    const bySet = route === "count" && query.get("state") !== "all" && [...query.keys()].filter((name) => name !== "state").join() === "tag";
+    const bySet = route === "count" && query.get("state") !== "all" && query.has("tag") && !["prefix", "group", "kind", "lane"].some((name) => query.has(name));
     const counted = new Set(bySet ? this.jobs.members(query.get("tag") ?? "") : []);
     const history = !bySet && query.has("state") && (route === "jobs" || route === "count");
     if (query.get("state") === "all") query.delete("state");

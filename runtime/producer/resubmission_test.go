@@ -161,6 +161,18 @@ func inPostgres(t *testing.T) map[string]string {
 	return map[string]string{podenv.Queue: podenv.QueuePostgres, podenv.QueueURL: pgtest.Shared(t).Database(t), podenv.DeduplicationWindow: "1h"}
 }
 
+func TestAHandlerRepeatsItsFanOutBeforeItsWorkerHasALink(t *testing.T) {
+	t.Parallel()
+	_, r := ready(t, embedded(t))
+	submit := func(parent string) answered {
+		return r.call(t, "POST", "/v1/jobs?id=child", "", "Workpull-Tag", "scan", "Worker-Job", parent)
+	}
+	submit("parent").hasCode(t, 202)
+	r.dropsByCancel(t, "child")
+	submit("parent").hasCode(t, 200)
+	submit("-").hasCode(t, 409)
+}
+
 func TestANightlyJobWithAFixedIDRunsAgain(t *testing.T) {
 	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
 		set[podenv.DeduplicationWindow], set[podenv.ResultRetention] = "0s", "0s"

@@ -1,4 +1,4 @@
-import type { CallOptions, Selection } from "./types";
+import type { CallOptions, Search } from "./types";
 export declare const optionNames: readonly ["runAt", "startBy", "deadline", "timeout", "maxAttempts", "priority", "group", "lane", "uniqueKey", "tag", "after"];
 export declare function need(condition: boolean, message: string): asserts condition;
 /** Unlike instanceof, it also knows the values of another realm, such as Jest's. */
@@ -10,8 +10,8 @@ export declare function checkNewId(id: string): string;
 export declare const pathOf: (id: string) => string;
 export declare function entryPath(name: string): string;
 /** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */
-export declare function queryOf(selection: Selection, { mayBeEmpty }?: {
-    mayBeEmpty?: boolean | undefined;
+export declare function queryOf(selection: Search, { changes }?: {
+    changes?: boolean | undefined;
 }): URLSearchParams;
 /** Checks a header's value. The errors do not quote it, because it may be a secret. */
 export declare function checkValue(name: string, value: unknown): string;

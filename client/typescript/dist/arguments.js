@@ -51,12 +51,17 @@ function entryPath(name) {
     return `/v1/periodic/${name}`;
 }
 /** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */
-function queryOf(selection, { mayBeEmpty = true } = {}) {
-    checkFields("a selection", selection, selectors);
-    const fields = Object.entries(selection).map(([name, value]) => [name, checkValue(name, value)]);
+function queryOf(selection, { changes = false } = {}) {
+    checkFields("a selection", selection, changes ? selectors : [...selectors, "from", "to"]);
+    const fields = Object.entries(selection).map(([name, value]) => {
+        const isTime = (name === "from" || name === "to") && (0, exports.is)(value, "Date");
+        need(!isTime || !Number.isNaN(Number(value)), `${name} is an Invalid Date`);
+        return [name, isTime ? value.toISOString() : checkValue(name, value)];
+    });
     for (const [name, value] of fields)
         need(value.trim() !== "", `${name} is empty; wanted a value, or no such field`);
-    need(mayBeEmpty || fields.length > 0, `the selection is empty; wanted at least one of ${selectors.join(", ")}`);
+    need(!changes || fields.length > 0, `the selection is empty; wanted at least one of ${selectors.join(", ")}`);
+    need(!changes || selection.state !== "all", 'the state is "all", but finished jobs cannot be changed; wanted one state, or none');
     return new URLSearchParams(fields);
 }
 /** Checks a header's value. The errors do not quote it, because it may be a secret. */

@@ -1,4 +1,4 @@
-import type { CallOptions, ClientOptions, Counts, Job, JobInfo, JobOutcome, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result, Schedule, Selection, State, Status } from "./types";
+import type { CallOptions, ClientOptions, Counts, Grouping, Job, JobInfo, JobOutcome, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result, Schedule, Search, Selection, Stats, State, Status } from "./types";
 /** Calls one producer. A call rejects with a TypeError before it sends anything, and with a WorkpullError afterwards. */
 export declare class Client {
     #private;
@@ -22,9 +22,11 @@ export declare class Client {
     /** Returns the producer's counts, its lanes with their kinds, and its workers. */
     status(options?: CallOptions): Promise<Status>;
     /** Returns the numbers of the selected jobs in each state. */
-    count(selection?: Selection, options?: CallOptions): Promise<Counts>;
+    count(selection?: Search, options?: CallOptions): Promise<Counts>;
+    /** Sums up the selected finished jobs: their numbers, their failed attempts and their times. It needs the role of list. */
+    stats(selection?: Search & Grouping, options?: CallOptions): Promise<Stats>;
     /** Yields the selected jobs, and fetches them in pages as the loop goes on. Without a tag, it needs the role Operate. */
-    list(selection?: Selection, options?: CallOptions): AsyncGenerator<JobInfo, void>;
+    list(selection?: Search, options?: CallOptions): AsyncGenerator<JobInfo, void>;
     /**
      * Yields each job of a tag with its state and result, in the order of their acceptance. It does not wait for unfinished jobs.
      * A running join gets the jobs that it has waited for. A handler that does not use serve passes its job's id as `join`.

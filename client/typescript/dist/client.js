@@ -156,13 +156,27 @@ class Client {
         const signal = (0, arguments_1.signalOf)(options);
         const query = (0, arguments_1.queryOf)(selection);
         const byTagAlone = Object.keys(selection).filter((name) => name !== "state").join() === "tag";
-        const counts = { scheduled: 0, waiting: 0, running: 0, delayed: 0, dead: 0, ...(byTagAlone && { confirmed: 0, dropped: 0 }) };
+        const finished = byTagAlone || ["confirmed", "dropped", "all"].includes(selection.state ?? (selection.from || selection.to ? "all" : ""));
+        const counts = { scheduled: 0, waiting: 0, running: 0, delayed: 0, dead: 0, ...(finished && { confirmed: 0, dropped: 0 }) };
         const read = (query) => this.#read(`/v1/count?${query}`, "waiting", "the jobs are not counted", signal);
+        let since;
         for await (const part of parts(query, read)) {
             for (const state of Object.keys(counts))
                 counts[state] = (counts[state] ?? 0) + (part[state] ?? 0);
+            since = part.since;
         }
-        return counts;
+        return { ...counts, ...(since && { since }) };
+    }
+    /** Sums up the selected finished jobs: their numbers, their failed attempts and their times. It needs the role of list. */
+    async stats(selection = {}, options) {
+        (0, arguments_1.need)((0, arguments_1.is)(selection, "Object"), "a selection must be a plain object");
+        const { by = [], step, ...search } = selection;
+        const query = (0, arguments_1.queryOf)(search);
+        if (by.length > 0)
+            query.set("by", String(by));
+        if (step !== undefined)
+            query.set("step", (0, arguments_1.checkValue)("step", step));
+        return this.#read(`/v1/stats?${query.toString()}`, "rows", "the jobs are not summed up", (0, arguments_1.signalOf)(options));
     }
     /** Yields the selected jobs, and fetches them in pages as the loop goes on. Without a tag, it needs the role Operate. */
     async *list(selection = {}, options) {
@@ -235,7 +249,7 @@ class Client {
                 certain += answer.fields().changed ?? 0; // a 503 counts the changes that are certain
             return answer.having("changed");
         });
-        for await (const { changed } of parts((0, arguments_1.queryOf)(selection, { mayBeEmpty: false }), change))
+        for await (const { changed } of parts((0, arguments_1.queryOf)(selection, { changes: true }), change))
             certain += changed;
         return certain;
     }

@@ -78,6 +78,8 @@ class FakeProducer {
             return this.#about(id, verb, query.has("wait"), fields["workpull-run-at"]);
         if (route === "status")
             throw new errors_1.RefusedError(501, "a FakeClient has no status", "count, or a mock of status");
+        if (route === "stats" || query.has("from") || query.has("to"))
+            throw new errors_1.RefusedError(501, "a FakeClient keeps no times", "a selection without them, or a mock");
         if (route === "outcomes")
             return this.#outcomes(query.get("tag")?.trim() ?? "", caller);
         if (route !== "jobs" || method === "GET")
@@ -133,11 +135,15 @@ class FakeProducer {
     #select(route, query) {
         if (route === "redrive" && !query.has("state"))
             query.set("state", "dead");
-        const counted = new Set(route === "count" ? this.jobs.members(query.get("tag") ?? "") : []);
+        const bySet = route === "count" && query.get("state") !== "all" && query.has("tag") && !["prefix", "group", "kind", "lane"].some((name) => query.has(name));
+        const counted = new Set(bySet ? this.jobs.members(query.get("tag") ?? "") : []);
+        const history = !bySet && query.has("state") && (route === "jobs" || route === "count");
+        if (query.get("state") === "all")
+            query.delete("state");
         const selected = [...this.jobs.byId.values()].filter((job) => {
             const info = { ...infoOf(job), lane: job.options.lane ?? "default" };
             const matches = ["state", "group", "kind", "lane", "tag"].every((name) => !query.has(name) || query.get(name) === info[name]);
-            return matches && info.id.startsWith(query.get("prefix") ?? "") && (!isFinished(job) || counted.has(job) || (route === "jobs" && query.has("state")));
+            return matches && info.id.startsWith(query.get("prefix") ?? "") && (!isFinished(job) || counted.has(job) || history);
         });
         if (route === "jobs")
             return Response.json({ jobs: selected.map(infoOf) });

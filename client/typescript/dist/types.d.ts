@@ -120,6 +120,7 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
         time: string;
         worker?: string;
         pod?: string;
+        revision?: string;
         reason?: string;
     }[];
     runAt?: string;
@@ -135,6 +136,8 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
     accepted?: string;
     started?: string;
     due?: string;
+    /** When it was confirmed or dropped, or has died. */
+    ended?: string;
     confirmed?: string;
 }
 /** Selects the jobs that match each of its fields. A field that is present must have a value. */
@@ -148,11 +151,50 @@ export interface Selection {
     lane?: string;
     tag?: string;
 }
+/** A selection for a call that changes nothing. With `from` or `to` and no state, it has the jobs of all states. */
+export interface Search extends Omit<Selection, "state"> {
+    state?: State | "all";
+    /** Selects the jobs that were accepted, last ran or ended from this time on. A text is a duration ago, such as "2h" or "3d". */
+    from?: Date | string;
+    to?: Date | string;
+}
+/** Says which jobs share a row of `stats`. */
+export interface Grouping {
+    by?: ("kind" | "lane" | "revision")[];
+    /** Divides the jobs by the times of their ends, such as "1h". */
+    step?: string;
+}
+/** The finished jobs that have the same time, kind, lane and revision, as far as they are grouped by these. */
+export interface StatsRow {
+    time?: string;
+    kind?: string;
+    lane?: string;
+    revision?: string;
+    confirmed: number;
+    dropped: number;
+    /** The failed attempts of these jobs. */
+    failures: number;
+    waitingSeconds?: {
+        p50: number;
+        p95: number;
+    };
+    runningSeconds?: {
+        p50: number;
+        p95: number;
+    };
+}
+/** The sums of finished jobs. Those that have finished before `since` are missing. */
+export interface Stats {
+    rows: StatsRow[];
+    since?: string;
+}
 type Held = Record<Exclude<State, "confirmed" | "dropped">, number>;
-/** The numbers of jobs in each state. Only a selection by tag alone, or by tag and state, has `confirmed` and `dropped`. */
+/** The numbers of jobs in each state. Only a selection of finished jobs, or by tag alone, has `confirmed` and `dropped`. */
 export type Counts = Held & {
     confirmed?: number;
     dropped?: number;
+    /** Jobs that have finished before this time are not counted. */
+    since?: string;
 };
 interface Totals extends Held {
     accepted: number;

@@ -124,7 +124,11 @@ func mayBeReplaced(j *job.Info) bool {
 
 // isOfFanOut reports whether a handler submits a job with a tag, or its join. Its repetition succeeds however the job
 // has ended, because that is for the join to judge. Otherwise one dead child would fail each retry of its parent.
-func isOfFanOut(j *Job) bool { return j.Child && (j.Options.Tag != "" || j.Options.After != "") }
+// A new worker can run a job before its link is open, so it is enough that the request names that job.
+func isOfFanOut(j *Job) bool {
+	o := &j.Options
+	return (j.Child || o.Parent != "" && o.Parent != job.NoParent) && (o.Tag != "" || o.After != "")
+}
 
 // wasDropped is the refusal of a request that needs a job to be done. It names the cause of the drop, and the last error.
 func wasDropped(j *job.Info, cause Cause, wanted string) *Error {
