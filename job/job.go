@@ -138,7 +138,8 @@ type Info struct {
 	Accepted time.Time `json:"accepted,omitzero"`
 	// Started is when the producer learned that a running job had started, or about when any other job last began.
 	Started time.Time `json:"started,omitzero"`
-	// Due is when a scheduled or delayed job begins to wait for a worker.
+	// Due is when a scheduled or delayed job begins to wait for a worker. For a finished job, it is the end of the
+	// backoff or snooze before its last attempt, or the time of the redrive.
 	Due time.Time `json:"due,omitzero"`
 	// Ended is when the job was confirmed or dropped, or has died.
 	Ended time.Time `json:"ended,omitzero"`

@@ -61,18 +61,15 @@ type Percentiles struct {
 	P95 float64 `json:"p95"`
 }
 
-// Waited returns the time from a job's acceptance, or from a later run-at time, to its first start. It reports whether that is known.
+// Waited returns how long a finished job's last attempt has waited since it was due. It reports whether that is known.
 func (j *Info) Waited() (time.Duration, bool) {
-	first, ready := j.Started, j.Accepted
-	if len(j.Failures) > 0 && j.Failures[0].Attempt == 1 {
-		first = j.Failures[0].Started
-	} else if j.Attempt > 1 {
-		return 0, false
+	ready := j.Due
+	if ready.IsZero() && j.Attempt == 1 && j.Interruptions == 0 {
+		if ready = j.Accepted; j.RunAt.After(ready) {
+			ready = j.RunAt
+		}
 	}
-	if j.RunAt.After(ready) && !j.RunAt.After(first) {
-		ready = j.RunAt
-	}
-	return max(0, first.Sub(ready)), !first.IsZero() && !j.Accepted.IsZero()
+	return max(0, j.Started.Sub(ready)), !j.Started.IsZero() && !ready.IsZero() && !j.RunAt.After(j.Confirmed)
 }
 
 // Ran returns the time that the successful attempt of a confirmed job took. It reports whether that is known.

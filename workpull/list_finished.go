@@ -123,8 +123,11 @@ func Stats(ctx context.Context, producer *actor.PID, filter job.Filter, by job.G
 	if err := by.Validate(); err != nil {
 		return job.Stats{}, err
 	}
-	if filter.State = cmp.Or(filter.State, job.All); !filter.State.Finished() && filter.State != job.All || filter.After != "" || filter.Limit != 0 || !filter.Until.IsZero() {
-		return job.Stats{}, &job.FilterError{Problem: "jobs cannot be summed up with this selection", Wanted: "the state confirmed, dropped or none, and no until, limit or after"}
+	if filter.State = cmp.Or(filter.State, job.All); !filter.State.Finished() && filter.State != job.All {
+		return job.Stats{}, &job.FilterError{Problem: fmt.Sprintf("only finished jobs can be summed up, and the state is %.64q", filter.State), Wanted: "confirmed, dropped or no state"}
+	}
+	if filter.After != "" || filter.Limit != 0 || !filter.Until.IsZero() {
+		return job.Stats{}, &job.FilterError{Problem: "jobs cannot be summed up with this selection", Wanted: "no until, limit or after"}
 	}
 	sum := ended.NewSum(by)
 	found, err := searchHistory(ctx, producer, filter, ended.Search{Visit: sum.Add, Sum: sum})

@@ -60,9 +60,10 @@ function newFake() {
   return client;
 }
 
-/** @param {any} call */
+/** @param {any} selection */
 const search = ({ from, to, ...rest }) => ({ ...rest, ...(from && { from: `${Date.now() - Date.parse(from)}ms` }), ...(to && { to: new Date(to) }) });
 
+/** @param {any} call */
 async function run({ url, fake, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit, runAt, selection, schedule, join }) {
   const settings = { retryForMs: retryFor && retryFor * 1000, requestTimeoutMs: requestTimeout && requestTimeout * 1000, headers };
   const key = JSON.stringify([url, token, tokenFile]);

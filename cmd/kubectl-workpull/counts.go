@@ -82,7 +82,7 @@ func (f *jobsFlags) countBy(ctx context.Context, p *site.Producer, filter job.Fi
 			}
 			if sums {
 				cells = append(cells, statsCells(&c.finished)...)
-				object["failures"] = c.finished.Failures
+				object["confirmed"], object["dropped"], object["failures"] = c.finished.Confirmed, c.finished.Dropped, c.finished.Failures
 			}
 			for name, times := range map[string]*job.Percentiles{"waitingSeconds": c.finished.Waiting, "runningSeconds": c.finished.Running} {
 				if times != nil {
@@ -105,7 +105,7 @@ func (f *jobsFlags) countLines(ctx context.Context, p *site.Producer, filter job
 		lines, err = countTag(ctx, p, filter)
 		return lines, false, err
 	}
-	sums = (f.by == "kind" || f.by == "lane") && (filter.HasState(job.Confirmed) || filter.State.Finished()) && !onlyTag(filter)
+	sums = (f.by == "kind" || f.by == "lane") && (filter.State == "" || filter.State == job.All || filter.State.Finished() && !onlyTag(filter))
 	if lines, err = f.countInStatus(ctx, p, filter); lines == nil && err == nil {
 		lines, err = f.countInList(ctx, p, filter, !sums)
 	}

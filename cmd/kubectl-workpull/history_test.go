@@ -29,7 +29,7 @@ func TestFinishedJobsAreExplainedAfterARestart(t *testing.T) {
 		"--state all":                    `\nmail .*\nexport .*\n`,
 		"--to 2020-01-01":                `^There is no job up to 2020-01-02 00:00:00 `,
 		"--state done --by kind":         `^COUNT +` + sums + ` +KIND\n1 +1 +0 +0 +` + times + times + `mail\n`,
-		"--by kind":                      `^UNFINISHED +WAITING .* ` + sums + ` +KIND\n0 .* mail\n(0 +){7}1 +1 +` + times + `- +- +export\n`,
+		"--by kind":                      `^UNFINISHED +WAITING .* ` + sums + ` +KIND\n0 .* mail\n(0 +){7}1 +1 +(- +){4}export\n`,
 		"--by kind,revision --from 1d":   `^` + sums + ` +KIND +REVISION\n0 +1 +1 .* export +local\n1 +0 +0 .* mail +local\n`,
 		"--by group --state all":         `^COUNT .* DONE +DROPPED +GROUP\n1 .* 1 +0 +-\n1 .* 0 +1 +acme\n`,
 	} {

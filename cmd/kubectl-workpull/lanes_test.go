@@ -110,7 +110,7 @@ func TestLanesAndKindsAreShownAndSelected(t *testing.T) {
 		"jobs jobs --by lane":                 `^UNFINISHED .* LANE\n2 +0 +0 +0 +2 +0 .* default\n2 +1 +1 +0 +0 +0 .* pages\n1 +1 +0 +0 +0 +0 +1 .* partner\n1 .* later\n1 .* lost\n$`,
 		"jobs jobs --by kind --state dead":    `^COUNT .* KIND\n1 .* <img src=x> .*\n1 .* mail\n$`,
 		"jobs jobs --by kind --prefix scan":   `^UNFINISHED .* KIND\n2 +1 +1 +0 +0 +0 .* ocr\n$`,
-		"jobs --by kind --lane pages -o json": `^{"count":2,"failures":0,"kind":"ocr","states":{"running":1,"waiting":1}}\n$`,
+		"jobs --by kind --lane pages -o json": `^{"confirmed":0,"count":2,"dropped":0,"failures":0,"kind":"ocr","states":{"running":1,"waiting":1}}\n$`,
 		"jobs jobs --by reason --kind mail":   ` mail +… KeyError: 'to'\n$`,
 		"explain jobs scan-2":                 `attempt 1 of 25, because its lane is at its limit\. .* Its kind is "ocr"\. It is in the lane pages\.\nThe lane may run 1 job at a time\.`,
 		"explain jobs stray":                  `because no pool serves its lane\..*\nName lost in spec.lanes of a WorkerPool.*\n$`,

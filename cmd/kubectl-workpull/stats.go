@@ -31,12 +31,10 @@ func (f *jobsFlags) addStats(ctx context.Context, p *site.Producer, filter job.F
 	}
 	for _, r := range stats.Rows {
 		line := lines.of(r.Kind + r.Lane)
-		if line.finished = r; filter.State.Finished() || filter.AllStates() {
-			line.jobs += r.Confirmed + r.Dropped
-		}
+		line.finished = r
 		for state, jobs := range map[job.State]int{job.Confirmed: r.Confirmed, job.Dropped: r.Dropped} {
-			if jobs > 0 {
-				line.states[state] = jobs
+			if jobs > 0 && (filter.State.Finished() || filter.AllStates()) {
+				lines.add(line.name, state, jobs)
 			}
 		}
 	}
@@ -68,7 +66,10 @@ func (f *jobsFlags) printStats(ctx context.Context, p *site.Producer, filter job
 		f.note("These are the first of %d lines. --limit 0 lists all.", len(stats.Rows))
 	}
 	f.noteReach(display.CompleteSince(stats.Since))
-	n, err := p.Count(ctx, job.Filter{Kind: filter.Kind, Lane: filter.Lane})
+	if filter.State.Finished() || filter.Reason+filter.Pattern != "" {
+		return nil
+	}
+	n, err := p.Count(ctx, filter)
 	if n.Dead+n.Delayed > 0 {
 		f.note("The table lacks %d dead and %d delayed jobs, because they have not finished. --by kind has them.", n.Dead, n.Delayed)
 	}

@@ -32,6 +32,9 @@ func (c confirmation) Address() string {
 
 // confirm counts the jobs of a change.
 func confirm(ctx context.Context, p *reading, q *query) (any, error) {
+	if err := q.suits("confirm"); err != nil {
+		return nil, err
+	}
 	switch {
 	case q.ID != "":
 		return confirmOne(ctx, p, q)

@@ -34,7 +34,7 @@ func (q *query) Spans() []pastSpan { return pastSpans }
 // Span returns the chosen one.
 func (q *query) Span() pastSpan { return cmp.Or(q.span, day) }
 
-// filter selects the jobs of whole steps, up to the one that has begun.
+// filter selects the jobs of whole steps, including the current step.
 func (s pastSpan) filter(now time.Time) job.Filter {
 	step := int64(s.step / time.Second)
 	return job.Filter{From: time.Unix((now.Unix()/step+1)*step, 0).Add(-s.length)}

@@ -96,7 +96,7 @@ func (s *store) forgets(j *job) bool {
 	return j.compacted() && s.window <= 0 || s.expired(j)
 }
 
-// expired tells whether the job has outlived a window, so that a new job may take its MessageID.
+// expired reports whether the job has outlived a window, so that a new job may take its MessageID.
 func (s *store) expired(j *job) bool {
 	return j.compacted() && s.window > 0 && time.Duration(s.now-j.compactedAt) >= s.window
 }

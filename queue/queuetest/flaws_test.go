@@ -83,7 +83,7 @@ var flaws = map[string]struct {
 	"dropped is done after a load":   {open: named[discreet], noticed: "B9 a completed job that was dropped"},
 	"completed jobs are hoarded":     {open: named[hoarding], noticed: "B9 without a window"},
 	"the window does not close":      {open: named[hoarding], noticed: "B9 a short window"},
-	"an id stays taken":              {open: named[hoarding], noticed: "B9 an id is free"},
+	"an id stays taken":              {open: named[hoarding], noticed: "an id is free"},
 	"unaccepted jobs are forgotten":  {open: named[eager], noticed: "B9 a short window"},
 	"accepted is completed":          {open: named[premature], noticed: "B9 completion"},
 	"nobody knows when":              {open: named[timeless], noticed: "B9 completion"},

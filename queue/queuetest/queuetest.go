@@ -75,7 +75,7 @@ func Run(t *testing.T, factory Factory) {
 		{"B9 a completed job that was dropped is known as that", completedDropped},
 		{"B9 without a window the next load forgets", noWindow},
 		{"B9 a short window forgets", shortWindow},
-		{"B9 an id is free after its window without a load", freeAfterWindow},
+		{"an id is free after its window without a load", freeAfterWindow},
 		{"B9 completion is told", completedTold},
 		{"B9 the window is fenced", windowFenced},
 		{"B11 payloads come in the order asked", payloadsAsked},

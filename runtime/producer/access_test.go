@@ -80,7 +80,7 @@ func (r *running) eachRoute(t *testing.T, credential string, check func(route, c
 	for _, to := range documentedRoutes() {
 		path, route := to.Path, to.Method+" "+to.Path
 		require.Contains(t, admitted, route)
-		body, query := "", cmp.Or(map[string]string{"/v1/outcomes": "?tag=a", "/v1/periodic": "?prefix=a"}[path], "?state=dead")
+		body, query := "", cmp.Or(map[string]string{"/v1/outcomes": "?tag=a", "/v1/periodic": "?prefix=a", "/v1/stats": "?by=kind"}[path], "?state=dead")
 		if to.Method == "PUT" {
 			body = `{"every":"24h"}`
 		} else if to.Operation.RequestBody != nil {

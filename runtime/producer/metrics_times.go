@@ -25,7 +25,7 @@ func newTimeMetrics(registry prometheus.Registerer) *timeMetrics {
 	m := &timeMetrics{
 		waiting: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "workpull_kind_wait_seconds", Buckets: buckets,
-			Help: "Time from a job's acceptance, or its run-at time, to its first start. A job counts when it finishes. Beyond 200 kinds, further ones have the kind `(other)`.",
+			Help: "Time for which a finished job's last attempt was due before it started. Beyond 200 kinds, further ones have the kind `(other)`.",
 		}, []string{"kind"}),
 		running: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "workpull_kind_run_seconds", Buckets: buckets, Help: "Time of a confirmed job's successful attempt, for the same kinds.",

@@ -775,7 +775,7 @@ components:
         started: {type: string, format: date-time, description: "When the running attempt, or otherwise the last one, has started."}
         ended: {type: string, format: date-time, description: "When the job was confirmed or dropped, or has died."}
         progress: {$ref: "#/components/schemas/Progress"}
-        due: {type: string, format: date-time, description: When a scheduled or delayed job joins the backlog.}
+        due: {type: string, format: date-time, description: "When a scheduled or delayed job joins the backlog. For a finished job, it is the end of its last backoff or snooze, or the time of its redrive."}
         confirmed: {type: string, format: date-time, description: When the job was confirmed or dropped.}
         result: {type: string, description: "The path of a confirmed job's result, within the retention of results, unless there is a `resultError`."}
         resultError: {type: string, description: "Why a confirmed job's result was not kept: it was too large, or could not be encoded."}
@@ -1108,7 +1108,7 @@ components:
         waitingSeconds: {$ref: "#/components/schemas/Percentiles"}
         runningSeconds: {$ref: "#/components/schemas/Percentiles"}
     Percentiles:
-      description: The median and the 95th percentile of the waits for the first start, or of the successful attempts.
+      description: The median and the 95th percentile of the waits of the last attempts, or of the successful attempts.
       type: object
       required: [p50, p95]
       properties:

@@ -169,7 +169,7 @@ func TestAHandlerRepeatsItsFanOutBeforeItsWorkerHasALink(t *testing.T) {
 	}
 	submit("parent").hasCode(t, 202)
 	r.dropsByCancel(t, "child")
-	submit("parent").hasCode(t, 200)
+	submit("parent").hasCode(t, 202)
 	submit("-").hasCode(t, 409)
 }
 

@@ -29,7 +29,6 @@ func TestDeletingAndApplyingAManifestRepeatsNoJob(t *testing.T) {
 	w.awaitRemoval(producer)
 	w.create(w.producer("jobs", onVolume(class)), w.pool("workers", "jobs", 1))
 	w.awaitProducer("jobs")
-	w.awaitPool("workers")
 	in = w.intake("jobs")
 	w.eventually("the old worker's job at the new producer", func() error {
 		status, err := in.status()

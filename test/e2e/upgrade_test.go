@@ -49,12 +49,12 @@ func TestUpgradeFromTheNewestRelease(t *testing.T) {
 	released := func(p *v1alpha1.WorkerPool) {
 		p.Spec.Template.Spec.Containers[0].Image = env.prefix + "/e2e-worker:" + tag
 	}
-	other := w.start(w.producer("memory", withoutCallers))
+	other := w.start(w.producer("memory"))
 	other.submit("kept", work{})
-	in := w.start(w.producer("jobs", onVolume(w.volume()), withoutCallers), w.pool("workers", "jobs", 1, released), w.pool("members", "jobs", 1, released, asMembers))
+	in := w.start(w.producer("jobs", onVolume(w.volume())), w.pool("workers", "jobs", 1, released), w.pool("members", "jobs", 1, released, asMembers))
 	in.submit("long", work{Hold: "long"})
 	w.awaitRun("long", 1)
-	secured := w.start(w.producer("secured", withoutCallers, mutualTLS, func(p *v1alpha1.Producer) { p.Spec.Delivery.Results = &v1alpha1.Results{} }),
+	secured := w.start(w.producer("secured", mutualTLS, func(p *v1alpha1.Producer) { p.Spec.Delivery.Results = &v1alpha1.Results{} }),
 		w.pool("handlers", "secured", 1, python(plainServer)))
 	locked := newWorld(t, "upgrade-locked")
 	locked.create(locked.producer("jobs", onVolume(locked.volume()), locked.locked(), mutualTLS, func(p *v1alpha1.Producer) { p.Spec.Delivery.MaxAttempts = 7 }),
@@ -127,7 +127,7 @@ func TestUpgradeFromTheNewestRelease(t *testing.T) {
 	}
 	application.submit("during", work{})
 	w.release("step")
-	w.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonVerified, "only the pods of this namespace")
+	fed.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonVerified, "only the pods of this namespace")
 	application.awaitDone(append(ids, "during")...)
 	w.ranOnce(append(ids, "during")...)
 	other.awaitWaiting(1)

@@ -54,6 +54,7 @@ type set struct {
 	drained bool            // a periodic run has closed it
 	joined  bool            // a join of it was confirmed
 	doneBy  map[string]bool // the entries with such a run
+	told    map[string]bool // the entries with a run that was told of its loss
 
 	began, changed time.Time // the first end of a member, and the latest of a member or a join
 	unkept         time.Time // since when the producer need not keep its outcomes, or zero
@@ -127,7 +128,7 @@ func (m *model) setFor(s *submission) *set {
 			return closed
 		}
 	}
-	m.sets = append(m.sets, &set{tag: s.Tag, doneBy: map[string]bool{}})
+	m.sets = append(m.sets, &set{tag: s.Tag, doneBy: map[string]bool{}, told: map[string]bool{}})
 	return m.latestSet(s.Tag)
 }
 
@@ -478,15 +479,19 @@ func (m *model) compareSet(t *task, number uint64) {
 }
 
 // compareReading allows an error for a set that has been kept for long enough. Its mark may be gone a week later,
-// and is of no concern to a later entry.
+// and is of no concern to a later entry. Only one run of an entry gets that error.
 func (m *model) compareReading(join *task, got reading) {
+	if lost := slices.DeleteFunc(slices.Clone(join.own), func(s *set) bool { return s.unkept.IsZero() }); got.gone && len(lost) > 0 {
+		for _, s := range lost {
+			s.told[join.entry] = join.entry != ""
+		}
+		return
+	}
 	var want reading
 	for _, s := range join.own {
 		switch {
 		case s.unkept.IsZero():
-		case got.gone:
-			return
-		case (m.now.Sub(s.unkept) >= week || s.unkept.Before(m.entries[join.entry].made)) && !slices.Contains(got.members, s.members[0].name):
+		case (s.told[join.entry] || m.now.Sub(s.unkept) >= week || s.unkept.Before(m.entries[join.entry].made)) && !slices.Contains(got.members, s.members[0].name):
 			continue
 		}
 		for _, t := range s.members {

@@ -17,7 +17,7 @@ type runHistory struct {
 	deaths         uint32        // workers that died while they held the job
 	countedFailed  int32         // the part of countedBytes that its failures take
 	longestRun     time.Duration // the longest time for which it ran in a process that died
-	due            time.Duration // the end of its backoff or snooze
+	due            time.Duration // the end of its backoff or snooze, or the time of its redrive
 	revision       Revision
 	snoozed        bool // due is the end of a snooze, not of a backoff
 	withheld       bool // its backoff is over, and due is when the circuit breaker must let it run

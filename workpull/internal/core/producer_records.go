@@ -68,6 +68,9 @@ func (p *Producer) record(now time.Duration, j *Job, e *Ended) {
 		if e.Worker, e.Confirmed = run.worker, origin.Add(run.ended).UTC(); run.began != 0 {
 			e.Started = origin.Add(run.began).UTC()
 		}
+		if j.runs != nil && j.runs.due != 0 && j.runs.due <= run.began && j.runs.interruptions == 0 { // the time of an interruption is not kept
+			e.Due = origin.Add(j.runs.due).UTC()
+		}
 	}
 	e.Ended = e.Confirmed
 	e.State, e.Detail = p.endOf(now, j)

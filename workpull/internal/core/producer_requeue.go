@@ -104,6 +104,9 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 		t.spared, t.outage, t.canary = false, outageMark{}, canary.Mark{}
 		p.lanes.deadlines.watch(j) // the clock may have been set back since its entry was removed
 	}
+	if j.runs != nil && j.state != jobScheduled {
+		j.runs.due = now
+	}
 	if started || !p.block(j) {
 		p.enqueue(now, j)
 	}

@@ -134,6 +134,8 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 	case k.Delayed && k.Due > now:
 		t.due = min(k.Due, now+p.cfgOf(j).LastBackoff)
 		p.delay(now, j)
+	case k.Delayed:
+		t.due = k.Due
 	}
 	t.revision = k.Revision // undo the revision that delay derived from the present clock
 	return j.state != jobStored

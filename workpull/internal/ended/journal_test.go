@@ -184,7 +184,7 @@ func TestASummaryKeepsEveryField(t *testing.T) {
 	want := Record{Sequence: 7, HasResult: true, Info: job.Info{
 		ID: "a\x00\xff", State: job.Dropped, Detail: job.Replaced, ReplacedBy: "b", Attempt: 3, Interruptions: 1, Reason: "late",
 		Worker: "w/1", Pod: "mail-1", Revision: "mail-abc", Lane: "slow", ResultError: "too large",
-		Received: end.Add(-time.Hour), Accepted: end, Started: end.Add(time.Second), Confirmed: end, Ended: end,
+		Received: end.Add(-time.Hour), Accepted: end, Started: end.Add(time.Second), Confirmed: end, Ended: end, Due: end.Add(-3),
 		Failures: []job.Failure{{Attempt: 1, Time: end}, {Attempt: 2, Worker: "w/2", Pod: "mail-2", Revision: "mail-old", Started: end.Add(-2), Time: end.Add(-1), Reason: "late"}},
 		Options:  job.Options{Kind: "mail", Group: "g", Tag: "t", Set: 4, After: "u", UniqueKey: "k", Source: "s", Lane: "l", Deadline: end, Priority: job.High},
 	}}

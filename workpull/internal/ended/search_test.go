@@ -16,7 +16,9 @@ import (
 // randomJob returns a job that has just ended. Some have waited or run for days.
 func randomJob(dice *rand.Rand, id string) Ending {
 	pick := func(values ...string) string { return values[min(dice.IntN(len(values)), dice.IntN(len(values)))] }
-	long := func() time.Duration { return time.Duration(dice.Int64N(int64(time.Millisecond) << (dice.IntN(6) * dice.IntN(7)))) }
+	long := func() time.Duration {
+		return time.Duration(dice.Int64N(int64(time.Millisecond) << (dice.IntN(6) * dice.IntN(7))))
+	}
 	e := done(id, "", nil)
 	e.Started, e.Attempt = e.Confirmed.Add(-long()), 1
 	e.Kind, e.Lane, e.Revision = pick("mail", "export", "", "rare"), pick("", "slow"), pick("one", "two")
@@ -25,7 +27,7 @@ func randomJob(dice *rand.Rand, id string) Ending {
 		e.Accepted = e.Started.Add(-long())
 	}
 	if dice.IntN(10) == 0 {
-		e.Attempt, e.Failures = 3, []job.Failure{{Attempt: 2, Time: e.Started, Revision: "one", Reason: "slow down"}}
+		e.Attempt, e.Due, e.Failures = 3, e.Started.Add(-long()), []job.Failure{{Attempt: 2, Time: e.Started, Revision: "one", Reason: "slow down"}}
 	}
 	if dice.IntN(30) == 0 {
 		e.State = job.Dropped
@@ -138,6 +140,7 @@ func TestASearchReadsLittleOfALongHistory(t *testing.T) {
 				for i := range endings {
 					e := done(fmt.Sprintf("%x", noise(12)), "", nil)
 					e.Kind, e.Group, e.Accepted, e.Started = "mail", fmt.Sprint(hour, commit, i), e.Confirmed.Add(-3*time.Second), e.Confirmed.Add(-2*time.Second)
+					e.Attempt = 1
 					endings[i] = e
 				}
 				r.commit(0, endings...)

@@ -24,6 +24,7 @@ func (r *Record) AppendSummary(to []byte) []byte {
 		failure(&one, &r.Failures[i], r.Confirmed)
 		f.bytes(failuresField, &one.data)
 	}
+	f.time(dueField, &r.Due, r.Confirmed)
 	return f.data
 }
 
@@ -61,6 +62,7 @@ func (r *Record) decode(data []byte, shares bool) (err error) {
 		failure(one, &r.Failures[i], r.Confirmed)
 		err = cmp.Or(err, one.err())
 	}
+	f.time(dueField, &r.Due, r.Confirmed)
 	r.Ended = r.Confirmed
 	r.SetFailures(r.Failures)
 	return cmp.Or(err, f.err())
@@ -72,7 +74,7 @@ func idOf(data []byte) (id []byte) {
 	return id
 }
 
-const failuresField = 26
+const failuresField, dueField = 26, 27
 
 func (r *Record) summary(f *fields, dropped *bool, options *[]byte) {
 	f.text(1, &r.ID)
