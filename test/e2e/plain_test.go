@@ -85,7 +85,7 @@ func TestHandlerOnAllAddressesIsClosedByItsPolicy(t *testing.T) {
 	w.plugin().resultOf("jobs", `{"seconds": 0}`)
 	port := int(w.awaitSize("workers", 1).Spec.Worker.Handler.HTTP.Port)
 	targets := targetsAt("worker", w.pod("workers-0"), port, 8081)
-	outsider.reaches(targets, "worker:8081")
+	outsider.reaches(targets, "")
 	neighborReaches(targets, "worker:8081")
 	w.kubectl("wait", "workerpool/workers", "--for=jsonpath={.status.template.state}="+string(v1alpha1.TemplateProven), patience)
 
