@@ -148,7 +148,7 @@ func shortWindow(s *store) {
 }
 
 // freeAfterWindow: a new job takes the MessageID of one whose window is over, however quiet the queue is. Forgetting
-// the old job harms neither a new one that waits nor the window of one that is done.
+// the old job must not remove the new job, whether that waits or is done.
 func freeAfterWindow(s *store) {
 	h := s.deduplicated()
 	h.want(done, h.keep(time.Millisecond))

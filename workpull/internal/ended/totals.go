@@ -77,7 +77,8 @@ func (all totals) of(key totalKey) *total {
 	return t
 }
 
-// add counts a record. If the keys have revisions, each failure counts for its own, and one that is not kept for that of the next.
+// add counts a record. If the keys have revisions, each failure counts for its own revision. The failures that
+// the record has not kept count for the revision of its oldest failure.
 func (all totals) add(r *Record, key totalKey, byRevision bool) {
 	t := all.of(key)
 	if r.State == job.Dropped {
