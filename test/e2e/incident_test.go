@@ -76,6 +76,7 @@ func TestPodsOfADeletedNamespaceEndWithTheirJobs(t *testing.T) {
 	t.Logf("the namespace is gone after %.0f s", time.Since(began).Seconds())
 
 	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.ns}})
+	outside.query("database", "DELETE FROM workpull.records WHERE key = ''") // as the manual releases a queue
 	in = install()
 	in.awaitDone("short")
 	in.awaitWaiting(1)
