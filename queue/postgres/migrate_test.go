@@ -261,7 +261,7 @@ func TestGrants(t *testing.T) {
 	if err := q.SaveProgress(t.Context(), epoch, []workpull.JobProgress{progress}); err != nil {
 		t.Error(err)
 	}
-	if err := q.KeepCompleted(t.Context(), epoch, 1); err != nil {
+	if err := q.KeepCompleted(t.Context(), epoch, time.Hour); err != nil {
 		t.Error(err)
 	}
 	if _, err := q.Commit(t.Context(), epoch, workpull.NewWorkBatch(nil, []string{"a"}, []string{"a"})); err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
@@ -28,7 +29,7 @@ func exercise(t *testing.T, q *postgres.Queue) {
 	_, err = q.Payloads(ctx, epoch, ids)
 	must("payloads", err)
 	must("progress", q.SaveProgress(ctx, epoch, attempt(t, "a", 2)))
-	must("window", q.KeepCompleted(ctx, epoch, 1))
+	must("window", q.KeepCompleted(ctx, epoch, time.Hour))
 	must("save the starts", q.SaveStarts(ctx, epoch, []byte("starts")))
 	_, err = q.Starts(ctx, epoch)
 	must("read the starts", err)
