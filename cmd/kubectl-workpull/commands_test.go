@@ -238,7 +238,7 @@ func TestBadCommandsNameTheCauseAndChangeNothing(t *testing.T) {
 		"redrive mailers --state dead":                  "mailers is a WorkerPool: want its Producer, jobs",
 		"cancel jobs ''":                                "an id is empty",
 		"cancel jobs --prefix ' ' --state dead -y":      "--prefix is empty",
-		"cancel jobs --state failed -y":                 "wanted scheduled, waiting, running, delayed, dead, confirmed or dropped",
+		"cancel jobs --state failed -y":                 "wanted scheduled, waiting, running, delayed, dead, confirmed, dropped or all",
 		"cancel jobs --state dead -y -n shop":           "--url and --namespace exclude each other",
 		"cancel jobs --state dead -y --url ''":          "want the URL of a producer",
 		"cancel jobs dead --url " + stranger.URL:        "no producer answers at " + stranger.URL,
@@ -370,7 +370,7 @@ func TestCommandsShowAndChangeAPool(t *testing.T) {
 	require.Contains(t, p.do("retire jobs mailers-0"), "mailers-0 is retired and holds 1 job")
 	require.Regexp(t, `\nmailers-0 +retired `, p.do("top jobs"))
 	require.Equal(t, "mailers-0 receives jobs again\n", p.do("release jobs mailers-0"))
-	for words, want := range map[string]string{"pause ''": "jobs\npool/mailers\n", "cancel jobs h": "held\n", "jobs jobs --state ''": "scheduled\nwaiting\nrunning\ndelayed\ndead\nconfirmed\ndropped\n"} {
+	for words, want := range map[string]string{"pause ''": "jobs\npool/mailers\n", "cancel jobs h": "held\n", "jobs jobs --state ''": "scheduled\nwaiting\nrunning\ndelayed\ndead\nconfirmed\ndropped\nall\n"} {
 		command, rest, _ := strings.Cut(words, " ")
 		out, _ := p.paste(0, "kubectl workpull __complete "+command+" --url $URL "+rest)
 		require.Equal(t, want+":4\n", out)

@@ -103,6 +103,7 @@ func TestACutWaitContinuesPastTheDeadline(t *testing.T) {
 	require.NoError(t, command.Process.Signal(os.Interrupt))
 	end(130)
 	p.do("cancel jobs late") // after the restart, this is the same as an expiry
+	p.awaitForgotten()
 	p.restartProducer()
 	_, first, end := p.begin("-f jobs.jsonl --deadline 2020-01-01T00:00:00Z --continue")
 	require.Regexp(t, `^1 accepted\n0 done in \w+, 1 unknown\n$`, first+end(1))

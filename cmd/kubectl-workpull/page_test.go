@@ -240,7 +240,7 @@ func TestBadRequestsToThePageNameTheCauseAndChangeNothing(t *testing.T) {
 	for query, cause := range map[string]string{
 		drop:                                                      "names no change",
 		drop + "&state=running":                                   "names no change",
-		drop + "&state=failed":                                    "wanted scheduled, waiting, running, delayed, dead, confirmed or dropped",
+		drop + "&state=failed":                                    "wanted scheduled, waiting, running, delayed, dead, confirmed, dropped or all",
 		drop + "&state=dead&reasons=x":                            "unknown parameter &#34;reasons&#34;",
 		drop + "&state=dead&prefix=&prefix=x":                     "more than once",
 		drop + "&state=dead&prefix=%zz":                           "address is damaged",

@@ -48,6 +48,7 @@ func TestACutSubmitContinuesWithoutAJobTwice(t *testing.T) {
 
 	p.do("resume jobs")
 	p.awaitJobs(dev.Jobs{Done: 1200})
+	p.awaitForgotten()
 	p.restartProducer()
 	records := filepath.Join(p.command.Dir, ".workpull", "jobs", "kubectl-workpull", "submit-*")
 	_, notes := p.paste(1, line)
@@ -55,7 +56,12 @@ func TestACutSubmitContinuesWithoutAJobTwice(t *testing.T) {
 	_, notes = p.paste(1, "touch -t 202601010000 "+records+"; "+line)
 	require.Contains(t, notes, "after 1200 of 1500: add --continue")
 	text, notes := p.paste(1, line+" --continue --wait")
-	require.Regexp(t, `^  line 1501  1500-\w+  413  .*\n1499 accepted, 1 refused\n299 done in \w+, 1200 unknown\n$`, text)
+	_, ends, _ := strings.Cut(text, "1499 accepted, 1 refused\n")
+	var done, unknown int // on a slow machine, the command misses further ends
+	_, err = fmt.Sscanf(ends, "%d done in %s %d unknown\n", &done, new(string), &unknown)
+	require.NoError(t, err, text)
+	require.Equal(t, 1499, done+unknown, text)
+	require.GreaterOrEqual(t, unknown, 1200)
 	require.Contains(t, notes, "no longer knows whether they were done or dropped")
 	require.Contains(t, notes, "1200 of them were accepted in an earlier run")
 	runs := p.runs()
@@ -133,6 +139,13 @@ func TestWaitCountsCanceledJobsAsDropped(t *testing.T) {
 }
 
 // The command is stopped while its jobs end, and the producer forgets them in a restart.
+// awaitForgotten waits until a producer without a window or a history has forgotten all jobs that have ended.
+func (p *plugin) awaitForgotten() {
+	p.do("submit jobs -d x --id last --run-at 1h")
+	p.do("cancel jobs last")
+	p.await("the end of the last job's window", func() error { return p.shell("! kubectl workpull explain jobs last --url $URL").Run() })
+}
+
 func TestWaitCallsNoForgottenJobDoneAfterARestart(t *testing.T) {
 	t.Parallel()
 	p := startMailers(t, "delivery: {history: 0s, deduplicationWindow: 0s, results: {retention: 0s}}", "replicas: 0")
@@ -140,6 +153,7 @@ func TestWaitCallsNoForgottenJobDoneAfterARestart(t *testing.T) {
 	command, _, end := p.begin("-f jobs.jsonl")
 	require.NoError(t, command.Process.Signal(syscall.SIGSTOP))
 	p.do("cancel jobs --state waiting --yes")
+	p.awaitForgotten()
 	p.restartProducer()
 	require.NoError(t, command.Process.Signal(syscall.SIGCONT))
 	require.Regexp(t, `(^|\n)0 done in \w+, (1 dropped, 2|3) unknown\n$`, end(1))

@@ -176,7 +176,8 @@ func TestTheHistoryBlocksNoID(t *testing.T) {
 	set[podenv.DeduplicationWindow], set[podenv.ResultRetention], set[podenv.MaxPending] = "0s", "0s", "1"
 	first := start(t, set)
 	first.call(t, "POST", "/v1/jobs?id=a", "old").hasCode(t, 202)
-	first.dropsByCancel(t, "a")
+	first.cancels(t, "a")
+	first.becomes(t, "a", job.Dropped)
 	require.NoError(t, first.stop())
 
 	p, r, admin := withAdmin(t, set)
@@ -185,7 +186,8 @@ func TestTheHistoryBlocksNoID(t *testing.T) {
 	require.Equal(t, job.Canceled, r.job(t, "a").Detail)
 	admin.call(t, "GET", "/v1/jobs/a/body", "").isGone(t, "its body is not kept")
 	r.call(t, "POST", "/v1/jobs?id=a", "old", "Workpull-Deadline", time.Now().Add(-time.Hour).Format(time.RFC3339)).hasCode(t, 400)
-	r.dropsByCancel(t, "other")
+	r.cancels(t, "other")
+	r.becomes(t, "other", job.Dropped)
 
 	end := r.waits(t, p, "POST", "/v1/jobs?id=a&wait=5m")
 	require.Equal(t, Waiting, r.job(t, "a").State)
