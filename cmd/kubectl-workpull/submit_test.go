@@ -143,7 +143,9 @@ func TestWaitCountsCanceledJobsAsDropped(t *testing.T) {
 func (p *plugin) awaitForgotten() {
 	p.do("submit jobs -d x --id last --run-at 1h")
 	p.do("cancel jobs last")
-	p.await("the end of the last job's window", func() error { return p.shell("! kubectl workpull explain jobs last --url $URL").Run() })
+	p.await("the end of the last job's window", func() error {
+		return p.shell("kubectl workpull explain jobs last --url $URL 2>&1 | grep -q 'not found'").Run()
+	})
 }
 
 func TestWaitCallsNoForgottenJobDoneAfterARestart(t *testing.T) {
