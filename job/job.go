@@ -93,6 +93,8 @@ const (
 	Canceled Detail = "canceled"
 	// Discarded is the detail of a dead job that was dropped, on request or because its periodic entry had too many.
 	Discarded Detail = "discarded"
+	// Erased is the detail of a confirmed or dropped job of which only the id and the end are kept.
+	Erased Detail = "erased"
 )
 
 // MaxFailures is how many failures an Info has at most.
@@ -139,7 +141,7 @@ type Info struct {
 	// Started is when the producer learned that a running job had started, or about when any other job last began.
 	Started time.Time `json:"started,omitzero"`
 	// Due is when a scheduled or delayed job begins to wait for a worker. For a finished job, it is the end of the
-	// backoff or snooze before its last attempt, or the time of the redrive.
+	// last backoff or snooze, or the time of the last redrive or interruption.
 	Due time.Time `json:"due,omitzero"`
 	// Ended is when the job was confirmed or dropped, or has died.
 	Ended time.Time `json:"ended,omitzero"`

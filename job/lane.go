@@ -104,6 +104,9 @@ type LaneStatus struct {
 	// NoPool is set if no pool serves the lane, and Paused if it is paused. Its jobs wait in both cases.
 	NoPool bool `json:"noPool,omitempty"`
 	Paused bool `json:"paused,omitempty"`
+	// PausedByClient is set with Paused if POST /v1/lanes/{name}/pause has paused it, and PausedByManifest if spec.pausedLanes has it.
+	PausedByClient   bool `json:"pausedByClient,omitempty"`
+	PausedByManifest bool `json:"pausedByManifest,omitempty"`
 	// Dedicated is set if only a pool that names the lane may serve it.
 	Dedicated bool `json:"dedicated,omitempty"`
 	// Removed is set if the Producer lacks the lane, and keeps its jobs until it is told where they belong. NoPool is set too.

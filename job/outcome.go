@@ -24,3 +24,16 @@ type Outcomes struct {
 	// Next is the parameter after of the next page. It is empty in the last page.
 	Next string `json:"next,omitempty"`
 }
+
+// MaxJoins is how many joins a Joins has at most.
+const MaxJoins = 20
+
+// Joins describes the jobs that wait for a tag. It is the answer of GET /v1/joins.
+type Joins struct {
+	// Joins are the oldest unfinished and dead ones.
+	Joins []Info `json:"joins"`
+	// Last is the id of the join that was last let run on the tag's latest set. It may have finished.
+	Last string `json:"last,omitempty"`
+	// Outdated is set if a job of that set has run again since, as after a redrive.
+	Outdated bool `json:"outdated,omitempty"`
+}

@@ -69,7 +69,7 @@ func (j *Info) Waited() (time.Duration, bool) {
 			ready = j.RunAt
 		}
 	}
-	return max(0, j.Started.Sub(ready)), !j.Started.IsZero() && !ready.IsZero() && !j.RunAt.After(j.Confirmed)
+	return max(0, j.Started.Sub(ready)), !j.Started.IsZero() && !ready.IsZero() && !j.Due.After(j.Started) && !j.RunAt.After(j.Confirmed)
 }
 
 // Ran returns the time that the successful attempt of a confirmed job took. It reports whether that is known.

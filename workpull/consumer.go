@@ -218,11 +218,11 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 	case *Confirmed:
 		c.core.Confirmed(now, c.local(ctx), m.session, m.binding, m.sequence, m.id, m.result)
 	case *Rejected:
-		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Rejected, Reason: m.reason, Unanswered: m.unanswered})
+		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Rejected, Reason: m.reason, Log: m.log, Unanswered: m.unanswered})
 	case *Snoozed:
-		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Snoozed, After: m.after})
+		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Snoozed, Log: m.log, After: m.after})
 	case *Dead:
-		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Dead, Reason: m.reason})
+		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Dead, Reason: m.reason, Log: m.log})
 	case *handlerRestarted:
 		if m.outcome == c.told { // one that was confirmed before the panic is not told again
 			c.core.HandlerRestarted(now)

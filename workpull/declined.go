@@ -20,6 +20,7 @@ const (
 type Snoozed struct {
 	outcome
 	after time.Duration
+	log   string
 }
 
 // NewSnoozed snoozes delivery. A time outside MinSnooze and MaxSnooze is replaced by the
@@ -30,6 +31,13 @@ func NewSnoozed(delivery *Delivery, after time.Duration) (*Snoozed, error) {
 		return nil, err
 	}
 	return &Snoozed{outcome: o, after: min(max(after, MinSnooze), MaxSnooze)}, nil
+}
+
+// WithLog is like Rejected.WithLog. It is meant for the snooze with which a worker gives up a canceled job.
+func (m *Snoozed) WithLog(log string) *Snoozed {
+	with := *m
+	with.log = codec.CutLog(log)
+	return &with
 }
 
 // NewSnoozedForMaxBackoff is like NewSnoozed. The time is the longest backoff of the
@@ -55,7 +63,7 @@ func (m *Snoozed) ProtoReflect() protoreflect.Message { return m.shadow("Snoozed
 // job becomes a dead letter at once.
 type Dead struct {
 	outcome
-	reason string
+	reason, log string
 }
 
 // NewDead gives up on delivery. A reason longer than 1 KiB is cut. The error is a
@@ -70,6 +78,13 @@ func NewDead(delivery *Delivery, reason string) (*Dead, error) {
 
 // MessageID of the job.
 func (m *Dead) MessageID() string { return m.id }
+
+// WithLog is like Rejected.WithLog.
+func (m *Dead) WithLog(log string) *Dead {
+	with := *m
+	with.log = codec.CutLog(log)
+	return &with
+}
 
 // Reason why the job cannot succeed.
 func (m *Dead) Reason() string { return m.reason }

@@ -1,6 +1,13 @@
 package workpull
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/tochemey/goakt/v3/actor"
+
 	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/internal/report"
 	"github.com/workpull/operator/job"
@@ -30,6 +37,32 @@ func WithReliableLaneWatch(changed func(*lanes.Table)) ProducerOption {
 		s.lanesChanged = changed
 		return nil
 	}
+}
+
+// ErrUnknownLane means that the endpoint has no lane with that name.
+var ErrUnknownLane = errors.New("there is no such lane")
+
+// HoldLane pauses a lane beside the table of WithReliableLanes, or ends that pause. It returns when the queue has stored
+// the change. When ctx ends first, the change may still be made.
+func HoldLane(ctx context.Context, producer *actor.PID, name string, held bool) error {
+	var known bool // not to be read after an error: the order may still be under way
+	var session uint64
+	err := orderUntil(ctx, producer, func(p *core.Producer, now time.Duration) (over bool) {
+		if loading(producer, p) {
+			return false
+		}
+		if session != p.Session() { // a controller that reloads its queue forgets what was not stored
+			session, known = p.Session(), p.HoldLane(now, name, held)
+		}
+		return !known || p.LanesStored()
+	})
+	if err == nil && !known {
+		err = ErrUnknownLane
+	}
+	if err != nil {
+		return fmt.Errorf("change the pause of the lane %s: %w", name, err)
+	}
+	return nil
 }
 
 // withPool returns a registration with the pool of its worker.

@@ -333,8 +333,8 @@ func (m *Confirmed) ProtoReflect() protoreflect.Message {
 // waits for its backoff and is then given out again.
 type Rejected struct {
 	outcome
-	reason     string
-	unanswered bool
+	reason, log string
+	unanswered  bool
 }
 
 // NewRejected rejects delivery. A reason longer than 1 KiB is cut. The error
@@ -360,6 +360,13 @@ func NewUnanswered(delivery *Delivery, reason string) (*Rejected, error) {
 
 // MessageID of the job.
 func (m *Rejected) MessageID() string { return m.id }
+
+// WithLog returns the same rejection with the last job.MaxLogBytes of the attempt's output, for Logs.
+func (m *Rejected) WithLog(log string) *Rejected {
+	with := *m
+	with.log = codec.CutLog(log)
+	return &with
+}
 
 // Reason of the rejection.
 func (m *Rejected) Reason() string { return m.reason }

@@ -47,6 +47,14 @@ func Outcomes(ctx context.Context, producer *actor.PID, filter job.Filter) (job.
 	return page, nil
 }
 
+// Joins describes the jobs that wait for a tag. The filter needs Tag, and nothing else. The error is a *job.FilterError for a bad filter.
+func Joins(ctx context.Context, producer *actor.PID, filter job.Filter) (job.Joins, error) {
+	if filter.Tag == "" || filter != (job.Filter{Tag: filter.Tag}) {
+		return job.Joins{}, &job.FilterError{Problem: "joins cannot be listed with this selection", Wanted: "only a tag"}
+	}
+	return queryTag(ctx, producer, filter.Tag, func(p *core.Producer) (job.Joins, error) { return p.JoinsOf(filter.Tag), nil })
+}
+
 // CloseSet closes the open set of a tag, if it has one, and returns when the queue has stored that. The next job with the
 // tag begins another set. Call it after the cancellation of a whole tag, so that a second try is not added to the first.
 func CloseSet(ctx context.Context, producer *actor.PID, tag string) error {
@@ -95,6 +103,8 @@ func (m *member) size() int {
 func (m *member) outcome() job.Outcome {
 	o := job.Outcome{ID: m.ID, State: m.State, Detail: m.Detail, ReplacedBy: m.ReplacedBy, Kind: m.Kind, Reason: m.Reason}
 	switch r := m.result; {
+	case m.Detail == job.Erased:
+		o.ResultError = "the job was erased"
 	case !m.HasResult:
 	case r == nil: // v0.6.0 has left it out
 		o.ResultError = "the queue had no room for the result"

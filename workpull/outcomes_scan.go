@@ -170,6 +170,7 @@ func (p *tagPart) addStored(ctx context.Context, queue RecordWorkQueue) error {
 	p.members = make([]member, len(records))
 	for i := 0; err == nil && i < len(records); i++ {
 		p.members[i].sequence, err = lastNumber(records[i].Key), p.members[i].decode(records[i].Value)
+		p.members[i].Tag = p.Set.Tag // an erased job has none
 	}
 	return err
 }

@@ -184,6 +184,8 @@ type progressValues struct {
 	// completed. Both are stored as flags beside the fate.
 	Canceled bool `json:"canceled,omitempty"`
 	Done     bool `json:"done,omitempty"`
+	// Erased is set if the job's record keeps only its id and its end.
+	Erased bool `json:"erased,omitempty"`
 	// ReplacedBy is the id of the later job with its unique key for which it was canceled.
 	ReplacedBy string `json:"replacedBy,omitempty"`
 	// RunAt replaces the run-at time of the options. Scheduled is set while the job waits for it. The job

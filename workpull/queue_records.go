@@ -30,8 +30,8 @@ type Record struct {
 	// Need says when a queue that lacks room may refuse the batch with ErrQueueFull. It must not leave the record out.
 	// Records does not return it.
 	Need Need
-	// Once promises that no other commit gives the key another value. A late repetition of the commit can then replace
-	// nothing, so a queue need not guard against it. Records does not return it.
+	// Once promises that the key is new, so the queue may leave a record that it has. A late repetition of the commit
+	// can then replace nothing, and the queue need not guard against it. Records does not return it.
 	Once bool
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // The keys of the records begin with one of these letters. Queues store them, so they must never change. Package
-// ended has the letters a, h, j, k, m, v and w.
+// ended has the letters a to d, h to k, m, v and w, and ErasureKey has z.
 const (
 	entryRecord    = "e" // + name: storedEntry
 	stateRecord    = "f" // + name: core.EntryState

@@ -3,6 +3,7 @@ package workpull
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sort"
 	"sync/atomic"
 	"time"
@@ -19,6 +20,7 @@ import (
 type endedRecords struct {
 	*ended.Journal
 	leftovers  leftovers
+	erasures   erasures
 	cataloging atomic.Bool
 }
 
@@ -29,7 +31,7 @@ func recordsOf(p *core.Producer) *endedRecords {
 }
 
 // due reports whether a commit would remove something.
-func (r *endedRecords) due() bool { return r.Due() || r.leftovers.due() }
+func (r *endedRecords) due() bool { return r.Due() || r.leftovers.due() || r.erasures.first() != nil }
 
 // loadEnded reads the journal of a queue that has just loaded some jobs.
 func (q queueClient) loadEnded(ctx context.Context, jobs []UnconfirmedMessage) (records *endedRecords, err error) {
@@ -93,12 +95,16 @@ func (q queueClient) planRecords(ctx context.Context, o *core.QueueOperation) (w
 	if w.err != nil {
 		return nil, nil, fmt.Errorf("encode a record: %w: %w", w.err, ErrQueueConflict)
 	}
-	changes := records.Plan(endings, o.Cursor, len(o.Stores) > 0)
+	changes := records.Plan(endings, q.withPods(o.Runs), o.Cursor, len(o.Stores) > 0)
+	erased, err := q.planErasure(ctx, records, w, changes)
+	if err != nil {
+		return nil, nil, fmt.Errorf("erase records: %w", err)
+	}
 	for _, in := range changes.Sweeps {
 		w.sweeps = append(w.sweeps, Sweep{in.From, in.To, ended.MaxSwept})
 	}
 	for _, row := range changes.Rows {
-		w.add(Record{Key: row.Key, Value: row.Value, Once: len(changes.Sweeps) == 0}, nil) // only a sweep comes with a new value of a row
+		w.add(Record{Key: row.Key, Value: row.Value, Once: !changes.Replaces}, nil)
 	}
 	for _, row := range changes.Results {
 		w.add(Record{Key: row.Key, Value: row.Value, Need: w.need, Once: true}, nil)
@@ -106,6 +112,7 @@ func (q queueClient) planRecords(ctx context.Context, o *core.QueueOperation) (w
 	return w, func() {
 		records.Apply(changes)
 		records.leftovers.next.Store(next)
+		erased()
 	}, nil
 }
 
@@ -187,6 +194,15 @@ func (q queueClient) addPods(all []core.Ended) {
 		}
 		e.Pod, e.Revision = pod, revision
 	}
+}
+
+// withPods returns a copy of some runs with the pods of their workers.
+func (q queueClient) withPods(runs []ended.Run) []ended.Run {
+	runs = slices.Clone(runs)
+	for i := 0; i < len(runs) && q.podOf != nil; i++ {
+		runs[i].Pod, runs[i].Revision = q.podOf(runs[i].Worker)
+	}
+	return runs
 }
 
 // tidy has old records removed, also while no job causes a commit.

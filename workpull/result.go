@@ -134,7 +134,7 @@ func findResult(ctx context.Context, producer *actor.PID, id string) (*core.Resu
 		return e.spec.resultWithoutRecord(ctx, where.records, id)
 	case record == nil || record.State != job.Confirmed:
 		return nil, ErrUnknownJob
-	case record.HasResult && result == nil:
+	case record.HasResult && result == nil, record.Detail == job.Erased:
 		return nil, ErrResultGone
 	}
 	return result, nil

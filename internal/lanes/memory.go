@@ -20,6 +20,8 @@ type Known struct {
 	// Removed is set if the Config lacks the lane. No pool serves it then. Except has those of its kinds that an earlier lane took.
 	Removed bool     `json:"removed,omitempty"`
 	Except  []string `json:"except,omitempty"`
+	// Held is set if a client has paused the lane. Paused is then set too.
+	Held bool `json:"held,omitempty"`
 }
 
 // guarded reports whether the jobs that name the lane would be freed from something in another lane.
@@ -78,7 +80,7 @@ func (t *Table) After(m Memory) *Table { return build(t.config, t.version, m) }
 // Memory returns what the next table must know. It is empty for a producer that has only a plain default lane.
 func (t *Table) Memory() (m Memory) {
 	for i, k := range t.known {
-		if !k.Removed && (k.Name != job.DefaultLane || k.Reserved || len(k.Kinds) > 0) || t.remembered[i] {
+		if !k.Removed && (k.Name != job.DefaultLane || k.Reserved || k.Held || len(k.Kinds) > 0) || t.remembered[i] {
 			m = append(m, k)
 		}
 	}
@@ -92,12 +94,34 @@ func (t *Table) Memory() (m Memory) {
 	return m
 }
 
+// Holding returns the Memory in which a lane is held or not. It reports false if no lane has the name.
+func (t *Table) Holding(name string, held bool) (_ Memory, known bool) {
+	i, known := t.byName[name]
+	if !known {
+		return nil, false
+	}
+	m := t.Memory()
+	if m.find(t.known[i].Name) == nil {
+		m = append(m, t.known[i])
+	}
+	m.find(t.known[i].Name).Held = held
+	return m, true
+}
+
+// Pauses says who has paused the lane with a name: the Config, a client, or both.
+func (t *Table) Pauses(name string) (byConfig, held bool) {
+	i, known := t.byName[name]
+	return known && slices.ContainsFunc(slices.Concat(t.config.Lanes, t.config.Missing), func(l Lane) bool { return l.Name == t.known[i].Name && l.Paused }),
+		known && t.known[i].Held
+}
+
 // inherit gives the lanes of the Config what the memory has of them. A new lane follows the lanes whose name or kinds it takes.
 func (t *Table) inherit(m Memory) {
 	for i := range t.present {
 		k := &t.known[i]
 		if before := m.find(k.Name); before != nil {
 			k.Reserved, k.NamedBy = before.Reserved, before.NamedBy
+			k.Held, k.Paused = before.Held, k.Paused || before.Held
 			continue
 		}
 		for j := 0; j < len(m) && k.Name != job.DefaultLane; j++ {
@@ -109,6 +133,7 @@ func (t *Table) inherit(m Memory) {
 				k.Reserved, k.NamedBy = true, before.NamedBy
 			}
 			if !t.Has(before.Name) {
+				k.Held, k.Paused = k.Held || before.Held, k.Paused || before.Held
 				t.renamed = append(t.renamed, Rename{From: before.Name, To: k.Name})
 			}
 		}
@@ -137,7 +162,7 @@ func (t *Table) keepRemoved(m Memory) {
 		_, exists := t.byName[m[i].Name]
 		if missing := t.config.missing(m[i].Name); missing != nil || !exists && m[i].guarded() {
 			k := m.removed(i)
-			k.Paused = missing != nil && missing.Paused
+			k.Paused = k.Held || missing != nil && missing.Paused
 			keep(k, true)
 		}
 	}

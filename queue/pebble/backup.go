@@ -32,7 +32,12 @@ func (q *Queue) Backup(ctx context.Context, dir string) error {
 		dir, err = filepath.Abs(dir)
 	}
 	if err == nil {
-		_, err = read(ctx, s, func() (none, error) { return none{}, s.backup(ctx, dir) })
+		_, err = read(ctx, s, func() (none, error) {
+			if err := s.purge(ctx); err != nil {
+				return none{}, err
+			}
+			return none{}, s.backup(ctx, dir)
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("back up queue in %s to %s: %w", q.dir, dir, err)
@@ -76,6 +81,9 @@ func (s *store) copyTo(dir string) error {
 			return err
 		}
 		err := checkTail(s.settings.fs, dir)
+		if err == nil && s.purged.Load() != nil {
+			return trimLogs(s.settings.fs, dir)
+		}
 		if !errors.Is(err, ErrCorrupt) || attempt == copyAttempts {
 			return err
 		}

@@ -38,6 +38,9 @@ func (q *Queue) Checkpoint(ctx context.Context, token string) (jobs int, remove 
 	if err := s.need(home, ErrUnknownToken); err != nil {
 		return 0, nil, err
 	}
+	if _, err := read(ctx, s, func() (none, error) { return none{}, s.purge(ctx) }); err != nil {
+		return 0, nil, err
+	}
 	jobs, err = inTurn(ctx, s, func() (int, error) {
 		if err := errors.Join(s.learn(), s.fits(s.dir, s.db.Metrics().WAL.PhysicalSize)); err != nil {
 			return 0, err

@@ -63,6 +63,7 @@ type store struct {
 	free         free
 	measured     atomic.Pointer[free] // for who has no turn
 	giveBack     giveBack
+	purged       atomic.Pointer[string] // the erasure that purge has last dealt with; read by all
 }
 
 func newStore(at place, with settings) *store {

@@ -3,6 +3,8 @@ package pgtest
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -95,4 +97,18 @@ func (s *Server) DumpForRestore(t testing.TB, database string) (restore func(fla
 			t.Fatal(err)
 		}
 	}
+}
+
+// PlainDump returns the output of pg_dump in SQL.
+func (s *Server) PlainDump(t testing.TB, database string) []byte {
+	t.Helper()
+	file := filepath.Join(s.folder, fmt.Sprintf("%d.sql", s.count()))
+	if err := s.run("pg_dump", "--no-sync", "--file="+file, s.SocketURL(database)); err != nil {
+		t.Fatal(err)
+	}
+	dump, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dump
 }

@@ -28,6 +28,15 @@ func Cut(reason string) string {
 	return strings.ToValidUTF8(reason, "")
 }
 
+// CutLog is Cut for a log, of which it keeps the end. That begins with a whole line, unless the lines are long.
+func CutLog(log string) string {
+	if len(log) > job.MaxLogBytes {
+		log = log[len(log)-job.MaxLogBytes:]
+		log = strings.Clone(log[strings.IndexByte(log[:job.MaxLogBytes/4], '\n')+1:])
+	}
+	return strings.ToValidUTF8(log, "")
+}
+
 // maxName bounds names and identities on the wire, in bytes.
 const maxName = 1 << 10
 
@@ -120,12 +129,12 @@ var wireExceptionKinds = map[core.ExceptionKind]wire.Exception_Kind{
 func decodeException(m *wire.Exception) (x core.Exception, known bool) {
 	kind, known := exceptionKinds[m.GetKind()]
 	return core.Exception{
-		Sequence: m.GetSequence(), Kind: kind, Reason: Cut(m.GetReason()), After: time.Duration(m.GetAfterNanos()), Unanswered: m.GetUnanswered(),
+		Sequence: m.GetSequence(), Kind: kind, Reason: Cut(m.GetReason()), Log: CutLog(m.GetLog()), After: time.Duration(m.GetAfterNanos()), Unanswered: m.GetUnanswered(),
 	}, known
 }
 
 func encodeException(x core.Exception) *wire.Exception {
-	return &wire.Exception{Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, AfterNanos: int64(x.After), Unanswered: x.Unanswered}
+	return &wire.Exception{Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, Log: x.Log, AfterNanos: int64(x.After), Unanswered: x.Unanswered}
 }
 
 // DecodeControl drops a message of an unknown kind, or with ranges or results that

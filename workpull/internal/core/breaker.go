@@ -141,7 +141,7 @@ func (br *breaker) extend(now time.Duration, f failedRun) {
 	br.failures++
 	br.failed, br.promising = now, false
 	br.lengths.add(f.job.token, f.took)
-	br.reasons.add(f.reason)
+	br.reasons.add(f.job.ID, f.reason)
 }
 
 // countDeclared notes a failed run that is worth a report, but is no evidence of an outage. An example is one whose handler

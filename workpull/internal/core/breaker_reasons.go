@@ -1,8 +1,11 @@
 package core
 
 import (
-	"hash/fnv"
 	"strings"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/workpull/operator/job"
 )
 
 // reportedReason is how many bytes of a reason are compared and reported.
@@ -25,9 +28,9 @@ type reasons [8]struct {
 	example string // the first, so that a report does not change with each failure
 }
 
-func (all *reasons) add(reason string) {
+func (all *reasons) add(id, reason string) {
 	reason = brief(reason)
-	key, rarest := reasonKey(reason), &all[0]
+	key, rarest := reasonKey(id, reason), &all[0]
 	for i := range all {
 		r := &all[i]
 		if r.key == key {
@@ -51,13 +54,7 @@ func (all *reasons) commonest() string {
 	return best.example
 }
 
-// reasonKey hashes a reason without its words that have a digit, such as ids, addresses and times.
-func reasonKey(reason string) uint64 {
-	hash := fnv.New64a()
-	for word := range strings.FieldsSeq(reason) {
-		if !strings.ContainsAny(word, "0123456789") {
-			_, _ = hash.Write([]byte(word)) // a hash returns no error
-		}
-	}
-	return hash.Sum64()
+// reasonKey hashes the pattern of a job's reason, so that a streak has the same reasons as a list of dead jobs.
+func reasonKey(id, reason string) uint64 {
+	return xxhash.Sum64((&job.Info{ID: id, State: job.Dead, Reason: reason}).AppendPattern(make([]byte, 0, reportedReason)))
 }

@@ -458,10 +458,19 @@ func TestFailingJobsAreReportedWithoutABreaker(t *testing.T) {
 func TestTheCommonestReasonIgnoresNumbers(t *testing.T) {
 	var all reasons
 	for i := range 200 {
-		all.add("no such user " + string(rune('a'+i)))
+		all.add("a", "no such user "+string(rune('a'+i)))
 		if i > 20 && i%3 == 0 {
-			all.add(fmt.Sprintf("job %d: connection refused", i))
+			all.add("a", fmt.Sprintf("job %d: connection refused", i))
 		}
 	}
 	require.Equal(t, "job 21: connection refused", all.commonest())
+}
+
+func TestTheCommonestReasonTellsStatusCodesApart(t *testing.T) {
+	var all reasons
+	all.add("a", "GET /users: HTTP 404")
+	for range 30 {
+		all.add("b", "GET /users: HTTP 503")
+	}
+	require.Equal(t, "GET /users: HTTP 503", all.commonest())
 }

@@ -371,7 +371,9 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 		c.advance(r.sequence)
 		if declined != nil {
 			declined.Sequence = r.sequence // it differs from that of the delivery after an adoption
-			c.exceptions = append(c.exceptions, exception{Exception: *declined})
+			if c.exceptions = append(c.exceptions, exception{Exception: *declined}); len(c.exceptions) > maxLogs {
+				c.exceptions[len(c.exceptions)-1].Log = ""
+			}
 		}
 	} else if !r.queueReplaced && c.producer != "" {
 		c.sendLate(&o)

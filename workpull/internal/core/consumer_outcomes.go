@@ -2,7 +2,6 @@ package core
 
 import (
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -21,6 +20,8 @@ const (
 	// maxReasons bounds the total bytes of the long failure reasons in a worker's remembered outcomes, not counting the
 	// latest. Beyond it, the oldest reasons are shortened.
 	maxReasons = 64 << 10
+	// maxLogs bounds the exceptions with a log that a worker repeats until they are acknowledged.
+	maxLogs = 64
 )
 
 // outcome is an Outcome that a worker remembers.
@@ -42,12 +43,12 @@ func (r *running) outcome(now time.Duration, declined *Exception, result *Result
 	}
 }
 
-// longReason returns the bytes of a reason that can be shortened, or 0.
+// longReason returns the bytes of a reason and a log that can be shortened, or 0.
 func (o *outcome) longReason() int {
-	if o.Declined == nil || len(o.Declined.Reason) <= shortReason+len("…") {
+	if o.Declined == nil || len(o.Declined.Reason) <= shortReason+len("…") && o.Declined.Log == "" {
 		return 0
 	}
-	return len(o.Declined.Reason)
+	return len(o.Declined.Reason) + len(o.Declined.Log)
 }
 
 // Outcomes returns how many outcomes a worker with the given window remembers. That is two windows, and at least
@@ -109,7 +110,7 @@ func (o *outcomes) shortenReason() {
 	x := &o.list[o.reasons.places[0]]
 	o.reasons.removeOldest(x.longReason())
 	x.Declined = new(*x.Declined)
-	x.Declined.Reason = strings.ToValidUTF8(x.Declined.Reason[:shortReason], "") + "…"
+	x.Declined.Reason, x.Declined.Log = ShortReason(x.Declined.Reason), ""
 }
 
 // keepResults forgets the oldest results for as long as the later ones exceed a size in bytes.

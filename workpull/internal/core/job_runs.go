@@ -17,7 +17,7 @@ type runHistory struct {
 	deaths         uint32        // workers that died while they held the job
 	countedFailed  int32         // the part of countedBytes that its failures take
 	longestRun     time.Duration // the longest time for which it ran in a process that died
-	due            time.Duration // the end of its backoff or snooze, or the time of its redrive
+	due            time.Duration // the end of its backoff or snooze, or the time of its redrive or requeue
 	revision       Revision
 	snoozed        bool // due is the end of a snooze, not of a backoff
 	withheld       bool // its backoff is over, and due is when the circuit breaker must let it run
@@ -32,6 +32,8 @@ type runHistory struct {
 	waitsSince     time.Duration // when it began to wait for another pod, 0 before that
 	setAside       bool          // it is in a line of retries, if it is waiting
 	awaitsResend   bool          // it is dispatched, and waits to be sent again
+	erased         bool          // its record keeps only its id and its end
+	freeRuns       uint8         // its kept runs that have used no attempt
 	spared         bool          // its latest failure was not charged
 	failedIn       uint32        // the latest series of its kind that has counted it, or 0
 	outage         outageMark
@@ -129,6 +131,7 @@ func (j *Job) progress() *Progress {
 		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
 		Snoozed: j.state == jobDelayed && t.snoozed, Canceled: j.canceled, Done: j.state == jobEnding && !j.dropped,
 		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled, Paged: t.paged || t.pagedAtEnd, ReplacedBy: j.successor(),
+		Erased: t.erased,
 	}
 }
 

@@ -28,6 +28,24 @@ type series struct {
 	longest       time.Duration // of the failed runs
 	reason        string
 	quiet         bool // the kind has stopped coming
+
+	snoozes      int
+	firstSnoozed time.Duration
+}
+
+// A kind only snoozes once it has done so this often and this long without a success.
+const leastSnoozes, snoozingAfter = 10, time.Minute
+
+// countSnooze adds a snooze to the series.
+func (f *kindFailures) countSnooze(now time.Duration) {
+	if f.snoozes++; f.snoozes == 1 {
+		f.firstSnoozed = now
+	}
+}
+
+// onlySnoozes reports whether the snoozes of the series are worth a remark.
+func (f *kindFailures) onlySnoozes(now time.Duration) bool {
+	return f.snoozes >= leastSnoozes && now-f.firstSnoozed >= snoozingAfter
 }
 
 // countFailure notes a failed run. A job that has failed while others succeeded is probably a bad job. So unless there
@@ -54,6 +72,9 @@ func (f *kindFailures) countSuccess() {
 
 // tick notices that a kind has stopped coming. Its series goes on with the next failure, however late that is.
 func (f *kindFailures) tick(now time.Duration, idle bool) {
+	if idle {
+		f.snoozes = 0
+	}
 	if f.jobs > 1 && idle {
 		gap := (f.failed - f.began) / time.Duration(f.jobs-1)
 		f.quiet = f.quiet || now-f.failed > min(max(2*gap, shortestQuiet), longestQuiet)

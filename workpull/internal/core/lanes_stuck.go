@@ -94,6 +94,8 @@ func (ls *lanes) findStuck(now time.Duration, w *workers, awaited awaitedFunc, o
 		}
 		if f := &k.failures; s.FailingJobs == 0 && f.onlyFails(now, r.promising) { // otherwise the whole lane is reported
 			note(job.OnlyFailing, f.jobs, now-f.began).Reason = f.reason
+		} else if s.FailingJobs == 0 && f.onlySnoozes(now) && k.inState[jobDelayed] > 0 {
+			note(job.OnlySnoozed, k.inState[jobDelayed], now-f.firstSnoozed)
 		}
 		holdUp := func(late lateJobs) bool {
 			return late.awaited || late.jobs > 0 && slices.ContainsFunc(k.lane.set.lanes, func(l *lane) bool {
@@ -102,6 +104,8 @@ func (ls *lanes) findStuck(now time.Duration, w *workers, awaited awaitedFunc, o
 		}
 		if holdUp(r.overdue) {
 			note(job.Overdue, r.overdue.jobs, r.overdue.longest).UsualSeconds = k.times.usual().Seconds()
+		} else if r.overdue.jobs > 0 {
+			note(job.Overlong, r.overdue.jobs, r.overdue.longest).UsualSeconds = k.times.usual().Seconds()
 		}
 		if holdUp(r.unjudged) {
 			note(job.Unjudged, r.unjudged.jobs, r.unjudged.longest)
@@ -129,6 +133,23 @@ func (ls *lanes) countConfirmedRun(now time.Duration, j *Job, took time.Duration
 	k := ls.optionsOf(j).kind
 	k.times.add(now, took)
 	k.failures.countSuccess()
+}
+
+// noteGivenUp ends the reports about failures once someone has dropped the last job that they could be about.
+func (ls *lanes) noteGivenUp(j *Job) {
+	k := ls.optionsOf(j).kind
+	if k.holdsFailed() {
+		return
+	}
+	k.failures.quiet = true
+	if br := &k.lane.breaker; br.failures > 0 && !slices.ContainsFunc(ls.kinds.all, func(o *kind) bool { return o.lane == k.lane && o.holdsFailed() }) {
+		br.endStreak()
+	}
+}
+
+// holdsFailed reports whether the kind has a job that may have failed.
+func (k *kind) holdsFailed() bool {
+	return k.inState[jobWaiting]+k.inState[jobDispatched]+k.inState[jobDelayed]+k.inState[jobDead] > 0
 }
 
 // tickKinds ends the reports about failing kinds that have stopped coming.

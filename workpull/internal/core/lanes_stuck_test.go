@@ -3,6 +3,7 @@ package core
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -16,7 +17,10 @@ import (
 
 const forever = 1000 * time.Hour
 
-func (w *rig) stuck() []job.Stuck { return w.p.Snapshot(w.now).Stuck }
+// stuck leaves out the jobs that run long, but hold up nothing.
+func (w *rig) stuck() []job.Stuck {
+	return slices.DeleteFunc(w.p.Snapshot(w.now).Stuck, func(s job.Stuck) bool { return s.Cause == job.Overlong })
+}
 
 // playWithoutAlarm fails if a kind is overdue or only fails at some time.
 func (w *rig) playWithoutAlarm(d time.Duration) {
@@ -81,6 +85,7 @@ func TestOneHungJobIsReportedOnlyWhileOthersWait(t *testing.T) {
 		w.submit(time.Duration(n-20)*time.Second, n)
 	}
 	w.playWithoutAlarm(5 * time.Minute)
+	require.Equal(t, job.Overlong, w.p.Snapshot(w.now).Stuck[0].Cause)
 	w.submitTo(0, 300, 200)
 	w.play(time.Minute)
 	w.wantStuck(job.Overdue, "", 1)
@@ -466,4 +471,33 @@ func TestBadJobsAmongMoreJobsOfHoursMakeNoFailingKind(t *testing.T) {
 	w.every(time.Second, func() { next++; w.submit(0, next) })
 	w.submitTo(1, 0, 45)
 	w.playWithoutAlarm(15 * time.Minute)
+}
+
+func TestAKindThatOnlySnoozesGetsARemark(t *testing.T) {
+	w, s := newRig(t, plain(), 2, 2), &service{down: true, failsAfter: time.Millisecond}
+	w.snoozes, w.handler = true, s.handle
+	w.submitTo(0, 0, 30)
+	w.play(50 * time.Second)
+	require.Empty(t, w.stuck())
+	w.play(80 * time.Second)
+	require.Len(t, w.stuck(), 1)
+	require.Equal(t, job.OnlySnoozed, w.stuck()[0].Cause)
+	s.down = false
+	w.play(2 * time.Minute)
+	require.Empty(t, w.stuck())
+}
+
+func TestFailuresAreNotReportedOnceTheirJobsAreDropped(t *testing.T) {
+	w := newRig(t, plain(), 2, 2)
+	w.dooms, w.handler = true, (&service{down: true}).handle
+	w.submitTo(0, 0, 30)
+	w.play(FailingAfter + time.Second)
+	for n := range 30 {
+		require.Positive(t, w.p.Snapshot(w.now).FailingJobs)
+		require.True(t, w.p.Drop(w.now, strconv.Itoa(n)))
+		w.settleProducer()
+		w.play(100 * time.Millisecond)
+	}
+	require.Zero(t, w.p.Snapshot(w.now).FailingJobs)
+	require.Empty(t, w.stuck())
 }

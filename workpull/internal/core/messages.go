@@ -156,6 +156,7 @@ type Exception struct {
 	Sequence uint64
 	Kind     ExceptionKind
 	Reason   string
+	Log      string        // the end of a failed run's output
 	After    time.Duration // the length of a snooze; 0 means the longest backoff
 	// Unanswered is set in a rejection if the process that ran the job, such as an HTTP server, gave no answer. A job
 	// in another slot may be the cause.

@@ -410,6 +410,11 @@ func (ps *periodic) note(now wallTime, e *entry, j *Job, outcome, reason string)
 	ps.change(e)
 }
 
+func (ps *periodic) eraseReason(e *entry) {
+	e.state.LastOutcome.Reason = ""
+	ps.change(e)
+}
+
 // noteSuccess records a successful run.
 func (ps *periodic) noteSuccess(now wallTime, e *entry, j *Job, took time.Duration) {
 	e.state.LastSuccess, e.state.FailingSince, e.state.Took = now.time(), time.Time{}, took

@@ -41,6 +41,9 @@ func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason
 	died := (vanished || why == ReasonStopped) && !b.draining
 	killed := vanished && b.draining || why == ReasonPodEnded
 	ran := j.sequence <= b.started
+	if ran {
+		defer p.keepRun(now, p.describeRun(now, b, j), j, "")
+	}
 	switch {
 	case died && (!alone || !ran): // it may have run, for less time than the worker needs to report a start
 		if ran {
@@ -139,8 +142,8 @@ func (p *Producer) recordFailure(now time.Duration, b *binding, j *Job, reason s
 		t.failures = t.failures[:last]
 	}
 	f := Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}
-	if began := b.beganAt(); began != 0 && j.state == jobDispatched {
-		f.Ran = max(0, now-max(began, j.readyAt(now)))
+	if began := b.beganAt(now, j); began != 0 && j.state == jobDispatched {
+		f.Ran = max(1, now-max(began, j.readyAt(now)))
 	}
 	p.addFailure(j, f)
 	p.noteRun(now, j, job.RunFailed, reason)
@@ -166,6 +169,7 @@ const untimedSnooze = time.Minute
 // It charges no attempt.
 func (p *Producer) snooze(now time.Duration, j *Job, after time.Duration) {
 	p.totalsOf(j).count(jobsSnoozed)
+	p.lanes.optionsOf(j).kind.failures.countSnooze(now)
 	if after == 0 {
 		after = min(p.cfgOf(j).LastBackoff, untimedSnooze)
 	}
@@ -219,6 +223,7 @@ func (p *Producer) Drop(now time.Duration, id string) bool {
 	}
 	p.backlogOf(j).remove(j)
 	p.drop(now, j)
+	p.lanes.noteGivenUp(j)
 	p.pump(now)
 	return true
 }

@@ -22,6 +22,7 @@ func (p *Producer) Cancel(now time.Duration, id string) *Job {
 		return nil
 	}
 	if p.cancel(now, j) {
+		p.lanes.noteGivenUp(j)
 		p.pump(now)
 	}
 	return j
@@ -52,7 +53,7 @@ func (p *Producer) dropReturned(now time.Duration, b *binding, x Exception, j *J
 		p.backlogOf(j).overload.cutOff(now, p.clock.lifetime(j), now-b.progressedAt)
 	}
 	if x.Kind != Recalled {
-		p.noteLastRun(b, j, b.beganAt(), now)
+		p.noteLastRun(b, j, b.beganAt(now, j), now)
 	}
 	p.workers.endRecalls(b, func(r recall) bool { return r.sequence == x.Sequence })
 	p.drop(now, j)

@@ -1,6 +1,10 @@
 package core
 
-import "time"
+import (
+	"time"
+
+	"github.com/workpull/operator/workpull/internal/ended"
+)
 
 // Control handles a worker's demand, confirmation, drain or stop. It drops a message of another session, binding or
 // sender, and one that is older than the last.
@@ -26,8 +30,10 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	}
 	held := b.holds()
 	w.beginControl(now, b, m)
+	b.noteOldest(b.first())
 	p.takeExceptions(now, b, m)
 	p.confirm(now, b, m.Confirmed, m.Results)
+	b.noteOldest(nil)
 	p.noteStarted(now, b, min(m.Started, b.dispatched))
 	b.reported.note(now, b.job(m.Started), b.startedAt, m.Progress)
 	w.endStartedRecalls(b, max(m.Started, m.Confirmed))
@@ -68,7 +74,9 @@ func (p *Producer) noteStarted(now time.Duration, b *binding, upTo uint64) {
 func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 	for _, x := range m.Exceptions {
 		j := b.takeReturned(x)
+		var run ended.Run
 		if j != nil && x.Kind != Recalled {
+			run = p.describeRun(now, b, j)
 			p.noteOutcome(now, b, j, nil)
 			if took := b.ranFor(now, j); took > 0 {
 				p.lanes.of(j).measure(took)
@@ -77,6 +85,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 		switch {
 		case j == nil:
 		case j.canceled:
+			p.keepCanceledRun(run, j, x.Log)
 			p.dropReturned(now, b, x, j)
 		case x.Kind == Recalled:
 			p.totalsOf(j).count(jobsRecalled)
@@ -101,6 +110,9 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 			p.lanes.of(j).countDeclined()
 			p.reject(now, b, j, x)
 		}
+		if run.ID != "" {
+			p.keepRun(now, run, j, x.Log)
+		}
 	}
 }
 
@@ -113,8 +125,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 	adopted := b.runsAdopted()                                 // it began before this controller did
 	took := elapsed / time.Duration(upTo-b.confirmed)          // by each job
 	share := elapsed / time.Duration(max(1, b.heldUpTo(upTo))) // the same, if the returned jobs took no time
-	// A worker reports the start of a long job together with the ends before it, so only the first job can be long.
-	began, later := b.beganAt(), b.heldUpTo(upTo)
+	began, later := b.beganAt(now, b.first()), b.heldUpTo(upTo)
 	for b.confirmed < upTo {
 		j := b.confirmNext(now)
 		if j == nil {

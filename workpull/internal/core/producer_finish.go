@@ -10,7 +10,7 @@ import (
 // succeed ends a job that a worker has confirmed. If the job was canceled, the queue has recorded it as dropped. That
 // record is changed to done first.
 func (p *Producer) succeed(now time.Duration, j *Job, result *Result) {
-	if result = result.Within(p.cfg.Results.MaxBytes); result != nil {
+	if result = result.Within(p.cfg.Results.MaxBytes); result != nil && !j.erased() {
 		p.storage.results.set(j, result)
 		p.tags.noteResult(j, result)
 	}

@@ -103,6 +103,22 @@ func (p *Producer) tuneLanes(now time.Duration, memory table.Memory) {
 	p.announceLanes()
 }
 
+// HoldLane pauses or resumes a lane beside its settings. It reports whether there is such a lane.
+func (p *Producer) HoldLane(now time.Duration, name string, held bool) bool {
+	memory, known := p.lanes.table.Holding(name, held)
+	if known && !p.stopped {
+		p.tuneLanes(now, memory)
+		p.pump(now)
+	}
+	return known
+}
+
+// LanesStored reports whether the queue has the present lanes.
+func (p *Producer) LanesStored() bool {
+	o := p.storage.underWay.operation
+	return !p.pastLanes.unsaved && !p.pastLanes.refused && (o == nil || o.Starts == nil)
+}
+
 // announceLanes tells the queue and the intake of the present lanes.
 func (p *Producer) announceLanes() {
 	if p.pastLanes.set(p.lanes.table.Memory()); p.LanesChanged != nil {

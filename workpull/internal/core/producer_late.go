@@ -60,6 +60,7 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 	p.noteLateOutcome(now, b, j, nil)
 	p.backlogOf(j).remove(j)
 	p.catchUp(j, &o.HeldAttempt)
+	run := p.describeRun(o.Ended, b, j)
 	switch x.Kind {
 	case Snoozed:
 		p.snooze(o.Ended, j, x.After)
@@ -75,7 +76,7 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 			p.retry(o.Ended, j)
 		}
 	}
-	if j.state == jobDelayed && j.runs.due <= now {
+	if p.keepRun(o.Ended, run, j, x.Log); j.state == jobDelayed && j.runs.due <= now {
 		// The job may have run again since this attempt. The smallest possible new revision lets the outcome of that
 		// run count too.
 		p.backlogOf(j).remove(j)

@@ -48,10 +48,14 @@ func (j *Job) readyAt(now time.Duration) time.Duration {
 	return j.storedAt()
 }
 
-// beganAt returns about when the worker began its oldest job, or 0 if that was under an earlier binding.
-func (b *binding) beganAt() time.Duration {
-	if b.runsAdopted() {
+// beganAt returns about when the worker began a job that has ended, or 0 if that was under an earlier binding. A worker
+// reports the start of a long job together with the ends before it, so only the oldest job of a message can be long.
+func (b *binding) beganAt(now time.Duration, j *Job) time.Duration {
+	switch {
+	case b.runsAdopted():
 		return 0
+	case b.oldest != nil && b.oldest != j:
+		return max(b.progressedAt, now-shortRun)
 	}
 	return b.progressedAt
 }
@@ -68,12 +72,16 @@ func (p *Producer) record(now time.Duration, j *Job, e *Ended) {
 		if e.Worker, e.Confirmed = run.worker, origin.Add(run.ended).UTC(); run.began != 0 {
 			e.Started = origin.Add(run.began).UTC()
 		}
-		if j.runs != nil && j.runs.due != 0 && j.runs.due <= run.began && j.runs.interruptions == 0 { // the time of an interruption is not kept
-			e.Due = origin.Add(j.runs.due).UTC()
-		}
+	}
+	if e.HasRuns = p.HasRuns(j); j.runs != nil && j.runs.due != 0 && j.runs.due <= now {
+		e.Due = origin.Add(j.runs.due).UTC()
 	}
 	e.Ended = e.Confirmed
 	e.State, e.Detail = p.endOf(now, j)
+	if j.erased() {
+		e.Detail = job.Erased
+		return
+	}
 	e.Interruptions, e.FailuresPaged = int(j.Interruptions()), j.readRuns().pagedAtEnd
 	if failures := j.Failures(); e.FailuresPaged {
 		e.Unpaged = slices.Clone(failures)

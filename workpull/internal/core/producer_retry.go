@@ -93,6 +93,7 @@ func (p *Producer) retryNow(now time.Duration, put func(time.Duration, *Job), wa
 	slices.SortFunc(jobs, func(a, b *Job) int { return cmp.Compare(a.StoreSequence, b.StoreSequence) })
 	for _, j := range jobs {
 		p.endWait(now, j)
+		j.runs.due = now
 		j.runs.outage.forgetFailures()
 		put(now, j)
 	}

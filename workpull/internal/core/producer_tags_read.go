@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -26,6 +27,25 @@ func (p *Producer) CountByTag(tag string) job.Counts {
 		}
 	}
 	return p.tags.byName[tag].count(running)
+}
+
+// JoinsOf describes the joins of a tag. It looks at the joins of all tags.
+func (p *Producer) JoinsOf(tag string) job.Joins {
+	t, found := p.tags.byName[tag], job.Joins{Joins: []job.Info{}}
+	var held []*Job
+	for j, jn := range p.tags.joins {
+		if jn.tag == t {
+			held = append(held, j)
+		}
+	}
+	slices.SortFunc(held, func(a, b *Job) int { return cmp.Compare(a.StoreSequence, b.StoreSequence) })
+	for _, j := range held[:min(len(held), job.MaxJoins)] {
+		found.Joins = append(found.Joins, p.Describe(j))
+	}
+	if s := t.latest(); s != nil && s.summary.LastJoin != "" {
+		found.Last, found.Outdated = s.summary.LastJoin, s.unfinished > 0 || s.summary.Confirmed > s.summary.Seen
+	}
+	return found
 }
 
 // JoinDoubt says why a new join may not read what its submitter expects.

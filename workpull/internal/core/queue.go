@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/ended"
 )
 
 // These errors of a queue end the controller. The operation is not tried again.
@@ -58,6 +59,8 @@ type Progress struct {
 	Snoozed bool
 	// Canceled is set with Dropped if the job was canceled.
 	Canceled bool
+	// Erased is set if its record keeps only its id and its end.
+	Erased bool
 	// ReplacedBy is the id of the later job with its unique key for which it was canceled, or "".
 	ReplacedBy string
 	// Done is set if a worker completed a canceled job. It replaces Dropped, and keeps a
@@ -180,6 +183,8 @@ type QueueOperation struct {
 	// sequence before the commit.
 	Ended  []Ended
 	Cursor uint64
+	// Runs are for the history. The caller must not change them.
+	Runs []ended.Run
 	// Need is the room that the results of Ended need.
 	Need Need
 	// Records is that of the QueueState.

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/workpull/operator/workpull/internal/ended"
 )
 
 // storage runs the controller's operations on its durable queue. Without a queue, it only numbers the jobs and passes
@@ -27,6 +29,7 @@ type storage struct {
 	ownEpoch   uint64 // the epoch that this controller had before its restart, or 0
 	lastNumber uint64 // the number of the latest operation
 	cursor     uint64 // the highest store sequence
+	loadedUpTo uint64 // the same at the load
 
 	records any // of the QueueState
 
@@ -35,6 +38,8 @@ type storage struct {
 	fetch     fetch
 	results   pendingResults
 	lastRuns  map[*Job]lastRun // of the jobs that have ended at a worker, and are not finished
+	runs      []ended.Run      // for the next commit
+	runBytes  int
 	room      queueRoom
 	deferrals deferrals
 	unstored  []unstoredOutcome // in the order of their arrival
@@ -111,7 +116,7 @@ func (s *storage) load() {
 // loaded continues from the state of a loaded queue.
 func (s *storage) loaded(epoch uint64, state *QueueState) {
 	s.loading, s.epoch, s.cursor, s.firstEpoch = false, epoch, state.Cursor, max(1, state.FirstEpoch)
-	s.records = state.Records
+	s.records, s.loadedUpTo = state.Records, state.Cursor
 }
 
 // continues reports whether an epoch is an earlier one, whose writes the queue has all kept. Only then do its attempts
@@ -184,7 +189,7 @@ func (s *storage) tick() {
 // idle reports whether no load or write is pending.
 func (s *storage) idle() bool {
 	n := &s.pending
-	return !s.loading && !s.defers() && s.underWay.operation == nil && len(n.stores)+len(n.accepts)+len(n.confirms)+len(n.saves) == 0
+	return !s.loading && !s.defers() && s.underWay.operation == nil && len(n.stores)+len(n.accepts)+len(n.confirms)+len(n.saves)+len(s.runs) == 0
 }
 
 // outcomesStored reports whether the queue has every confirmation and all progress.

@@ -82,6 +82,7 @@ func (s *storage) beginCommit(handshakes *handshakes, stores int, entries []*Ent
 	}
 	o := s.newOperation()
 	o.Entries, o.Cursor, o.Records = entries, s.cursor, s.records
+	o.Runs, s.runs, s.runBytes = s.runs, nil, 0
 	o.Stores, o.Accepts, o.Confirms = slices.Grow(o.Stores, len(c.stores)), slices.Grow(o.Accepts, len(c.accepts)), slices.Grow(o.Confirms, len(c.confirms))
 	for i, token := range c.stores {
 		h := handshakes.find(token)

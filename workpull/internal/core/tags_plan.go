@@ -153,8 +153,10 @@ func (p *plan) release() {
 			continue
 		}
 		v := jn.reads()
-		if latest := jn.tag.latest(); latest != nil && v.has(latest.number) && latest.summary.Closed == 0 {
+		if latest := jn.tag.latest(); latest != nil && v.has(latest.number) {
 			p.close(latest)
+			c := p.change(latest)
+			c.LastJoin, c.Seen = j.ID, c.Confirmed
 		}
 		if _, isRun := entryOf(j); isRun {
 			for s := range jn.tag.setsIn(v) {

@@ -32,6 +32,9 @@ type SetSummary struct {
 	Lost   bool `json:"lost,omitempty"`
 	// Drained is set if a periodic run was released for the set. The later runs would miss a job that joins it, so none does.
 	Drained bool `json:"drained,omitempty"`
+	// LastJoin is the id of the join that was last released for the set, and Seen what Confirmed was then.
+	LastJoin string `json:"lastJoin,omitempty"`
+	Seen     int    `json:"seen,omitempty"`
 	// Began is when the first outcome was stored. Changed is when a member or a join last ended.
 	Began   int64 `json:"began,omitempty"`
 	Changed int64 `json:"changed,omitempty"`

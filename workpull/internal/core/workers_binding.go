@@ -34,6 +34,7 @@ type binding struct {
 	transit    transit
 	reported   reportedProgress
 
+	oldest       *Job          // of its jobs, while the ends in a message are handled
 	progressedAt time.Duration // when it last confirmed, or began to hold a job
 	serviceTime  time.Duration // the moving mean of a job's run time at this worker; 0 is unknown
 	depth        int           // how many jobs it should hold
@@ -89,6 +90,8 @@ func (b *binding) drain() { b.draining = true }
 
 // notePause takes the drain for a pause until the next registration says what it is. A short pause ends before that.
 func (b *binding) notePause() { b.reg.Unavailable = true }
+
+func (b *binding) noteOldest(j *Job) { b.oldest = j }
 
 // start notes that the worker has started the jobs up to a sequence.
 func (b *binding) start(now time.Duration, upTo uint64) {

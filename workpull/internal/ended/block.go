@@ -59,6 +59,7 @@ func (b *block) fields(f *fields) {
 	f.number(6, &b.mark.cursor)
 	f.number(7, &b.mark.milli)
 	f.bytes(8, &b.summaries)
+	f.count(9, &b.others[runs])
 }
 
 func decodeBlock(data []byte) (b block, _ error) {
@@ -74,7 +75,7 @@ func (b *block) hash(i int) hash {
 	return hash(h[0])<<32 | hash(binary.BigEndian.Uint32(h[1:]))
 }
 
-// items is a list of encoded summaries, bodies or results. Each begins with the id of its job.
+// items is a list of encoded summaries, bodies, results or runs. Each begins with the id of its job.
 func items(data []byte) ([][]byte, error) {
 	f := reader(data)
 	all := f.messages(1)
@@ -134,10 +135,10 @@ func (w *blockWriter) compress(p part) []byte {
 	return w.packed
 }
 
-// full reports whether a job belongs into the next block.
-func (w *blockWriter) full(e *Ending) bool {
-	return w.jobs() == 1<<placeBits || len(w.rows[summaries].data) > blockBytes || len(w.rows[bodies].data) > blockBytes ||
-		len(w.rows[results].data) > 0 && len(w.rows[results].data)+len(e.Result) > blockResultBytes
+// full reports whether a job with a result of some bytes, or a run, belongs into the next block.
+func (w *blockWriter) full(result int) bool {
+	return w.jobs() == 1<<placeBits || max(len(w.rows[summaries].data), len(w.rows[bodies].data), len(w.rows[runs].data)) > blockBytes ||
+		len(w.rows[results].data) > 0 && len(w.rows[results].data)+result > blockResultBytes
 }
 
 func (w *blockWriter) addItem(to part) {
@@ -157,9 +158,9 @@ func (w *blockWriter) addResult(e *Ending) {
 	row.data, w.item.data = append(append(row.data, w.item.data...), result...), w.item.data[:0]
 }
 
-func (w *blockWriter) addHash(e *Ending) {
-	h := hashOf(e.ID)
-	if e.HasResult {
+func (w *blockWriter) addHash(id string, withResult bool) {
+	h := hashOf(id)
+	if withResult {
 		h |= hasResult
 	}
 	w.hashes = binary.BigEndian.AppendUint32(append(w.hashes, h.bucket()), uint32(h))
@@ -173,9 +174,11 @@ func (w *blockWriter) finish(at stamp) (b block, rows []Row) {
 		}
 		rows, w.others[results] = append(rows, Row{results.key(at), data}), rowBytes+len(data)
 	}
-	if len(w.rows[bodies].data) > 0 {
-		data := slices.Clone(w.compress(bodies))
-		rows, w.others[bodies] = append(rows, Row{bodies.key(at), data}), rowBytes+len(data)
+	for _, p := range [...]part{bodies, runs} {
+		if len(w.rows[p].data) > 0 {
+			data := slices.Clone(w.compress(p))
+			rows, w.others[p] = append(rows, Row{p.key(at), data}), rowBytes+len(data)
+		}
 	}
 	if len(w.rows[summaries].data) > 0 {
 		w.summaries = w.compress(summaries)

@@ -21,7 +21,8 @@ type catalog struct {
 	origin            time.Time
 	firstEnd, lastEnd time.Time
 	hasTotals         bool
-	bytes             int // of all its rows
+	outdated          bool // jobs were erased since it was made
+	bytes             int  // of all its rows
 }
 
 func (c *catalog) fields(f *fields) {
@@ -33,6 +34,7 @@ func (c *catalog) fields(f *fields) {
 	f.flag(4, &c.hasTotals)
 	f.count(5, &c.bytes)
 	f.time(6, &c.origin, time.Unix(0, 0))
+	f.flag(7, &c.outdated)
 }
 
 // The scale divides each doubling of a time into eight steps, from a tenth of a millisecond to seven weeks.
@@ -141,14 +143,15 @@ func blocksWith(row Row, h hash) (blocks []stamp, found bool, _ error) {
 // madeCatalog waits for the commit that stores it.
 type madeCatalog struct {
 	*catalog
-	first stamp // of its segment
-	rows  []Row
+	first    stamp // of its segment
+	erasures int   // of that segment before it was read
+	rows     []Row
 }
 
-// uncataloged returns the latest closed segment that has summaries and lacks a catalog, or nil.
+// uncataloged returns the latest closed segment that has summaries and lacks a current catalog, or nil.
 func (s *state) uncataloged() *segment {
 	for i := len(s.closed) - 1; i >= 0 && s.closed[i].last >= max(s.swept[summaries], s.whole); i-- {
-		if s.closed[i].catalog == nil {
+		if c := s.closed[i].catalog; c == nil || c.outdated {
 			return &s.closed[i]
 		}
 	}
@@ -200,7 +203,7 @@ func (j *Journal) MakeCatalog(ctx context.Context) error {
 		return err
 	}
 	rows := termRows(of.first, entries)
-	if c.hasTotals = len(sums) <= mostTotals; c.hasTotals && len(sums) > 0 {
+	if c.hasTotals = len(sums) <= mostTotals; c.hasTotals && (len(sums) > 0 || of.catalog != nil) {
 		rows = append(rows, Row{withNumber(totalsRow, ^of.first), sums.encode()})
 	}
 	c.bytes = rowBytes + len(c.ages)
@@ -211,22 +214,26 @@ func (j *Journal) MakeCatalog(ctx context.Context) error {
 	c.fields(&f)
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.made = &madeCatalog{c, of.first, append(rows, Row{withNumber(catalogRow, of.first), f.data})}
+	j.made = &madeCatalog{c, of.first, of.erasures, append(rows, Row{withNumber(catalogRow, of.first), f.data})}
 	return nil
 }
 
-// addCatalog stores a catalog, unless its segment has yielded meanwhile.
+// addCatalog stores a catalog, unless its segment has yielded or changed meanwhile.
 func (p *plan) addCatalog(m *madeCatalog) {
 	s := &p.next
 	i := slices.IndexFunc(s.closed, func(c segment) bool { return c.first == m.first })
-	if p.catalog = m; i < 0 || s.closed[i].last < s.swept[summaries] {
+	if p.catalog = m; i < 0 || s.closed[i].last < s.swept[summaries] || s.closed[i].erasures != m.erasures {
 		return
 	}
 	s.closed, p.Rows = slices.Clone(s.closed), append(p.Rows, m.rows...)
+	added := m.bytes
+	if earlier := s.closed[i].catalog; earlier != nil {
+		added, p.Replaces = added-earlier.bytes, true
+	}
 	s.closed[i].catalog = m.catalog
-	s.closed[i].bytes[summaries] += m.bytes
+	s.closed[i].bytes[summaries] += added
 	for i++; i <= len(s.closed); i++ {
-		s.segment(i).earlier[summaries] += m.bytes
+		s.segment(i).earlier[summaries] += added
 	}
 }
 

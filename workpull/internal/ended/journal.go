@@ -16,7 +16,7 @@ type Limits struct {
 	Age time.Duration
 	// Retention is that of results and bodies.
 	Retention time.Duration
-	// Room returns the bytes that summaries and bodies may take now, given those that they take.
+	// Room returns the bytes that summaries, bodies and runs may take now, given those that they take.
 	Room func(used int64) int64
 	// ResultRoom bounds the bytes of results. With 0, they stay for their retention.
 	ResultRoom int64
@@ -28,7 +28,7 @@ func (l *Limits) KeepsBodies() bool { return l.Age > 0 && l.Retention > 0 }
 // Journal keeps records in the rows of a queue, for one load of that queue.
 //
 // The jobs that a commit ends share a few rows, which form a block: one with their summaries, one with their results and
-// one with their bodies. The keys are times, so the oldest rows leave with one sweep. Blocks form segments. The open
+// one with their bodies. A fourth has the runs that did not end their jobs. The keys are times, so the oldest rows leave with one sweep. Blocks form segments. The open
 // segment has its index by id in memory. When it closes, the index is stored in 256 rows, and a search reads one of them
 // for each segment. So a job costs no row of its own, however long the history is. A closed segment also gets a catalog, for searches.
 //
@@ -61,6 +61,7 @@ func (s *state) fields(f *fields) {
 	f.number(2, &s.swept[bodies])
 	f.number(3, &s.swept[results])
 	f.number(4, &s.whole)
+	f.number(5, &s.swept[runs])
 }
 
 const never = math.MaxInt64 >> placeBits
@@ -96,7 +97,7 @@ func Load(ctx context.Context, read Reader, limits Limits, held func(after uint6
 	if err := j.loadOpenSegment(ctx); err != nil {
 		return nil, err
 	}
-	j.latest = max(j.latest, j.open.last+1, j.swept[bodies], j.swept[results])
+	j.latest = max(j.latest, j.open.last+1, j.swept[bodies], j.swept[results], j.swept[runs])
 	j.free = j.latest
 	return j, j.loadMarks(ctx, held)
 }
@@ -205,9 +206,12 @@ func (s *state) used(p part) int64 {
 	return int64(bytes)
 }
 
+// history returns the bytes that count against Limits.Room.
+func (s *state) history() int64 { return s.used(summaries) + s.used(bodies) + s.used(runs) }
+
 // Usage says what a journal holds.
 type Usage struct {
-	// Summaries, Bodies and Results are about their bytes in the queue.
+	// Summaries, Bodies and Results are about their bytes in the queue. Summaries includes the runs.
 	Summaries, Bodies, Results int64
 	// Since is the time from which on every job that has ended has its summary. It is zero if no summaries are kept.
 	Since time.Time
@@ -216,11 +220,21 @@ type Usage struct {
 // Usage does no I/O.
 func (j *Journal) Usage() Usage {
 	s, now := j.view()
-	u := Usage{Summaries: s.used(summaries), Bodies: s.used(bodies), Results: s.used(results)}
+	u := Usage{Summaries: s.used(summaries) + s.used(runs), Bodies: s.used(bodies), Results: s.used(results)}
 	if i, _ := s.oldest(summaries); j.Age > 0 {
 		u.Since = wallTime(min(now, max(s.since(now, j.Age), cmp.Or(s.segment(i).first, now))), now)
 	}
 	return u
+}
+
+// UnlistedResults returns by when the results expire whose jobs have no summary. It is zero if there are none.
+func (j *Journal) UnlistedResults() time.Time {
+	s, now := j.view()
+	since := min(now, max(s.since(now, j.Age), s.swept[summaries]))
+	if i, bytes := s.oldest(results); bytes == 0 || max(s.segment(i).first, before(now, j.Retention)) >= since {
+		return time.Time{}
+	}
+	return wallTime(since, now).Add(j.Retention)
 }
 
 // wallTime converts a stamp.

@@ -36,6 +36,8 @@ type Changes struct {
 	Rows   []Row
 	// Results has the rows with results. They never yield, so a queue without room has to refuse them.
 	Results []Row
+	// Replaces is set if a row may get another value than it has.
+	Replaces bool
 
 	next    state
 	catalog *madeCatalog // that the commit takes
@@ -52,7 +54,7 @@ type plan struct {
 func (j *Journal) plan() *plan {
 	p := &plan{Limits: &j.Limits}
 	if p.next, p.now = j.view(); j.Age > 0 {
-		p.room = max(0, j.Room(p.next.used(summaries)+p.next.used(bodies)))
+		p.room = max(0, j.Room(p.next.history()))
 	}
 	return p
 }
@@ -70,8 +72,8 @@ func (j *Journal) waitingCatalog() *madeCatalog {
 	return j.made
 }
 
-// Plan returns the changes of a commit that ends some jobs, and may store others. The cursor is the queue's before the commit.
-func (j *Journal) Plan(endings []Ending, cursor uint64, stores bool) *Changes {
+// Plan returns the changes of a commit that ends some jobs and runs, and may store other jobs. The cursor is the queue's before it.
+func (j *Journal) Plan(endings []Ending, ended []Run, cursor uint64, stores bool) *Changes {
 	p := j.plan()
 	s, swept, whole := &p.next, p.next.swept, p.next.whole
 	gap := (p.Age == 0 || len(endings) > 0) && p.beginsGap(endings)
@@ -83,7 +85,7 @@ func (j *Journal) Plan(endings []Ending, cursor uint64, stores bool) *Changes {
 	if p.expire(); s.swept != swept || s.whole != whole {
 		var f fields
 		s.fields(&f)
-		p.Rows = append(p.Rows, Row{sweptRow, f.data})
+		p.Rows, p.Replaces = append(p.Rows, Row{sweptRow, f.data}), true
 	}
 	if m := j.waitingCatalog(); m != nil {
 		p.addCatalog(m)
@@ -98,7 +100,7 @@ func (j *Journal) Plan(endings []Ending, cursor uint64, stores bool) *Changes {
 	if stores {
 		w.mark, w.marked = p.mark(cursor)
 	}
-	p.write(w, endings)
+	p.write(w, endings, ended)
 	return &p.Changes
 }
 
@@ -132,8 +134,8 @@ func (p *plan) mark(cursor uint64) (m mark, needed bool) {
 	return m, true
 }
 
-// write adds the blocks of some jobs.
-func (p *plan) write(w *blockWriter, endings []Ending) {
+// write adds the blocks of some jobs and runs. The runs come first, so that none is later than the record of its job.
+func (p *plan) write(w *blockWriter, endings []Ending, ended []Run) {
 	finish := func() {
 		at := max(p.now, p.next.free)
 		b, rows := w.finish(at)
@@ -143,15 +145,24 @@ func (p *plan) write(w *blockWriter, endings []Ending) {
 		p.Rows, p.next.free = append(p.Rows, rows...), at+1
 	}
 	bodyRoom := min(CommitBodyBytes, p.room/segmentsInRoom)
+	for i := 0; i < len(ended) && bodyRoom > 0; i++ {
+		if w.full(0) {
+			finish()
+		}
+		w.addHash(runsOf(ended[i].ID), false)
+		ended[i].fields(&w.item)
+		bodyRoom -= int64(len(w.item.data))
+		w.addItem(runs)
+	}
 	for i := range endings {
 		e := &endings[i]
 		if p.Age == 0 && !e.HasResult {
 			continue
 		}
-		if w.full(e) {
+		if w.full(len(e.Result)) {
 			finish()
 		}
-		if w.addHash(e); e.HasResult {
+		if w.addHash(e.ID, e.HasResult); e.HasResult {
 			w.addResult(e)
 		}
 		if p.room == 0 {
@@ -181,29 +192,33 @@ func (p *plan) closes() bool {
 		return true
 	}
 	return s.first != 0 && (len(s.entries) >= segmentJobs || s.blocks >= segmentBlocks || s.first < before(p.now, span) ||
-		p.Age > 0 && s.bytes[summaries]+s.bytes[bodies] >= share(p.room) || s.bytes[results] >= share(cmp.Or(p.ResultRoom, segmentBytes*segmentsInRoom)))
+		p.Age > 0 && s.bytes[summaries]+s.bytes[bodies]+s.bytes[runs] >= share(p.room) || s.bytes[results] >= share(cmp.Or(p.ResultRoom, segmentBytes*segmentsInRoom)))
 }
 
 // expire adds the removal of what is too old or has no room. It takes at most one segment of each part, so that no
-// commit takes long. Bodies yield before summaries, unless they have less than half of the room.
+// commit takes long. Bodies yield before summaries, unless they have less than half of the room. So do runs, with a quarter.
 func (p *plan) expire() {
 	s := &p.next
-	crowded := s.used(summaries)+s.used(bodies) > p.room-2*p.room/segmentsInRoom // the rest is for the open segment
-	bodiesYield := crowded && s.used(bodies) > p.room/2
+	crowded := s.history() > p.room-2*p.room/segmentsInRoom // the rest is for the open segment
+	bodiesYield, runsYield := crowded && s.used(bodies) > p.room/2, crowded && s.used(runs) > p.room/4
 	bodiesUntil := p.now
 	if p.KeepsBodies() {
 		bodiesUntil = before(p.now, p.Retention)
 	}
 	p.sweep(results, before(p.now, p.Retention), p.ResultRoom > 0 && s.used(results) > p.ResultRoom+p.ResultRoom/segmentsInRoom)
 	i, bytes := s.oldest(summaries)
-	if bytes > 0 && i < len(s.closed) && (s.closed[i].last < s.since(p.now, p.Age) || crowded && !bodiesYield) {
+	if bytes > 0 && i < len(s.closed) && (s.closed[i].last < s.since(p.now, p.Age) || crowded && !bodiesYield && !runsYield) {
 		end := s.closed[i].last + 1
-		if p.sweepTo(summaries, end); s.swept[bodies] < end && s.used(bodies) > 0 { // no read finds them without their summaries
-			p.sweepTo(bodies, end)
+		p.sweepTo(summaries, end)
+		for _, of := range [...]part{bodies, runs} { // no read finds them without the index
+			if s.swept[of] < end && s.used(of) > 0 {
+				p.sweepTo(of, end)
+			}
 		}
 		p.remove(i)
 	} else {
 		p.sweep(bodies, bodiesUntil, bodiesYield)
+		p.sweep(runs, 0, runsYield)
 	}
 	p.remove(0)
 }

@@ -12,8 +12,8 @@ import (
 var ErrResultGone = errors.New("the result has expired")
 
 // search calls visit for the entries that may belong to a job, the latest first, until that reports false. It skips the
-// segments that end before the stamp in oldest, which visit may raise.
-func (j *Journal) search(ctx context.Context, s *state, id string, oldest *stamp, visit func(entry) (more bool, err error)) error {
+// segments that end before the stamp in oldest, which visit may raise, and the closed ones that begin after latest.
+func (j *Journal) search(ctx context.Context, s *state, id string, oldest *stamp, latest stamp, visit func(entry) (more bool, err error)) error {
 	h := hashOf(id)
 	for _, e := range slices.Backward(s.open.entries) {
 		if e.hash&^hasResult != h {
@@ -26,7 +26,8 @@ func (j *Journal) search(ctx context.Context, s *state, id string, oldest *stamp
 	if len(s.closed) == 0 || s.closed[len(s.closed)-1].last < *oldest {
 		return nil
 	}
-	return j.read.each(ctx, all(bucketKey(h.bucket())), func(row Row) (bool, error) {
+	bucket := bucketKey(h.bucket())
+	return j.read.each(ctx, Range{withNumber(bucket, ^latest), all(bucket).To}, func(row Row) (bool, error) {
 		found, err := matching(row, h)
 		for _, e := range slices.Backward(found) {
 			if more, err := visit(e); !more || err != nil {
@@ -46,7 +47,7 @@ func (j *Journal) Find(ctx context.Context, id string) (*Record, error) {
 func (j *Journal) find(ctx context.Context, id string) (found *Record, at stamp, err error) {
 	s, now := j.view()
 	since := s.since(now, j.Age)
-	err = j.search(ctx, &s, id, &since, func(e entry) (bool, error) {
+	err = j.search(ctx, &s, id, &since, never, func(e entry) (bool, error) {
 		if e.block < since {
 			return false, nil
 		}
@@ -80,7 +81,7 @@ func (j *Journal) Body(ctx context.Context, id string) (Body, error) {
 func (j *Journal) Result(ctx context.Context, id string) (result []byte, err error) {
 	s, now := j.view()
 	gone, oldest := false, stamp(0)
-	err = j.search(ctx, &s, id, &oldest, func(at entry) (bool, error) {
+	err = j.search(ctx, &s, id, &oldest, never, func(at entry) (bool, error) {
 		if oldest == 0 {
 			gone, oldest = at.hash&hasResult != 0, before(now, j.Retention)
 		}

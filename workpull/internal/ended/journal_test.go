@@ -61,8 +61,12 @@ func (r *rig) page(_ context.Context, in Range, bytes int) (rows []Row, more boo
 }
 
 func (r *rig) commit(stores int, endings ...Ending) {
-	c, seen := r.Plan(slices.Clone(endings), r.cursor, stores > 0), map[string]bool{}
+	r.store(r.Plan(slices.Clone(endings), nil, r.cursor, stores > 0))
 	r.cursor += uint64(stores)
+}
+
+func (r *rig) store(c *Changes) {
+	seen := map[string]bool{}
 	for _, in := range c.Sweeps {
 		for {
 			rows, _, _ := r.page(r.t.Context(), in, math.MaxInt)
@@ -423,7 +427,7 @@ func TestAJournalAgreesWithAListOfItsJobs(t *testing.T) {
 				}
 				switch random.IntN(8) {
 				case 0:
-					r.Plan(endings, r.cursor, true)
+					r.Plan(endings, nil, r.cursor, true)
 				case 1:
 					r.restart()
 				case 2, 3:

@@ -77,7 +77,7 @@ func (s *stored) finish(jobs int) {
 		if s.LacksCatalog() {
 			require.NoError(s.b, s.MakeCatalog(s.b.Context()))
 		}
-		changes := s.Plan(endings, 0, false)
+		changes := s.Plan(endings, nil, 0, false)
 		var rows []workpull.Record
 		var sweeps []workpull.Sweep
 		for _, row := range changes.Rows {

@@ -20,8 +20,20 @@ type Record struct {
 	Sequence uint64
 	// HasResult is set if the job was confirmed with a result, even one that was discarded.
 	HasResult bool
+	// HasRuns is set if the journal may have a Run of the job.
+	HasRuns bool
 	// Acknowledged is set if the queue has stored that the producer actor acknowledged the job. A Journal does not keep it.
 	Acknowledged bool
+}
+
+// Erased returns what is kept of the record once its job is erased.
+func (r *Record) Erased() *Record {
+	return &Record{Info: job.Info{ID: r.ID, State: r.State, Detail: job.Erased, Confirmed: r.Confirmed, Ended: r.Confirmed}, Sequence: r.Sequence}
+}
+
+// Trace says where the rows of the record's job may be.
+func (r *Record) Trace() Trace {
+	return Trace{ID: r.ID, Sequence: r.Sequence, Accepted: r.Accepted, Finished: true, HasRuns: r.HasRuns}
 }
 
 // Body is a job's payload.

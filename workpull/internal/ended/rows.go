@@ -10,6 +10,7 @@ import (
 // The keys of a journal's rows begin with one of these letters. Queues store them, so they must never change.
 const (
 	marksRow   = "a" // + cursor at the end of a segment: its marks
+	runRow     = "b" // + stamp: the runs of a block, compressed
 	catalogRow = "c" // + stamp of a segment's beginning: its catalog
 	totalsRow  = "d" // + the same, inverted: the totals of that catalog
 	summaryRow = "h" // + inverted stamp, so that the latest comes first: a block
@@ -86,13 +87,14 @@ func lastNumber(key string) uint64 {
 // all returns the range of the keys that begin with a prefix and a number.
 func all(prefix string) Range { return Range{prefix, withNumber(prefix, ^uint64(0)) + "\x00"} }
 
-// part is one of the three rows that a block can have. Each expires in its own time.
+// part is one of the four rows that a block can have. Each expires in its own time.
 type part int
 
 const (
 	summaries part = iota
 	bodies
 	results
+	runs
 	parts
 )
 
@@ -100,14 +102,17 @@ const (
 type sizes [parts]int
 
 func (s sizes) plus(other sizes) sizes {
-	return sizes{s[summaries] + other[summaries], s[bodies] + other[bodies], s[results] + other[results]}
+	for p := range s {
+		s[p] += other[p]
+	}
+	return s
 }
 
 func (p part) key(at stamp) string {
 	if p == summaries {
 		return withNumber(summaryRow, ^at)
 	}
-	return withNumber([...]string{bodies: bodyRow, results: resultRow}[p], at)
+	return withNumber([...]string{bodies: bodyRow, results: resultRow, runs: runRow}[p], at)
 }
 
 // between returns the range of a part's rows whose stamps are at least from and below to.

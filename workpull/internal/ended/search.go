@@ -157,7 +157,7 @@ func (w *walk) examine(at stamp, value []byte) error {
 		if decoded, err = decoded+1, w.record.decode(item, true); err != nil {
 			return err
 		}
-		if w.Matches(&w.record.Info) && !w.Visit(&w.record, position) {
+		if w.record.Detail != job.Erased && w.Matches(&w.record.Info) && !w.Visit(&w.record, position) {
 			w.At, w.stopped = position, true
 			break
 		}

@@ -101,7 +101,11 @@ func TestASearchFindsWhatReadingEveryRecordFinds(t *testing.T) {
 			dice, r := rand.New(rand.NewPCG(seed, 0)), newRig(t, week, time.Hour, 1<<30)
 			all := r.history(dice)
 			require.Positive(t, r.stored(termRow))
-			for range 150 {
+			for n := range 160 {
+				if n%40 == 39 && n < 150 { // once each with outdated catalogs, after a restart, and with new catalogs
+					all = r.eraseGroup(all, all[dice.IntN(len(all))].Group)
+					[]func(){func() {}, func() { r.restart() }, func() { r.pass(time.Second) }}[n/40]()
+				}
 				f := randomFilter(dice, all)
 				if f.Validate() != nil {
 					continue

@@ -17,6 +17,7 @@ type segment struct {
 	bytes       sizes
 	earlier     sizes    // the bytes of all segments before it since the start
 	catalog     *catalog // nil until one is stored
+	erasures    int      // counts the changes of its summaries since the start
 }
 
 func (s *segment) fields(f *fields) {
@@ -26,6 +27,7 @@ func (s *segment) fields(f *fields) {
 	f.count(4, &s.bytes[summaries])
 	f.count(5, &s.bytes[bodies])
 	f.count(6, &s.bytes[results])
+	f.count(7, &s.bytes[runs])
 }
 
 // entry says that a block has a job.

@@ -12,6 +12,9 @@ import (
 
 // AppendSummary appends the encoded summary, which begins with a line feed. It lacks the digest, which the queue has.
 func (r *Record) AppendSummary(to []byte) []byte {
+	if r.Detail == job.Erased {
+		r = r.Erased()
+	}
 	f, rare := fields{data: to}, r.Options
 	var options []byte
 	rare.Kind, rare.Group, rare.Tag, rare.Set, rare.UniqueKey, rare.Source = "", "", "", 0, "", ""
@@ -25,6 +28,7 @@ func (r *Record) AppendSummary(to []byte) []byte {
 		f.bytes(failuresField, &one.data)
 	}
 	f.time(dueField, &r.Due, r.Confirmed)
+	f.flag(hasRunsField, &r.HasRuns)
 	return f.data
 }
 
@@ -63,6 +67,7 @@ func (r *Record) decode(data []byte, shares bool) (err error) {
 		err = cmp.Or(err, one.err())
 	}
 	f.time(dueField, &r.Due, r.Confirmed)
+	f.flag(hasRunsField, &r.HasRuns)
 	r.Ended = r.Confirmed
 	r.SetFailures(r.Failures)
 	return cmp.Or(err, f.err())
@@ -74,7 +79,7 @@ func idOf(data []byte) (id []byte) {
 	return id
 }
 
-const failuresField, dueField = 26, 27
+const failuresField, dueField, hasRunsField = 26, 27, 28
 
 func (r *Record) summary(f *fields, dropped *bool, options *[]byte) {
 	f.text(1, &r.ID)

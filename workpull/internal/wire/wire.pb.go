@@ -594,7 +594,9 @@ type Exception struct {
 	AfterNanos int64                  `protobuf:"varint,4,opt,name=after_nanos,json=afterNanos,proto3" json:"after_nanos,omitempty"`
 	// With KIND_REJECTED: the process that ran the job gave no answer, so a job in another
 	// slot may be the cause.
-	Unanswered    bool `protobuf:"varint,5,opt,name=unanswered,proto3" json:"unanswered,omitempty"`
+	Unanswered bool `protobuf:"varint,5,opt,name=unanswered,proto3" json:"unanswered,omitempty"`
+	// The end of a failed run's output, in at most 4 KiB.
+	Log           string `protobuf:"bytes,6,opt,name=log,proto3" json:"log,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -662,6 +664,13 @@ func (x *Exception) GetUnanswered() bool {
 		return x.Unanswered
 	}
 	return false
+}
+
+func (x *Exception) GetLog() string {
+	if x != nil {
+		return x.Log
+	}
+	return ""
 }
 
 // Result is what a handler returned, or why that is missing. Queues store this
@@ -1723,7 +1732,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\"1\n" +
 	"\x05Range\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x01(\x04R\x04last\"\x9b\x02\n" +
+	"\x04last\x18\x02 \x01(\x04R\x04last\"\xad\x02\n" +
 	"\tException\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x124\n" +
@@ -1732,7 +1741,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"afterNanos\x12\x1e\n" +
 	"\n" +
 	"unanswered\x18\x05 \x01(\bR\n" +
-	"unanswered\"c\n" +
+	"unanswered\x12\x10\n" +
+	"\x03log\x18\x06 \x01(\tR\x03log\"c\n" +
 	"\x04Kind\x12\x14\n" +
 	"\x10KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rKIND_REJECTED\x10\x01\x12\x11\n" +
