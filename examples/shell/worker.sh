@@ -7,7 +7,7 @@
 # If the variable GUEST_BOOK names a file, each greeting is also added to it.
 set -eu
 
-# Only stderr reaches the log. printf, unlike echo, leaves backslashes and a leading dash alone.
+# Only stderr reaches the log, where each line gets the job's id. printf, unlike echo, leaves backslashes and a leading dash alone.
 log() { printf '%s\n' "$1" >&2; }
 
 # quit CODE REASON: the end of stderr becomes the reason of a failed or dead job.
@@ -16,10 +16,9 @@ quit() { log "$2"; exit "$1"; }
 # Shells cannot compare numbers of any length, so this allows 10 digits.
 is_number() { case $1 in '' | *[!0-9]* | ???????????*) return 1 ;; esac; }
 
-job="job $WORKPULL_JOB_ID attempt $WORKPULL_JOB_ATTEMPT"
 # SIGTERM comes when the job is canceled, or when a drain has run out of time. The running command gets it too.
-trap 'quit 143 "$job cancelled"' TERM
-log "$job started"
+trap 'quit 143 "cancelled"' TERM
+log "started"
 
 # read fails if the line has no line break, but it has set the variable by then.
 IFS= read -r name || true
@@ -35,7 +34,7 @@ is_number "$not_before" || quit 65 "Not-Before must be a whole number of seconds
 # 75: not now. The job runs again later, and no attempt is spent.
 if [ "$not_before" -gt 0 ]; then
   now=$(date +%s)
-  [ "$now" -ge "$not_before" ] || quit 75 "$job snoozed"
+  [ "$now" -ge "$not_before" ] || quit 75 "snoozed"
 fi
 
 [ "$seconds" -eq 0 ] || sleep "$seconds" # stands in for real work
@@ -52,4 +51,4 @@ fi
 
 printf '%s\n' "$greeting" # stdout is the job's result
 log "$greeting"
-log "$job done"
+log "done"

@@ -101,6 +101,8 @@ const (
 	Cancel  Change = "cancel"
 	// Drop deletes one dead job, and refuses other states.
 	Drop Change = "drop"
+	// Erase is only for one job. EraseAll is for a selection.
+	Erase Change = "erase"
 )
 
 // Change changes one job, and returns its state afterwards.

@@ -98,7 +98,7 @@ func (r *runner) run(ctx context.Context, job *worker.Job) error {
 		return worker.Dead(err)
 	}
 	id := job.ID // a daemon that keeps stderr open must not keep the job's body
-	p, err := r.start(env, worker.ResultLimit(ctx), func(report string) { r.reports.take(ctx, id, report) })
+	p, err := r.start(env, worker.ResultLimit(ctx), newJobLog(ctx, job, r.Stderr, r.secrets), func(report string) { r.reports.take(ctx, id, report) })
 	if err != nil {
 		return r.failedToStart(err)
 	}

@@ -36,6 +36,12 @@ func jobEnv(inherited []string, job *worker.Job, d worker.Delivery, last bool) (
 	if job.Tag != "" {
 		own = append(own, podenv.JobPrefix+"TAG="+job.Tag)
 	}
+	if job.Group != "" {
+		own = append(own, podenv.JobPrefix+"GROUP="+job.Group)
+	}
+	if !job.Submitted.IsZero() {
+		own = append(own, podenv.JobPrefix+"SUBMITTED="+job.Submitted.Format(submittedLayout))
+	}
 	if job.After != "" {
 		own = append(own, podenv.JobPrefix+"AFTER="+job.After)
 	}

@@ -6,8 +6,6 @@ import (
 	"io"
 	"slices"
 	"time"
-
-	"github.com/workpull/operator/internal/mask"
 )
 
 const (
@@ -23,8 +21,8 @@ type stderrCopy struct {
 	end  tail // including a line that is not complete yet
 }
 
-// copyStderr copies whole lines, so that those of concurrent jobs do not mix, and masks them. It closes from at its end.
-func copyStderr(to io.Writer, secrets mask.Secrets, from io.ReadCloser) *stderrCopy {
+// copyStderr copies whole lines, so that those of concurrent jobs do not mix. It closes from at its end.
+func copyStderr(to io.Writer, from io.ReadCloser) *stderrCopy {
 	c := &stderrCopy{done: make(chan struct{})}
 	go func() {
 		defer close(c.done)
@@ -38,7 +36,7 @@ func copyStderr(to io.Writer, secrets mask.Secrets, from io.ReadCloser) *stderrC
 			if !more {
 				line = slices.Concat(line, []byte("\n"))
 			}
-			_, _ = io.WriteString(to, secrets.Text(string(line))) // a broken log must not block the job
+			_, _ = to.Write(line) // a broken log must not block the job
 		}
 	}()
 	return c

@@ -52,10 +52,10 @@ func runAside(ctx context.Context, r *runner, job *worker.Job) <-chan error {
 	return ended
 }
 
-// nextPID reads a line that has only a process ID.
+// nextPID reads a line that begins with a process ID.
 func nextPID(t *testing.T, log lines) int {
 	t.Helper()
-	pid, err := strconv.Atoi(strings.TrimSpace(await.Value(t, "a process ID", log)))
+	pid, err := strconv.Atoi(strings.Fields(await.Value(t, "a process ID", log))[0])
 	require.NoError(t, err)
 	return pid
 }
@@ -138,13 +138,16 @@ func TestLinesOfStderrStayWhole(t *testing.T) {
 	for range 30 {
 		count[await.Value(t, "a line", log)]++
 	}
-	require.Equal(t, map[string]int{"aa\n": 9, "bb\n": 9, "cc\n": 9, "open\n": 3}, count)
+	require.Equal(t, map[string]int{
+		"aa job=a attempt=0\n": 9, "bb job=b attempt=0\n": 9, "cc job=c attempt=0\n": 9,
+		"open job=a attempt=0\n": 1, "open job=b attempt=0\n": 1, "open job=c attempt=0\n": 1,
+	}, count)
 }
 
 func TestLongStderrIsLoggedInPartsAndOnlyItsEndIsKept(t *testing.T) {
 	log := make(lines, 10)
 	text := strings.Repeat("x", 2*maxLineBytes) + "\nthe cause\n"
-	c := copyStderr(log, nil, io.NopCloser(strings.NewReader(text)))
+	c := copyStderr(log, io.NopCloser(strings.NewReader(text)))
 	<-c.done
 	require.Equal(t, text[len(text)-maxTailBytes:], c.end.String())
 	require.Len(t, log, 4)
@@ -200,7 +203,7 @@ func TestCanceledJobIsNeverConfirmed(t *testing.T) {
 	child := nextPID(t, log)
 	cancel()
 	require.ErrorIs(t, await.Value(t, "the job ends", ended), context.Canceled)
-	require.Equal(t, "stopping\n", await.Value(t, "the trap runs", log))
+	require.Equal(t, "stopping job= attempt=0\n", await.Value(t, "the trap runs", log))
 	awaitDeath(t, child)
 	require.ErrorIs(t, r.run(ctx, &worker.Job{}), context.Canceled)
 }

@@ -8,6 +8,9 @@ import (
 	"github.com/workpull/operator/runtime/worker"
 )
 
+// submittedLayout is RFC 3339 with milliseconds.
+const submittedLayout = "2006-01-02T15:04:05.000Z07:00"
+
 // headerOf returns the header with which an HTTP or pull handler gets a job.
 func headerOf(ctx context.Context, job *worker.Job, d worker.Delivery) http.Header {
 	header := http.Header{
@@ -26,6 +29,10 @@ func headerOf(ctx context.Context, job *worker.Job, d worker.Delivery) http.Head
 	optional("Content-Type", job.ContentType)
 	optional("Workpull-After", job.After)
 	optional("Workpull-Tag", job.Tag)
+	optional("Workpull-Group", job.Group)
+	if !job.Submitted.IsZero() {
+		header["Workpull-Submitted"] = []string{job.Submitted.Format(submittedLayout)}
+	}
 	optional("Traceparent", d.TraceParent)
 	optional("Tracestate", d.TraceState)
 	// Without the prefix, a client could set Host or Authorization inside the pod.

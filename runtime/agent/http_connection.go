@@ -198,7 +198,7 @@ func (r *responseReader) next(informed func(*http.Response)) (*http.Response, er
 		if informed == nil {
 			continue
 		}
-		if informed(response); len(response.Header[progressHeader]) > 0 {
+		if informed(response); len(response.Header[progressHeader])+len(response.Header[logHeader]) > 0 {
 			r.limited.N = maxHeaderBytes // a long job may send any number of reports
 		}
 	}

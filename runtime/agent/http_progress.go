@@ -11,15 +11,13 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-
-	"github.com/workpull/operator/runtime/worker"
 )
 
 // progressURLHeader gives an HTTP handler the address for its job's progress. It also tells the handler that the
 // agent takes progress in informational responses. An earlier agent fails the job after 1 MiB of those.
 const progressURLHeader = "Workpull-Progress-Url"
 
-// progressServer takes the progress that HTTP handlers post. Each request to a handler gets a URL of its own, which
+// progressServer takes the progress and the logs that HTTP handlers post. Each request to a handler gets a URL of its own, which
 // works only until that request is answered. So a late report never reaches another job or attempt.
 type progressServer struct {
 	logger *slog.Logger
@@ -77,6 +75,7 @@ func (s *progressServer) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.s
 
 func (s *progressServer) serve(w http.ResponseWriter, r *http.Request) *problem {
 	digits, ours := strings.CutPrefix(r.URL.Path, s.path)
+	digits, isLog := strings.CutSuffix(digits, "/log")
 	number, err := strconv.ParseUint(digits, 10, 64)
 	if !ours || err != nil {
 		return &problem{http.StatusNotFound, fmt.Sprintf("there is no path %.200q", r.URL.Path), "the URL in the job's header " + progressURLHeader}
@@ -84,7 +83,7 @@ func (s *progressServer) serve(w http.ResponseWriter, r *http.Request) *problem 
 	if r.Method != http.MethodPost {
 		return wrongMethod(w, r, http.MethodPost)
 	}
-	progress, p := readProgress(r)
+	report, p := readReport(r, isLog)
 	if p != nil {
 		return p
 	}
@@ -94,7 +93,7 @@ func (s *progressServer) serve(w http.ResponseWriter, r *http.Request) *problem 
 	if !running {
 		return &problem{http.StatusGone, "the attempt is over", "reports only until the job's request is answered"}
 	}
-	worker.SetProgress(ctx, progress.Fraction, progress.Text)
+	report(ctx)
 	w.WriteHeader(http.StatusNoContent)
 	return nil
 }

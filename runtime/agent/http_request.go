@@ -6,9 +6,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"maps"
 	"net/http"
+	"net/url"
 	"strconv"
 	"sync/atomic"
 	"time"
@@ -173,6 +175,10 @@ func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job, t
 		if offersConnection(response) {
 			p.offered.Store(true)
 			tell()
+		}
+		for _, part := range response.Header[logHeader] { // the handler has printed it
+			text, _ := url.PathUnescape(part)
+			_, _ = io.WriteString(worker.Log(ctx), text)
 		}
 		if reports := response.Header[progressHeader]; len(reports) > 0 {
 			p.reports.take(ctx, job.ID, reports[len(reports)-1])

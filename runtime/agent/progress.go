@@ -64,6 +64,16 @@ func readProgress(r *http.Request) (job.Progress, *problem) {
 	return progress, nil
 }
 
+// readReport reads the progress or the lines of a log in a request, and returns a function that gives them to a job.
+func readReport(r *http.Request, isLog bool) (func(context.Context), *problem) {
+	if isLog {
+		lines, p := readLog(r)
+		return func(ctx context.Context) { _, _ = io.WriteString(worker.Log(ctx), lines) }, p // the log takes everything
+	}
+	progress, p := readProgress(r)
+	return func(ctx context.Context) { worker.SetProgress(ctx, progress.Fraction, progress.Text) }, p
+}
+
 // readStart returns the first bytes of a request's body. It reads the whole body, because a client may not
 // read the response before it has sent all.
 func readStart(body io.Reader, limit int64) ([]byte, error) {

@@ -69,7 +69,7 @@ func TestAReportThatEndsWithACarriageReturnDoesNotWaitForMore(t *testing.T) {
 	stderr, command := io.Pipe()
 	defer command.Close()
 	reports := make(chan string, 1)
-	copyStderr(io.Discard, nil, filterProgress(stderr, func(report string) { reports <- report }))
+	copyStderr(io.Discard, filterProgress(stderr, func(report string) { reports <- report }))
 	_, err := io.WriteString(command, "Workpull-Progress: 1/5\r")
 	require.NoError(t, err)
 	require.Equal(t, " 1/5\r", await.Value(t, "the report", reports))

@@ -233,12 +233,12 @@ func (x *exchange) heartbeat(token string, d time.Duration) bool {
 }
 
 // setProgress reports whether the attempt is open. It is no heartbeat, which would shorten the time of an earlier one.
-func (x *exchange) setProgress(token string, p job.Progress) bool {
+func (x *exchange) report(token string, give func(context.Context)) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	a, open := x.attempts[token]
 	if open {
-		worker.SetProgress(a.ctx, p.Fraction, p.Text)
+		give(a.ctx)
 	}
 	return open
 }
@@ -255,10 +255,10 @@ func (x *exchange) resultLimit(token string) int {
 
 // answer is what a request says about an attempt.
 type answer struct {
-	outcome  error         // what a worker.Handler returns
-	result   job.Result    // of a confirmation
-	extend   time.Duration // of a heartbeat
-	progress job.Progress
+	outcome error                 // what a worker.Handler returns
+	result  job.Result            // of a confirmation
+	extend  time.Duration         // of a heartbeat
+	report  func(context.Context) // gives the job its progress or a part of its log
 }
 
 // end gives an attempt its answer. It reports whether that answer counts.

@@ -30,7 +30,7 @@ const (
 )
 
 var (
-	attemptPath = regexp.MustCompile(`(?s)^/v1/attempts/([^/]*)/(confirm|reject|heartbeat|progress)$`)
+	attemptPath = regexp.MustCompile(`(?s)^/v1/attempts/([^/]*)/(confirm|reject|heartbeat|progress|log)$`)
 	tokenFormat = regexp.MustCompile(fmt.Sprintf(`^[-0-9]+[A-Z2-7]{%d}$`, tokenSuffixLength))
 )
 
@@ -68,7 +68,7 @@ func (api pullAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		p = wrongMethod(w, r, http.MethodPost)
 	default:
 		p = &problem{http.StatusNotFound, fmt.Sprintf("there is no path %.200q", r.URL.Path),
-			"GET " + nextPath + ", or POST /v1/attempts/{token}/confirm, /reject, /heartbeat or /progress"}
+			"GET " + nextPath + ", or POST /v1/attempts/{token}/confirm, /reject, /heartbeat, /progress or /log"}
 	}
 	p.write(w)
 }
@@ -115,8 +115,8 @@ func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, v
 	switch verb {
 	case "heartbeat":
 		accepted = api.heartbeat(token, given.extend)
-	case "progress":
-		accepted = api.setProgress(token, given.progress)
+	case "progress", "log":
+		accepted = api.report(token, given.report)
 	default:
 		accepted = api.end(token, given)
 	}
@@ -136,8 +136,8 @@ func (api pullAPI) readAnswer(r *http.Request, token, verb string) (p *problem, 
 		parameters = []string{"after", "dead"}
 	case "heartbeat":
 		parameters = []string{"extend"}
-	case "progress":
-		given.progress, p = readProgress(r)
+	case "progress", "log":
+		given.report, p = readReport(r, verb == "log")
 		return p, given
 	}
 	query, p := queryOf(r, parameters...)

@@ -184,9 +184,9 @@ func decodeWorker(m *controlpb.Worker) (Worker, error) {
 	return w, c.err
 }
 
-// stuck copies at most as many entries as a producer reports for its three causes.
+// stuck copies at most as many entries as a producer reports for its five causes.
 func (c *codec) stuck(all *[]job.Stuck, list *[]*controlpb.Stuck) {
-	for i := range min(max(len(*all), len(*list)), 3*report.MostStuck) {
+	for i := range min(max(len(*all), len(*list)), 5*report.MostStuck) {
 		if c.encodes {
 			*list = append(*list, &controlpb.Stuck{})
 		} else {

@@ -57,6 +57,15 @@ var admitted = map[string]string{
 	"PUT /v1/periodic/{name}":       "submit operate",
 	"DELETE /v1/periodic/{name}":    "submit operate",
 	"POST /v1/periodic/{name}/run":  "submit operate",
+
+	"GET /v1/jobs/{id}/timeline":   "read operate",
+	"GET /v1/joins":                "read operate",
+	"GET /v1/jobs/{id}/logs":       "operate",
+	"GET /v1/jobs/{id}/copy":       "operate",
+	"POST /v1/jobs/{id}/erase":     "operate",
+	"POST /v1/erase":               "operate",
+	"POST /v1/lanes/{name}/pause":  "operate",
+	"POST /v1/lanes/{name}/resume": "operate",
 }
 
 func keyOf(caller string) string { return caller + "-0123456789abcdefghijklmnopqrstuvwxyz" }
@@ -80,7 +89,7 @@ func (r *running) eachRoute(t *testing.T, credential string, check func(route, c
 	for _, to := range documentedRoutes() {
 		path, route := to.Path, to.Method+" "+to.Path
 		require.Contains(t, admitted, route)
-		body, query := "", cmp.Or(map[string]string{"/v1/outcomes": "?tag=a", "/v1/periodic": "?prefix=a", "/v1/stats": "?by=kind"}[path], "?state=dead")
+		body, query := "", cmp.Or(map[string]string{"/v1/outcomes": "?tag=a", "/v1/joins": "?tag=a", "/v1/periodic": "?prefix=a", "/v1/stats": "?by=kind"}[path], "?state=dead")
 		if to.Method == "PUT" {
 			body = `{"every":"24h"}`
 		} else if to.Operation.RequestBody != nil {
@@ -97,7 +106,7 @@ func (r *running) checkRoles(t *testing.T, caller, credential string) {
 	r.eachRoute(t, credential, func(route, callers string, a answered) {
 		if strings.Contains(callers, caller) {
 			served := []int{200, 202}
-			if strings.Contains(route, "{id}") || route == "GET /v1/periodic/{name}" || strings.HasSuffix(route, "/run") { // it is unknown
+			if strings.Contains(route, "{id}") || route == "GET /v1/periodic/{name}" || strings.Contains(route, "/lanes/") || strings.HasSuffix(route, "/run") { // it is unknown
 				served = []int{404, 410}
 			}
 			require.Contains(t, served, a.code, "%s of %s: %s", route, caller, a.body)

@@ -27,6 +27,7 @@ func withAdmin(t *testing.T, set map[string]string) (p *process, intake, admin *
 
 var adminRequests = [][2]string{
 	{"GET", "/v1/jobs"}, {"GET", "/v1/reasons"}, {"GET", "/v1/stats"}, {"GET", "/v1/jobs/a/body"}, {"POST", "/v1/redrive?state=dead"}, {"POST", "/v1/cancel?state=waiting"},
+	{"GET", "/v1/jobs/a/logs"}, {"GET", "/v1/jobs/a/copy"}, {"POST", "/v1/jobs/a/erase"}, {"POST", "/v1/erase?tag=a"},
 }
 
 func TestOnlyTheAdminPortReadsAndEmptiesTheQueue(t *testing.T) {

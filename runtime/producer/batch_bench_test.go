@@ -49,11 +49,13 @@ func BenchmarkSubmit(b *testing.B) {
 
 // embeddedIntake starts a producer, and returns a function that posts to it.
 func embeddedIntake(b *testing.B) func(path, body string) error {
-	given := map[string]string{
-		podenv.Producer: "bench", podenv.ControlPort: "0", podenv.AdminPort: "0", podenv.MaxPending: "10000000",
-		podenv.Queue: podenv.QueueEmbedded, podenv.QueueDir: b.TempDir(),
-	}
-	for _, name := range []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.LinkPort, podenv.IntakePort, podenv.HealthPort} {
+	return benchIntake(b, map[string]string{podenv.MaxPending: "10000000", podenv.Queue: podenv.QueueEmbedded, podenv.QueueDir: b.TempDir()})
+}
+
+// benchIntake is embeddedIntake for other settings, to which it adds the ports.
+func benchIntake(b *testing.B, given map[string]string) func(path, body string) error {
+	given[podenv.Producer], given[podenv.ControlPort] = "bench", "0"
+	for _, name := range []string{podenv.AdminPort, podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.LinkPort, podenv.IntakePort, podenv.HealthPort} {
 		given[name] = strconv.Itoa(testport.Free(b, 1)[0])
 	}
 	s := new(Settings)

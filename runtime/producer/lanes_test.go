@@ -225,3 +225,37 @@ func TestJobsThatWereStoredWithoutTheirKindsFindTheirLanes(t *testing.T) {
 	r.until(t, "the other jobs are done", func(s Status) bool { return s.Confirmed == 2*jobs/3 })
 	require.Equal(t, job.Counts{Waiting: jobs / 3}, r.count(t, "kind=ocr"))
 }
+
+func TestAClientsPauseOfALaneOutlivesARestartAndAnApply(t *testing.T) {
+	eachDurableQueue(t, func(t *testing.T, set map[string]string) {
+		const lanes = `{"lanes": [{"name": "mails", "kinds": ["mail"], "paused": %t}]}`
+		replace := withLanes(t, set, fmt.Sprintf(lanes, false))
+		_, r := ready(t, set)
+		require.Contains(t, r.answers(t, 404, "POST", "/v1/lanes/mials/pause", "").problem(t).Wanted, "mails")
+		r.answers(t, 200, "POST", "/v1/lanes/mails/pause", "")
+		r.submitKind(t, "held", "mail")
+		require.NoError(t, r.stop())
+
+		_, r = ready(t, set)
+		new(ranIn).start(t, set, "one")
+		r.submitKind(t, "free", "ocr")
+		r.becomes(t, "free", job.Confirmed)
+		require.Equal(t, job.LanePaused, r.job(t, "held").Detail)
+		for _, byManifest := range []bool{true, false, true} {
+			replace(fmt.Sprintf(lanes, byManifest))
+			r.until(t, "the lane follows the manifest", func(s Status) bool {
+				return s.Lanes[0].Paused && s.Lanes[0].PausedByClient && s.Lanes[0].PausedByManifest == byManifest
+			})
+		}
+		require.Contains(t, r.answers(t, 409, "POST", "/v1/lanes/mails/resume", "").body, "spec.pausedLanes")
+		require.Equal(t, job.LanePaused, r.job(t, "held").Detail)
+		replace(fmt.Sprintf(lanes, false))
+		r.becomes(t, "held", job.Confirmed)
+
+		r.answers(t, 200, "POST", "/v1/lanes/default/pause", "")
+		r.submitKind(t, "later", "ocr")
+		require.Equal(t, job.LanePaused, r.job(t, "later").Detail)
+		r.answers(t, 200, "POST", "/v1/lanes/default/resume", "")
+		r.becomes(t, "later", job.Confirmed)
+	})
+}

@@ -60,7 +60,9 @@ func (m *laneMetrics) collect(to chan<- prometheus.Metric, l *workpull.LaneSnaps
 		}
 	}
 	for _, s := range l.Stuck {
-		to <- m.stuck.sample(float64(s.Jobs), l.Name, s.Kind, string(s.Cause))
+		if s.Cause != job.Overlong && s.Cause != job.OnlySnoozed { // these must raise no alert
+			to <- m.stuck.sample(float64(s.Jobs), l.Name, s.Kind, string(s.Cause))
+		}
 	}
 	for _, k := range l.Kinds {
 		for _, state := range [...]job.State{job.Scheduled, job.Waiting, job.Running, job.Delayed, job.Dead} {

@@ -394,6 +394,79 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
+  /v1/jobs/{id}/timeline:
+    get:
+      tags: [jobs]
+      operationId: getTimeline
+      summary: Read the waits, runs and pauses of a job
+      parameters:
+        - $ref: "#/components/parameters/Id"
+      responses:
+        "200":
+          description: The job's timeline.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Timeline"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/joins:
+    get:
+      tags: [jobs]
+      operationId: listJoins
+      summary: List the jobs that wait for a tag
+      parameters:
+        - {name: tag, in: query, required: true, schema: {$ref: "#/components/schemas/Tag"}}
+      responses:
+        "200":
+          description: The joins of the tag.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Joins"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/lanes/{name}/pause:
+    post:
+      tags: [jobs]
+      operationId: pauseLane
+      summary: Let no further job of a lane start
+      description: The queue keeps the pause. With `spec.intake.auth`, it needs the role `Operate`.
+      parameters:
+        - {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/Lane"}}
+      responses:
+        "200":
+          description: The lane is paused.
+          content: {application/json: {schema: {$ref: "#/components/schemas/LanePause"}}}
+        "404":
+          description: There is no such lane.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/lanes/{name}/resume:
+    post:
+      tags: [jobs]
+      operationId: resumeLane
+      summary: End the pause that a client has begun
+      description: With `spec.intake.auth`, it needs the role `Operate`.
+      parameters:
+        - {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/Lane"}}
+      responses:
+        "200":
+          description: The lane is not paused.
+          content: {application/json: {schema: {$ref: "#/components/schemas/LanePause"}}}
+        "404":
+          description: There is no such lane.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+        "409":
+          description: The lane is in `spec.pausedLanes`, and stays paused.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
   /v1/periodic:
     get:
       tags: [periodic]
@@ -554,6 +627,88 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/jobs/{id}/logs:
+    get:
+      tags: [admin]
+      operationId: getLogs
+      summary: Read the output of a job's failed attempts
+      parameters:
+        - $ref: "#/components/parameters/Id"
+      responses:
+        "200":
+          description: The last 4 KiB of each, the oldest first.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Logs"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "410": {$ref: "#/components/responses/NoHistory"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/jobs/{id}/copy:
+    get:
+      tags: [admin]
+      operationId: getCopy
+      summary: Read a job as a line of a batch
+      description: The line has no id, no times and no tag, so it submits a new job like this one.
+      parameters:
+        - $ref: "#/components/parameters/Id"
+      responses:
+        "200":
+          description: The line.
+          content: {application/json: {schema: {$ref: "#/components/schemas/BatchLine"}}}
+        "410":
+          description: The job's body is not kept.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/jobs/{id}/erase:
+    post:
+      tags: [admin]
+      operationId: eraseJob
+      summary: Cancel a job, and remove its body, result, logs and summary
+      parameters:
+        - $ref: "#/components/parameters/Id"
+      responses:
+        "200":
+          description: What is left of the job.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/erase:
+    post:
+      tags: [admin]
+      operationId: eraseJobs
+      summary: Erase the selected jobs
+      description: The selection has the jobs of all states, unless it names one. With a `group`, the periodic entries of that group go too.
+      parameters:
+        - $ref: "#/components/parameters/SearchState"
+        - $ref: "#/components/parameters/SelectFrom"
+        - $ref: "#/components/parameters/SelectTo"
+        - $ref: "#/components/parameters/SelectPrefix"
+        - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectTag"
+        - $ref: "#/components/parameters/SelectKind"
+        - $ref: "#/components/parameters/SelectLane"
+        - $ref: "#/components/parameters/SelectReason"
+        - $ref: "#/components/parameters/SelectPattern"
+        - $ref: "#/components/parameters/SelectUntil"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/After"
+      responses:
+        "200":
+          description: A part of the jobs is erased.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Erasure"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
   /v1/redrive:
@@ -738,7 +893,7 @@ components:
     State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
     Detail:
       type: string
-      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, noRoom, lanePaused, laneFull, laneResting, noPool, keyRunning, awaitsTag, replaced, circuitOpen, confirming, backoff, snoozed, expired, canceled, discarded]
+      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, noRoom, lanePaused, laneFull, laneResting, noPool, keyRunning, awaitsTag, replaced, circuitOpen, confirming, backoff, snoozed, expired, canceled, discarded, erased]
       description: Why the job is in its state.
     Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
     Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}
@@ -945,7 +1100,7 @@ components:
             type: object
             required: [cause, lane, kind, jobs, seconds]
             properties:
-              cause: {type: string, enum: [overdue, failing, unjudged], description: "`overdue` jobs far outlast their kind's usual time while others wait. For `unjudged` ones, that time is not known yet."}
+              cause: {type: string, enum: [overdue, failing, unjudged, overlong, snoozed], description: "`overdue` jobs far outlast their kind's usual time while others wait, and `overlong` ones while none does. For `unjudged` ones, that time is not known yet."}
               lane: {type: string}
               kind: {type: string}
               jobs: {type: integer}
@@ -1018,6 +1173,8 @@ components:
             noPool: {type: boolean, description: No pool serves the lane.}
             paused: {type: boolean, description: The lane is paused.}
             aliases: {type: array, items: {type: string}, description: Further names by which jobs choose the lane.}
+            pausedByClient: {type: boolean, description: A client has paused the lane.}
+            pausedByManifest: {type: boolean, description: The lane is in `spec.pausedLanes`.}
             dedicated: {type: boolean, description: Only a pool that names the lane may serve it.}
             removed: {type: boolean, description: "The Producer lacks the lane, and keeps its jobs until it is told where they belong."}
             resting: {type: boolean, description: "Its jobs keep crashing or pausing workers that other lanes need, so it runs few of them."}
@@ -1229,6 +1386,63 @@ components:
         changed: {type: integer, description: The number of changed jobs.}
         next: {$ref: "#/components/schemas/Next"}
         warnings: {$ref: "#/components/schemas/Warnings"}
+    Timeline:
+      type: object
+      required: [id, state, steps]
+      properties:
+        id: {type: string}
+        state: {$ref: "#/components/schemas/State"}
+        detail: {$ref: "#/components/schemas/Detail"}
+        replacedBy: {type: string, description: The job that has replaced this one.}
+        steps: {type: array, items: {$ref: "#/components/schemas/Step"}, description: The oldest comes first.}
+    Step:
+      type: object
+      required: [kind]
+      properties:
+        kind: {type: string, enum: [scheduled, waiting, running, backoff, snoozed, dead, unknown]}
+        from: {type: string, format: date-time, description: It is absent if it is unknown.}
+        to: {type: string, format: date-time, description: It is absent while the step goes on.}
+        attempt: {type: integer, description: "Only a run, or an `unknown` step that ends with one, has this and the following fields."}
+        outcome: {type: string, enum: [succeeded, failed, dead, snoozed, interrupted, canceled]}
+        reason: {type: string}
+        pod: {type: string}
+        revision: {type: string}
+        hasLog: {type: boolean}
+    Logs:
+      type: object
+      required: [logs]
+      properties:
+        logs: {type: array, items: {$ref: "#/components/schemas/Log"}}
+    Log:
+      type: object
+      required: [attempt, time, text]
+      properties:
+        attempt: {type: integer}
+        time: {type: string, format: date-time, description: When the attempt failed.}
+        pod: {type: string}
+        text: {type: string}
+    Joins:
+      type: object
+      required: [joins]
+      properties:
+        joins: {type: array, items: {$ref: "#/components/schemas/Job"}, description: The oldest 20 that are unfinished or dead.}
+        last: {type: string, description: The id of the join that was last let run on the tag's latest set.}
+        outdated: {type: boolean, description: A job of that set has run again since.}
+    LanePause:
+      type: object
+      required: [name, paused]
+      properties:
+        name: {type: string}
+        paused: {type: boolean}
+    Erasure:
+      type: object
+      required: [changed]
+      properties:
+        changed: {type: integer, description: The number of erased jobs.}
+        entries: {type: integer, description: The number of removed periodic entries.}
+        keptEntries: {type: array, items: {type: string}, description: The selected entries that stay because they are in the Producer's manifest.}
+        resultsUntil: {type: string, format: date-time, description: "By then the results expire whose jobs the history lacks, and which no selection finds."}
+        next: {$ref: "#/components/schemas/Next"}
     PartialChanges:
       allOf:
         - $ref: "#/components/schemas/Problem"

@@ -88,6 +88,8 @@ func TestAgentPostsTheJobAsItWasSubmitted(t *testing.T) {
 		got.Header.Del("Workpull-Token")
 		require.Regexp(t, `^http://127\.0\.0\.1:[0-9]+/v1/progress/\w+-[0-9]+$`, got.Header.Get("Workpull-Progress-Url"))
 		got.Header.Del("Workpull-Progress-Url")
+		require.Regexp(t, `^20\d\d-\d\d-\d\dT[\d:]{8}\.\d{3}Z$`, got.Header.Get("Workpull-Submitted"))
+		got.Header.Del("Workpull-Submitted")
 		return got
 	}
 

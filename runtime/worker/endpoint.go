@@ -50,6 +50,7 @@ type task struct {
 	err      error           // valid once Finished has come
 	result   *attempt.Result // valid once Finished has come, if err is nil; a hung handler writes it later
 	progress progressReporter
+	log      *attempt.Log
 
 	// Only the first call of each has an effect. A hung handler gets both before it returns.
 	uncount func()      // takes the task out of the gate's running jobs
@@ -98,7 +99,7 @@ func (e *endpoint) start(ctx *actor.ReceiveContext, d delivery) {
 	if e.jobs == nil || e.jobs.Err() != nil {
 		e.jobs, e.cancelJob = context.WithCancelCause(e.handlers)
 	}
-	job, r := e.jobs, &task{number: e.runs, job: d, begun: time.Now()}
+	job, r := e.jobs, &task{number: e.runs, job: d, begun: time.Now(), log: new(attempt.Log)}
 	e.current = r
 	e.metrics.running.Inc()
 	self := ctx.Self()
@@ -141,7 +142,7 @@ func (e *endpoint) run(ctx context.Context, r *task, d delivery) error {
 func (e *endpoint) cancel(ctx *actor.ReceiveContext, id string) {
 	switch {
 	case e.next != nil && e.next.MessageID() == id:
-		if reply, err := stopped(e.next.Delivery); err == nil {
+		if reply, err := stopped(e.next.Delivery, ""); err == nil {
 			ctx.Tell(e.next.from, reply)
 			e.next = nil
 		}
@@ -165,10 +166,17 @@ func (e *endpoint) call(ctx context.Context, r *task, d delivery) (err error) {
 	c := &attempt.Context{
 		Context: ctx, Epoch: d.QueueEpoch(), Token: d.AttemptToken(), Draining: e.draining, ResultLimit: d.ResultLimit(),
 		TraceParent: payload.GetTraceParent(), TraceState: payload.GetTraceState(), Progress: &r.progress, LastAttempt: d.LastAttempt(),
+		Attempt: d.Attempt(), Log: r.log,
 	}
 	job := &Job{
 		ID: d.MessageID(), Attempt: d.Attempt(),
 		Body: payload.GetBody(), ContentType: payload.GetContentType(), Header: payload.GetHeader(), After: payload.GetAfter(), Tag: payload.GetTag(),
+		Group: payload.GetGroup(),
+	}
+	if at := payload.GetSubmittedMillis(); at != 0 {
+		job.Submitted = time.UnixMilli(at).UTC()
+	} else {
+		job.Submitted = job.Due()
 	}
 	c.Job.ID, c.Job.Tag, c.Job.After = job.ID, job.Tag, job.After
 	r.result, err = c.Call(e.logger, e.secrets, job.ID, job.Attempt, func() error { return e.handler(c, job) })

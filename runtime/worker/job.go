@@ -29,6 +29,11 @@ type Job struct {
 	After string
 	// Tag is the job's own tag, or empty.
 	Tag string
+	// Group is the job's group, or empty.
+	Group string
+	// Submitted is when the producer received the job, or the due time of a periodic run. It is zero for a job that
+	// v0.6.0 has accepted.
+	Submitted time.Time
 }
 
 // Due returns the time for which this run of a periodic entry was due, in UTC. It is zero for other jobs.

@@ -103,14 +103,23 @@ func Unanswered(err error) error {
 
 // stopped is the answer for a canceled job that was not completed. It is a snooze, which costs no
 // attempt if the producer has restarted before it stored the cancellation.
-func stopped(job *workpull.Delivery) (proto.Message, error) {
+func stopped(job *workpull.Delivery, _ string) (*workpull.Snoozed, error) {
 	return workpull.NewSnoozed(job, workpull.MinSnooze)
+}
+
+// withLog returns the message for a failed task, with its output.
+func withLog[M interface{ WithLog(string) M }](e *endpoint, failure func(*workpull.Delivery, string) (M, error), r *task, log []byte) (M, error) {
+	m, err := failure(r.job.Delivery, r.err.Error())
+	if err == nil && len(log) > 0 {
+		m = m.WithLog(e.secrets.Text(string(log)))
+	}
+	return m, err
 }
 
 // outcome returns the name of a task's outcome and the message for the controller. A handler that
 // fails after the drain has canceled it has no outcome: its job is requeued without an attempt.
 func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
-	job := r.job.Delivery
+	job, log := r.job.Delivery, r.log.Close()
 	outcome := attempt.OutcomeOf(r.err, attempt.Stops{Canceled: r.canceled, Deadline: r.deadline, Interrupted: e.handlers.Err() != nil})
 	switch outcome.Name {
 	case attempt.Confirmed:
@@ -118,25 +127,25 @@ func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 		return done, reply, err
 	case attempt.Canceled:
 		e.logger.Info("job canceled", "id", job.MessageID(), "attempt", job.Attempt())
-		reply, err := stopped(job)
+		reply, err := withLog(e, stopped, r, log)
 		return canceled, reply, err
 	case attempt.TimedOut:
 		e.logger.Warn("job timed out", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
-		reply, err := workpull.NewRejected(job, r.err.Error()) // the controller names the time-out as the reason
+		reply, err := withLog(e, workpull.NewRejected, r, log) // the controller names the time-out as the reason
 		return timedOut, reply, err
 	case attempt.Interrupted:
 		return interrupted, nil, nil
 	case attempt.Failed:
 		e.logger.Warn("job failed", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
-		reply, err := workpull.NewRejected(job, r.err.Error())
+		reply, err := withLog(e, workpull.NewRejected, r, log)
 		return failed, reply, err
 	case attempt.Unanswered:
 		e.logger.Warn("job got no answer", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
-		reply, err := workpull.NewUnanswered(job, r.err.Error())
+		reply, err := withLog(e, workpull.NewUnanswered, r, log)
 		return failed, reply, err
 	case attempt.Dead:
 		e.logger.Warn("job failed permanently", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
-		reply, err := workpull.NewDead(job, r.err.Error())
+		reply, err := withLog(e, workpull.NewDead, r, log)
 		return dead, reply, err
 	}
 	e.logger.Info("job snoozed", "id", job.MessageID(), "attempt", job.Attempt(), "reason", r.err)

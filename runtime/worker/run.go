@@ -116,6 +116,7 @@ func Run(ctx context.Context, handler Handler, opts ...Option) error {
 	if o.logger == nil {
 		o.logger = node.NewLogger(os.Stderr, s.Level())
 	}
+	followDefaultLogger()
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	// A second signal ends the process at once.

@@ -57,5 +57,5 @@ func TestStderrOfACommandIsMaskedBeforeItIsCut(t *testing.T) {
 	a := f.exec(map[string]string{"API_TOKEN": "partner-code"}, "sh")
 	f.post("a", `printf 'postgres://shop:%02000d@db %s\n' 7 "$API_TOKEN" >&2; exit 65`)
 	require.Equal(t, "exit code 65: postgres://shop:***@db ***", f.becomes("a", producer.Dead).Reason)
-	require.Equal(t, "postgres://shop:***@db ***", strings.TrimSpace(await.Value(t, "the log has the line", a.stderr)))
+	require.Equal(t, "postgres://shop:***@db *** job=a attempt=1", strings.TrimSpace(await.Value(t, "the log has the line", a.stderr)))
 }

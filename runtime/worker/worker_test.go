@@ -76,7 +76,7 @@ func TestJobsAreDone(t *testing.T) {
 	for i := range 50 {
 		require.Equal(t, []worker.Job{{
 			ID: strconv.Itoa(i), Attempt: 1, Body: []byte("body " + strconv.Itoa(i)), ContentType: "text/plain",
-			Header: map[string]string{"width": "64"},
+			Header: map[string]string{"width": "64"}, Submitted: did.of(strconv.Itoa(i))[0].Submitted,
 		}}, did.of(strconv.Itoa(i)))
 	}
 	// The controller knows that a job is done a moment before the intake does.

@@ -25,6 +25,8 @@ type Context struct {
 	ResultLimit             int // in bytes
 	LastAttempt             bool
 	Progress                Reporter
+	Attempt                 int
+	Log                     *Log // the caller closes it
 
 	mu     sync.Mutex
 	last   *Result // nil for none
@@ -74,6 +76,7 @@ func (c *Context) Call(logger *slog.Logger, secrets mask.Secrets, id string, att
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("the handler panicked: %v", cause)
+			fmt.Fprintf(c.Log, "panic: %v\n%s", cause, debug.Stack())
 			logger.Error("handler panicked", "id", id, "attempt", attempt, "panic", secrets.Text(fmt.Sprint(cause)), "stack", string(debug.Stack()))
 		}
 		result = c.close()

@@ -35,10 +35,13 @@ type Job struct {
 	TraceParent string `protobuf:"bytes,4,opt,name=trace_parent,json=traceParent,proto3" json:"trace_parent,omitempty"`
 	TraceState  string `protobuf:"bytes,5,opt,name=trace_state,json=traceState,proto3" json:"trace_state,omitempty"`
 	// The tag that the job waits for, and its own. Workers do not get a job's options.
-	After         string `protobuf:"bytes,6,opt,name=after,proto3" json:"after,omitempty"`
-	Tag           string `protobuf:"bytes,7,opt,name=tag,proto3" json:"tag,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	After string `protobuf:"bytes,6,opt,name=after,proto3" json:"after,omitempty"`
+	Tag   string `protobuf:"bytes,7,opt,name=tag,proto3" json:"tag,omitempty"`
+	Group string `protobuf:"bytes,8,opt,name=group,proto3" json:"group,omitempty"`
+	// When the producer received the job, in milliseconds since 1970. The run of a periodic entry has none.
+	SubmittedMillis int64 `protobuf:"varint,9,opt,name=submitted_millis,json=submittedMillis,proto3" json:"submitted_millis,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Job) Reset() {
@@ -118,6 +121,20 @@ func (x *Job) GetTag() string {
 		return x.Tag
 	}
 	return ""
+}
+
+func (x *Job) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *Job) GetSubmittedMillis() int64 {
+	if x != nil {
+		return x.SubmittedMillis
+	}
+	return 0
 }
 
 // Wake tells the intake's actor that a job waits to be handed over.
@@ -207,7 +224,7 @@ var File_runtime_internal_jobpb_job_proto protoreflect.FileDescriptor
 
 const file_runtime_internal_jobpb_job_proto_rawDesc = "" +
 	"\n" +
-	" runtime/internal/jobpb/job.proto\x12\x0fworkpull.job.v1\"\x9d\x02\n" +
+	" runtime/internal/jobpb/job.proto\x12\x0fworkpull.job.v1\"\xde\x02\n" +
 	"\x03Job\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12!\n" +
 	"\fcontent_type\x18\x02 \x01(\tR\vcontentType\x128\n" +
@@ -216,7 +233,9 @@ const file_runtime_internal_jobpb_job_proto_rawDesc = "" +
 	"\vtrace_state\x18\x05 \x01(\tR\n" +
 	"traceState\x12\x14\n" +
 	"\x05after\x18\x06 \x01(\tR\x05after\x12\x10\n" +
-	"\x03tag\x18\a \x01(\tR\x03tag\x1a9\n" +
+	"\x03tag\x18\a \x01(\tR\x03tag\x12\x14\n" +
+	"\x05group\x18\b \x01(\tR\x05group\x12)\n" +
+	"\x10submitted_millis\x18\t \x01(\x03R\x0fsubmittedMillis\x1a9\n" +
 	"\vHeaderEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x06\n" +

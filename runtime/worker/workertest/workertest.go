@@ -51,6 +51,8 @@ type Report struct {
 	ResultErr error
 	// Progress is the last valid report of [worker.SetProgress], as clients would see it, or zero.
 	Progress job.Progress
+	// Log is the end of what the handler has written to [worker.Log], or through a [worker.LogHandler].
+	Log string
 }
 
 // lastProgress keeps the last valid report of a run, and logs the first invalid one.
@@ -111,7 +113,7 @@ func Run(ctx context.Context, handler worker.Handler, j worker.Job, opts ...Opti
 		option(&o)
 	}
 	progress := &lastProgress{id: j.ID}
-	o.call.Progress = progress
+	o.call.Progress, o.call.Attempt, o.call.Log = progress, j.Attempt, new(attempt.Log)
 	o.call.Job.ID, o.call.Job.Tag, o.call.Job.After = j.ID, j.Tag, j.After
 	result, err := o.call.Call(slog.Default(), nil, j.ID, j.Attempt, func() error { return handler(&o.call, &j) })
 
@@ -121,7 +123,7 @@ func Run(ctx context.Context, handler worker.Handler, j worker.Job, opts ...Opti
 		Canceled:    errors.Is(context.Cause(ctx), worker.ErrCanceled),
 		Deadline:    deadline,
 	})
-	report := Report{Outcome: Outcome(outcome.Name), Err: err, After: outcome.After, Progress: progress.value.Clean()}
+	report := Report{Outcome: Outcome(outcome.Name), Err: err, After: outcome.After, Progress: progress.value.Clean(), Log: string(o.call.Log.Close())}
 	if err == nil && result != nil {
 		report.Result, report.ResultErr = result.Result, result.Err
 	}

@@ -14,9 +14,9 @@ type jobViews struct {
 	retention time.Duration // of results
 }
 
-// addResultPath sets the path of a confirmed job's result, unless that was discarded or has expired.
+// addResultPath sets the path of a confirmed job's result, unless that was discarded or erased, or has expired.
 func (v jobViews) addResultPath(j *job.Info) {
-	if j.State != job.Confirmed || v.retention == 0 || time.Since(j.Confirmed) >= v.retention || j.ResultError != "" {
+	if j.State != job.Confirmed || v.retention == 0 || time.Since(j.Confirmed) >= v.retention || j.ResultError != "" || j.Detail == job.Erased {
 		return
 	}
 	id := url.PathEscape(j.ID)

@@ -57,11 +57,12 @@ func inputsOf(to route) (names []string) {
 			"count":    {"State", "Prefix", "Group", "Tag", "Kind", "Lane", "From", "To", "After"},
 			"stats":    {"State", "Prefix", "Group", "Tag", "Kind", "Lane", "From", "To", "Reason", "Pattern"},
 			"outcomes": {"Tag", "After", "Limit"},
+			"joins":    {"Tag"},
 			"periodic": {"Prefix", "After", "Limit"},
 		}[to.path[1]]
 		for field := range reflect.TypeFor[job.Filter]().Fields() {
 			isTime := field.Name == "From" || field.Name == "To"
-			if only == nil && field.Name != "Join" && (!isTime || to.method == http.MethodGet) || slices.Contains(only, field.Name) {
+			if only == nil && field.Name != "Join" && (!isTime || to.method == http.MethodGet || to.path[1] == "erase") || slices.Contains(only, field.Name) {
 				names = append(names, "query "+strings.ToLower(field.Name))
 			}
 		}

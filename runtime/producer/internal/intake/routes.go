@@ -30,9 +30,13 @@ func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandle
 		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, noInput, change.checked(change.redrive), auth.Change, false},
 		{"POST", []string{"v1", "jobs", "{id}", "reschedule"}, runAtInput, change.checked(change.reschedule), auth.Change, false},
 		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, change.checked(change.drop), auth.Change, false},
+		{"GET", []string{"v1", "jobs", "{id}", "timeline"}, noInput, query.timeline, auth.Read, false},
 		{"GET", []string{"v1", "status"}, noInput, status.status, auth.Read, false},
 		{"GET", []string{"v1", "count"}, selectionInput, query.count, auth.Read, false},
 		{"GET", []string{"v1", "outcomes"}, selectionInput, results.outcomes, auth.Read, false},
+		{"GET", []string{"v1", "joins"}, selectionInput, query.joins, auth.Read, false},
+		{"POST", []string{"v1", "lanes", "{name}", "pause"}, noInput, change.checked(change.pauseLane(true)), auth.Operate, false},
+		{"POST", []string{"v1", "lanes", "{name}", "resume"}, noInput, change.checked(change.pauseLane(false)), auth.Operate, false},
 		{"GET", []string{"v1", "periodic"}, selectionInput, periodic.list, auth.Read, false},
 		{"GET", []string{"v1", "periodic", "{name}"}, noInput, periodic.get, auth.Read, false},
 		{"PUT", []string{"v1", "periodic", "{name}"}, entryInput, change.checked(periodic.put), auth.Submit, false},
@@ -43,15 +47,19 @@ func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandle
 		{"GET", []string{"v1", "stats"}, selectionInput, query.stats, auth.Operate, true},
 		{"GET", []string{"v1", "reasons"}, selectionInput, query.reasons, auth.Operate, true},
 		{"GET", []string{"v1", "jobs", "{id}", "body"}, noInput, query.body, auth.Operate, true},
+		{"GET", []string{"v1", "jobs", "{id}", "logs"}, noInput, query.logs, auth.Operate, true},
+		{"GET", []string{"v1", "jobs", "{id}", "copy"}, noInput, query.copy, auth.Operate, true},
+		{"POST", []string{"v1", "jobs", "{id}", "erase"}, noInput, change.checked(change.erase), auth.Operate, true},
+		{"POST", []string{"v1", "erase"}, selectionInput, change.checked(change.eraseAll), auth.Operate, true},
 		{"POST", []string{"v1", "redrive"}, selectionInput, change.checked(change.redriveAll), auth.Operate, true},
 		{"POST", []string{"v1", "cancel"}, selectionInput, change.checked(change.cancelAll), auth.Operate, true},
 	}
 }
 
 // of returns the route with the rights that a request needs. The jobs of a tag are the caller's own, like those whose
-// ids it knows. So listing or canceling them takes no more than for one job.
+// ids it knows. So listing or canceling them takes no more than for one job. Erasing takes no less.
 func (to *route) of(r *http.Request) *route {
-	if !to.admin || to.reads != selectionInput || r.URL.Query().Get("tag") == "" {
+	if !to.admin || to.reads != selectionInput || to.path[1] == "erase" || r.URL.Query().Get("tag") == "" {
 		return to
 	}
 	tagged := *to

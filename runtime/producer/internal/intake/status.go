@@ -38,6 +38,10 @@ func (h *statusHandler) status(w http.ResponseWriter, r *http.Request) {
 	}
 	status.Accepting = h.jobs.Availability.DetailOr("yes")
 	fillStatus(&status, snapshot, h.pods.Connected())
+	for i := range status.Lanes {
+		l := &status.Lanes[i]
+		l.PausedByManifest, l.PausedByClient = h.jobs.Pauses(l.Name)
+	}
 	if reason := h.templateReason.Load(); reason != nil {
 		status.TemplateReason = *reason
 	}
@@ -72,7 +76,15 @@ func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 		s.Lanes = append(s.Lanes, laneStatus(&from.Lanes[i]))
 		s.PeriodicFault = cmp.Or(s.PeriodicFault, from.Lanes[i].PeriodicFault)
 	}
+	// A process pauses and resumes all its slots at once, but a busy one registers again only after its job.
+	resumed := map[string]bool{}
 	for _, w := range from.Workers {
+		resumed[processOf(w.Identity)] = resumed[processOf(w.Identity)] || !w.Draining
+	}
+	for _, w := range from.Workers {
+		if w.Unavailable && w.InFlight > 0 && resumed[processOf(w.Identity)] {
+			w.Draining, w.Unavailable = false, false
+		}
 		worker := job.WorkerStatus{
 			Identity: w.Identity, Pod: podOf(w.Identity, pods), Pool: w.Pool, Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,
 			Since: w.Since.UTC(), Suspended: w.Suspended, Draining: w.Draining, Unavailable: w.Unavailable, Retired: w.Retired, Paused: w.Paused,

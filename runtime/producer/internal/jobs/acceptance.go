@@ -173,6 +173,7 @@ func (a *acceptor) newSubmission(id string, j Job) submission {
 	if id == "" {
 		id = jobid.New(now)
 	}
+	j.Payload.Group, j.Payload.SubmittedMillis = j.Options.Group, now.UnixMilli()
 	return submission{id: id, Job: j, digest: digestOf(j.Payload), received: now}
 }
 

@@ -59,7 +59,9 @@ func (a *acceptor) withStoredDetails(ctx context.Context, original *job.Info, ba
 	if err != nil {
 		return original
 	}
-	batch.creditLookup()
+	if batch.creditLookup(); found.Detail == job.Erased { // its record lacks the options
+		found.Options = original.Options
+	}
 	found.Digest = cmp.Or(found.Digest, original.Digest) // a record has none
 	return &found
 }
@@ -140,6 +142,8 @@ func wasDropped(j *job.Info, cause Cause, wanted string) *Error {
 		how = "dropped at its " + joboption.Expiry(j.Options)
 	case j.Detail == job.Canceled:
 		how = "canceled"
+	case j.Detail == job.Erased:
+		how = "erased"
 	case j.Detail == job.Discarded:
 		how = "dead, and was dropped"
 	case mayBeReplaced(j):

@@ -46,6 +46,12 @@ type Controller interface {
 	CountJobs(ctx context.Context, filter job.Filter) (job.Counts, error)
 	Stats(ctx context.Context, filter job.Filter, by job.Grouping) (job.Stats, error)
 	Outcomes(ctx context.Context, filter job.Filter) (job.Outcomes, error)
+	Joins(ctx context.Context, filter job.Filter) (job.Joins, error)
+	Timeline(ctx context.Context, id string) (job.Timeline, error)
+	Logs(ctx context.Context, id string) (job.Logs, error)
+	Erase(ctx context.Context, filter job.Filter) (job.Erasure, error)
+	EraseJob(ctx context.Context, id string) error
+	HoldLane(ctx context.Context, name string, held bool) error
 	CloseSet(ctx context.Context, tag string) error
 	AwaitStored(ctx context.Context) error
 	Redrive(ctx context.Context, id string) error
@@ -228,6 +234,39 @@ func (e *Endpoint) Stats(ctx context.Context, filter job.Filter, by job.Grouping
 // CountJobs implements Controller.
 func (e *Endpoint) CountJobs(ctx context.Context, filter job.Filter) (job.Counts, error) {
 	return call(ctx, e, workpull.CountJobs, filter)
+}
+
+// Joins implements Controller.
+func (e *Endpoint) Joins(ctx context.Context, filter job.Filter) (job.Joins, error) {
+	return call(ctx, e, workpull.Joins, filter)
+}
+
+// Timeline implements Controller.
+func (e *Endpoint) Timeline(ctx context.Context, id string) (job.Timeline, error) {
+	return call(ctx, e, workpull.Timeline, id)
+}
+
+// Logs implements Controller.
+func (e *Endpoint) Logs(ctx context.Context, id string) (job.Logs, error) {
+	return call(ctx, e, workpull.Logs, id)
+}
+
+// Erase implements Controller.
+func (e *Endpoint) Erase(ctx context.Context, filter job.Filter) (job.Erasure, error) {
+	defer e.expire()
+	return call(ctx, e, workpull.Erase, filter)
+}
+
+// EraseJob implements Controller.
+func (e *Endpoint) EraseJob(ctx context.Context, id string) error {
+	defer e.expire()
+	return e.do(func(pid *actor.PID) error { return workpull.EraseJob(ctx, pid, id) })
+}
+
+// HoldLane implements Controller.
+func (e *Endpoint) HoldLane(ctx context.Context, name string, held bool) error {
+	defer e.expire()
+	return e.do(func(pid *actor.PID) error { return workpull.HoldLane(ctx, pid, name, held) })
 }
 
 // CloseSet implements Controller.

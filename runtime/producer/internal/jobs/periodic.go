@@ -32,6 +32,7 @@ func (e *Entry) Checked() (checked workpull.PeriodicEntry, _ error) {
 	if err := joboption.CheckAfter(e.Options, time.Now()); err != nil {
 		return checked, refuse(Invalid, err.Error(), joboption.WantedAfter)
 	}
+	e.Payload.Group = e.Options.Group
 	checked, err := workpull.NewPeriodicEntry(e.Name, e.Schedule, e.Payload, joboption.WithHeaders(e.Options, e.Payload.GetHeader()), e.Lifetime)
 	switch {
 	case errors.Is(err, workpull.ErrPayloadTooLarge):

@@ -161,6 +161,8 @@ func (s *Service) Payload(ctx context.Context, id string) (*jobpb.Job, error) {
 		switch j, err := s.find(ctx, id); {
 		case err != nil:
 			return nil, err
+		case j.Detail == job.Erased:
+			return nil, refuse(Gone, fmt.Sprintf(wasErased, id), notErased)
 		case j.State.Finished():
 			return nil, refuse(Gone, fmt.Sprintf("job %q is %s, and its body is not kept", id, j.State),
 				"an unfinished or dead job, or a body of up to 16 KiB within the retention of results")
@@ -177,6 +179,8 @@ func (s *Service) AwaitResult(ctx context.Context, id string, wait time.Duration
 	}
 	j, err := s.Await(ctx, id, wait)
 	switch {
+	case j.Detail == job.Erased:
+		err = refuseFor(j, Gone, fmt.Sprintf(wasErased, id), notErased)
 	case err != nil, j.State == job.Confirmed:
 	case j.State == job.Dead:
 		err = refuseFor(j, Gone, fmt.Sprintf("job %q is dead: %s", j.ID, jobtext.Reason(j.Reason)), "a confirmed job; a redrive runs this one again")
