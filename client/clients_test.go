@@ -32,7 +32,7 @@ func TestClients(t *testing.T) {
 			t.Parallel()
 			drive, shared := start(t), newRig(t, nil)
 			shared.attach(t)
-			for _, c := range slices.Concat(cases, credentialCases, laneCases, keyCases, tagCases, workerJobCases, periodicCases) {
+			for _, c := range slices.Concat(cases, credentialCases, laneCases, keyCases, tagCases, workerJobCases, periodicCases, historyCases) {
 				t.Run(c.name, func(t *testing.T) {
 					u := &user{t: t, drive: drive, caFile: caFile}
 					u.connect(shared)

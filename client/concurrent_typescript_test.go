@@ -21,7 +21,7 @@ func TestConcurrentCallsInTypeScript(t *testing.T) {
 	require.NotEmpty(t, served.runsOf("alone-0"))
 	for n := 0; len(served.runsOf(fmt.Sprint("alone-", n))) > 0; n++ {
 		alone, combined := served.runsOf(fmt.Sprint("alone-", n))[0], served.runsOf(fmt.Sprint("combined-", n))[0]
-		combined.ID = alone.ID
+		combined.ID, combined.Submitted = alone.ID, alone.Submitted
 		require.Equal(t, alone, combined)
 	}
 }

@@ -149,6 +149,10 @@ type outcome struct {
 	Changed int              `json:"changed"`
 	Lanes   []job.LaneStatus `json:"lanes"`
 
+	// Steps and Logs are those of timeline and of logs.
+	Steps []job.Step `json:"steps"`
+	Logs  []job.Log  `json:"logs"`
+
 	// Base64 and ContentType are those of a result.
 	Base64      []byte `json:"base64"`
 	ContentType string `json:"contentType"`
@@ -287,6 +291,9 @@ func (c call) run(ctx context.Context, jobs *client.Client) (o outcome) {
 		state, err := jobs.Cancel(ctx, c.ID)
 		return outcome{State: string(state)}.with(err)
 	}
+	if o, known := c.runOnHistory(ctx, jobs); known {
+		return o
+	}
 	var many []client.Job
 	for _, j := range c.Jobs {
 		many = append(many, j.inGo())
@@ -356,4 +363,34 @@ func (o outcome) with(err error) outcome {
 	}
 	o.Message = err.Error()
 	return o
+}
+
+func (c call) runOnHistory(ctx context.Context, jobs *client.Client) (o outcome, known bool) {
+	var err error
+	switch c.Method {
+	case "timeline":
+		var timeline job.Timeline
+		timeline, err = jobs.Timeline(ctx, c.ID)
+		o.Steps = timeline.Steps
+	case "logs":
+		o.Logs, err = jobs.Logs(ctx, c.ID)
+	case "submitLike":
+		var like client.Job
+		if like, err = jobs.Like(ctx, c.ID); err == nil {
+			return outcomeOf(jobs.Submit(ctx, like)), true
+		}
+	case "erase":
+		err = jobs.Erase(ctx, c.ID)
+	case "eraseAll":
+		var erased job.Erasure
+		erased, err = jobs.EraseAll(ctx, client.Selection(c.Selection))
+		o.Changed = erased.Changed
+	case "pauseLane":
+		err = jobs.PauseLane(ctx, c.ID)
+	case "resumeLane":
+		err = jobs.ResumeLane(ctx, c.ID)
+	default:
+		return o, false
+	}
+	return o.with(err), true
 }

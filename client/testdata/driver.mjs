@@ -115,6 +115,20 @@ async function run({ url, fake, retryFor, requestTimeout, headers, token, tokenF
       return { id: await client.runPeriodic(id) };
     case "cancelAll":
       return { changed: await client.cancelAll(selection) };
+    case "timeline":
+      return client.timeline(id);
+    case "logs":
+      return { logs: await client.logs(id) };
+    case "submitLike":
+      return receipt(await client.submit(await client.like(id)));
+    case "eraseAll":
+      return { changed: (await client.eraseAll(search(selection))).changed };
+    case "erase":
+      return client.erase(id).then(() => ({}));
+    case "pauseLane":
+      return client.pauseLane(id).then(() => ({}));
+    case "resumeLane":
+      return client.resumeLane(id).then(() => ({}));
   }
   throw new Error(`unknown method ${method}`);
 }

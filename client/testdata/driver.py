@@ -139,6 +139,17 @@ async def run(clients: dict[str, Any], call: Object) -> Object:
             return {"id": await value(client.run_periodic(call["id"]))}
         case "cancelAll":
             return {"changed": await value(client.cancel_all(**call["selection"]))}
+        case "timeline":
+            return dict(await value(client.timeline(call["id"])))
+        case "logs":
+            return {"logs": await value(client.logs(call["id"]))}
+        case "submitLike":
+            return asdict(await value(client.submit(await value(client.like(call["id"])))))
+        case "eraseAll":
+            return {"changed": (await value(client.erase_all(**search(call["selection"]))))["changed"]}
+        case "erase" | "pauseLane" | "resumeLane":
+            await value(getattr(client, snake(call["method"]))(call["id"]))
+            return {}
     raise LookupError(call["method"])
 
 

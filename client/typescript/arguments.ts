@@ -47,6 +47,12 @@ export function entryPath(name: string): string {
   return `/v1/periodic/${name}`;
 }
 
+export function lanePath(name: string): string {
+  need(/^[A-Za-z\d][\w.-]{0,62}$/.test(checkValue("the lane", name)), `the lane is ${JSON.stringify(name.slice(0, 70))}; ` +
+    "wanted 1 to 63 letters, digits, dashes, dots or underscores");
+  return `/v1/lanes/${name}`;
+}
+
 /** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */
 export function queryOf(selection: Search, { changes = false } = {}): URLSearchParams {
   checkFields("a selection", selection, changes ? selectors : [...selectors, "from", "to"]);

@@ -1,7 +1,7 @@
 // Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
 
 import { type Answer, Temporary, temporary } from "./answer";
-import { checkFields, checkOption, checkValue, entryPath, is, need, pathOf, queryOf, signalOf } from "./arguments";
+import { checkFields, checkOption, checkValue, entryPath, is, lanePath, need, pathOf, queryOf, signalOf } from "./arguments";
 import { type Bytes, decode, fromLatin1 } from "./bytes";
 import { reader, workerJobHeader } from "./caller";
 import { Combiner } from "./combiner";
@@ -16,9 +16,8 @@ import { batches, entryOf, type Line, Submission } from "./submission";
 import { type Retry, Transport } from "./transport";
 import { Turns } from "./turns";
 import type {
-  CallOptions, ClientOptions, Counts, Grouping, Job, JobInfo, JobOutcome, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result, Schedule,
-  Search, Selection, Stats,
-  State, Status,
+  CallOptions, ClientOptions, Counts, Erasure, Grouping, Job, JobInfo, JobOutcome, Log, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result,
+  Schedule, Search, Selection, State, Stats, Status, Timeline,
 } from "./types";
 
 const resultWaitMs = 20_000;
@@ -212,6 +211,56 @@ export class Client {
     return this.#changeAll("redrive", "redriven", selection, options);
   }
 
+  /** Returns the waits, runs and pauses of a job, with each failure and the cause of its end. */
+  async timeline(id: string, options?: CallOptions): Promise<Timeline> {
+    return this.#read<Timeline>(`${pathOf(id)}/timeline`, "steps", describe(id), signalOf(options));
+  }
+
+  /** Returns the end of the output of each failed attempt, the oldest first. It needs the role Operate. */
+  async logs(id: string, options?: CallOptions): Promise<Log[]> {
+    return (await this.#read<{ logs: Log[] }>(`${pathOf(id)}/logs`, "logs", describe(id), signalOf(options))).logs;
+  }
+
+  /**
+   * Returns a job with the body, headers and options of an earlier one, but without its id, times and tag.
+   * A body that is no longer kept is a RefusedError with the status 410. It needs the role Operate.
+   */
+  async like(id: string, options?: CallOptions): Promise<Job & { body: Uint8Array }> {
+    type Copy = Omit<Job, "json" | "body" | "headers"> & { base64: string; header?: Record<string, string> };
+    const { base64, header, ...job } = await this.#read<Copy>(`${pathOf(id)}/copy`, "base64", describe(id), signalOf(options));
+    return { ...job, headers: header ?? {}, body: fromLatin1(atob(base64)) };
+  }
+
+  /** Cancels a job if it is unfinished, and removes its body, result, logs and summary. It needs the role Operate. */
+  async erase(id: string, options?: CallOptions): Promise<void> {
+    await this.#post<JobInfo>(`${pathOf(id)}/erase`, "state", describe(id), signalOf(options));
+  }
+
+  /** Erases the selected jobs, in all states by default. With a group, it also removes that group's periodic entries. */
+  async eraseAll(selection: Search, options?: CallOptions): Promise<Erasure> {
+    const [query, signal] = [queryOf(selection), signalOf(options)];
+    need(query.toString() !== "", "the selection is empty; wanted at least one of group, tag, prefix, kind, lane, from, to and state");
+    const erased: Erasure = { changed: 0, entries: 0, keptEntries: [] };
+    const erase = (query: string) => this.#post<Part<Partial<Erasure>>>(`/v1/erase?${query}`, "changed", "some jobs may not be erased", signal);
+    for await (const part of parts(query, erase)) {
+      erased.changed += part.changed ?? 0;
+      erased.entries += part.entries ?? 0;
+      erased.keptEntries.push(...(part.keptEntries ?? []));
+      if (part.resultsUntil) erased.resultsUntil = part.resultsUntil;
+    }
+    return erased;
+  }
+
+  /** Lets no further job of a lane start until resumeLane, also after a restart of the producer. It needs the role Operate. */
+  async pauseLane(lane: string, options?: CallOptions): Promise<void> {
+    await this.#post<{ paused: boolean }>(`${lanePath(lane)}/pause`, "paused", "the lane may not be paused", signalOf(options));
+  }
+
+  /** Ends the pause of pauseLane. A lane in the Producer's spec.pausedLanes is a RefusedError with the status 409. */
+  async resumeLane(lane: string, options?: CallOptions): Promise<void> {
+    await this.#post<{ paused: boolean }>(`${lanePath(lane)}/resume`, "paused", "the lane may still be paused", signalOf(options));
+  }
+
   /**
    * Creates or replaces the periodic entry with a name, and returns it. An entry keeps its next time while its schedule stays, so a
    * program can call this at each start. An entry of the Producer's manifest is a RefusedError with the status 409.
@@ -243,6 +292,10 @@ export class Client {
   // `known` ends the message of a call that gives up.
   #read<T>(path: string, field: keyof T, known: string, signal?: AbortSignal, headers?: Record<string, string>): Promise<T> {
     return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("GET", path, signal, undefined, headers)).having<T>(field));
+  }
+
+  #post<T>(path: string, field: keyof T, known: string, signal?: AbortSignal): Promise<T> {
+    return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("POST", path, signal)).having<T>(field)).catch(aboutNoId);
   }
 
   async *#items<T>(

@@ -2,6 +2,7 @@
 // frees the job's slot while the handler still runs.
 
 import { type Answer, textAnswer } from "./handler";
+import { LogBuffer } from "./log";
 import { ProgressBuffer, progressKey } from "./progress";
 import { ReceivedJob } from "./received";
 
@@ -41,6 +42,7 @@ export class Connection {
   #size = 0;
   #head?: Head; // of the request whose body is arriving
   #job?: ReceivedJob; // until its answer
+  #log?: LogBuffer; // of that job
   #last = false;
   #offered = false;
 
@@ -57,8 +59,10 @@ export class Connection {
   }
 
   answer({ status, body = "", contentType, retryAfter, resultError, uninterrupted }: Answer): void {
-    this.#job = undefined;
+    const log = this.#log;
+    this.#job = this.#log = undefined;
     if (!this.#socket.writable) return;
+    log?.flush();
     let head = `HTTP/1.1 ${status} ${phrases[status]}\r\n${offer}Content-Length: ${Buffer.byteLength(body)}\r\n`;
     if (contentType) head += `Content-Type: ${contentType}\r\n`;
     if (retryAfter) head += `Retry-After: ${retryAfter}\r\n`;
@@ -98,8 +102,17 @@ export class Connection {
     if (!this.#offered) this.#socket.write(`HTTP/1.1 102 Processing\r\n${offer}\r\n`); // the agent may not know this server yet
     this.#offered = true;
     // An earlier agent, which lacks this header, would fail the job after 1 MiB of reports.
-    if (fields.has("workpull-progress-url")) job[progressKey] = new ProgressBuffer((report) => this.#sendProgress(job, report));
+    if (fields.has("workpull-progress-url")) {
+      job[progressKey] = new ProgressBuffer((report) => this.#sendProgress(job, report));
+      job.onLog = (lines) => this.#keepLog(job, lines);
+    }
     this.#received(job);
+  }
+
+  #keepLog(job: ReceivedJob, lines: string): void {
+    if (job !== this.#job || !this.#socket.writable) return;
+    const send = (value: string) => this.#socket.write(`HTTP/1.1 102 Processing\r\nWorkpull-Log: ${value}\r\n\r\n`);
+    (this.#log ??= new LogBuffer(() => this.#socket.writableLength === 0, send)).put(lines);
   }
 
   /** Sends a report unless its job has ended. It returns false while the agent does not read. */

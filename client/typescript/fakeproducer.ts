@@ -82,6 +82,8 @@ export class FakeProducer {
     if (route === "batch") return this.#addLines(text(body).trimEnd().split("\n").map((line) => JSON.parse(line) as Line), caller);
     if (route === "periodic" && id === undefined) return this.#listPeriodic(query.get("prefix") ?? "");
     if (route === "periodic") return this.#aboutPeriodic(method, id, body);
+    const missing = [route, verb].find((name) => ["timeline", "logs", "copy", "erase", "lanes"].includes(name));
+    if (missing) throw new RefusedError(501, `a FakeClient has no ${missing}`, "a mock of that call");
     if (id !== undefined) return this.#about(id, verb, query.has("wait"), fields["workpull-run-at"]);
     if (route === "status") throw new RefusedError(501, "a FakeClient has no status", "count, or a mock of status");
     if (route === "stats" || query.has("from") || query.has("to")) throw new RefusedError(501, "a FakeClient keeps no times", "a selection without them, or a mock");
@@ -106,7 +108,7 @@ export class FakeProducer {
     if (!first) {
       demand(!id.startsWith("workpull:"), "the id", id, 'one that does not begin with "workpull:"');
       demand(isAhead(expiry(options)), "the job's last time to start", expiry(options), "a time in the future");
-      const job: Stored = { sent, options, state: isAhead(options.runAt) ? "scheduled" : "waiting" };
+      const job: Stored = { sent, options, submitted: new Date(), state: isAhead(options.runAt) ? "scheduled" : "waiting" };
       const lonely = options.after && this.jobs.members(options.after).length === 0;
       const warnings = lonely ? [`no job has the tag "${options.after}", so this job waits for nothing`] : [];
       return { id, state: job.state, warnings, ...this.jobs.add(job, submitter) };

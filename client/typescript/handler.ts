@@ -181,7 +181,10 @@ function answerToError(job: ReceivedJob, error: unknown): Answer {
     }
     if (error instanceof Failure) return textAnswer(500, messageOf(error));
     const stopped = job.lost || (job.canceled && isError(error) && error.name === "AbortError");
-    if (!stopped) console.error("job %s failed in attempt %d:", quote(job.id), job.attempt, withoutSecrets(error));
+    if (!stopped) {
+      console.error("job %s failed in attempt %d:", quote(job.id), job.attempt, withoutSecrets(error));
+      job.keepLog(error);
+    }
     return textAnswer(500, describe(error));
   } catch {
     return textAnswer(500, "the handler threw a value that cannot be shown");

@@ -91,6 +91,8 @@ export function mask(text: string): string {
 /** Shows a value as console.error does, once loadInspect has ended. */
 let inspect: (value: unknown) => string = String;
 
+export const inspected = (value: unknown) => inspect(value);
+
 export async function loadInspect(): Promise<void> {
   ({ inspect } = (await builtin("node:util")) as { inspect: typeof inspect });
 }

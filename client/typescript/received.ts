@@ -1,6 +1,7 @@
 // A job that the agent has sent, and what is known of its cancellation.
 
 import { fromJson } from "./json";
+import { linesOf, withJob } from "./log";
 import { Dead } from "./outcomes";
 import { type ProgressBuffer, progressKey } from "./progress";
 import type { RunningJob } from "./running";
@@ -17,11 +18,14 @@ export class ReceivedJob implements RunningJob {
   readonly lastAttempt: boolean;
   readonly after?: string;
   readonly tag?: string;
+  readonly group?: string;
+  readonly submitted?: Date;
   readonly token: string;
   readonly contentType: string;
   readonly headers = Object.create(null) as Record<string, string>; // a header can have the name "constructor"
   readonly trace: RunningJob["trace"] = {};
   [progressKey]?: Pick<ProgressBuffer, "put">;
+  #keepLog?: (lines: string) => void;
   readonly #timeoutAt: number;
   #lost = false;
   #inDoubt = false;
@@ -37,6 +41,9 @@ export class ReceivedJob implements RunningJob {
     this.#timeoutAt = Number(fields.get("workpull-timeout-at")) || Infinity;
     this.after = fields.get("workpull-after");
     this.tag = fields.get("workpull-tag");
+    this.group = fields.get("workpull-group");
+    const submitted = fields.get("workpull-submitted");
+    this.submitted = submitted === undefined ? undefined : new Date(submitted);
     this.token = fields.get("workpull-token") ?? "";
     this.contentType = fields.get("content-type") ?? "";
     for (const [name, value] of fields) {
@@ -104,7 +111,23 @@ export class ReceivedJob implements RunningJob {
     this.#onCancel = listener;
   }
 
-  // These two are properties, so that a handler can destructure its job.
+  /** Sets the function that gets the job's output while the attempt runs. */
+  set onLog(listener: ((lines: string) => void) | undefined) {
+    this.#keepLog = listener;
+  }
+
+  /** Keeps values in the job's log, which are printed elsewhere. */
+  keepLog(...values: unknown[]): void {
+    this.#keepLog?.(linesOf(values));
+  }
+
+  // These three are properties, so that a handler can destructure its job.
+  readonly log = (...values: unknown[]): void => {
+    const lines = linesOf(values);
+    this.#keepLog?.(lines);
+    console.error("%s", withJob(lines, this));
+  };
+
   readonly text = (): string => {
     try {
       return (utf8 ??= new TextDecoder("utf-8", { fatal: true })).decode(this.body);

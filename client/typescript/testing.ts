@@ -38,12 +38,12 @@ export interface RunOptions {
 const states: Record<number, Outcome["state"]> = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
 const jobStates = { confirmed: "confirmed", failed: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" } as const;
 
-function received({ sent, options }: Stored, { attempt = 1, lastAttempt }: RunOptions = {}): ReceivedJob {
+function received({ sent, options, submitted }: Stored, { attempt = 1, lastAttempt }: RunOptions = {}): ReceivedJob {
   const { traceparent, tracestate } = sent.headers;
   const fields = Object.entries({
     ...Object.fromEntries(Object.entries(sent.headers).map(([name, value]) => [`workpull-header-${name}`, value])),
-    "workpull-id": sent.id, "workpull-tag": options.tag, "workpull-after": options.after, "content-type": sent.contentType,
-    "workpull-attempt": String(attempt), "workpull-last-attempt": String(lastAttempt), traceparent, tracestate,
+    "workpull-id": sent.id, "workpull-tag": options.tag, "workpull-group": options.group, "workpull-after": options.after, "content-type": sent.contentType,
+    "workpull-attempt": String(attempt), "workpull-last-attempt": String(lastAttempt), "workpull-submitted": submitted.toISOString(), traceparent, tracestate,
   });
   return new ReceivedJob(new Map(fields.filter((field): field is [string, string] => field[1] !== undefined)), sent.body);
 }

@@ -120,6 +120,43 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
   confirmed?: string;
 }
 
+/** One wait, run or pause of a job. It has no `to` while it goes on. Only a run has the fields from `attempt` on. */
+export interface Step {
+  kind: "scheduled" | "waiting" | "running" | "backoff" | "snoozed" | "dead" | "unknown";
+  from?: string;
+  to?: string;
+  attempt?: number;
+  outcome?: "succeeded" | "failed" | "dead" | "snoozed" | "interrupted" | "canceled";
+  reason?: string;
+  pod?: string;
+  revision?: string;
+  hasLog?: boolean;
+}
+
+/** How a job has spent its time. `state` and `detail` name the cause of its end. */
+export interface Timeline extends Pick<JobInfo, "id" | "state" | "detail" | "replacedBy"> {
+  steps: Step[];
+}
+
+/** The end of a failed attempt's output. */
+export interface Log {
+  attempt: number;
+  time: string;
+  pod?: string;
+  text: string;
+}
+
+/** What eraseAll has removed. */
+export interface Erasure {
+  /** The numbers of jobs and of periodic entries. */
+  changed: number;
+  entries: number;
+  /** The entries of the Producer's manifest, which stay. */
+  keptEntries: string[];
+  /** By then the results expire whose jobs the history lacks, and which no selection finds. */
+  resultsUntil?: string;
+}
+
 /** Selects the jobs that match each of its fields. A field that is present must have a value. */
 export interface Selection {
   /** Without it, confirmed and dropped jobs are left out, except in the count of a tag. */
@@ -132,7 +169,7 @@ export interface Selection {
   tag?: string;
 }
 
-/** A selection for a call that changes nothing. With `from` or `to` and no state, it has the jobs of all states. */
+/** A selection for a search or an erasure. With `from` or `to` and no state, it has the jobs of all states. */
 export interface Search extends Omit<Selection, "state"> {
   state?: State | "all";
   /** Selects the jobs that were accepted, last ran or ended from this time on. A text is a duration ago, such as "2h" or "3d". */
@@ -210,6 +247,8 @@ export interface LaneStatus extends Totals, Health {
   removed?: boolean;
   noPool?: boolean;
   paused?: boolean;
+  pausedByClient?: boolean;
+  pausedByManifest?: boolean;
   concurrency?: number;
 }
 

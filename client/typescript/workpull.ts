@@ -15,6 +15,6 @@ export { currentJob, outsideJob } from "./run";
 export type { RunningJob } from "./running";
 export { serve, type ServeOptions } from "./serve";
 export type {
-  CallOptions, ClientOptions, Comparison, Counts, Grouping, Job, JobInfo, JobOutcome, KindStatus, LaneStatus, OutcomesOptions, Periodic,
-  PeriodicJob, Receipt, Result, Schedule, Search, Selection, State, Stats, StatsRow, Status,
+  CallOptions, ClientOptions, Comparison, Counts, Erasure, Grouping, Job, JobInfo, JobOutcome, KindStatus, LaneStatus, Log, OutcomesOptions,
+  Periodic, PeriodicJob, Receipt, Result, Schedule, Search, Selection, State, Stats, StatsRow, Status, Step, Timeline,
 } from "./types";

@@ -4,13 +4,13 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 from . import _claim
-from ._types import (BatchError, Counts, IdTakenError, Job, JobInfo, JobOutcome, KindStatus, LaneStatus, Periodic, Progress, Receipt,
-                     RefusedError, Result, RunOutcome, Stats, StatsRow, Status, UnavailableError, WorkpullError)
+from ._types import (BatchError, Counts, Erasure, IdTakenError, Job, JobInfo, JobOutcome, KindStatus, LaneStatus, Log, Periodic, Progress,
+                     Receipt, RefusedError, Result, RunOutcome, Stats, StatsRow, Status, Step, Timeline, UnavailableError, WorkpullError)
 
-__all__ = ["AsyncClient", "BatchError", "Canceled", "Client", "Counts", "Dead", "IdTakenError", "Job", "JobInfo", "JobOutcome",
-           "KindStatus", "LaneStatus", "Periodic", "Progress", "Receipt", "RefusedError", "Result", "RunOutcome", "RunningJob", "Snooze",
-           "Stats", "StatsRow", "Status", "Unavailable", "UnavailableError", "WorkpullError", "by_kind", "current_job", "outside_job",
-           "serve", "serve_async"]
+__all__ = ["AsyncClient", "BatchError", "Canceled", "Client", "Counts", "Dead", "Erasure", "IdTakenError", "Job", "JobInfo", "JobOutcome",
+           "KindStatus", "LaneStatus", "Log", "Periodic", "Progress", "Receipt", "RefusedError", "Result", "RunOutcome", "RunningJob",
+           "Snooze", "Stats", "StatsRow", "Status", "Step", "Timeline", "Unavailable", "UnavailableError", "WorkpullError", "by_kind",
+           "current_job", "outside_job", "serve", "serve_async"]
 
 # A client needs neither asyncio nor logging, and a worker needs no http.client. Importing them is most of a program's start.
 _LAZY = {"AsyncClient": "_async_client", "Client": "_client", "by_kind": "_kinds", "outside_job": "_spawning", "serve": "_serve",

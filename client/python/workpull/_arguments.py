@@ -41,6 +41,12 @@ def entry_path(name: str) -> str:
     return "/v1/periodic/" + name
 
 
+def lane_path(name: str) -> str:
+    if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9._-]{0,62}", check_value("the lane", name)):
+        raise ValueError(f"the lane is {name!r:.70}; wanted 1 to 63 letters, digits, dashes, dots or underscores")
+    return "/v1/lanes/" + name.strip()
+
+
 def check_value(name: str, value: str) -> str:
     """Check a header's value. The errors do not quote it, because it may be a secret."""
     if not isinstance(value, str):
@@ -98,6 +104,11 @@ def to_seconds(name: str, value: float | timedelta) -> float:
     if math.isnan(value):
         raise ValueError(f"{name} is NaN")
     return value
+
+
+def parse_duration(text: str) -> float:
+    """Return the seconds of a duration of at least a second, as a producer writes it."""
+    return sum(float(number) * {"h": 3600, "m": 60, "s": 1}[unit] for number, unit in re.findall(r"([\d.]+)([hms])", text))
 
 
 def format_duration(seconds: float) -> str:

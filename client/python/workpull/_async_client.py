@@ -14,7 +14,7 @@ from ._arguments import Bound
 from ._calls import Calls, Outcome, Page, Pause, Steps, advance
 from ._request import Endpoint
 from ._turns import Turn
-from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Stats, Status
+from ._types import Counts, Erasure, Job, JobInfo, JobOutcome, Log, Periodic, Receipt, Result, Stats, Status, Timeline
 from ._worker_job import reader
 
 try:
@@ -111,6 +111,37 @@ class AsyncClient:
     async def redrive_all(self, **selection: str) -> int:
         """Like cancel_all, but run the selected dead jobs again. With the state delayed or scheduled, run those jobs now."""
         return await self._run(self._calls.change_all("redrive", selection))
+
+    async def timeline(self, id: str) -> Timeline:
+        """Return the waits, runs and pauses of a job, with each failure and the cause of its end."""
+        return await self._run(self._calls.timeline(id))
+
+    async def logs(self, id: str) -> builtins.list[Log]:
+        """Return the end of the output of each failed attempt, the oldest first. It needs the role Operate."""
+        return await self._run(self._calls.logs(id))
+
+    async def like(self, id: str) -> Job:
+        """Return a job with the body, headers and options of an earlier one, but without its id, times and tag.
+
+        A body that is no longer kept is a RefusedError with the status 410. It needs the role Operate.
+        """
+        return await self._run(self._calls.like(id))
+
+    async def erase(self, id: str) -> None:
+        """Cancel a job if it is unfinished, and remove its body, result, logs and summary. It needs the role Operate."""
+        await self._run(self._calls.erase(id))
+
+    async def erase_all(self, **selection: Bound) -> Erasure:
+        """Erase the jobs that are selected as in count, in all states by default. With group, also remove its periodic entries."""
+        return await self._run(self._calls.erase_all(selection))
+
+    async def pause_lane(self, lane: str) -> None:
+        """Let no further job of a lane start until resume_lane, also after a restart of the producer. It needs the role Operate."""
+        await self._run(self._calls.change_lane(lane, "pause"))
+
+    async def resume_lane(self, lane: str) -> None:
+        """End the pause of pause_lane. A lane in the Producer's spec.pausedLanes is a RefusedError with the status 409."""
+        await self._run(self._calls.change_lane(lane, "resume"))
 
     async def schedule(self, name: str, job: Job, *, cron: str | None = None, every: float | timedelta | None = None,
                        time_zone: str | None = None) -> Periodic:

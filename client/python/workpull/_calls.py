@@ -18,14 +18,14 @@ from urllib.parse import quote, urlencode
 from . import _worker_job
 from ._answer import TEMPORARY, Answer, Temporary, parse, refusal_in
 from ._arguments import (Bound, check_search, check_selection, check_value, entry_path, format_duration, format_run_at, job_path,
-                         to_seconds)
+                         lane_path, parse_duration, to_seconds)
 from ._pending import describe
 from ._request import SLOW_TRANSFER, Request
 from ._submission import Submission, batches, entry_of
 from ._tracing import current_trace
 from ._turns import Turn, Turns
-from ._types import (BatchError, Counts, Held, IdTakenError, Job, JobInfo, JobOutcome, Periodic, Receipt, RefusedError, Result, Stats,
-                     Status, UnavailableError, WorkpullError)
+from ._types import (BatchError, Counts, Erasure, Held, IdTakenError, Job, JobInfo, JobOutcome, Log, Periodic, Receipt, RefusedError,
+                     Result, Stats, Status, Timeline, UnavailableError, WorkpullError)
 
 _RESULT_WAIT = 20  # seconds
 _LAST_LOOK = 1  # seconds before its time limit at which result learns the job's state; at most half of the call's time
@@ -143,6 +143,39 @@ class Calls:
 
     def reschedule(self, id: str, run_at: datetime | timedelta) -> Steps[JobInfo]:
         return self._about(id, "POST", "/reschedule", {"workpull-run-at": format_run_at(run_at)})
+
+    def timeline(self, id: str) -> Steps[Timeline]:
+        return cast(Timeline, (yield from self._read(job_path(id) + "/timeline", "steps")))
+
+    def logs(self, id: str) -> Steps[list[Log]]:
+        return list((yield from self._read(job_path(id) + "/logs", "logs"))["logs"])
+
+    def like(self, id: str) -> Steps[Job]:
+        line = yield from self._read(job_path(id) + "/copy", "base64")
+        return Job(body=base64.b64decode(line["base64"]), content_type=line.get("contentType"), headers=line.get("header"),
+                   timeout=parse_duration(line.get("timeout", "")) or None, max_attempts=line.get("maxAttempts"),
+                   priority=line.get("priority"), group=line.get("group"), lane=line.get("lane"), unique_key=line.get("uniqueKey"),
+                   after=line.get("after"))
+
+    def erase(self, id: str) -> Steps[None]:
+        yield from self._about(id, "POST", "/erase")
+
+    def erase_all(self, selection: Mapping[str, Bound]) -> Steps[Erasure]:
+        if not (query := check_search(selection)):
+            raise ValueError("the selection is empty; wanted at least one of group, tag, prefix, kind, lane, from_, to and state")
+        erased: Erasure = {"changed": 0, "entries": 0, "keptEntries": []}
+        while True:
+            part = yield from self._read("/v1/erase?" + urlencode(query), "changed", "POST")
+            erased["changed"] += part["changed"]
+            erased["entries"] += part.get("entries", 0)
+            erased["keptEntries"] += part.get("keptEntries", [])
+            if not part.get("next"):
+                return cast(Erasure, {**erased, **({"resultsUntil": part["resultsUntil"]} if "resultsUntil" in part else {})})
+            query["after"] = part["next"]
+
+    def change_lane(self, lane: str, change: str) -> Steps[None]:
+        """change is pause or resume."""
+        yield from _about_no_id(self._read(f"{lane_path(lane)}/{change}", "paused", "POST"))
 
     def status(self) -> Steps[Status]:
         return cast(Status, (yield from self._read("/v1/status", "accepting")))

@@ -15,7 +15,7 @@ from ._calls import Calls, Outcome, Page, Pause, Steps, advance
 from ._request import Endpoint
 from ._transport import Transport
 from ._turns import Turn, Turns
-from ._types import Counts, Job, JobInfo, JobOutcome, Periodic, Receipt, Result, Stats, Status
+from ._types import Counts, Erasure, Job, JobInfo, JobOutcome, Log, Periodic, Receipt, Result, Stats, Status, Timeline
 from ._worker_job import reader
 
 _T = TypeVar("_T")
@@ -100,6 +100,37 @@ class Client:
     def redrive_all(self, **selection: str) -> int:
         """Like cancel_all, but run the selected dead jobs again. With the state delayed or scheduled, run those jobs now."""
         return self._run(self._calls.change_all("redrive", selection))
+
+    def timeline(self, id: str) -> Timeline:
+        """Return the waits, runs and pauses of a job, with each failure and the cause of its end."""
+        return self._run(self._calls.timeline(id))
+
+    def logs(self, id: str) -> builtins.list[Log]:
+        """Return the end of the output of each failed attempt, the oldest first. It needs the role Operate."""
+        return self._run(self._calls.logs(id))
+
+    def like(self, id: str) -> Job:
+        """Return a job with the body, headers and options of an earlier one, but without its id, times and tag.
+
+        A body that is no longer kept is a RefusedError with the status 410. It needs the role Operate.
+        """
+        return self._run(self._calls.like(id))
+
+    def erase(self, id: str) -> None:
+        """Cancel a job if it is unfinished, and remove its body, result, logs and summary. It needs the role Operate."""
+        self._run(self._calls.erase(id))
+
+    def erase_all(self, **selection: Bound) -> Erasure:
+        """Erase the jobs that are selected as in count, in all states by default. With group, also remove its periodic entries."""
+        return self._run(self._calls.erase_all(selection))
+
+    def pause_lane(self, lane: str) -> None:
+        """Let no further job of a lane start until resume_lane, also after a restart of the producer. It needs the role Operate."""
+        self._run(self._calls.change_lane(lane, "pause"))
+
+    def resume_lane(self, lane: str) -> None:
+        """End the pause of pause_lane. A lane in the Producer's spec.pausedLanes is a RefusedError with the status 409."""
+        self._run(self._calls.change_lane(lane, "resume"))
 
     def schedule(self, name: str, job: Job, *, cron: str | None = None, every: float | timedelta | None = None,
                  time_zone: str | None = None) -> Periodic:

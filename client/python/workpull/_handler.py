@@ -7,6 +7,7 @@ import json
 import logging
 import math
 import re
+import sys
 import threading
 from collections.abc import Callable
 from contextlib import suppress
@@ -112,6 +113,8 @@ class RunningJob:
     last_attempt: bool = False  # a failure leaves the job no attempt
     after: str = ""  # the tag that the job has waited for
     tag: str = ""  # its own tag
+    group: str = ""
+    submitted: datetime | None = None  # when the producer received the job, or the due time of a periodic run
 
     def __post_init__(self) -> None:
         self._cancellation = _Cancellation()
@@ -121,8 +124,10 @@ class RunningJob:
         self._in_doubt = False  # the end of another job has ended a process that may have worked for this one
         self._returned = False  # it has returned or raised, so nothing may interrupt what follows
         self._awaited: object = None  # the function's coroutine, if it runs in a task of its own
+        self._task: object = None  # that of an async function
         self._timeout_at = math.inf  # a Unix time
         self._send_progress: Callable[[float, str], None] | None = None
+        self._keep_log: Callable[[str], None] | None = None  # while the attempt runs
 
     def __reduce__(self) -> tuple[Any, ...]:
         """A copy in another process has the fields. It is never canceled, and its progress is not sent."""
@@ -167,6 +172,17 @@ class RunningJob:
             raise Canceled
         self._stops_itself = before
 
+    def log(self, *values: object) -> None:
+        """Print values to stderr with the job's id. If the attempt fails, the history keeps the last 4 KiB, with secrets masked.
+
+        The module logging needs no such call.
+        """
+        text = mask(" ".join(map(str, values)))
+        if keep := self._keep_log:
+            keep(text)
+        with suppress(Exception):  # a broken log must not fail the job
+            sys.stderr.write(with_job(text, self) + "\n")
+
     def set_progress(self, fraction: SupportsFloat, text: str = "") -> None:
         """Report how far the job has come, as a fraction from 0 to 1 and a text of up to 1 KiB.
 
@@ -183,6 +199,15 @@ class RunningJob:
                              "such as 0.5 for 50%%, and a string", self.id, fraction, text)
         elif self._send_progress:
             self._send_progress(number, text)
+
+
+def with_job(text: str, job: RunningJob) -> str:
+    """Name a job at the end of the first line, or inside a JSON object. Parsers of either kind go on working."""
+    if text.startswith('{"') and text.endswith("}"):
+        return f'{{"job":{json.dumps(job.id)},"attempt":{job.attempt},{text[1:]}'
+    first, *rest = text.partition("\n")
+    name = job.id if re.fullmatch(r'[^\s="\\]+', job.id) else json.dumps(job.id)
+    return "".join([f"{first} job={name} attempt={job.attempt}", *rest])
 
 
 def parse_body(job: RunningJob, parse_float: Callable[[str], float]) -> Any:

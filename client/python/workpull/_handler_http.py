@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import asyncio
+from datetime import datetime
 from functools import partial
 from http import HTTPStatus
 from typing import Protocol, cast
 
 from ._connection import limit_reads
 from ._handler import Answer, RunningJob
+from ._handler_log import LogBuffer
 from ._handler_progress import ProgressBuffer
 
 _MAX_HEAD, _MAX_BODY = 1 << 20, 64 << 20  # bytes; both are above what a producer accepts
 _PREFIX = "workpull-header-"
 _OFFER = "Keep-Alive: workpull\r\n"  # an idle connection stays open until the server ends, and a close stops a job
+_INFORMATION = b"HTTP/1.1 102 Processing\r\n%s: %s\r\n\r\n"
 _STATUS_LINES = {status.value: f"HTTP/1.1 {status.value} {status.phrase}\r\n" for status in HTTPStatus}
 
 
@@ -37,6 +40,7 @@ class Connection(asyncio.Protocol):
         self._head: _Head | None = None  # of the request whose body is arriving
         self._busy = self._last = False
         self._answers = 0
+        self._logging: tuple[RunningJob, LogBuffer] | None = None
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self.transport = cast(asyncio.Transport, transport)
@@ -65,7 +69,9 @@ class Connection(asyncio.Protocol):
             if not self._answers:  # the agent may not know this server yet
                 self.transport.write(f"HTTP/1.1 102 Processing\r\n{_OFFER}\r\n".encode())
             if "workpull-progress-url" in head.fields:  # an earlier agent would fail the job after 1 MiB of reports
-                job._send_progress = ProgressBuffer(self._loop, partial(self._send_progress, self._answers)).put
+                job._send_progress = ProgressBuffer(self._loop, partial(self._inform, b"Workpull-Progress", self._answers)).put
+                self._logging = job, (log := LogBuffer(self._loop, job, partial(self._inform, b"Workpull-Log", self._answers)))
+                job._keep_log = log.put
             self._owner.received(self, job)
         else:  # a readyPath, or a probe
             self.answer(Answer(200 if head.method in ("GET", "HEAD") else 405))
@@ -79,17 +85,27 @@ class Connection(asyncio.Protocol):
         self._owner.canceled(self)
         self._owner.closed(self)
 
-    def _send_progress(self, answers: int, report: bytes) -> bool:
+    def _inform(self, header: bytes, answers: int, report: bytes) -> bool:
         """Send a report unless its job, which came after so many answers, has ended. Return False while the agent does not read."""
         if answers == self._answers and not self.transport.is_closing():
             if self.transport.get_write_buffer_size():
                 return False
-            self.transport.write(b"HTTP/1.1 102 Processing\r\nWorkpull-Progress: " + report + b"\r\n\r\n")
+            if report:
+                self.transport.write(_INFORMATION % (header, report))
         return True
+
+    def _end_log(self, failed: bool) -> None:
+        if self._logging:
+            (job, log), self._logging = self._logging, None
+            job._keep_log = None
+            if failed and (text := log.take()) and not self.transport.is_closing():
+                self.transport.write(_INFORMATION % (b"Workpull-Log", text))
+            log.clear()
 
     def answer(self, answer: Answer, uninterrupted: bool = False) -> None:
         self._busy = False
         self._answers += 1
+        self._end_log(failed=answer.status != 200 or not uninterrupted)
         if self.transport.is_closing():
             return
         head = f"{_STATUS_LINES[answer.status]}{_OFFER}Content-Length: {len(answer.body)}\r\n"
@@ -115,6 +131,13 @@ class Connection(asyncio.Protocol):
         self._last = True
         if not self._busy:
             self.transport.close()
+
+
+def _time(text: str) -> datetime | None:
+    try:
+        return datetime.fromisoformat(text.replace("Z", "+00:00"))
+    except ValueError:
+        return None
 
 
 class _Head:
@@ -152,7 +175,8 @@ class _Head:
         job = RunningJob(
             id=fields.get("workpull-id", ""), attempt=self.attempt, token=fields.get("workpull-token", ""),
             content_type=fields.get("content-type", ""), body=body, last_attempt=fields.get("workpull-last-attempt") == "true",
-            after=fields.get("workpull-after", ""), tag=fields.get("workpull-tag", ""),
+            after=fields.get("workpull-after", ""), tag=fields.get("workpull-tag", ""), group=fields.get("workpull-group", ""),
+            submitted=_time(fields.get("workpull-submitted", "")),
             headers={name[len(_PREFIX):]: value for name, value in fields.items() if name.startswith(_PREFIX)},
             trace={name: fields[name] for name in ("traceparent", "tracestate") if name in fields})
         if (timeout_at := fields.get("workpull-timeout-at", "")).isdecimal():

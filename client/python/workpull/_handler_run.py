@@ -307,7 +307,7 @@ class Run:
     async def _await(self, work: Handler | Awaitable[object]) -> None:
         offloaded: set[Future[Any]] = set()
         _offloaded.set(offloaded)
-        self._children.task = asyncio.current_task()
+        self._children.task = self.job._task = asyncio.current_task()
         owner.set(self._children)
         if _databases.uses_django():
             with _isolation.lent_clients():

@@ -18,6 +18,7 @@ from . import _claim
 from ._call import Hook
 from ._handler import Answer, RunningJob
 from ._handler_http import Connection
+from ._handler_log import follow_logging
 from ._handler_run import Run, Runner
 from ._isolation import start_daemon
 from ._kinds import as_handler
@@ -86,6 +87,7 @@ class _Server:
         self._stopping, self._changed = asyncio.Event(), asyncio.Event()
         if isinstance(sys.stdout, io.TextIOWrapper):  # each print appears at once, and in one piece
             sys.stdout.reconfigure(line_buffering=True, write_through=False)
+        follow_logging()
         self._has_signal = _on_main_thread()
         # asyncio has no public way to ask for a loop's handler.
         self._earlier: tuple[Any, Any] = getattr(loop, "_signal_handlers", {}).get(signal.SIGTERM), signal.getsignal(signal.SIGTERM)

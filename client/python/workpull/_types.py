@@ -135,6 +135,59 @@ class JobInfo(_Named, total=False):
     confirmed: str
 
 
+class _Kind(TypedDict):
+    kind: str  # scheduled, waiting, running, backoff, snoozed, dead or unknown
+
+
+_Span = TypedDict("_Span", {"from": str, "to": str}, total=False)
+
+
+class Step(_Kind, _Span, total=False):
+    """One wait, run or pause of a job. It has no "to" while it goes on. Only a run has the other fields."""
+
+    attempt: int
+    outcome: str  # succeeded, failed, dead, snoozed, interrupted or canceled
+    reason: str
+    pod: str
+    revision: str
+    hasLog: bool
+
+
+class _Steps(_Named):
+    steps: list[Step]
+
+
+class Timeline(_Steps, total=False):
+    """How a job has spent its time. state and detail name the cause of its end."""
+
+    detail: str
+    replacedBy: str
+
+
+class _Output(TypedDict):
+    attempt: int
+    time: str
+    text: str
+
+
+class Log(_Output, total=False):
+    """The end of a failed attempt's output."""
+
+    pod: str
+
+
+class _Erased(TypedDict):
+    changed: int  # jobs
+    entries: int  # periodic entries
+    keptEntries: list[str]  # those of the Producer's manifest, which stay
+
+
+class Erasure(_Erased, total=False):
+    """What erase_all has removed."""
+
+    resultsUntil: str  # by then the results expire whose jobs the history lacks, and which no selection finds
+
+
 class _Entry(TypedDict):
     name: str
     lane: str
@@ -261,6 +314,8 @@ class LaneStatus(_Lane, _Health, total=False):
     removed: bool
     noPool: bool
     paused: bool
+    pausedByClient: bool
+    pausedByManifest: bool
     concurrency: int
 
 
@@ -317,6 +372,6 @@ def refusal(status: int, error: str, wanted: str, job: JobInfo | None = None) ->
 
 # Pickles and tracebacks have the public names, which every release knows.
 for _class in (Job, Receipt, Result, JobOutcome, JobInfo, Progress, Periodic, RunOutcome, Counts, KindStatus, LaneStatus, Status,
-               Stats, StatsRow,
+               Stats, StatsRow, Step, Timeline, Log, Erasure,
                WorkpullError, RefusedError, IdTakenError, UnavailableError, BatchError):
     _class.__module__ = __package__ or __name__

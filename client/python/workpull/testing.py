@@ -24,8 +24,8 @@ from ._fake_jobs import FakeJobs, Stored
 from ._handler import CANCELED, Answer, RunningJob, current_job
 from ._kinds import as_handler
 from ._submission import Submission, entry_of, join_refusal, with_body
-from ._types import (BatchError, Counts, Job, JobInfo, JobOutcome, Periodic, Progress, Receipt, RefusedError, Result, Stats, Status,
-                     WorkpullError, refusal)
+from ._types import (BatchError, Counts, Erasure, Job, JobInfo, JobOutcome, Log, Periodic, Progress, Receipt, RefusedError, Result, Stats,
+                     Status, Timeline, WorkpullError, refusal)
 from ._worker_job import reader
 
 __all__ = ["FakeAsyncClient", "FakeClient", "Outcome", "cancel", "run", "run_async"]
@@ -47,6 +47,7 @@ class Outcome:
     error: BaseException | None = None  # what the handler or the hook has raised
     seconds: int = 0  # of a job that is snoozed or unavailable
     progress: list[Progress] = dataclasses.field(default_factory=list, compare=False)  # each report of the handler
+    log: list[str] = dataclasses.field(default_factory=list, compare=False)  # the text of each call of job.log
 
 
 def run(handler: Callable[..., object], job: Job | RunningJob, *, around: Hook | None = None) -> Outcome:
@@ -82,7 +83,8 @@ class _Attempt:
         self._handler, self._job = as_handler(handler), job if isinstance(job, RunningJob) else _received(Submission(job))
         self._call, self._job._learned = Call(self._job, around), False
         self._progress: list[Progress] = []
-        self._job._send_progress = self._note_progress
+        self._log: list[str] = []
+        self._job._send_progress, self._job._keep_log = self._note_progress, self._log.append
 
     def _note_progress(self, fraction: float, text: str) -> None:
         self._progress.append({"fraction": fraction, "text": text} if text else {"fraction": fraction})
@@ -118,15 +120,19 @@ class _Attempt:
         else:
             result = Result(body=answer.body, content_type=answer.content_type if answer.body else "")
             self.outcome = Outcome(state="confirmed", result=None if answer.result_error else result, reason=answer.result_error)
-        self.outcome = dataclasses.replace(self.outcome, progress=self._progress)
+        self.outcome = dataclasses.replace(self.outcome, progress=self._progress, log=self._log)
         return True
+
+
+def _not_modeled(call: str) -> NotImplementedError:
+    return NotImplementedError(f"a FakeClient has no {call}; wanted a mock of it")
 
 
 def _received(new: Submission) -> RunningJob:
     return RunningJob(id=new.id, body=new.body, content_type=new.content_type, headers=dict(new.header),
                       trace={name: new.header[name] for name in ("traceparent", "tracestate") if name in new.header},
                       last_attempt=new.options.get("maxAttempts") == 1, after=new.options.get("after", ""),
-                      tag=new.options.get("tag", ""))
+                      tag=new.options.get("tag", ""), group=new.options.get("group", ""), submitted=datetime.now(timezone.utc))
 
 
 class FakeClient(Client):
@@ -209,6 +215,27 @@ class FakeClient(Client):
 
     def stats(self, *, by: str | Iterable[str] = (), step: float | timedelta = 0, **selection: Bound) -> Stats:
         raise NotImplementedError("a FakeClient keeps no times; wanted count, or a mock of stats")
+
+    def timeline(self, id: str) -> Timeline:
+        raise _not_modeled("timeline")
+
+    def logs(self, id: str) -> builtins.list[Log]:
+        raise _not_modeled("logs")
+
+    def like(self, id: str) -> Job:
+        raise _not_modeled("like")
+
+    def erase(self, id: str) -> None:
+        raise _not_modeled("erase")
+
+    def erase_all(self, **selection: Bound) -> Erasure:
+        raise _not_modeled("erase_all")
+
+    def pause_lane(self, lane: str) -> None:
+        raise _not_modeled("pause_lane")
+
+    def resume_lane(self, lane: str) -> None:
+        raise _not_modeled("resume_lane")
 
     def count(self, **selection: Bound) -> Counts:
         query = check_search(selection)
@@ -390,6 +417,27 @@ class FakeAsyncClient(AsyncClient):
 
     async def stats(self, *, by: str | Iterable[str] = (), step: float | timedelta = 0, **selection: Bound) -> Stats:
         return self._client.stats(by=by, step=step, **selection)
+
+    async def timeline(self, id: str) -> Timeline:
+        return self._client.timeline(id)
+
+    async def logs(self, id: str) -> builtins.list[Log]:
+        return self._client.logs(id)
+
+    async def like(self, id: str) -> Job:
+        return self._client.like(id)
+
+    async def erase(self, id: str) -> None:
+        self._client.erase(id)
+
+    async def erase_all(self, **selection: Bound) -> Erasure:
+        return self._client.erase_all(**selection)
+
+    async def pause_lane(self, lane: str) -> None:
+        self._client.pause_lane(lane)
+
+    async def resume_lane(self, lane: str) -> None:
+        self._client.resume_lane(lane)
 
     async def count(self, **selection: Bound) -> Counts:
         return self._client.count(**selection)

@@ -9,6 +9,7 @@ export declare function signalOf(options?: CallOptions): AbortSignal | undefined
 export declare function checkNewId(id: string): string;
 export declare const pathOf: (id: string) => string;
 export declare function entryPath(name: string): string;
+export declare function lanePath(name: string): string;
 /** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */
 export declare function queryOf(selection: Search, { changes }?: {
     changes?: boolean | undefined;

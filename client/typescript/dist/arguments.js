@@ -7,6 +7,7 @@ exports.checkFields = checkFields;
 exports.signalOf = signalOf;
 exports.checkNewId = checkNewId;
 exports.entryPath = entryPath;
+exports.lanePath = lanePath;
 exports.queryOf = queryOf;
 exports.checkValue = checkValue;
 exports.checkHeaders = checkHeaders;
@@ -49,6 +50,11 @@ function entryPath(name) {
     need(/^[A-Za-z\d][\w.:-]{0,99}$/.test(name), `the name of the periodic entry is ${JSON.stringify(name.slice(0, 110))}; ` +
         "wanted 1 to 100 letters, digits, dashes, dots, colons or underscores, beginning with a letter or digit");
     return `/v1/periodic/${name}`;
+}
+function lanePath(name) {
+    need(/^[A-Za-z\d][\w.-]{0,62}$/.test(checkValue("the lane", name)), `the lane is ${JSON.stringify(name.slice(0, 70))}; ` +
+        "wanted 1 to 63 letters, digits, dashes, dots or underscores");
+    return `/v1/lanes/${name}`;
 }
 /** Refuses undefined, because leaving it out would select more jobs than the caller has meant. */
 function queryOf(selection, { changes = false } = {}) {

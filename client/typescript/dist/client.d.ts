@@ -1,4 +1,4 @@
-import type { CallOptions, ClientOptions, Counts, Grouping, Job, JobInfo, JobOutcome, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result, Schedule, Search, Selection, Stats, State, Status } from "./types";
+import type { CallOptions, ClientOptions, Counts, Erasure, Grouping, Job, JobInfo, JobOutcome, Log, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result, Schedule, Search, Selection, State, Stats, Status, Timeline } from "./types";
 /** Calls one producer. A call rejects with a TypeError before it sends anything, and with a WorkpullError afterwards. */
 export declare class Client {
     #private;
@@ -36,6 +36,25 @@ export declare class Client {
     cancelAll(selection: Selection, options?: CallOptions): Promise<number>;
     /** Like cancelAll, but runs the selected dead jobs again. With the state "delayed" or "scheduled", it runs those jobs now. */
     redriveAll(selection: Selection, options?: CallOptions): Promise<number>;
+    /** Returns the waits, runs and pauses of a job, with each failure and the cause of its end. */
+    timeline(id: string, options?: CallOptions): Promise<Timeline>;
+    /** Returns the end of the output of each failed attempt, the oldest first. It needs the role Operate. */
+    logs(id: string, options?: CallOptions): Promise<Log[]>;
+    /**
+     * Returns a job with the body, headers and options of an earlier one, but without its id, times and tag.
+     * A body that is no longer kept is a RefusedError with the status 410. It needs the role Operate.
+     */
+    like(id: string, options?: CallOptions): Promise<Job & {
+        body: Uint8Array;
+    }>;
+    /** Cancels a job if it is unfinished, and removes its body, result, logs and summary. It needs the role Operate. */
+    erase(id: string, options?: CallOptions): Promise<void>;
+    /** Erases the selected jobs, in all states by default. With a group, it also removes that group's periodic entries. */
+    eraseAll(selection: Search, options?: CallOptions): Promise<Erasure>;
+    /** Lets no further job of a lane start until resumeLane, also after a restart of the producer. It needs the role Operate. */
+    pauseLane(lane: string, options?: CallOptions): Promise<void>;
+    /** Ends the pause of pauseLane. A lane in the Producer's spec.pausedLanes is a RefusedError with the status 409. */
+    resumeLane(lane: string, options?: CallOptions): Promise<void>;
     /**
      * Creates or replaces the periodic entry with a name, and returns it. An entry keeps its next time while its schedule stays, so a
      * program can call this at each start. An entry of the Producer's manifest is a RefusedError with the status 409.

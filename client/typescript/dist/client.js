@@ -205,6 +205,49 @@ class Client {
     async redriveAll(selection, options) {
         return this.#changeAll("redrive", "redriven", selection, options);
     }
+    /** Returns the waits, runs and pauses of a job, with each failure and the cause of its end. */
+    async timeline(id, options) {
+        return this.#read(`${(0, arguments_1.pathOf)(id)}/timeline`, "steps", (0, pending_1.describe)(id), (0, arguments_1.signalOf)(options));
+    }
+    /** Returns the end of the output of each failed attempt, the oldest first. It needs the role Operate. */
+    async logs(id, options) {
+        return (await this.#read(`${(0, arguments_1.pathOf)(id)}/logs`, "logs", (0, pending_1.describe)(id), (0, arguments_1.signalOf)(options))).logs;
+    }
+    /**
+     * Returns a job with the body, headers and options of an earlier one, but without its id, times and tag.
+     * A body that is no longer kept is a RefusedError with the status 410. It needs the role Operate.
+     */
+    async like(id, options) {
+        const { base64, header, ...job } = await this.#read(`${(0, arguments_1.pathOf)(id)}/copy`, "base64", (0, pending_1.describe)(id), (0, arguments_1.signalOf)(options));
+        return { ...job, headers: header ?? {}, body: (0, bytes_1.fromLatin1)(atob(base64)) };
+    }
+    /** Cancels a job if it is unfinished, and removes its body, result, logs and summary. It needs the role Operate. */
+    async erase(id, options) {
+        await this.#post(`${(0, arguments_1.pathOf)(id)}/erase`, "state", (0, pending_1.describe)(id), (0, arguments_1.signalOf)(options));
+    }
+    /** Erases the selected jobs, in all states by default. With a group, it also removes that group's periodic entries. */
+    async eraseAll(selection, options) {
+        const [query, signal] = [(0, arguments_1.queryOf)(selection), (0, arguments_1.signalOf)(options)];
+        (0, arguments_1.need)(query.toString() !== "", "the selection is empty; wanted at least one of group, tag, prefix, kind, lane, from, to and state");
+        const erased = { changed: 0, entries: 0, keptEntries: [] };
+        const erase = (query) => this.#post(`/v1/erase?${query}`, "changed", "some jobs may not be erased", signal);
+        for await (const part of parts(query, erase)) {
+            erased.changed += part.changed ?? 0;
+            erased.entries += part.entries ?? 0;
+            erased.keptEntries.push(...(part.keptEntries ?? []));
+            if (part.resultsUntil)
+                erased.resultsUntil = part.resultsUntil;
+        }
+        return erased;
+    }
+    /** Lets no further job of a lane start until resumeLane, also after a restart of the producer. It needs the role Operate. */
+    async pauseLane(lane, options) {
+        await this.#post(`${(0, arguments_1.lanePath)(lane)}/pause`, "paused", "the lane may not be paused", (0, arguments_1.signalOf)(options));
+    }
+    /** Ends the pause of pauseLane. A lane in the Producer's spec.pausedLanes is a RefusedError with the status 409. */
+    async resumeLane(lane, options) {
+        await this.#post(`${(0, arguments_1.lanePath)(lane)}/resume`, "paused", "the lane may still be paused", (0, arguments_1.signalOf)(options));
+    }
     /**
      * Creates or replaces the periodic entry with a name, and returns it. An entry keeps its next time while its schedule stays, so a
      * program can call this at each start. An entry of the Producer's manifest is a RefusedError with the status 409.
@@ -231,6 +274,9 @@ class Client {
     // `known` ends the message of a call that gives up.
     #read(path, field, known, signal, headers) {
         return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("GET", path, signal, undefined, headers)).having(field));
+    }
+    #post(path, field, known, signal) {
+        return this.#transport.retry(signal, () => known, async () => (await this.#transport.send("POST", path, signal)).having(field)).catch(aboutNoId);
     }
     async *#items(path, field, query, options, headers) {
         const signal = (0, arguments_1.signalOf)(options);

@@ -4,6 +4,7 @@
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.Connection = void 0;
 const handler_1 = require("./handler");
+const log_1 = require("./log");
 const progress_1 = require("./progress");
 const received_1 = require("./received");
 const maxHead = 1 << 20; // bytes; both are above what a producer accepts
@@ -22,6 +23,7 @@ class Connection {
     #size = 0;
     #head; // of the request whose body is arriving
     #job; // until its answer
+    #log; // of that job
     #last = false;
     #offered = false;
     constructor(socket, received, canceled) {
@@ -37,9 +39,11 @@ class Connection {
         socket.on("data", (chunk) => this.#read(chunk)).on("end", ended).on("error", ended);
     }
     answer({ status, body = "", contentType, retryAfter, resultError, uninterrupted }) {
-        this.#job = undefined;
+        const log = this.#log;
+        this.#job = this.#log = undefined;
         if (!this.#socket.writable)
             return;
+        log?.flush();
         let head = `HTTP/1.1 ${status} ${phrases[status]}\r\n${offer}Content-Length: ${Buffer.byteLength(body)}\r\n`;
         if (contentType)
             head += `Content-Type: ${contentType}\r\n`;
@@ -89,9 +93,17 @@ class Connection {
             this.#socket.write(`HTTP/1.1 102 Processing\r\n${offer}\r\n`); // the agent may not know this server yet
         this.#offered = true;
         // An earlier agent, which lacks this header, would fail the job after 1 MiB of reports.
-        if (fields.has("workpull-progress-url"))
+        if (fields.has("workpull-progress-url")) {
             job[progress_1.progressKey] = new progress_1.ProgressBuffer((report) => this.#sendProgress(job, report));
+            job.onLog = (lines) => this.#keepLog(job, lines);
+        }
         this.#received(job);
+    }
+    #keepLog(job, lines) {
+        if (job !== this.#job || !this.#socket.writable)
+            return;
+        const send = (value) => this.#socket.write(`HTTP/1.1 102 Processing\r\nWorkpull-Log: ${value}\r\n\r\n`);
+        (this.#log ??= new log_1.LogBuffer(() => this.#socket.writableLength === 0, send)).put(lines);
     }
     /** Sends a report unless its job has ended. It returns false while the agent does not read. */
     #sendProgress(job, report) {

@@ -11,6 +11,7 @@ export interface Stored {
     sent: Sent;
     options: Options;
     state: State;
+    submitted: Date;
     reason?: string;
     result?: Result;
     replacedBy?: string;

@@ -74,6 +74,9 @@ class FakeProducer {
             return this.#listPeriodic(query.get("prefix") ?? "");
         if (route === "periodic")
             return this.#aboutPeriodic(method, id, body);
+        const missing = [route, verb].find((name) => ["timeline", "logs", "copy", "erase", "lanes"].includes(name));
+        if (missing)
+            throw new errors_1.RefusedError(501, `a FakeClient has no ${missing}`, "a mock of that call");
         if (id !== undefined)
             return this.#about(id, verb, query.has("wait"), fields["workpull-run-at"]);
         if (route === "status")
@@ -102,7 +105,7 @@ class FakeProducer {
         if (!first) {
             (0, fakechecks_1.demand)(!id.startsWith("workpull:"), "the id", id, 'one that does not begin with "workpull:"');
             (0, fakechecks_1.demand)((0, fakechecks_1.isAhead)((0, fakechecks_1.expiry)(options)), "the job's last time to start", (0, fakechecks_1.expiry)(options), "a time in the future");
-            const job = { sent, options, state: (0, fakechecks_1.isAhead)(options.runAt) ? "scheduled" : "waiting" };
+            const job = { sent, options, submitted: new Date(), state: (0, fakechecks_1.isAhead)(options.runAt) ? "scheduled" : "waiting" };
             const lonely = options.after && this.jobs.members(options.after).length === 0;
             const warnings = lonely ? [`no job has the tag "${options.after}", so this job waits for nothing`] : [];
             return { id, state: job.state, warnings, ...this.jobs.add(job, submitter) };

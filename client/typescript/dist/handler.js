@@ -163,8 +163,10 @@ function answerToError(job, error) {
         if (error instanceof Failure)
             return (0, exports.textAnswer)(500, messageOf(error));
         const stopped = job.lost || (job.canceled && isError(error) && error.name === "AbortError");
-        if (!stopped)
+        if (!stopped) {
             console.error("job %s failed in attempt %d:", (0, exports.quote)(job.id), job.attempt, (0, mask_1.withoutSecrets)(error));
+            job.keepLog(error);
+        }
         return (0, exports.textAnswer)(500, describe(error));
     }
     catch {

@@ -1,6 +1,7 @@
 "use strict";
 // Hides the secrets in errors. The Go package internal/mask explains the rules, and has the cases that test them.
 Object.defineProperty(exports, "__esModule", { value: true });
+exports.inspected = void 0;
 exports.mask = mask;
 exports.loadInspect = loadInspect;
 exports.withoutSecrets = withoutSecrets;
@@ -84,6 +85,8 @@ function mask(text) {
 }
 /** Shows a value as console.error does, once loadInspect has ended. */
 let inspect = String;
+const inspected = (value) => inspect(value);
+exports.inspected = inspected;
 async function loadInspect() {
     ({ inspect } = (await (0, builtin_1.builtin)("node:util")));
 }

@@ -9,6 +9,8 @@ export declare class ReceivedJob implements RunningJob {
     readonly lastAttempt: boolean;
     readonly after?: string;
     readonly tag?: string;
+    readonly group?: string;
+    readonly submitted?: Date;
     readonly token: string;
     readonly contentType: string;
     readonly headers: Record<string, string>;
@@ -35,6 +37,11 @@ export declare class ReceivedJob implements RunningJob {
     noteEnd(): void;
     /** Sets the function that is called just before the signal is aborted. */
     set onCancel(listener: (() => void) | undefined);
+    /** Sets the function that gets the job's output while the attempt runs. */
+    set onLog(listener: ((lines: string) => void) | undefined);
+    /** Keeps values in the job's log, which are printed elsewhere. */
+    keepLog(...values: unknown[]): void;
+    readonly log: (...values: unknown[]) => void;
     readonly text: () => string;
     readonly json: <T>() => T;
     cancel(): void;

@@ -3,6 +3,7 @@
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.ReceivedJob = exports.abortError = void 0;
 const json_1 = require("./json");
+const log_1 = require("./log");
 const outcomes_1 = require("./outcomes");
 const progress_1 = require("./progress");
 const prefix = "workpull-header-";
@@ -16,11 +17,14 @@ class ReceivedJob {
     lastAttempt;
     after;
     tag;
+    group;
+    submitted;
     token;
     contentType;
     headers = Object.create(null); // a header can have the name "constructor"
     trace = {};
     [progress_1.progressKey];
+    #keepLog;
     #timeoutAt;
     #lost = false;
     #inDoubt = false;
@@ -36,6 +40,9 @@ class ReceivedJob {
         this.#timeoutAt = Number(fields.get("workpull-timeout-at")) || Infinity;
         this.after = fields.get("workpull-after");
         this.tag = fields.get("workpull-tag");
+        this.group = fields.get("workpull-group");
+        const submitted = fields.get("workpull-submitted");
+        this.submitted = submitted === undefined ? undefined : new Date(submitted);
         this.token = fields.get("workpull-token") ?? "";
         this.contentType = fields.get("content-type") ?? "";
         for (const [name, value] of fields) {
@@ -93,7 +100,20 @@ class ReceivedJob {
     set onCancel(listener) {
         this.#onCancel = listener;
     }
-    // These two are properties, so that a handler can destructure its job.
+    /** Sets the function that gets the job's output while the attempt runs. */
+    set onLog(listener) {
+        this.#keepLog = listener;
+    }
+    /** Keeps values in the job's log, which are printed elsewhere. */
+    keepLog(...values) {
+        this.#keepLog?.((0, log_1.linesOf)(values));
+    }
+    // These three are properties, so that a handler can destructure its job.
+    log = (...values) => {
+        const lines = (0, log_1.linesOf)(values);
+        this.#keepLog?.(lines);
+        console.error("%s", (0, log_1.withJob)(lines, this));
+    };
     text = () => {
         try {
             return (utf8 ??= new TextDecoder("utf-8", { fatal: true })).decode(this.body);

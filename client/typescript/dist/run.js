@@ -96,6 +96,7 @@ class Run {
         const error = Object.assign(new Error("the job has timed out here"), { name: "TimeoutError" });
         const lines = this.awaits?.lines() ?? [];
         error.stack = [String(error), ...(lines.length > 0 ? lines : ["    (the place was not noted)"])].join("\n");
+        job.keepLog(error.stack);
         try {
             this.scope?.runInAsyncScope(() => console.error("job %s timed out in attempt %d:", (0, handler_1.quote)(job.id), job.attempt, error));
         }

@@ -9,6 +9,9 @@ export interface RunningJob {
     readonly after?: string;
     /** The job's own tag. */
     readonly tag?: string;
+    readonly group?: string;
+    /** When the producer received the job, or the due time of a periodic run. */
+    readonly submitted?: Date;
     /** The time for which this run of a periodic entry was due. Other jobs have none. */
     readonly due?: Date;
     /** A later run has the greater token. */
@@ -24,6 +27,8 @@ export interface RunningJob {
     readonly body: Uint8Array;
     /** Aborted when the job is canceled or has timed out. */
     readonly signal: AbortSignal;
+    /** Prints values to stderr with the job's id. If the attempt fails, the history keeps the last 4 KiB, with secrets masked. */
+    log(...values: unknown[]): void;
     /** Decodes the body as UTF-8. For another body it throws Dead. */
     text(): string;
     /** Parses the body as JSON, and does not check the type. For another body it throws Dead. */

@@ -12,12 +12,12 @@ const received_1 = require("./received");
 const run_1 = require("./run");
 const states = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
 const jobStates = { confirmed: "confirmed", failed: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" };
-function received({ sent, options }, { attempt = 1, lastAttempt } = {}) {
+function received({ sent, options, submitted }, { attempt = 1, lastAttempt } = {}) {
     const { traceparent, tracestate } = sent.headers;
     const fields = Object.entries({
         ...Object.fromEntries(Object.entries(sent.headers).map(([name, value]) => [`workpull-header-${name}`, value])),
-        "workpull-id": sent.id, "workpull-tag": options.tag, "workpull-after": options.after, "content-type": sent.contentType,
-        "workpull-attempt": String(attempt), "workpull-last-attempt": String(lastAttempt), traceparent, tracestate,
+        "workpull-id": sent.id, "workpull-tag": options.tag, "workpull-group": options.group, "workpull-after": options.after, "content-type": sent.contentType,
+        "workpull-attempt": String(attempt), "workpull-last-attempt": String(lastAttempt), "workpull-submitted": submitted.toISOString(), traceparent, tracestate,
     });
     return new received_1.ReceivedJob(new Map(fields.filter((field) => field[1] !== undefined)), sent.body);
 }

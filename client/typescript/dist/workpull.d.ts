@@ -7,4 +7,4 @@ export { setProgress } from "./progress";
 export { currentJob, outsideJob } from "./run";
 export type { RunningJob } from "./running";
 export { serve, type ServeOptions } from "./serve";
-export type { CallOptions, ClientOptions, Comparison, Counts, Grouping, Job, JobInfo, JobOutcome, KindStatus, LaneStatus, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result, Schedule, Search, Selection, State, Stats, StatsRow, Status, } from "./types";
+export type { CallOptions, ClientOptions, Comparison, Counts, Erasure, Grouping, Job, JobInfo, JobOutcome, KindStatus, LaneStatus, Log, OutcomesOptions, Periodic, PeriodicJob, Receipt, Result, Schedule, Search, Selection, State, Stats, StatsRow, Status, Step, Timeline, } from "./types";
