@@ -20,7 +20,7 @@ import (
 // mostCounted bounds the count before a confirmation, which takes 2 s for so many jobs.
 const mostCounted = 10_000
 
-// changeFlags are those of redrive and cancel.
+// changeFlags are those of redrive, cancel and erase.
 type changeFlags struct {
 	connection
 	selection selection
@@ -230,18 +230,29 @@ func (f *changeFlags) confirm(ctx context.Context, p *site.Producer, filter *job
 		f.object(job.Changes{})
 		return false, f.nothingSelected(*filter)
 	}
-	jobs := fmt.Sprintf("%s of %s %s", display.Counted(count, strings.TrimSpace(string(filter.State)+" job")), p.Name, f.site)
+	err = f.ask("Cancel", f.counted(p, count, more, filter.State))
+	return err == nil, err
+}
+
+// counted names the selected jobs in a question.
+func (f *changeFlags) counted(p *site.Producer, count int, more bool, state job.State) string {
+	jobs := fmt.Sprintf("%s of %s %s", display.Counted(count, strings.TrimSpace(strings.TrimPrefix(string(state), string(job.All))+" job")), p.Name, f.site)
 	if more {
 		jobs = "at least " + jobs
 	}
+	return jobs
+}
+
+// ask returns an error unless the user agrees.
+func (f *changeFlags) ask(verb, jobs string) error {
 	in := f.cobra.InOrStdin()
 	if !isTerminal(in) {
-		return false, fmt.Errorf("this would cancel %s: add --yes to do it", jobs)
+		return fmt.Errorf("this would %s %s: add --yes to do it", f.change, jobs)
 	}
-	f.write(f.report, display.Lines("Cancel "+jobs+"? This cannot be undone. [y/N] "))
+	f.write(f.report, display.Lines(verb+" "+jobs+"? This cannot be undone. [y/N] "))
 	answer, _ := bufio.NewReader(io.LimitReader(in, 100)).ReadString('\n') // no answer is no
 	if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
-		return false, errors.New("no job was canceled")
+		return fmt.Errorf("no job was %s", f.done)
 	}
-	return true, nil
+	return nil
 }

@@ -67,6 +67,7 @@ func mail(ctx context.Context, j *worker.Job) error {
 	case fields.Snooze != "":
 		return worker.Snooze(time.Hour)
 	case fields.Retry != "":
+		fmt.Fprintln(worker.Log(ctx), "sending", j.ID)
 		return errors.New(fields.Retry)
 	}
 	return nil
@@ -331,7 +332,7 @@ func TestIDsAndReasonsStayText(t *testing.T) {
 	require.JSONEq(t, `{"name":"..","error":"`+quoted+`"}`, p.do("explain jobs .. --body"))
 	p.submitWithHeaders()
 	require.Contains(t, p.do("explain headers"), "\n  header kind: mail\n  header note: <img src=x>\uFFFD\uFFFDé\n")
-	require.Contains(t, p.do("explain headers -o json"), `,"header":{"kind":"mail","note":"<img src=x>\u009b\u202eé"}}`)
+	require.Contains(t, p.do("explain headers -o json"), `,"header":{"kind":"mail","note":"<img src=x>\u009b\u202eé"},`)
 	p.do("cancel headers")
 
 	_, report := p.paste(0, "kubectl workpull jobs jobs --by reason --url $URL")
@@ -356,7 +357,7 @@ func TestCommandsShowAndChangeAPool(t *testing.T) {
 	p := startMailers(t, "delivery: {backoff: {initial: 1h, max: 1h}}", "replicas: 1")
 	require.Equal(t, "later accepted\n", p.do(`submit -d '{"retry":"no answer"}' --id later`))
 	p.awaitJobs(dev.Jobs{Delayed: 1})
-	require.Regexp(t, `^later waits for attempt 2 of 25, due in \w+\. It was accepted \w+ ago\.\n  attempt 1  \w+ ago  mailers-0  no answer\n$`, p.do("explain later"))
+	require.Regexp(t, `^later waits for attempt 2 of 25, due in \w+\. It was accepted \w+ ago\.\n(.* waiting\n)?.* attempt 1 failed  mailers-0  local  no answer\n.* so far  backoff\n$`, p.do("explain later"))
 	p.do(`submit jobs -d '{"hold":"yes"}' --id held`)
 	p.awaitJobs(dev.Jobs{Delayed: 1, Running: 1})
 	require.Regexp(t, `^ID +FOR +ATTEMPT +POD\nheld +\w+ +1 +mailers-0\n$`, p.do("jobs jobs --state running"))

@@ -29,7 +29,7 @@ type devFlags struct {
 	watchAlso       []string
 	starter         starterFlags
 	dataDir, output string
-	port            portFlag
+	port, uiPort    portFlag
 }
 
 // portFlag is a port in decimal digits. The error of an integer flag has no example.
@@ -98,6 +98,7 @@ machine can submit, read and cancel jobs.`,
 	flags.StringArrayVar(&f.run, "run", nil, "shell command of a pool's workers, as `POOL=COMMAND` (repeatable)")
 	flags.StringArrayVar(&f.env, "env", nil, "variable for all processes, as `NAME=VALUE`; overrides the manifests (repeatable)")
 	flags.Var(&f.port, "port", "port of the first Producer; others get the next ones, and 0 picks free ports")
+	flags.Var(&f.uiPort, "ui-port", "port of the dashboard (default: one that follows from --data-dir)")
 	flags.StringVar(&f.dataDir, "data-dir", ".workpull", "`folder` that keeps the jobs")
 	flags.StringVarP(&f.output, "output", "o", "table", "`format` of the status: table, or json with the logs on stderr")
 	return command
@@ -159,7 +160,7 @@ func (f *devFlags) options(command *cobra.Command) (*dev.Options, error) {
 	}
 	o := &dev.Options{
 		StockProducer: []string{self, producerCommandName}, StockAgent: []string{self, agentCommandName},
-		DataDir: f.dataDir, Port: int(f.port), Log: command.OutOrStdout(),
+		DataDir: f.dataDir, Port: int(f.port), PagePort: int(f.uiPort), Log: command.OutOrStdout(),
 		Page: func(ctx context.Context, server string) http.Handler { return page.Handler(ctx, site.Local(server)) },
 	}
 	if f.output == "json" {

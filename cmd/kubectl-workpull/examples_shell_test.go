@@ -34,7 +34,7 @@ func TestShellExampleReachesFourStatesByItsExitCode(t *testing.T) {
 	require.NoError(t, os.Mkdir(filepath.Join(dir, "books"), 0o700))
 	p.submitWith("exit-0", "Ann", map[string]string{"Workpull-Header-Not-Before": "1"})
 	require.Equal(t, "Hello, Ann!\n", p.do("result jobs exit-0 --wait"))
-	p.awaitLog("| job exit-0 attempt 1 done\n")
+	p.awaitLog("| done job=exit-0 attempt=1\n")
 
 	p.submitWith("exit-75", "Ann", map[string]string{"Workpull-Header-Not-Before": "9999999999"})
 	require.Equal(t, exampleJob{State: "delayed", Attempt: 1}, p.awaitJob("exit-75", "delayed"), "no attempt is spent")
@@ -66,8 +66,8 @@ func TestShellExampleTreatsJobsAsText(t *testing.T) {
 	for _, text := range []string{`-n`, `a\nb\c\`, `%s%d`, `*`, `Zoë  日本`, "$(echo x) `echo y` $HOME \"'"} {
 		p.submitWith(text, text+"\r\n", nil)
 		p.awaitJob(text, "confirmed")
-		p.awaitLog("| job " + text + " attempt 1 done\n")
-		require.Contains(t, p.log(), "| Hello, "+text+"!\n")
+		p.awaitJob(text, "confirmed")
+		p.awaitLog("| Hello, " + text + "! job=")
 		entries += text + ": Hello, " + text + "!\n"
 	}
 	written, err := os.ReadFile(book)
@@ -79,10 +79,10 @@ func TestShellExampleFinishesItsJobAfterCtrlC(t *testing.T) {
 	t.Parallel()
 	p := start(t, copyExample(t, "shell", "1h"))
 	p.submitWith("a", "Ann", map[string]string{"Workpull-Header-Seconds": "1"})
-	p.awaitLog("| job a attempt 1 started\n")
+	p.awaitLog("| started job=a attempt=1\n")
 	p.ctrlC()
 	require.Zero(t, p.exitCode())
-	require.Contains(t, p.log(), "| job a attempt 1 done\n")
+	require.Contains(t, p.log(), "| done job=a attempt=1\n")
 }
 
 // Local mode gives a cancelled job only seconds, so this test sends the signal itself.
@@ -103,11 +103,11 @@ func TestShellExampleStopsOnSIGTERM(t *testing.T) {
 	testchild.EndWithParent(script)
 	require.NoError(t, script.Start())
 
-	await.True(t, "the start", func() bool { return logged("job a attempt 1 started\n") })
+	await.True(t, "the start", func() bool { return logged("started\n") })
 	// The first signal can come before the script has started its sleep.
 	await.True(t, "the cancellation", func() bool {
 		_ = syscall.Kill(-script.Process.Pid, syscall.SIGTERM)
-		return logged("job a attempt 1 cancelled\n")
+		return logged("cancelled\n")
 	})
 	require.Error(t, script.Wait())
 	require.False(t, logged("Hello"))

@@ -32,7 +32,7 @@ func explainCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "explain (PRODUCER [ID] | pool/POOL)",
 		Short: "Say what has happened to a job, or why a pool has its number of workers",
-		Long: `Say what has happened to a job, with its progress, its headers and its last failures.
+		Long: `Say what has happened to a job, with its progress, its headers and its timeline.
 Without an id, say why each pool of the Producer has its number of workers, and
 show the WorkerBudgets of these pools and the sources of the Producer.`,
 		Example: `  kubectl workpull explain mails mail-4712
@@ -133,10 +133,15 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		return err
 	}
 	header := f.header(ctx, p, j.ID)
+	timeline, err := p.Timeline(ctx, j.ID)
+	if err != nil {
+		f.note("Note: the job's timeline cannot be read: %s.", err)
+	}
 	f.object(struct {
 		job.Info
-		Header map[string]string `json:"header,omitzero"`
-	}{j, header})
+		Header   map[string]string `json:"header,omitzero"`
+		Timeline []job.Step        `json:"timeline,omitempty"`
+	}{j, header, timeline.Steps})
 	if f.json {
 		return nil
 	}
@@ -154,15 +159,12 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	for _, name := range slices.Sorted(maps.Keys(header)) {
 		f.text("  header %s: %s", name, display.Plain(header[name], math.MaxInt))
 	}
-	f.table(nil, func(row func(...string)) {
-		for _, failure := range j.Failures {
-			row(fmt.Sprint("  attempt ", failure.Attempt), display.Ago(failure.Time), display.Cell(failure.Pod, idWidth), display.Brief(failure.Reason, reasonWidth))
-		}
-	})
-	if whole := jobtext.Reason(j.Reason); whole != "" && (len(j.Failures) == 0 || display.Brief(j.Reason, reasonWidth) != whole) {
+	f.printTimeline(p, timeline)
+	if whole := jobtext.Reason(j.Reason); whole != "" && (len(timeline.Steps) == 0 || display.Brief(j.Reason, reasonWidth) != whole) {
 		f.text("The whole reason:\n  %s", strings.ReplaceAll(display.Lines(whole), "\n", "\n  "))
 	}
 	switch {
+	case j.Detail == job.Erased:
 	case j.State == job.Confirmed:
 		_ = f.adviseResult(ctx, p, j) // a missing result is explained, as a dead job is
 	case j.State == job.Scheduled:
@@ -190,6 +192,24 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.explainBacklog(ctx, p, status, site.Lane(status, j.Lane))
 	}
 	return nil
+}
+
+func (f *explainFlags) printTimeline(p *site.Producer, t job.Timeline) {
+	f.table(nil, func(row func(...string)) {
+		for _, s := range t.Steps {
+			row("  "+display.Exact(s.From), display.StepTime(s), display.Step(s), display.Optional("%s", s.Pod), display.Optional("%s", s.Revision), briefOrNone(s.Reason))
+		}
+	})
+	if slices.ContainsFunc(t.Steps, func(s job.Step) bool { return s.HasLog }) {
+		f.note("See what its failed attempts printed: %s", f.jobCommand("logs", p, t.ID))
+	}
+}
+
+func briefOrNone(reason string) string {
+	if reason == "" {
+		return ""
+	}
+	return display.Brief(reason, reasonWidth)
 }
 
 // explainBacklog describes the jobs and the workers of a lane, or for nil those of the producer.

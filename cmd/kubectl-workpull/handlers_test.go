@@ -18,7 +18,7 @@ func TestJobOfAnExecHandlerEndsWithItsAgent(t *testing.T) {
 	p := start(t, project(t, "replicas: 1, drain: {timeout: 1h}, worker: {handler: {exec: {command: [/only/in/the/image, --flag]}}}"),
 		`--run=mailers=cat; sleep 100000 & echo "child $! with $# arguments" >&2; wait`)
 	p.submitJSON("a", "")
-	child := p.awaitNumber(`\| child (\d+) with 0 arguments\n`)
+	child := p.awaitNumber(`\| child (\d+) with 0 arguments job=a`)
 	await.True(t, "the exit", func() bool { return p.command.Process.Signal(os.Interrupt) != nil })
 	require.Equal(t, exitInterrupted, p.exitCode())
 	await.True(t, "the job's child has ended", func() bool { return gone(child) })
@@ -28,7 +28,7 @@ func TestExecCommandIsExpandedAsInAPod(t *testing.T) {
 	t.Parallel()
 	p := start(t, project(t, `replicas: 1, worker: {handler: {exec: {command: [sh, -c, 'echo "$0 $(cat)" >&2', '$(WORKPULL_POOL)']}}}`))
 	p.submitJSON("a", "body")
-	p.awaitLog("| mailers body\n")
+	p.awaitLog("| mailers body job=a attempt=1\n")
 }
 
 func TestServerGetsThePoolsHeadersAsWrittenAndItsPrintsAppear(t *testing.T) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -17,7 +18,7 @@ func TestFinishedJobsAreExplainedAfterARestart(t *testing.T) {
 	p.do(`submit jobs --id mail -d '{"q":"Rome"}' --header kind=mail --wait`)
 	p.restartProducer()
 
-	require.Regexp(t, `(?s)^export was canceled .*Its last attempt began .* on mailers-0.*header kind: export.*attempt 1 .*mailers-0 +S3 said SlowDown`, p.do("explain jobs export"))
+	require.Regexp(t, `(?s)^export was canceled .*Its last attempt began .* on mailers-0.*header kind: export.*attempt 1 .*mailers-0 +local +S3 said SlowDown`, p.do("explain jobs export"))
 	require.Regexp(t, `^mail was done .* It was accepted .* Its last attempt began .* on mailers-0 with the revision local, and took \w+`, p.do("explain jobs mail"))
 	require.JSONEq(t, `{"q":"Rome"}`, p.do("explain jobs mail --body"))
 	out, report := p.paste(0, "kubectl workpull --url $URL jobs jobs --state dropped --group acme")
@@ -55,4 +56,46 @@ func TestARedrivenRowWhoseResultHasExpiredDoesNotRunAgain(t *testing.T) {
 	})
 	_, report := p.paste(1, line)
 	require.Contains(t, report, "done after a redrive, but its result has expired")
+}
+
+func TestAJobRunsAgainWithOneFieldChanged(t *testing.T) {
+	t.Parallel()
+	p := startMailers(t, "", "replicas: 1")
+	p.do(`submit jobs --id first -d '{"n":12345678901234567890, "q":"Rome","page":{"size":10}}' --header model=-7b --group acme --tag old --wait`)
+	p.restartProducer()
+	p.do("submit jobs --like first --id second --set q=17 --set page.size=20 --set draft=true --wait")
+	require.Equal(t, `{"n":12345678901234567890,"q":"17","page":{"size":20},"draft":true}`, strings.TrimSpace(p.do("explain jobs second --body")))
+	require.Equal(t, "17-7b", p.do("result jobs second"))
+	p.do(`submit jobs --like first --id third -d '{"q":"Oslo"}' --header model=-70b --wait`)
+	require.Equal(t, "Oslo-70b", p.do("result jobs third"))
+	require.Regexp(t, `\nthird .*\nsecond .*\nfirst .*\n$`, p.do("jobs jobs --group acme --state all"))
+	require.NotContains(t, p.do("jobs jobs --tag old --state all"), "second")
+	for flags, want := range map[string]string{
+		"--like first --set page.size=big": "the field is 10: want a value in JSON", "--like first --set a.b=1": `there is no field "a"`,
+		"--like first --set q": "want FIELD=VALUE", "--set q=1": "want --like ID", "--like none": `"none"`,
+	} {
+		_, report := p.paste(1, "kubectl workpull --url $URL submit jobs "+flags)
+		require.Contains(t, report, want)
+	}
+}
+
+func TestEraseAsksFirstAndNamesWhatStays(t *testing.T) {
+	t.Parallel()
+	p := startMailers(t, "periodic: [{name: fixed, every: 24h, group: globex}]", "replicas: 1")
+	p.do(`submit jobs --id done -d '{"q":"Rome"}' --group acme --wait`)
+	p.do(`submit jobs --id runs -d '{"hold":"x"}' --group acme`)
+	p.do("periodic jobs --set report --every 24h --group acme")
+	p.awaitJob("runs", "running")
+	const erase = "kubectl workpull --url $URL erase jobs"
+	for flags, want := range map[string]string{"": "want", "--group acme": "--yes"} {
+		_, report := p.paste(1, erase+" "+flags)
+		require.Contains(t, report, want)
+	}
+	require.Equal(t, "2 jobs erased\n1 periodic job removed\n", p.do("erase jobs --group acme --yes"))
+	require.Equal(t, "0 jobs erased\n", p.do("erase jobs --group acme --yes"))
+	require.Contains(t, p.do("explain jobs done"), "erased")
+	_, report := p.paste(1, "kubectl workpull --url $URL submit jobs --like done")
+	require.Contains(t, report, `job "done" was erased`)
+	_, report = p.paste(1, erase+" --group globex --yes")
+	require.Contains(t, report, "The periodic entry fixed stays")
 }

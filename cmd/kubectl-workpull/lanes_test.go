@@ -113,9 +113,9 @@ func TestLanesAndKindsAreShownAndSelected(t *testing.T) {
 		"jobs --by kind --lane pages -o json": `^{"confirmed":0,"count":2,"dropped":0,"failures":0,"kind":"ocr","states":{"running":1,"waiting":1}}\n$`,
 		"jobs jobs --by reason --kind mail":   ` mail +… KeyError: 'to'\n$`,
 		"explain jobs scan-2":                 `attempt 1 of 25, because its lane is at its limit\. .* Its kind is "ocr"\. It is in the lane pages\.\nThe lane may run 1 job at a time\.`,
-		"explain jobs stray":                  `because no pool serves its lane\..*\nName lost in spec.lanes of a WorkerPool.*\n$`,
+		"explain jobs stray":                  `because no pool serves its lane\..*\nName lost in spec.lanes of a WorkerPool.*\n.* waiting\n$`,
 		"explain jobs call-2":                 `At most 1 job may start in 1h \(the lane's rateLimit in spec.lanes\)`,
-		"top jobs": `\njobs: No pool serves the lane lost, with 1 waiting job\..*\njobs: A pause holds back 1 job of the lane later .*\n` +
+		"top jobs": `\njobs: No pool serves the lane lost, with 1 waiting job\..*\njobs: A pause holds back 1 job of the lane later\.\n` +
 			`jobs: The rate limit holds back 1 job of the lane partner\.\njobs: The concurrency limit holds back 1 job of the lane pages\.\n\n` +
 			`LANE .*\npages +1 +1 .* 1 at once +mailers +at its limit\nlost +1 .* no pool\nlater +1 .* paused\npartner +1 .* 1 in 1h +mailers +at its limit\ndefault +0 +0 +0 +2 .*\n\n` +
 			`WAITING .* LANE +KIND\n1 +1 .* pages +ocr\n(?s:.*)idle \(3 slots\)`,

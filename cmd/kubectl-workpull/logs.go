@@ -21,23 +21,34 @@ type logsFlags struct {
 	since     time.Duration
 	sinceTime string
 	prefix    bool
+	attempt   int
 }
 
 func logsCommand() *cobra.Command {
 	f := new(logsFlags)
 	command := &cobra.Command{
-		Use:   "logs (PRODUCER | pool/POOL)",
-		Short: "Print the logs of all pods of a Producer or of a pool",
+		Use:   "logs (PRODUCER [ID] | pool/POOL)",
+		Short: "Print the logs of a job's failed attempts, or of the pods of a Producer or a pool",
 		Long: `Print the logs of a Producer's own pods and its relays, or of all workers of a
 pool. Each line begins with its pod and container. --follow also prints the logs
-of new pods and restarted containers, until you press Ctrl-C.`,
+of new pods and restarted containers, until you press Ctrl-C.
+
+With the id of a job, print the end of the output of each failed attempt. The
+producer keeps that when the pod is gone.`,
 		Example: `  kubectl workpull logs pool/mailers -f
   kubectl workpull logs pool/mailers -c workpull-agent --since 10m
   kubectl workpull logs mails --tail 20
-  kubectl workpull logs mails -c relay`,
-		Args: takes(1, 1),
+  kubectl workpull logs mails -c relay
+  kubectl workpull logs mails mail-4712 --attempt 2`,
+	}
+	command.Args = func(command *cobra.Command, arguments []string) error {
+		if len(arguments) == 2 && arguments[0] == "" && f.url == "" { // beside local mode, one argument may name a Producer of a cluster
+			return errors.New("the Producer is empty: want its name before the id")
+		}
+		return takes(1, 2)(command, arguments)
 	}
 	flags := command.Flags()
+	flags.IntVar(&f.attempt, "attempt", 0, "with the id of a job, print only the attempt with this `number`")
 	flags.BoolVarP(&f.request.Follow, "follow", "f", false, "keep printing new lines, also of new pods")
 	flags.StringVarP(&f.request.Container, "container", "c", "", "`name` of the container, if not worker, producer or relay")
 	flags.BoolVar(&f.request.AllContainers, "all-containers", false, "print the logs of all containers")
@@ -52,6 +63,9 @@ of new pods and restarted containers, until you press Ctrl-C.`,
 }
 
 func (f *logsFlags) run(ctx context.Context, arguments []string) error {
+	if len(arguments) == 2 {
+		return f.printJobLogs(ctx, arguments[0], arguments[1])
+	}
 	if err := f.completeRequest(); err != nil {
 		return err
 	}
@@ -82,6 +96,8 @@ func (f *logsFlags) run(ctx context.Context, arguments []string) error {
 func (f *logsFlags) completeRequest() error {
 	r := &f.request
 	switch {
+	case f.flags.Changed("attempt"):
+		return errors.New("--attempt needs a job: want PRODUCER ID")
 	case f.tail < -1:
 		return fmt.Errorf("--tail is %d: want a number of lines, or -1 for all", f.tail)
 	case f.since < 0:

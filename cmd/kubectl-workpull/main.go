@@ -66,7 +66,7 @@ func rootCommand() *cobra.Command {
 		title    string
 		commands []*cobra.Command
 	}{
-		{"Jobs:", []*cobra.Command{submitCommand(), resultCommand(), jobsCommand(), explainCommand(), redriveCommand(), cancelCommand(), periodicCommand()}},
+		{"Jobs:", []*cobra.Command{submitCommand(), resultCommand(), jobsCommand(), explainCommand(), redriveCommand(), cancelCommand(), eraseCommand(), periodicCommand()}},
 		{"Producers and pools:", []*cobra.Command{
 			uiCommand(), topCommand(), logsCommand(), restartCommand(), rolloutCommand(),
 			pauseCommand(), resumeCommand(), retireCommand(), releaseCommand(), backupCommand(), restoreCommand(),

@@ -67,7 +67,7 @@ func TestScheduledJobsAreShownAwaitedAndChanged(t *testing.T) {
 	require.Equal(t, "own\n:4\n", out)
 
 	out, report = p.paste(0, "kubectl workpull explain jobs own --url $URL")
-	require.Regexp(t, `^own is scheduled for .*, in 24h\. .* Its priority is high\. Its deadline is in 36h\.\n$`, out)
+	require.Regexp(t, `^own is scheduled for .*, in 24h\. .* Its priority is high\. Its deadline is in 36h\.\n.* so far  scheduled\n$`, out)
 	p.paste(0, advice(t, "Run it now: ", report))
 	require.Equal(t, "1 job canceled\n", p.do("cancel jobs --state scheduled --prefix 7- --yes"))
 	// On a slow machine a request can run out of time. The count then lacks the changes that were under way, and says so.

@@ -145,6 +145,28 @@ func TestPageNamesEachPermissionThatItsUserLacks(t *testing.T) {
 	page.await(http.MethodGet, "part/overview", ` jobs 1 dead job .* mailers-0 idle `)
 	page.await(http.MethodPost, drop, "dead-0")
 	p.awaitJob("dead-0", "dropped")
+	c.checkPageOfAPoolWithABudget(page, ann)
+}
+
+func (c cluster) checkPageOfAPoolWithABudget(page clusterPage, user string) {
+	c.put(workpullAPI, "WorkerPool", "llama", `spec: {producerRef: {name: jobs}, budget: {name: gpus}, autoscaling: {maxReplicas: 6},
+		template: {spec: {containers: [{name: worker, image: x}]}}}`)
+	c.put(workpullAPI, "WorkerBudget", "gpus", `spec: {resource: nvidia.com/gpu, limit: 4},
+		status: {observedGeneration: 1, need: 6, used: 3, `+conditions(1, "Ready True Ready")+`, pools: [{name: llama, producer: jobs, need: 6, share: 4, used: 3}]}`)
+	c.put(workpullAPI, "Producer", "mails", `spec: {queue: {`+outbox+`}, sources: [{name: orders, `+outbox+`}]},
+		status: {sources: [{name: orders, state: Failing, message: no such table}]}`)
+	page.await(http.MethodGet, "part/overview?producer=mails", `orders .*[Nn]o such table`)
+	page.await(http.MethodGet, "part/overview?producer=jobs", `WorkerBudget gpus .*cannot list resource "workerbudgets"`)
+	c.allow("budgets", user, "list", "workerbudgets")
+	page.await(http.MethodGet, "part/overview?producer=jobs", `WorkerBudget gpus limit 4 nvidia.com/gpu .* llama jobs 6 4 3 `)
+
+	const pool = "?producer=jobs&pool=llama"
+	page.await(http.MethodPost, "pause"+pool, `cannot patch resource "workerpools"`)
+	c.allow("patch", user, "patch", "workerpools")
+	page.await(http.MethodPost, "pause"+pool, "Overview")
+	page.await(http.MethodGet, "part/overview?producer=jobs", ` Resume It is paused`)
+	page.await(http.MethodPost, "resume"+pool, "Overview")
+	page.await(http.MethodGet, "part/overview?producer=jobs", ` llama wants [^.]* Pause `)
 }
 
 // mayList reports whether the API server lets a user list Producers.

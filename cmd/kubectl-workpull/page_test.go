@@ -80,7 +80,7 @@ func TestPageInABrowser(t *testing.T) {
 	}
 	b.Await(".tile", `^mailers-0 busy (held-\d \w+ ){2}pid \d+\nmailers-1 busy (held-\d \w+ ){2}pid \d+$`)
 	b.Await("a.count", "^scheduled 0\nwaiting 1\nrunning 4\ndelayed 0\ndead 0\ndone 0$")
-	b.Await(".pool header, .decision", "^mailers wants 2 workers limited by its maximum 2 busy\n.*maxReplicas is 2")
+	b.Await(".pool header, .decision", "^mailers wants 2 workers limited by its maximum 2 busy Pause\n.*maxReplicas is 2")
 	await.True(t, "the plot has risen", func() bool {
 		return strings.HasSuffix(b.Value(`document.querySelectorAll(".plot svg")[1].ariaLabel`).(string), "2 registered. 2 busy. 2 wanted.")
 	})
@@ -188,7 +188,7 @@ func TestPageInABrowser(t *testing.T) {
 	for button, outcome := range map[string]string{"main": "^1 job will run now.\nconfirmed$", "final": "^1 job canceled.\ncanceled$"} {
 		p.do("submit jobs -d x --run-at 24h --deadline 48h --priority high --max-attempts 3 --id " + button)
 		b.Open(address + "job?producer=jobs&id=" + button)
-		b.Await(".job .actions, .job dl", "^Run now Cancel\nAttempt 1 of 3 Priority high Accepted .* Due .* Deadline ")
+		b.Await(".job .actions, .job dl", "^Run now Cancel Run a copy Erase\nAttempt 1 of 3 Priority high Accepted .* Due .* Deadline ")
 		b.Open(address + "jobs?producer=jobs&state=scheduled")
 		b.Await(".tabs .scheduled, .list tbody tr", "^Scheduled 1\n"+button+" scheduled high priority 1 due in 24h ")
 		b.Click(".list ." + button)

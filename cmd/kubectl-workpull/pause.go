@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/plugin/site"
 )
 
@@ -30,7 +31,7 @@ func resumeCommand() *cobra.Command {
 	return suspendCommand(false, "resumed", &cobra.Command{
 		Use:     "resume (PRODUCER [--lane NAME] | pool/POOL)",
 		Short:   "Undo pause, so that the pools start workers again",
-		Long:    "Remove spec.suspend from one pool, or from all pools of a Producer.\nWith --lane, remove that lane from spec.pausedLanes of the Producer instead.",
+		Long:    "Remove spec.suspend from one pool, or from all pools of a Producer.\nWith --lane, remove that lane from spec.pausedLanes of the Producer instead.\nThat also ends a pause that a client or the dashboard has begun.",
 		Example: "  kubectl workpull resume mails\n  kubectl workpull resume pool/mailers\n  kubectl workpull resume mails --lane newsletters",
 	})
 }
@@ -110,8 +111,17 @@ func (f *suspendFlags) changeLanes(ctx context.Context, argument string) error {
 	var failures []error
 	var stored []string
 	changed := map[string]bool{}
+	var status *job.Status
+	if !f.suspend {
+		asking, cancel := context.WithTimeout(ctx, topTimeout)
+		defer cancel()
+		status, _ = p.Status(asking) // the manifest can be changed while the producer is away
+	}
 	for _, lane := range f.lanes {
 		change, err := f.site.PauseLane(ctx, p.Name, lane, f.suspend)
+		if l := site.Lane(status, lane); err == nil && l != nil && l.PausedByClient {
+			change.Changed, err = true, p.EndClientPause(ctx, lane)
+		}
 		if err != nil {
 			failures = append(failures, err)
 			continue

@@ -14,10 +14,10 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// selection has the flags that select jobs. They mean the same in jobs, redrive and cancel.
+// selection has the flags that select jobs. They mean the same in jobs, redrive, cancel and erase.
 type selection struct {
 	state, prefix, group, tag, kind, lane, reason, pattern string
-	from, to                                               string // only in jobs
+	from, to                                               string // only in jobs and erase
 	flags                                                  *pflag.FlagSet
 }
 
@@ -77,7 +77,9 @@ func (s *selection) filter(only []job.State) (job.Filter, error) {
 	return f, nil
 }
 
-func (s *selection) given() bool { return slices.ContainsFunc(selectionFlags, s.flags.Changed) }
+func (s *selection) given() bool {
+	return slices.ContainsFunc(selectionFlags, s.flags.Changed) || s.from+s.to != ""
+}
 
 func (s *selection) hasText() bool {
 	return s.prefix+s.group+s.tag+s.kind+s.lane+s.reason+s.pattern != ""

@@ -37,13 +37,16 @@ type submitFlags struct {
 	mediaType, results                string
 	jobOptions                        job.Options
 	wait, resume, restart             bool
-	warnings                          int // of the producer, so far
+	like                              string
+	changes                           []string
+	copied                            *httpapi.Copy // the job of --like, unless -d replaces its body
+	warnings                          int           // of the producer, so far
 }
 
 func submitCommand() *cobra.Command {
 	f := new(submitFlags)
 	command := &cobra.Command{
-		Use:   "submit PRODUCER (-f FILE | -d PAYLOAD)",
+		Use:   "submit PRODUCER (-f FILE | -d PAYLOAD | --like ID)",
 		Short: "Submit one job, or the jobs of a file",
 		Long: `Submit one job, or the jobs of a file of any size: CSV with a header, JSON lines,
 a JSON array, or lines of POST /v1/batch. A row of CSV becomes a JSON object of
@@ -66,7 +69,10 @@ results of those that you have redriven.
 --dry-run shows how a file is read, and needs no PRODUCER.
 
 A job with --after waits only for the jobs that have that tag already, so submit
-it last. A job with --unique-key replaces the waiting job with the same key.`,
+it last. A job with --unique-key replaces the waiting job with the same key.
+
+--like submits a copy of an earlier job whose body is kept. The copy has its
+headers and options, but no tag and no times. --set, -d and other flags change it.`,
 		Example: `  kubectl workpull submit mails -d '{"to":"ann"}' --wait
   kubectl workpull submit -f prompts.csv --dry-run
   kubectl workpull submit pictures -f prompts.csv --results out.csv
@@ -76,9 +82,10 @@ it last. A job with --unique-key replaces the waiting job with the same key.`,
   kubectl workpull submit scans -f pages.csv --tag scan-7
   kubectl workpull submit scans -d '{"scan":7}' --header kind=assemble --after scan-7
   kubectl workpull submit search -d '{"doc":7}' --unique-key reindex-7 --run-at 10s
+  kubectl workpull submit exports --like export-4712 --set format=csv
   ls photos | kubectl workpull submit thumbnails -f - --format lines`,
 		Args: func(command *cobra.Command, arguments []string) error {
-			if f.dryRun {
+			if f.dryRun && f.like == "" {
 				return takes(0, 1)(command, arguments)
 			}
 			return takes(1, 1)(command, arguments)
@@ -87,6 +94,8 @@ it last. A job with --unique-key replaces the waiting job with the same key.`,
 	flags := command.Flags()
 	flags.StringArrayVarP(&f.files, "filename", "f", nil, "`path` of a file with jobs, plain or gzipped, or - for stdin")
 	flags.StringArrayVarP(&f.data, "data", "d", nil, "`payload` of one job, or @PATH for the bytes of a file, or @- for stdin")
+	flags.StringVar(&f.like, "like", "", "`id` of an earlier job to copy")
+	flags.StringArrayVar(&f.changes, "set", nil, "with --like, `field=value` to change in a JSON body, such as page.size=20; can be repeated")
 	flags.StringVar(&f.options.ID, "id", "", "with -f, the `column` or field that has each job's id; with -d, the id")
 	flags.StringVar(&f.naming.Prefix, "id-prefix", "", "`text` to put before each id")
 	flags.BoolVar(&f.naming.Stable, "stable-ids", false, "make ids from the payloads alone, so that they stay when the file is edited")
@@ -121,20 +130,23 @@ it last. A job with --unique-key replaces the waiting job with the same key.`,
 }
 
 func (f *submitFlags) check() (err error) {
+	if err := f.checkLike(); err != nil {
+		return err
+	}
 	switch n := len(f.files) + len(f.data); {
-	case n == 0:
-		return errors.New("there is nothing to submit: want -f FILE, -f - for stdin, or -d PAYLOAD")
+	case n == 0 && f.like == "":
+		return errors.New("there is nothing to submit: want -f FILE, -f - for stdin, -d PAYLOAD, or --like ID")
 	case n > 1:
 		return errors.New("there is more than one -f or -d: want one for each command")
 	case f.flags.Changed("id") && strings.TrimSpace(f.options.ID) == "":
 		return errors.New("--id is empty: want a value, or no such flag")
-	case f.flags.Changed("group-by") && (strings.TrimSpace(f.options.GroupBy) == "" || len(f.data) > 0):
+	case f.flags.Changed("group-by") && (strings.TrimSpace(f.options.GroupBy) == "" || len(f.files) == 0):
 		return errors.New("--group-by names no column or field of a file: want one with -f, or --group NAME for all jobs")
 	case len(f.files) > 0 && f.flags.Changed("content-type"):
 		return errors.New("--content-type is for -d: the lines of a batch file have their own contentType")
 	}
 	for _, name := range []string{"format", "encoding", "delimiter", "header-line", "columns", "trim", "keep-empty-rows", "stable-ids", "results"} {
-		if flag := f.flags.Lookup(name); len(f.data) > 0 && flag.Value.String() != flag.DefValue {
+		if flag := f.flags.Lookup(name); len(f.files) == 0 && flag.Value.String() != flag.DefValue {
 			return fmt.Errorf("--%s is for -f: -d submits its bytes as they are, as one job", name)
 		}
 	}
@@ -157,16 +169,26 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	if err := f.check(); err != nil {
 		return err
 	}
-	if f.dryRun {
+	if f.dryRun && f.like == "" {
 		return f.preview()
 	}
 	p, err := f.producer(ctx, arguments[0]) // first, because a large file takes long
-	if err != nil {
-		return err
+	if err == nil && f.like != "" {
+		err = f.followLike(ctx, p)
 	}
-	if f.results != "" {
+	switch {
+	case err != nil:
+		return err
+	case f.dryRun:
+		return f.preview()
+	case f.results != "":
 		return f.collect(ctx, p)
 	}
+	return f.submit(ctx, p)
+}
+
+// submit sends the jobs, and waits for them if it should.
+func (f *submitFlags) submit(ctx context.Context, p *site.Producer) error {
 	spool, err := f.read()
 	if err != nil {
 		return err

@@ -123,6 +123,9 @@ func (f *submitFlags) readOne(data string) (*submit.Spool, error) {
 	if err != nil {
 		return nil, err
 	}
+	if f.copied != nil {
+		members = f.copiedMembers()
+	}
 	f.naming.Random = f.options.ID == ""
 	f.options.ID = cmp.Or(f.options.ID, strings.ToLower(jobid.New(time.Now())))
 	if id := f.naming.Prefix + f.options.ID; !utf8.ValidString(id) {

@@ -11,7 +11,7 @@ import (
 // The nearest spelling would be bad advice, such as retire for retry.
 func otherWords() (commands []*cobra.Command) {
 	for words, advice := range map[string]string{
-		"retry requeue rerun replay revive":       "redrive, which runs dead jobs again",
+		"retry requeue rerun replay revive":       "redrive, which runs dead jobs again, or submit --like for a copy",
 		"get list ls find search queue queues":    "jobs for jobs, top for Producers, or result for a job's result",
 		"describe show inspect info why":          "explain, which describes a job or a pool",
 		"status stats ps watch workers producers": "top for Producers and workers, explain for a job, or rollout status",
@@ -21,7 +21,7 @@ func otherWords() (commands []*cobra.Command) {
 		"history done finished":                   "jobs --state done",
 		"add enqueue push send post publish":      "submit",
 		"create apply":                            "submit for jobs, or kubectl apply for Producers and pools",
-		"delete remove rm drop kill abort purge":  "cancel, which drops jobs",
+		"delete remove rm drop kill abort purge":  "cancel, which drops jobs, or erase, which also removes their data",
 		"stop suspend":                            "pause for workers, or cancel for jobs",
 		"unpause unsuspend continue":              "resume",
 		"run start serve up local":                "dev for local mode, submit for a job, or resume for a paused pool",

@@ -18,6 +18,8 @@ import (
 func Activity(j *job.Info, settings map[string]string) (text string) {
 	attempt := "attempt " + Attempt(j, settings)
 	switch due := Span(time.Until(j.Due)); {
+	case j.Detail == job.Erased:
+		text = "was erased, and had been " + strings.Replace(string(j.State), string(job.Confirmed), "done", 1) + Optional(" %s", Ago(j.Ended))
 	case j.State == job.Scheduled:
 		text = "is scheduled" + Optional(" for %s", Exact(j.Due)) + Optional(", %s", In(j.Due))
 	case j.State == job.Waiting && j.Detail == job.Buffered:
@@ -142,7 +144,7 @@ func CompleteSince(since time.Time) string {
 
 // State returns a job's state in one word. For a dropped job, that is the cause if it is known.
 func State(j job.Info) string {
-	if j.State == job.Dropped && j.Detail != "" {
+	if j.State.Finished() && j.Detail != "" {
 		return Cell(string(j.Detail), IDWidth)
 	}
 	return Cell(string(j.State), IDWidth)

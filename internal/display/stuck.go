@@ -30,6 +30,11 @@ func Stuck(s job.Stuck) string {
 	switch s.Cause {
 	case job.OnlyFailing:
 		return fmt.Sprintf("%s failed in the last %s, and no such job succeeded", jobs, age)
+	case job.OnlySnoozed:
+		return fmt.Sprintf("For %s, the handler has only snoozed %s, and no such job has succeeded", age, jobs)
+	case job.Overlong:
+		return fmt.Sprintf("%s %s %s without progress, and such jobs usually take at most %s",
+			jobs, have, age, Span(seconds(s.UsualSeconds).Truncate(time.Second)+time.Second))
 	case job.Overdue:
 		return fmt.Sprintf("%s %s %s without progress while others wait, and such jobs usually take at most %s",
 			jobs, have, age, Span(seconds(s.UsualSeconds).Truncate(time.Second)+time.Second))
@@ -70,7 +75,7 @@ func Troubles(s *job.Status) (texts []string) {
 	if text := Unavailable(s); text != "" {
 		texts = append(texts, text)
 	}
-	for _, cause := range []job.StuckCause{job.Overdue, job.Unjudged, job.OnlyFailing} {
+	for _, cause := range []job.StuckCause{job.Overdue, job.Unjudged, job.Overlong, job.OnlyFailing, job.OnlySnoozed} {
 		texts = append(texts, StuckKinds(s, cause)...)
 	}
 	return append(texts, Failing(s)...)

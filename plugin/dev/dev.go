@@ -54,6 +54,8 @@ type Options struct {
 	DataDir string
 	// Port is the intake port of the first Producer. The others get the following ports. With 0, all get free ports.
 	Port int
+	// PagePort is that of the dashboard. With 0, it follows from DataDir.
+	PagePort int
 	// Log gets the output of all processes.
 	Log io.Writer
 	// JSON gets a Status at each change. If it is nil, Log gets a table instead.

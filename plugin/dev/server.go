@@ -50,6 +50,12 @@ func (m *machine) startServer(ctx, background context.Context) error {
 
 // listen prefers a port that follows from the data folder, so that an open page works again after the next start.
 func (m *machine) listen() (net.Listener, error) {
+	if m.PagePort != 0 {
+		if err := m.ports.reserve(m.PagePort); err != nil {
+			return nil, fmt.Errorf("%w: choose another --ui-port", err)
+		}
+		return net.Listen("tcp", address(m.PagePort))
+	}
 	dir, _ := filepath.Abs(m.DataDir) // any port will do otherwise
 	port := firstPort + int(crc32.ChecksumIEEE([]byte(dir))%portCount)
 	if m.ports.reserve(port) == nil {

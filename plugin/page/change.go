@@ -21,6 +21,8 @@ type action struct {
 // Action describes the change of the query.
 func (q *query) Action() action {
 	switch {
+	case q.Change == httpapi.Erase:
+		return action{Done: "erased"}
 	case q.Change == httpapi.Redrive && q.State == job.Delayed:
 		return action{"Run", "will run now", "The wait ends now. Attempts that are used stay used.", false}
 	case q.Change == httpapi.Redrive && q.State == job.Scheduled:
@@ -64,6 +66,26 @@ func (s *server) change(w http.ResponseWriter, r *http.Request) {
 	seeOther(w, outcome)
 }
 
+// beginChange returns the Producer and the query of a form. If either is amiss, it writes the refusal and returns false.
+func (s *server) beginChange(w http.ResponseWriter, r *http.Request, document string) (_ *reading, _ *query, ok bool) {
+	q, err := parse(r.URL.RawQuery)
+	if err == nil {
+		err = q.suits(document)
+	}
+	if err != nil {
+		s.refuse(w, http.StatusBadRequest, q, err)
+		return nil, nil, false
+	}
+	p, err := s.watches.producer(s.ctx, q.Producer)
+	if err == nil {
+		err = p.err
+	}
+	if err != nil {
+		s.refuse(w, http.StatusConflict, q, fmt.Errorf("nothing was changed: %w", err))
+	}
+	return p, q, err == nil
+}
+
 // seeOther redirects to a relative address. http.Redirect would make it absolute, without the secret.
 func seeOther(w http.ResponseWriter, address string) {
 	w.Header().Set("Location", address)
@@ -83,7 +105,14 @@ func (s *server) apply(q *query) (changed int, err error) {
 	}
 	switch {
 	case q.ID == "" && !q.Failed():
-		changed, err = cancelUnfinished(s.ctx, p, q)
+		if q.WithJoins {
+			changed, err = cancelJoins(s.ctx, p, q.Tag)
+		}
+		if err == nil {
+			var members int
+			members, err = cancelUnfinished(s.ctx, p, q)
+			changed += members
+		}
 	case q.ID == "":
 		f := q.Filter
 		f.Limit = q.Count

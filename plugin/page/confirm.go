@@ -21,6 +21,8 @@ type confirmation struct {
 	// Variants has the words that differ among the Sampled oldest jobs, by pattern.
 	Variants map[string][]variants
 	Sampled  int
+	// Joins wait for the tag of a cancellation.
+	Joins []job.Info
 	// bound has the parameters that keep the change to the counted jobs, in pairs.
 	bound []any
 }
@@ -80,6 +82,12 @@ func confirmUnfinished(ctx context.Context, p *reading, q *query) (confirmation,
 	first, err := fullPage(ctx, &p.Client, q.Filter, 1)
 	if err != nil || len(first.Jobs) == 0 {
 		return c, err
+	}
+	if q.Tag != "" {
+		found, err := p.Joins(ctx, q.Tag)
+		if c.Joins = waitingJoins(found.Joins); err != nil {
+			return c, err
+		}
 	}
 	var counts job.Counts
 	if rest := q.Filter; first.Next != "" {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
@@ -57,27 +56,21 @@ func (s *server) count(ctx context.Context, q *query, f job.Filter) (n job.Count
 // matches counts the jobs of a search that can be canceled.
 type matches struct {
 	*query
-	Total int
+	Total, Dead int
+}
+
+// Noun names these jobs. A dead job is not unfinished, as in the progress of a tag.
+func (m matches) Noun() string {
+	if m.State == "" && m.Dead > 0 {
+		return "unfinished or dead job"
+	}
+	return string(cmp.Or(m.State, "unfinished")) + " job"
 }
 
 // matches is empty after an error, which the list has too.
 func (s *server) matches(ctx context.Context, q *query) (any, error) {
 	n, _ := s.count(ctx, q, q.Filter)
-	return matches{q, n.Total() - n.Confirmed - n.Dropped}, nil
-}
-
-// tagProgress says how far the jobs of a tag have come.
-type tagProgress struct {
-	job.Counts
-	Text string
-}
-
-// Ended counts the jobs that no join waits for.
-func (p tagProgress) Ended() int { return p.Total() - site.Unfinished(p.Counts) }
-
-func loadTag(ctx context.Context, p *reading, q *query) (any, error) {
-	n, err := p.Count(ctx, job.Filter{Tag: q.Tag})
-	return tagProgress{n, site.TagProgress(q.Tag, n)}, err
+	return matches{q, n.Total() - n.Confirmed - n.Dropped, n.Dead}, nil
 }
 
 // loader returns the value of a part that asks one producer.
@@ -152,7 +145,6 @@ func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	v.Description, v.Attempts, v.PastDeadline = display.Job(&v.Info, settings), display.Attempt(&v.Info, settings), httpapi.PastDeadline(&v.Info)
 	v.Limit = cmp.Or(site.Limit(p.status, &v.Info), site.Awaited(ctx, p.Producer, &v.Info))
 	v.Outcome = cancellationOf(q, &v.Info)
-	slices.Reverse(v.Failures)
 	return v, nil
 }
 

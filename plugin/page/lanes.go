@@ -28,6 +28,7 @@ type laneRow struct {
 	countsRow
 	Name, Oldest, Limit, Pools string
 	Remarks                    []remark
+	Switch                     pauseSwitch
 	jobs                       int
 }
 
@@ -38,6 +39,7 @@ func lanesOf(producer string, s *job.Status, alone bool) (t laneTable) {
 			countsRow: countsRow{&query{Producer: producer, Filter: job.Filter{Lane: l.Name}}, stateCounts(l.Counts)},
 			Name:      l.Name, Limit: site.LaneLimit(&l), Pools: strings.Join(l.Pools, ", "), jobs: l.Total(),
 		}
+		row.Switch = switchOf(l.Paused, l.Name, "producer", producer, "lane", l.Name, "overview", 1)
 		row.Oldest = display.Oldest(l.OldestSeconds, l.OlderThanStart)
 		for _, state := range site.LaneStates(&l) {
 			r := remark{trouble: heldBack, Text: state}
@@ -48,6 +50,9 @@ func lanesOf(producer string, s *job.Status, alone bool) (t laneTable) {
 				r.trouble = noWorkers
 			}
 			row.Remarks = append(row.Remarks, r)
+		}
+		if i := slices.IndexFunc(s.Stuck, func(k job.Stuck) bool { return k.Lane == l.Name && k.Cause == job.OnlyFailing }); i >= 0 {
+			row.Remarks = append(row.Remarks, remark{failingJobs, "a kind only fails", display.Stuck(s.Stuck[i])})
 		}
 		t.Rows = append(t.Rows, row)
 	}
@@ -73,6 +78,16 @@ type kindRow struct {
 	countsRow
 	Name, Lane string
 	Done       int
+	Remarks    []remark
+}
+
+// stuckRemarks mark the row of a kind.
+var stuckRemarks = map[job.StuckCause]remark{
+	job.OnlyFailing: {trouble: failingJobs, Text: "only fails"},
+	job.Overdue:     {trouble: failingJobs, Text: "stuck"},
+	job.Unjudged:    {trouble: doubtful, Text: "runs long"},
+	job.Overlong:    {trouble: doubtful, Text: "runs long"},
+	job.OnlySnoozed: {trouble: doubtful, Text: "only snoozes"},
 }
 
 // kindsOf returns the busiest kinds. They are in the order of their names, so that a row stays in its place while its counts change.
@@ -88,6 +103,11 @@ func kindsOf(producer string, s *job.Status, alone bool) kindTable {
 		row := kindRow{countsRow: countsRow{States: stateCounts(k.Counts)}, Name: k.Kind, Done: int(k.Confirmed)}
 		if len(site.Lanes(s)) > 0 {
 			row.Lane = k.Lane
+		}
+		for _, stuck := range s.Stuck {
+			if r := stuckRemarks[stuck.Cause]; stuck.Lane == k.Lane && stuck.Kind == k.Kind && r.Text != "" {
+				row.Remarks = append(row.Remarks, remark{r.trouble, r.Text, display.Stuck(stuck)})
+			}
 		}
 		if k.Kind != "" && k.Kind != job.OtherKinds {
 			row.Query = &query{Producer: producer, Filter: job.Filter{Kind: k.Kind, Lane: row.Lane}}

@@ -60,6 +60,8 @@ type poolView struct {
 	// Hidden counts the pods that have no tile.
 	Hidden int
 	Tones  []toneCount
+	// PausedLanes says which of its lanes are paused.
+	PausedLanes string
 }
 
 type toneCount struct {
@@ -94,6 +96,9 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 		v := producerView{
 			summary: p.summary(), Pools: poolViews(pools, tilesOf(p.Name, p.judged(r.pods), p.status), q.Producer != ""), NoPools: r.poolsErr == nil && len(pools) == 0,
 			Sources: sourceViews(p.sources), Lanes: lanesOf(p.Name, p.status, q.Producer != ""), Kinds: kindsOf(p.Name, p.status, q.Producer != ""),
+		}
+		for i := range v.Pools {
+			v.Pools[i].PausedLanes = site.PausedLanes(p.status, v.Pools[i].Name)
 		}
 		if q.Producer == "" {
 			o.Lines = append(o.Lines, lineOf(&v))
@@ -205,6 +210,8 @@ func (s summary) Stuck() (remarks []remark) {
 	add(failingJobs, "a kind only fails", display.StuckKinds(s.Status, job.OnlyFailing)...)
 	add(sickPool, "handler unavailable", display.Unavailable(s.Status))
 	add(doubtful, "jobs run long", display.StuckKinds(s.Status, job.Unjudged)...)
+	add(doubtful, "jobs run long", display.StuckKinds(s.Status, job.Overlong)...)
+	add(doubtful, "jobs only snooze", display.StuckKinds(s.Status, job.OnlySnoozed)...)
 	return remarks
 }
 

@@ -3,7 +3,6 @@ package page
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 
 	"github.com/workpull/operator/internal/httpapi"
@@ -59,20 +58,8 @@ func confirmRun(ctx context.Context, p *reading, q *query) (any, error) {
 
 // run makes a confirmed run of an entry, and sends the browser to its job. It goes on when the browser leaves.
 func (s *server) run(w http.ResponseWriter, r *http.Request) {
-	q, err := parse(r.URL.RawQuery)
-	if err == nil {
-		err = q.suits("run")
-	}
-	if err != nil {
-		s.refuse(w, http.StatusBadRequest, q, err)
-		return
-	}
-	p, err := s.watches.producer(s.ctx, q.Producer)
-	if err == nil {
-		err = p.err
-	}
-	if err != nil {
-		s.refuse(w, http.StatusConflict, q, fmt.Errorf("no run was made: %w", err))
+	p, q, ok := s.beginChange(w, r, "run")
+	if !ok {
 		return
 	}
 	id, err := p.RunPeriodic(s.ctx, q.Entry)

@@ -25,6 +25,11 @@ type query struct {
 	// Entry names a periodic entry. Failing selects the entries that no longer succeed.
 	Entry   string
 	Failing bool
+	// Pool is the one to pause or resume. Overview is set if the browser returns there afterwards.
+	Pool     string
+	Overview bool
+	// WithJoins is set if the cancellation of a tag's jobs includes its joins.
+	WithJoins bool
 	// Count is the number of jobs that a change may reach. After a change, Done is set, and Count is the number that it has reached.
 	Count int
 	Done  bool
@@ -82,7 +87,13 @@ func (q *query) set(name, value string) (err error) {
 	case "failing":
 		q.Failing = true
 	case "kind":
-		q.Kind = value
+		q.Kind = strings.TrimSpace(value)
+	case "pool":
+		q.Pool = value
+	case "overview":
+		q.Overview = true
+	case "joins":
+		q.WithJoins = true
 	case "lane":
 		q.Lane = strings.TrimSpace(value)
 	case "reason":
@@ -112,7 +123,7 @@ func (q *query) set(name, value string) (err error) {
 	case "done":
 		q.Done = true
 	case "change":
-		if q.Change = httpapi.Change(value); q.Change != httpapi.Redrive && q.Change != httpapi.Cancel {
+		if q.Change = httpapi.Change(value); q.Change != httpapi.Redrive && q.Change != httpapi.Cancel && q.Change != httpapi.Erase {
 			return fmt.Errorf("the change is %.64q; wanted redrive or cancel", value)
 		}
 	case "count":
@@ -135,7 +146,9 @@ func (q *query) suits(document string) error {
 	case document == "overview":
 	case q.Producer == "":
 		return errors.New("the address names no Producer")
-	case document == "job" && q.ID == "":
+	case document == "erase" && q.ID == "" && !q.Erasable():
+		return errors.New("the address names no jobs to erase; wanted an id, or a search that is not by errors")
+	case (document == "job" || document == "copy") && q.ID == "":
 		return errors.New("the address names no job")
 	case document == "run" && !job.ValidPeriodicName(q.Entry):
 		return errors.New("the address names no periodic entry")
@@ -143,7 +156,7 @@ func (q *query) suits(document string) error {
 		return fmt.Errorf("a %s job cannot be changed", q.State)
 	case document == "confirm" && (q.Timed() || q.State == job.All):
 		return errors.New("jobs cannot be changed by their times, or in all states")
-	case document == "confirm" && (q.Change == "" || q.ID == "" && !q.Failed() && (q.Change != httpapi.Cancel || !q.Searches())):
+	case document == "confirm" && (q.Change == "" || q.Change == httpapi.Erase || q.ID == "" && !q.Failed() && (q.Change != httpapi.Cancel || !q.Searches())):
 		return errors.New("the address names no change; wanted redrive or cancel with an id or the state dead or delayed, or cancel with a search")
 	}
 	return nil
@@ -156,6 +169,9 @@ func (q *query) Failed() bool { return q.State == job.Dead || q.State == job.Del
 func (q *query) Searches() bool {
 	return q.Prefix+q.Group+q.Tag+q.Kind+q.Lane+q.Reason+q.Pattern != "" || q.Timed()
 }
+
+// Erasable reports whether the jobs of a search can be counted for an erasure.
+func (q *query) Erasable() bool { return q.Searches() && q.Reason+q.Pattern == "" }
 
 // SearchesAll reports whether the query searches the jobs of all states, including finished ones.
 func (q *query) SearchesAll() bool { return q.State == job.All || q.State == "" && q.Searches() }

@@ -42,6 +42,7 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"percent":  jobtext.Percent,
 	"key":      site.ShownKey,
 	"link":     link,
+	"switch":   switchOf,
 
 	"percentiles": display.Percentiles,
 }).ParseFS(files, "templates/*.html"))

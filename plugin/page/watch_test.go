@@ -115,14 +115,14 @@ func TestAListEndsWhenItsProducerFreezes(t *testing.T) {
 			page.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "http://localhost/part/list?producer=mails", http.NoBody))
 			return answer.Body.String()
 		}
-		require.Contains(t, list(), "There is no unfinished job.")
+		require.Contains(t, list(), "There is no unfinished or dead job.")
 		where.frozen.Store(true)
 		began := time.Now()
 		require.Contains(t, list(), "The producer cannot be reached: no answer within 5s")
 		require.LessOrEqual(t, time.Since(began), readInterval+readTimeout)
 		where.frozen.Store(false)
 		advance(readInterval + readTimeout)
-		require.Contains(t, list(), "There is no unfinished job.")
+		require.Contains(t, list(), "There is no unfinished or dead job.")
 	})
 }
 

@@ -2,13 +2,16 @@ package site
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/lanes"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
@@ -137,7 +140,37 @@ func Paused(s *job.Status) string {
 	if lanes == "" {
 		return ""
 	}
-	return fmt.Sprintf("A pause holds back %s of %s (spec.pausedLanes).", display.Counted(jobs, "job"), lanes)
+	return fmt.Sprintf("A pause holds back %s of %s.", display.Counted(jobs, "job"), lanes)
+}
+
+// PausedBy says who has paused a lane, or returns "". The lane may be nil.
+func PausedBy(l *job.LaneStatus) string {
+	switch {
+	case l == nil || !l.Paused:
+		return ""
+	case !l.PausedByClient:
+		return "The lane is in spec.pausedLanes."
+	case l.PausedByManifest:
+		return "The lane is in spec.pausedLanes, and a client or the dashboard has paused it too."
+	}
+	return "A client or the dashboard has paused the lane."
+}
+
+// PausedLanes says which lanes of a pool are paused, or returns "".
+func PausedLanes(s *job.Status, pool string) string {
+	lanes, jobs := holding(s, func(l *job.LaneStatus) (int, bool) { return l.Waiting, l.Paused && Serves(pool, l) })
+	if lanes == "" {
+		return ""
+	}
+	return fmt.Sprintf("It gets no jobs of %s, where a pause holds back %s.", lanes, display.Counted(jobs, "job"))
+}
+
+// EndClientPause ends the pause of a lane that a client has begun. It is no error if the manifest still pauses the lane.
+func (p *Producer) EndClientPause(ctx context.Context, lane string) error {
+	if err := p.PauseLane(ctx, lane, false); !httpapi.Refused(err, http.StatusConflict) {
+		return err
+	}
+	return nil
 }
 
 // holding names the lanes that hold jobs back in some way, as in "the lanes a, b", and adds up those jobs.

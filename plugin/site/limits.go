@@ -52,7 +52,7 @@ func Limit(s *producer.Status, j *job.Info) string {
 	case j.Detail == job.NoPool:
 		return noPool(lane, j.Lane)
 	case j.Detail == job.LanePaused:
-		return "The lane is in spec.pausedLanes, until kubectl workpull resume --lane removes it."
+		return strings.TrimSpace(PausedBy(lane) + " kubectl workpull resume --lane ends the pause.")
 	case j.Detail == job.LaneResting:
 		return "The lane runs one job at a time, with pauses, until one succeeds. To postpone only a job, a handler should snooze it."
 	case s == nil:

@@ -121,8 +121,9 @@ func (s *single) Producer(ctx context.Context, name string) (*Producer, error) {
 func (*single) Pools(context.Context) ([]Pool, error)       { return nil, ErrNoPools }
 func (*single) Suspend(context.Context, string, bool) error { return ErrNoPools }
 
-func (*single) PauseLane(context.Context, string, string, bool) (LaneChange, error) {
-	return LaneChange{}, ErrNoPools
+// PauseLane asks the producer itself, because this site has no manifest.
+func (s *single) PauseLane(ctx context.Context, _, lane string, pause bool) (LaneChange, error) {
+	return LaneChange{Changed: true}, s.client.PauseLane(ctx, lane, pause)
 }
 
 func (*single) WatchPods(context.Context) func(context.Context) ([]Pod, error) {
