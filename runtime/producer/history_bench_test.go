@@ -2,6 +2,7 @@ package producer
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"io"
 	"log/slog"
@@ -22,6 +23,8 @@ import (
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/worker"
 )
+
+var historyJobs = flag.Int64("history-jobs", 10_000_000, "number of finished jobs in BenchmarkHistory")
 
 // busyProducer has a worker with an empty handler. Its jobs have 70 kinds and 100,000 groups, and each ten-thousandth has a tag.
 type busyProducer struct {
@@ -89,7 +92,8 @@ func (p *busyProducer) search(selection string) (time.Duration, error) {
 }
 
 // BenchmarkHistory runs ten million jobs, and then further ones with and without a client that searches without a pause.
-// It reports the slowest first page of each search, and the median share of the rate that is left beside them.
+// It reports the slowest first page of each search, and the median share of the rate that is left beside them. Jobs
+// with groups are not buffered at workers, so it takes about 20 minutes for each queue.
 func BenchmarkHistory(b *testing.B) {
 	for _, queue := range []string{podenv.QueueEmbedded, podenv.QueuePostgres} {
 		b.Run(queue, func(b *testing.B) {
@@ -98,14 +102,14 @@ func BenchmarkHistory(b *testing.B) {
 				given[podenv.QueueURL] = pgtest.Shared(b).Database(b)
 			}
 			p := newBusyProducer(b, given)
-			p.run(1_000_000)
+			p.run(*historyJobs / 10)
 			early := "from=" + time.Now().Add(-3*time.Second).UTC().Format(time.RFC3339) + "&to=" + time.Now().UTC().Format(time.RFC3339)
-			b.ReportMetric(p.run(9_000_000), "jobs/s")
-			searches := map[string]string{"group": "group=customer-17", "tag": "tag=scan-3&from=1d", "kind": "kind=kind-5", "time": early}
+			b.ReportMetric(p.run(*historyJobs/10*9), "jobs/s")
+			searches := map[string]string{"group": "group=customer-17", "tag": "tag=scan-0&from=1d", "kind": "kind=kind-5", "time": early}
 			slowest := map[string]time.Duration{}
 			var shares []float64
-			for range 9 {
-				alone := p.run(200_000)
+			for range 7 {
+				alone := p.run(30_000)
 				var searcher errgroup.Group
 				var over atomic.Bool
 				searcher.Go(func() error {
@@ -119,7 +123,7 @@ func BenchmarkHistory(b *testing.B) {
 					}
 					return nil
 				})
-				shares = append(shares, p.run(200_000)/alone)
+				shares = append(shares, p.run(30_000)/alone)
 				over.Store(true)
 				require.NoError(b, searcher.Wait())
 			}
