@@ -82,7 +82,7 @@ func (p *Producer) UnstoredRuns(j *Job) []ended.Run {
 	return slices.DeleteFunc(slices.Concat(all, p.storage.runs), func(r ended.Run) bool { return r.Sequence != j.StoreSequence })
 }
 
-// HasRuns reports whether the history may have runs of a job. Its stored progress does not tell of each interruption.
+// HasRuns reports whether the history may have runs of a job. Its stored progress does not show each interruption.
 func (p *Producer) HasRuns(j *Job) bool {
 	return j.runs != nil || j.StoreSequence <= p.storage.loadedUpTo
 }
