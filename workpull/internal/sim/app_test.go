@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 )
@@ -25,7 +26,10 @@ func TestApplicationSeeds(t *testing.T) {
 		return
 	}
 	sum, played := map[string]int{}, uint64(0)
-	for began := time.Now(); !t.Failed() && (*duration == 0 && played < cmp.Or(*seeds, defaultSeeds()/2) || time.Since(began) < *duration/4); played++ {
+	lacksRareSight := func() bool { // a short run can miss one by chance
+		return played >= fullSeeds/8 && played < fullSeeds/2 && slices.ContainsFunc(appSights, func(s string) bool { return sum[s] == 0 })
+	}
+	for began := time.Now(); !t.Failed() && (*duration == 0 && played < cmp.Or(*seeds, defaultSeeds()/2) || time.Since(began) < *duration/4 || lacksRareSight()); played++ {
 		for sight, n := range playApp(t, *first+played, nil) {
 			sum[sight] += n
 		}
