@@ -297,7 +297,7 @@ test("a new client submits many jobs and awaits their results with few connectio
   const gateway = await new Gateway().start(t);
   const statuses = new Set();
   gateway.handle = (request) => request.pass().then((reply) => (statuses.add(reply.status), reply));
-  const client = new Client(gateway.url);
+  const client = new Client(gateway.url, { requestTimeoutMs: 600_000 }); // a time-out would also make it repeat its jobs
   const bodies = times(360, (n) => `${n}`.padEnd([1, 1, 1, 1, 2000, 10_000][n % 6], "ü"));
   const receipts = await Promise.all(bodies.map((body) => client.submit({ body })));
   assert.ok(gateway.mostOpen <= 64 + 8, `${gateway.mostOpen} requests were open`);

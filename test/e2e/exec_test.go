@@ -67,7 +67,7 @@ func TestExitCodesDecideAndOrphansAreReaped(t *testing.T) {
 	in.awaitJob(producer.JobStatus{ID: "exit-1", State: producer.Delayed, Attempt: 2, Reason: "cannot write to the guest book"})
 	in.awaitJob(producer.JobStatus{ID: "exit-65", State: producer.Dead, Attempt: 1, Reason: "the job has no name"})
 	in.awaitJob(producer.JobStatus{ID: "exit-75", State: producer.Delayed, Attempt: 1})
-	w.follow("workers-0").await(w, "done job=exit-0 attempt=1")
+	w.follow("workers-0").await(w, "job exit-0 attempt 1 done")
 
 	withOrphan := func(script string) (string, error) {
 		return env.kubectl(w.ctx, "-n", w.ns, "exec", "workers-0", "-c", podenv.WorkerContainer, "--", "sh", "-ec", "read pid </scratch/orphan; "+script)
@@ -107,7 +107,7 @@ func TestMissingCommandSpendsNoAttempt(t *testing.T) {
 	in.awaitDone("early")
 	w.awaitPool("workers") // the first pod is gone
 	for name := range w.workers("workers") {
-		w.follow(name).await(w, "done job=early attempt=1")
+		w.follow(name).await(w, "job early attempt 1 done")
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -93,6 +94,7 @@ func (w *world) follow(pod string) *output {
 		defer stream.Close()
 		for lines := bufio.NewScanner(stream); lines.Scan(); {
 			stamp, line, _ := strings.Cut(lines.Text(), " ")
+			line = shellLine.ReplaceAllString(line, "job $2 attempt $3 $1")
 			if at, err := time.Parse(time.RFC3339Nano, stamp); err == nil && strings.HasPrefix(line, "job ") {
 				o.mu.Lock()
 				o.lines, o.times = append(o.lines, line), append(o.times, at)
@@ -307,3 +309,6 @@ func TestHandlerPoolRisesFromZeroAndReturns(t *testing.T) {
 		t.Errorf("want %d jobs confirmed, none rejected or requeued, got %+v", len(ids), s)
 	}
 }
+
+// shellLine is a line of the shell example, which leaves it to the agent to name the job.
+var shellLine = regexp.MustCompile(`^(\w+) job=(\S+) attempt=(\d+)$`)

@@ -127,7 +127,7 @@ func TestDeadJobsAreRedrivenByReason(t *testing.T) {
 	require.Equal(t, want, runs)
 	require.Regexp(t, `\njobs +0 +0 +0 +800 .* 0 busy, 1 idle\n`, cli.run("top"))
 	page := cli.ui()
-	page.await("overview", `dead 800 .* workers wants 1 worker 1 idle workers-\d idle node\d`)
+	page.await("overview", `dead 800 .* workers wants 1 worker 1 idle Pause workers-\d idle node\d`)
 	page.await("reasons?producer=jobs&state=dead", `800 dead jobs by reason`)
 
 	w.create(&corev1.Pod{
