@@ -108,7 +108,7 @@ func BenchmarkHistory(b *testing.B) {
 			searches := map[string]string{"group": "group=customer-17", "tag": "tag=scan-0&from=1d", "kind": "kind=kind-5", "time": early}
 			slowest := map[string]time.Duration{}
 			var shares []float64
-			for range 7 {
+			for range 15 {
 				alone := p.run(30_000)
 				var searcher errgroup.Group
 				var over atomic.Bool

@@ -8,6 +8,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/klauspost/compress/s2"
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/workpull/operator/job"
 )
 
 // A block has at most 1<<placeBits jobs. It also ends at these sizes, because a read of one job reads its whole row.
@@ -48,6 +50,8 @@ type block struct {
 	summaries []byte // compressed
 	marked    bool
 	mark      mark
+	// earliest is the first millisecond at which one of its jobs was active, or 0 if that is not known.
+	earliest uint64
 }
 
 func (b *block) fields(f *fields) {
@@ -60,6 +64,7 @@ func (b *block) fields(f *fields) {
 	f.number(7, &b.mark.milli)
 	f.bytes(8, &b.summaries)
 	f.count(9, &b.others[runs])
+	f.number(10, &b.earliest)
 }
 
 func decodeBlock(data []byte) (b block, _ error) {
@@ -144,6 +149,19 @@ func (w *blockWriter) full(result int) bool {
 func (w *blockWriter) addItem(to part) {
 	w.rows[to].bytes(1, &w.item.data)
 	w.item.data = w.item.data[:0]
+}
+
+func (w *blockWriter) addSummary(r *Record) {
+	w.item.data = r.AppendSummary(w.item.data)
+	if w.addItem(summaries); r.State == job.Dropped {
+		w.dropped++
+	}
+	for _, span := range r.Activity() {
+		stored := r.Confirmed.Add(span.From.Sub(r.Confirmed)) // differs if the wall clock was set meanwhile
+		if milli := uint64(max(1, stored.UnixMilli())); w.earliest == 0 || milli < w.earliest {
+			w.earliest = milli
+		}
+	}
 }
 
 // addResult adds the item of resultFields. It copies a result only once, because that can have megabytes.

@@ -54,6 +54,14 @@ type state struct {
 	whole stamp
 	free  stamp        // is above those of all blocks
 	swept [parts]stamp // the rows of a part below its stamp are gone
+	// recent is the rate at the stamp counted.
+	recent  float64
+	counted stamp
+}
+
+// rate returns about how many jobs have ended in the last second.
+func (s *state) rate(now stamp) float64 {
+	return s.recent * math.Exp(-float64(now-min(now, s.counted))/float64(time.Second.Microseconds()))
 }
 
 func (s *state) fields(f *fields) {

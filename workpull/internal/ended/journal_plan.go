@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"time"
-
-	"github.com/workpull/operator/job"
 )
 
 // A segment closes at any of these sizes. They bound its index in memory, the work of a start, and that of one sweep.
@@ -100,6 +98,8 @@ func (j *Journal) Plan(endings []Ending, ended []Run, cursor uint64, stores bool
 	if stores {
 		w.mark, w.marked = p.mark(cursor)
 	}
+	s.recent = s.rate(p.now) + float64(len(endings))
+	s.counted = p.now
 	p.write(w, endings, ended)
 	return &p.Changes
 }
@@ -168,10 +168,7 @@ func (p *plan) write(w *blockWriter, endings []Ending, ended []Run) {
 		if p.room == 0 {
 			continue
 		}
-		w.item.data = e.AppendSummary(w.item.data)
-		if w.addItem(summaries); e.State == job.Dropped {
-			w.dropped++
-		}
+		w.addSummary(e.Record)
 		if size := int64(len(e.Body.Value)); p.KeepsBodies() && e.Body.TypeURL != "" && size <= min(MaxBodyBytes, bodyRoom) {
 			bodyRoom -= size
 			e.bodyFields(&w.item)

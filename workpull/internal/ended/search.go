@@ -25,8 +25,13 @@ type Search struct {
 	Pace func(cost int) bool
 }
 
-// These are about the microseconds that a search needs for a row, and how many records it decodes or passes over in one.
-const rowCost, decodedInACost, skippedInACost = 4, 3, 32
+const (
+	// These are about the microseconds that a search needs for a row of a page, for a row that it reads alone, and to
+	// decode a record. In one microsecond, it passes over some records, or a database delivers some bytes.
+	rowCost, loneRowCost, decodeCost, skippedInACost, bytesInACost = 4, 100, 2, 4, 192
+	// While fewer than busyRate jobs end in a second, the processor has time to spare, so a search reports only a part of its work.
+	busyRate, quietDivisor = 500, 8
+)
 
 func (s *Search) goesOn(cost int) bool { return s.Pace == nil || s.Pace(cost) }
 
@@ -36,13 +41,14 @@ type walk struct {
 	*Search
 	// stopped is set once the search has ended before its last record. At then says where it continues.
 	stopped bool
+	quiet   bool
 	record  Record
 }
 
 // Search returns the At of the search that continues this one, or 0 at the end.
 func (j *Journal) Search(ctx context.Context, search *Search) (next uint64, _ error) {
 	s, now := j.view()
-	w, oldest := walk{Journal: j, Search: new(*search)}, max(s.since(now, j.Age), s.swept[summaries])
+	w, oldest := walk{Journal: j, Search: new(*search), quiet: s.rate(now) < busyRate}, max(s.since(now, j.Age), s.swept[summaries])
 	if !w.From.IsZero() { // no block is older than the end of its jobs
 		oldest = max(oldest, stamp(max(0, w.From.Add(-clockSlack).UnixMicro())))
 	}
@@ -89,7 +95,12 @@ func (w *walk) passed(at stamp) {
 }
 
 // spend stops the search if it has had its time.
-func (w *walk) spend(cost int) { w.stopped = w.stopped || !w.goesOn(cost) }
+func (w *walk) spend(cost int) {
+	if w.quiet {
+		cost /= quietDivisor
+	}
+	w.stopped = w.stopped || !w.goesOn(cost)
+}
 
 func (w *walk) readTotals(ctx context.Context, totals *scanner, of *segment) error {
 	row, err := totals.row(ctx, w.read, of.first)
@@ -98,7 +109,7 @@ func (w *walk) readTotals(ctx context.Context, totals *scanner, of *segment) err
 	}
 	w.passed(of.first)
 	w.stopped = !w.Sum.Fits()
-	w.spend(rowCost + len(row.Value)/64)
+	w.spend(rowCost + len(row.Value)/16)
 	return err
 }
 
@@ -125,6 +136,7 @@ func (w *walk) readListed(ctx context.Context, index []scanner, first, from, unt
 			value, err := w.read.value(ctx, summaries.key(at))
 			if err == nil {
 				err = w.examine(at, value)
+				w.spend(loneRowCost)
 			}
 			if err != nil {
 				return err
@@ -145,7 +157,8 @@ func (w *walk) readBlocks(ctx context.Context, from, until stamp) error {
 func (w *walk) examine(at stamp, value []byte) error {
 	b, err := decodeBlock(value)
 	var all [][]byte
-	if err == nil && (b.dropped > 0 || w.State != job.Dropped) {
+	later := b.earliest > 0 && !w.To.IsZero() && int64(b.earliest) > max(1, w.To.UnixMilli())
+	if err == nil && !later && (b.dropped > 0 || w.State != job.Dropped) {
 		all, err = compressedItems(b.summaries)
 	}
 	needed, decoded := []byte(cmp.Or(w.Group, w.Tag, w.Prefix, w.Kind)), 0
@@ -163,7 +176,7 @@ func (w *walk) examine(at stamp, value []byte) error {
 		}
 	}
 	w.passed(at)
-	w.spend(rowCost + decoded/decodedInACost + len(all)/skippedInACost)
+	w.spend(rowCost + len(value)/bytesInACost + decoded*decodeCost + len(all)/skippedInACost)
 	return err
 }
 
